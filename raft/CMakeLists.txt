@@ -3,6 +3,7 @@ add_library(parley_raft STATIC
   program/cert.c
   program/cert_watch.c
   program/commands.c
+  program/device.c
   program/logging.c
   program/ops.c
   program/process.c

@@ -14,6 +14,7 @@
 #include "raft/config.h"
 #include "raft/node/node.h"
 #include "raft/node/status.h"
+#include "raft/program/device.h"
 #include "raft/program/report.h"
 #include "raft/program/start.h"
 #include "raft/tls/tls.h"
@@ -100,15 +101,17 @@ static void daemon_reload(void *arg)
 
 static int daemon_start_node(struct daemon *daemon)
 {
-    struct node_config config = {.dir = daemon->config.dir,
-                                 .node = (uint8_t)daemon->config.node,
-                                 .client = daemon->config.client,
-                                 .peer = daemon->config.peer,
-                                 .memory_bytes = daemon->config.memory_bytes,
-                                 .wal_file_bytes = WAL_FILE_BYTES,
-                                 .cert = &daemon->cert,
-                                 .replaced = daemon_replaced,
-                                 .arg = daemon};
+    struct node_config config = {
+        .dir = daemon->config.dir,
+        .node = (uint8_t)daemon->config.node,
+        .client = daemon->config.client,
+        .peer = daemon->config.peer,
+        .memory_bytes = daemon->config.memory_bytes,
+        .wal_file_bytes = WAL_FILE_BYTES,
+        .cert = &daemon->cert,
+        .encrypted = device_encrypted("/sys/dev/block", daemon->config.dir),
+        .replaced = daemon_replaced,
+        .arg = daemon};
     struct env *env = tls_env(daemon->tls, daemon->uv);
     /* A process that was killed keeps its lock until the disk let go of its last write. */
     for (int waited_ms = 0;; waited_ms += LOCK_POLL_MS) {

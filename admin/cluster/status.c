@@ -351,6 +351,18 @@ static void node_row(const struct said *said, const char *address, const char *w
            up, room, words[0] == '\0' ? "ok" : words, cert);
 }
 
+/* Earlier builds do not tell. */
+static void encrypted_print(const struct survey *survey)
+{
+    printf("on an encrypted device:");
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        const char *said = json_string_value(json_object_get(survey->nodes[i].tree, "encrypted"));
+        printf("%s node %u %s", i == 0 ? "" : ",", survey_node(survey, i),
+               said == NULL ? "unknown" : said);
+    }
+    putchar('\n');
+}
+
 static bool may_rise(const struct survey *survey)
 {
     unsigned knows = UINT_MAX;
@@ -380,6 +392,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     }
     for (unsigned p = 0; p < count; p++)
         led += views[p].leader != 0;
+    encrypted_print(survey);
     printf("partitions: %u, %u with a leader\n", count, led);
     if (survey_level(survey) > 0)
         printf("level: %u%s\n", survey_level(survey),

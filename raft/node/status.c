@@ -284,6 +284,8 @@ void status_json(const struct node_view *view, struct buf *out)
     set(object, "disk_low", json_boolean(view->low));
     set(object, "disk_tight", json_boolean(status_disk_tight(view)));
     set(object, "disk_free_bytes", err == 0 ? number(disk_free_bytes) : json_null());
+    const char *encrypted = view->config->encrypted;
+    set(object, "encrypted", json_string(encrypted == NULL ? "unknown" : encrypted));
     set(object, "memory", memory);
     uint64_t cert_s;
     if (view->config->cert != NULL && cert_watch_left(view->config->cert, &cert_s))

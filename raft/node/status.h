@@ -6,6 +6,7 @@
  *    "backup": 1 (absent from builds that `parley backup` and `parley restore` cannot ask),
  *    "uptime_ms": 1, "healthy": true, "disk_low": false, "disk_tight": false,
  *    "disk_free_bytes": 1, "cert_days": 396 (until its certificate ends; absent without one),
+ *    "encrypted": "yes" | "no" | "unknown" (the device of its folder, when logd started),
  *    "memory": {"limit_bytes": 1, "used_bytes": 1},
  *    "map": the cluster map that this node goes by, as raft/wire/identity.h has it,
  *    "nodes": [{"node": 1, "client": "HOST:PORT", "peer": "HOST:PORT", "connected": true}],
