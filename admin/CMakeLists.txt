@@ -4,7 +4,6 @@ add_executable(parley
   acts.c
   audit.c
   authority.c
-  backup.c
   bare.c
   bench_age.c
   bench_append.c
@@ -23,7 +22,6 @@ add_executable(parley
   dev.c
   dev_certs.c
   dev_https.c
-  folder.c
   form.c
   invite.c
   keep.c
@@ -33,7 +31,6 @@ add_executable(parley
   parley.c
   people.c
   record.c
-  restore.c
   setup.c
   survey.c
   table.c
@@ -44,6 +41,7 @@ add_executable(parley
   victim.c)
 target_link_libraries(parley PRIVATE
   parley_chat)
+add_subdirectory(backup)
 add_subdirectory(cluster)
 add_subdirectory(data)
 add_subdirectory(import)

@@ -3,8 +3,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "admin/backup/folder.h"
 #include "admin/cli.h"
-#include "admin/folder.h"
 #include "raft/node/offline.h"
 
 enum { WHY_BYTES = 1600 };

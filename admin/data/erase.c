@@ -4,8 +4,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "admin/backup/folder.h"
 #include "admin/data/sync.h"
-#include "admin/folder.h"
 #include "admin/people.h"
 #include "admin/record.h"
 #include "chatd/accounts/login.h"

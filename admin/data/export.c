@@ -3,9 +3,9 @@
 
 #include <inttypes.h>
 
+#include "admin/backup/folder.h"
 #include "admin/data/page.h"
 #include "admin/data/sync.h"
-#include "admin/folder.h"
 #include "admin/record.h"
 
 static void range_tell(struct export *export)

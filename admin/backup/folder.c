@@ -1,5 +1,5 @@
-/* admin/folder.c -- see folder.h. */
-#include "admin/folder.h"
+/* admin/backup/folder.c -- see folder.h. */
+#include "admin/backup/folder.h"
 
 #include <stdio.h>
 #include <stdlib.h>

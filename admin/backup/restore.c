@@ -1,4 +1,4 @@
-/* admin/restore.c -- parley restore: a new cluster with everything that a backup has.
+/* admin/backup/restore.c -- parley restore: a new cluster with everything that a backup has.
  *
  * Happy path: the first node gets the rows, partition by partition, in the steps of
  * raft/wire/seed.h -> it becomes the only member of a new cluster -> the other nodes join, as those
@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "admin/folder.h"
+#include "admin/backup/folder.h"
 #include "admin/form.h"
 #include "admin/record.h"
 #include "admin/survey.h"

@@ -1,8 +1,8 @@
-/* admin/folder.h -- the folder of a backup, and the key that it may be encrypted with.
+/* admin/backup/folder.h -- the folder of a backup, and the key that it may be encrypted with.
  *
  * Thread: blocks. Errors: an exit code after its message. */
-#ifndef ADMIN_FOLDER_H_
-#define ADMIN_FOLDER_H_
+#ifndef ADMIN_BACKUP_FOLDER_H_
+#define ADMIN_BACKUP_FOLDER_H_
 
 #include "admin/cli.h"
 #include "log/store/backup.h"
@@ -33,4 +33,4 @@ struct folder_progress {
 void folder_progress(const struct cli *cli, struct env *env, struct folder_progress *progress,
                      uint64_t bytes, unsigned part, unsigned parts);
 
-#endif /* ADMIN_FOLDER_H_ */
+#endif /* ADMIN_BACKUP_FOLDER_H_ */
