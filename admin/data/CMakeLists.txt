@@ -6,6 +6,7 @@ target_sources(parley PRIVATE
   erase_chat.c
   export.c
   export_chat.c
+  forget.c
   in_bucket.c
   names.c
   org_keep.c

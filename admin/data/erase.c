@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "admin/backup/folder.h"
+#include "admin/data/forget.h"
 #include "admin/data/sync.h"
 #include "admin/people.h"
 #include "admin/record.h"
@@ -19,9 +20,6 @@ enum {
     GONE_MS = 24 * 3600 * 1000, /* What the log store promises of erased payloads. */
 };
 
-/* One in each partition; what is written there is trimmed at once. */
-#define PURGE_STREAMS "purge/"
-
 static struct txn_set drop_of(struct slice key)
 {
     return (struct txn_set){.key = key, .flags = TXN_SET_DROP};
@@ -32,29 +30,6 @@ static int sets_write(struct erasure *erasure, struct slice stream, const struct
 {
     return sync_txn(erasure->link,
                     &(struct txn){.stream = stream, .sets = sets, .sets_count = count});
-}
-
-/* What the stream's attributes were a moment ago shall leave the disks, too. */
-static int purge(struct erasure *erasure, struct slice stream)
-{
-    const struct txn_set sets[] = {{.key = slice_str(TXN_PURGE)}, drop_of(slice_str(TXN_PURGE))};
-    return sets_write(erasure, stream, sets, ARRAY_COUNT(sets));
-}
-
-/* That takes an erasure or a trim in the same partition. */
-static int purges_begin(struct erasure *erasure)
-{
-    const struct txn_record record = {.kind = 1};
-    char name[SYNC_STREAM_BYTES];
-    int err = 0;
-    for (unsigned part = 0; part < client_partitions(erasure->link->client) && err == 0; part++)
-        err = sync_txn(erasure->link,
-                       &(struct txn){.stream = sync_stream_in(erasure->link, (part_t)part,
-                                                              PURGE_STREAMS, name),
-                                     .records = &record,
-                                     .records_count = 1,
-                                     .trim = INT64_MAX});
-    return err;
 }
 
 static int record_erase(struct erasure *erasure, struct slice stream, seq_t seq)
@@ -98,7 +73,7 @@ static int file_take(void *arg, const struct item_view *item)
     int err = sync_wait(erasure->link, &looking.sync);
     erasure->files_count += looking.gone;
     progress_tell(&erasure->progress, "erasing: %" PRIu64 " files so far", erasure->files_count);
-    return looking.gone ? purge(erasure, file_stream(stream, id)) : err;
+    return looking.gone ? forget_past(erasure->link, file_stream(stream, id)) : err;
 }
 
 /* ---- their own streams ---- */
@@ -118,8 +93,7 @@ static int drops_write(struct dropping *dropping)
     for (unsigned i = 0; i < count; i++)
         sets[i] = drop_of(read_slice(&r, KEY_BYTES_MAX));
     dropping->keys.len = dropping->count = 0;
-    int err = count == 0 ? 0 : sets_write(dropping->erasure, dropping->stream, sets, count);
-    return err == 0 && count > 0 ? purge(dropping->erasure, dropping->stream) : err;
+    return count == 0 ? 0 : sets_write(dropping->erasure, dropping->stream, sets, count);
 }
 
 /* The name is free for another. */
@@ -133,7 +107,36 @@ static int login_give_up(struct erasure *erasure, struct slice login)
                                                     .checks_count = 1,
                                                     .sets = sets,
                                                     .sets_count = ARRAY_COUNT(sets)});
-    return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
+    bool free_or_others = err == 0 || err == ERR_REJECTED || err == ERR_NO_STREAM;
+    return free_or_others ? forget_past(erasure->link, login) : err;
+}
+
+/* Those that they gave up earlier, too: the changes of a stream have the keys that were dropped. */
+static int logins_give_up(struct erasure *erasure, struct slice own)
+{
+    struct buf after = {0};
+    int err = 0;
+    buf_u8(&after, 0); /* Among attributes. */
+    buf_put(&after, LOGIN_STREAMS, strlen(LOGIN_STREAMS));
+    for (bool more = true; more && err == 0;) {
+        struct client_query answer;
+        struct item_view item = {.version = 0};
+        err = cli_ask(
+            erasure->link,
+            &(struct store_query){
+                .kind = STORE_CHANGES, .stream = own, .after = buf_bytes(&after), .limit_count = 1},
+            &answer);
+        struct reader r = reader_of(buf_bytes(&answer.query.rows));
+        if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
+        more = item.key.len > strlen(LOGIN_STREAMS) &&
+               memcmp(item.key.data, LOGIN_STREAMS, strlen(LOGIN_STREAMS)) == 0;
+        after.len = 1;
+        if (more) buf_put(&after, item.key.data, item.key.len);
+        if (more) err = login_give_up(erasure, item.key);
+        buf_free(&answer.query.rows);
+    }
+    buf_free(&after);
+    return err;
 }
 
 /* What keeps them out stays, and the version of the profile, which is written anew. */
@@ -141,13 +144,10 @@ static int attribute_take(void *arg, const struct item_view *item)
 {
     static const char *const STAY[] = {USER_OFF, USER_ERASED, USER_PROFILE_VERSION};
     struct dropping *dropping = arg;
-    size_t len = strlen(LOGIN_STREAMS);
     for (size_t i = 0; i < ARRAY_COUNT(STAY); i++)
         if (slice_equal(item->key, slice_str(STAY[i]))) return 0;
-    bool login = item->key.len > len && memcmp(item->key.data, LOGIN_STREAMS, len) == 0;
-    int err = login ? login_give_up(dropping->erasure, item->key) : 0;
     buf_slice(&dropping->keys, item->key);
-    return ++dropping->count == DROPS_MAX && err == 0 ? drops_write(dropping) : err;
+    return ++dropping->count == DROPS_MAX ? drops_write(dropping) : 0;
 }
 
 static int attributes_drop(struct erasure *erasure, struct slice stream)
@@ -156,7 +156,7 @@ static int attributes_drop(struct erasure *erasure, struct slice stream)
     int err = sync_attributes(erasure->link, stream, "", attribute_take, &dropping);
     if (err == 0) err = drops_write(&dropping);
     buf_free(&dropping.keys);
-    return err;
+    return err != 0 ? err : forget_past(erasure->link, stream);
 }
 
 /* Whom they blocked. */
@@ -178,7 +178,7 @@ static int profile_tell(struct erasure *erasure, struct slice stream)
     if (err != 0) return err;
     directory_update(erasure->link->client, stream, sync_done, &sync);
     err = sync_wait(erasure->link, &sync);
-    return err != 0 ? err : purge(erasure, slice_str(DIRECTORY_PEOPLE));
+    return err != 0 ? err : forget_past(erasure->link, slice_str(DIRECTORY_PEOPLE));
 }
 
 /* ---- the whole ---- */
@@ -202,9 +202,9 @@ static int erase_all(struct erasure *erasure)
             sync_attributes(link, file_owner_stream(files, erasure->user), "@", file_take, erasure);
     if (err == 0) err = attributes_drop(erasure, slice_str(threads)); /* Those that they follow. */
     if (err == 0) err = sync_records(link, own, own_record_take, erasure);
+    if (err == 0) err = logins_give_up(erasure, own);
     if (err == 0) err = attributes_drop(erasure, own);
-    if (err == 0) err = profile_tell(erasure, own);
-    return err == 0 ? purges_begin(erasure) : err;
+    return err == 0 ? profile_tell(erasure, own) : err;
 }
 
 static void tell(const struct cli *cli, const struct erasure *erasure,
@@ -234,7 +234,7 @@ static int erase_person(struct cli *cli, struct cli_link *link, const struct per
     struct audit *audit;
     if (id_is_bot(erasure.user) && !person->off)
         return cli_fail(EXIT_FAILED, "%s is a bot: remove it first", person->id);
-    if (client_level(link->client) < LEVEL_TOLD)
+    if (client_level(link->client) < LEVEL_FORGET)
         return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
     int rv = record_begin(cli, link, "user.erase", person->id, "", &audit);
     if (rv != 0) return rv;

@@ -22,6 +22,7 @@ enum {
     LEVEL_LISTS = 3,   /* RECORD_LISTED, and queries from STORE_ABOUT on. */
     LEVEL_TOLD = 3,    /* Clients hear the level with the map. */
     LEVEL_RESIZE = 4,  /* Nodes join the map and leave it (raft/wire/identity.h). */
+    LEVEL_FORGET = 4,  /* Transactions may forget attributes (struct txn). */
     LEVEL_MAX = 4,     /* Of this build. */
 };
 

@@ -93,9 +93,7 @@ static void head_load(struct change *c)
     row_key_make(&key, c->txn->stream, ROW_HEAD, (struct slice){NULL, 0});
     c->head = (struct stream_head){.first = 1};
     if (!get(c, &key, &row)) return;
-    struct reader r = reader_of(row.value);
-    stream_head_decode(&r, &c->head);
-    CHECK(reader_done(&r) && c->head.version > 0);
+    CHECK(head_row_get(row.value, &c->head) && c->head.version > 0);
 }
 
 static void head_store(struct change *c)
@@ -107,18 +105,24 @@ static void head_store(struct change *c)
     if (c->seed == NULL || c->txn->records_count > 0 || c->head.time_ms == 0)
         c->head.time_ms = c->time_ms;
     row_key_make(&key, c->txn->stream, ROW_HEAD, (struct slice){NULL, 0});
-    stream_head_encode(&c->head, value_begin(c));
+    head_row_put(value_begin(c), &c->head);
     CHECK(c->store->applier.value.len <= HEAD_BYTES_MAX);
     put(c, &key);
 }
 
-/* False when it is not there or dropped. */
+/* False when it is not there, dropped or forgotten: replicas lose such rows at different times. */
+static bool attribute_load(struct change *c, const struct row_key *key, struct row *out)
+{
+    return get(c, key, out) && (out->flags & ROW_DELETED) == 0 &&
+           !attribute_row_forgotten(out->value, c->head.forgotten);
+}
+
 static bool attribute_present(struct change *c, struct slice key)
 {
     struct row_key row_key;
     struct row row;
     row_key_make(&row_key, c->txn->stream, ROW_ATTRIBUTE, key);
-    return get(c, &row_key, &row) && (row.flags & ROW_DELETED) == 0;
+    return attribute_load(c, &row_key, &row);
 }
 
 /* False for one that retention took, whether its row is still here or not: replicas drop rows at
@@ -374,7 +378,7 @@ static bool stamp_load(struct change *c, const struct row_key *key, uint8_t stam
 {
     struct row row;
     struct attribute_row old;
-    if (!get(c, key, &row) || (row.flags & ROW_DELETED) != 0) return false;
+    if (!attribute_load(c, key, &row)) return false;
     CHECK(attribute_row_get(row.value, &old));
     if ((old.flags & ATTRIBUTE_STAMPED) == 0) return false;
     memcpy(stamp, old.value.data, TXN_STAMP_BYTES);
@@ -600,6 +604,15 @@ static void trim_do(struct change *c)
     c->changed = true;
 }
 
+/* Reads and checks pass over attributes up to that version from now on. */
+static void forget_do(struct change *c)
+{
+    uint64_t version = c->txn->forget < c->head.version ? c->txn->forget : c->head.version;
+    if (version <= c->head.forgotten) return;
+    c->head.forgotten = version;
+    c->changed = true;
+}
+
 /* ---- steps ---- */
 
 /* False: the transaction changes nothing, and its number is not used up. */
@@ -635,6 +648,7 @@ static void txn_end(struct change *c)
         c->outcome.last = c->head.last;
     }
     trim_do(c);
+    forget_do(c);
     if (c->changed) head_store(c);
     c->outcome.version = c->head.version;
     c->outcome.ordinal = c->head.ordinal;

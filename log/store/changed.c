@@ -106,9 +106,7 @@ static bool stream_give(struct changed_job *job, const struct row *row, struct s
         job->more = true;
         return false;
     }
-    struct reader r = reader_of(row->value);
-    stream_head_decode(&r, &head);
-    if (!reader_done(&r)) {
+    if (!head_row_get(row->value, &head)) {
         job->err = ERR_CORRUPT;
         return false;
     }

@@ -5,8 +5,8 @@
  * first. Once the oldest such erasure is half a day old, a search walks the erasures since the last
  * search and looks each record up in the older runs. What it finds are few runs, mostly one: each
  * is written again by itself without the rows that newer runs replace (log/store/compact.c). What
- * retention took from a stream is found in the same way, by its head; and so are the attributes of
- * a stream that asks for it by TXN_PURGE.
+ * retention took from a stream is found in the same way, by its head; and so are the attributes
+ * that it forgot.
  * Time: entries have the time of a majority's clocks, which never goes back, so it may be ahead of
  * ours for long after those were wrong. Then the time since the last search counts. */
 #include <stdlib.h>
@@ -180,46 +180,41 @@ static int run_look_below(struct run *run, struct slice stream, seq_t first)
     return err != 0 ? err : found;
 }
 
-/* What a stream lost to retention may be in any run that is older than its head. */
-static int trimmed_find(struct erased_search *search, const struct row *head, size_t *bytes)
-{
-    struct slice stream, rest;
-    enum row_class class;
-    CHECK(row_key_split(head->key, &stream, &class, &rest));
-    for (unsigned i = 1; i < search->view->runs_count; i++) {
-        if (search->holds[i]) continue;
-        *bytes += RUN_ROWS_BYTES;
-        int answer = run_look_below(search->view->runs[i], stream, row_head_first(head));
-        if (answer < 0) return answer;
-        search->holds[i] = answer != 0;
-    }
-    return 0;
-}
-
-/* Whether the run has an attribute of this stream: 0 or 1. */
-static int run_look_attributes(struct run *run, struct slice stream)
+/* Whether the run has an attribute that the stream forgot: 0 or 1. */
+static int run_look_forgotten(struct run *run, struct slice stream, uint64_t forgotten,
+                              size_t *bytes)
 {
     struct row_key from;
     struct run_iter iter;
+    bool found = false;
+    int answer = run_may_have(run, run_stream_of(stream), true);
+    if (answer != RUN_MAYBE) return answer;
     row_key_make(&from, stream, ROW_ATTRIBUTE, (struct slice){NULL, 0});
     run_iter_open(&iter, run, row_key_bytes(&from), false);
-    bool found = iter.valid && slice_begins(iter.row.key, row_key_bytes(&from));
+    for (; !found && iter.valid && slice_begins(iter.row.key, row_key_bytes(&from));
+         run_iter_next(&iter)) {
+        found = attribute_row_forgotten(iter.row.value, forgotten);
+        *bytes += iter.row.key.len + iter.row.value.len;
+    }
     int err = iter.err;
     run_iter_close(&iter);
     return err != 0 ? err : found;
 }
 
-/* If the row is TXN_PURGE, earlier values of its stream's attributes may be in any older run. */
-static int purged_find(struct erased_search *search, const struct row *row, size_t *bytes)
+/* What a stream lost to retention, or forgot, may be in any run that is older than its head. */
+static int lost_find(struct erased_search *search, struct slice key, const struct stream_head *head,
+                     size_t *bytes)
 {
-    struct slice stream, key;
+    struct slice stream, rest;
     enum row_class class;
-    CHECK(row_key_split(row->key, &stream, &class, &key));
-    if (class != ROW_ATTRIBUTE || !slice_equal(key, slice_str(TXN_PURGE))) return 0;
+    CHECK(row_key_split(key, &stream, &class, &rest));
     for (unsigned i = 1; i < search->view->runs_count; i++) {
-        if (search->holds[i] || run_facts(search->view->runs[i])->from >= row->index) continue;
+        struct run *run = search->view->runs[i];
+        if (search->holds[i]) continue;
         *bytes += RUN_ROWS_BYTES;
-        int answer = run_look_attributes(search->view->runs[i], stream);
+        int answer = head->first > 1 ? run_look_below(run, stream, head->first) : 0;
+        if (answer == 0 && head->forgotten > 0)
+            answer = run_look_forgotten(run, stream, head->forgotten, bytes);
         if (answer < 0) return answer;
         search->holds[i] = answer != 0;
     }
@@ -229,18 +224,16 @@ static int purged_find(struct erased_search *search, const struct row *row, size
 int erased_search_step(struct erased_search *search, size_t bytes_max, bool *over)
 {
     struct merge *merge = &search->merge;
+    struct stream_head head;
     size_t bytes = 0;
     int err = 0;
     if (!merge->valid) merge_seek(merge, (struct slice){NULL, 0});
     for (; err == 0 && merge->valid && bytes < bytes_max; merge_next(merge)) {
         int64_t written_ms = row_erased_ms(&merge->row);
         bytes += merge->row.key.len + merge->row.value.len;
-        if (written_ms == INT64_MAX) {
-            err = purged_find(search, &merge->row, &bytes);
-            continue;
-        }
-        if (row_head_first(&merge->row) != 0) {
-            err = trimmed_find(search, &merge->row, &bytes);
+        if (written_ms == INT64_MAX) continue;
+        if (row_head_loses(&merge->row, &head)) {
+            err = lost_find(search, merge->row.key, &head, &bytes);
             continue;
         }
         bytes += RUN_ROWS_BYTES; /* Read for it. */

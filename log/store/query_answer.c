@@ -51,9 +51,7 @@ int query_head(struct reading *reading, struct slice stream, struct stream_head 
     if (found < 0) return found;
     *out = (struct stream_head){.first = 1};
     if (found == 0) return 0;
-    struct reader r = reader_of(row.value);
-    stream_head_decode(&r, out);
-    return reader_done(&r) ? 0 : ERR_CORRUPT;
+    return head_row_get(row.value, out) ? 0 : ERR_CORRUPT;
 }
 
 /* ---- records ---- */
@@ -271,6 +269,7 @@ static int item_of(const struct row *row, struct item_view *out)
 /* A scan wants attributes that are there; changes want all that changed after a version. */
 static bool item_wanted(const struct store_query *ask, const struct item_view *item)
 {
+    if (!item->cursor && item->version <= ask->head.forgotten) return false;
     return ask->kind == STORE_CHANGES ? item->version > ask->from : !item->dropped;
 }
 
@@ -393,6 +392,8 @@ static int answer_items(struct reading *reading, struct store_query *ask)
     struct scan scans[2];
     struct merge merge;
     if (ask->kind == STORE_CHANGES && ask->head.version <= ask->from) return 0;
+    if (ask->kind == STORE_CHANGES && ask->from > 0 && ask->from < ask->head.forgotten)
+        return ERR_RESET;
     if (changed_known(ask, ask->head.version)) return answer_marks(reading, ask);
     unsigned count = scans_of(ask, scans), passed = 0;
     int err = reading_merge(reading, ask->stream, &merge);
@@ -592,9 +593,7 @@ static struct stream_head copied_head(const struct memtable *copy, struct slice 
     struct stream_head head = {0};
     row_key_make(&key, stream, ROW_HEAD, (struct slice){NULL, 0});
     if (!memtable_get(copy, row_key_bytes(&key), &row)) return head;
-    struct reader r = reader_of(row.value);
-    stream_head_decode(&r, &head);
-    CHECK(reader_done(&r));
+    CHECK(head_row_get(row.value, &head));
     return head;
 }
 

@@ -177,7 +177,7 @@ struct store_query {
     uint32_t rows_count;
     bool more; /* A limit stopped it. */
     /* ERR_NO_STREAM, ERR_REJECTED, ERR_CORRUPT, ERR_RESET (records from below first asked for;
-     * `from` 0 is the first there is). */
+     * `from` 0 is the first there is. Or changes since a version below what the stream forgot). */
     void (*done)(struct store_query *query, int err);
 };
 /* done runs once, on the loop, after this call has returned (at the end of this turn when memory

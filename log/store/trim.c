@@ -1,6 +1,6 @@
 /* log/store/trim.c -- see trim.h. A stream's head is its first row, so a walk meets it before what
  * it decides about. A row that is dropped may uncover an older one of its key in an older run: that
- * is below `first` as well. */
+ * is below `first`, or forgotten, as well. */
 #include "log/store/trim.h"
 
 static bool tag_passed(struct slice value, seq_t first)
@@ -13,18 +13,21 @@ bool trim_drops(struct trim_walk *walk, const struct row *row)
 {
     struct slice stream, rest;
     enum row_class class;
-    seq_t first = row_head_first(row);
-    if (first > 1) {
+    struct stream_head head;
+    if (row_head_loses(row, &head)) {
         walk->front.len = row->key.len - 1;
         memcpy(walk->front.bytes, row->key.data, walk->front.len);
-        walk->first = first;
+        walk->first = head.first;
+        walk->forgotten = head.forgotten;
+        return false;
     }
-    if (walk->first == 0 || first > 1) return false;
+    if (walk->front.len == 0) return false;
     if (!slice_begins(row->key, row_key_bytes(&walk->front))) {
-        walk->first = 0;
+        walk->front.len = 0;
         return false;
     }
     if (!row_key_split(row->key, &stream, &class, &rest)) return false;
+    if (class == ROW_ATTRIBUTE) return attribute_row_forgotten(row->value, walk->forgotten);
     if (class == ROW_RECORD) return row_key_seq(row->key) < walk->first;
     if (class == ROW_XREF || class == ROW_LIST) return row_key_ref(row->key) < walk->first;
     return class == ROW_TAG && tag_passed(row->value, walk->first);

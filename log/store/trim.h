@@ -1,7 +1,7 @@
-/* log/store/trim.h -- retention: which rows a stream no longer needs, since its first record moved
- * on.
+/* log/store/trim.h -- which rows a stream no longer needs, since its first record moved on, or
+ * since it forgot attributes.
  *
- * Reads hide what is below `first` as soon as that is applied. The rows go when a file is written
+ * Reads hide them as soon as that is applied. The rows go when a file is written
  * that has the stream's head as well: a checkpoint, a merge, a delta.
  *
  * Thread: any.
@@ -13,11 +13,12 @@
 
 /* A walk over rows in key order; all zeroes at its beginning. */
 struct trim_walk {
-    struct row_key front; /* Length and name of the stream that `first` is of. */
-    seq_t first;          /* Of its head, when that was shown and is above 1; else 0. */
+    struct row_key front; /* Length and name of the stream whose head told of losses; or empty. */
+    seq_t first;
+    uint64_t forgotten;
 };
 /* To be shown every row of the walk. True: it is a record below its stream's first one, or about
- * one, or a tag that only such records have. */
+ * one, or a tag that only such records have; or an attribute that is forgotten. */
 bool trim_drops(struct trim_walk *walk, const struct row *row);
 
 #endif /* LOG_STORE_TRIM_H_ */

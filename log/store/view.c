@@ -137,8 +137,9 @@ void reading_end(struct reading *reading)
 
 /* ---- checks ---- */
 
-/* 1 and the attribute, 0 when it is absent or dropped. */
-static int attribute_get(struct reading *reading, struct slice stream, struct slice key,
+/* 1 and the attribute, 0 when it is absent, dropped or forgotten. */
+static int attribute_get(struct reading *reading, struct slice stream,
+                         const struct stream_head *head, struct slice key,
                          struct attribute_row *out)
 {
     struct row_key row_key;
@@ -146,7 +147,7 @@ static int attribute_get(struct reading *reading, struct slice stream, struct sl
     row_key_make(&row_key, stream, ROW_ATTRIBUTE, key);
     int found = reading_get(reading, row_key_bytes(&row_key), &row);
     if (found != 1) return found;
-    if (row.flags & ROW_DELETED) return 0;
+    if ((row.flags & ROW_DELETED) || attribute_row_forgotten(row.value, head->forgotten)) return 0;
     return attribute_row_get(row.value, out) ? 1 : ERR_CORRUPT;
 }
 
@@ -174,7 +175,8 @@ int reading_check(struct reading *reading, struct slice stream, const struct str
 {
     struct attribute_row row = {0};
     int found = 0;
-    if (txn_check_keyed(check->kind)) found = attribute_get(reading, stream, check->key, &row);
+    if (txn_check_keyed(check->kind))
+        found = attribute_get(reading, stream, head, check->key, &row);
     if (found < 0) return found;
     switch (check->kind) {
         case TXN_IF_PRESENT:

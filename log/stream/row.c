@@ -114,6 +114,27 @@ static struct slice reader_rest(struct reader *r)
     return read_bytes(r, reader_left(r));
 }
 
+void head_row_put(struct buf *out, const struct stream_head *head)
+{
+    stream_head_encode(head, out);
+    if (head->forgotten > 0) buf_varint(out, head->forgotten);
+}
+
+bool head_row_get(struct slice value, struct stream_head *out)
+{
+    struct reader r = reader_of(value);
+    stream_head_decode(&r, out);
+    if (reader_done(&r)) return true;
+    out->forgotten = read_varint(&r);
+    return reader_done(&r) && out->forgotten > 0;
+}
+
+bool attribute_row_forgotten(struct slice value, uint64_t forgotten)
+{
+    struct attribute_row row;
+    return forgotten > 0 && attribute_row_get(value, &row) && row.version <= forgotten;
+}
+
 void attribute_row_put(struct buf *out, const struct attribute_row *row)
 {
     buf_varint(out, row->version);
@@ -294,12 +315,11 @@ bool record_row_get(seq_t seq, struct slice value, struct record_view *out)
     return erased ? body.len == sizeof(out->chain) : body.len <= PAYLOAD_BYTES_MAX;
 }
 
-seq_t row_head_first(const struct row *row)
+bool row_head_loses(const struct row *row, struct stream_head *out)
 {
     const uint8_t *key = row->key.data;
-    if (key[1 + key[0]] != ROW_HEAD) return 0;
-    struct reader r = reader_of(row->value);
-    return read_varint(&r);
+    return key[1 + key[0]] == ROW_HEAD && head_row_get(row->value, out) &&
+           (out->first > 1 || out->forgotten > 0);
 }
 
 int64_t row_erased_ms(const struct row *row)
@@ -307,7 +327,8 @@ int64_t row_erased_ms(const struct row *row)
     struct slice stream, rest;
     enum row_class class;
     struct record_view record;
-    if (row_head_first(row) > 1) return INT64_MIN;
+    struct stream_head head;
+    if (row_head_loses(row, &head)) return INT64_MIN;
     if (!row_key_split(row->key, &stream, &class, &rest) || class != ROW_RECORD) return INT64_MAX;
     if (row->value.len == 0 || (*(const uint8_t *)row->value.data & RECORD_ERASED) == 0)
         return INT64_MAX;

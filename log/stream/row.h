@@ -78,7 +78,11 @@ static inline bool row_key_bulk(struct slice key)
 /* True when key begins with all of prefix. */
 bool slice_begins(struct slice bytes, struct slice prefix);
 
-/* ---- values; ROW_HEAD is stream_head_encode's ---- */
+/* ---- values ---- */
+
+/* As stream_head_encode, then `forgotten` unless it is 0. */
+void head_row_put(struct buf *out, const struct stream_head *head);
+bool head_row_get(struct slice value, struct stream_head *out);
 
 enum { ATTRIBUTE_STAMPED = 1 };
 struct attribute_row {
@@ -88,6 +92,9 @@ struct attribute_row {
 };
 void attribute_row_put(struct buf *out, const struct attribute_row *row);
 bool attribute_row_get(struct slice value, struct attribute_row *out);
+/* Whether the value of a ROW_ATTRIBUTE row, a deleted one too, is of a version up to `forgotten`.
+ */
+bool attribute_row_forgotten(struct slice value, uint64_t forgotten);
 
 /* A mark: how far somebody came. */
 struct cursor_row {
@@ -129,10 +136,11 @@ void record_row_digest(struct sha *sha, const struct record_view *record, uint8_
 void record_row_put(struct buf *out, const struct record_view *record);
 bool record_row_get(seq_t seq, struct slice value, struct record_view *out);
 
-/* The first record there is, by a ROW_HEAD row; 0: row is of another class. */
-seq_t row_head_first(const struct row *row);
+/* Whether row is the head of a stream that lost records to retention, or forgot attributes; *out
+ * then has it. */
+bool row_head_loses(const struct row *row, struct stream_head *out);
 /* When the record of an erased ROW_RECORD row was written, in the partition's ms; INT64_MIN: row is
- * the head of a stream that lost its first records to retention; INT64_MAX: it is anything else. */
+ * such a head; INT64_MAX: it is anything else. */
 int64_t row_erased_ms(const struct row *row);
 
 /* One used number of a producer. */

@@ -12,13 +12,15 @@
 #include "log/base/level.h"
 #include "log/base/pack.h"
 
-/* Beside TXN_ANY_CONTENT in the first byte: `trim` follows n; some sets have TXN_SET_KEEP, some
- * checks are TXN_IF_DIFFERS, some records RECORD_LISTED. So it tells who can read the rest. */
+/* Beside TXN_ANY_CONTENT in the first byte: `trim` follows n, then `forget`; some sets have
+ * TXN_SET_KEEP, some checks are TXN_IF_DIFFERS, some records RECORD_LISTED. So it tells who can
+ * read the rest. */
 enum {
     TXN_TRIMS = 2,
     TXN_KEEPS = 4,
     TXN_DIFFERS = 8,
     TXN_LISTS = 16,
+    TXN_FORGETS = 32,
     TXN_PARTS = TXN_KEEPS | TXN_DIFFERS | TXN_LISTS,
 };
 
@@ -171,11 +173,13 @@ int txn_encode(const struct txn *txn, struct buf *out)
     int err = txn_limits(txn);
     if (err != 0) return err;
 
-    buf_u8(out, (uint8_t)(txn->flags | (txn->trim != 0 ? TXN_TRIMS : 0) | parts_flags(txn)));
+    int numbers = (txn->trim != 0 ? TXN_TRIMS : 0) | (txn->forget != 0 ? TXN_FORGETS : 0);
+    buf_u8(out, (uint8_t)(txn->flags | numbers | parts_flags(txn)));
     buf_slice(out, txn->stream);
     buf_slice(out, txn->producer);
     if (txn->producer.len != 0) buf_varint(out, txn->n);
     if (txn->trim != 0) buf_varint(out, txn->trim);
+    if (txn->forget != 0) buf_varint(out, txn->forget);
     buf_varint(out, txn->checks_count);
     buf_varint(out, txn->sets_count);
     buf_varint(out, txn->advances_count);
@@ -253,12 +257,20 @@ static void record_part_decode(struct reader *r, struct txn_record *record, stru
     record->payload = part_slice(r);
 }
 
-static void trim_decode(struct reader *r, struct txn *txn)
+/* A number from 1 that is there if the flag is; otherwise 0. */
+static uint64_t flagged_decode(struct reader *r, struct txn *txn, uint8_t flag)
 {
-    if ((txn->flags & TXN_TRIMS) == 0) return;
-    txn->flags &= (uint8_t)~TXN_TRIMS;
-    txn->trim = read_varint(r);
-    if (txn->trim == 0) r->failed = true;
+    if ((txn->flags & flag) == 0) return 0;
+    txn->flags &= (uint8_t)~flag;
+    uint64_t number = read_varint(r);
+    if (number == 0) r->failed = true;
+    return number;
+}
+
+static void numbers_decode(struct reader *r, struct txn *txn)
+{
+    txn->trim = flagged_decode(r, txn, TXN_TRIMS);
+    txn->forget = flagged_decode(r, txn, TXN_FORGETS);
 }
 
 /* The counts, compared with their limits and with what the bytes left can hold. */
@@ -324,7 +336,7 @@ int txn_decode(struct slice bytes, struct txn *out)
     txn.stream = part_slice(&r);
     txn.producer = part_slice(&r);
     if (txn.producer.len != 0) txn.n = read_varint(&r);
-    trim_decode(&r, &txn);
+    numbers_decode(&r, &txn);
     uint8_t parts = txn.flags & TXN_PARTS;
     txn.flags &= (uint8_t)~TXN_PARTS;
     int err = counts_decode(&r, &txn, &tags_count);
@@ -364,7 +376,7 @@ uint64_t txn_peek_rows(struct slice bytes)
     unsigned tags_count;
     (void)part_slice(&r);
     if (part_slice(&r).len != 0) (void)read_varint(&r);
-    trim_decode(&r, &txn);
+    numbers_decode(&r, &txn);
     if (counts_decode(&r, &txn, &tags_count) != 0) return 0;
     return 2 + parts_count(&txn) + txn.erases_count * (uint64_t)(TXN_ERASE_ROWS - 1) + tags_count;
 }
@@ -372,6 +384,7 @@ uint64_t txn_peek_rows(struct slice bytes)
 unsigned txn_peek_level(struct slice bytes)
 {
     uint8_t flags = bytes.len > 0 ? *(const uint8_t *)bytes.data : 0;
+    if (flags & TXN_FORGETS) return LEVEL_FORGET;
     if (flags & TXN_LISTS) return LEVEL_LISTS;
     if (flags & TXN_DIFFERS) return LEVEL_DIFFERS;
     if (flags & TXN_TRIMS) return LEVEL_TRIM;

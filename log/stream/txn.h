@@ -23,9 +23,10 @@ struct stream_head {
     uint64_t ordinal; /* COUNTED records ever written. */
     uint64_t version; /* Raised by every transaction that changes anything; 0: no such stream. */
     uint8_t chain[32];
-    index_t index;   /* The entry that changed it last. */
-    int64_t time_ms; /* Of the last record, or of the first change; below LEVEL_SALTS of the last
-                        change. */
+    index_t index;      /* The entry that changed it last. */
+    int64_t time_ms;    /* Of the last record, or of the first change; below LEVEL_SALTS of the last
+                           change. */
+    uint64_t forgotten; /* Attributes up to this version are gone. Within a store alone. */
 };
 
 enum txn_check_kind {
@@ -96,10 +97,6 @@ struct txn_record {
 /* The attribute that tells what stood before the first record once some were trimmed: its seq and
  * ordinal, u64 each, and its chain. Written by the state machine; no one else should. */
 #define TXN_TRIMMED "keep_before"
-/* Setting or dropping this attribute says that the earlier values of attributes which were changed
- * with it, or just before, shall leave the disks as erased payloads do: with the partition's next
- * erasure or trim. Earlier builds leave them to merges. */
-#define TXN_PURGE "purge"
 
 enum {
     TXN_ANY_CONTENT = 1, /* Seen before under this n: DUPLICATE whatever the content was then. */
@@ -111,6 +108,11 @@ struct txn {
     uint8_t flags;
     seq_t trim; /* Retention: records below it go, once the rest is done; 0: none do. Above last + 1
                    it counts as that, and the first record never moves back. From LEVEL_TRIM on. */
+    /* Attributes that were last set or dropped at this version or before are gone, once the rest is
+     * done; 0: none are. Keys and values leave the disks as erased payloads do. What shall stay is
+     * set anew before: subscribers are told nothing, and those from before that version get
+     * ERR_RESET. Above the stream's version before it counts as that. From LEVEL_FORGET on. */
+    uint64_t forget;
     const struct txn_check *checks;
     const struct txn_set *sets;
     const struct txn_advance *advances;

@@ -196,29 +196,6 @@ Test(compact, an_erased_payload_leaves_the_disk_within_half_a_day)
     buf_free(&query.rows);
 }
 
-/* The trim that makes the search due is of another stream, and has no record in that run. */
-Test(compact, a_dropped_attribute_leaves_the_disk_when_its_stream_asks_for_it)
-{
-    const struct txn_set sets[] = {{.key = slice_str("name"), .value = {noise, 2000}},
-                                   {.key = slice_str("name"), .flags = TXN_SET_DROP},
-                                   {.key = slice_str(TXN_PURGE)},
-                                   {.key = slice_str(TXN_PURGE), .flags = TXN_SET_DROP}};
-    struct txn txn = {.stream = slice_str("u"), .sets = sets, .sets_count = 1};
-    cr_assert_eq(rig_txn(&rig, &txn, env_wall_ms(rig.env)).status, 0);
-    checkpoint(&rig);
-    txn = (struct txn){.stream = slice_str("u"), .sets = sets + 1, .sets_count = 3};
-    cr_assert_eq(rig_txn(&rig, &txn, env_wall_ms(rig.env)).status, 0);
-    append(&rig, slice_str(""));
-    txn = (struct txn){.stream = slice_str("s"), .trim = 2};
-    cr_assert_eq(rig_txn(&rig, &txn, env_wall_ms(rig.env)).status, 0);
-    checkpoint(&rig);
-    cr_assert_eq(compact(&rig), 0);
-    cr_expect(on_disk());
-    sim_node_wall_shift(rig.node, 13 * HOUR_MS);
-    cr_assert_eq(compact(&rig), 0);
-    cr_expect(!on_disk());
-}
-
 /* What was written and erased between two checkpoints never was in a run. */
 Test(compact, only_the_run_with_the_payload_is_written_again)
 {

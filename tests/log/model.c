@@ -359,6 +359,26 @@ static bool do_trim(struct model_stream *s, seq_t first, uint64_t version)
     return true;
 }
 
+static bool do_forget(struct model_stream *s, uint64_t version)
+{
+    unsigned kept = 0;
+    if (version > s->head.version) version = s->head.version;
+    if (version <= s->head.forgotten) return false;
+    s->head.forgotten = version;
+    for (unsigned i = 0; i < s->items_count; i++) {
+        struct model_item item = s->items[i];
+        if (item.view.cursor || item.view.version > version) {
+            s->items[kept++] = item;
+        } else {
+            slice_free(item.view.key);
+            slice_free(item.view.value);
+        }
+    }
+    memset(s->items + kept, 0, (s->items_count - kept) * sizeof(s->items[0]));
+    s->items_count = kept;
+    return true;
+}
+
 static void do_parts(struct model *model, struct model_stream *s, const struct txn *txn,
                      index_t index, int64_t time_ms)
 {
@@ -373,6 +393,7 @@ static void do_parts(struct model *model, struct model_stream *s, const struct t
     for (unsigned i = 0; i < txn->records_count; i++)
         do_record(model, s, txn, &txn->records[i], time_ms);
     changed |= do_trim(s, txn->trim, version);
+    changed |= do_forget(s, txn->forget);
     if (!changed) return;
     s->head.version = version;
     s->head.index = index;
@@ -656,6 +677,7 @@ int model_query(struct model *model, struct store_query *q)
             return ERR_REJECTED;
         }
     if (q->kind == STORE_RECORDS || q->kind == STORE_RECORDS_AT) return query_records(s, q);
+    if (q->kind == STORE_CHANGES && q->from > 0 && q->from < s->head.forgotten) return ERR_RESET;
     if (q->kind >= STORE_ATTRIBUTES && q->kind <= STORE_CHANGES) query_items(s, q);
     if (q->kind == STORE_TAG) query_tag(s, q);
     if (q->kind == STORE_ABOUT) query_about(s, q);

@@ -157,6 +157,7 @@ static void draw_txn(struct play *p, struct parts *t)
     draw_records(p, t, s);
     draw_number(p, t, s);
     if (draw(p, 12) == 0) t->txn.trim = some_seq(p, s);
+    if (draw(p, 16) == 0) t->txn.forget = draw(p, s == NULL ? 2 : s->head.version + 3);
 }
 
 static void draw_entry(struct play *p, struct buf *out)

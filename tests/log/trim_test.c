@@ -196,3 +196,53 @@ Test(trim, applying_costs_nothing_for_each_record)
     }
     cr_expect_eq(work[0], work[1]);
 }
+
+/* ---- attributes that are forgotten ---- */
+
+static struct slice key_of(seq_t number)
+{
+    return (struct slice){noise[number] + 500, 64};
+}
+
+static uint64_t set(struct rig *of, seq_t number, uint8_t flags, uint64_t forget)
+{
+    const struct txn_set one = {.key = key_of(number), .flags = flags};
+    struct txn txn = {.stream = slice_str("s"), .sets = &one, .sets_count = 1, .forget = forget};
+    struct outcome outcome = rig_txn(of, &txn, env_wall_ms(of->env));
+    cr_assert_eq(outcome.status, 0);
+    cr_assert_eq(rig_checkpoint(of), 0);
+    return outcome.version;
+}
+
+/* Key 1 is dropped, key 2 stays, each change in a run of its own. The other node has the first. */
+static void forget_first_key(void)
+{
+    set(&rig, 1, 0, 0);
+    cr_assert_eq(rig_seed(&other, &rig, 0), 0);
+    uint64_t version = set(&rig, 1, TXN_SET_DROP, 0);
+    set(&rig, 2, 0, version);
+}
+
+Test(trim, the_key_of_a_forgotten_attribute_leaves_the_disk_within_half_a_day)
+{
+    forget_first_key();
+    compact();
+    cr_expect(on_disk(&rig, 1), "three runs are few");
+    world_run_for(world, (uint64_t)12 * HOUR_MS * 1000);
+    compact();
+    cr_expect(!on_disk(&rig, 1));
+    cr_expect(on_disk(&rig, 2));
+}
+
+/* What it is given has no deletion of the attribute that it still has. */
+Test(trim, a_node_that_was_away_forgets_as_well)
+{
+    struct store_query query = {
+        .kind = STORE_ATTRIBUTES, .stream = slice_str("s"), .limit_count = 9, .limit_bytes = 9000};
+    forget_first_key();
+    cr_assert_eq(rig_seed(&other, &rig, 1), 0);
+    cr_assert_eq(rig_query(&other, &query), 0);
+    cr_expect_eq(query.rows_count, 1);
+    cr_expect(memmem(query.rows.data, query.rows.len, key_of(2).data, key_of(2).len) != NULL);
+    buf_free(&query.rows);
+}

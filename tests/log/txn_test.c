@@ -122,6 +122,7 @@ Test(txn, peeking_tells_the_level_that_it_needs)
     } rows[] = {
         {{.stream = {"s", 1}}, LEVEL_FIRST},
         {{.stream = {"s", 1}, .trim = 5}, LEVEL_TRIM},
+        {{.stream = {"s", 1}, .trim = 5, .forget = 7}, LEVEL_FORGET},
         {{.stream = {"s", 1}, .sets = &keeps, .sets_count = 1}, LEVEL_STAMPS},
         {{.stream = {"s", 1}, .checks = &differs, .checks_count = 1}, LEVEL_DIFFERS},
         {{.stream = {"s", 1}, .records = &listed, .records_count = 1}, LEVEL_LISTS},
