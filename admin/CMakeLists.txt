@@ -10,6 +10,7 @@ add_executable(parley
   bench_back.c
   bench_chat.c
   bench_company.c
+  bench_count.c
   bench_failover.c
   bench_fan.c
   bench_files.c
@@ -18,6 +19,7 @@ add_executable(parley
   ca.c
   chat.c
   cli.c
+  count.c
   crowd.c
   dev.c
   dev_certs.c

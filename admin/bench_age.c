@@ -477,14 +477,6 @@ static int file_forget(const char *path, const struct stat *stat, int kind, stru
     return 0;
 }
 
-static int file_remove(const char *path, const struct stat *stat, int kind, struct FTW *at)
-{
-    (void)stat;
-    (void)kind;
-    (void)at;
-    return remove(path);
-}
-
 /* ---- the command ---- */
 
 static int phases_run(struct age *age)
@@ -556,7 +548,7 @@ int command_bench_age(struct cli *cli)
         env_uv_destroy(age->uv);
         load_free(age);
     }
-    (void)nftw(age->dir, file_remove, 16, FTW_DEPTH | FTW_PHYS);
+    data_remove(age->dir);
     json_decref(age->report);
     free(age);
     return rv;

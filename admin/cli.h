@@ -185,6 +185,7 @@ int command_bench_age(struct cli *cli);
 int command_bench_append(struct cli *cli);
 int command_bench_back(struct cli *cli);
 int command_bench_chat(struct cli *cli);
+int command_bench_count(struct cli *cli);
 int command_bench_failover(struct cli *cli);
 int command_bench_company(struct cli *cli);
 int command_bench_fan(struct cli *cli);

@@ -1,6 +1,7 @@
 /* admin/measure.c -- see measure.h. */
 #include "admin/measure.h"
 
+#include <ftw.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -123,6 +124,19 @@ uint64_t disk_sync_us(struct env *env, const char *dir)
     if (env_unlink(env, path) != 0 || err != 0) return 0;
     qsort(times, SYNCS, sizeof(times[0]), order);
     return times[SYNCS / 2];
+}
+
+static int file_remove(const char *path, const struct stat *stat, int kind, struct FTW *at)
+{
+    (void)stat;
+    (void)kind;
+    (void)at;
+    return remove(path);
+}
+
+void data_remove(const char *dir)
+{
+    (void)nftw(dir, file_remove, 16, FTW_DEPTH | FTW_PHYS);
 }
 
 static void print_json(const struct result *r, const struct cpu *cpu)

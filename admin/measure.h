@@ -33,6 +33,8 @@ void cpu_end(struct cpu *cpu);
  * loop stands still meanwhile: not before something is timed. */
 uint64_t disk_sync_us(struct env *env, const char *dir);
 
+void data_remove(const char *dir); /* A folder that a benchmark made, and all in it. */
+
 struct latency_named {
     const char *name;
     const struct latency *latency;

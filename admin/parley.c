@@ -361,6 +361,11 @@ static const struct option BACK[] = {
     {"rounds", "N", "how often a front-end is killed (2)", set_rounds},
     {"json", NULL, "print JSON, for programs", cli_set_json},
 };
+static const struct option COUNT[] = {
+    {"dir", "D", "where the data lie meanwhile (/dev/shm); callgrind's profiles stay there",
+     cli_set_dir},
+    {"json", NULL, "print JSON, for programs", cli_set_json},
+};
 static const struct option FAILOVER[] = {
     {"dir", "D", "the cluster that `parley dev --dir D` made", cli_set_dir},
     {"rounds", "N", "how often a leader is killed (5)", set_rounds},
@@ -465,6 +470,8 @@ static const struct command COMMANDS[] = {
      OPTIONS_OF(CHAT)},
     {"bench company", "", 0, 0, command_bench_company, "measure what people at work do, each deed",
      OPTIONS_OF(COMPANY)},
+    {"bench count", "", 0, 0, command_bench_count,
+     "count the instructions, system calls and allocations of each path", OPTIONS_OF(COUNT)},
     {"bench fan", "", 0, 0, command_bench_fan, "measure one group's messages to all who follow it",
      OPTIONS_OF(FAN)},
     {"bench failover", "", 0, 0, command_bench_failover,

@@ -10,6 +10,7 @@ target_link_libraries(parley_chat_client PUBLIC
   PkgConfig::JWT)
 
 add_library(parley_chat STATIC
+  front.c
   proto/args.c
   proto/chat.c
   proto/error.c

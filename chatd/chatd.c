@@ -9,16 +9,13 @@
 #include <sys/resource.h>
 
 #include "chatd/accounts/oidc.h"
-#include "chatd/hooks/relay.h"
+#include "chatd/front.h"
 #include "chatd/index/index.h"
 #include "chatd/ops/ops.h"
 #include "chatd/people/cert_keeper.h"
-#include "chatd/people/files_job.h"
-#include "chatd/people/finish.h"
 #include "chatd/people/metrics.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
-#include "chatd/push/push.h"
 #include "chatd/socket/plain.h"
 #include "raft/program/start.h"
 
@@ -206,22 +203,6 @@ static int port_failed(const char *option, const struct env_address *address, in
     return start_failed("chatd", err, line);
 }
 
-static void *begin_finish(struct worker *worker)
-{
-    return finish_create(worker->env, worker->client);
-}
-static void stop_finish(void *state)
-{
-    finish_stop(state);
-}
-static void end_finish(void *state)
-{
-    finish_destroy(state);
-}
-static const struct job FINISH_JOB = {begin_finish, stop_finish, end_finish};
-/* The first worker's. */
-static const struct job *const JOBS[] = {&FINISH_JOB, &FILES_JOB, &PUSH_JOB, &RELAY_JOB};
-
 /* Workers share the port: whether it is free is asked before, and a name is resolved once for all.
  */
 static int open_workers(struct daemon *d)
@@ -232,8 +213,7 @@ static int open_workers(struct daemon *d)
     if (err == 0) err = transport_probe(config->listen.host, named.port);
     (void)start_warn_hidden(&d->diag, "listen", &named);
     for (unsigned i = 0; i < config->workers_count && err == 0; i++) {
-        err = worker_create(&d->settings->front, ops_line, ops_request, i == 0 ? JOBS : NULL,
-                            i == 0 ? ARRAY_COUNT(JOBS) : 0, &d->workers[i]);
+        err = front_worker_create(&d->settings->front, i == 0, &d->workers[i]);
         if (err == 0) d->workers_count++;
     }
     config->listen = named;

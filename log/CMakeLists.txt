@@ -16,6 +16,7 @@ add_library(parley_log STATIC
   env/env_uv_own.c
   env/env_uv_work.c
   env/job.c
+  env/lockstep.c
   env/timer_heap.c
   env/turn.c
   stream/entry.c

@@ -54,6 +54,10 @@ endforeach()
 add_test(NAME library_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/library_test)
 set_tests_properties(library_test PROPERTIES TIMEOUT 600)
 
+# What each path costs on the release build, beside what was recorded.
+add_test(NAME count_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bench/count_test)
+set_tests_properties(count_test PROPERTIES TIMEOUT 900 COST 15 SKIP_RETURN_CODE 77)
+
 # The form of the source.
 add_test(NAME tidy COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tidy)
 set_tests_properties(tidy PROPERTIES TIMEOUT 600)

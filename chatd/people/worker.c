@@ -14,6 +14,7 @@
 #include "chatd/people/stream.h"
 #include "chatd/proto/out.h"
 #include "chatd/socket/outgoing.h"
+#include "log/env/lockstep.h"
 #include "raft/tls/tls.h"
 
 enum {
@@ -224,6 +225,7 @@ int worker_create(const struct front *front,
     sha_init(&worker->visits.sha);
     int err = env_uv_create(&worker->loop, &worker->uv);
     if (err != 0) goto free_worker;
+    if (front->lockstep != NULL) lockstep_add(front->lockstep, worker->uv);
     worker->env = env_uv_env(worker->uv);
     logging_open(&config->logging, worker->env, &worker->diag);
 

@@ -42,6 +42,7 @@ struct front {
     struct oidc *oidc;           /* The company's identity provider; NULL: none. Shared. */
     struct tls_keys *keys;       /* For the nodes; NULL: plain connections. Shared. */
     struct lookers *index;       /* Messages by their words; NULL: there is none. Shared. */
+    struct lockstep *lockstep;   /* Runs the loop of the worker; NULL: a thread does. */
 };
 
 /* Numbers since the start, except sessions; copied for metrics once a second. */

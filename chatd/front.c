@@ -1,0 +1,52 @@
+/* chatd/front.c -- see front.h. */
+#include "chatd/front.h"
+
+#include "chatd/hooks/relay.h"
+#include "chatd/ops/ops.h"
+#include "chatd/people/files_job.h"
+#include "chatd/people/finish.h"
+#include "chatd/people/worker.h"
+#include "chatd/push/push.h"
+
+enum { LOCKSTEP_CONNS_MAX = 1000 };
+
+static void *begin_finish(struct worker *worker)
+{
+    return finish_create(worker->env, worker->client);
+}
+static void stop_finish(void *state)
+{
+    finish_stop(state);
+}
+static void end_finish(void *state)
+{
+    finish_destroy(state);
+}
+static const struct job FINISH_JOB = {begin_finish, stop_finish, end_finish};
+static const struct job *const JOBS[] = {&FINISH_JOB, &FILES_JOB, &PUSH_JOB, &RELAY_JOB};
+
+int front_worker_create(const struct front *front, bool first, struct worker **out)
+{
+    return worker_create(front, ops_line, ops_request, first ? JOBS : NULL,
+                         first ? ARRAY_COUNT(JOBS) : 0, out);
+}
+
+int front_in_lockstep(struct lockstep *lockstep, int argc, char **argv)
+{
+    char why[OPTIONS_WHY_BYTES];
+    struct front_config *config = mem_zero(sizeof(*config));
+    struct auth *auth;
+    struct worker *worker;
+    const char *wrong;
+    size_t which;
+    if (front_config_read(argc, argv, config, why) != 0) return ERR_INVAL;
+    struct auth_config keys = {config->keys, config->keys_count, config->issuer, config->audience};
+    if (auth_create(&keys, &auth, &which, &wrong) != 0) return ERR_INVAL;
+    struct front *front = mem_alloc(sizeof(*front));
+    *front = (struct front){.config = config,
+                            .auth = auth,
+                            .alt = "[]",
+                            .conns_max = LOCKSTEP_CONNS_MAX,
+                            .lockstep = lockstep};
+    return front_worker_create(front, true, &worker);
+}
