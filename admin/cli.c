@@ -18,13 +18,7 @@ int cli_fail(int exit_code, const char *format, ...)
     va_start(args, format);
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
-    json_t *error = says_json ? json_pack("{s:s, s:i}", "error", text, "exit", exit_code) : NULL;
-    if (error != NULL)
-        json_dumpf(error, stderr, JSON_COMPACT);
-    else
-        fprintf(stderr, "parley: %s", text);
-    fputc('\n', stderr);
-    json_decref(error);
+    commands_fail("parley", says_json, exit_code, text);
     return exit_code;
 }
 

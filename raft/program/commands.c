@@ -2,17 +2,59 @@
 #include "raft/program/commands.h"
 
 #include <errno.h>
+#include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 
-PRINTF_LIKE(2, 3) static int refuse(const struct commands *commands, const char *format, ...)
+/* A program and what it was asked. */
+struct asked {
+    const struct commands *commands;
+    int argc;
+    char **argv;
+};
+
+/* What the text quotes may be no UTF-8. */
+static json_t *text_json(const char *text)
 {
+    json_t *string = json_string(text);
+    if (string != NULL) return string;
+    char *ascii = mem_string(slice_str(text));
+    for (char *at = ascii; *at != '\0'; at++)
+        if ((unsigned char)*at > 127) *at = '?';
+    string = json_string(ascii);
+    free(ascii);
+    return string;
+}
+
+void commands_fail(const char *program, bool json, int exit_code, const char *text)
+{
+    if (!json) {
+        fprintf(stderr, "%s: %s\n", program, text);
+        return;
+    }
+    json_t *error = json_pack("{s:o, s:i}", "error", text_json(text), "exit", exit_code);
+    json_dumpf(error, stderr, JSON_COMPACT);
+    fputc('\n', stderr);
+    json_decref(error);
+}
+
+/* Wherever it stands: what is refused may come before it. */
+static bool asks_json(const struct asked *asked)
+{
+    for (int i = 1; i < asked->argc && strcmp(asked->argv[i], "--") != 0; i++)
+        if (strcmp(asked->argv[i], "--json") == 0) return true;
+    return false;
+}
+
+PRINTF_LIKE(2, 3) static int refuse(const struct asked *asked, const char *format, ...)
+{
+    char text[OPTIONS_WHY_BYTES];
     va_list args;
     va_start(args, format);
-    fprintf(stderr, "%s: ", commands->program);
-    vfprintf(stderr, format, args);
-    fputc('\n', stderr);
+    vsnprintf(text, sizeof(text), format, args);
     va_end(args);
+    commands_fail(asked->commands->program, asks_json(asked), EXIT_USAGE, text);
     return EXIT_USAGE;
 }
 
@@ -23,11 +65,16 @@ static bool begins(const struct command *command, const char *word)
     return strncmp(command->words, word, bytes) == 0 && command->words[bytes] == ' ';
 }
 
-/* All commands, or those of a group: "cluster" has init, move ... */
-static void usage(const struct commands *commands, const char *group, FILE *out)
+static bool is_group(const struct commands *commands, const char *word)
 {
-    fprintf(out, "usage: %s COMMAND [options]; %s COMMAND --help\n", commands->program,
-            commands->program);
+    for (size_t i = 0; i < commands->count; i++)
+        if (begins(&commands->table[i], word)) return true;
+    return false;
+}
+
+/* All commands, or those of a group: "cluster" has init, move ... */
+static void commands_list(const struct commands *commands, const char *group, FILE *out)
+{
     for (size_t i = 0; i < commands->count; i++) {
         const struct command *command = &commands->table[i];
         char left[64];
@@ -36,6 +83,14 @@ static void usage(const struct commands *commands, const char *group, FILE *out)
         fprintf(out, "  %-24s  %s\n", left, command->help);
     }
     if (group == NULL) fprintf(out, "  %-24s  %s\n", "version", "print the version");
+}
+
+static void usage(const struct commands *commands, const char *group, FILE *out)
+{
+    fprintf(out, "usage: %s COMMAND [options]; %s COMMAND --help\n", commands->program,
+            commands->program);
+    commands_list(commands, group, out);
+    fprintf(out, "exit codes: %s\n", commands->exits);
 }
 
 /* How many of argv's words name this command; 0: they do not. */
@@ -65,80 +120,109 @@ static int command_usage(const struct commands *commands, const struct command *
            command->takes[0] == '\0' ? "" : " ", command->takes,
            command->options_count == 0 ? "" : " [options]", command->help);
     options_usage(command->options, command->options_count);
+    if (is_group(commands, command->words)) {
+        printf("see also:\n");
+        commands_list(commands, command->words, stdout);
+    }
     printf("exit codes: %s\n", commands->exits);
     return EXIT_FINE;
 }
 
-/* Sort what follows the command's name into words and options. */
-static int command_run(const struct commands *commands, const struct command *command, int used,
-                       int argc, char **argv, const char *words[], struct cli *cli)
+/* Two dashes and a name, perhaps with "=VALUE": a mistyped option is not taken for a text. */
+static bool is_option(const char *word)
 {
+    char behind_name = word[strcspn(word, " \n=")];
+    return strncmp(word, "--", 2) == 0 && word[2] != '-' &&
+           (behind_name == '=' || behind_name == '\0');
+}
+
+/* Sort what follows the command's name into words and options. */
+static int command_run(const struct asked *asked, const struct command *command, int used,
+                       const char *words[], struct cli *cli)
+{
+    char why[OPTIONS_WHY_BYTES], **argv = asked->argv;
     unsigned words_count = 0;
-    char why[OPTIONS_WHY_BYTES];
     bool options_ended = false;
-    for (int i = used + 1; i < argc; i++) {
+    for (int i = used + 1; i < asked->argc; i++) {
         if (!options_ended && strcmp(argv[i], "--") == 0) {
             options_ended = true;
             continue;
         }
-        if (!options_ended && asks_help(argv[i])) return command_usage(commands, command);
-        if (options_ended || strncmp(argv[i], "--", 2) != 0) {
+        if (!options_ended && asks_help(argv[i])) return command_usage(asked->commands, command);
+        if (options_ended || !is_option(argv[i])) {
             if (words_count == command->words_max)
-                return refuse(commands, "%s takes %s: what is %s?", command->words,
+                return refuse(asked, "%s takes %s: what is %s?", command->words,
                               command->takes[0] == '\0' ? "options alone" : command->takes,
                               argv[i]);
             words[words_count++] = argv[i];
             continue;
         }
         bool takes_next = options_takes_next(command->options, command->options_count, argv[i]);
-        int count = takes_next && i + 1 < argc ? 2 : 1;
+        int count = takes_next && i + 1 < asked->argc ? 2 : 1;
         if (options_flags(count + 1, argv + i - 1, command->options, command->options_count, cli,
                           why) != 0)
-            return refuse(commands, "%s", why);
+            return refuse(asked, "%s%s", why,
+                          strstr(command->takes, "TEXT") != NULL && words_count < command->words_min
+                              ? "; a text may follow `--`"
+                              : "");
         i += count - 1;
     }
     if (words_count < command->words_min)
-        return refuse(commands, "%s needs %s", command->words, command->takes);
+        return refuse(asked, "%s needs %s", command->words, command->takes);
     return command->run(cli);
 }
 
-static int run(const struct commands *commands, int argc, char **argv,
-               const char *words[COMMAND_WORDS_MAX], struct cli *cli)
+/* The words name no command; they may name a group. People get the list, programs one line. */
+static int none_matches(const struct asked *asked, bool help)
 {
-    if (argc > 1 && (asks_help(argv[1]) || strcmp(argv[1], "help") == 0)) {
-        usage(commands, NULL, stdout);
+    int argc = asked->argc;
+    char **argv = asked->argv;
+    const char *group = argc > 1 && is_group(asked->commands, argv[1]) ? argv[1] : NULL;
+    int next = group != NULL ? 2 : 1;
+    if (next < argc ? asks_help(argv[next]) || strcmp(argv[next], "help") == 0 : help) {
+        usage(asked->commands, group, stdout);
         return EXIT_FINE;
     }
-    if (argc > 1 && (strcmp(argv[1], "version") == 0 || strcmp(argv[1], "--version") == 0)) {
+    if (next < argc)
+        (void)refuse(asked, "%s%s%s is no command", group != NULL ? group : "",
+                     group != NULL ? " " : "", argv[next]);
+    if (!asks_json(asked)) usage(asked->commands, group, stderr);
+    return EXIT_USAGE;
+}
+
+static int run(struct asked asked, const char *words[COMMAND_WORDS_MAX], struct cli *cli)
+{
+    const struct commands *commands = asked.commands;
+    const char *first = asked.argc > 1 ? asked.argv[1] : "";
+    bool help = strcmp(first, "help") == 0;
+    if (strcmp(first, "version") == 0 || strcmp(first, "--version") == 0) {
         printf("%s " PARLEY_VERSION "\n", commands->program);
         return EXIT_FINE;
     }
+    if (help) asked = (struct asked){commands, asked.argc - 1, asked.argv + 1};
     for (size_t i = 0; i < commands->count; i++) {
-        int used = command_match(&commands->table[i], argc, argv);
+        const struct command *command = &commands->table[i];
+        int used = command_match(command, asked.argc, asked.argv);
         if (used > 0)
-            return command_run(commands, &commands->table[i], used, argc, argv, words, cli);
+            return help ? command_usage(commands, command)
+                        : command_run(&asked, command, used, words, cli);
     }
-    for (size_t i = 0; argc > 1 && i < commands->count; i++) {
-        if (!begins(&commands->table[i], argv[1])) continue;
-        bool asked = argc > 2 && asks_help(argv[2]);
-        if (argc > 2 && !asked) (void)refuse(commands, "%s %s is no command", argv[1], argv[2]);
-        usage(commands, argv[1], asked ? stdout : stderr);
-        return asked ? EXIT_FINE : EXIT_USAGE;
-    }
-    if (argc > 1) (void)refuse(commands, "%s is no command", argv[1]);
-    usage(commands, NULL, stderr);
-    return EXIT_USAGE;
+    return none_matches(&asked, help);
 }
 
 /* A full disk, or a reader that is gone, shows when the last bytes are written. */
 int commands_run(const struct commands *commands, int argc, char **argv,
                  const char *words[COMMAND_WORDS_MAX], struct cli *cli)
 {
-    int rv = run(commands, argc, argv, words, cli);
+    const struct asked asked = {commands, argc, argv};
+    char text[128];
+    int rv = run(asked, words, cli);
     errno = 0;
     if (fflush(stdout) == 0 && ferror(stdout) == 0) return rv;
-    if (errno != EPIPE)
-        (void)refuse(commands, "the output is not whole: %s",
-                     errno != 0 ? strerror(errno) : "it could not be written");
-    return rv == EXIT_FINE ? EXIT_FAILED : rv;
+    int error = errno;
+    if (rv == EXIT_FINE) rv = EXIT_FAILED;
+    snprintf(text, sizeof(text), "the output is not whole: %s",
+             error != 0 ? strerror(error) : "it could not be written");
+    if (error != EPIPE) commands_fail(commands->program, asks_json(&asked), rv, text);
+    return rv;
 }

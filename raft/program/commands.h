@@ -1,10 +1,10 @@
 /* raft/program/commands.h -- a program that does one of several things: a table of its commands,
  * and picking one by its words.
  *
- * `PROGRAM help`, `PROGRAM COMMAND --help` and `PROGRAM version` are there for every program.
- * What follows `--` is no option. Exit codes: a command's own, or EXIT_USAGE after one line on
- * stderr; EXIT_FAILED when its output did not get where it goes.
- * Thread: any; no state. */
+ * `PROGRAM help [COMMAND]`, `PROGRAM COMMAND --help` and `PROGRAM version` are there for every
+ * program. What follows `--` is no option, nor is what cannot be one, such as "--- failed ---".
+ * Exit codes: a command's own, or EXIT_USAGE after one line on stderr; EXIT_FAILED when its output
+ * did not get where it goes. Thread: any; no state. */
 #ifndef RAFT_PROGRAM_COMMANDS_H_
 #define RAFT_PROGRAM_COMMANDS_H_
 
@@ -37,5 +37,9 @@ struct commands {
  * setters and the command get cli. */
 int commands_run(const struct commands *commands, int argc, char **argv,
                  const char *words[COMMAND_WORDS_MAX], struct cli *cli);
+
+/* Say why in one line on stderr: "PROGRAM: text", or with json {"error": text, "exit": exit_code}.
+ */
+void commands_fail(const char *program, bool json, int exit_code, const char *text);
 
 #endif /* RAFT_PROGRAM_COMMANDS_H_ */
