@@ -92,6 +92,9 @@ int cli_set_cluster_tls(void *cli, const char *value, const char **why);
         "json", NULL, "print JSON, for programs", cli_set_json                                    \
     }
 
+/* Both values of "%" PRIu64 " chat%s": 1 chat, 2 chats. */
+#define PLURAL(count) (uint64_t)(count), (count) == 1 ? "" : "s"
+
 /* Say why on stderr, in one line; with --json as {"error": "...", "exit": 1}. Returns exit_code. */
 PRINTF_LIKE(2, 3) int cli_fail(int exit_code, const char *format, ...);
 
@@ -172,6 +175,7 @@ int command_org_notices(struct cli *cli);
 int command_org_keep(struct cli *cli);
 int command_keep(struct cli *cli);
 int command_import(struct cli *cli);
+int command_chat_list(struct cli *cli);
 int command_chat_export(struct cli *cli);
 int command_chat_tail(struct cli *cli);
 int command_chat_post(struct cli *cli);

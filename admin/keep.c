@@ -70,11 +70,11 @@ static int policy_write(struct keeping *keeping)
     struct audit *audit;
     char how[96] = "forever", days[48] = "";
     if (cli->as_all) snprintf(how, sizeof(how), "as all chats");
-    if (cli->days > 0) snprintf(days, sizeof(days), "%" PRIu64 " days ", cli->days);
+    if (cli->days > 0) snprintf(days, sizeof(days), "%" PRIu64 " day%s ", PLURAL(cli->days));
     if (cli->bytes > 0)
         snprintf(how, sizeof(how), "%s%" PRIu64 " bytes", days, cli->bytes);
     else if (cli->days > 0)
-        snprintf(how, sizeof(how), "%" PRIu64 " days", cli->days);
+        snprintf(how, sizeof(how), "%" PRIu64 " day%s", PLURAL(cli->days));
     int rv = record_begin(cli, &keeping->link, "keep", cli->words[0], how, &audit);
     if (rv != 0) return rv;
     keeping->done = false;
@@ -130,7 +130,9 @@ static void policy_print(struct keeping *keeping)
         printf("no records; kept:");
     else
         printf("records %" PRIu64 " to %" PRIu64 "; kept:", head->first, head->last);
-    if (ms > 0) printf(" %g days%s", (double)ms / DAY_MS, own ? "" : " as all of its kind");
+    if (ms > 0)
+        printf(" %g day%s%s", (double)ms / DAY_MS, ms == DAY_MS ? "" : "s",
+               own ? "" : " as all of its kind");
     if (bytes > 0) printf("%s the last %" PRIu64 " bytes", ms > 0 ? "," : "", bytes);
     printf(ms + bytes > 0 ? "\n" : " all\n");
 }

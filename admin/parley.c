@@ -199,6 +199,12 @@ static const struct option TAIL[] = {
     {"limit", "N", "the last N events (20)", set_limit},
     {"follow", NULL, "go on as events come", set_follow},
 };
+static const struct option CHATS[] = {
+    CLI_CLUSTER_OPTIONS,
+    {"who", "USER", "those that this person is in, or was", set_who},
+    {"limit", "N", "N chats at most (1000)", set_limit},
+    {"after", "CHAT", "those behind it: the last list ends with it", set_after},
+};
 static const struct option IMPORT[] = {
     CLI_CLUSTER_OPTIONS,
     {"files", "FOLDER", "where the files lie that the archive names and does not have", set_files},
@@ -455,6 +461,8 @@ static const struct command COMMANDS[] = {
      "print a person's requests as they are answered, with their times", OPTIONS_OF(TRACE)},
     {"import", "ARCHIVE", 1, 1, command_import,
      "bring in people and chats from an export of Slack or Mattermost", OPTIONS_OF(IMPORT)},
+    {"chat list", "[WORDS]", 0, 1, command_chat_list,
+     "which chats there are, or whose title has words that begin so", OPTIONS_OF(CHATS)},
     {"chat export", "CHAT|all FOLDER", 2, 2, command_chat_export,
      "write chats and their files into a new folder: JSON Lines, and pages to read",
      OPTIONS_OF(EXPORT)},

@@ -1,4 +1,5 @@
 /* admin/user.c -- parley user ...: what operators decide about one user. */
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -121,8 +122,8 @@ int command_user_silence(struct cli *cli)
     deciding.how = how;
     snprintf(json, sizeof(json), "\"hours\":%llu", hours);
     if (hours > 0) {
-        snprintf(how, sizeof(how), "for %llu hours", hours);
-        snprintf(text, sizeof(text), "is silenced for %llu hours", hours);
+        snprintf(how, sizeof(how), "for %" PRIu64 " hour%s", PLURAL(hours));
+        snprintf(text, sizeof(text), "is silenced for %" PRIu64 " hour%s", PLURAL(hours));
     }
     int rv = decide(cli, &deciding);
     if (rv == 0) told(cli, &deciding, json, text);

@@ -2,6 +2,7 @@
 # share with admin/import/.
 target_sources(parley PRIVATE
   bytes.c
+  chat_list.c
   erase.c
   erase_chat.c
   export.c

@@ -220,10 +220,11 @@ static void tell(const struct cli *cli, const struct erasure *erasure,
                until_ms);
     else
         printf(
-            "%s is erased: %" PRIu64 " messages, %" PRIu64 " reactions, %" PRIu64
-            " files, profile and log-ins\n"
+            "%s is erased: %" PRIu64 " message%s, %" PRIu64 " reaction%s, %" PRIu64
+            " file%s, profile and log-ins\n"
             "off the disks of all nodes that run by %s; backups and exports keep what they have\n",
-            who, erasure->messages_count, erasure->reactions_count, erasure->files_count, until);
+            who, PLURAL(erasure->messages_count), PLURAL(erasure->reactions_count),
+            PLURAL(erasure->files_count), until);
     free(who);
 }
 

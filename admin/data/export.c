@@ -65,11 +65,15 @@ int export_run(struct export *export, const char *path, const char *what, const 
     if (rv == 0) rv = folder_write(export, path, what, on, fill);
     in_bucket_close(&export->in_bucket);
     if (rv != 0) return rv;
-    printf(export->cli->json
-               ? "{\"chats\":%" PRIu64 ",\"events\":%" PRIu64 ",\"files\":%" PRIu64 "}\n"
-               : "exported: %" PRIu64 " chats, %" PRIu64 " events, %" PRIu64 " files\n",
-           export->chats_count, export->events_count, export->files_count);
-    if (!export->cli->json) printf("to read it, open %s/index.html\n", path);
+    if (export->cli->json)
+        printf("{\"chats\":%" PRIu64 ",\"events\":%" PRIu64 ",\"files\":%" PRIu64 "}\n",
+               export->chats_count, export->events_count, export->files_count);
+    else
+        printf("exported: %" PRIu64 " chat%s, %" PRIu64 " event%s, %" PRIu64
+               " file%s\n"
+               "to read it, open %s/index.html\n",
+               PLURAL(export->chats_count), PLURAL(export->events_count),
+               PLURAL(export->files_count), path);
     return EXIT_FINE;
 }
 
@@ -102,7 +106,8 @@ int command_chat_export(struct cli *cli)
     if (rv != 0) return rv;
     int err = all ? 0 : sync_head(&link, slice_str(chat), &head);
     if (err != 0 || head.version == 0)
-        rv = cli_fail(EXIT_FAILED, "%s: %s", chat, err != 0 ? err_text(err) : "no such chat");
+        rv = cli_fail(EXIT_FAILED, "%s: %s", chat,
+                      err != 0 ? err_text(err) : "no such chat; `parley chat list` tells them");
     else
         rv = export_run(&export, cli->words[1], "chat.export", all ? "" : chat,
                         all ? fill_all : fill_one);

@@ -111,24 +111,14 @@ static int files_write(struct chat_out *chat, const struct record_view *record)
 
 /* ---- events ---- */
 
-/* A direct chat is called after its two users, a group without a title by its id. */
 static int chat_begin(struct chat_out *chat, seq_t first)
 {
     struct export *export = chat->export;
-    struct slice users[2];
-    int err = sync_attribute(export->link, chat->id, slice_str("title"), &chat->title);
-    if (chat_parse(chat->id, &users[0], &users[1]) == CHAT_DIRECT) {
-        for (unsigned i = 0; i < 2; i++) {
-            struct slice name = names_of(&export->names, users[i]);
-            buf_put(&chat->title, ", ", i == 0 ? 0 : 2);
-            buf_put(&chat->title, name.data, name.len);
-        }
-    }
-    if (chat->title.len == 0) buf_keep(&chat->title, chat->id);
+    int err = names_of_chat(&export->names, chat->id, &chat->title);
     snprintf(chat->folder, sizeof(chat->folder), "chat-%" PRIu64, ++export->chats_count);
     chat->first = first;
     chat->events = create(chat, "events.jsonl");
-    return err == ERR_NOT_FOUND ? 0 : err;
+    return err;
 }
 
 static void page_turn(struct chat_out *chat, unsigned long long number)
@@ -184,8 +174,8 @@ static int record_take(void *arg, const struct record_view *record)
 {
     struct chat_out *chat = arg;
     struct export *export = chat->export;
-    progress_tell(&export->progress, "exporting: %" PRIu64 " chats, %" PRIu64 " events so far",
-                  export->chats_count, export->events_count);
+    progress_tell(&export->progress, "exporting: %" PRIu64 " chat%s, %" PRIu64 " event%s so far",
+                  PLURAL(export->chats_count), PLURAL(export->events_count));
     chat->time_ms = time_of(record, chat->time_ms);
     if (export->cli->until_ms != 0 && chat->time_ms >= export->cli->until_ms) return PAST_UNTIL;
     if (chat->time_ms < export->cli->since_ms) return 0;
@@ -230,7 +220,7 @@ static int chat_end(struct chat_out *chat)
     buf_u8(&chat->line, '\n');
     outdir_write(&export->outdir, export->chats, &chat->line);
     snprintf(path, sizeof(path), "%s/" PAGE_FILE, chat->folder, page_of(chat->first));
-    snprintf(note, sizeof(note), "%" PRIu64 " events", chat->count);
+    snprintf(note, sizeof(note), "%" PRIu64 " event%s", PLURAL(chat->count));
     page_link(path, buf_bytes(&chat->title), note, &chat->html);
     outdir_write(&export->outdir, export->index, &chat->html);
     return err;

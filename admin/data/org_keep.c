@@ -65,7 +65,7 @@ static int rules_set(struct cli *cli, struct cli_link *link, const struct kind *
     struct audit *audit;
     if (client_level(link->client) < LEVEL_TOLD)
         return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
-    if (cli->days > 0) snprintf(days, sizeof(days), "%" PRIu64 " days", cli->days);
+    if (cli->days > 0) snprintf(days, sizeof(days), "%" PRIu64 " day%s", PLURAL(cli->days));
     snprintf(how, sizeof(how), "%s keep: %s", only == NULL ? "chats" : only->words, days);
     int rv = record_begin(cli, link, "org.keep", "", how, &audit);
     if (rv != 0) return rv;
@@ -95,7 +95,7 @@ static int rules_tell(const struct cli *cli, struct cli_link *link)
         if (ms[i] == 0)
             printf("%s keep all\n", KINDS[i].words);
         else
-            printf("%s keep %" PRIu64 " days\n", KINDS[i].words, ms[i] / DAY_MS);
+            printf("%s keep %" PRIu64 " day%s\n", KINDS[i].words, PLURAL(ms[i] / DAY_MS));
     }
     return EXIT_FINE;
 }

@@ -150,11 +150,12 @@ static void listed(struct client_changed *request, int err)
 }
 
 /* Shorter names come first, so chats lie among all other streams. */
-static int part_chats(struct cli_link *link, part_t part, int (*each)(void *arg, struct slice chat),
-                      void *arg)
+static int part_chats(struct cli_link *link, part_t part, struct slice behind,
+                      int (*each)(void *arg, struct slice chat), void *arg)
 {
     struct buf after = {0};
     int err = 0;
+    buf_keep(&after, behind);
     for (bool more = true; more;) {
         struct listing_chats page = {.request = {.part = part,
                                                  .after = buf_bytes(&after),
@@ -178,12 +179,19 @@ static int part_chats(struct cli_link *link, part_t part, int (*each)(void *arg,
     return err;
 }
 
+int sync_chats_after(struct cli_link *link, struct slice after,
+                     int (*each)(void *arg, struct slice chat), void *arg)
+{
+    unsigned first = after.len > 0 ? client_partition_of(link->client, after) : 0;
+    int err = 0;
+    for (unsigned part = first; part < client_partitions(link->client) && err == 0; part++)
+        err = part_chats(link, (part_t)part, part == first ? after : slice_str(""), each, arg);
+    return err;
+}
+
 int sync_chats(struct cli_link *link, int (*each)(void *arg, struct slice chat), void *arg)
 {
-    int err = 0;
-    for (unsigned part = 0; part < client_partitions(link->client) && err == 0; part++)
-        err = part_chats(link, (part_t)part, each, arg);
-    return err;
+    return sync_chats_after(link, slice_str(""), each, arg);
 }
 
 struct slice sync_stream_in(struct cli_link *link, part_t part, const char *prefix,

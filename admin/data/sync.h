@@ -38,6 +38,9 @@ MUST_CHECK int sync_records(struct cli_link *link, struct slice stream,
 /* All groups and direct chats, partition by partition. */
 MUST_CHECK int sync_chats(struct cli_link *link, int (*each)(void *arg, struct slice chat),
                           void *arg);
+/* Those that come behind the chat `after`; empty: all. */
+MUST_CHECK int sync_chats_after(struct cli_link *link, struct slice after,
+                                int (*each)(void *arg, struct slice chat), void *arg);
 
 /* The name of a stream of this partition: prefix, of 16 bytes at most, and always the same number.
  * Borrowed from out. */

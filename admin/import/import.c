@@ -65,16 +65,21 @@ static void tell(struct import *import)
     struct buf remarks = {0};
     remarks_write(import, &remarks);
     buf_u8(&remarks, 0);
-    printf(import->cli->json
-               ? "{\"source\":\"%s\",\"chats\":%" PRIu64 ",\"messages\":%" PRIu64
-                 ",\"files\":%" PRIu64 ",\"accounts\":%" PRIu64 ",\"chats_before\":%" PRIu64
-                 ",\"accounts_before\":%" PRIu64 ",\"remarks\":[%s]}\n"
-               : "imported from %s: %" PRIu64 " chats, %" PRIu64 " messages, %" PRIu64
-                 " files, %" PRIu64 " accounts\nhere before: %" PRIu64 " chats, %" PRIu64
-                 " accounts\n%s",
-           import->source->name, import->count.chats_new, import->count.messages,
-           import->count.files, import->count.people_new, import->count.chats_before,
-           import->count.people_known, (const char *)remarks.data);
+    if (import->cli->json)
+        printf("{\"source\":\"%s\",\"chats\":%" PRIu64 ",\"messages\":%" PRIu64
+               ",\"files\":%" PRIu64 ",\"accounts\":%" PRIu64 ",\"chats_before\":%" PRIu64
+               ",\"accounts_before\":%" PRIu64 ",\"remarks\":[%s]}\n",
+               import->source->name, import->count.chats_new, import->count.messages,
+               import->count.files, import->count.people_new, import->count.chats_before,
+               import->count.people_known, (const char *)remarks.data);
+    else
+        printf("imported from %s: %" PRIu64 " chat%s, %" PRIu64 " message%s, %" PRIu64
+               " file%s, %" PRIu64 " account%s\nhere before: %" PRIu64 " chat%s, %" PRIu64
+               " account%s\n%s",
+               import->source->name, PLURAL(import->count.chats_new),
+               PLURAL(import->count.messages), PLURAL(import->count.files),
+               PLURAL(import->count.people_new), PLURAL(import->count.chats_before),
+               PLURAL(import->count.people_known), (const char *)remarks.data);
     buf_free(&remarks);
 }
 

@@ -63,7 +63,7 @@ class Person(unittest.TestCase):
         helper("user", "role", alice.id, "admin")
         until(lambda: "hers" in json.dumps(alice.ask("reports")))
         until(lambda: len(alice.ask("find", q="hers")["hits"]) == 4)
-        self.assertIn("4 messages, 1 reactions, 1 files", parley("user", "erase", self.login))
+        self.assertIn("4 messages, 1 reaction, 1 file,", parley("user", "erase", self.login))
         self.assertNotIn("hers", everything("after"))
         self.assertEqual(texts(alice, self.group), [None, "stays"])
         self.assertEqual(alice.events(self.group, th=self.root)[1]["b"]["text"], "an answer")

@@ -2,8 +2,6 @@
 import json
 import os
 import random
-import resource
-import signal
 import socket
 import subprocess
 import unittest
@@ -11,7 +9,7 @@ import urllib.parse
 from html.parser import HTMLParser
 from pathlib import Path
 
-from rig import PORT, WORK, User, direct, helper, lines, parley, request, until, zipped
+from rig import PORT, WORK, User, command, direct, helper, lines, parley, request, until, zipped
 
 MINIO = Path(__file__).resolve().parents[3] / "build-tools/bin/minio"
 CONTENT = random.Random(2).randbytes(300000)
@@ -53,7 +51,7 @@ class Export(unittest.TestCase):
 
     def test_a_chat_is_there_as_its_members_read_it(self):
         out = WORK / "one"
-        self.assertIn("1 chats, 7 events, 3 files", parley("chat", "export", self.group, out))
+        self.assertIn("1 chat, 7 events, 3 files", parley("chat", "export", self.group, out))
         (chat,) = lines(out / "chats.jsonl")
         self.assertEqual((chat["title"], chat["members"]),
                          (MARKUP, {"alice": "owner", "bob": "member"}))
@@ -98,14 +96,39 @@ class Export(unittest.TestCase):
         self.assertIn(second.resolve(), Page(first).links)
         self.assertIn("2017-07-16 23:59:00 UTC", Page(second).text)
 
-    def test_what_cannot_be_written_whole_is_an_error_and_leaves_nothing(self):
-        def room(most):
-            signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
-            resource.setrlimit(resource.RLIMIT_FSIZE, (most, most))
+    def test_chats_are_listed_by_words_and_people_page_by_page(self):
+        def listed(*words):
+            return [chat["c"] for chat in json.loads(parley("chat", "list", "--json", *words))]
 
-        for most in (100, len(CONTENT) - 1):
-            self.assertIn("was not written", parley("chat", "export", self.group, WORK / "full",
-                                                    code=1, preexec_fn=lambda: room(most)))
+        def paged(*words):
+            chats = listed("--limit", 2, *words)
+            while page := listed("--limit", 2, "--after", chats[-1], *words):
+                self.assertLessEqual(len(page), 2)
+                chats += page
+            return chats
+
+        erin = User("erin")
+        hers = [erin.ask("chat.new", key=f"k{i}", title=f"Z\u00fcrich {i}")["c"] for i in range(5)]
+        until(lambda: len(erin.chats()) == 5)
+        self.assertEqual(paged("--who", "erin"), sorted(hers))
+        self.assertEqual(paged(), listed())
+        self.assertEqual(sorted(listed("ZUR")), sorted(hers))
+        self.assertEqual(listed("alice bob"), ["d/alice/bob"])
+        self.assertRegex(parley("chat", "list", "3 zurich"), f"{hers[3]} +1 .* UTC +Z\u00fcrich 3\n$")
+
+    def test_a_full_disk_is_an_error_and_nothing_is_left_on_it(self):
+        """It is full in the first pages, in the last file, or has no more room for names."""
+        disk = WORK / "disk"
+        disk.mkdir()
+        for room in ("size=4k", f"size={3 * len(CONTENT)}", "nr_inodes=8"):
+            done = subprocess.run(
+                ["unshare", "--map-root-user", "--mount", "sh", "-c",
+                 f'mount -t tmpfs -o {room} none "$0" || exit; "$@"; echo "exit $?"; ls -A "$0"', disk,
+                 *command("chat", "export", self.group, disk / "out")], capture_output=True, text=True)
+            self.assertIn("out was not written: No space left on device", done.stderr)
+            self.assertEqual(done.stdout, "exit 1\n")
+
+    def test_what_is_asked_for_wrongly_leaves_nothing(self):
         self.assertIn("no such chat", parley("chat", "export", "c/none", WORK / "full", code=1))
         self.assertEqual(list(WORK.glob("full*")), [])
         self.assertIn("there already", parley("chat", "export", "all", WORK, code=1))

@@ -76,7 +76,7 @@ class Slack(unittest.TestCase):
         cls.cafe = cls.chats["caf\u00e9"]["c"]
 
     def test_it_says_what_came_and_what_did_not(self):
-        self.assertIn("Slack: 4 chats, 10 messages, 1 files, 3 accounts", self.told)
+        self.assertIn("Slack: 4 chats, 10 messages, 1 file, 3 accounts", self.told)
         self.assertIn("files that are not in the archive: 1, such as lost.pdf", self.told)
         self.assertIn("stray/2017-07-14.json", self.told)
         self.assertIn("imported an archive of Slack", helper("audit"))
