@@ -1,9 +1,11 @@
 /* admin/form.c -- see form.h. */
 #include "admin/form.h"
 
+#include <inttypes.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "log/base/level.h"
 
@@ -314,6 +316,42 @@ int form_wait_leaders(struct cli_link *link, int (*failed)(const void *arg), con
     }
 }
 
+/* Whether the settings of this machine name the node as one of several. */
+static bool named_with_others(const struct env_address *node)
+{
+    struct cli named = {0};
+    bool among = false;
+    if (cli_find_nodes(&named) != 0 || named.guessed) return false;
+    for (unsigned i = 0; i < named.nodes_count; i++)
+        among |=
+            named.nodes[i].port == node->port && strcasecmp(named.nodes[i].host, node->host) == 0;
+    return among && named.nodes_count > 1;
+}
+
+/* Other commands need only one address of a cluster, so people give one here, too. Scripts that
+ * make a cluster of one without --alone go on working. */
+static int lone_check(const struct cli *cli)
+{
+    static const char HOW[] = "--nodes names every node of the cluster; --alone makes one of one";
+    const struct env_address *node = &cli->nodes[0];
+    char answer[16] = "";
+    if (named_with_others(node))
+        return cli_fail(EXIT_USAGE,
+                        "%s:%u is one of several nodes, says PARLEY_NODES or " CLI_FILE ": %s",
+                        node->host, node->port, HOW);
+    if (cli->json) return 0;
+    fprintf(stderr, "parley: one node alone keeps no copy: all is lost with its disk. ");
+    if (!isatty(STDIN_FILENO) || !isatty(STDERR_FILENO) || tcgetpgrp(STDIN_FILENO) != getpgrp()) {
+        fprintf(stderr, "`parley cluster add` brings others in.\n");
+        return 0;
+    }
+    fprintf(stderr, "Go on? [y/N] ");
+    if (fgets(answer, sizeof(answer), stdin) != NULL &&
+        strncasecmp(answer + strspn(answer, " "), "y", 1) == 0)
+        return 0;
+    return cli_fail(EXIT_USAGE, "no cluster was made: %s", HOW);
+}
+
 int command_init(struct cli *cli)
 {
     struct cli_link link;
@@ -323,7 +361,11 @@ int command_init(struct cli *cli)
     if (cli->nodes_count % 2 == 0)
         return cli_fail(EXIT_USAGE, "--nodes names %u nodes: a cluster has an odd number",
                         cli->nodes_count);
-    int rv = cli_open(cli, &link, false);
+    if (cli->nodes_count > 1 && cli->cluster.alone)
+        return cli_fail(EXIT_USAGE, "--alone is for one node, and --nodes names %u",
+                        cli->nodes_count);
+    int rv = cli->nodes_count == 1 && !cli->cluster.alone ? lone_check(cli) : 0;
+    if (rv == 0) rv = cli_open(cli, &link, false);
     if (rv != 0) return rv;
     rv = form_cluster(cli, &link, NULL, cluster);
     if (rv == 0) rv = form_wait_leaders(&link, NULL, NULL);
@@ -332,6 +374,6 @@ int command_init(struct cli *cli)
     if (cli->json)
         printf("{\"cluster\":\"%s\",\"nodes\":%u}\n", cluster, cli->nodes_count);
     else
-        printf("cluster %s of %u nodes\n", cluster, cli->nodes_count);
+        printf("cluster %s of %" PRIu64 " node%s\n", cluster, PLURAL(cli->nodes_count));
     return EXIT_FINE;
 }

@@ -211,7 +211,8 @@ static void tell(const struct setup *setup)
         printf("  ssh root@%s 'chown -R parley: %s && systemctl enable --now logd chatd'\n",
                machine, ETC);
     }
-    printf("Then once, on any of them:\n  parley cluster init --nodes %s\n", setup->nodes);
+    printf("Then once, on any of them:\n  parley cluster init --nodes %s%s\n", setup->nodes,
+           setup->count == 1 ? " --alone" : "");
     address(setup->machines[0].host, CHATD_PORT, page);
     printf("  parley invite --admin --url %s%s\n", host[0] == '\0' ? "http://" : "https://",
            host[0] == '\0' ? page : host);

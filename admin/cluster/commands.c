@@ -6,6 +6,14 @@ int cluster_set_at(void *cli, const char *value, const char **why)
     return option_address(value, &((struct cli *)cli)->cluster.at, why);
 }
 
+int cluster_set_alone(void *cli, const char *value, const char **why)
+{
+    (void)value;
+    (void)why;
+    ((struct cli *)cli)->cluster.alone = true;
+    return 0;
+}
+
 int cluster_set_plan(void *cli, const char *value, const char **why)
 {
     (void)value;

@@ -9,11 +9,13 @@ struct cli;
 
 struct cluster_options {
     struct env_address at; /* Port 0: not given. */
+    bool alone;            /* A cluster of one node is meant. */
     bool plan;             /* Tell what would be done, and do nothing. */
 };
 
 /* Option setters (arg is the struct cli). */
 int cluster_set_at(void *cli, const char *value, const char **why);
+int cluster_set_alone(void *cli, const char *value, const char **why);
 int cluster_set_plan(void *cli, const char *value, const char **why);
 int cluster_set_partitions(void *cli, const char *value, const char **why);
 

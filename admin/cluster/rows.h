@@ -10,6 +10,7 @@ static const struct option INIT[] = {
     {"nodes", "HOST:PORT,...", "client addresses of all its nodes, none of a cluster yet",
      cli_set_nodes},
     CLI_TLS_OPTIONS,
+    {"alone", NULL, "a cluster of one node is meant: nothing outlives its disk", cluster_set_alone},
     {"partitions", "N", "fixed for ever (16)", cluster_set_partitions},
     {"json", NULL, "print JSON, for programs", cli_set_json},
 };
@@ -44,7 +45,7 @@ static const struct option REPLACE[] = {
 
 #define CLUSTER_LOOK_COMMANDS                                                                      \
     {"status", "", 0, 0, command_status, "how the cluster is", OPTIONS_OF(NAMED)},                 \
-    {"top", "", 0, 0, command_top, "what each node does now, and what is slow",                    \
+    {"top", "", 0, 0, command_top, "what each node does now, what is slow, who sends most",        \
      OPTIONS_OF(NAMED)},                                                                           \
     {"upgrade-check", "", 0, 0, command_upgrade_check, "whether the next node may be stopped",     \
      OPTIONS_OF(NAMED)},                                                                           \
