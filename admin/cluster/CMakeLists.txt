@@ -6,6 +6,7 @@ target_sources(parley PRIVATE
   move.c
   replace.c
   resize.c
+  senders.c
   slow.c
   status.c
   top.c

@@ -1,9 +1,12 @@
-/* admin/cluster/top.c -- parley top: what each node does right now, and what is slow.
+/* admin/cluster/top.c -- parley top: what each node does right now, what is slow, and who sends
+ * most.
  *
  * All nodes are asked twice, WATCH_MS apart; admin/cluster/slow.h compares the answers. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <time.h>
 
+#include "admin/cluster/senders.h"
 #include "admin/cluster/slow.h"
 #include "admin/survey.h"
 #include "admin/table.h"
@@ -53,7 +56,42 @@ static void top_table(const struct survey *survey, const struct slow_node nodes[
     if (!slow) printf("nothing is slow in the log store\n");
 }
 
-static void top_json(const struct survey *survey, const struct slow_node nodes[])
+static void senders_table(const struct senders *senders)
+{
+    static const char *const HEADS[] = {"WHO SENDS MOST", "IN 2 S", "MOST OF IT IN"};
+    struct table table = {.columns = ARRAY_COUNT(HEADS)};
+    putchar('\n');
+    for (size_t i = 0; i < ARRAY_COUNT(HEADS) && senders->count > 0; i++)
+        table_put(&table, HEADS[i]);
+    for (unsigned i = 0; i < senders->count; i++) {
+        char *who = person_text(&senders->people[i]);
+        table_put(&table, who);
+        number_put(&table, senders->sent[i].count);
+        table_put(&table, senders->sent[i].chat);
+        free(who);
+    }
+    table_print(&table);
+    if (senders->err != 0)
+        printf("who sends most is not known for sure: %s\n", err_text(senders->err));
+    else if (senders->more)
+        printf("of a part of the chats: more changed than are read\n");
+    else if (senders->count == 0)
+        printf("nobody sent anything\n");
+}
+
+static json_t *senders_json(const struct senders *senders)
+{
+    json_t *rows = json_array();
+    for (unsigned i = 0; i < senders->count; i++)
+        json_array_append_new(
+            rows, json_pack("{s:s, s:s*, s:I, s:s}", "user", senders->people[i].id, "name",
+                            senders->people[i].name, "sent", (json_int_t)senders->sent[i].count,
+                            "c", senders->sent[i].chat));
+    return rows;
+}
+
+static void top_json(const struct survey *survey, const struct slow_node nodes[],
+                     const struct senders *senders)
 {
     json_t *rows = json_array();
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
@@ -69,15 +107,18 @@ static void top_json(const struct survey *survey, const struct slow_node nodes[]
                       "commit_p99_us", (json_int_t)node->commit_us, "disk_p99_us",
                       (json_int_t)node->sync_us, "slow", why));
     }
-    json_dumpf(rows, stdout, JSON_COMPACT);
+    json_t *all = json_pack("{s:o, s:o, s:b}", "nodes", rows, "senders", senders_json(senders),
+                            "senders_whole", senders->err == 0 && !senders->more);
+    json_dumpf(all, stdout, JSON_COMPACT);
     putchar('\n');
-    json_decref(rows);
+    json_decref(all);
 }
 
 int command_top(struct cli *cli)
 {
     struct survey before, after;
     struct slow_node nodes[NODES_MAX];
+    struct senders senders;
     int rv = survey_make(cli, &before);
     if (rv != 0) return rv;
     (void)nanosleep(&(struct timespec){.tv_sec = WATCH_MS / 1000}, NULL);
@@ -85,7 +126,14 @@ int command_top(struct cli *cli)
     if (rv == 0) {
         for (unsigned i = 0; i < cli->nodes_count; i++)
             nodes[i] = slow_measure(before.nodes[i].tree, after.nodes[i].tree);
-        (cli->json ? top_json : top_table)(&before, nodes);
+        senders_find(&before, WATCH_MS, &senders);
+        if (cli->json) {
+            top_json(&before, nodes, &senders);
+        } else {
+            top_table(&before, nodes);
+            senders_table(&senders);
+        }
+        people_free(senders.people, senders.count);
         survey_free(&after);
     }
     survey_free(&before);

@@ -1,0 +1,177 @@
+"""What holds for all commands of `parley`: its help names them, so a new one is tried, too."""
+import json
+import os
+import pty
+import re
+import subprocess
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+from rig import HERE, PORT, WORK, User, command, parley, until, zipped
+
+NOWHERE = f"127.0.0.1:{PORT + 8}"  # Nobody listens there.
+
+
+def run(*words, **how):
+    """The release build starts sooner: there are hundreds of these."""
+    how = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **how}
+    return subprocess.run([os.environ["RELEASE"], *map(str, words)], text=True, timeout=120,
+                          cwd=WORK, **how)
+
+
+def entries(usage):
+    """The left column of its lines."""
+    return re.findall(r"^  (\S.*?)  ", usage, re.M)
+
+
+COMMANDS = [re.match(r"[a-z-]+( [a-z]+(?= |$))?", left)[0].split()
+            for left in entries(run("help").stdout) if left != "version"]
+GROUPS = sorted({words[0] for words in COMMANDS if len(words) > 1})
+HELP = [(words, run(*words, "--help")) for words in [[], *COMMANDS, *([group] for group in GROUPS)]]
+
+
+class Every(unittest.TestCase):
+    def refused(self, done, code):
+        self.assertEqual((done.returncode, json.loads(done.stderr)["exit"]), (code, code), done)
+
+    def test_help_has_the_exit_codes_and_all_commands_of_a_group(self):
+        self.assertIn(["upgrade-check"], COMMANDS)
+        for words, done in HELP:
+            self.assertEqual((done.returncode, "\nexit codes: 0 " in done.stdout), (0, True), done)
+            for member in COMMANDS:
+                if member[:len(words)] == words:
+                    self.assertIn(" ".join(member), done.stdout)
+        for words in ([], ["user"], ["user", "erase"]):
+            self.assertEqual({run(*words, "-h").stdout, run("help", *words).stdout},
+                             {run(*words, "--help").stdout})
+
+    def test_an_option_takes_its_value_behind_an_equals_sign(self):
+        options = {left: words for words, done in HELP for left in entries(done.stdout)
+                   if left.startswith("--") and " " in left}
+        for left, words in options.items():
+            option = left.split()[0]
+            done = run(*words, f"{option}=1", "-h")
+            self.assertTrue(done.returncode == 0 or f"{option} 1: " in done.stderr, done)
+
+    def test_what_is_not_understood_is_told_in_json_on_wish(self):
+        for words, _ in HELP:
+            self.refused(run(*words, "--nonsense", "--json"), 2)
+        self.refused(run("status", "\udcff", "--json"), 2)  # No UTF-8.
+
+
+class OnACluster(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.alice = User("alice")
+        cls.chat = cls.alice.ask("chat.new", key="g", title="ours")["c"]
+
+    def table(self, new):
+        """Commands that end by themselves, and whether they change the cluster. new: a word that
+        was not used before."""
+        chat, url = self.chat, ["--url", "https://chat.example"]
+        hook = ["--chat", chat, *url]
+        archive = zipped(f"{new}.zip", {"users.json": [], "channels.json": []})
+        looking = [["status"], ["partitions"], ["keep", chat], ["user", "list"],
+                   ["user", "show", "alice"], ["bot", "list"], ["org", "people"], ["org", "notices"],
+                   ["org", "keep"], ["audit"], ["chat", "list"], ["chat", "tail", chat],
+                   ["chat", "export", chat, f"{new}-chat"], ["user", "export", "alice", f"{new}-user"],
+                   ["backup", f"{new}-backup"]]
+        changing = [["cluster", "upgrade"], ["keep", chat, "--forever"], ["invite", *url],
+                    ["user", "add", new, *url], ["user", "reset", new, *url],
+                    ["user", "role", new, "member"],
+                    ["user", "silence", new, "--hours", 1], ["user", "deactivate", new],
+                    ["user", "activate", new], ["user", "erase", new],
+                    ["bot", "add", f"{new}bot"], ["bot", "token", f"{new}bot"],
+                    ["bot", "remove", f"{new}bot"], ["hook", "add", f"{new}hook", *hook],
+                    ["command", "add", new, "--to", "https://bot.example", *hook],
+                    ["org", "people", "all"], ["org", "notices", "text"], ["org", "keep", "--forever"],
+                    ["import", archive], ["chat", "post", chat, "hello"]]
+        return [(words, False) for words in looking] + [(words, True) for words in changing]
+
+    def test_what_changes_a_cluster_says_which(self):
+        for words, changes in self.table("plain"):
+            done = run(*words, *HERE)
+            said = re.search(f"acts on cluster [0-9a-f]{{16}} of 127.0.0.1:{PORT + 1}\n", done.stderr)
+            self.assertEqual((done.returncode, bool(said)), (0, changes), done)
+
+    def test_programs_get_json_and_nothing_else(self):
+        for words, _ in self.table("json"):
+            done = run(*words, *HERE, "--json")
+            self.assertEqual((done.returncode, done.stderr), (0, ""), done)
+            several = words[:2] == ["chat", "tail"] or words == ["audit"]  # One in each line.
+            for text in done.stdout.splitlines() if several else [done.stdout]:
+                json.loads(text)
+
+    def test_output_that_does_not_arrive_is_a_failure(self):
+        with open("/dev/full", "w") as full:
+            for words, _ in self.table("full"):
+                done = run(*words, *HERE, "--json", stdout=full)
+                self.assertEqual((done.returncode, json.loads(done.stderr)["exit"]), (1, 1), done)
+        reader, writer = os.pipe()
+        os.close(reader)
+        for words, _ in self.table("pipe"):
+            self.assertEqual(run(*words, *HERE, stdout=writer).returncode, 1, words)
+        os.close(writer)
+
+    def test_where_no_node_answers_each_says_so(self):
+        table = self.table("nowhere")
+        with ThreadPoolExecutor(len(table)) as pool:
+            for done in pool.map(lambda row: run(*row[0], "--nodes", NOWHERE, "--json"), table):
+                self.assertEqual((done.returncode, json.loads(done.stderr)["exit"]), (3, 3), done)
+                self.assertIn(NOWHERE, done.stderr)
+
+    def test_a_text_may_begin_with_dashes(self):
+        texts = ["--- failed ---", "--force was used", "-1", "--\nsigned", "--json", "-h"]
+        for text in texts[:4]:
+            parley("chat", "post", self.chat, text)
+        self.assertIn("a text may follow `--`", parley("chat", "post", self.chat, "--jsno", code=2))
+        for text in texts[4:]:
+            self.assertEqual(run("chat", "post", *HERE, self.chat, "--", text).returncode, 0)
+        self.assertEqual([event["b"]["text"] for event in self.alice.events(self.chat)[-6:]], texts)
+
+    def test_top_tells_who_sends_most_and_where(self):
+        loud, quiet = User("loud"), User("quiet")
+        loud.do("me.set", name="A Loud One")
+        busy = loud.ask("chat.new", key="b", users=["quiet"])["c"]
+
+        def watched():
+            with subprocess.Popen(command("top", "--json"), stdout=subprocess.PIPE) as top:
+                while top.poll() is None:
+                    for who, chat in 4 * [(loud, busy)] + [(loud, "d/loud/quiet"), (quiet, busy)]:
+                        who.send(chat, "more")
+                told = json.load(top.stdout)
+            return told["senders_whole"] and len(told["senders"]) > 1 and told["senders"]
+
+        first, second = until(watched)
+        self.assertEqual((first["name"], first["c"], second["user"]), ("A Loud One", busy, "quiet"))
+        self.assertGreater(first["sent"], second["sent"])
+
+
+class LoneNode(unittest.TestCase):
+    """Its node has a cluster, so `init` that gets to it has nothing to do."""
+    NODE = f"127.0.0.1:{PORT + 1}"
+
+    def init(self, *words, **how):
+        return run("cluster", "init", "--nodes", self.NODE, *words, **how)
+
+    def test_scripts_make_one_and_are_warned(self):
+        done = self.init()
+        self.assertEqual((done.returncode, "keeps no copy" in done.stderr), (0, True))
+
+    def test_one_that_the_settings_name_with_others_must_be_asked_for(self):
+        named = {**os.environ, "PARLEY_NODES": f"{self.NODE},{NOWHERE},127.0.0.1:{PORT + 9}"}
+        done = self.init(env=named)
+        self.assertEqual((done.returncode, "is one of several" in done.stderr), (2, True))
+        self.assertEqual(self.init("--alone", env=named).returncode, 0)
+
+    def test_people_are_asked(self):
+        for answer, code in ((b"\n", 2), (b"no\n", 2), (b" Y\n", 0)):
+            pid, terminal = pty.fork()
+            if pid == 0:
+                os.execl(os.environ["PARLEY"], "parley", "cluster", "init", "--nodes", self.NODE)
+            os.write(terminal, answer)
+            self.assertEqual(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), code)
+            os.close(terminal)
+
+
+unittest.main()
