@@ -9,7 +9,12 @@ add_executable(parley-jepsen
   parley_jepsen.c
   run.c
   selftest.c
-  target.c)
+  target.c
+  year/people.c
+  year/site.c
+  year/steps.c
+  year/waits.c
+  year/year.c)
 target_link_libraries(parley-jepsen PRIVATE
   parley_load
   parley_rig)

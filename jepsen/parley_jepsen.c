@@ -4,6 +4,7 @@
  * Exit codes: 0 everything was checked and held, 12 a promise was broken, 11 the run proved too
  * little, 2 usage, 1 anything else. */
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
@@ -15,6 +16,7 @@
 #include "jepsen/rig/fault.h"
 #include "jepsen/run.h"
 #include "jepsen/selftest.h"
+#include "jepsen/year/year.h"
 #include "raft/program/commands.h"
 
 enum { SECRET_BYTES_MIN = 32, SECRET_BYTES_MAX = 1024 }; /* As chatd takes them. */
@@ -23,6 +25,7 @@ struct cli {
     const char *words[COMMAND_WORDS_MAX];
     struct run_config run;
     char secret[SECRET_BYTES_MAX];
+    char earlier[PATH_MAX]; /* Absolute; "": none. */
 };
 
 /* ---- options ---- */
@@ -130,6 +133,25 @@ static int set_orders(void *arg, const char *value, const char **why)
     return 0;
 }
 
+static int set_earlier(void *arg, const char *value, const char **why)
+{
+    static const char *const PROGRAMS[] = {"logd", "chatd", "parley"};
+    char *earlier = ((struct cli *)arg)->earlier, path[PATH_MAX + 16];
+    *why = "a folder with the programs logd, chatd and parley";
+    if (realpath(value, earlier) == NULL) return -1;
+    for (size_t i = 0; i < ARRAY_COUNT(PROGRAMS); i++) {
+        struct stat st;
+        snprintf(path, sizeof(path), "%s/%s", earlier, PROGRAMS[i]);
+        if (stat(path, &st) != 0 || !S_ISREG(st.st_mode)) return -1;
+    }
+    return 0;
+}
+
+#define PATIENCE_HELP                                                                          \
+    "for a machine that is busy otherwise: clients may take N times as long, and stand still " \
+    "more "                                                                                    \
+    "often (1)"
+
 static const struct option RUN[] = {
     {"workload", "W,...", "what clients do (all)", set_workloads},
     {"faults", "F,...", "what is done to the cluster; none: nothing (all)", set_faults},
@@ -140,10 +162,7 @@ static const struct option RUN[] = {
     {"out", "DIR", "where history, report and the nodes' logs go (jepsen-SEED)", set_out},
     {"rate", "R", "messages a second (600)", set_rate},
     {"floor", "R", "as many must be acknowledged a second, over the whole run", set_floor},
-    {"patience", "N",
-     "for a machine that is busy otherwise: clients may take N times as long, and stand still more "
-     "often (1)",
-     set_patience},
+    {"patience", "N", PATIENCE_HELP, set_patience},
     {"cluster", "HOST:PORT,...", "the nodes of a cluster that runs already; no faults",
      set_cluster},
     {"fronts", "HOST:PORT,...", "with --cluster: its front-ends", set_fronts},
@@ -152,6 +171,17 @@ static const struct option RUN[] = {
      "with --cluster: do what FILE tells; without it no fault is made there. Lines are "
      "NAME: COMMAND => COMMAND THAT UNDOES IT; \"(no majority)\" behind NAME: clients must wait",
      set_orders},
+};
+
+static const struct option YEAR[] = {
+    {"minutes", "M", "the steps are spread over this time, or follow each other at once (60)",
+     set_minutes},
+    {"earlier", "DIR", "begin with the programs of an earlier build in DIR, and upgrade",
+     set_earlier},
+    {"seed", "S", "of what clients do (a new one)", set_seed},
+    {"out", "DIR", "where history, report and the machines' folders go (jepsen-SEED)", set_out},
+    {"rate", "R", "messages a second (600)", set_rate},
+    {"patience", "N", PATIENCE_HELP, set_patience},
 };
 
 /* ---- commands ---- */
@@ -226,6 +256,15 @@ static int command_run(struct cli *cli)
     return rv != 0 ? rv : judge(cli->run.dir);
 }
 
+static int command_year(struct cli *cli)
+{
+    if (cli->run.seconds == 0) cli->run.seconds = 3600;
+    int rv = run_defaults(cli);
+    if (rv == 0) rv = take_dir(cli->run.dir);
+    if (rv == 0) rv = year_run(&cli->run, cli->earlier[0] == '\0' ? NULL : cli->earlier);
+    return rv != 0 ? rv : judge(cli->run.dir);
+}
+
 static int command_list(struct cli *cli)
 {
     (void)cli;
@@ -255,6 +294,8 @@ static const struct option SELFTEST[] = {
 
 static const struct command COMMANDS[] = {
     {"run", "", 0, 0, command_run, "drive a cluster through faults and judge it", OPTIONS_OF(RUN)},
+    {"year", "", 0, 0, command_year, "do an operator's year to a cluster under load, and judge it",
+     OPTIONS_OF(YEAR)},
     {"list", "", 0, 0, command_list, "what clients can do, and faults", NULL, 0},
     {"check", "HISTORY", 1, 1, command_check, "judge a history.edn", NULL, 0},
     {"selftest", "[MUTANT]", 0, 1, command_selftest, "plant bugs in the cluster: are they found?",

@@ -391,11 +391,11 @@ static void write_schedule(const struct run *run)
 }
 
 /* A fact about the run, or a limit that it is judged by. */
-static void tell_number(struct run *run, const char *key, uint64_t value)
+static void tell_number(struct history *history, const char *key, uint64_t value)
 {
     char text[32];
     snprintf(text, sizeof(text), "%llu", (unsigned long long)value);
-    history_about(run->history, key, text);
+    history_about(history, key, text);
 }
 
 /* Find or start the cluster. */
@@ -425,20 +425,26 @@ static int open_target(struct run *run)
     return err == ERR_INVAL ? EXIT_USAGE : EXIT_FAILED;
 }
 
-static int open_history(struct run *run)
+int run_history(const struct run_config *config, struct history **out)
 {
-    const struct run_config *config = run->config;
     char path[RUN_PATH_BYTES + 16];
     snprintf(path, sizeof(path), "%s/history.edn", config->dir);
-    int err = history_create(path, &run->history);
+    int err = history_create(path, out);
     if (err != 0) return fail("%s: %s", path, err_text(err));
-    history_about(run->history, "command", config->command);
-    history_about(run->history, "version", PARLEY_VERSION);
-    tell_number(run, "seed", config->seed);
-    tell_number(run, "limit rate", config->floor);
-    tell_number(run, "limit patience", config->patience);
-    if (config->orders == NULL) /* Some come while the cluster still recovers from others. */
-        tell_number(run, "limit faults", run->target.faults_count / 2);
+    history_about(*out, "command", config->command);
+    history_about(*out, "version", PARLEY_VERSION);
+    tell_number(*out, "seed", config->seed);
+    tell_number(*out, "limit rate", config->floor);
+    tell_number(*out, "limit patience", config->patience);
+    return 0;
+}
+
+static int open_history(struct run *run)
+{
+    int rv = run_history(run->config, &run->history);
+    if (rv != 0) return rv;
+    if (run->config->orders == NULL) /* Some come while the cluster still recovers from others. */
+        tell_number(run->history, "limit faults", run->target.faults_count / 2);
     write_schedule(run);
     return 0;
 }

@@ -30,4 +30,8 @@ struct run_config {
  * began. Otherwise an exit code, after a message. */
 int run(const struct run_config *config);
 
+/* Begin config->dir/history.edn with what is known of the run; the caller closes *out. 0, or an
+ * exit code after a message. */
+int run_history(const struct run_config *config, struct history **out);
+
 #endif /* JEPSEN_RUN_H_ */

@@ -20,8 +20,8 @@ enum {
 /* Those that processes must die for, disks lose power, front-ends take part. The simulator finds
  * the others sooner. */
 static const struct row {
-    const char *mutant, *workloads, *faults, *minutes;
-    uint32_t checks; /* Any of them. */
+    const char *mutant, *workloads, *faults, *minutes; /* Without workloads: a year. */
+    uint32_t checks;                                   /* Any of them. */
 } ROWS[] = {
     {"sync_skipped", "send", "power", "0.5", BY(KEPT) | BY(WORKS)},
     {"sync_error_ignored", "send", "eio,power", "0.5", BY(KEPT) | BY(WORKS)},
@@ -34,6 +34,7 @@ static const struct row {
     {"resume_skips", "follow", "kill", "0.3", BY(FOLLOW)},
     {"slow_skipped", "follow", "front", "0.5", BY(FOLLOW)},
     {"removed_follows", "member", "front", "0.2", BY(MEMBER)},
+    {"backup_behind", NULL, NULL, "0.1", BY(KEPT)},
 };
 
 struct judgement {
@@ -71,11 +72,14 @@ static bool caught(struct keeper *keeper, const struct row *row, const char *dir
     snprintf(log, sizeof(log), "%s.txt", out);
     snprintf(plant, sizeof(plant), "PARLEY_MUTANT=%s", row->mutant);
     snprintf(number, sizeof(number), "%llu", (unsigned long long)seed);
-    const char *const argv[] = {program,     "run",       "--workload", row->workloads, "--faults",
-                                row->faults, "--minutes", row->minutes, "--seed",       number,
-                                "--out",     out,         NULL};
+    const char *const run[] = {program,     "run",       "--workload", row->workloads, "--faults",
+                               row->faults, "--minutes", row->minutes, "--seed",       number,
+                               "--out",     out,         NULL};
+    const char *const year[] = {program, "year",      "--rate",     "60",     "--patience",
+                                "3",     "--minutes", row->minutes, "--seed", number,
+                                "--out", out,         NULL};
     const char *const envs[] = {plant, NULL};
-    struct proc_start start = {.argv = (char *const *)argv,
+    struct proc_start start = {.argv = (char *const *)(row->workloads == NULL ? year : run),
                                .envs = (char *const *)envs,
                                .log = log,
                                .net_fd = -1,

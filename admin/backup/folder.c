@@ -6,6 +6,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "log/base/mutant.h"
+
 enum { SECRET_BYTES_MAX = 64 * 1024, TELL_MS = 2000 };
 
 int folder_fail(const char *path, int err)
@@ -52,6 +54,7 @@ int folder_backup(const struct cli *cli, struct env *env, const struct backup_fo
     unsigned count;
     int err = backup_lists(env, folder->path, &numbers, &count), rv = -1;
     if (err != 0) return folder_fail(folder->path, err);
+    if (MUTANT(backup_behind) && count > 1) count--;
     while (count-- > 0 && rv < 0) {
         backup_list_path(path, folder->path, numbers[count]);
         err = backup_load(env, folder->path, &folder->key, numbers[count], out);

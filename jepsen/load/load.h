@@ -51,6 +51,10 @@ struct load {
     struct load_counts counts;
     unsigned devices_open; /* Connections and timers that still run. */
     uint32_t writers;      /* Numbers given out by load_writer. */
+    /* Told of each message of a sender that is acknowledged, and when it was first said. May be
+     * NULL. */
+    void (*acknowledged)(void *arg, name_t log, int64_t said_ns);
+    void *acknowledged_arg;
 };
 
 /* All of config that is not borrowed is copied. The caller destroys, after every device closed. */

@@ -41,6 +41,7 @@ struct attempt {
 struct message {
     unsigned attempts_count, held_count;
     bool decided, voided;
+    int64_t said_ns;                /* Before its first attempt. */
     uint64_t if_head;               /* Only if the chat is so long; or UNSAID. */
     struct attempt *held[HELD_MAX]; /* Without an answer; theirs is told by a void. */
 };
@@ -146,6 +147,9 @@ static void attempt_ok(struct attempt *attempt, json_t *ok)
     load_op_done(sender->load, &attempt->op, OP_OK, WHY_NONE);
     if (attempt->kind != ATTEMPT_SEND || !is_open(sender, attempt->n)) return;
     counts->sends_ok++;
+    if (sender->load->acknowledged != NULL)
+        sender->load->acknowledged(sender->load->acknowledged_arg, sender->log,
+                                   message_of(sender, attempt->n)->said_ns);
     sender->stored[attempt->n % AGAIN_N_MAX] = attempt->n;
     message_decided(sender, attempt->n);
     if (attempt->op.send.seq != 0) compare_next(sender, attempt->op.send.seq);
@@ -327,7 +331,8 @@ static void pump(struct sender *sender)
     while (sender->owed > 0 && !sender->stopped && sender->outstanding + 2 < SENDER_WINDOW &&
            sender->last_n - sender->done_n < SENDER_WINDOW) {
         sender->owed--;
-        *message_of(sender, ++sender->last_n) = (struct message){.if_head = sender->if_head};
+        *message_of(sender, ++sender->last_n) =
+            (struct message){.said_ns = load_now_ns(sender->load), .if_head = sender->if_head};
         sender->if_head = UNSAID;
         if (!say_next(sender)) return;
         say_tricks(sender);

@@ -4,12 +4,14 @@
  * a failure between fork and exec through a pipe that closes by itself when the program runs. */
 #include "jepsen/rig/proc.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/pidfd.h>
 #include <sys/prctl.h>
@@ -157,6 +159,22 @@ bool proc_ended(const struct proc *proc, int ms)
         got = poll(&poll_fd, 1, ms);
     while (got < 0 && errno == EINTR);
     return got > 0;
+}
+
+bool proc_listens(const struct proc *proc, struct env_address address)
+{
+    char path[64], line[256], wanted[64];
+    struct in_addr host;
+    bool found = false;
+    CHECK(inet_pton(AF_INET, address.host, &host) == 1);
+    snprintf(wanted, sizeof(wanted), " %08X:%04X 00000000:0000 0A ", host.s_addr, address.port);
+    snprintf(path, sizeof(path), "/proc/%ld/net/tcp", (long)proc->pid);
+    FILE *file = fopen(path, "re");
+    if (file == NULL) return false;
+    while (!found && fgets(line, sizeof(line), file) != NULL)
+        found = strstr(line, wanted) != NULL;
+    fclose(file);
+    return found;
 }
 
 void proc_reap(struct proc *proc, int *status)

@@ -9,7 +9,7 @@
 
 #include <sys/types.h>
 
-#include "log/base/base.h"
+#include "log/env/env.h"
 
 struct keeper; /* Opaque. Made by keeper_create, freed by keeper_destroy. */
 
@@ -35,6 +35,8 @@ struct proc {
 MUST_CHECK int proc_start(struct keeper *keeper, const struct proc_start *start, struct proc *out);
 /* It ended, now or within ms (-1: wait for ever). */
 bool proc_ended(const struct proc *proc, int ms);
+/* Something listens at this IPv4 address in its network. */
+bool proc_listens(const struct proc *proc, struct env_address address);
 /* Of one that ended: *status is as waitpid gives it, and proc is none afterwards. */
 void proc_reap(struct proc *proc, int *status);
 void proc_signal(const struct proc *proc, int signal); /* To one that ended: does nothing. */

@@ -97,8 +97,6 @@ MUST_CHECK int rig_take_back(struct rig *rig, unsigned who, char why[RIG_WHY_BYT
 /* The process ended, now or within ms. False: it runs, or did not run to begin with. */
 bool rig_ends(struct rig *rig, unsigned who, int ms);
 
-/* The process listens where its clients come. pid: of a process that is not reaped. */
-bool rig_listens(const struct rig *rig, unsigned who, pid_t pid);
 /* The last line that is not empty, for why something failed. */
 void rig_last_line(const char *path, char out[RIG_WHY_BYTES / 2]);
 

@@ -21,23 +21,6 @@ enum {
     TROUBLES_MAX = 100, /* More lines of one log say nothing new. */
 };
 
-bool rig_listens(const struct rig *rig, unsigned who, pid_t pid)
-{
-    char path[64], line[256], wanted[64];
-    struct env_address address = rig_port(rig, who, RIG_PORT_CLIENT);
-    struct in_addr host;
-    bool found = false;
-    CHECK(inet_pton(AF_INET, address.host, &host) == 1);
-    snprintf(wanted, sizeof(wanted), " %08X:%04X 00000000:0000 0A ", host.s_addr, address.port);
-    snprintf(path, sizeof(path), "/proc/%ld/net/tcp", (long)pid);
-    FILE *file = fopen(path, "re");
-    if (file == NULL) return false;
-    while (!found && fgets(line, sizeof(line), file) != NULL)
-        found = strstr(line, wanted) != NULL;
-    fclose(file);
-    return found;
-}
-
 void rig_last_line(const char *path, char out[RIG_WHY_BYTES / 2])
 {
     char line[RIG_WHY_BYTES / 2];

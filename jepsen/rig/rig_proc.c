@@ -170,7 +170,7 @@ static int listen_wait(struct rig *rig, unsigned who, char why[RIG_WHY_BYTES])
 {
     struct rig_proc *p = &rig->procs[who];
     for (int waited_ms = 0; waited_ms < UP_MS; waited_ms += POLL_MS) {
-        if (rig_listens(rig, who, p->proc.pid)) {
+        if (proc_listens(&p->proc, rig_port(rig, who, RIG_PORT_CLIENT))) {
             rig_mark(rig, (procs_t)1 << who, RIG_ILL_STARTING, false);
             return 0;
         }

@@ -43,9 +43,11 @@
     X(copy_believed, "a node is believed to be who it says, whatever its address")          \
     X(folder_unchecked, "a node starts with the folder of another one")
 
-/* Of front-ends, which the simulator has none of: `parley-jepsen selftest` plants them. */
+/* Of front-ends and `parley`, which the simulator has none of: `parley-jepsen selftest` plants
+ * them. */
 #define MUTANTS_OF_FRONTS(X)                                                      \
     X(slow_skipped, "who reads slowly misses what does not fit, and is not told") \
+    X(backup_behind, "the newest backup in a folder is passed over")              \
     X(removed_follows, "who is removed from a chat follows it still")
 
 #ifdef PARLEY_MUTANTS

@@ -59,6 +59,8 @@ add_test(NAME race_test
 # ctest begins with tests on which others depend: later there are never two free places for the first.
 set_tests_properties(race_test PROPERTIES
   TIMEOUT 600 COST 50 RESOURCE_LOCK cluster_of_six DEPENDS harness_test)
+add_test(NAME year_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/year_test)
+set_tests_properties(year_test PROPERTIES TIMEOUT 900 COST 50)
 add_test(NAME usage_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/usage_test
     $<TARGET_FILE:parley-jepsen> $<TARGET_FILE:parley-sim>)

@@ -1,0 +1,48 @@
+/* jepsen/year/people.c -- see people.h. One message after the other, each sent until it is
+ * acknowledged. */
+#include "jepsen/year/people.h"
+
+#include "jepsen/load/device.h"
+
+enum { SAY_S = 30 };
+
+struct person {
+    struct device *device;
+    struct ask ask;
+    const char *user, *chat;
+    unsigned count, said_count;
+    bool asking;
+};
+
+static void say_done(struct ask *ask, json_t *ok, json_t *err)
+{
+    struct person *person = CONTAINER_OF(ask, struct person, ask);
+    (void)err;
+    person->asking = false;
+    person->said_count += ok != NULL;
+}
+
+static bool has_said(void *arg)
+{
+    struct person *person = arg;
+    unsigned n = person->said_count + 1;
+    if (person->said_count == person->count) return true;
+    if (!person->asking)
+        person->asking =
+            device_ask(person->device, &person->ask, "send",
+                       "\"c\":\"%s\",\"n\":%u,\"k\":\"msg\",\"b\":{\"text\":\"%s says %u.\"}",
+                       person->chat, n, person->user, n);
+    return false;
+}
+
+void person_says(struct site *site, struct load *load, const char *user, const char *chat,
+                 unsigned count)
+{
+    static const struct device_handlers HANDLERS = {0};
+    struct person person = {.ask.done = say_done, .user = user, .chat = chat, .count = count};
+    if (site_failed(site)) return;
+    person.device = device_open(load, user, "phone", &HANDLERS, NULL);
+    if (!site_wait(site, has_said, &person, SAY_S))
+        site_fail(site, "%s cannot write in %s", user, chat);
+    device_close(person.device);
+}

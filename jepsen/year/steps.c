@@ -1,0 +1,396 @@
+/* jepsen/year/steps.c -- see steps.h. Each does what admin/DEPLOY.md, GROW.md or DATA.md says, and
+ * looks whether it came out as they say. No command is run twice unless a page tells to. */
+#include "jepsen/year/steps.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "jepsen/year/people.h"
+
+enum {
+    EXIT_REMOVED = 2, /* Of a logd whose node was removed. */
+    LIST_BYTES = SITE_MACHINES * 80,
+    UNTIL_S = 120, /* For what comes by itself, such as leaderships that move back. */
+};
+
+#define ERASED_CHAT "d/yan/zoe"
+#define SHORT_CHAT "d/xia/yan" /* Of 40 messages it keeps the last few. */
+
+/* ---- what several steps do ---- */
+
+/* Repeat a command until it succeeds. */
+static void until(struct site *site, const char *command)
+{
+    site_do(site,
+            "until said=$(%s 2>&1); do ((SECONDS < %d * PATIENCE)) || { echo \"$said\"; exit 1; }; "
+            "sleep 0.2; "
+            "done",
+            command, UNTIL_S);
+}
+
+/* Around a command that the pages tell to run again when it gave up waiting: on a busy machine. */
+#define AGAIN_IF_BUSY(command) \
+    "until " command "; do code=$?; ((code == 10 && --PATIENCE > 0)) || exit $code; done"
+
+/* Client addresses of the machines whose logd runs, with commas between. */
+static const char *nodes_list(const struct site *site, char out[LIST_BYTES])
+{
+    size_t len = 0;
+    out[0] = '\0';
+    for (unsigned machine = 1; machine <= SITE_MACHINES; machine++) {
+        struct env_address at = site_address(site, machine, LOGD);
+        if (site_runs(site, machine, LOGD))
+            len += (size_t)snprintf(out + len, LIST_BYTES - len, "%s%s:%u", len == 0 ? "" : ",",
+                                    at.host, at.port);
+    }
+    return out;
+}
+
+/* Bring `nodes` up to date in all settings. */
+static void nodes_note(struct site *site)
+{
+    char list[LIST_BYTES];
+    site_do(site, "sed -i 's/^nodes = .*/nodes = %s/' machine-*/*.ini", nodes_list(site, list));
+}
+
+static void start_each(struct site *site, unsigned first, unsigned last, enum daemon daemon)
+{
+    for (unsigned machine = first; machine <= last; machine++)
+        site_start(site, machine, daemon);
+}
+
+static void fronts_stop(struct site *site)
+{
+    for (unsigned machine = 1; machine <= STEP_FRONTS; machine++)
+        site_stop(site, machine, CHATD, SIGTERM);
+}
+
+void step_fronts(const struct site *site, struct env_address fronts[STEP_FRONTS])
+{
+    for (unsigned i = 0; i < STEP_FRONTS; i++)
+        fronts[i] = site_address(site, i + 1, CHATD);
+}
+
+/* As its packages do, once `upgrade-check` allows it. */
+static void restart(struct site *site, unsigned machine)
+{
+    until(site, "parley upgrade-check");
+    for (enum daemon daemon = 0; daemon < DAEMONS; daemon++) {
+        site_stop(site, machine, daemon, SIGTERM);
+        site_start(site, machine, daemon);
+    }
+}
+
+/* ---- the first day ---- */
+
+/* Machines 1 to 3 get what `parley setup` writes, with their own folder for the system's ones, and
+ * their own address for those that machines on loopback would share. */
+static void set_up(struct site *site)
+{
+    site_do(site, "parley setup %s %s %s", site_host(site, 1), site_host(site, 2),
+            site_host(site, 3));
+    for (unsigned machine = 1; machine <= STEP_FRONTS; machine++)
+        site_do(site,
+                "m=machine-%u; cp -r parley-setup/%u $m; "
+                "sed -i -E \"/^(web|index)/d; s,/etc/parley,$m,; s,/var/lib/parley,$m/data,; "
+                "/^(listen|ops)/s/= .*:/= %s:/\" $m/*.ini; "
+                "printf '%%s\\n' 'key = HS256::secret' \"index = $PWD/$m/search\" >>$m/chatd.ini",
+                machine, machine, site_host(site, machine));
+}
+
+void step_install(const struct scene *scene)
+{
+    struct site *site = scene->site;
+    char list[LIST_BYTES];
+    site_do(site,
+            "for file in secret backup.key; do head -c 32 /dev/urandom | base64 >$file; done");
+    set_up(site);
+    if (scene->earlier) { /* It may know neither certificates nor search. */
+        site_do(site, "sed -i -E 's/^(cluster-|index)/# &/' machine-*/*.ini");
+        for (unsigned machine = 1; machine <= STEP_FRONTS; machine++)
+            site_install(site, machine, BUILD_EARLIER);
+    }
+    start_each(site, 1, 3, LOGD);
+    site_do(site, "%sparley cluster init --nodes %s", scene->earlier ? "\"$EARLIER\"/" : "",
+            nodes_list(site, list));
+    start_each(site, 1, STEP_FRONTS, CHATD);
+}
+
+static void people_come(const struct scene *scene)
+{
+    person_says(scene->site, scene->load, "zoe", ERASED_CHAT, 3);
+    person_says(scene->site, scene->load, "yan", ERASED_CHAT, 3);
+    person_says(scene->site, scene->load, "xia", SHORT_CHAT, 40);
+}
+
+/* ---- a newer build, and certificates ---- */
+
+static void build_change(struct site *site, unsigned first, unsigned last, enum build build)
+{
+    for (unsigned machine = first; machine <= last; machine++) {
+        site_install(site, machine, build);
+        restart(site, machine);
+    }
+}
+
+static void upgrade_two(const struct scene *scene)
+{
+    build_change(scene->site, 1, 2, BUILD_THIS);
+}
+
+static void roll_back(const struct scene *scene)
+{
+    build_change(scene->site, 1, 2, BUILD_EARLIER);
+}
+
+static void upgrade_all(const struct scene *scene)
+{
+    build_change(scene->site, 1, 3, BUILD_THIS);
+    until(scene->site, "parley status");
+    site_do(scene->site, AGAIN_IF_BUSY("parley cluster upgrade"));
+}
+
+static void encrypt_all(const struct scene *scene)
+{
+    struct site *site = scene->site;
+    site_do(site, "sed -i -e 's/^# //' -e '$a cluster-tls = accept' machine-*/*.ini");
+    build_change(site, 1, 3, BUILD_THIS);
+    site_do(site, "sed -i '/^cluster-tls/d' machine-*/*.ini");
+    build_change(site, 1, 3, BUILD_THIS);
+}
+
+static void node_certify(struct site *site, unsigned machine)
+{
+    site_do(site,
+            "n=%u; parley cert new node$n --role node --node $n --dir parley-setup; "
+            "mv parley-setup/node$n.pem machine-$n",
+            machine);
+}
+
+static void certificates_renew(const struct scene *scene)
+{
+    char command[128];
+    for (unsigned machine = 1; machine <= 3; machine++) {
+        node_certify(scene->site, machine);
+        site_reload(scene->site, machine, LOGD);
+        snprintf(command, sizeof(command), "grep 'read again' machine-%u/logd.log", machine);
+        until(scene->site, command);
+    }
+}
+
+static void restart_one(const struct scene *scene)
+{
+    restart(scene->site, 1);
+}
+
+/* ---- more machines, and fewer ---- */
+
+static void nodes_add(struct site *site, unsigned one, unsigned other)
+{
+    struct env_address a = site_address(site, one, LOGD), b = site_address(site, other, LOGD);
+    until(site, "parley status");
+    site_start(site, one, LOGD);
+    site_start(site, other, LOGD);
+    site_do(site, AGAIN_IF_BUSY("parley cluster add %s:%u %s:%u"), a.host, a.port, b.host, b.port);
+    nodes_note(site);
+}
+
+static void nodes_remove(struct site *site, unsigned one, unsigned other)
+{
+    until(site, "parley status");
+    site_do(site, AGAIN_IF_BUSY("parley cluster remove %u %u"), one, other);
+    site_ends(site, one, LOGD, EXIT_REMOVED);
+    site_ends(site, other, LOGD, EXIT_REMOVED);
+    site_do(site, "rm -r machine-%u/data machine-%u/data", one, other);
+    nodes_note(site);
+}
+
+static void three_to_one(const struct scene *scene)
+{
+    nodes_remove(scene->site, 1, 2);
+}
+
+static void one_to_three(const struct scene *scene)
+{
+    nodes_add(scene->site, 1, 2);
+}
+
+static void three_to_five(const struct scene *scene)
+{
+    struct site *site = scene->site;
+    for (unsigned machine = 4; machine <= 5; machine++) {
+        site_do(site,
+                "n=%u; mkdir machine-$n; cp machine-1/ca.pem machine-$n; "
+                "sed -E \"s/(node = |node|machine-)1/\\1$n/g; s/= %s:/= %s:/\" machine-1/logd.ini "
+                ">machine-$n/logd.ini",
+                machine, site_host(site, 1), site_host(site, machine));
+        node_certify(site, machine);
+    }
+    nodes_add(site, 4, 5);
+}
+
+static void five_to_three(const struct scene *scene)
+{
+    nodes_remove(scene->site, 4, 5);
+}
+
+/* ---- other addresses, and a lost disk ---- */
+
+static void machines_move(const struct scene *scene, unsigned first, unsigned last)
+{
+    struct site *site = scene->site;
+    char before[80], list[LIST_BYTES];
+    for (unsigned machine = first; machine <= last; machine++) {
+        snprintf(before, sizeof(before), "%s", site_host(site, machine));
+        site_move(site, machine);
+        site_do(site, "sed -i -E 's/([ ,])%s:/\\1%s:/' machine-*/*.ini", before,
+                site_host(site, machine));
+    }
+    start_each(site, first, last, LOGD);
+    start_each(site, first, last, CHATD);
+    step_fronts(site, scene->load->fronts);
+    site_do(site, AGAIN_IF_BUSY("parley cluster move --nodes %s"), nodes_list(site, list));
+}
+
+static void move_one(const struct scene *scene)
+{
+    until(scene->site, "parley status");
+    machines_move(scene, 2, 2);
+}
+
+static void move_all(const struct scene *scene)
+{
+    fronts_stop(scene->site);
+    machines_move(scene, 1, 3);
+}
+
+/* Of the one node that has had its folder since the first day. */
+static void disk_lost(const struct scene *scene)
+{
+    struct site *site = scene->site;
+    until(site, "parley status");
+    site_stop(site, 3, LOGD, SIGKILL);
+    site_do(site, "rm -r machine-3/data");
+    site_start(site, 3, LOGD);
+    site_do(site, AGAIN_IF_BUSY("parley cluster replace 3"));
+}
+
+/* ---- people's data ---- */
+
+static void top(const struct scene *scene)
+{
+    site_do(scene->site,
+            "parley top | tee top.txt; awk '$1 + 0 > 0 { writes += $2 } END { exit writes == 0 }' "
+            "top.txt");
+}
+
+static void export_chat(const struct scene *scene)
+{
+    struct site *site = scene->site;
+    uint64_t before = waits_count(scene->waits, 0);
+    site_do(site, "parley chat export %s export", room_chat(scene->rooms, 0));
+    const char *said = site_do(site, "grep -c '\"k\":\"msg\"' export/chat-1/events.jsonl");
+    if (strtoull(said, NULL, 10) < before)
+        site_fail(site, "the export lacks some of %llu messages that were acknowledged before it",
+                  (unsigned long long)before);
+}
+
+static void erased_look(struct site *site)
+{
+    site_do(site, "parley chat tail " ERASED_CHAT);
+    site_said(site, "yan says 1.");
+    site_said_not(site, "zoe says");
+}
+
+static void person_erase(const struct scene *scene)
+{
+    struct site *site = scene->site;
+    site_do(site, "parley user export zoe zoe-data; cat zoe-data/chat-*/events.jsonl");
+    site_said(site, "zoe says 3.");
+    site_said_not(site, "yan says");
+    site_do(site, "parley user erase zoe");
+    erased_look(site);
+}
+
+static void kept_look(struct site *site)
+{
+    site_do(site, "parley chat tail " SHORT_CHAT " --limit 100");
+    site_said(site, "xia says 40.");
+    site_said_not(site, "xia says 1.");
+}
+
+/* The rule for all must take nothing from the rooms, which are read in the end. */
+static void retention(const struct scene *scene)
+{
+    struct site *site = scene->site;
+    site_do(site, "parley org keep --days 365; parley keep " SHORT_CHAT " --bytes 1000");
+    until(site, "parley keep " SHORT_CHAT " | grep -v 'records 1 to'");
+    kept_look(site);
+}
+
+/* ---- backups ---- */
+
+static void backup(const struct scene *scene)
+{
+    site_do(scene->site, "parley backup backups --key backup.key");
+    site_do(scene->site, "parley backup verify backups --key backup.key");
+}
+
+/* The front-ends stop before the last backup, so the backups have all that was ever acknowledged.
+ * Then nothing else is left of the old machines. */
+static void restore(const struct scene *scene)
+{
+    struct site *site = scene->site;
+    char list[LIST_BYTES];
+    fronts_stop(site);
+    backup(scene);
+    for (unsigned machine = 1; machine <= 3; machine++) {
+        site_stop(site, machine, LOGD, SIGKILL);
+        site_move(site, machine);
+    }
+    site_do(site, "rm -r machine-[123]/data; mkdir lost; mv machine-* parley-setup lost");
+    set_up(site);
+    start_each(site, 1, 3, LOGD);
+    site_do(site, "parley restore backups --key backup.key --nodes %s", nodes_list(site, list));
+    start_each(site, 1, STEP_FRONTS, CHATD);
+    step_fronts(site, scene->load->fronts);
+    erased_look(site);
+    kept_look(site);
+}
+
+static void audit(const struct scene *scene)
+{
+    static const char *const ACTS[] = {"cluster.add", "cluster.remove", "cluster.move",
+                                       "cluster.replace", "user.erase"};
+    until(scene->site, "parley status");
+    site_do(scene->site, "parley audit --json");
+    for (size_t i = 0; i < ARRAY_COUNT(ACTS); i++)
+        site_said(scene->site, ACTS[i]);
+}
+
+const struct step STEPS[] = {
+    {"people come", people_come, 0},
+    {"upgrade two of three", upgrade_two, STEP_EARLIER},
+    {"roll them back", roll_back, STEP_EARLIER},
+    {"upgrade all", upgrade_all, STEP_EARLIER},
+    {"encrypt, in two rounds", encrypt_all, STEP_EARLIER},
+    {"renew certificates", certificates_renew, 0},
+    {"restart a machine", restart_one, 0},
+    {"back up everything", backup, 0},
+    {"3 nodes to 1", three_to_one, 0},
+    {"1 node to 3", one_to_three, 0},
+    {"3 nodes to 5", three_to_five, 0},
+    {"top", top, 0},
+    {"back up what changed", backup, 0},
+    {"5 nodes to 3", five_to_three, 0},
+    {"export a chat", export_chat, 0},
+    {"erase a person", person_erase, 0},
+    {"retention", retention, 0},
+    {"a new address for one", move_one, 0},
+    {"replace a lost disk", disk_lost, 0},
+    {"new addresses for all", move_all, STEP_OUTAGE},
+    {"restore on new machines", restore, STEP_OUTAGE | STEP_ANEW},
+    {"read the audit", audit, 0},
+};
+const size_t STEPS_COUNT = ARRAY_COUNT(STEPS);

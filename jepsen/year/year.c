@@ -1,0 +1,327 @@
+/* jepsen/year/year.c -- see year.h.
+ *
+ * One thread: the operator's steps are plain calls, and the clients get on whenever those wait. To
+ * the history each step is a fault, so the report shows it above throughput and latency. */
+#include "jepsen/year/year.h"
+
+#include <signal.h>
+#include <stdio.h>
+
+#include "jepsen/load/watch.h"
+#include "jepsen/year/steps.h"
+#include "raft/program/commands.h"
+#include "raft/tls/tls.h"
+
+enum {
+    SERVED_S = 30, /* After a step; the checkers ask for less. */
+    CLOSE_S = 20,
+    FAILED_S = 10,  /* For each part of the end, after a failure: the cluster may be gone. */
+    ASKED_MS = 100, /* Ctrl-C is heard so soon between steps. */
+};
+
+/* Those that need nothing but front-ends, and keep nothing that a restore makes void. */
+static const struct workload *const CHOSEN[] = {&WORKLOAD_HIST, &WORKLOAD_FOLLOW, &WORKLOAD_MARK,
+                                                &WORKLOAD_MEMBER, &WORKLOAD_SETTINGS};
+
+struct year {
+    const struct run_config *config;
+    struct scene scene;
+    struct history *history;
+    void *works[ARRAY_COUNT(CHOSEN)];
+    const char *doing; /* For a failure. */
+    int64_t served_ns; /* What is said after it must be acknowledged. */
+    bool asked_to_end;
+    /* What the nodes say of their replicas. */
+    struct tls_keys *keys;
+    struct tls *tls;
+    struct watch *watch; /* NULL, as load->client is: nobody is asked. */
+    bool client_closed;
+};
+
+static void failed(void *arg, const char *why)
+{
+    struct year *year = arg;
+    fflush(stdout);
+    fprintf(stderr, "parley-jepsen: %s: %s\n", year->doing, why);
+    if (year->scene.waits != NULL) load_trouble(year->scene.load, "%s: %s", year->doing, why);
+}
+
+static void asked_to_end(void *arg)
+{
+    ((struct year *)arg)->asked_to_end = true;
+    puts("asked to end: no other step is begun, and what happened is judged");
+}
+
+/* ---- the nodes are watched ---- */
+
+static void client_gone(void *arg)
+{
+    ((struct year *)arg)->client_closed = true;
+}
+
+static bool is_client_gone(void *arg)
+{
+    return ((struct year *)arg)->client_closed;
+}
+
+static void watch_end(struct year *year)
+{
+    if (year->watch == NULL) return;
+    watch_close(year->watch);
+    year->watch = NULL;
+    year->client_closed = false;
+    client_destroy(year->scene.load->client, client_gone, year);
+    year->scene.load->client = NULL;
+    CHECK(site_wait(year->scene.site, is_client_gone, year, CLOSE_S));
+}
+
+/* Those that run now, where they are now. */
+static void watch_begin(struct year *year)
+{
+    static const char *const ALL[SITE_MACHINES] = {"n1", "n2", "n3", "n4", "n5"};
+    struct site *site = year->scene.site;
+    struct env_address nodes[SITE_MACHINES];
+    const char *names[SITE_MACHINES];
+    unsigned count = 0;
+    for (unsigned machine = 1; machine <= SITE_MACHINES; machine++) {
+        if (!site_runs(site, machine, LOGD)) continue;
+        nodes[count] = site_address(site, machine, LOGD);
+        names[count++] = ALL[machine - 1];
+    }
+    struct client_config config = {nodes, count};
+    CHECK(client_create(tls_env(year->tls, site_loop(site)), &config, &year->scene.load->client) ==
+          0);
+    year->watch = watch_open(year->scene.load, names, count);
+}
+
+/* With the operator's certificate, where a node takes one. */
+static void watch_prepare(struct year *year)
+{
+    static const struct tls_settings OPERATOR = {"machine-1/operator.pem", "machine-1/ca.pem",
+                                                 TLS_ACCEPT};
+    struct env_uv *uv = site_loop(year->scene.site);
+    char why[CERT_WHY_BYTES];
+    if (tls_keys_open(&OPERATOR, CERT_NONE, 0, env_wall_ms(env_uv_env(uv)), &year->keys, why) != 0)
+        site_fail(year->scene.site, "%s", why);
+    year->tls = tls_create(uv, year->keys, NULL);
+}
+
+/* ---- people ---- */
+
+static bool are_made(void *rooms)
+{
+    return rooms_made(rooms);
+}
+
+static void talk_begin(struct year *year)
+{
+    static const char *const NAMES[STEP_FRONTS] = {"f1", "f2", "f3"};
+    struct scene *scene = &year->scene;
+    struct env_address fronts[STEP_FRONTS];
+    step_fronts(scene->site, fronts);
+    struct load_config config = {.env = env_uv_env(site_loop(scene->site)),
+                                 .history = year->history,
+                                 .fronts = fronts,
+                                 .front_names = NAMES,
+                                 .fronts_count = STEP_FRONTS,
+                                 .secret = site_do(scene->site, "tr -d '\\n' <secret"),
+                                 .seed = year->config->seed,
+                                 .rate = (unsigned)year->config->rate,
+                                 .patience = (unsigned)year->config->patience};
+    if (site_failed(scene->site)) return;
+    scene->load = load_create(&config);
+    scene->rooms = rooms_open(scene->load);
+    if (!site_wait(scene->site, are_made, scene->rooms, SERVED_S)) {
+        site_fail(scene->site, "the cluster makes no chats");
+        return;
+    }
+    scene->waits = waits_open(scene->load, scene->rooms);
+    rooms_talk(scene->rooms);
+    for (size_t i = 0; i < ARRAY_COUNT(CHOSEN); i++)
+        year->works[i] = CHOSEN[i]->begin(scene->load, scene->rooms);
+}
+
+static bool is_served(void *arg)
+{
+    struct year *year = arg;
+    return waits_served(year->scene.waits, year->served_ns);
+}
+
+static bool is_decided(void *arg)
+{
+    return rooms_decided(((struct year *)arg)->scene.rooms);
+}
+
+static bool has_caught_up(void *arg)
+{
+    struct year *year = arg;
+    bool all = true;
+    for (size_t i = 0; i < ARRAY_COUNT(CHOSEN); i++)
+        all &= CHOSEN[i]->settled(year->works[i]);
+    return all;
+}
+
+static bool has_read(void *arg)
+{
+    return rooms_have_read(((struct year *)arg)->scene.rooms);
+}
+
+/* Also after a failure, as far as the cluster serves still. */
+static void read_back(struct year *year)
+{
+    static const struct {
+        bool (*over)(void *year);
+        unsigned seconds;
+        const char *late;
+    } ENDS[] = {
+        {is_decided, 60, "a message has no outcome"},
+        {has_caught_up, 60, "clients wait for an answer or an event"},
+        {has_read, 300, "a chat cannot be read whole"},
+    };
+    struct site *site = year->scene.site;
+    year->doing = "read everything";
+    rooms_stop(year->scene.rooms);
+    for (size_t i = 0; i < ARRAY_COUNT(CHOSEN); i++)
+        CHOSEN[i]->stop(year->works[i]);
+    for (size_t i = 0; i < ARRAY_COUNT(ENDS); i++)
+        if (!site_wait(site, ENDS[i].over, year, site_failed(site) ? FAILED_S : ENDS[i].seconds))
+            site_fail(site, "%s", ENDS[i].late);
+    site_pause(site, 1000 * year->config->patience); /* "limit catch_up_s": marks may come late. */
+    for (size_t i = 0; i < ARRAY_COUNT(CHOSEN); i++)
+        CHOSEN[i]->end(year->works[i]);
+}
+
+static bool have_left(void *load)
+{
+    return ((struct load *)load)->devices_open == 0;
+}
+
+/* People leave, and the daemons are stopped. */
+static void talk_end(struct year *year)
+{
+    struct scene *scene = &year->scene;
+    year->doing = "stop";
+    watch_end(year);
+    rooms_close(scene->rooms);
+    bool left = site_wait(scene->site, have_left, scene->load, CLOSE_S);
+    if (!left) site_fail(scene->site, "connections do not end");
+    site_check(scene->site);
+    for (unsigned machine = 1; machine <= SITE_MACHINES; machine++) {
+        site_stop(scene->site, machine, CHATD, SIGTERM);
+        site_stop(scene->site, machine, LOGD, SIGTERM);
+    }
+    if (scene->waits != NULL) waits_close(scene->waits);
+    if (left) load_destroy(scene->load); /* Else it is left to the end of the process. */
+}
+
+/* ---- one step after the other ---- */
+
+static void step_note(struct year *year, const struct step *step, bool begins)
+{
+    struct fault fault = {.time_ns = load_now_ns(year->scene.load),
+                          .id = 1 + (uint32_t)(step - STEPS),
+                          .begins = begins,
+                          .reachable = !begins || !(step->flags & STEP_OUTAGE),
+                          .name = history_word(year->history, step->name)};
+    history_fault(year->history, &fault);
+}
+
+/* It lasts until every room has taken a new message. */
+static void step_run(struct year *year, const struct step *step)
+{
+    struct scene *scene = &year->scene;
+    int64_t begun_ns = load_now_ns(scene->load);
+    year->doing = step->name;
+    (void)waits_take(scene->waits);
+    step_note(year, step, true);
+    step->run(scene);
+    year->served_ns = load_now_ns(scene->load);
+    if (!site_failed(scene->site) && !site_wait(scene->site, is_served, year, SERVED_S))
+        site_fail(scene->site, "people cannot write afterwards");
+    site_check(scene->site);
+    step_note(year, step, false);
+    struct waited waited = waits_take(scene->waits);
+    printf("%7.1f s  %-26s %6.1f s %8zu %8.1f ms %8.0f ms%s\n", (double)begun_ns / 1e9, step->name,
+           (double)(load_now_ns(scene->load) - begun_ns) / 1e9, waited.count,
+           (double)waited.p99_ns / 1e6, (double)waited.silence_ns / 1e6,
+           site_failed(scene->site) ? "  FAILED" : "");
+    fflush(stdout);
+}
+
+static bool is_taken(const struct year *year, const struct step *step)
+{
+    return year->scene.earlier || !(step->flags & STEP_EARLIER);
+}
+
+/* Until this share of the run's time is over. False: the run shall end. */
+static bool idle_until(struct year *year, double share)
+{
+    int64_t until_ns = (int64_t)(year->config->seconds * share * 1e9);
+    while (!year->asked_to_end && !site_failed(year->scene.site)) {
+        if (load_now_ns(year->scene.load) >= until_ns) return true;
+        site_pause(year->scene.site, ASKED_MS);
+    }
+    return false;
+}
+
+static void steps_run(struct year *year)
+{
+    unsigned count = 0, done = 0;
+    bool first_cluster = true;
+    for (const struct step *step = STEPS; step < STEPS + STEPS_COUNT; step++)
+        count += is_taken(year, step);
+    printf("%9s  %-26s %8s %8s %11s %11s\n", "AT", "STEP", "TOOK", "SENDS", "P99", "SILENCE");
+    for (const struct step *step = STEPS; step < STEPS + STEPS_COUNT; step++) {
+        if (!is_taken(year, step)) continue;
+        if (!idle_until(year, (double)done++ / count)) return;
+        first_cluster &= !(step->flags & STEP_ANEW);
+        watch_end(year);
+        if (first_cluster) watch_begin(year);
+        step_run(year, step);
+    }
+    (void)idle_until(year, 1);
+}
+
+/* 0, or an exit code: nobody came to talk. */
+static int year_live(struct year *year)
+{
+    struct scene *scene = &year->scene;
+    if (env_uv_on_term(site_loop(scene->site), asked_to_end, year) != 0) return EXIT_FAILED;
+    /* The year is not there to lose answers. */
+    history_about(year->history, "limit unknown", "0");
+    history_about(year->history, "limit retries", "0");
+    history_about(year->history, "limit catch_up_s", "1"); /* read_back waits until they have. */
+    step_install(scene);
+    if (!site_failed(scene->site)) watch_prepare(year);
+    talk_begin(year);
+    bool talks = scene->waits != NULL;
+    if (talks) {
+        steps_run(year);
+        read_back(year);
+    }
+    if (scene->load != NULL) talk_end(year);
+    return talks ? 0 : EXIT_FAILED;
+}
+
+int year_run(const struct run_config *config, const char *earlier)
+{
+    char dir[RUN_PATH_BYTES + 8], why[RIG_WHY_BYTES];
+    struct year year = {.config = config, .doing = "install", .scene.earlier = earlier != NULL};
+    struct site_config site = {dir, earlier, (unsigned)config->patience, failed, &year};
+    snprintf(dir, sizeof(dir), "%s/site", config->dir);
+    int err = site_open(&site, &year.scene.site, why);
+    if (err != 0) {
+        fprintf(stderr, "parley-jepsen: %s\n", why);
+        return err == ERR_EXISTS ? EXIT_USAGE : EXIT_FAILED;
+    }
+    printf("%s; commands and logs are in %s\n", why, dir);
+    int rv = run_history(config, &year.history);
+    if (rv == 0) rv = year_live(&year);
+    site_close(year.scene.site);
+    tls_destroy(year.tls);
+    tls_keys_close(year.keys);
+    err = year.history == NULL ? 0 : history_close(year.history);
+    if (err != 0)
+        fprintf(stderr, "parley-jepsen: the history cannot be written: %s\n", err_text(err));
+    return err == 0 ? rv : EXIT_FAILED;
+}
