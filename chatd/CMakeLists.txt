@@ -19,6 +19,7 @@ add_library(parley_chat STATIC
   proto/position.c
   proto/scan.c
   proto/secret.c
+  proto/value.c
   proto/words.c
   proto/user.c)
 # The other rooms list their own files.

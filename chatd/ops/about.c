@@ -61,12 +61,11 @@ struct fault about_fault(enum event_kind kind, unsigned failed)
 /* {"e":"...","on":true}; `on` may be left out. */
 void about_body(enum event_kind kind, const struct op *op, struct args *args)
 {
-    const json_t *body = json_object_get(op->args, "b");
-    const json_t *emoji = json_object_get(body, "e"), *on = json_object_get(body, "on");
+    const struct value *body = value_member(op->args, "b");
+    const struct value *emoji = value_member(body, "e"), *on = value_member(body, "on");
     bool reaction = kind == EVENT_REACT;
     if (!reaction && kind != EVENT_PIN) return;
-    if (reaction &&
-        (json_string_length(emoji) == 0 || json_string_length(emoji) > REACTION_BYTES_MAX))
+    if (reaction && (value_string(emoji).len == 0 || value_string(emoji).len > REACTION_BYTES_MAX))
         args_refuse(args, "b.e", "must be an emoji, 1 to 64 bytes");
-    if (on != NULL && !json_is_boolean(on)) args_refuse(args, "b.on", "must be true or false");
+    if (on != NULL && !value_is_bool(on)) args_refuse(args, "b.on", "must be true or false");
 }

@@ -1,6 +1,7 @@
 /* chatd/ops/attach.c -- see attach.h. */
 #include "chatd/ops/attach.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 
 #include "chatd/files/file.h"

@@ -18,40 +18,29 @@ void mentions_drop(struct mentions *mentions, struct slice tag)
             mentions->tags[i] = mentions->tags[--mentions->count];
 }
 
-static struct slice string_of(const json_t *value)
-{
-    return (struct slice){json_string_value(value), json_string_length(value)};
-}
-
 /* b.mentions: ids; anything else there is the clients' own affair. */
 static void body_read(const struct op *op, struct mentions *mentions)
 {
-    json_t *list = json_object_get(json_object_get(op->args, "b"), "mentions"), *name;
-    size_t i;
-    json_array_foreach(list, i, name)
-    {
-        if (json_is_string(name) && id_valid(string_of(name)))
-            mentions_add(mentions, string_of(name));
-    }
+    const struct value *list = value_member(value_member(op->args, "b"), "mentions");
+    if (!value_is(list, VALUE_ARRAY)) return;
+    for (const struct value *name = NULL; (name = value_next(list, name)) != NULL;)
+        if (id_valid(value_string(name))) mentions_add(mentions, value_string(name));
 }
 
-static void ment_read(struct args *args, json_t *list, struct mentions *mentions, struct buf *out)
+static void ment_read(struct args *args, const struct value *list, struct mentions *mentions,
+                      struct buf *out)
 {
-    json_t *name;
-    size_t i;
-    if (!json_is_array(list) || json_array_size(list) > RECORD_TAGS_MAX) {
+    if (!value_is(list, VALUE_ARRAY) || value_count(list) > RECORD_TAGS_MAX) {
         args_refuse(args, "ment", "must be an array of at most 64 users");
         return;
     }
     out_key(out, "ment");
     out_array(out);
-    json_array_foreach(list, i, name)
-    {
-        struct slice id = string_of(name);
-        bool text = json_is_string(name);
-        bool all = text && (slice_equal(id, slice_str(MENTION_ALL)) ||
-                            slice_equal(id, slice_str(MENTION_HERE)));
-        if (!text || (!all && !id_valid(id))) {
+    for (const struct value *name = NULL; (name = value_next(list, name)) != NULL;) {
+        struct slice id = value_string(name);
+        bool all =
+            slice_equal(id, slice_str(MENTION_ALL)) || slice_equal(id, slice_str(MENTION_HERE));
+        if (!all && !id_valid(id)) {
             args_refuse(args, "ment", "must have ids of users, " MENTION_ALL " or " MENTION_HERE);
             return;
         }
@@ -62,18 +51,13 @@ static void ment_read(struct args *args, json_t *list, struct mentions *mentions
     out_array_end(out);
 }
 
-static void media_read(struct args *args, json_t *list, struct buf *out)
+static void media_read(struct args *args, const struct value *list, struct buf *out)
 {
-    json_t *item;
-    size_t i;
-    struct slice text = arg_text(args, "media");
-    bool sound = json_is_array(list) && json_array_size(list) <= MEDIA_MAX;
-    json_array_foreach(list, i, item)
-    {
-        sound = sound && json_is_object(item);
-    }
-    if (sound && text.len <= MEDIA_BYTES_MAX)
-        out_key_raw(out, "media", text);
+    bool sound = value_is(list, VALUE_ARRAY) && value_count(list) <= MEDIA_MAX;
+    for (const struct value *item = NULL; sound && (item = value_next(list, item)) != NULL;)
+        sound = value_is(item, VALUE_OBJECT);
+    if (sound && list->text.len <= MEDIA_BYTES_MAX)
+        out_key_raw(out, "media", list->text);
     else
         args_refuse(args, "media", "must be an array of at most 10 objects, 16384 bytes in all");
 }
@@ -81,9 +65,10 @@ static void media_read(struct args *args, json_t *list, struct buf *out)
 struct mentions beside_read(struct op *op, struct args *args, struct buf *out)
 {
     struct mentions mentions = {0};
-    json_t *ment = json_object_get(op->args, "ment"), *media = json_object_get(op->args, "media");
+    const struct value *ment = value_member(op->args, "ment"),
+                       *media = value_member(op->args, "media");
     body_read(op, &mentions);
-    if (ment != NULL && !json_is_null(ment)) ment_read(args, ment, &mentions, out);
-    if (media != NULL && !json_is_null(media)) media_read(args, media, out);
+    if (value_given(ment)) ment_read(args, ment, &mentions, out);
+    if (value_given(media)) media_read(args, media, out);
     return mentions;
 }

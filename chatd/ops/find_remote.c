@@ -213,7 +213,7 @@ static void remote_begin(struct queued *queued)
 
 void find_remote(struct session *session, const struct op *op)
 {
-    if (op->text.len > FIELDS_BYTES_MAX) {
+    if (op->args->text.len > FIELDS_BYTES_MAX) {
         session_refuse(session, op->id, &(struct fault){.kind = FAULT_BIG},
                        (struct slice){NULL, 0});
         return;
@@ -222,7 +222,7 @@ void find_remote(struct session *session, const struct op *op)
     call_begin(&remote->call, session, op->id);
     buf_u64(&remote->plain, (uint64_t)env_wall_ms(session->worker->env));
     buf_slice(&remote->plain, session_user(session));
-    buf_put(&remote->plain, op->text.data, op->text.len);
+    buf_put(&remote->plain, op->args->text.data, op->args->text.len);
     remote->queued = (struct queued){.begin = remote_begin, .drop = remote_drop};
     queue_add(session, &remote->queued);
 }

@@ -13,11 +13,11 @@ struct forward {
 
 struct chat_pos forward_arg(const struct op *op, struct args *args)
 {
-    const json_t *fwd = json_object_get(op->args, "fwd"), *chat = json_object_get(fwd, "c");
-    struct chat_pos original = {.chat = {json_string_value(chat), json_string_length(chat)}};
-    json_int_t seq = json_integer_value(json_object_get(fwd, "s"));
+    const struct value *fwd = value_member(op->args, "fwd"), *chat = value_member(fwd, "c");
+    struct chat_pos original = {.chat = value_string(chat)};
+    int64_t seq = value_integer(value_member(fwd, "s"));
     if (!arg_given(args, "fwd")) return original;
-    if (seq <= 0 || !json_is_string(chat) || chat_parse(original.chat, NULL, NULL) == CHAT_INVALID)
+    if (seq <= 0 || chat_parse(original.chat, NULL, NULL) == CHAT_INVALID)
         args_refuse(args, "fwd", "must name a message by its chat c and its seq s");
     else if (arg_given(args, "b") || arg_given(args, "media"))
         args_refuse(args, "fwd", "stands in place of b and media");

@@ -1,4 +1,6 @@
 /* chatd/ops/op_chat.c -- chat.new and chat.set: what a chat is. */
+#include <jansson.h>
+
 #include "chatd/ops/parts.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"

@@ -350,10 +350,11 @@ static const char *cookie_verify(struct session *session, struct auth_claims *cl
 /* v: the first and last version the client speaks. */
 static bool versions_meet(struct op *op)
 {
-    json_t *range = json_object_get(op->args, "v");
-    if (json_array_size(range) != 2) return false;
-    json_int_t low = json_integer_value(json_array_get(range, 0));
-    json_int_t high = json_integer_value(json_array_get(range, 1));
+    const struct value *range = value_member(op->args, "v");
+    if (!value_is(range, VALUE_ARRAY) || value_count(range) != 2) return false;
+    const struct value *first = value_next(range, NULL);
+    int64_t low = value_integer(first);
+    int64_t high = value_integer(value_next(range, first));
     return low >= 1 && low <= PROTOCOL_VERSION && high >= PROTOCOL_VERSION && high < VERSIONS_MAX;
 }
 

@@ -185,11 +185,11 @@ static void setting_looked(struct client_query *request, int err)
 /* true, false, or the time when it ends. */
 static void arg_mute(struct args *args, const struct op *op, struct mine *out)
 {
-    json_t *mute = json_object_get(op->args, "mute");
-    json_int_t until = json_integer_value(mute);
-    if (json_is_boolean(mute)) {
-        out->muted = json_is_true(mute);
-    } else if (json_is_integer(mute) && until > 0 && until < INT_MAX_53) {
+    const struct value *mute = value_member(op->args, "mute");
+    int64_t until = value_integer(mute);
+    if (value_is_bool(mute)) {
+        out->muted = value_is(mute, VALUE_TRUE);
+    } else if (value_is(mute, VALUE_INTEGER) && until > 0 && until < INT_MAX_53) {
         out->muted = true;
         out->until_ms = until;
     } else if (arg_given(args, "mute")) {

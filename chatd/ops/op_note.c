@@ -153,11 +153,11 @@ static void tell_followers(struct session *session, struct op *op, struct args *
 
 /* ---- both ---- */
 
-static struct slice id_in(const json_t *object, const char *name)
+static struct slice id_in(const struct value *object, const char *name)
 {
-    const json_t *value = json_object_get(object, name);
-    struct slice id = {json_string_value(value), json_string_length(value)};
-    return json_is_string(value) && id_valid(id) ? id : (struct slice){"", 0};
+    const struct value *value = value_member(object, name);
+    struct slice id = value_string(value);
+    return id_valid(id) ? id : (struct slice){"", 0};
 }
 
 void op_note(struct session *session, struct op *op, struct args *args)
@@ -165,13 +165,13 @@ void op_note(struct session *session, struct op *op, struct args *args)
     struct note note = {.user = session_user(session), .device = session_device(session)};
     note.chat = arg_chat(args, "c", ARG_REQUIRED);
     size_t kind = arg_word(args, "k", ARG_REQUIRED, KINDS, ARRAY_COUNT(KINDS));
-    const json_t *to = json_object_get(op->args, "to");
+    const struct value *to = value_member(op->args, "to");
     bool given = arg_given(args, "to");
     struct slice user = id_in(to, "u");
     (void)arg_raw(args, "to", kind == KIND_TYPING ? ARG_OPTIONAL : ARG_REQUIRED, BODY_BYTES_MAX);
-    const json_t *device = json_object_get(to, "dev");
+    const struct value *device = value_member(to, "dev");
     note.to = id_in(to, "dev");
-    if (given && (user.len == 0 || (note.to.len == 0 && device != NULL && !json_is_null(device))))
+    if (given && (user.len == 0 || (note.to.len == 0 && value_given(device))))
         args_refuse(args, "to",
                     "must name a member in u, and may name one of their devices in dev");
     note.kind = slice_str(KINDS[kind]);

@@ -334,8 +334,8 @@ static bool address_good(struct slice address)
 
 static void browser_read(struct op *op, struct args *args, struct subscription *made)
 {
-    json_t *keys = json_object_get(op->args, "keys");
-    json_t *point = json_object_get(keys, "p256dh"), *auth = json_object_get(keys, "auth");
+    const struct value *keys = value_member(op->args, "keys");
+    const struct value *point = value_member(keys, "p256dh"), *auth = value_member(keys, "auth");
     made->address = arg_string(args, "endpoint", ARG_OPTIONAL, WISH_ADDRESS_BYTES_MAX);
     made->site = arg_string(args, "site", ARG_OPTIONAL, WISH_SITE_BYTES_MAX);
     (void)arg_raw(args, "keys", ARG_OPTIONAL, WISH_KEYS_BYTES_MAX);
@@ -344,9 +344,7 @@ static void browser_read(struct op *op, struct args *args, struct subscription *
     if (!args_failed(args) && !site_good(made->site))
         args_refuse(args, "site", "must be where the page is: https://HOST");
     if (!args_failed(args) &&
-        !webpush_keys_read((struct slice){json_string_value(point), json_string_length(point)},
-                           (struct slice){json_string_value(auth), json_string_length(auth)},
-                           &made->keys))
+        !webpush_keys_read(value_string(point), value_string(auth), &made->keys))
         args_refuse(args, "keys", "must have p256dh and auth, as the Push API gives them");
 }
 

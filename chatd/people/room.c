@@ -43,6 +43,13 @@ struct room_member *room_member_find(struct room *room, struct slice user)
     return member;
 }
 
+/* Who leaves stays in the table: members_free alone takes any out. */
+struct room_member *room_seat_member(struct room *room, struct room_seat *seat, struct slice user)
+{
+    if (seat->own == NULL) seat->own = room_member_find(room, user);
+    return seat->own;
+}
+
 static struct room_member *member_take(struct room *room, struct slice user)
 {
     struct room_member *member = room_member_find(room, user);
@@ -124,6 +131,8 @@ static void members_free(struct room *room)
         HASH_DELETE(hh, room->members, member);
         free(member);
     }
+    for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
+        seat->own = NULL;
     room->members_count = 0;
     room->owner = NULL;
     room->change.marked = NULL;

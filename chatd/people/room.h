@@ -43,6 +43,7 @@ struct room_member {
 /* A place in a room; embedded in struct seat (chatd/people/seat.h). */
 struct room_seat {
     struct room_seat *next, *prev; /* Private. */
+    struct room_member *own;       /* Private: see room_seat_member. */
 };
 
 /* What a room tells each of its seats. None of them may free a seat. */
@@ -146,6 +147,8 @@ void room_when_loaded(struct room *room, struct room_waiter *waiter);
 void room_when_changed(struct room *room, uint64_t version, struct room_waiter *waiter);
 
 struct room_member *room_member_find(struct room *room, struct slice user);
+/* The same for the user who has this seat, without a search once they were found. */
+struct room_member *room_seat_member(struct room *room, struct room_seat *seat, struct slice user);
 /* Whether a member found, or NULL, is or was one: a group gives marks to all who join. */
 static inline bool room_was_member(const struct room_member *member)
 {

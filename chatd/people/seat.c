@@ -14,6 +14,13 @@ struct seat *seat_find(struct session *session, struct slice chat)
     return seat;
 }
 
+const struct room_member *seat_member(struct seat *seat)
+{
+    const struct room_member *own =
+        room_seat_member(seat->room, &seat->in_room, session_user(seat->session));
+    return own != NULL && own->member ? own : NULL;
+}
+
 /* Found no more before the room ends its waits. */
 static void seat_free(struct seat *seat)
 {

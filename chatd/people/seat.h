@@ -38,6 +38,9 @@ struct seat *seat_take(struct session *session, struct slice chat);
 /* The session's seat or NULL. */
 struct seat *seat_find(struct session *session, struct slice chat);
 
+/* The session's user, as far as the room knows; NULL: they are no member. */
+const struct room_member *seat_member(struct seat *seat);
+
 /* The seat stays until it was released as often as held. */
 void seat_hold(struct seat *seat);
 void seat_release(struct seat *seat);

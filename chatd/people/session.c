@@ -3,6 +3,8 @@
  * Calls call, claim, follow, inbox, person, queue and seat. */
 #include "chatd/people/session.h"
 
+#include <jansson.h>
+
 #include "chatd/people/attend.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
@@ -210,8 +212,7 @@ static void told_call(struct room_seat *in_room, struct message *message)
     struct seat *seat = seat_of(in_room);
     struct session *session = seat->session;
     if (session->visits || conn_blocked(session->conn)) return;
-    if (room_role(seat->room, session_user(session)) != ROLE_NONE)
-        (void)session_push(session, message);
+    if (seat_member(seat) != NULL) (void)session_push(session, message);
 }
 
 static void told_reload(struct room_seat *in_room)

@@ -30,9 +30,8 @@ struct field {
 };
 
 struct args {
-    json_t *object;             /* Private. */
+    const struct value *object; /* Private. */
     const struct field *fields; /* Private: those that the operation knows. */
-    struct slice text;          /* Private: object as sent. */
     bool failed;                /* Private: see args_failed. */
     struct fault fault;         /* What to answer when args_failed. */
 };
@@ -88,9 +87,6 @@ size_t arg_users(struct args *a, const char *field, enum presence presence, stru
 
 /* An object of chat -> seq with at most max members into out; returns how many. Optional. */
 size_t arg_positions(struct args *a, const char *field, struct chat_pos out[], size_t max);
-
-/* A value as it was sent, whatever it is, byte for byte; empty when it is absent. */
-struct slice arg_text(const struct args *a, const char *field);
 
 /* An object as it was sent, byte for byte. Larger than bytes_max: fault BIG. */
 struct slice arg_raw(struct args *a, const char *field, enum presence presence, size_t bytes_max);

@@ -1,11 +1,10 @@
 /* chatd/proto/frame.c -- see frame.h.
  *
- * jansson decides whether a line is JSON and gives the values. Two things it cannot give are read
- * from the text itself by a small scanner: a body byte for byte as it was sent, and the "i" of a
- * line that jansson refused. The scanner trusts nothing: it stays within its slice on any bytes,
- * and finds what jansson found on text that jansson took (tests/chatd/frame_fuzz.c). */
+ * values_read decides whether a line is JSON and gives the values. Of a line that it refuses,
+ * jansson says why, and the scanner, which stays within its slice on any bytes, finds the "i". */
 #include "chatd/proto/frame.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 
 #include "chatd/proto/out.h"
@@ -34,10 +33,16 @@ int frame_split(struct slice text, struct slice lines[FRAME_LINES_MAX], size_t *
     return 0;
 }
 
-/* Why jansson refused a line. */
-static int refuse_text(const json_error_t *error, struct fault *fault)
+/* Why values_read refused text. */
+static int refuse_text(struct slice text, struct fault *fault)
 {
-    switch (json_error_code(error)) {
+    json_error_t error;
+    json_t *tree = json_loadb(text.data, text.len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, &error);
+    if (tree != NULL) { /* jansson 2.14 overlooks one behind a number or a word. */
+        json_decref(tree);
+        return fault_set(fault, FAULT_FRAME, "not JSON: it holds a zero byte");
+    }
+    switch (json_error_code(&error)) {
         case json_error_duplicate_key:
             return fault_set(fault, FAULT_FIELD, "an object has the same key twice");
         case json_error_numeric_overflow:
@@ -50,37 +55,33 @@ static int refuse_text(const json_error_t *error, struct fault *fault)
             break;
     }
     /* jansson has no code of its own for a lone surrogate, only this text (2.14, lex_unescape). */
-    if (strstr(error->text, "invalid Unicode") != NULL)
+    if (strstr(error.text, "invalid Unicode") != NULL)
         return fault_set(fault, FAULT_FIELD, "a string holds half a surrogate pair");
-    return fault_set(fault, FAULT_FRAME, "not JSON at byte %d", error->position);
+    return fault_set(fault, FAULT_FRAME, "not JSON at byte %d", error.position);
 }
 
-static void read_id(const json_t *value, struct op_id *id)
+static struct op_id id_of(int64_t i)
 {
-    if (!json_is_integer(value)) return;
-    json_int_t i = json_integer_value(value);
-    if (i < 0 || i >= (json_int_t)1 << 53) return;
-    *id = (struct op_id){.given = true, .i = (uint64_t)i};
+    bool given = i >= 0 && i < (int64_t)1 << 53;
+    return (struct op_id){.given = given, .i = given ? (uint64_t)i : 0};
 }
 
-/* The i of a line that jansson refused. */
+/* The i of a line that is refused. */
 static void rescue_id(struct slice line, struct op_id *id)
 {
     struct slice raw;
     if (!scan_member(line, "i", &raw)) return;
     json_t *value = json_loadb(raw.data, raw.len, JSON_DECODE_ANY, NULL);
-    if (value == NULL) return;
-    read_id(value, id);
+    if (json_is_integer(value)) *id = id_of(json_integer_value(value));
     json_decref(value);
 }
 
-static int find_op(struct op *op, op_known_cb known, void *arg, struct fault *fault)
+static int find_op(const struct value *line, op_known_cb known, void *arg, struct op *op,
+                   struct fault *fault)
 {
-    const char *key;
     const char *unknown = NULL;
-    json_t *value;
-    json_object_foreach(op->tree, key, value)
-    {
+    for (const struct value *member = NULL; (member = value_next(line, member)) != NULL;) {
+        const char *key = member->key;
         if (strcmp(key, "i") == 0 || strcmp(key, "must") == 0) continue;
         if (!known(arg, key)) {
             if (unknown == NULL) unknown = key;
@@ -90,7 +91,7 @@ static int find_op(struct op *op, op_known_cb known, void *arg, struct fault *fa
             return fault_set(fault, FAULT_FRAME, "two operations in one object: %s, %s", op->name,
                              key);
         op->name = key;
-        op->args = value;
+        op->args = member;
     }
     if (op->name != NULL) return 0;
     if (unknown != NULL) return fault_set(fault, FAULT_OP, "unknown operation: %.64s", unknown);
@@ -98,43 +99,46 @@ static int find_op(struct op *op, op_known_cb known, void *arg, struct fault *fa
     return 0; /* {}: a sign of life. */
 }
 
-static int read_op(struct slice line, op_known_cb known, void *arg, struct op *op, struct fault *f)
+static int read_op(const struct value *line, op_known_cb known, void *arg, struct op *op,
+                   struct fault *fault)
 {
-    const json_t *i = json_object_get(op->tree, "i");
-    read_id(i, &op->id);
+    if (!value_is(line, VALUE_OBJECT))
+        return fault_set(fault, FAULT_FRAME, "a line must be a JSON object");
+    const struct value *i = value_member(line, "i");
+    if (value_is(i, VALUE_INTEGER)) op->id = id_of(value_integer(i));
     if (i != NULL && !op->id.given)
-        return fault_set(f, FAULT_FIELD, "i must be an integer from 0 to 2^53 - 1");
-    op->must = json_object_get(op->tree, "must");
-    if (find_op(op, known, arg, f) != 0) return -1;
-    if (op->name == NULL) return 0;
-    if (!json_is_object(op->args))
-        return fault_set(f, FAULT_FIELD, "%s must be an object", op->name);
-    CHECK(scan_member(line, op->name, &op->text)); /* jansson found it there. */
+        return fault_set(fault, FAULT_FIELD, "i must be an integer from 0 to 2^53 - 1");
+    op->must = value_member(line, "must");
+    if (find_op(line, known, arg, op, fault) != 0) return -1;
+    if (op->name != NULL && !value_is(op->args, VALUE_OBJECT))
+        return fault_set(fault, FAULT_FIELD, "%s must be an object", op->name);
     return 0;
 }
 
-/* around: objects that text stands in. -1: *fault says why it is refused. */
-static int load(struct slice text, size_t around, json_t **tree, struct fault *fault)
+/* around: objects that text stands in. NULL: *fault says why it is refused. Strings may hold
+ * \u0000: a body may. Ids and names may not, see args.c. */
+static const struct value *load(struct slice text, unsigned around, struct values *values,
+                                struct fault *fault)
 {
-    json_error_t error;
+    const struct value *value = values_read(text, JSON_DEPTH_MAX - around, values);
+    if (value != NULL) return value;
     if (scan_depth(text) + around > JSON_DEPTH_MAX)
-        return fault_set(fault, FAULT_FIELD, "more than %d objects and arrays within each other",
-                         JSON_DEPTH_MAX);
-    /* Strings may hold \u0000: a body may. Ids and names may not, see args.c. */
-    *tree = json_loadb(text.data, text.len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, &error);
-    return *tree != NULL ? 0 : refuse_text(&error, fault);
+        (void)fault_set(fault, FAULT_FIELD, "more than %d objects and arrays within each other",
+                        JSON_DEPTH_MAX);
+    else
+        (void)refuse_text(text, fault);
+    return NULL;
 }
 
 int op_parse(struct slice line, op_known_cb known, void *arg, struct op *op, struct fault *fault)
 {
     *op = (struct op){.name = NULL};
-    if (load(line, 0, &op->tree, fault) != 0) {
+    const struct value *value = load(line, 0, &op->values, fault);
+    if (value == NULL) {
         rescue_id(line, &op->id);
         return -1;
     }
-    int rv = json_is_object(op->tree)
-                 ? read_op(line, known, arg, op, fault)
-                 : fault_set(fault, FAULT_FRAME, "a line must be a JSON object");
+    int rv = read_op(value, known, arg, op, fault);
     if (rv != 0) op_free(op);
     return rv;
 }
@@ -150,10 +154,11 @@ static void join_lines(uint8_t *text, size_t bytes)
 int frame_line(uint64_t i, const char *name, struct slice fields, struct buf *line,
                struct fault *fault)
 {
-    json_t *tree;
-    if (load(fields, 1, &tree, fault) != 0) return -1;
-    bool object = json_is_object(tree);
-    json_decref(tree);
+    struct values values;
+    const struct value *value = load(fields, 1, &values, fault);
+    if (value == NULL) return -1;
+    bool object = value_is(value, VALUE_OBJECT);
+    values_free(&values);
     if (!object) return fault_set(fault, FAULT_FRAME, "the body must be a JSON object");
     if (fields.len + strlen(name) + LINE_BYTES > CLIENT_FRAME_BYTES_MAX)
         return fault_set(fault, FAULT_BIG, "a request may have 64 KiB");
@@ -167,7 +172,7 @@ int frame_line(uint64_t i, const char *name, struct slice fields, struct buf *li
 
 void op_free(struct op *op)
 {
-    json_decref(op->tree);
+    values_free(&op->values);
     *op = (struct op){.id = op->id}; /* An answer may still be due. */
 }
 

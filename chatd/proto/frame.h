@@ -2,19 +2,16 @@
  * together.
  *
  * One frame holds 1-256 objects, one a line. Each line is judged alone: op_parse gives an
- * operation or the fault to answer it with. Strict: no duplicate keys, at most 32 deep, valid
- * UTF-8, no lone surrogates.
- * Owns:   an op owns its JSON tree until op_free. Borrows: the line, until op_free.
+ * operation or the fault to answer it with. Strict, as chatd/proto/value.h says, and at most 32
+ * deep.
+ * Owns:   an op owns its values until op_free. Borrows: the line, until op_free.
  * Thread: any, one at a time. Errors: 0, or -1 with a fault for the client. */
 #ifndef CHATD_PROTO_FRAME_H_
 #define CHATD_PROTO_FRAME_H_
 
-#include <jansson.h>
-
 #include "chatd/proto/error.h"
 #include "chatd/proto/limits.h"
-#include "log/base/base.h"
-#include "log/base/codec.h"
+#include "chatd/proto/value.h"
 
 /* The number by which a client knows its request. */
 struct op_id {
@@ -23,14 +20,13 @@ struct op_id {
     const char *name; /* Of its operation, once that is known. Static storage. */
 };
 
-/* One operation. All zeroes is one without a tree; op_free ends it. */
+/* One operation. All zeroes is one without values; op_free ends it. */
 struct op {
-    struct op_id id;   /* Set even when op_parse refuses, if it could be read. */
-    const char *name;  /* Borrowed from the tree. NULL: an empty object, nothing to do. */
-    json_t *args;      /* An object; borrowed from the tree. */
-    struct slice text; /* args as sent, byte for byte; borrowed from the line. */
-    json_t *must;      /* Names that have to be understood, or NULL; borrowed from the tree. */
-    json_t *tree;      /* Owned. */
+    struct op_id id;          /* Set even when op_parse refuses, if it could be read. */
+    const char *name;         /* In values. NULL: an empty object, nothing to do. */
+    const struct value *args; /* An object; in values. */
+    const struct value *must; /* Names that have to be understood, or NULL; in values. */
+    struct values values;     /* Owned. */
 };
 
 /* Split a frame at its newlines; empty lines are left out. lines[0 .. *count) borrow from text.

@@ -8,14 +8,19 @@ static bool is_letter_or_digit(char c)
     return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
 }
 
+static bool is_sign(char c)
+{
+    return c == '.' || c == '_' || c == '@' || c == '+' || c == '=' || c == '|' || c == ':' ||
+           c == '~' || c == '-';
+}
+
 bool id_valid(struct slice id)
 {
     const char *text = id.data;
     if (id.len < 1 || id.len > ID_BYTES_MAX) return false;
     if (!is_letter_or_digit(text[0])) return false;
     for (size_t i = 1; i < id.len; i++)
-        if (!is_letter_or_digit(text[i]) && (text[i] == '\0' || !strchr("._@+=|:~-", text[i])))
-            return false;
+        if (!is_letter_or_digit(text[i]) && !is_sign(text[i])) return false;
     return true;
 }
 

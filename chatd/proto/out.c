@@ -18,6 +18,24 @@ static size_t utf8_step(const uint8_t *text, size_t bytes)
     return len;
 }
 
+/* Eight bytes at a time: taking n from each sets the high bit of one that is below n. */
+size_t ascii_plain_bytes(struct slice text)
+{
+    const uint64_t ones = UINT64_MAX / 255;
+    const uint8_t *at = text.data;
+    size_t done = 0;
+    for (uint64_t word; done + sizeof(word) <= text.len; done += sizeof(word)) {
+        memcpy(&word, at + done, sizeof(word));
+        uint64_t control = word - ones * ' ';
+        uint64_t quote = (word ^ ones * '"') - ones, backslash = (word ^ ones * '\\') - ones;
+        if ((word | control | quote | backslash) & ones * 0x80) break;
+    }
+    while (done < text.len && at[done] >= ' ' && at[done] < 0x80 && at[done] != '"' &&
+           at[done] != '\\')
+        done++;
+    return done;
+}
+
 size_t utf8_valid_bytes(struct slice text)
 {
     const uint8_t *at = text.data;
@@ -30,42 +48,56 @@ size_t utf8_valid_bytes(struct slice text)
     return done;
 }
 
+/* Add so many bytes, for the caller to write. An event is some thirty pieces: nearly always there
+ * is room, and then this calls nothing. */
+static uint8_t *grow(struct buf *out, size_t bytes)
+{
+    if (out->capacity - out->len < bytes) buf_reserve(out, bytes);
+    out->len += bytes;
+    return out->data + out->len - bytes;
+}
+
 /* A value or a key is about to be written. */
 static void separate(struct buf *out)
 {
-    if (out->len == 0) return;
-    uint8_t last = out->data[out->len - 1];
-    if (last != '{' && last != '[' && last != ':' && last != ',' && last != '\n') buf_u8(out, ',');
+    uint8_t last = out->len == 0 ? '\n' : out->data[out->len - 1];
+    if (last != '{' && last != '[' && last != ':' && last != ',' && last != '\n')
+        *grow(out, 1) = ',';
+}
+
+static uint8_t *grow_next(struct buf *out, size_t bytes)
+{
+    separate(out);
+    return grow(out, bytes);
 }
 
 void out_object(struct buf *out)
 {
-    separate(out);
-    buf_u8(out, '{');
+    *grow_next(out, 1) = '{';
 }
 
 void out_object_end(struct buf *out)
 {
-    buf_u8(out, '}');
+    *grow(out, 1) = '}';
 }
 
 void out_array(struct buf *out)
 {
-    separate(out);
-    buf_u8(out, '[');
+    *grow_next(out, 1) = '[';
 }
 
 void out_array_end(struct buf *out)
 {
-    buf_u8(out, ']');
+    *grow(out, 1) = ']';
 }
 
 void out_key(struct buf *out, const char *key)
 {
-    separate(out);
-    buf_u8(out, '"');
-    buf_put(out, key, strlen(key));
-    buf_put(out, "\":", 2);
+    size_t bytes = strlen(key);
+    uint8_t *at = grow_next(out, bytes + 3);
+    at[0] = at[1 + bytes] = '"';
+    memcpy(at + 1, key, bytes);
+    at[2 + bytes] = ':';
 }
 
 void out_name(struct buf *out, struct slice key)
@@ -97,10 +129,9 @@ static void put_escape(struct buf *out, uint8_t byte)
 void out_string(struct buf *out, struct slice text)
 {
     const uint8_t *at = text.data;
-    size_t plain = 0; /* Bytes from at that need no change, not yet copied. */
-    separate(out);
-    buf_u8(out, '"');
-    for (size_t left = text.len; left > 0;) {
+    size_t plain = ascii_plain_bytes(text); /* Bytes from at that need no change, not yet copied. */
+    *grow_next(out, 1) = '"';
+    for (size_t left = text.len - plain; left > 0;) {
         uint8_t byte = at[plain];
         size_t step = utf8_step(at + plain, left);
         if (step > 0 && byte >= 0x20 && byte != '"' && byte != '\\') {
@@ -118,7 +149,7 @@ void out_string(struct buf *out, struct slice text)
         plain = 0;
     }
     buf_put(out, at, plain);
-    buf_u8(out, '"');
+    *grow(out, 1) = '"';
 }
 
 struct slice number_text(uint64_t value, unsigned base, char text[NUMBER_BYTES_MAX])
@@ -139,8 +170,7 @@ void out_uint(struct buf *out, uint64_t value)
 
 void out_bool(struct buf *out, bool value)
 {
-    separate(out);
-    buf_put(out, value ? "true" : "false", value ? 4 : 5);
+    out_raw(out, slice_str(value ? "true" : "false"));
 }
 
 void out_raw(struct buf *out, struct slice json)

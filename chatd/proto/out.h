@@ -32,6 +32,9 @@ void out_key_raw(struct buf *out, const char *key, struct slice json);
 enum { NUMBER_BYTES_MAX = 20 };
 struct slice number_text(uint64_t value, unsigned base, char text[NUMBER_BYTES_MAX]);
 
+/* How many bytes text begins with that stand for themselves in a JSON string, and are ASCII. */
+size_t ascii_plain_bytes(struct slice text);
+
 /* The first of bytes that do not form valid UTF-8; text.len when all do. */
 size_t utf8_valid_bytes(struct slice text);
 

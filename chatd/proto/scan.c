@@ -32,14 +32,13 @@ static bool skip_char(struct scan *s, char c)
 static bool skip_string(struct scan *s)
 {
     if (s->at == s->end || *s->at != '"') return false;
-    for (s->at++; s->at < s->end; s->at++) {
-        if (*s->at == '"') {
-            s->at++;
-            return true;
-        }
-        if (*s->at != '\\') continue;
-        s->at++; /* What follows a backslash ends no string. */
-        if (s->at == s->end) return false;
+    for (s->at++; s->at < s->end;) {
+        const char *quote = memchr(s->at, '"', (size_t)(s->end - s->at)), *escapes = quote;
+        if (quote == NULL) return false;
+        while (escapes[-1] == '\\') /* The opening quote ends this. */
+            escapes--;
+        s->at = quote + 1;
+        if ((quote - escapes) % 2 == 0) return true; /* Else the last one is the quote's. */
     }
     return false;
 }

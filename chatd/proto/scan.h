@@ -1,6 +1,6 @@
 /* chatd/proto/scan.h -- where things stand in JSON text, without changing or copying it.
  *
- * For text that jansson accepted the answers are exact. For any other bytes they are a guess that
+ * For text that is JSON the answers are exact. For any other bytes they are a guess that
  * stays within the slice: good enough to find the number of a request that must be refused.
  * Borrows: every slice, results included. Thread: any; no state. */
 #ifndef CHATD_PROTO_SCAN_H_

@@ -25,6 +25,10 @@ parley_test(cert_keeper_test parley_chat
 target_link_libraries(cert_keeper_test PRIVATE parley_sim)
 parley_test(args_test parley_chat
   args_test.c)
+
+parley_test(value_test parley_chat
+  value_same.c
+  value_test.c)
 parley_test(mail_test parley_chat
   mail_test.c)
 parley_test(wish_test parley_chat
@@ -34,7 +38,8 @@ parley_test(reach_test parley_chat
 parley_test(outgoing_test parley_chat
   outgoing_test.c)
 parley_fuzz(chat_frame_fuzz parley_chat 5
-  frame_fuzz.c)
+  frame_fuzz.c
+  value_same.c)
 parley_test(http_head_test parley_chat
   http_head_test.c)
 parley_fuzz(http_head_fuzz parley_chat 5

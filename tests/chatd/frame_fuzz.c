@@ -1,10 +1,13 @@
-/* tests/chatd/frame_fuzz.c -- any bytes as a frame: no crash, every answer is JSON, and the
- * scanner finds in accepted text exactly what jansson found. */
+/* tests/chatd/frame_fuzz.c -- any bytes as a frame: no crash, every answer is JSON, and our
+ * reader and the scanner find exactly what jansson finds. */
+#include <jansson.h>
+
 #include "chatd/proto/args.h"
 #include "chatd/proto/frame.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/position.h"
 #include "chatd/proto/scan.h"
+#include "tests/chatd/value_same.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
@@ -16,15 +19,10 @@ static bool known(void *arg, const char *name)
 
 static void check_members(const struct op *op)
 {
-    const char *key;
-    json_t *value;
-    json_object_foreach(op->args, key, value)
-    {
+    for (const struct value *member = NULL; (member = value_next(op->args, member)) != NULL;) {
         struct slice raw;
-        CHECK(scan_member(op->text, key, &raw));
-        json_t *again = json_loadb(raw.data, raw.len, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
-        CHECK(json_equal(again, value) == 1);
-        json_decref(again);
+        CHECK(scan_member(op->args->text, member->key, &raw));
+        CHECK(raw.data == member->text.data && raw.len == member->text.len);
     }
 }
 
@@ -72,6 +70,7 @@ static void judge(struct slice text)
     struct fault fault;
     struct op op;
     size_t count;
+    CHECK(value_same(text) != THEY_DIFFER);
     if (frame_split(text, lines, &count, &fault) != 0) return;
     for (size_t i = 0; i < count; i++) {
         if (op_parse(lines[i], known, NULL, &op, &fault) != 0) {

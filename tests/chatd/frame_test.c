@@ -3,6 +3,7 @@
 #include "chatd/proto/frame.h"
 
 #include <criterion/criterion.h>
+#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -66,7 +67,7 @@ Test(frame, an_operation_is_found_among_unknown_fields)
     cr_expect(op.id.given);
     cr_expect_eq(op.id.i, 7);
     cr_expect_str_eq(op.name, "send");
-    cr_expect(text_is(op.text, "{\"c\":\"c/1\"}"));
+    cr_expect(text_is(op.args->text, "{\"c\":\"c/1\"}"));
 }
 
 Test(frame, a_request_without_i_is_an_operation_and_nothing_is_a_sign_of_life)
@@ -78,7 +79,6 @@ Test(frame, a_request_without_i_is_an_operation_and_nothing_is_a_sign_of_life)
     cr_expect_null(op.name);
 }
 
-/* The text must be what was sent, though jansson knows only its meaning. */
 Test(frame, the_text_of_an_operation_is_what_was_sent_byte_for_byte)
 {
     cr_assert_eq(
@@ -86,7 +86,7 @@ Test(frame, the_text_of_an_operation_is_what_was_sent_byte_for_byte)
             "{\"q\":\"}{\\\"\",\"se\\u006ed\" : { \"b\" :{\"t\":\"\\u00e9\\\\\" , \"n\":1.50}}\t}"),
         0);
     cr_expect_str_eq(op.name, "send");
-    cr_expect(text_is(op.text, "{ \"b\" :{\"t\":\"\\u00e9\\\\\" , \"n\":1.50}}"));
+    cr_expect(text_is(op.args->text, "{ \"b\" :{\"t\":\"\\u00e9\\\\\" , \"n\":1.50}}"));
 }
 
 struct bad_line {
@@ -133,6 +133,16 @@ Test(frame, every_bad_line_has_its_fault_and_keeps_its_i)
         cr_expect_eq(op.id.given, bad->given, "%s", bad->line);
         if (bad->given) cr_expect_eq(op.id.i, 7, "%s", bad->line);
     }
+}
+
+/* jansson takes it behind a number. A body goes to other clients as it is, which could not read it.
+ */
+Test(frame, a_zero_byte_is_refused)
+{
+    static const char line[] = "{\"i\":7,\"send\":{\"b\":{\"x\":1\0}}}";
+    cr_assert_eq(op_parse((struct slice){line, sizeof(line) - 1}, known, NULL, &op, &fault), -1);
+    cr_expect_str_eq(fault_text(&fault), "not JSON: it holds a zero byte");
+    cr_expect_eq(op.id.i, 7);
 }
 
 /* The line and the operation are two of the 32. */

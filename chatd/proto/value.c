@@ -1,0 +1,345 @@
+/* chatd/proto/value.c -- see value.h.
+ *
+ * It reads a copy of the text that ends with a zero byte. No rule of the grammar takes that byte,
+ * so none has to look for the end. Strings lose their escapes in the copy, where they stand: that
+ * never makes one longer. */
+#include "chatd/proto/value.h"
+
+#include <ctype.h>
+#include <math.h>
+#include <stdlib.h>
+
+#include "chatd/proto/limits.h"
+#include "chatd/proto/out.h"
+
+enum {
+    VALUES_FIRST = 20, /* Enough for the usual request. */
+    KEYS_FEW = 16,     /* Up to so many keys are compared each with each; more are sorted. */
+    SURROGATE_HIGH = 0xd800,
+    SURROGATE_LOW = 0xdc00,
+    SURROGATE_END = 0xe000,
+};
+
+struct pass {
+    const char *text; /* As it was sent. */
+    char *copy, *at, *end;
+    struct buf *all;
+    size_t open[JSON_DEPTH_MAX]; /* Places of the objects and arrays that have not ended yet. */
+    unsigned depth, depth_max;
+};
+
+static void skip_space(struct pass *pass)
+{
+    while (*pass->at == ' ' || *pass->at == '\t' || *pass->at == '\n' || *pass->at == '\r')
+        pass->at++;
+}
+
+static bool skip_char(struct pass *pass, char c)
+{
+    if (*pass->at != c) return false;
+    pass->at++;
+    return true;
+}
+
+/* ---- strings ---- */
+
+/* The XXXX of \uXXXX. */
+static bool read_hex(struct pass *pass, uint32_t *out)
+{
+    *out = 0;
+    for (int i = 0; i < 4; i++, pass->at++) {
+        unsigned char c = (unsigned char)*pass->at;
+        if (!isxdigit(c)) return false;
+        *out = *out << 4 | (c <= '9' ? c - (unsigned)'0' : (c | 0x20u) - 'a' + 10);
+    }
+    return true;
+}
+
+/* Behind \u: one character, which may be written as a pair of surrogates. */
+static bool read_point(struct pass *pass, uint32_t *out)
+{
+    uint32_t low;
+    if (!read_hex(pass, out)) return false;
+    if (*out < SURROGATE_HIGH || *out >= SURROGATE_END) return true;
+    if (*out >= SURROGATE_LOW || !skip_char(pass, '\\') || !skip_char(pass, 'u')) return false;
+    if (!read_hex(pass, &low) || low < SURROGATE_LOW || low >= SURROGATE_END) return false;
+    *out = 0x10000 + ((*out - SURROGATE_HIGH) << 10) + (low - SURROGATE_LOW);
+    return true;
+}
+
+/* As UTF-8; returns where it ends. */
+static char *put_point(char *to, uint32_t point)
+{
+    static const uint8_t LEADS[] = {0x00, 0xc0, 0xe0, 0xf0};
+    unsigned more = (unsigned)((point >= 0x80) + (point >= 0x800) + (point >= 0x10000));
+    *to++ = (char)(LEADS[more] | point >> (6 * more));
+    while (more-- > 0)
+        *to++ = (char)(0x80 | (point >> (6 * more) & 0x3f));
+    return to;
+}
+
+/* Behind a backslash: write what it means at to. Returns where that ends; NULL: it is no escape. */
+static char *read_escape(struct pass *pass, char *to)
+{
+    static const char NAMES[] = "\"\\/bfnrt", MEANS[] = "\"\\/\b\f\n\r\t";
+    uint32_t point;
+    if (skip_char(pass, 'u')) return read_point(pass, &point) ? put_point(to, point) : NULL;
+    const char *name = memchr(NAMES, *pass->at, sizeof(NAMES) - 1);
+    if (name == NULL) return NULL;
+    pass->at++;
+    *to = MEANS[name - NAMES];
+    return to + 1;
+}
+
+/* Step over characters that stand for themselves. False: they are no UTF-8. */
+static bool skip_plain(struct pass *pass)
+{
+    pass->at += ascii_plain_bytes((struct slice){pass->at, (size_t)(pass->end - pass->at)});
+    struct slice rest = {pass->at, 0};
+    for (; (uint8_t)*pass->at >= ' ' && *pass->at != '"' && *pass->at != '\\'; pass->at++)
+        rest.len++;
+    return rest.len == 0 || utf8_valid_bytes(rest) == rest.len;
+}
+
+static bool read_string(struct pass *pass, struct slice *out)
+{
+    if (!skip_char(pass, '"')) return false;
+    char *first = pass->at, *to = first;
+    do {
+        const char *plain = pass->at;
+        if (!skip_plain(pass)) return false;
+        if (to != plain) memmove(to, plain, (size_t)(pass->at - plain));
+        to += pass->at - plain;
+        if (skip_char(pass, '"')) {
+            *to = '\0';
+            *out = (struct slice){first, (size_t)(to - first)};
+            return true;
+        }
+    } while (skip_char(pass, '\\') && (to = read_escape(pass, to)) != NULL);
+    return false;
+}
+
+/* ---- numbers and words ---- */
+
+static bool is_digit(char c)
+{
+    return c >= '0' && c <= '9';
+}
+
+/* At least one. */
+static bool skip_digits(struct pass *pass)
+{
+    const char *first = pass->at;
+    while (is_digit(*pass->at))
+        pass->at++;
+    return pass->at > first;
+}
+
+/* Counted downwards: there is one more negative number than positive ones. */
+static bool integer_of(const char *text, int64_t *out)
+{
+    bool negative = *text == '-';
+    int64_t sum = 0;
+    for (text += negative; is_digit(*text); text++)
+        if (__builtin_mul_overflow(sum, 10, &sum) || __builtin_sub_overflow(sum, *text - '0', &sum))
+            return false;
+    if (!negative && sum == INT64_MIN) return false;
+    *out = negative ? sum : -sum;
+    return true;
+}
+
+static bool read_number(struct pass *pass, struct value *value)
+{
+    const char *first = pass->at;
+    (void)skip_char(pass, '-');
+    if (skip_char(pass, '0') ? is_digit(*pass->at) : !skip_digits(pass)) return false;
+    const char *whole_end = pass->at;
+    if (skip_char(pass, '.') && !skip_digits(pass)) return false;
+    if (skip_char(pass, 'e') || skip_char(pass, 'E')) {
+        if (!skip_char(pass, '+')) (void)skip_char(pass, '-');
+        if (!skip_digits(pass)) return false;
+    }
+    value->kind = pass->at == whole_end ? VALUE_INTEGER : VALUE_REAL;
+    if (value->kind == VALUE_INTEGER) return integer_of(first, &value->as.integer);
+    return !isinf(strtod(first, NULL));
+}
+
+static bool read_word(struct pass *pass, const char *word, enum value_kind kind,
+                      struct value *value)
+{
+    value->kind = kind;
+    while (*word != '\0' && skip_char(pass, *word))
+        word++;
+    return *word == '\0';
+}
+
+/* ---- objects and arrays ---- */
+
+static struct value *value_at(const struct pass *pass, size_t place)
+{
+    return (struct value *)(void *)pass->all->data + place;
+}
+
+static size_t values_count(const struct pass *pass)
+{
+    return pass->all->len / sizeof(struct value);
+}
+
+static bool key_is(const struct value *member, const char *key)
+{
+    return member->key[0] == key[0] && strcmp(member->key, key) == 0;
+}
+
+const struct value *value_member(const struct value *object, const char *key)
+{
+    const struct value *member = NULL;
+    if (!value_is(object, VALUE_OBJECT)) return NULL;
+    while ((member = value_next(object, member)) != NULL && !key_is(member, key))
+        continue;
+    return member;
+}
+
+static int key_order(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+static bool many_keys_differ(const struct value *object)
+{
+    const char **keys = mem_alloc(object->as.count * sizeof(keys[0]));
+    size_t count = 0, i = 1;
+    for (const struct value *member = NULL; (member = value_next(object, member)) != NULL;)
+        keys[count++] = member->key;
+    qsort(keys, count, sizeof(keys[0]), key_order);
+    while (i < count && strcmp(keys[i - 1], keys[i]) != 0)
+        i++;
+    free(keys);
+    return i == count;
+}
+
+static bool keys_differ(const struct value *object)
+{
+    if (object->as.count > KEYS_FEW) return many_keys_differ(object);
+    for (const struct value *a = NULL; (a = value_next(object, a)) != NULL;)
+        for (const struct value *b = a; (b = value_next(object, b)) != NULL;)
+            if (key_is(b, a->key)) return false;
+    return true;
+}
+
+static bool nest_begin(struct pass *pass, enum value_kind kind, struct value *value)
+{
+    if (pass->depth == pass->depth_max) return false;
+    pass->at++;
+    pass->open[pass->depth++] = values_count(pass) - 1;
+    value->kind = kind;
+    return true;
+}
+
+static const char *as_sent(const struct pass *pass)
+{
+    return pass->text + (pass->at - pass->copy);
+}
+
+static void text_end(const struct pass *pass, struct value *value)
+{
+    value->text.len = (size_t)(as_sent(pass) - (const char *)value->text.data);
+}
+
+/* Behind the closing bracket of the innermost one. */
+static bool nest_end(struct pass *pass)
+{
+    size_t place = pass->open[--pass->depth];
+    struct value *nest = value_at(pass, place);
+    nest->span = (uint32_t)(values_count(pass) - place);
+    text_end(pass, nest);
+    return nest->kind == VALUE_ARRAY || keys_differ(nest);
+}
+
+/* A whole value, or the opening bracket of one. */
+static bool read_value(struct pass *pass, const char *key)
+{
+    struct value *value = (struct value *)(void *)buf_grow(pass->all, sizeof(*value));
+    bool sound;
+    *value = (struct value){.span = 1, .key = key, .text.data = as_sent(pass)};
+    switch (*pass->at) {
+        case '{':
+            return nest_begin(pass, VALUE_OBJECT, value);
+        case '[':
+            return nest_begin(pass, VALUE_ARRAY, value);
+        case '"':
+            value->kind = VALUE_STRING;
+            sound = read_string(pass, &value->as.string);
+            break;
+        case 'n':
+            sound = read_word(pass, "null", VALUE_NULL, value);
+            break;
+        case 'f':
+            sound = read_word(pass, "false", VALUE_FALSE, value);
+            break;
+        case 't':
+            sound = read_word(pass, "true", VALUE_TRUE, value);
+            break;
+        default:
+            sound = read_number(pass, value);
+    }
+    text_end(pass, value);
+    return sound;
+}
+
+/* "key": with the space around it. */
+static bool read_key(struct pass *pass, const char **out)
+{
+    struct slice key;
+    if (!read_string(pass, &key) || strlen(key.data) != key.len) return false;
+    *out = key.data;
+    skip_space(pass);
+    if (!skip_char(pass, ':')) return false;
+    skip_space(pass);
+    return true;
+}
+
+/* What comes next in the innermost object or array: its end, or one more value. */
+static bool read_next(struct pass *pass)
+{
+    struct value *nest = value_at(pass, pass->open[pass->depth - 1]);
+    bool object = nest->kind == VALUE_OBJECT;
+    const char *key = NULL;
+    if (skip_char(pass, object ? '}' : ']')) return nest_end(pass);
+    if (nest->as.count++ > 0 && !skip_char(pass, ',')) return false;
+    skip_space(pass);
+    return (!object || read_key(pass, &key)) && read_value(pass, key);
+}
+
+const struct value *values_read(struct slice text, unsigned depth_max, struct values *out)
+{
+    CHECK(depth_max <= JSON_DEPTH_MAX);
+    CHECK(text.len <= UINT32_MAX);
+    if (text.len == 0) return NULL;
+    struct values values = {.strings = mem_alloc(text.len + 1)};
+    memcpy(values.strings, text.data, text.len);
+    values.strings[text.len] = '\0';
+    buf_reserve(&values.all, VALUES_FIRST * sizeof(struct value));
+    struct pass pass = {.text = text.data,
+                        .copy = values.strings,
+                        .at = values.strings,
+                        .end = values.strings + text.len,
+                        .all = &values.all,
+                        .depth_max = depth_max};
+    skip_space(&pass);
+    bool sound = read_value(&pass, NULL) && pass.depth > 0;
+    for (skip_space(&pass); sound && pass.depth > 0; skip_space(&pass))
+        sound = read_next(&pass);
+    if (!sound || pass.at != pass.end) {
+        values_free(&values);
+        return NULL;
+    }
+    *out = values;
+    return (const struct value *)(const void *)out->all.data;
+}
+
+void values_free(struct values *values)
+{
+    buf_free(&values->all);
+    free(values->strings);
+    values->strings = NULL;
+}
