@@ -15,7 +15,7 @@ struct transport_limits transport_limits_default(void)
 {
     return (struct transport_limits){
         .conns_max = 10000,
-        .handshakes_per_ip = 512,
+        .handshakes_per_ip = 4096, /* An office behind one address comes back all at once. */
         .handshake_ms = 10 * 1000,
         .body_ms = 30 * 1000,
         .idle_ms = 75 * 1000,

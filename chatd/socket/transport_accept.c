@@ -38,7 +38,8 @@ bool is_proxy(const struct transport *t, uint64_t ip)
     return false;
 }
 
-/* A proxy asks for many, and sends whole heads. */
+/* A proxy asks for many, and sends whole heads. Any other address leaves half of all sockets to the
+ * others. */
 bool handshake_begin(struct conn *conn)
 {
     struct transport *t = conn->t;
@@ -48,7 +49,8 @@ bool handshake_begin(struct conn *conn)
         *at = mem_zero(sizeof(**at));
         (*at)->ip = conn->from.ip;
     }
-    if ((*at)->count >= t->limits.handshakes_per_ip) return false;
+    unsigned count = (*at)->count;
+    if (count >= t->limits.handshakes_per_ip || 2 * count >= t->limits.conns_max) return false;
     (*at)->count++;
     conn->from.counted = true;
     return true;

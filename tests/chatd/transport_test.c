@@ -527,6 +527,26 @@ Test(transport, unfinished_handshakes_of_one_address_are_limited)
     ws_close(&third);
 }
 
+/* An office behind one address comes back at once, and none of them has said anything yet. */
+Test(transport, one_address_may_begin_handshakes_on_half_of_all_sockets)
+{
+    enum { HALF = 600 };
+    static struct ws silent[HALF];
+    struct rlimit files;
+    cr_assert_eq(getrlimit(RLIMIT_NOFILE, &files), 0);
+    if (files.rlim_cur < 4 * HALF) files.rlim_cur = 4 * HALF;
+    cr_assert_eq(setrlimit(RLIMIT_NOFILE, &files), 0);
+    f.config.limits.conns_max = 2 * HALF;
+    fixture_start(&f);
+    for (int i = 1; i < HALF; i++)
+        ws_connect(&silent[i], f.port);
+    ws_open(&other, f.port);
+    ws_connect(&silent[0], f.port);
+    cr_expect_eq(upgrade("/ws", PROTOCOL), 429);
+    for (int i = 0; i < HALF; i++)
+        ws_close(&silent[i]);
+}
+
 Test(transport, beyond_the_limit_of_connections_is_503)
 {
     f.config.limits.conns_max = 1;
