@@ -387,8 +387,9 @@ static void mark_make(const struct parts *parts, struct auth_claims *claims)
     uint8_t hash[EVP_MAX_MD_SIZE];
     struct slice text = claims->jti[0] != '\0' ? slice_str(claims->jti) : parts->signed_;
     CHECK(EVP_Digest(text.data, text.len, hash, NULL, EVP_sha256(), NULL) == 1);
-    for (int i = 0; i < AUTH_MARK_BYTES / 2; i++)
-        snprintf(claims->mark + 2 * i, 3, "%02x", hash[i]);
+    for (int i = 0; i < AUTH_MARK_BYTES; i++)
+        claims->mark[i] = "0123456789abcdef"[hash[i / 2] >> (i % 2 == 0 ? 4 : 0) & 15];
+    claims->mark[AUTH_MARK_BYTES] = '\0';
 }
 
 int auth_verify(const struct auth *auth, struct slice token, struct slice device, int64_t now_ms,

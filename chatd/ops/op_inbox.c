@@ -280,6 +280,16 @@ static void left_done(struct client_query *request, int err)
     buf_free(&after);
 }
 
+/* Mostly no chat left the list since the client's position, and the person knows that. Not if the
+ * person is behind the client: a chat may have come and gone without a word to this session. */
+static bool may_have_left(const struct inbox_call *inbox)
+{
+    const struct session *session = inbox->call.session;
+    const struct person *person = session->person;
+    return person->left > inbox->from.listed || person->version < inbox->from.listed ||
+           person->version < session->access.version;
+}
+
 static void left_ask(struct inbox_call *inbox)
 {
     inbox->left = (struct client_query){
@@ -360,7 +370,7 @@ static void inbox_ask(struct inbox_call *inbox)
     inbox->phase = INBOX_ASKING;
     env_timer_stop(inbox->call.worker->env, &inbox->deadline);
     inbox->open = 1; /* Held here until all are asked. */
-    if (inbox->changes) left_ask(inbox);
+    if (inbox->changes && may_have_left(inbox)) left_ask(inbox);
     for (size_t i = 1; i <= count; i++) {
         bool same = i < count && inbox->chats[i].part == inbox->chats[first].part;
         if (same && i - first < HEADS_MAX) continue;
@@ -373,9 +383,9 @@ static void inbox_ask(struct inbox_call *inbox)
 /* ---- answering ---- */
 
 /* Removed, though the list does not say so yet: there is no row. */
-static bool room_gone(const struct seat *seat)
+static bool room_gone(struct seat *seat)
 {
-    return seat->room->loaded && room_role(seat->room, session_user(seat->session)) == ROLE_NONE;
+    return seat->room->loaded && seat_member(seat) == NULL;
 }
 
 /* The room is as new as what was said of the chat. */

@@ -254,8 +254,7 @@ void op_send(struct session *session, struct op *op, struct args *args)
     fault = (struct fault){.kind = FAULT_NOCHAT};
     if (!direct_allowed(session, chat)) goto refuse;
     seat = call_seat(&send->call, chat);
-    (void)fault_set(&fault, FAULT_QUOTA, "%d chats are in use on this connection", SEATS_MAX);
-    if (seat == NULL) goto refuse;
+    if (seat == NULL) goto no_seat;
     fault = (struct fault){.kind = FAULT_RATE};
     sends_add(&seat->sends, &send->sending);
     if (seat->sends.count > SESSION_INFLIGHT_MAX) goto refuse;
@@ -267,12 +266,13 @@ void op_send(struct session *session, struct op *op, struct args *args)
         send->may.silent_ms = fault.until_ms;
         send_ready(send); /* No chat is made for it, and nobody asked. */
     } else if (send->look.forwards) {
-        (void)fault_set(&fault, FAULT_QUOTA, "%d chats are in use on this connection", SEATS_MAX);
-        if (!forward_begin(send, original)) goto refuse;
+        if (!forward_begin(send, original)) goto no_seat;
     } else {
         attach_begin(send, seat);
     }
     return;
+no_seat:
+    (void)fault_set(&fault, FAULT_QUOTA, "%d chats are in use on this connection", SEATS_MAX);
 refuse:
     send_refuse(send, &fault, false);
 }

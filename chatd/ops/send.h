@@ -106,7 +106,7 @@ static inline struct slice send_chat(const struct send *send)
 
 static inline bool send_is_direct(const struct send *send)
 {
-    return chat_parse(send_chat(send), NULL, NULL) == CHAT_DIRECT;
+    return send->chat[0] == 'd'; /* arg_chat has checked all of it. */
 }
 
 static inline struct slice send_user(const struct send *send)

@@ -6,7 +6,10 @@
 #include "chatd/proto/out.h"
 #include "chatd/socket/transport.h"
 
-enum { RING_FIRST = 2 }; /* Most chats of most people are quiet: each event is 100 bytes. */
+enum {
+    RING_FIRST = 2,         /* Most chats of most people are quiet: each event is 100 bytes. */
+    EVENT_HEAD_BYTES = 256, /* All but the body, unless names are very long. */
+};
 
 static struct room_event *ring_at(const struct events *events, seq_t seq)
 {
@@ -72,9 +75,11 @@ static void event_fill(struct room_event *event, struct slice chat,
     event->user = copy_to(&at, user);
     event->tags = copy_to(&at, record->tags);
     event->device = copy_to(&at, device);
-    if (!event_write(&text, chat, record, false)) return; /* An unknown kind: only counted. */
+    buf_reserve(&text, EVENT_HEAD_BYTES + record->payload.len);
+    bool known = event_write(&text, chat, record, false);
     buf_keep(&event->text, buf_bytes(&text));
     buf_free(&text);
+    if (!known) return; /* Of an unknown kind: only counted. */
     event->brief_bytes = event->text.len - 1;
     size_t body_bytes = event_body(record).len;
     if (!(record->flags & RECORD_ERASED) && body_bytes > 0)
@@ -126,15 +131,9 @@ void events_erase(struct events *events, seq_t message)
 
 struct message *event_bare(const struct room_event *event)
 {
-    struct buf out = {0};
-    out_object(&out);
-    out_key(&out, "ev");
-    buf_put(&out, event->text.data, event->brief_bytes);
-    out_object_end(&out);
-    out_object_end(&out);
-    struct message *message = message_text(buf_bytes(&out));
-    buf_free(&out);
-    return message;
+    const struct slice parts[] = {
+        slice_str("{\"ev\":"), {event->text.data, event->brief_bytes}, slice_str("}}")};
+    return message_parts(parts, ARRAY_COUNT(parts));
 }
 
 /* The device stands before the kind; no id before it holds a quote. */
@@ -151,16 +150,16 @@ struct message *event_frame(struct room_event *event, bool own)
     bool device = own && event->device.len > 0;
     struct message **frame = device ? &event->own : &event->frame;
     if (*frame != NULL || event->text.len == 0) return *frame;
-    struct buf out = {0};
+    struct buf own_key = {0};
     size_t place = device ? device_place(&event->text) : 0;
-    out_object(&out);
-    out_key(&out, "ev");
-    buf_put(&out, event->text.data, place);
-    if (device) out_key_string(&out, "d", event->device);
-    if (device) buf_u8(&out, ',');
-    buf_put(&out, event->text.data + place, event->text.len - place);
-    out_object_end(&out);
-    *frame = message_text(buf_bytes(&out));
-    buf_free(&out);
+    if (device) out_key_string(&own_key, "d", event->device);
+    if (device) buf_u8(&own_key, ',');
+    const struct slice parts[] = {slice_str("{\"ev\":"),
+                                  {event->text.data, place},
+                                  buf_bytes(&own_key),
+                                  {event->text.data + place, event->text.len - place},
+                                  slice_str("}")};
+    *frame = message_parts(parts, ARRAY_COUNT(parts));
+    buf_free(&own_key);
     return *frame;
 }

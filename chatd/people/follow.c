@@ -28,8 +28,7 @@ struct catch_up {
 void follow_refuse(struct seat *seat, seq_t position, const char *why)
 {
     struct buf out = {0};
-    bool member =
-        strcmp(why, "gone") != 0 && room_role(seat->room, session_user(seat->session)) != ROLE_NONE;
+    bool member = strcmp(why, "gone") != 0 && seat_member(seat) != NULL;
     out_object(&out);
     out_key(&out, "closed");
     out_object(&out);
@@ -232,7 +231,7 @@ void follow_marks(struct seat *seat)
 void follow_head(struct seat *seat)
 {
     if (!seat->following.on) return;
-    if (room_role(seat->room, session_user(seat->session)) == ROLE_NONE)
+    if (seat_member(seat) == NULL)
         follow_end(seat, "gone");
     else if (!seat->following.live)
         follow_catch_up(seat);

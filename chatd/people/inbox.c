@@ -24,10 +24,9 @@ enum {
 
 bool inbox_row_ready(struct seat *seat)
 {
-    struct room *room = seat->room;
-    if (!room->loaded) return false;
-    struct room_member *me = room_member_find(room, session_user(seat->session));
-    return me == NULL || !me->member || mentions_ready(seat, me->read);
+    if (!seat->room->loaded) return false;
+    const struct room_member *me = seat_member(seat);
+    return me == NULL || mentions_ready(seat, me->read);
 }
 
 static void row_last(const struct room_event *last, bool bare, struct buf *out)
@@ -43,8 +42,8 @@ static void row_last(const struct room_event *last, bool bare, struct buf *out)
 bool inbox_row_write(struct seat *seat, struct buf *out)
 {
     struct room *room = seat->room;
-    struct room_member *me = room_member_find(room, session_user(seat->session));
-    if (!inbox_row_ready(seat) || me == NULL || !me->member) return false;
+    const struct room_member *me = seat_member(seat);
+    if (!inbox_row_ready(seat) || me == NULL) return false;
     if (out->len > INBOX_BYTES_MAX) return false;
     uint64_t read_ordinal = me->read_ordinal;
     if (read_ordinal < me->value.joined_ordinal && !room->about.rules.history_all)

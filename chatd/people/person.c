@@ -46,6 +46,7 @@ static void person_chat_item(struct person *person, struct slice chat, bool list
 {
     if (chat_parse(chat, NULL, NULL) == CHAT_INVALID) return;
     struct person_chat *known = person_chat_find(person, chat);
+    if (!listed && version > person->left) person->left = version;
     if (!listed && known == NULL) return; /* They left it before. */
     if (listed && known == NULL) {
         if (person->chats.count >= PERSON_CHATS_MAX) return;

@@ -48,6 +48,7 @@ struct person {
     bool loaded;      /* The list of chats is known, and who is blocked. */
     uint64_t version; /* Of the user's stream, */
     seq_t last;       /* and its last record. */
+    uint64_t left;    /* Version with which a chat left the list last; 0: none did. */
     uint64_t profile; /* Version of their profile; 0: there is none. */
     uint64_t barred;  /* Of the last change of who may come in; access.c writes it. */
     int64_t seen_ms;  /* Last online; 0: never, or not known. */

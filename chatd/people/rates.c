@@ -108,7 +108,7 @@ bool rate_request(struct session *session, struct fault *fault)
 bool rate_message(struct seat *seat, struct fault *fault)
 {
     struct worker *worker = seat->session->worker;
-    if (room_role(seat->room, session_user(seat->session)) == ROLE_NONE) return true;
+    if (seat_member(seat) == NULL) return true;
     return take(worker, 'c', room_chat(seat->room), worker->front->config->limit_chat,
                 "too much in this chat", fault);
 }

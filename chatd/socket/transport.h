@@ -168,6 +168,8 @@ void transport_destroy(struct transport *t);
 /* A text frame with a copy of text (at most SERVER_FRAME_BYTES_MAX); the caller owns one
  * reference. Not shared between threads. */
 struct message *message_text(struct slice text);
+/* The same of a text in parts. */
+struct message *message_parts(const struct slice parts[], size_t count);
 void message_unref(struct message *m); /* Frees it with the last reference. */
 
 /* ---- connections ---- */

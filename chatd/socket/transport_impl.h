@@ -79,7 +79,8 @@ struct conn_dirty {
 
 /* What waits to be written: a ring of slots (a power of 2, or 0). */
 struct conn_queue {
-    struct message **ring;
+    struct message **ring;  /* few, or owned. */
+    struct message *few[2]; /* An event, or an answer and its event, takes no allocation. */
     uint32_t slots, head, count;
     size_t bytes;
 };

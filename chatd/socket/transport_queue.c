@@ -18,30 +18,28 @@ struct message *message_raw(struct slice bytes)
     return m;
 }
 
+struct message *message_parts(const struct slice parts[], size_t count)
+{
+    size_t bytes = 0;
+    for (size_t i = 0; i < count; i++)
+        bytes += parts[i].len;
+    CHECK(bytes <= SERVER_FRAME_BYTES_MAX);
+    size_t header_bytes = bytes < 126 ? 2 : bytes < 65536 ? 4 : 10;
+    struct message *m = mem_alloc(sizeof(*m) + header_bytes + bytes);
+    *m = (struct message){.refs = 1, .text_at = (uint8_t)header_bytes, .len = header_bytes + bytes};
+    m->bytes[0] = OPCODE_TEXT;
+    m->bytes[1] = header_bytes == 2 ? (uint8_t)bytes : header_bytes == 4 ? 126 : 127;
+    for (size_t i = 2; i < header_bytes; i++)
+        m->bytes[i] = (uint8_t)((uint64_t)bytes >> (8 * (header_bytes - 1 - i)));
+    uint8_t *at = m->bytes + header_bytes;
+    for (size_t i = 0; i < count; at += parts[i++].len)
+        if (parts[i].len > 0) memcpy(at, parts[i].data, parts[i].len);
+    return m;
+}
+
 struct message *message_text(struct slice text)
 {
-    CHECK(text.len <= SERVER_FRAME_BYTES_MAX);
-    uint8_t header[10] = {OPCODE_TEXT};
-    size_t header_bytes = 2;
-    if (text.len < 126) {
-        header[1] = (uint8_t)text.len;
-    } else if (text.len < 65536) {
-        header_bytes = 4;
-        header[1] = 126;
-        header[2] = (uint8_t)(text.len >> 8);
-        header[3] = (uint8_t)text.len;
-    } else {
-        header_bytes = 10;
-        header[1] = 127;
-        for (int i = 0; i < 8; i++)
-            header[2 + i] = (uint8_t)((uint64_t)text.len >> (56 - 8 * i));
-    }
-    struct message *m = mem_alloc(sizeof(*m) + header_bytes + text.len);
-    *m = (struct message){
-        .refs = 1, .text_at = (uint8_t)header_bytes, .len = header_bytes + text.len};
-    memcpy(m->bytes, header, header_bytes);
-    if (text.len > 0) memcpy(m->bytes + header_bytes, text.data, text.len);
-    return m;
+    return message_parts(&text, 1);
 }
 
 static struct message *message_ref(struct message *m)
@@ -64,14 +62,22 @@ struct message *conn_queued(const struct conn *conn, uint32_t place)
     return conn->queue.ring[(conn->queue.head + place) & (conn->queue.slots - 1)];
 }
 
+static void ring_free(struct conn_queue *queue)
+{
+    if (queue->ring != queue->few) free(queue->ring);
+}
+
 void conn_queue(struct conn *conn, struct message *m)
 {
-    if (conn->queue.count == conn->queue.slots) {
-        uint32_t slots = conn->queue.slots == 0 ? 4 : conn->queue.slots * 2;
+    if (conn->queue.slots == 0) {
+        conn->queue.ring = conn->queue.few;
+        conn->queue.slots = ARRAY_COUNT(conn->queue.few);
+    } else if (conn->queue.count == conn->queue.slots) {
+        uint32_t slots = conn->queue.slots * 4;
         struct message **queue = mem_alloc(slots * sizeof(struct message *));
         for (uint32_t i = 0; i < conn->queue.count; i++)
             queue[i] = conn_queued(conn, i);
-        free(conn->queue.ring);
+        ring_free(&conn->queue);
         conn->queue.ring = queue;
         conn->queue.slots = slots;
         conn->queue.head = 0;
@@ -94,7 +100,7 @@ static void queue_pop(struct conn *conn)
     message_unref(m);
     if (conn->queue.count > 0) return;
     CHECK(conn->queue.bytes == 0);
-    free(conn->queue.ring);
+    ring_free(&conn->queue);
     conn->queue.ring = NULL;
     conn->queue.slots = conn->queue.head = 0;
 }

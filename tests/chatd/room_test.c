@@ -4,6 +4,7 @@
  * client library, whose requests and tails it answers by hand, and the connection, whose messages
  * it collects. */
 #include <criterion/criterion.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "chatd/ops/ops.h"
@@ -27,13 +28,19 @@ struct message {
     struct buf text;
 };
 
-struct message *message_text(struct slice text)
+struct message *message_parts(const struct slice parts[], size_t count)
 {
     struct message *message = mem_zero(sizeof(*message));
-    cr_assert_leq(text.len, SERVER_FRAME_BYTES_MAX);
     message->refs = 1;
-    buf_put(&message->text, text.data, text.len);
+    for (size_t i = 0; i < count; i++)
+        buf_put(&message->text, parts[i].data, parts[i].len);
+    cr_assert_leq(message->text.len, SERVER_FRAME_BYTES_MAX);
     return message;
+}
+
+struct message *message_text(struct slice text)
+{
+    return message_parts(&text, 1);
 }
 
 void message_unref(struct message *message)
@@ -435,6 +442,23 @@ Test(room, who_connects_anew_soon_stays_in_the_call)
 
 /* ---- following ---- */
 
+/* A seat remembers where its member is: not beyond what the room knows. */
+Test(room, a_seat_is_a_members_only_while_the_room_says_so)
+{
+    struct seat *seat = seat_take(&session, slice_str("c/g"));
+    seat_hold(seat);
+    cr_expect_null(seat_member(seat));
+    room_learns(3, 20);
+    cr_expect_not_null(seat_member(seat));
+    tell_dropped("m/bob", 21);
+    cr_expect_null(seat_member(seat));
+    tail->handlers->ended(tail->arg, ERR_RESET);
+    cr_expect_null(seat_member(seat));
+    world_run_for(world, 2000000);
+    room_learns(3, 22);
+    cr_expect_not_null(seat_member(seat));
+}
+
 /* What was said after a removal is not theirs, though they are a member again at the read point. */
 Test(room, who_was_removed_and_joined_again_gets_nothing_from_between)
 {
@@ -778,7 +802,6 @@ Test(room, the_inbox_does_not_pass_a_change_that_the_room_has_not_heard_of)
     mentions_are(0, 9);
     ask("{\"i\":1,\"inbox\":{\"iv\":\"2.5.14\"}}");
     world_run_for(world, 300000);
-    query->done(query, ERR_NO_STREAM);
     buf_varint(&heads->hits, 0);
     stream_head_encode(&head, &heads->hits);
     heads->index = 35;
@@ -890,6 +913,46 @@ Test(room, a_position_holds_all_partitions)
     buf_free(&text);
 }
 
+/* Bob left c/x at version 6 of his list; he is in c/g since 5. */
+static void inbox_begins_after_leaving(void)
+{
+    uint8_t value[LISTING_BYTES];
+    struct item_view item = {.key = slice_str("c/c/x"),
+                             .value = listing_encode((struct listing){false, 6}, value),
+                             .version = 6};
+    inbox_begins();
+    mentions_are(0, 9);
+    list->handlers->item(list->arg, &item);
+    list->handlers->head(list->arg, &(struct stream_head){.version = 6});
+}
+
+/* Whether the log store is asked what became of the list since iv. */
+static bool list_is_read(const char *iv)
+{
+    char line[64];
+    snprintf(line, sizeof(line), "{\"i\":1,\"inbox\":{\"iv\":\"%s\"}}", iv);
+    query = NULL;
+    ask(line);
+    world_run_for(world, 300000);
+    bool read = query != NULL;
+    if (read) query->done(query, 0);
+    heads->index = 20;
+    heads->done(heads, 0);
+    world_run_for(world, 300000);
+    return read;
+}
+
+Test(room, the_list_is_read_only_if_a_chat_may_have_left_it)
+{
+    inbox_begins_after_leaving();
+    cr_expect_not(list_is_read("2.6.14"));
+    cr_expect(list_is_read("2.5.14"), "one left since");
+    cr_expect(list_is_read("2.7.14"), "the client knows more than this front-end");
+    session.access.version = 7;
+    cr_expect(list_is_read("2.6.14"), "its log-in knew more");
+    inbox_ends();
+}
+
 /* One page of what became of the list: a chat that Bob is no longer in. */
 static void left_is(const char *key, bool more)
 {
@@ -905,8 +968,7 @@ static void left_is(const char *key, bool more)
 
 Test(room, all_chats_that_left_the_list_are_told)
 {
-    inbox_begins();
-    mentions_are(0, 9);
+    inbox_begins_after_leaving();
     ask("{\"i\":1,\"inbox\":{\"iv\":\"2.5.14\"}}");
     world_run_for(world, 300000);
     left_is("c/c/x", true);
@@ -921,8 +983,7 @@ Test(room, all_chats_that_left_the_list_are_told)
 /* The answer waits for its other chats, while the push tells that he is a member again. */
 Test(room, a_chat_that_came_back_while_the_inbox_was_read_is_not_gone)
 {
-    inbox_begins();
-    mentions_are(0, 9);
+    inbox_begins_after_leaving();
     ask("{\"i\":1,\"inbox\":{\"iv\":\"2.5.14\"}}");
     world_run_for(world, 300000);
     left_is("c/c/g", false);
