@@ -1,10 +1,13 @@
-/* admin/bench_back.c -- parley bench back: how soon everybody is back when a front-end dies.
+/* admin/bench_back.c -- parley bench login and bench back: what a log-in costs, and how soon
+ * everybody is back when a front-end dies.
  *
- * Everybody is in CHATS groups of as many people. All log in, as fast as they are let in: that
- * tells what a log-in costs. In each round the front-end with most people is killed (SIGKILL). They
- * come back elsewhere as the protocol asks for: at a random moment within BACK_MS, telling what
- * they know; and are back when they have their list of chats as it is. Only for a cluster of
- * `parley dev`: the front-end is started again afterwards. */
+ * Everybody is in CHATS groups of as many people. All log in, as fast as they are let in, and ask
+ * for their whole list of chats.
+ * login: then all go, and log in again, telling what they know: nothing has changed.
+ * back: in each round the front-end with most people is killed (SIGKILL). They come back elsewhere
+ * as the protocol asks for: at a random moment within BACK_MS, telling what they know; and are back
+ * when they have their list of chats as it is. Only for a cluster of `parley dev`: the front-end is
+ * started again afterwards. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -12,23 +15,23 @@
 #include "admin/measure.h"
 #include "admin/victim.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/scan.h"
 
 enum {
     USERS_DEFAULT = 1000,
     ROUNDS_DEFAULT = 2,
     CHATS = 20,
-    COMING_MAX = 100, /* Who prepare their chats, or log in, at once. */
-    BACK_MS = 3000,   /* What hello answers as back_ms. */
-    AGAIN_MS = 500,   /* After a refusal. */
-    CALM_MS = 5000,   /* Before each kill: what was opened is at rest. */
+    COMING_DEFAULT = 100, /* Who prepare their chats, or log in, at once. */
+    BACK_MS = 3000,       /* What hello answers as back_ms. */
+    AGAIN_MS = 500,       /* After a refusal. */
+    CALM_MS = 5000,       /* Before each kill: what was opened is at rest. */
+    AWAY_MS = 500,        /* Before all log in: the front-ends have written down who went. */
     READY_MS = 300 * 1000,
     END_MS = 60 * 1000,
     REQUEST_GROUP = CROWD_HELLO + 1,
     REQUEST_LIST,
 };
 
-enum phase { PHASE_GROUPS, PHASE_LOGIN, PHASE_BACK, PHASES };
+enum phase { PHASE_GROUPS, PHASE_LOGIN, PHASE_LEAVE, PHASE_AGAIN, PHASE_BACK, PHASES };
 
 struct back;
 
@@ -67,17 +70,23 @@ static void come_next(struct back *back)
     if (back->begun_count == back->cli->users) return;
     struct person *person = &back->people[back->begun_count++];
     person->begin_us = now_us(back);
-    come(person);
+    if (back->phase == PHASE_LEAVE && person->as.ws != NULL)
+        ws_client_close(person->as.ws);
+    else
+        come(person);
 }
 
-static void phase_begin(struct back *back, enum phase phase)
+/* Everybody does it once. False: not all were done in time. */
+static bool phase_run(struct back *back, enum phase phase)
 {
+    uint64_t at_once = phase == PHASE_GROUPS ? COMING_DEFAULT : back->cli->inflight;
     back->phase = phase;
     back->done = false;
     back->begun_count = 0;
     back->left_count = (unsigned)back->cli->users;
-    for (unsigned i = 0; i < COMING_MAX; i++)
+    for (unsigned i = 0; i < at_once; i++)
         come_next(back);
+    return cli_run(&back->link, &back->done, READY_MS);
 }
 
 static void person_done(struct person *person)
@@ -115,25 +124,20 @@ static void list_ask(struct person *person)
     crowd_send(&person->as, &out);
 }
 
-/* Of the list, as text: it is long, and reading it into a tree would take a third of the machine.
- */
-static void iv_keep(struct person *person, struct slice inbox)
+static void iv_keep(struct person *person, const struct value *inbox)
 {
-    struct slice iv;
-    if (!scan_member(inbox, "iv", &iv) || iv.len < 2) return;
-    buf_keep(&person->as.iv, (struct slice){(const char *)iv.data + 1, iv.len - 2});
+    struct slice iv = value_string(value_member(inbox, "iv"));
+    if (iv.len > 0) buf_keep(&person->as.iv, iv);
 }
 
-static unsigned chats_count(struct slice inbox)
+static void listed(struct person *person, const struct value *inbox)
 {
-    struct slice chats;
-    unsigned count = 0;
-    if (!scan_member(inbox, "chats", &chats)) return 0;
-    const char *at = chats.data, *end = at + chats.len;
-    for (size_t bytes; (bytes = scan_value((struct slice){at + 1, (size_t)(end - at) - 1})) > 0;
-         count++)
-        at += 1 + bytes;
-    return count;
+    struct back *back = person->back;
+    size_t count = value_count(value_member(inbox, "chats"));
+    if (back->phase == PHASE_LOGIN && count != CHATS) back->crowd.errors++;
+    if (back->phase == PHASE_AGAIN && count != 0) back->crowd.errors++;
+    iv_keep(person, inbox);
+    person_done(person);
 }
 
 static void refused(struct person *person, struct slice line)
@@ -148,24 +152,20 @@ static void refused(struct person *person, struct slice line)
 static void told(struct crowd_user *as, struct slice line)
 {
     struct person *person = CONTAINER_OF(as, struct person, as);
-    struct slice id, ok, inbox;
-    if (!scan_member(line, "i", &id)) {
-        if (scan_member(line, "inbox", &inbox)) iv_keep(person, inbox);
-        return;
-    }
-    unsigned long request = strtoul(id.data, NULL, 10); /* A comma or a bracket follows it. */
-    if (!scan_member(line, "ok", &ok)) {
+    struct values values;
+    const struct value *said = crowd_read(as->crowd, line, &values), *ok = value_member(said, "ok");
+    int64_t request = value_integer(value_member(said, "i"));
+    if (request == 0)
+        iv_keep(person, value_member(said, "inbox"));
+    else if (ok == NULL)
         refused(person, line);
-    } else if (request == CROWD_HELLO) {
+    else if (request == CROWD_HELLO)
         person->back->phase == PHASE_GROUPS ? group_ask(person) : list_ask(person);
-    } else if (request == REQUEST_GROUP) {
+    else if (request == REQUEST_GROUP)
         ws_client_close(person->as.ws);
-    } else if (request == REQUEST_LIST) {
-        iv_keep(person, ok);
-        if (person->back->phase == PHASE_LOGIN && chats_count(ok) != CHATS)
-            person->back->crowd.errors++;
-        person_done(person);
-    }
+    else if (request == REQUEST_LIST)
+        listed(person, ok);
+    values_free(&values);
 }
 
 static void again_fired(struct env_timer *timer)
@@ -184,16 +184,17 @@ static void lost(struct crowd_user *as, int err, int code)
     struct person *person = CONTAINER_OF(as, struct person, as);
     struct back *back = person->back;
     struct env *env = back->link.env;
-    (void)err, (void)code;
-    if (back->phase == PHASE_GROUPS) {
+    if (back->phase == PHASE_GROUPS || back->phase == PHASE_LEAVE) {
         person_done(person);
         return;
     }
+    if (back->phase != PHASE_BACK && back->refusals++ == 0)
+        (void)cli_fail(EXIT_FAILED, "%s was not let in: %s %d", as->name, err_text(err), code);
     person->front = (person->front + 1) % back->cli->fronts_count;
     env_timer_start(env, &person->again, env_random_below(env, BACK_MS));
 }
 
-/* ---- the command ---- */
+/* ---- the commands ---- */
 
 /* Where most people are. */
 static unsigned front_choose(const struct back *back)
@@ -244,42 +245,66 @@ static int back_round(struct back *back, unsigned number)
     return 0;
 }
 
-static void print(const struct back *back, double login_s, const struct cpu *cpu)
+/* Everybody logs in: the result, but for its name and what went wrong. */
+static int logins(struct back *back, enum phase phase, struct result *result, struct cpu *cpu)
 {
-    struct latency_named others = {"return", &back->took[PHASE_BACK]};
+    const bool never = false;
+    (void)cli_run(&back->link, &never, AWAY_MS);
+    cpu_begin(back->cli, cpu);
+    uint64_t begin_us = now_us(back);
+    if (!phase_run(back, phase))
+        return cli_fail(EXIT_FAILED, "%u people could not log in", back->left_count);
+    *result = (struct result){
+        .rate_per_s = (double)back->cli->users * 1e6 / (double)(now_us(back) - begin_us),
+        .latency = {"login", &back->took[phase]},
+        .done = back->cli->users,
+        .verified = back->took[phase].count};
+    cpu_end(cpu);
+    return 0;
+}
+
+static void print(const struct back *back, const char *name, struct result result,
+                  const struct cpu *cpu)
+{
     char what[128];
-    snprintf(what, sizeof(what), "back: log-ins of %llu people, each in %d groups",
-             (unsigned long long)back->cli->users, CHATS);
-    struct result result = {.what = what,
-                            .rate_per_s = (double)back->cli->users / login_s,
-                            .latency = {"login", &back->took[PHASE_LOGIN]},
-                            .others = &others,
-                            .others_count = 1,
-                            .done = back->cli->users,
-                            .errors = back->crowd.errors + back->refusals,
-                            .verified = back->took[PHASE_BACK].count};
+    snprintf(what, sizeof(what), "%s of %llu people, each in %d groups, %llu at once", name,
+             (unsigned long long)back->cli->users, CHATS, (unsigned long long)back->cli->inflight);
+    result.what = what;
+    result.errors = back->crowd.errors + back->refusals;
     result_print(back->cli, &result, cpu);
+}
+
+static int login_run(struct back *back)
+{
+    struct result result;
+    struct cpu cpu;
+    int rv = logins(back, PHASE_LOGIN, &result, &cpu);
+    if (rv != 0) return rv;
+    print(back, "login: first log-ins", result, &cpu);
+    if (!phase_run(back, PHASE_LEAVE))
+        return cli_fail(EXIT_FAILED, "%u people could not leave", back->left_count);
+    rv = logins(back, PHASE_AGAIN, &result, &cpu);
+    if (rv != 0) return rv;
+    print(back, "login: second log-ins", result, &cpu);
+    if (back->crowd.errors + back->refusals == 0) return EXIT_FINE;
+    return cli_fail(EXIT_FAILED, "%llu were refused, %llu answers were wrong",
+                    (unsigned long long)back->refusals, (unsigned long long)back->crowd.errors);
 }
 
 static int back_run(struct back *back)
 {
-    struct cli *cli = back->cli;
-    uint64_t rounds = cli->rounds == 0 ? ROUNDS_DEFAULT : cli->rounds;
+    uint64_t rounds = back->cli->rounds == 0 ? ROUNDS_DEFAULT : back->cli->rounds;
+    struct latency_named others = {"return", &back->took[PHASE_BACK]};
+    struct result result;
     struct cpu cpu;
-    phase_begin(back, PHASE_GROUPS);
-    if (!cli_run(&back->link, &back->done, READY_MS))
-        return cli_fail(EXIT_FAILED, "%u groups could not be made", back->left_count);
-    cpu_begin(cli, &cpu);
-    uint64_t begin_us = now_us(back);
-    phase_begin(back, PHASE_LOGIN);
-    if (!cli_run(&back->link, &back->done, READY_MS))
-        return cli_fail(EXIT_FAILED, "%u people could not log in", back->left_count);
-    double login_s = (double)(now_us(back) - begin_us) / 1e6;
-    cpu_end(&cpu);
-    int rv = 0;
+    int rv = logins(back, PHASE_LOGIN, &result, &cpu);
+    if (rv != 0) return rv;
     for (unsigned i = 0; i < rounds && rv == 0; i++)
         rv = back_round(back, i + 1);
-    print(back, login_s, &cpu);
+    result.others = &others;
+    result.others_count = 1;
+    result.verified = back->took[PHASE_BACK].count;
+    print(back, "back: log-ins", result, &cpu);
     return rv;
 }
 
@@ -306,8 +331,10 @@ static void people_make(struct back *back)
     }
 }
 
-int command_bench_back(struct cli *cli)
+/* run: once the groups are made. */
+static int command(struct cli *cli, int (*run)(struct back *back))
 {
+    if (cli->inflight == 0) cli->inflight = COMING_DEFAULT;
     if (cli->users == 0) cli->users = USERS_DEFAULT;
     if (cli->users < CHATS) return cli_fail(EXIT_USAGE, "each is in groups of %d people", CHATS);
     struct back *back = mem_zero(sizeof(*back));
@@ -315,14 +342,16 @@ int command_bench_back(struct cli *cli)
     back->crowd.told = told;
     back->crowd.lost = lost;
     int rv = crowd_open(&back->crowd, cli);
-    if (rv == 0 && cli->fronts_count < 2)
+    if (rv == 0 && run == back_run && cli->fronts_count < 2)
         rv = cli_fail(EXIT_USAGE, "there is one front-end: nobody could come back elsewhere");
     if (rv == 0) rv = cli_open(cli, &back->link, true);
     if (rv == 0) {
         crowd_begin(&back->crowd, &back->link);
         back->took = mem_zero(PHASES * sizeof(back->took[0]));
         people_make(back);
-        rv = back_run(back);
+        rv = phase_run(back, PHASE_GROUPS)
+                 ? run(back)
+                 : cli_fail(EXIT_FAILED, "%u groups could not be made", back->left_count);
         back_stop(back);
     }
     free(back->took);
@@ -330,4 +359,14 @@ int command_bench_back(struct cli *cli)
     crowd_close(&back->crowd);
     free(back);
     return rv;
+}
+
+int command_bench_login(struct cli *cli)
+{
+    return command(cli, login_run);
+}
+
+int command_bench_back(struct cli *cli)
+{
+    return command(cli, back_run);
 }

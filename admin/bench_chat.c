@@ -5,7 +5,6 @@
  * a slow cluster is not spared. Each message carries its number and when it was sent; the other
  * must see every number once, in order. Ack and delivery are measured from when the message was
  * due. */
-#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -34,10 +33,8 @@ struct user {
     struct people *people;
     unsigned number;
     char chat[CHAT_BYTES_MAX + 1];
-    uint64_t n;         /* Last number sent. */
-    uint64_t acked;     /* Answers of sends that were ok. */
-    uint64_t seen_n;    /* The other's last number that arrived. */
-    uint64_t delivered; /* How many of the other's arrived, once and in order. */
+    uint64_t n;      /* Last number sent. */
+    uint64_t seen_n; /* The other's last number that arrived. */
     uint64_t due[DUE_MAX];
 };
 
@@ -50,8 +47,8 @@ struct people {
     struct env_timer tick;
     uint64_t begin_us, until_us, sent;
     bool ready, done;
-    char *padding;
-    struct latency acks, deliveries;
+    char *padding;                   /* As JSON. */
+    struct latency acks, deliveries; /* Of what was ok, and what arrived once and in order. */
 };
 
 static uint64_t user_other_sent(const struct user *user)
@@ -80,7 +77,7 @@ static void say_message(struct user *user, uint64_t due_us)
     out_key_string(&out, "k", slice_str("msg"));
     out_key(&out, "b");
     out_object(&out);
-    out_key_string(&out, "text", slice_str(user->people->padding));
+    out_key_raw(&out, "text", slice_str(user->people->padding));
     out_key_uint(&out, "due", due_us);
     out_object_end(&out);
     crowd_send(&user->as, &out);
@@ -91,12 +88,7 @@ static void say_message(struct user *user, uint64_t due_us)
 static void look_done(struct people *people)
 {
     if (people->until_us == 0 || env_now_us(people->link.env) < people->until_us) return;
-    uint64_t acked = 0, delivered = 0;
-    for (unsigned i = 0; i < people->cli->users; i++) {
-        acked += people->users[i].acked;
-        delivered += people->users[i].delivered;
-    }
-    people->done = acked >= people->sent && delivered >= people->sent;
+    people->done = people->acks.count >= people->sent && people->deliveries.count >= people->sent;
 }
 
 static void answered(struct user *user, uint64_t id, bool ok)
@@ -110,43 +102,40 @@ static void answered(struct user *user, uint64_t id, bool ok)
     } else if (id == REQUEST_OPEN && ok) {
         if (++people->ready_count == people->cli->users) people->ready = true;
     } else if (id > REQUEST_SEND + 1 && ok) {
-        user->acked++;
         latency_add(&people->acks,
                     env_now_us(people->link.env) - user->due[(id - REQUEST_SEND) % DUE_MAX]);
     }
 }
 
-static void event(struct user *user, json_t *ev)
+static void event(struct user *user, const struct value *ev)
 {
     struct people *people = user->people;
-    const char *from = json_string_value(json_object_get(ev, "u"));
-    uint64_t n = (uint64_t)json_integer_value(json_object_get(ev, "n"));
-    uint64_t due_us =
-        (uint64_t)json_integer_value(json_object_get(json_object_get(ev, "b"), "due"));
-    if (from == NULL || strcmp(from, user->as.name) == 0 || due_us == 0) return;
+    uint64_t n = (uint64_t)value_integer(value_member(ev, "n"));
+    uint64_t due_us = (uint64_t)value_integer(value_member(value_member(ev, "b"), "due"));
+    struct slice from = value_string(value_member(ev, "u"));
+    if (slice_equal(from, slice_str(user->as.name)) || due_us == 0) return;
     bool in_order = user->seen_n == 0 ? n == 2 : n == user->seen_n + 1;
     user->seen_n = n;
     if (!in_order) {
         people->crowd.errors++;
         return;
     }
-    user->delivered++;
     latency_add(&people->deliveries, env_now_us(people->link.env) - due_us);
 }
 
 static void told(struct crowd_user *as, struct slice line)
 {
     struct user *user = CONTAINER_OF(as, struct user, as);
-    json_t *tree = json_loadb(line.data, line.len, 0, NULL);
-    json_t *ev = json_object_get(tree, "ev");
+    struct values values;
+    if (crowd_line_is(line, "closed")) as->crowd->errors++;
+    if (!crowd_line_is(line, "ev") && !crowd_line_is(line, "i")) return;
+    const struct value *said = crowd_read(as->crowd, line, &values), *ev = value_member(said, "ev");
     if (ev != NULL)
         event(user, ev);
-    else if (json_object_get(tree, "closed") != NULL)
-        user->people->crowd.errors++;
-    else if (json_object_get(tree, "i") != NULL)
-        answered(user, (uint64_t)json_integer_value(json_object_get(tree, "i")),
-                 json_object_get(tree, "ok") != NULL);
-    json_decref(tree);
+    else
+        answered(user, (uint64_t)value_integer(value_member(said, "i")),
+                 value_member(said, "ok") != NULL);
+    values_free(&values);
     look_done(user->people);
 }
 
@@ -201,7 +190,6 @@ static int people_run(struct people *people)
     struct cli *cli = people->cli;
     struct cpu cpu;
     char what[128];
-    uint64_t delivered = 0;
     people_make(people);
     (void)cli_run(&people->link, &people->ready, OPEN_MS);
     if (people->ready_count < cli->users)
@@ -214,9 +202,9 @@ static int people_run(struct people *people)
     (void)cli_run(&people->link, &people->done, cli->seconds * 1000 + END_MS);
     cpu_end(&cpu);
     uint64_t sync_us = disk_sync_us(people->link.env, cli->dir);
+    uint64_t delivered = people->deliveries.count;
     for (unsigned i = 0; i < cli->users; i++) {
         struct user *user = &people->users[i];
-        delivered += user->delivered;
         if (user->seen_n > user_other_sent(user)) people->crowd.errors++;
     }
     snprintf(what, sizeof(what), "chat: %llu users in pairs, %llu messages/s, %llu s",
@@ -256,9 +244,9 @@ int command_bench_chat(struct cli *cli)
     if (rv == 0) rv = cli_open(cli, &people->link, true);
     if (rv == 0) {
         crowd_begin(&people->crowd, &people->link);
-        people->padding = mem_alloc(cli->size + 1);
-        memset(people->padding, 'x', cli->size);
-        people->padding[cli->size] = '\0';
+        people->padding = mem_zero(cli->size + sizeof("\"\""));
+        memset(people->padding + 1, 'x', cli->size);
+        people->padding[0] = people->padding[1 + cli->size] = '"';
         rv = people_run(people);
         env_timer_stop(people->link.env, &people->tick);
         people->crowd.closing = true;

@@ -5,7 +5,6 @@
  * table DEEDS says, writes, turns to another chat, reacts, looks who is there, loses the
  * connection. Each deed is timed from when it was due until its answer: a slow cluster is not
  * spared. In the chat that is open every event must come once, in order. */
-#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -309,34 +308,34 @@ static void next_fired(struct env_timer *timer)
     if (person->in) next_later(person);
 }
 
-static void event(struct person *person, const json_t *ev)
+static void event(struct person *person, const struct value *ev)
 {
     struct company *company = person->company;
-    const char *chat = json_string_value(json_object_get(ev, "c"));
-    const char *kind = json_string_value(json_object_get(ev, "k"));
-    uint64_t seq = (uint64_t)json_integer_value(json_object_get(ev, "s"));
-    const json_t *due = json_object_get(json_object_get(ev, "b"), "due");
-    if (!person->follows || chat == NULL || strcmp(chat, person->here->chat) != 0) return;
+    const char *chat = value_string(value_member(ev, "c")).data;
+    const char *kind = value_string(value_member(ev, "k")).data;
+    uint64_t seq = (uint64_t)value_integer(value_member(ev, "s"));
+    const struct value *due = value_member(value_member(ev, "b"), "due");
+    if (!person->follows || strcmp(chat, person->here->chat) != 0) return;
     if (seq != person->seen + 1) failed(company, person, "an event came twice, or never");
     person->seen = seq;
-    if (kind != NULL && strcmp(kind, "msg") == 0) person->message = seq;
-    if (json_object_get(ev, "d") != NULL) return; /* Its own. */
-    uint64_t due_us = (uint64_t)json_integer_value(due);
+    if (strcmp(kind, "msg") == 0) person->message = seq;
+    if (value_member(ev, "d") != NULL) return; /* Its own. */
+    uint64_t due_us = (uint64_t)value_integer(due);
     if (due_us > 0) company->deliveries++;
     if (due_us > person->there_us) /* Otherwise it waited for its reader. */
         latency_add(&company->took[DEEDS], now_us(company) - due_us);
     read_all(person);
 }
 
-static void followed(struct person *person, const json_t *ok)
+static void followed(struct person *person, const struct value *ok)
 {
-    person->seen = (uint64_t)json_integer_value(json_object_get(ok, "head"));
+    person->seen = (uint64_t)value_integer(value_member(ok, "head"));
     person->follows = true;
     read_all(person);
 }
 
 /* What it needs is on its screen. */
-static void answered(struct person *person, uint64_t id, const json_t *ok)
+static void answered(struct person *person, uint64_t id, const struct value *ok)
 {
     struct buf out = {0};
     enum deed coming = person->begun_us[DEED_return] != 0 ? DEED_return : DEED_login;
@@ -408,10 +407,10 @@ static void make_next(struct company *company)
     crowd_join(&company->crowd, &person->as, person->number);
 }
 
-static void made(struct person *person, uint64_t id, const json_t *ok)
+static void made(struct person *person, uint64_t id, const struct value *ok)
 {
     struct company *company = person->company;
-    const char *chat = json_string_value(json_object_get(ok, "c"));
+    const char *chat = value_string(value_member(ok, "c")).data;
     if (id == CROWD_HELLO) {
         make_begin(person);
     } else {
@@ -427,21 +426,16 @@ static void made(struct person *person, uint64_t id, const json_t *ok)
 
 /* ---- what comes ---- */
 
-static bool begins(struct slice line, const char *with)
-{
-    size_t bytes = strlen(with);
-    return line.len >= bytes && memcmp(line.data, with, bytes) == 0;
-}
-
 static void told(struct crowd_user *as, struct slice line)
 {
     struct person *person = CONTAINER_OF(as, struct person, as);
     struct company *company = person->company;
-    if (!begins(line, "{\"i\":") && !begins(line, "{\"ev\":") && !begins(line, "{\"closed\":"))
+    if (!crowd_line_is(line, "i") && !crowd_line_is(line, "ev") && !crowd_line_is(line, "closed"))
         return;
-    json_t *tree = json_loadb(line.data, line.len, 0, NULL);
-    const json_t *ok = json_object_get(tree, "ok"), *ev = json_object_get(tree, "ev");
-    uint64_t id = (uint64_t)json_integer_value(json_object_get(tree, "i"));
+    struct values values;
+    const struct value *said = crowd_read(as->crowd, line, &values);
+    const struct value *ok = value_member(said, "ok"), *ev = value_member(said, "ev");
+    uint64_t id = (uint64_t)value_integer(value_member(said, "i"));
     if (ev != NULL) {
         event(person, ev);
     } else if (ok == NULL) {
@@ -454,7 +448,7 @@ static void told(struct crowd_user *as, struct slice line)
     } else {
         made(person, id, ok);
     }
-    json_decref(tree);
+    values_free(&values);
 }
 
 static void lost(struct crowd_user *as, int err, int code)

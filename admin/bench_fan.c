@@ -2,9 +2,9 @@
  *
  * Everybody logs in and follows one group. One of them writes: first a message at a time, the next
  * when all have the last one; then with OUTSTANDING under way. A delivery counts for the last who
- * gets the message. Beside it the same bytes go to as many bare sockets, written by a thread that
- * does nothing else, and read by the same loop: what the machine could do at most. */
-#include <jansson.h>
+ * gets the message. Beside it, in the same two ways, the same bytes go to as many bare sockets,
+ * written by a thread that does nothing else, and read by the same loop: what the machine could do
+ * at most. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -19,6 +19,7 @@ enum {
     SECONDS_DEFAULT = 10,
     SIZE_DEFAULT = 100,
     OUTSTANDING = 8,
+    WAYS = 2,
     JOINING_MAX = 100, /* Users who log in at once. */
     ADD_MAX = 500,     /* Members added by one request. */
     READY_MS = 60 * 1000,
@@ -27,6 +28,15 @@ enum {
     REQUEST_ADD = 3,
     REQUEST_OPEN = 4,
     REQUEST_SEND = 10, /* + n */
+};
+
+static const unsigned AT_ONCE[WAYS] = {1, OUTSTANDING};
+
+/* What one way of delivering did. */
+struct way {
+    struct latency latency; /* Until the last one had a message. */
+    uint64_t deliveries;
+    double per_s;
 };
 
 /* A message on its way to everybody. */
@@ -50,8 +60,7 @@ struct fan {
     struct flight flights[OUTSTANDING];
     unsigned open_count, open_max;
     uint64_t number, until_us; /* The last message written; and until when there are more. */
-    uint64_t deliveries;
-    struct latency *latency;
+    struct way *way;
     bool done;
 
     struct bare *bare;
@@ -86,26 +95,24 @@ static void arrived(struct fan *fan, uint64_t number)
         return;
     }
     if (++flight->arrived_count < fan->cli->users) return;
-    latency_add(fan->latency, env_now_us(fan->link.env) - flight->begin_us);
-    fan->deliveries += fan->cli->users;
+    latency_add(&fan->way->latency, env_now_us(fan->link.env) - flight->begin_us);
+    fan->way->deliveries += fan->cli->users;
     fan->open_count--;
     write_more(fan);
 }
 
-/* Returns deliveries a second. */
-static double deliver(struct fan *fan, void (*write)(struct fan *, uint64_t), unsigned open_max,
-                      struct latency *latency)
+static void deliver(struct fan *fan, void (*write)(struct fan *, uint64_t), unsigned open_max,
+                    struct way *way)
 {
     uint64_t begin_us = env_now_us(fan->link.env);
     fan->write = write;
     fan->open_max = open_max;
-    fan->latency = latency;
-    fan->deliveries = 0;
+    fan->way = way;
     fan->done = false;
     fan->until_us = begin_us + fan->cli->seconds * 1000000;
     write_more(fan);
     if (!cli_run(&fan->link, &fan->done, fan->cli->seconds * 1000 + END_MS)) fan->crowd.errors++;
-    return (double)fan->deliveries * 1e6 / (double)(env_now_us(fan->link.env) - begin_us);
+    way->per_s = (double)way->deliveries * 1e6 / (double)(env_now_us(fan->link.env) - begin_us);
 }
 
 static void write_event(struct fan *fan, uint64_t number)
@@ -170,7 +177,7 @@ static void group_go_on(struct fan *fan)
     crowd_send(&fan->users[0], &out);
 }
 
-static void answered(struct fan *fan, uint64_t id, const json_t *ok)
+static void answered(struct fan *fan, uint64_t id, const struct value *ok)
 {
     if (ok == NULL) {
         fan->crowd.errors++;
@@ -178,7 +185,8 @@ static void answered(struct fan *fan, uint64_t id, const json_t *ok)
         join_more(fan);
         if (++fan->connected_count == fan->cli->users) group_go_on(fan);
     } else if (id == REQUEST_GROUP) {
-        snprintf(fan->group, sizeof(fan->group), "%s", json_string_value(json_object_get(ok, "c")));
+        snprintf(fan->group, sizeof(fan->group), "%s",
+                 (const char *)value_string(value_member(ok, "c")).data);
         group_go_on(fan);
     } else if (id == REQUEST_ADD) {
         group_go_on(fan);
@@ -190,20 +198,19 @@ static void answered(struct fan *fan, uint64_t id, const json_t *ok)
 /* Events come by the hundred thousand: of these the writer's number is all that counts. */
 static void told(struct crowd_user *user, struct slice line)
 {
-    static const char EVENT[] = "{\"ev\":", NUMBER[] = "\"n\":";
+    static const char NUMBER[] = "\"n\":";
     struct fan *fan = CONTAINER_OF(user->crowd, struct fan, crowd);
-    bool event = line.len > sizeof(EVENT) && memcmp(line.data, EVENT, sizeof(EVENT) - 1) == 0;
-    if (event && fan->ready) {
+    struct values values;
+    if (crowd_line_is(line, "ev") && fan->ready) {
         const char *at = memmem(line.data, line.len, NUMBER, sizeof(NUMBER) - 1);
         arrived(fan, at == NULL ? 0 : strtoull(at + sizeof(NUMBER) - 1, NULL, 10));
         return;
     }
-    json_t *tree = json_loadb(line.data, line.len, 0, NULL);
-    if (json_object_get(tree, "closed") != NULL) fan->crowd.errors++;
-    if (json_object_get(tree, "i") != NULL)
-        answered(fan, (uint64_t)json_integer_value(json_object_get(tree, "i")),
-                 json_object_get(tree, "ok"));
-    json_decref(tree);
+    if (crowd_line_is(line, "closed")) fan->crowd.errors++;
+    if (!crowd_line_is(line, "i")) return;
+    const struct value *said = crowd_read(&fan->crowd, line, &values);
+    answered(fan, (uint64_t)value_integer(value_member(said, "i")), value_member(said, "ok"));
+    values_free(&values);
 }
 
 static void lost(struct crowd_user *user, int err, int code)
@@ -253,7 +260,7 @@ static size_t event_bytes(const struct fan *fan)
     return fan->cli->size + around;
 }
 
-static double bare_run(struct fan *fan, struct latency *latency)
+static void bare_run(struct fan *fan, struct way ways[WAYS])
 {
     static const struct env_conn_ops OPS = {
         .opened = bare_opened, .received = bare_received, .closed = bare_closed};
@@ -264,7 +271,7 @@ static double bare_run(struct fan *fan, struct latency *latency)
         buf_put(&text, "x", 1);
     fan->bare = bare_open((unsigned)fan->cli->users, buf_bytes(&text), &address.port);
     buf_free(&text);
-    if (fan->bare == NULL) return 0;
+    if (fan->bare == NULL) return;
     fan->number = 0;
     fan->connected_count = 0;
     fan->ready = false;
@@ -273,12 +280,11 @@ static double bare_run(struct fan *fan, struct latency *latency)
         fan->readers[i].fan = fan;
         (void)env_connect(fan->link.env, &address, &OPS, &fan->readers[i]);
     }
-    double per_s = 0;
     if (cli_run(&fan->link, &fan->ready, READY_MS))
-        per_s = deliver(fan, write_bare, OUTSTANDING, latency);
+        for (unsigned i = 0; i < WAYS; i++)
+            deliver(fan, write_bare, AT_ONCE[i], &ways[i]);
     fan->crowd.closing = true;
     bare_close(fan->bare);
-    return per_s;
 }
 
 /* ---- the command ---- */
@@ -286,38 +292,35 @@ static double bare_run(struct fan *fan, struct latency *latency)
 static int fan_run(struct fan *fan)
 {
     struct cli *cli = fan->cli;
-    struct latency *times = mem_zero(3 * sizeof(times[0])); /* One by one, several, bare. */
-    struct cpu cpu;
+    struct cpu cpus[WAYS];
     char what[128];
     for (unsigned i = 0; i < JOINING_MAX; i++)
         join_more(fan);
     (void)cli_run(&fan->link, &fan->ready, READY_MS);
-    if (fan->following_count < cli->users) {
-        free(times);
+    if (fan->following_count < cli->users)
         return cli_fail(EXIT_FAILED, "%u of %llu users could log in and follow the group",
                         fan->following_count, (unsigned long long)cli->users);
+    struct way *ours = mem_zero(2 * WAYS * sizeof(ours[0])), *bare = ours + WAYS;
+    for (unsigned i = 0; i < WAYS; i++) {
+        cpu_begin(cli, &cpus[i]);
+        deliver(fan, write_event, AT_ONCE[i], &ours[i]);
+        cpu_end(&cpus[i]);
     }
-    (void)deliver(fan, write_event, 1, &times[0]);
-    cpu_begin(cli, &cpu);
-    double per_s = deliver(fan, write_event, OUTSTANDING, &times[1]);
-    cpu_end(&cpu);
-    uint64_t done = fan->deliveries;
-    double bare_per_s = bare_run(fan, &times[2]);
-    snprintf(what, sizeof(what), "fan: deliveries to %llu users, %d messages outstanding, %llu s",
-             (unsigned long long)cli->users, OUTSTANDING, (unsigned long long)cli->seconds);
-    struct latency_named several = {"several", &times[1]};
-    struct result result = {.what = what,
-                            .rate_per_s = per_s,
-                            .latency = {"single", &times[0]},
-                            .others = &several,
-                            .others_count = 1,
-                            .done = done,
-                            .errors = fan->crowd.errors,
-                            .verified = done,
-                            .beside_name = "bare",
-                            .beside_per_s = bare_per_s};
-    result_print(cli, &result, &cpu);
-    free(times);
+    bare_run(fan, bare);
+    for (unsigned i = 0; i < WAYS; i++) {
+        snprintf(what, sizeof(what), "fan: deliveries to %llu users, messages %u at a time, %llu s",
+                 (unsigned long long)cli->users, AT_ONCE[i], (unsigned long long)cli->seconds);
+        struct result result = {.what = what,
+                                .rate_per_s = ours[i].per_s,
+                                .latency = {"last", &ours[i].latency},
+                                .done = ours[i].deliveries,
+                                .errors = fan->crowd.errors,
+                                .verified = ours[i].deliveries,
+                                .beside_name = "bare",
+                                .beside_per_s = bare[i].per_s};
+        result_print(cli, &result, &cpus[i]);
+    }
+    free(ours);
     if (fan->crowd.errors == 0) return EXIT_FINE;
     return cli_fail(EXIT_FAILED, "not every message came to everybody once");
 }

@@ -194,6 +194,7 @@ int command_bench_failover(struct cli *cli);
 int command_bench_company(struct cli *cli);
 int command_bench_fan(struct cli *cli);
 int command_bench_files(struct cli *cli);
+int command_bench_login(struct cli *cli);
 int command_bench_search(struct cli *cli);
 
 #endif /* ADMIN_CLI_H_ */

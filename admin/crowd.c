@@ -7,7 +7,7 @@
 #include "chatd/client/auth.h"
 #include "chatd/proto/out.h"
 
-enum { TOKEN_MS = 3600 * 1000 };
+enum { TOKEN_MS = 7 * 24 * 3600 * 1000 }; /* Longer than any run. */
 
 int crowd_open(struct crowd *crowd, struct cli *cli)
 {
@@ -26,6 +26,7 @@ void crowd_begin(struct crowd *crowd, const struct cli_link *link)
     diag_init(&crowd->diag, DIAG_WARN, NULL, NULL, NULL);
     crowd->tls = tls_create(link->uv, crowd->keys, &crowd->diag);
     crowd->env = tls_env(crowd->tls, link->uv);
+    crowd->expires_ms = env_wall_ms(crowd->env) + TOKEN_MS;
 }
 
 void crowd_close(struct crowd *crowd)
@@ -33,6 +34,21 @@ void crowd_close(struct crowd *crowd)
     tls_destroy(crowd->tls);
     tls_keys_close(crowd->keys);
     free(crowd->secret);
+}
+
+bool crowd_line_is(struct slice line, const char *key)
+{
+    const char *text = line.data;
+    size_t bytes = strlen(key);
+    return line.len > 2 + bytes && memcmp(text + 2, key, bytes) == 0 && text[2 + bytes] == '"';
+}
+
+const struct value *crowd_read(struct crowd *crowd, struct slice line, struct values *values)
+{
+    *values = (struct values){0};
+    const struct value *value = values_read(line, JSON_DEPTH_MAX, values);
+    if (value == NULL) crowd->errors++;
+    return value;
 }
 
 void crowd_ask(struct buf *out, uint64_t id, const char *op)
@@ -56,8 +72,7 @@ static void ws_opened(void *arg)
     struct crowd_user *user = arg;
     struct crowd *crowd = user->crowd;
     struct buf out = {0}, token = {0};
-    struct auth_grant grant = {.user = slice_str(user->name),
-                               .exp_ms = env_wall_ms(crowd->env) + TOKEN_MS};
+    struct auth_grant grant = {.user = slice_str(user->name), .exp_ms = crowd->expires_ms};
     if (auth_sign(&grant, slice_str(crowd->secret), &token) != 0) crowd->errors++;
     crowd_ask(&out, CROWD_HELLO, "hello");
     out_key_raw(&out, "v", slice_str("[1,1]"));

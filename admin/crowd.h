@@ -9,6 +9,7 @@
 #include "admin/cli.h"
 #include "chatd/client/ws_client.h"
 #include "chatd/proto/ids.h"
+#include "chatd/proto/value.h"
 
 enum { CROWD_HELLO = 1 }; /* The number of each user's first request. */
 
@@ -29,6 +30,7 @@ struct crowd {
     struct diag diag;                                         /* Says why one is not trusted. */
     void (*told)(struct crowd_user *user, struct slice line); /* One JSON text; borrowed. */
     void (*lost)(struct crowd_user *user, int err, int code); /* Its connection closed. */
+    int64_t expires_ms; /* Of all tokens: a user who comes again has the same one. */
     uint64_t errors;
     unsigned run; /* Tells the users of this run from others. */
     bool closing;
@@ -47,6 +49,11 @@ void crowd_name(struct crowd *crowd, struct crowd_user *user, unsigned number);
 void crowd_join(struct crowd *crowd, struct crowd_user *user, unsigned number);
 /* Connect a user with a name to this one of the front-ends. */
 void crowd_connect(struct crowd_user *user, unsigned front);
+
+/* Whether the first key of a line that was told is this one: "i" of an answer, or a push's name. */
+bool crowd_line_is(struct slice line, const char *key);
+/* The line's values, as values_read gives them. NULL counts as an error. */
+const struct value *crowd_read(struct crowd *crowd, struct slice line, struct values *values);
 
 /* Begin {"i":id,"op":{ in out, for the op's fields; then end it and send. */
 void crowd_ask(struct buf *out, uint64_t id, const char *op);

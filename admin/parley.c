@@ -353,6 +353,12 @@ static const struct option FAN[] = {
     {"seconds", "S", "how long, each way (10)", set_seconds},
     {"size", "BYTES", "of one message's text (100)", set_size},
 };
+static const struct option LOGIN[] = {
+    CLI_CLUSTER_OPTIONS,
+    FRONT_OPTIONS,
+    {"users", "U", "people, each in 20 groups of 20 (1000)", set_users},
+    {"inflight", "K", "how many log in at once (100)", set_inflight},
+};
 static const struct option COMPANY[] = {
     CLI_CLUSTER_OPTIONS,
     FRONT_OPTIONS,
@@ -486,6 +492,8 @@ static const struct command COMMANDS[] = {
      "measure how fast a killed leader is replaced", OPTIONS_OF(FAILOVER)},
     {"bench files", "", 0, 0, command_bench_files,
      "measure how fast files are stored, and what messages suffer", OPTIONS_OF(FILES)},
+    {"bench login", "", 0, 0, command_bench_login, "measure log-ins, first ones and later ones",
+     OPTIONS_OF(LOGIN)},
     {"bench search", "", 0, 0, command_bench_search, "measure how soon messages are found",
      OPTIONS_OF(SEARCH)},
 };
