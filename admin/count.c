@@ -300,6 +300,7 @@ static void path_login(struct count *count)
         ws_client_close(count->users[i].as.ws);
     await(count, USERS);
     rest(count, CALM_MS);
+    count->crowd.expires_ms += 1000; /* New tokens: each log-in writes its device's row. */
     lockstep_count_begin(count->lockstep);
     users_connect(count, GROUPS);
     for (unsigned i = 0; i < GROUPS; i++) {

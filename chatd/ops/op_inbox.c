@@ -286,7 +286,7 @@ static bool may_have_left(const struct inbox_call *inbox)
 {
     const struct session *session = inbox->call.session;
     const struct person *person = session->person;
-    return person->left > inbox->from.listed || person->version < inbox->from.listed ||
+    return person->list.left > inbox->from.listed || person->version < inbox->from.listed ||
            person->version < session->access.version;
 }
 
@@ -338,7 +338,7 @@ static void chats_copy(struct inbox_call *inbox, const struct person *person)
     }
     for (size_t part = 1; part < ARRAY_COUNT(begins); part++)
         begins[part] += begins[part - 1];
-    inbox->chats_count = person->chats.count;
+    inbox->chats_count = person->list.chats.count;
     inbox->chats = mem_alloc((inbox->chats_count + 1) * sizeof(inbox->chats[0]));
     inbox->names = mem_alloc(bytes + 1);
     char *at = inbox->names;

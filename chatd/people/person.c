@@ -21,7 +21,7 @@ static struct person_chat *chat_of(struct table_link *link)
 
 struct person_chat *person_chat_find(const struct person *person, struct slice chat)
 {
-    struct table_link *link = table_find(&person->chats, hash64(chat));
+    struct table_link *link = table_find(&person->list.chats, hash64(chat));
     while (link != NULL && !slice_equal(person_chat_name(chat_of(link)), chat))
         link = table_find_next(link);
     return chat_of(link);
@@ -29,12 +29,12 @@ struct person_chat *person_chat_find(const struct person *person, struct slice c
 
 struct person_chat *person_chat_next(const struct person *person, const struct person_chat *chat)
 {
-    return chat_of(table_next(&person->chats, chat == NULL ? NULL : &chat->link));
+    return chat_of(table_next(&person->list.chats, chat == NULL ? NULL : &chat->link));
 }
 
 static void chat_free(struct person_chat *chat)
 {
-    table_remove(&chat->person->chats, &chat->link);
+    table_remove(&chat->person->list.chats, &chat->link);
     bell_leave(chat);
     free(chat);
 }
@@ -46,14 +46,14 @@ static void person_chat_item(struct person *person, struct slice chat, bool list
 {
     if (chat_parse(chat, NULL, NULL) == CHAT_INVALID) return;
     struct person_chat *known = person_chat_find(person, chat);
-    if (!listed && version > person->left) person->left = version;
+    if (!listed && version > person->list.left) person->list.left = version;
     if (!listed && known == NULL) return; /* They left it before. */
     if (listed && known == NULL) {
-        if (person->chats.count >= PERSON_CHATS_MAX) return;
+        if (person->list.chats.count >= PERSON_CHATS_MAX) return;
         known = mem_zero(sizeof(*known));
         known->person = person;
         bell_join(person->worker, known, chat);
-        table_add(&person->chats, &known->link, hash64(chat));
+        table_add(&person->list.chats, &known->link, hash64(chat));
     }
     if (listed) known->version = version & INT64_MAX;
     for (struct session *s = person->sessions; s != NULL; s = s->next_own) {
@@ -315,7 +315,7 @@ static void person_free(struct person *person)
         next = person_chat_next(person, chat);
         chat_free(chat);
     }
-    table_free(&person->chats);
+    table_free(&person->list.chats);
     mines_free(&person->mines);
     free(person);
 }

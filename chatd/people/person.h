@@ -40,6 +40,12 @@ struct watch {
     UT_hash_handle hh;         /* The session's, by user. */
 };
 
+/* The chats that a person is in. */
+struct person_list {
+    struct table chats; /* struct person_chat, by name. */
+    uint64_t left;      /* Version with which one left it last; 0: none did. */
+};
+
 struct person {
     UT_hash_handle hh; /* The worker's, by user. */
     struct worker *worker;
@@ -48,14 +54,13 @@ struct person {
     bool loaded;      /* The list of chats is known, and who is blocked. */
     uint64_t version; /* Of the user's stream, */
     seq_t last;       /* and its last record. */
-    uint64_t left;    /* Version with which a chat left the list last; 0: none did. */
     uint64_t profile; /* Version of their profile; 0: there is none. */
     uint64_t barred;  /* Of the last change of who may come in; access.c writes it. */
     int64_t seen_ms;  /* Last online; 0: never, or not known. */
     int64_t quiet_ms; /* Do not disturb until then. */
     struct silence silence;
     struct alert alert;
-    struct table chats;      /* Their list: struct person_chat, by name. */
+    struct person_list list;
     struct mines mines;      /* What they set for some of them. */
     struct blocked *blocked; /* By user. block.c writes them. */
     struct person_device *devices;

@@ -891,7 +891,7 @@ Test(room, who_leaves_costs_what_their_list_is_worth)
                                  .version = 5};
         tail->handlers->item(tail->arg, &item);
     }
-    cr_assert_eq(session.person->chats.count, CHATS);
+    cr_assert_eq(session.person->list.chats.count, CHATS);
     struct cost before = cost_now();
     inbox_ends();
     cr_expect_lt(cost_now().steps - before.steps, CHATS * STEPS_EACH);
