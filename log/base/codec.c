@@ -1,6 +1,7 @@
 /* log/base/codec.c -- see codec.h. */
 #include "log/base/codec.h"
 
+#include <endian.h>
 #include <stdlib.h>
 
 enum { BUF_BYTES_FIRST = 256, VARINT_BYTES_MAX = 10 };
@@ -11,11 +12,11 @@ void buf_free(struct buf *b)
     *b = (struct buf){0};
 }
 
-void buf_reserve(struct buf *b, size_t more)
+/* Seldom called: apart, so that those who only look whether there is room stay small. */
+__attribute__((noinline)) static void buf_widen(struct buf *b, size_t more)
 {
     size_t need = b->len + more;
     CHECK(need >= b->len);
-    if (need <= b->capacity) return;
     size_t capacity = b->capacity;
     /* What comes at once, as a block does, mostly is all. */
     if (capacity == 0) capacity = need > BUF_BYTES_FIRST ? need : BUF_BYTES_FIRST;
@@ -23,6 +24,11 @@ void buf_reserve(struct buf *b, size_t more)
         capacity += capacity / 2 + 1;
     b->data = mem_resize(b->data, capacity);
     b->capacity = capacity;
+}
+
+void buf_reserve(struct buf *b, size_t more)
+{
+    if (more > b->capacity - b->len) buf_widen(b, more);
 }
 
 uint8_t *buf_grow(struct buf *b, size_t bytes)
@@ -71,11 +77,12 @@ void buf_u64(struct buf *b, uint64_t value)
 void buf_varint(struct buf *b, uint64_t value)
 {
     buf_reserve(b, VARINT_BYTES_MAX);
-    while (value >= 0x80) {
-        b->data[b->len++] = (uint8_t)(value | 0x80);
-        value >>= 7;
-    }
-    b->data[b->len++] = (uint8_t)value;
+    uint8_t *data = b->data;
+    size_t len = b->len;
+    for (; value >= 0x80; value >>= 7)
+        data[len++] = (uint8_t)(value | 0x80);
+    data[len] = (uint8_t)value;
+    b->len = len + 1;
 }
 
 void buf_slice(struct buf *b, struct slice s)
@@ -84,44 +91,43 @@ void buf_slice(struct buf *b, struct slice s)
     buf_put(b, s.data, s.len);
 }
 
-/* The compiler turns these loops into single moves on a little endian machine. */
 void put_u16(uint8_t *at, uint16_t value)
 {
-    for (int i = 0; i < 2; i++)
-        at[i] = (uint8_t)(value >> (8 * i));
+    value = htole16(value);
+    memcpy(at, &value, sizeof(value));
 }
 
 void put_u32(uint8_t *at, uint32_t value)
 {
-    for (int i = 0; i < 4; i++)
-        at[i] = (uint8_t)(value >> (8 * i));
+    value = htole32(value);
+    memcpy(at, &value, sizeof(value));
 }
 
 void put_u64(uint8_t *at, uint64_t value)
 {
-    for (int i = 0; i < 8; i++)
-        at[i] = (uint8_t)(value >> (8 * i));
+    value = htole64(value);
+    memcpy(at, &value, sizeof(value));
 }
 
 uint16_t get_u16(const uint8_t *at)
 {
-    return (uint16_t)(at[0] | at[1] << 8);
+    uint16_t value;
+    memcpy(&value, at, sizeof(value));
+    return le16toh(value);
 }
 
 uint32_t get_u32(const uint8_t *at)
 {
-    uint32_t value = 0;
-    for (int i = 0; i < 4; i++)
-        value |= (uint32_t)at[i] << (8 * i);
-    return value;
+    uint32_t value;
+    memcpy(&value, at, sizeof(value));
+    return le32toh(value);
 }
 
 uint64_t get_u64(const uint8_t *at)
 {
-    uint64_t value = 0;
-    for (int i = 0; i < 8; i++)
-        value |= (uint64_t)at[i] << (8 * i);
-    return value;
+    uint64_t value;
+    memcpy(&value, at, sizeof(value));
+    return le64toh(value);
 }
 
 /* Where the next bytes are, or NULL after failing the reader. */

@@ -1,24 +1,23 @@
 /* log/base/sha.c -- see sha.h.
  *
- * OpenSSL fails these calls when memory is short or the method is missing, neither of which a
- * caller could mend: CHECK. */
+ * OpenSSL 3 would rather have EVP called, which allocates and wipes a context for each hash: that
+ * takes longer than hashing 256 bytes. Its plain functions cannot fail. */
 #include "log/base/sha.h"
 
-#include <openssl/evp.h>
+#define OPENSSL_SUPPRESS_DEPRECATED
+#include <openssl/sha.h>
+#include <stdlib.h>
+
+_Static_assert(SHA_BYTES == SHA256_DIGEST_LENGTH, "a digest is written where callers have room");
 
 void sha_init(struct sha *sha)
 {
-    sha->method = EVP_MD_fetch(NULL, "SHA256", NULL);
-    CHECK(sha->method != NULL);
-    CHECK(EVP_MD_get_size(sha->method) == SHA_BYTES);
-    sha->run = EVP_MD_CTX_new();
-    CHECK(sha->run != NULL);
+    sha->run = mem_alloc(sizeof(*sha->run));
 }
 
 void sha_close(struct sha *sha)
 {
-    EVP_MD_CTX_free(sha->run);
-    EVP_MD_free(sha->method);
+    free(sha->run);
     *sha = (struct sha){0};
 }
 
@@ -31,21 +30,16 @@ void sha_256(struct sha *sha, struct slice bytes, uint8_t out[SHA_BYTES])
 
 void sha_begin(struct sha *sha)
 {
-    int ok = EVP_DigestInit_ex2(sha->run, sha->method, NULL);
-    CHECK(ok == 1);
+    CHECK(SHA256_Init(sha->run) == 1);
 }
 
 void sha_add(struct sha *sha, struct slice bytes)
 {
     COST(COST_OF_SHA(bytes.len));
-    int ok = EVP_DigestUpdate(sha->run, bytes.data, bytes.len);
-    CHECK(ok == 1);
+    CHECK(SHA256_Update(sha->run, bytes.data, bytes.len) == 1);
 }
 
 void sha_end(struct sha *sha, uint8_t out[SHA_BYTES])
 {
-    unsigned bytes_count = 0;
-    int ok = EVP_DigestFinal_ex(sha->run, out, &bytes_count);
-    CHECK(ok == 1);
-    CHECK(bytes_count == SHA_BYTES);
+    CHECK(SHA256_Final(out, sha->run) == 1);
 }

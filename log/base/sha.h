@@ -1,7 +1,6 @@
-/* log/base/sha.h -- SHA-256, for the chain of every stream: the one place that knows OpenSSL's EVP.
+/* log/base/sha.h -- SHA-256, for the chain of every stream, by OpenSSL.
  *
- * Owns:   OpenSSL's method and context, made once and used for every hash: 0.2 us for 256 bytes,
- *         where a new context each time takes 0.4.
+ * Owns:   OpenSSL's context, made once and used for every hash.
  * Thread: one at a time; each thread has its own struct sha.
  * Units:  a digest is SHA_BYTES bytes. */
 #ifndef LOG_BASE_SHA_H_
@@ -13,11 +12,10 @@ enum { SHA_BYTES = 32 };
 
 /* Embedded by its user; the fields are private. */
 struct sha {
-    struct evp_md_st *method;  /* Owned: fetched once, a fetch takes locks. */
-    struct evp_md_ctx_st *run; /* Owned: the hash under way. */
+    struct SHA256state_st *run; /* Owned: the hash under way. */
 };
 
-/* Fetch and free OpenSSL's part; CHECK: there is memory for it. */
+/* Make and free OpenSSL's part. */
 void sha_init(struct sha *sha);
 void sha_close(struct sha *sha);
 

@@ -55,9 +55,11 @@ void gate_tick(struct gate *gate)
 
 void gate_durable(struct gate *gate, batch_t durable)
 {
-    gate_enter(gate);
     CHECK(durable >= gate->durable);
     gate->durable = durable;
+    /* Every partition hears of every batch, and most have nothing that waits. */
+    if (gate->log.count == 0 && gate->out.first == NULL && gate->in.first == NULL) return;
+    gate_enter(gate);
     gate_log_durable(gate);
     gate_after(gate);
 }

@@ -18,8 +18,6 @@
  * A decoder lets through only what libraft's asserts, compiled out in Debian's build, would. */
 #include "raft/gate/gate_msg.h"
 
-#include <stdio.h>
-
 enum {
     MSG_VERSION = 1,
     FLAG_INSTALLING = 1,
@@ -45,9 +43,14 @@ void *gate_copy(const void *data, size_t bytes)
     return p;
 }
 
+/* For every message that comes in: snprintf would take as long as libraft does. */
 void gate_address(uint64_t id, char out[GATE_ADDRESS_BYTES])
 {
-    (void)snprintf(out, GATE_ADDRESS_BYTES, "%llu", (unsigned long long)id);
+    size_t len = 1;
+    for (uint64_t rest = id; rest >= 10; rest /= 10)
+        len++;
+    for (out[len] = '\0'; len > 0; id /= 10)
+        out[--len] = (char)('0' + id % 10);
 }
 
 /* ---- configurations ---- */
