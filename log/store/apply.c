@@ -18,7 +18,6 @@
 #include "log/base/pack.h"
 #include "log/store/steps.h"
 #include "log/store/store_impl.h"
-#include "log/stream/entry.h"
 
 /* One transaction being applied. */
 struct change {
@@ -45,10 +44,7 @@ struct change {
 
 /* An entry between its first step and its last. */
 struct applying {
-    struct entry_view view;
-    struct txn *txns;
-    struct slice *bytes; /* Of each. */
-    unsigned count;
+    const struct entry_txns *txns; /* Its fetch has them. */
     struct place next;
     uint64_t history;     /* As store_facts has it once all is applied. */
     struct change change; /* Of the transaction that next is in. */
@@ -566,15 +562,19 @@ static void record_do(struct change *c, const struct txn_record *record)
         .payload = record->payload,
         .tags = buf_bytes(tags),
     };
+    /* Hashing takes as long as memory does to bring what the put will touch. */
+    row_key_record(&key, c->txn->stream, view.seq);
+    row_key_record(&before, c->txn->stream, view.seq - 1);
+    struct memtable_expected last = memtable_expect(c->store->active, row_key_bytes(&before));
+    (void)memtable_expect(c->store->active, row_key_bytes(&key));
     if (c->seed != NULL) {
         salt_draw(c, salt);
         view.salt = (struct slice){salt, SALT_BYTES};
         view.flags |= RECORD_SALTED;
     }
+    memtable_expect_row(last);
     chain_step(c, &view);
     record_row_put(value_begin(c), &view);
-    row_key_record(&key, c->txn->stream, view.seq);
-    row_key_record(&before, c->txn->stream, view.seq - 1);
     put_flagged(c, &key, 0, &before);
     xref_note(c, record, view.seq);
     tags_note(c, record, view.seq);
@@ -717,60 +717,25 @@ static uint64_t history_fold(struct applying *applying)
     if (c->seed != NULL) memcpy(where + 16, c->seed, SALT_BYTES);
     struct slice place = {where, c->seed != NULL ? sizeof(where) : 16};
     uint64_t hash = hash64_seed(place, applying->history);
-    hash = hash64_seed(applying->bytes[applying->next.txn], hash);
+    hash = hash64_seed(applying->txns->all[applying->next.txn].bytes, hash);
     scratch->len = 0;
     outcome_encode(&c->outcome, scratch);
     return hash64_seed(buf_bytes(scratch), hash);
 }
 
-/* All transactions of an entry, decoded; ERR_CORRUPT when one is none. The caller frees. */
-static int entry_decode(struct entry_view *view, struct txn **txns, struct slice **bytes,
-                        unsigned *count)
-{
-    unsigned expected = view->count, got = 0;
-    int err = 0;
-    *txns = mem_alloc(expected * sizeof(**txns) + 1);
-    *bytes = mem_alloc(expected * sizeof(**bytes) + 1);
-    while (err == 0 && entry_next(view, &(*bytes)[got])) {
-        err = txn_decode((*bytes)[got], &(*txns)[got]);
-        if (err == 0) got++;
-    }
-    if (view->txns.failed) err = ERR_CORRUPT;
-    *count = got;
-    return err == 0 ? 0 : ERR_CORRUPT;
-}
-
-static void applying_free(struct applying *applying)
-{
-    for (unsigned i = 0; i < applying->count; i++)
-        txn_free(&applying->txns[i]);
-    free(applying->txns);
-    free(applying->bytes);
-    entry_view_free(&applying->view);
-    buf_free(&applying->change.kept);
-    free(applying);
-}
-
-static int applying_begin(struct store *store, index_t index, struct slice entry)
+static void applying_begin(struct store *store, index_t index, const struct entry_txns *txns)
 {
     struct applying *applying = mem_zero(sizeof(*applying));
-    int err = entry_open(entry, &applying->view);
-    if (err == 0)
-        err = entry_decode(&applying->view, &applying->txns, &applying->bytes, &applying->count);
-    if (err != 0) {
-        applying_free(applying);
-        return err;
-    }
+    applying->txns = txns;
     applying->history = store->facts.history;
     struct change *c = &applying->change;
     c->store = store;
     c->index = index;
-    c->seed = applying->view.seeded ? applying->view.seed : NULL;
-    c->time_ms = applying->view.time_ms;
+    c->seed = txns->view.seeded ? txns->view.seed : NULL;
+    c->time_ms = txns->view.time_ms;
     if (c->time_ms < store->facts.time_ms) c->time_ms = store->facts.time_ms;
     if (MUTANT(apply_unstable)) c->time_ms += store->view->tables_count;
     store->applier.entry = applying;
-    return 0;
 }
 
 static void txn_tell(struct applying *applying, applied_cb each, void *arg)
@@ -793,9 +758,10 @@ static void txn_tell(struct applying *applying, applied_cb each, void *arg)
 static void applying_run(struct applying *applying, applied_cb each, void *arg)
 {
     struct change *c = &applying->change;
-    while (applying->next.txn < applying->count &&
+    while (applying->next.txn < applying->txns->count &&
            place_before(applying->next, fetch_ready(c->fetch)) && c->work < c->store->pace) {
-        enum went went = step_do(c, &applying->txns[applying->next.txn], applying->next.step);
+        enum went went =
+            step_do(c, &applying->txns->all[applying->next.txn].txn, applying->next.step);
         if (went == WENT_ON) applying->next.step++;
         if (went == WENT_LACKING) fetch_lacks(c->fetch, applying->next);
         if (went != WENT_OVER) continue;
@@ -817,11 +783,16 @@ int store_apply(struct store *store, index_t index, term_t term, struct slice en
                 applied_cb each, void *arg)
 {
     CHECK(index == store->facts.index + 1 && term >= store->facts.term && !store->installing);
-    int err = store->applier.entry == NULL ? applying_begin(store, index, entry) : 0;
-    if (err != 0) return err;
+    struct fetch_job *fetch = fetch_begin(store);
+    const struct entry_txns *txns;
+    int err = fetch_txns(fetch, entry, &txns);
+    if (err != 0) {
+        fetch_end(store, fetch);
+        return err;
+    }
+    if (store->applier.entry == NULL) applying_begin(store, index, txns);
     struct applying *applying = store->applier.entry;
     struct change *c = &applying->change;
-    struct fetch_job *fetch = fetch_begin(store);
     c->fetch = fetch;
     c->reading = store_reading(store);
     c->reading.digested = true;
@@ -829,7 +800,7 @@ int store_apply(struct store *store, index_t index, term_t term, struct slice en
     applying_run(applying, each, arg);
     reading_end(&c->reading);
     store->applier.work += c->work;
-    if (applying->next.txn < applying->count) {
+    if (applying->next.txn < txns->count) {
         change_pause(c);
         return 1;
     }
@@ -857,7 +828,8 @@ struct seqs apply_repeated(const struct store *store)
 void applying_drop(struct store *store)
 {
     if (store->applier.entry == NULL) return;
-    applying_free(store->applier.entry);
+    buf_free(&store->applier.entry->change.kept);
+    free(store->applier.entry);
     store->applier.entry = NULL;
     answers_release(store);
 }

@@ -13,7 +13,6 @@
 #include "log/base/pack.h"
 #include "log/store/lookup.h"
 #include "log/store/store_impl.h"
-#include "log/stream/entry.h"
 
 /* The records that are DEPENDENT on another one: asked for by erasing that one, or adding to
  * them. */
@@ -45,6 +44,9 @@ enum {
     FETCH_BYTES_MAX = 32 * 1024 * 1024, /* That the rows may have which are read. */
     FETCH_ROW_BYTES = 1024,             /* One of them, if it is no attribute. */
     RANGE_SLOTS = 4096,
+    /* Transactions that take more are decoded again when their turn comes, and not held so long. */
+    DECODED_BYTES_MAX = 64 * 1024,
+    EXPECT_TXNS = 16, /* Whose rows are on their way from memory at the same time. */
 };
 
 struct fetch_job {
@@ -52,9 +54,11 @@ struct fetch_job {
     uint64_t number;
     struct store *store;
     struct store_fetch *fetch; /* The caller's; NULL once it was told, or had not to be. */
-    bool reading;              /* A worker reads for it. */
-    bool failed;               /* Never ready: nothing from here on may be applied. */
-    struct place ready;        /* Steps from here on are of a later piece. */
+    struct slice entry;
+    struct entry_txns txns; /* Decoded once, for naming and for applying; or not now. */
+    bool reading;           /* A worker reads for it. */
+    bool failed;            /* Never ready: nothing from here on may be applied. */
+    struct place ready;     /* Steps from here on are of a later piece. */
     unsigned names_count;
     size_t bytes_max; /* Of the rows that are to be read. */
     struct cached_row **pins;
@@ -381,25 +385,35 @@ static bool name_txn(struct fetch_job *job, struct reading *reading, const struc
     return true;
 }
 
-/* Name what the entry reads from job->ready on, as much as makes a piece. False when the bytes are
- * no entry; store_apply will say so. */
-static bool name_entry(struct fetch_job *job, struct reading *reading, struct slice bytes)
+/* Heads and producers' rows of the next transactions are mostly in no cache of the processor. Asked
+ * for together, they take as long as one. */
+static void rows_expect(const struct memtable *table, const struct entry_txn *txns, unsigned count)
 {
-    struct entry_view view;
-    struct slice txn_bytes;
-    bool sound = true, room = true;
-    if (entry_open(bytes, &view) != 0) return false;
-    for (unsigned i = 0; room && sound && entry_next(&view, &txn_bytes); i++) {
-        struct txn txn;
-        if (i < job->ready.txn) continue; /* Applied. */
-        sound = txn_decode(txn_bytes, &txn) == 0;
-        if (!sound) break;
-        room = name_txn(job, reading, &txn);
-        txn_free(&txn);
+    struct memtable_expected expected[2 * EXPECT_TXNS];
+    struct row_key key;
+    unsigned rows_count = 0;
+    for (unsigned i = 0; i < count && i < EXPECT_TXNS; i++) {
+        const struct txn *txn = &txns[i].txn;
+        row_key_make(&key, txn->stream, ROW_HEAD, (struct slice){NULL, 0});
+        expected[rows_count++] = memtable_expect(table, row_key_bytes(&key));
+        if (txn->producer.len == 0) continue;
+        row_key_make(&key, txn->stream, ROW_PRODUCER, txn->producer);
+        expected[rows_count++] = memtable_expect(table, row_key_bytes(&key));
     }
-    sound = sound && !view.txns.failed;
-    entry_view_free(&view);
-    return sound;
+    for (unsigned i = 0; i < rows_count; i++)
+        memtable_expect_row(expected[i]);
+}
+
+/* Name what the entry reads from job->ready on, as much as makes a piece. */
+static void name_entry(struct fetch_job *job, struct reading *reading)
+{
+    const struct entry_txns *txns;
+    if (fetch_txns(job, job->entry, &txns) != 0) return; /* store_apply will say so. */
+    for (unsigned first = job->ready.txn, i = first; i < txns->count; i++) {
+        if ((i - first) % EXPECT_TXNS == 0)
+            rows_expect(job->store->active, &txns->all[i], txns->count - i);
+        if (!name_txn(job, reading, &txns->all[i].txn)) return;
+    }
 }
 
 /* ---- reading runs: worker ---- */
@@ -634,6 +648,7 @@ static void job_empty(struct fetch_job *job)
 static void job_free(struct fetch_job *job)
 {
     job_empty(job);
+    entry_txns_free(&job->txns);
     free(job);
 }
 
@@ -648,23 +663,25 @@ static void job_queue(struct store *store, struct fetch_job *job)
 }
 
 /* As name_entry, from this step on. */
-static bool job_name(struct fetch_job *job, struct slice entry, struct place from)
+static void job_name(struct fetch_job *job, struct place from)
 {
     struct reading reading = store_reading(job->store);
     reading.digested = true;
     job->ready = from;
-    bool sound = name_entry(job, &reading, entry);
+    name_entry(job, &reading);
     reading_end(&reading);
     job->store->fetches.work += job->names_count / FETCH_NAMES_PACE;
-    return sound;
 }
 
 /* Have a worker read what memory did not tell of; true: it told all. */
 static bool job_read(struct fetch_job *job, struct store_fetch *fetch)
 {
     struct store *store = job->store;
+    bool ready = job->rows_count == 0 && !job->reads_ranges;
+    bool next = job == store->fetches.first && (ready || store->applier.entry != NULL);
+    if (!next && job->txns.memory_bytes > DECODED_BYTES_MAX) entry_txns_free(&job->txns);
     job->fetch = NULL;
-    if (job->rows_count == 0 && !job->reads_ranges) return true;
+    if (ready) return true;
     struct fetch_work *work = mem_zero(sizeof(*work));
     job->fetch = fetch;
     job->reading = true;
@@ -682,10 +699,8 @@ bool store_fetch(struct store *store, struct store_fetch *fetch)
     CHECK(!store->installing);
     job->store = store;
     job->number = store->fetches.made + 1;
-    if (!job_name(job, fetch->entry, (struct place){0, 0})) {
-        job_free(job);
-        return true;
-    }
+    job->entry = fetch->entry;
+    job_name(job, (struct place){0, 0});
     job_queue(store, job);
     return job_read(job, fetch);
 }
@@ -713,8 +728,7 @@ static bool job_renew(struct fetch_job *job, struct store_fetch *fetch)
     struct place from = {0, 0};
     if (job == store->fetches.first) from = apply_next(store);
     job_empty(job);
-    bool sound = job_name(job, fetch->entry, from);
-    CHECK(sound);
+    job_name(job, from);
     return job_read(job, fetch);
 }
 
@@ -746,6 +760,14 @@ struct fetch_job *fetch_begin(struct store *store)
     struct fetch_job *job = store->fetches.first;
     CHECK(job != NULL && job->fetch == NULL && !job->failed); /* Fetched, and done. */
     return job;
+}
+
+int fetch_txns(struct fetch_job *job, struct slice entry, const struct entry_txns **out)
+{
+    CHECK(entry.data == job->entry.data && entry.len == job->entry.len);
+    int err = job->txns.all != NULL ? 0 : entry_decode(entry, &job->txns);
+    if (err == 0) *out = &job->txns;
+    return err;
 }
 
 void fetch_end(struct store *store, struct fetch_job *job)

@@ -3,10 +3,13 @@
  * Happy path: put finds the key in the hash table and overwrites the value in place, or links a new
  * node. A record's key follows that of the record before it in the same stream, so with that one
  * as the hint nearly all new nodes (those of height 1) are linked without a search.
+ * State rows, which every transaction reads again, and records, which are written once, have a hash
+ * table and chunks each: so the few that are used often lie close together.
  * Invariant: a node is in the list and in the hash table, or in neither. */
 #include "log/store/memtable.h"
 
 #include <stdlib.h>
+#include <sys/mman.h>
 
 #include "log/base/pack.h"
 
@@ -14,8 +17,9 @@ enum {
     HEIGHT_MAX = 12,          /* At 1 in 4 a level: 16 million nodes. */
     CHUNK_BYTES = 128 * 1024, /* Values larger than a quarter of it get a chunk of their own. */
     CHUNK_BYTES_MIN = 4096,   /* The first ones are as large as the table: many stay small. */
-    SLOTS_FIRST = 256,
-    SLOT_BYTES = sizeof(struct memtable_node *) + sizeof(uint32_t),
+    SLOTS_FIRST = 128,
+    LINE_BYTES = 64, /* Of the processor's cache. */
+    PAGE_BYTES = 4096,
 };
 
 struct memtable_node {
@@ -33,28 +37,31 @@ struct chunk {
     uint8_t bytes[];
 };
 
-struct memtable {
-    struct store_budget *budget;
+/* With the hash in it, looking for what is not here touches no node. */
+struct __attribute__((packed)) slot {
+    struct memtable_node *node; /* NULL: it is free. */
+    uint32_t hash;
+};
+
+/* The rows of one kind. */
+struct memtable_shelf {
     struct chunk *chunks; /* The first one is being filled. */
-    struct memtable_node **slots;
-    uint32_t *hashes; /* Of the keys in slots, 0 where there is none: together, so that looking for
-                         what is not here touches no node. */
+    size_t chunks_bytes;
+    struct slot *slots;
     size_t slots_count; /* A power of two. */
     size_t rows_count;
+};
+enum { SHELF_STATES, SHELF_RECORDS, SHELVES };
+
+struct memtable {
+    struct store_budget *budget;
+    struct memtable_shelf shelves[SHELVES];
     size_t bytes;
     uint64_t chance; /* Heights need no secret, and the same rows give the same table. */
     unsigned refs;
     bool frozen;
     struct memtable_node *first[HEIGHT_MAX];
 };
-
-/* Room for so many, all free. */
-static void slots_make(struct memtable *table, size_t count)
-{
-    table->slots_count = count;
-    table->slots = mem_zero(count * sizeof(*table->slots));
-    table->hashes = mem_zero(count * sizeof(*table->hashes));
-}
 
 static void table_grew(struct memtable *table, size_t bytes)
 {
@@ -66,10 +73,13 @@ struct memtable *memtable_create(struct store_budget *budget)
 {
     struct memtable *table = mem_zero(sizeof(*table));
     table->budget = budget;
-    slots_make(table, SLOTS_FIRST);
+    for (unsigned i = 0; i < SHELVES; i++) {
+        table->shelves[i].slots = mem_zero(SLOTS_FIRST * sizeof(struct slot));
+        table->shelves[i].slots_count = SLOTS_FIRST;
+    }
     table->chance = 0x9e3779b97f4a7c15; /* Any odd number. */
     table->refs = 1;
-    table_grew(table, sizeof(*table) + SLOTS_FIRST * SLOT_BYTES);
+    table_grew(table, sizeof(*table) + SHELVES * SLOTS_FIRST * sizeof(struct slot));
     return table;
 }
 
@@ -83,44 +93,67 @@ void memtable_unref(struct memtable *table)
 {
     CHECK(table->refs > 0);
     if (--table->refs > 0) return;
-    while (table->chunks != NULL) {
-        struct chunk *chunk = table->chunks;
-        table->chunks = chunk->next;
-        free(chunk);
+    for (struct memtable_shelf *shelf = table->shelves; shelf < table->shelves + SHELVES; shelf++) {
+        while (shelf->chunks != NULL) {
+            struct chunk *chunk = shelf->chunks;
+            shelf->chunks = chunk->next;
+            free(chunk);
+        }
+        free(shelf->slots);
     }
     table->budget->used_bytes -= table->bytes;
-    free(table->slots);
-    free(table->hashes);
     free(table);
+}
+
+/* 0: it is no key of a row. */
+static unsigned class_of(struct slice key)
+{
+    const uint8_t *bytes = key.data;
+    return key.len >= 2 && bytes[0] <= key.len - 2 ? bytes[1 + bytes[0]] : 0;
+}
+
+static unsigned shelf_of(struct slice key)
+{
+    return class_of(key) >= ROW_RECORD ? SHELF_RECORDS : SHELF_STATES;
 }
 
 /* ---- memory ---- */
 
-static struct chunk *chunk_add(struct memtable *table, size_t room)
+/* A large chunk is a fresh mapping: one call for all its pages costs less than a fault for each. A
+ * system that cannot is a little slower. */
+static void pages_take(struct chunk *chunk)
+{
+    size_t before = -(uintptr_t)chunk->bytes % PAGE_BYTES;
+    (void)madvise(chunk->bytes + before, chunk->room - before, MADV_POPULATE_WRITE);
+}
+
+static struct chunk *chunk_add(struct memtable *table, struct memtable_shelf *shelf, size_t room)
 {
     struct chunk *chunk = mem_alloc(sizeof(*chunk) + room);
     *chunk = (struct chunk){.room = room};
+    if (room >= CHUNK_BYTES) pages_take(chunk);
+    shelf->chunks_bytes += room;
     table_grew(table, sizeof(*chunk) + room);
     return chunk;
 }
 
-static size_t chunk_room(const struct memtable *table, size_t bytes)
+static size_t chunk_room(const struct memtable_shelf *shelf, size_t bytes)
 {
-    size_t room = table->bytes < CHUNK_BYTES ? table->bytes : CHUNK_BYTES;
+    size_t room = shelf->chunks_bytes < CHUNK_BYTES ? shelf->chunks_bytes : CHUNK_BYTES;
     if (room < CHUNK_BYTES_MIN) room = CHUNK_BYTES_MIN;
     return room < bytes ? bytes : room;
 }
 
 /* Memory that lives as long as the table, aligned for a pointer. */
-static void *table_alloc(struct memtable *table, size_t bytes)
+static void *shelf_alloc(struct memtable *table, struct memtable_shelf *shelf, size_t bytes)
 {
     bytes = (bytes + 7) & ~(size_t)7;
-    struct chunk *chunk = table->chunks;
+    struct chunk *chunk = shelf->chunks;
     if (bytes > CHUNK_BYTES / 4) {
-        struct chunk *own = chunk_add(table, bytes);
+        struct chunk *own = chunk_add(table, shelf, bytes);
         own->used = bytes;
         if (chunk == NULL) {
-            table->chunks = own;
+            shelf->chunks = own;
         } else { /* Behind the one being filled. */
             own->next = chunk->next;
             chunk->next = own;
@@ -128,9 +161,9 @@ static void *table_alloc(struct memtable *table, size_t bytes)
         return own->bytes;
     }
     if (chunk == NULL || chunk->room - chunk->used < bytes) {
-        struct chunk *fresh = chunk_add(table, chunk_room(table, bytes));
+        struct chunk *fresh = chunk_add(table, shelf, chunk_room(shelf, bytes));
         fresh->next = chunk;
-        table->chunks = chunk = fresh;
+        shelf->chunks = chunk = fresh;
     }
     void *at = chunk->bytes + chunk->used;
     chunk->used += bytes;
@@ -149,7 +182,7 @@ static void node_set(struct memtable *table, struct memtable_node *node, const s
     if (len > node->value_room) {
         /* A value that was outgrown once will be again: producers and tags fill up. */
         size_t room = node->value_room == 0 ? len : len + len / 2;
-        node->value = table_alloc(table, room);
+        node->value = shelf_alloc(table, &table->shelves[shelf_of(row->key)], room);
         node->value_room = (uint32_t)room;
     }
     if (len != 0) memcpy(node->value, row->value.data, len);
@@ -162,36 +195,61 @@ static void node_set(struct memtable *table, struct memtable_node *node, const s
 
 static uint32_t hash_of(struct slice key)
 {
-    return (uint32_t)hash64(key) | 1u << 31; /* Never 0. */
+    return (uint32_t)hash64(key);
 }
 
 /* The key's slot, or the free one that it belongs in. */
-static size_t slot_of(const struct memtable *table, struct slice key, uint32_t hash)
+static struct slot *slot_of(const struct memtable_shelf *shelf, struct slice key, uint32_t hash)
 {
-    size_t at = hash & (table->slots_count - 1);
-    while (table->hashes[at] != 0 &&
-           (table->hashes[at] != hash || !slice_equal(node_key(table->slots[at]), key)))
-        at = (at + 1) & (table->slots_count - 1);
-    return at;
+    for (size_t at = hash;; at++) {
+        struct slot *slot = &shelf->slots[at & (shelf->slots_count - 1)];
+        if (slot->node == NULL) return slot;
+        if (slot->hash == hash && slice_equal(node_key(slot->node), key)) return slot;
+    }
 }
 
-static void slots_double(struct memtable *table)
+static struct memtable_node *node_find(const struct memtable *table, struct slice key)
 {
-    size_t old_count = table->slots_count;
-    struct memtable_node **slots = table->slots;
-    uint32_t *hashes = table->hashes;
-    slots_make(table, 2 * old_count);
+    return slot_of(&table->shelves[shelf_of(key)], key, hash_of(key))->node;
+}
+
+static void slots_double(struct memtable *table, struct memtable_shelf *shelf)
+{
+    size_t old_count = shelf->slots_count;
+    struct slot *old = shelf->slots;
+    shelf->slots_count *= 2;
+    shelf->slots = mem_zero(shelf->slots_count * sizeof(*old));
     for (size_t i = 0; i < old_count; i++) {
-        if (hashes[i] == 0) continue;
-        size_t at = hashes[i] & (table->slots_count - 1);
-        while (table->hashes[at] != 0)
-            at = (at + 1) & (table->slots_count - 1);
-        table->slots[at] = slots[i];
-        table->hashes[at] = hashes[i];
+        if (old[i].node == NULL) continue;
+        size_t at = old[i].hash & (shelf->slots_count - 1);
+        while (shelf->slots[at].node != NULL)
+            at = (at + 1) & (shelf->slots_count - 1);
+        shelf->slots[at] = old[i];
     }
-    table_grew(table, old_count * SLOT_BYTES);
-    free(slots);
-    free(hashes);
+    table_grew(table, old_count * sizeof(*old));
+    free(old);
+}
+
+struct memtable_expected memtable_expect(const struct memtable *table, struct slice key)
+{
+    const struct memtable_shelf *shelf = &table->shelves[shelf_of(key)];
+    uint32_t hash = hash_of(key);
+    __builtin_prefetch(&shelf->slots[hash & (shelf->slots_count - 1)]);
+    return (struct memtable_expected){shelf, hash};
+}
+
+/* The node, its key, and what lies behind it: mostly its value. */
+void memtable_expect_row(struct memtable_expected expected)
+{
+    const struct memtable_shelf *shelf = expected.shelf;
+    for (size_t at = expected.hash;; at++) {
+        struct slot slot = shelf->slots[at & (shelf->slots_count - 1)];
+        if (slot.node == NULL) return;
+        if (slot.hash != expected.hash) continue;
+        for (size_t line = 0; line < 4; line++)
+            __builtin_prefetch((const char *)slot.node + line * LINE_BYTES);
+        return;
+    }
 }
 
 /* ---- the list ---- */
@@ -214,16 +272,25 @@ static unsigned height_draw(struct memtable *table, bool hinted)
     return height;
 }
 
-/* At each level, the link that a node with this key belongs behind. */
-static void links_find(struct memtable *table, struct slice key,
+/* At each level from `lowest` up, the link that a node with this key belongs behind. */
+static void links_find(struct memtable *table, struct slice key, int lowest,
                        struct memtable_node **links[HEIGHT_MAX])
 {
     struct memtable_node **next = table->first;
-    for (int level = HEIGHT_MAX - 1; level >= 0; level--) {
+    for (int level = HEIGHT_MAX - 1; level >= lowest; level--) {
         while (next[level] != NULL && slice_compare(node_key(next[level]), key) < 0)
             next = next[level]->next;
         links[level] = &next[level];
     }
+}
+
+/* Whether key is that of the record after hint's, by its last byte: no key lies between them. */
+static bool record_follows(struct slice hint, struct slice key)
+{
+    const uint8_t *a = hint.data, *b = key.data;
+    size_t last = key.len - 1;
+    return class_of(key) == ROW_RECORD && hint.len == key.len && a[last] + 1 == b[last] &&
+           memcmp(a, b, last) == 0;
 }
 
 /* The lowest link behind the hinted node when the key belongs right there; otherwise NULL. */
@@ -231,8 +298,10 @@ static struct memtable_node **link_hinted(struct memtable *table, struct slice k
                                           const struct row_key *before)
 {
     struct slice hint = row_key_bytes(before);
-    struct memtable_node *node = table->slots[slot_of(table, hint, hash_of(hint))];
-    if (node == NULL || slice_compare(hint, key) >= 0) return NULL;
+    struct memtable_node *node = node_find(table, hint);
+    if (node == NULL) return NULL;
+    if (record_follows(hint, key)) return &node->next[0];
+    if (slice_compare(hint, key) >= 0) return NULL;
     if (node->next[0] != NULL && slice_compare(node_key(node->next[0]), key) < 0) return NULL;
     return &node->next[0];
 }
@@ -241,9 +310,9 @@ static void node_link(struct memtable *table, struct memtable_node *node,
                       const struct row_key *before)
 {
     struct memtable_node **links[HEIGHT_MAX];
-    links[0] = NULL;
-    if (node->height == 1 && before != NULL) links[0] = link_hinted(table, node_key(node), before);
-    if (links[0] == NULL) links_find(table, node_key(node), links);
+    links[0] = before == NULL ? NULL : link_hinted(table, node_key(node), before);
+    if (links[0] == NULL || node->height > 1)
+        links_find(table, node_key(node), links[0] != NULL, links);
     for (unsigned level = 0; level < node->height; level++) {
         node->next[level] = *links[level];
         *links[level] = node;
@@ -253,9 +322,10 @@ static void node_link(struct memtable *table, struct memtable_node *node,
 bool memtable_put(struct memtable *table, const struct row *row, const struct row_key *before)
 {
     CHECK(!table->frozen);
+    struct memtable_shelf *shelf = &table->shelves[shelf_of(row->key)];
     uint32_t hash = hash_of(row->key);
-    size_t at = slot_of(table, row->key, hash);
-    struct memtable_node *node = table->slots[at];
+    struct slot *slot = slot_of(shelf, row->key, hash);
+    struct memtable_node *node = slot->node;
     if (node != NULL) {
         CHECK(node->index <= row->index);
         node_set(table, node, row);
@@ -263,15 +333,13 @@ bool memtable_put(struct memtable *table, const struct row *row, const struct ro
     }
     CHECK(row->key.len >= 3 && row->key.len <= ROW_KEY_BYTES_MAX);
     unsigned height = height_draw(table, before != NULL);
-    node = table_alloc(table, sizeof(*node) + height * sizeof(node->next[0]) + row->key.len);
+    node = shelf_alloc(table, shelf, sizeof(*node) + height * sizeof(node->next[0]) + row->key.len);
     *node = (struct memtable_node){.key_len = (uint16_t)row->key.len, .height = (uint8_t)height};
     memcpy(node->next + height, row->key.data, row->key.len);
     node_set(table, node, row);
     node_link(table, node, before);
-    table->slots[at] = node;
-    table->hashes[at] = hash;
-    table->rows_count++;
-    if (table->rows_count * 2 > table->slots_count) slots_double(table);
+    *slot = (struct slot){node, hash};
+    if (++shelf->rows_count * 2 > shelf->slots_count) slots_double(table, shelf);
     return true;
 }
 
@@ -282,7 +350,7 @@ static void node_row(const struct memtable_node *node, struct row *out)
 
 bool memtable_get(const struct memtable *table, struct slice key, struct row *out)
 {
-    const struct memtable_node *node = table->slots[slot_of(table, key, hash_of(key))];
+    const struct memtable_node *node = node_find(table, key);
     if (node == NULL) return false;
     node_row(node, out);
     return true;
@@ -300,7 +368,7 @@ size_t memtable_bytes(const struct memtable *table)
 
 size_t memtable_rows(const struct memtable *table)
 {
-    return table->rows_count;
+    return table->shelves[SHELF_STATES].rows_count + table->shelves[SHELF_RECORDS].rows_count;
 }
 
 void memtable_seek(const struct memtable *table, struct slice key, struct memtable_iter *iter)

@@ -25,6 +25,15 @@ bool memtable_put(struct memtable *table, const struct row *row, const struct ro
 /* The row of key, borrowed until the next put or the table's end; false when there is none. */
 bool memtable_get(const struct memtable *table, struct slice key, struct row *out);
 
+/* A key will be looked for or put soon: have the processor fetch its slot. A little later, and
+ * before the next put, it can fetch the row. Neither waits, or changes anything. */
+struct memtable_expected {
+    const struct memtable_shelf *shelf; /* Private, as hash. */
+    uint32_t hash;
+};
+struct memtable_expected memtable_expect(const struct memtable *table, struct slice key);
+void memtable_expect_row(struct memtable_expected expected);
+
 void memtable_freeze(struct memtable *table); /* No put follows. */
 size_t memtable_bytes(const struct memtable *table);
 size_t memtable_rows(const struct memtable *table);

@@ -71,7 +71,7 @@ const struct store_facts *store_facts(const struct store *store);    /* As appli
 
 /* Makes the rows that an entry names ready in memory and pins them until it is applied. */
 struct store_fetch {
-    struct slice entry; /* Borrowed until done. */
+    struct slice entry; /* Borrowed until it is applied, or never will be. */
     /* After an error it waits, until store_fetch_again or store_fetch_fail: what passes
      * (err_passes), or ERR_CORRUPT, which passes when the run is repaired (store_damaged). */
     void (*done)(struct store_fetch *fetch, int err);

@@ -13,6 +13,7 @@
 #include "log/store/recent.h"
 #include "log/store/steps.h"
 #include "log/store/view.h"
+#include "log/stream/entry.h"
 
 struct fetch_job;     /* fetch.c */
 struct applying;      /* apply.c */
@@ -140,6 +141,8 @@ MUST_CHECK bool store_freeze(struct store *store);
 
 /* fetch.c: the entry fetched first is about to be applied; NULL never. Then it was. */
 struct fetch_job *fetch_begin(struct store *store);
+/* Its transactions, until fetch_end; entry is what was fetched. Errors as entry_decode. */
+MUST_CHECK int fetch_txns(struct fetch_job *job, struct slice entry, const struct entry_txns **out);
 void fetch_end(struct store *store, struct fetch_job *job);
 void fetch_free_all(struct store *store);
 uint64_t fetch_oldest(const struct store *store); /* Number of the first not applied; or max. */

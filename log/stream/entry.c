@@ -12,10 +12,11 @@
 
 enum {
     ENTRY_FLAG_LZ4 = 1,
-    ENTRY_HEAD_BYTES = 10 + SALT_BYTES, /* Version, flags, time, seed. */
-    ENTRY_COUNT_BYTES = 2,              /* The varint of ENTRY_TXNS_MAX. */
-    ENTRY_SLICE_BYTES = 3,              /* The varint of TXN_BYTES_MAX. */
-    ENTRY_ROOM_BYTES = 64,              /* What is left for the packed form's own length. */
+    ENTRY_HEAD_BYTES = 10 + SALT_BYTES,         /* Version, flags, time, seed. */
+    ENTRY_COUNT_BYTES = 2,                      /* The varint of ENTRY_TXNS_MAX. */
+    ENTRY_SLICE_BYTES = 3,                      /* The varint of TXN_BYTES_MAX. */
+    ENTRY_ROOM_BYTES = 64,                      /* What is left for the packed form's own length. */
+    ARRAYS_PER_BYTE = sizeof(struct txn_check), /* At most: a check may be a single byte. */
 };
 _Static_assert(ENTRY_TXNS_MAX < 1 << 14, "the count is a varint of two bytes at most");
 _Static_assert(TXN_BYTES_MAX < 1 << 21, "a length is a varint of three bytes at most");
@@ -133,4 +134,39 @@ void entry_view_free(struct entry_view *view)
 {
     free(view->memory);
     *view = (struct entry_view){0};
+}
+
+/* The arrays of the transactions lie behind them, in the same block, as far as they fit. */
+int entry_decode(struct slice bytes, struct entry_txns *out)
+{
+    struct entry_txns txns = {0};
+    struct slice next;
+    int err = entry_open(bytes, &txns.view);
+    if (err != 0) return err;
+    size_t count = txns.view.count, block_bytes = count * (sizeof(txns.all[0]) + TXN_ROOM_BYTES);
+    txns.all = mem_alloc(block_bytes);
+    txns.memory_bytes = block_bytes + reader_left(&txns.view.txns);
+    struct txn_room room = {txns.all + count, count * TXN_ROOM_BYTES};
+    while (entry_next(&txns.view, &next)) {
+        err = txn_decode_in(next, &room, &txns.all[txns.count].txn);
+        if (err != 0) break;
+        if (txns.all[txns.count].txn.memory != NULL)
+            txns.memory_bytes += ARRAYS_PER_BYTE * next.len;
+        txns.all[txns.count++].bytes = next;
+    }
+    if (err != 0 || txns.view.txns.failed) {
+        entry_txns_free(&txns);
+        return ERR_CORRUPT;
+    }
+    *out = txns;
+    return 0;
+}
+
+void entry_txns_free(struct entry_txns *txns)
+{
+    for (unsigned i = 0; i < txns->count; i++)
+        if (txns->all[i].txn.memory != NULL) txn_free(&txns->all[i].txn);
+    free(txns->all);
+    entry_view_free(&txns->view);
+    *txns = (struct entry_txns){0};
 }

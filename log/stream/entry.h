@@ -8,12 +8,11 @@
 #ifndef LOG_STREAM_ENTRY_H_
 #define LOG_STREAM_ENTRY_H_
 
-#include "log/base/codec.h"
-#include "log/base/limits.h"
+#include "log/stream/txn.h"
 
 enum {
-    ENTRY_VERSION = 2,          /* The newest apply version; without a seed 1 is written. */
-    ENTRY_PACK_BYTES_MIN = 512, /* Smaller ones are not worth LZ4. */
+    ENTRY_VERSION = 2,           /* The newest apply version; without a seed 1 is written. */
+    ENTRY_PACK_BYTES_MIN = 1024, /* Smaller ones are not worth setting LZ4 up. */
 };
 
 /* Gathers transactions. All zeroes is an empty one; entry_free ends it. */
@@ -44,5 +43,19 @@ MUST_CHECK int entry_open(struct slice bytes, struct entry_view *out); /* ERR_CO
 /* The next transaction's bytes; false after the last or when damaged (txns.failed tells). */
 MUST_CHECK bool entry_next(struct entry_view *view, struct slice *txn);
 void entry_view_free(struct entry_view *view);
+
+/* All of an entry, decoded. It borrows the entry's bytes. All zeroes: nothing is. */
+struct entry_txns {
+    struct entry_view view; /* At its end. */
+    struct entry_txn {
+        struct txn txn;
+        struct slice bytes;
+    } * all;
+    unsigned count;
+    size_t memory_bytes; /* About what it holds. */
+};
+/* ERR_VERSION; ERR_CORRUPT, also when one of its transactions is none. The caller frees. */
+MUST_CHECK int entry_decode(struct slice bytes, struct entry_txns *out);
+void entry_txns_free(struct entry_txns *txns);
 
 #endif /* LOG_STREAM_ENTRY_H_ */

@@ -288,8 +288,18 @@ static int counts_decode(struct reader *r, struct txn *txn, unsigned *tags)
     return 0;
 }
 
+/* Memory for the arrays of txn. */
+static char *room_take(struct txn_room *room, size_t bytes, struct txn *txn)
+{
+    char *at = room->at;
+    if (bytes >= room->bytes) return txn->memory = mem_alloc(bytes + 1);
+    *room = (struct txn_room){at + bytes, room->bytes - bytes};
+    return at;
+}
+
 /* All arrays lie in one block; those of 8-byte members first, all are so aligned. */
-static void parts_decode(struct reader *r, struct txn *txn, unsigned tags_count)
+static void parts_decode(struct reader *r, struct txn *txn, unsigned tags_count,
+                         struct txn_room *room)
 {
     size_t checks_bytes = txn->checks_count * sizeof(struct txn_check);
     size_t sets_bytes = txn->sets_count * sizeof(struct txn_set);
@@ -297,9 +307,10 @@ static void parts_decode(struct reader *r, struct txn *txn, unsigned tags_count)
     size_t erases_bytes = txn->erases_count * sizeof(seq_t);
     size_t records_bytes = txn->records_count * sizeof(struct txn_record);
     size_t tags_bytes = tags_count * sizeof(struct slice);
-    char *at = mem_alloc(checks_bytes + sets_bytes + advances_bytes + erases_bytes + records_bytes +
-                         tags_bytes + 1);
-    txn->memory = at;
+    char *at = room_take(
+        room,
+        checks_bytes + sets_bytes + advances_bytes + erases_bytes + records_bytes + tags_bytes,
+        txn);
 
     struct txn_check *checks = (void *)at;
     struct txn_set *sets = (void *)(at += checks_bytes);
@@ -329,6 +340,11 @@ static void parts_decode(struct reader *r, struct txn *txn, unsigned tags_count)
 
 int txn_decode(struct slice bytes, struct txn *out)
 {
+    return txn_decode_in(bytes, &(struct txn_room){0}, out);
+}
+
+int txn_decode_in(struct slice bytes, struct txn_room *room, struct txn *out)
+{
     if (bytes.len > TXN_BYTES_MAX) return ERR_TOO_BIG;
     struct reader r = reader_of(bytes);
     struct txn txn = {.flags = read_u8(&r)};
@@ -342,7 +358,7 @@ int txn_decode(struct slice bytes, struct txn *out)
     int err = counts_decode(&r, &txn, &tags_count);
     if (err != 0) return err;
 
-    parts_decode(&r, &txn, tags_count);
+    parts_decode(&r, &txn, tags_count, room);
     err = reader_done(&r) ? txn_limits(&txn) : ERR_CORRUPT;
     if (err == 0 && parts != parts_flags(&txn)) err = ERR_CORRUPT;
     if (err != 0) {

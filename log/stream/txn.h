@@ -126,6 +126,14 @@ struct txn {
 MUST_CHECK int txn_encode(const struct txn *txn, struct buf *out);
 /* Decode one transaction that fills bytes exactly. The caller frees with txn_free. */
 MUST_CHECK int txn_decode(struct slice bytes, struct txn *out);
+/* The same without allocating, as long as its arrays fit into room, which is then that much smaller
+ * and lives as long as the transaction. TXN_ROOM_BYTES hold those of a chat's message. */
+enum { TXN_ROOM_BYTES = 256 };
+struct txn_room {
+    void *at; /* Aligned for a pointer. */
+    size_t bytes;
+};
+MUST_CHECK int txn_decode_in(struct slice bytes, struct txn_room *room, struct txn *out);
 void txn_free(struct txn *txn);
 /* Only the stream's name, to choose the partition; ERR_CORRUPT. Borrowed from bytes. */
 MUST_CHECK int txn_peek_stream(struct slice bytes, struct slice *stream);

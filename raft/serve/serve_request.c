@@ -212,8 +212,9 @@ int serve_take_txn(struct serve_conn *c, struct slice body)
     struct serve *serve = c->serve;
     struct wire_txn m;
     struct txn txn;
+    uint64_t room[TXN_ROOM_BYTES / 4];
     int err = wire_txn_decode(body, &m);
-    if (err == 0) err = txn_decode(m.txn, &txn);
+    if (err == 0) err = txn_decode_in(m.txn, &(struct txn_room){room, sizeof(room)}, &txn);
     if (err != 0) return serve_refuse(c, err, "not a transaction");
     struct part *part = part_of(serve, txn.stream);
     err = request_barred(c, WIRE_TXN, txn.stream, part);

@@ -2,6 +2,7 @@
  *
  * Method: small transactions on one store; what they wrote is read back through queries. */
 #include <criterion/criterion.h>
+#include <sanitizer/allocator_interface.h>
 #include <stdio.h>
 
 #include "log/base/pack.h"
@@ -560,6 +561,33 @@ Test(apply, what_is_no_entry_is_not_applied_at_all)
     cr_expect_eq(store_facts(rig.store)->index, 0);
     struct store_query query = {.kind = STORE_HEAD, .stream = chat};
     cr_expect_eq(rig_query(&rig, &query), ERR_NO_STREAM);
+    entry_free(&entry);
+    buf_free(&bytes);
+    buf_free(&payload);
+}
+
+/* A few KiB in the log unpack to nearly a MiB. */
+Test(apply, large_entries_that_are_fetched_ahead_do_not_stay_unpacked)
+{
+    enum { AHEAD = 8, TXNS = 15 };
+    static const char zeroes[PAYLOAD_BYTES_MAX];
+    struct txn_record record = {.payload = {zeroes, sizeof(zeroes)}};
+    struct txn txn = {.stream = chat, .records = &record, .records_count = 1};
+    struct entry entry = {0};
+    struct buf bytes = {0}, payload = {0};
+    cr_assert_eq(txn_encode(&txn, &bytes), 0);
+    for (unsigned i = 0; i < TXNS; i++)
+        entry_add(&entry, buf_bytes(&bytes));
+    entry_close(&entry, now_ms, &payload);
+    size_t before = __sanitizer_get_current_allocated_bytes();
+    for (unsigned i = 0; i < AHEAD; i++)
+        rig_push(&rig, buf_bytes(&payload));
+    cr_expect_lt(__sanitizer_get_current_allocated_bytes() - before, 2 * ENTRY_BYTES_MAX);
+    while (rig_pop(&rig))
+        continue;
+    struct store_query query = {.kind = STORE_HEAD, .stream = chat};
+    cr_expect_eq(rig_query(&rig, &query), 0);
+    cr_expect_eq(query.head.last, AHEAD * TXNS);
     entry_free(&entry);
     buf_free(&bytes);
     buf_free(&payload);

@@ -56,7 +56,7 @@ Test(entry, small_ones_and_packed_ones_and_noise_survive)
     cr_expect_eq(bytes.data[1], 0, "too small to pack");
     there_and_back(100, 300, true);
     cr_expect(bytes.len < 3000, "packed");
-    there_and_back(10, 300, false);
+    there_and_back(20, 300, false);
     cr_expect_eq(bytes.data[1], 0, "packing saves nothing");
 }
 
@@ -91,7 +91,7 @@ Test(entry, another_version_is_told_apart_from_damage)
 /* Every cut is refused, at the latest after the last transaction. */
 Test(entry, every_shorter_form_is_corrupt)
 {
-    uint8_t txn[200] = {1};
+    uint8_t txn[ENTRY_PACK_BYTES_MIN / 4] = {1};
     for (unsigned i = 0; i < 4; i++)
         entry_add(&entry, (struct slice){txn, sizeof(txn)});
     entry.seeded = true;
@@ -108,4 +108,28 @@ Test(entry, every_shorter_form_is_corrupt)
         }
         free(exact);
     }
+}
+
+/* Transaction i has i records: the first ones share a block, the later ones do not fit into it. */
+Test(entry, decoded_at_once_each_transaction_has_its_own_parts)
+{
+    struct txn_record records[40] = {{0}};
+    struct entry_txns txns;
+    for (unsigned i = 0; i < ARRAY_COUNT(records); i++) {
+        struct txn txn = {.stream = slice_str("s"), .records = records, .records_count = i};
+        for (unsigned k = 0; k < i; k++)
+            records[k].ref = 100 * i + k;
+        cr_assert_eq(txn_encode(&txn, &bytes), 0);
+        entry_add(&entry, buf_bytes(&bytes));
+        bytes.len = 0;
+    }
+    entry_close(&entry, 1, &bytes);
+    cr_assert_eq(entry_decode(buf_bytes(&bytes), &txns), 0);
+    cr_assert_eq(txns.count, ARRAY_COUNT(records));
+    for (unsigned i = 0; i < txns.count; i++)
+        for (unsigned k = 0; k < i; k++)
+            cr_assert_eq(txns.all[i].txn.records[k].ref, 100 * i + k);
+    cr_expect_null(txns.all[1].txn.memory);
+    cr_expect_not_null(txns.all[txns.count - 1].txn.memory);
+    entry_txns_free(&txns);
 }

@@ -35,8 +35,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct slice bytes = {data, size}, txn;
     struct entry_view view;
+    struct entry_txns txns;
     try_txn(bytes);
     try_outcome(bytes);
+    if (entry_decode(bytes, &txns) == 0) entry_txns_free(&txns);
     if (entry_open(bytes, &view) != 0) return 0;
     while (entry_next(&view, &txn))
         try_txn(txn);
