@@ -10,6 +10,7 @@ add_library(parley_log STATIC
   base/sha.c
   env/diag.c
   env/env_uv.c
+  env/env_uv_brief.c
   env/env_uv_conn.c
   env/env_uv_file.c
   env/env_uv_name.c

@@ -76,8 +76,9 @@ struct env_work {
     void (*work)(struct env_work *work); /* On another thread: touches the request alone. */
     void (*done)(struct env_work *work); /* On the loop, once; may free the request. */
     enum env_class class;                /* Of work that is not for a lane. */
-    struct env_work *next;               /* Private. */
-    void *impl;                          /* Private. */
+    bool brief; /* For a lane, and small: it may be done between two turns, without a hand-over. */
+    struct env_work *next; /* Private. */
+    void *impl;            /* Private. */
 };
 
 /* ---- connections: ordered bytes both ways (TCP) ---- */

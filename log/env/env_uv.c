@@ -159,7 +159,7 @@ static void uv_undefer(struct env *env, struct env_task *task)
     turn_undefer(&uv->turns.turn, task);
 }
 
-static void turn_end(struct env_uv *uv)
+void env_uv_turn_end(struct env_uv *uv)
 {
     if (uv->turns.turn.count == 0) return;
     uv->turns.turning = true;
@@ -171,7 +171,7 @@ static void turn_end(struct env_uv *uv)
 static void prepare_run(uv_prepare_t *prepare)
 {
     struct env_uv *uv = CONTAINER_OF(prepare, struct env_uv, turns.prepare);
-    turn_end(uv);
+    env_uv_turn_end(uv);
     timer_arm(uv);
     uv->clock.turned = true;
     uv->clock.now_us = 0;
@@ -183,7 +183,7 @@ static void check_run(uv_check_t *check)
     struct env_uv *uv = CONTAINER_OF(check, struct env_uv, turns.check);
     env_uv_conn_drains(uv);
     timers_late(uv);
-    turn_end(uv);
+    env_uv_turn_end(uv);
 }
 
 /* ---- create, run, destroy ---- */
@@ -270,16 +270,6 @@ void env_uv_face_init(struct env_uv_face *face, struct env_uv *uv, struct env_op
 uv_loop_t *env_uv_loop(struct env_uv *uv)
 {
     return uv->loop;
-}
-
-void env_uv_run(struct env_uv *uv)
-{
-    uv_run(uv->loop, UV_RUN_DEFAULT);
-}
-
-void env_uv_stop(struct env_uv *uv)
-{
-    uv_stop(uv->loop);
 }
 
 static void signal_came(uv_signal_t *handle, int number)

@@ -5,8 +5,9 @@
  * never wakes for itself: an idle env sleeps until its next timer.
  *
  * Owns:   its loop, unless one was given; all handles on it that serve env's calls.
- * Thread: create, run and destroy on one thread, the loop's. Lanes and workers are env's own.
- * Errors: ERR_*. From the first create on SIGPIPE is ignored, and malloc keeps to few arenas. */
+ * Thread: create, run and destroy on one thread, the loop's. Lanes and workers are env's own, and
+ * so is the thread that runs the loop while brief work turns out to take long. Errors: ERR_*. From
+ * the first create on SIGPIPE is ignored, and malloc keeps to few arenas. */
 #ifndef LOG_ENV_ENV_UV_H_
 #define LOG_ENV_ENV_UV_H_
 

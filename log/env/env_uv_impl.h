@@ -2,9 +2,11 @@
  *
  * env_uv.c: the loop, its clock, timers and turn. env_uv_work.c: lanes and classes. env_uv_name.c:
  * the look-up of names. env_uv_conn.c: connections and listeners. env_uv_own.c: whose they are.
- * env_uv_file.c: files. */
+ * env_uv_file.c: files. env_uv_brief.c: running the loop, and brief work between its turns. */
 #ifndef LOG_ENV_ENV_UV_IMPL_H_
 #define LOG_ENV_ENV_UV_IMPL_H_
+
+#include <signal.h>
 
 #include "log/env/env_uv.h"
 #include "log/env/timer_heap.h"
@@ -61,6 +63,22 @@ struct env_uv_works {
     struct work_list *done;                /* Done, taken from its lane, not told yet. */
 };
 
+/* env_uv_brief.c */
+struct env_uv_brief {
+    bool possible;         /* The thread of env_uv_run is inside the loop. */
+    bool asked;            /* The loop ends after this turn for the work of lane, */
+    struct env_lane *lane; /* unless that was destroyed since: NULL. */
+    bool stopped;          /* It ends for env_uv_stop. */
+    uv_thread_t thread;    /* Stands in. */
+    sigset_t signals;      /* Blocked before it was made. */
+    _Atomic bool back;     /* It is to leave the loop. */
+    uv_mutex_t mutex;      /* Guards all below. */
+    uv_cond_t changed;
+    enum { BRIEF_HERE, BRIEF_AWAY, BRIEF_STOOD_IN } state;
+    uint64_t works_count;
+    bool made, sleeps; /* Of the thread. */
+};
+
 /* env_uv_conn.c */
 struct env_uv_net {
     struct env_task send;    /* Writes what the connections of sends gathered. */
@@ -84,6 +102,7 @@ struct env_uv {
     struct env_uv_signals signals;
     struct env_uv_chance chance;
     struct env_uv_works works;
+    struct env_uv_brief brief;
     struct env_uv_names *names; /* Being looked up; env_uv_name.c writes it. */
     struct env_uv_net net;
 };
@@ -95,6 +114,8 @@ static inline struct env_uv *env_uv_of(struct env *env)
 
 /* env_uv.c: the loop must not wait before the next check. */
 void env_uv_wake(struct env_uv *uv);
+/* env_uv.c: run the tasks that are queued. */
+void env_uv_turn_end(struct env_uv *uv);
 /* env_uv.c: translate a negative UV_* code. */
 int err_from_uv(int code);
 
@@ -107,6 +128,17 @@ void env_uv_work_forget(struct env *env, struct env_work *work);
 void env_uv_work_close(struct env_uv *uv); /* Waits for work of classes; lanes are gone. */
 struct env_lane *env_uv_lane_create(struct env *env, const char *name);
 void env_uv_lane_destroy(struct env *env, struct env_lane *lane);
+
+/* A lane's brief work, for this thread to do; NULL, also without `wanted`: the lane does it. */
+struct env_work *env_uv_work_claim(struct env_lane *lane, bool wanted);
+void env_uv_work_do(struct env_work *work); /* What was claimed. Off the loop. */
+void env_uv_work_tell(struct env_uv *uv);   /* Call done of all that is done. */
+
+/* env_uv_brief.c */
+/* True: the lane's work is claimed after this turn, and its thread need not be woken. */
+bool env_uv_brief_ask(struct env_uv *uv, struct env_lane *lane);
+void env_uv_brief_forget(struct env_uv *uv, const struct env_lane *lane); /* It is destroyed. */
+void env_uv_brief_woken(struct env_uv *uv);                               /* By works.async. */
 
 /* env_uv_own.c: env_uv_conn_own, for a connection's descriptor. */
 bool env_uv_own(int fd);

@@ -3,9 +3,10 @@
  * A lane is a queue with one thread, a class is one with several. A thread takes one work after the
  * other; what is done goes to the queue's own list, and one uv_async per env tells the loop, which
  * takes the lists over and calls done. Threads are made when there is work for them: an env that
- * never submits any has none.
- * Invariant: a work is in exactly one place: a lane's queue, a thread, a lane's finished list,
- * env's done list. Threads and loop share the lane's fields under its mutex and nothing else. */
+ * never submits any has none. Brief work is left to the loop's thread (env_uv_brief.c) when its
+ * lane is idle and has lately been quick. Invariant: a work is in exactly one place: a lane's
+ * queue, a thread, a lane's finished list, env's done list. Threads and loop share the lane's
+ * fields under its mutex and nothing else. */
 #include <linux/ioprio.h>
 #include <pthread.h>
 #include <signal.h>
@@ -18,6 +19,10 @@
 enum {
     LANE_NAME_BYTES_MAX = 15, /* The kernel's limit for a thread's name. */
     THREADS_MAX = 4,
+    /* With brief work that takes longer on average, what else the loop has to do would wait more
+     * than a hand-over costs. A single one counts for BRIEF_US_MAX at most: hiccups pass. */
+    BRIEF_US = 500,
+    BRIEF_US_MAX = 4 * BRIEF_US,
 };
 
 struct work_list { /* All zeroes: empty. */
@@ -38,6 +43,8 @@ struct env_lane {
     unsigned queue_count;
     struct work_list queue, finished;
     bool stopping;
+    bool claimed;      /* The loop's thread does its oldest work: the others wait. */
+    uint64_t brief_us; /* Moving average of the last 8 brief works. */
 };
 
 static void list_append(struct work_list *list, struct env_work *work)
@@ -78,13 +85,32 @@ static struct env_work *lane_take(struct env_lane *lane)
 {
     uv_mutex_lock(&lane->mutex);
     lane->waiting_count++;
-    while (lane->queue.first == NULL && !lane->stopping)
+    while ((lane->queue.first == NULL && !lane->stopping) || lane->claimed)
         uv_cond_wait(&lane->wanted, &lane->mutex);
     lane->waiting_count--;
     struct env_work *work = list_pop(&lane->queue);
     if (work != NULL) lane->queue_count--;
     uv_mutex_unlock(&lane->mutex);
     return work;
+}
+
+/* True: it is the first that the loop has yet to take over. */
+static bool lane_do(struct env_lane *lane, struct env_work *work)
+{
+    uint64_t begin_ns = uv_hrtime();
+    work->work(work);
+    uint64_t us = (uv_hrtime() - begin_ns) / 1000;
+    uv_mutex_lock(&lane->mutex);
+    if (work->brief)
+        lane->brief_us = (7 * lane->brief_us + (us < BRIEF_US_MAX ? us : BRIEF_US_MAX)) / 8;
+    if (lane->claimed && (lane->queue.first != NULL || lane->stopping))
+        uv_cond_signal(&lane->wanted);
+    lane->claimed = false;
+    bool first = lane->finished.first == NULL;
+    list_append(&lane->finished, work);
+    uv_cond_signal(&lane->ended);
+    uv_mutex_unlock(&lane->mutex);
+    return first;
 }
 
 static void lane_run(void *arg)
@@ -97,21 +123,14 @@ static void lane_run(void *arg)
     for (;;) {
         struct env_work *work = lane_take(lane);
         if (work == NULL) return;
-        work->work(work);
-        uv_mutex_lock(&lane->mutex);
-        bool first = lane->finished.first == NULL;
-        list_append(&lane->finished, work);
-        uv_cond_signal(&lane->ended);
-        uv_mutex_unlock(&lane->mutex);
-        if (first) uv_async_send(&lane->uv->works.async);
+        if (lane_do(lane, work)) uv_async_send(&lane->uv->works.async);
     }
 }
 
 /* ---- the loop ---- */
 
-static void lanes_done(uv_async_t *async)
+void env_uv_work_tell(struct env_uv *uv)
 {
-    struct env_uv *uv = CONTAINER_OF(async, struct env_uv, works.async);
     struct env_work *work;
     for (struct env_lane *lane = uv->works.lanes; lane != NULL; lane = lane->next) {
         uv_mutex_lock(&lane->mutex);
@@ -124,6 +143,13 @@ static void lanes_done(uv_async_t *async)
         work->impl = NULL;
         work->done(work); /* Last: it may free the work, and destroy a lane. */
     }
+}
+
+static void lanes_done(uv_async_t *async)
+{
+    struct env_uv *uv = CONTAINER_OF(async, struct env_uv, works.async);
+    env_uv_brief_woken(uv);
+    env_uv_work_tell(uv);
 }
 
 void env_uv_work_init(struct env_uv *uv)
@@ -139,6 +165,7 @@ static struct env_lane *lane_new(struct env_uv *uv, const char *name, unsigned t
     struct env_lane *lane = mem_zero(sizeof(*lane));
     lane->uv = uv;
     lane->threads_max = threads_max;
+    lane->brief_us = BRIEF_US;
     memcpy(lane->name, name, strlen(name));
     CHECK(uv_mutex_init(&lane->mutex) == 0);
     CHECK(uv_cond_init(&lane->wanted) == 0);
@@ -175,6 +202,33 @@ static struct env_lane *class_lane(struct env_uv *uv, enum env_class class)
     return uv->works.classes[class];
 }
 
+/* All that it has to do is one brief work, which should not take long. With its mutex. */
+static bool lane_is_brief(const struct env_lane *lane)
+{
+    return lane->threads_max == 1 && lane->waiting_count == 1 && lane->queue_count == 1 &&
+           lane->queue.first->brief && lane->brief_us < BRIEF_US;
+}
+
+struct env_work *env_uv_work_claim(struct env_lane *lane, bool wanted)
+{
+    struct env_work *work = NULL;
+    uv_mutex_lock(&lane->mutex);
+    if (wanted && lane_is_brief(lane)) {
+        work = list_pop(&lane->queue);
+        lane->queue_count--;
+        lane->claimed = true;
+    } else {
+        uv_cond_signal(&lane->wanted);
+    }
+    uv_mutex_unlock(&lane->mutex);
+    return work;
+}
+
+void env_uv_work_do(struct env_work *work)
+{
+    (void)lane_do(work->impl, work);
+}
+
 void env_uv_work_submit(struct env *env, struct env_lane *lane, struct env_work *work)
 {
     CHECK(work->work != NULL);
@@ -186,7 +240,8 @@ void env_uv_work_submit(struct env *env, struct env_lane *lane, struct env_work 
     list_append(&lane->queue, work);
     lane->queue_count++;
     bool busy = lane->queue_count > lane->waiting_count;
-    if (lane->waiting_count > 0) uv_cond_signal(&lane->wanted);
+    bool ours = lane_is_brief(lane) && env_uv_brief_ask(lane->uv, lane);
+    if (lane->waiting_count > 0 && !ours) uv_cond_signal(&lane->wanted);
     uv_mutex_unlock(&lane->mutex);
     if (!busy || lane->threads_count == lane->threads_max) return;
     CHECK(env_uv_thread(&lane->threads[lane->threads_count], lane_run, lane) == 0);
@@ -229,6 +284,7 @@ void env_uv_lane_destroy(struct env *env, struct env_lane *lane)
         CHECK(uv_thread_join(&lane->threads[i]) == 0);
     CHECK(lane->queue.first == NULL);
     done_forget(uv, lane);
+    env_uv_brief_forget(uv, lane);
     struct env_lane **link = &uv->works.lanes;
     while (*link != lane)
         link = &(*link)->next;

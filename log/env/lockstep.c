@@ -84,7 +84,7 @@ static void loop_work_submit(struct env *env, struct env_lane *lane, struct env_
     (void)lane;
     work->next = NULL;
     *work_link(loop_of(env), NULL) = work;
-    loop_of(env)->lockstep->counts.works++;
+    if (!work->brief) loop_of(env)->lockstep->counts.works++;
 }
 
 static void loop_work_forget(struct env *env, struct env_work *work)

@@ -22,7 +22,7 @@ bool lockstep_run(struct lockstep *lockstep, const bool *done, uint64_t ms);
 
 struct lockstep_counts {
     uint64_t written_bytes; /* To files. */
-    uint64_t works;         /* That would have been handed to another thread. */
+    uint64_t works;         /* For another thread: all that are not brief. */
 };
 /* What all envs did from begin to end. A profiler may start and stop at these names. */
 void lockstep_count_begin(struct lockstep *lockstep);

@@ -30,6 +30,9 @@
 enum {
     IDLE_US = 20 * 1000, /* After so long without a batch an empty one proves the last. */
     RETRY_MS = 1000,     /* Between attempts to make a file: no room, or too many are open. */
+    /* A batch up to this size is brief work. With larger ones the loop has enough to do meanwhile.
+     */
+    BRIEF_BYTES = 32 * 1024,
 };
 
 /* The batch on its way to the disk. The lane touches nothing but this. */
@@ -378,6 +381,7 @@ static void commit(struct wal *wal)
     struct wal_batch *batch = batch_next(wal);
     if (batch != NULL) {
         write_begin(wal, batch);
+        wal->writing.work.brief = batch->bytes.len <= BRIEF_BYTES && wal->writing.head.len == 0;
         env_work_submit(wal->env, wal->write_lane, &wal->writing.work);
     } else if (wal->queue.first != NULL && !wal->waits) {
         wal->waits = true;

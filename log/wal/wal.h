@@ -5,8 +5,9 @@
  * durable, so a valid batch proves all before it: a bad last batch is torn and is cut whole; a
  * bad batch with a valid one of a higher number behind it is damage, and the node does not start.
  *
- * Files are filled with zeroes ahead and written past the page cache: a sync waits for its own
- * bytes, and for nothing else that the file system has to do.
+ * Small batches are brief work (log/env/env.h): while the disk is quick, the loop's thread writes
+ * them. Files are filled with zeroes ahead and written past the page cache: a sync waits for its
+ * own bytes, and for nothing else that the file system has to do.
  *
  * Owns:   the files *.wal of its folder. Borrows: env.
  * Thread: the loop's. wal_open and wal_close block.

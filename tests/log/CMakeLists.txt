@@ -18,6 +18,8 @@ parley_fuzz(txn_fuzz parley_log 5
   txn_fuzz.c)
 parley_test(env_uv_test parley_log
   env_uv_test.c)
+parley_test(env_uv_brief_test parley_log
+  env_uv_brief_test.c)
 parley_test(env_uv_conn_test parley_log
   env_uv_conn_test.c)
 parley_test(env_uv_name_test parley_log

@@ -1,0 +1,177 @@
+/* tests/log/env_uv_brief_test.c -- brief work is done by the loop's thread, which the loop does not
+ * depend on meanwhile.
+ *
+ * Method: empty works follow each other until one is on the thread of env_uv_run; that one is the
+ * test's. A disk that hangs is a semaphore that only the loop posts: the timeout is the failure. */
+#include <criterion/criterion.h>
+#include <pthread.h>
+#include <signal.h>
+#include <unistd.h>
+
+#include "log/env/env_uv.h"
+
+static struct env_uv *uv;
+static struct env *env;
+static struct env_lane *lane;
+static pthread_t own;
+static struct env_work work, behind;
+static struct env_timer poll_timer;
+static uv_sem_t disk;
+static void (*meanwhile)(void); /* On the loop, once, while the work hangs. NULL: it does not. */
+static _Atomic bool was_own, hangs, over, behind_was_early;
+static unsigned done_count, done_wanted = 1; /* Since the one on our thread. */
+
+static void work_do(struct env_work *w)
+{
+    (void)w;
+    if (!pthread_equal(pthread_self(), own)) return;
+    was_own = true;
+    if (meanwhile == NULL) return;
+    hangs = true;
+    uv_sem_wait(&disk);
+    over = true;
+}
+
+static void work_done(struct env_work *w)
+{
+    if (!was_own)
+        env_work_submit(env, lane, w);
+    else if (++done_count == done_wanted)
+        env_uv_stop(uv);
+}
+
+static void poll_fired(struct env_timer *timer)
+{
+    if (hangs)
+        meanwhile();
+    else
+        env_timer_start(env, timer, 1);
+}
+
+static void run(void (*while_it_hangs)(void))
+{
+    meanwhile = while_it_hangs;
+    env_timer_start(env, &poll_timer, 1);
+    env_work_submit(env, lane, &work);
+    env_uv_run(uv);
+}
+
+static void set_up(void)
+{
+    cr_assert_eq(env_uv_create(NULL, &uv), 0);
+    cr_assert_eq(uv_sem_init(&disk, 0), 0);
+    env = env_uv_env(uv);
+    own = pthread_self();
+    lane = env_lane_create(env, "test");
+    work = (struct env_work){.work = work_do, .done = work_done, .brief = true};
+    env_timer_init(&poll_timer, poll_fired);
+}
+static void tear_down(void)
+{
+    if (lane != NULL) env_lane_destroy(env, lane);
+    env_uv_destroy(uv);
+}
+TestSuite(env_uv_brief, .init = set_up, .fini = tear_down, .timeout = 60);
+
+Test(env_uv_brief, quick_work_comes_to_need_no_other_thread)
+{
+    run(NULL);
+    cr_expect(was_own);
+    cr_expect_eq(done_count, 1);
+}
+
+static void behind_do(struct env_work *w)
+{
+    (void)w;
+    behind_was_early = !over;
+}
+static void disk_answers(struct env_timer *timer)
+{
+    (void)timer;
+    uv_sem_post(&disk);
+}
+static void submit_behind(void)
+{
+    behind = (struct env_work){.work = behind_do, .done = work_done, .brief = true};
+    env_work_submit(env, lane, &behind);
+    env_timer_init(&poll_timer, disk_answers);
+    env_timer_start(env, &poll_timer, 10);
+}
+
+Test(env_uv_brief, the_loop_goes_on_while_it_hangs_and_the_lane_keeps_its_order)
+{
+    done_wanted = 2;
+    run(submit_behind);
+    cr_expect(over);
+    cr_expect_not(behind_was_early);
+}
+
+static void asked(void *arg)
+{
+    (void)arg;
+    uv_sem_post(&disk);
+}
+static void terminate(void)
+{
+    CHECK(kill(getpid(), SIGTERM) == 0);
+}
+
+Test(env_uv_brief, a_signal_is_heard_while_it_hangs)
+{
+    cr_assert_eq(env_uv_on_term(uv, asked, NULL), 0);
+    run(terminate);
+    cr_expect(over);
+}
+
+static void destroy_and_stop(void)
+{
+    uv_sem_post(&disk);
+    env_lane_destroy(env, lane);
+    CHECK(over);
+    lane = NULL;
+    env_uv_stop(uv);
+}
+
+Test(env_uv_brief, destroying_its_lane_waits_for_it_and_tells_nothing)
+{
+    run(destroy_and_stop);
+    cr_expect_eq(done_count, 0);
+}
+
+static void stop_first(void)
+{
+    env_uv_stop(uv);
+    uv_sem_post(&disk);
+}
+
+Test(env_uv_brief, what_ends_after_a_stop_is_told_in_the_next_run)
+{
+    run(stop_first);
+    if (done_count == 0) env_uv_run(uv);
+    cr_expect_eq(done_count, 1);
+}
+
+/* As a disk that is slow every time. */
+static void slow_do(struct env_work *w)
+{
+    (void)w;
+    for (uint64_t until_ns = uv_hrtime() + 1000000; uv_hrtime() < until_ns;)
+        continue;
+    if (pthread_equal(pthread_self(), own)) was_own = true;
+}
+static void slow_done(struct env_work *w)
+{
+    if (++done_count == 10) was_own = false;
+    if (done_count == 30)
+        env_uv_stop(uv);
+    else
+        env_work_submit(env, lane, w);
+}
+
+Test(env_uv_brief, work_that_has_become_slow_goes_back_to_the_lane)
+{
+    run(NULL);
+    work = (struct env_work){.work = slow_do, .done = slow_done, .brief = true};
+    run(NULL);
+    cr_expect_not(was_own);
+}
