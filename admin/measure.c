@@ -59,7 +59,7 @@ static double process_cpu_s(long pid)
     return (double)(user + kernel) / (double)sysconf(_SC_CLK_TCK);
 }
 
-static void cpu_add(struct cpu *cpu, const char *name, long pid)
+void cpu_add(struct cpu *cpu, const char *name, long pid)
 {
     struct cpu_process *process = &cpu->all[cpu->count++];
     snprintf(process->name, sizeof(process->name), "%s", name);

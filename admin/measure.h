@@ -26,7 +26,8 @@ struct cpu {
     } all[NODES_MAX + CLI_FRONTS_MAX + 1];
     unsigned count;
 };
-void cpu_begin(const struct cli *cli, struct cpu *cpu); /* Without --dir: this process alone. */
+void cpu_begin(const struct cli *cli, struct cpu *cpu);    /* Without --dir: this process alone. */
+void cpu_add(struct cpu *cpu, const char *name, long pid); /* One more, from now on. */
 void cpu_end(struct cpu *cpu);
 
 /* The median of 200 writes of 4 KiB, each with its fdatasync, in dir (or here); 0: not known. The

@@ -1,0 +1,287 @@
+/* tests/bench/other_append.c -- what `parley bench append` does, to NATS JetStream or RabbitMQ.
+ *
+ *     other-append nats|rabbitmq PORT INFLIGHT SECONDS PID PID PID
+ *
+ * Three servers listen on 127.0.0.1, PORT + 1 to 3; each of 16 logs is written at the one that
+ * leads it. NATS is spoken without its library, which either waits a millisecond or writes each
+ * message alone: here, as in our client, what gathers in a turn is one write. */
+#include <amqp.h>
+#include <amqp_tcp_socket.h>
+#include <arpa/inet.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "admin/measure.h"
+
+enum {
+    SERVERS = 3,
+    LOGS = 16,
+    PAYLOAD_BYTES = 256,
+    READ_BYTES = 256 * 1024,
+    ANSWER_MS = 30000,
+    TRIES_MAX = 30, /* To make a stream: JetStream elects its own leader first. */
+    TRY_MS = 1000,
+};
+
+struct server {
+    int fd;
+    struct buf in, out;           /* NATS. */
+    amqp_connection_state_t amqp; /* RabbitMQ: */
+    struct buf tags;              /* u32 for each message: its writer + 1; 0: confirmed, */
+    size_t confirmed_count;       /* as are so many from the first on. */
+};
+
+struct bench {
+    void (*send)(struct bench *bench, unsigned writer, struct slice payload);
+    void (*receive)(struct bench *bench, struct server *server);
+    struct server servers[SERVERS];
+    unsigned leaders[LOGS];
+    uint64_t *begin_us; /* Of each writer's message; NULL: logs are being made. */
+    uint64_t until_us, chance;
+    unsigned open_count;
+    int leader; /* Of the stream that was just made; -1: not known. */
+    struct latency latency;
+};
+
+static uint64_t now_us(void)
+{
+    return uv_hrtime() / 1000;
+}
+
+static void writer_go(struct bench *bench, unsigned writer)
+{
+    uint64_t payload[PAYLOAD_BYTES / 8];
+    bench->begin_us[writer] = now_us();
+    if (bench->begin_us[writer] >= bench->until_us) return;
+    for (size_t i = 0; i < ARRAY_COUNT(payload); i++)
+        payload[i] = bench->chance = bench->chance * 6364136223846793005u + 1;
+    bench->open_count++;
+    bench->send(bench, writer, (struct slice){payload, sizeof(payload)});
+}
+
+static void acknowledged(struct bench *bench, unsigned writer)
+{
+    latency_add(&bench->latency, now_us() - bench->begin_us[writer]);
+    bench->open_count--;
+    writer_go(bench, writer);
+}
+
+/* Write what gathered, and take what comes. False: nothing came for ms. */
+static bool turn(struct bench *bench, int ms)
+{
+    struct pollfd events[SERVERS];
+    for (unsigned i = 0; i < SERVERS; i++) {
+        struct server *server = &bench->servers[i];
+        if (server->out.len > 0)
+            CHECK(write(server->fd, server->out.data, server->out.len) == (ssize_t)server->out.len);
+        server->out.len = 0;
+        events[i] = (struct pollfd){.fd = server->fd, .events = POLLIN};
+    }
+    if (poll(events, SERVERS, ms) <= 0) return false;
+    for (unsigned i = 0; i < SERVERS; i++)
+        if (events[i].revents != 0) bench->receive(bench, &bench->servers[i]);
+    return true;
+}
+
+/* ---- NATS ---- */
+
+static void nats_say(struct server *server, const char *text)
+{
+    buf_put(&server->out, text, strlen(text));
+}
+
+/* The answer comes to the subject that ends in `number`. */
+static void nats_ask(struct bench *bench, unsigned at, const char *subject, unsigned number,
+                     struct slice payload)
+{
+    char line[128];
+    snprintf(line, sizeof(line), "PUB %s to.%u.%u %zu\r\n", subject, at, number, payload.len);
+    nats_say(&bench->servers[at], line);
+    buf_put(&bench->servers[at].out, payload.data, payload.len);
+    nats_say(&bench->servers[at], "\r\n");
+}
+
+static void nats_send(struct bench *bench, unsigned writer, struct slice payload)
+{
+    char subject[16];
+    snprintf(subject, sizeof(subject), "log.%u", writer % LOGS);
+    nats_ask(bench, bench->leaders[writer % LOGS], subject, writer, payload);
+}
+
+/* head: "MSG to.SERVER.NUMBER ..."; body: JSON. */
+static void nats_answered(struct bench *bench, const char *head, const char *body)
+{
+    static const char LEADER[] = "\"leader\":\"n";
+    if (bench->begin_us != NULL) {
+        CHECK(strstr(body, "\"error\"") == NULL);
+        acknowledged(bench, (unsigned)strtoul(head + strlen("MSG to.0."), NULL, 10));
+    } else if (strstr(body, LEADER) != NULL) {
+        bench->leader = strstr(body, LEADER)[strlen(LEADER)] - '1';
+    }
+}
+
+/* All that comes is lines: an answer is two, of which the second is JSON without a line end. */
+static void nats_receive(struct bench *bench, struct server *server)
+{
+    struct buf *in = &server->in;
+    buf_reserve(in, READ_BYTES + 1);
+    ssize_t got = read(server->fd, in->data + in->len, READ_BYTES);
+    CHECK(got > 0);
+    in->len += (size_t)got;
+    in->data[in->len] = '\0';
+    char *line = (char *)in->data;
+    for (char *end; (end = strchr(line, '\n')) != NULL; line = end + 1) {
+        if (strncmp(line, "PING", 4) == 0) nats_say(server, "PONG\r\n");
+        if (strncmp(line, "MSG ", 4) != 0) continue;
+        char *body = end + 1;
+        if ((end = strchr(body, '\n')) == NULL) break;
+        *end = '\0';
+        nats_answered(bench, line, body);
+    }
+    in->len -= (size_t)(line - (char *)in->data);
+    memmove(in->data, line, in->len);
+}
+
+static void nats_connect(struct server *server, unsigned at, uint16_t port)
+{
+    char hello[64];
+    struct sockaddr_in address = {
+        .sin_family = AF_INET, .sin_port = htons(port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    server->fd = socket(AF_INET, SOCK_STREAM, 0);
+    CHECK(server->fd >= 0);
+    CHECK(connect(server->fd, (struct sockaddr *)&address, sizeof(address)) == 0);
+    CHECK(setsockopt(server->fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int)) == 0);
+    snprintf(hello, sizeof(hello), "CONNECT {\"verbose\":false}\r\nSUB to.%u.* 1\r\n", at);
+    nats_say(server, hello);
+}
+
+static void nats_open(struct bench *bench, uint16_t port)
+{
+    char subject[64], config[128];
+    bench->send = nats_send;
+    bench->receive = nats_receive;
+    for (unsigned i = 0; i < SERVERS; i++)
+        nats_connect(&bench->servers[i], i, (uint16_t)(port + 1 + i));
+    for (unsigned log = 0; log < LOGS; log++) {
+        snprintf(subject, sizeof(subject), "$JS.API.STREAM.CREATE.log%u", log);
+        snprintf(config, sizeof(config),
+                 "{\"name\":\"log%u\",\"subjects\":[\"log.%u\"],\"storage\":\"file\","
+                 "\"num_replicas\":3}",
+                 log, log);
+        bench->leader = -1;
+        for (unsigned tries = 0; bench->leader < 0; tries++) {
+            CHECK(tries < TRIES_MAX);
+            nats_ask(bench, 0, subject, 0, slice_str(config));
+            while (bench->leader < 0 && turn(bench, TRY_MS))
+                continue;
+        }
+        bench->leaders[log] = (unsigned)bench->leader;
+    }
+    while (turn(bench, TRY_MS)) /* Answers to tries that were given up. */
+        continue;
+}
+
+/* ---- RabbitMQ ---- */
+
+static amqp_bytes_t queue_name(unsigned log, char name[16])
+{
+    snprintf(name, 16, "log%u", log);
+    return amqp_cstring_bytes(name);
+}
+
+static void rabbit_send(struct bench *bench, unsigned writer, struct slice payload)
+{
+    char name[16];
+    struct server *server = &bench->servers[bench->leaders[writer % LOGS]];
+    amqp_basic_properties_t persistent = {._flags = AMQP_BASIC_DELIVERY_MODE_FLAG,
+                                          .delivery_mode = AMQP_DELIVERY_PERSISTENT};
+    buf_u32(&server->tags, writer + 1);
+    CHECK(amqp_basic_publish(server->amqp, 1, amqp_empty_bytes, queue_name(writer % LOGS, name), 1,
+                             0, &persistent,
+                             (amqp_bytes_t){payload.len, (void *)payload.data}) == AMQP_STATUS_OK);
+}
+
+static void rabbit_confirmed(struct bench *bench, struct server *server, amqp_basic_ack_t ack)
+{
+    CHECK(ack.delivery_tag >= 1 && ack.delivery_tag <= server->tags.len / 4);
+    size_t first = ack.multiple ? server->confirmed_count : ack.delivery_tag - 1;
+    for (size_t i = first; i < ack.delivery_tag; i++) {
+        uint32_t writer = get_u32(server->tags.data + 4 * i);
+        put_u32(server->tags.data + 4 * i, 0);
+        if (writer != 0) acknowledged(bench, writer - 1);
+    }
+    if (ack.multiple) server->confirmed_count = ack.delivery_tag;
+}
+
+static void rabbit_receive(struct bench *bench, struct server *server)
+{
+    amqp_frame_t frame;
+    int rv;
+    while ((rv = amqp_simple_wait_frame_noblock(server->amqp, &frame, &(struct timeval){0})) == 0) {
+        CHECK(frame.frame_type == AMQP_FRAME_METHOD);
+        CHECK(frame.payload.method.id == AMQP_BASIC_ACK_METHOD);
+        rabbit_confirmed(bench, server, *(amqp_basic_ack_t *)frame.payload.method.decoded);
+    }
+    CHECK(rv == AMQP_STATUS_TIMEOUT);
+    amqp_maybe_release_buffers(server->amqp);
+}
+
+/* A queue is led where it was declared. */
+static void rabbit_open(struct bench *bench, uint16_t port)
+{
+    char name[16];
+    amqp_table_entry_t quorum = {amqp_cstring_bytes("x-queue-type"),
+                                 {AMQP_FIELD_KIND_UTF8, {.bytes = amqp_cstring_bytes("quorum")}}};
+    bench->send = rabbit_send;
+    bench->receive = rabbit_receive;
+    for (unsigned i = 0; i < SERVERS; i++) {
+        amqp_connection_state_t amqp = bench->servers[i].amqp = amqp_new_connection();
+        CHECK(amqp_socket_open(amqp_tcp_socket_new(amqp), "127.0.0.1", port + 1 + (int)i) == 0);
+        CHECK(amqp_login(amqp, "/", 0, AMQP_DEFAULT_FRAME_SIZE, 0, AMQP_SASL_METHOD_PLAIN, "guest",
+                         "guest")
+                  .reply_type == AMQP_RESPONSE_NORMAL);
+        CHECK(amqp_channel_open(amqp, 1) != NULL);
+        CHECK(amqp_confirm_select(amqp, 1) != NULL);
+        bench->servers[i].fd = amqp_get_sockfd(amqp);
+    }
+    for (unsigned log = 0; log < LOGS; log++) {
+        bench->leaders[log] = log % SERVERS;
+        CHECK(amqp_queue_declare(bench->servers[log % SERVERS].amqp, 1, queue_name(log, name), 0, 1,
+                                 0, 0, (amqp_table_t){1, &quorum}) != NULL);
+    }
+}
+
+int main(int argc, char **argv)
+{
+    static struct bench bench;
+    static const struct cli cli = {.json = true};
+    struct cpu cpu;
+    if (argc != 5 + SERVERS) {
+        fprintf(stderr, "usage: other-append nats|rabbitmq PORT INFLIGHT SECONDS PID PID PID\n");
+        return EXIT_USAGE;
+    }
+    unsigned inflight = (unsigned)strtoul(argv[3], NULL, 10);
+    (strcmp(argv[1], "nats") == 0 ? nats_open : rabbit_open)(&bench,
+                                                             (uint16_t)strtoul(argv[2], NULL, 10));
+    bench.begin_us = mem_zero(inflight * sizeof(bench.begin_us[0]));
+    cpu_begin(&cli, &cpu);
+    for (int i = 5; i < argc; i++)
+        cpu_add(&cpu, argv[i], strtol(argv[i], NULL, 10));
+    uint64_t begin_us = now_us();
+    bench.until_us = begin_us + strtoul(argv[4], NULL, 10) * 1000000;
+    for (unsigned i = 0; i < inflight; i++)
+        writer_go(&bench, i);
+    while (bench.open_count > 0)
+        CHECK(turn(&bench, ANSWER_MS));
+    cpu_end(&cpu);
+    struct result result = {
+        .what = argv[1],
+        .rate_per_s = (double)bench.latency.count * 1e6 / (double)(now_us() - begin_us),
+        .latency = {"latency", &bench.latency},
+        .done = bench.latency.count};
+    result_print(&cli, &result, &cpu);
+    return 0;
+}
