@@ -94,6 +94,7 @@ PATH_OPTION(who)
 PATH_OPTION(after)
 PATH_OPTION(what)
 PATH_OPTION(key)
+PATH_OPTION(revocations)
 PATH_OPTION(files)
 PATH_OPTION(s3)
 PATH_OPTION(s3_region)
@@ -284,8 +285,20 @@ static const struct option AUDIT[] = {
     {"who", "NAME", "by or to this person, by their name or id", set_who},
     {"what", "ACT", "user.role alone, or user: all with users", set_what},
 };
+#define REMOTE_OPTIONS                                                                       \
+    {"s3-endpoint", "URL", "of a FOLDER s3://BUCKET/NAME: the store, https://HOST", set_s3}, \
+        {"s3-region", "NAME", "the bucket's region (us-east-1)", set_s3_region},             \
+    {                                                                                        \
+        "s3-login", "FILE", "KEY-ID:SECRET for it", set_s3_login                             \
+    }
+static const struct option REVOCATIONS[] = {
+    CLI_CLUSTER_OPTIONS,
+    REMOTE_OPTIONS,
+    {"key", "FILE", "the secret that the backups are encrypted with", set_key},
+};
 static const struct option BACKUP[] = {
     CLI_CLUSTER_OPTIONS,
+    REMOTE_OPTIONS,
     {"key", "FILE", "encrypt it with the secret in FILE, at least 32 bytes", set_key},
     {"rate", "MIB", "at most so many MiB a second (32)", set_rate},
 };
@@ -293,16 +306,21 @@ static const struct option RESTORE[] = {
     {"nodes", "HOST:PORT,...", "client addresses of all its nodes, none of a cluster yet",
      cli_set_nodes},
     CLI_TLS_OPTIONS,
+    REMOTE_OPTIONS,
     {"key", "FILE", "the secret that the backup is encrypted with", set_key},
+    {"revocations", "FOLDER", "take them from a later folder; none: what was deleted comes back",
+     set_revocations},
     {"until", "DATE", "the last backup that began by then: '2026-12-24 18:30', in UTC", set_until},
     {"json", NULL, "print JSON, for programs", cli_set_json},
 };
 static const struct option LOG[] = {{"json", NULL, "print JSON, for programs", cli_set_json}};
 static const struct option LIST[] = {
+    REMOTE_OPTIONS,
     {"key", "FILE", "the secret that they are encrypted with", set_key},
     {"json", NULL, "print JSON, for programs", cli_set_json},
 };
 static const struct option VERIFY[] = {
+    REMOTE_OPTIONS,
     {"key", "FILE", "the secret that it is encrypted with", set_key},
     {"until", "DATE", "the last backup that began by then: '2026-12-24 18:30', in UTC", set_until},
     {"json", NULL, "print JSON, for programs", cli_set_json},
@@ -406,6 +424,9 @@ static const struct command COMMANDS[] = {
     CLUSTER_LOOK_COMMANDS,
     {"backup list", "FOLDER", 1, 1, command_backup_list, "which backups there are, and of when",
      OPTIONS_OF(LIST)},
+    {"backup revocations", "FOLDER", 1, 1, command_backup_revocations,
+     "note what was deleted or ended since the last time: a restore does it again",
+     OPTIONS_OF(REVOCATIONS)},
     {"backup verify", "FOLDER", 1, 1, command_backup_verify, "read a backup, and check all of it",
      OPTIONS_OF(VERIFY)},
     {"backup", "FOLDER", 1, 1, command_backup,

@@ -44,6 +44,7 @@ add_library(parley_raft STATIC
   client/client_claim.c
   client/client_conn.c
   client/client_feed.c
+  client/client_hold.c
   client/client_lane.c
   client/client_replace.c
   client/client_resize.c

@@ -2,5 +2,11 @@
 target_sources(parley PRIVATE
   backup.c
   folder.c
+  hush.c
   inspect.c
-  restore.c)
+  remote.c
+  restore.c
+  revocations.c
+  revocations_file.c
+  revocations_note.c
+  revocations_redo.c)

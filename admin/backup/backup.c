@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "admin/backup/folder.h"
+#include "admin/backup/revocations.h"
 #include "admin/record.h"
 #include "admin/survey.h"
 
@@ -31,7 +31,8 @@ struct backing {
     struct cli_link link;
     struct survey survey;
     struct backup_folder folder;
-    struct backup backup; /* What was there, and becomes the new one. */
+    struct env_file *lock; /* Of the folder; NULL: not taken. */
+    struct backup backup;  /* What was there, and becomes the new one. */
     unsigned written_count;
     uint64_t written_bytes;
     uint64_t since_ms, sent_bytes; /* For the rate. */
@@ -149,7 +150,7 @@ static int rows_write(struct backing *backing, struct asked *asked, struct backu
     facts_decode(&r, &head.facts);
     int err = reader_done(&r) && head.facts.index >= asked->rows.at_least ? 0 : ERR_CORRUPT;
     if (err != 0) goto out;
-    err = backup_rows_create(backing->link.env, backing->folder.path, &backing->folder.key,
+    err = backup_rows_create(backing->folder.env, backing->folder.path, &backing->folder.key,
                              backing->backup.number, &head, &writer);
     if (err != 0) {
         backing->broken = backing->folder.path;
@@ -239,7 +240,7 @@ static int part_back(struct backing *backing, part_t number)
             backing->written_bytes += link.file_bytes;
             return 0;
         }
-        if (backing->broken != NULL) return folder_fail(backing->broken, err);
+        if (backing->broken != NULL) return folder_fail(&backing->folder, backing->broken, err);
         if (err == ERR_ROLE) break;
     }
     return cli_fail(EXIT_FAILED, "partition %u could not be had from any node: %s",
@@ -257,7 +258,7 @@ static void leftovers_take(struct backing *backing, const struct backup_numbers 
             struct backup_reader *reader;
             const struct backup_rows *rows;
             struct backup_part *part = &backup->parts[i];
-            if (backup_rows_open(backing->link.env, backing->folder.path, &backing->folder.key,
+            if (backup_rows_open(backing->folder.env, backing->folder.path, &backing->folder.key,
                                  number, (part_t)i, NULL, &reader, &rows) != 0)
                 continue;
             struct backup_link link = backup_link_of(reader, number);
@@ -285,14 +286,11 @@ static int last_load(struct backing *backing, const struct backup_numbers *numbe
     unsigned parts_count = client_partitions(backing->link.client);
     if (numbers->list > 0) {
         backup_list_path(path, backing->folder.path, numbers->list);
-        int err = backup_load(backing->link.env, backing->folder.path, &backing->folder.key,
+        int err = backup_load(backing->folder.env, backing->folder.path, &backing->folder.key,
                               numbers->list, backup);
-        if (err != 0) return folder_fail(path, err);
+        if (err != 0) return folder_fail(&backing->folder, path, err);
         if (backup->cluster != cluster || backup->parts_count != parts_count)
-            return cli_fail(EXIT_FAILED,
-                            "%s has backups of another cluster, %016" PRIx64
-                            ": name another folder",
-                            backing->folder.path, backup->cluster);
+            return folder_foreign(&backing->folder, backup->cluster);
     } else {
         backup->cluster = cluster;
         backup->parts_count = parts_count;
@@ -304,16 +302,16 @@ static int last_load(struct backing *backing, const struct backup_numbers *numbe
 
 /* ---- all of it ---- */
 
-static int folder_open(struct backing *backing)
+static int folder_take(struct backing *backing)
 {
-    struct env *env = backing->link.env;
+    struct env *env = backing->folder.env;
     const char *path = backing->folder.path;
     struct backup_numbers numbers;
     int err = env_dir_make(env, path);
-    if (err == 0) err = env_dir_lock(env, path, &backing->folder.lock);
+    if (err == 0) err = env_dir_lock(env, path, &backing->lock);
     if (err == ERR_LOCKED) return cli_fail(EXIT_FAILED, "%s: another backup is being made", path);
     if (err == 0) err = backup_numbers(env, path, &numbers);
-    if (err != 0) return folder_fail(path, err);
+    if (err != 0) return folder_fail(&backing->folder, path, err);
     backup_tidy(env, path);
     int rv = last_load(backing, &numbers);
     if (rv != 0) return rv;
@@ -323,22 +321,28 @@ static int folder_open(struct backing *backing)
     return 0;
 }
 
+/* The revocations come first, so that no backup is without them; and last, for that may be hours
+ * later. */
 static int backup_make(struct backing *backing)
 {
     char path[BACKUP_PATH_BYTES];
+    int64_t time_ms;
     struct audit *audit;
-    int rv = folder_open(backing);
+    int rv = folder_take(backing);
     if (rv != 0) return rv;
     rv = record_begin(backing->cli, &backing->link, "cluster.backup", "", "", &audit);
     if (rv != 0) return rv;
+    rv = revocations_update(backing->cli, &backing->link, &backing->folder, true, &time_ms);
     for (unsigned i = 0; i < backing->backup.parts_count && rv == 0; i++)
         rv = part_back(backing, (part_t)i);
     if (rv == 0) {
         backup_list_path(path, backing->folder.path, backing->backup.number);
-        int err = backup_save(backing->link.env, backing->folder.path, &backing->folder.key,
+        int err = backup_save(backing->folder.env, backing->folder.path, &backing->folder.key,
                               &backing->backup);
-        if (err != 0) rv = folder_fail(path, err);
+        if (err != 0) rv = folder_fail(&backing->folder, path, err);
     }
+    if (rv == 0)
+        rv = revocations_update(backing->cli, &backing->link, &backing->folder, true, &time_ms);
     record_end(&backing->link, audit, rv == 0 ? 0 : ERR_CANCELED);
     return rv;
 }
@@ -371,14 +375,15 @@ static int nodes_check(const struct backing *backing)
 int command_backup(struct cli *cli)
 {
     struct backing backing = {.cli = cli};
-    int rv = folder_find(cli, &backing.folder);
-    if (rv == 0) rv = survey_make(cli, &backing.survey);
+    int rv = survey_make(cli, &backing.survey);
     if (rv != 0) return rv;
     rv = nodes_check(&backing);
     if (rv == 0) rv = cli_open(cli, &backing.link, true);
     if (rv == 0) {
-        rv = backup_make(&backing);
-        if (backing.folder.lock != NULL) env_file_close(backing.link.env, backing.folder.lock);
+        rv = folder_find(cli, &backing.link, cli->words[0], &backing.folder);
+        if (rv == 0) rv = backup_make(&backing);
+        if (backing.lock != NULL) env_file_close(backing.folder.env, backing.lock);
+        folder_close(&backing.folder);
         cli_close(&backing.link);
         if (rv == 0) backup_print(&backing);
     }

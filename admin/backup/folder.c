@@ -1,17 +1,28 @@
 /* admin/backup/folder.c -- see folder.h. */
 #include "admin/backup/folder.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "admin/backup/remote.h"
 #include "log/base/mutant.h"
 
 enum { SECRET_BYTES_MAX = 64 * 1024, TELL_MS = 2000 };
 
-int folder_fail(const char *path, int err)
+int folder_foreign(const struct backup_folder *folder, uint64_t cluster)
 {
+    return cli_fail(EXIT_FAILED,
+                    "%s has backups of another cluster, %016" PRIx64 ": name another folder",
+                    folder->path, cluster);
+}
+
+int folder_fail(const struct backup_folder *folder, const char *path, int err)
+{
+    if (err == ERR_IO && folder->remote != NULL && remote_why(folder->remote)[0] != '\0')
+        return cli_fail(EXIT_FAILED, "%s: %s", folder->path, remote_why(folder->remote));
     if (err == ERR_PERM)
         return cli_fail(EXIT_FAILED,
                         "%s: permission denied, or --key names another key than it was made with "
@@ -35,31 +46,56 @@ static int key_read(const char *path, struct sealed_key *out)
                     path, SEALED_KEY_BYTES);
 }
 
-int folder_find(const struct cli *cli, struct backup_folder *out)
+static int remote_find(const struct cli *cli, struct cli_link *link, const char *name,
+                       struct backup_folder *out)
+{
+    size_t len = strlen(name);
+    while (len > strlen(REMOTE_SCHEME) && name[len - 1] == '/')
+        len--;
+    if (len >= sizeof(out->path)) return cli_fail(EXIT_USAGE, "%.80s: this name is too long", name);
+    memcpy(out->path, name, len);
+    int rv = remote_open(cli, link, out->path, &out->remote);
+    if (rv == 0) out->env = remote_env(out->remote);
+    return rv;
+}
+
+int folder_find(const struct cli *cli, struct cli_link *link, const char *name,
+                struct backup_folder *out)
 {
     struct cli named = {0};
     const char *why;
-    *out = (struct backup_folder){0};
-    if (cli_set_dir(&named, cli->words[0], &why) != 0)
-        return cli_fail(EXIT_USAGE, "%s: %s", cli->words[0], why);
+    *out = (struct backup_folder){.env = link->env};
+    int rv = cli->key[0] == '\0' ? 0 : key_read(cli->key, &out->key);
+    if (rv != 0) return rv;
+    if (strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0)
+        return remote_find(cli, link, name, out);
+    /* Who forgets the scheme would get a folder here, and believe that it is in the bucket. */
+    if (strstr(name, ":/") != NULL || (cli->s3[0] != '\0' && cli->revocations[0] == '\0'))
+        return cli_fail(EXIT_USAGE, "%.200s: a folder in a bucket is s3://BUCKET/NAME", name);
+    if (cli_set_dir(&named, name, &why) != 0) return cli_fail(EXIT_USAGE, "%s: %s", name, why);
     snprintf(out->path, sizeof(out->path), "%s", named.dir);
-    return cli->key[0] == '\0' ? 0 : key_read(cli->key, &out->key);
+    return 0;
 }
 
-int folder_backup(const struct cli *cli, struct env *env, const struct backup_folder *folder,
-                  struct backup *out)
+void folder_close(struct backup_folder *folder)
+{
+    remote_close(folder->remote);
+    folder->remote = NULL;
+}
+
+int folder_backup(const struct cli *cli, const struct backup_folder *folder, struct backup *out)
 {
     char path[BACKUP_PATH_BYTES];
     uint64_t *numbers;
     unsigned count;
-    int err = backup_lists(env, folder->path, &numbers, &count), rv = -1;
-    if (err != 0) return folder_fail(folder->path, err);
+    int err = backup_lists(folder->env, folder->path, &numbers, &count), rv = -1;
+    if (err != 0) return folder_fail(folder, folder->path, err);
     if (MUTANT(backup_behind) && count > 1) count--;
     while (count-- > 0 && rv < 0) {
         backup_list_path(path, folder->path, numbers[count]);
-        err = backup_load(env, folder->path, &folder->key, numbers[count], out);
+        err = backup_load(folder->env, folder->path, &folder->key, numbers[count], out);
         if (err != 0)
-            rv = folder_fail(path, err);
+            rv = folder_fail(folder, path, err);
         else if (cli->until_ms == 0 || out->time_ms / 1000 <= cli->until_ms / 1000)
             rv = 0;
         else

@@ -1,4 +1,5 @@
-/* admin/backup/folder.h -- the folder of a backup, and the key that it may be encrypted with.
+/* admin/backup/folder.h -- the folder of a backup, here or in a bucket, and the key that it may be
+ * encrypted with.
  *
  * Thread: blocks. Errors: an exit code after its message. */
 #ifndef ADMIN_BACKUP_FOLDER_H_
@@ -8,19 +9,25 @@
 #include "log/store/backup.h"
 
 struct backup_folder {
-    char path[CLI_PATH_BYTES]; /* Absolute. */
+    char path[CLI_PATH_BYTES]; /* Absolute, or s3://BUCKET/NAME. */
     struct sealed_key key;
-    struct env_file *lock; /* NULL: not taken. */
+    struct env *env;       /* By which its files are reached. */
+    struct remote *remote; /* NULL: they are on this machine. */
 };
 
-/* The folder that the command's first word names, and --key. */
-MUST_CHECK int folder_find(const struct cli *cli, struct backup_folder *out);
+/* The folder of this name, with cli's --key. link: its loop alone is used, until folder_close,
+ * which follows in any case. */
+MUST_CHECK int folder_find(const struct cli *cli, struct cli_link *link, const char *name,
+                           struct backup_folder *out);
+void folder_close(struct backup_folder *folder);
 /* The newest backup there, or with cli's --until the last one before that; the caller frees it.
  * EXIT_FAILED: there is none, or it cannot be read. */
-MUST_CHECK int folder_backup(const struct cli *cli, struct env *env,
-                             const struct backup_folder *folder, struct backup *out);
-/* The message about file `path`, err the reason. Returns EXIT_FAILED. */
-int folder_fail(const char *path, int err);
+MUST_CHECK int folder_backup(const struct cli *cli, const struct backup_folder *folder,
+                             struct backup *out);
+/* The message about its file `path`, err the reason. Returns EXIT_FAILED. */
+int folder_fail(const struct backup_folder *folder, const char *path, int err);
+/* Likewise: that it belongs to this cluster, which is another one. */
+int folder_foreign(const struct backup_folder *folder, uint64_t cluster);
 /* "2026-12-24 18:30:00 UTC". */
 enum { FOLDER_TIME_BYTES = 32 };
 void folder_time(int64_t time_ms, char out[FOLDER_TIME_BYTES]);

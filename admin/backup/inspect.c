@@ -4,11 +4,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "admin/backup/folder.h"
+#include "admin/backup/revocations.h"
 
 /* ---- verify ---- */
 
-static int rows_verify(struct env *env, const struct backup_folder *folder, part_t part,
+static int rows_verify(const struct backup_folder *folder, part_t part,
                        const struct backup_link *link, uint64_t cluster)
 {
     char path[BACKUP_PATH_BYTES];
@@ -16,62 +16,61 @@ static int rows_verify(struct env *env, const struct backup_folder *folder, part
     const struct backup_rows *rows;
     struct slice bytes = {0};
     backup_rows_path(path, folder->path, link->number, part);
-    int err =
-        backup_rows_open(env, folder->path, &folder->key, link->number, part, link, &reader, &rows);
-    if (err != 0) return folder_fail(path, err);
+    int err = backup_rows_open(folder->env, folder->path, &folder->key, link->number, part, link,
+                               &reader, &rows);
+    if (err != 0) return folder_fail(folder, path, err);
     if (rows->cluster != cluster) err = ERR_FOREIGN;
     do {
         if (err == 0) err = backup_rows_next(reader, &bytes);
     } while (err == 0 && bytes.len > 0);
     backup_rows_close(reader);
-    return err == 0 ? 0 : folder_fail(path, err);
+    return err == 0 ? 0 : folder_fail(folder, path, err);
 }
 
 /* Every byte that a restore would read. */
-static int backup_verify(const struct cli *cli, struct env *env, const struct backup_folder *folder,
-                         const struct backup *backup)
+static int backup_verify(const struct cli *cli, const struct backup_folder *folder,
+                         const struct backup *backup, int64_t revocations_ms)
 {
     struct folder_progress progress = {0};
-    char time[FOLDER_TIME_BYTES];
+    char time[FOLDER_TIME_BYTES], revoked[FOLDER_TIME_BYTES];
     unsigned files_count = 0;
     for (unsigned i = 0; i < backup->parts_count; i++) {
         const struct backup_part *part = &backup->parts[i];
         for (unsigned k = 0; k < part->links_count; k++) {
-            int rv = rows_verify(env, folder, (part_t)i, &part->links[k], backup->cluster);
+            int rv = rows_verify(folder, (part_t)i, &part->links[k], backup->cluster);
             if (rv != 0) return rv;
             files_count++;
-            folder_progress(cli, env, &progress, part->links[k].file_bytes, i, backup->parts_count);
+            folder_progress(cli, folder->env, &progress, part->links[k].file_bytes, i,
+                            backup->parts_count);
         }
     }
     folder_time(backup->time_ms, time);
+    folder_time(revocations_ms, revoked);
     if (cli->json)
         printf("{\"backup\":%" PRIu64 ",\"cluster\":\"%016" PRIx64 "\",\"time_ms\":%" PRId64
-               ",\"partitions\":%u,\"files\":%u,\"bytes\":%" PRIu64 "}\n",
+               ",\"partitions\":%u,\"files\":%u,\"bytes\":%" PRIu64 ",\"revocations_ms\":%" PRId64
+               "}\n",
                backup->number, backup->cluster, backup->time_ms, backup->parts_count, files_count,
-               progress.bytes);
+               progress.bytes, revocations_ms);
     else
         printf("backup %" PRIu64
                " is whole: %u files, %.1f MB, everything that was acknowledged "
-               "before %s\n",
-               backup->number, files_count, (double)progress.bytes / 1e6, time);
+               "before %s\n"
+               "what was revoked before %s does not come back with it\n",
+               backup->number, files_count, (double)progress.bytes / 1e6, time, revoked);
     return EXIT_FINE;
 }
 
-int command_backup_verify(struct cli *cli)
+static int newest_verify(const struct cli *cli, const struct backup_folder *folder)
 {
-    struct backup_folder folder;
     struct backup backup;
-    struct env_uv *uv;
-    int rv = folder_find(cli, &folder);
+    struct revocations revocations = {0};
+    int rv = folder_backup(cli, folder, &backup);
     if (rv != 0) return rv;
-    if (env_uv_create(NULL, &uv) != 0)
-        return cli_fail(EXIT_FAILED, "the system gives no event loop");
-    rv = folder_backup(cli, env_uv_env(uv), &folder, &backup);
-    if (rv == 0) {
-        rv = backup_verify(cli, env_uv_env(uv), &folder, &backup);
-        backup_free(&backup);
-    }
-    env_uv_destroy(uv);
+    rv = revocations_load(folder, &backup, &revocations);
+    if (rv == 0) rv = backup_verify(cli, folder, &backup, revocations.time_ms);
+    revocations_free(&revocations);
+    backup_free(&backup);
     return rv;
 }
 
@@ -94,20 +93,21 @@ static void list_print(const struct cli *cli, const struct backup *backup, bool 
         printf("%6" PRIu64 "  %s  %10.1f MB\n", backup->number, time, (double)bytes / 1e6);
 }
 
-static int lists_print(const struct cli *cli, struct env *env, const struct backup_folder *folder)
+static int lists_print(const struct cli *cli, const struct backup_folder *folder)
 {
     char path[BACKUP_PATH_BYTES];
     uint64_t *numbers;
     unsigned count;
-    int err = backup_lists(env, folder->path, &numbers, &count), rv = EXIT_FINE;
-    if (err != 0) return folder_fail(folder->path, err);
+    int err = backup_lists(folder->env, folder->path, &numbers, &count), rv = EXIT_FINE;
+    if (err != 0) return folder_fail(folder, folder->path, err);
     if (cli->json) putchar('[');
+    if (!cli->json && count == 0) printf("%s: no complete backup is here\n", folder->path);
     for (unsigned i = 0; i < count && rv == EXIT_FINE; i++) {
         struct backup backup;
         backup_list_path(path, folder->path, numbers[i]);
-        err = backup_load(env, folder->path, &folder->key, numbers[i], &backup);
+        err = backup_load(folder->env, folder->path, &folder->key, numbers[i], &backup);
         if (err != 0) {
-            rv = folder_fail(path, err);
+            rv = folder_fail(folder, path, err);
             break;
         }
         list_print(cli, &backup, i == 0);
@@ -118,15 +118,29 @@ static int lists_print(const struct cli *cli, struct env *env, const struct back
     return rv;
 }
 
-int command_backup_list(struct cli *cli)
+/* ---- both ---- */
+
+static int inspect(const struct cli *cli,
+                   int (*look)(const struct cli *cli, const struct backup_folder *folder))
 {
     struct backup_folder folder;
-    struct env_uv *uv;
-    int rv = folder_find(cli, &folder);
-    if (rv != 0) return rv;
-    if (env_uv_create(NULL, &uv) != 0)
+    struct cli_link link = {0}; /* A loop without a client. */
+    if (env_uv_create(NULL, &link.uv) != 0)
         return cli_fail(EXIT_FAILED, "the system gives no event loop");
-    rv = lists_print(cli, env_uv_env(uv), &folder);
-    env_uv_destroy(uv);
+    link.env = env_uv_env(link.uv);
+    int rv = folder_find(cli, &link, cli->words[0], &folder);
+    if (rv == 0) rv = look(cli, &folder);
+    folder_close(&folder);
+    env_uv_destroy(link.uv);
     return rv;
+}
+
+int command_backup_verify(struct cli *cli)
+{
+    return inspect(cli, newest_verify);
+}
+
+int command_backup_list(struct cli *cli)
+{
+    return inspect(cli, lists_print);
 }

@@ -183,7 +183,7 @@ static int profile_tell(struct erasure *erasure, struct slice stream)
 
 /* ---- the whole ---- */
 
-static int erase_all(struct erasure *erasure)
+int erase_all(struct erasure *erasure)
 {
     char name[USER_STREAM_BYTES], files[FILE_STREAM_BYTES], threads[1 + USER_STREAM_BYTES + 1];
     uint8_t now[8];

@@ -18,6 +18,9 @@ struct erasure {
     uint64_t messages_count, reactions_count, files_count;
 };
 
+/* All of it. link and user are set. */
+MUST_CHECK int erase_all(struct erasure *erasure);
+
 /* They leave it, if it is a group. Their messages are deleted, and the copies that others forwarded
  * there; their reactions are erased. erasure: the struct. */
 MUST_CHECK int erase_chat(void *erasure, struct slice chat);

@@ -14,13 +14,14 @@ enum {
     TRIES_MAX = 3,
 };
 
-static int login_read(struct in_bucket *in, const char *path)
+int in_bucket_login(struct bucket *bucket, const struct cli *cli)
 {
     char text[1024];
-    FILE *file = fopen(path, "re");
+    if (cli->s3_region[0] != '\0') bucket->region = mem_string(slice_str(cli->s3_region));
+    FILE *file = fopen(cli->s3_login, "re");
     size_t bytes = file == NULL ? 0 : fread(text, 1, sizeof(text), file);
     if (file != NULL) fclose(file);
-    if (bucket_set_login(&in->bucket, (struct slice){text, bytes}) == 0) return 0;
+    if (bucket_set_login(bucket, (struct slice){text, bytes}) == 0) return 0;
     return cli_fail(EXIT_USAGE,
                     "--s3-login names a file with one line, KEY-ID:SECRET, that you can read");
 }
@@ -31,9 +32,8 @@ int in_bucket_open(struct in_bucket *in, const struct cli *cli, struct cli_link 
     if (cli->s3[0] == '\0') return 0;
     if (bucket_set_url(&in->bucket, cli->s3) != 0)
         return cli_fail(EXIT_USAGE, "--s3: a bucket is https://HOST/BUCKET or https://BUCKET.HOST");
-    if (cli->s3_region[0] != '\0') in->bucket.region = mem_string(slice_str(cli->s3_region));
     in->outgoing = outgoing_create(link->env);
-    return login_read(in, cli->s3_login);
+    return in_bucket_login(&in->bucket, cli);
 }
 
 void in_bucket_close(struct in_bucket *in)

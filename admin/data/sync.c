@@ -137,32 +137,37 @@ int sync_records(struct cli_link *link, struct slice stream,
     return err;
 }
 
-/* ---- all chats ---- */
+/* ---- all streams ---- */
 
-struct listing_chats {
+struct listing_streams {
     struct client_changed request;
     struct sync sync;
 };
 
 static void listed(struct client_changed *request, int err)
 {
-    sync_done(&CONTAINER_OF(request, struct listing_chats, request)->sync, err);
+    sync_done(&CONTAINER_OF(request, struct listing_streams, request)->sync, err);
 }
 
-/* Shorter names come first, so chats lie among all other streams. */
-static int part_chats(struct cli_link *link, part_t part, struct slice behind,
-                      int (*each)(void *arg, struct slice chat), void *arg)
+int sync_changed(struct cli_link *link, struct client_changed *walk,
+                 int (*each)(void *arg, struct slice stream, const struct stream_head *head),
+                 void *arg)
 {
     struct buf after = {0};
     int err = 0;
-    buf_keep(&after, behind);
+    buf_keep(&after, walk->after);
     for (bool more = true; more;) {
-        struct listing_chats page = {.request = {.part = part,
-                                                 .after = buf_bytes(&after),
-                                                 .limit_count = PAGE_STREAMS,
-                                                 .done = listed}};
+        struct listing_streams page = {.request = {.part = walk->part,
+                                                   .since = walk->since,
+                                                   .after = buf_bytes(&after),
+                                                   .limit_count = PAGE_STREAMS,
+                                                   .done = listed}};
         client_changed(link->client, &page.request);
         err = sync_wait(link, &page.sync);
+        if (after.len == 0) {
+            walk->index = page.request.index;
+            walk->time_ms = page.request.time_ms;
+        }
         struct reader r = reader_of(buf_bytes(&page.request.streams));
         while (err == 0 && reader_left(&r) > 0) {
             struct stream_head head;
@@ -170,7 +175,7 @@ static int part_chats(struct cli_link *link, part_t part, struct slice behind,
             stream_head_decode(&r, &head);
             buf_keep(&after, stream);
             if (r.failed) err = ERR_CORRUPT;
-            if (err == 0 && chat_parse(stream, NULL, NULL) != CHAT_INVALID) err = each(arg, stream);
+            if (err == 0 && each != NULL) err = each(arg, stream, &head);
         }
         more = err == 0 && page.request.more;
         buf_free(&page.request.streams);
@@ -179,13 +184,29 @@ static int part_chats(struct cli_link *link, part_t part, struct slice behind,
     return err;
 }
 
+struct chats_walk {
+    int (*each)(void *arg, struct slice chat);
+    void *arg;
+};
+
+/* Shorter names come first, so chats lie among all other streams. */
+static int chat_take(void *arg, struct slice stream, const struct stream_head *head)
+{
+    const struct chats_walk *chats = arg;
+    (void)head;
+    return chat_parse(stream, NULL, NULL) == CHAT_INVALID ? 0 : chats->each(chats->arg, stream);
+}
+
 int sync_chats_after(struct cli_link *link, struct slice after,
                      int (*each)(void *arg, struct slice chat), void *arg)
 {
     unsigned first = after.len > 0 ? client_partition_of(link->client, after) : 0;
     int err = 0;
-    for (unsigned part = first; part < client_partitions(link->client) && err == 0; part++)
-        err = part_chats(link, (part_t)part, part == first ? after : slice_str(""), each, arg);
+    for (unsigned part = first; part < client_partitions(link->client) && err == 0; part++) {
+        struct client_changed walk = {.part = (part_t)part,
+                                      .after = part == first ? after : slice_str("")};
+        err = sync_changed(link, &walk, chat_take, &(struct chats_walk){each, arg});
+    }
     return err;
 }
 

@@ -35,6 +35,12 @@ MUST_CHECK int sync_attributes(struct cli_link *link, struct slice stream, const
 /* All records that the stream keeps, up to the one that was its last when the walk began. */
 MUST_CHECK int sync_records(struct cli_link *link, struct slice stream,
                             int (*each)(void *arg, const struct record_view *record), void *arg);
+/* The streams of walk's part that changed after its since, behind its after; then its index and
+ * time_ms say up to where that were all. each may be NULL. */
+MUST_CHECK int sync_changed(struct cli_link *link, struct client_changed *walk,
+                            int (*each)(void *arg, struct slice stream,
+                                        const struct stream_head *head),
+                            void *arg);
 /* All groups and direct chats, partition by partition. */
 MUST_CHECK int sync_chats(struct cli_link *link, int (*each)(void *arg, struct slice chat),
                           void *arg);

@@ -286,6 +286,16 @@ static void write_body(struct relay *relay, const struct record_view *record)
     buf_free(&event);
 }
 
+/* A restored cluster gives seqs anew that the receiver has had. */
+static void id_write(const struct relay *relay, seq_t seq, char out[SIGNED_ID_BYTES_MAX])
+{
+    char restored[24] = "";
+    unsigned long long epoch = client_epoch(relay->all->worker->client);
+    if (epoch != 1) snprintf(restored, sizeof(restored), "-%llx", epoch);
+    snprintf(out, SIGNED_ID_BYTES_MAX, "%.15s-%llu%s", relay->bot + strlen(BOT_ID),
+             (unsigned long long)seq, restored);
+}
+
 static void post_next(struct relay *relay)
 {
     struct reader r = reader_of(buf_bytes(&relay->rows));
@@ -302,8 +312,7 @@ static void post_next(struct relay *relay)
         relay_step(relay);
         return;
     }
-    snprintf(id, sizeof(id), "%s-%llu", relay->bot + strlen(BOT_ID),
-             (unsigned long long)record.seq);
+    id_write(relay, record.seq, id);
     signed_fill(&relay->said.head, id, now_of(relay), relay->what.secret,
                 buf_bytes(&relay->said.body));
     relay->request = (struct outgoing_request){.reach = &relay->all->worker->front->config->reach,

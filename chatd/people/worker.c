@@ -15,7 +15,10 @@
 #include "chatd/proto/out.h"
 #include "chatd/socket/outgoing.h"
 #include "log/env/lockstep.h"
+#include "raft/client/restored.h"
 #include "raft/tls/tls.h"
+
+#define RESTORING "`parley restore` has not finished: if it was interrupted, run it again"
 
 enum {
     TICK_MS = 1000,
@@ -47,6 +50,8 @@ static void worker_request(void *arg, struct request *request, const struct aske
         request_reply(request, 404, "text/plain", slice_str("nothing here\n"));
     else if (worker_ready(worker))
         request_reply(request, 200, "text/plain", slice_str("ready\n"));
+    else if (client_restore_pending(worker->client))
+        request_reply(request, 503, "text/plain", slice_str(RESTORING "\n"));
     else
         request_reply(request, 503, "text/plain",
                       slice_str("not every partition has a leader that is known here\n"));
@@ -72,8 +77,11 @@ static void say_unled(struct worker *worker, uint64_t now_ms)
     if (led == partitions || worker->stop.under_way) worker->told.unled_ms = now_ms + FOUND_MS;
     if (worker->jobs.list == NULL || now_ms < worker->told.unled_ms) return;
     worker->told.unled_ms = now_ms + SAY_AGAIN_MS;
-    diag_warn(&worker->diag, "chatd", "no leader known partitions=%u of=%u%s", partitions - led,
-              partitions, led > 0 ? "" : ": did the nodes move? `nodes` tells where they are");
+    if (client_restore_pending(worker->client))
+        diag_warn(&worker->diag, "chatd", RESTORING);
+    else
+        diag_warn(&worker->diag, "chatd", "no leader known partitions=%u of=%u%s", partitions - led,
+                  partitions, led > 0 ? "" : ": did the nodes move? `nodes` tells where they are");
 }
 
 static void worker_tick(struct env_timer *timer)
@@ -250,6 +258,7 @@ int worker_create(const struct front *front,
     worker->tls = tls_create(worker->uv, front->keys, &worker->diag);
     err = client_create(tls_env(worker->tls, worker->uv), &nodes, &worker->client);
     if (err != 0) goto destroy_transport;
+    client_await_restore(worker->client);
     worker->jobs.outgoing = outgoing_create(worker->env);
     worker->jobs.s3 = (struct s3){.env = worker->env,
                                   .client = worker->client,

@@ -272,7 +272,7 @@ static void push_ready(void *arg, int err)
         part->push = push;
         env_timer_init(&part->hold, hold_over);
         part->feed =
-            client_feed_open(push->worker->client, slice_str("push"), (part_t)i, &FEED, part);
+            client_feed_open(push->worker->client, slice_str(WISH_FEED), (part_t)i, &FEED, part);
     }
 }
 

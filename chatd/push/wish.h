@@ -17,6 +17,7 @@
 #include "chatd/push/webpush.h"
 
 #define WISH_STREAM "sys/push"
+#define WISH_FEED "push" /* The feed by which messages are told of. */
 #define WISH_VAPID "vapid"
 #define WISH_DEVICE "push/"
 #define WISH_KEY "push"

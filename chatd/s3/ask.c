@@ -2,6 +2,7 @@
 #include "chatd/s3/ask.h"
 
 #include <libxml/parser.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 enum {
@@ -54,7 +55,26 @@ void s3_parts(const struct s3_ask *ask, s3_part_cb each, void *arg)
              strtoull(text_in(part, "Size"), NULL, 10), slice_str(text_in(part, "ETag")));
 }
 
+void s3_objects(const struct s3_ask *ask, s3_object_cb each, void *arg)
+{
+    const xmlNode *root = root_of(ask);
+    const xmlNode *object = root == NULL ? NULL : named(root->children, "Contents");
+    for (; object != NULL; object = named(object->next, "Contents"))
+        each(arg, text_in(object, "Key"), strtoull(text_in(object, "Size"), NULL, 10));
+}
+
 /* ---- requests ---- */
+
+void s3_part_put(struct buf *out, uint64_t number, struct slice tag)
+{
+    static const char END[] = "</ETag></Part>";
+    char text[64];
+    int len = snprintf(text, sizeof(text), "<Part><PartNumber>%llu</PartNumber><ETag>",
+                       (unsigned long long)number);
+    buf_put(out, text, (size_t)len);
+    buf_put(out, tag.data, tag.len);
+    buf_put(out, END, strlen(END));
+}
 
 static void complain(struct s3 *s3, int status, const char *why, const char *more)
 {

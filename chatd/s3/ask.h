@@ -55,5 +55,13 @@ MUST_CHECK bool s3_text(const struct s3_ask *ask, const char *name, struct buf *
 typedef void (*s3_part_cb)(void *arg, uint64_t number, uint64_t bytes, struct slice tag);
 /* For each in the answer, in order. */
 void s3_parts(const struct s3_ask *ask, s3_part_cb each, void *arg);
+/* The body that completes an upload: its beginning, each part appended, its end. */
+#define S3_COMPLETE_BEGIN "<CompleteMultipartUpload>"
+#define S3_COMPLETE_END "</CompleteMultipartUpload>"
+void s3_part_put(struct buf *out, uint64_t number, struct slice tag);
+
+/* One of the objects that a bucket lists; key is borrowed until return. */
+typedef void (*s3_object_cb)(void *arg, const char *key, uint64_t bytes);
+void s3_objects(const struct s3_ask *ask, s3_object_cb each, void *arg);
 
 #endif /* CHATD_S3_ASK_H_ */

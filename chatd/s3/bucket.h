@@ -29,7 +29,7 @@ enum { LINK_FIELDS_MAX = 2 };
 /* A request. All borrowed until return. */
 struct bucket_link {
     const char *method;
-    struct slice object; /* Letters and digits. */
+    struct slice object; /* Letters, digits, and - . _ ~ / */
     struct {
         const char *name; /* Begins with a small letter; NULL: no more. In byte order. */
         struct slice value;

@@ -164,16 +164,12 @@ static void want_below(struct s3_upload *upload, unsigned number)
 static void part_listed(void *arg, uint64_t number, uint64_t bytes, struct slice tag)
 {
     struct s3_upload *upload = arg;
-    char text[256];
     if (number <= upload->listed || number > S3_PARTS_MAX || tag.len > 128) return;
     struct s3_part part = part_of(&upload->ask.file, (unsigned)number);
     if (part.from >= part.to || bytes != part.to - part.from) return;
     want_below(upload, part.number);
     upload->have_bytes += bytes;
-    int len =
-        snprintf(text, sizeof(text), "<Part><PartNumber>%u</PartNumber><ETag>%.*s</ETag></Part>",
-                 part.number, (int)tag.len, (const char *)tag.data);
-    buf_put(&upload->body, text, (size_t)len);
+    s3_part_put(&upload->body, number, tag);
 }
 
 /* An upload that is not there any more was completed by somebody else, or the store has dropped it:
@@ -190,7 +186,6 @@ static void completed(struct s3_ask *ask, int err)
 
 static void listed(struct s3_ask *ask, int err)
 {
-    static const char BEGIN[] = "<CompleteMultipartUpload>", END[] = "</CompleteMultipartUpload>";
     struct s3_upload *upload = CONTAINER_OF(ask, struct s3_upload, asking);
     if (err != 0) {
         completed(ask, err);
@@ -198,9 +193,9 @@ static void listed(struct s3_ask *ask, int err)
     }
     upload->listed = 0;
     upload->body.len = upload->have_bytes = 0;
-    buf_put(&upload->body, BEGIN, strlen(BEGIN));
+    buf_put(&upload->body, S3_COMPLETE_BEGIN, strlen(S3_COMPLETE_BEGIN));
     s3_parts(ask, part_listed, upload);
-    buf_put(&upload->body, END, strlen(END));
+    buf_put(&upload->body, S3_COMPLETE_END, strlen(S3_COMPLETE_END));
     want_below(upload, S3_PARTS_MAX + 1);
     if (upload->wanted_count > 0) {
         upload->done(upload, 0);

@@ -257,23 +257,50 @@ static int file_name(struct env *env, const char *dir, const char *path)
     return env_replace(env, dir, half, path);
 }
 
-/* ---- the list on disk ---- */
+/* ---- small files, and the list on disk ---- */
+
+int backup_file_load(struct env *env, const char *path, const struct sealed_key *key,
+                     size_t bytes_max, struct buf *out)
+{
+    struct sealed_reader *reader;
+    struct slice piece = {0};
+    int err = sealed_open(env, path, key, &reader);
+    if (err != 0) return err;
+    do {
+        err = sealed_next(reader, SEALED_PIECE_BYTES, &piece);
+        if (err == 0) buf_put(out, piece.data, piece.len);
+        if (out->len > bytes_max) err = ERR_TOO_BIG;
+    } while (err == 0 && piece.len > 0);
+    sealed_close(reader);
+    return err;
+}
+
+int backup_file_save(struct env *env, const char *dir, const char *path,
+                     const struct sealed_key *key, struct slice bytes)
+{
+    char half[BACKUP_PATH_BYTES + 8];
+    struct sealed_writer *writer;
+    uint64_t file_bytes;
+    snprintf(half, sizeof(half), "%s.new", path);
+    int err = sealed_create(env, half, key, &writer);
+    if (err != 0) return err;
+    err = sealed_put(writer, bytes);
+    if (err == 0)
+        err = sealed_end(writer, &file_bytes);
+    else
+        sealed_drop(writer);
+    if (err == 0) err = file_name(env, dir, path);
+    if (err != 0) (void)!env_unlink(env, half);
+    return err;
+}
 
 int backup_load(struct env *env, const char *dir, const struct sealed_key *key, uint64_t number,
                 struct backup *out)
 {
     char path[BACKUP_PATH_BYTES];
-    struct sealed_reader *reader;
     struct buf bytes = {0};
-    struct slice piece = {0};
     backup_list_path(path, dir, number);
-    int err = sealed_open(env, path, key, &reader);
-    if (err != 0) return err;
-    do {
-        err = sealed_next(reader, SEALED_PIECE_BYTES, &piece);
-        if (err == 0) buf_put(&bytes, piece.data, piece.len);
-    } while (err == 0 && piece.len > 0 && bytes.len <= LIST_BYTES_MAX);
-    sealed_close(reader);
+    int err = backup_file_load(env, path, key, LIST_BYTES_MAX, &bytes);
     if (err == 0) err = backup_decode(buf_bytes(&bytes), out);
     if (err == 0 && out->number != number) {
         backup_free(out);
@@ -286,23 +313,11 @@ int backup_load(struct env *env, const char *dir, const struct sealed_key *key, 
 int backup_save(struct env *env, const char *dir, const struct sealed_key *key,
                 const struct backup *backup)
 {
-    char path[BACKUP_PATH_BYTES], half[BACKUP_PATH_BYTES + 8];
-    struct sealed_writer *writer;
+    char path[BACKUP_PATH_BYTES];
     struct buf bytes = {0};
-    uint64_t file_bytes;
     backup_list_path(path, dir, backup->number);
-    snprintf(half, sizeof(half), "%s.new", path);
     backup_encode(backup, &bytes);
-    int err = sealed_create(env, half, key, &writer);
-    if (err != 0) goto out;
-    err = sealed_put(writer, buf_bytes(&bytes));
-    if (err == 0)
-        err = sealed_end(writer, &file_bytes);
-    else
-        sealed_drop(writer);
-    if (err == 0) err = file_name(env, dir, path);
-    if (err != 0) (void)!env_unlink(env, half);
-out:
+    int err = backup_file_save(env, dir, path, key, buf_bytes(&bytes));
     buf_free(&bytes);
     return err;
 }

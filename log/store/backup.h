@@ -73,6 +73,13 @@ MUST_CHECK int backup_lists(struct env *env, const char *dir, uint64_t **numbers
 /* Delete what was not written to its end. */
 void backup_tidy(struct env *env, const char *dir);
 
+/* A file of the folder dir that fits into memory. Its content is appended to out, which the caller
+ * frees in any case. Saving replaces what was there, at once and for good. */
+MUST_CHECK int backup_file_load(struct env *env, const char *path, const struct sealed_key *key,
+                                size_t bytes_max, struct buf *out);
+MUST_CHECK int backup_file_save(struct env *env, const char *dir, const char *path,
+                                const struct sealed_key *key, struct slice bytes);
+
 /* Read list `number`. out: uninitialised; on success the caller frees it. */
 MUST_CHECK int backup_load(struct env *env, const char *dir, const struct sealed_key *key,
                            uint64_t number, struct backup *out);

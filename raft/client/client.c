@@ -169,6 +169,7 @@ void client_map_take(struct client *client, const struct wire_map *map)
     client->mapped = true;
     client_nodes_follow(client);
     if (!first) return;
+    hold_mapped(client);
     routes_mapped(client);
     client_tails_open_all(client);
     for (struct ready *ready = client->ready; ready != NULL; ready = ready->next)
@@ -281,6 +282,7 @@ void client_destroy(struct client *client, void (*closed)(void *arg), void *arg)
     client->closing = true;
     client->closed = closed;
     client->closed_arg = arg;
+    hold_close(client);
     routes_close(client);
     client_tails_close(client);
     client_claims_close(client);
@@ -295,6 +297,7 @@ void client_destroy(struct client *client, void (*closed)(void *arg), void *arg)
 void client_abandon(struct client *client)
 {
     client->closing = true;
+    hold_close(client);
     routes_close(client);
     client_tails_close(client);
     client_claims_close(client);

@@ -25,6 +25,7 @@
 
 #include "log/base/mutant.h"
 #include "raft/client/client_impl.h"
+#include "raft/client/restored.h"
 
 enum {
     BEAT_MS = 3000,  /* A lease is renewed so often. */
@@ -483,6 +484,12 @@ static void feed_go(struct client_feed *feed, enum feed_step step)
 
 /* ---- for the owner ---- */
 
+static void feed_stream(char out[STREAM_BYTES_MAX], struct slice name, part_t part)
+{
+    snprintf(out, STREAM_BYTES_MAX, "sys/feed/%.*s/%u", (int)name.len, (const char *)name.data,
+             (unsigned)part);
+}
+
 struct client_feed *client_feed_open(struct client *client, struct slice name, part_t part,
                                      const struct feed_handlers *handlers, void *arg)
 {
@@ -495,8 +502,7 @@ struct client_feed *client_feed_open(struct client *client, struct slice name, p
     feed->handlers = handlers;
     feed->arg = arg;
     feed->owner = env_random(client->env);
-    snprintf(feed->stream, sizeof(feed->stream), "sys/feed/%.*s/%u", (int)name.len,
-             (const char *)name.data, (unsigned)part);
+    feed_stream(feed->stream, name, part);
     env_timer_init(&feed->timer, timer_fired);
     feed_go(feed, FEED_READ);
     return feed;
@@ -515,4 +521,21 @@ void client_feed_close(struct client_feed *feed)
     feed->closed = true;
     env_timer_stop(feed->client->env, &feed->timer);
     if (!feed->open && !feed->busy) feed_free(feed);
+}
+
+/* Records of the cursor's own millisecond would be given again. */
+void client_feed_skip(struct client *client, struct slice name, const struct client_changed *upto,
+                      struct client_txn *req)
+{
+    char stream[STREAM_BYTES_MAX];
+    uint8_t cursor[16];
+    feed_stream(stream, name, upto->part);
+    put_u64(cursor, upto->index);
+    put_u64(cursor + 8, (uint64_t)upto->time_ms + 1);
+    const struct txn_set sets[] = {{.key = slice_str("lease"), .flags = TXN_SET_DROP},
+                                   {.key = slice_str("cursor"), .value = {cursor, sizeof(cursor)}}};
+    const struct txn txn = {.stream = slice_str(stream), .sets = sets, .sets_count = 2};
+    req->txn = &txn;
+    client_txn(client, req);
+    req->txn = NULL;
 }

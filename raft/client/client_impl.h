@@ -259,6 +259,18 @@ void client_claims_close(struct client *client); /* Says nothing more. */
 /* Say all that belong to node, of one route or (NULL) of all. */
 void client_claims_say(struct client *client, struct client_node *node, const struct route *route);
 
+/* ---- client_hold.c: waiting for the end of a restore ---- */
+
+struct client_hold {
+    bool wanted, on, pending;
+    struct env_timer timer;
+    struct client_query query;
+};
+
+void hold_mapped(struct client *client); /* Before anything is sent by the first map. */
+void hold_flush(struct route *route); /* While it is on: send its own query, if that waits here. */
+void hold_close(struct client *client);
+
 /* ---- client.c: requests, the map, life ---- */
 
 /* A caller that waits for the map. */
@@ -285,6 +297,7 @@ struct client {
     struct client_lanes lanes;
     struct client_routes routes;
     struct client_nodes nodes;
+    struct client_hold hold;
     struct client_tails *tails;
     struct client_claims *claims;
 };

@@ -22,7 +22,8 @@ static void pause_fired(struct env_timer *timer)
 
 struct client_node *route_node(const struct route *route)
 {
-    return route->leader == 0 ? NULL : client_node_by_number(route->client, route->leader);
+    if (route->leader == 0 || route->client->hold.on) return NULL;
+    return client_node_by_number(route->client, route->leader);
 }
 
 int route_late(const struct route *route)
@@ -50,6 +51,7 @@ static void route_flush(struct route *route)
     if (route->queue.first == NULL || env_timer_started(&route->pause)) return;
     struct client_node *node = route_node(route);
     if (node == NULL) {
+        if (client->hold.on) hold_flush(route);
         client_seek(client);
         return;
     }

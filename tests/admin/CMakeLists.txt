@@ -15,6 +15,9 @@ parley_test(authority_test parley_raft
   authority_test.c)
 add_dependencies(authority_test parley)
 target_compile_definitions(authority_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
+parley_fuzz(revocations_fuzz parley_chat 2
+  ${CMAKE_SOURCE_DIR}/admin/backup/revocations.c
+  revocations_fuzz.c)
 add_subdirectory(cluster)
 
 # The commands of README on the release build, which tests/run makes first.

@@ -1,5 +1,5 @@
 # Notices to people who are away, against stand-ins for the providers.
-foreach(name push push_apps push_mail)
+foreach(name push push_apps push_mail restore)
   add_test(NAME web_${name}_test
     COMMAND ${NODE} --test ${name}.test.mjs
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

@@ -2,16 +2,15 @@
 import json
 import os
 import random
-import socket
 import subprocess
 import unittest
 import urllib.parse
 from html.parser import HTMLParser
 from pathlib import Path
 
-from rig import PORT, WORK, User, command, direct, helper, lines, parley, request, until, zipped
+from rig import (MINIO, PORT, WORK, User, command, direct, helper, lines, minio, parley, request,
+                 serve, until, zipped)
 
-MINIO = Path(__file__).resolve().parents[3] / "build-tools/bin/minio"
 CONTENT = random.Random(2).randbytes(300000)
 MARKUP = '<script>alert(1)</script> & "<b>"'
 
@@ -136,30 +135,13 @@ class Export(unittest.TestCase):
 
 @unittest.skipUnless(MINIO.exists(), "admin/install brings it where there is micromamba")
 class InBucket(unittest.TestCase):
-    def start(self, port, path, *words, **how):
-        """A server that answers this path."""
-        def answers():
-            with socket.socket() as probe:
-                return probe.connect_ex(("127.0.0.1", port)) == 0 and \
-                    request(f"http://127.0.0.1:{port}{path}")[0] == 200
-
-        process = subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, **how)
-        self.addCleanup(process.wait)
-        self.addCleanup(process.kill)
-        until(answers)
-
     def test_files_come_from_the_bucket_that_is_named(self):
         store, front, content = PORT + 9, PORT + 1002, CONTENT * 30  # More than one range.
-        (WORK / "s3/chat").mkdir(parents=True)
-        (WORK / "s3.login").write_text("parley:a-secret-word\n")
+        minio(self.addCleanup, store, "chat")
         bucket = ["--s3", f"http://127.0.0.1:{store}/chat", "--s3-login", WORK / "s3.login"]
-        self.start(store, "/minio/health/cluster",
-                   MINIO, "server", "--quiet", "--address", f"127.0.0.1:{store}", WORK / "s3",
-                   env={"MINIO_ROOT_USER": "parley", "MINIO_ROOT_PASSWORD": "a-secret-word",
-                        "MINIO_UPDATE": "off", "MINIO_BROWSER": "off", "HOME": WORK})
-        self.start(front, "/readyz", Path(os.environ["RELEASE"]).parent / "chatd",
-                   "--listen", f"127.0.0.1:{front}", "--nodes", f"127.0.0.1:{PORT + 1}",
-                   "--key", f"HS256::{WORK}/data/secret", "--files", "s3", *bucket)
+        serve(self.addCleanup, front, "/readyz", Path(os.environ["RELEASE"]).parent / "chatd",
+              "--listen", f"127.0.0.1:{front}", "--nodes", f"127.0.0.1:{PORT + 1}",
+              "--key", f"HS256::{WORK}/data/secret", "--files", "s3", *bucket)
         carol, chat = User("carol"), "d/carol/carol"
         file = carol.ask("file.new", c=chat, size=len(content), name="large")["id"]
 

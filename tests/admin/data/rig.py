@@ -2,6 +2,7 @@
 import base64
 import json
 import os
+import socket
 import subprocess
 import time
 import urllib.error
@@ -14,6 +15,7 @@ WORK = Path(os.environ["WORK"])
 HERE = ["--dir", str(WORK / "data")]
 PORT = int(os.environ["PORT"])
 FRONT = f"http://127.0.0.1:{PORT + 1001}"
+MINIO = Path(__file__).resolve().parents[3] / "build-tools/bin/minio"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -52,6 +54,29 @@ def request(path, body=None, headers=(), method=None):
             return answer.status, answer.headers, answer.read()
     except urllib.error.HTTPError as refusal:
         return refusal.code, refusal.headers, refusal.read()
+
+
+def serve(later, port, path, *words, **how):
+    """A server that answers this path. later: takes what ends it."""
+    def answers():
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", port)) == 0 and \
+                request(f"http://127.0.0.1:{port}{path}")[0] == 200
+
+    process = subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, **how)
+    later(process.wait)
+    later(process.kill)
+    until(answers)
+
+
+def minio(later, port, bucket):
+    """An S3 store with one bucket; s3.login has its key."""
+    (WORK / "s3" / bucket).mkdir(parents=True)
+    (WORK / "s3.login").write_text("parley:a-secret-word\n")
+    serve(later, port, "/minio/health/cluster",
+          MINIO, "server", "--quiet", "--address", f"127.0.0.1:{port}", WORK / "s3",
+          env={"MINIO_ROOT_USER": "parley", "MINIO_ROOT_PASSWORD": "a-secret-word",
+               "MINIO_UPDATE": "off", "MINIO_BROWSER": "off", "HOME": WORK})
 
 
 def post(op, fields, headers=()):

@@ -1,0 +1,561 @@
+/* admin/backup/remote.c -- see remote.h. Calls chatd/s3/ask.h. */
+#include "admin/backup/remote.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "admin/data/in_bucket.h"
+#include "admin/data/sync.h"
+#include "chatd/s3/ask.h"
+#include "log/base/pack.h"
+
+#define HALF ".new"
+
+enum {
+    RANGE_BYTES = 8 * 1024 * 1024,
+    PART_BYTES = 8 * 1024 * 1024,
+    SMALL_PARTS_MAX = 2000, /* Stores take 10,000 parts: later ones have S3_ASK_BYTES_MAX. */
+    TRIES_MAX = 4,
+    PAUSE_MS = 250, /* Doubled each time. */
+};
+
+/* The file that is being written. */
+struct writing {
+    struct buf key;          /* With HALF. Empty: there is none. */
+    struct buf part, upload; /* upload: its id; empty: it has not begun. */
+    uint64_t bytes;
+    unsigned parts_count;
+};
+
+struct remote {
+    struct env_uv_face face;
+    struct env_ops ops;
+    struct cli_link *link;
+    struct bucket bucket;
+    struct s3 s3;
+    size_t root_len; /* Of "s3://BUCKET". */
+    struct writing writing;
+    char why[512];
+};
+
+/* What callers know as a struct env_file. */
+struct object {
+    struct buf key;
+    uint64_t bytes;
+    struct buf range;    /* What was read last, */
+    uint64_t range_from; /* and from where. */
+    int lock;            /* A socket; -1: it is no lock. */
+};
+
+static struct remote *remote_of(struct env *env)
+{
+    return CONTAINER_OF(env, struct remote, face.env);
+}
+
+static struct slice key_of(const struct remote *remote, const char *path)
+{
+    return slice_str(path + remote->root_len + (path[remote->root_len] == '/'));
+}
+
+/* ---- requests ---- */
+
+struct asking {
+    struct s3_ask ask;
+    struct sync sync;
+    struct slice body;    /* What is sent. */
+    uint64_t from, bytes; /* The range that is wanted; bytes 0: all. */
+    struct buf *into;     /* Gets the answer's body; NULL: it is XML. */
+};
+
+static void answered(struct s3_ask *ask, int err)
+{
+    sync_done(&CONTAINER_OF(ask, struct asking, ask)->sync, err);
+}
+
+/* On the thread that asks. */
+static bool took(struct outgoing_request *request, struct slice bytes)
+{
+    struct buf *into = CONTAINER_OF(request, struct asking, ask.request)->into;
+    buf_put(into, bytes.data, bytes.len);
+    return into->len <= RANGE_BYTES;
+}
+
+/* What fails first is the cause; tidying up fails after it. */
+static int fail(struct remote *remote, const struct s3_ask *ask)
+{
+    const struct outgoing_request *request = &ask->request;
+    struct buf words = {0};
+    if (remote->why[0] != '\0') return ERR_IO;
+    if (s3_text(ask, "Code", &words)) buf_put(&words, ": ", 2);
+    if (!s3_text(ask, "Message", &words)) buf_keep(&words, slice_str("is it an S3 store?"));
+    if (request->status < 0)
+        snprintf(remote->why, sizeof(remote->why), "%.200s does not answer: %s",
+                 remote->bucket.origin, request->why);
+    else
+        snprintf(remote->why, sizeof(remote->why), "%.200s answers %d, %.*s", remote->bucket.origin,
+                 request->status, words.len < 250 ? (int)words.len : 250, (const char *)words.data);
+    buf_free(&words);
+    return ERR_IO;
+}
+
+/* Again while the store is away or busy. The caller ends asking->ask. */
+static int ask(struct remote *remote, struct asking *asking, struct bucket_link link)
+{
+    const bool never = false;
+    for (unsigned tries = 1;; tries++) {
+        s3_ask_end(&asking->ask);
+        asking->ask.done = answered;
+        asking->ask.request.body = asking->body;
+        asking->ask.request.took = asking->into == NULL ? NULL : took;
+        if (asking->into != NULL) asking->into->len = 0;
+        if (asking->bytes > 0)
+            snprintf(asking->ask.range, sizeof(asking->ask.range),
+                     "Range: bytes=%" PRIu64 "-%" PRIu64, asking->from,
+                     asking->from + asking->bytes - 1);
+        s3_ask(&asking->ask, &remote->s3, link);
+        int err = sync_wait(remote->link, &asking->sync), status = asking->ask.request.status;
+        if (err != ERR_IO) return err;
+        bool passes = status / 100 != 3 && (status / 100 != 4 || status == 429);
+        if (!passes || tries == TRIES_MAX) return fail(remote, &asking->ask);
+        (void)cli_run(remote->link, &never, (uint64_t)PAUSE_MS << (tries - 1));
+    }
+}
+
+/* Where the answer says no more than that it was done. */
+static int tell(struct remote *remote, struct bucket_link link, struct slice body)
+{
+    struct asking asking = {.body = body};
+    int err = ask(remote, &asking, link);
+    s3_ask_end(&asking.ask);
+    return err;
+}
+
+/* A list comes in pages; each begins behind `marker`, which the caller's callback moves. */
+static int page_more(struct remote *remote, const struct s3_ask *answer, bool *more)
+{
+    struct buf text = {0};
+    int err = s3_text(answer, "IsTruncated", &text) ? 0 : fail(remote, answer);
+    *more = slice_equal(buf_bytes(&text), slice_str("true"));
+    buf_free(&text);
+    return err;
+}
+
+/* ---- names ---- */
+
+struct listing_objects {
+    s3_object_cb each;
+    void *arg;
+    struct buf marker;
+    bool moved;
+};
+
+static void object_listed(void *arg, const char *key, uint64_t bytes)
+{
+    struct listing_objects *listing = arg;
+    listing->moved |= !slice_equal(buf_bytes(&listing->marker), slice_str(key));
+    buf_keep(&listing->marker, slice_str(key));
+    listing->each(listing->arg, key, bytes);
+}
+
+static int objects_list(struct remote *remote, struct slice prefix, s3_object_cb each, void *arg)
+{
+    struct listing_objects listing = {.each = each, .arg = arg, .moved = true};
+    struct asking asking = {.bytes = 0};
+    int err = 0;
+    for (bool more = true; more && listing.moved && err == 0;) {
+        err = ask(remote, &asking,
+                  (struct bucket_link){
+                      .method = "GET",
+                      .object = slice_str(""),
+                      .fields = {{"marker", buf_bytes(&listing.marker)}, {"prefix", prefix}}});
+        if (err == 0) err = page_more(remote, &asking.ask, &more);
+        listing.moved = false;
+        if (err == 0) s3_objects(&asking.ask, object_listed, &listing);
+    }
+    s3_ask_end(&asking.ask);
+    buf_free(&listing.marker);
+    return err;
+}
+
+struct folder_walk {
+    struct buf prefix;
+    env_name_cb each;
+    void *arg;
+};
+
+static void name_listed(void *arg, const char *key, uint64_t bytes)
+{
+    const struct folder_walk *walk = arg;
+    (void)bytes;
+    if (strlen(key) > walk->prefix.len && strchr(key + walk->prefix.len, '/') == NULL)
+        walk->each(walk->arg, key + walk->prefix.len);
+}
+
+static int dir_list(struct env *env, const char *path, env_name_cb each, void *arg)
+{
+    struct folder_walk walk = {.each = each, .arg = arg};
+    buf_keep(&walk.prefix, key_of(remote_of(env), path));
+    if (walk.prefix.len > 0) buf_u8(&walk.prefix, '/');
+    int err = objects_list(remote_of(env), buf_bytes(&walk.prefix), name_listed, &walk);
+    buf_free(&walk.prefix);
+    return err;
+}
+
+static int dir_make(struct env *env, const char *path)
+{
+    (void)env;
+    (void)path;
+    return 0;
+}
+
+/* The name of an abstract socket is free again when its process ends, however that happens. */
+static int dir_lock(struct env *env, const char *path, struct env_file **lock)
+{
+    struct sockaddr_un name = {.sun_family = AF_UNIX};
+    uint64_t hash = hash64_seed(slice_str(path), hash64(slice_str(remote_of(env)->bucket.origin)));
+    snprintf(name.sun_path + 1, sizeof(name.sun_path) - 1, "parley-backup-%016" PRIx64, hash);
+    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0) return ERR_IO;
+    if (bind(fd, (const struct sockaddr *)&name, sizeof(name)) != 0) {
+        close(fd);
+        return ERR_LOCKED;
+    }
+    struct object *object = mem_zero(sizeof(*object));
+    object->lock = fd;
+    *lock = (struct env_file *)object;
+    return 0;
+}
+
+/* ---- writing ---- */
+
+static void writing_end(struct writing *writing)
+{
+    buf_free(&writing->key);
+    buf_free(&writing->part);
+    buf_free(&writing->upload);
+    *writing = (struct writing){0};
+}
+
+static struct slice key_whole(struct slice half)
+{
+    CHECK(half.len > strlen(HALF));
+    return (struct slice){half.data, half.len - strlen(HALF)};
+}
+
+static int file_unlink(struct env *env, const char *path)
+{
+    struct remote *remote = remote_of(env);
+    struct slice key = key_of(remote, path);
+    struct buf upload = {0};
+    struct asking asking = {.into = &upload};
+    if (slice_equal(key, buf_bytes(&remote->writing.key))) writing_end(&remote->writing);
+    int err = ask(remote, &asking, (struct bucket_link){.method = "GET", .object = key});
+    s3_ask_end(&asking.ask);
+    if (err == 0 && upload.len > 0) {
+        err = tell(remote,
+                   (struct bucket_link){.method = "DELETE",
+                                        .object = key_whole(key),
+                                        .fields = {{"uploadId", buf_bytes(&upload)}}},
+                   (struct slice){NULL, 0});
+        if (err == ERR_NOT_FOUND) err = 0; /* It was completed. */
+    }
+    buf_free(&upload);
+    if (err != 0) return err;
+    return tell(remote, (struct bucket_link){.method = "DELETE", .object = key},
+                (struct slice){NULL, 0});
+}
+
+static int upload_begin(struct remote *remote)
+{
+    struct writing *writing = &remote->writing;
+    struct slice key = buf_bytes(&writing->key);
+    struct asking asking = {.body = slice_str("")};
+    int err = ask(
+        remote, &asking,
+        (struct bucket_link){
+            .method = "POST", .object = key_whole(key), .fields = {{"uploads", slice_str("")}}});
+    if (err == 0 && !s3_text(&asking.ask, "UploadId", &writing->upload))
+        err = fail(remote, &asking.ask);
+    s3_ask_end(&asking.ask);
+    if (err != 0) return err;
+    return tell(remote, (struct bucket_link){.method = "PUT", .object = key},
+                buf_bytes(&writing->upload));
+}
+
+static int part_send(struct remote *remote)
+{
+    char number[16];
+    struct writing *writing = &remote->writing;
+    int err = writing->upload.len == 0 ? upload_begin(remote) : 0;
+    if (err != 0) return err;
+    snprintf(number, sizeof(number), "%u", ++writing->parts_count);
+    err = tell(remote,
+               (struct bucket_link){.method = "PUT",
+                                    .object = key_whole(buf_bytes(&writing->key)),
+                                    .fields = {{"partNumber", slice_str(number)},
+                                               {"uploadId", buf_bytes(&writing->upload)}}},
+               buf_bytes(&writing->part));
+    writing->part.len = 0;
+    return err;
+}
+
+static int file_write(struct env *env, struct env_file *file, const void *data, size_t bytes,
+                      uint64_t offset)
+{
+    struct writing *writing = &remote_of(env)->writing;
+    (void)file;
+    CHECK(offset == writing->bytes);
+    while (bytes > 0) {
+        size_t most = writing->parts_count < SMALL_PARTS_MAX ? PART_BYTES : S3_ASK_BYTES_MAX;
+        size_t now = most - writing->part.len < bytes ? most - writing->part.len : bytes;
+        int err = now == 0 ? part_send(remote_of(env)) : 0;
+        if (err != 0) return err;
+        buf_put(&writing->part, data, now);
+        writing->bytes += now;
+        data = (const uint8_t *)data + now;
+        bytes -= now;
+    }
+    return 0;
+}
+
+/* The request that makes one object of all parts. */
+struct completion {
+    struct buf body;
+    char marker[24];
+    uint64_t bytes;
+};
+
+static void part_listed(void *arg, uint64_t number, uint64_t bytes, struct slice tag)
+{
+    struct completion *completion = arg;
+    snprintf(completion->marker, sizeof(completion->marker), "%" PRIu64, number);
+    completion->bytes += bytes;
+    s3_part_put(&completion->body, number, tag);
+}
+
+static int parts_list(struct remote *remote, struct completion *completion)
+{
+    const struct writing *writing = &remote->writing;
+    struct asking asking = {.bytes = 0};
+    bool more = true;
+    int err = 0;
+    for (unsigned page = 0; more && page < writing->parts_count && err == 0; page++) {
+        err = ask(
+            remote, &asking,
+            (struct bucket_link){.method = "GET",
+                                 .object = key_whole(buf_bytes(&writing->key)),
+                                 .fields = {{"part-number-marker", slice_str(completion->marker)},
+                                            {"uploadId", buf_bytes(&writing->upload)}}});
+        if (err == 0) err = page_more(remote, &asking.ask, &more);
+        if (err == 0) s3_parts(&asking.ask, part_listed, completion);
+    }
+    s3_ask_end(&asking.ask);
+    return err == 0 && completion->bytes != writing->bytes ? ERR_CORRUPT : err;
+}
+
+static int upload_complete(struct remote *remote)
+{
+    const struct writing *writing = &remote->writing;
+    struct completion completion = {.marker = "0"};
+    buf_keep(&completion.body, slice_str(S3_COMPLETE_BEGIN));
+    int err = part_send(remote);
+    if (err == 0) err = parts_list(remote, &completion);
+    buf_put(&completion.body, S3_COMPLETE_END, strlen(S3_COMPLETE_END));
+    if (err == 0)
+        err = tell(remote,
+                   (struct bucket_link){.method = "POST",
+                                        .object = key_whole(buf_bytes(&writing->key)),
+                                        .fields = {{"uploadId", buf_bytes(&writing->upload)}}},
+                   buf_bytes(&completion.body));
+    buf_free(&completion.body);
+    if (err != 0) return err;
+    return tell(remote,
+                (struct bucket_link){.method = "DELETE", .object = buf_bytes(&writing->key)},
+                (struct slice){NULL, 0});
+}
+
+static int file_replace(struct env *env, const char *dir, const char *from, const char *to)
+{
+    struct remote *remote = remote_of(env);
+    struct writing *writing = &remote->writing;
+    struct slice key = key_of(remote, to);
+    (void)dir;
+    CHECK(slice_equal(key_of(remote, from), buf_bytes(&writing->key)));
+    CHECK(slice_equal(key, key_whole(buf_bytes(&writing->key))));
+    int err = writing->upload.len > 0
+                  ? upload_complete(remote)
+                  : tell(remote, (struct bucket_link){.method = "PUT", .object = key},
+                         buf_bytes(&writing->part));
+    writing_end(writing);
+    return err;
+}
+
+/* It is on the store's disks once it is renamed. */
+static int file_sync(struct env *env, struct env_file *file)
+{
+    (void)env;
+    (void)file;
+    return 0;
+}
+
+static int file_truncate(struct env *env, struct env_file *file, uint64_t bytes)
+{
+    (void)file;
+    CHECK(bytes == remote_of(env)->writing.bytes);
+    return 0;
+}
+
+/* ---- reading ---- */
+
+static void size_listed(void *arg, const char *key, uint64_t bytes)
+{
+    struct object *object = arg;
+    if (slice_equal(slice_str(key), buf_bytes(&object->key))) object->bytes = bytes;
+}
+
+static void file_close(struct env *env, struct env_file *file)
+{
+    struct object *object = (struct object *)file;
+    (void)env;
+    if (object->lock >= 0) close(object->lock);
+    buf_free(&object->key);
+    buf_free(&object->range);
+    free(object);
+}
+
+/* One that is written anew may have an upload that was interrupted. */
+static int file_open(struct env *env, const char *path, int flags, struct env_file **out)
+{
+    struct remote *remote = remote_of(env);
+    struct object *object = mem_zero(sizeof(*object));
+    int err;
+    *object = (struct object){.bytes = UINT64_MAX, .lock = -1};
+    buf_keep(&object->key, key_of(remote, path));
+    if (flags & ENV_WRITE) {
+        err = file_unlink(env, path);
+        if (err == ERR_NOT_FOUND) err = 0;
+        writing_end(&remote->writing);
+        buf_keep(&remote->writing.key, buf_bytes(&object->key));
+    } else {
+        err = objects_list(remote, buf_bytes(&object->key), size_listed, object);
+        if (err == 0 && object->bytes == UINT64_MAX) err = ERR_NOT_FOUND;
+    }
+    if (err == 0)
+        *out = (struct env_file *)object;
+    else
+        file_close(env, (struct env_file *)object);
+    return err;
+}
+
+static int file_size(struct env *env, struct env_file *file, uint64_t *bytes)
+{
+    (void)env;
+    *bytes = ((const struct object *)file)->bytes;
+    return 0;
+}
+
+static int range_read(struct remote *remote, struct object *object, uint64_t from)
+{
+    uint64_t bytes = object->bytes - from < RANGE_BYTES ? object->bytes - from : RANGE_BYTES;
+    struct asking asking = {.from = from, .bytes = bytes, .into = &object->range};
+    int err = ask(remote, &asking,
+                  (struct bucket_link){.method = "GET", .object = buf_bytes(&object->key)});
+    s3_ask_end(&asking.ask);
+    if (err == 0 && object->range.len != bytes) err = ERR_CORRUPT;
+    if (err != 0) object->range.len = 0;
+    object->range_from = from;
+    return err;
+}
+
+static int file_read(struct env *env, struct env_file *file, void *out, size_t bytes,
+                     uint64_t offset, size_t *got)
+{
+    struct object *object = (struct object *)file;
+    uint64_t left = offset < object->bytes ? object->bytes - offset : 0;
+    CHECK(bytes <= RANGE_BYTES);
+    if (bytes > left) bytes = (size_t)left;
+    bool there =
+        offset >= object->range_from && offset + bytes <= object->range_from + object->range.len;
+    int err = bytes == 0 || there ? 0 : range_read(remote_of(env), object, offset);
+    if (err != 0) return err;
+    if (bytes > 0) memcpy(out, object->range.data + (offset - object->range_from), bytes);
+    *got = bytes;
+    return 0;
+}
+
+/* ---- life ---- */
+
+/* Keys go into links as they are, so they have only the characters that a bucket's path may. */
+static int bucket_find(struct remote *remote, const struct cli *cli, const char *path)
+{
+    char url[2 * CLI_PATH_BYTES + 2];
+    const char *name = path + strlen(REMOTE_SCHEME);
+    size_t name_len = strcspn(name, "/");
+    if (cli->s3[0] == '\0')
+        return cli_fail(EXIT_USAGE,
+                        "--s3-endpoint names the store that has the bucket, such as "
+                        "https://s3.eu-central-1.amazonaws.com");
+    if (bucket_set_url(&remote->bucket, cli->s3) != 0 || strcmp(remote->bucket.path, "/") != 0)
+        return cli_fail(EXIT_USAGE, "--s3-endpoint is https://HOST, without the bucket");
+    snprintf(url, sizeof(url), "%s/%s", remote->bucket.origin, name);
+    if (name_len == 0 || strstr(name, "//") != NULL || strstr(name, "/.") != NULL ||
+        bucket_set_url(&remote->bucket, url) != 0)
+        return cli_fail(EXIT_USAGE,
+                        "%s: s3://BUCKET/FOLDER has letters, digits, - _ and . between slashes",
+                        path);
+    remote->bucket.path[name_len + 2] = '\0'; /* "/BUCKET/" */
+    remote->root_len = strlen(REMOTE_SCHEME) + name_len;
+    return in_bucket_login(&remote->bucket, cli);
+}
+
+int remote_open(const struct cli *cli, struct cli_link *link, const char *path, struct remote **out)
+{
+    struct remote *remote = mem_zero(sizeof(*remote));
+    int rv = bucket_find(remote, cli, path);
+    if (rv != 0) {
+        remote_close(remote);
+        return rv;
+    }
+    s3_prepare();
+    remote->link = link;
+    remote->s3 = (struct s3){
+        .env = link->env, .outgoing = outgoing_create(link->env), .bucket = &remote->bucket};
+    env_uv_face_init(&remote->face, link->uv, &remote->ops);
+    remote->ops.file_open = file_open;
+    remote->ops.file_close = file_close;
+    remote->ops.file_read = file_read;
+    remote->ops.file_write = file_write;
+    remote->ops.file_sync = file_sync;
+    remote->ops.file_size = file_size;
+    remote->ops.file_truncate = file_truncate;
+    remote->ops.replace = file_replace;
+    remote->ops.unlink = file_unlink;
+    remote->ops.dir_make = dir_make;
+    remote->ops.dir_list = dir_list;
+    remote->ops.dir_lock = dir_lock;
+    *out = remote;
+    return 0;
+}
+
+void remote_close(struct remote *remote)
+{
+    if (remote == NULL) return;
+    outgoing_destroy(remote->s3.outgoing);
+    writing_end(&remote->writing);
+    bucket_free(&remote->bucket);
+    free(remote);
+}
+
+struct env *remote_env(struct remote *remote)
+{
+    return &remote->face.env;
+}
+
+const char *remote_why(const struct remote *remote)
+{
+    return remote->why;
+}

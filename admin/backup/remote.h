@@ -1,0 +1,30 @@
+/* admin/backup/remote.h -- a folder of backups in an S3 bucket, as an env whose files are objects.
+ *
+ * It does what log/store/backup.h asks of files, and no more. Paths are s3://BUCKET/KEY. A file is
+ * read in ranges. It is written from its first byte to its last under a name that ends in ".new",
+ * one file at a time, and becomes an object when it is renamed. A large one goes in parts: the
+ * object ".new" then has the id of that upload, and unlinking it gives the upload up. A lock keeps
+ * out the processes of this machine alone.
+ *
+ * Owns:   its connections. Borrows: the link, whose loop it runs. Bounds: one part (8 MiB; 64 in
+ *         files above 16 GB) and one range in memory; files of 500 GB.
+ * Errors: as env's. Tests: backup_s3_test. */
+#ifndef ADMIN_BACKUP_REMOTE_H_
+#define ADMIN_BACKUP_REMOTE_H_
+
+#include "admin/cli.h"
+
+#define REMOTE_SCHEME "s3://"
+
+struct remote; /* Opaque. */
+
+/* path: s3://BUCKET, perhaps with a folder behind it; cli names the store. 0, or an exit code after
+ * its message; nothing is asked yet. */
+MUST_CHECK int remote_open(const struct cli *cli, struct cli_link *link, const char *path,
+                           struct remote **out);
+void remote_close(struct remote *remote); /* NULL is fine. */
+
+struct env *remote_env(struct remote *remote);       /* Lives as long as remote. */
+const char *remote_why(const struct remote *remote); /* Of the first ERR_IO, for the operator. */
+
+#endif /* ADMIN_BACKUP_REMOTE_H_ */

@@ -1,0 +1,174 @@
+/* admin/backup/revocations.c -- which attributes count, the table, and its bytes; see
+ * revocations.h. */
+#include "admin/backup/revocations.h"
+
+#include <stdlib.h>
+
+#include "chatd/accounts/invite.h"
+#include "chatd/proto/user.h"
+#include "chatd/push/wish.h"
+
+static const uint8_t magic[8] = "parlrevo";
+
+enum { VERSION = 1 };
+
+/* ---- attributes ---- */
+
+bool access_stream_is(struct slice stream, struct slice *user)
+{
+    *user = (struct slice){"", 0};
+    if (slice_equal(stream, slice_str(INVITES_STREAM))) return true;
+    return chat_key_is(stream, 'u', user) && id_valid(*user);
+}
+
+enum access_rule access_rule_of(struct slice stream, struct slice key)
+{
+    static const struct {
+        const char *key; /* With a slash at its end: all that begin so. */
+        enum access_rule rule;
+    } RULES[] = {
+        {USER_ACCESS "d/", ACCESS_GRANT}, {USER_ACCESS "s/", ACCESS_GRANT},
+        {USER_PASSKEY, ACCESS_GRANT},     {USER_RESET, ACCESS_GRANT},
+        {USER_RANK, ACCESS_GRANT},        {WISH_DEVICE, ACCESS_GRANT},
+        {WISH_MAIL, ACCESS_GRANT},        {USER_PASSWORD, ACCESS_SECRET},
+        {USER_HOOK, ACCESS_SECRET},       {USER_ACCESS "x/", ACCESS_BAR},
+        {USER_ACCESS "t/", ACCESS_BAR},   {USER_CUT, ACCESS_BAR},
+        {USER_OFF, ACCESS_BAR},           {USER_SILENCE, ACCESS_BAR},
+        {USER_ERASED, ACCESS_BAR},        {"b/", ACCESS_BAR},
+    };
+    /* The value of an invitation says how many uses are left. */
+    if (slice_equal(stream, slice_str(INVITES_STREAM))) return ACCESS_SECRET;
+    for (size_t i = 0; i < ARRAY_COUNT(RULES); i++) {
+        size_t len = strlen(RULES[i].key);
+        bool fits = RULES[i].key[len - 1] == '/' ? key.len > len : key.len == len;
+        if (fits && memcmp(key.data, RULES[i].key, len) == 0) return RULES[i].rule;
+    }
+    return ACCESS_NO_RULE;
+}
+
+/* ---- the table ---- */
+
+/* Fails the reader for names that are none of their kind. */
+static void key_decode(struct reader *r, struct revocation *out)
+{
+    struct slice owner;
+    out->kind = read_u8(r);
+    out->stream = read_slice(r, STREAM_NAME_BYTES_MAX);
+    out->user = read_slice(r, ID_BYTES_MAX);
+    if (r->failed) return;
+    if (out->kind == REVOKED_MEMBER)
+        r->failed = chat_parse(out->stream, NULL, NULL) != CHAT_GROUP || !id_valid(out->user);
+    else if (out->kind == REVOKED_MESSAGES)
+        r->failed = chat_parse(out->stream, NULL, NULL) == CHAT_INVALID || out->user.len > 0;
+    else
+        r->failed = out->kind != REVOKED_ACCESS || !access_stream_is(out->stream, &owner) ||
+                    out->user.len > 0;
+}
+
+struct revocation *revocations_find(struct revocations *revocations, enum revocation_kind kind,
+                                    struct slice stream, struct slice user, bool make)
+{
+    struct revocation *found;
+    struct buf key = {0};
+    buf_u8(&key, (uint8_t)kind);
+    buf_slice(&key, stream);
+    buf_slice(&key, user);
+    HASH_FIND(hh, revocations->all, key.data, key.len, found);
+    if (found != NULL || !make) {
+        buf_free(&key);
+        return found;
+    }
+    struct reader r = reader_of(buf_bytes(&key));
+    found = mem_zero(sizeof(*found));
+    found->key = key;
+    key_decode(&r, found);
+    CHECK(reader_done(&r));
+    HASH_ADD_KEYPTR(hh, revocations->all, key.data, key.len, found);
+    return found;
+}
+
+void revocations_free(struct revocations *revocations)
+{
+    struct revocation *one = revocations->all, *next;
+    HASH_CLEAR(hh, revocations->all);
+    for (; one != NULL; one = next) {
+        next = one->hh.next;
+        buf_free(&one->key);
+        buf_free(&one->bytes);
+        free(one);
+    }
+    *revocations = (struct revocations){0};
+}
+
+/* ---- bytes ---- */
+
+void revocations_encode(const struct revocations *revocations, struct buf *out)
+{
+    buf_put(out, magic, sizeof(magic));
+    buf_u32(out, VERSION);
+    buf_u64(out, revocations->cluster);
+    buf_u64(out, (uint64_t)revocations->time_ms);
+    buf_varint(out, revocations->parts_count);
+    for (unsigned i = 0; i < revocations->parts_count; i++) {
+        buf_u64(out, revocations->marks[i].index);
+        buf_u64(out, (uint64_t)revocations->marks[i].time_ms);
+    }
+    for (const struct revocation *one = revocations->all; one != NULL; one = one->hh.next) {
+        buf_put(out, one->key.data, one->key.len);
+        buf_varint(out, one->index);
+        buf_varint(out, one->first);
+        buf_varint(out, one->last);
+        buf_varint(out, one->role);
+        buf_varint(out, one->banned);
+        buf_slice(out, buf_bytes(&one->bytes));
+    }
+}
+
+static bool bytes_fit(enum revocation_kind kind, struct slice bytes)
+{
+    struct reader r = reader_of(bytes);
+    while (kind != REVOKED_MEMBER && reader_left(&r) > 0 && !r.failed) {
+        if (kind == REVOKED_MESSAGES) {
+            (void)read_varint(&r);
+        } else {
+            (void)read_slice(&r, KEY_BYTES_MAX);
+            (void)read_slice(&r, VALUE_BYTES_MAX);
+        }
+    }
+    return !r.failed;
+}
+
+static void entry_decode(struct reader *r, struct revocations *out)
+{
+    struct revocation named;
+    key_decode(r, &named);
+    if (r->failed) return;
+    struct revocation *one = revocations_find(out, named.kind, named.stream, named.user, true);
+    one->index = read_varint(r);
+    one->first = read_varint(r);
+    one->last = read_varint(r);
+    one->role = (enum role)read_bounded(r, ROLES - 1);
+    one->banned = read_bounded(r, 1) == 1;
+    buf_keep(&one->bytes, read_slice(r, reader_left(r)));
+    if (!bytes_fit(one->kind, buf_bytes(&one->bytes))) r->failed = true;
+}
+
+int revocations_decode(struct slice bytes, struct revocations *out)
+{
+    struct reader r = reader_of(bytes);
+    if (!slice_equal(read_bytes(&r, sizeof(magic)), (struct slice){magic, sizeof(magic)}))
+        return ERR_CORRUPT;
+    if (read_u32(&r) != VERSION) return r.failed ? ERR_CORRUPT : ERR_VERSION;
+    out->cluster = read_u64(&r);
+    out->time_ms = (int64_t)read_u64(&r);
+    out->parts_count = (unsigned)read_bounded(&r, PARTITIONS_MAX);
+    for (unsigned i = 0; i < out->parts_count; i++) {
+        out->marks[i].index = read_u64(&r);
+        out->marks[i].time_ms = (int64_t)read_u64(&r);
+    }
+    while (reader_left(&r) > 0 && !r.failed)
+        entry_decode(&r, out);
+    if (!r.failed) return 0;
+    revocations_free(out);
+    return ERR_CORRUPT;
+}

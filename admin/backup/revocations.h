@@ -1,0 +1,105 @@
+/* admin/backup/revocations.h -- what must not come back with a backup: deleted messages, erased
+ * people, ended sessions, removed members.
+ *
+ * They are kept in one file beside the backups, which is brought up to date by asking the cluster
+ * what changed (revocations_note.c), and done again in a cluster that was restored
+ * (revocations_redo.c). They cover the cluster's whole life, so they fit any backup of it. They
+ * name messages by their seq, and hold none of their content.
+ *
+ * Owns:   its entries, until revocations_free. Bounds: all are in memory; some 300 bytes for each
+ *         user, 150 for each member who left or got another role, 3 for each deleted message.
+ * Thread: runs the link's loop. Errors: 0 or an ERR_*, unless it says otherwise.
+ * Format: log/FORMAT.md, chapter "A backup". Tests: web_restore_test, revocations_fuzz. */
+#ifndef ADMIN_BACKUP_REVOCATIONS_H_
+#define ADMIN_BACKUP_REVOCATIONS_H_
+
+#include <uthash.h>
+
+#include "admin/backup/folder.h"
+#include "chatd/proto/chat.h"
+
+/* In the order in which they are done again: a trim would take events that were appended before.
+ * Numbers are on disk: never change them. */
+enum revocation_kind {
+    REVOKED_MESSAGES = 1, /* Of a chat. */
+    REVOKED_MEMBER,       /* Of a user in a group. */
+    REVOKED_ACCESS,       /* Of a user's own stream, or the invitations. */
+    REVOKED_KINDS_END
+};
+
+struct revocation {
+    UT_hash_handle hh;
+    enum revocation_kind kind;
+    struct slice stream, user; /* Borrowed from key. user: of REVOKED_MEMBER; else empty. */
+    struct buf key;
+    index_t index;  /* A backup that has this entry of the stream's partition has all of it. */
+    seq_t first;    /* MESSAGES: those before were dropped by retention. */
+    seq_t last;     /* MESSAGES: the last deletion that is noted. */
+    enum role role; /* MEMBER: theirs now; ROLE_NONE: they are out. */
+    bool banned;    /* MEMBER. */
+    /* MESSAGES: varint seq of each deleted one. MEMBER: who did it. ACCESS: slice key, slice value
+     * of each attribute that has a rule. */
+    struct buf bytes;
+};
+
+struct revocations {
+    uint64_t cluster;
+    int64_t time_ms; /* All that was acknowledged before is noted. */
+    unsigned parts_count;
+    struct revocations_mark {
+        index_t index;   /* How far a partition was read, */
+        int64_t time_ms; /* and the time of that entry. */
+    } marks[PARTITIONS_MAX];
+    struct revocation *all;
+};
+
+/* What a restore does with an attribute that says who may come in. */
+enum access_rule {
+    ACCESS_NO_RULE,
+    ACCESS_GRANT,  /* It is dropped if it is gone by now. Its value is not noted. */
+    ACCESS_SECRET, /* The same; or it gets today's value. */
+    ACCESS_BAR,    /* It is as today, also where the backup has none. */
+};
+enum access_rule access_rule_of(struct slice stream, struct slice key);
+/* Whether the stream has such attributes. *user: whose it is, borrowed; empty: nobody's. */
+bool access_stream_is(struct slice stream, struct slice *user);
+
+/* ---- revocations.c ---- */
+
+/* The entry, or NULL; with make, a new one then. stream, user: copied. */
+struct revocation *revocations_find(struct revocations *revocations, enum revocation_kind kind,
+                                    struct slice stream, struct slice user, bool make);
+void revocations_free(struct revocations *revocations); /* Leaves all zeroes. */
+
+/* Appended, and read again into an out that is all zeroes. ERR_CORRUPT, ERR_VERSION. */
+void revocations_encode(const struct revocations *revocations, struct buf *out);
+MUST_CHECK int revocations_decode(struct slice bytes, struct revocations *out);
+
+/* ---- revocations_file.c: these return 0, or an exit code after its message ---- */
+
+/* Those of the folder, which must be of the backup's cluster. out: all zeroes; the caller frees. */
+MUST_CHECK int revocations_load(const struct backup_folder *folder, const struct backup *backup,
+                                struct revocations *out);
+/* Bring those of the folder up to date, or begin them. wait: for another process that is at it. */
+MUST_CHECK int revocations_update(const struct cli *cli, struct cli_link *link,
+                                  const struct backup_folder *folder, bool wait, int64_t *time_ms);
+
+/* ---- revocations_note.c ---- */
+
+/* Note what happened since the marks, and move them. quiet: tell no progress. ERR_RESET: the
+ * cluster is behind them, for its folders were put back. */
+MUST_CHECK int revocations_note(struct cli_link *link, struct revocations *revocations, bool quiet);
+/* Append the stream's attributes that have a rule, as `bytes` has them. */
+MUST_CHECK int access_gather(struct cli_link *link, struct slice stream, struct buf *out);
+
+/* ---- revocations_redo.c ---- */
+
+struct redone {
+    uint64_t messages_count, members_count, accounts_count, erased_count;
+};
+/* Do again, in the cluster that was made of backup, what came after it. It may be repeated, as
+ * long as nobody else has written there. out: all zeroes at first. */
+MUST_CHECK int revocations_redo(struct cli_link *link, const struct revocations *revocations,
+                                const struct backup *backup, bool quiet, struct redone *out);
+
+#endif /* ADMIN_BACKUP_REVOCATIONS_H_ */

@@ -1,0 +1,156 @@
+/* admin/backup/revocations_file.c -- the file with the revocations, and parley backup revocations;
+ * see revocations.h.
+ *
+ * It lies in a folder of its own, for the lock: it is brought up to date while a backup is made. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "admin/backup/revocations.h"
+
+enum {
+    FILE_BYTES_MAX = 1 << 30, /* Millions of users. */
+    LOCK_MS = 10 * 60 * 1000, /* The first update reads all chats. */
+    LOCK_AGAIN_MS = 100,
+};
+
+struct place {
+    char dir[BACKUP_PATH_BYTES], path[BACKUP_PATH_BYTES];
+};
+
+static void place_of(const struct backup_folder *folder, struct place *out)
+{
+    snprintf(out->dir, sizeof(out->dir), "%s/revocations", folder->path);
+    snprintf(out->path, sizeof(out->path), "%s/revocations/latest", folder->path);
+}
+
+static int file_read(const struct backup_folder *folder, const struct place *place,
+                     struct revocations *out)
+{
+    struct buf bytes = {0};
+    int err = backup_file_load(folder->env, place->path, &folder->key, FILE_BYTES_MAX, &bytes);
+    if (err == 0) err = revocations_decode(buf_bytes(&bytes), out);
+    buf_free(&bytes);
+    return err;
+}
+
+int revocations_load(const struct backup_folder *folder, const struct backup *backup,
+                     struct revocations *out)
+{
+    struct place place;
+    place_of(folder, &place);
+    int err = file_read(folder, &place, out);
+    if (err == ERR_NOT_FOUND || err == ERR_CORRUPT)
+        return cli_fail(EXIT_FAILED,
+                        "%s: %s. The next backup makes it anew; `parley restore --revocations` "
+                        "names another folder of this cluster, or none",
+                        place.path, err_text(err));
+    if (err != 0) return folder_fail(folder, place.path, err);
+    if (out->cluster == backup->cluster && out->parts_count == backup->parts_count) return 0;
+    return cli_fail(EXIT_FAILED, "%s is of another cluster than the backup", place.path);
+}
+
+/* ---- up to date ---- */
+
+static int lock_take(struct cli_link *link, const struct backup_folder *folder, const char *dir,
+                     bool wait, struct env_file **lock)
+{
+    const bool never = false;
+    int err = env_dir_make(folder->env, folder->path);
+    if (err != 0) return folder_fail(folder, folder->path, err);
+    err = env_dir_make(folder->env, dir);
+    if (err == 0) err = env_dir_lock(folder->env, dir, lock);
+    for (unsigned ms = 0; err == ERR_LOCKED && wait && ms < LOCK_MS; ms += LOCK_AGAIN_MS) {
+        (void)cli_run(link, &never, LOCK_AGAIN_MS);
+        err = env_dir_lock(folder->env, dir, lock);
+    }
+    if (err == ERR_LOCKED) return cli_fail(EXIT_FAILED, "%s: another process is at them", dir);
+    return err == 0 ? 0 : folder_fail(folder, dir, err);
+}
+
+/* Without a file that tells, the newest backup says whose folder it is, and its key. */
+static int owner_read(const struct backup_folder *folder, uint64_t *cluster)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct backup_numbers numbers;
+    struct backup backup;
+    int err = backup_numbers(folder->env, folder->path, &numbers);
+    if (err != 0) return folder_fail(folder, folder->path, err);
+    if (numbers.list == 0) return 0;
+    backup_list_path(path, folder->path, numbers.list);
+    err = backup_load(folder->env, folder->path, &folder->key, numbers.list, &backup);
+    if (err != 0) return folder_fail(folder, path, err);
+    *cluster = backup.cluster;
+    backup_free(&backup);
+    return 0;
+}
+
+/* The cluster knows all that a missing or damaged file did. */
+static int known_read(struct cli_link *link, const struct backup_folder *folder,
+                      const struct place *place, struct revocations *out)
+{
+    int err = file_read(folder, place, out), rv = 0;
+    if (err == ERR_NOT_FOUND || err == ERR_CORRUPT)
+        rv = owner_read(folder, &out->cluster);
+    else if (err != 0)
+        rv = folder_fail(folder, place->path, err);
+    if (rv != 0 || out->cluster == 0 || out->cluster == client_cluster(link->client)) return rv;
+    return folder_foreign(folder, out->cluster);
+}
+
+static int changes_note(const struct cli *cli, struct cli_link *link, struct revocations *known)
+{
+    int64_t time_ms = env_wall_ms(link->env);
+    int err = revocations_note(link, known, cli->json);
+    if (err == ERR_RESET) {
+        revocations_free(known);
+        err = revocations_note(link, known, cli->json);
+    }
+    known->time_ms = time_ms;
+    if (err == 0) return 0;
+    return cli_fail(EXIT_FAILED, "the cluster does not tell what was revoked: %s", err_text(err));
+}
+
+int revocations_update(const struct cli *cli, struct cli_link *link,
+                       const struct backup_folder *folder, bool wait, int64_t *time_ms)
+{
+    struct revocations known = {0};
+    struct buf bytes = {0};
+    struct env_file *lock = NULL;
+    struct place place;
+    place_of(folder, &place);
+    int rv = lock_take(link, folder, place.dir, wait, &lock);
+    if (rv != 0) return rv;
+    rv = known_read(link, folder, &place, &known);
+    if (rv == 0) rv = changes_note(cli, link, &known);
+    if (rv == 0) {
+        revocations_encode(&known, &bytes);
+        int err =
+            backup_file_save(folder->env, place.dir, place.path, &folder->key, buf_bytes(&bytes));
+        if (err != 0) rv = folder_fail(folder, place.path, err);
+    }
+    *time_ms = known.time_ms;
+    buf_free(&bytes);
+    revocations_free(&known);
+    env_file_close(folder->env, lock);
+    return rv;
+}
+
+int command_backup_revocations(struct cli *cli)
+{
+    char time[FOLDER_TIME_BYTES];
+    struct cli_link link;
+    struct backup_folder folder;
+    int64_t time_ms = 0;
+    int rv = cli_open(cli, &link, true);
+    if (rv != 0) return rv;
+    rv = folder_find(cli, &link, cli->words[0], &folder);
+    if (rv == 0) rv = revocations_update(cli, &link, &folder, false, &time_ms);
+    folder_close(&folder);
+    cli_close(&link);
+    folder_time(time_ms, time);
+    if (rv == 0 && cli->json)
+        printf("{\"revocations_ms\":%" PRId64 "}\n", time_ms);
+    else if (rv == 0)
+        printf("what was revoked before %s does not come back with a restore\n", time);
+    return rv;
+}

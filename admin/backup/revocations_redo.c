@@ -1,0 +1,306 @@
+/* admin/backup/revocations_redo.c -- what was revoked after a backup is revoked again; see
+ * revocations.h.
+ *
+ * It writes the events that front-ends would have, so their feed does the rest once they run: lists
+ * of chats, files that no message carries, the direct chats of people who are blocked. Each step
+ * reads what is left to do, and each transaction checks that it was not done. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "admin/backup/revocations.h"
+#include "admin/data/erase.h"
+#include "admin/data/sync.h"
+#include "chatd/people/directory.h"
+#include "chatd/proto/out.h"
+#include "chatd/proto/user.h"
+
+enum {
+    PAGE_ROWS = 1000,
+    PAGE_BYTES = 512 * 1024,
+    ERASING_MS = 24 * 3600 * 1000, /* An erasure that began so long before a backup may have been
+                                      under way while its partitions were copied. */
+};
+
+struct redoing {
+    struct cli_link *link;
+    const struct backup *backup;
+    struct progress progress;
+    struct redone *redone;
+};
+
+static int checked_write(struct redoing *redoing, const struct txn *txn)
+{
+    int err = sync_txn(redoing->link, txn);
+    return err == ERR_REJECTED ? 0 : err;
+}
+
+/* ---- messages ---- */
+
+/* Where the backup ends before a seq, an event of ours may have it by now: only messages count. */
+static int message_delete(struct redoing *redoing, struct slice chat,
+                          const struct record_view *record)
+{
+    struct buf notice = {0};
+    if (record->kind != EVENT_MSG || (record->flags & RECORD_ERASED)) return 0;
+    notice_encode(&notice, event_user(record), slice_str("{}"));
+    const struct txn_check there = {.kind = TXN_IF_NOT_ERASED, .number = record->seq};
+    const struct txn_record deletion = {
+        .kind = EVENT_DEL, .ref = record->seq, .payload = buf_bytes(&notice)};
+    int err = checked_write(redoing, &(struct txn){.stream = chat,
+                                                   .checks = &there,
+                                                   .checks_count = 1,
+                                                   .erases = &record->seq,
+                                                   .erases_count = 1,
+                                                   .records = &deletion,
+                                                   .records_count = 1});
+    buf_free(&notice);
+    redoing->redone->messages_count++;
+    return err;
+}
+
+static int seq_order(const void *a, const void *b)
+{
+    seq_t x = *(const seq_t *)a, y = *(const seq_t *)b;
+    return x < y ? -1 : x > y;
+}
+
+/* Of seqs, which ascend, from *at on; *at moves behind those that were looked at. */
+static int page_delete(struct redoing *redoing, struct slice chat, const seq_t seqs[], size_t count,
+                       size_t *at)
+{
+    struct client_query answer;
+    struct record_view record = {.seq = 0};
+    struct buf picks = {0};
+    size_t end = count - *at < PAGE_ROWS ? count : *at + PAGE_ROWS;
+    for (size_t i = *at; i < end; i++)
+        if (i == *at || seqs[i] != seqs[i - 1]) buf_u64(&picks, seqs[i]);
+    int err = cli_ask(redoing->link,
+                      &(struct store_query){.kind = STORE_PICKED,
+                                            .stream = chat,
+                                            .picks = buf_bytes(&picks),
+                                            .limit_count = PAGE_ROWS,
+                                            .limit_bytes = PAGE_BYTES},
+                      &answer);
+    struct reader r = reader_of(buf_bytes(&answer.query.rows));
+    while (err == 0 && reader_left(&r) > 0) {
+        record_decode(&r, &record);
+        err = r.failed ? ERR_CORRUPT : message_delete(redoing, chat, &record);
+    }
+    while (*at < end && (!answer.query.more || seqs[*at] <= record.seq))
+        ++*at;
+    buf_free(&answer.query.rows);
+    buf_free(&picks);
+    return err;
+}
+
+static int messages_redo(struct redoing *redoing, const struct revocation *one)
+{
+    struct stream_head head;
+    struct reader r = reader_of(buf_bytes(&one->bytes));
+    size_t count = 0;
+    int err = sync_head(redoing->link, one->stream, &head);
+    if (err != 0 || head.version == 0) return err;
+    if (one->first > head.first)
+        err = sync_txn(redoing->link, &(struct txn){.stream = one->stream, .trim = one->first});
+    seq_t *seqs = mem_alloc((one->bytes.len + 1) * sizeof(seqs[0]));
+    while (reader_left(&r) > 0) {
+        seq_t seq = read_varint(&r);
+        if (seq > 0 && seq <= head.last) seqs[count++] = seq;
+    }
+    qsort(seqs, count, sizeof(seqs[0]), seq_order);
+    for (size_t at = 0; at < count && err == 0;)
+        err = page_delete(redoing, one->stream, seqs, count, &at);
+    free(seqs);
+    return err;
+}
+
+/* ---- members ---- */
+
+/* txn: its checks and sets. */
+static int member_write(struct redoing *redoing, const struct revocation *one, enum event_kind kind,
+                        struct txn txn)
+{
+    struct buf body = {0}, payload = {0};
+    out_object(&body);
+    out_key(&body, "users");
+    out_array(&body);
+    out_string(&body, one->user);
+    out_array_end(&body);
+    if (kind == EVENT_ROLE) out_key_string(&body, "role", slice_str(role_name(one->role)));
+    out_object_end(&body);
+    notice_encode(&payload, buf_bytes(&one->bytes), buf_bytes(&body));
+    const struct txn_record record = {.kind = (uint16_t)kind, .payload = buf_bytes(&payload)};
+    txn.stream = one->stream;
+    txn.records = &record;
+    txn.records_count = 1;
+    int err = checked_write(redoing, &txn);
+    buf_free(&body);
+    buf_free(&payload);
+    return err;
+}
+
+/* Nobody is raised: the group could get two owners. */
+static int member_lower(struct redoing *redoing, const struct revocation *one)
+{
+    char name[CHAT_KEY_BYTES];
+    struct buf value = {0};
+    struct member_value member = {.role = ROLE_NONE};
+    struct slice key = chat_key(name, 'm', one->user);
+    int err = sync_attribute(redoing->link, one->stream, key, &value);
+    if (err == 0) err = member_decode(buf_bytes(&value), &member);
+    buf_free(&value);
+    if (err != 0 || member.role <= one->role) return err == ERR_NOT_FOUND ? 0 : err;
+    const struct txn_check still = {
+        .kind = TXN_IF_EQUALS, .key = key, .value = slice_str(role_name(member.role))};
+    const struct txn_set set = {.key = key,
+                                .value = slice_str(role_name(one->role)),
+                                .flags = one->role == ROLE_NONE ? TXN_SET_DROP : TXN_SET_KEEP};
+    enum event_kind out = slice_equal(buf_bytes(&one->bytes), one->user) ? EVENT_LEAVE : EVENT_KICK;
+    redoing->redone->members_count++;
+    return member_write(
+        redoing, one, one->role == ROLE_NONE ? out : EVENT_ROLE,
+        (struct txn){.checks = &still, .checks_count = 1, .sets = &set, .sets_count = 1});
+}
+
+static int member_redo(struct redoing *redoing, const struct revocation *one)
+{
+    char name[CHAT_KEY_BYTES];
+    struct slice key = chat_key(name, 'b', one->user);
+    const struct txn_check checks[] = {{.kind = TXN_IF_PRESENT, .key = slice_str("kind")},
+                                       {.kind = TXN_IF_ABSENT, .key = key}};
+    const struct txn_set sets[] = {{.key = key}, {.key = slice_str("bans")}};
+    int err = member_lower(redoing, one);
+    if (err != 0 || !one->banned) return err;
+    return member_write(redoing, one, EVENT_BAN,
+                        (struct txn){.checks = checks,
+                                     .checks_count = ARRAY_COUNT(checks),
+                                     .sets = sets,
+                                     .sets_count = ARRAY_COUNT(sets)});
+}
+
+/* ---- who may come in ---- */
+
+static bool pair_next(struct reader *r, struct txn_set *out)
+{
+    if (reader_left(r) == 0) return false;
+    *out = (struct txn_set){.key = read_slice(r, KEY_BYTES_MAX)};
+    out->value = read_slice(r, VALUE_BYTES_MAX);
+    CHECK(!r->failed);
+    return true;
+}
+
+static bool pair_find(const struct buf *pairs, struct slice key, struct txn_set *out)
+{
+    struct reader r = reader_of(buf_bytes(pairs));
+    while (pair_next(&r, out))
+        if (slice_equal(out->key, key)) return true;
+    return false;
+}
+
+/* Whom somebody blocks is a record, too (chatd/proto/user.h). */
+static int attribute_write(struct redoing *redoing, struct slice stream, const struct txn_set *set)
+{
+    struct txn_record record = {.kind = set->flags & TXN_SET_DROP ? USER_UNBLOCKED : USER_BLOCKED};
+    bool block = chat_key_is(set->key, 'b', &record.payload);
+    return sync_txn(redoing->link, &(struct txn){.stream = stream,
+                                                 .sets = set,
+                                                 .sets_count = 1,
+                                                 .records = &record,
+                                                 .records_count = block});
+}
+
+/* restored: the attributes as the backup has them. *count: how many were written. */
+static int attributes_redo(struct redoing *redoing, const struct revocation *one,
+                           const struct buf *restored, unsigned *count)
+{
+    struct txn_set then, now;
+    struct reader r = reader_of(buf_bytes(restored));
+    int err = 0;
+    while (err == 0 && pair_next(&r, &then)) {
+        if (!pair_find(&one->bytes, then.key, &now))
+            now = (struct txn_set){.key = then.key, .flags = TXN_SET_DROP};
+        else if (slice_equal(now.value, then.value))
+            continue;
+        err = attribute_write(redoing, one->stream, &now);
+        ++*count;
+    }
+    r = reader_of(buf_bytes(&one->bytes));
+    while (err == 0 && pair_next(&r, &now)) {
+        if (access_rule_of(one->stream, now.key) != ACCESS_BAR) continue;
+        if (pair_find(restored, now.key, &then)) continue;
+        err = attribute_write(redoing, one->stream, &now);
+        ++*count;
+    }
+    return err;
+}
+
+/* The directory shows who is deactivated, as of a version of the profile. */
+static int profile_tell(struct redoing *redoing, struct slice stream)
+{
+    const struct txn_set version = {.key = slice_str(USER_PROFILE_VERSION),
+                                    .value = slice_str("1")};
+    struct sync sync = {0};
+    int err = attribute_write(redoing, stream, &version);
+    if (err != 0) return err;
+    directory_update(redoing->link->client, stream, sync_done, &sync);
+    return sync_wait(redoing->link, &sync);
+}
+
+/* When their erasure began; 0: they are not erased. */
+static int64_t erased_ms(const struct revocation *one)
+{
+    struct txn_set erased;
+    if (one->kind != REVOKED_ACCESS || !pair_find(&one->bytes, slice_str(USER_ERASED), &erased))
+        return 0;
+    struct reader r = reader_of(erased.value);
+    return (int64_t)read_u64(&r);
+}
+
+static int access_redo(struct redoing *redoing, const struct revocation *one)
+{
+    struct erasure erasure = {.link = redoing->link, .progress = redoing->progress};
+    struct buf restored = {0};
+    unsigned count = 0;
+    CHECK(access_stream_is(one->stream, &erasure.user));
+    if (erasure.user.len > 0 && erased_ms(one) != 0) {
+        redoing->redone->erased_count++;
+        return erase_all(&erasure);
+    }
+    int err = access_gather(redoing->link, one->stream, &restored);
+    if (err == 0) err = attributes_redo(redoing, one, &restored, &count);
+    buf_free(&restored);
+    if (err != 0 || count == 0 || erasure.user.len == 0) return err;
+    redoing->redone->accounts_count++;
+    return profile_tell(redoing, one->stream);
+}
+
+/* ---- all of them ---- */
+
+static bool is_later(const struct redoing *redoing, const struct revocation *one)
+{
+    const struct backup *backup = redoing->backup;
+    const struct backup_part *part =
+        &backup->parts[client_partition_of(redoing->link->client, one->stream)];
+    return one->index > part->links[part->links_count - 1].to ||
+           erased_ms(one) > backup->time_ms - ERASING_MS;
+}
+
+int revocations_redo(struct cli_link *link, const struct revocations *revocations,
+                     const struct backup *backup, bool quiet, struct redone *out)
+{
+    static int (*const REDO[REVOKED_KINDS_END])(struct redoing *, const struct revocation *) = {
+        [REVOKED_MESSAGES] = messages_redo,
+        [REVOKED_MEMBER] = member_redo,
+        [REVOKED_ACCESS] = access_redo};
+    struct redoing redoing = {
+        .link = link, .backup = backup, .progress.quiet = quiet, .redone = out};
+    uint64_t count = 0;
+    for (unsigned kind = REVOKED_MESSAGES; kind < REVOKED_KINDS_END; kind++)
+        for (const struct revocation *one = revocations->all; one != NULL; one = one->hh.next) {
+            if (one->kind != kind || !is_later(&redoing, one)) continue;
+            progress_tell(&redoing.progress, "revoking again: %" PRIu64 " so far", count++);
+            int err = REDO[kind](&redoing, one);
+            if (err != 0) return err;
+        }
+    return 0;
+}

@@ -1,0 +1,82 @@
+"""Backups in a bucket of MinIO: made, interrupted, checked, restored; and an operator's mistakes."""
+import json
+import os
+import random
+import subprocess
+import unittest
+from pathlib import Path
+
+from rig import HERE, MINIO, PORT, WORK, User, minio, until
+
+STORE = PORT + 9
+BUCKET = WORK / "s3/safe"
+PLACE = "s3://safe/parley/12"
+CONTENT = random.Random(3).randbytes(20 << 20)  # Three parts.
+
+
+def words(*command, login="s3.login", key="key"):
+    return [os.environ["PARLEY"], *map(str, command), "--s3-endpoint", f"http://127.0.0.1:{STORE}",
+            "--s3-login", str(WORK / login), "--key", str(WORK / key)]
+
+
+def said(*command, code=0, **how):
+    done = subprocess.run(words(*command, **how), capture_output=True, text=True, timeout=300)
+    assert done.returncode == code and "Sanitizer" not in done.stderr, done
+    return done.stdout + done.stderr
+
+
+def halves():
+    """Of uploads that were begun: our mark, and MinIO's parts."""
+    return [*BUCKET.glob("parley/12/*.new"), *WORK.glob("s3/.minio.sys/multipart/*/*/xl.meta")]
+
+
+@unittest.skipUnless(MINIO.exists(), "admin/install brings it where there is micromamba")
+class InBucket(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        minio(cls.addClassCleanup, STORE, "safe")
+        (WORK / "wrong.login").write_text("parley:another-word\n")
+        for key in ("key", "wrong.key"):
+            (WORK / key).write_text(key * 16)
+
+    def test_a_backup_that_was_killed_goes_on_and_is_restored(self):
+        alice, chat = User("alice"), "d/alice/alice"
+        alice.send(chat, "first", media=[{"id": alice.upload(chat, "large", CONTENT)}])
+        with subprocess.Popen(words("backup", PLACE, *HERE, "--rate", 8, "--json")) as slow:
+            until(lambda: list(BUCKET.glob("parley/12/*.new")) or slow.poll() is not None)
+            slow.kill()
+        said("backup", PLACE + "/", *HERE)
+        self.assertEqual(halves(), [])
+        alice.send(chat, "second")
+        gone = alice.send(chat, "taken back")
+        self.assertLess(json.loads(said("backup", PLACE, *HERE, "--json"))["bytes"], 100000)
+        alice.send(chat, k="del", re=gone)
+        said("backup", "revocations", PLACE, *HERE)
+        self.assertGreaterEqual(len(json.loads(said("backup", "list", PLACE, "--json"))), 2)
+        whole = json.loads(said("backup", "verify", PLACE, "--json"))
+        self.assertGreater(whole["bytes"], len(CONTENT))
+        self.assertIn("--key", said("backup", "verify", PLACE, key="wrong.key", code=1))
+
+        new = f"127.0.0.1:{PORT + 2}"
+        node = subprocess.Popen([Path(os.environ["RELEASE"]).parent / "logd", "--node", "1",
+                                 "--dir", WORK / "new", "--client", new,
+                                 "--peer", f"127.0.0.1:{PORT + 102}"], stderr=subprocess.DEVNULL)
+        self.addCleanup(node.wait)
+        self.addCleanup(node.kill)
+        until(lambda: subprocess.run([os.environ["RELEASE"], "status", "--nodes", new],
+                                     capture_output=True).returncode == 10)
+        self.assertIn("1 messages deleted", said("restore", PLACE, "--nodes", new))
+        subprocess.run([os.environ["RELEASE"], "chat", "export", chat, WORK / "out", "--nodes", new],
+                       check=True, capture_output=True)
+        self.assertTrue([path.read_bytes() for path in WORK.glob("out/files/*/*")] == [CONTENT])
+
+    def test_mistakes_are_named(self):
+        self.assertIn("NoSuchBucket", said("backup", "s3://sage/x", *HERE, code=1))
+        self.assertIn("SignatureDoesNotMatch",
+                      said("backup", PLACE, *HERE, login="wrong.login", code=1))
+        self.assertIn("no complete backup", said("backup", "verify", "s3://safe/other", code=1))
+        self.assertIn("s3://BUCKET/NAME", said("backup", "safe/x", *HERE, code=2))
+        self.assertIn("letters, digits", said("backup", "s3://safe/a b", *HERE, code=2))
+
+
+unittest.main()
