@@ -50,6 +50,21 @@ void survey_free(struct survey *survey)
     }
 }
 
+static void map_note(struct survey *survey)
+{
+    char why[256], *text = json_dumps(json_object_get(survey_newest(survey), "map"), JSON_COMPACT);
+    /* One of a later level leaves it empty: what the nodes say is shown all the same. */
+    if (text != NULL) (void)!identity_parse_map(slice_str(text), &survey->map, why, sizeof(why));
+    free(text);
+}
+
+bool survey_holds(const struct said *said, size_t part)
+{
+    const struct identity *map = &said->survey->map;
+    return part >= map->parts_count ||
+           replicas_stay(&map->placement.parts[part], (uint8_t)survey_number(said->tree, "node"));
+}
+
 int survey_ask(struct cli *cli, struct survey *survey)
 {
     struct cli_link link;
@@ -65,6 +80,7 @@ int survey_ask(struct cli *cli, struct survey *survey)
     }
     CHECK(cli_run(&link, &survey->done, 10 * ASK_MS));
     cli_close(&link);
+    map_note(survey);
     return 0;
 }
 

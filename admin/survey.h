@@ -7,6 +7,7 @@
 #include <jansson.h>
 
 #include "admin/cli.h"
+#include "raft/wire/identity.h"
 
 struct survey {
     struct cli *cli;
@@ -14,9 +15,10 @@ struct survey {
         struct client_status request;
         struct survey *survey;
         int err;
-        json_t *tree;   /* NULL: no answer. Owned. */
-        json_t *mapped; /* Of one that moved: what answers at its address in the cluster map. */
-    } nodes[NODES_MAX]; /* In the order of cli->nodes. */
+        json_t *tree;    /* NULL: no answer. Owned. */
+        json_t *mapped;  /* Of one that moved: what answers at its address in the cluster map. */
+    } nodes[NODES_MAX];  /* In the order of cli->nodes. */
+    struct identity map; /* The newest; of no partitions when none was told that is understood. */
     unsigned pending_count, answers_count;
     bool done;
 };
@@ -34,6 +36,9 @@ uint64_t survey_number(const json_t *tree, const char *key);
 uint64_t survey_version(const json_t *map);
 /* What the member with the newest cluster map said; NULL: no member answered. */
 const json_t *survey_newest(const struct survey *survey);
+
+/* Whether the node that said it is to have that partition. Without a map, all are. */
+bool survey_holds(const struct said *said, size_t part);
 
 /* The number of the node at cli->nodes[place], as it or the map of any node tells; 0: none does. */
 unsigned survey_node(const struct survey *survey, unsigned place);

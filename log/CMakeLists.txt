@@ -37,6 +37,7 @@ add_library(parley_log STATIC
   store/cache.c
   store/changed.c
   store/checkpoint.c
+  store/clear.c
   store/compact.c
   store/delta.c
   store/erased.c

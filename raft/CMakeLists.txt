@@ -19,6 +19,8 @@ add_library(parley_raft STATIC
   wire/frame.c
   wire/identity.c
   wire/links_msg.c
+  wire/map_txn.c
+  wire/placement.c
   wire/seed.c
   wire/wire.c
   gate/gate.c
@@ -51,7 +53,9 @@ add_library(parley_raft STATIC
   client/client_route.c
   client/client_tail.c
   client/resize.c
+  client/resize_add.c
   client/roll.c
+  client/spread.c
   part/confirm.c
   part/history.c
   part/part.c
@@ -63,6 +67,7 @@ add_library(parley_raft STATIC
   part/part_keep.c
   part/part_lead.c
   part/part_members.c
+  part/part_move.c
   part/part_propose.c
   part/part_read.c
   part/part_stop.c
@@ -86,6 +91,7 @@ add_library(parley_raft STATIC
   node/node_map.c
   node/node_member.c
   node/node_past.c
+  node/node_place.c
   node/node_seed.c
   node/node_stop.c
   node/node_turn.c
@@ -99,7 +105,8 @@ target_link_libraries(parley_raft PUBLIC
   PkgConfig::JANSSON
   PkgConfig::MHD
   PkgConfig::RAFT
-  PkgConfig::SSL)
+  PkgConfig::SSL
+  m)
 
 add_executable(logd
   logd.c)

@@ -1,6 +1,7 @@
 /* raft/config.c -- see config.h. */
 #include "raft/config.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -59,6 +60,18 @@ static int set_peer(void *arg, const char *value, const char **why)
 {
     struct config *config = arg;
     return address_of_ours(value, &config->peer, why);
+}
+
+/* In lower case: `Rack-1` and `rack-1` would fail together. */
+static int set_zone(void *arg, const char *value, const char **why)
+{
+    struct config *config = arg;
+    size_t len = strlen(value);
+    *why = "a zone's name has up to 32 letters a to z, digits, spaces and - _ .";
+    if (len >= sizeof(config->zone)) return -1;
+    for (size_t i = 0; i <= len; i++)
+        config->zone[i] = (char)tolower((unsigned char)value[i]);
+    return strspn(config->zone, "abcdefghijklmnopqrstuvwxyz0123456789 -_.") == len ? 0 : -1;
 }
 
 static int set_ops(void *arg, const char *value, const char **why)
@@ -131,6 +144,7 @@ static const struct option rows[] = {
     {"dir", "DIR", "folder of its data, made when absent", set_dir},
     {"client", "HOST:PORT", "where clients reach it; listens there", set_client},
     {"peer", "HOST:PORT", "where other nodes reach it; listens there", set_peer},
+    {"zone", "NAME", "its rack or site: a partition's replicas go to different ones", set_zone},
     {"ops", "HOST:PORT", "where /metrics, /healthz and /readyz are served; none without", set_ops},
     TLS_OPTIONS(set_cluster_cert, set_cluster_ca, set_cluster_tls),
     {"memory", "BYTES", "for logs, rows and caches; default 268435456", set_memory},
@@ -180,6 +194,7 @@ const char *config_fixed(const struct config *old, const struct config *new)
     if (strcmp(old->dir, new->dir) != 0) return "dir";
     if (!same_address(&old->client, &new->client)) return "client";
     if (!same_address(&old->peer, &new->peer)) return "peer";
+    if (strcmp(old->zone, new->zone) != 0) return "zone";
     if (!same_address(&old->ops, &new->ops)) return "ops";
     if (old->tls.mode != new->tls.mode) return "cluster-tls";
     if (old->logging.json != new->logging.json) return "log-format";

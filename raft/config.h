@@ -8,11 +8,13 @@
 #include "raft/program/logging.h"
 #include "raft/program/options.h"
 #include "raft/tls/tls_keys.h"
+#include "raft/wire/placement.h"
 
 struct config {
     char dir[512]; /* Absolute. */
     uint64_t node;
     struct env_address client, peer, ops; /* ops.port 0: none. */
+    char zone[ZONE_BYTES];
     struct tls_settings tls;
     uint64_t memory_bytes;
     struct logging logging;

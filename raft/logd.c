@@ -112,6 +112,7 @@ static int daemon_start_node(struct daemon *daemon)
         .encrypted = device_encrypted("/sys/dev/block", daemon->config.dir),
         .replaced = daemon_replaced,
         .arg = daemon};
+    memcpy(config.zone, daemon->config.zone, sizeof(config.zone));
     struct env *env = tls_env(daemon->tls, daemon->uv);
     /* A process that was killed keeps its lock until the disk let go of its last write. */
     for (int waited_ms = 0;; waited_ms += LOCK_POLL_MS) {

@@ -186,17 +186,19 @@ static bool node_serves(const struct backing *backing, unsigned place)
     return survey_number(backing->survey.nodes[place].tree, "backup") > 0;
 }
 
-/* The node to try: those that do not lead come first, another one for each partition. */
+/* The node to try: followers come first, another one for each partition; then the leader; then
+ * those that may have got the partition since the survey. */
 static unsigned node_choose(const struct backing *backing, part_t part, unsigned try)
 {
     unsigned count = backing->cli->nodes_count, order[NODES_MAX], found = 0;
     uint64_t leader = leader_of(backing, part);
-    for (unsigned leads = 0; leads < 2; leads++)
+    for (unsigned rank = 0; rank < 3; rank++)
         for (unsigned i = 0; i < count; i++) {
             unsigned place = (part + i) % count;
             if (!node_serves(backing, place)) continue;
-            if ((survey_node(&backing->survey, place) == leader) == (leads == 1))
-                order[found++] = place;
+            bool leads = survey_node(&backing->survey, place) == leader;
+            bool holds = survey_holds(&backing->survey.nodes[place], part);
+            if ((leads ? 1u : holds ? 0u : 2u) == rank) order[found++] = place;
         }
     CHECK(found > 0);
     return order[try % found];

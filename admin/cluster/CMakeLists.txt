@@ -4,6 +4,7 @@ target_sources(parley PRIVATE
   commands.c
   map.c
   move.c
+  plan.c
   replace.c
   resize.c
   senders.c

@@ -25,6 +25,9 @@ static void votes_count(const struct survey *survey, struct change *change)
             if (p >= PARTITIONS_MAX || counted[p] || !json_is_true(json_object_get(part, "leads")))
                 continue;
             counted[p] = true;
+            if (p >= survey->map.parts_count) continue;
+            bool stays = replicas_stay(&survey->map.placement.parts[p], (uint8_t)change->node);
+            if (!stays && change->kind != CHANGE_LEAVING) continue;
             change->partitions_count++;
             if (node_in(json_object_get(part, "voters"), change->node) != NULL)
                 change->voting_count++;
@@ -35,13 +38,11 @@ static void votes_count(const struct survey *survey, struct change *change)
 struct change change_of(const struct said *said)
 {
     const struct survey *survey = said->survey;
-    const json_t *map = json_object_get(survey_newest(survey), "map");
     struct change change = {.node = survey_node(survey, (unsigned)(said - survey->nodes))};
-    const json_t *node = node_in(json_object_get(map, "nodes"), change.node);
+    const struct identity_node *node = identity_find(&survey->map, (uint8_t)change.node);
+    if (node != NULL && node->leaving) change.kind = CHANGE_LEAVING;
     votes_count(survey, &change);
-    if (json_is_true(json_object_get(node, "leaving")))
-        change.kind = CHANGE_LEAVING;
-    else if (node != NULL && change.voting_count < change.partitions_count)
+    if (change.kind == CHANGE_NONE && change.voting_count < change.partitions_count)
         change.kind = CHANGE_JOINING;
     return change;
 }
@@ -58,6 +59,17 @@ bool change_words(const struct said *said, char out[CHANGE_WORDS_BYTES])
     snprintf(out, CHANGE_WORDS_BYTES, "node %u is %s: it votes in %u of %u partitions%s",
              change.node, change.kind == CHANGE_LEAVING ? "leaving" : "joining",
              change.voting_count, change.partitions_count, next);
+    return true;
+}
+
+bool change_moves(const struct survey *survey, char out[CHANGE_WORDS_BYTES])
+{
+    unsigned count = 0;
+    for (unsigned p = 0; p < survey->map.parts_count; p++)
+        count += replicas_move(&survey->map.placement.parts[p]);
+    if (count == 0) return false;
+    snprintf(out, CHANGE_WORDS_BYTES, "replicas of %u partition%s are moving to other nodes", count,
+             count == 1 ? "" : "s");
     return true;
 }
 

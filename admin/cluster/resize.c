@@ -1,12 +1,13 @@
-/* admin/cluster/resize.c -- parley cluster add, parley cluster remove.
+/* admin/cluster/resize.c -- parley cluster add, remove, drain, undrain, replicas, balance.
  *
- * Happy path: ask what would be done (raft/client/client.h, client_resize) -> print the plan ->
+ * Happy path: ask what would be done (raft/client/resize.h) -> print the plan ->
  * record it -> ask again and again for the next step, until it is over.
  * Failure modes: a refusal before the plan changes nothing. Afterwards, what may pass is waited
  * for; run again, the command goes on where it was. */
-#include <jansson.h>
 #include <stdio.h>
+#include <strings.h>
 
+#include "admin/cluster/plan.h"
 #include "admin/record.h"
 
 enum {
@@ -19,6 +20,10 @@ enum {
     WORDS_BYTES = 256,
 };
 
+static const char *const kind_words[] = {
+    [RESIZE_ADD] = "add",         [RESIZE_REMOVE] = "remove",     [RESIZE_DRAIN] = "drain",
+    [RESIZE_UNDRAIN] = "undrain", [RESIZE_REPLICAS] = "replicas", [RESIZE_BALANCE] = "balance"};
+
 struct resizing {
     struct cli *cli;
     struct cli_link link;
@@ -27,7 +32,7 @@ struct resizing {
     int err;
     char why[WORDS_BYTES];
     uint64_t why_ms; /* Since when it is the same. */
-    char nodes[64];  /* "nodes 4, 5" */
+    char object[64]; /* Of the command: "nodes 4, 5", "3", "". */
 };
 
 static void step_done(struct client_resize *request, int err, const char *why)
@@ -77,50 +82,20 @@ static int plan_make(struct resizing *r)
         rest(r);
     }
     r->request.dry = false;
-    int len = snprintf(r->nodes, sizeof(r->nodes), "node%s", request->count == 1 ? "" : "s");
+    if (request->count == 0) return 0;
+    int len = snprintf(r->object, sizeof(r->object), "node%s", request->count == 1 ? "" : "s");
     for (unsigned i = 0; i < request->count; i++)
-        len += snprintf(r->nodes + len, sizeof(r->nodes) - (size_t)len, "%s %u", i == 0 ? "" : ",",
-                        (unsigned)request->numbers[i]);
+        len += snprintf(r->object + len, sizeof(r->object) - (size_t)len, "%s %u",
+                        i == 0 ? "" : ",", (unsigned)request->numbers[i]);
     return 0;
 }
 
-static void plan_print(const struct resizing *r)
+static void plan_tell(const struct resizing *r)
 {
-    const struct client_resize *request = &r->request;
-    unsigned count = request->nodes_count;
-    printf("plan: %s %s%s\n", request->removes ? "remove" : "add", r->nodes,
-           request->begun ? ", which was begun before" : "");
-    for (unsigned i = 0; i < request->count; i++) {
-        unsigned node = request->numbers[i];
-        if (request->removes)
-            printf(
-                "  node %u hands its leaderships over, leaves %u partitions, and stops for good\n",
-                node, request->partitions_count);
-        else
-            printf("  node %u at %s:%u copies %u partitions (about %llu MiB), then votes in them\n",
-                   node, request->at[i].host, request->at[i].port, request->partitions_count,
-                   (unsigned long long)(request->bytes >> 20) + 1);
-    }
-    if (count == 1)
-        printf("  afterwards: 1 node, whose disk is the only copy\n");
-    else
-        printf("  afterwards: %u nodes, of which %u may fail\n", count, (count - 1) / 2);
+    printf("plan: %s%s%s%s\n", kind_words[r->request.kind], r->object[0] != '\0' ? " " : "",
+           r->object, r->request.begun ? ", which was begun before" : "");
+    plan_print(&r->request);
     fflush(stdout);
-}
-
-static void plan_json(const struct resizing *r)
-{
-    const struct client_resize *request = &r->request;
-    json_t *numbers = json_array();
-    for (unsigned i = 0; i < request->count; i++)
-        json_array_append_new(numbers, json_integer(request->numbers[i]));
-    json_t *tree =
-        json_pack("{s:o, s:i, s:i, s:I, s:b}", request->removes ? "remove" : "add", numbers,
-                  "nodes", (int)request->nodes_count, "partitions", (int)request->partitions_count,
-                  "bytes", (json_int_t)request->bytes, "done", (int)request->over);
-    json_dumpf(tree, stdout, JSON_COMPACT);
-    putchar('\n');
-    json_decref(tree);
 }
 
 /* ---- carrying it out ---- */
@@ -128,8 +103,8 @@ static void plan_json(const struct resizing *r)
 static void progress_print(const struct resizing *r)
 {
     if (r->cli->json) return;
-    printf("%s: %s %u of %u partitions\n", r->nodes, r->request.removes ? "out of" : "voting in",
-           r->request.done_count, r->request.partitions_count);
+    printf("%u of %u partitions are in place\n", r->request.done_count,
+           r->request.partitions_count);
     fflush(stdout);
 }
 
@@ -168,18 +143,29 @@ static int carry_out(struct resizing *r)
     }
 }
 
+static void end_tell(const struct resizing *r)
+{
+    const struct client_resize *request = &r->request;
+    if (request->kind == RESIZE_ADD || request->kind == RESIZE_REMOVE)
+        printf("the cluster has %u node%s: name %s in `nodes` of chatd.ini and parley.ini\n",
+               request->nodes_count, request->nodes_count == 1 ? "" : "s",
+               request->nodes_count == 1 ? "it" : "them");
+    else if (request->kind == RESIZE_DRAIN)
+        printf("%s: drained; may be stopped, removed, or undrained\n", r->object);
+    else
+        printf("done\n");
+}
+
 static int plan_run(struct resizing *r)
 {
     struct audit *audit;
-    const char *what = r->request.removes ? "cluster.remove" : "cluster.add";
-    int rv = record_begin(r->cli, &r->link, what, r->nodes, "", &audit);
+    char what[32];
+    snprintf(what, sizeof(what), "cluster.%s", kind_words[r->request.kind]);
+    int rv = record_begin(r->cli, &r->link, what, r->object, "", &audit);
     if (rv != 0) return rv;
     rv = carry_out(r);
     record_end(&r->link, audit, rv == EXIT_FINE ? 0 : r->err == 0 ? ERR_TIMEOUT : r->err);
-    if (rv == EXIT_FINE && !r->cli->json)
-        printf("the cluster has %u node%s: name %s in `nodes` of chatd.ini and parley.ini\n",
-               r->request.nodes_count, r->request.nodes_count == 1 ? "" : "s",
-               r->request.nodes_count == 1 ? "it" : "them");
+    if (rv == EXIT_FINE && !r->cli->json) end_tell(r);
     return rv;
 }
 
@@ -192,16 +178,17 @@ static int resize(struct resizing *r)
     if (rv == 0) rv = cli_open(cli, &r->link, true);
     if (rv != 0) return rv;
     rv = plan_make(r);
-    if (rv == 0 && !cli->json) plan_print(r);
-    if (rv == 0 && !cli->cluster.plan) rv = plan_run(r);
-    if (rv == 0 && cli->json) plan_json(r);
+    if (rv == 0 && !cli->json) plan_tell(r);
+    if (rv == 0 && !cli->json && r->request.over) printf("nothing is to be moved\n");
+    if (rv == 0 && !cli->cluster.plan && !r->request.over) rv = plan_run(r);
+    if (rv == 0 && cli->json) plan_print_json(&r->request, kind_words[r->request.kind]);
     cli_close(&r->link);
     return rv;
 }
 
 int command_add(struct cli *cli)
 {
-    struct resizing r = {.cli = cli};
+    struct resizing r = {.cli = cli, .request = {.kind = RESIZE_ADD}};
     for (const char *allowed; cli->words[r.request.count] != NULL; r.request.count++) {
         const char *word = cli->words[r.request.count];
         if (option_address(word, &r.request.at[r.request.count], &allowed) != 0)
@@ -210,9 +197,9 @@ int command_add(struct cli *cli)
     return resize(&r);
 }
 
-int command_remove(struct cli *cli)
+static int resize_numbered(struct cli *cli, enum resize_kind kind)
 {
-    struct resizing r = {.cli = cli, .request = {.removes = true}};
+    struct resizing r = {.cli = cli, .request = {.kind = kind}};
     for (const char *allowed; cli->words[r.request.count] != NULL; r.request.count++) {
         const char *word = cli->words[r.request.count];
         uint64_t node;
@@ -223,4 +210,36 @@ int command_remove(struct cli *cli)
         r.request.numbers[r.request.count] = (uint8_t)node;
     }
     return resize(&r);
+}
+
+int command_remove(struct cli *cli)
+{
+    return resize_numbered(cli, RESIZE_REMOVE);
+}
+
+int command_drain(struct cli *cli)
+{
+    return resize_numbered(cli, RESIZE_DRAIN);
+}
+
+int command_undrain(struct cli *cli)
+{
+    return resize_numbered(cli, RESIZE_UNDRAIN);
+}
+
+/* An even number bears no more failures than the odd one below it. */
+int command_replicas(struct cli *cli)
+{
+    struct resizing r = {.cli = cli, .request = {.kind = RESIZE_REPLICAS}};
+    const char *word = cli->words[0];
+    if (strcmp(word, "3") != 0 && strcmp(word, "5") != 0 && strcasecmp(word, "all") != 0)
+        return cli_fail(EXIT_USAGE, "%s: each partition is on 3 nodes, on 5, or on all", word);
+    r.request.replicas_count = word[1] == '\0' ? (unsigned)(word[0] - '0') : 0;
+    snprintf(r.object, sizeof(r.object), "%s", word);
+    return resize(&r);
+}
+
+int command_balance(struct cli *cli)
+{
+    return resize(&(struct resizing){.cli = cli, .request = {.kind = RESIZE_BALANCE}});
 }

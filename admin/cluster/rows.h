@@ -36,6 +36,14 @@ static const struct option REPLACE[] = {
      "add nodes: the client addresses of logd on empty folders", OPTIONS_OF(RESIZE)},              \
     {"cluster remove", "NODE ...", 1, NODES_MAX - 1, command_remove,                               \
      "take nodes out of the cluster for good", OPTIONS_OF(RESIZE)},                                \
+    {"cluster replicas", "3|5|all", 1, 1, command_replicas,                                        \
+     "keep each partition on that many nodes", OPTIONS_OF(RESIZE)},                                \
+    {"cluster balance", "", 0, 0, command_balance, "even out data and load, and spread zones",     \
+     OPTIONS_OF(RESIZE)},                                                                          \
+    {"cluster drain", "NODE ...", 1, NODES_MAX - 1, command_drain,                                 \
+     "move all partitions away from nodes", OPTIONS_OF(RESIZE)},                                   \
+    {"cluster undrain", "NODE ...", 1, NODES_MAX - 1, command_undrain,                             \
+     "give drained nodes partitions again", OPTIONS_OF(RESIZE)},                                   \
     {"cluster replace", "NODE", 1, 1, command_replace, "bring back a node that lost its disk",     \
      OPTIONS_OF(REPLACE)},                                                                         \
     {"cluster move", "", 0, 0, command_move, "tell the cluster where its nodes are now",           \

@@ -23,6 +23,7 @@ enum {
 struct part_view {
     bool known;
     const json_t *voters; /* As its leader has them; as somebody does, without one. */
+    struct replicas row;  /* As the cluster map has it. */
     unsigned leader, replicas, up, stopped;
     uint64_t term, commit, applied_min, applied_max;
     char words[64]; /* What is wrong; empty: nothing. */
@@ -57,7 +58,9 @@ static unsigned voters_up(const struct survey *survey, const json_t *voters)
     json_array_foreach(voters, k, voter)
     {
         for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-            if (survey_number(survey->nodes[i].tree, "raft_id") == survey_number(voter, "id")) up++;
+            if (survey_number(survey->nodes[i].tree, "raft_id") ==
+                replica_node_id(survey_number(voter, "id")))
+                up++;
     }
     return up;
 }
@@ -75,11 +78,14 @@ static unsigned parts_make(const struct survey *survey, struct part_view views[P
             uint64_t number = survey_number(part, "part");
             if (number >= PARTITIONS_MAX) continue;
             if (number >= count) count = (unsigned)number + 1;
-            part_add(&views[number], part);
+            if (survey_holds(&survey->nodes[i], number) ||
+                json_is_true(json_object_get(part, "leads")))
+                part_add(&views[number], part);
         }
     }
     for (unsigned p = 0; p < count; p++) {
         struct part_view *view = &views[p];
+        view->row = survey->map.placement.parts[p];
         view->replicas = (unsigned)json_array_size(view->voters);
         view->up = voters_up(survey, view->voters);
         if (view->leader == 0)
@@ -285,17 +291,36 @@ bool status_is_unhealthy(const struct survey *survey, char why[STATUS_WHY_BYTES]
 
 /* ---- printing ---- */
 
+static json_t *row_json(const struct replicas *row)
+{
+    json_t *nodes = json_array();
+    for (unsigned i = 0; i < row->count; i++)
+        if (!row->at[i].leaving) json_array_append_new(nodes, json_integer(row->at[i].node));
+    return nodes;
+}
+
+/* "; on nodes 1 4 2", unless all have it. */
+static const char *row_words(const struct replicas *row, unsigned nodes_count, char out[NAME_BYTES])
+{
+    int len = snprintf(out, NAME_BYTES, "; on nodes");
+    for (unsigned i = 0; i < row->count; i++)
+        len += snprintf(out + len, NAME_BYTES - (size_t)len, " %u%s", (unsigned)row->at[i].node,
+                        row->at[i].leaving ? " (leaving)" : "");
+    return row->count == 0 || (row->count == nodes_count && !replicas_move(row)) ? "" : out;
+}
+
 static json_t *parts_json(const struct part_view *views, unsigned count)
 {
     json_t *array = json_array();
     for (unsigned p = 0; p < count; p++) {
         const struct part_view *v = &views[p];
         json_array_append_new(
-            array, json_pack("{s:i, s:i, s:I, s:i, s:i, s:I, s:I, s:I, s:s}", "part", (int)p,
-                             "leader", (int)v->leader, "term", (json_int_t)v->term, "replicas",
-                             (int)v->replicas, "up", (int)v->up, "commit", (json_int_t)v->commit,
-                             "applied_min", (json_int_t)v->applied_min, "applied_max",
-                             (json_int_t)v->applied_max, "problem", v->words));
+            array,
+            json_pack("{s:i, s:i, s:I, s:i, s:i, s:I, s:I, s:I, s:s, s:o}", "part", (int)p,
+                      "leader", (int)v->leader, "term", (json_int_t)v->term, "replicas",
+                      (int)v->replicas, "up", (int)v->up, "commit", (json_int_t)v->commit,
+                      "applied_min", (json_int_t)v->applied_min, "applied_max",
+                      (json_int_t)v->applied_max, "problem", v->words, "nodes", row_json(&v->row)));
     }
     return array;
 }
@@ -338,6 +363,23 @@ static void cert_words(const json_t *tree, char out[NAME_BYTES])
                  (int)json_integer_value(days));
 }
 
+/* Its zone, and what it has unless that is all. */
+static void place_print(const struct said *said, unsigned number)
+{
+    const struct identity *map = &said->survey->map;
+    const struct identity_node *node = identity_find(map, (uint8_t)number);
+    const char *zone = json_string_value(json_object_get(said->tree, "zone"));
+    unsigned count = 0;
+    for (unsigned p = 0; p < map->parts_count; p++)
+        count += replicas_stay(&map->placement.parts[p], (uint8_t)number);
+    if (zone != NULL) printf("; zone %s", zone);
+    if (node != NULL && node->drained)
+        printf("; drained");
+    else if (node != NULL && !node->leaving && count < map->parts_count)
+        printf("; %u partition%s", count, count == 1 ? "" : "s");
+    putchar('\n');
+}
+
 static void node_row(const struct said *said, const char *address, const char *words)
 {
     char up[24], room[24], cert[NAME_BYTES];
@@ -346,7 +388,7 @@ static void node_row(const struct said *said, const char *address, const char *w
              (unsigned long long)survey_number(said->tree, "uptime_ms") / 1000);
     snprintf(room, sizeof(room), "%.1f GiB",
              (double)survey_number(said->tree, "disk_free_bytes") / (1024.0 * 1024 * 1024));
-    printf("%-5llu %-22s %-6u %-9s %-11s %s%s\n",
+    printf("%-5llu %-22s %-6u %-9s %-11s %s%s",
            (unsigned long long)survey_number(said->tree, "node"), address, node_leads(said->tree),
            up, room, words[0] == '\0' ? "ok" : words, cert);
 }
@@ -386,9 +428,10 @@ static void status_table(const struct survey *survey, const struct part_view *vi
         node_words(said, words);
         unsigned number = survey_node(survey, i);
         if (said->tree == NULL)
-            printf("%-5u %-22s %-6s %-9s %-11s %s\n", number, address, "-", "-", "-", words);
+            printf("%-5u %-22s %-6s %-9s %-11s %s", number, address, "-", "-", "-", words);
         else
             node_row(said, address, words);
+        place_print(said, number);
     }
     for (unsigned p = 0; p < count; p++)
         led += views[p].leader != 0;
@@ -407,6 +450,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     }
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (change_words(&survey->nodes[i], list)) printf("%s\n", list);
+    if (change_moves(survey, list)) printf("%s\n", list);
     printf("%s\n", healthy ? "healthy" : "UNHEALTHY");
 }
 
@@ -446,13 +490,13 @@ int command_partitions(struct cli *cli)
            "LAG", "STATE");
     for (unsigned p = 0; p < count; p++) {
         const struct part_view *v = &views[p];
-        char leader[16], replicas[24];
+        char leader[16], replicas[24], nodes[NAME_BYTES];
         snprintf(leader, sizeof(leader), v->leader == 0 ? "-" : "%u", v->leader);
         snprintf(replicas, sizeof(replicas), "%u/%u", v->up, v->replicas);
-        printf("%-5u %-7s %-6llu %-10llu %-10s %-6llu %s\n", p, leader, (unsigned long long)v->term,
-               (unsigned long long)v->commit, replicas,
+        printf("%-5u %-7s %-6llu %-10llu %-10s %-6llu %s%s\n", p, leader,
+               (unsigned long long)v->term, (unsigned long long)v->commit, replicas,
                (unsigned long long)(v->applied_max - v->applied_min),
-               v->words[0] == '\0' ? "ok" : v->words);
+               v->words[0] == '\0' ? "ok" : v->words, row_words(&v->row, cli->nodes_count, nodes));
     }
     return healthy ? EXIT_FINE : EXIT_UNHEALTHY;
 }

@@ -42,7 +42,6 @@ static uint64_t node_lagging(const json_t *said, const json_t *part)
     return 0;
 }
 
-/* Partition p belongs with the (p mod n)th node of the map, whose order the survey has. */
 static bool is_unsettled(const struct survey *survey, unsigned place, char why[STATUS_WHY_BYTES])
 {
     const json_t *said = survey->nodes[place].tree, *part;
@@ -50,7 +49,8 @@ static bool is_unsettled(const struct survey *survey, unsigned place, char why[S
     json_array_foreach(json_object_get(said, "partitions"), p, part)
     {
         unsigned lagging = (unsigned)node_lagging(said, part);
-        bool home = p % survey->cli->nodes_count == place;
+        bool home = p < survey->map.parts_count &&
+                    identity_home(&survey->map, (unsigned)p) == survey_number(said, "node");
         if (lagging != 0)
             snprintf(why, STATUS_WHY_BYTES, "node %u lags in partition %zu", lagging, p);
         else if (home && !json_is_true(json_object_get(part, "leads")))
@@ -65,7 +65,7 @@ static bool is_unsettled(const struct survey *survey, unsigned place, char why[S
 
 static bool must_wait(const struct survey *survey, char why[STATUS_WHY_BYTES])
 {
-    if (status_is_unhealthy(survey, why)) return true;
+    if (status_is_unhealthy(survey, why) || change_moves(survey, why)) return true;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (change_words(&survey->nodes[i], why) || is_unconnected(survey->nodes[i].tree, why))
             return true;

@@ -254,13 +254,13 @@ static void transfer_begin(struct act *f)
 
 static bool is_resizing(const struct faults *faults)
 {
-    return faults->grid->resizing.nodes != 0;
+    return faults->grid->resizing.on;
 }
 
 static void add_begin(struct act *f)
 {
     struct faults *faults = f->faults;
-    unsigned nodes = grid_pick(faults->grid, false, f->plan->dice);
+    unsigned nodes = grid_pick(faults->grid, RESIZE_ADD, f->plan->dice);
     if (nodes == 0 || is_resizing(faults) || faults->swapped) return;
     for (unsigned i = 0; i < faults->grid->nodes_count; i++) {
         if ((nodes >> i & 1) == 0) continue;
@@ -275,13 +275,32 @@ static void add_begin(struct act *f)
 static void remove_begin(struct act *f)
 {
     struct faults *faults = f->faults;
-    unsigned nodes = grid_pick(faults->grid, true, f->plan->dice);
-    int left_count = __builtin_popcount(grid_members(faults->grid) & ~nodes);
+    unsigned nodes = grid_pick(faults->grid, RESIZE_REMOVE, f->plan->dice);
+    int left_count =
+        __builtin_popcount(grid_members(faults->grid) & ~nodes & ~faults->grid->drained);
     if (nodes == 0 || is_resizing(faults) || faults->swapped) return;
     if (2 * __builtin_popcount(lost_nodes(faults)) >= left_count) return;
     for (unsigned i = 0; i < faults->grid->nodes_count; i++)
         if (nodes >> i & 1) note(faults, faults->grid->nodes[i].name, "is to be removed");
     grid_remove(faults->grid, nodes);
+}
+
+/* Groups of three must bear all that is lost. */
+static void place_begin(struct act *f)
+{
+    static const enum resize_kind kinds[] = {RESIZE_REPLICAS, RESIZE_REPLICAS, RESIZE_DRAIN,
+                                             RESIZE_DRAIN,    RESIZE_UNDRAIN,  RESIZE_BALANCE};
+    struct faults *faults = f->faults;
+    struct grid *grid = faults->grid;
+    enum resize_kind kind = kinds[f->plan->dice % ARRAY_COUNT(kinds)];
+    if (kind == RESIZE_DRAIN && grid->drained != 0) kind = RESIZE_UNDRAIN;
+    bool names = kind == RESIZE_DRAIN || kind == RESIZE_UNDRAIN;
+    unsigned nodes = names ? grid_pick(grid, kind, f->plan->dice >> 8) : 0;
+    if (is_resizing(faults) || faults->swapped || (names && nodes == 0)) return;
+    if (__builtin_popcount(lost_nodes(faults)) > 1 || __builtin_popcount(grid_members(grid)) < 3)
+        return;
+    note(faults, "", "replicas are to move");
+    grid_place(grid, kind, nodes, kind == RESIZE_REPLICAS && grid->replicas_count == 0 ? 3 : 0);
 }
 
 /* ---- clients ---- */
@@ -691,7 +710,7 @@ static bool all_well(const struct faults *faults)
             struct part *part = grid_part(faults->grid, i, p);
             if (leader < 0 || part == NULL) return false;
             index_t last = part_applied(grid_part(faults->grid, (unsigned)leader, p));
-            if (part_applied(part) + LAG_MAX < last) return false;
+            if (grid_holds(faults->grid, i, p) && part_applied(part) + LAG_MAX < last) return false;
         }
     }
     return true;
@@ -776,6 +795,7 @@ static const struct {
     [FAULT_future] = {future_begin, future_end},
     [FAULT_add] = {add_begin, NULL},
     [FAULT_remove] = {remove_begin, NULL},
+    [FAULT_place] = {place_begin, NULL},
 };
 
 static void act_tell(const struct act *f, bool begins)

@@ -45,6 +45,7 @@ static void node_boot(void *arg, struct env *env)
                                  .wal_file_bytes = wal_file_bytes(node->grid->memory_bytes),
                                  .replaced = node_replaced,
                                  .arg = node};
+    if (node->zone != 0) snprintf(config.zone, sizeof(config.zone), "z%u", node->zone);
     node->boots_count++;
     int err = node_create(env, &config, &node->diag, &node->node, node->why, sizeof(node->why));
     if (err == 0) {
@@ -341,6 +342,14 @@ struct part *grid_part(struct grid *grid, unsigned node, part_t part)
     return view.identity == NULL ? NULL : view.parts[part];
 }
 
+bool grid_holds(struct grid *grid, unsigned node, part_t part)
+{
+    struct node_view view = {0};
+    if (grid->nodes[node].node != NULL) node_view(grid->nodes[node].node, &view);
+    return view.identity == NULL ||
+           replicas_stay(&view.identity->placement.parts[part], view.identity->node);
+}
+
 int grid_leader(struct grid *grid, part_t part)
 {
     for (unsigned i = 0; i < grid->nodes_count; i++) {
@@ -359,7 +368,8 @@ static bool part_settled(struct grid *grid, part_t number)
     for (unsigned i = 0; i < grid->nodes_count; i++) {
         struct part *part = grid_part(grid, i, number);
         if (grid->nodes[i].spare) continue;
-        if (part == NULL || part_applied(part) != stats.last) return false;
+        if (part == NULL || part_applied(part) != (grid_holds(grid, i, number) ? stats.last : 0))
+            return false;
     }
     return true;
 }

@@ -9,7 +9,7 @@
 #define JEPSEN_SIM_GRID_H_
 
 #include "jepsen/sim/net.h"
-#include "raft/client/client.h"
+#include "raft/client/resize.h"
 #include "raft/node/node.h"
 
 enum {
@@ -24,6 +24,7 @@ struct grid_node {
     struct grid *grid;
     unsigned number; /* From 1. */
     char name[8];
+    unsigned zone;  /* From its next start on; 0: none. */
     unsigned place; /* Which of its ports it has; grid_move changes that. */
     struct sim_node *sim;
     struct node *node; /* NULL while it is down. */
@@ -42,9 +43,10 @@ struct grid_node {
     struct env_timer exit;
 };
 
-/* Nodes that are being added or removed: grid_resize.c's. */
+/* Nodes or replicas that are being changed: grid_resize.c's. */
 struct grid_resizing {
-    unsigned nodes;  /* A bit for each, from 0; none: nothing is under way. */
+    bool on;
+    unsigned nodes;  /* That it names: a bit for each, from 0. */
     unsigned count;  /* Of changes begun. */
     bool asking;     /* req is open. */
     uint64_t ask_us; /* Not again before. */
@@ -71,7 +73,9 @@ struct grid {
     bool client_lost;         /* client knows addresses from before the last move. */
     unsigned clients_closing; /* Those before it. */
     struct grid_resizing resizing;
-    bool loud; /* Nodes' lines go to stderr. */
+    unsigned replicas_count; /* As the last change that is over left them; 0: on every node. */
+    unsigned drained;        /* A bit for each node. */
+    bool loud;               /* Nodes' lines go to stderr. */
     /* Hear the nodes' lines; line: borrowed until return. NULL: nobody does. */
     void (*heard)(void *arg, const struct grid_node *node, struct slice line);
     void *heard_arg;
@@ -105,14 +109,18 @@ bool grid_replaced(struct grid *grid, unsigned node);
  * was under way before is given up. */
 void grid_add(struct grid *grid, unsigned nodes);
 void grid_remove(struct grid *grid, unsigned nodes);
-/* True when that is done. Call it again and again, as `parley cluster add` or `remove` asks. */
+/* The same for the other changes. nodes: to drain or undrain; replicas_count: to have. */
+void grid_place(struct grid *grid, enum resize_kind kind, unsigned nodes, unsigned replicas_count);
+/* True when that is done. Call it again and again, as `parley cluster add` and the others ask. */
 bool grid_resized(struct grid *grid);
 /* The nodes that are not spare, a bit for each. */
 unsigned grid_members(const struct grid *grid);
-/* How many disks may be lost now: a minority of the smaller cluster, while its size changes. */
+/* How many disks may be lost now: a minority of the smaller groups, while their size changes. */
 unsigned grid_bears(const struct grid *grid);
-/* Some spare nodes to add, or members to remove, that leave a size which is allowed; 0: none do. */
-unsigned grid_pick(const struct grid *grid, bool removes, uint64_t dice);
+/* Some nodes to add, remove, drain or undrain, that leave a size which is allowed; 0: none do. */
+unsigned grid_pick(const struct grid *grid, enum resize_kind kind, uint64_t dice);
+/* Whether a member is to have a replica of the partition, by its own map. */
+bool grid_holds(struct grid *grid, unsigned node, part_t part);
 
 /* Where the node answers now: port is GRID_CLIENT_PORT or GRID_PEER_PORT. */
 struct env_address grid_address(const struct grid_node *node, uint16_t port);
@@ -138,7 +146,7 @@ void grid_copy_stop(struct grid *grid);
 bool grid_takes_part(const struct grid_node *node);
 
 /* True when every member is up, every partition has one leader that leads, and all replicas of it
- * applied the same index. */
+ * applied the same index; other nodes have nothing of it. */
 bool grid_settled(struct grid *grid);
 /* All replicas that applied the same index have the same history hash. Aborts otherwise. */
 void grid_check_history(struct grid *grid);

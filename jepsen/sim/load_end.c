@@ -119,7 +119,7 @@ bool load_read_back(struct load *load)
         for (unsigned i = 0; i < grid->nodes_count; i++) {
             struct part *part = grid_part(grid, i, number);
             struct part_stats stats;
-            if (part == NULL || grid->nodes[i].spare) continue;
+            if (part == NULL || grid->nodes[i].spare || !grid_holds(grid, i, number)) continue;
             part_stats(part, &stats);
             if (stats.stopped != 0) continue; /* It serves nobody. */
             name_t node = history_word(load->history, grid->nodes[i].name);

@@ -34,7 +34,7 @@ static uint32_t swarm(uint64_t seed, uint32_t kinds)
 
 static void kinds_choose(struct plan *plan, uint64_t seed, uint32_t kinds)
 {
-    const uint32_t resizing = kinds & (1u << FAULT_add | 1u << FAULT_remove);
+    const uint32_t resizing = kinds & (1u << FAULT_add | 1u << FAULT_remove | 1u << FAULT_place);
     plan->resizes = kinds == FAULTS_ALL ? seed % 20 >= 15 : resizing != 0;
     kinds &= ~resizing;
     if (plan->resizes) kinds &= ~(1u << FAULT_move);

@@ -4,9 +4,10 @@
  * a failing run is made shorter. A run has a random subset of the kinds (swarm testing: a bug that
  * one kind hides is found where that kind is absent).
  *
- * Nodes come and go in a quarter of the runs (seeds that leave 15 to 19 when divided by 20), and in
- * all runs for which add or remove are asked for by name. Those have five machines, of which some
- * are spare, and no other addresses (move): their clients would not know where to look.
+ * Nodes and replicas come and go in a quarter of the runs (seeds that leave 15 to 19 when divided
+ * by 20), and in all runs for which add, remove or place are asked for by name. Those have five
+ * machines, of which some are spare, and no other addresses (move): their clients would not know
+ * where to look.
  *
  * Owns: nothing. Units: virtual us from the begin of the faults. */
 #ifndef JEPSEN_SIM_PLAN_H_
@@ -44,7 +45,8 @@
     X(move, 2, "one node, or all of them, get other addresses")                                 \
     X(future, 2, "a wall clock, or all of them, are a hundred days ahead for a while")          \
     X(add, 9, "nodes are added to the cluster")                                                 \
-    X(remove, 9, "nodes are removed from it")
+    X(remove, 9, "nodes are removed from it")                                                   \
+    X(place, 24, "replicas move: to three nodes or to all, away from a drained one, or back")
 
 enum fault_kind {
 #define X(name, weight, what) FAULT_##name,

@@ -192,7 +192,10 @@ static void set_up(struct running *run)
     if (run->plan.resizes) {
         unsigned members_count = splitmix_below(&chance, 3) == 0 ? 1 : o->nodes_count;
         run->raise_us /= 4; /* Nodes come and go only afterwards. */
+        if (o->seed % 3 == 0) members_count = GRID_NODES_MAX - o->seed / 3 % 2;
         grid_set_up_spare(&run->grid, level, o->seed, members_count, memory_bytes(o->seed));
+        for (unsigned i = 0; i < GRID_NODES_MAX; i++)
+            run->grid.nodes[i].zone = (unsigned)splitmix_below(&chance, 4);
     } else {
         grid_set_up_at(&run->grid, level, o->seed, o->nodes_count, memory_bytes(o->seed));
     }
@@ -217,9 +220,9 @@ static void not_calm(struct running *run)
         if (grid_leader(&run->grid, p) < 0)
             end_with(run, TRIAL_VIOLATED, "nobody leads partition %u %u s after all healed",
                      (unsigned)p, (AFTER_US + CALM_US) / SECOND_US);
-    if (run->grid.resizing.nodes != 0)
+    if (run->grid.resizing.on)
         end_with(run, TRIAL_VIOLATED,
-                 "nodes are still being added or removed %u s after all healed: %s",
+                 "nodes or replicas are still being changed %u s after all healed: %s",
                  (AFTER_US + CALM_US) / SECOND_US, run->grid.resizing.why);
     (void)load_quiet(run->load, why, sizeof(why));
     end_with(run, TRIAL_VIOLATED, "%s, %u s after all healed", why,

@@ -22,8 +22,9 @@ enum {
     LEVEL_LISTS = 3,   /* RECORD_LISTED, and queries from STORE_ABOUT on. */
     LEVEL_TOLD = 3,    /* Clients hear the level with the map. */
     LEVEL_RESIZE = 4,  /* Nodes join the map and leave it (raft/wire/identity.h). */
-    LEVEL_FORGET = 4,  /* Transactions may forget attributes (struct txn). */
-    LEVEL_MAX = 4,     /* Of this build. */
+    LEVEL_PLACE = 5,   /* The map tells where replicas are (raft/wire/placement.h). */
+    LEVEL_FORGET = 5,  /* Transactions may forget attributes (struct txn). */
+    LEVEL_MAX = 5,     /* Of this build. */
 };
 
 /* The level to write by. level: the cluster's; NULL, as in tests of one disk: the newest. */

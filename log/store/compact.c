@@ -559,6 +559,15 @@ int store_compact(struct store *store, uint64_t room_bytes)
     return 1;
 }
 
+bool compaction_cancel(struct store *store)
+{
+    if (store->merging.compaction != NULL && store->merging.compaction->busy) return false;
+    if (store->merging.compaction != NULL) compaction_end(store, 0);
+    store->merging.holders_count = 0;
+    store->merging.no_room = false;
+    return true;
+}
+
 unsigned store_compact_need(const struct store *store)
 {
     if (store->merging.compaction != NULL) return RUNS_MAX + 1;

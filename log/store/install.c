@@ -279,19 +279,6 @@ static struct view *view_installed(struct store *store, const struct store_insta
     return view;
 }
 
-/* Everything in memory was of the state before. */
-static void store_replace(struct store *store, struct commit_job *job)
-{
-    run_doom(job->install->run, NULL);
-    fetch_free_all(store);
-    store_restart(store, view_installed(store, job->install));
-    folder_written(store, &job->manifest);
-    checkpoints_open(store);
-    applier_open(store);
-    applying_drop(store);
-    answers_go_on(store);
-}
-
 static void commit_done(struct job *base)
 {
     struct commit_job *job = CONTAINER_OF(base, struct commit_job, job);
@@ -302,7 +289,8 @@ static void commit_done(struct job *base)
     store->installing = false;
     install->busy = false;
     if (job->err == 0) {
-        store_replace(store, job);
+        run_doom(install->run, NULL);
+        store_replace(store, view_installed(store, install), &job->manifest);
         install_free(install);
     }
     job->install = NULL;

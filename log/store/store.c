@@ -32,12 +32,18 @@ void store_active_renew(struct store *store)
     store->active = memtable_create(store->budget);
 }
 
-void store_restart(struct store *store, struct view *view)
+void store_replace(struct store *store, struct view *view, const struct manifest *manifest)
 {
+    fetch_free_all(store);
     store_active_renew(store);
     store_view_set(store, view);
     store->tables_leaving = 0;
     rowcache_clear(store->rows);
+    folder_written(store, manifest);
+    checkpoints_open(store);
+    applier_open(store);
+    applying_drop(store);
+    answers_go_on(store);
 }
 
 void store_table_leave(struct store *store, struct view_table *table)

@@ -304,6 +304,13 @@ void store_install_commit(struct store_install *install, batch_t wal_from,
 /* At any time; during a commit alone when the store closes next. */
 void store_install_cancel(struct store_install *install);
 
+/* Delete all rows and facts: a manifest with nothing but wal_from is renamed in. No install may be
+ * committing, and no fetch be with a worker; nothing may be applied, written or merged until done.
+ * ERR_BUSY: a checkpoint or a step of a merge is under way, and done does not run. done(err): after
+ * an error the store is as it was. */
+MUST_CHECK int store_clear(struct store *store, batch_t wal_from, void (*done)(void *arg, int err),
+                           void *arg);
+
 /* A run in which damage was met, the newest one: it has the rows with commit indexes in (from, to].
  * False: there is none. */
 bool store_damaged(const struct store *store, index_t *from, index_t *to);

@@ -2,7 +2,7 @@
  *
  * store.c opens and closes, folder.c knows its files, fetch.c and apply.c change it, query.c reads
  * it, checkpoint.c writes it down, compact.c keeps its files few, scrub.c reads them now and then,
- * delta.c and install.c carry it to another node. */
+ * delta.c and install.c carry it to another node, clear.c empties it. */
 #ifndef LOG_STORE_STORE_IMPL_H_
 #define LOG_STORE_STORE_IMPL_H_
 
@@ -104,7 +104,7 @@ struct store {
     struct view *view;       /* The rest; its runs are the manifest's, in the same order. */
     unsigned tables_leaving; /* Of the view. */
     struct job_list jobs;
-    bool installing; /* install.c writes it. */
+    bool installing; /* install.c and clear.c write it. */
 
     /* apply.c writes these. */
     struct store_facts facts; /* As applied; configuration points into the buffer below. */
@@ -129,8 +129,9 @@ struct reading store_reading(struct store *store);
 void store_view_set(struct store *store, struct view *view);
 /* An empty memtable takes the place of the one that grows. */
 void store_active_renew(struct store *store);
-/* What is in memory was of another state: all that there is now is the view, taken over. */
-void store_restart(struct store *store, struct view *view);
+/* What is in memory was of another state: all that there is now is the view, taken over, which the
+ * manifest that was written names. */
+void store_replace(struct store *store, struct view *view, const struct manifest *manifest);
 /* Let go of tables that are leaving and that no fetch counts on any more. */
 void store_tables_trim(struct store *store);
 /* Mark the table for that. */
@@ -185,6 +186,8 @@ void applying_drop(struct store *store); /* No entry is any more: reads may go o
 /* compact.c */
 void compaction_free(struct compaction *compaction); /* NULL is fine. Its steps have ended. */
 void compaction_retry(struct store *store);          /* Without a pause after one that failed. */
+/* None is under way afterwards, and none is due. False: a worker has a step of it. */
+MUST_CHECK bool compaction_cancel(struct store *store);
 
 /* erased.c */
 uint64_t erased_age_ms(const struct store *store); /* As in struct store_stats. */

@@ -442,6 +442,12 @@ size_t wal_pending_bytes(const struct wal *wal)
     return wal->pending_bytes;
 }
 
+void wal_forget(struct wal *wal, part_t part)
+{
+    wal_state_forget(&wal->state, part);
+    (void)wal_append(wal, &(struct wal_record){.kind = WAL_TRUNCATE, .part = part, .index = 1});
+}
+
 void wal_release(struct wal *wal, part_t part, index_t index)
 {
     wal_state_release(&wal->state, part, index);

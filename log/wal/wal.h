@@ -97,6 +97,8 @@ size_t wal_pending_bytes(const struct wal *wal);
  * nobody needs any more are deleted, oldest first. Entries above index that an installed manifest
  * made void keep their files until a WAL_TRUNCATE, appended once that manifest is durable. */
 void wal_release(struct wal *wal, part_t part, index_t index);
+/* A durable manifest made all entries of part void: its log begins anew, with index 1. */
+void wal_forget(struct wal *wal, part_t part);
 
 /* Go on in another file, so that this one can be deleted once it is released, however little comes
  * after it. False: none is ready, as on a full disk. */

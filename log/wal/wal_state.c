@@ -73,6 +73,12 @@ void wal_state_release(struct wal_state *state, part_t part, index_t index)
     if (index > state->released[part]) state->released[part] = index;
 }
 
+void wal_state_forget(struct wal_state *state, part_t part)
+{
+    CHECK(part < state->parts_count);
+    state->released[part] = 0;
+}
+
 bool wal_state_oldest_pin(const struct wal_state *state, part_t *part)
 {
     if (state->files_count == 0) return false;

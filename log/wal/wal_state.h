@@ -39,6 +39,7 @@ void wal_state_note(struct wal_state *state, const struct wal_record *record);
 
 /* The partition needs no entry up to index any more. */
 void wal_state_release(struct wal_state *state, part_t part, index_t index);
+void wal_state_forget(struct wal_state *state, part_t part); /* Nothing of it is released. */
 
 /* The partition that needs the oldest file; false when none does. */
 bool wal_state_oldest_pin(const struct wal_state *state, part_t *part);

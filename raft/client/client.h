@@ -225,7 +225,8 @@ struct client_replace {
     uint32_t deadline_ms;  /* Of each of a few steps. */
     /* Answers, when err is 0. */
     uint32_t incarnation;
-    unsigned voting_count; /* Partitions in which it votes, and no earlier incarnation of it. */
+    unsigned voting_count; /* Partitions where it votes and no earlier incarnation does, or has no
+                              replica. */
     unsigned partitions_count;
     /* err tells what kept it, why in words (borrowed until return). For an operator to mend:
      * ERR_NOT_FOUND, the cluster has no such node; ERR_EXISTS, what runs there has a folder that is
@@ -235,31 +236,6 @@ struct client_replace {
     void *impl; /* Private. */
 };
 void client_replace(struct client *client, struct client_replace *req); /* The map is known. */
-
-/* Add nodes whose logd runs on an empty folder, or remove nodes (`parley cluster add`, `remove`).
- * As client_replace, one call does what can be done now, and it is called until `over`. Nothing is
- * begun unless every other node is up, connected and a voter of every partition. */
-struct client_resize {
-    bool removes;
-    unsigned count;                   /* 1 .. NODES_MAX, */
-    struct env_address at[NODES_MAX]; /* of nodes to add: where they serve clients; */
-    uint8_t numbers[NODES_MAX];       /* of nodes to remove. Of those to add it is an answer. */
-    bool dry;                         /* Answer, and change nothing. */
-    uint32_t deadline_ms;             /* Of each of a few steps. */
-    /* Answers, when err is 0. */
-    unsigned nodes_count; /* Of the cluster afterwards. */
-    uint64_t bytes;       /* Of one copy of all partitions' runs. */
-    bool begun;           /* The cluster map says it. */
-    unsigned done_count;  /* Partitions in which all of them vote, or none of them is a member. */
-    unsigned partitions_count;
-    bool over;
-    /* why: the reason of err, or with 0 what keeps it, if anything does; borrowed until return. For
-     * an operator to mend: ERR_INVAL, it would leave no node, two, or too many; ERR_NOT_FOUND (only
-     * when dry), the cluster has no such node; ERR_EXISTS, a number or folder is in use; ERR_LEVEL;
-     * ERR_VERSION, a build does not know the cluster's level. Whatever else passes, or may. */
-    void (*done)(struct client_resize *req, int err, const char *why);
-};
-void client_resize(struct client *client, struct client_resize *req); /* The map is known. */
 
 /* ---- backups ---- */
 
@@ -276,8 +252,7 @@ void client_point(struct client *client, struct client_point *req); /* The map i
 /* The rows of a partition that changed after entry `from`, as one run, from a node's disk: opened
  * once, then read from the first byte to the last, and once more to give them back. */
 struct client_rows {
-    unsigned
-        node; /* Place in the config's list. Any member has all rows; a follower is busy less. */
+    unsigned node; /* Place in the config's list. It has a replica; a follower is busy less. */
     part_t part;
     index_t from, at_least; /* Open: all up to entry at_least must be there. */
     uint32_t deadline_ms;

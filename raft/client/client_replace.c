@@ -19,6 +19,7 @@
 #include "raft/client/client_impl.h"
 #include "raft/program/options.h"
 #include "raft/wire/identity.h"
+#include "raft/wire/map_txn.h"
 
 struct replacing {
     struct client *client;
@@ -90,21 +91,9 @@ static void txn_told(struct client_txn *txn, int err, const struct outcome *outc
 void client_map_put(struct client *client, struct slice map, uint64_t version,
                     struct client_txn *req)
 {
-    char old[24], new[24];
-    snprintf(old, sizeof(old), "%llu", (unsigned long long)version - 1);
-    snprintf(new, sizeof(new), "%llu", (unsigned long long)version);
-    /* What forming left has no attribute yet. */
-    struct txn_check check = {.kind = version == 2 ? TXN_IF_ABSENT : TXN_IF_EQUALS,
-                              .key = slice_str("version"),
-                              .value = version == 2 ? (struct slice){0} : slice_str(old)};
-    struct txn_set sets[] = {{.key = slice_str("map"), .value = map},
-                             {.key = slice_str("version"), .value = slice_str(new)}};
-    struct txn txn = {.stream = slice_str("sys/cluster"),
-                      .checks = &check,
-                      .checks_count = 1,
-                      .sets = sets,
-                      .sets_count = ARRAY_COUNT(sets)};
-    req->txn = &txn;
+    struct map_txn txn;
+    map_txn_init(&txn, map, version);
+    req->txn = &txn.txn;
     client_txn(client, req);
 }
 
@@ -165,7 +154,8 @@ static void node_admit(struct replacing *r, const json_t *said)
         .client = client,
         .peer = peer,
         .incarnation = node->incarnation + (MUTANT(incarnation_reused) ? 0 : 1),
-        .folder = folder};
+        .folder = folder,
+        .drained = node->drained};
     map_change(r);
 }
 
@@ -189,7 +179,6 @@ static bool part_has(const json_t *part, json_int_t raft_id)
 
 static void node_count(struct replacing *r, const json_t *said)
 {
-    json_int_t raft_id = json_integer_value(json_object_get(said, "raft_id"));
     const json_t *part;
     size_t i;
     json_array_foreach(json_object_get(said, "partitions"), i, part)
@@ -198,7 +187,10 @@ static void node_count(struct replacing *r, const json_t *said)
             end(r, ERR_EXISTS, "a replica of it stopped: stop it, empty the folder, start it");
             return;
         }
-        if (part_has(part, raft_id)) r->req->voting_count++;
+        if (i >= r->map.parts_count) continue;
+        if (!replicas_stay(&r->map.placement.parts[i], r->req->node) ||
+            part_has(part, (json_int_t)identity_replica_id(&r->map, (unsigned)i, r->req->node)))
+            r->req->voting_count++;
     }
     end(r, 0, "");
 }

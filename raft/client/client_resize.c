@@ -1,6 +1,6 @@
-/* raft/client/client_resize.c -- one step of adding or removing nodes.
+/* raft/client/client_resize.c -- one step of a change of nodes or replicas; see resize.h.
  *
- * Happy path: all nodes are asked at once what they say of themselves -> resize.h decides -> the
+ * Happy path: all nodes are asked at once what they say of themselves -> resize.c decides -> the
  * map is put, or given to a new node, or nothing is to be done now.
  * Failure modes: the map changed meanwhile (the transaction checks its version), a message or a
  * process is lost: the next call sees what there is and goes on. */
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "raft/client/client_impl.h"
-#include "raft/client/resize.h"
+#include "raft/client/resize_impl.h"
 
 struct resizing {
     struct client *client;
@@ -63,6 +63,7 @@ static void txn_told(struct client_txn *txn, int err, const struct outcome *outc
         snprintf(r->step.why, sizeof(r->step.why), "the cluster map is being changed");
         err = ERR_BUSY;
     }
+    if (err == 0) r->req->begun = true;
     end(r, err);
 }
 
@@ -126,7 +127,7 @@ void client_resize(struct client *client, struct client_resize *req)
     r->client = client;
     r->req = req;
     r->version = client->map.version;
-    for (unsigned i = 0; i < req->count && !req->removes; i++)
+    for (unsigned i = 0; i < req->count && req->kind == RESIZE_ADD; i++)
         node_ask(r, &req->at[i]);
     for (unsigned i = 0; i < client->map.nodes_count; i++)
         node_ask(r, &client->map.nodes[i].address);

@@ -1,18 +1,16 @@
-/* raft/client/resize.c -- see resize.h.
+/* raft/client/resize.c -- see resize.h and resize_impl.h.
  *
  * Failure modes: what the nodes said is old by the time that the map is put. That may begin a
- * change which then has to wait: each leader makes sure of its own majority. Taking nodes out of
- * the map rests on what cannot turn false: every staying node has the map that says `leaving` on
- * its disk, so none adds them again. */
-#include "raft/client/resize.h"
-
+ * change which then has to wait: each leader makes sure of its own majority. */
 #include <stdarg.h>
 #include <stdio.h>
 
 #include "log/base/level.h"
-#include "raft/program/options.h"
+#include "raft/client/resize_impl.h"
 
-PRINTF_LIKE(3, 4) static int refuse(struct resize_step *step, int err, const char *format, ...)
+enum { MAP_SPARE_BYTES = 1024 }; /* For longer addresses, and what else a later map may add. */
+
+int resize_refuse(struct resize_step *step, int err, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
@@ -21,239 +19,256 @@ PRINTF_LIKE(3, 4) static int refuse(struct resize_step *step, int err, const cha
     return err;
 }
 
-static bool is_named(const struct client_resize *req, unsigned count, uint8_t number)
+static bool is_usable(const struct identity_node *node)
 {
-    return memchr(req->numbers, number, count) != NULL;
+    return !node->leaving && !node->drained;
 }
 
-/* ---- the nodes that are not named ---- */
+/* ---- what is wanted ---- */
 
-static bool stays(const struct client_resize *req, const struct identity_node *node)
+/* Mark the named nodes in the map. *fresh: one was not so before. */
+static int nodes_mark(struct identity *map, const struct client_resize *req,
+                      struct resize_step *step, bool *fresh)
 {
-    return !node->leaving && !is_named(req, req->count, node->number);
+    for (unsigned i = 0; i < req->count; i++) {
+        struct identity_node *node = identity_find(map, req->numbers[i]);
+        if (node == NULL && req->kind == RESIZE_REMOVE && !req->dry) continue; /* It is gone. */
+        if (node == NULL)
+            return resize_refuse(step, ERR_NOT_FOUND, "the cluster has no node %u",
+                                 (unsigned)req->numbers[i]);
+        bool *mark = req->kind == RESIZE_REMOVE ? &node->leaving : &node->drained;
+        if (*mark != (req->kind != RESIZE_UNDRAIN)) *fresh = true;
+        *mark = req->kind != RESIZE_UNDRAIN;
+    }
+    return 0;
 }
 
-static unsigned others_count(const struct identity *map, const struct client_resize *req)
+static bool replicas_are_leaving(const struct identity *map)
 {
-    unsigned count = 0;
+    for (unsigned p = 0; p < map->parts_count; p++)
+        if (replicas_move(&map->placement.parts[p])) return true;
+    return false;
+}
+
+/* Put it into roll->map. *fresh: the map did not say it before. */
+static int wish_note(struct roll *roll, struct client_resize *req, struct resize_step *step,
+                     bool *fresh)
+{
+    struct identity *map = &roll->map;
+    for (unsigned i = 0; i < map->nodes_count && req->kind != RESIZE_REMOVE; i++) {
+        unsigned number = map->nodes[i].number;
+        if (map->nodes[i].leaving)
+            return resize_refuse(step, ERR_EXISTS,
+                                 "node %u is leaving: `parley cluster remove %u` ends that first",
+                                 number, number);
+    }
+    switch (req->kind) {
+        case RESIZE_ADD:
+            return newcomers_admit(roll, req, step, fresh);
+        case RESIZE_REPLICAS:
+            *fresh = map->replicas_count != req->replicas_count;
+            map->replicas_count = req->replicas_count;
+            return 0;
+        case RESIZE_BALANCE:
+            *fresh = !req->begun && !replicas_are_leaving(map);
+            return 0;
+        default:
+            return nodes_mark(map, req, step, fresh);
+    }
+}
+
+/* ---- whether it may begin ---- */
+
+static bool is_new(const struct client_resize *req, const struct identity_node *node)
+{
+    return req->kind == RESIZE_ADD && memchr(req->numbers, node->number, req->count) != NULL;
+}
+
+static int counts_check(const struct identity *map, const struct client_resize *req,
+                        struct resize_step *step)
+{
+    unsigned usable_count = 0, wanted_count = map->replicas_count > 3 ? map->replicas_count : 3;
     for (unsigned i = 0; i < map->nodes_count; i++)
-        if (stays(req, &map->nodes[i])) count++;
-    return count;
+        usable_count += is_usable(&map->nodes[i]);
+    if (req->nodes_count == 0) return resize_refuse(step, ERR_INVAL, "no node would be left");
+    if (req->nodes_count == 2)
+        return resize_refuse(
+            step, ERR_INVAL,
+            "the cluster would have 2 nodes, and stop when either does: go between "
+            "1 and 3 with one command");
+    if (req->kind == RESIZE_REPLICAS && usable_count < map->replicas_count)
+        return resize_refuse(step, ERR_INVAL, "%u replicas need as many nodes, there are %u",
+                             map->replicas_count, usable_count);
+    if (req->kind != RESIZE_DRAIN) wanted_count = 3;
+    if (usable_count < req->nodes_count && usable_count < wanted_count)
+        return resize_refuse(step, ERR_INVAL,
+                             "%u nodes are needed that are not drained, there would be %u",
+                             wanted_count, usable_count);
+    return 0;
 }
 
-/* ERR_BUSY unless all of them are well, and every partition has a leader. */
+/* ERR_BUSY unless all nodes that are to have replicas are well, and every partition has a leader.
+ */
 static int others_well(const struct roll *roll, const struct client_resize *req,
                        struct resize_step *step)
 {
     for (unsigned i = 0; i < roll->map.nodes_count; i++) {
         const struct identity_node *node = &roll->map.nodes[i];
-        if (stays(req, node) && roll_unwell(roll, node, step->why)) return ERR_BUSY;
+        if (!is_usable(node) || (!req->begun && is_new(req, node))) continue;
+        if (roll_unwell(roll, node, step->why)) return ERR_BUSY;
     }
     for (unsigned p = 0; p < roll->map.parts_count; p++)
         if (roll_leader(roll, p) == NULL)
-            return refuse(step, ERR_BUSY, "partition %u has no leader", p);
+            return resize_refuse(step, ERR_BUSY, "partition %u has no leader", p);
     return 0;
 }
 
-/* Whether a change may begin. A promotion that waits for a named node must not keep that node from
- * being removed, so configurations that are not committed count, too. */
-static int may_begin(const struct roll *roll, const struct client_resize *req,
-                     struct resize_step *step)
+/* One change after the other; but a node that is lost in the middle of one can be removed. */
+static int others_vote(const struct roll *roll, const struct client_resize *req,
+                       struct resize_step *step)
 {
-    if (req->nodes_count == 0) return refuse(step, ERR_INVAL, "no node would be left");
-    if (req->nodes_count == 2)
-        return refuse(step, ERR_INVAL,
-                      "the cluster would have 2 nodes, and stop when either does: go between 1 and "
-                      "3 with one command");
-    int err = others_well(roll, req, step);
-    for (unsigned i = 0; i < roll->map.nodes_count && err == 0; i++) {
+    for (unsigned i = 0; i < roll->map.nodes_count && req->kind != RESIZE_REMOVE; i++) {
         const struct identity_node *node = &roll->map.nodes[i];
-        for (unsigned p = 0; p < roll->map.parts_count && stays(req, node); p++)
-            if (roll_listed(roll_leader(roll, p), "voters", node->number) != identity_id_of(node))
-                return refuse(step, ERR_BUSY, "node %u does not vote in partition %u yet",
-                              (unsigned)node->number, p);
+        for (unsigned p = 0; p < roll->map.parts_count && is_usable(node); p++)
+            if (replicas_stay(&roll->map.placement.parts[p], node->number) &&
+                !roll_votes(roll, node, p))
+                return resize_refuse(step, ERR_BUSY, "node %u does not vote in partition %u yet",
+                                     (unsigned)node->number, p);
     }
-    return err;
-}
-
-/* ---- adding ---- */
-
-static bool address_read(const json_t *said, const char *key, struct env_address *out)
-{
-    const char *allowed, *text = json_string_value(json_object_get(said, key));
-    return text != NULL && option_address(text, out, &allowed) == 0;
-}
-
-/* Which node answers at req->at[i], and whether it can be added. *out: as the map is to have it. */
-static int newcomer_read(const struct roll *roll, struct client_resize *req, unsigned i,
-                         struct identity_node *out, struct resize_step *step)
-{
-    const struct identity *map = &roll->map;
-    const json_t *said = roll->said[i];
-    char at[IDENTITY_ADDRESS_BYTES];
-    identity_address_text(&req->at[i], at);
-    *out = (struct identity_node){.number = (uint8_t)roll_number(said, "node"),
-                                  .folder = roll_hex(said, "folder")};
-    if (out->number == 0 || !address_read(said, "client", &out->client) ||
-        !address_read(said, "peer", &out->peer))
-        return refuse(step, ERR_CONNECT, "no logd answers at %s", at);
-    if (is_named(req, i, out->number))
-        return refuse(step, ERR_EXISTS, "two of them are node %u: each needs a number of its own",
-                      (unsigned)out->number);
-    req->numbers[i] = out->number;
-    const struct identity_node *known = identity_find(map, out->number);
-    if (known != NULL && roll_hex(said, "cluster") == map->cluster &&
-        roll_number(said, "raft_id") == identity_id_of(known)) {
-        *out = *known;
-        return 0;
-    }
-    if (roll_hex(said, "cluster") != 0 || roll_number(said, "past") != 0)
-        return refuse(step, ERR_EXISTS,
-                      "the folder at %s is not empty: stop its logd, empty it, start it", at);
-    if (roll_number(said, "level_max") < map->level)
-        return refuse(step, ERR_VERSION,
-                      "the build at %s does not know level %u, which the cluster is at: install "
-                      "the newer one",
-                      at, map->level);
-    if (out->folder == 0)
-        return refuse(step, ERR_BUSY, "node %u is starting; should that last, its log says why",
-                      (unsigned)out->number);
-    /* Incarnation 1 would bootstrap. A logd that was restarted before it got the map has drawn
-     * another number for its folder. */
-    if (known == NULL)
-        out->incarnation = (map->retired > 0 ? map->retired : 1) + 1;
-    else
-        out->incarnation = known->incarnation + (known->folder == out->folder ? 0 : 1);
     return 0;
 }
 
-/* The map has this number with another folder: fine, if that one was added here and never voted. */
-static int number_check(const struct roll *roll, const struct identity_node *known,
-                        const struct identity_node *node, struct resize_step *step)
+/* ---- the plan ---- */
+
+static const json_t *said_by(const struct roll *roll, const struct client_resize *req,
+                             const struct identity_node *node)
 {
-    bool there = known->client.port == node->client.port &&
-                 strcmp(known->client.host, node->client.host) == 0;
-    bool votes = false;
-    for (unsigned p = 0; p < roll->map.parts_count && there; p++) {
-        const json_t *leader = roll_leader(roll, p);
-        if (leader == NULL) return refuse(step, ERR_BUSY, "partition %u has no leader", p);
-        if (roll_listed(leader, "voters", node->number) != 0) votes = true;
-    }
-    if (there && !votes) return 0;
-    return refuse(step, ERR_EXISTS,
-                  "the cluster has a node %u: give the new one another number; if it takes the "
-                  "place of a lost one, `parley cluster replace %u`",
-                  (unsigned)node->number, (unsigned)node->number);
+    if (!is_new(req, node)) return roll_member(roll, node);
+    return roll
+        ->said[(const uint8_t *)memchr(req->numbers, node->number, req->count) - req->numbers];
 }
 
-/* In the order of their numbers. */
-static void map_set(struct identity *map, const struct identity_node *node)
+/* Nodes count since they started, and one that got the partition later has counted too little. */
+static struct spread_part part_weigh(const struct roll *roll, unsigned p)
 {
-    struct identity_node *place = identity_find(map, node->number);
-    if (place == NULL) {
-        CHECK(map->nodes_count < NODES_MAX);
-        place = &map->nodes[map->nodes_count++];
-        for (; place > map->nodes && place[-1].number > node->number; place--)
-            *place = place[-1];
-    }
-    *place = *node;
-}
-
-/* Put those into the map that it lacks. */
-static int newcomers_admit(struct roll *roll, struct client_resize *req,
-                           const struct identity_node nodes[], struct resize_step *step)
-{
-    bool changes = false;
-    req->begun = true;
-    for (unsigned i = 0; i < req->count; i++) {
-        const struct identity_node *known = identity_find(&roll->map, nodes[i].number);
-        if (known != NULL && known->incarnation == nodes[i].incarnation) continue;
-        changes = true;
-        if (known == NULL) req->begun = false;
-        int err = known == NULL ? 0 : number_check(roll, known, &nodes[i], step);
-        if (err != 0) return err;
-    }
-    if (req->nodes_count > NODES_MAX)
-        return refuse(step, ERR_INVAL, "a cluster has %u nodes at most", (unsigned)NODES_MAX);
-    int err = req->begun ? 0 : may_begin(roll, req, step);
-    if (err != 0 || !changes) return err;
-    for (unsigned i = 0; i < req->count; i++)
-        map_set(&roll->map, &nodes[i]);
-    step->act = RESIZE_PUT_MAP;
-    return 0;
-}
-
-static void newcomers_count(const struct roll *roll, struct client_resize *req,
-                            const struct identity_node nodes[], struct resize_step *step)
-{
-    for (unsigned p = 0; p < roll->map.parts_count; p++) {
-        unsigned i = 0;
-        while (i < req->count && roll_votes(roll, &nodes[i], p))
-            i++;
-        if (i == req->count) req->done_count++;
-    }
-    req->over = req->done_count == roll->map.parts_count;
-    for (unsigned i = 0; i < roll->map.nodes_count && !req->over; i++)
-        if (roll_unwell(roll, &roll->map.nodes[i], step->why)) return;
-}
-
-static int add_decide(struct roll *roll, struct client_resize *req, struct resize_step *step)
-{
-    struct identity_node nodes[NODES_MAX];
+    const json_t *store = json_object_get(roll_leader(roll, p), "store");
+    struct spread_part part = {roll_number(store, "runs_bytes") + roll_number(store, "dirty_bytes"),
+                               0};
     for (unsigned i = 0; i < roll->map.nodes_count; i++) {
-        unsigned number = roll->map.nodes[i].number;
-        if (roll->map.nodes[i].leaving)
-            return refuse(step, ERR_EXISTS,
-                          "node %u is leaving: `parley cluster remove %u` ends that first", number,
-                          number);
+        const json_t *said = roll_member(roll, &roll->map.nodes[i]),
+                     *replica = roll_replica(said, p);
+        uint64_t count = roll_number(replica, "txns") + roll_number(replica, "reads");
+        uint64_t per_s = count / (roll_number(said, "uptime_ms") / 1000 + 1);
+        if (per_s > part.per_s) part.per_s = per_s;
     }
-    for (unsigned i = 0; i < req->count; i++) {
-        int err = newcomer_read(roll, req, i, &nodes[i], step);
-        if (err != 0) return err;
+    return part;
+}
+
+static void spread_read(const struct roll *roll, const struct client_resize *req,
+                        struct spread *spread)
+{
+    const struct identity *map = &roll->map;
+    *spread = (struct spread){.nodes_count = map->nodes_count, .parts_count = map->parts_count};
+    for (unsigned i = 0; i < map->nodes_count; i++) {
+        struct spread_node *node = &spread->nodes[i];
+        const char *zone =
+            json_string_value(json_object_get(said_by(roll, req, &map->nodes[i]), "zone"));
+        *node = (struct spread_node){map->nodes[i].number, is_usable(&map->nodes[i]), ""};
+        snprintf(node->zone, sizeof(node->zone), "%s", zone != NULL ? zone : "");
+        spread->replicas_count += node->usable;
     }
-    req->nodes_count = others_count(&roll->map, req) + req->count;
-    int err = newcomers_admit(roll, req, nodes, step);
-    if (err != 0 || step->act != RESIZE_WAIT) return err;
-    for (step->to = 0; step->to < req->count; step->to++) {
-        if (roll_hex(roll->said[step->to], "cluster") != 0) continue;
-        step->act = RESIZE_GIVE_MAP;
-        return 0;
+    if (map->replicas_count != 0 && map->replicas_count < spread->replicas_count)
+        spread->replicas_count = map->replicas_count;
+    for (unsigned p = 0; p < map->parts_count; p++)
+        spread->parts[p] = part_weigh(roll, p);
+}
+
+/* What leaves a node is deleted later than what comes is written, so it makes no room. */
+static int room_check(const struct roll *roll, const struct client_resize *req,
+                      struct resize_step *step)
+{
+    const struct resize_plan *plan = &req->plan;
+    for (unsigned i = 0; i < roll->map.nodes_count; i++) {
+        const struct identity_node *node = &roll->map.nodes[i];
+        const json_t *room = json_object_get(said_by(roll, req, node), "disk_free_bytes");
+        uint64_t bytes = 0;
+        for (unsigned p = 0; p < roll->map.parts_count; p++)
+            if (replicas_find(&plan->from.parts[p], node->number) == NULL &&
+                replicas_stay(&plan->to.parts[p], node->number))
+                bytes += plan->spread.parts[p].bytes;
+        if (json_is_integer(room) && bytes > (uint64_t)json_integer_value(room))
+            return resize_refuse(step, ERR_NO_SPACE,
+                                 "node %u would get %llu MiB, and has %llu free",
+                                 (unsigned)node->number, (unsigned long long)(bytes >> 20) + 1,
+                                 (unsigned long long)json_integer_value(room) >> 20);
     }
-    newcomers_count(roll, req, nodes, step);
     return 0;
 }
 
-/* ---- removing ---- */
-
-static bool lists_leaving(const struct identity *map, const json_t *replica)
+/* Every node must be able to take it. Another logd may answer at an address than when the plan was
+ * made. */
+static int map_check(const struct identity *map, struct resize_step *step)
 {
-    for (unsigned i = 0; i < map->nodes_count; i++) {
-        uint8_t number = map->nodes[i].number;
-        if (map->nodes[i].leaving && (roll_listed(replica, "voters", number) != 0 ||
-                                      roll_listed(replica, "learners", number) != 0))
-            return true;
+    struct identity next = *map;
+    struct buf text = {0};
+    next.version++;
+    identity_put_map(&next, &text);
+    bool fits = text.len + MAP_SPARE_BYTES <= IDENTITY_MAP_BYTES_MAX;
+    int err = identity_parse_map(buf_bytes(&text), &next, step->why, sizeof(step->why));
+    buf_free(&text);
+    if (fits) return err;
+    return resize_refuse(step, ERR_INVAL,
+                         "the cluster map would be too long: `parley cluster replicas 3` first");
+}
+
+static int change_begin(struct roll *roll, struct client_resize *req, struct resize_step *step)
+{
+    struct identity *map = &roll->map;
+    struct resize_plan *plan = &req->plan;
+    int err = counts_check(map, req, step);
+    if (err == 0) err = others_well(roll, req, step);
+    if (err == 0) err = others_vote(roll, req, step);
+    if (err != 0) return err;
+    if (map->version + 1 >= REPLICA_VACANT)
+        return resize_refuse(step, ERR_INVAL, "the cluster map was changed too often");
+    if (plan->version != map->version) {
+        spread_read(roll, req, &plan->spread);
+        plan->from = map->placement;
+        bool differs =
+            spread_plan(&plan->spread, &plan->from, (uint32_t)map->version + 1, &plan->to);
+        req->over = !differs && req->kind == RESIZE_BALANCE;
+        if (req->over) return 0;
+        plan->version = map->version;
     }
-    return false;
+    map->placement = plan->to;
+    step->act = RESIZE_PUT_MAP;
+    err = room_check(roll, req, step);
+    return err != 0 ? err : map_check(map, step);
 }
 
-/* The leader has committed a configuration without the leaving nodes, and the others have it. */
-static bool is_left(const struct roll *roll, unsigned part)
+/* ---- how far it is ---- */
+
+/* A replica that stopped is deleted only at its node's next start. */
+static bool is_in_place(const struct roll *roll, unsigned p)
 {
-    const struct identity *map = &roll->map;
-    const json_t *leader = roll_leader(roll, part);
-    if (!json_is_false(json_object_get(leader, "changing")) || lists_leaving(map, leader))
-        return false;
-    for (unsigned i = 0; i < map->nodes_count; i++)
-        if (!map->nodes[i].leaving &&
-            lists_leaving(map, roll_replica(roll_member(roll, &map->nodes[i]), part)))
+    const struct replicas *row = &roll->map.placement.parts[p];
+    for (unsigned i = 0; i < roll->map.nodes_count; i++) {
+        const struct identity_node *node = &roll->map.nodes[i];
+        const json_t *replica = roll_replica(roll_member(roll, node), p);
+        bool holds = roll_number(replica, "id") + roll_number(replica, "applied") != 0 &&
+                     !json_is_string(json_object_get(replica, "stopped"));
+        if (replicas_find(row, node->number) != NULL ? !roll_votes(roll, node, p)
+                                                     : holds && !node->leaving)
             return false;
-    return true;
+    }
+    return !replicas_move(row);
 }
 
-static void map_retire(struct identity *map)
+/* False: none was leaving. */
+static bool map_retire(struct identity *map)
 {
-    unsigned kept = 0;
-    for (unsigned i = 0; i < map->nodes_count; i++) {
+    unsigned kept = 0, count = map->nodes_count;
+    for (unsigned i = 0; i < count; i++) {
         const struct identity_node node = map->nodes[i];
         if (!node.leaving)
             map->nodes[kept++] = node;
@@ -261,56 +276,41 @@ static void map_retire(struct identity *map)
             map->retired = node.incarnation;
     }
     map->nodes_count = kept;
+    return kept < count;
 }
 
-static int leaving_mark(struct roll *roll, const struct client_resize *req,
-                        struct resize_step *step)
+static void change_watch(struct roll *roll, struct client_resize *req, struct resize_step *step)
 {
-    struct identity *map = &roll->map;
-    /* Marked first: connections to these nodes are not missed. */
-    for (unsigned i = 0; i < map->nodes_count; i++)
-        if (!stays(req, &map->nodes[i])) map->nodes[i].leaving = true;
-    step->act = RESIZE_PUT_MAP;
-    return may_begin(roll, req, step);
-}
-
-static int remove_decide(struct roll *roll, struct client_resize *req, struct resize_step *step)
-{
-    bool gone = true;
-    req->begun = true;
-    req->nodes_count = others_count(&roll->map, req);
-    for (unsigned i = 0; i < req->count; i++) {
-        const struct identity_node *node = identity_find(&roll->map, req->numbers[i]);
-        if (node == NULL && req->dry)
-            return refuse(step, ERR_NOT_FOUND, "the cluster has no node %u",
-                          (unsigned)req->numbers[i]);
-        if (node != NULL) gone = false;
-        if (node != NULL && !node->leaving) req->begun = false;
+    if (req->plan.spread.parts_count == 0) { /* Whoever goes on with it is told what it leads to. */
+        spread_read(roll, req, &req->plan.spread);
+        req->plan.from = req->plan.to = roll->map.placement;
     }
-    if (!req->begun) return leaving_mark(roll, req, step);
     for (unsigned p = 0; p < roll->map.parts_count; p++)
-        if (gone || is_left(roll, p)) req->done_count++;
-    if (others_well(roll, req, step) != 0 || req->done_count < roll->map.parts_count) return 0;
-    req->over = gone;
-    if (gone) return 0;
-    map_retire(&roll->map);
-    step->act = RESIZE_PUT_MAP;
-    return 0;
+        req->done_count += is_in_place(roll, p);
+    bool well = others_well(roll, req, step) == 0;
+    if (req->done_count < roll->map.parts_count || (!well && req->kind == RESIZE_REMOVE)) return;
+    if (map_retire(&roll->map))
+        step->act = RESIZE_PUT_MAP;
+    else
+        req->over = true;
 }
 
 int resize_decide(struct roll *roll, struct client_resize *req, struct resize_step *step)
 {
-    CHECK(req->count >= 1);
+    bool fresh = false;
     CHECK(req->count <= NODES_MAX);
     *step = (struct resize_step){.act = RESIZE_WAIT};
     req->partitions_count = roll->map.parts_count;
-    req->done_count = 0;
+    req->done_count = req->nodes_count = 0;
     req->over = false;
-    req->bytes = 0;
-    for (unsigned p = 0; p < roll->map.parts_count; p++) {
-        const json_t *store = json_object_get(roll_leader(roll, p), "store");
-        req->bytes += roll_number(store, "runs_bytes") + roll_number(store, "dirty_bytes");
-    }
-    if (roll->map.level < LEVEL_RESIZE) return refuse(step, ERR_LEVEL, "%s", err_text(ERR_LEVEL));
-    return req->removes ? remove_decide(roll, req, step) : add_decide(roll, req, step);
+    if (roll->map.level < LEVEL_PLACE)
+        return resize_refuse(step, ERR_LEVEL, "%s", err_text(ERR_LEVEL));
+    int err = wish_note(roll, req, step, &fresh);
+    if (err != 0) return err;
+    for (unsigned i = 0; i < roll->map.nodes_count; i++)
+        req->nodes_count += !roll->map.nodes[i].leaving;
+    req->begun = !fresh;
+    if (fresh) return change_begin(roll, req, step);
+    if (step->act == RESIZE_WAIT || req->dry) change_watch(roll, req, step);
+    return 0;
 }

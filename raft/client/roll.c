@@ -88,7 +88,8 @@ bool roll_votes(const struct roll *roll, const struct identity_node *node, unsig
 {
     const json_t *leader = roll_leader(roll, part);
     return json_is_false(json_object_get(leader, "changing")) &&
-           roll_listed(leader, "voters", node->number) == identity_id_of(node);
+           roll_listed(leader, "voters", node->number) ==
+               identity_replica_id(&roll->map, part, node->number);
 }
 
 /* ---- what is wrong with a node ---- */
@@ -103,7 +104,8 @@ static unsigned node_missed(const struct roll *roll, const json_t *said)
         const struct identity_node *node =
             identity_find(&roll->map, (uint8_t)roll_number(other, "node"));
         /* One that does not answer is told as down, which says more. */
-        if (node == NULL || node->leaving || roll_member(roll, node) == NULL) continue;
+        if (node == NULL || node->leaving || node->drained || roll_member(roll, node) == NULL)
+            continue;
         if (!json_is_true(json_object_get(other, "connected"))) return node->number;
     }
     return 0;

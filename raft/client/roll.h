@@ -36,7 +36,7 @@ const json_t *roll_replica(const json_t *said, unsigned part);
 const json_t *roll_leader(const struct roll *roll, unsigned part);
 /* The raft id of node `number` among a replica's "voters" or "learners"; 0: it is not there. */
 uint64_t roll_listed(const json_t *replica, const char *list, uint8_t number);
-/* Whether the node votes in a partition, by a configuration that is committed. */
+/* Whether the replica that the map has on this node votes, by a configuration that is committed. */
 bool roll_votes(const struct roll *roll, const struct identity_node *node, unsigned part);
 
 /* Whether the node is of no use now: down, behind with the map, not connected to another node that

@@ -16,7 +16,8 @@
  * Bounds: GATE_HELD_BYTES_MAX of messages that wait, each way, or less (gate_share); what comes
  *         beyond is dropped, as a network may. The log in memory: gate_log_bytes, the host's to
  *         bound by checkpoints.
- * Units:  raft ids name a node and its incarnation: incarnation * 256 + node. Never 0.
+ * Units:  raft ids name a node and its incarnation: incarnation * 256 + node, and
+ *         above that a generation (raft/wire/placement.h). Never 0.
  * Format: messages and configurations, version 1, in raft/gate/gate_msg.c. */
 #ifndef RAFT_GATE_GATE_H_
 #define RAFT_GATE_GATE_H_

@@ -3,17 +3,16 @@
 
 #include "raft/node/node_impl.h"
 
-/* Where partition p belongs: a raft id, 0 while that node is not heard or its disk is full or
- * stalled. */
+/* Where partition p belongs: a raft id; 0 when that is here, or while that node is not heard or its
+ * disk is full or stalled. */
 static uint64_t home_of(const struct node *node, unsigned p)
 {
     uint8_t number = identity_home(&node->identity, p);
-    if (number == node->identity.node) return node->member.raft_id;
     uint64_t id = links_peer_id(node->member.links, number);
     int64_t wall_ms;
     uint8_t flags = 0;
     bool heard = id != 0 && links_heard(node->member.links, id, &wall_ms, &flags);
-    return heard && flags == 0 ? id : 0;
+    return heard && flags == 0 ? identity_replica_id(&node->identity, p, number) : 0;
 }
 
 void balance_tick(struct node *node)
@@ -25,7 +24,7 @@ void balance_tick(struct node *node)
     for (unsigned i = 0; i < node->identity.parts_count; i++) {
         unsigned p = balance->cursor++ % node->identity.parts_count;
         uint64_t home = home_of(node, p);
-        if (home == 0 || home == node->member.raft_id || now_ms < balance->again_ms[p]) continue;
+        if (home == 0 || now_ms < balance->again_ms[p]) continue;
         if (!part_hand_to(node->member.parts[p], home, BALANCE_CALM_MS, BALANCE_LAG_MAX)) continue;
         balance->again_ms[p] = now_ms + BALANCE_AGAIN_MS;
         return;

@@ -1,7 +1,7 @@
 /* raft/node/balance.h -- spreads leaderships over the nodes: a leader writes and answers for its
  * partition, so a node that leads all of them does the work of the whole cluster.
  *
- * Partition p belongs with the (p mod n)th of the nodes that are not leaving. A node that leads
+ * A partition belongs with the first of its replicas in the cluster map. A node that leads
  * another's partition, for BALANCE_CALM_MS by now, hands it over when that node is heard, has room
  * on its disk and holds the whole log but the last few entries; one partition every
  * BALANCE_EVERY_MS. What is proposed stays: libraft lets the target catch up first, and clients

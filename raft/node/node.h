@@ -3,8 +3,8 @@
  * It opens its folder; when that belongs to a cluster it recovers the write-ahead log and the
  * partitions, links to the other nodes and serves clients. An empty folder serves nothing but
  * status, until it is asked to take part in a cluster: one that is being made, or one whose map
- * admits it as a new node or in place of one that lost its disk (raft/client/client.h,
- * client_resize and client_replace). So does one that was put back from a backup, and lacks what
+ * admits it as a new node or in place of one that lost its disk (raft/client/resize.h,
+ * client_replace). So does one that was put back from a backup, and lacks what
  * its node has promised since (raft/node/seen.h).
  *
  * Owns:   the folder, the log, partitions, links, clients' connections. Borrows: env, diag.
@@ -61,6 +61,7 @@ struct node_config {
     const char *dir;                 /* Copied. Absolute. */
     uint8_t node;                    /* Our number; 0: whatever the folder says. */
     struct env_address client, peer; /* To listen on. */
+    char zone[ZONE_BYTES];           /* Told to whoever places replicas; "": none. */
     size_t memory_bytes;             /* Budget of logs in memory, memtables, caches. */
     uint64_t wal_file_bytes;         /* WAL_FILE_BYTES in the product. */
     const struct cert_watch *cert;   /* Borrowed; told to operators. NULL: no certificate. */

@@ -18,6 +18,7 @@ enum node_item {
     NODE_ITEM_ANSWER,   /* An answer of confirm. */
     NODE_ITEM_TELL,     /* u16 part, u64 index, u64 history hash. */
     NODE_ITEM_MAP,      /* The cluster map as JSON (raft/wire/identity.h). */
+    NODE_ITEM_LEFT,     /* u16 part, u64 version of the map: the group is as that wants it. */
 };
 
 enum node_state {
@@ -115,8 +116,8 @@ struct node_map {
     uint64_t told_ms; /* When links were told to go elsewhere than the map says; 0: they do not. */
 };
 
-/* Look for a newer map; lead partitions toward the one that we have. */
-void map_tick(struct node *node);
+void map_tick(struct node *node);             /* Look for a newer map. */
+bool map_is_newest(const struct node *node);  /* No newer one was heard of, and ours has us. */
 void map_say(struct node *node, uint64_t to); /* Tell one peer. */
 /* Somebody knows where the other nodes are now: links go there until a newer map comes. False: this
  * is not our map with other addresses. */
@@ -128,6 +129,22 @@ bool map_is_past(const struct node *node, char *why, size_t why_bytes);
 /* For clients and for links: as our map has them. */
 struct wire_map map_for_clients(const struct identity *map);
 unsigned map_peers(const struct identity *map, struct links_peer out[NODES_MAX]);
+
+/* ---- node_place.c: replicas and groups follow the map ---- */
+
+struct node_place {
+    uint64_t tell_ms;          /* When groups are told of next. */
+    bool left[PARTITIONS_MAX]; /* Those that have no leaving member any more, */
+    uint64_t version;          /* by this version of the map; 0: none. */
+    struct part_txn txn;       /* Puts the next map, */
+    bool putting;              /* and is open. */
+};
+
+uint64_t place_self(const struct node *node,
+                    unsigned part); /* Our replica's raft id, by the map. */
+void place_tick(struct node *node);
+MUST_CHECK int place_receive(struct node *node,
+                             struct slice bytes); /* ERR_CORRUPT: no such item. */
 
 /* ---- node_past.c: a folder that was put back from the past ---- */
 
@@ -200,6 +217,7 @@ struct node {
     struct forming forming;
     struct ending ending;
     struct node_map map;
+    struct node_place place;
     struct node_past past;
     struct seeding seeding;
     struct node_disk disk;

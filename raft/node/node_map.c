@@ -1,14 +1,12 @@
 /* raft/node/node_map.c -- the cluster map as this node has it, and what follows from it.
  *
- * The map is attribute `map` of the stream sys/cluster, in partition 0, with its version beside it
- * as attribute `version`, by which whoever changes it makes sure that nobody else did
- * (client_map_put). Before the first change there is neither: the map is that of
- * forming.
+ * The map is in partition 0 (raft/wire/map_txn.h); before its first change it is that of forming.
  *
  * Happy path: partition 0 went on -> look for the attribute -> a newer map is kept on disk -> links
- * and clients go by it, and the other nodes are told -> each partition that we lead is led to it.
+ * and clients go by it, and the other nodes are told.
  * Failure modes: it cannot be written (tried again, we go by the old one until then); partition 0
- * is not up to date here, or cannot be reached by the addresses that we know: then a peer tells. */
+ * is not here or not up to date, or cannot be reached by the addresses that we know: then a peer
+ * tells. */
 #include <stdio.h>
 
 #include "raft/node/node_impl.h"
@@ -219,7 +217,7 @@ static void look_done(struct store_query *query, int err)
     struct reader r = reader_of(buf_bytes(&query->rows));
     struct item_view item = {0};
     if (err == 0 && query->rows_count > 0) item_decode(&r, &item);
-    if (!r.failed && item.version != node->map.seen) {
+    if (!r.failed && item.version > node->map.seen) {
         node->map.seen = item.version;
         (void)!map_receive(node, item.value); /* It said why. */
     }
@@ -245,22 +243,9 @@ static void map_look(struct node *node)
     store_query(store, &node->map.query);
 }
 
-/* Not while a newer map waits to be kept: by this one a leader could add a node again that is
- * leaving. */
-static void groups_lead(struct node *node)
+bool map_is_newest(const struct node *node)
 {
-    const struct identity *map = &node->identity;
-    struct part_members members = {0};
-    if (node->map.heard.version > map->version || node->map.replaced) return;
-    for (unsigned i = 0; i < map->nodes_count; i++) {
-        uint64_t id = identity_id_of(&map->nodes[i]);
-        if (map->nodes[i].leaving)
-            members.leaving[members.leaving_count++] = id;
-        else
-            members.staying[members.staying_count++] = id;
-    }
-    for (unsigned i = 0; i < map->parts_count; i++)
-        part_set_members(node->member.parts[i], &members);
+    return node->map.heard.version <= node->identity.version && !node->map.replaced;
 }
 
 void map_tick(struct node *node)
@@ -270,5 +255,4 @@ void map_tick(struct node *node)
     map_keep(node);
     map_compare(node);
     redirect_end(node);
-    groups_lead(node);
 }

@@ -24,7 +24,7 @@ static int parts_open(struct node *node, char *why, size_t why_bytes)
                       .owner = identity->cluster,
                       .budget = &node->budget,
                       .level = &identity->level},
-            .self = node->member.raft_id,
+            .self = place_self(node, i),
             .election_ms = NODE_ELECTION_MS,
             .heartbeat_ms = NODE_HEARTBEAT_MS,
             .log_bytes = node->config.memory_bytes / NODE_LOGS_SHARE / identity->parts_count,

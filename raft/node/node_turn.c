@@ -8,6 +8,7 @@ static void part_wants_send(void *arg, part_t part, uint64_t to, struct slice me
 {
     struct node *node = arg;
     if (node->member.links == NULL) return;
+    to = replica_node_id(to);
     size_t room = urgent ? links_room(node->member.links, to, LINK_MESSAGES)
                          : links_patient_room(node->member.links, to);
     if (room < message.len + sizeof(uint16_t)) return;
@@ -23,19 +24,20 @@ static size_t part_wants_room(void *arg, uint64_t to)
 {
     struct node *node = arg;
     if (node->member.links == NULL) return 0;
-    size_t room = links_patient_room(node->member.links, to);
+    size_t room = links_patient_room(node->member.links, replica_node_id(to));
     return room > sizeof(uint16_t) ? room - sizeof(uint16_t) : 0;
 }
 
 static bool part_wants_clogged(void *arg, uint64_t to)
 {
     const struct node *node = arg;
-    return node->member.links != NULL && links_clogged(node->member.links, to);
+    return node->member.links != NULL && links_clogged(node->member.links, replica_node_id(to));
 }
 
 static bool part_wants_heard(void *arg, uint64_t id, int64_t *wall_ms, uint8_t *flags)
 {
     struct node *node = arg;
+    id = replica_node_id(id);
     if (id != node->member.raft_id)
         return node->member.links != NULL && links_heard(node->member.links, id, wall_ms, flags);
     *wall_ms = env_wall_ms(node->env);
@@ -62,7 +64,7 @@ static void part_wants_fetch(void *arg, part_t part, uint64_t from, index_t inde
     if (from == 0)
         install_cancel(node->member.install, part);
     else
-        install_fetch(node->member.install, part, from, index);
+        install_fetch(node->member.install, part, replica_node_id(from), index);
 }
 
 static void part_wants_tell(void *arg, part_t part, index_t index, uint64_t history)
@@ -241,6 +243,8 @@ static int item_receive(struct node *node, uint64_t from, uint8_t kind, struct s
             return item_tell(node, from, bytes);
         case NODE_ITEM_MAP:
             return map_receive(node, bytes);
+        case NODE_ITEM_LEFT:
+            return place_receive(node, bytes);
         default:
             return ERR_CORRUPT;
     }
@@ -285,15 +289,16 @@ static void links_heard_map(void *arg, struct slice map)
     (void)!map_receive(arg, map); /* It logs why. */
 }
 
-/* A replica that has no entry yet does not know who votes. */
+/* A replica that has no entry does not know who votes: whoever the map lists may. */
 static bool links_want_votes(void *arg, uint8_t number)
 {
     const struct node *node = arg;
     for (unsigned i = 0; i < node->identity.parts_count; i++) {
         struct gate_member members[GATE_MEMBERS_MAX];
         const struct gate *gate = part_gate(node->member.parts[i]);
+        const struct replicas *row = &node->identity.placement.parts[i];
         size_t count = gate == NULL ? 0 : gate_members(gate, members);
-        if (count == 0) return true;
+        if (count == 0 && replicas_find(row, number) != NULL) return true;
         for (size_t k = 0; k < count; k++)
             if (members[k].role == GATE_VOTER && identity_node_of(members[k].id) == number)
                 return true;
@@ -369,6 +374,7 @@ void node_tick(struct env_timer *timer)
         node_disk_tick(node);
         balance_tick(node);
         map_tick(node);
+        place_tick(node);
     }
     node_stop_tick(node); /* Last: it may free the node. */
 }

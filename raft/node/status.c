@@ -55,6 +55,7 @@ const char *status_unready(const struct node_view *view)
         struct part_stats stats;
         part_stats(view->parts[i], &stats);
         if (stats.stopped != 0) return "a partition stopped here";
+        if (!replicas_stay(&view->identity->placement.parts[i], view->identity->node)) continue;
         if (stats.fetch_err != 0) return "a partition waits for its disk";
         if (part_leader_node(view->parts[i]) == 0) return "a partition has no leader";
     }
@@ -112,10 +113,12 @@ static json_t *store_json(struct part *part)
 static json_t *part_json(struct part *part, bool met)
 {
     term_t durable_term;
+    uint64_t id = part_self(part);
     struct part_stats stats;
     part_stats(part, &stats);
     json_t *object = json_object();
     set(object, "part", number(part_number(part)));
+    set(object, "id", number(replica_generation(id) == REPLICA_VACANT ? 0 : id));
     set(object, "role", json_string(role_name(part_role(part))));
     set(object, "term", number(part_term(part)));
     set(object, "durable_term", number(met && part_vouch(part, &durable_term) ? durable_term : 0));
@@ -276,6 +279,8 @@ void status_json(const struct node_view *view, struct buf *out)
     set(object, "node", number(view->config->node));
     set(object, "client", address(&view->config->client));
     set(object, "peer", address(&view->config->peer));
+    set(object, "zone",
+        view->config->zone[0] == '\0' ? json_null() : json_string(view->config->zone));
     set(object, "cluster", json_null());
     set(object, "past", view->past == 0 ? json_null() : number(view->past));
     set(object, "past_of", view->past == 0 ? json_null() : hex(view->past_of));

@@ -10,7 +10,9 @@
  *    "memory": {"limit_bytes": 1, "used_bytes": 1},
  *    "map": the cluster map that this node goes by, as raft/wire/identity.h has it,
  *    "nodes": [{"node": 1, "client": "HOST:PORT", "peer": "HOST:PORT", "connected": true}],
- *    "partitions": [{"part": 0, "role": "leader" | "candidate" | "follower", "term": 1,
+ *    "zone": "text" or null,
+ *    "partitions": [{"part": 0, "id": 257 (of the replica; 0: this node has none),
+ *        "role": "leader" | "candidate" | "follower", "term": 1,
  *        "durable_term": 1 (0: one is being written), "leader": 1 (0: unknown), "leads": true,
  *        "commit": 1, "applied": 1, "last": 1,
  *        "manifest": 1, "history": "16 hex digits" (at applied), "stopped": null or "DIVERGED",
@@ -43,7 +45,7 @@ void status_json(const struct node_view *view, struct buf *out);
  * but the next one would find none, and checkpoints may not. */
 bool status_disk_tight(const struct node_view *view);
 
-/* Why this node does not serve all it could; NULL: every partition has a leader that it knows of,
+/* Why this node does not serve all it could; NULL: each of its replicas knows a leader,
  * none stopped here, and the disk is not full. Static storage. */
 const char *status_unready(const struct node_view *view);
 

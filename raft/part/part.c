@@ -142,20 +142,10 @@ static uint32_t gate_rules(void)
     return rules;
 }
 
-int part_start(struct part *part, struct wal *wal, const struct gate_member *members,
-               size_t members_count)
+int part_gate_open(struct part *part, const struct gate_boot *boot)
 {
-    CHECK(part->gate == NULL);
-    part->wal = wal;
-    if (boot_gone(part->boot)) {
-        boot_free(part->boot);
-        part->boot = NULL;
-        wal_release(wal, part->number, UINT64_MAX);
-        part_stop(part, ERR_CORRUPT);
-        return 0;
-    }
     struct gate_config config = {.env = part->env,
-                                 .wal = wal,
+                                 .wal = part->wal,
                                  .part = part->number,
                                  .self = part->config.self,
                                  .election_ms = part->config.election_ms,
@@ -171,6 +161,33 @@ int part_start(struct part *part, struct wal *wal, const struct gate_member *mem
                                           .install = host_install,
                                           .install_commit = host_install_commit,
                                           .arg = part}};
+    CHECK(part->gate == NULL);
+    disk_gate_knows(part, boot->snapshot.index);
+    clock_begin(part, boot->snapshot.index + boot->entries_count);
+    int err = gate_open(&config, boot, &part->gate);
+    if (err == 0) lead_changed(part);
+    return err;
+}
+
+void part_gate_close(struct part *part)
+{
+    gate_close(part->gate);
+    part->gate = NULL;
+    lead_changed(part);
+}
+
+int part_start(struct part *part, struct wal *wal, const struct gate_member *members,
+               size_t members_count)
+{
+    CHECK(part->gate == NULL);
+    part->wal = wal;
+    if (boot_gone(part->boot)) {
+        boot_free(part->boot);
+        part->boot = NULL;
+        wal_release(wal, part->number, UINT64_MAX);
+        part_stop(part, ERR_CORRUPT);
+        return 0;
+    }
     const struct store_facts *manifest = store_manifest(part->store);
     struct buf data = {0};
     struct gate_boot boot = {.snapshot = snapshot_of(manifest, &data),
@@ -178,16 +195,13 @@ int part_start(struct part *part, struct wal *wal, const struct gate_member *mem
                              .bootstrap_count = members_count};
     int err = boot_result(part->boot, &boot);
     if (err == 0) {
-        disk_gate_knows(part, manifest->index);
-        clock_begin(part, manifest->index + boot.entries_count);
-        err = gate_open(&config, &boot, &part->gate);
+        err = part_gate_open(part, &boot);
         boot_free(part->boot);
         part->boot = NULL;
     }
     buf_free(&data);
     if (err != 0) return err;
     wal_release(wal, part->number, manifest->index); /* The next checkpoint may be far. */
-    lead_changed(part);
     return 0;
 }
 
@@ -235,11 +249,10 @@ void part_abandon(struct part *part)
 
 void part_tick(struct part *part)
 {
-    if (part->gate == NULL) return;
+    moving_tick(part);
+    if (part->gate == NULL || moving_is(part)) return;
     if (stop_ends_gate(part)) {
-        gate_close(part->gate);
-        part->gate = NULL;
-        lead_changed(part);
+        part_gate_close(part);
         return;
     }
     gate_tick(part->gate);
@@ -277,7 +290,7 @@ bool part_disk_lags(const struct part *part)
 
 void part_receive(struct part *part, struct slice message)
 {
-    if (part->gate == NULL) return;
+    if (part->gate == NULL || moving_is(part)) return;
     if (part_disk_lags(part)) {
         gate_receive_bare(part->gate, message);
         return;

@@ -102,7 +102,7 @@ index_t part_applied(const struct part *part);
 
 /* ---- for the node that carries it: raft/node/node.c and its helpers alone ---- */
 
-/* What a partition needs of its node. */
+/* What a partition needs of its node. Raft ids are those of replicas, or of their nodes. */
 struct part_host {
     /* Take one message to the same partition's gate of raft id `to`; may drop it. message: borrowed
      * until return. Called from inside libraft: it only appends to the link. urgent, clogged: as in
@@ -210,14 +210,23 @@ bool part_hand_over(struct part *part);
  * entries, a peer is getting a snapshot from here, or as above. */
 bool part_hand_to(struct part *part, uint64_t to, uint64_t calm_ms, index_t lag_max);
 
-/* The raft ids of the cluster map, one of each node. */
+/* The raft ids of the replicas that the cluster map wants; the first one is to lead. */
 struct part_members {
-    uint64_t staying[NODES_MAX], leaving[NODES_MAX];
-    unsigned staying_count, leaving_count;
+    uint64_t staying[NODES_MAX];
+    unsigned staying_count;
+    uint64_t version; /* Of the map: it cannot know replicas of a later generation. */
 };
 /* Make the group's voters those that are staying, while this node leads: at most one step with each
  * call, which every tick makes (raft/part/part_members.c). */
 void part_set_members(struct part *part, const struct part_members *map);
+/* Whether this node leads, as was confirmed lately, and has committed that these vote and that
+ * there are no other members. */
+bool part_has_members(const struct part *part, const struct part_members *map);
+/* The replica here is to have this raft id, by a map that is durable. If it has another one, it is
+ * deleted, and one without data takes its place some ticks later. One that stopped stays as it is.
+ */
+void part_become(struct part *part, uint64_t self);
+uint64_t part_self(const struct part *part); /* Its raft id now. */
 
 struct part_stats {
     index_t commit, last;                            /* last: also of a replica that stopped. */

@@ -120,16 +120,19 @@ bool part_checkpointing(const struct part *part)
     return store_checkpointing(part->store);
 }
 
+static bool may_write(const struct part *part)
+{
+    return part_stopped(part) == 0 && !installing_open(part) && !moving_is(part);
+}
+
 bool part_can_checkpoint(const struct part *part)
 {
-    return part_stopped(part) == 0 && !installing_open(part) &&
-           store_facts(part->store)->index > store_manifest(part->store)->index;
+    return may_write(part) && store_facts(part->store)->index > store_manifest(part->store)->index;
 }
 
 void part_checkpoint(struct part *part)
 {
-    if (part_stopped(part) != 0 || installing_open(part) || store_checkpointing(part->store))
-        return;
+    if (!may_write(part) || store_checkpointing(part->store)) return;
     /* ERR_BUSY: reads hold all the memtables there may be, or the manifest is full. What is not
      * written stays in memory and in the WAL; it is due again. */
     int err = store_checkpoint(part->store, checkpoint_done, part);
@@ -138,7 +141,7 @@ void part_checkpoint(struct part *part)
 
 bool part_compact(struct part *part, uint64_t room_bytes)
 {
-    if (installing_open(part) || installing_replaces(part)) return false;
+    if (installing_open(part) || installing_replaces(part) || moving_is(part)) return false;
     int answer = store_compact(part->store, room_bytes);
     if (answer < 0)
         diag_warn(part->diag, "part", "runs not merged part=%u reason=\"%s\"",
@@ -150,8 +153,8 @@ bool part_compact(struct part *part, uint64_t room_bytes)
 
 void disk_init(struct part *part)
 {
-    part->disk.manifest = store_manifest(part->store)->index;
-    part->disk.checkpoint_ms = env_now_ms(part->env);
+    part->disk = (struct disk){.manifest = store_manifest(part->store)->index,
+                               .checkpoint_ms = env_now_ms(part->env)};
 }
 
 void disk_stats(const struct part *part, struct part_stats *out)

@@ -10,6 +10,7 @@
 #include "raft/part/part.h"
 #include "raft/part/part_boot.h"
 #include "raft/wire/links_msg.h"
+#include "raft/wire/placement.h"
 
 enum { PART_AGAIN_MS = 1000 }; /* Pause after the disk refused what may work later. */
 
@@ -26,6 +27,7 @@ struct leading {
     bool told;                         /* What the observer believes. */
     uint64_t elections_count;          /* Won here. */
     uint64_t voters[GATE_MEMBERS_MAX]; /* Raft ids, of the last configuration. */
+    uint64_t nodes[GATE_MEMBERS_MAX];  /* Those of their nodes. */
     unsigned voters_count;
     uint64_t handed_to, handed_ms; /* The last try to hand over: to which raft id, when. */
     bool low;                      /* This node's disk is full. */
@@ -44,7 +46,8 @@ void lead_tell(struct part *part);           /* To the observer, when it is news
 void lead_tell_anew(struct part *part);      /* There is another observer. */
 bool lead_no_space(const struct part *part); /* Writes are refused: too many disks are full. */
 bool lead_disk_low(const struct part *part); /* This node's is. */
-/* Raft ids; borrowed until the next turn. */
+bool lead_told(const struct part *part);     /* This node leads, as was confirmed lately. */
+/* The raft ids of the voters' nodes; borrowed until the next turn. */
 const uint64_t *lead_voters(const struct part *part, unsigned *count);
 /* Hand leadership to this voter. False: as for part_hand_over. */
 bool lead_hand_to(struct part *part, uint64_t heir);
@@ -211,7 +214,8 @@ struct installing {
     struct store_install *taken;  /* Owned: a peer's state that takes the place of damaged rows. */
 };
 
-void installing_free(struct part *part); /* Before the store is closed. */
+void installing_free(struct part *part);   /* Before the store is closed. */
+void installing_cancel(struct part *part); /* The gate closes next; nothing is being committed. */
 void installing_run(struct part *part);
 void installing_tick(struct part *part);
 void installing_durable(struct part *part); /* The WAL wrote a batch. */
@@ -248,6 +252,21 @@ bool stop_ends_gate(struct part *part);
 void stop_durable(struct part *part, batch_t durable); /* The WAL wrote batches up to this one. */
 void stop_stats(const struct part *part, struct part_stats *out);
 
+/* ---- part_move.c: this replica ends, and one with another raft id begins ---- */
+
+enum moving_state { MOVING_NONE, MOVING_ENDING, MOVING_CLOSED, MOVING_CLEARING, MOVING_STATES };
+
+struct moving {
+    enum moving_state state;
+    uint64_t self;    /* The next one's raft id. */
+    term_t term;      /* From CLOSED on: the last one's term, */
+    uint64_t vote;    /* and its vote. */
+    batch_t wal_from; /* Its entries are in WAL batches before this one. */
+};
+
+bool moving_is(const struct part *part); /* The replica takes no part, and writes nothing. */
+void moving_tick(struct part *part);
+
 /* ---- part_clock.c: the time that entries carry ---- */
 
 struct clock {
@@ -280,7 +299,7 @@ struct part {
     struct diag *diag;
     struct wal *wal; /* From part_start on. */
     struct store *store;
-    struct gate *gate; /* From part_start on; NULL again once this replica stopped. */
+    struct gate *gate; /* From part_start on; NULL once this replica stopped, or while it moves. */
     struct part_host host;
     struct part_observer observer;
     struct part_config config; /* Of the store's, the level alone. */
@@ -298,10 +317,14 @@ struct part {
     struct installing installing;
     struct agreeing agreeing;
     struct stopping stopping;
+    struct moving moving;
     struct clock clock;
     struct part_keep *keep;
 };
 
+/* boot: all that the gate begins with; borrowed until return. Errors: gate_open's. */
+MUST_CHECK int part_gate_open(struct part *part, const struct gate_boot *boot);
+void part_gate_close(struct part *part);
 void part_defer(struct part *part); /* Its turn comes at the end of this one of the loop. */
 /* The node's disk does not keep up: entries that came now would only wait in memory. */
 bool part_disk_lags(const struct part *part);

@@ -8,7 +8,7 @@
  *     NONE -> WANTED -> FETCHING -> STAGED -> READY -> VOID <-> COMMITTING -> NONE
  *
  * The gate may ask anew until READY (back to WANTED), and until then an install can end without
- * effect (back to NONE). From VOID on libraft counts on it.
+ * effect (back to NONE). From VOID on libraft counts on it, unless the replica ends.
  *
  * Taking: the next entry needs rows that are damaged here -> the node brings a peer's state in
  * which it is applied -> part_take -> that becomes ours, like a checkpoint that another node wrote.
@@ -31,7 +31,7 @@ static void installing_move(struct part *part, enum install_state state)
             {[INSTALL_NONE] = true, [INSTALL_WANTED] = true, [INSTALL_STAGED] = true},
         [INSTALL_STAGED] = {[INSTALL_NONE] = true, [INSTALL_WANTED] = true, [INSTALL_READY] = true},
         [INSTALL_READY] = {[INSTALL_NONE] = true, [INSTALL_WANTED] = true, [INSTALL_VOID] = true},
-        [INSTALL_VOID] = {[INSTALL_COMMITTING] = true},
+        [INSTALL_VOID] = {[INSTALL_NONE] = true, [INSTALL_COMMITTING] = true},
         [INSTALL_COMMITTING] = {[INSTALL_NONE] = true, [INSTALL_VOID] = true},
     };
     CHECK(allowed[part->installing.state][state]);
@@ -252,6 +252,13 @@ void installing_tick(struct part *part)
     if (state == INSTALL_NONE || state >= INSTALL_VOID || gate_installing(part->gate)) return;
     part->host.fetch(part->host.arg, part->number, 0, 0);
     install_end(part);
+}
+
+void installing_cancel(struct part *part)
+{
+    CHECK(!installing_commits(part));
+    part->host.fetch(part->host.arg, part->number, 0, 0);
+    if (installing_open(part)) install_end(part);
 }
 
 void installing_free(struct part *part)

@@ -34,8 +34,11 @@ static void voters_note(struct part *part)
     struct gate_member members[GATE_MEMBERS_MAX];
     size_t count = gate_members(part->gate, members);
     leading->voters_count = 0;
-    for (size_t i = 0; i < count; i++)
-        if (members[i].role == GATE_VOTER) leading->voters[leading->voters_count++] = members[i].id;
+    for (size_t i = 0; i < count; i++) {
+        if (members[i].role != GATE_VOTER) continue;
+        leading->nodes[leading->voters_count] = replica_node_id(members[i].id);
+        leading->voters[leading->voters_count++] = members[i].id;
+    }
 }
 
 void lead_settle(struct part *part)
@@ -51,7 +54,7 @@ void lead_settle(struct part *part)
     CHECK(term == 0 || term >= leading->term);
     /* Also when a leadership began and ended within this turn. */
     if (term == 0 || (leading->term != 0 && leading->term != term)) lead_lost(part);
-    if (part_stopped(part) != 0 && leading->term == 0) inflight_fail(part);
+    if ((part_stopped(part) != 0 || part->gate == NULL) && leading->term == 0) inflight_fail(part);
     if (term == 0 || leading->term == term) return;
     leading->term = term;
     leading->elections_count++;
@@ -79,7 +82,12 @@ void lead_confirmed(struct part *part)
 const uint64_t *lead_voters(const struct part *part, unsigned *count)
 {
     *count = part->leading.voters_count;
-    return part->leading.voters;
+    return part->leading.nodes;
+}
+
+bool lead_told(const struct part *part)
+{
+    return part->leading.told;
 }
 
 /* ---- the observer ---- */

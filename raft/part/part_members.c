@@ -1,8 +1,8 @@
 /* raft/part/part_members.c -- a leader makes its group what the cluster map says.
  *
- * A node that the group lacks is added, gets the log as STANDBY, and becomes VOTER once it has
- * nearly all of it. A node that is leaving hands leadership over, and is removed. Each call looks
- * at what there is and takes the next step, so whoever leads next goes on.
+ * A replica that the group lacks is added, gets the log as STANDBY, and becomes VOTER once it has
+ * nearly all of it. One that the map does not want hands leadership over, and is removed. Each call
+ * looks at what there is and takes the next step, so whoever leads next goes on.
  *
  * Where the map has a later incarnation of a node than the group, the old one is removed just
  * before the new one becomes VOTER. Here we differ from the usual order, which promotes first: the
@@ -16,7 +16,7 @@
  *
  * Failure modes: a newcomer that is lost in its turn is in no map any more, and removed before
  * anything else. One that libraft waits for when it is to vote is given up after 5 s. A leader
- * whose own map is behind leaves later incarnations, and nodes that it does not know, alone. */
+ * whose own map is behind leaves later incarnations and generations alone. */
 #include "raft/part/part_impl.h"
 
 enum { LAG_MAX = 8 }; /* Entries: what a newcomer catches up with in a round trip. */
@@ -104,15 +104,16 @@ static enum step staying_step(const struct group *group, uint64_t id, uint64_t *
 
 /* ---- nodes that leave ---- */
 
-/* Also an earlier incarnation of a node that does. */
 static bool is_leaving(const struct part_members *map, uint64_t id)
 {
-    for (unsigned i = 0; i < map->leaving_count; i++)
-        if ((uint8_t)map->leaving[i] == (uint8_t)id && id <= map->leaving[i]) return true;
-    return false;
+    for (unsigned i = 0; i < map->staying_count; i++)
+        if ((uint8_t)map->staying[i] == (uint8_t)id) return false;
+    return replica_generation(id) <= map->version;
 }
 
-static bool majority_is_well_without(const struct group *group, uint64_t id)
+/* Without it there are as many voters as the map wants, and a majority of them is well. A voter
+ * that is down may be back long before its successor has the data. */
+static bool does_without(const struct group *group, uint64_t id)
 {
     unsigned voters_count = 0, well_count = 0;
     for (size_t i = 0; i < group->count; i++) {
@@ -121,7 +122,7 @@ static bool majority_is_well_without(const struct group *group, uint64_t id)
         voters_count++;
         if (is_well(group->part, member->id)) well_count++;
     }
-    return 2 * well_count > voters_count;
+    return voters_count >= group->map->staying_count && 2 * well_count > voters_count;
 }
 
 /* The member to remove next; 0: none now. A voter that works is needed until all staying nodes do.
@@ -135,7 +136,7 @@ static uint64_t leaving_next(const struct group *group)
         if (!is_leaving(group->map, id)) continue;
         if (group->members[i].role != GATE_VOTER) return id;
         bool works = caught_up(part, id) && part->host.room(part->host.arg, id) > 0;
-        if ((spare || !works) && majority_is_well_without(group, id)) return id;
+        if ((spare || !works) && does_without(group, id)) return id;
     }
     return 0;
 }
@@ -146,7 +147,7 @@ static void leave_leadership(const struct group *group)
     struct part *part = group->part;
     const struct part_members *map = group->map;
     for (unsigned i = 0; i < map->staying_count; i++) {
-        uint64_t id = map->staying[(part->number + i) % map->staying_count];
+        uint64_t id = map->staying[i];
         if (has_role(group, id, GATE_VOTER) && is_well(part, id) && lead_hand_to(part, id)) return;
     }
 }
@@ -181,11 +182,22 @@ void part_set_members(struct part *part, const struct part_members *map)
         step = staying_step(&group, map->staying[i], &on);
     if (step == STEP_NONE && is_leaving(map, part->config.self)) {
         leave_leadership(&group);
-    } else if (step == STEP_NONE && map->leaving_count > 0) {
+    } else if (step == STEP_NONE) {
         on = leaving_next(&group);
         if (on != 0) step = STEP_REMOVE;
     }
     if (step != STEP_NONE && step_take(part, step, on) == 0)
         diag_info(part->diag, "part", "member %s part=%u node=%u incarnation=%u", words[step],
-                  (unsigned)part->number, (unsigned)(on & 0xff), (unsigned)(on >> 8));
+                  (unsigned)part->number, (unsigned)(on & 0xff),
+                  (unsigned)(replica_node_id(on) >> 8));
+}
+
+bool part_has_members(const struct part *part, const struct part_members *map)
+{
+    struct group group = {.map = map};
+    if (!part_leads(part) || !lead_told(part) || gate_changing(part->gate)) return false;
+    group.count = gate_members(part->gate, group.members);
+    for (unsigned i = 0; i < map->staying_count; i++)
+        if (!has_role(&group, map->staying[i], GATE_VOTER)) return false;
+    return group.count == map->staying_count;
 }

@@ -145,8 +145,8 @@ static int txn_refusal(const struct part *part, struct slice txn)
     if (part_stopped(part) != 0) return part_stopped(part);
     if (txn.len == 0) return ERR_INVAL;
     if (txn.len > TXN_BYTES_MAX) return ERR_TOO_BIG;
-    if (gate_state(part->gate) != GATE_LEADER)
-        return gate_leader(part->gate) != 0 ? ERR_NOT_LEADER : ERR_NO_LEADER;
+    if (part_role(part) != PART_LEADER)
+        return part_leader_node(part) != 0 ? ERR_NOT_LEADER : ERR_NO_LEADER;
     if (txn_peek_level(txn) > level_of(part->config.store.level)) return ERR_LEVEL;
     if (lead_no_space(part)) return ERR_NO_SPACE;
     if (part->proposals.bulk_bytes_max == 0 && kind_of(txn) == QUEUE_BULK) return ERR_NO_SPACE;

@@ -44,8 +44,8 @@ static int wait_refusal(const struct part *part)
 {
     if (part->ended) return ERR_CANCELED;
     if (part_stopped(part) != 0) return part_stopped(part);
-    if (gate_state(part->gate) != GATE_LEADER)
-        return gate_leader(part->gate) != 0 ? ERR_NOT_LEADER : ERR_NO_LEADER;
+    if (part_role(part) != PART_LEADER)
+        return part_leader_node(part) != 0 ? ERR_NOT_LEADER : ERR_NO_LEADER;
     return part->reads.waiting_count >= PART_WAITING_MAX ? ERR_BUSY : 0;
 }
 
@@ -182,7 +182,7 @@ bool part_claim(struct part *part, struct confirm_claim *out)
     const uint64_t *voters = lead_voters(part, &count);
     *out = (struct confirm_claim){.term = gate_term(part->gate), .majority = count / 2 + 1};
     for (unsigned i = 0; i < count; i++) {
-        if (voters[i] == part->config.self)
+        if (voters[i] == replica_node_id(part->config.self))
             out->self_votes = gate_settled(part->gate);
         else
             out->voters[out->voters_count++] = voters[i];

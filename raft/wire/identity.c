@@ -85,11 +85,12 @@ static bool parse_life(const json_t *object, struct identity_node *node)
         return false;
     node->incarnation = (uint32_t)incarnation;
     node->leaving = json_is_true(json_object_get(object, "leaving"));
+    node->drained = json_is_true(json_object_get(object, "drained"));
     return json_object_get(object, "folder") == NULL || parse_hex(object, "folder", &node->folder);
 }
 
-static const char *const node_fields[] = {"node",   "client",  "peer", "incarnation",
-                                          "folder", "leaving", NULL};
+static const char *const node_fields[] = {"node",   "client",  "peer",    "incarnation",
+                                          "folder", "leaving", "drained", NULL};
 
 static int parse_nodes(const json_t *array, struct identity *out, char *why, size_t why_bytes)
 {
@@ -116,6 +117,52 @@ static int parse_nodes(const json_t *array, struct identity *out, char *why, siz
     }
     if (leaving_count == count) return say(why, why_bytes, "map: nodes: not all can be leaving");
     out->nodes_count = (unsigned)count;
+    return 0;
+}
+
+/* All nodes have it; those that stay take turns in leading. */
+static void row_derive(const struct identity *map, unsigned part, struct replicas *row)
+{
+    uint8_t staying[NODES_MAX];
+    unsigned count = 0;
+    for (unsigned i = 0; i < map->nodes_count; i++)
+        if (!map->nodes[i].leaving) staying[count++] = map->nodes[i].number;
+    CHECK(count > 0);
+    for (row->count = 0; row->count < count; row->count++)
+        row->at[row->count] = (struct placed){.node = staying[(part + row->count) % count]};
+    for (unsigned i = 0; i < map->nodes_count; i++)
+        if (map->nodes[i].leaving)
+            row->at[row->count++] = (struct placed){.node = map->nodes[i].number, .leaving = true};
+}
+
+static bool row_parse(const json_t *text, const struct identity *map, struct replicas *row)
+{
+    if (!json_is_string(text) || !replicas_parse(json_string_value(text), row)) return false;
+    for (unsigned i = 0; i < row->count; i++) {
+        const struct identity_node *node = identity_find(map, row->at[i].node);
+        if (node == NULL || row->at[i].generation > map->version) return false;
+        if (node->leaving && !row->at[i].leaving) return false;
+    }
+    return true;
+}
+
+static int parse_placement(const json_t *object, struct identity *out, char *why, size_t why_bytes)
+{
+    const json_t *rows = json_object_get(object, "placed");
+    json_int_t count = 0;
+    if (json_object_get(object, "replicas") != NULL &&
+        !parse_integer(object, "replicas", 3, NODES_MAX, &count))
+        return say(why, why_bytes, "map: replicas: a number from 3 to 7");
+    out->replicas_count = (unsigned)count;
+    out->placement.listed = rows != NULL;
+    if (rows != NULL && (out->level < LEVEL_PLACE || json_array_size(rows) != out->parts_count))
+        return say(why, why_bytes, "map: placed: from level 5 on, a row for each partition");
+    for (unsigned p = 0; p < out->parts_count; p++) {
+        if (rows == NULL)
+            row_derive(out, p, &out->placement.parts[p]);
+        else if (!row_parse(json_array_get(rows, p), out, &out->placement.parts[p]))
+            return say(why, why_bytes, "map: placed: a row names replicas on nodes of the map");
+    }
     return 0;
 }
 
@@ -147,8 +194,9 @@ static int parse_level(const json_t *object, struct identity *out, char *why, si
 
 static int parse_object(const json_t *object, struct identity *out, char *why, size_t why_bytes)
 {
-    static const char *const known[] = {"cluster",     "level",  "version", "partitions", "nodes",
-                                        "incarnation", "formed", "node",    "retired",    NULL};
+    static const char *const known[] = {"cluster", "level",       "version", "partitions",
+                                        "nodes",   "incarnation", "formed",  "node",
+                                        "retired", "replicas",    "placed",  NULL};
     json_int_t parts, retired = 0;
     if (!json_is_object(object)) return say(why, why_bytes, "map: no JSON object");
     if (!parse_hex(object, "cluster", &out->cluster))
@@ -167,7 +215,8 @@ static int parse_object(const json_t *object, struct identity *out, char *why, s
     out->formed = json_is_true(json_object_get(object, "formed"));
     if (!parse_others(object, known, out->others))
         return say(why, why_bytes, "map: too much that this build does not know");
-    return parse_nodes(json_object_get(object, "nodes"), out, why, why_bytes);
+    err = parse_nodes(json_object_get(object, "nodes"), out, why, why_bytes);
+    return err != 0 ? err : parse_placement(object, out, why, why_bytes);
 }
 
 int identity_parse_map(struct slice json, struct identity *out, char *why, size_t why_bytes)
@@ -215,6 +264,19 @@ struct identity_node *identity_find(const struct identity *map, uint8_t number)
     return NULL;
 }
 
+/* Each replica is one that old has, or was placed later, or is on a folder that came later. */
+static bool replicas_follow(const struct identity *map, const struct identity *old, unsigned part)
+{
+    const struct replicas *row = &map->placement.parts[part];
+    for (unsigned i = 0; i < row->count; i++) {
+        const struct placed *is = &row->at[i];
+        const struct placed *was = replicas_find(&old->placement.parts[part], is->node);
+        if (identity_find(old, is->node) == NULL || is->generation > old->version) continue;
+        if (was == NULL || was->generation != is->generation) return false;
+    }
+    return true;
+}
+
 bool identity_follows(const struct identity *map, const struct identity *old)
 {
     if (map->cluster != old->cluster || map->parts_count != old->parts_count) return false;
@@ -228,17 +290,22 @@ bool identity_follows(const struct identity *map, const struct identity *old)
         if (identity_find(old, is->number) != NULL) continue;
         if (map->level < LEVEL_RESIZE || is->incarnation <= old->retired) return false;
     }
+    for (unsigned p = 0; p < map->parts_count; p++)
+        if (!replicas_follow(map, old, p)) return false;
     return true;
 }
 
 uint8_t identity_home(const struct identity *map, unsigned part)
 {
-    uint8_t staying[NODES_MAX];
-    unsigned count = 0;
-    for (unsigned i = 0; i < map->nodes_count; i++)
-        if (!map->nodes[i].leaving) staying[count++] = map->nodes[i].number;
-    CHECK(count > 0);
-    return staying[part % count];
+    CHECK(map->placement.parts[part].count > 0);
+    return map->placement.parts[part].at[0].node;
+}
+
+uint64_t identity_replica_id(const struct identity *map, unsigned part, uint8_t number)
+{
+    const struct placed *replica = replicas_find(&map->placement.parts[part], number);
+    if (replica == NULL) return 0;
+    return replica_id(identity_id_of(identity_find(map, number)), replica->generation);
 }
 
 static bool address_is(const struct env_address *known, const struct env_address *own)
@@ -281,8 +348,20 @@ static json_t *node_json(const struct identity_node *node)
                                "peer", peer, "incarnation", (json_int_t)node->incarnation);
     if (node->folder != 0) json_object_set_new(object, "folder", hex_json(node->folder));
     if (node->leaving) json_object_set_new(object, "leaving", json_true());
+    if (node->drained) json_object_set_new(object, "drained", json_true());
     put_others(object, node->others);
     return object;
+}
+
+static json_t *placed_json(const struct identity *identity)
+{
+    json_t *rows = json_array();
+    char text[REPLICAS_TEXT_BYTES];
+    for (unsigned p = 0; p < identity->parts_count; p++) {
+        replicas_text(&identity->placement.parts[p], text);
+        json_array_append_new(rows, json_string(text));
+    }
+    return rows;
 }
 
 static json_t *map_json(const struct identity *identity)
@@ -299,6 +378,9 @@ static json_t *map_json(const struct identity *identity)
     CHECK(object != NULL);
     if (identity->retired != 0)
         json_object_set_new(object, "retired", json_integer(identity->retired));
+    if (identity->replicas_count != 0)
+        json_object_set_new(object, "replicas", json_integer(identity->replicas_count));
+    if (identity->placement.listed) json_object_set_new(object, "placed", placed_json(identity));
     put_others(object, identity->others);
     return object;
 }

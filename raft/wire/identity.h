@@ -14,6 +14,9 @@
  * incarnation of all nodes that are gone, and a node that is added begins above it: a raft id is
  * never used twice, also when a number is.
  *
+ * From LEVEL_PLACE on the map can list each partition's replicas (raft/wire/placement.h).
+ * `replicas` and `drained` are what the operator wants, for whoever plans the next change.
+ *
  * Owns:   nothing. Thread: the loop's, before or beside other work; calls block.
  * Errors: ERR_CORRUPT, ERR_FOREIGN, ERR_VERSION, ERR_IO: why says what is wrong in one line.
  * Format: "parley-identity N", a line of JSON, and the XXH3-64 of that line in hex. N is the level
@@ -21,18 +24,21 @@
  *         without the last three fields:
  *         {"cluster": "16 hex digits", "level": 1, "version": 1, "partitions": 16,
  *          "nodes": [{"node": 1, "client": "HOST:PORT", "peer": "HOST:PORT", "incarnation": 1,
- *                     "folder": "16 hex digits", "leaving": true}, ...], "retired": 1,
+ *                     "folder": "16 hex digits", "leaving": true, "drained": true}, ...],
+ *          "retired": 1, "replicas": 3, "placed": ["1 2 4.17", a row for each partition],
  *          "node": 1, "incarnation": 1, "formed": true}
  *         A map that has formed is for members alone: it tells them where the others are now.
  *         level, version and incarnation are 1 when they are left out; folder is there from the
- *         second incarnation on, leaving and retired only when they are set. Above level 1 version
- * is text ("7"): builds that know no levels refuse such a map, instead of passing it on without its
- * level. Fields of a map that this build does not know are kept, up to IDENTITY_OTHERS_BYTES. */
+ *         second incarnation on, leaving and what follows it only when they are set. Above level 1
+ * version is text ("7"): builds that know no levels refuse such a map, instead of passing it on
+ * without its level. Fields of a map that this build does not know are kept, up to
+ * IDENTITY_OTHERS_BYTES. */
 #ifndef RAFT_WIRE_IDENTITY_H_
 #define RAFT_WIRE_IDENTITY_H_
 
 #include "log/base/limits.h"
 #include "log/env/env.h"
+#include "raft/wire/placement.h"
 
 enum {
     IDENTITY_MAP_BYTES_MAX = 16 * 1024,
@@ -51,10 +57,13 @@ struct identity {
         uint32_t incarnation; /* From 1. */
         uint64_t folder;      /* Which empty folder it was given to: what its logd drew; or 0. */
         bool leaving;         /* It is being removed. */
+        bool drained;         /* It is to have no replica. */
         char others[IDENTITY_OTHERS_BYTES]; /* As below, of the node. */
     } nodes[NODES_MAX];
     unsigned nodes_count;
     uint32_t retired; /* The highest incarnation of the nodes that were removed; 0: none was. */
+    unsigned replicas_count;            /* That each partition is to have; 0: one on every node. */
+    struct placement placement;         /* Its rows are there in every map that was parsed. */
     char others[IDENTITY_OTHERS_BYTES]; /* A JSON object of the fields not known here; or "". */
     uint8_t node;                       /* Which of them this is. */
     uint32_t incarnation;               /* Of this folder, from 1. */
@@ -86,6 +95,8 @@ struct identity_node *identity_find(const struct identity *map, uint8_t number);
 bool identity_follows(const struct identity *map, const struct identity *old);
 /* The number of the node that leads a partition while all are well (raft/node/balance.h). */
 uint8_t identity_home(const struct identity *map, unsigned part);
+/* The raft id of that node's replica of a partition; 0: it has none. */
+uint64_t identity_replica_id(const struct identity *map, unsigned part, uint8_t number);
 
 /* Whether the map has the node that it belongs to where that node serves clients and peers. One
  * that listens on all addresses of its machine is wherever its port is. */

@@ -125,6 +125,11 @@ parley_test(grid_replace_test parley_sim_grid
 parley_test(grid_resize_test parley_sim_grid
   grid_resize_test.c
   grid_rig.c)
+parley_test(grid_place_test parley_sim_grid
+  grid_place_test.c
+  grid_rig.c)
+parley_test(spread_test parley_raft
+  spread_test.c)
 parley_test(grid_keep_test parley_sim_grid
   grid_keep_test.c
   grid_rig.c)

@@ -100,7 +100,7 @@ static void members_check(unsigned nodes)
         size_t count = gate_members(part_gate(grid_part(&grid, leader_of(p), p)), members);
         cr_assert_eq(voters_of(p), nodes, "partition %u", (unsigned)p);
         for (size_t i = 0; i < count; i++) {
-            cr_assert_eq(members[i].id, view_of(members[i].id % 256 - 1).raft_id);
+            cr_assert_eq(replica_node_id(members[i].id), view_of(members[i].id % 256 - 1).raft_id);
             cr_assert_eq(members[i].role, GATE_VOTER);
         }
     }
@@ -185,7 +185,7 @@ Test(grid_resize, a_cluster_is_never_left_with_two_nodes_or_none)
 
 Test(grid_resize, the_level_comes_first)
 {
-    grid_set_up_spare(&grid, LEVEL_RESIZE - 1, 1, 3, MEMORY);
+    grid_set_up_spare(&grid, LEVEL_PLACE - 1, 1, 3, MEMORY);
     grid_add(&grid, N4);
     expect_refused(ERR_LEVEL, "parley cluster upgrade");
     grid_tear_down(&grid);

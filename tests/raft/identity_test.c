@@ -238,3 +238,45 @@ Test(identity, no_later_map_brings_a_raft_id_back)
     again.level = one.level = LEVEL_RESIZE - 1;
     cr_expect_not(identity_follows(&again, &one));
 }
+
+/* ---- where replicas are ---- */
+
+static int placed_parse(unsigned version, const char *row, struct identity *out)
+{
+    char text[512];
+    snprintf(text, sizeof text,
+             "{\"cluster\":\"00000000000000aa\",\"level\":5,\"version\":\"%u\",\"partitions\":1,"
+             "\"placed\":[\"%s\"],\"nodes\":[{\"node\":1,\"client\":\"a:1\",\"peer\":\"a:2\"},"
+             "{\"node\":2,\"client\":\"b:1\",\"peer\":\"b:2\",\"drained\":true}]}",
+             version, row);
+    return identity_parse_map(slice_str(text), out, why, sizeof why);
+}
+
+Test(identity, rows_of_replicas_are_checked_and_passed_on)
+{
+    static const char *const bad[] = {"",     "-1", "1 1", "3",      "1.0", "1.10",
+                                      "1  2", "1 ", "257", "1 -2.x", "1.",  "1.99999999999"};
+    struct identity got, again;
+    struct buf text = {0};
+    for (size_t i = 0; i < ARRAY_COUNT(bad); i++)
+        cr_expect_eq(placed_parse(9, bad[i], &got), ERR_INVAL, "%s", bad[i]);
+    cr_assert_eq(placed_parse(9, "1.9 -2", &got), 0, "%s", why);
+    identity_put_map(&got, &text);
+    cr_assert_eq(identity_parse_map(buf_bytes(&text), &again, why, sizeof why), 0, "%s", why);
+    cr_expect_eq(identity_replica_id(&again, 0, 1), replica_id(identity_raft_id(1, 1), 9));
+    cr_expect(again.nodes[1].drained && replicas_move(&again.placement.parts[0]));
+    buf_free(&text);
+}
+
+Test(identity, no_later_map_brings_a_replica_back)
+{
+    struct identity leaving, gone, later;
+    cr_assert_eq(placed_parse(5, "1 -2.3", &leaving), 0);
+    cr_assert_eq(placed_parse(6, "1", &gone), 0);
+    cr_assert_eq(placed_parse(7, "1 2.3", &later), 0);
+    cr_expect(identity_follows(&later, &leaving), "it has its data still");
+    cr_expect_not(identity_follows(&later, &gone));
+    cr_assert_eq(placed_parse(7, "1 2.7", &later), 0);
+    cr_expect(identity_follows(&later, &gone));
+    cr_expect(identity_follows(&later, &leaving), "a node may miss the map between");
+}

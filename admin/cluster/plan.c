@@ -1,0 +1,145 @@
+/* admin/cluster/plan.c -- see plan.h. */
+#include "admin/cluster/plan.h"
+
+#include <jansson.h>
+#include <stdio.h>
+
+#include "admin/table.h"
+
+/* What one node has afterwards. */
+struct share {
+    unsigned count, leads_count;
+    unsigned gets_count, gives_count;
+    uint64_t bytes, gets_bytes, per_s;
+};
+
+static struct share share_of(const struct resize_plan *plan, uint8_t node)
+{
+    struct share share = {0};
+    for (unsigned p = 0; p < plan->spread.parts_count; p++) {
+        const struct spread_part *part = &plan->spread.parts[p];
+        bool had = replicas_find(&plan->from.parts[p], node) != NULL;
+        if (!replicas_stay(&plan->to.parts[p], node)) {
+            share.gives_count += had;
+            continue;
+        }
+        share.count++;
+        share.leads_count += plan->to.parts[p].at[0].node == node;
+        share.bytes += part->bytes;
+        share.per_s += part->per_s;
+        share.gets_count += !had;
+        share.gets_bytes += had ? 0 : part->bytes;
+    }
+    return share;
+}
+
+PRINTF_LIKE(2, 3) static void cell_put(struct table *table, const char *format, ...)
+{
+    char text[64];
+    va_list args;
+    va_start(args, format);
+    vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    table_put(table, text);
+}
+
+static unsigned long long mib_of(uint64_t bytes)
+{
+    return (bytes + (1 << 20) - 1) >> 20;
+}
+
+static void nodes_print(const struct resize_plan *plan)
+{
+    static const char *const heads[] = {"NODE",       "ZONE", "COPIES",     "DELETES",
+                                        "PARTITIONS", "DATA", "REQUESTS/S", "LEADS"};
+    struct table table = {.columns = ARRAY_COUNT(heads)};
+    for (size_t i = 0; i < ARRAY_COUNT(heads); i++)
+        table_put(&table, heads[i]);
+    for (unsigned i = 0; i < plan->spread.nodes_count; i++) {
+        const struct spread_node *node = &plan->spread.nodes[i];
+        struct share share = share_of(plan, node->number);
+        cell_put(&table, "%u", (unsigned)node->number);
+        table_put(&table, node->zone[0] != '\0' ? node->zone : "-");
+        if (share.gets_count > 0)
+            cell_put(&table, "%u (%llu MiB)", share.gets_count, mib_of(share.gets_bytes));
+        else
+            table_put(&table, "0");
+        cell_put(&table, "%u", share.gives_count);
+        cell_put(&table, "%u", share.count);
+        cell_put(&table, "%llu MiB", mib_of(share.bytes));
+        cell_put(&table, "%llu", (unsigned long long)share.per_s);
+        cell_put(&table, "%u", share.leads_count);
+    }
+    table_print(&table);
+}
+
+static void zones_print(const struct resize_plan *plan)
+{
+    unsigned named_count = 0, exposed_count = spread_exposed(&plan->spread, &plan->to);
+    for (unsigned i = 0; i < plan->spread.nodes_count; i++)
+        named_count += plan->spread.nodes[i].usable && plan->spread.nodes[i].zone[0] != '\0';
+    if (named_count == 0) return;
+    if (exposed_count == 0)
+        printf("any one zone may fail\n");
+    else
+        printf(
+            "no zone may fail without stopping up to %u partitions: that takes three zones, and "
+            "less than half of the replicas in each\n",
+            exposed_count);
+}
+
+void plan_print(const struct client_resize *request)
+{
+    const struct resize_plan *plan = &request->plan;
+    unsigned count = request->nodes_count, replicas = plan->spread.replicas_count;
+    unsigned peak = spread_peak(&plan->spread, &plan->to);
+    nodes_print(plan);
+    if (count == 1) {
+        printf("afterwards: 1 node, whose disk is the only copy\n");
+        return;
+    }
+    printf("afterwards: %u nodes, of which %u may fail; each partition is on %u\n", count,
+           (replicas - 1) / 2, replicas);
+    zones_print(plan);
+    if (peak > SPREAD_PEAK_PERCENT)
+        printf(
+            "one node has %.1f times the mean: its zone has fewer nodes than others, or single "
+            "partitions are too large to be evened out\n",
+            peak / 100.0);
+}
+
+static json_t *shares_json(const struct resize_plan *plan)
+{
+    json_t *list = json_array();
+    for (unsigned i = 0; i < plan->spread.nodes_count; i++) {
+        const struct spread_node *node = &plan->spread.nodes[i];
+        struct share share = share_of(plan, node->number);
+        json_array_append_new(
+            list, json_pack("{s:i, s:s?, s:i, s:I, s:i, s:i, s:I, s:I, s:i}", "node",
+                            (int)node->number, "zone", node->zone[0] != '\0' ? node->zone : NULL,
+                            "copies", (int)share.gets_count, "copies_bytes",
+                            (json_int_t)share.gets_bytes, "deletes", (int)share.gives_count,
+                            "partitions", (int)share.count, "bytes", (json_int_t)share.bytes,
+                            "per_s", (json_int_t)share.per_s, "leads", (int)share.leads_count));
+    }
+    return list;
+}
+
+void plan_print_json(const struct client_resize *request, const char *what)
+{
+    const struct resize_plan *plan = &request->plan;
+    json_t *tree = json_object(), *numbers = json_array();
+    for (unsigned i = 0; i < request->count; i++)
+        json_array_append_new(numbers, json_integer(request->numbers[i]));
+    if (request->count > 0) json_object_set(tree, what, numbers);
+    json_object_update_new(
+        tree, json_pack("{s:i, s:i, s:i, s:f, s:o, s:b}", "nodes", (int)request->nodes_count,
+                        "partitions", (int)request->partitions_count, "replicas",
+                        (int)plan->spread.replicas_count, "peak",
+                        spread_peak(&plan->spread, &plan->to) / 100.0, "plan", shares_json(plan),
+                        "done", (int)request->over));
+    json_dumpf(tree, stdout, JSON_COMPACT | JSON_REAL_PRECISION(3));
+    putchar('\n');
+    json_decref(numbers);
+    json_decref(tree);
+}

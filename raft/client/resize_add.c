@@ -1,0 +1,125 @@
+/* raft/client/resize_add.c -- which folders may be added to a cluster, and under which raft ids.
+ *
+ * Failure modes: a logd that was restarted before it got the map is admitted anew, as the next
+ * incarnation. */
+#include "raft/client/resize_impl.h"
+#include "raft/program/options.h"
+
+static bool address_read(const json_t *said, const char *key, struct env_address *out)
+{
+    const char *allowed, *text = json_string_value(json_object_get(said, key));
+    return text != NULL && option_address(text, out, &allowed) == 0;
+}
+
+/* Which node answers at req->at[i], and whether it can be added. *out: as the map is to have it. */
+static int newcomer_read(const struct roll *roll, struct client_resize *req, unsigned i,
+                         struct identity_node *out, struct resize_step *step)
+{
+    const struct identity *map = &roll->map;
+    const json_t *said = roll->said[i];
+    char at[IDENTITY_ADDRESS_BYTES];
+    identity_address_text(&req->at[i], at);
+    *out = (struct identity_node){.number = (uint8_t)roll_number(said, "node"),
+                                  .folder = roll_hex(said, "folder")};
+    if (out->number == 0 || !address_read(said, "client", &out->client) ||
+        !address_read(said, "peer", &out->peer))
+        return resize_refuse(step, ERR_CONNECT, "no logd answers at %s", at);
+    if (memchr(req->numbers, out->number, i) != NULL)
+        return resize_refuse(step, ERR_EXISTS,
+                             "two of them are node %u: each needs a number of its own",
+                             (unsigned)out->number);
+    req->numbers[i] = out->number;
+    const struct identity_node *known = identity_find(map, out->number);
+    if (known != NULL && roll_hex(said, "cluster") == map->cluster &&
+        roll_number(said, "raft_id") == identity_id_of(known)) {
+        *out = *known;
+        return 0;
+    }
+    if (roll_hex(said, "cluster") != 0 || roll_number(said, "past") != 0)
+        return resize_refuse(step, ERR_EXISTS,
+                             "the folder at %s is not empty: stop its logd, empty it, start it",
+                             at);
+    if (roll_number(said, "level_max") < map->level)
+        return resize_refuse(
+            step, ERR_VERSION,
+            "the build at %s does not know level %u, which the cluster is at: install "
+            "the newer one",
+            at, map->level);
+    if (out->folder == 0)
+        return resize_refuse(step, ERR_BUSY,
+                             "node %u is starting; should that last, its log says why",
+                             (unsigned)out->number);
+    /* Incarnation 1 would bootstrap. A logd that was restarted before it got the map has drawn
+     * another number for its folder. */
+    if (known == NULL)
+        out->incarnation = (map->retired > 0 ? map->retired : 1) + 1;
+    else
+        out->incarnation = known->incarnation + (known->folder == out->folder ? 0 : 1);
+    return 0;
+}
+
+/* The map has this number with another folder: fine, if that one was added here and never voted. */
+static int number_check(const struct roll *roll, const struct identity_node *known,
+                        const struct identity_node *node, struct resize_step *step)
+{
+    bool there = known->client.port == node->client.port &&
+                 strcmp(known->client.host, node->client.host) == 0;
+    bool votes = false;
+    for (unsigned p = 0; p < roll->map.parts_count && there; p++) {
+        const json_t *leader = roll_leader(roll, p);
+        if (leader == NULL) return resize_refuse(step, ERR_BUSY, "partition %u has no leader", p);
+        if (roll_listed(leader, "voters", node->number) != 0) votes = true;
+    }
+    if (there && !votes && !known->drained) return 0;
+    return resize_refuse(
+        step, ERR_EXISTS,
+        "the cluster has a node %u: give the new one another number; if it takes the "
+        "place of a lost one, `parley cluster replace %u`",
+        (unsigned)node->number, (unsigned)node->number);
+}
+
+/* In the order of their numbers. */
+static void map_set(struct identity *map, const struct identity_node *node)
+{
+    struct identity_node *place = identity_find(map, node->number);
+    if (place == NULL) {
+        CHECK(map->nodes_count < NODES_MAX);
+        place = &map->nodes[map->nodes_count++];
+        for (; place > map->nodes && place[-1].number > node->number; place--)
+            *place = place[-1];
+    }
+    *place = *node;
+}
+
+static int newcomer_admit(struct roll *roll, const struct identity_node *node,
+                          struct resize_step *step, bool *fresh)
+{
+    const struct identity_node *known = identity_find(&roll->map, node->number);
+    if (known != NULL && known->incarnation == node->incarnation) return 0;
+    if (known == NULL && roll->map.nodes_count == NODES_MAX)
+        return resize_refuse(step, ERR_INVAL, "a cluster has %u nodes at most",
+                             (unsigned)NODES_MAX);
+    int err = known == NULL ? 0 : number_check(roll, known, node, step);
+    if (err != 0) return err;
+    if (known == NULL) *fresh = true;
+    map_set(&roll->map, node);
+    step->act = RESIZE_PUT_MAP;
+    return 0;
+}
+
+int newcomers_admit(struct roll *roll, struct client_resize *req, struct resize_step *step,
+                    bool *fresh)
+{
+    struct identity_node nodes[NODES_MAX];
+    int err = 0;
+    for (unsigned i = 0; i < req->count && err == 0; i++)
+        err = newcomer_read(roll, req, i, &nodes[i], step);
+    for (unsigned i = 0; i < req->count && err == 0; i++)
+        err = newcomer_admit(roll, &nodes[i], step, fresh);
+    for (unsigned i = 0; i < req->count && step->act == RESIZE_WAIT; i++) {
+        if (roll_hex(roll->said[i], "cluster") != 0) continue;
+        step->act = RESIZE_GIVE_MAP;
+        step->to = i;
+    }
+    return err;
+}

@@ -1,0 +1,122 @@
+/* raft/node/node_place.c -- this node's replicas, and the groups that it leads, follow the cluster
+ * map (raft/wire/placement.h).
+ *
+ * Happy path: the map marks a replica as leaving -> the partition's leader changes its group ->
+ * it tells all nodes that the group is as that version of the map wants it -> the leader of
+ * partition 0 puts a map without the replica -> its node deletes the data. No operator is needed
+ * for that: a replica outside its group would erase nothing, and keep the write-ahead log long.
+ * Failure modes: what is told gets lost, or is of another version, or the map was changed
+ * meanwhile: it is told again. */
+#include "log/base/level.h"
+#include "raft/node/node_impl.h"
+#include "raft/wire/map_txn.h"
+
+enum { TELL_MS = 250 }; /* Each new map is a write to every node's disk: not more often. */
+
+static struct part_members members_of(const struct identity *map, unsigned part)
+{
+    const struct replicas *row = &map->placement.parts[part];
+    struct part_members members = {.version = map->version};
+    for (unsigned i = 0; i < row->count; i++)
+        if (!row->at[i].leaving)
+            members.staying[members.staying_count++] =
+                identity_replica_id(map, part, row->at[i].node);
+    return members;
+}
+
+uint64_t place_self(const struct node *node, unsigned part)
+{
+    const struct identity *map = &node->identity;
+    const struct placed *replica = replicas_find(&map->placement.parts[part], map->node);
+    return replica_id(node->member.raft_id, replica != NULL ? replica->generation : REPLICA_VACANT);
+}
+
+/* ---- groups that have let their leaving replicas go ---- */
+
+static void left_note(struct node *node, uint64_t version, part_t part)
+{
+    struct node_place *place = &node->place;
+    if (version != node->identity.version) return;
+    if (place->version != version) memset(place->left, 0, sizeof(place->left));
+    place->version = version;
+    place->left[part] = true;
+}
+
+int place_receive(struct node *node, struct slice bytes)
+{
+    struct reader r = reader_of(bytes);
+    part_t part = read_u16(&r);
+    uint64_t version = read_u64(&r);
+    if (!reader_done(&r) || part >= node->identity.parts_count) return ERR_CORRUPT;
+    left_note(node, version, part);
+    return 0;
+}
+
+/* To all: this node may have no replica of partition 0, and not know who leads it. */
+static void left_tell(struct node *node, part_t part)
+{
+    const struct identity *map = &node->identity;
+    struct buf item = {0};
+    buf_u16(&item, part);
+    buf_u64(&item, map->version);
+    for (unsigned i = 0; i < map->nodes_count; i++)
+        (void)links_send(node->member.links, identity_id_of(&map->nodes[i]), LINK_MESSAGES,
+                         NODE_ITEM_LEFT, buf_bytes(&item));
+    buf_free(&item);
+    left_note(node, map->version, part);
+}
+
+static void put_done(struct part_txn *req, int err, const struct outcome *outcome,
+                     uint32_t after_ms)
+{
+    (void)err; /* What came of it is seen in partition 0. */
+    (void)outcome;
+    (void)after_ms;
+    CONTAINER_OF(req, struct node, place.txn)->place.putting = false;
+}
+
+static void left_drop(struct node *node)
+{
+    struct node_place *place = &node->place;
+    if (place->version != node->identity.version || place->putting) return;
+    if (!part_leads(node->member.parts[0])) return;
+    struct identity next = node->identity;
+    struct buf map = {0}, encoded = {0};
+    struct map_txn txn;
+    for (unsigned p = 0; p < next.parts_count; p++)
+        if (place->left[p]) replicas_settle(&next.placement.parts[p]);
+    next.placement.listed = true;
+    next.version++;
+    identity_put_map(&next, &map);
+    map_txn_init(&txn, buf_bytes(&map), next.version);
+    CHECK(txn_encode(&txn.txn, &encoded) == 0); /* The map got no longer. */
+    place->version = 0;
+    place->putting = true;
+    place->txn = (struct part_txn){.txn = buf_bytes(&encoded), .done = put_done};
+    part_txn(node->member.parts[0], &place->txn);
+    buf_free(&encoded);
+    buf_free(&map);
+}
+
+/* ---- the tick ---- */
+
+void place_tick(struct node *node)
+{
+    const struct identity *map = &node->identity;
+    uint64_t now_ms = env_now_ms(node->env);
+    /* By an old map a leader could add a replica again that is leaving. */
+    if (node->state != NODE_RUNNING || !map_is_newest(node)) return;
+    bool tells = now_ms >= node->place.tell_ms && map->level >= LEVEL_PLACE;
+    for (unsigned p = 0; p < map->parts_count; p++) {
+        struct part *part = node->member.parts[p];
+        part_become(part, place_self(node, p));
+        if (!part_leads(part)) continue;
+        struct part_members members = members_of(map, p);
+        part_set_members(part, &members);
+        if (tells && replicas_move(&map->placement.parts[p]) && part_has_members(part, &members))
+            left_tell(node, (part_t)p);
+    }
+    if (!tells) return;
+    node->place.tell_ms = now_ms + TELL_MS;
+    left_drop(node);
+}

@@ -1,0 +1,108 @@
+/* raft/part/part_move.c -- the replica on this node ends, and another one begins with nothing.
+ *
+ * The cluster map took the partition from this node, or gave it to it (raft/wire/placement.h).
+ *
+ *     NONE -> ENDING -> CLOSED <-> CLEARING -> NONE
+ *
+ * ENDING: the gate hears nothing more, and what was committed is applied. CLOSED: the gate is gone;
+ * reads end. CLEARING: the store's manifest makes rows and log void at once. Then a gate opens
+ * under the new raft id. Term and vote stay: in the write-ahead log they never fall.
+ *
+ * Failure modes: a manifest that cannot be written is tried again. After a crash the node starts
+ * with the id that its map says, and with the old replica's data or with none. Either is safe, for
+ * the new id has promised nothing yet.
+ * Invariant: nothing is deleted while a gate is open, and an id whose data was deleted is never
+ * opened again (identity_follows). */
+#include "raft/part/part_impl.h"
+
+static void moving_move(struct part *part, enum moving_state state)
+{
+    static const bool allowed[MOVING_STATES][MOVING_STATES] = {
+        [MOVING_NONE] = {[MOVING_ENDING] = true},
+        [MOVING_ENDING] = {[MOVING_CLOSED] = true, [MOVING_NONE] = true},
+        [MOVING_CLOSED] = {[MOVING_CLEARING] = true},
+        [MOVING_CLEARING] = {[MOVING_CLOSED] = true, [MOVING_NONE] = true},
+    };
+    CHECK(allowed[part->moving.state][state]);
+    part->moving.state = state;
+}
+
+bool moving_is(const struct part *part)
+{
+    return part->moving.state != MOVING_NONE;
+}
+
+uint64_t part_self(const struct part *part)
+{
+    return part->config.self;
+}
+
+void part_become(struct part *part, uint64_t self)
+{
+    part->moving.self = self;
+    if (moving_is(part) || part_stopped(part) != 0) return;
+    bool left_over = replica_generation(self) == REPLICA_VACANT && gate_last_index(part->gate) > 0;
+    if (self != part->config.self || left_over) moving_move(part, MOVING_ENDING);
+}
+
+static void replica_close(struct part *part)
+{
+    struct moving *moving = &part->moving;
+    installing_cancel(part);
+    apply_drop(part);
+    store_halt(part->store);
+    moving->term = gate_term(part->gate);
+    moving->vote = gate_vote(part->gate);
+    part_gate_close(part);
+    moving->wal_from = wal_next(part->wal);
+    moving_move(part, MOVING_CLOSED);
+}
+
+static void replica_open(struct part *part)
+{
+    const struct moving *moving = &part->moving;
+    uint32_t generation = replica_generation(moving->self);
+    wal_forget(part->wal, part->number);
+    apply_installed(part, 0);
+    disk_init(part);
+    agree_replaced(part);
+    moving_move(part, MOVING_NONE);
+    part->config.self = moving->self;
+    CHECK(part_gate_open(part, &(struct gate_boot){.term = moving->term, .vote = moving->vote}) ==
+          0);
+    diag_info(part->diag, "part", "replica %s part=%u",
+              generation == REPLICA_VACANT ? "deleted" : "begins", (unsigned)part->number);
+}
+
+static void clear_done(void *arg, int err)
+{
+    struct part *part = arg;
+    if (err == 0) {
+        replica_open(part);
+        return;
+    }
+    if (disk_checkpoint_ended(part, err))
+        diag_error(part->diag, "part", "replica cannot be deleted yet part=%u reason=\"%s\"",
+                   (unsigned)part->number, err_text(err));
+    moving_move(part, MOVING_CLOSED);
+}
+
+/* A start numbers batches from the last one on the disk on: with one missing in front of wal_from,
+ * entries that come after it would be void as well. */
+static bool may_clear(const struct part *part)
+{
+    return wal_durable(part->wal) + 1 >= part->moving.wal_from && reads_idle(part) &&
+           propose_idle(part) && !disk_failed_lately(part) && !part->ended;
+}
+
+void moving_tick(struct part *part)
+{
+    const struct moving *moving = &part->moving;
+    if (moving->state == MOVING_ENDING && part_stopped(part) != 0)
+        moving_move(part, MOVING_NONE); /* The next start goes on. */
+    if (moving->state == MOVING_ENDING && !apply_fetches(part) && !installing_commits(part))
+        replica_close(part);
+    if (moving->state == MOVING_CLOSED && may_clear(part) &&
+        store_clear(part->store, moving->wal_from, clear_done, part) == 0)
+        moving_move(part, MOVING_CLEARING);
+}

@@ -1,0 +1,250 @@
+/* tests/raft/grid_place_test.c -- replicas move between nodes while a writer runs.
+ *
+ * Method: whole nodes in a simulated world (tests/raft/grid_rig.h). After every step of the world,
+ * each partition that has a leader must have three voters at least. In the end three nodes have
+ * each partition, the others nothing of it, and the writer has checked the number of each record.
+ */
+#include <criterion/criterion.h>
+
+#include "log/base/level.h"
+#include "tests/raft/grid_rig.h"
+
+enum { MS = 1000, CHANGE_US = 60 * SECOND_US };
+
+TestSuite(grid_place, .timeout = 120);
+
+static unsigned voters_count_of(struct part *part)
+{
+    struct gate_member members[GATE_MEMBERS_MAX];
+    unsigned voters_count = 0;
+    for (size_t i = gate_members(part_gate(part), members); i-- > 0;)
+        voters_count += members[i].role == GATE_VOTER;
+    return voters_count;
+}
+
+static bool is_done(void *arg)
+{
+    bool done = grid_resized(&grid), replaced = true;
+    (void)arg;
+    for (unsigned i = 0; i < grid.nodes_count; i++)
+        if (!grid_replaced(&grid, i)) replaced = false;
+    for (part_t p = 0; p < GRID_PARTS && replaced; p++)
+        if (grid_leader(&grid, p) >= 0)
+            cr_assert_geq(voters_count_of(grid_part(&grid, leader_of(p), p)), 3);
+    return done && replaced;
+}
+
+static void finish(void)
+{
+    cr_assert(world_run_until(grid.world, is_done, NULL, CHANGE_US), "%s", grid.resizing.why);
+}
+
+static void change(enum resize_kind kind, unsigned nodes)
+{
+    grid_place(&grid, kind, nodes, 3);
+    finish();
+}
+
+/* Three replicas each; gives a node that has the writer's partition. */
+static unsigned begin(uint64_t seed, unsigned members_count)
+{
+    grid_set_up_spare(&grid, LEVEL_MAX, seed, members_count, MEMORY);
+    writer_start("s", 20);
+    change(RESIZE_REPLICAS, 0);
+    writer_wait();
+    writer.until = 100000;
+    writer_send();
+    return leader_of(part_of_writer());
+}
+
+static void writer_end(void)
+{
+    writer.until = writer.acked + 5;
+    if (!writer.open) writer_send();
+    writer_wait();
+    cr_assert_eq(writer.errors_count, 0, "%s", err_text(writer.last_err));
+}
+
+static void end(void)
+{
+    finish();
+    writer_end();
+    settle();
+    for (part_t p = 0; p < GRID_PARTS; p++) {
+        unsigned count = 0;
+        for (unsigned i = 0; i < grid.nodes_count; i++)
+            count += !grid.nodes[i].spare && part_applied(grid_part(&grid, i, p)) > 0;
+        cr_assert_eq(count, 3, "partition %u", (unsigned)p);
+        cr_assert_eq(voters_count_of(grid_part(&grid, leader_of(p), p)), 3);
+    }
+    grid_tear_down(&grid);
+}
+
+static bool is_decided(void *arg)
+{
+    return (!grid.resizing.asking && grid.resizing.req.begun) || is_done(arg);
+}
+
+/* Until the plan is committed. */
+static void decide(enum resize_kind kind, unsigned nodes)
+{
+    grid_place(&grid, kind, nodes, 3);
+    cr_assert(world_run_until(grid.world, is_decided, NULL, CHANGE_US), "%s", grid.resizing.why);
+}
+
+/* A node that the plan gives the writer's partition to. */
+static unsigned heir(void)
+{
+    const struct resize_plan *plan = &grid.resizing.req.plan;
+    const struct replicas *row = &plan->to.parts[part_of_writer()];
+    for (unsigned i = 0; i < row->count; i++)
+        if (row->at[i].generation > plan->version) return row->at[i].node - 1u;
+    cr_assert_fail();
+    return 0;
+}
+
+static bool has_payload(unsigned node)
+{
+    return disk_holds(sim_node_disk(grid.nodes[node].sim),
+                      (struct slice){writer.payload, DISK_SOUGHT_MAX});
+}
+
+/* ---- all is well ---- */
+
+/* The second replica gets the log from its first entry on, below what the first one released. */
+Test(grid_place, a_partition_leaves_a_node_and_comes_back_under_another_id)
+{
+    unsigned node = begin(1, 4);
+    part_t part = part_of_writer();
+    uint64_t old_id = part_self(grid_part(&grid, node, part));
+    change(RESIZE_DRAIN, 1u << node);
+    for (part_t p = 0; p < GRID_PARTS; p++)
+        cr_expect_eq(part_applied(grid_part(&grid, node, p)), 0);
+    change(RESIZE_UNDRAIN, 1u << node);
+    change(RESIZE_DRAIN, 1u << (node + 1) % 4);
+    cr_expect_gt(part_self(grid_part(&grid, node, part)), old_id);
+    cr_expect_lt(writer.slowest_us, NODE_ELECTION_MS * MS, "no write waits for an election");
+    for (unsigned i = 0; i < 4; i++)
+        grid_crash(&grid, i, SIM_POWER);
+    for (unsigned i = 0; i < 4; i++)
+        grid_start(&grid, i);
+    end();
+}
+
+/* Nobody asks after the plan is committed. The log's files follow when they are old. */
+Test(grid_place, a_drained_node_deletes_its_data_without_the_operator)
+{
+    unsigned node = begin(1, 4);
+    part_checkpoint(grid_part(&grid, node, part_of_writer()));
+    writer_end();
+    cr_assert(has_payload(node));
+    decide(RESIZE_DRAIN, 1u << node);
+    world_run_for(grid.world, 3 * SECOND_US);
+    sim_node_wall_shift(grid.nodes[node].sim, NODE_WAL_AGE_MS);
+    world_run_for(grid.world, 2 * SECOND_US);
+    cr_expect_not(has_payload(node));
+    end();
+}
+
+Test(grid_place, nodes_that_are_added_get_a_share_and_those_removed_give_it_back)
+{
+    (void)begin(1, 3);
+    grid_add(&grid, 8 | 16);
+    finish();
+    for (unsigned i = 0; i < GRID_NODES_MAX; i++) {
+        unsigned count = 0;
+        for (part_t p = 0; p < GRID_PARTS; p++)
+            count += grid_holds(&grid, i, p);
+        cr_expect(count >= 1 && count < GRID_PARTS, "node %u has %u", i + 1, count);
+    }
+    grid_remove(&grid, 1 | 2);
+    end();
+}
+
+Test(grid_place, three_nodes_are_kept_for_the_replicas)
+{
+    (void)begin(1, 4);
+    grid_place(&grid, RESIZE_DRAIN, 1 | 2, 0);
+    cr_assert_not(world_run_until(grid.world, is_done, NULL, 200 * MS));
+    cr_expect_eq(grid.resizing.err, ERR_INVAL);
+    cr_expect_not_null(strstr(grid.resizing.why, "3 nodes are needed"), "%s", grid.resizing.why);
+    writer_end();
+    grid_tear_down(&grid);
+}
+
+/* ---- something breaks meanwhile ---- */
+
+/* Neither comes back before the other is needed: is_done counts the voters. */
+Test(grid_place, a_leaving_voter_that_is_down_stays_until_its_heir_votes)
+{
+    unsigned node = begin(1, 5);
+    decide(RESIZE_DRAIN, 1u << node);
+    unsigned next = heir();
+    grid_crash(&grid, node, SIM_KILL);
+    grid_crash(&grid, next, SIM_KILL);
+    cr_assert_not(world_run_until(grid.world, is_done, NULL, 3 * SECOND_US));
+    grid_start(&grid, node);
+    grid_start(&grid, next);
+    end();
+}
+
+Test(grid_place, an_heir_that_dies_for_good_is_removed)
+{
+    unsigned node = begin(1, 5);
+    decide(RESIZE_DRAIN, 1u << node);
+    unsigned next = heir();
+    grid_crash(&grid, next, SIM_POWER);
+    world_run_for(grid.world, SECOND_US);
+    grid_remove(&grid, 1u << next);
+    end();
+}
+
+Test(grid_place, a_drain_is_taken_back_half_way)
+{
+    for (uint64_t ms = 0; ms < 1000; ms += 300) {
+        unsigned node = begin(ms + 1, 4);
+        decide(RESIZE_DRAIN, 1u << node);
+        world_run_for(grid.world, ms * MS);
+        grid_place(&grid, RESIZE_UNDRAIN, 1u << node, 0);
+        end();
+    }
+}
+
+Test(grid_place, a_disk_is_lost_meanwhile)
+{
+    for (unsigned i = 0; i < 4; i++) {
+        unsigned node = begin(i + 1, 4);
+        writer_end();
+        decide(RESIZE_DRAIN, 1u << node);
+        world_run_for(grid.world, i / 2 * 300 * MS);
+        grid_replace(&grid, i % 2 == 0 ? node : heir());
+        end();
+    }
+}
+
+/* The power of the node that gives, or of the one that gets, fails before the k-th change of its
+ * disk. Nothing is written meanwhile, so each change is a step. True when it was over before. */
+static bool cut_at(bool gets, uint64_t k)
+{
+    unsigned node = begin(1, 4);
+    part_checkpoint(grid_part(&grid, node, part_of_writer()));
+    writer_end();
+    decide(RESIZE_DRAIN, 1u << node);
+    if (gets) node = heir();
+    struct sim_node *sim = grid.nodes[node].sim;
+    disk_cut_before(sim_node_disk(sim), k);
+    bool over = false;
+    while (sim_node_up(sim) && !(over = is_done(NULL)))
+        cr_assert(world_step(grid.world));
+    disk_cut_before(sim_node_disk(sim), 0);
+    grid_start(&grid, node);
+    end();
+    return over;
+}
+
+Test(grid_place, a_power_cut_at_any_step)
+{
+    for (int gets = 0; gets < 2; gets++)
+        for (uint64_t k = 1; !cut_at(gets, k); k += 2 + k / 3)
+            cr_assert_lt(k, 2000);
+}
