@@ -13,6 +13,7 @@ target_link_libraries(parley_sim PUBLIC
 # Whole nodes and one client of them.
 add_library(parley_sim_grid STATIC
   grid.c
+  grid_backup.c
   grid_move.c
   grid_resize.c)
 target_link_libraries(parley_sim_grid PUBLIC

@@ -66,24 +66,23 @@ static void node_died(void *arg)
 
 static const struct sim_program program = {node_boot, node_died};
 
-static char *map_text(const struct grid *grid)
+/* All but the first node of a restored cluster join it, as those do that lost their disk. */
+static void map_put(struct grid *grid, uint64_t cluster, bool filled, struct buf *out)
 {
-    struct buf text = {0};
-    char line[256];
-    int len =
-        snprintf(line, sizeof(line),
-                 "{\"cluster\":\"00000000000000aa\",\"level\":%u,\"partitions\":%d,\"nodes\":[",
-                 grid->level, GRID_PARTS);
-    buf_put(&text, line, (size_t)len);
+    struct identity map = {
+        .cluster = cluster, .version = 1, .level = grid->level, .parts_count = GRID_PARTS};
     for (unsigned i = 0; i < grid->nodes_count && !grid->nodes[i].spare; i++) {
-        const char *name = grid->nodes[i].name;
-        len =
-            snprintf(line, sizeof(line), "%s{\"node\":%u,\"client\":\"%s:%d\",\"peer\":\"%s:%d\"}",
-                     i == 0 ? "" : ",", i + 1, name, GRID_CLIENT_PORT, name, GRID_PEER_PORT);
-        buf_put(&text, line, (size_t)len);
+        const struct grid_node *node = &grid->nodes[i];
+        struct node_view view = {0};
+        if (filled && i > 0) node_view(node->node, &view);
+        map.nodes[map.nodes_count++] =
+            (struct identity_node){.number = (uint8_t)(i + 1),
+                                   .client = grid_address(node, GRID_CLIENT_PORT),
+                                   .peer = grid_address(node, GRID_PEER_PORT),
+                                   .incarnation = view.folder != 0 ? 2 : 1,
+                                   .folder = view.folder};
     }
-    buf_put(&text, "]}", 3); /* With its end mark. */
-    return (char *)text.data;
+    identity_put_map(&map, out);
 }
 
 struct forming {
@@ -110,18 +109,45 @@ static bool settled(void *arg)
     return grid_settled(arg);
 }
 
-static void grid_form(struct grid *grid)
+static void map_give(struct grid *grid, uint64_t cluster, bool filled)
 {
-    char *map = map_text(grid);
+    struct buf map = {0};
+    map_put(grid, cluster, filled, &map);
     for (unsigned i = 0; i < grid->nodes_count && !grid->nodes[i].spare; i++) {
         struct forming forming = {
-            .form = {.node = i, .map = slice_str(map), .deadline_ms = 5000, .done = form_done}};
+            .form = {.node = i, .map = buf_bytes(&map), .deadline_ms = 5000, .done = form_done}};
         client_form(grid->client, &forming.form);
         CHECK(world_run_until(grid->world, is_true, &forming.done, 10 * SECOND_US));
         CHECK(forming.err == 0);
     }
-    free(map);
+    buf_free(&map);
+}
+
+static void grid_form(struct grid *grid)
+{
+    map_give(grid, 0xaa, false);
     CHECK(world_run_until(grid->world, settled, grid, 20 * SECOND_US));
+}
+
+void grid_form_filled(struct grid *grid, uint64_t cluster)
+{
+    grid->level = LEVEL_MAX;
+    map_give(grid, cluster, true);
+}
+
+void grid_wipe(struct grid *grid, unsigned members_count)
+{
+    CHECK(!grid->resizing.on);
+    for (unsigned i = 0; i < grid->nodes_count; i++) {
+        struct grid_node *node = &grid->nodes[i];
+        node->spare = i >= members_count;
+        node->disks_count++;
+        grid_replace(grid, i);
+        node->replacing = false;
+    }
+    grid->moved = false;
+    grid_client_renew(grid);
+    world_run_for(grid->world, SECOND_US / 10); /* They start. */
 }
 
 static void machines_start(struct grid *grid, unsigned level, uint64_t seed, unsigned nodes_count,

@@ -92,6 +92,11 @@ void grid_set_up_at(struct grid *grid, unsigned level, uint64_t seed, unsigned n
 void grid_set_up_spare(struct grid *grid, unsigned level, uint64_t seed, unsigned members_count,
                        size_t memory_bytes);
 void grid_tear_down(struct grid *grid);
+/* The cluster is gone: all machines run on empty disks, those beyond members_count are spare, and
+ * the grid has another client. Nothing is under way. */
+void grid_wipe(struct grid *grid, unsigned members_count);
+/* The members become a cluster of that number with the data of the first, as after a restore. */
+void grid_form_filled(struct grid *grid, uint64_t cluster);
 
 void grid_crash(struct grid *grid, unsigned node, enum sim_crash how); /* node: from 0. */
 void grid_start(struct grid *grid, unsigned node); /* Also again, when it refused to start. */
@@ -126,6 +131,8 @@ bool grid_holds(struct grid *grid, unsigned node, part_t part);
 struct env_address grid_address(const struct grid_node *node, uint16_t port);
 /* The node, which is down, has another address for clients, for peers or for both from now on. */
 void grid_move(struct grid *grid, unsigned node, uint64_t dice);
+/* The grid gets another client, as a command that is given the nodes where they are now. */
+void grid_client_renew(struct grid *grid);
 /* Tell the cluster where its nodes are, as `parley cluster move` does: call it again and again,
  * until it is true and every node goes by it. The grid's client may be another one afterwards. */
 bool grid_moved(struct grid *grid);

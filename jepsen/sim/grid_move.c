@@ -31,12 +31,10 @@ static void old_closed(void *arg)
     ((struct grid *)arg)->clients_closing--;
 }
 
-/* As a command that is given the nodes where they are now. */
-static void client_renew(struct grid *grid)
+void grid_client_renew(struct grid *grid)
 {
     struct env_address addresses[GRID_NODES_MAX];
     struct client_config config = {.nodes = addresses, .nodes_count = grid->nodes_count};
-    if (!grid->client_lost) return;
     for (unsigned i = 0; i < grid->nodes_count; i++)
         addresses[i] = grid_address(&grid->nodes[i], GRID_CLIENT_PORT);
     grid->client_lost = false;
@@ -127,7 +125,7 @@ bool grid_moved(struct grid *grid)
         if (its != NULL && its->version > newest.version) newest = *its;
     }
     if (newest.version == 0) return false;
-    client_renew(grid);
+    if (grid->client_lost) grid_client_renew(grid);
     bool led = grid_leader(grid, 0) >= 0;
     for (unsigned i = 0; i < grid->nodes_count; i++) {
         const struct identity *its = map_of(&grid->nodes[i]);

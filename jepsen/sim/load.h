@@ -54,7 +54,8 @@ void load_costs(struct load *load);
 /* After load_stop: no request is open, every subscriber has all of its stream and knows who is
  * there, every record was dealt with. Otherwise what is not so, for people, in why. */
 bool load_quiet(const struct load *load, char *why, size_t bytes);
-/* Subscribers leave; every stream is read, from the cluster and from each replica, into the
+void load_leave(struct load *load); /* Subscribers leave. */
+/* After that, every stream is read, from the cluster and from each replica, into the
  * history. The world runs meanwhile. False: one could not be read. */
 bool load_read_back(struct load *load);
 /* After it: whether the payload of a record that was erased lies on a disk of the cluster;

@@ -107,11 +107,16 @@ static bool stream_read(struct load *load, const struct load_stream *stream, nam
     }
 }
 
+void load_leave(struct load *load)
+{
+    for (unsigned i = 0; i < load->followers_count; i++)
+        follower_leave(&load->followers[i]);
+}
+
 bool load_read_back(struct load *load)
 {
     struct grid *grid = load->grid;
-    for (unsigned i = 0; i < load->followers_count; i++)
-        follower_leave(&load->followers[i]);
+    load_leave(load);
     for (unsigned s = 0; s < load->streams_count; s++) {
         const struct load_stream *stream = &load->streams[s];
         part_t number = partition_of(slice_str(stream->name), GRID_PARTS);

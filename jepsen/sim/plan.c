@@ -36,7 +36,8 @@ static void kinds_choose(struct plan *plan, uint64_t seed, uint32_t kinds)
 {
     const uint32_t resizing = kinds & (1u << FAULT_add | 1u << FAULT_remove | 1u << FAULT_place);
     plan->resizes = kinds == FAULTS_ALL ? seed % 20 >= 15 : resizing != 0;
-    kinds &= ~resizing;
+    plan->restores = kinds == FAULTS_ALL ? seed % 7 == 3 : (kinds >> FAULT_restore & 1) != 0;
+    kinds &= ~(resizing | 1u << FAULT_restore);
     if (plan->resizes) kinds &= ~(1u << FAULT_move);
     plan->kinds = swarm(seed, kinds) | (plan->resizes ? resizing : 0);
 }

@@ -9,6 +9,8 @@
  * machines, of which some are spare, and no other addresses (move): their clients would not know
  * where to look.
  *
+ * A seventh of the runs end with a restore, and all for which it is asked for by name.
+ *
  * Owns: nothing. Units: virtual us from the begin of the faults. */
 #ifndef JEPSEN_SIM_PLAN_H_
 #define JEPSEN_SIM_PLAN_H_
@@ -46,7 +48,8 @@
     X(future, 2, "a wall clock, or all of them, are a hundred days ahead for a while")          \
     X(add, 9, "nodes are added to the cluster")                                                 \
     X(remove, 9, "nodes are removed from it")                                                   \
-    X(place, 24, "replicas move: to three nodes or to all, away from a drained one, or back")
+    X(place, 24, "replicas move: to three nodes or to all, away from a drained one, or back")   \
+    X(restore, 0, "backups are made meanwhile; in the end a new cluster gets them, and is judged")
 
 enum fault_kind {
 #define X(name, weight, what) FAULT_##name,
@@ -54,7 +57,7 @@ enum fault_kind {
 #undef X
         FAULT_KINDS
 };
-enum { FAULTS_ALL = (1 << FAULT_KINDS) - 1 };
+enum { FAULTS_ALL = (int)((1u << FAULT_KINDS) - 1) };
 
 /* A fault to come. What only some kinds need is drawn for all. */
 struct fault_planned {
@@ -68,6 +71,7 @@ enum { PLAN_MAX = 192, PLAN_MACHINES = 5 };
 struct plan {
     uint32_t kinds; /* A bit for each kind that may come. */
     bool resizes;   /* Nodes come and go: faults hit any of PLAN_MACHINES. */
+    bool restores;  /* It is no fault that comes at some time, but a way for the run to end. */
     unsigned count;
     struct fault_planned faults[PLAN_MAX]; /* By at_us. */
 };

@@ -11,6 +11,7 @@
 
 #include "jepsen/check/check.h"
 #include "jepsen/sim/faults.h"
+#include "jepsen/sim/grid_backup.h"
 #include "jepsen/sim/splitmix.h"
 #include "jepsen/sim/watch.h"
 #include "log/base/level.h"
@@ -23,6 +24,8 @@ enum {
     CALM_US = 30 * SECOND_US, /* Then all must be quiet within that. */
     LENT_US = (INSTALL_LEND_MS + 5000) * MS,
     CHANCE_LEVEL = 0x1e,
+    CHANCE_RESTORE = 0x5e,
+    BACKUP_US = 1500 * MS, /* Between two. */
     /* One turn of a node's loop, and one piece of work, at most: some 20 ms, and memory beside what
      * the budget counts. */
     TURN_STEPS_MAX = 1500 * 1000,
@@ -47,7 +50,10 @@ struct running {
     struct faults *faults;
     struct load *load;
     struct watch *watch;
-    uint64_t raise_us; /* When the operator begins to raise the level. */
+    struct grid_backup *backup; /* NULL: none is made, or no more. */
+    uint64_t backup_us;         /* When the next one begins. */
+    unsigned backups_count;     /* That are complete. */
+    uint64_t raise_us;          /* When the operator begins to raise the level. */
 };
 
 PRINTF_LIKE(3, 4)
@@ -139,9 +145,19 @@ static void look_at_costs(struct running *run)
     }
 }
 
+static void backup_go_on(struct running *run)
+{
+    uint64_t now_us = world_now_us(run->grid.world);
+    if (run->backup == NULL || now_us < run->backup_us || !grid_backup_step(run->backup)) return;
+    trace_put(&run->trial->trace, now_us, "", "a backup is complete");
+    run->backups_count++;
+    run->backup_us = now_us + BACKUP_US;
+}
+
 static void look(struct running *run)
 {
     char why[256];
+    backup_go_on(run);
     if (world_now_us(run->grid.world) >= run->raise_us) (void)grid_raised(&run->grid);
     (void)grid_resized(&run->grid);
     if (watch_sees(run->watch, is_damaged, run, why, sizeof(why)))
@@ -204,6 +220,7 @@ static void set_up(struct running *run)
     run->grid.heard_arg = run;
     run->watch = watch_create(&run->grid);
     run->load = load_create(&run->grid, o->seed, run->history, &run->trial->trace);
+    if (run->plan.restores) run->backup = grid_backup_create(&run->grid);
     run->trial->planned_count = run->plan.count;
     run->faults = faults_begin(&run->grid, &run->plan, o->skip, &run->trial->trace, run->history);
     aborts_catch();
@@ -246,6 +263,41 @@ static void calm_down(struct running *run)
     if (run->trial->end == TRIAL_OPEN) not_calm(run);
 }
 
+/* The one that is under way may have begun before the last write. */
+static void backup_finish(struct running *run)
+{
+    unsigned count = run->backups_count + 2;
+    for (uint64_t us = 0; us < CALM_US && run->backups_count < count; us += LOOK_US) {
+        run->backup_us = 0;
+        pass_looking(run, LOOK_US);
+    }
+    if (run->backups_count < count)
+        end_with(run, TRIAL_VIOLATED, "no backup ends after all healed");
+}
+
+/* What is read back afterwards is read from the new cluster. */
+static void restore(struct running *run)
+{
+    struct splitmix chance = splitmix_stream(run->options->seed, CHANCE_RESTORE, 0);
+    unsigned count = 1 + 2 * (unsigned)splitmix_below(&chance, (run->grid.nodes_count + 1) / 2);
+    backup_finish(run);
+    if (run->trial->end != TRIAL_OPEN) return;
+    trace_put(&run->trial->trace, world_now_us(run->grid.world), "", "restored into %u nodes",
+              count);
+    load_leave(run->load);
+    if (!grid_backup_restore(run->backup, count, splitmix_next(&chance)))
+        end_with(run, TRIAL_VIOLATED, "a node does not take the backup");
+    grid_backup_free(run->backup);
+    run->backup = NULL;
+    watch_free(run->watch);
+    run->watch = watch_create(&run->grid);
+    for (uint64_t us = 0; us < CALM_US && run->trial->end == TRIAL_OPEN; us += LOOK_US) {
+        if (grid_settled(&run->grid) && client_partitions(run->grid.client) > 0) return;
+        pass_looking(run, LOOK_US);
+    }
+    end_with(run, TRIAL_VIOLATED, "the restored cluster does not settle");
+}
+
 static void judge(struct running *run)
 {
     char why[256];
@@ -255,6 +307,8 @@ static void judge(struct running *run)
         pass_looking(run, SECOND_US);
     if (watch_sees_calm(run->watch, why, sizeof(why))) end_with(run, TRIAL_VIOLATED, "%s", why);
     if (run->options->seed % COSTS_EVERY == 0) load_costs(run->load);
+    if (run->backup != NULL) restore(run);
+    if (run->trial->end != TRIAL_OPEN) return;
     (void)load_read_back(run->load);
     look(run);
     struct verdict *verdict = check_history(run->history);

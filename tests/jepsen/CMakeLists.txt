@@ -70,6 +70,8 @@ add_test(NAME same_run_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/same_run_test $<TARGET_FILE:parley-sim>)
 add_test(NAME sim_seeds_test
   COMMAND parley-sim --seed 1 --seeds 12)
+add_test(NAME sim_place_test
+  COMMAND parley-sim --seed 17 --seeds 2)
 add_test(NAME sim_five_test
   COMMAND parley-sim --seed 7 --seeds 4 --nodes 5)
 # Single seeds that something was found with.
@@ -82,5 +84,5 @@ add_test(NAME sim_fresh_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sim_fresh_test $<TARGET_FILE:parley-sim>)
 add_test(NAME selftest_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/selftest_test $<TARGET_FILE:parley-sim>)
-set_tests_properties(same_run_test sim_seeds_test sim_five_test sim_fresh_test selftest_test
+set_tests_properties(same_run_test sim_seeds_test sim_place_test sim_five_test sim_fresh_test selftest_test
   PROPERTIES TIMEOUT 900)
