@@ -119,10 +119,19 @@ static void late_tell(const struct survey *survey, struct cli_link *link, const 
     }
 }
 
+static bool map_is_led(const struct survey *survey)
+{
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        const json_t *parts = json_object_get(survey->nodes[i].tree, "partitions");
+        if (survey_number(json_array_get(parts, 0), "leader") != 0) return true;
+    }
+    return false;
+}
+
 static int map_move(const struct survey *survey, struct cli_link *link, unsigned *moved)
 {
     json_t *map = NULL;
-    int err = map_read(link, survey, &map);
+    int err = map_is_led(survey) ? map_read(link, survey, &map) : ERR_NO_LEADER;
     if (err != 0) {
         int rv = nodes_tell(survey, link);
         if (rv != 0) return rv;
