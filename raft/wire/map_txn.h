@@ -8,7 +8,7 @@
 #ifndef RAFT_WIRE_MAP_TXN_H_
 #define RAFT_WIRE_MAP_TXN_H_
 
-#include "log/stream/txn.h"
+#include "log/stream/entry.h"
 
 struct map_txn {
     struct txn txn; /* Points into the fields below, which are private. */
