@@ -50,6 +50,7 @@ struct back {
     struct person *people;
     enum phase phase;
     unsigned begun_count, left_count; /* Of this phase: who began, and who is not done. */
+    unsigned lost_count;              /* Whose log-in ended with their connection. */
     uint64_t refusals;
     bool done;
     struct latency *took; /* By phase. */
@@ -184,12 +185,13 @@ static void lost(struct crowd_user *as, int err, int code)
     struct person *person = CONTAINER_OF(as, struct person, as);
     struct back *back = person->back;
     struct env *env = back->link.env;
-    if (back->phase == PHASE_GROUPS || back->phase == PHASE_LEAVE) {
+    bool logs_in = back->phase == PHASE_LOGIN || back->phase == PHASE_AGAIN;
+    if (logs_in && back->lost_count++ == 0)
+        (void)cli_fail(EXIT_FAILED, "%s was closed: %s %d", as->name, err_text(err), code);
+    if (back->phase != PHASE_BACK) {
         person_done(person);
         return;
     }
-    if (back->phase != PHASE_BACK && back->refusals++ == 0)
-        (void)cli_fail(EXIT_FAILED, "%s was not let in: %s %d", as->name, err_text(err), code);
     person->front = (person->front + 1) % back->cli->fronts_count;
     env_timer_start(env, &person->again, env_random_below(env, BACK_MS));
 }
@@ -225,7 +227,7 @@ static int back_round(struct back *back, unsigned number)
         back->people[i].begin_us = now_us(back);
         back->left_count++;
     }
-    unsigned lost_count = back->left_count;
+    unsigned gone_count = back->left_count;
     if (!victim_find(&victim, back->cli, "chatd", front + 1) || !victim_kill(&victim))
         return cli_fail(EXIT_FAILED, "chatd %u is not there to be killed", front + 1);
     cpu_begin(back->cli, &cpu);
@@ -234,12 +236,12 @@ static int back_round(struct back *back, unsigned number)
     victim_start(&victim);
     if (back->left_count > 0)
         return cli_fail(EXIT_FAILED, "%u of %u people did not come back", back->left_count,
-                        lost_count);
+                        gone_count);
     if (!back->cli->json)
         printf(
             "round %u: a front-end with %u people killed; half were back after %llu ms, 99 %% "
             "after %llu ms, all after %llu ms\n",
-            number, lost_count, (unsigned long long)latency_at(round, 0.5) / 1000,
+            number, gone_count, (unsigned long long)latency_at(round, 0.5) / 1000,
             (unsigned long long)latency_at(round, 0.99) / 1000,
             (unsigned long long)round->max_us / 1000);
     return 0;
@@ -252,8 +254,9 @@ static int logins(struct back *back, enum phase phase, struct result *result, st
     (void)cli_run(&back->link, &never, AWAY_MS);
     cpu_begin(back->cli, cpu);
     uint64_t begin_us = now_us(back);
-    if (!phase_run(back, phase))
-        return cli_fail(EXIT_FAILED, "%u people could not log in", back->left_count);
+    if (!phase_run(back, phase) || back->lost_count > 0)
+        return cli_fail(EXIT_FAILED, "%u people could not log in",
+                        back->left_count + back->lost_count);
     *result = (struct result){
         .rate_per_s = (double)back->cli->users * 1e6 / (double)(now_us(back) - begin_us),
         .latency = {"login", &back->took[phase]},
