@@ -2,10 +2,12 @@
  * depend on meanwhile.
  *
  * Method: empty works follow each other until one is on the thread of env_uv_run; that one is the
- * test's. A disk that hangs is a semaphore that only the loop posts: the timeout is the failure. */
+ * test's. A disk that hangs is an event that only the loop sets: the timeout is the failure. */
 #include <criterion/criterion.h>
+#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
+#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include "log/env/env_uv.h"
@@ -16,7 +18,7 @@ static struct env_lane *lane;
 static pthread_t own;
 static struct env_work work, behind;
 static struct env_timer poll_timer;
-static uv_sem_t disk;
+static int disk;
 static void (*meanwhile)(void); /* On the loop, once, while the work hangs. NULL: it does not. */
 static _Atomic bool was_own, hangs, over, behind_was_early;
 static unsigned done_count, done_wanted = 1; /* Since the one on our thread. */
@@ -28,7 +30,7 @@ static void work_do(struct env_work *w)
     was_own = true;
     if (meanwhile == NULL) return;
     hangs = true;
-    uv_sem_wait(&disk);
+    CHECK(poll(&(struct pollfd){.fd = disk, .events = POLLIN}, 1, -1) == 1); /* Not interrupted. */
     over = true;
 }
 
@@ -59,7 +61,7 @@ static void run(void (*while_it_hangs)(void))
 static void set_up(void)
 {
     cr_assert_eq(env_uv_create(NULL, &uv), 0);
-    cr_assert_eq(uv_sem_init(&disk, 0), 0);
+    disk = eventfd(0, 0);
     env = env_uv_env(uv);
     own = pthread_self();
     lane = env_lane_create(env, "test");
@@ -88,7 +90,7 @@ static void behind_do(struct env_work *w)
 static void disk_answers(struct env_timer *timer)
 {
     (void)timer;
-    uv_sem_post(&disk);
+    CHECK(eventfd_write(disk, 1) == 0);
 }
 static void submit_behind(void)
 {
@@ -109,14 +111,14 @@ Test(env_uv_brief, the_loop_goes_on_while_it_hangs_and_the_lane_keeps_its_order)
 static void asked(void *arg)
 {
     (void)arg;
-    uv_sem_post(&disk);
+    CHECK(eventfd_write(disk, 1) == 0);
 }
 static void terminate(void)
 {
     CHECK(kill(getpid(), SIGTERM) == 0);
 }
 
-Test(env_uv_brief, a_signal_is_heard_while_it_hangs)
+Test(env_uv_brief, a_signal_is_heard_while_it_hangs_and_does_not_interrupt_it)
 {
     cr_assert_eq(env_uv_on_term(uv, asked, NULL), 0);
     run(terminate);
@@ -125,7 +127,7 @@ Test(env_uv_brief, a_signal_is_heard_while_it_hangs)
 
 static void destroy_and_stop(void)
 {
-    uv_sem_post(&disk);
+    CHECK(eventfd_write(disk, 1) == 0);
     env_lane_destroy(env, lane);
     CHECK(over);
     lane = NULL;
@@ -141,7 +143,7 @@ Test(env_uv_brief, destroying_its_lane_waits_for_it_and_tells_nothing)
 static void stop_first(void)
 {
     env_uv_stop(uv);
-    uv_sem_post(&disk);
+    CHECK(eventfd_write(disk, 1) == 0);
 }
 
 Test(env_uv_brief, what_ends_after_a_stop_is_told_in_the_next_run)
