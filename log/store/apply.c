@@ -572,7 +572,7 @@ static void record_do(struct change *c, const struct txn_record *record)
         view.salt = (struct slice){salt, SALT_BYTES};
         view.flags |= RECORD_SALTED;
     }
-    memtable_expect_row(last);
+    memtable_expect_row(&last);
     chain_step(c, &view);
     record_row_put(value_begin(c), &view);
     put_flagged(c, &key, 0, &before);

@@ -401,7 +401,9 @@ static void rows_expect(const struct memtable *table, const struct entry_txn *tx
         expected[rows_count++] = memtable_expect(table, row_key_bytes(&key));
     }
     for (unsigned i = 0; i < rows_count; i++)
-        memtable_expect_row(expected[i]);
+        memtable_expect_row(&expected[i]);
+    for (unsigned i = 0; i < rows_count; i++)
+        memtable_expect_value(&expected[i]);
 }
 
 /* Name what the entry reads from job->ready on, as much as makes a piece. */

@@ -235,21 +235,31 @@ struct memtable_expected memtable_expect(const struct memtable *table, struct sl
     const struct memtable_shelf *shelf = &table->shelves[shelf_of(key)];
     uint32_t hash = hash_of(key);
     __builtin_prefetch(&shelf->slots[hash & (shelf->slots_count - 1)]);
-    return (struct memtable_expected){shelf, hash};
+    return (struct memtable_expected){shelf, hash, NULL};
 }
 
-/* The node, its key, and what lies behind it: mostly its value. */
-void memtable_expect_row(struct memtable_expected expected)
+static void lines_expect(const void *at, size_t count)
 {
-    const struct memtable_shelf *shelf = expected.shelf;
-    for (size_t at = expected.hash;; at++) {
+    for (size_t i = 0; i < count; i++)
+        __builtin_prefetch((const char *)at + i * LINE_BYTES);
+}
+
+void memtable_expect_row(struct memtable_expected *expected)
+{
+    const struct memtable_shelf *shelf = expected->shelf;
+    for (size_t at = expected->hash;; at++) {
         struct slot slot = shelf->slots[at & (shelf->slots_count - 1)];
         if (slot.node == NULL) return;
-        if (slot.hash != expected.hash) continue;
-        for (size_t line = 0; line < 4; line++)
-            __builtin_prefetch((const char *)slot.node + line * LINE_BYTES);
+        if (slot.hash != expected->hash) continue;
+        expected->node = slot.node;
+        lines_expect(slot.node, 2); /* With its key. */
         return;
     }
+}
+
+void memtable_expect_value(const struct memtable_expected *expected)
+{
+    if (expected->node != NULL) lines_expect(expected->node->value, 3);
 }
 
 /* ---- the list ---- */

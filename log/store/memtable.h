@@ -26,13 +26,15 @@ bool memtable_put(struct memtable *table, const struct row *row, const struct ro
 bool memtable_get(const struct memtable *table, struct slice key, struct row *out);
 
 /* A key will be looked for or put soon: have the processor fetch its slot. A little later, and
- * before the next put, it can fetch the row. Neither waits, or changes anything. */
+ * before the next put, it can fetch the row, and later yet its value. None changes anything. */
 struct memtable_expected {
-    const struct memtable_shelf *shelf; /* Private, as hash. */
+    const struct memtable_shelf *shelf; /* Private, as the rest. */
     uint32_t hash;
+    const struct memtable_node *node;
 };
 struct memtable_expected memtable_expect(const struct memtable *table, struct slice key);
-void memtable_expect_row(struct memtable_expected expected);
+void memtable_expect_row(struct memtable_expected *expected);
+void memtable_expect_value(const struct memtable_expected *expected);
 
 void memtable_freeze(struct memtable *table); /* No put follows. */
 size_t memtable_bytes(const struct memtable *table);

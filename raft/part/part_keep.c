@@ -76,6 +76,7 @@ struct sweep {
 
 struct part_keep {
     struct part *part;
+    bool slots_used; /* Some stream has had a policy. */
     struct keep_slot slots[SLOTS];
     struct store_find walk;
     struct reader found; /* Of walk.streams: those not looked at yet. */
@@ -105,6 +106,7 @@ static struct keep_slot *slot_of(struct part_keep *keep, struct slice stream)
 static struct keep_slot *slot_take(struct part_keep *keep, struct slice stream)
 {
     struct keep_slot *slot = slot_of(keep, stream);
+    keep->slots_used = true;
     slot->looked_ms = 0;
     if (slice_equal(buf_bytes(&slot->stream), stream)) return slot;
     slot->changed = false;
@@ -126,9 +128,10 @@ void keep_applied(struct part_keep *keep, const struct applied_txn *applied)
 {
     const struct txn *txn = applied->txn;
     if (!applied->changed) return;
-    struct keep_slot *slot = slot_of(keep, txn->stream);
-    if (txn->records_count > 0 && slice_equal(buf_bytes(&slot->stream), txn->stream))
-        slot->changed = true;
+    if (keep->slots_used && txn->records_count > 0) {
+        struct keep_slot *slot = slot_of(keep, txn->stream);
+        if (slice_equal(buf_bytes(&slot->stream), txn->stream)) slot->changed = true;
+    }
     for (unsigned i = 0; i < txn->sets_count; i++) {
         bool rule = begins(txn->sets[i].key, slice_str(KEEP_RULE));
         if (rule) sweep_end(keep);
