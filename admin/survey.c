@@ -65,6 +65,12 @@ bool survey_holds(const struct said *said, size_t part)
            replicas_stay(&map->placement.parts[part], (uint8_t)survey_number(said->tree, "node"));
 }
 
+bool survey_drained(const struct survey *survey, uint64_t number)
+{
+    const struct identity_node *node = identity_find(&survey->map, (uint8_t)number);
+    return node != NULL && node->drained;
+}
+
 int survey_ask(struct cli *cli, struct survey *survey)
 {
     struct cli_link link;

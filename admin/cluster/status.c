@@ -1,8 +1,8 @@
 /* admin/cluster/status.c -- parley status, parley partitions: what all nodes say (admin/survey.h),
  * put together.
  *
- * Healthy: all nodes answer, every partition has one leader that a majority follows, nothing
- * stopped, no disk is nearly full. */
+ * Healthy: all nodes but drained ones answer, every partition has one leader that a majority
+ * follows, nothing stopped, no disk is nearly full. */
 #include "admin/cluster/status.h"
 
 #include <jansson.h>
@@ -275,6 +275,8 @@ bool status_is_unhealthy(const struct survey *survey, char why[STATUS_WHY_BYTES]
     char words[NAME_BYTES];
     struct part_view views[PARTITIONS_MAX];
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        if (survey->nodes[i].tree == NULL && survey_drained(survey, survey_node(survey, i)))
+            continue;
         if (node_words(&survey->nodes[i], words)[0] == '\0') continue;
         snprintf(why, STATUS_WHY_BYTES, "node %u: %s", survey_node(survey, i), words);
         return true;

@@ -10,13 +10,14 @@
 
 enum { LAG_MAX = 32 }; /* Entries: under load a follower is always some behind. */
 
-static bool is_unconnected(const json_t *said, char why[STATUS_WHY_BYTES])
+static bool is_unconnected(const struct survey *survey, unsigned place, char why[STATUS_WHY_BYTES])
 {
-    const json_t *node;
+    const json_t *said = survey->nodes[place].tree, *node;
     size_t k;
     json_array_foreach(json_object_get(said, "nodes"), k, node)
     {
         if (!json_is_false(json_object_get(node, "connected"))) continue;
+        if (survey_drained(survey, survey_number(node, "node"))) continue;
         snprintf(why, STATUS_WHY_BYTES, "node %u has no connection to node %u",
                  (unsigned)survey_number(said, "node"), (unsigned)survey_number(node, "node"));
         return true;
@@ -67,8 +68,7 @@ static bool must_wait(const struct survey *survey, char why[STATUS_WHY_BYTES])
 {
     if (status_is_unhealthy(survey, why) || change_moves(survey, why)) return true;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-        if (change_words(&survey->nodes[i], why) || is_unconnected(survey->nodes[i].tree, why))
-            return true;
+        if (change_words(&survey->nodes[i], why) || is_unconnected(survey, i, why)) return true;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (is_unsettled(survey, i, why)) return true;
     return false;

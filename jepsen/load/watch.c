@@ -14,6 +14,7 @@ struct watched {
     unsigned parts_count;
     index_t applied[PARTITIONS_MAX];
     bool leads[PARTITIONS_MAX];
+    bool holds[PARTITIONS_MAX]; /* It has a replica. Builds that do not say have all. */
 };
 
 struct watch {
@@ -49,6 +50,7 @@ static void replica_tell(struct watched *node, uint64_t incarnation, json_t *par
     if (number >= PARTITIONS_MAX) return;
     node->applied[number] = replica.index;
     node->leads[number] = leads;
+    node->holds[number] = json_object_get(part, "id") == NULL || number_of(part, "id") != 0;
     if (number >= node->parts_count) node->parts_count = (unsigned)number + 1;
 }
 
@@ -57,15 +59,20 @@ static void round_end(struct watch *watch)
     const struct watched *first = &watch->nodes[0];
     watch->agrees = watch->led = true;
     for (unsigned i = 0; i < watch->nodes_count; i++) {
-        const struct watched *node = &watch->nodes[i];
-        if (!node->answered) watch->agrees = watch->led = false;
-        if (memcmp(node->applied, first->applied, sizeof(first->applied)) != 0)
-            watch->agrees = false;
+        if (!watch->nodes[i].answered) watch->agrees = watch->led = false;
+        if (watch->nodes[i].parts_count != first->parts_count) watch->agrees = false;
     }
     for (unsigned part = 0; part < first->parts_count; part++) {
+        const struct watched *holder = NULL;
         bool led = false;
-        for (unsigned i = 0; i < watch->nodes_count; i++)
-            led |= watch->nodes[i].leads[part];
+        for (unsigned i = 0; i < watch->nodes_count; i++) {
+            const struct watched *node = &watch->nodes[i];
+            led |= node->leads[part];
+            if (!node->holds[part]) continue;
+            if (holder != NULL && holder->applied[part] != node->applied[part])
+                watch->agrees = false;
+            holder = node;
+        }
         watch->led &= led;
     }
     if (watch->closing) {

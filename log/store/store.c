@@ -101,6 +101,7 @@ static int runs_open(struct store *store, char *what, size_t what_bytes)
 
 static void store_free(struct store *store)
 {
+    env_undefer(store->env, &store->answers.task);
     fetch_free_all(store);
     answers_free(store);
     applying_drop(store);
@@ -163,7 +164,6 @@ void store_close(struct store *store)
 {
     jobs_close(store->env, &store->jobs);
     remover_close(&store->folder.remover);
-    env_undefer(store->env, &store->answers.task);
     store_free(store);
 }
 

@@ -152,6 +152,8 @@ static const struct part_metric part_metrics[] = {
     {"parley_logd_part_stopped", "gauge", "1 when this replica serves no more", value_stopped},
 };
 
+/* Of a partition that this node has no replica of, only that it does not lead: it knows no leader,
+ * and would raise alerts. */
 static void parts_metrics(const struct node_view *view, struct buf *out)
 {
     for (size_t m = 0; m < ARRAY_COUNT(part_metrics); m++) {
@@ -160,6 +162,8 @@ static void parts_metrics(const struct node_view *view, struct buf *out)
         for (unsigned i = 0; i < view->identity->parts_count; i++) {
             struct part_stats stats;
             char labels[32];
+            bool vacant = replica_generation(part_self(view->parts[i])) == REPLICA_VACANT;
+            if (vacant && pm->value != value_leads) continue;
             part_stats(view->parts[i], &stats);
             snprintf(labels, sizeof(labels), "part=\"%u\"", i);
             ops_value(out, pm->name, labels, pm->value(view->parts[i], &stats));

@@ -7,6 +7,7 @@
 #include <criterion/criterion.h>
 
 #include "log/base/level.h"
+#include "raft/node/status.h"
 #include "tests/raft/grid_rig.h"
 
 enum { MS = 1000, CHANGE_US = 60 * SECOND_US };
@@ -158,6 +159,21 @@ Test(grid_place, nodes_that_are_added_get_a_share_and_those_removed_give_it_back
         cr_expect(count >= 1 && count < GRID_PARTS, "node %u has %u", i + 1, count);
     }
     grid_remove(&grid, 1 | 2);
+    end();
+}
+
+Test(grid_place, a_node_is_healthy_without_the_partitions_that_it_does_not_have)
+{
+    struct node_view view;
+    struct buf text = {0};
+    unsigned node = begin(1, 4);
+    change(RESIZE_DRAIN, 1u << node);
+    node_view(grid.nodes[node].node, &view);
+    status_metrics(&view, &text);
+    buf_u8(&text, 0);
+    cr_expect_null(status_unready(&view));
+    cr_expect_null(strstr((const char *)text.data, "part_has_leader{"));
+    buf_free(&text);
     end();
 }
 

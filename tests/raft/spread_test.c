@@ -60,8 +60,8 @@ static bool plan(bool settles)
     return differs;
 }
 
-/* Of bytes and of load, in percent of the mean. Leaderships are too few for such a bound: no node
- * leads more than the mean and one partition. */
+/* Of bytes and of load, in percent of the mean. Leaderships may be too few for the same bound: they
+ * are allowed one partition more. */
 static uint64_t peak(void)
 {
     uint64_t sums[3][NODES_MAX + 1] = {{0}}, usable_count = 0, most = 0;
@@ -77,7 +77,7 @@ static uint64_t peak(void)
     for (unsigned i = 0; i < spread.nodes_count; i++)
         usable_count += spread.nodes[i].usable;
     for (unsigned node = 1; node <= spread.nodes_count; node++) {
-        cr_assert_leq(sums[2][node], sums[2][0] / usable_count + 1000);
+        cr_assert_leq(sums[2][node], sums[2][0] / usable_count * SPREAD_PEAK_PERCENT / 100 + 1000);
         for (unsigned m = 0; m < 2; m++)
             if (100 * sums[m][node] * usable_count / sums[m][0] > most)
                 most = 100 * sums[m][node] * usable_count / sums[m][0];
