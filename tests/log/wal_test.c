@@ -320,3 +320,20 @@ Test(wal, opening_an_idle_log_again_and_again_makes_no_more_files)
     cr_expect_eq(dir_size(&dir, "wal/0000000003.wal"), size);
     cr_expect_not(dir_has(&dir, "wal/0000000005.wal"));
 }
+
+/* A replica that was deleted comes back, and gets its log from the first entry on. */
+Test(wal_state, entries_after_a_forget_pin_their_file_though_their_indexes_were_released)
+{
+    struct wal_state state;
+    part_t pin;
+    wal_state_init(&state, 1);
+    wal_state_begin_file(&state, 1, 1);
+    wal_state_note(&state, &(struct wal_record){.kind = WAL_ENTRY, .index = 9});
+    wal_state_release(&state, 0, 9);
+    wal_state_forget(&state, 0);
+    wal_state_note(&state, &(struct wal_record){.kind = WAL_TRUNCATE, .index = 1});
+    cr_expect_not(wal_state_oldest_pin(&state, &pin));
+    wal_state_note(&state, &(struct wal_record){.kind = WAL_ENTRY, .index = 1});
+    cr_expect(wal_state_oldest_pin(&state, &pin));
+    wal_state_close(&state);
+}

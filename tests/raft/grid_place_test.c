@@ -112,7 +112,6 @@ static bool has_payload(unsigned node)
 
 /* ---- all is well ---- */
 
-/* The second replica gets the log from its first entry on, below what the first one released. */
 Test(grid_place, a_partition_leaves_a_node_and_comes_back_under_another_id)
 {
     unsigned node = begin(1, 4);
