@@ -12,7 +12,8 @@ enum { FILL_BYTES = 1024 * 1024 };
 static int fill_zeroes(struct env *env, struct env_file *file, uint64_t bytes)
 {
     int err = 0;
-    void *zeroes = memset(mem_aligned(ENV_DIRECT_BYTES, FILL_BYTES), 0, FILL_BYTES);
+    size_t most = bytes < FILL_BYTES ? (size_t)bytes : FILL_BYTES;
+    void *zeroes = memset(mem_aligned(ENV_DIRECT_BYTES, most), 0, most);
     for (uint64_t offset = 0; offset < bytes && err == 0; offset += FILL_BYTES) {
         uint64_t left = bytes - offset;
         size_t now = left < FILL_BYTES ? (size_t)left : FILL_BYTES;

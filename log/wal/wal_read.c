@@ -81,7 +81,9 @@ int wal_file_search(struct wal_file *file, uint64_t offset, batch_t last, uint64
         size_t bytes = left < WINDOW_BYTES ? (size_t)left : WINDOW_BYTES;
         int err = wal_file_at(file, offset, bytes, &at);
         if (err != 0) return err;
-        size_t i = 0;
+        /* Most of the last file is zeroes as a rule, and no head is. */
+        bool zeroes = at[0] == 0 && memcmp(at, at + 1, bytes - 1) == 0;
+        size_t i = zeroes ? (bytes - WAL_BATCH_HEAD_BYTES) / WAL_ALIGN * WAL_ALIGN : 0;
         for (; i + WAL_BATCH_HEAD_BYTES <= bytes; i += WAL_ALIGN)
             if (wal_batch_head_decode(at + i, salt, head) && head->batch > last) {
                 *place = offset + i;
