@@ -3,7 +3,7 @@ add_library(parley_test_lib STATIC
   cluster.c
   dir.c
   ws.c)
-target_link_libraries(parley_test_lib PUBLIC parley_log)
+target_link_libraries(parley_test_lib PUBLIC parley_chat_client)
 target_compile_definitions(parley_test_lib PRIVATE
   PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}"
   PARLEY_WEB="${CMAKE_BINARY_DIR}/web")

@@ -9,10 +9,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
+#include <sys/random.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+
+#include "chatd/client/auth.h"
 
 enum {
     COMMAND_BYTES = 2048,
@@ -20,6 +23,7 @@ enum {
      * P+1100, each with ten numbers: so ten clusters in a block of 100, blocks 300 apart. */
     PORT_FIRST = 21000,
     PORT_TRIES = 30,
+    TOKEN_MS = 24 * 3600 * 1000,
     GONE_MS = 20000,
     SETTLE_TRIES = 300,
 };
@@ -107,12 +111,26 @@ int cluster_parley(const struct cluster *cluster, char **out, const char *args, 
     return run(out, command);
 }
 
+/* As `parley token` does, whose start under the sanitizers costs more than most tests' own work. */
 char *cluster_token(const struct cluster *cluster, const char *user)
 {
-    char *token = NULL;
-    CHECK(cluster_parley(cluster, &token, "token '%s'", user) == 0);
-    token[strcspn(token, "\n")] = '\0';
-    return token;
+    char secret[256] = "", jti[20];
+    uint64_t chance;
+    struct timespec now;
+    struct buf token = {0};
+    int fd = openat(cluster->dir.fd, "secret", O_RDONLY | O_CLOEXEC);
+    CHECK(fd >= 0 && read(fd, secret, sizeof(secret) - 1) > 0);
+    close(fd);
+    secret[strcspn(secret, "\r\n")] = '\0';
+    CHECK(getrandom(&chance, sizeof(chance), 0) == sizeof(chance));
+    snprintf(jti, sizeof(jti), "%llx", (unsigned long long)chance);
+    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    int64_t now_ms = now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    struct auth_grant grant = {
+        .user = slice_str(user), .exp_ms = now_ms + TOKEN_MS, .iat_ms = now_ms, .jti = jti};
+    CHECK(auth_sign(&grant, slice_str(secret), &token) == 0);
+    buf_u8(&token, '\0');
+    return (char *)token.data;
 }
 
 static void print_logs(const struct cluster *cluster)
