@@ -4,14 +4,8 @@ pkg_check_modules(CRITERION REQUIRED IMPORTED_TARGET criterion)
 # An S3 store, which admin/install brings where there is micromamba.
 set(MINIO ${CMAKE_SOURCE_DIR}/build-tools/bin/minio)
 
-# These take longest: they start first, so that both cores are busy until the end.
-set(LONG_TESTS
-  cluster_test
-  gate_chaos_test
-  ops_chaos_test
-  protocol_test
-  rig_test
-  wal_crash_test)
+# Each test case is a process of its own: it loads no library that it does not use.
+add_link_options(LINKER:--as-needed)
 
 # parley_test(NAME LIBRARY FILE...): one Criterion program, one ctest.
 function(parley_test name library)
@@ -22,9 +16,6 @@ function(parley_test name library)
   set_tests_properties(${name} PROPERTIES
     TIMEOUT 900
     FAIL_REGULAR_EXPRESSION "Sanitizer;setup or teardown")
-  if(name IN_LIST LONG_TESTS)
-    set_tests_properties(${name} PROPERTIES COST 100)
-  endif()
 endfunction()
 
 # parley_skipped(NAME): a test that lacks a program here, and is counted as skipped.
@@ -56,10 +47,12 @@ set_tests_properties(library_test PROPERTIES TIMEOUT 600)
 
 # What each path costs on the release build, beside what was recorded.
 add_test(NAME count_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bench/count_test)
-set_tests_properties(count_test PROPERTIES TIMEOUT 900 COST 15 SKIP_RETURN_CODE 77)
+set_tests_properties(count_test PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
 
 # The form of the source.
 add_test(NAME tidy COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tidy)
 set_tests_properties(tidy PROPERTIES TIMEOUT 600)
 add_test(NAME lint COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint ${CMAKE_BINARY_DIR})
 set_tests_properties(lint PROPERTIES TIMEOUT 600)
+
+add_subdirectory(order) # Last: it names tests of all folders.

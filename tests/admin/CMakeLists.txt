@@ -22,31 +22,31 @@ add_subdirectory(cluster)
 
 # The commands of README on the release build, which tests/run makes first.
 add_test(NAME quickstart_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/quickstart_test)
-set_tests_properties(quickstart_test PROPERTIES TIMEOUT 900 COST 50)
+set_tests_properties(quickstart_test PROPERTIES TIMEOUT 900)
 add_test(NAME readme_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/readme_test)
-set_tests_properties(readme_test PROPERTIES TIMEOUT 900 COST 20)
+set_tests_properties(readme_test PROPERTIES TIMEOUT 900)
 add_test(NAME move_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/move_test)
-set_tests_properties(move_test PROPERTIES TIMEOUT 900 COST 20)
+set_tests_properties(move_test PROPERTIES TIMEOUT 900)
 add_test(NAME backup_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/backup_test)
-set_tests_properties(backup_test PROPERTIES TIMEOUT 900 COST 20)
+set_tests_properties(backup_test PROPERTIES TIMEOUT 900)
 add_test(NAME certs_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/certs_test)
-set_tests_properties(certs_test PROPERTIES TIMEOUT 900 COST 20)
+set_tests_properties(certs_test PROPERTIES TIMEOUT 900)
 add_test(NAME encrypt_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/encrypt_test)
-set_tests_properties(encrypt_test PROPERTIES TIMEOUT 900 COST 30)
+set_tests_properties(encrypt_test PROPERTIES TIMEOUT 900)
 add_test(NAME alerts_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/alerts_test)
-set_tests_properties(alerts_test PROPERTIES TIMEOUT 900 COST 20)
+set_tests_properties(alerts_test PROPERTIES TIMEOUT 900)
 
 add_test(NAME package_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package_test)
-set_tests_properties(package_test PROPERTIES TIMEOUT 900 COST 20 SKIP_RETURN_CODE 77)
+set_tests_properties(package_test PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
 
 # An earlier release beside today's: built once from the history; skipped where that is missing.
 add_test(NAME levels_build COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/levels_test build)
 set_tests_properties(levels_build PROPERTIES
-  TIMEOUT 900 COST 90 SKIP_RETURN_CODE 77 FIXTURES_SETUP release)
+  TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_SETUP release)
 add_test(NAME levels_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/levels_test)
 set_tests_properties(levels_test PROPERTIES
-  TIMEOUT 900 COST 30 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED release)
+  TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED release)
 add_test(NAME dev_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/dev_test)
 set_tests_properties(dev_test PROPERTIES
-  TIMEOUT 900 COST 20 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED release)
+  TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED release)
 add_subdirectory(data)

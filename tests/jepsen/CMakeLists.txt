@@ -50,17 +50,15 @@ target_compile_definitions(disk_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR
 # The fault harness, as operators run it.
 add_test(NAME harness_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} 2)
-# It judges how soon people are served again, so it has the machine nearly to itself.
-set_tests_properties(harness_test PROPERTIES
-  TIMEOUT 1200 COST 100 PROCESSORS 2 RESOURCE_LOCK cluster_of_six)
+set_tests_properties(harness_test PROPERTIES TIMEOUT 1200)
 # The same with ThreadSanitizer, which tests/run builds beside.
 add_test(NAME race_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 0.5)
 # ctest begins with tests on which others depend: later there are never two free places for the first.
 set_tests_properties(race_test PROPERTIES
-  TIMEOUT 600 COST 50 RESOURCE_LOCK cluster_of_six DEPENDS harness_test)
+  TIMEOUT 600 RESOURCE_LOCK cluster_of_six DEPENDS harness_test)
 add_test(NAME year_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/year_test)
-set_tests_properties(year_test PROPERTIES TIMEOUT 900 COST 50)
+set_tests_properties(year_test PROPERTIES TIMEOUT 900)
 add_test(NAME usage_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/usage_test
     $<TARGET_FILE:parley-jepsen> $<TARGET_FILE:parley-sim>)

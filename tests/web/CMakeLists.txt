@@ -63,8 +63,7 @@ add_test(NAME web_status_test
 set_tests_properties(web_browser_test web_team_test web_status_test PROPERTIES
   FIXTURES_REQUIRED web_browser
   ENVIRONMENT "PARLEY=${CMAKE_SOURCE_DIR}/build/parley;CHROMIUM=${HEADLESS}"
-  TIMEOUT 600
-  COST 100)
+  TIMEOUT 600)
 
 add_test(NAME web_access_test
   COMMAND ${NODE} --test access.test.mjs
@@ -105,11 +104,9 @@ set_tests_properties(web_access_test web_account_test web_call_test web_day_test
   PROPERTIES
   FIXTURES_REQUIRED web_browser
   ENVIRONMENT "PARLEY=${CMAKE_SOURCE_DIR}/build/parley;CHROMIUM=${HEADLESS}"
-  TIMEOUT 600
-  COST 60)
+  TIMEOUT 600)
 # Only the whole browser installs pages.
 set_property(TEST web_shell_test PROPERTY
   ENVIRONMENT "PARLEY=${CMAKE_SOURCE_DIR}/build/parley;CHROMIUM=${CHROMIUM}")
-set_tests_properties(web_day_test PROPERTIES PROCESSORS 2 COST 100)
 
 include(push.cmake)

@@ -6,6 +6,5 @@ foreach(name push push_apps push_mail restore)
   set_tests_properties(web_${name}_test PROPERTIES
     FIXTURES_REQUIRED web_browser
     ENVIRONMENT "PARLEY=${CMAKE_SOURCE_DIR}/build/parley;CHROMIUM=${HEADLESS}"
-    TIMEOUT 600
-    COST 60)
+    TIMEOUT 600)
 endforeach()

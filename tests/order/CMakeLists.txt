@@ -1,0 +1,112 @@
+# tests/order/: which tests run beside each other, so that the cores are busy from start to end.
+#
+# Left to itself ctest runs neighbours together: some that all wait for timers, then some that all
+# compute. So long tests are sorted into three kinds. For each two cores one test of each kind runs
+# at a time, in the order of its list, and all other tests take the places that are left. A test that
+# takes more than 10 s belongs into a list, unless it is of none of the kinds.
+
+# They wait for processes and timers most of the time.
+set(waiting
+  rig_test
+  quickstart_test
+  year_test
+  transport_api_test
+  move_test
+  resize_test
+  levels_test
+  web_push_apps_test
+  web_push_mail_test
+  package_test
+  transport_test
+  certs_test
+  call_test
+  encrypt_test
+  rates_test
+  dev_test
+  backup_test
+  alerts_test
+  web_push_test
+  tls_conn_test
+  transport_api_tls_test
+  transport_http_tls_test)
+
+# They keep a core busy. So do fuzz targets, which come last: they find less on half a core.
+set(computing
+  levels_build
+  gate_chaos_test
+  grid_replace_test
+  sim_seeds_test
+  grid_full_test
+  sim_five_test
+  lint
+  web_logic_test
+  grid_test
+  grid_resize_test
+  grid_load_test)
+
+set(browsing
+  web_browser_test
+  web_access_test
+  web_team_test
+  web_oidc_test
+  web_talk_test
+  web_account_test
+  web_status_test
+  web_files_test
+  web_library_test
+  web_shell_test
+  web_join_test
+  web_restore_test
+  web_https_test)
+
+# Of no kind, and too long to begin late.
+set(early
+  race_test
+  cluster_test
+  protocol_test
+  grid_place_test
+  sim_place_test
+  grid_merge_test
+  sim_fresh_test)
+
+# The names of all tests in a folder and below it are appended to `all`.
+function(tests_find folder)
+  get_directory_property(own DIRECTORY ${folder} TESTS)
+  get_directory_property(below DIRECTORY ${folder} SUBDIRECTORIES)
+  list(APPEND all ${own})
+  foreach(one IN LISTS below)
+    tests_find(${one})
+  endforeach()
+  set(all ${all} PARENT_SCOPE)
+endfunction()
+tests_find(${PROJECT_SOURCE_DIR}/tests)
+set(fuzzing ${all})
+list(FILTER fuzzing INCLUDE REGEX "_fuzz$")
+list(APPEND computing ${fuzzing})
+
+# CMake sets properties of one folder's tests alone, ctest of all that it has read: this folder is
+# the last. It begins with the highest COST, which is a test's last time in seconds unless it is set.
+cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
+set(cost 10000)
+set(script "")
+foreach(kind waiting computing browsing early)
+  foreach(name IN LISTS ${kind})
+    if(NOT name IN_LIST all)
+      message(FATAL_ERROR "there is no test ${name}")
+    endif()
+    math(EXPR cost "${cost} - 1")
+    math(EXPR lane "${cost} % ((${cores} + 1) / 2)")
+    string(APPEND script "set_tests_properties(${name} PROPERTIES COST ${cost})\n")
+    if(NOT kind STREQUAL "early")
+      string(APPEND script "set_tests_properties(${name} PROPERTIES RESOURCE_LOCK ${kind}_${lane})\n")
+    endif()
+  endforeach()
+endforeach()
+
+# These two measure times, and take two places each. Two are free at once only at the start, where
+# harness_test is first, and when that one ends.
+string(APPEND script "set_tests_properties(harness_test web_day_test PROPERTIES
+  COST 10000 PROCESSORS 2 RESOURCE_LOCK cluster_of_six)\n")
+
+file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/order.cmake "${script}")
+set_directory_properties(PROPERTIES TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/order.cmake)
