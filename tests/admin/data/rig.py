@@ -32,9 +32,9 @@ def parley(*words, code=0, program="PARLEY", **how):
     return done.stdout + (done.stderr if code else "")
 
 
-def helper(*words, code=0):
+def helper(*words, **how):
     """Of commands that are not under test: the release's start sooner."""
-    return parley(*words, code=code, program="RELEASE")
+    return parley(*words, program="RELEASE", **how)
 
 
 def until(condition):
@@ -57,11 +57,11 @@ def request(path, body=None, headers=(), method=None):
 
 
 def serve(later, port, path, *words, **how):
-    """A server that answers this path. later: takes what ends it."""
+    """A server that answers this path; None: that listens. later: takes what ends it."""
     def answers():
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", port)) == 0 and \
-                request(f"http://127.0.0.1:{port}{path}")[0] == 200
+                (path is None or request(f"http://127.0.0.1:{port}{path}")[0] == 200)
 
     process = subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, **how)
     later(process.wait)
