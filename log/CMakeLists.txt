@@ -25,6 +25,7 @@ add_library(parley_log STATIC
   stream/row.c
   stream/txn.c
   wal/wal.c
+  wal/wal_entries.c
   wal/wal_files.c
   wal/wal_format.c
   wal/wal_pages.c
@@ -39,6 +40,7 @@ add_library(parley_log STATIC
   store/checkpoint.c
   store/clear.c
   store/compact.c
+  store/contents.c
   store/delta.c
   store/erased.c
   store/fetch.c

@@ -14,5 +14,6 @@ target_sources(parley PRIVATE
   outdir.c
   page.c
   progress.c
+  search.c
   sync.c
   user_export.c)

@@ -3,6 +3,7 @@ target_sources(parley_chat PRIVATE
   index.c
   look.c
   lookers.c
+  remains.c
   shelf.c
   sift.c
   sql.c

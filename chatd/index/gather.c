@@ -449,8 +449,9 @@ static void gather_ready(void *arg, int err)
         gather->parts[i].number = (part_t)i;
         env_timer_init(&gather->parts[i].timer, timer_fired);
     }
-    env_timer_start(gather->config.env, &gather->forget_timer, FORGET_MS);
     gather_open(gather);
+    /* A front-end that is restarted often would never come to it otherwise. */
+    env_timer_start(gather->config.env, &gather->forget_timer, FORGET_STEP_MS);
 }
 
 struct gather *gather_create(const struct gather_config *config)
