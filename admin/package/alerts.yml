@@ -101,8 +101,9 @@ groups:
           description: Merging them needs free disk space.
       - alert: ParleyCertificateEnds
         expr: >
-          {__name__=~"parley_logd_certificate_seconds|chatd_(tls|cluster)_certificate_seconds"}
-          < 14 * 86400
+          min by (instance) (
+            {__name__=~"parley_logd_certificate_seconds|chatd_(tls|cluster)_certificate_seconds"}
+          ) < 14 * 86400
         labels: { severity: ticket }
         annotations:
           summary: A certificate on {{ $labels.instance }} ends in {{ $value | humanizeDuration }}

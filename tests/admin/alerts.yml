@@ -1,4 +1,5 @@
-# What promtool is told (alerts_test): alerts whose causes take days, or a broken disk.
+# What promtool is told (alerts_test): each alert calls for its cause, and neither too early nor
+# for a machine that is well.
 rule_files:
   - alerts.yml
 evaluation_interval: 10m
@@ -51,7 +52,9 @@ tests:
     input_series:
       - series: chatd_tls_certificate_seconds{instance="a"}
         values: 1000000
-      - series: chatd_cluster_certificate_seconds{instance="a"}
+      - series: chatd_cluster_certificate_seconds{instance="a"} # It was made on the same day.
+        values: 1000600
+      - series: parley_logd_certificate_seconds{instance="b"}
         values: 9000000
     alert_rule_test:
       - eval_time: 0m
@@ -75,3 +78,180 @@ tests:
           - exp_labels: { severity: page }
             exp_annotations:
               summary: More than 1 request in 100 fails
+  - interval: 1m
+    input_series:
+      - series: up{instance="a", job="parley-logd"}
+        values: 0x20
+      - series: up{instance="b", job="parley-logd"}
+        values: 1x20
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: ParleyNodeDown
+      - eval_time: 10m
+        alertname: ParleyNodeDown
+        exp_alerts:
+          - exp_labels: { severity: page, instance: a, job: parley-logd }
+            exp_annotations:
+              summary: logd on a does not answer
+              description: The others go on. Three machines bear one that is down, five bear two.
+  - interval: 1m
+    input_series:
+      - series: up{instance="a", job="parley-chatd"}
+        values: 0x20
+      - series: up{instance="b", job="parley-chatd"}
+        values: 1x20
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: ParleyFrontEndDown
+      - eval_time: 10m
+        alertname: ParleyFrontEndDown
+        exp_alerts:
+          - exp_labels: { severity: page, instance: a, job: parley-chatd }
+            exp_annotations:
+              summary: chatd on a does not answer
+              description: Its people went to the other front-ends.
+  - interval: 1m
+    input_series:
+      - series: parley_logd_part_leads{instance="a", part="3"}
+        values: 0x30
+      - series: parley_logd_part_leads{instance="b", part="3"}
+        values: 1x10 0x20
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ParleyNoLeader
+      - eval_time: 30m
+        alertname: ParleyNoLeader
+        exp_alerts:
+          - exp_labels: { severity: page, part: "3" }
+            exp_annotations:
+              summary: Partition 3 has no leader
+              description: Nobody reads or writes its chats. `parley status` tells which machines are missing.
+  - interval: 1m
+    input_series:
+      - series: chatd_log_store_reachable{instance="a"}
+        values: 0x20
+      - series: chatd_log_store_reachable{instance="b"}
+        values: 1x20
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: ParleyUnreachable
+      - eval_time: 10m
+        alertname: ParleyUnreachable
+        exp_alerts:
+          - exp_labels: { severity: page, instance: a }
+            exp_annotations:
+              summary: chatd on a does not reach the whole log store
+  - interval: 1m
+    input_series: # b gets its file from another node.
+      - series: parley_logd_part_damaged_runs{instance="a"}
+        values: 1x90
+      - series: parley_logd_part_damaged_runs{instance="b"}
+        values: 1x30 0x60
+    alert_rule_test:
+      - eval_time: 50m
+        alertname: ParleyDamage
+      - eval_time: 70m
+        alertname: ParleyDamage
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: Damaged files on a are not replaced
+              description: Another replica has what they held. The disk may be failing.
+  - interval: 1m
+    input_series:
+      - series: parley_logd_disk_tight{instance="a"}
+        values: 0 1x10
+      - series: parley_logd_disk_tight{instance="b"}
+        values: 0x11
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: ParleyDiskFull
+      - eval_time: 10m
+        alertname: ParleyDiskFull
+        exp_alerts:
+          - exp_labels: { severity: page, instance: a }
+            exp_annotations:
+              summary: The disk of a is full, or about to be
+  - interval: 1m
+    input_series: # A tenth of the requests takes more than 1.6 s.
+      - series: chatd_request_seconds_bucket{instance="a", le="0.8192"}
+        values: 0+90x30
+      - series: chatd_request_seconds_bucket{instance="a", le="1.6384"}
+        values: 0+90x30
+      - series: chatd_request_seconds_bucket{instance="a", le="3.2768"}
+        values: 0+100x30
+      - series: chatd_request_seconds_bucket{instance="a", le="+Inf"}
+        values: 0+100x30
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ParleySlow
+      - eval_time: 30m
+        alertname: ParleySlow
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: 1 request in 100 takes longer than 3.113s
+  - interval: 1m
+    input_series:
+      - series: chatd_logins_refused_total{instance="a", code="401", t="AUTH"}
+        values: 0+120x30
+      - series: chatd_logins_refused_total{instance="a", code="503", t="NOLEADER"}
+        values: 0+600x30
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ParleyGuessing
+      - eval_time: 30m
+        alertname: ParleyGuessing
+        exp_alerts:
+          - exp_labels: { severity: ticket }
+            exp_annotations:
+              summary: 2 log-ins a second are refused
+              description: Somebody guesses passwords, or a program has an old token.
+  - interval: 1m
+    input_series:
+      - series: chatd_index_whole{instance="a"}
+        values: 0x90
+      - series: chatd_index_whole{instance="b"}
+        values: 0x30 1x60
+    alert_rule_test:
+      - eval_time: 50m
+        alertname: ParleySearchBehind
+      - eval_time: 70m
+        alertname: ParleySearchBehind
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: Searches on a do not find everything
+              description: Its index is made anew, or cannot be written; its log tells.
+  - interval: 1m
+    input_series: # b fails once.
+      - series: chatd_s3_failures_total{instance="a"}
+        values: 0+1x30
+      - series: chatd_s3_failures_total{instance="b"}
+        values: 0x8 1x22
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ParleyBucketFails
+      - eval_time: 20m
+        alertname: ParleyBucketFails
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: a cannot use the S3 store
+              description: Files are not sent. Its log tells why, as `the S3 store fails`.
+  - interval: 1m
+    input_series:
+      - series: parley_logd_part_erased_ms{instance="a"}
+        values: 80000000 90000000x10
+      - series: parley_logd_part_erased_ms{instance="b"}
+        values: 43200000x11
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: ParleyErasureLate
+      - eval_time: 10m
+        alertname: ParleyErasureLate
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: Deleted messages are still in files of a after a day
+              description: Merging them needs free disk space.
