@@ -2,7 +2,7 @@
  * and the keys of those that were dropped.
  *
  * Thread: runs the link's loop. Errors: 0, or an ERR_*; the attributes are as they were then.
- * Tests: erase_test. */
+ * Tests: erase_test, traces_test. */
 #ifndef ADMIN_DATA_FORGET_H_
 #define ADMIN_DATA_FORGET_H_
 

@@ -2,7 +2,7 @@
  * its bytes can miss: a long message lies on several pages, and words share their beginnings.
  *
  * Thread: blocks; any, while no front-end has the folder. Errors: as chatd/index/sql.h.
- * Tests: erase_test. */
+ * Tests: index_test. */
 #ifndef CHATD_INDEX_REMAINS_H_
 #define CHATD_INDEX_REMAINS_H_
 

@@ -1,7 +1,7 @@
 /* log/store/contents.h -- all that one file of a node's folder holds, unpacked: also what no longer
  * counts, and what no manifest names. For who must know whether something is still on a disk.
  *
- * Thread: blocks; any. Nothing is written. Tests: erase_test. */
+ * Thread: blocks; any. Nothing is written. Tests: traces_test. */
 #ifndef LOG_STORE_CONTENTS_H_
 #define LOG_STORE_CONTENTS_H_
 

@@ -1,7 +1,7 @@
 /* log/wal/wal_entries.h -- the entries that lie in one file of a write-ahead log, whether recovery
  * would take them or not.
  *
- * Thread: any; touches no file. Tests: erase_test. */
+ * Thread: any; touches no file. Tests: traces_test. */
 #ifndef LOG_WAL_WAL_ENTRIES_H_
 #define LOG_WAL_WAL_ENTRIES_H_
 

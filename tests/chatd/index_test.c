@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "chatd/index/look.h"
+#include "chatd/index/remains.h"
 #include "chatd/index/shelf.h"
 #include "chatd/proto/chat.h"
 #include "tests/lib/dir.h"
@@ -192,6 +193,34 @@ Test(index, words_that_are_gone_leave_the_disk)
     cr_expect(!on_disk("walrus"));
     cr_expect(on_disk("unicorn"));
     cr_expect_eq(look_for("c/a", "unicorn"), 1);
+    shelf_close(shelf);
+}
+
+static void expect_remains(const char *text, uint64_t messages_count, uint64_t words_count)
+{
+    struct remains remains;
+    cr_assert_eq(remains_find(folder, slice_str(text), &remains), 0);
+    cr_expect_eq(remains.messages_count, messages_count, "%s", text);
+    cr_expect_eq(remains.words_count, words_count, "%s", text);
+}
+
+/* On its page the word shares its beginning with the one before it. */
+Test(index, a_word_of_a_deleted_message_is_found_until_it_has_left_the_disk)
+{
+    struct shelf *shelf;
+    struct buf records = {0};
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    record(&records, 1, EVENT_MSG, 0, "{\"text\":\"xylophones xylophonics\"}");
+    record(&records, 2, EVENT_MSG, 0, "{\"text\":\"xylophones\"}");
+    keep(shelf, "c/a", 1, &records);
+    expect_remains("Xylophonics", 1, 0);
+    record(&records, 3, EVENT_DEL, 1, "");
+    keep(shelf, "c/a", 1, &records);
+    expect_remains("Xylophonics", 0, 1);
+    expect_remains("xylophones xylo", 0, 0);
+    while (shelf_forget(shelf)) {
+    }
+    expect_remains("Xylophonics", 0, 0);
     shelf_close(shelf);
 }
 

@@ -58,7 +58,7 @@ class Traces(unittest.TestCase):
         file = zoe.upload(group, "kestrel.txt", b"kestrel " * 9000)
         said = zoe.send(group, (SAID + " ") * 50, media=[{"id": file}])
         alice.send(direct(alice, zoe), fwd={"c": group, "s": said})
-        alice.send(group, "xylophones stay behind")  # In the index her word shares its beginning.
+        alice.send(group, "xylophones stay behind")
         until(lambda: len(alice.ask("find", q="behind")["hits"]) == 3)
         hours_later(2)
         until(lambda: len({run.parent for run in NODE.glob("*/*.run")}) == 4)
@@ -91,11 +91,7 @@ class Traces(unittest.TestCase):
         later("user", "erase", LOGIN)
         until(lambda: len(alice.ask("find", q="behind")["hits"]) == 1)
         helper("dev", "--stop")
-        (index,) = DATA.glob("*/search.db")
-        found, _ = search(index.parent, "xylophonics", "xylophones")
-        self.assertEqual(texts(found, "", "words of deleted messages"), {"xylophonics"})
-
-        later("dev", "--detach")
+        later("dev", "--detach")  # An index forgets when it starts, and then every hour.
         self.let_half_a_day_pass()
         helper("dev", "--stop")
         search(DATA, *HERS, "xylophonics", code=0, program="RELEASE")
