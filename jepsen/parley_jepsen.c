@@ -25,7 +25,7 @@ struct cli {
     const char *words[COMMAND_WORDS_MAX];
     struct run_config run;
     char secret[SECRET_BYTES_MAX];
-    char earlier[PATH_MAX]; /* Absolute; "": none. */
+    char earlier[PATH_MAX], minio[PATH_MAX]; /* Absolute; "": none. */
 };
 
 /* ---- options ---- */
@@ -147,6 +147,15 @@ static int set_earlier(void *arg, const char *value, const char **why)
     return 0;
 }
 
+static int set_minio(void *arg, const char *value, const char **why)
+{
+    char *minio = ((struct cli *)arg)->minio;
+    struct stat st;
+    *why = "the path of the program minio";
+    if (realpath(value, minio) == NULL || stat(minio, &st) != 0) return -1;
+    return S_ISREG(st.st_mode) && access(minio, X_OK) == 0 ? 0 : -1;
+}
+
 #define PATIENCE_HELP                                                                          \
     "for a machine that is busy otherwise: clients may take N times as long, and stand still " \
     "more "                                                                                    \
@@ -178,6 +187,8 @@ static const struct option YEAR[] = {
      set_minutes},
     {"earlier", "DIR", "begin with the programs of an earlier build in DIR, and upgrade",
      set_earlier},
+    {"minio", "PROGRAM", "start this S3 store, and back up there instead of into a folder",
+     set_minio},
     {"seed", "S", "of what clients do (a new one)", set_seed},
     {"out", "DIR", "where history, report and the machines' folders go (jepsen-SEED)", set_out},
     {"rate", "R", "messages a second (600)", set_rate},
@@ -261,7 +272,9 @@ static int command_year(struct cli *cli)
     if (cli->run.seconds == 0) cli->run.seconds = 3600;
     int rv = run_defaults(cli);
     if (rv == 0) rv = take_dir(cli->run.dir);
-    if (rv == 0) rv = year_run(&cli->run, cli->earlier[0] == '\0' ? NULL : cli->earlier);
+    if (rv == 0)
+        rv = year_run(&cli->run, cli->earlier[0] == '\0' ? NULL : cli->earlier,
+                      cli->minio[0] == '\0' ? NULL : cli->minio);
     return rv != 0 ? rv : judge(cli->run.dir);
 }
 

@@ -26,8 +26,9 @@ enum {
 static const char TRANSCRIPT[] = "operator.log";
 static const struct {
     const char *name;
-    uint16_t port; /* For clients, as `parley setup` writes it. */
-} DAEMON_ROWS[DAEMONS] = {[LOGD] = {"logd", 7001}, [CHATD] = {"chatd", 8001}};
+    uint16_t port; /* For clients, of ours as `parley setup` writes it. */
+} DAEMON_ROWS[DAEMONS] = {
+    [LOGD] = {"logd", 7001}, [CHATD] = {"chatd", 8001}, [MINIO] = {"minio", 9000}};
 
 struct machine {
     unsigned place; /* In the network. */
@@ -168,24 +169,47 @@ static bool has_started(void *arg)
     return has_ended(starting->proc) || proc_listens(starting->proc, starting->at);
 }
 
+static int ours_start(struct site *site, unsigned machine, enum daemon daemon,
+                      struct proc_start start)
+{
+    struct machine *m = &site->machines[machine];
+    const char *name = DAEMON_ROWS[daemon].name;
+    char program[PATH_MAX + 16], flag[] = "--config", file[64];
+    snprintf(program, sizeof(program), "%s/%s",
+             m->build == BUILD_THIS ? site->programs : site->config.earlier, name);
+    snprintf(file, sizeof(file), "machine-%u/%s.ini", machine, name);
+    start.argv = (char *[]){program, flag, file, NULL};
+    return proc_start(site->keeper, &start, &m->procs[daemon]);
+}
+
+static int minio_start(struct site *site, unsigned machine, struct proc_start start)
+{
+    struct env_address at = site_address(site, machine, MINIO);
+    char shell[] = "/bin/bash", flag[] = "-c", line[COMMAND_BYTES], program[PATH_MAX];
+    snprintf(program, sizeof(program), "%s", site->config.minio);
+    snprintf(line, sizeof(line),
+             "cd machine-%u && source minio.env && HOME=$PWD MINIO_UPDATE=off MINIO_BROWSER=off "
+             "exec \"$0\" server --quiet --address %s:%u s3",
+             machine, at.host, at.port);
+    start.argv = (char *[]){shell, flag, line, program, NULL};
+    return proc_start(site->keeper, &start, &site->machines[machine].procs[MINIO]);
+}
+
 void site_start(struct site *site, unsigned machine, enum daemon daemon)
 {
     struct machine *m = &site->machines[machine];
     const char *name = DAEMON_ROWS[daemon].name;
-    char program[PATH_MAX + 16], flag[64], log[64];
+    char log[64];
     if (site->failed) return;
     CHECK(!site_runs(site, machine, daemon));
-    snprintf(program, sizeof(program), "%s/%s",
-             m->build == BUILD_THIS ? site->programs : site->config.earlier, name);
-    snprintf(flag, sizeof(flag), "machine-%u/%s.ini", machine, name);
     snprintf(log, sizeof(log), "machine-%u/%s.log", machine, name);
-    char config[] = "--config", *argv[] = {program, config, flag, NULL};
     struct proc_start start = {
-        .argv = argv, .log = log, .net_fd = net_namespace(site->net, m->place), .in_fd = -1};
+        .log = log, .net_fd = net_namespace(site->net, m->place), .in_fd = -1};
     struct starting starting = {&m->procs[daemon], site_address(site, machine, daemon)};
-    int err = proc_start(site->keeper, &start, starting.proc);
+    int err = daemon == MINIO ? minio_start(site, machine, start)
+                              : ours_start(site, machine, daemon, start);
     if (err != 0)
-        site_fail(site, "%s: %s", program, err_text(err));
+        site_fail(site, "%s of machine %u cannot be started: %s", name, machine, err_text(err));
     else if (!site_wait(site, has_started, &starting, START_S))
         site_fail(site, "%s does not listen: see %s", name, log);
     else if (has_ended(starting.proc))

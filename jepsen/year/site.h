@@ -16,7 +16,7 @@
 
 enum { SITE_MACHINES = 5 }; /* Numbered from 1, as their nodes are. */
 
-enum daemon { LOGD, CHATD, DAEMONS };
+enum daemon { LOGD, CHATD, MINIO, DAEMONS };
 enum build { BUILD_THIS, BUILD_EARLIER };
 
 struct site; /* Opaque. Made by site_open, freed by site_close. */
@@ -25,6 +25,7 @@ struct site_config {
     const char *dir; /* Made when absent; what an earlier site left there is removed, any other is
                         refused. */
     const char *earlier; /* The folder of BUILD_EARLIER, or NULL; borrowed until site_close. */
+    const char *minio;   /* The program of MINIO, or NULL; likewise. */
     unsigned patience;   /* All bounds of time are multiplied by it. */
     void (*failed)(void *arg, const char *why);
     void *arg;
@@ -57,7 +58,8 @@ void site_move(struct site *site, unsigned machine);
 /* What its daemons are started from in future; BUILD_THIS at first. */
 void site_install(struct site *site, unsigned machine, enum build build);
 
-/* Start it with machine-N/logd.ini or chatd.ini, and wait until it listens. */
+/* Start it, and wait until it listens: with machine-N/logd.ini or chatd.ini; MINIO on the folder
+ * machine-N/s3, with the key in machine-N/minio.env. */
 void site_start(struct site *site, unsigned machine, enum daemon daemon);
 /* Send SIGTERM, and wait for exit code 0; or SIGKILL. Nothing happens to one that does not run. */
 void site_stop(struct site *site, unsigned machine, enum daemon daemon, int signal);

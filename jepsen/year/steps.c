@@ -1,5 +1,6 @@
-/* jepsen/year/steps.c -- see steps.h. Each does what admin/DEPLOY.md, GROW.md or DATA.md says, and
- * looks whether it came out as they say. No command is run twice unless a page tells to. */
+/* jepsen/year/steps.c -- see steps.h. Each does what admin/DEPLOY.md, GROW.md, BACKUP.md or DATA.md
+ * says, and looks whether it came out as they say. No command is run twice unless a page tells to.
+ */
 #include "jepsen/year/steps.h"
 
 #include <signal.h>
@@ -9,12 +10,14 @@
 #include "jepsen/year/people.h"
 
 enum {
-    EXIT_REMOVED = 2, /* Of a logd whose node was removed. */
+    EXIT_REMOVED = 2,  /* Of a logd whose node was removed. */
+    STORE_MACHINE = 5, /* Has the bucket, and keeps its address. */
     LIST_BYTES = SITE_MACHINES * 80,
     UNTIL_S = 120, /* For what comes by itself, such as leaderships that move back. */
 };
 
 #define ERASED_CHAT "d/yan/zoe"
+#define LATE_CHAT "d/wim/yan"  /* Wim is erased after the last backup. */
 #define SHORT_CHAT "d/xia/yan" /* Of 40 messages it keeps the last few. */
 
 /* ---- what several steps do ---- */
@@ -76,7 +79,7 @@ void step_fronts(const struct site *site, struct env_address fronts[STEP_FRONTS]
 static void restart(struct site *site, unsigned machine)
 {
     until(site, "parley upgrade-check");
-    for (enum daemon daemon = 0; daemon < DAEMONS; daemon++) {
+    for (enum daemon daemon = LOGD; daemon <= CHATD; daemon++) {
         site_stop(site, machine, daemon, SIGTERM);
         site_start(site, machine, daemon);
     }
@@ -121,6 +124,8 @@ static void people_come(const struct scene *scene)
 {
     person_says(scene->site, scene->load, "zoe", ERASED_CHAT, 3);
     person_says(scene->site, scene->load, "yan", ERASED_CHAT, 3);
+    person_says(scene->site, scene->load, "wim", LATE_CHAT, 3);
+    person_says(scene->site, scene->load, "yan", LATE_CHAT, 3);
     person_says(scene->site, scene->load, "xia", SHORT_CHAT, 40);
 }
 
@@ -179,9 +184,12 @@ static void certificates_renew(const struct scene *scene)
     }
 }
 
-static void restart_one(const struct scene *scene)
+/* Machines 1 and 4 are in one, 2 and 5 in another. The nodes of 1 and 2 start anew before it
+ * counts. */
+static void zones_name(const struct scene *scene)
 {
-    restart(scene->site, 1);
+    site_do(scene->site, "for n in 1 2 3; do echo \"zone = rack$n\" >>machine-$n/logd.ini; done");
+    restart(scene->site, 3);
 }
 
 /* ---- more machines, and fewer ---- */
@@ -220,14 +228,43 @@ static void three_to_five(const struct scene *scene)
 {
     struct site *site = scene->site;
     for (unsigned machine = 4; machine <= 5; machine++) {
+        unsigned like = machine - 3;
         site_do(site,
-                "n=%u; mkdir machine-$n; cp machine-1/ca.pem machine-$n; "
-                "sed -E \"s/(node = |node|machine-)1/\\1$n/g; s/= %s:/= %s:/\" machine-1/logd.ini "
-                ">machine-$n/logd.ini",
-                machine, site_host(site, 1), site_host(site, machine));
+                "n=%u like=%u; mkdir -p machine-$n; cp machine-$like/ca.pem machine-$n; "
+                "sed -E \"s/(node = |node|machine-)$like/\\1$n/g; s/= %s:/= %s:/\" "
+                "machine-$like/logd.ini >machine-$n/logd.ini",
+                machine, like, site_host(site, like), site_host(site, machine));
         node_certify(site, machine);
     }
     nodes_add(site, 4, 5);
+}
+
+static void three_replicas(const struct scene *scene)
+{
+    until(scene->site, "parley status");
+    site_do(scene->site, AGAIN_IF_BUSY("parley cluster replicas 3"));
+    site_said(scene->site, "each partition is on 3");
+    site_said(scene->site, "any one zone may fail");
+}
+
+/* While it is away nothing lacks a replica. */
+static void drain(const struct scene *scene)
+{
+    struct site *site = scene->site;
+    until(site, "parley status");
+    site_do(site, AGAIN_IF_BUSY("parley cluster drain 1"));
+    site_stop(site, 1, LOGD, SIGTERM);
+    until(site, "parley status");
+}
+
+static void undrain(const struct scene *scene)
+{
+    struct site *site = scene->site;
+    site_start(site, 1, LOGD);
+    until(site, "parley status");
+    site_do(site, AGAIN_IF_BUSY("parley cluster undrain 1"));
+    until(site, "parley status");
+    site_do(site, AGAIN_IF_BUSY("parley cluster balance"));
 }
 
 static void five_to_three(const struct scene *scene)
@@ -296,11 +333,12 @@ static void export_chat(const struct scene *scene)
                   (unsigned long long)before);
 }
 
-static void erased_look(struct site *site)
+/* What the other one said in Yan's chat is gone, and nothing else. */
+static void erased_look(struct site *site, const char *chat, const char *gone)
 {
-    site_do(site, "parley chat tail " ERASED_CHAT);
+    site_do(site, "parley chat tail %s", chat);
     site_said(site, "yan says 1.");
-    site_said_not(site, "zoe says");
+    site_said_not(site, gone);
 }
 
 static void person_erase(const struct scene *scene)
@@ -310,7 +348,7 @@ static void person_erase(const struct scene *scene)
     site_said(site, "zoe says 3.");
     site_said_not(site, "yan says");
     site_do(site, "parley user erase zoe");
-    erased_look(site);
+    erased_look(site, ERASED_CHAT, "zoe says");
 }
 
 static void kept_look(struct site *site)
@@ -331,31 +369,69 @@ static void retention(const struct scene *scene)
 
 /* ---- backups ---- */
 
+/* `parley WORDS FOLDER OPTIONS MORE` */
+static void with_backups(const struct scene *scene, const char *words, const char *more)
+{
+    struct env_address at = site_address(scene->site, STORE_MACHINE, MINIO);
+    if (!scene->bucket)
+        site_do(scene->site, "parley %s backups --key backup.key %s", words, more);
+    else
+        site_do(scene->site,
+                "parley %s s3://backups/parley --key backup.key --s3-endpoint http://%s:%u "
+                "--s3-login backup.login %s",
+                words, at.host, at.port, more);
+}
+
 static void backup(const struct scene *scene)
 {
-    site_do(scene->site, "parley backup backups --key backup.key");
-    site_do(scene->site, "parley backup verify backups --key backup.key");
+    with_backups(scene, "backup", "");
+    with_backups(scene, "backup verify", "");
+}
+
+static void bucket_make(struct site *site)
+{
+    struct env_address at = site_address(site, STORE_MACHINE, MINIO);
+    char command[160];
+    site_do(site,
+            "m=machine-%u word=$(head -c 16 /dev/urandom | od -An -tx1 | tr -d ' '); "
+            "mkdir -p $m/s3/backups; echo parley:$word >backup.login; "
+            "echo export MINIO_ROOT_USER=parley MINIO_ROOT_PASSWORD=$word >$m/minio.env",
+            STORE_MACHINE);
+    site_start(site, STORE_MACHINE, MINIO);
+    snprintf(command, sizeof(command), "curl -sSf --noproxy '*' http://%s:%u/minio/health/cluster",
+             at.host, at.port);
+    until(site, command);
+}
+
+static void backup_first(const struct scene *scene)
+{
+    if (scene->bucket) bucket_make(scene->site);
+    backup(scene);
 }
 
 /* The front-ends stop before the last backup, so the backups have all that was ever acknowledged.
- * Then nothing else is left of the old machines. */
+ * An erasure after it is in the revocations alone. Then nothing is left of the old cluster. */
 static void restore(const struct scene *scene)
 {
     struct site *site = scene->site;
-    char list[LIST_BYTES];
+    char list[LIST_BYTES], nodes[LIST_BYTES + 8];
     fronts_stop(site);
     backup(scene);
+    site_do(site, "parley user erase wim");
+    with_backups(scene, "backup revocations", "");
     for (unsigned machine = 1; machine <= 3; machine++) {
         site_stop(site, machine, LOGD, SIGKILL);
         site_move(site, machine);
     }
-    site_do(site, "rm -r machine-[123]/data; mkdir lost; mv machine-* parley-setup lost");
+    site_do(site, "rm -r machine-[123]/data; mkdir lost; mv machine-[123] parley-setup lost");
     set_up(site);
     start_each(site, 1, 3, LOGD);
-    site_do(site, "parley restore backups --key backup.key --nodes %s", nodes_list(site, list));
+    snprintf(nodes, sizeof(nodes), "--nodes %s", nodes_list(site, list));
+    with_backups(scene, "restore", nodes);
     start_each(site, 1, STEP_FRONTS, CHATD);
     step_fronts(site, scene->load->fronts);
-    erased_look(site);
+    erased_look(site, ERASED_CHAT, "zoe says");
+    erased_look(site, LATE_CHAT, "wim says");
     kept_look(site);
 }
 
@@ -376,13 +452,16 @@ const struct step STEPS[] = {
     {"upgrade all", upgrade_all, STEP_EARLIER},
     {"encrypt, in two rounds", encrypt_all, STEP_EARLIER},
     {"renew certificates", certificates_renew, 0},
-    {"restart a machine", restart_one, 0},
-    {"back up everything", backup, 0},
+    {"name zones, restart one", zones_name, 0},
+    {"back up everything", backup_first, 0},
     {"3 nodes to 1", three_to_one, 0},
     {"1 node to 3", one_to_three, 0},
     {"3 nodes to 5", three_to_five, 0},
+    {"3 replicas on 5 nodes", three_replicas, 0},
     {"top", top, 0},
+    {"drain one, and stop it", drain, 0},
     {"back up what changed", backup, 0},
+    {"undrain it, balance", undrain, 0},
     {"5 nodes to 3", five_to_three, 0},
     {"export a chat", export_chat, 0},
     {"erase a person", person_erase, 0},

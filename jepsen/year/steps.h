@@ -13,6 +13,7 @@ enum { STEP_FRONTS = 3 }; /* Machines 1 to 3 have one, whether they have a node 
 struct scene {
     struct site *site;
     bool earlier; /* The year begins with an earlier build. */
+    bool bucket;  /* Backups go to MINIO, not into a folder. */
     /* Not before the cluster is installed: */
     struct load *load;
     struct rooms *rooms;

@@ -303,11 +303,13 @@ static int year_live(struct year *year)
     return talks ? 0 : EXIT_FAILED;
 }
 
-int year_run(const struct run_config *config, const char *earlier)
+int year_run(const struct run_config *config, const char *earlier, const char *minio)
 {
     char dir[RUN_PATH_BYTES + 8], why[RIG_WHY_BYTES];
-    struct year year = {.config = config, .doing = "install", .scene.earlier = earlier != NULL};
-    struct site_config site = {dir, earlier, (unsigned)config->patience, failed, &year};
+    struct year year = {.config = config,
+                        .doing = "install",
+                        .scene = {.earlier = earlier != NULL, .bucket = minio != NULL}};
+    struct site_config site = {dir, earlier, minio, (unsigned)config->patience, failed, &year};
     snprintf(dir, sizeof(dir), "%s/site", config->dir);
     int err = site_open(&site, &year.scene.site, why);
     if (err != 0) {

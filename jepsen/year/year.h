@@ -10,9 +10,10 @@
 
 #include "jepsen/run.h"
 
-/* Of config: dir, command, seconds, seed, rate, patience. earlier: the absolute folder of the build
- * to begin with, or NULL. 0: there is a history to be judged. Otherwise an exit code, after a
- * message. The process works in another folder afterwards. */
-int year_run(const struct run_config *config, const char *earlier);
+/* Of config: dir, command, seconds, seed, rate, patience. earlier: the folder of the build to begin
+ * with; minio: the program that takes the backups; each absolute, or NULL. 0: there is a history to
+ * be judged. Otherwise an exit code, after a message. The process works in another folder
+ * afterwards. */
+int year_run(const struct run_config *config, const char *earlier, const char *minio);
 
 #endif /* JEPSEN_YEAR_YEAR_H_ */
