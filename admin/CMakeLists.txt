@@ -28,6 +28,7 @@ add_executable(parley
   invite.c
   keep.c
   log.c
+  log_dump.c
   measure.c
   org.c
   parley.c

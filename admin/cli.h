@@ -187,6 +187,7 @@ int command_backup_revocations(struct cli *cli);
 int command_restore(struct cli *cli);
 int command_log_search(struct cli *cli);
 int command_log_stat(struct cli *cli);
+int command_log_dump(struct cli *cli);
 int command_log_verify(struct cli *cli);
 int command_bench_age(struct cli *cli);
 int command_bench_append(struct cli *cli);

@@ -436,6 +436,8 @@ static const struct command COMMANDS[] = {
      OPTIONS_OF(RESTORE)},
     {"log stat", "DIR", 1, 1, command_log_stat, "what the folder of a stopped logd holds",
      OPTIONS_OF(LOG)},
+    {"log dump", "DIR [STREAM]", 1, 2, command_log_dump,
+     "print its streams, attributes and records", OPTIONS_OF(LOG)},
     {"log verify", "DIR", 1, 1, command_log_verify, "read all of it, and check every byte",
      OPTIONS_OF(LOG)},
     {"log search", "DIR TEXT ...", 2, COMMAND_WORDS_MAX, command_log_search,

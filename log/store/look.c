@@ -2,9 +2,11 @@
 #include "log/store/look.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "log/store/manifest.h"
-#include "log/store/run.h"
+#include "log/store/merge.h"
+#include "log/store/query.h"
 
 enum { CACHE_BYTES = 16 * 1024 * 1024 }; /* Blocks are read once: hardly any is kept. */
 
@@ -38,23 +40,109 @@ static int runs_look(struct env *env, const char *dir, const struct manifest *ma
     return err;
 }
 
+static int manifest_look(struct env *env, const char *dir, struct manifest *out, char *why,
+                         size_t why_bytes)
+{
+    int err = manifest_read(env, dir, out);
+    if (err != 0) snprintf(why, why_bytes, "%s/manifest: %s", dir, err_text(err));
+    return err;
+}
+
 int store_look(struct env *env, const char *dir, bool verify, struct store_look *out, char *why,
                size_t why_bytes)
 {
     struct manifest manifest;
-    int err = manifest_read(env, dir, &manifest);
-    if (err != 0) {
-        snprintf(why, why_bytes, "%s/manifest: %s", dir, err_text(err));
-        return err;
-    }
+    int err = manifest_look(env, dir, &manifest, why, why_bytes);
+    if (err != 0) return err;
     struct store_look look = {.owner = manifest.owner,
                               .index = manifest.facts.index,
                               .time_ms = manifest.facts.time_ms,
+                              .wal_from = manifest.facts.wal_from,
                               .runs_count = manifest.runs_count};
     for (unsigned i = 0; i < manifest.runs_count; i++)
         look.runs_bytes += manifest.runs[i].bytes;
     if (verify) err = runs_look(env, dir, &manifest, &look, why, why_bytes);
     manifest_free(&manifest);
     if (err == 0) *out = look;
+    return err;
+}
+
+/* ---- rows ---- */
+
+/* head: of the row's stream, which came first. It says which rows no longer count. */
+static int row_give(const struct row *row, struct stream_head *head, const struct store_rows *rows)
+{
+    struct slice stream, rest;
+    enum row_class class;
+    struct item_view item;
+    struct record_view record;
+    bool wanted = true;
+    if (!row_key_split(row->key, &stream, &class, &rest)) return ERR_CORRUPT;
+    if (class == ROW_HEAD) {
+        if (!head_row_get(row->value, head)) return ERR_CORRUPT;
+        wanted = rows->head(rows->arg, stream, head);
+    } else if (class == ROW_ATTRIBUTE || class == ROW_CURSOR) {
+        if (query_item_of(row, &item) != 0) return ERR_CORRUPT;
+        if (item.cursor || (!item.dropped && item.version > head->forgotten))
+            wanted = rows->item(rows->arg, stream, &item);
+    } else if (class == ROW_RECORD && row_key_seq(row->key) >= head->first) {
+        if (!record_row_get(row_key_seq(row->key), row->value, &record)) return ERR_CORRUPT;
+        wanted = rows->record(rows->arg, stream, &record);
+    }
+    return wanted ? 0 : ERR_CANCELED;
+}
+
+static int rows_give(struct run *const runs[], unsigned count, struct slice only,
+                     const struct store_rows *rows)
+{
+    struct merge merge;
+    struct stream_head head = {.first = 0};
+    struct row_key begins = {.len = 0};
+    int err = 0;
+    if (only.len > 0) {
+        row_key_behind(&begins, only);
+        begins.len = 1 + only.len; /* Without a class. */
+    }
+    merge_init(&merge, count);
+    for (unsigned i = 0; i < count; i++)
+        merge_add_run(&merge, runs[i], false);
+    merge_seek(&merge, row_key_bytes(&begins));
+    while (err == 0 && merge.valid && slice_begins(merge.row.key, row_key_bytes(&begins))) {
+        err = row_give(&merge.row, &head, rows);
+        merge_next(&merge);
+    }
+    if (err == 0) err = merge.err;
+    merge_close(&merge);
+    return err;
+}
+
+int store_look_rows(struct env *env, const char *dir, struct slice only,
+                    const struct store_rows *rows, char *why, size_t why_bytes)
+{
+    char path[STORE_PATH_BYTES_MAX];
+    struct store_budget budget = {.limit_bytes = CACHE_BYTES};
+    struct manifest manifest;
+    _Atomic uint64_t damage = 0;
+    unsigned count = 0;
+    int err = manifest_look(env, dir, &manifest, why, why_bytes);
+    if (err != 0) return err;
+    struct cache *cache = cache_join(&budget);
+    struct run **runs = mem_zero((manifest.runs_count + 1) * sizeof(runs[0]));
+    while (count < manifest.runs_count && err == 0) {
+        const struct manifest_run *named = &manifest.runs[count];
+        run_path(path, dir, named->number);
+        err = run_open(env, cache, path, named->id, named->bytes, &damage, &runs[count]);
+        count += err == 0;
+    }
+    if (err == 0) {
+        snprintf(path, sizeof(path), "%s", dir);
+        err = rows_give(runs, count, only, rows);
+    }
+    if (err != 0) snprintf(why, why_bytes, "%s: %s", path, err_text(err));
+    while (count > 0)
+        run_unref(runs[--count]);
+    free(runs);
+    cache_leave(cache);
+    manifest_free(&manifest);
     return err;
 }

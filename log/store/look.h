@@ -10,8 +10,9 @@
 
 struct store_look {
     uint64_t owner;
-    index_t index;   /* What the manifest stands for; later entries are in the write-ahead log. */
-    int64_t time_ms; /* Of that entry. */
+    index_t index;    /* What the manifest stands for; later entries are in the write-ahead log. */
+    int64_t time_ms;  /* Of that entry. */
+    batch_t wal_from; /* Entries in earlier batches of that log are void. */
     unsigned runs_count;
     uint64_t runs_bytes;
     uint64_t rows_count; /* With verify alone. */
@@ -20,5 +21,17 @@ struct store_look {
 /* verify: read every run, and check all of it; otherwise the manifest is read. */
 MUST_CHECK int store_look(struct env *env, const char *dir, bool verify, struct store_look *out,
                           char *why, size_t why_bytes);
+
+/* Each is given what a query would be, borrowed until it returns; false: no more are wanted. */
+struct store_rows {
+    bool (*head)(void *arg, struct slice stream, const struct stream_head *head);
+    bool (*item)(void *arg, struct slice stream, const struct item_view *item);
+    bool (*record)(void *arg, struct slice stream, const struct record_view *record);
+    void *arg;
+};
+/* Stream by stream as the manifest has them; of `only` alone, unless it is empty. ERR_CANCELED: no
+ * more were wanted. */
+MUST_CHECK int store_look_rows(struct env *env, const char *dir, struct slice only,
+                               const struct store_rows *rows, char *why, size_t why_bytes);
 
 #endif /* LOG_STORE_LOOK_H_ */

@@ -20,6 +20,9 @@ MUST_CHECK int query_search(struct reading *reading, const struct store_query *a
 /* Of the stream; 0 or an error. version 0 when it is absent. */
 MUST_CHECK int query_head(struct reading *reading, struct slice stream, struct stream_head *out);
 
+/* The attribute or cursor of a row; ERR_CORRUPT when it is neither. */
+MUST_CHECK int query_item_of(const struct row *row, struct item_view *out);
+
 /* Copy from the growing memtable into copy what query_answer would look at there. False: more than
  * `pace` rows would have to be passed for it. */
 MUST_CHECK bool query_copy(const struct memtable *active, const struct store_query *ask,

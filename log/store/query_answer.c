@@ -241,8 +241,7 @@ static int answer_records_at(struct reading *reading, struct store_query *ask)
 
 /* ---- attributes and cursors ---- */
 
-/* The item of a row; ERR_CORRUPT when it is neither. */
-static int item_of(const struct row *row, struct item_view *out)
+int query_item_of(const struct row *row, struct item_view *out)
 {
     struct slice stream;
     enum row_class class;
@@ -323,7 +322,7 @@ static int scan_give(const struct reading *reading, struct merge *merge, struct 
     for (merge_seek(merge, row_key_bytes(&scan->from));
          merge->valid && slice_begins(merge->row.key, begins); merge_next(merge)) {
         if (!reading->wait && ++*passed > reading->pace) return ERR_BUSY;
-        if (item_of(&merge->row, &item) != 0) return ERR_CORRUPT;
+        if (query_item_of(&merge->row, &item) != 0) return ERR_CORRUPT;
         if (scan_passed(scan, item.key) || !item_wanted(ask, &item)) continue;
         if (!query_add_item(ask, &item)) break;
     }
@@ -380,7 +379,7 @@ static int answer_marks(struct reading *reading, struct store_query *ask)
         int found = reading_get(reading, row_key_bytes(&key), &row);
         if (found < 0) err = found;
         if (found != 1) continue;
-        err = item_of(&row, &item);
+        err = query_item_of(&row, &item);
         if (err == 0 && item_wanted(ask, &item)) (void)query_add_item(ask, &item);
     }
     free(marks);
@@ -564,7 +563,7 @@ static bool copy_scan(const struct memtable *active, const struct store_query *a
          memtable_step(&iter)) {
         COST(1);
         if (++passed > pace) return false;
-        CHECK(item_of(&row, &item) == 0);
+        CHECK(query_item_of(&row, &item) == 0);
         bool give = item_wanted(ask, &item);
         if (scan_passed(scan, item.key) || (ask->kind == STORE_CHANGES && !give)) continue;
         (void)memtable_put(copy, &row, NULL);

@@ -74,9 +74,11 @@ struct wal_look {
     uint64_t bytes; /* Of these files. */
     batch_t last;   /* The last whole batch; 0: there is none. */
 };
-/* Read and check all that wal_open would, and write nothing. Errors as there. */
-MUST_CHECK int wal_look(struct env *env, const struct wal_config *config, struct wal_look *out,
-                        char *why, size_t why_bytes);
+/* Read and check all that wal_open would, and write nothing. Errors as there. Of handlers,
+ * replayed alone is called. */
+MUST_CHECK int wal_look(struct env *env, const struct wal_config *config,
+                        const struct wal_handlers *handlers, struct wal_look *out, char *why,
+                        size_t why_bytes);
 
 /* Append to the batch that gathers; its number. record and its data are copied. A batch that
  * would not fit into a small file (WAL_SMALL_BYTES) is closed and another one gathers; order is

@@ -571,21 +571,13 @@ int wal_recover(struct env *env, const struct wal_config *config,
     return 0;
 }
 
-static void look_replayed(void *arg, const struct wal_record *record, batch_t batch)
+int wal_look(struct env *env, const struct wal_config *config, const struct wal_handlers *handlers,
+             struct wal_look *out, char *why, size_t why_bytes)
 {
-    (void)arg;
-    (void)record;
-    (void)batch;
-}
-
-int wal_look(struct env *env, const struct wal_config *config, struct wal_look *out, char *why,
-             size_t why_bytes)
-{
-    const struct wal_handlers handlers = {.replayed = look_replayed};
     struct wal_state state;
     struct recovery rec = {.env = env,
                            .config = config,
-                           .handlers = &handlers,
+                           .handlers = handlers,
                            .state = &state,
                            .why = why,
                            .why_bytes = why_bytes};

@@ -2,8 +2,46 @@
 #include "raft/node/offline.h"
 
 #include <stdio.h>
+#include <stdlib.h>
+
+#include "log/stream/entry.h"
+#include "raft/part/part_boot.h"
 
 enum { PATH_BYTES = 1200 };
+
+struct offline_log {
+    struct store_facts manifest; /* Its index and wal_from. */
+    struct part_boot *boot;
+    int err; /* Of its manifest, or its entries. */
+};
+
+static void part_path(const struct offline *offline, unsigned part, char out[PATH_BYTES])
+{
+    CHECK(part < offline->identity.parts_count);
+    snprintf(out, PATH_BYTES, "%s/part-%03u", offline->dir, part);
+}
+
+/* What is wrong with one partition is told to who asks for it. */
+static void logs_open(struct offline *offline)
+{
+    char why[2 * PATH_BYTES];
+    offline->logs = mem_zero(offline->identity.parts_count * sizeof(offline->logs[0]));
+    for (unsigned i = 0; i < offline->identity.parts_count; i++) {
+        struct offline_log *log = &offline->logs[i];
+        struct store_look look = {0};
+        log->err = offline_part(offline, i, false, &look, why, sizeof(why));
+        log->manifest = (struct store_facts){.index = look.index, .wal_from = look.wal_from};
+        log->boot = boot_create();
+    }
+}
+
+static void replayed(void *arg, const struct wal_record *record, batch_t batch)
+{
+    struct offline *offline = arg;
+    CHECK(record->part < offline->identity.parts_count);
+    struct offline_log *log = &offline->logs[record->part];
+    if (log->err == 0) log->err = boot_record(log->boot, &log->manifest, record, batch);
+}
 
 static void name_seen(void *arg, const char *name)
 {
@@ -44,7 +82,9 @@ int offline_open(struct env *env, const char *dir, struct offline *out, char *wh
             .dir = path,
             .owner = identity->cluster ^ identity_raft_id(identity->incarnation, identity->node),
             .parts_count = identity->parts_count};
-        err = wal_look(env, &config, &out->wal, why, why_bytes);
+        const struct wal_handlers handlers = {.replayed = replayed, .arg = out};
+        logs_open(out);
+        err = wal_look(env, &config, &handlers, &out->wal, why, why_bytes);
     }
     if (err != 0) offline_close(out);
     return err;
@@ -54,15 +94,62 @@ int offline_part(struct offline *offline, unsigned part, bool verify, struct sto
                  char *why, size_t why_bytes)
 {
     char path[PATH_BYTES];
-    CHECK(part < offline->identity.parts_count);
-    snprintf(path, sizeof(path), "%s/part-%03u", offline->dir, part);
+    part_path(offline, part, path);
     int err = store_look(offline->env, path, verify, out, why, why_bytes);
     if (err != 0 || out->owner == offline->identity.cluster) return err;
     snprintf(why, why_bytes, "%s: %s", path, err_text(ERR_FOREIGN));
     return ERR_FOREIGN;
 }
 
+int offline_rows(struct offline *offline, unsigned part, struct slice only,
+                 const struct store_rows *rows, char *why, size_t why_bytes)
+{
+    char path[PATH_BYTES];
+    part_path(offline, part, path);
+    return store_look_rows(offline->env, path, only, rows, why, why_bytes);
+}
+
+static int entry_give(struct slice entry, index_t index,
+                      bool (*each)(void *arg, index_t index, int64_t time_ms,
+                                   const struct txn *txn),
+                      void *arg)
+{
+    struct entry_view view;
+    struct slice bytes;
+    int err = entry_open(entry, &view);
+    if (err != 0) return err;
+    while (err == 0 && entry_next(&view, &bytes)) {
+        struct txn txn;
+        err = txn_decode(bytes, &txn);
+        if (err != 0) break;
+        if (!each(arg, index, view.time_ms, &txn)) err = ERR_CANCELED;
+        txn_free(&txn);
+    }
+    if (err == 0 && view.txns.failed) err = ERR_CORRUPT;
+    entry_view_free(&view);
+    return err;
+}
+
+int offline_txns(struct offline *offline, unsigned part,
+                 bool (*each)(void *arg, index_t index, int64_t time_ms, const struct txn *txn),
+                 void *arg, char *why, size_t why_bytes)
+{
+    CHECK(part < offline->identity.parts_count);
+    const struct offline_log *log = &offline->logs[part];
+    struct gate_boot boot = {.snapshot.index = log->manifest.index};
+    int err = log->err != 0 ? log->err : boot_result(log->boot, &boot);
+    for (size_t i = 0; i < boot.entries_count && err == 0; i++)
+        if (boot.entries[i].type == GATE_NORMAL)
+            err = entry_give(boot.entries[i].data, log->manifest.index + 1 + i, each, arg);
+    if (err != 0)
+        snprintf(why, why_bytes, "%s/wal: partition %u: %s", offline->dir, part, err_text(err));
+    return err;
+}
+
 void offline_close(struct offline *offline)
 {
+    for (unsigned i = 0; offline->logs != NULL && i < offline->identity.parts_count; i++)
+        boot_free(offline->logs[i].boot);
+    free(offline->logs);
     env_file_close(offline->env, offline->lock);
 }

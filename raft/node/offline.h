@@ -1,9 +1,9 @@
 /* raft/node/offline.h -- a node's data folder, read while its logd is stopped.
  *
- * Owns:   the folder's lock, from offline_open to offline_close: no logd starts on it meanwhile.
- * Thread: blocks; any. Nothing in the folder changes.
- * Errors: ERR_LOCKED: its logd runs. ERR_NOT_FOUND, ERR_CORRUPT, ERR_VERSION, ERR_IO. why names the
- *         file and what is wrong with it, in one line. */
+ * Owns:   what the write-ahead log has beyond the manifests, in memory; the folder's lock, from
+ * offline_open to offline_close: no logd starts on it meanwhile. Thread: blocks; any. Nothing in
+ * the folder changes. Errors: ERR_LOCKED: its logd runs. ERR_NOT_FOUND, ERR_CORRUPT, ERR_VERSION,
+ * ERR_IO. why names the file and what is wrong with it, in one line. */
 #ifndef RAFT_NODE_OFFLINE_H_
 #define RAFT_NODE_OFFLINE_H_
 
@@ -17,6 +17,7 @@ struct offline {
     struct env_file *lock;
     struct identity identity;
     struct wal_look wal;
+    struct offline_log *logs; /* Private: of each partition, its entries behind the manifest. */
 };
 
 /* Identity and write-ahead log are read, the log to its end. dir: absolute. On an error there is
@@ -26,6 +27,15 @@ MUST_CHECK int offline_open(struct env *env, const char *dir, struct offline *ou
 /* A partition: one of identity.parts_count. verify: as store_look. */
 MUST_CHECK int offline_part(struct offline *offline, unsigned part, bool verify,
                             struct store_look *out, char *why, size_t why_bytes);
+/* What its manifest stands for, as store_look_rows. */
+MUST_CHECK int offline_rows(struct offline *offline, unsigned part, struct slice only,
+                            const struct store_rows *rows, char *why, size_t why_bytes);
+/* The transactions of the entries behind that, in order; the last ones may never have been
+ * committed. txn: borrowed until each returns; false ends it with ERR_CANCELED. */
+MUST_CHECK int offline_txns(struct offline *offline, unsigned part,
+                            bool (*each)(void *arg, index_t index, int64_t time_ms,
+                                         const struct txn *txn),
+                            void *arg, char *why, size_t why_bytes);
 void offline_close(struct offline *offline);
 
 #endif /* RAFT_NODE_OFFLINE_H_ */
