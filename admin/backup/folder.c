@@ -25,9 +25,8 @@ int folder_fail(const struct backup_folder *folder, const char *path, int err)
         return cli_fail(EXIT_FAILED, "%s: %s", folder->path, remote_why(folder->remote));
     if (err == ERR_PERM)
         return cli_fail(EXIT_FAILED,
-                        "%s: permission denied, or --key names another key than it was made with "
-                        "(or none)",
-                        path);
+                        "%s: %s--key names another key than it was made with (or none)", path,
+                        folder->remote == NULL ? "permission denied, or " : "");
     return cli_fail(EXIT_FAILED, "%s: %s", path, err_text(err));
 }
 
