@@ -9,6 +9,7 @@
 
 #include "log/base/limits.h"
 #include "log/env/env_uv.h"
+#include "log/wal/wal_state.h"
 #include "tests/lib/dir.h"
 #include "tests/log/wal_rig.h"
 
