@@ -40,7 +40,9 @@ static void end(struct replacing *r, int err, const char *why)
     char text[sizeof(r->why)];
     if (err == 0) {
         req->incarnation = identity_find(&r->map, req->node)->incarnation;
-        req->partitions_count = r->map.parts_count;
+        req->partitions_count = 0;
+        for (unsigned p = 0; p < r->map.parts_count; p++)
+            req->partitions_count += replicas_stay(&r->map.placement.parts[p], req->node);
     }
     snprintf(text, sizeof(text), "%s", why[0] != '\0' ? why : err_text(err));
     free(r);
@@ -120,6 +122,21 @@ static bool address_equal(const struct env_address *a, const struct env_address 
     return a->port == b->port && strcmp(a->host, b->host) == 0;
 }
 
+/* A partition of the node that has no leader without it may need its old folder, which never counts
+ * again once it is replaced. True: there is none; otherwise r->why names one. */
+static bool others_lead(struct replacing *r)
+{
+    for (unsigned p = 0; p < r->map.parts_count; p++) {
+        const struct route *route = &r->client->routes.all[p];
+        if (replicas_find(&r->map.placement.parts[p], r->req->node) == NULL) continue;
+        if (route->leader != r->req->node && route_node(route) != NULL) continue;
+        snprintf(r->why, sizeof(r->why),
+                 "partition %u has no leader without it: bring its other nodes back first", p);
+        return false;
+    }
+    return true;
+}
+
 /* Its folder is empty: put it into the map, unless it is there already. */
 static void node_admit(struct replacing *r, const json_t *said)
 {
@@ -147,6 +164,11 @@ static void node_admit(struct replacing *r, const json_t *said)
     }
     if (r->runs) { /* Who died without a word is missed a few seconds later. */
         end(r, ERR_BUSY, "it still runs elsewhere, as a member: stop it first");
+        return;
+    }
+    if (!others_lead(r)) {
+        client_seek(r->client);
+        end(r, ERR_NO_LEADER, r->why);
         return;
     }
     *node = (struct identity_node){
@@ -187,8 +209,7 @@ static void node_count(struct replacing *r, const json_t *said)
             end(r, ERR_EXISTS, "a replica of it stopped: stop it, empty the folder, start it");
             return;
         }
-        if (i >= r->map.parts_count) continue;
-        if (!replicas_stay(&r->map.placement.parts[i], r->req->node) ||
+        if (i < r->map.parts_count && replicas_stay(&r->map.placement.parts[i], r->req->node) &&
             part_has(part, (json_int_t)identity_replica_id(&r->map, (unsigned)i, r->req->node)))
             r->req->voting_count++;
     }
