@@ -68,6 +68,8 @@ bool survey_holds(const struct said *said, size_t part)
 bool survey_drained(const struct survey *survey, uint64_t number)
 {
     const struct identity_node *node = identity_find(&survey->map, (uint8_t)number);
+    for (unsigned p = 0; p < survey->map.parts_count; p++)
+        if (replicas_find(&survey->map.placement.parts[p], (uint8_t)number) != NULL) return false;
     return node != NULL && node->drained;
 }
 

@@ -40,7 +40,7 @@ const json_t *survey_newest(const struct survey *survey);
 /* Whether the node that said it is to have that partition. Without a map, all are. */
 bool survey_holds(const struct said *said, size_t part);
 
-/* Whether the node of this number is drained: nothing needs it. */
+/* Whether the node of this number is drained, to the last replica: nothing needs it. */
 bool survey_drained(const struct survey *survey, uint64_t number);
 
 /* The number of the node at cli->nodes[place], as it or the map of any node tells; 0: none does. */

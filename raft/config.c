@@ -62,15 +62,18 @@ static int set_peer(void *arg, const char *value, const char **why)
     return address_of_ours(value, &config->peer, why);
 }
 
-/* In lower case: `Rack-1` and `rack-1` would fail together. */
+/* In lower case, with one space between words: `Rack 1` and `rack  1 ` would fail together. */
 static int set_zone(void *arg, const char *value, const char **why)
 {
     struct config *config = arg;
-    size_t len = strlen(value);
+    size_t len = 0;
     *why = "a zone's name has up to 32 letters a to z, digits, spaces and - _ .";
-    if (len >= sizeof(config->zone)) return -1;
-    for (size_t i = 0; i <= len; i++)
-        config->zone[i] = (char)tolower((unsigned char)value[i]);
+    for (const char *c = value; *c != '\0'; c++) {
+        if (*c == ' ' && (len == 0 || c[1] == ' ' || c[1] == '\0')) continue;
+        if (len + 1 == sizeof(config->zone)) return -1;
+        config->zone[len++] = (char)tolower((unsigned char)*c);
+    }
+    config->zone[len] = '\0';
     return strspn(config->zone, "abcdefghijklmnopqrstuvwxyz0123456789 -_.") == len ? 0 : -1;
 }
 

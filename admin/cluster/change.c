@@ -56,7 +56,7 @@ bool change_words(const struct said *said, char out[CHANGE_WORDS_BYTES])
         snprintf(next, sizeof(next), "; `parley cluster remove %u` ends it", change.node);
     else if (said->tree != NULL && json_object_get(said->tree, "partitions") == NULL)
         snprintf(next, sizeof(next), "; run `parley cluster add` again");
-    snprintf(out, CHANGE_WORDS_BYTES, "node %u is %s: it votes in %u of %u partitions%s",
+    snprintf(out, CHANGE_WORDS_BYTES, "node %u is %s partitions: it votes in %u of %u%s",
              change.node, change.kind == CHANGE_LEAVING ? "leaving" : "joining",
              change.voting_count, change.partitions_count, next);
     return true;

@@ -75,17 +75,21 @@ static void nodes_print(const struct resize_plan *plan)
 
 static void zones_print(const struct resize_plan *plan)
 {
-    unsigned named_count = 0, exposed_count = spread_exposed(&plan->spread, &plan->to);
-    for (unsigned i = 0; i < plan->spread.nodes_count; i++)
+    unsigned named_count = 0, usable_count = 0,
+             exposed_count = spread_exposed(&plan->spread, &plan->to);
+    for (unsigned i = 0; i < plan->spread.nodes_count; i++) {
+        usable_count += plan->spread.nodes[i].usable;
         named_count += plan->spread.nodes[i].usable && plan->spread.nodes[i].zone[0] != '\0';
+    }
     if (named_count == 0) return;
     if (exposed_count == 0)
-        printf("any one zone may fail\n");
+        printf("any one zone may fail%s\n",
+               named_count < usable_count ? ", if each node without a zone fails alone" : "");
     else
         printf(
-            "no zone may fail without stopping up to %u partitions: that takes three zones, and "
-            "less than half of the replicas in each\n",
-            exposed_count);
+            "%u of %u partitions would stop with one zone, which has half of their replicas or "
+            "more\n",
+            exposed_count, plan->spread.parts_count);
 }
 
 void plan_print(const struct client_resize *request)

@@ -93,7 +93,10 @@ static int plan_make(struct resizing *r)
 static void plan_tell(const struct resizing *r)
 {
     printf("plan: %s%s%s%s\n", kind_words[r->request.kind], r->object[0] != '\0' ? " " : "",
-           r->object, r->request.begun ? ", which was begun before" : "");
+           r->object,
+           r->request.begun && (!r->request.over || r->request.kind == RESIZE_ADD)
+               ? ", which was begun before"
+               : "");
     plan_print(&r->request);
     fflush(stdout);
 }
@@ -152,6 +155,9 @@ static void end_tell(const struct resizing *r)
                request->nodes_count == 1 ? "it" : "them");
     else if (request->kind == RESIZE_DRAIN)
         printf("%s: drained; may be stopped, removed, or undrained\n", r->object);
+    else if (request->kind == RESIZE_UNDRAIN && r->why[0] != '\0')
+        printf("%s: undrained; %s: drain or remove it, or balance when it is back\n", r->object,
+               r->why);
     else
         printf("done\n");
 }

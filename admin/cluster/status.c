@@ -14,7 +14,7 @@
 #include "raft/program/cert_watch.h"
 
 enum {
-    NAME_BYTES = 128,
+    NAME_BYTES = 160,
     LIST_BYTES = 1400,
     CONNECT_MS = 10000, /* Nodes that are up for so long are connected. */
 };
@@ -125,22 +125,39 @@ static void parts_list(const struct part_view *views, unsigned count, const char
     }
 }
 
-/* Nodes that answered as members of a cluster. */
+/* Nodes that answered as members of a cluster, without drained ones. */
 static unsigned members_count(const struct survey *survey)
 {
     unsigned count = 0;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-        count += json_object_get(survey->nodes[i].tree, "partitions") != NULL;
+        count += json_object_get(survey->nodes[i].tree, "partitions") != NULL &&
+                 !survey_drained(survey, survey_node(survey, i));
     return count;
 }
 
-/* Whether so many were put back from a backup that none can be replaced. One that was asked alone
- * may be a copy. */
+/* Nodes that are asked, without drained ones. */
+static unsigned needed_count(const struct survey *survey)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+        count += !survey_drained(survey, survey_node(survey, i));
+    return count;
+}
+
+/* Whether so many were put back from a backup that a partition has no majority to replace them. One
+ * that was asked alone may be a copy. */
 static bool most_are_past(const struct survey *survey)
 {
     unsigned count = 0;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         count += survey_number(survey->nodes[i].tree, "past") != 0;
+    for (unsigned p = 0; p < survey->map.parts_count; p++) {
+        unsigned its_count = 0;
+        for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+            its_count += survey_number(survey->nodes[i].tree, "past") != 0 &&
+                         survey_holds(&survey->nodes[i], p);
+        if (its_count > 1 && 2 * its_count >= survey->map.placement.parts[p].count) return true;
+    }
     return count > 1 && 2 * count > survey->cli->nodes_count;
 }
 
@@ -215,8 +232,8 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
     else if (survey_number(said->tree, "past") != 0 && most_are_past(said->survey))
         snprintf(
             out, NAME_BYTES,
-            "was put back from the past, as most were: stop all, delete `peers` in each folder; "
-            "admin/DEPLOY.md has the order");
+            "was put back from the past, as most of a partition were: stop all, delete `peers` "
+            "in each folder; admin/DEPLOY.md has the order");
     else if (survey_number(said->tree, "past") != 0)
         snprintf(out, NAME_BYTES, "was put back from the past: parley cluster replace %llu",
                  (unsigned long long)survey_number(said->tree, "node"));
@@ -229,7 +246,7 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
             "has no data; new: parley cluster init; lost its disk: parley cluster replace %llu",
             (unsigned long long)survey_number(said->tree, "node"));
     else if (json_object_get(said->tree, "partitions") == NULL &&
-             2 * members > said->survey->cli->nodes_count)
+             2 * members > needed_count(said->survey))
         snprintf(out, NAME_BYTES, "has no data: parley cluster replace %llu",
                  (unsigned long long)survey_number(said->tree, "node"));
     else if (json_object_get(said->tree, "partitions") == NULL)
@@ -376,7 +393,7 @@ static void place_print(const struct said *said, unsigned number)
         count += replicas_stay(&map->placement.parts[p], (uint8_t)number);
     if (zone != NULL) printf("; zone %s", zone);
     if (node != NULL && node->drained)
-        printf("; drained");
+        printf(survey_drained(said->survey, number) ? "; drained" : "; draining");
     else if (node != NULL && !node->leaving && count < map->parts_count)
         printf("; %u partition%s", count, count == 1 ? "" : "s");
     putchar('\n');

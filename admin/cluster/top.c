@@ -49,7 +49,8 @@ static void top_table(const struct survey *survey, const struct slow_node nodes[
     }
     table_print(&table);
     for (unsigned i = 0; i < count; i++) {
-        if (!slow_why(nodes, count, i, why)) continue;
+        if (survey_drained(survey, survey_node(survey, i)) || !slow_why(nodes, count, i, why))
+            continue;
         printf("node %u: %s\n", survey_node(survey, i), why);
         slow = true;
     }

@@ -66,12 +66,12 @@ static bool is_unsettled(const struct survey *survey, unsigned place, char why[S
 
 static bool must_wait(const struct survey *survey, char why[STATUS_WHY_BYTES])
 {
-    if (status_is_unhealthy(survey, why) || change_moves(survey, why)) return true;
+    if (status_is_unhealthy(survey, why)) return true;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (change_words(&survey->nodes[i], why) || is_unconnected(survey, i, why)) return true;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (is_unsettled(survey, i, why)) return true;
-    return false;
+    return change_moves(survey, why);
 }
 
 int command_upgrade_check(struct cli *cli)

@@ -97,13 +97,15 @@ static int counts_check(const struct identity *map, const struct client_resize *
             "the cluster would have 2 nodes, and stop when either does: go between "
             "1 and 3 with one command");
     if (req->kind == RESIZE_REPLICAS && usable_count < map->replicas_count)
-        return resize_refuse(step, ERR_INVAL, "%u replicas need as many nodes, there are %u",
+        return resize_refuse(step, ERR_INVAL,
+                             "%u replicas need as many nodes that are not drained, there are %u",
                              map->replicas_count, usable_count);
     if (req->kind != RESIZE_DRAIN) wanted_count = 3;
     if (usable_count < req->nodes_count && usable_count < wanted_count)
-        return resize_refuse(step, ERR_INVAL,
-                             "%u nodes are needed that are not drained, there would be %u",
-                             wanted_count, usable_count);
+        return resize_refuse(
+            step, ERR_INVAL,
+            "%u nodes are needed that are not drained, there would be %u: undrain or add one first",
+            wanted_count, usable_count);
     return 0;
 }
 
@@ -207,13 +209,13 @@ static int room_check(const struct roll *roll, const struct client_resize *req,
 
 /* Every node must be able to take it. Another logd may answer at an address than when the plan was
  * made. */
-static int map_check(const struct identity *map, struct resize_step *step)
+static int map_check(const struct identity *map, bool grows, struct resize_step *step)
 {
     struct identity next = *map;
     struct buf text = {0};
     next.version++;
     identity_put_map(&next, &text);
-    bool fits = text.len + MAP_SPARE_BYTES <= IDENTITY_MAP_BYTES_MAX;
+    bool fits = text.len + (grows ? MAP_SPARE_BYTES : 0) <= IDENTITY_MAP_BYTES_MAX;
     int err = identity_parse_map(buf_bytes(&text), &next, step->why, sizeof(step->why));
     buf_free(&text);
     if (fits) return err;
@@ -221,10 +223,31 @@ static int map_check(const struct identity *map, struct resize_step *step)
                          "the cluster map would be too long: `parley cluster replicas 3` first");
 }
 
+/* A drained node is the spare for one that is down: it must be usable before that one is drained or
+ * removed, which is then the plan that gives it replicas. */
+static bool undrains_only(const struct roll *roll, const struct client_resize *req)
+{
+    bool down = false;
+    for (unsigned i = 0; i < roll->map.nodes_count && req->kind == RESIZE_UNDRAIN; i++) {
+        const struct identity_node *node = &roll->map.nodes[i];
+        if (!is_usable(node) || roll_member(roll, node) != NULL) continue;
+        if (memchr(req->numbers, node->number, req->count) != NULL) return false;
+        down = true;
+    }
+    return down;
+}
+
 static int change_begin(struct roll *roll, struct client_resize *req, struct resize_step *step)
 {
     struct identity *map = &roll->map;
     struct resize_plan *plan = &req->plan;
+    if (undrains_only(roll, req)) {
+        spread_read(roll, req, &plan->spread);
+        plan->from = plan->to = map->placement;
+        plan->version = 0;
+        step->act = RESIZE_PUT_MAP;
+        return 0;
+    }
     int err = counts_check(map, req, step);
     if (err == 0) err = others_well(roll, req, step);
     if (err == 0) err = others_vote(roll, req, step);
@@ -243,12 +266,13 @@ static int change_begin(struct roll *roll, struct client_resize *req, struct res
     map->placement = plan->to;
     step->act = RESIZE_PUT_MAP;
     err = room_check(roll, req, step);
-    return err != 0 ? err : map_check(map, step);
+    return err != 0 ? err : map_check(map, req->replicas_count != 3, step);
 }
 
 /* ---- how far it is ---- */
 
-/* A replica that stopped is deleted only at its node's next start. */
+/* A replica that stopped is not waited for: it stays until its node starts again, or is replaced.
+ */
 static bool is_in_place(const struct roll *roll, unsigned p)
 {
     const struct replicas *row = &roll->map.placement.parts[p];

@@ -136,8 +136,9 @@ struct node_place {
     uint64_t tell_ms;          /* When groups are told of next. */
     bool left[PARTITIONS_MAX]; /* Those that have no leaving member any more, */
     uint64_t version;          /* by this version of the map; 0: none. */
-    struct part_txn txn;       /* Puts the next map, */
-    bool putting;              /* and is open. */
+    bool turned;         /* The WAL went on in another file since the last replica was deleted. */
+    struct part_txn txn; /* Puts the next map, */
+    bool putting;        /* and is open. */
 };
 
 uint64_t place_self(const struct node *node,

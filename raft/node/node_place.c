@@ -100,6 +100,16 @@ static void left_drop(struct node *node)
 
 /* ---- the tick ---- */
 
+/* A drained node writes nothing, and may be stopped next: its log's file would keep what people
+ * erase from now on. */
+static void log_turn(struct node *node)
+{
+    bool empty = true;
+    for (unsigned p = 0; p < node->identity.parts_count && empty; p++)
+        empty = part_vacant(node->member.parts[p]);
+    node->place.turned = empty && (node->place.turned || wal_turn(node->member.wal));
+}
+
 void place_tick(struct node *node)
 {
     const struct identity *map = &node->identity;
@@ -116,6 +126,7 @@ void place_tick(struct node *node)
         if (tells && replicas_move(&map->placement.parts[p]) && part_has_members(part, &members))
             left_tell(node, (part_t)p);
     }
+    log_turn(node);
     if (!tells) return;
     node->place.tell_ms = now_ms + TELL_MS;
     left_drop(node);

@@ -162,8 +162,7 @@ static void parts_metrics(const struct node_view *view, struct buf *out)
         for (unsigned i = 0; i < view->identity->parts_count; i++) {
             struct part_stats stats;
             char labels[32];
-            bool vacant = replica_generation(part_self(view->parts[i])) == REPLICA_VACANT;
-            if (vacant && pm->value != value_leads) continue;
+            if (part_vacant(view->parts[i]) && pm->value != value_leads) continue;
             part_stats(view->parts[i], &stats);
             snprintf(labels, sizeof(labels), "part=\"%u\"", i);
             ops_value(out, pm->name, labels, pm->value(view->parts[i], &stats));

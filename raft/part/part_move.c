@@ -37,11 +37,17 @@ uint64_t part_self(const struct part *part)
     return part->config.self;
 }
 
+bool part_vacant(const struct part *part)
+{
+    return replica_generation(part->config.self) == REPLICA_VACANT && part->gate != NULL &&
+           gate_last_index(part->gate) == 0;
+}
+
 void part_become(struct part *part, uint64_t self)
 {
     part->moving.self = self;
     if (moving_is(part) || part_stopped(part) != 0) return;
-    bool left_over = replica_generation(self) == REPLICA_VACANT && gate_last_index(part->gate) > 0;
+    bool left_over = replica_generation(self) == REPLICA_VACANT && !part_vacant(part);
     if (self != part->config.self || left_over) moving_move(part, MOVING_ENDING);
 }
 

@@ -131,7 +131,7 @@ Test(grid_place, a_partition_leaves_a_node_and_comes_back_under_another_id)
     end();
 }
 
-/* Nobody asks after the plan is committed. The log's files follow when they are old. */
+/* Nobody asks after the plan is committed. */
 Test(grid_place, a_drained_node_deletes_its_data_without_the_operator)
 {
     unsigned node = begin(1, 4);
@@ -140,8 +140,6 @@ Test(grid_place, a_drained_node_deletes_its_data_without_the_operator)
     cr_assert(has_payload(node));
     decide(RESIZE_DRAIN, 1u << node);
     world_run_for(grid.world, 3 * SECOND_US);
-    sim_node_wall_shift(grid.nodes[node].sim, NODE_WAL_AGE_MS);
-    world_run_for(grid.world, 2 * SECOND_US);
     cr_expect_not(has_payload(node));
     end();
 }
@@ -211,6 +209,40 @@ Test(grid_place, an_heir_that_dies_for_good_is_removed)
     grid_crash(&grid, next, SIM_POWER);
     world_run_for(grid.world, SECOND_US);
     grid_remove(&grid, 1u << next);
+    end();
+}
+
+Test(grid_place, a_drained_node_takes_the_place_of_one_that_dies)
+{
+    unsigned node = begin(1, 4), dead = (node + 1) % 4;
+    change(RESIZE_DRAIN, 1u << node);
+    grid_crash(&grid, dead, SIM_POWER);
+    change(RESIZE_UNDRAIN, 1u << node);
+    grid_remove(&grid, 1u << dead);
+    end();
+}
+
+/* Partition 0 has its leader, so the map could be changed. The old disk is the only way back. */
+Test(grid_place, a_node_is_not_replaced_while_one_of_its_partitions_has_no_majority)
+{
+    unsigned away[2], count = 0;
+    (void)begin(1, 5);
+    writer_end();
+    for (unsigned i = 0; i < 5; i++)
+        if (!grid_holds(&grid, i, 0)) away[count++] = i;
+    bool shared = false;
+    for (part_t p = 1; p < GRID_PARTS; p++)
+        shared |= grid_holds(&grid, away[0], p) && grid_holds(&grid, away[1], p);
+    cr_assert(shared);
+    grid_crash(&grid, away[0], SIM_POWER);
+    grid_crash(&grid, away[1], SIM_POWER);
+    struct disk *old = disk_clone(sim_node_disk(grid.nodes[away[0]].sim));
+    world_run_for(grid.world, 5 * SECOND_US);
+    grid_replace(&grid, away[0]);
+    cr_assert_not(world_run_until(grid.world, is_done, NULL, 3 * SECOND_US));
+    grid_put_back(&grid, away[0], old);
+    grid_start(&grid, away[0]);
+    grid_start(&grid, away[1]);
     end();
 }
 

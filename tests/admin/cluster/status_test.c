@@ -14,6 +14,8 @@
 
 enum { NODES = 3, EXIT_UNHEALTHY = 10, NEW_THIRD = 2 * 256 + 3 };
 
+#define AT "\"client\":\"a:1\",\"peer\":\"a:2\""
+
 static unsigned voter;           /* Raft id of the third voter, as all nodes tell it. */
 static bool cut;                 /* The first node has no connection to the second. */
 static unsigned past;            /* So many nodes were put back from a backup. */
@@ -30,14 +32,16 @@ static void node_status(void *arg, struct buf *json)
 {
     static const unsigned ids[NODES] = {257, 258, NEW_THIRD};
     unsigned i = *(unsigned *)arg;
-    char text[720];
+    char text[1024];
     int len = snprintf(
         text, sizeof(text),
         "{\"node\":%u,\"raft_id\":%u,\"uptime_ms\":%u,\"past\":%u,\"cert_days\":%u,"
         "\"nodes\":[{\"node\":2,\"connected\":%s}],\"partitions\":[{\"part\":0,\"term\":2,"
         "\"leads\":%s,\"leader\":%u,\"commit\":%u,\"applied\":9,\"stopped\":null,"
         "\"voters\":[{\"id\":257,\"node\":1,\"lag\":0},{\"id\":258,\"node\":2,\"lag\":0},"
-        "{\"id\":%u,\"node\":%u%s}]}],\"map\":{\"nodes\":[{\"node\":3%s}]}}",
+        "{\"id\":%u,\"node\":%u%s}]}],\"map\":{\"cluster\":\"00000000000000aa\","
+        "\"partitions\":1,\"nodes\":[{\"node\":1," AT "},{\"node\":2," AT "},{\"node\":3," AT
+        "%s}]}}",
         i + 1, ids[i], uptime_ms, i < past, cert_days, cut && i == 0 ? "false" : "true",
         i == leader ? "true" : "false", leader + 1, commit, voter, voter % 256, lag, third);
     buf_put(json, text, (size_t)len);
@@ -117,11 +121,11 @@ Test(status, nodes_that_join_or_leave_are_told)
 {
     look = "| grep -q 'node 3 is'";
     cr_expect_eq(status_of(NEW_THIRD), 1);
-    look = "| grep -q '^node 3 is joining: it votes in 0 of 1 partitions'";
+    look = "| grep -q '^node 3 is joining partitions: it votes in 0 of 1'";
     cr_expect_eq(status_of(260), 0);
     third = ",\"leaving\":true";
     look =
-        "| grep -q '^node 3 is leaving: it votes in 1 of 1 partitions; .parley cluster remove 3'";
+        "| grep -q '^node 3 is leaving partitions: it votes in 1 of 1; .parley cluster remove 3'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
