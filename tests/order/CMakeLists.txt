@@ -61,7 +61,6 @@ set(browsing
 
 # Of no kind, and too long to begin late.
 set(early
-  race_test
   cluster_test
   protocol_test
   grid_place_test
@@ -103,9 +102,9 @@ foreach(kind waiting computing browsing early)
   endforeach()
 endforeach()
 
-# These two measure times, and take two places each. Two are free at once only at the start, where
-# harness_test is first, and when that one ends.
-string(APPEND script "set_tests_properties(harness_test web_day_test PROPERTIES
+# These measure times, and take two places each. Two are free at once only at the start, where
+# harness_test is first, and when one of them ends.
+string(APPEND script "set_tests_properties(harness_test race_test web_day_test PROPERTIES
   COST 10000 PROCESSORS 2 RESOURCE_LOCK cluster_of_six)\n")
 
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/order.cmake "${script}")
