@@ -139,6 +139,7 @@ static void ticked(uv_timer_t *timer)
 static void check_ran(uv_check_t *check)
 {
     line_turn(check->data);
+    websockets_read_on(check->data);
     transport_flush(check->data);
 }
 

@@ -174,7 +174,9 @@ struct transport_ws {
     struct lws_context *context;
     struct lws_vhost *vhost;
     struct conn *adopting; /* Whose socket the library is being given. */
-    unsigned doubled;      /* Sockets with two descriptors. */
+    struct conn *cut[64];  /* Whose last read of this turn ended within a frame. */
+    unsigned cut_count;
+    unsigned doubled; /* Sockets with two descriptors. */
 };
 
 struct transport_drain {
@@ -265,8 +267,9 @@ int websocket_fd(const struct conn *conn);       /* The client's socket; borrowe
 void websocket_close(struct conn *conn);         /* Without a word. None is fine. */
 void websocket_polled(struct conn *conn, int events); /* conn may be gone when it returns. */
 MUST_CHECK int websockets_open(struct transport *t);
-void websockets_close(struct transport *t); /* Begins; the loop ends it. */
-void websockets_free(struct transport *t);  /* Once the loop has ended. Not opened is fine. */
+void websockets_read_on(struct transport *t); /* After the loop has polled. */
+void websockets_close(struct transport *t);   /* Begins; the loop ends it. */
+void websockets_free(struct transport *t);    /* Once the loop has ended. Not opened is fine. */
 
 /* ---- transport_tunnel.c ---- */
 /* Between conn's link and *fd, the caller's, for the library. NULL: there are no descriptors. */

@@ -32,6 +32,7 @@
 
 enum {
     RX_BUFFER_BYTES = 256, /* Of each client, always. What is longer comes in pieces. */
+    READS_MAX = 16,        /* Of one socket in a turn, after the first: others wait meanwhile. */
     HANDSHAKE_BYTES = 512, /* Ours are of 230. */
     MASKED = 0x80,         /* In the second byte of a frame. */
 };
@@ -42,6 +43,8 @@ struct websocket {
     bool looks;            /* Its first frame is awaited, on our link, before the library reads. */
     bool doubled;          /* Until then it has two descriptors. */
     bool wants_write;      /* The library will call when the socket takes bytes again. */
+    bool cut;              /* The last read ended within a frame. */
+    unsigned listed;       /* Its place in t->ws.cut, from 1; 0: it has none. */
 };
 
 /* ---- the library's callbacks ---- */
@@ -82,6 +85,13 @@ static void received(struct conn *conn, struct slice piece)
 {
     struct lws *wsi = conn->websocket->wsi;
     if (lws_frame_is_binary(wsi)) conn_close(conn, CLOSE_UNSUPPORTED, "text frames only");
+    struct websocket *ws = conn->websocket;
+    struct transport *t = conn->t;
+    ws->cut = lws_remaining_packet_payload(wsi) > 0;
+    if (ws->cut && ws->listed == 0 && t->ws.cut_count < ARRAY_COUNT(t->ws.cut)) {
+        t->ws.cut[t->ws.cut_count++] = conn;
+        ws->listed = t->ws.cut_count;
+    }
     conn_heard(conn);
     conn_received(conn, piece, lws_is_final_fragment(wsi), lws_remaining_packet_payload(wsi));
 }
@@ -125,6 +135,24 @@ static int ws_callback(struct lws *wsi, enum lws_callback_reasons reason, void *
         default:
             return 0;
     }
+}
+
+/* The library reads RX_BUFFER_BYTES of a socket in a turn. Requests that were sent together would
+ * each go to the log store alone, and each of their events to every socket. A socket that finds no
+ * place in the list goes on in the next turn. */
+void websockets_read_on(struct transport *t)
+{
+    for (unsigned i = 0; i < t->ws.cut_count; i++) {
+        struct conn *const *conn = &t->ws.cut[i]; /* NULL once it has ended. */
+        for (unsigned k = 0; k < READS_MAX && *conn != NULL && (*conn)->websocket->cut; k++) {
+            struct websocket *ws = (*conn)->websocket;
+            struct lws_pollfd ready = {lws_get_socket_fd(ws->wsi), POLLIN, POLLIN};
+            ws->cut = false;
+            (void)lws_service_fd(t->ws.context, &ready);
+        }
+        if (*conn != NULL) (*conn)->websocket->listed = 0;
+    }
+    t->ws.cut_count = 0;
 }
 
 /* ---- output ---- */
@@ -282,6 +310,7 @@ void websocket_close(struct conn *conn)
     struct websocket *ws = conn->websocket;
     if (ws == NULL) return;
     conn->websocket = NULL;
+    if (ws->listed != 0) conn->t->ws.cut[ws->listed - 1] = NULL;
     conn->t->ws.doubled -= ws->doubled;
     if (ws->wsi != NULL) let_go(ws->wsi);
     if (ws->tunnel != NULL) tunnel_close(ws->tunnel);

@@ -102,6 +102,23 @@ Test(transport, many_texts_in_one_segment_are_answered_in_order)
                  (unsigned long long)stats.writes);
 }
 
+/* They are longer than what the library reads at once. Their mask is all zeroes. */
+Test(transport, frames_that_come_together_are_read_in_one_turn)
+{
+    enum { COUNT = 8, TEXT_BYTES = 200 };
+    uint8_t frames[COUNT][8 + TEXT_BYTES];
+    for (int i = 0; i < COUNT; i++) {
+        memset(frames[i], 'n', sizeof(frames[i]));
+        memcpy(frames[i], (uint8_t[8]){0x81, 0x80 | 126, 0, TEXT_BYTES}, 8);
+    }
+    fixture_start(&f);
+    ws_open(&ws, f.port);
+    ws_write(&ws, (struct slice){frames, sizeof(frames)});
+    for (int i = 0; i < COUNT; i++)
+        cr_assert_eq(ws_text(&ws).len, TEXT_BYTES);
+    cr_expect_eq(fixture_stats(&f).writes, 1, "all echoes leave together");
+}
+
 /* The library sends the pong when the socket is writable: it may come after the text. */
 Test(transport, a_message_in_pieces_is_put_together_around_a_ping)
 {
