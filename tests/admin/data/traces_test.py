@@ -49,6 +49,12 @@ def metric(name):
     return sum(map(int, re.findall(f"^parley_logd_part_{name}{{.* (\\d+)$", text, re.M)))
 
 
+def index_rows(which):
+    (index,) = DATA.glob("*/search.db")
+    with contextlib.closing(sqlite3.connect(index)) as db:
+        return db.execute(f"SELECT count(*) FROM {which}").fetchone()[0]
+
+
 class Traces(unittest.TestCase):
     def write(self):
         """All of it comes into runs."""
@@ -65,16 +71,11 @@ class Traces(unittest.TestCase):
         return alice, zoe
 
     def let_half_a_day_pass(self):
-        def index_forgot():
-            (index,) = DATA.glob("*/search.db")
-            with contextlib.closing(sqlite3.connect(index)) as db:
-                return db.execute("SELECT count(*) FROM dirty").fetchone() == (0,)
-
         logs = sorted(NODE.glob("wal/*.wal"))[:-1]  # The last one is newer than this start.
         hours_later(15)
         until(lambda: not any(log.exists() for log in logs))
         until(lambda: metric("erased_ms") == 0 and metric("runs") == len(list(NODE.glob("*/*.run"))))
-        until(index_forgot)
+        until(lambda: index_rows("dirty") == 0)
 
     def test_all_that_is_hers_is_found_before_and_nothing_but_her_id_a_day_after(self):
         self.assertIn("stop it first", search(NODE, NAME)[1])
@@ -90,6 +91,8 @@ class Traces(unittest.TestCase):
         later("dev", "--detach")
         later("user", "erase", LOGIN)
         until(lambda: len(alice.ask("find", q="behind")["hits"]) == 1)
+        # A search hides them before the index has deleted them, which it must have done by the next start.
+        until(lambda: index_rows("message WHERE text LIKE '%xylophonics%' OR text LIKE '%kestrel%'") == 0)
         helper("dev", "--stop")
         later("dev", "--detach")  # An index forgets when it starts, and then every hour.
         self.let_half_a_day_pass()
