@@ -207,8 +207,8 @@ static int room_check(const struct roll *roll, const struct client_resize *req,
     return 0;
 }
 
-/* Every node must be able to take it. Another logd may answer at an address than when the plan was
- * made. */
+/* Every node must be able to parse the map, and a plan that was kept may name a node that no longer
+ * answers at its address. grows: room is left for later changes. */
 static int map_check(const struct identity *map, bool grows, struct resize_step *step)
 {
     struct identity next = *map;

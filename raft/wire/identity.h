@@ -9,10 +9,10 @@
  * whose disk was lost comes back as the next one (raft/client/client.h, client_replace), so that no
  * replica that may have forgotten votes under its old name.
  *
- * From LEVEL_RESIZE on nodes are added and removed (client_resize). A node that is to go is marked
- * as leaving, and stays in the map until no partition has it as a member. `retired` is the highest
- * incarnation of all nodes that are gone, and a node that is added begins above it: a raft id is
- * never used twice, also when a number is.
+ * From LEVEL_RESIZE on a map may gain and lose nodes; client_resize needs LEVEL_PLACE for it. A
+ * node that is to go is marked as leaving, and stays in the map until no partition has it as a
+ * member. `retired` is the highest incarnation of all nodes that are gone, and a node that is added
+ * begins above it: a raft id is never used twice, also when a number is.
  *
  * From LEVEL_PLACE on the map can list each partition's replicas (raft/wire/placement.h).
  * `replicas` and `drained` are what the operator wants, for whoever plans the next change.
