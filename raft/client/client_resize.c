@@ -107,6 +107,7 @@ static void node_told(struct client_status *status, int err, struct slice text)
     struct resizing *r = asked->resizing;
     if (err == 0) asked->said = json_loadb(text.data, text.len, 0, NULL);
     r->roll.said[asked - r->asked] = asked->said;
+    r->roll.errs[asked - r->asked] = err;
     if (--r->pending_count == 0) all_told(r);
 }
 

@@ -11,6 +11,26 @@ static bool address_read(const json_t *said, const char *key, struct env_address
     return text != NULL && option_address(text, out, &allowed) == 0;
 }
 
+/* Whether members answered, and each of them has a certificate. */
+static bool members_encrypt(const struct roll *roll)
+{
+    bool any = false;
+    for (unsigned i = 0; i < roll->map.nodes_count; i++) {
+        const json_t *said = roll_member(roll, &roll->map.nodes[i]);
+        if (said != NULL && json_object_get(said, "cert_days") == NULL) return false;
+        any = any || said != NULL;
+    }
+    return any;
+}
+
+static int uncertified_refuse(struct resize_step *step, const char *at)
+{
+    return resize_refuse(step, ERR_INVAL,
+                         "the logd at %s has no certificate, and the other nodes have: make one "
+                         "(`parley cert new`), and set its cluster-cert and cluster-ca",
+                         at);
+}
+
 /* Which node answers at req->at[i], and whether it can be added. *out: as the map is to have it. */
 static int newcomer_read(const struct roll *roll, struct client_resize *req, unsigned i,
                          struct identity_node *out, struct resize_step *step)
@@ -21,6 +41,10 @@ static int newcomer_read(const struct roll *roll, struct client_resize *req, uns
     identity_address_text(&req->at[i], at);
     *out = (struct identity_node){.number = (uint8_t)roll_number(said, "node"),
                                   .folder = roll_hex(said, "folder")};
+    if (roll->errs[i] == ERR_TLS_OFF && members_encrypt(roll)) return uncertified_refuse(step, at);
+    if (roll->errs[i] != 0)
+        return resize_refuse(step, ERR_CONNECT, "no logd answers clients at %s: %s", at,
+                             err_text(roll->errs[i]));
     if (out->number == 0 || !address_read(said, "client", &out->client) ||
         !address_read(said, "peer", &out->peer))
         return resize_refuse(step, ERR_CONNECT, "no logd answers at %s", at);
@@ -37,8 +61,11 @@ static int newcomer_read(const struct roll *roll, struct client_resize *req, uns
     }
     if (roll_hex(said, "cluster") != 0 || roll_number(said, "past") != 0)
         return resize_refuse(step, ERR_EXISTS,
-                             "the folder at %s is not empty: stop its logd, empty it, start it",
+                             "the folder at %s is not empty: if its data may be lost, stop its "
+                             "logd, empty it, start it",
                              at);
+    if (json_object_get(said, "cert_days") == NULL && members_encrypt(roll))
+        return uncertified_refuse(step, at);
     if (roll_number(said, "level_max") < map->level)
         return resize_refuse(
             step, ERR_VERSION,

@@ -16,6 +16,7 @@ enum {
 
 struct roll {
     const json_t *said[ROLL_MAX]; /* NULL: no answer. */
+    int errs[ROLL_MAX];           /* Why there is none. */
     unsigned count;
     struct identity map; /* The newest that any of them has. */
 };
