@@ -18,6 +18,8 @@ target_compile_definitions(authority_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINAR
 parley_fuzz(revocations_fuzz parley_chat 2
   ${CMAKE_SOURCE_DIR}/admin/backup/revocations.c
   revocations_fuzz.c)
+parley_fuzz(remains_fuzz parley_chat 2
+  remains_fuzz.c)
 add_subdirectory(cluster)
 
 # The commands of README on the release build, which tests/run makes first.

@@ -3,12 +3,14 @@
  * The input is a recipe for up to three files: heads and batches with valid checksums and odd
  * fields, then bytes to change anywhere; raw bytes alone would never get past a checksum. Whatever
  * the files hold, recovery ends with a log or an error, and a second one gives the same: the same
- * error, or the same records and not one more. */
+ * error, or the same records and not one more. Each file is also unpacked as `parley log search`
+ * does it. */
 #include <stdlib.h>
 
 #include "jepsen/sim/world.h"
 #include "log/base/codec.h"
 #include "log/base/pack.h"
+#include "log/store/contents.h"
 #include "log/wal/wal.h"
 #include "log/wal/wal_format.h"
 
@@ -88,6 +90,22 @@ static void write_file(struct env *env, wal_number_t number, struct slice bytes)
     env_file_close(env, file);
 }
 
+static void on_content(void *arg, struct slice stream, struct slice bytes)
+{
+    *(uint64_t *)arg += hash64(stream) + hash64(bytes); /* Reads every byte. */
+}
+
+/* A copy without spare room, so that a read behind its end is seen; it may end within a batch. */
+static void unpack_file(struct env *env, struct slice file, size_t cut_bytes)
+{
+    uint64_t sum = 0;
+    if (cut_bytes >= file.len) return;
+    file.len -= cut_bytes;
+    void *exact = memcpy(mem_alloc(file.len), file.data, file.len);
+    (void)!contents_unpack(env, "/data/none", (struct slice){exact, file.len}, on_content, &sum);
+    free(exact);
+}
+
 static void write_files(struct env *env, struct reader r)
 {
     struct buf files[FILES_MAX] = {{0}};
@@ -105,6 +123,8 @@ static void write_files(struct env *env, struct reader r)
     }
     for (unsigned i = 0; i < count; i++) {
         write_file(env, i + 1, buf_bytes(&files[i]));
+        unpack_file(env, buf_bytes(&files[i]), 0);
+        unpack_file(env, buf_bytes(&files[i]), hash64(buf_bytes(&files[i])) % 256);
         buf_free(&files[i]);
     }
 }
