@@ -246,7 +246,8 @@ static int filled_check(const struct cli *cli, const struct fresh *fresh, unsign
     if (fresh->member != NULL)
         return cli_fail(
             EXIT_FAILED,
-            "node %d belongs to cluster %s already: stop it, empty its folder, start it",
+            "node %d belongs to cluster %s already. A restore needs empty folders: name other "
+            "nodes; or, if that cluster's data may be lost, stop its nodes and empty theirs",
             number_of(fresh->member), json_string_value(json_object_get(fresh->member, "cluster")));
     if (!json_is_integer(json_object_get(fresh->said[0], "backup")) ||
         level_common(cli, fresh) < (json_int_t)level)

@@ -83,35 +83,62 @@ FLAG_OPTION(unconfirmed)
 PATH_OPTION(host)
 PATH_OPTION(web)
 PATH_OPTION(group)
-PATH_OPTION(url)
 PATH_OPTION(to)
 PATH_OPTION(secret)
 PATH_OPTION(issuer)
 PATH_OPTION(origin)
 PATH_OPTION(audience)
 PATH_OPTION(ca)
-PATH_OPTION(who)
 PATH_OPTION(after)
 PATH_OPTION(what)
-PATH_OPTION(key)
-PATH_OPTION(revocations)
-PATH_OPTION(files)
-PATH_OPTION(s3)
-PATH_OPTION(s3_region)
-PATH_OPTION(s3_login)
 
-/* As dates are printed. */
+/* An empty one is mostly a variable that a script did not set. To go on as without the option would
+ * make a backup that is not encrypted, or list everybody's chats. */
+static int name_take(char out[CLI_PATH_BYTES], const char *value, const char **why)
+{
+    *why = value[0] == '\0' ? "it is empty" : "this is too long";
+    return value[0] != '\0' && snprintf(out, CLI_PATH_BYTES, "%s", value) < CLI_PATH_BYTES ? 0 : -1;
+}
+
+#define NAME_OPTION(name)                                                 \
+    static int set_##name(void *arg, const char *value, const char **why) \
+    {                                                                     \
+        return name_take(((struct cli *)arg)->name, value, why);          \
+    }
+NAME_OPTION(who)
+NAME_OPTION(key)
+NAME_OPTION(revocations)
+NAME_OPTION(files)
+NAME_OPTION(s3)
+NAME_OPTION(s3_region)
+NAME_OPTION(s3_login)
+
+/* Links begin with it, also in JSON. */
+static int set_url(void *arg, const char *value, const char **why)
+{
+    *why =
+        "where people open the page begins with https:// or http://, and has no blanks or quotes";
+    if (strncasecmp(value, "https://", 8) != 0 && strncasecmp(value, "http://", 7) != 0) return -1;
+    if (strpbrk(value, " \t\r\n\"\\") != NULL) return -1;
+    return name_take(((struct cli *)arg)->url, value, why);
+}
+
+/* As dates are printed, or as ISO 8601 has them. */
 static int date_parse(const char *value, int64_t *ms, const char **why)
 {
-    static const char *const FORMS[] = {"%Y-%m-%d", "%Y-%m-%d %H:%M", "%Y-%m-%d %H:%M UTC",
-                                        "%Y-%m-%d %H:%M:%S UTC"};
+    static const char *const FORMS[] = {"%Y-%m-%d", "%Y-%m-%d %H:%M", "%Y-%m-%d %H:%M:%S",
+                                        "%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"};
     *why = "a date, with or without a time of day: 2026-12-24, or '2026-12-24 18:30', in UTC";
     for (size_t i = 0; i < ARRAY_COUNT(FORMS); i++) {
         struct tm parts = {0};
         const char *end = strptime(value, FORMS[i], &parts);
-        if (end == NULL || *end != '\0') continue;
-        *ms = (int64_t)timegm(&parts) * 1000;
-        return 0;
+        if (end == NULL) continue;
+        if (*end != '\0' && strcasecmp(end, " UTC") != 0 && strcasecmp(end, "Z") != 0) continue;
+        int day = parts.tm_mday;
+        *ms = (int64_t)timegm(&parts) * 1000; /* It makes 2 March of 30 February. */
+        *why =
+            *ms > 0 ? "that month has no such day" : "a date is after 1970-01-01, the year first";
+        return *ms > 0 && parts.tm_mday == day ? 0 : -1;
     }
     return -1;
 }

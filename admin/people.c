@@ -364,12 +364,15 @@ static int refuse(const char *typed, const char *why, const struct page *page)
     return rv;
 }
 
+/* What a word may be that is the id of nobody who came. */
+enum newcomer { NEWCOMER_NEVER, NEWCOMER_NOT_NAME, NEWCOMER_OR_NAME };
+
 /* Nobody has this id. A name is no proof of who somebody is: where an id is expected that may come
  * one day, the one who is called so already is told and not taken. */
-static int find_named(struct cli_link *link, const char *typed, bool new_too, struct page *page,
-                      struct person_view *out)
+static int find_named(struct cli_link *link, const char *typed, enum newcomer newcomer,
+                      struct page *page, struct person_view *out)
 {
-    bool may_come = new_too && id_valid(slice_str(typed));
+    bool may_come = newcomer != NEWCOMER_NEVER && id_valid(slice_str(typed));
     struct words words;
     words_of(slice_str(typed), &words);
     page_begin(page, buf_bytes(&words.text), true);
@@ -383,7 +386,8 @@ static int find_named(struct cli_link *link, const char *typed, bool new_too, st
     words_free(&words);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
     if (exact > 1) return refuse(typed, "is what several are called: give the id", page);
-    if (exact == 1 && may_come) return refuse(typed, "is nobody's id. Give that of", page);
+    if (exact == 1 && may_come && newcomer == NEWCOMER_NOT_NAME)
+        return refuse(typed, "is nobody's id. Give that of", page);
     if (exact == 0 && page->count > 0) return refuse(typed, "is nobody. There is", page);
     if (exact == 0 && !may_come)
         return cli_fail(EXIT_FAILED, "%.80s is nobody: no id, no log-in name, and nobody's name",
@@ -395,7 +399,8 @@ static int find_named(struct cli_link *link, const char *typed, bool new_too, st
     return 0;
 }
 
-int people_find(struct cli_link *link, const char *typed, bool new_too, struct person_view *out)
+static int find(struct cli_link *link, const char *typed, enum newcomer newcomer,
+                struct person_view *out)
 {
     *out = (struct person_view){.known = false};
     if (id_valid(slice_str(typed))) {
@@ -405,8 +410,18 @@ int people_find(struct cli_link *link, const char *typed, bool new_too, struct p
         if (out->known) return 0;
     }
     struct page *page = mem_alloc(sizeof(*page));
-    int rv = find_named(link, typed, new_too, page, out);
+    int rv = find_named(link, typed, newcomer, page, out);
     people_free(page->people, page->count);
     free(page);
     return rv;
+}
+
+int people_find(struct cli_link *link, const char *typed, bool new_too, struct person_view *out)
+{
+    return find(link, typed, new_too ? NEWCOMER_NOT_NAME : NEWCOMER_NEVER, out);
+}
+
+int people_find_any(struct cli_link *link, const char *typed, struct person_view *out)
+{
+    return find(link, typed, NEWCOMER_OR_NAME, out);
 }

@@ -27,6 +27,8 @@ void people_free(struct person_view *people, unsigned count); /* What they hold.
  * after a message that tells who may be meant. */
 MUST_CHECK int people_find(struct cli_link *link, const char *typed, bool new_too,
                            struct person_view *out);
+/* The same for what changes nothing: who is called so, or else an id that is not `known`. */
+MUST_CHECK int people_find_any(struct cli_link *link, const char *typed, struct person_view *out);
 
 /* "Zoe (u3kdkqz6vnx2c5ab)", fit for a terminal, with an end mark; the caller frees it. */
 char *person_text(const struct person_view *person);

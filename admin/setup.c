@@ -26,6 +26,7 @@ enum {
 
 static const char FOLDER[] = "parley-setup";
 static const char ETC[] = "/etc/parley"; /* Where the machines have it. */
+static const char ALONE[] = "name or address alone, without https://, a port or commas";
 
 struct setup {
     const struct cli *cli;
@@ -51,8 +52,8 @@ static int take_machine(struct setup *setup, const char *word)
     struct env_address *machine = &setup->machines[setup->count];
     bool bare = strchr(word, ':') != strrchr(word, ':') && word[0] != '['; /* fe80::1 */
     int bytes = snprintf(text, sizeof(text), bare ? "[%s]:%u" : "%s:%u", word, CLIENT_PORT);
-    if (strchr(word, ':') != NULL && !bare)
-        return cli_fail(EXIT_USAGE, "%s: a machine's name or address alone, without a port", word);
+    if ((strchr(word, ':') != NULL && !bare) || strpbrk(word, "/, ") != NULL)
+        return cli_fail(EXIT_USAGE, "%.80s: a machine's %s", word, ALONE);
     if (bytes >= (int)sizeof(text) || option_address(text, machine, &why) != 0)
         return cli_fail(EXIT_USAGE, "%.80s: %s", word,
                         bytes >= (int)sizeof(text) ? "too long" : why);
@@ -69,6 +70,8 @@ static int check_host(const char *host)
     char text[CLI_PATH_BYTES + 8];
     struct env_address unused;
     const char *why;
+    if (strpbrk(host, "/, ") != NULL || (host[0] != '[' && strchr(host, ':') != NULL))
+        return cli_fail(EXIT_USAGE, "--host %s: one %s", host, ALONE);
     snprintf(text, sizeof(text), "%s:443", host);
     if (host[0] == '\0' || option_address(text, &unused, &why) == 0) return 0;
     return cli_fail(EXIT_USAGE, "--host %s: %s", host, why);
@@ -201,13 +204,14 @@ static int write_all(const struct setup *setup)
 static void tell(const struct setup *setup)
 {
     const char *host = setup->cli->host;
+    const char *quote = strpbrk(setup->dir, " ()&;$") != NULL ? "'" : "";
     char page[80];
     printf("Bring each machine its folder, and start it:\n");
     for (unsigned i = 1; i <= setup->count; i++) {
         const char *machine = setup->machines[i - 1].host;
         bool ipv6 = strchr(machine, ':') != NULL;
-        printf("  scp %s/%u/* root@%s%s%s:%s/\n", setup->dir, i, ipv6 ? "[" : "", machine,
-               ipv6 ? "]" : "", ETC);
+        printf("  scp %s%s%s/%u/* root@%s%s%s:%s/\n", quote, setup->dir, quote, i, ipv6 ? "[" : "",
+               machine, ipv6 ? "]" : "", ETC);
         printf("  ssh root@%s 'chown -R parley: %s && systemctl enable --now logd chatd'\n",
                machine, ETC);
     }

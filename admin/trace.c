@@ -144,7 +144,10 @@ int command_trace(struct cli *cli)
     struct audit *audit;
     int rv = cli_open(cli, &tracing.link, true);
     if (rv != 0) return rv;
-    rv = people_find(&tracing.link, cli->words[0], true, &person);
+    rv = people_find_any(&tracing.link, cli->words[0], &person);
+    if (rv == 0 && !person.known && !cli->json)
+        fprintf(stderr, "parley: %s is nobody in `parley user list`, and is taken for an id\n",
+                person.id);
     tracing.user = person.id;
     if (rv == 0) rv = record_begin(cli, &tracing.link, "trace", person.id, "", &audit);
     if (rv == 0) {

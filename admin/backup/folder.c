@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -19,14 +20,21 @@ int folder_foreign(const struct backup_folder *folder, uint64_t cluster)
                     folder->path, cluster);
 }
 
+/* Then ERR_PERM is about the key, and not about the file's permissions. */
+static bool is_readable(const char *path)
+{
+    struct stat facts;
+    return stat(path, &facts) == 0 && S_ISREG(facts.st_mode) && access(path, R_OK) == 0;
+}
+
 int folder_fail(const struct backup_folder *folder, const char *path, int err)
 {
     if (err == ERR_IO && folder->remote != NULL && remote_why(folder->remote)[0] != '\0')
         return cli_fail(EXIT_FAILED, "%s: %s", folder->path, remote_why(folder->remote));
-    if (err == ERR_PERM)
-        return cli_fail(EXIT_FAILED,
-                        "%s: %s--key names another key than it was made with (or none)", path,
-                        folder->remote == NULL ? "permission denied, or " : "");
+    if (err == ERR_PERM && (folder->remote != NULL || is_readable(path)))
+        return cli_fail(EXIT_FAILED, "%s: %s", path,
+                        folder->key.given ? "it was made with another key than --key names, or none"
+                                          : "it is encrypted: --key names the file with its key");
     return cli_fail(EXIT_FAILED, "%s: %s", path, err_text(err));
 }
 
@@ -64,6 +72,7 @@ int folder_find(const struct cli *cli, struct cli_link *link, const char *name,
     struct cli named = {0};
     const char *why;
     *out = (struct backup_folder){.env = link->env};
+    if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the name of the folder is empty");
     int rv = cli->key[0] == '\0' ? 0 : key_read(cli->key, &out->key);
     if (rv != 0) return rv;
     if (strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0)

@@ -332,8 +332,9 @@ static void restore_print(const struct restoring *restoring)
                redone->members_count, redone->accounts_count, redone->erased_count);
         return;
     }
-    printf("cluster %016" PRIx64 " of %u nodes has everything that was acknowledged before %s\n",
-           cluster, restoring->cli->nodes_count, time);
+    printf("cluster %016" PRIx64 " of %" PRIu64
+           " node%s has everything that was acknowledged before %s\n",
+           cluster, PLURAL(restoring->cli->nodes_count), time);
     if (restoring->revocations.time_ms == 0)
         printf("what was deleted, erased or ended since then is back\n");
     else

@@ -412,13 +412,22 @@ static void node_row(const struct said *said, const char *address, const char *w
            up, room, words[0] == '\0' ? "ok" : words, cert);
 }
 
+/* Before there is a cluster, nobody knows the number of a node that does not answer. */
+static const char *number_text(const struct survey *survey, unsigned place, char out[NAME_BYTES])
+{
+    unsigned number = survey_node(survey, place);
+    snprintf(out, NAME_BYTES, "%u", number);
+    return number == 0 ? "?" : out;
+}
+
 /* Earlier builds do not tell. */
 static void encrypted_print(const struct survey *survey)
 {
+    char number[NAME_BYTES];
     printf("on an encrypted device:");
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const char *said = json_string_value(json_object_get(survey->nodes[i].tree, "encrypted"));
-        printf("%s node %u %s", i == 0 ? "" : ",", survey_node(survey, i),
+        printf("%s node %s %s", i == 0 ? "" : ",", number_text(survey, i, number),
                said == NULL ? "unknown" : said);
     }
     putchar('\n');
@@ -441,13 +450,14 @@ static void status_table(const struct survey *survey, const struct part_view *vi
            "STATE");
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const struct said *said = &survey->nodes[i];
-        char words[NAME_BYTES], address[NAME_BYTES];
+        char words[NAME_BYTES], address[NAME_BYTES], text[NAME_BYTES];
         snprintf(address, sizeof(address), "%s:%u", survey->cli->nodes[i].host,
                  survey->cli->nodes[i].port);
         node_words(said, words);
         unsigned number = survey_node(survey, i);
         if (said->tree == NULL)
-            printf("%-5u %-22s %-6s %-9s %-11s %s", number, address, "-", "-", "-", words);
+            printf("%-5s %-22s %-6s %-9s %-11s %s", number_text(survey, i, text), address, "-", "-",
+                   "-", words);
         else
             node_row(said, address, words);
         place_print(said, number);

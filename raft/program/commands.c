@@ -172,7 +172,8 @@ static int command_run(const struct asked *asked, const struct command *command,
     return command->run(cli);
 }
 
-/* The words name no command; they may name a group. People get the list, programs one line. */
+/* The words name no command; they may name a group. People get the list, programs one line.
+ * That comes last: the list is longer than a terminal. */
 static int none_matches(const struct asked *asked, bool help)
 {
     int argc = asked->argc;
@@ -183,11 +184,11 @@ static int none_matches(const struct asked *asked, bool help)
         usage(asked->commands, group, stdout);
         return EXIT_FINE;
     }
-    if (next < argc)
-        (void)refuse(asked, "%s%s%s is no command", group != NULL ? group : "",
-                     group != NULL ? " " : "", argv[next]);
     if (!asks_json(asked)) usage(asked->commands, group, stderr);
-    return EXIT_USAGE;
+    if (next >= argc) return EXIT_USAGE;
+    return refuse(asked, "%s%s%s is no command%s", group != NULL ? group : "",
+                  group != NULL ? " " : "", argv[next],
+                  is_option(argv[next]) ? ": options come after the command" : "");
 }
 
 static int run(struct asked asked, const char *words[COMMAND_WORDS_MAX], struct cli *cli)

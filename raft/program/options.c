@@ -212,6 +212,8 @@ int option_address(const char *value, struct env_address *out, const char **why)
 {
     uint64_t port;
     const char *colon = strrchr(value, ':');
+    *why = "one address is meant here, without commas";
+    if (strchr(value, ',') != NULL) return -1;
     *why = "an address is HOST:PORT, the port 1 to 65535";
     if (colon == NULL || colon == value) return -1;
     const char *host = value;

@@ -58,6 +58,31 @@ class Every(unittest.TestCase):
             self.refused(run(*words, "--nonsense", "--json"), 2)
         self.refused(run("status", "\udcff", "--json"), 2)  # No UTF-8.
 
+    def test_the_last_line_names_what_was_mistyped(self):
+        export, backup = ["chat", "export", "all", "out", *HERE], ["backup", *HERE]
+        for words, cause in [
+                (["stauts"], "stauts is no command"),
+                (["--nodes", NOWHERE, "status"], "options come after the command"),
+                (["cluster", "add", f"{NOWHERE},{NOWHERE}"], "without commas"),
+                (["setup", "a,b,c"], "alone, without"),
+                (["setup", "a", "--host", "https://chat.example"], "alone, without https://"),
+                (["invite", *HERE, "--url", "chat.example"], "begins with https://"),
+                ([*export, "--until", "2026-02-30"], "no such day"),
+                ([*export, "--since", "24-12-26"], "the year first"),
+                ([*backup, "open", "--key", ""], "it is empty"),
+                ([*backup, ""], "is empty"),
+                (["chat", "list", *HERE, "--who="], "it is empty")]:
+            with self.subTest(words):
+                done = run(*words)
+                self.assertEqual((done.returncode, cause in done.stderr.splitlines()[-1]), (2, True), done)
+
+    def test_a_time_may_be_written_in_the_usual_ways(self):
+        for time in ("2028-02-29", "2026-12-24 18:30:05", "2026-12-24 18:30 utc", "2026-12-24T18:30:05Z"):
+            self.assertEqual(run("restore", "--until", time, "-h").returncode, 0, time)
+
+    def test_what_setup_prints_can_be_pasted(self):
+        self.assertIn(f"scp '{WORK}/my setup'/1/* ", run("setup", "a", "--dir", WORK / "my setup").stdout)
+
 
 class OnACluster(unittest.TestCase):
     @classmethod
@@ -128,6 +153,21 @@ class OnACluster(unittest.TestCase):
         for text in texts[4:]:
             self.assertEqual(run("chat", "post", *HERE, self.chat, "--", text).returncode, 0)
         self.assertEqual([event["b"]["text"] for event in self.alice.events(self.chat)[-6:]], texts)
+
+    def test_trace_takes_a_log_in_name_and_tells_of_one_that_is_nobodys(self):
+        zoe = User.joined("Zoe Miller", "z.miller")
+        self.assertIn(f"follows {zoe.id} ", run("trace", "z.miller", "--seconds", 1, *HERE).stderr)
+        self.assertIn("zoey is nobody", run("trace", "zoey", "--seconds", 1, *HERE).stderr)
+
+    def test_a_node_whose_number_nobody_knows_has_none(self):
+        logd = [os.path.join(os.path.dirname(os.environ["RELEASE"]), "logd"), "--node", "1", "--dir",
+                WORK / "fresh", "--client", f"127.0.0.1:{PORT + 7}", "--peer", f"127.0.0.1:{PORT + 107}"]
+        with subprocess.Popen(logd, stderr=subprocess.DEVNULL) as fresh:
+            try:
+                said = until(lambda: run("status", "--nodes", f"127.0.0.1:{PORT + 7},{NOWHERE}").stdout)
+            finally:
+                fresh.kill()
+        self.assertIn(f"\n?     {NOWHERE} ", said)
 
     def test_top_tells_who_sends_most_and_where(self):
         loud, quiet = User("loud"), User("quiet")
