@@ -2,7 +2,7 @@
  *
  * Happy path: put finds the key in the hash table and overwrites the value in place, or links a new
  * node. A record's key follows that of the record before it in the same stream, so with that one
- * as the hint nearly all new nodes (those of height 1) are linked without a search.
+ * as the hint nearly all new nodes (those of height 1 and 2) are linked without a search.
  * State rows, which every transaction reads again, and records, which are written once, have a hash
  * table and chunks each: so the few that are used often lie close together.
  * Invariant: a node is in the list and in the hash table, or in neither. */
@@ -24,6 +24,8 @@ enum {
 
 struct memtable_node {
     uint8_t *value;
+    struct memtable_node
+        *tall; /* It, or one before it, in the second level; NULL: none is known. */
     index_t index;
     uint32_t value_len, value_room;
     uint16_t key_len;
@@ -303,26 +305,33 @@ static bool record_follows(struct slice hint, struct slice key)
            memcmp(a, b, last) == 0;
 }
 
-/* The lowest link behind the hinted node when the key belongs right there; otherwise NULL. */
-static struct memtable_node **link_hinted(struct memtable *table, struct slice key,
-                                          const struct row_key *before)
+/* The hinted node when the key belongs right behind it; otherwise NULL. */
+static struct memtable_node *node_hinted(struct memtable *table, struct slice key,
+                                         const struct row_key *before)
 {
     struct slice hint = row_key_bytes(before);
     struct memtable_node *node = node_find(table, hint);
     if (node == NULL) return NULL;
-    if (record_follows(hint, key)) return &node->next[0];
+    if (record_follows(hint, key)) return node;
     if (slice_compare(hint, key) >= 0) return NULL;
     if (node->next[0] != NULL && slice_compare(node_key(node->next[0]), key) < 0) return NULL;
-    return &node->next[0];
+    return node;
 }
 
 static void node_link(struct memtable *table, struct memtable_node *node,
                       const struct row_key *before)
 {
     struct memtable_node **links[HEIGHT_MAX];
-    links[0] = before == NULL ? NULL : link_hinted(table, node_key(node), before);
-    if (links[0] == NULL || node->height > 1)
-        links_find(table, node_key(node), links[0] != NULL, links);
+    struct slice key = node_key(node);
+    struct memtable_node *hint = before == NULL ? NULL : node_hinted(table, key, before);
+    struct memtable_node *tall = hint == NULL ? NULL : hint->tall;
+    int known = 0; /* Levels whose link needs no search. */
+    if (hint != NULL) links[known++] = &hint->next[0];
+    if (tall != NULL && node->height > 1 &&
+        (tall->next[1] == NULL || slice_compare(node_key(tall->next[1]), key) > 0))
+        links[known++] = &tall->next[1];
+    if (known < node->height) links_find(table, key, known, links);
+    node->tall = node->height > 1 ? node : tall;
     for (unsigned level = 0; level < node->height; level++) {
         node->next[level] = *links[level];
         *links[level] = node;
@@ -384,6 +393,8 @@ size_t memtable_rows(const struct memtable *table)
 void memtable_seek(const struct memtable *table, struct slice key, struct memtable_iter *iter)
 {
     struct memtable_node *const *next = table->first;
+    iter->node = node_find(table, key);
+    if (iter->node != NULL) return;
     for (int level = HEIGHT_MAX - 1; level >= 0; level--)
         while (next[level] != NULL && slice_compare(node_key(next[level]), key) < 0)
             next = next[level]->next;
