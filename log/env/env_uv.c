@@ -20,6 +20,10 @@ enum { ARENAS = 2 };
  * such free, and a node kept up to 100 MiB of holes. */
 enum { MAPPED_BYTES = 128 * 1024 };
 
+/* Free memory at the end of the heap that stays: a busy turn takes as much again, and each page
+ * that the system gives anew is a fault. */
+enum { KEPT_BYTES = 4 * 1024 * 1024 };
+
 enum { LATE_US = 20 * 1000 }; /* Less than a heartbeat, more than most turns take. */
 
 int err_from_uv(int code)
@@ -66,9 +70,13 @@ static int64_t uv_wall_ms(struct env *env)
 
 static uint64_t uv_slept_ms(struct env *env)
 {
-    (void)env;
+    struct env_uv *uv = env_uv_of(env);
+    uint64_t now_us = uv_now_us(env);
+    if (uv->clock.slept_us == now_us) return uv->clock.slept_ms;
     int64_t awake_ms = clock_ms(CLOCK_MONOTONIC); /* First: the difference is never negative. */
-    return (uint64_t)(clock_ms(CLOCK_BOOTTIME) - awake_ms);
+    uv->clock.slept_ms = (uint64_t)(clock_ms(CLOCK_BOOTTIME) - awake_ms);
+    uv->clock.slept_us = now_us;
+    return uv->clock.slept_ms;
 }
 
 static uint64_t uv_random_next(struct env *env)
@@ -242,6 +250,7 @@ int env_uv_create(uv_loop_t *loop, struct env_uv **out)
     signal(SIGPIPE, SIG_IGN); /* Writing to a closed connection is an error, not a death. */
     (void)mallopt(M_ARENA_MAX, ARENAS);
     (void)mallopt(M_MMAP_THRESHOLD, MAPPED_BYTES);
+    (void)mallopt(M_TRIM_THRESHOLD, KEPT_BYTES);
     uv->clock.timer_due_us = UINT64_MAX;
     CHECK(uv_timer_init(uv->loop, &uv->clock.timer) == 0);
     CHECK(uv_prepare_init(uv->loop, &uv->turns.prepare) == 0);
