@@ -174,7 +174,8 @@ struct gate_in {
 };
 
 void gate_in_init(struct gate *gate);
-void gate_in_take(struct gate *gate, struct gate_arrival *arrival); /* Whatever becomes of it. */
+/* What its message owns is taken, whatever becomes of it; arrival is copied. */
+void gate_in_take(struct gate *gate, struct gate_arrival *arrival);
 bool gate_in_admit(struct gate *gate); /* Give libraft one that need not wait; false: all do. */
 /* F15: no correct peer says this. */
 bool gate_in_contradicts(const struct gate *gate, const struct raft_message *message);
@@ -186,7 +187,6 @@ void gate_in_close(struct gate *gate);
 struct gate_sent {
     struct raft_io_send *req;
     int status;
-    struct gate_sent *next;
 };
 
 /* A message that waits for the disk. */
@@ -199,7 +199,8 @@ struct gate_parcel {
 };
 
 struct gate_out {
-    struct gate_sent *sent, **sent_end;
+    struct buf sent; /* Of struct gate_sent, oldest first. */
+    size_t sent_at;  /* Those before it had their callbacks. */
     struct gate_parcel *first, **end;
     size_t bytes;       /* Of parcels. */
     struct buf scratch; /* A message being encoded. */

@@ -14,18 +14,13 @@ void gate_in_init(struct gate *gate)
     gate->in.end = &gate->in.first;
 }
 
-static void arrival_free(struct gate_arrival *arrival)
-{
-    gate_msg_free(&arrival->message);
-    free(arrival);
-}
-
 void gate_in_close(struct gate *gate)
 {
     while (gate->in.first != NULL) {
         struct gate_arrival *arrival = gate->in.first;
         gate->in.first = arrival->next;
-        arrival_free(arrival);
+        gate_msg_free(&arrival->message);
+        free(arrival);
     }
 }
 
@@ -156,7 +151,6 @@ static void admit(struct gate *gate, struct gate_arrival *arrival)
     } else {
         deliver(gate, arrival);
     }
-    free(arrival);
 }
 
 /* ---- the queue ---- */
@@ -171,12 +165,13 @@ void gate_in_take(struct gate *gate, struct gate_arrival *arrival)
     if (in->bytes + arrival->bytes > gate->held_bytes_max) {
         in->dropped_count++;
         if (arrival->fetched) gate_install_drop(gate);
-        arrival_free(arrival);
+        gate_msg_free(&arrival->message);
         return;
     }
-    arrival->next = NULL;
-    *in->end = arrival;
-    in->end = &arrival->next;
+    struct gate_arrival *held = mem_copy(arrival, sizeof(*held));
+    held->next = NULL;
+    *in->end = held;
+    in->end = &held->next;
     in->bytes += arrival->bytes;
     in->held_count++;
 }
@@ -193,6 +188,7 @@ bool gate_in_admit(struct gate *gate)
         if (in->end == &arrival->next) in->end = at;
         in->bytes -= arrival->bytes;
         admit(gate, arrival);
+        free(arrival);
         return true; /* The list and libraft may have changed: look again. */
     }
     return false;
@@ -205,23 +201,22 @@ enum take { TAKE_ALL, TAKE_NEEDED, TAKE_NO_ENTRIES };
 static void receive(struct gate *gate, struct slice message, enum take take)
 {
     gate_enter(gate);
-    struct gate_arrival *arrival = mem_zero(sizeof(*arrival));
+    struct gate_arrival arrival = {0};
     struct gate_envelope envelope;
-    bool good = gate_msg_decode(message, &envelope, &arrival->message) == 0;
+    bool good = gate_msg_decode(message, &envelope, &arrival.message) == 0;
     bool ours = good && envelope.to == gate->config.self && envelope.part == gate->config.part &&
                 envelope.from != gate->config.self;
     if (ours) {
         gate->in.received_count++;
-        arrival->installing = envelope.installing;
-        arrival->bytes = message.len + sizeof(*arrival);
-        bool entries = arrival->message.type == RAFT_IO_APPEND_ENTRIES;
+        arrival.installing = envelope.installing;
+        arrival.bytes = message.len + sizeof(arrival);
+        bool entries = arrival.message.type == RAFT_IO_APPEND_ENTRIES;
         bool taken = take == TAKE_ALL || (take == TAKE_NEEDED && envelope.needed);
-        if (entries && !taken) gate_msg_free(&arrival->message);
-        gate_in_take(gate, arrival);
+        if (entries && !taken) gate_msg_free(&arrival.message);
+        gate_in_take(gate, &arrival);
     } else {
         gate->in.refused_count++;
-        if (good) gate_msg_free(&arrival->message);
-        free(arrival);
+        if (good) gate_msg_free(&arrival.message);
     }
     gate_after(gate);
 }

@@ -113,11 +113,9 @@ void gate_install_ready(struct gate *gate, bool ok, const struct gate_snapshot *
     if (ok) {
         install_move(gate, GATE_INSTALL_FETCHED);
         if (later != NULL) raise_to(message, later);
-        struct gate_arrival *arrival = mem_zero(sizeof(*arrival));
-        arrival->message = *message;
-        arrival->fetched = true;
-        arrival->bytes = sizeof(*arrival) + message->install_snapshot.data.len;
-        gate_in_take(gate, arrival);
+        struct gate_arrival arrival = {.message = *message, .fetched = true};
+        arrival.bytes = sizeof(arrival) + message->install_snapshot.data.len;
+        gate_in_take(gate, &arrival);
     } else {
         install_move(gate, GATE_INSTALL_NONE);
         gate_msg_free(message);

@@ -15,7 +15,6 @@ enum { ROOM_RESERVE_BYTES = 64 * 1024 };
 
 void gate_out_init(struct gate *gate)
 {
-    gate->out.sent_end = &gate->out.sent;
     gate->out.end = &gate->out.first;
 }
 
@@ -28,27 +27,25 @@ void gate_out_close(struct gate *gate)
         free(p);
     }
     buf_free(&out->scratch);
+    buf_free(&out->sent);
 }
 
 /* ---- callbacks ---- */
 
 void gate_out_finish(struct gate *gate, struct raft_io_send *req, int status)
 {
-    struct gate_sent *sent = mem_alloc(sizeof(*sent));
-    *sent = (struct gate_sent){req, status, NULL};
-    *gate->out.sent_end = sent;
-    gate->out.sent_end = &sent->next;
+    buf_put(&gate->out.sent, &(struct gate_sent){req, status}, sizeof(struct gate_sent));
 }
 
 bool gate_out_finished(struct gate *gate)
 {
     struct gate_out *out = &gate->out;
-    struct gate_sent *sent = out->sent;
-    if (sent == NULL) return false;
-    out->sent = sent->next;
-    if (out->sent == NULL) out->sent_end = &out->sent;
-    sent->req->cb(sent->req, sent->status);
-    free(sent);
+    struct gate_sent sent;
+    if (out->sent.len == 0) return false;
+    memcpy(&sent, out->sent.data + out->sent_at, sizeof(sent));
+    out->sent_at += sizeof(sent);
+    if (out->sent_at == out->sent.len) out->sent_at = out->sent.len = 0;
+    sent.req->cb(sent.req, sent.status);
     return true;
 }
 

@@ -99,7 +99,7 @@ static void check_rest(const struct gate *gate)
     CHECK(!gate->inside);
     CHECK(gate->io.boot == NULL);
     CHECK(gate->follow.current == NULL);
-    CHECK(gate->out.sent == NULL);
+    CHECK(gate->out.sent.len == 0);
     CHECK(gate->trim.req == NULL);
     CHECK(gate->out.first == NULL || !gate_settled(gate));
     CHECK(gate->install.state != GATE_INSTALL_WANTED);
