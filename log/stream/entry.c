@@ -23,55 +23,71 @@ _Static_assert(TXN_BYTES_MAX < 1 << 21, "a length is a varint of three bytes at 
 
 bool entry_fits(const struct entry *entry, size_t txn_bytes)
 {
-    size_t bytes = ENTRY_HEAD_BYTES + ENTRY_COUNT_BYTES + ENTRY_ROOM_BYTES + entry->txns.len +
-                   ENTRY_SLICE_BYTES + txn_bytes;
+    size_t body_bytes = entry->count == 0 ? ENTRY_COUNT_BYTES : entry->txns.len;
+    size_t bytes = ENTRY_HEAD_BYTES + ENTRY_ROOM_BYTES + body_bytes + ENTRY_SLICE_BYTES + txn_bytes;
     return entry->count < ENTRY_TXNS_MAX && bytes <= ENTRY_BYTES_MAX;
 }
 
 void entry_add(struct entry *entry, struct slice txn)
 {
     CHECK(entry_fits(entry, txn.len));
+    buf_reserve(&entry->txns, ENTRY_COUNT_BYTES + VARINT_BYTES_MAX + txn.len);
+    if (entry->count == 0) entry->txns.len = ENTRY_COUNT_BYTES; /* body_of fills them in. */
     buf_slice(&entry->txns, txn);
     entry->count++;
 }
 
-/* Append count and transactions as they are. */
-static void body_put(const struct entry *entry, struct buf *out)
+/* The count as a varint, right before the transactions, and these. */
+static struct slice body_of(struct entry *entry)
 {
-    buf_varint(out, entry->count);
-    buf_put(out, entry->txns.data, entry->txns.len);
+    uint8_t *at = entry->txns.data;
+    if (entry->count == 0) return (struct slice){"", 1};
+    if (entry->count < 0x80) {
+        at[1] = (uint8_t)entry->count;
+        return (struct slice){at + 1, entry->txns.len - 1};
+    }
+    at[0] = (uint8_t)(entry->count | 0x80);
+    at[1] = (uint8_t)(entry->count >> 7);
+    return buf_bytes(&entry->txns);
 }
 
 /* Append the packed body; false, and out as it was, when that saves nothing. */
-static bool body_pack(const struct entry *entry, struct buf *out)
+static bool body_pack(struct slice body, struct buf *out)
 {
     size_t len_before = out->len;
-    struct buf body = {0};
-    body_put(entry, &body);
     buf_varint(out, body.len);
-    (void)lz4_pack(buf_bytes(&body), out);
+    (void)lz4_pack(body, out);
     bool smaller = out->len - len_before < body.len;
     if (!smaller) out->len = len_before;
-    buf_free(&body);
     return smaller;
 }
 
 void entry_close(struct entry *entry, int64_t time_ms, struct buf *out)
 {
     size_t start = out->len;
+    struct slice body = body_of(entry);
+    buf_reserve(out, ENTRY_HEAD_BYTES + body.len);
     buf_u8(out, entry->seeded ? ENTRY_VERSION : 1);
     buf_u8(out, 0);
     buf_u64(out, (uint64_t)time_ms);
     if (entry->seeded) buf_put(out, entry->seed, sizeof(entry->seed));
-    bool packed = entry->txns.len >= ENTRY_PACK_BYTES_MIN && body_pack(entry, out);
-    if (packed)
+    if (body.len > ENTRY_PACK_BYTES_MIN && body_pack(body, out))
         out->data[start + 1] = ENTRY_FLAG_LZ4;
     else
-        body_put(entry, out);
+        buf_put(out, body.data, body.len);
     CHECK(out->len - start <= ENTRY_BYTES_MAX);
     entry->txns.len = 0;
     entry->count = 0;
     entry->seeded = false;
+}
+
+void entry_inherit(struct entry *empty, struct entry *closed)
+{
+    CHECK(empty->count == 0);
+    CHECK(closed->count == 0);
+    buf_free(&empty->txns);
+    empty->txns = closed->txns;
+    closed->txns = (struct buf){0};
 }
 
 void entry_free(struct entry *entry)

@@ -17,7 +17,7 @@ enum {
 
 /* Gathers transactions. All zeroes is an empty one; entry_free ends it. */
 struct entry {
-    struct buf txns; /* Private: slices, one after the other. */
+    struct buf txns; /* Private: room for the count, then slices, one after the other. */
     unsigned count;  /* Transactions in it. */
     bool seeded;     /* From LEVEL_SALTS on; the caller sets both before entry_close. */
     uint8_t seed[SALT_BYTES];
@@ -28,6 +28,9 @@ bool entry_fits(const struct entry *entry, size_t txn_bytes);
 void entry_add(struct entry *entry, struct slice txn); /* Copied. */
 /* Encode into out (appended) and empty the entry. Packs once when that makes it smaller. */
 void entry_close(struct entry *entry, int64_t time_ms, struct buf *out);
+/* What is empty takes over the memory of an entry that was closed, which is then as after
+ * entry_free. */
+void entry_inherit(struct entry *empty, struct entry *closed);
 void entry_free(struct entry *entry);
 
 /* Reading: unpacked bytes live in `memory`, owned by the view, until entry_view_free. */

@@ -66,9 +66,7 @@ static size_t host_room(void *arg, uint64_t to)
 static void host_committed(void *arg, index_t index, term_t term, enum gate_entry type,
                            struct slice data)
 {
-    struct part *part = arg;
-    apply_queue(part, index, term, type, data);
-    part_defer(part);
+    apply_queue(arg, index, term, type, data);
 }
 
 static void host_changed(void *arg)
@@ -249,6 +247,7 @@ void part_abandon(struct part *part)
 
 void part_tick(struct part *part)
 {
+    apply_tick(part);
     moving_tick(part);
     if (part->gate == NULL || moving_is(part)) return;
     if (stop_ends_gate(part)) {

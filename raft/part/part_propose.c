@@ -64,9 +64,10 @@ static struct part_batch *batches_pop(struct part_batches *list)
     return batch;
 }
 
-static struct part_batch *batch_create(enum part_queue_kind kind)
+static struct part_batch *batch_create(struct proposals *p, enum part_queue_kind kind)
 {
     struct part_batch *batch = mem_zero(sizeof *batch);
+    entry_inherit(&batch->entry, &p->spare);
     batch->kind = kind;
     batch->end = &batch->first;
     return batch;
@@ -77,6 +78,22 @@ static void batch_free(struct part_batch *batch)
     entry_free(&batch->entry);
     buf_free(&batch->encoded);
     free(batch);
+}
+
+static void spares_free(struct proposals *p)
+{
+    entry_free(&p->spare);
+    buf_free(&p->spare_encoded);
+}
+
+/* The log has a copy of its entry. */
+static void batch_spare(struct proposals *p, struct part_batch *batch)
+{
+    entry_inherit(&p->spare, &batch->entry);
+    buf_free(&p->spare_encoded);
+    p->spare_encoded = batch->encoded;
+    p->spare_encoded.len = 0;
+    batch->encoded = (struct buf){0};
 }
 
 static void txn_end(struct part_txn *req, int err)
@@ -182,7 +199,7 @@ void part_txn(struct part *part, struct part_txn *req)
         batches_push(&queue->waiting, batch);
         batch = NULL;
     }
-    if (batch == NULL) batch = batch_create(kind);
+    if (batch == NULL) batch = batch_create(p, kind);
     if (batch->txns_count++ == 0) batch->since_us = env_now_us(part->env);
     queue->gathering = batch;
     entry_add(&batch->entry, req->txn);
@@ -205,6 +222,7 @@ void propose_tick(struct part *part)
     struct proposals *p = &part->proposals;
     uint64_t runs = store_runs_count(part->store), few = PART_RUNS_SLOW;
     bool slowed = runs > few;
+    spares_free(p);
     p->taken_bytes = 0;
     uint64_t take = part->config.log_bytes;
     if (take > PART_TAKE_BYTES) take = PART_TAKE_BYTES;
@@ -222,6 +240,8 @@ static void batch_encode(struct part *part, struct part_batch *batch)
     entry->seeded = level_of(part->config.store.level) >= LEVEL_SALTS;
     for (size_t i = 0; i < sizeof entry->seed && entry->seeded; i += 8)
         put_u64(entry->seed + i, env_random(part->env));
+    batch->encoded = part->proposals.spare_encoded;
+    part->proposals.spare_encoded = (struct buf){0};
     entry_close(entry, clock_next(part), &batch->encoded);
 }
 
@@ -305,7 +325,7 @@ void propose_run(struct part *part)
         if (batch->kind == QUEUE_PROMPT)
             histogram_add(&p->times.queued, now_us - batch->since_us, batch->txns_count);
         batch->since_us = now_us;
-        buf_free(&batch->encoded);
+        batch_spare(p, batch);
         inflight_push(p, batch);
     }
 }
@@ -452,6 +472,7 @@ static void batches_free(struct part_batches *list)
 void propose_free(struct part *part)
 {
     struct proposals *p = &part->proposals;
+    spares_free(p);
     batches_free(&p->inflight);
     for (unsigned i = 0; i < QUEUES; i++) {
         batches_free(&p->queues[i].waiting);

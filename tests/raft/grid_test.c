@@ -69,6 +69,18 @@ Test(grid, a_planned_stop_fails_no_request_and_waits_for_no_election)
     settle();
 }
 
+Test(grid, a_follower_stops_at_once_while_entries_keep_coming)
+{
+    writer_start("s", 100000);
+    world_run_for(grid.world, SECOND_US / 5);
+    unsigned follower = (leader_of(part_of_writer()) + 1) % 3;
+    node_stop(grid.nodes[follower].node, on_stopped, &follower);
+    cr_assert(world_run_until(grid.world, is_stopped, NULL, SECOND_US / 2));
+    grid_crash(&grid, follower, SIM_KILL);
+    writer.until = writer.acked;
+    writer_wait();
+}
+
 /* Power fails everywhere at once: what was acknowledged is there afterwards. */
 Test(grid, all_nodes_lose_power_and_nothing_acknowledged)
 {
