@@ -141,15 +141,18 @@ static uint64_t leaving_next(const struct group *group)
     return 0;
 }
 
-/* To a staying voter: first to the one that the partition belongs with (raft/node/balance.h). */
-static void leave_leadership(const struct group *group)
+/* To a staying voter: first to the one that the partition belongs with (raft/node/balance.h).
+ * False: none can take it now. */
+static bool leave_leadership(const struct group *group)
 {
     struct part *part = group->part;
     const struct part_members *map = group->map;
     for (unsigned i = 0; i < map->staying_count; i++) {
         uint64_t id = map->staying[i];
-        if (has_role(group, id, GATE_VOTER) && is_well(part, id) && lead_hand_to(part, id)) return;
+        if (has_role(group, id, GATE_VOTER) && is_well(part, id) && lead_hand_to(part, id))
+            return true;
     }
+    return false;
 }
 
 /* ---- steps ---- */
@@ -178,11 +181,12 @@ void part_set_members(struct part *part, const struct part_members *map)
     uint64_t on = 0;
     if (!part_leads(part) || gate_changing(part->gate) || gate_transferring(part->gate)) return;
     group.count = gate_members(part->gate, group.members);
+    bool leaves = is_leaving(map, part->config.self);
+    /* Before a newcomer is added: the next leader would begin its copy anew. */
+    if (leaves && leave_leadership(&group)) return;
     for (unsigned i = 0; i < map->staying_count && step == STEP_NONE; i++)
         step = staying_step(&group, map->staying[i], &on);
-    if (step == STEP_NONE && is_leaving(map, part->config.self)) {
-        leave_leadership(&group);
-    } else if (step == STEP_NONE) {
+    if (step == STEP_NONE && !leaves) {
         on = leaving_next(&group);
         if (on != 0) step = STEP_REMOVE;
     }

@@ -131,6 +131,26 @@ Test(grid_place, a_partition_leaves_a_node_and_comes_back_under_another_id)
     end();
 }
 
+static unsigned added_counts[4];
+static void added_heard(void *arg, const struct grid_node *node, struct slice line)
+{
+    (void)arg;
+    added_counts[node - grid.nodes] += memmem(line.data, line.len, "member added", 12) != NULL;
+}
+
+/* What it began to copy, the next leader would copy again. */
+Test(grid_place, a_leader_that_is_drained_hands_over_before_its_successor_is_added)
+{
+    unsigned node = begin(1, 4), sum = 0;
+    grid.heard = added_heard;
+    change(RESIZE_DRAIN, 1u << node);
+    for (unsigned i = 0; i < 4; i++)
+        sum += added_counts[i];
+    cr_expect_gt(sum, 0);
+    cr_expect_eq(added_counts[node], 0);
+    end();
+}
+
 /* Nobody asks after the plan is committed. */
 Test(grid_place, a_drained_node_deletes_its_data_without_the_operator)
 {
