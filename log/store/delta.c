@@ -151,7 +151,7 @@ int store_delta_make(struct store *store, index_t from, uint64_t bytes_max, cons
     return 0;
 }
 
-uint64_t store_delta_bytes_max(const struct store *store, index_t from)
+uint64_t store_delta_estimate(const struct store *store, index_t from)
 {
     uint64_t bytes = 0;
     for (unsigned i = 0; i < store->view->runs_count; i++)

@@ -265,10 +265,9 @@ MUST_CHECK int store_delta_make(struct store *store, index_t from, uint64_t byte
                                 const bool *unwanted,
                                 void (*done)(void *arg, int err, struct store_delta *delta),
                                 void *arg);
-/* How many bytes one from index `from` on would have at most: much fewer, mostly, when from is not
- * 0.
- */
-uint64_t store_delta_bytes_max(const struct store *store, index_t from);
+/* The bytes of the runs that one from index `from` on is made of. It mostly has much fewer when
+ * from is not 0. It may have more: rows that packed well in their run get other neighbours. */
+uint64_t store_delta_estimate(const struct store *store, index_t from);
 uint64_t store_delta_bytes(const struct store_delta *delta);
 const struct store_facts *store_delta_facts(const struct store_delta *delta); /* Of the manifest
                                                it was made from; borrowed from delta. */

@@ -80,6 +80,7 @@ void install_close(struct install *install, void (*closed)(void *arg), void *arg
 
 void install_abandon(struct install *install)
 {
+    install->closing = true; /* Nothing is sent any more. */
     fetches_reset(install);
     lends_abandon(install);
     install_free(install);

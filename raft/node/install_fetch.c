@@ -81,8 +81,23 @@ static void fetch_ask(struct fetch *fetch)
     buf_free(&out);
 }
 
+/* A READ at the end lets the other side delete its delta. One that is lost costs it INSTALL_LEND_MS
+ * of room. */
+static void delta_give_back(const struct fetch *fetch, uint64_t to, uint64_t id, uint64_t bytes)
+{
+    struct install *install = fetch->install;
+    struct buf out = {0};
+    if (install->closing) return;
+    buf_u16(&out, fetch->part);
+    buf_u64(&out, id);
+    buf_u64(&out, bytes);
+    install->host.send(install->host.arg, to, INSTALL_READ, buf_bytes(&out));
+    buf_free(&out);
+}
+
 static void fetch_reset(struct fetch *fetch)
 {
+    if (fetch->phase == FETCH_READING) delta_give_back(fetch, fetch->from, fetch->id, fetch->bytes);
     if (fetch->staged != NULL) store_install_cancel(fetch->staged);
     fetch->staged = NULL;
     fetch_move(fetch, FETCH_NONE);
@@ -118,6 +133,7 @@ void install_fetch(struct install *install, part_t part, uint64_t from, index_t 
     if (fetch->repairs) fetch_reset(fetch); /* The snapshot may hold it, or it is done later. */
     bool serves =
         fetch->from == from && fetch->phase == FETCH_READING && fetch->staged_index >= index;
+    if (fetch->phase == FETCH_READING && fetch->from != from) fetch_reset(fetch);
     fetch->from = from;
     fetch->wanted = index;
     if (serves || fetch->phase == FETCH_FINISHING || install->closing) return;
@@ -210,7 +226,8 @@ static void fetch_go_on(struct fetch *fetch)
 {
     struct install *install = fetch->install;
     if (fetch->offset == fetch->bytes) {
-        fetch_ask(fetch); /* For nothing more: the delta may go. */
+        delta_give_back(fetch, fetch->from, fetch->id, fetch->bytes);
+        fetch->asked_ms = env_now_ms(install->env); /* INSTALL_STAGED_MS count from here. */
         fetch_move(fetch, FETCH_FINISHING);
         store_install_finish(fetch->staged, fetch_finished, fetch);
         return;
@@ -221,14 +238,19 @@ static void fetch_go_on(struct fetch *fetch)
     fetch_ask(fetch);
 }
 
-static int opened_receive(struct install *install, struct fetch *fetch, struct reader *r)
+static int opened_receive(struct fetch *fetch, uint64_t from, struct reader *r)
 {
+    struct install *install = fetch->install;
     uint64_t id = read_u64(r);
     index_t base = read_u64(r);
     uint64_t bytes = read_u64(r);
     struct store_facts facts;
     facts_decode(r, &facts);
     if (!reader_done(r) || bytes == 0) return ERR_CORRUPT;
+    if (fetch->from != from || fetch->phase == FETCH_NONE) {
+        delta_give_back(fetch, from, id, bytes); /* It was given up while the delta was made. */
+        return 0;
+    }
     if (fetch->phase != FETCH_OPENING || (base != fetch->base && base != 0)) return 0;
     if (fetch->repairs && base != fetch->base) return 0;
     if (facts.index < fetch->wanted) return 0;
@@ -288,8 +310,9 @@ int fetch_receive(struct install *install, uint64_t from, part_t part, enum inst
                   struct reader *r)
 {
     struct fetch *fetch = &install->fetches.all[part];
-    if (fetch->from != from || install->closing) return 0;
-    if (kind == INSTALL_OPENED) return opened_receive(install, fetch, r);
+    if (install->closing) return 0;
+    if (kind == INSTALL_OPENED) return opened_receive(fetch, from, r);
+    if (fetch->from != from) return 0;
     if (kind == INSTALL_DATA) return data_receive(fetch, r);
     return refused_receive(fetch, r);
 }

@@ -17,7 +17,7 @@ struct lend {
     part_t part;
     uint64_t id;
     index_t base;
-    uint64_t bytes_max;        /* How large the delta may become. */
+    uint64_t expected_bytes;   /* Kept free for the delta while it is being made. */
     struct store_delta *delta; /* NULL while it is being made. */
     struct buf facts;
     uint64_t used_ms;
@@ -111,7 +111,7 @@ static uint64_t lend_room(const struct install *install)
 {
     uint64_t room = install->host.room(install->host.arg);
     for (const struct lend *l = install->lends.first; l != NULL; l = l->next)
-        if (l->delta == NULL) room -= l->bytes_max < room ? l->bytes_max : room;
+        if (l->delta == NULL) room -= l->expected_bytes < room ? l->expected_bytes : room;
     return room;
 }
 
@@ -126,23 +126,22 @@ static unsigned lends_count(const struct install *install)
 static int lend_make(struct install *install, uint64_t to, part_t part, index_t base,
                      struct store *store)
 {
-    uint64_t bytes_max = store_delta_bytes_max(store, base), room = lend_room(install);
+    uint64_t expected_bytes = store_delta_estimate(store, base), room = lend_room(install);
     /* A whole copy is about as large as that. What changed lately is known once it is made. */
-    if (room == 0 || (base == 0 && bytes_max > room)) return ERR_NO_SPACE;
-    if (bytes_max > room) bytes_max = room;
+    if (room == 0 || (base == 0 && expected_bytes > room)) return ERR_NO_SPACE;
     struct lend *lend = mem_zero(sizeof(*lend));
     *lend = (struct lend){.install = install,
                           .to = to,
                           .part = part,
                           .base = base,
-                          .bytes_max = bytes_max,
+                          .expected_bytes = expected_bytes,
                           .id = env_random(install->env) | 1, /* 0 is none. */
                           .used_ms = env_now_ms(install->env),
                           .busy_count = 1,
                           .next = install->lends.first};
     install->lends.first = lend;
     facts_encode(store_manifest(store), &lend->facts);
-    int err = store_delta_make(store, base, bytes_max, &lend->over, delta_made, lend);
+    int err = store_delta_make(store, base, room, &lend->over, delta_made, lend);
     if (err == 0) return 0;
     lend->busy_count = 0;
     lend_free(lend);

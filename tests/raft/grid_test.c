@@ -426,6 +426,7 @@ Test(grid, damage_that_nobody_met_is_found_and_repaired)
     char path[64];
     writer_start("s", 20);
     writer_wait();
+    settle();
     checkpoints_write();
     unsigned hurt = (leader_of(part_of_writer()) + 1) % 3;
     snprintf(path, sizeof(path), "/data/part-%03u/0000000000000001.run",
@@ -721,6 +722,112 @@ Test(grid, a_snapshot_takes_its_time)
 Test(grid, a_snapshot_is_made_once)
 {
     seed_slowly(0, true);
+}
+
+/* One text to many streams of the writer's partition, then a checkpoint: it packs well. */
+static void broadcast(void)
+{
+    static uint8_t text[8192];
+    char stream[16];
+    for (size_t i = 0; i < sizeof(text); i++)
+        text[i] = (uint8_t)env_random(grid.env);
+    others_ended = 0;
+    for (unsigned i = 0, sent = 0; sent < 16; i++) {
+        snprintf(stream, sizeof(stream), "to-%u", i);
+        if (partition_of(slice_str(stream), GRID_PARTS) != part_of_writer()) continue;
+        struct txn_record record = {.payload = {text, sizeof(text)}};
+        struct txn txn = {.stream = slice_str(stream), .records = &record, .records_count = 1};
+        struct client_txn req = {.txn = &txn, .done = other_done};
+        client_txn(grid.client, &req);
+        world_run_for(grid.world, SECOND_US / 10);
+        cr_assert_eq(others_ended, ++sent);
+    }
+    checkpoints_write();
+}
+
+static bool is_replaced(void *arg)
+{
+    return grid_replaced(&grid, *(unsigned *)arg);
+}
+
+static uint64_t runs_bytes_of(unsigned node)
+{
+    struct store_stats stats;
+    store_stats(part_store(grid_part(&grid, node, part_of_writer())), &stats);
+    return stats.runs_bytes;
+}
+
+/* In a whole copy the texts alternate, and pack half as well. */
+Test(grid, a_copy_may_be_larger_than_the_runs_that_it_is_made_of)
+{
+    writer_start("s", 2500); /* The log does not reach back to the beginning. */
+    memset(writer.payload, 'x', sizeof(writer.payload));
+    writer_wait();
+    for (unsigned i = 0; i < 4; i++) /* Not all of their runs are merged. */
+        broadcast();
+    unsigned from = leader_of(part_of_writer()), lost = (from + 1) % 3;
+    uint64_t runs_bytes = runs_bytes_of(from);
+    grid_replace(&grid, lost);
+    cr_assert(world_run_until(grid.world, is_replaced, &lost, 60 * SECOND_US));
+    cr_expect_gt(runs_bytes_of(lost), runs_bytes);
+    settle();
+}
+
+static void delta_count(void *arg, const char *name)
+{
+    *(unsigned *)arg += strncmp(name, "delta-", 6) == 0;
+}
+
+static bool lends(void *arg)
+{
+    const struct grid_node *node = arg;
+    char dir[64];
+    unsigned count = 0;
+    snprintf(dir, sizeof(dir), "/data/part-%03u", (unsigned)part_of_writer());
+    cr_assert_eq(env_dir_list(sim_node_env(node->sim), dir, delta_count, &count), 0);
+    return count > 0;
+}
+
+/* A node comes back and needs a snapshot. Its leader hands over while the rows are gathered, or a
+ * round trip later, when the first ones are asked for. */
+static void seed_twice(bool gathered)
+{
+    writer_start("s", 20);
+    writer_wait();
+    unsigned away = (leader_of(part_of_writer()) + 1) % 3;
+    grid_crash(&grid, away, SIM_POWER);
+    writer.until = 2500;
+    writer_send();
+    writer_wait();
+    unsigned from = leader_of(part_of_writer());
+    part_checkpoint(grid_part(&grid, from, part_of_writer()));
+    world_run_for(grid.world, SECOND_US); /* The snapshot needs none. */
+    hold_next(from, false);
+    grid_start(&grid, away);
+    cr_assert(world_run_until(grid.world, work_held, NULL, 10 * SECOND_US));
+    if (gathered) {
+        real_ops->work_submit(held_env, NULL, held);
+        cr_assert(world_run_until(grid.world, lends, &grid.nodes[from], SECOND_US));
+        armed = true;
+        held = NULL;
+        cr_assert(world_run_until(grid.world, work_held, NULL, SECOND_US));
+    }
+    cr_assert(part_hand_over(grid_part(&grid, from, part_of_writer())));
+    settle();
+    real_ops->work_submit(held_env, NULL, held);
+    world_run_for(grid.world, SECOND_US);
+    cr_expect_eq(deltas_count, 1);
+    cr_expect_not(lends(&grid.nodes[from]));
+}
+
+Test(grid, a_snapshot_that_is_given_up_while_it_is_made_is_deleted)
+{
+    seed_twice(false);
+}
+
+Test(grid, a_snapshot_that_is_given_up_while_it_is_read_is_deleted)
+{
+    seed_twice(true);
 }
 
 static bool links_closed(void *arg)
