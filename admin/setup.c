@@ -212,8 +212,11 @@ static void tell(const struct setup *setup)
         bool ipv6 = strchr(machine, ':') != NULL;
         printf("  scp %s%s%s/%u/* root@%s%s%s:%s/\n", quote, setup->dir, quote, i, ipv6 ? "[" : "",
                machine, ipv6 ? "]" : "", ETC);
-        printf("  ssh root@%s 'chown -R parley: %s && systemctl enable --now logd chatd'\n",
-               machine, ETC);
+        /* The daemons' user must not have the operator's rights. */
+        printf(
+            "  ssh root@%s 'chown -R parley: %s && chown root: %s/operator.pem && "
+            "systemctl enable --now logd chatd'\n",
+            machine, ETC, ETC);
     }
     printf("Then once, on any of them:\n  parley cluster init --nodes %s%s\n", setup->nodes,
            setup->count == 1 ? " --alone" : "");
