@@ -46,7 +46,8 @@ enum {
     RANGE_SLOTS = 4096,
     /* Transactions that take more are decoded again when their turn comes, and not held so long. */
     DECODED_BYTES_MAX = 64 * 1024,
-    EXPECT_TXNS = 16, /* Whose rows are on their way from memory at the same time. */
+    EXPECT_TXNS = 16, /* Whose rows are on their way from memory at the same time: */
+    EXPECT_EACH = 2,  /* head, producer, and so many attributes and cursors of each. */
 };
 
 struct fetch_job {
@@ -385,20 +386,30 @@ static bool name_txn(struct fetch_job *job, struct reading *reading, const struc
     return true;
 }
 
-/* Heads and producers' rows of the next transactions are mostly in no cache of the processor. Asked
- * for together, they take as long as one. */
+static struct memtable_expected row_expect(const struct memtable *table, const struct txn *txn,
+                                           enum row_class class, struct slice rest)
+{
+    struct row_key key;
+    row_key_make(&key, txn->stream, class, rest);
+    return memtable_expect(table, row_key_bytes(&key));
+}
+
+/* The rows of the next transactions are mostly in no cache of the processor. Asked for together,
+ * they take as long as one. */
 static void rows_expect(const struct memtable *table, const struct entry_txn *txns, unsigned count)
 {
-    struct memtable_expected expected[2 * EXPECT_TXNS];
-    struct row_key key;
+    struct memtable_expected expected[(2 + 2 * EXPECT_EACH) * EXPECT_TXNS];
     unsigned rows_count = 0;
     for (unsigned i = 0; i < count && i < EXPECT_TXNS; i++) {
         const struct txn *txn = &txns[i].txn;
-        row_key_make(&key, txn->stream, ROW_HEAD, (struct slice){NULL, 0});
-        expected[rows_count++] = memtable_expect(table, row_key_bytes(&key));
-        if (txn->producer.len == 0) continue;
-        row_key_make(&key, txn->stream, ROW_PRODUCER, txn->producer);
-        expected[rows_count++] = memtable_expect(table, row_key_bytes(&key));
+        expected[rows_count++] = row_expect(table, txn, ROW_HEAD, (struct slice){NULL, 0});
+        if (txn->producer.len != 0)
+            expected[rows_count++] = row_expect(table, txn, ROW_PRODUCER, txn->producer);
+        for (unsigned k = 0; k < txn->checks_count && k < EXPECT_EACH; k++)
+            if (txn_check_keyed(txn->checks[k].kind))
+                expected[rows_count++] = row_expect(table, txn, ROW_ATTRIBUTE, txn->checks[k].key);
+        for (unsigned k = 0; k < txn->advances_count && k < EXPECT_EACH; k++)
+            expected[rows_count++] = row_expect(table, txn, ROW_CURSOR, txn->advances[k].key);
     }
     for (unsigned i = 0; i < rows_count; i++)
         memtable_expect_row(&expected[i]);
