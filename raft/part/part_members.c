@@ -182,10 +182,11 @@ void part_set_members(struct part *part, const struct part_members *map)
     if (!part_leads(part) || gate_changing(part->gate) || gate_transferring(part->gate)) return;
     group.count = gate_members(part->gate, group.members);
     bool leaves = is_leaving(map, part->config.self);
-    /* Before a newcomer is added: the next leader would begin its copy anew. */
-    if (leaves && leave_leadership(&group)) return;
     for (unsigned i = 0; i < map->staying_count && step == STEP_NONE; i++)
         step = staying_step(&group, map->staying[i], &on);
+    /* Before a newcomer is added: the next leader would begin its copy anew. One that has it votes
+     * first, for there may be two voters now. */
+    if (leaves && step != STEP_VOTE && leave_leadership(&group)) return;
     if (step == STEP_NONE && !leaves) {
         on = leaving_next(&group);
         if (on != 0) step = STEP_REMOVE;

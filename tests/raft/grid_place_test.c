@@ -151,6 +151,37 @@ Test(grid_place, a_leader_that_is_drained_hands_over_before_its_successor_is_add
     end();
 }
 
+static bool is_resized(void *arg)
+{
+    (void)arg;
+    return grid_resized(&grid);
+}
+
+static unsigned left_count; /* Times that node 1 was seen to hand over. */
+static bool has_grown(void *arg)
+{
+    for (part_t p = 0; p < GRID_PARTS; p++) {
+        struct part *part = grid_part(&grid, 0, p);
+        if (part_gate(part) == NULL || !gate_transferring(part_gate(part))) continue;
+        cr_assert_neq(voters_count_of(part), 2, "partition %u", (unsigned)p);
+        left_count += !replicas_stay(&grid.resizing.req.plan.to.parts[p], 1);
+    }
+    return is_resized(arg);
+}
+
+/* Two voters need each other: the third one votes first. */
+Test(grid_place, a_lone_leader_that_leaves_does_not_hand_over_among_two_voters)
+{
+    (void)begin(1, 3);
+    writer_end();
+    grid_remove(&grid, 2 | 4);
+    cr_assert(world_run_until(grid.world, is_resized, NULL, CHANGE_US), "%s", grid.resizing.why);
+    grid_add(&grid, 2 | 4 | 8 | 16);
+    cr_assert(world_run_until(grid.world, has_grown, NULL, CHANGE_US), "%s", grid.resizing.why);
+    cr_expect_gt(left_count, 0);
+    end();
+}
+
 /* Nobody asks after the plan is committed. */
 Test(grid_place, a_drained_node_deletes_its_data_without_the_operator)
 {
