@@ -181,6 +181,7 @@ static void answered(struct fan *fan, uint64_t id, const struct value *ok)
 {
     if (ok == NULL) {
         fan->crowd.errors++;
+        fan->done = true;
     } else if (id == CROWD_HELLO) {
         join_more(fan);
         if (++fan->connected_count == fan->cli->users) group_go_on(fan);
@@ -209,7 +210,11 @@ static void told(struct crowd_user *user, struct slice line)
     if (crowd_line_is(line, "closed")) fan->crowd.errors++;
     if (!crowd_line_is(line, "i")) return;
     const struct value *said = crowd_read(&fan->crowd, line, &values);
-    answered(fan, (uint64_t)value_integer(value_member(said, "i")), value_member(said, "ok"));
+    const struct value *ok = value_member(said, "ok");
+    if (ok == NULL && fan->crowd.errors == 0)
+        (void)cli_fail(EXIT_FAILED, "%s: refused: %.*s", user->name, (int)line.len,
+                       (const char *)line.data);
+    answered(fan, (uint64_t)value_integer(value_member(said, "i")), ok);
     values_free(&values);
 }
 
@@ -217,6 +222,7 @@ static void lost(struct crowd_user *user, int err, int code)
 {
     struct fan *fan = CONTAINER_OF(user->crowd, struct fan, crowd);
     user->crowd->errors++;
+    fan->done = true;
     if (fan->following_count < fan->cli->users) fan->ready = true; /* It will never be complete. */
     (void)cli_fail(EXIT_FAILED, "%s was closed: %s %d", user->name, err_text(err), code);
 }
@@ -301,10 +307,15 @@ static int fan_run(struct fan *fan)
         return cli_fail(EXIT_FAILED, "%u of %llu users could log in and follow the group",
                         fan->following_count, (unsigned long long)cli->users);
     struct way *ours = mem_zero(2 * WAYS * sizeof(ours[0])), *bare = ours + WAYS;
-    for (unsigned i = 0; i < WAYS; i++) {
+    for (unsigned i = 0; i < WAYS && fan->open_count == 0; i++) {
         cpu_begin(cli, &cpus[i]);
         deliver(fan, write_event, AT_ONCE[i], &ours[i]);
         cpu_end(&cpus[i]);
+    }
+    if (fan->open_count > 0) {
+        free(ours);
+        return cli_fail(EXIT_FAILED, "a message of %llu bytes did not come to everybody",
+                        (unsigned long long)cli->size);
     }
     bare_run(fan, bare);
     for (unsigned i = 0; i < WAYS; i++) {
