@@ -214,9 +214,9 @@ static void tell(const struct setup *setup)
                machine, ipv6 ? "]" : "", ETC);
         /* The daemons' user must not have the operator's rights. */
         printf(
-            "  ssh root@%s 'chown -R parley: %s && chown root: %s/operator.pem && "
+            "  ssh root@%s 'cd %s && chown -R parley: . && chown root . operator.pem parley.ini && "
             "systemctl enable --now logd chatd'\n",
-            machine, ETC, ETC);
+            machine, ETC);
     }
     printf("Then once, on any of them:\n  parley cluster init --nodes %s%s\n", setup->nodes,
            setup->count == 1 ? " --alone" : "");
