@@ -17,8 +17,9 @@
 enum {
     FETCH_AHEAD_MAX = 8, /* Entries whose rows are pinned before their turn. */
     TURN_WORK = 8192,    /* Of store_work: what applying takes from a turn at most. */
-    /* What a follower lets gather until the next tick: it takes a new leader some 0.1 ms. */
-    GATHER_COUNT = 32,
+    /* What a follower lets gather until the next tick: it takes a new leader some 0.1 ms, and is
+     * half of what `parley upgrade-check` calls lag. */
+    GATHER_COUNT = 16,
     GATHER_BYTES = 16 * 1024,
     READ_MS = 60000,    /* Rows that cannot be read for so long are lost, */
     REPAIR_MS = 600000, /* damaged ones when no peer's came in that time. */
