@@ -213,6 +213,7 @@ enum install_state {
 
 struct installing {
     enum install_state state;
+    term_t term;                  /* Ours, when the gate asked. */
     uint64_t from;                /* Raft id of the leader that sent the snapshot. */
     index_t index;                /* What it stands for. */
     struct store_install *staged; /* Owned: the rows, */

@@ -65,6 +65,7 @@ void installing_begin(struct part *part, uint64_t from, index_t index)
 {
     installing_move(part, INSTALL_WANTED);
     part->installing.from = from;
+    part->installing.term = gate_term(part->gate);
     part->installing.index = index;
     part_defer(part);
 }
@@ -243,9 +244,23 @@ void installing_durable(struct part *part)
     if (part->installing.state == INSTALL_VOID) part_defer(part);
 }
 
+/* No checkpoint is written while rows are fetched. A later leader sends a snapshot of its own, or
+ * entries, which would fill the log while we wait for a sender that may be dead. */
+static bool is_superseded(const struct part *part)
+{
+    const struct installing *in = &part->installing;
+    uint64_t leader = gate_leader(part->gate);
+    return in->state == INSTALL_FETCHING && gate_installing(part->gate) &&
+           gate_term(part->gate) > in->term && leader != 0 && leader != in->from;
+}
+
 /* The gate may have dropped the install: its message was of an old term. */
 void installing_tick(struct part *part)
 {
+    if (is_superseded(part)) {
+        part->host.fetch(part->host.arg, part->number, 0, 0);
+        install_refuse(part);
+    }
     enum install_state state = part->installing.state;
     /* What waits for the manifest is not told when a compaction has written it. */
     if (state != INSTALL_NONE && state != INSTALL_COMMITTING && !part->ended) part_defer(part);

@@ -830,6 +830,49 @@ Test(grid, a_snapshot_that_is_given_up_while_it_is_read_is_deleted)
     seed_twice(true);
 }
 
+static bool leads_writer(void *arg)
+{
+    unsigned node = *(unsigned *)arg;
+    int leader = grid_leader(&grid, part_of_writer());
+    if (leader >= 0 && (unsigned)leader != node)
+        (void)part_hand_over(grid_part(&grid, (unsigned)leader, part_of_writer()));
+    return leader == (int)node;
+}
+
+/* The lender dies, and the next leader has the entries. A replica writes no checkpoint while it
+ * fetches, so its log would fill up until it gives up on the dead one. */
+Test(grid, a_snapshot_of_a_dead_leader_does_not_hold_up_the_next_one)
+{
+    writer_start("s", 20);
+    writer_wait();
+    unsigned from = leader_of(part_of_writer()), away = (from + 1) % 3;
+    grid_crash(&grid, away, SIM_POWER);
+    writer.until = 60;
+    writer_send();
+    writer_wait();
+    part_checkpoint(grid_part(&grid, from, part_of_writer()));
+    world_run_for(grid.world, SECOND_US);
+    grid_crash(&grid, from, SIM_KILL);
+    grid_start(&grid, from); /* Its log begins at the checkpoint now. */
+    cr_assert(world_run_until(grid.world, leads_writer, &from, 10 * SECOND_US));
+    hold_next(from, false);
+    grid_start(&grid, away);
+    cr_assert(world_run_until(grid.world, work_held, NULL, 10 * SECOND_US));
+    real_ops->work_submit(held_env, NULL, held);
+    armed = true;
+    held = NULL;
+    cr_assert(world_run_until(grid.world, work_held, NULL, SECOND_US)); /* The first READ. */
+    cr_assert(lends(&grid.nodes[from]));
+    real_ops->work_submit(held_env, NULL, held);
+    grid_crash(&grid, from, SIM_KILL);
+    writer.until = 5000;
+    writer.slowest_us = 0;
+    writer_send();
+    writer_wait();
+    cr_expect_lt(writer.slowest_us, 2 * SECOND_US);
+    cr_expect_eq(writer.errors_count, 0);
+}
+
 static bool links_closed(void *arg)
 {
     struct node_view view;
