@@ -60,6 +60,13 @@ Test(entry, small_ones_and_packed_ones_and_noise_survive)
     cr_expect_eq(bytes.data[1], 0, "packing saves nothing");
 }
 
+/* The count takes one byte up to 127, and two from 128 on. */
+Test(entry, each_count_around_the_second_byte_is_read_back)
+{
+    for (unsigned count = 0; count <= 258; count++)
+        there_and_back(count, 3, true);
+}
+
 Test(entry, a_full_one_says_so_and_still_closes_within_the_limit)
 {
     uint8_t *txn = mem_alloc(TXN_BYTES_MAX);

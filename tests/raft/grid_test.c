@@ -95,8 +95,8 @@ Test(grid, all_nodes_lose_power_and_nothing_acknowledged)
     settle();
 }
 
-/* A node was away for so long that the others forgot the entries it lacks: it gets rows instead. */
-Test(grid, a_node_that_was_away_gets_a_snapshot)
+/* A follower is down while so much is written that it will need a snapshot. Gives its number. */
+static unsigned follower_left_behind(void)
 {
     writer_start("s", 20);
     writer_wait();
@@ -105,6 +105,13 @@ Test(grid, a_node_that_was_away_gets_a_snapshot)
     writer.until = 2500;
     writer_send();
     writer_wait();
+    return away;
+}
+
+/* A node was away for so long that the others forgot the entries it lacks: it gets rows instead. */
+Test(grid, a_node_that_was_away_gets_a_snapshot)
+{
+    unsigned away = follower_left_behind();
     grid_start(&grid, away);
     settle();
     struct part_stats stats;
@@ -316,13 +323,7 @@ static bool is_installing(void *arg)
 /* One that was away comes back and begins to fetch what the log of the others has no more. */
 static unsigned fetch_begins(void)
 {
-    writer_start("s", 20);
-    writer_wait();
-    unsigned away = (leader_of(part_of_writer()) + 1) % 3;
-    grid_crash(&grid, away, SIM_POWER);
-    writer.until = 2500;
-    writer_send();
-    writer_wait();
+    unsigned away = follower_left_behind();
     grid_start(&grid, away);
     cr_assert(world_run_until(grid.world, is_installing, &away, 10 * SECOND_US));
     return away;
@@ -451,13 +452,7 @@ static int no_name(struct env *env, const char *dir, const char *from, const cha
  * while env has short_ops. Whose they are. */
 static unsigned manifest_fails(int err)
 {
-    writer_start("s", 20);
-    writer_wait();
-    unsigned away = (leader_of(part_of_writer()) + 1) % 3;
-    grid_crash(&grid, away, SIM_POWER);
-    writer.until = 2500;
-    writer_send();
-    writer_wait();
+    unsigned away = follower_left_behind();
     grid_start(&grid, away);
     struct env *env = sim_node_env(grid.nodes[away].sim);
     real_ops = env->ops;
@@ -687,13 +682,7 @@ static void links_slow(uint64_t delay_us)
  * the first answer may be lost. */
 static void seed_slowly(uint64_t gather_us, bool lost)
 {
-    writer_start("s", 20);
-    writer_wait();
-    unsigned away = (leader_of(part_of_writer()) + 1) % 3;
-    grid_crash(&grid, away, SIM_POWER);
-    writer.until = 2500;
-    writer_send();
-    writer_wait();
+    unsigned away = follower_left_behind();
     world_run_for(grid.world, SECOND_US); /* No checkpoint is due any more. */
     grid.heard = fetch_heard;
     links_slow(SECOND_US / 10);
@@ -788,17 +777,11 @@ static bool lends(void *arg)
     return count > 0;
 }
 
-/* A node comes back and needs a snapshot. Its leader hands over while the rows are gathered, or a
- * round trip later, when the first ones are asked for. */
+/* A node comes back and needs a snapshot. Its leader hands over while the rows are gathered, or
+ * while the first of them are read. */
 static void seed_twice(bool gathered)
 {
-    writer_start("s", 20);
-    writer_wait();
-    unsigned away = (leader_of(part_of_writer()) + 1) % 3;
-    grid_crash(&grid, away, SIM_POWER);
-    writer.until = 2500;
-    writer_send();
-    writer_wait();
+    unsigned away = follower_left_behind();
     unsigned from = leader_of(part_of_writer());
     part_checkpoint(grid_part(&grid, from, part_of_writer()));
     world_run_for(grid.world, SECOND_US); /* The snapshot needs none. */
