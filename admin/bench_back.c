@@ -340,7 +340,7 @@ static int command(struct cli *cli, int (*run)(struct back *back))
     if (cli->inflight == 0) cli->inflight = COMING_DEFAULT;
     if (cli->users == 0) cli->users = USERS_DEFAULT;
     if (cli->users < CHATS)
-        return cli_fail(EXIT_USAGE, "--users: %d at least, for a group has so many", CHATS);
+        return cli_fail(EXIT_USAGE, "--users: at least %d, the size of a group", CHATS);
     struct back *back = mem_zero(sizeof(*back));
     back->cli = cli;
     back->crowd.told = told;

@@ -72,10 +72,10 @@ static uint64_t uv_slept_ms(struct env *env)
 {
     struct env_uv *uv = env_uv_of(env);
     uint64_t now_us = uv_now_us(env);
-    if (uv->clock.slept_us == now_us) return uv->clock.slept_ms;
+    if (uv->clock.slept_read_us == now_us) return uv->clock.slept_ms;
     int64_t awake_ms = clock_ms(CLOCK_MONOTONIC); /* First: the difference is never negative. */
     uv->clock.slept_ms = (uint64_t)(clock_ms(CLOCK_BOOTTIME) - awake_ms);
-    uv->clock.slept_us = now_us;
+    uv->clock.slept_read_us = now_us;
     return uv->clock.slept_ms;
 }
 

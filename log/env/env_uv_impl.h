@@ -28,10 +28,10 @@ struct env_uv_clock {
     uint64_t now_us; /* 0: not read in this turn yet. */
     bool turned;     /* The loop runs: before, in start-up, each use reads the clock. */
     struct timer_heap timers;
-    uv_timer_t timer;            /* Set to the first of timers. */
-    uint64_t timer_due_us;       /* What timer is set to; UINT64_MAX: stopped. */
-    uint64_t slept_ms, slept_us; /* What env_slept_ms found, at which now_us. */
-    uint64_t late_us;            /* Timers due by then wait until what came was read; 0: none do. */
+    uv_timer_t timer;                 /* Set to the first of timers. */
+    uint64_t timer_due_us;            /* What timer is set to; UINT64_MAX: stopped. */
+    uint64_t slept_ms, slept_read_us; /* Cached, and the now_us at which it was read. */
+    uint64_t late_us; /* Timers due by then wait until what came was read; 0: none do. */
 };
 
 struct env_uv_turns {

@@ -24,8 +24,8 @@ enum {
 
 struct memtable_node {
     uint8_t *value;
-    struct memtable_node
-        *tall; /* It, or one before it, in the second level; NULL: none is known. */
+    /* This node or an earlier one, of height 2 or more; NULL: none is known. */
+    struct memtable_node *tall;
     index_t index;
     uint32_t value_len, value_room;
     uint16_t key_len;

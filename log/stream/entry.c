@@ -37,7 +37,7 @@ void entry_add(struct entry *entry, struct slice txn)
     entry->count++;
 }
 
-/* The count as a varint, right before the transactions, and these. */
+/* The entry's content: writes the count, a varint of 1 or 2 bytes, in front of the transactions. */
 static struct slice body_of(struct entry *entry)
 {
     uint8_t *at = entry->txns.data;

@@ -28,8 +28,8 @@ bool entry_fits(const struct entry *entry, size_t txn_bytes);
 void entry_add(struct entry *entry, struct slice txn); /* Copied. */
 /* Encode into out (appended) and empty the entry. Packs once when that makes it smaller. */
 void entry_close(struct entry *entry, int64_t time_ms, struct buf *out);
-/* What is empty takes over the memory of an entry that was closed, which is then as after
- * entry_free. */
+/* Move the buffer of a closed entry to an empty one, which saves an allocation. `closed` is then as
+ * after entry_free. */
 void entry_inherit(struct entry *empty, struct entry *closed);
 void entry_free(struct entry *entry);
 

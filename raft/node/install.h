@@ -7,12 +7,12 @@
  *
  * Owns:   the deltas it lends, the installs it gathers. Borrows: env, stores, links (host.send).
  * Thread: the loop's; files are read on workers.
- * Errors: whatever fails ends with done(install NULL): the leader will say it again.
- * Bounds: INSTALL_FETCHES_MAX whole partitions at a time, the others wait, for each takes as much
- *         room on the other side again. As many more that are brought up to date: a snapshot grows
- *         old while its rows come, and the next one must not wait until all others are copied.
- *         INSTALL_CHUNK_BYTES asked for at a time for each, INSTALL_BYTES_PER_S on the whole;
- *         INSTALL_LENDS_MAX deltas lent. */
+ * Errors: whatever fails ends with done(install NULL): the leader will say it again. A fetch that
+ * is given up tells the other side, which deletes its delta. Bounds: INSTALL_FETCHES_MAX whole
+ * partitions at a time, the others wait, for each takes as much room on the other side again. As
+ * many more that are brought up to date: a snapshot grows old while its rows come, and the next one
+ * must not wait until all others are copied. INSTALL_CHUNK_BYTES asked for at a time for each,
+ * INSTALL_BYTES_PER_S on the whole; INSTALL_LENDS_MAX deltas lent. */
 #ifndef RAFT_NODE_INSTALL_H_
 #define RAFT_NODE_INSTALL_H_
 

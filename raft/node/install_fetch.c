@@ -81,8 +81,8 @@ static void fetch_ask(struct fetch *fetch)
     buf_free(&out);
 }
 
-/* A READ at the end lets the other side delete its delta. One that is lost costs it INSTALL_LEND_MS
- * of room. */
+/* A READ at the end lets the other side delete its delta. If that READ is lost, the file stays for
+ * INSTALL_LEND_MS. */
 static void delta_give_back(const struct fetch *fetch, uint64_t to, uint64_t id, uint64_t bytes)
 {
     struct install *install = fetch->install;

@@ -2,14 +2,17 @@
  *
  * libraft's apply only queues here. Rows that an entry names are fetched ahead, so that a cold row
  * delays its entry and not the loop; entries are applied strictly in order. One that takes long is
- * applied in pieces, over several turns, and so are many entries that come at once. Nobody waits
- * for a follower's rows, so it acknowledges first and applies small entries later, several in a
- * row, while code and rows are in the processor's caches. Failure modes: rows that cannot be read
- * (damage in a run), or bytes that are no entry: the replica stops. Reads that fail and may work
- * later: the entry waits, and what is behind it, until they work, or a peer's state has come in
- * which it is applied (part_take). An install makes the queue void: no fetch is under way then
- * (part_install.c sees to it). Invariant: the first item's index is the store's applied index + 1,
- * or it is void. */
+ * applied in pieces, over several turns, and so are many entries that come at once.
+ *
+ * No request waits for a follower's rows. So a follower applies small entries later, several in a
+ * row, which misses the processor's caches less often.
+ *
+ * Failure modes: rows that cannot be read (damage in a run), or bytes that are no entry: the
+ * replica stops. Reads that fail and may work later: the entry waits, and what is behind it, until
+ * they work, or a peer's state has come in which it is applied (part_take). An install makes the
+ * queue void: no fetch is under way then (part_install.c sees to it).
+ *
+ * Invariant: the first item's index is the store's applied index + 1, or it is void. */
 #include <stdlib.h>
 
 #include "raft/part/part_impl.h"
@@ -17,8 +20,8 @@
 enum {
     FETCH_AHEAD_MAX = 8, /* Entries whose rows are pinned before their turn. */
     TURN_WORK = 8192,    /* Of store_work: what applying takes from a turn at most. */
-    /* What a follower lets gather until the next tick: it takes a new leader some 0.1 ms, and is
-     * half of what `parley upgrade-check` calls lag. */
+    /* A follower applies its queue at this size, or at the next tick. A new leader has to apply it
+     * first, and `parley upgrade-check` reports a lag above 32 entries. */
     GATHER_COUNT = 16,
     GATHER_BYTES = 16 * 1024,
     READ_MS = 60000,    /* Rows that cannot be read for so long are lost, */
@@ -89,11 +92,10 @@ void apply_queue(struct part *part, index_t index, term_t term, enum gate_entry 
     else
         applying->last->next = item;
     applying->last = item;
-    applying->waiting_count++;
     applying->waiting_bytes += data.len;
-    /* A node that stops waits for a tick that leaves its partitions nothing to do. */
+    /* Not once the partition has ended: the node stops only after a tick that defers no work. */
     applying->gathers = type == GATE_NORMAL && part_role(part) == PART_FOLLOWER && !part->ended &&
-                        applying->waiting_count < GATHER_COUNT &&
+                        index - applying->first->index + 1 < GATHER_COUNT &&
                         applying->waiting_bytes < GATHER_BYTES;
     if (!applying->gathers) part_defer(part);
 }
@@ -109,7 +111,6 @@ static void item_pop(struct part *part)
     struct apply_item *item = applying->first;
     applying->first = item->next;
     if (applying->first == NULL) applying->last = NULL;
-    applying->waiting_count--;
     applying->waiting_bytes -= item->data.len;
     env_timer_stop(part->env, &item->again);
     free(item);
@@ -214,7 +215,7 @@ static void fetch_ahead(struct part *part, uint64_t before)
         if (item->state != APPLY_NEW) continue;
         item->fetch = (struct store_fetch){.entry = item->data, .done = fetch_done};
         item_move(item, store_fetch(part->store, &item->fetch) ? APPLY_READY : APPLY_FETCHING);
-        if (ahead == 1 && item->state == APPLY_READY) return; /* Nothing is waited for. */
+        if (ahead == 1 && item->state == APPLY_READY) return; /* No read to overlap with. */
     }
 }
 

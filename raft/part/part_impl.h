@@ -118,13 +118,13 @@ void inflight_end(struct part *part, struct part_batch *batch, int err); /* Free
 /* ---- part_apply.c: committed entries, until the store has them ---- */
 
 struct applying {
-    struct apply_item *first, *last;     /* Not applied yet. */
-    size_t waiting_count, waiting_bytes; /* Of those, and of their entries. */
-    bool gathers;                        /* They are left for the tick. */
-    index_t committed;                   /* The last entry that the gate gave us. */
-    unsigned fetching_count;             /* Items whose rows a worker reads. */
-    index_t unread_index;                /* The one whose rows could not be read, as logged last. */
-    uint64_t txns_count, entries_count;  /* Applied. */
+    struct apply_item *first, *last;    /* Not applied yet. */
+    size_t waiting_bytes;               /* Of their entries. */
+    bool gathers;                       /* They are left for the tick. */
+    index_t committed;                  /* The last entry that the gate gave us. */
+    unsigned fetching_count;            /* Items whose rows a worker reads. */
+    index_t unread_index;               /* The one whose rows could not be read, as logged last. */
+    uint64_t txns_count, entries_count; /* Applied. */
 };
 
 void apply_init(struct part *part);
@@ -133,7 +133,7 @@ void apply_free(struct part *part); /* The store is closed. */
 void apply_queue(struct part *part, index_t index, term_t term, enum gate_entry type,
                  struct slice data);
 void apply_run(struct part *part);
-void apply_tick(struct part *part);
+void apply_tick(struct part *part); /* Has what a follower gathered applied in this turn. */
 index_t apply_committed(const struct part *part);
 bool apply_fetches(const struct part *part); /* A worker reads rows, and the gate's memory. */
 void apply_drop(struct part *part);          /* Forget what is queued; apply_fetches is false. */

@@ -184,8 +184,8 @@ void part_set_members(struct part *part, const struct part_members *map)
     bool leaves = is_leaving(map, part->config.self);
     for (unsigned i = 0; i < map->staying_count && step == STEP_NONE; i++)
         step = staying_step(&group, map->staying[i], &on);
-    /* Before a newcomer is added: the next leader would begin its copy anew. One that has it votes
-     * first, for there may be two voters now. */
+    /* Hand over before adding a newcomer, or the next leader would make its copy again. Promoting
+     * one that has caught up comes first: the group may have only two voters now. */
     if (leaves && step != STEP_VOTE && leave_leadership(&group)) return;
     if (step == STEP_NONE && !leaves) {
         on = leaving_next(&group);
