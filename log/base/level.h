@@ -18,13 +18,15 @@ enum {
     LEVEL_STAMPS = 2, /* Sets may keep the stamp that an attribute has (struct txn_set). */
     LEVEL_SALTS =
         2, /* Entries bring a seed, from which each record gets a salt (log/stream/entry.h). */
-    LEVEL_DIFFERS = 3, /* TXN_IF_DIFFERS. */
-    LEVEL_LISTS = 3,   /* RECORD_LISTED, and queries from STORE_ABOUT on. */
-    LEVEL_TOLD = 3,    /* Clients hear the level with the map. */
-    LEVEL_RESIZE = 4,  /* Nodes join the map and leave it (raft/wire/identity.h). */
-    LEVEL_PLACE = 5,   /* The map tells where replicas are (raft/wire/placement.h). */
-    LEVEL_FORGET = 5,  /* Transactions may forget attributes (struct txn). */
-    LEVEL_MAX = 5,     /* Of this build. */
+    LEVEL_DIFFERS = 3,      /* TXN_IF_DIFFERS. */
+    LEVEL_LISTS = 3,        /* RECORD_LISTED, and queries from STORE_ABOUT on. */
+    LEVEL_TOLD = 3,         /* Clients hear the level with the map. */
+    LEVEL_RESIZE = 4,       /* Nodes join the map and leave it (raft/wire/identity.h). */
+    LEVEL_PLACE = 5,        /* The map tells where replicas are (raft/wire/placement.h). */
+    LEVEL_FORGET = 5,       /* Transactions may forget attributes (struct txn). */
+    LEVEL_GUESTS = 6,       /* Users may be guests (chatd/proto/user.h). */
+    LEVEL_THREAD_READS = 6, /* Threads have their own read positions. */
+    LEVEL_MAX = 6,          /* Of this build. */
 };
 
 /* The level to write by. level: the cluster's; NULL, as in tests of one disk: the newest. */
