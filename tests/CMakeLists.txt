@@ -7,6 +7,19 @@ set(MINIO ${CMAKE_SOURCE_DIR}/build-tools/bin/minio)
 # Each test case is a process of its own: it loads no library that it does not use.
 add_link_options(LINKER:--as-needed)
 
+# parley_needs(TEST NEED...): what `tests/run -R` builds before it runs this test. A need is a target
+# of this tree, or `release`, `sanitized` or `race` for the programs of build/, build-test/ or
+# build-race/. A test that declares nothing gets everything.
+function(parley_needs test)
+  list(TRANSFORM ARGN PREPEND needs:)
+  set_property(TEST ${test} APPEND PROPERTY LABELS ${ARGN})
+endfunction()
+
+# parley_soak(TEST...): only `tests/run --soak` runs these tests, with a fresh seed in PARLEY_SEED.
+function(parley_soak)
+  set_property(TEST ${ARGN} APPEND PROPERTY LABELS soak)
+endfunction()
+
 # parley_test(NAME LIBRARY FILE...): one Criterion program, one ctest.
 function(parley_test name library)
   add_executable(${name} ${ARGN})
@@ -36,7 +49,7 @@ function(parley_fuzz name library seconds)
   endif()
 endfunction()
 
-foreach(folder lib log raft chatd admin jepsen web)
+foreach(folder lib log raft chatd admin jepsen web model fairness robustness)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()

@@ -43,7 +43,7 @@ set_tests_properties(web_logic_test PROPERTIES FIXTURES_REQUIRED web_browser)
 
 add_test(NAME web_lint_test
   COMMAND ${NODE} ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/eslint/bin/eslint.js
-    --config tests/web/eslint.config.mjs chatd/js chatd/web tests/web
+    --config tests/web/eslint.config.mjs chatd/js chatd/web tests
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 add_test(NAME web_types_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.bin/tsc --project chatd/web
