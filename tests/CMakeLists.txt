@@ -7,12 +7,28 @@ set(MINIO ${CMAKE_SOURCE_DIR}/build-tools/bin/minio)
 # Each test case is a process of its own: it loads no library that it does not use.
 add_link_options(LINKER:--as-needed)
 
-# parley_needs(TEST NEED...): what `tests/run -R` builds before it runs this test. A need is a target
-# of this tree, or `release`, `sanitized` or `race` for the programs of build/, build-test/ or
-# build-race/. A test that declares nothing gets everything.
+# parley_needs(TEST NEED...): what tests/run builds before it runs this test. A need is
+#   release, sanitized, race   logd, chatd and parley in build/, build-test/ or build-race/
+#   TARGET                     a target of this tree
+#   TREE:TARGET                a target of another tree, such as build:all
+# A test that never calls this gets all three trees in full.
 function(parley_needs test)
-  list(TRANSFORM ARGN PREPEND needs:)
-  set_property(TEST ${test} APPEND PROPERTY LABELS ${ARGN})
+  set(tree_release build)
+  set(tree_sanitized build-test)
+  set(tree_race build-race)
+  set(labels needs:)
+  foreach(need IN LISTS ARGN)
+    if(DEFINED tree_${need})
+      foreach(program logd chatd parley)
+        list(APPEND labels needs:${tree_${need}}:${program})
+      endforeach()
+    elseif(need MATCHES :)
+      list(APPEND labels needs:${need})
+    else()
+      list(APPEND labels needs:build-test:${need})
+    endif()
+  endforeach()
+  set_property(TEST ${test} APPEND PROPERTY LABELS ${labels})
 endfunction()
 
 # parley_soak(TEST...): only `tests/run --soak` runs these tests, with a fresh seed in PARLEY_SEED.
@@ -29,12 +45,26 @@ function(parley_test name library)
   set_tests_properties(${name} PROPERTIES
     TIMEOUT 900
     FAIL_REGULAR_EXPRESSION "Sanitizer;setup or teardown")
+
+  # A test that starts none of our programs is a unit test.
+  set(starts "")
+  foreach(source IN LISTS ARGN)
+    file(STRINGS ${source} lines REGEX "cluster_set_up|PARLEY_PROGRAMS")
+    string(APPEND starts "${lines}")
+  endforeach()
+  parley_needs(${name} ${name})
+  if(starts MATCHES cluster_set_up)
+    parley_needs(${name} sanitized)
+  elseif(starts STREQUAL "")
+    set_property(GLOBAL APPEND PROPERTY PARLEY_UNIT_TESTS ${name})
+  endif()
 endfunction()
 
 # parley_skipped(NAME): a test that lacks a program here, and is counted as skipped.
 function(parley_skipped name)
   add_test(NAME ${name} COMMAND sh -c "exit 77")
   set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77)
+  parley_needs(${name})
 endfunction()
 
 # parley_fuzz(NAME LIBRARY SECONDS FILE...): one libFuzzer target (clang only), run for some seconds.
@@ -46,6 +76,7 @@ function(parley_fuzz name library seconds)
     add_test(NAME ${name} COMMAND ${name} -max_total_time=${seconds} -rss_limit_mb=1024
                                           -timeout=10 -print_final_stats=0 -verbosity=0)
     set_tests_properties(${name} PROPERTIES TIMEOUT 300)
+    parley_needs(${name} ${name})
   endif()
 endfunction()
 
@@ -57,15 +88,24 @@ endforeach()
 
 add_test(NAME library_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/library_test)
 set_tests_properties(library_test PROPERTIES TIMEOUT 600)
+parley_needs(library_test release)
 
 # What each path costs on the release build, beside what was recorded.
 add_test(NAME count_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bench/count_test)
 set_tests_properties(count_test PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
+parley_needs(count_test release)
 
 # The form of the source.
 add_test(NAME tidy COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tidy)
 set_tests_properties(tidy PROPERTIES TIMEOUT 600)
 add_test(NAME lint COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint ${CMAKE_BINARY_DIR})
-set_tests_properties(lint PROPERTIES TIMEOUT 600)
+set_tests_properties(lint PROPERTIES TIMEOUT 900)
+add_test(NAME python_lint_test
+  COMMAND flake8 --jobs 1 --max-line-length 120 --extend-ignore E131,E203
+    --extend-exclude node_modules admin chatd jepsen log raft tests tests/lint
+  WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+foreach(name tidy lint python_lint_test)
+  parley_needs(${name})
+endforeach()
 
 add_subdirectory(order) # Last: it names tests of all folders.

@@ -51,4 +51,12 @@ set_tests_properties(levels_test PROPERTIES
 add_test(NAME dev_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/dev_test)
 set_tests_properties(dev_test PROPERTIES
   TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED release)
+
+foreach(name alerts_test backup_test certs_test dev_test encrypt_test levels_test move_test
+    readme_test)
+  parley_needs(${name} release)
+endforeach()
+parley_needs(levels_build)
+parley_needs(package_test build:all)
+parley_needs(quickstart_test build:all)
 add_subdirectory(data)

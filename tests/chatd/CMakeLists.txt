@@ -87,6 +87,7 @@ foreach(name transport transport_http transport_api transport_chaos)
   add_test(NAME ${name}_tls_test COMMAND ${name}_test -j1 --filter ${tls_${name}})
   set_tests_properties(${name}_tls_test PROPERTIES
     TIMEOUT 900 ENVIRONMENT PARLEY_TLS=1 FAIL_REGULAR_EXPRESSION "Sanitizer;setup or teardown")
+  parley_needs(${name}_tls_test ${name}_test)
 endforeach()
 parley_test(protocol_test parley_chat
   people.c
@@ -256,3 +257,4 @@ parley_test(slow_reader_test parley_chat
   slow_reader_test.c)
 add_test(NAME python_client_test
   COMMAND python3 -W ignore ${CMAKE_CURRENT_SOURCE_DIR}/python_client_test.py)
+parley_needs(python_client_test)

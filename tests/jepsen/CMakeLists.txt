@@ -34,6 +34,7 @@ target_link_libraries(follower_test PRIVATE
   parley_sim)
 parley_test(rig_test parley_rig
   rig_test.c)
+parley_needs(rig_test sanitized)
 target_compile_definitions(rig_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 parley_test(schedule_test parley_rig
   schedule_test.c)
@@ -51,17 +52,21 @@ target_compile_definitions(disk_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR
 add_test(NAME harness_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} 2)
 set_tests_properties(harness_test PROPERTIES TIMEOUT 1200)
+parley_needs(harness_test sanitized parley-jepsen)
 # The same with ThreadSanitizer, which tests/run builds beside.
 add_test(NAME race_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 0.5)
 # ctest begins with tests on which others depend: later there are never two free places for the first.
 set_tests_properties(race_test PROPERTIES
   TIMEOUT 600 RESOURCE_LOCK cluster_of_six DEPENDS harness_test)
+parley_needs(race_test race build-race:parley-jepsen)
 add_test(NAME year_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/year_test)
 set_tests_properties(year_test PROPERTIES TIMEOUT 900)
+parley_needs(year_test release build:parley-jepsen)
 add_test(NAME usage_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/usage_test
     $<TARGET_FILE:parley-jepsen> $<TARGET_FILE:parley-sim>)
+parley_needs(usage_test sanitized parley-jepsen parley-sim)
 # Whole clusters in virtual time: what holds does so whatever else the machine does, so runs are
 # bounded by seeds.
 add_test(NAME same_run_test
@@ -77,10 +82,13 @@ foreach(seed 8102301 652511226350)
   add_test(NAME sim_seed_${seed}_test
     COMMAND parley-sim --seed ${seed})
   set_tests_properties(sim_seed_${seed}_test PROPERTIES TIMEOUT 900)
+  parley_needs(sim_seed_${seed}_test parley-sim)
 endforeach()
 add_test(NAME sim_fresh_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sim_fresh_test $<TARGET_FILE:parley-sim>)
 add_test(NAME selftest_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/selftest_test $<TARGET_FILE:parley-sim>)
-set_tests_properties(same_run_test sim_seeds_test sim_place_test sim_five_test sim_fresh_test selftest_test
-  PROPERTIES TIMEOUT 900)
+foreach(name same_run_test sim_seeds_test sim_place_test sim_five_test sim_fresh_test selftest_test)
+  set_tests_properties(${name} PROPERTIES TIMEOUT 900)
+  parley_needs(${name} parley-sim)
+endforeach()

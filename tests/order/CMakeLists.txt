@@ -107,5 +107,12 @@ endforeach()
 string(APPEND script "set_tests_properties(harness_test race_test web_day_test PROPERTIES
   COST 10000 PROCESSORS 2 RESOURCE_LOCK cluster_of_six)\n")
 
+# `tests/run --quick` runs the style checks and the unit tests that are in none of the lists above.
+get_property(quick GLOBAL PROPERTY PARLEY_UNIT_TESTS)
+list(REMOVE_ITEM quick ${waiting} ${computing} ${early})
+list(JOIN quick " " quick)
+string(APPEND script "set_tests_properties(${quick}
+  tidy lint python_lint_test web_lint_test web_types_test PROPERTIES LABELS quick)\n")
+
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/order.cmake "${script}")
 set_directory_properties(PROPERTIES TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/order.cmake)

@@ -36,77 +36,46 @@ add_test(NAME translations_test
 
 # The browser's driver, the linters and other packages, as package-lock.json pins them.
 add_test(NAME web_browser_driver
-  COMMAND ${NPM} ci --no-progress --prefer-offline
+  COMMAND sh -c "test node_modules/.package-lock.json -nt package-lock.json ||
+    ${NPM} ci --no-progress --prefer-offline --no-audit --no-fund"
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(web_browser_driver PROPERTIES FIXTURES_SETUP web_browser)
 set_tests_properties(web_logic_test PROPERTIES FIXTURES_REQUIRED web_browser)
 
 add_test(NAME web_lint_test
   COMMAND ${NODE} ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/eslint/bin/eslint.js
+    --cache --cache-strategy content --cache-location ${CMAKE_CURRENT_BINARY_DIR}/eslint.cache
     --config tests/web/eslint.config.mjs chatd/js chatd/web tests
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 add_test(NAME web_types_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.bin/tsc --project chatd/web
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 set_tests_properties(web_lint_test web_types_test PROPERTIES FIXTURES_REQUIRED web_browser)
+foreach(name web_browser_driver web_lint_test)
+  parley_needs(${name})
+endforeach()
+foreach(name translations_test web_logic_test web_types_test)
+  parley_needs(${name} web) # That target installs the packages that the client imports.
+endforeach()
 
-# Against the programs of the release build (tests/run builds it first), as people run them.
-add_test(NAME web_browser_test
-  COMMAND ${NODE} --test two_people.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_team_test
-  COMMAND ${NODE} --test team.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_status_test
-  COMMAND ${NODE} --test status.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-set_tests_properties(web_browser_test web_team_test web_status_test PROPERTIES
-  FIXTURES_REQUIRED web_browser
-  ENVIRONMENT "PARLEY=${CMAKE_SOURCE_DIR}/build/parley;CHROMIUM=${HEADLESS}"
-  TIMEOUT 600)
+# web_test(NAME FILE PROGRAMS): run FILE.test.mjs against the `release` or `sanitized` programs.
+function(web_test name file programs)
+  set(tree_release ${CMAKE_SOURCE_DIR}/build)
+  set(tree_sanitized ${CMAKE_BINARY_DIR})
+  add_test(NAME ${name}
+    COMMAND ${NODE} --test ${file}.test.mjs
+    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(${name} PROPERTIES
+    FIXTURES_REQUIRED web_browser
+    ENVIRONMENT "PARLEY=${tree_${programs}}/parley;CHROMIUM=${HEADLESS}"
+    TIMEOUT 600)
+  parley_needs(${name} ${programs})
+endfunction()
 
-add_test(NAME web_access_test
-  COMMAND ${NODE} --test access.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_account_test
-  COMMAND ${NODE} --test account.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_call_test
-  COMMAND ${NODE} --test call.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_files_test
-  COMMAND ${NODE} --test files.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_join_test
-  COMMAND ${NODE} --test join.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_library_test
-  COMMAND ${NODE} --test library.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_oidc_test
-  COMMAND ${NODE} --test oidc.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_talk_test
-  COMMAND ${NODE} --test talk.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_https_test
-  COMMAND ${NODE} --test https.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_shell_test
-  COMMAND ${NODE} --test shell.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME web_day_test
-  COMMAND ${NODE} --test day.test.mjs
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-set_tests_properties(web_access_test web_account_test web_call_test web_day_test web_files_test
-  web_https_test web_join_test web_library_test web_oidc_test web_shell_test
-  web_talk_test
-  PROPERTIES
-  FIXTURES_REQUIRED web_browser
-  ENVIRONMENT "PARLEY=${CMAKE_SOURCE_DIR}/build/parley;CHROMIUM=${HEADLESS}"
-  TIMEOUT 600)
+web_test(web_browser_test two_people release)
+foreach(name access account call day files https join library oidc push push_apps push_mail restore
+    shell status talk team)
+  web_test(web_${name}_test ${name} release)
+endforeach()
 # Only the whole browser installs pages.
-set_property(TEST web_shell_test PROPERTY
-  ENVIRONMENT "PARLEY=${CMAKE_SOURCE_DIR}/build/parley;CHROMIUM=${CHROMIUM}")
-
-include(push.cmake)
+set_property(TEST web_shell_test APPEND PROPERTY ENVIRONMENT CHROMIUM=${CHROMIUM})

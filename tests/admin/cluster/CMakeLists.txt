@@ -13,3 +13,4 @@ endforeach()
 # On the release build, which tests/run makes first.
 add_test(NAME resize_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/resize_test)
 set_tests_properties(resize_test PROPERTIES TIMEOUT 900)
+parley_needs(resize_test release)
