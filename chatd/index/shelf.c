@@ -21,7 +21,7 @@
 #include "chatd/proto/chat.h"
 #include "chatd/proto/scan.h"
 
-#define SHELF_FORM "1" /* Of tables and terms: another one's are made anew. */
+#define SHELF_FORM "2" /* The version of tables and terms. An index of another one is rebuilt. */
 #define SHELF_FILE "search.db"
 
 enum {
@@ -39,7 +39,7 @@ static const char TABLES[] =
     "CREATE TABLE chat(id INTEGER PRIMARY KEY, name TEXT UNIQUE, first INTEGER, last INTEGER,"
     " ts INTEGER, shared INTEGER, title TEXT);"
     "CREATE TABLE message(id INTEGER PRIMARY KEY, ts INTEGER, user TEXT, thread INTEGER,"
-    " has INTEGER, text TEXT);"
+    " has INTEGER, text TEXT, names TEXT);"
     "CREATE VIRTUAL TABLE word USING fts5(text, content='', columnsize=0, detail=none,"
     " prefix='2 4', tokenize='ascii');"
     "INSERT INTO word(word, rank) VALUES('hashsize', 8388608);";
@@ -67,8 +67,8 @@ static const char *const STATEMENT_TEXTS[STATEMENTS] = {
     [CHAT_GET] = "SELECT id, first, last, ts, shared, title FROM chat WHERE name=?",
     [CHAT_NEW] = "INSERT INTO chat VALUES(NULL,?,0,0,0,0,'')",
     [CHAT_PUT] = "UPDATE chat SET first=?2, last=?3, ts=?4, shared=?5, title=?6 WHERE id=?1",
-    [MESSAGE_NEW] = "INSERT INTO message VALUES(?,?,?,?,?,?)",
-    [MESSAGE_GET] = "SELECT text, has FROM message WHERE id=?",
+    [MESSAGE_NEW] = "INSERT INTO message VALUES(?,?,?,?,?,?,?)",
+    [MESSAGE_GET] = "SELECT text, has, names FROM message WHERE id=?",
     [MESSAGE_SET] = "UPDATE message SET text=?2, has=?3 WHERE id=?1",
     [MESSAGE_DROP] = "DELETE FROM message WHERE id=?",
     [MESSAGE_NEXT] = "SELECT id FROM message WHERE id>=? AND id<? LIMIT 1",
@@ -313,16 +313,12 @@ static void string_put(struct slice object, const char *name, struct buf *out)
     json_decref(string);
 }
 
-/* What people look for in a message: its text, and a line for the name of each file. */
-static unsigned text_put(struct slice body, struct slice media, struct buf *out)
+/* Append a line for the name of each file. Returns SIFT_FILE if there are any files. */
+static unsigned names_put(struct slice media, struct buf *out)
 {
     size_t at;
     json_t *file;
-    buf_reserve(out, 1);
-    string_put(body, "text", out);
-    bool link = memmem(out->data, out->len, "http://", 7) != NULL ||
-                memmem(out->data, out->len, "https://", 8) != NULL;
-    json_t *files = media.len == 0 ? NULL : json_loadb(media.data, media.len, 0, NULL);
+    json_t *files = media.len == 0 ? NULL : json_loadb(media.data, media.len, JSON_ALLOW_NUL, NULL);
     json_array_foreach(files, at, file)
     {
         const char *name = json_string_value(json_object_get(file, "name"));
@@ -330,9 +326,21 @@ static unsigned text_put(struct slice body, struct slice media, struct buf *out)
         if (out->len > 0) buf_u8(out, '\n');
         buf_put(out, name, strlen(name));
     }
-    unsigned has = (link ? SIFT_LINK : 0) | (json_array_size(files) > 0 ? SIFT_FILE : 0);
+    unsigned has = json_array_size(files) > 0 ? SIFT_FILE : 0;
     json_decref(files);
     return has;
+}
+
+/* Append what is searched: the text, then the file names. Returns SIFT_LINK if it has a link. */
+static unsigned text_put(struct slice body, struct slice names, struct buf *out)
+{
+    buf_reserve(out, 1);
+    string_put(body, "text", out);
+    bool link = memmem(out->data, out->len, "http://", 7) != NULL ||
+                memmem(out->data, out->len, "https://", 8) != NULL;
+    if (out->len > 0 && names.len > 0) buf_u8(out, '\n');
+    if (names.len > 0) buf_put(out, names.data, names.len);
+    return link ? SIFT_LINK : 0;
 }
 
 static int words_do(struct shelf *shelf, enum statement which, int64_t id, struct slice text)
@@ -349,9 +357,11 @@ static int message_new(struct shelf *shelf, int64_t id, const struct entry *entr
 {
     const struct record_view *record = &entry->record;
     struct slice media = {NULL, 0};
-    struct buf text = {0};
+    struct buf text = {0}, names = {0};
     (void)event_beside(record, "media", &media);
-    unsigned has = text_put(entry->edit.len > 0 ? entry->edit : event_body(record), media, &text);
+    unsigned has = names_put(media, &names);
+    has |=
+        text_put(entry->edit.len > 0 ? entry->edit : event_body(record), buf_bytes(&names), &text);
     sqlite3_stmt *insert = ready(shelf, MESSAGE_NEW, id);
     (void)sqlite3_bind_int64(insert, 2, event_written_ms(record));
     sql_bind(insert, 3, event_user(record));
@@ -359,19 +369,29 @@ static int message_new(struct shelf *shelf, int64_t id, const struct entry *entr
     (void)sqlite3_bind_int64(insert, 4, (int64_t)thread);
     (void)sqlite3_bind_int64(insert, 5, has);
     sql_bind(insert, 6, buf_bytes(&text));
+    sql_bind(insert, 7, buf_bytes(&names));
     int err = sql_do(insert);
     if (err == 0) err = words_do(shelf, WORD_ADD, id, buf_bytes(&text));
+    buf_free(&names);
     buf_free(&text);
     return err;
 }
 
-/* Take the words of a message out. *text, *has: as it was; the caller frees text. */
-static int message_open(struct shelf *shelf, int64_t id, char **text, unsigned *has)
+/* A message as the index has it. The caller frees the strings; NULL: there is no such message. */
+struct indexed {
+    char *text, *names;
+    unsigned has;
+};
+
+/* Take the words of a message out of the index. */
+static int message_open(struct shelf *shelf, int64_t id, struct indexed *old)
 {
     sqlite3_stmt *get = ready(shelf, MESSAGE_GET, id);
     int rc = sqlite3_step(get);
-    if (rc == SQLITE_ROW) *text = mem_string(sql_text(get, 0));
-    if (rc == SQLITE_ROW) *has = (unsigned)sqlite3_column_int(get, 1);
+    if (rc == SQLITE_ROW)
+        *old = (struct indexed){.text = mem_string(sql_text(get, 0)),
+                                .has = (unsigned)sqlite3_column_int(get, 1),
+                                .names = mem_string(sql_text(get, 2))};
     (void)sqlite3_reset(get);
     if (rc != SQLITE_ROW) return sql_err(rc);
     if (!shelf->dirty) {
@@ -379,39 +399,35 @@ static int message_open(struct shelf *shelf, int64_t id, char **text, unsigned *
         int err = sql_do(shelf->statements[DIRTY]);
         if (err != 0) return err;
     }
-    return words_do(shelf, WORD_DROP, id, slice_str(*text));
+    return words_do(shelf, WORD_DROP, id, slice_str(old->text));
 }
 
 static int message_drop(struct shelf *shelf, int64_t id)
 {
-    char *text = NULL;
-    unsigned has = 0;
-    int err = message_open(shelf, id, &text, &has);
-    if (err == 0 && text != NULL) err = sql_do(ready(shelf, MESSAGE_DROP, id));
-    free(text);
+    struct indexed old = {0};
+    int err = message_open(shelf, id, &old);
+    if (err == 0 && old.text != NULL) err = sql_do(ready(shelf, MESSAGE_DROP, id));
+    free(old.text);
+    free(old.names);
     return err;
 }
 
-/* The names of its files stay: they are the lines behind the text that an edit cannot change. */
+/* An edit replaces the whole text, and cannot change the files. */
 static int message_edit(struct shelf *shelf, int64_t id, struct slice body)
 {
-    char *old = NULL;
-    unsigned has = 0;
+    struct indexed old = {0};
     struct buf text = {0};
-    int err = message_open(shelf, id, &old, &has);
-    if (err != 0 || old == NULL) goto out;
-    unsigned has_now = text_put(body, (struct slice){NULL, 0}, &text) | (has & SIFT_FILE);
-    if ((has & SIFT_FILE) != 0) {
-        const char *names = strchr(old, '\n');
-        if (names != NULL) buf_put(&text, names, strlen(names));
-    }
+    int err = message_open(shelf, id, &old);
+    if (err != 0 || old.text == NULL) goto out;
+    unsigned has_now = text_put(body, slice_str(old.names), &text) | (old.has & SIFT_FILE);
     sqlite3_stmt *set = ready(shelf, MESSAGE_SET, id);
     sql_bind(set, 2, buf_bytes(&text));
     (void)sqlite3_bind_int64(set, 3, has_now);
     err = sql_do(set);
     if (err == 0) err = words_do(shelf, WORD_ADD, id, buf_bytes(&text));
 out:
-    free(old);
+    free(old.text);
+    free(old.names);
     buf_free(&text);
     return err;
 }

@@ -10,6 +10,7 @@
 #include "chatd/index/look.h"
 #include "chatd/index/remains.h"
 #include "chatd/index/shelf.h"
+#include "chatd/index/sql.h"
 #include "chatd/proto/chat.h"
 #include "tests/lib/dir.h"
 
@@ -193,6 +194,47 @@ Test(index, words_that_are_gone_leave_the_disk)
     cr_expect(!on_disk("walrus"));
     cr_expect(on_disk("unicorn"));
     cr_expect_eq(look_for("c/a", "unicorn"), 1);
+    shelf_close(shelf);
+}
+
+Test(index, an_edit_replaces_every_line_and_keeps_the_file_names)
+{
+    struct shelf *shelf;
+    struct buf records = {0};
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    record(&records, 1, EVENT_MSG, 0,
+           "{\"text\":\"one\\nsecret\"},\"media\":[{\"name\":\"plan\"}]");
+    record(&records, 2, EVENT_MSG, 0, "{},\"media\":[{\"name\":\"map\"},{\"name\":\"key\"}]");
+    keep(shelf, "c/a", 1, &records);
+    record(&records, 3, EVENT_EDIT, 1, "{\"text\":\"two\\ndraft\"}");
+    record(&records, 4, EVENT_EDIT, 1, "{\"text\":\"three\"}");
+    record(&records, 5, EVENT_EDIT, 2, "{\"text\":\"caption\"}");
+    keep(shelf, "c/a", 1, &records);
+    cr_expect_eq(look_for("c/a", "secret"), 0);
+    cr_expect_eq(look_for("c/a", "draft"), 0);
+    cr_expect_eq(look_for("c/a", "three plan has:file"), 1);
+    cr_expect_eq(look_for("c/a", "caption map key"), 1);
+    shelf_close(shelf);
+}
+
+/* Version 1 may hold text that was edited away. */
+Test(index, an_index_of_version_1_is_rebuilt)
+{
+    struct shelf *shelf;
+    struct buf records = {0};
+    char path[SHELF_PATH_BYTES];
+    sqlite3 *db;
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    record(&records, 1, EVENT_MSG, 0, "{\"text\":\"stale\"}");
+    keep(shelf, "c/a", 1, &records);
+    shelf_close(shelf);
+    cr_assert_eq(shelf_path(folder, path), 0);
+    cr_assert_eq(sql_open(path, true, &db), 0);
+    cr_assert_eq(sql_run(db, "UPDATE form SET text='1 0000000000000001 1'"), 0);
+    sql_close(db);
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_expect_eq(shelf_part(shelf, 0), 0);
+    cr_expect_not(on_disk("stale"));
     shelf_close(shelf);
 }
 
