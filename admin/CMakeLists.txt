@@ -37,6 +37,7 @@ add_executable(parley
   setup.c
   survey.c
   table.c
+  terminal.c
   trace.c
   user.c
   user_link.c

@@ -9,6 +9,7 @@
 #include "admin/act_words.h"
 #include "admin/people.h"
 #include "admin/table.h"
+#include "admin/terminal.h"
 #include "chatd/accounts/audit.h"
 
 enum {
@@ -116,7 +117,7 @@ static void print_json(struct reading *reading, const struct record_view *record
         const char *name = name_of(reading, text_of(act, USERS[i][0]));
         if (name != NULL) json_object_set_new(act, USERS[i][1], json_string(name));
     }
-    json_dumpf(act, stdout, JSON_COMPACT);
+    terminal_json(act);
     putchar('\n');
 }
 

@@ -7,6 +7,7 @@
 #include "admin/people.h"
 #include "admin/record.h"
 #include "admin/table.h"
+#include "admin/terminal.h"
 #include "chatd/accounts/text.h"
 #include "chatd/hooks/bot.h"
 #include "chatd/hooks/command.h"
@@ -383,7 +384,7 @@ static void list_one(const struct cli *cli, const struct person_view *bot, struc
         json_t *out = json_pack("{s:s, s:s}", "user", bot->id, "name", bot->name);
         if (bot->seen_ms > 0) json_object_set_new(out, "seen", json_integer(bot->seen_ms));
         fputs(first ? "" : ",\n", stdout);
-        json_dumpf(out, stdout, JSON_COMPACT);
+        terminal_json(out);
         json_decref(out);
         return;
     }

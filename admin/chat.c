@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "admin/record.h"
+#include "admin/terminal.h"
 #include "chatd/client/auth.h"
 #include "chatd/proto/chat.h"
 #include "chatd/proto/out.h"
@@ -83,13 +84,17 @@ static void print_record(struct tailing *tailing, const struct record_view *reco
     struct buf out = {0};
     struct slice chat = slice_str(tailing->cli->words[0]);
     if (tailing->cli->json) {
-        if (event_write(&out, chat, record, true)) printf("%.*s\n", (int)out.len, out.data);
+        if (event_write(&out, chat, record, true)) {
+            terminal_json_text(buf_bytes(&out));
+            putchar('\n');
+        }
     } else {
         struct slice user = event_user(record), body = event_body(record);
         const char *name = event_name(record->kind);
-        printf("%6llu  %-12.*s %-6s %.*s\n", (unsigned long long)record->seq, (int)user.len,
-               (const char *)user.data, name == NULL ? "?" : name, (int)body.len,
-               (const char *)body.data);
+        printf("%6llu  %-12.*s %-6s ", (unsigned long long)record->seq, (int)user.len,
+               (const char *)user.data, name == NULL ? "?" : name);
+        terminal_json_text(body);
+        putchar('\n');
     }
     if (fflush(stdout) != 0) tailing->done = true; /* Nobody reads it any more. */
     buf_free(&out);

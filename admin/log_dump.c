@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "admin/cli.h"
+#include "admin/terminal.h"
 #include "chatd/proto/out.h"
 #include "log/base/pack.h"
 #include "raft/node/offline.h"
@@ -116,8 +117,8 @@ static void line_begin(struct dump *dump, const char *what, struct slice stream)
 static bool line_end(struct dump *dump)
 {
     if (dump->json) out_object_end(&dump->line);
-    text_put(dump, "\n");
-    return fwrite(dump->line.data, 1, dump->line.len, stdout) == dump->line.len;
+    terminal_text(buf_bytes(&dump->line));
+    return putchar('\n') != EOF && !ferror(stdout);
 }
 
 /* ---- what is stored ---- */

@@ -8,6 +8,7 @@
 #include "chatd/accounts/text.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/user.h"
+#include "log/base/escape.h"
 
 enum {
     WAIT_MS = 60000, /* The client's own deadline ends it sooner. */
@@ -154,7 +155,7 @@ char *person_text(const struct person_view *person)
 {
     struct buf text = {0};
     if (person->name != NULL) {
-        text_show(slice_str(person->name), &text);
+        escape_text(slice_str(person->name), &text);
         buf_put(&text, " (", 2);
     }
     buf_put(&text, person->id, strlen(person->id));

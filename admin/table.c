@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "chatd/accounts/text.h"
+#include "log/base/escape.h"
 
 enum { GAP = 2 }; /* Blanks between columns. */
 
@@ -11,7 +12,7 @@ void table_put(struct table *table, const char *text)
 {
     struct buf shown = {0};
     CHECK(table->columns <= TABLE_COLUMNS_MAX);
-    text_show(slice_str(text), &shown);
+    escape_text(slice_str(text), &shown);
     size_t width = text_width(buf_bytes(&shown)), *widest = &table->widths[table->column];
     if (width > *widest) *widest = width;
     buf_slice(&table->cells, buf_bytes(&shown));

@@ -1,7 +1,7 @@
 /* admin/table.h -- rows for people: each column is as wide as the longest text in it.
  *
- * Owns: the text put in, until it is printed. Texts may be anybody's: what would steer a terminal
- * is made harmless. */
+ * Owns: the text put in, until it is printed. Texts may come from users: they are escaped as
+ * log/base/escape.h describes. */
 #ifndef ADMIN_TABLE_H_
 #define ADMIN_TABLE_H_
 

@@ -10,6 +10,7 @@
 
 #include "admin/people.h"
 #include "admin/record.h"
+#include "admin/terminal.h"
 #include "chatd/proto/org.h"
 
 enum {
@@ -47,11 +48,15 @@ static void line_print(json_t *told)
     int64_t ms = json_integer_value(json_object_get(told, "ts"));
     time_t seconds = (time_t)(ms / 1000);
     CHECK(gmtime_r(&seconds, &parts) != NULL && strftime(clock, sizeof(clock), "%T", &parts) > 0);
-    printf("%s.%03d  %-12s %.0f %-8s %8.1f ms  %s  %s", clock, (int)(ms % 1000),
-           text_of(told, "op"), number_of(told, "code"), text_of(told, "t"),
-           number_of(told, "us") / 1000, text_of(told, "front"), text_of(told, "d"));
-    if (json_object_get(told, "c") != NULL)
-        printf("  %s in partition %.0f", text_of(told, "c"), number_of(told, "part"));
+    printf("%s.%03d  %-12s %.0f %-8s %8.1f ms  %s  ", clock, (int)(ms % 1000), text_of(told, "op"),
+           number_of(told, "code"), text_of(told, "t"), number_of(told, "us") / 1000,
+           text_of(told, "front"));
+    terminal_text(slice_str(text_of(told, "d")));
+    if (json_object_get(told, "c") != NULL) {
+        fputs("  ", stdout);
+        terminal_text(slice_str(text_of(told, "c")));
+        printf(" in partition %.0f", number_of(told, "part"));
+    }
     if (json_object_get(told, "commit_us") != NULL)
         printf(", whose leader took %.1f ms", number_of(told, "commit_us") / 1000);
 }
@@ -66,7 +71,7 @@ static void heard(void *arg, struct slice payload)
             told, "part", json_integer(client_partition_of(tracing->link.client, slice_str(chat))));
     if (strcmp(text_of(told, "u"), tracing->user) == 0) {
         if (tracing->cli->json)
-            json_dumpf(told, stdout, JSON_COMPACT);
+            terminal_json(told);
         else
             line_print(told);
         if (putchar('\n') == EOF || fflush(stdout) != 0) tracing->over = true;

@@ -5,6 +5,7 @@
 
 #include "admin/people.h"
 #include "admin/table.h"
+#include "admin/terminal.h"
 
 enum { LIMIT_DEFAULT = 1000 };
 
@@ -31,7 +32,7 @@ static json_t *json_of(const struct person_view *person, int64_t now_ms)
 static void print_json(const struct person_view *person, int64_t now_ms)
 {
     json_t *out = json_of(person, now_ms);
-    json_dumpf(out, stdout, JSON_COMPACT);
+    terminal_json(out);
     json_decref(out);
 }
 

@@ -4,6 +4,7 @@ add_library(parley_log STATIC
   base/codec.c
   base/cost.c
   base/err.c
+  base/escape.c
   base/histogram.c
   base/mutant.c
   base/pack.c

@@ -10,6 +10,7 @@
 #include "admin/cluster/slow.h"
 #include "admin/survey.h"
 #include "admin/table.h"
+#include "admin/terminal.h"
 
 enum { WATCH_MS = 2000, CELL_BYTES = 32 };
 
@@ -110,7 +111,7 @@ static void top_json(const struct survey *survey, const struct slow_node nodes[]
     }
     json_t *all = json_pack("{s:o, s:o, s:b}", "nodes", rows, "senders", senders_json(senders),
                             "senders_whole", senders->err == 0 && !senders->more);
-    json_dumpf(all, stdout, JSON_COMPACT);
+    terminal_json(all);
     putchar('\n');
     json_decref(all);
 }

@@ -12,6 +12,7 @@
 #include "admin/data/sync.h"
 #include "admin/people.h"
 #include "admin/table.h"
+#include "admin/terminal.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/user.h"
 
@@ -104,7 +105,10 @@ static int list_print(const struct cli *cli, struct cli_link *link, struct slice
                   ? sync_attributes(link, user_stream(own, user), "c/", listing_take, &list)
                   : sync_chats_after(link, slice_str(cli->after), chat_take, &list);
     out_array_end(&list.json);
-    if (cli->json && err >= 0) printf("%.*s\n", (int)list.json.len, (const char *)list.json.data);
+    if (cli->json && err >= 0) {
+        terminal_json_text(buf_bytes(&list.json));
+        putchar('\n');
+    }
     if (!cli->json && list.count > 0) table_print(&list.table);
     if (!cli->json && list.count == 0 && err == 0) printf("no chats\n");
     fflush(stdout);

@@ -31,7 +31,7 @@ static int folder_fill(struct export *export, int (*fill)(struct export *export)
     int err = fill(export);
     FILE *people = outdir_create(outdir, "people.jsonl");
     names_end(&export->names, &text);
-    outdir_write(outdir, people, &text);
+    outdir_write_json(outdir, people, &text);
     outdir_close(outdir, people);
     outdir_close(outdir, export->chats);
     outdir_close(outdir, export->index);

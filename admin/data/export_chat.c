@@ -163,7 +163,7 @@ static int event_write_out(struct chat_out *chat, const struct record_view *reco
     for (size_t i = 0; i < chat->line.len; i++) /* A body is as it was sent, in any layout. */
         if (chat->line.data[i] == '\n' || chat->line.data[i] == '\r') chat->line.data[i] = ' ';
     buf_u8(&chat->line, '\n');
-    outdir_write(&export->outdir, chat->events, &chat->line);
+    outdir_write_json(&export->outdir, chat->events, &chat->line);
     outdir_write(&export->outdir, chat->page, &chat->html);
     chat->count++;
     export->events_count++;
@@ -218,7 +218,7 @@ static int chat_end(struct chat_out *chat)
     }
     out_object_end(&chat->line);
     buf_u8(&chat->line, '\n');
-    outdir_write(&export->outdir, export->chats, &chat->line);
+    outdir_write_json(&export->outdir, export->chats, &chat->line);
     snprintf(path, sizeof(path), "%s/" PAGE_FILE, chat->folder, page_of(chat->first));
     snprintf(note, sizeof(note), "%" PRIu64 " event%s", PLURAL(chat->count));
     page_link(path, buf_bytes(&chat->title), note, &chat->html);

@@ -10,6 +10,7 @@
 
 #include "chatd/accounts/text.h"
 #include "chatd/proto/out.h"
+#include "log/base/escape.h"
 
 enum {
     NAME_BYTES_MAX = 200,
@@ -81,6 +82,20 @@ void outdir_write(struct outdir *outdir, FILE *file, struct buf *text)
     if (outdir->error == 0 && text->len > 0)
         note(outdir, fwrite(text->data, text->len, 1, file) == 1);
     text->len = 0;
+}
+
+void outdir_write_json(struct outdir *outdir, FILE *file, struct buf *lines)
+{
+    struct buf escaped = {0};
+    for (size_t from = 0, i = 0; i < lines->len; i++) {
+        if (lines->data[i] != '\n') continue;
+        escape_json((struct slice){lines->data + from, i - from}, &escaped);
+        buf_u8(&escaped, '\n');
+        from = i + 1;
+    }
+    lines->len = 0;
+    outdir_write(outdir, file, &escaped);
+    buf_free(&escaped);
 }
 
 void outdir_close(struct outdir *outdir, FILE *file)

@@ -29,6 +29,8 @@ FILE *outdir_create(struct outdir *outdir, const char *name);
 bool outdir_has(const struct outdir *outdir, const char *name);
 /* Append text to a file; text is emptied. */
 void outdir_write(struct outdir *outdir, FILE *file, struct buf *text);
+/* The same for JSON Lines, each ended by a newline. They are escaped for reading in a terminal. */
+void outdir_write_json(struct outdir *outdir, FILE *file, struct buf *lines);
 void outdir_close(struct outdir *outdir, FILE *file);
 
 /* Append what somebody called a file, as one name that every system takes. */

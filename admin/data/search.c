@@ -18,6 +18,7 @@
 
 #include "admin/data/progress.h"
 #include "admin/table.h"
+#include "admin/terminal.h"
 #include "chatd/index/remains.h"
 #include "chatd/people/directory.h"
 #include "chatd/proto/out.h"
@@ -250,15 +251,17 @@ static int end_tell(struct search *search)
         failed_tell(search, cli->words[0], "no folder of a node or of a search index is there");
     bool clean = search->found_count == 0 && search->failed_count == 0;
     out_array_end(&search->json);
-    if (cli->json)
-        printf("{\"clean\":%s,\"files\":%" PRIu64 ",\"bytes\":%" PRIu64 ",\"found\":%.*s}\n",
-               clean ? "true" : "false", search->files_count, search->bytes, (int)search->json.len,
-               (const char *)search->json.data);
-    else if (clean)
+    if (cli->json) {
+        printf("{\"clean\":%s,\"files\":%" PRIu64 ",\"bytes\":%" PRIu64 ",\"found\":",
+               clean ? "true" : "false", search->files_count, search->bytes);
+        terminal_json_text(buf_bytes(&search->json));
+        puts("}");
+    } else if (clean) {
         printf("nothing is found in %" PRIu64 " file%s, %.1f MB\n", PLURAL(search->files_count),
                (double)search->bytes / 1e6);
-    else if (search->found_count > 0)
+    } else if (search->found_count > 0) {
         table_print(&search->table);
+    }
     return clean ? EXIT_FINE : EXIT_FAILED;
 }
 

@@ -102,7 +102,7 @@ static int fill(struct export *export)
     struct buf text = {0};
     int err = person_write(export, &text);
     FILE *file = outdir_create(&export->outdir, "person.json");
-    outdir_write(&export->outdir, file, &text);
+    outdir_write_json(&export->outdir, file, &text);
     outdir_close(&export->outdir, file);
     buf_free(&text);
     return err != 0 ? err : sync_chats(export->link, export_chat, export);

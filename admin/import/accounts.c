@@ -7,8 +7,8 @@
 #include "admin/data/sync.h"
 #include "admin/import/import.h"
 #include "chatd/accounts/account.h"
-#include "chatd/accounts/text.h"
 #include "chatd/proto/user.h"
+#include "log/base/escape.h"
 
 enum { TOLD_MAX = 10 }; /* Of the addresses that are not confirmed. */
 
@@ -78,7 +78,7 @@ int accounts_match(struct import *import)
         err = person_match(import, person);
         if (err == ERR_PERM && !import->cli->unconfirmed && doubted_count++ < TOLD_MAX) {
             buf_put(&doubted, ", ", doubted.len > 0 ? 2 : 0);
-            text_show(sql_text(person, MAIL), &doubted);
+            escape_text(sql_text(person, MAIL), &doubted);
         }
         if (err == ERR_PERM) err = 0;
         progress_tell(&import->archive.progress, "looking for people: %" PRIu64 " so far",

@@ -24,14 +24,8 @@ void archive_path(const char *path, struct buf *out)
 
 int archive_fail(const struct archive *archive, const char *path, const char *why)
 {
-    struct buf shown = {0};
-    text_show(slice_str(path), &shown);
-    buf_put(&shown, ": ", path[0] == '\0' ? 0 : 2);
-    text_show(slice_str(why), &shown);
-    int rv =
-        cli_fail(EXIT_FAILED, "%s: %.*s", archive->path, (int)shown.len, (const char *)shown.data);
-    buf_free(&shown);
-    return rv;
+    return cli_fail(EXIT_FAILED, "%s: %s%s%s", archive->path, path, path[0] == '\0' ? "" : ": ",
+                    why);
 }
 
 /* ---- listing ---- */

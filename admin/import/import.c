@@ -4,8 +4,9 @@
 #include <inttypes.h>
 
 #include "admin/record.h"
-#include "chatd/accounts/text.h"
+#include "admin/terminal.h"
 #include "chatd/proto/out.h"
+#include "log/base/escape.h"
 #include "log/base/level.h"
 
 static int stage_fail(const struct import *import)
@@ -55,7 +56,7 @@ static void remarks_write(struct import *import, struct buf *out)
         snprintf(line, sizeof(line), "%s: %s: %s%s", stage_text(row, 0), stage_text(row, 1),
                  stage_text(row, 2), sql_text(row, 3).len > 0 ? ", such as " : "");
         buf_put(out, line, strlen(line));
-        text_show(slice_str(stage_text(row, 3)), out);
+        escape_text(slice_str(stage_text(row, 3)), out);
         buf_u8(out, '\n');
     }
 }
@@ -65,14 +66,16 @@ static void tell(struct import *import)
     struct buf remarks = {0};
     remarks_write(import, &remarks);
     buf_u8(&remarks, 0);
-    if (import->cli->json)
+    if (import->cli->json) {
         printf("{\"source\":\"%s\",\"chats\":%" PRIu64 ",\"messages\":%" PRIu64
                ",\"files\":%" PRIu64 ",\"accounts\":%" PRIu64 ",\"chats_before\":%" PRIu64
-               ",\"accounts_before\":%" PRIu64 ",\"remarks\":[%s]}\n",
+               ",\"accounts_before\":%" PRIu64 ",\"remarks\":[",
                import->source->name, import->count.chats_new, import->count.messages,
                import->count.files, import->count.people_new, import->count.chats_before,
-               import->count.people_known, (const char *)remarks.data);
-    else
+               import->count.people_known);
+        terminal_json_text(slice_str((const char *)remarks.data));
+        puts("]}");
+    } else {
         printf("imported from %s: %" PRIu64 " chat%s, %" PRIu64 " message%s, %" PRIu64
                " file%s, %" PRIu64 " account%s\nhere before: %" PRIu64 " chat%s, %" PRIu64
                " account%s\n%s",
@@ -80,6 +83,7 @@ static void tell(struct import *import)
                PLURAL(import->count.messages), PLURAL(import->count.files),
                PLURAL(import->count.people_new), PLURAL(import->count.chats_before),
                PLURAL(import->count.people_known), (const char *)remarks.data);
+    }
     buf_free(&remarks);
 }
 

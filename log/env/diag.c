@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "log/base/escape.h"
+
 static const char *const diag_names[] = {"error", "warn", "info", "debug"};
 
 static void diag_stderr(void *arg, struct slice line)
@@ -56,9 +58,14 @@ void diag_write(struct diag *diag, enum diag_level level, const char *area, cons
     va_end(args);
     if (wanted < 0) return;
     size_t got = (size_t)wanted < room - len ? (size_t)wanted : room - len - 1;
-    for (size_t i = len; i < len + got; i++)
-        if ((unsigned char)line[i] < 0x20) line[i] = '?';
-    len += got;
-    line[len++] = '\n';
-    diag->sink(diag->arg, (struct slice){line, len});
+    struct buf escaped = {0};
+    escape_text((struct slice){line, len + got}, &escaped);
+    if (escaped.len > room) {
+        escaped.len = room;
+        while ((escaped.data[escaped.len] & 0xc0) == 0x80)
+            escaped.len--; /* Do not cut a character in two. */
+    }
+    buf_u8(&escaped, '\n');
+    diag->sink(diag->arg, buf_bytes(&escaped));
+    buf_free(&escaped);
 }

@@ -3,7 +3,7 @@
  *     2026-11-22T03:01:59.123Z warn wal disk is slow sync_ms=612 file=00000007.wal
  *
  * that is: time, level, area, message, then key=value pairs; a value that may hold spaces stands
- * in double quotes. Bytes below 0x20 in values become '?', so that a value cannot forge a line.
+ * in double quotes. Values are escaped (log/base/escape.h), so that none can forge a line.
  * Borrows: env (for the time) and the sink's arg. Thread: as the sink's; stderr: any.
  * Errors:  none; a line longer than DIAG_LINE_BYTES_MAX is cut. */
 #ifndef LOG_ENV_DIAG_H_

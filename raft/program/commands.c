@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "log/base/escape.h"
+
 /* A program and what it was asked. */
 struct asked {
     const struct commands *commands;
@@ -29,14 +31,21 @@ static json_t *text_json(const char *text)
 
 void commands_fail(const char *program, bool json, int exit_code, const char *text)
 {
-    if (!json) {
-        fprintf(stderr, "%s: %s\n", program, text);
-        return;
+    struct buf line = {0};
+    if (json) {
+        json_t *error = json_pack("{s:o, s:i}", "error", text_json(text), "exit", exit_code);
+        char *dumped = json_dumps(error, JSON_COMPACT);
+        escape_json(slice_str(dumped), &line);
+        free(dumped);
+        json_decref(error);
+    } else {
+        buf_put(&line, program, strlen(program));
+        buf_put(&line, ": ", 2);
+        escape_text(slice_str(text), &line);
     }
-    json_t *error = json_pack("{s:o, s:i}", "error", text_json(text), "exit", exit_code);
-    json_dumpf(error, stderr, JSON_COMPACT);
-    fputc('\n', stderr);
-    json_decref(error);
+    buf_u8(&line, '\n');
+    fwrite(line.data, 1, line.len, stderr);
+    buf_free(&line);
 }
 
 /* Wherever it stands: what is refused may come before it. */

@@ -332,7 +332,7 @@ Test(account, an_operator_adds_somebody_who_then_comes_by_the_link)
     cr_assert_eq(cluster_parley(&cluster, &out, "user add 'Max M\033[31muster'"), 0, "%s", out);
     snprintf(code, sizeof(code), "%s", strstr(out, "#reset=") + strlen("#reset="));
     code[strcspn(code, "\n")] = '\0';
-    operate(0, "list", "Max M\uFFFD[31muster");
+    operate(0, "list", "Max M\\u001b[31muster");
     cr_expect_eq(reset(code, ",\"login\":\"Max\",\"password\":\"correct horse\""), 200);
     cr_expect_eq(ask(b.cookie, "me.get", "{}"), 200);
     operate(0, "show max", user_of(b.cookie));

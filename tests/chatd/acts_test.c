@@ -175,10 +175,7 @@ Test(acts, are_told_in_plain_text)
     cr_assert_eq(cluster_parley(&cluster, &out, "user role %s admin", said(&b, "user")), 0);
     free(out);
     cr_assert_eq(cluster_parley(&cluster, &out, "audit"), 0);
-    cr_expect_not_null(strstr(out,
-                              "Zoë \xef\xbf\xbd[2J\xef\xbf\xbd"
-                              "eve (u"),
-                       "%s", out);
+    cr_expect_not_null(strstr(out, "Zoë \\u001b[2J\\u202eeve (u"), "%s", out);
     cr_expect_null(strchr(out, '\x1b'));
     free(out);
     cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --what user.role"), 0);

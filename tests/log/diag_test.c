@@ -41,7 +41,14 @@ Test(diag, what_is_less_urgent_is_left_out)
 Test(diag, a_value_cannot_forge_a_line)
 {
     diag_info(&diag, "link", "refused name=\"%s\"", "x\nerror wal gone");
-    expect("info link refused name=\"x?error wal gone\"\n");
+    expect("info link refused name=\"x\\u000aerror wal gone\"\n");
+}
+
+Test(diag, a_value_cannot_control_the_terminal)
+{
+    /* DEL, CSI and a right-to-left mark; then CSI as a lone byte, overlong, and cut short. */
+    diag_info(&diag, "a", "%s", "\x7f \xc2\x9b \xe2\x80\x8f Zoë 😀 \x9b \xc0\x9b \xe2\x80");
+    expect("info a \\u007f \\u009b \\u200f Zoë 😀 \\ufffd \\ufffd\\ufffd \\ufffd\\ufffd\n");
 }
 
 Test(diag, a_line_too_long_is_cut)

@@ -1,0 +1,2 @@
+# tests/robustness/: whatever one user sends, other users' clients and operators' terminals survive.
+web_test(terminal_test terminal sanitized)
