@@ -204,8 +204,7 @@ static int make(struct cli *cli, struct cli_link *link, struct working *working,
     int rv = record_begin(cli, link, WHAT[making], making == BOT ? "" : cli->chats[0], how, &audit);
     if (rv != 0) return rv;
     bool writes = making == HOOK || making == COMMAND;
-    const struct bot bot = {
-        .name = name, .by = slice_str("operator"), .chat = slice_str(writes ? cli->chats[0] : "")};
+    const struct bot bot = {.name = name, .chat = slice_str(writes ? cli->chats[0] : "")};
     secret_key_make(working->key);
     working->act.done = acted;
     bot_make(&working->act, link->client, link->env, &bot);
@@ -333,8 +332,13 @@ static int act_on(struct cli *cli, struct cli_link *link, struct working *workin
         if (remove)
             bot_remove(&working->act, link->client, link->env, user);
         else
-            bot_renew(&working->act, link->client, link->env, user);
+            bot_adopt(&working->act, link->client, link->env, user, &(struct bot){0});
         int err = wait(link, working);
+        if (err == ERR_NOT_FOUND && !remove) { /* A webhook keeps its URL, and so its owner. */
+            working->done = false;
+            bot_renew(&working->act, link->client, link->env, user);
+            err = wait(link, working);
+        }
         /* One that was removed before may be in some groups still. */
         if ((err == 0 || err == ERR_NOT_FOUND) && remove) err = leave_groups(link, working);
         record_end(link, audit, err);

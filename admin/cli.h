@@ -54,7 +54,7 @@ struct cli {
     uint64_t hours;
     bool hours_given;
     uint64_t uses; /* Of an invitation. */
-    bool admin;
+    bool admin, guest;
     char group[CLI_PATH_BYTES], url[CLI_PATH_BYTES], to[CLI_PATH_BYTES];
     const char *chats[CLI_CHATS_MAX]; /* Borrowed from argv. */
     unsigned chats_count;

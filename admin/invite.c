@@ -5,6 +5,7 @@
 #include "admin/record.h"
 #include "chatd/accounts/invite.h"
 #include "chatd/proto/user.h"
+#include "log/base/level.h"
 
 enum { DAY_MS = 24 * 3600 * 1000, WAIT_MS = 15000 };
 
@@ -69,6 +70,9 @@ int invite_link(struct cli *cli, struct cli_link *link, char code[SECRET_BYTES +
     int64_t now_ms = env_wall_ms(link->env);
     uint64_t days = cli->days != 0 ? cli->days : cli->admin ? INVITE_DAYS_ADMIN : INVITE_DAYS;
     if (days > INVITE_DAYS_MAX) return cli_fail(EXIT_USAGE, "--days: 1 to 365");
+    if (cli->admin && cli->guest) return cli_fail(EXIT_USAGE, "give --admin or --guest, not both");
+    if (cli->guest && client_level(link->client) < LEVEL_GUESTS)
+        return cli_fail(EXIT_FAILED, "--guest: %s", err_text(ERR_LEVEL));
     int rv = cli->group[0] == '\0' ? 0 : find_owner(cli, link, &inviting);
     if (rv != 0) return rv;
     const struct invite invite = {.made_ms = now_ms,
@@ -77,7 +81,9 @@ int invite_link(struct cli *cli, struct cli_link *link, char code[SECRET_BYTES +
                                   .by_operator = true,
                                   .by = buf_bytes(&inviting.owner),
                                   .chat = slice_str(cli->group),
-                                  .rank = slice_str(cli->admin ? RANK_ADMIN : "")};
+                                  .rank = slice_str(cli->admin   ? RANK_ADMIN
+                                                    : cli->guest ? RANK_GUEST
+                                                                 : "")};
     invite_words(&invite, how);
     rv = record_begin(cli, link, "invite.new", cli->group, how, &audit);
     if (rv == 0) {

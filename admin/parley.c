@@ -70,6 +70,7 @@ FLAG_OPTION(no_search)
 FLAG_OPTION(forever)
 FLAG_OPTION(as_all)
 FLAG_OPTION(admin)
+FLAG_OPTION(guest)
 FLAG_OPTION(unconfirmed)
 
 #define PATH_OPTION(name)                                                                        \
@@ -299,6 +300,7 @@ static const struct option INVITE[] = {
     {"uses", "N", "how many people it lets in (1)", set_uses},
     {"days", "N", "how long it is good for (7, with --admin 1)", set_days},
     {"admin", NULL, "they are administrators of the organisation", set_admin},
+    {"guest", NULL, "make them guests, who see only the groups they are added to", set_guest},
     {"group", "CHAT", "they are members of this group", set_group},
     {"url", "ADDRESS", "where people open the page: https://chat.example.org", set_url},
 };
@@ -484,8 +486,8 @@ static const struct command COMMANDS[] = {
     {"user activate", "USER", 1, 1, command_user_activate, "take that back", OPTIONS_OF(CLUSTER)},
     {"user reset", "USER", 1, 1, command_user_reset,
      "print a link by which a user sets a new password", OPTIONS_OF(RESET)},
-    {"user role", "USER admin|member", 2, 2, command_user_role,
-     "make a user an administrator of the organisation, or no longer", OPTIONS_OF(CLUSTER)},
+    {"user role", "USER admin|member|guest", 2, 2, command_user_role,
+     "set a user's role in the organization", OPTIONS_OF(CLUSTER)},
     {"user silence", "USER", 1, 1, command_user_silence, "let a user write nowhere for a time",
      OPTIONS_OF(SILENCE)},
     {"user export", "USER FOLDER", 2, 2, command_user_export,

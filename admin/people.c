@@ -37,6 +37,12 @@ static void take_rank(struct person_view *person, struct slice value)
     person->admin = slice_equal(value, slice_str(RANK_ADMIN));
 }
 
+static void take_guest(struct person_view *person, struct slice value)
+{
+    (void)value;
+    person->guest = true;
+}
+
 static void take_off(struct person_view *person, struct slice value)
 {
     (void)value;
@@ -83,6 +89,7 @@ static const struct {
 } PARTS[] = {{USER_PROFILE "name", 1, take_name},
              {LOGIN_NAMES, 1, take_login},
              {USER_RANK, 1, take_rank},
+             {USER_GUEST, 1, take_guest},
              {USER_OFF, 1, take_off},
              {USER_ACCOUNT, 1, take_joined},
              {USER_SILENCE, 1, take_silence},
@@ -400,18 +407,44 @@ static int find_named(struct cli_link *link, const char *typed, enum newcomer ne
     return 0;
 }
 
+/* A user with this id exists, but anyone can bring that about by writing to the id. It is meant
+ * only if nobody else has it as their login or name. */
+static int find_rivals(struct cli_link *link, struct page *page, const struct person_view *known)
+{
+    char why[2 * ID_BYTES_MAX + 80];
+    struct words words;
+    words_of(slice_str(known->id), &words);
+    page_begin(page, buf_bytes(&words.text), true);
+    int err = page_read(link, page);
+    words_free(&words);
+    if (err == 0) err = add_login(link, known->id, page);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
+    bool rivals = false;
+    for (unsigned i = 0; i < page->count; i++)
+        rivals |= strcmp(page->people[i].id, known->id) != 0;
+    snprintf(why, sizeof(why),
+             "is ambiguous. Write u/%s for the user with this id, or give the id of", known->id);
+    return rivals ? refuse(known->id, why, page) : 0;
+}
+
 static int find(struct cli_link *link, const char *typed, enum newcomer newcomer,
                 struct person_view *out)
 {
+    bool exact = strncmp(typed, "u/", 2) == 0 && id_valid(slice_str(typed + 2));
+    const char *id = exact ? typed + 2 : typed;
     *out = (struct person_view){.known = false};
-    if (id_valid(slice_str(typed))) {
-        memcpy(out->id, typed, strlen(typed));
+    if (id_valid(slice_str(id))) {
+        memcpy(out->id, id, strlen(id));
         int err = people_read(link, out, 1);
         if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
-        if (out->known) return 0;
     }
+    if (exact && !out->known && newcomer == NEWCOMER_NEVER)
+        return cli_fail(EXIT_FAILED, "no user has the id %s", id);
+    /* The ids of accounts and bots are random: nobody means anything else by one. */
+    if (exact || (out->known && (out->joined_ms > 0 || id_is_bot(slice_str(id))))) return 0;
     struct page *page = mem_alloc(sizeof(*page));
-    int rv = find_named(link, typed, newcomer, page, out);
+    int rv =
+        out->known ? find_rivals(link, page, out) : find_named(link, typed, newcomer, page, out);
     people_free(page->people, page->count);
     free(page);
     return rv;

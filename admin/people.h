@@ -12,7 +12,7 @@ struct person_view {
     char id[ID_BYTES_MAX + 1];
     char *name, *login; /* As they are typed and shown; NULL: none. */
     bool known;         /* Their stream is there: they came, or an operator decided about them. */
-    bool admin, off;
+    bool admin, guest, off;
     int64_t joined_ms; /* When their account was made; 0: they have none. */
     int64_t seen_ms;   /* When they were here last; 0: never. */
     int64_t silent_ms; /* Until when they are silenced; 0: they may write. */
@@ -23,8 +23,8 @@ MUST_CHECK int people_read(struct cli_link *link, struct person_view *people, un
 void people_free(struct person_view *people, unsigned count); /* What they hold. */
 
 /* Who is meant by typed: an id, a log-in name, or what they are called, without regard to case,
- * accents and blanks. new_too: it may be the id of somebody who never came. 0, or an exit code
- * after a message that tells who may be meant. */
+ * accents and blanks; u/ID means that id and nothing else. new_too: it may be the id of somebody
+ * who never came. 0, or an exit code after a message that tells who may be meant. */
 MUST_CHECK int people_find(struct cli_link *link, const char *typed, bool new_too,
                            struct person_view *out);
 /* The same for what changes nothing: who is called so, or else an id that is not `known`. */

@@ -131,7 +131,8 @@ static int write_settings(const struct setup *setup, unsigned i)
         rv = write_file(setup, i, "chatd.ini",
                         "[chatd]\nlisten = 0.0.0.0:%u\nops = 127.0.0.1:%u\nnodes = %s\n"
                         "cluster-cert = %s/chat%u.pem\ncluster-ca = %s/ca.pem\n"
-                        "web = /usr/share/parley/web\nindex = /var/cache/parley/search\n%s%s%s",
+                        "web = /usr/share/parley/web\nindex = /var/cache/parley/search\n"
+                        "restrict-key = *\n%s%s%s",
                         CHATD_PORT, CHATD_OPS_PORT, setup->nodes, ETC, i, ETC,
                         people[0] == '\0' ? "" : "origin = https://", people,
                         people[0] == '\0' ? "" : "\n");

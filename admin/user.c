@@ -6,9 +6,11 @@
 
 #include "admin/people.h"
 #include "admin/record.h"
+#include "chatd/accounts/reset.h"
 #include "chatd/people/directory.h"
 #include "chatd/proto/chat.h"
 #include "chatd/proto/user.h"
+#include "log/base/level.h"
 
 enum { WAIT_MS = 15000, HOUR_MS = 3600 * 1000 };
 
@@ -16,7 +18,9 @@ enum { WAIT_MS = 15000, HOUR_MS = 3600 * 1000 };
 struct deciding {
     const char *what, *how; /* As it is recorded. */
     struct txn_set set;
-    bool new_too; /* It may be about somebody who never came. */
+    struct txn_set also; /* Optional: a second attribute. */
+    unsigned level;      /* The cluster level that it needs. */
+    bool new_too;        /* It may be about somebody who never came. */
     struct client_txn txn;
     bool done, followed; /* The directory, by which others find who is active. */
     int err;
@@ -43,11 +47,13 @@ static int decide_now(struct cli *cli, struct cli_link *link, struct deciding *d
     char stream[USER_STREAM_BYTES];
     struct audit *audit;
     /* With a new version of the profile, so that the user's devices read it anew. */
-    struct txn_set sets[] = {deciding->set,
-                             {.key = slice_str(USER_PROFILE_VERSION), .value = {"1", 1}}};
+    struct txn_set sets[] = {
+        deciding->set, {.key = slice_str(USER_PROFILE_VERSION), .value = {"1", 1}}, deciding->also};
     struct txn txn = {.stream = user_stream(stream, slice_str(deciding->person.id)),
                       .sets = sets,
-                      .sets_count = ARRAY_COUNT(sets)};
+                      .sets_count = deciding->also.key.len > 0 ? 3 : 2};
+    if (client_level(link->client) < deciding->level)
+        return cli_fail(EXIT_FAILED, "%s: %s", deciding->how, err_text(ERR_LEVEL));
     int rv = record_begin(cli, link, deciding->what, deciding->person.id, deciding->how, &audit);
     if (rv != 0) return rv;
     deciding->err = ERR_TIMEOUT;
@@ -92,19 +98,30 @@ static void told(const struct cli *cli, struct deciding *deciding, const char *j
 
 int command_user_role(struct cli *cli)
 {
-    bool admin = strcmp(cli->words[1], "admin") == 0;
+    const char *role = cli->words[1];
+    bool admin = strcmp(role, RANK_ADMIN) == 0, guest = strcmp(role, RANK_GUEST) == 0;
+    uint8_t now[8];
+    char json[32];
+    put_u64(now, (uint64_t)time(NULL) * 1000);
     struct deciding deciding = {.what = "user.role",
-                                .how = cli->words[1],
-                                .new_too = admin,
+                                .how = role,
+                                .new_too = admin || guest,
+                                .level = guest ? LEVEL_GUESTS : 0,
                                 .set = {.key = slice_str(USER_RANK),
                                         .value = slice_str(admin ? RANK_ADMIN : ""),
-                                        .flags = admin ? 0 : TXN_SET_DROP}};
-    if (!admin && strcmp(cli->words[1], "member") != 0)
-        return cli_fail(EXIT_USAGE, "%.80s is no role: admin or member", cli->words[1]);
+                                        .flags = admin ? 0 : TXN_SET_DROP},
+                                .also = {.key = slice_str(USER_GUEST),
+                                         .value = {now, guest ? sizeof(now) : 0},
+                                         .flags = guest ? 0 : TXN_SET_DROP}};
+    if (!admin && !guest && strcmp(role, "member") != 0)
+        return cli_fail(EXIT_USAGE, "%.80s is no role: admin, member or guest", role);
+    snprintf(json, sizeof(json), "\"rank\":\"%s\"", role);
     int rv = decide(cli, &deciding);
     if (rv == 0)
-        told(cli, &deciding, admin ? "\"rank\":\"admin\"" : "\"rank\":\"member\"",
-             admin ? "is an administrator of the organisation" : "is a member like others");
+        told(cli, &deciding, json,
+             admin   ? "is an administrator of the organisation"
+             : guest ? "is a guest, and sees only their own groups"
+                     : "is a member like others");
     people_free(&deciding.person, 1);
     return rv;
 }
@@ -138,6 +155,8 @@ int command_user_deactivate(struct cli *cli)
     struct buf value = {0};
     buf_u64(&value, (uint64_t)time(NULL) * 1000);
     deciding.set = (struct txn_set){.key = slice_str(USER_OFF), .value = buf_bytes(&value)};
+    struct reset_cut cut;
+    deciding.also = *reset_cut(&cut, (int64_t)time(NULL) * 1000);
     int rv = decide(cli, &deciding);
     if (rv == 0)
         told(cli, &deciding, "\"active\":false", "is deactivated: nobody signs in as them");

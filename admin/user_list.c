@@ -22,6 +22,7 @@ static json_t *json_of(const struct person_view *person, int64_t now_ms)
     if (person->name != NULL) json_object_set_new(out, "name", json_string(person->name));
     if (person->login != NULL) json_object_set_new(out, "login", json_string(person->login));
     if (person->admin) json_object_set_new(out, "rank", json_string("admin"));
+    if (person->guest) json_object_set_new(out, "rank", json_string("guest"));
     if (person->joined_ms > 0) json_object_set_new(out, "joined", json_integer(person->joined_ms));
     if (person->seen_ms > 0) json_object_set_new(out, "seen", json_integer(person->seen_ms));
     if (person->silent_ms > now_ms)
@@ -43,8 +44,9 @@ static void state_text(const struct person_view *person, int64_t now_ms, char ou
     bool silent = person->silent_ms > now_ms;
     if (silent) cert_date(person->silent_ms, date);
     if (silent) snprintf(silenced, sizeof(silenced), "silenced until %s", date);
-    const char *off = person->off ? "deactivated" : "",
-               *admin = person->admin ? "administrator" : "";
+    const char *off = person->off ? "deactivated" : "", *admin = person->admin   ? "administrator"
+                                                                 : person->guest ? "guest"
+                                                                                 : "";
     snprintf(out, 128, "%s%s%s%s%s", off, off[0] && admin[0] ? ", " : "", admin,
              (off[0] || admin[0]) && silent ? ", " : "", silenced);
 }

@@ -32,6 +32,7 @@ enum {
 struct rows {
     struct txn_set sets[8 + WITH_MAX + 3 * ACCESS_FORGET_MAX];
     unsigned count, refused_count;
+    bool full; /* More browsers may be left to sign out than one transaction takes. */
     struct buf browser;
     char key[ACCESS_KEY_BYTES], refused[ACCESS_FORGET_MAX][ACCESS_KEY_BYTES];
     uint8_t now[8];
@@ -73,7 +74,7 @@ static void leave_known(struct client_query *query, int err);
 static void entry_end(struct account_entry *entry, int err)
 {
     struct audit *audit = entry->audit;
-    if (entry->written) err = 0;
+    if (entry->written && (!entry->more || err == ERR_NOT_FOUND)) err = 0;
     entry->audit = NULL;
     audit_end(audit, err == ERR_NOT_FOUND ? ERR_REJECTED : err, NULL, NULL);
     entry->done(entry, err);
@@ -87,7 +88,7 @@ static void entry_sent(struct client_txn *txn, int err, const struct outcome *ou
     if (err == 0 && outcome->status != 0) err = ERR_NOT_FOUND;
     /* Others may have signed in between the read and the write. Nobody does any more by what was
      * changed, so this time none is missed. */
-    if (err == 0 && entry->alone && !entry->written) {
+    if (err == 0 && ((entry->alone && !entry->written) || entry->more)) {
         entry->written = true;
         entry->with = NULL;
         access_read(entry->client, (struct slice){entry->stream, entry->stream_len}, 0,
@@ -111,6 +112,7 @@ static void entry_send(struct account_entry *entry, const struct account_with *w
             rows->sets[rows->count++] = with->sets[i];
         txn.checks = checks;
     }
+    entry->more = rows->full;
     txn.stream = (struct slice){entry->stream, entry->stream_len};
     txn.sets = rows->sets;
     txn.sets_count = rows->count;
@@ -159,6 +161,7 @@ static void browsers_end(struct rows *rows, struct slice known, struct slice mar
         rows->sets[rows->count - 1].flags = TXN_SET_DROP;
         refuse(rows, own);
     }
+    rows->full = rows->refused_count == ACCESS_FORGET_MAX;
     refused_forget(rows, known);
 }
 
@@ -179,7 +182,10 @@ void account_make(struct account_entry *entry, struct client *client, struct env
     rows_add(&rows, slice_str(USER_ACCOUNT), buf_bytes(&came));
     rows_add(&rows, slice_str(USER_PROFILE "name"), account->name);
     rows_add(&rows, slice_str(USER_PROFILE_VERSION), slice_str("1"));
-    if (account->rank.len > 0) rows_add(&rows, slice_str(USER_RANK), account->rank);
+    if (slice_equal(account->rank, slice_str(RANK_GUEST)))
+        rows_add(&rows, slice_str(USER_GUEST), (struct slice){came.data, 8}); /* Now. */
+    else if (account->rank.len > 0)
+        rows_add(&rows, slice_str(USER_RANK), account->rank);
     if (account->login.len > 0) rows_add(&rows, account->login_stream, account->login);
     if (account->off) rows_add(&rows, slice_str(USER_OFF), (struct slice){came.data, 8}); /* Now. */
     if (account->login.len > 0 && !account->confirmed)

@@ -63,6 +63,7 @@ struct account_entry {
     struct client *client; /* Private, as the rest. */
     struct env *env;
     bool written; /* `with` is; what is left to do is for `alone`. */
+    bool more;    /* The last transaction could not sign out all browsers. */
     struct rank_ask rank;
     struct audit *audit;
     struct client_query query;

@@ -62,6 +62,7 @@ static void names_known(struct client_query *query, int err)
     }
     forgot->to = name.value;
     forgot->make.done = made;
+    forgot->make.login = forgot->name;
     reset_make(&forgot->make, worker->client, worker->env, RESET_MAIL, slice_str(forgot->user + 2),
                (struct slice){NULL, 0});
 }

@@ -44,7 +44,9 @@ void invite_words(const struct invite *invite, char out[INVITE_WORDS_BYTES])
     cert_date(invite->until_ms, until);
     snprintf(out, INVITE_WORDS_BYTES, "%llu use%s until %s%s", (unsigned long long)invite->left,
              invite->left == 1 ? "" : "s", until,
-             invite->rank.len > 0 ? ", for administrators" : "");
+             invite->rank.len == 0                              ? ""
+             : slice_equal(invite->rank, slice_str(RANK_GUEST)) ? ", for guests"
+                                                                : ", for administrators");
 }
 
 struct slice invite_key(struct slice code, char out[INVITE_KEY_BYTES])

@@ -29,7 +29,7 @@ struct invite {
     bool by_operator;  /* `parley invite` made it. */
     struct slice by;   /* Who made it, or of an operator's, in whose name people enter the group. */
     struct slice chat; /* The group that they enter; empty: none. */
-    struct slice rank; /* Theirs: RANK_ADMIN, or empty. */
+    struct slice rank; /* Theirs: RANK_ADMIN, RANK_GUEST, or empty. */
     struct slice note;
 };
 void invite_encode(const struct invite *invite, struct buf *out);

@@ -14,11 +14,12 @@
 #include "chatd/people/directory.h"
 #include "chatd/proto/chat.h"
 #include "chatd/proto/secret.h"
+#include "chatd/proto/user.h"
 #include "raft/client/client.h"
 
 #define LOGIN_STREAMS "login/"
 #define LOGIN_NAMES LOGIN_STREAMS "name/" /* Of the names that people type, */
-#define LOGIN_OIDC LOGIN_STREAMS "oidc/"  /* and of those that an identity provider gave them. */
+#define LOGIN_OIDC USER_PROVIDER          /* and of those that an identity provider gave them. */
 #define LOGIN_CONFIRM LOGIN_STREAMS "confirm/"
 
 enum {

@@ -52,8 +52,8 @@ static void put_query(const struct oidc_talk *talk, const struct oidc_trip *trip
 {
     char state[SECRET_MARK_BYTES + 1], nonce[SECRET_MARK_BYTES + 1];
     char challenge[SECRET_BYTES + 1];
-    bool groups =
-        talk->settings->admins != NULL && lists(talk->known, "scopes_supported", "groups");
+    bool groups = (talk->settings->admins != NULL || talk->settings->guests != NULL) &&
+                  lists(talk->known, "scopes_supported", "groups");
     oidc_state(trip, state);
     derive(trip, "nonce", nonce);
     secret_challenge(slice_str(trip->secret), challenge);
@@ -166,7 +166,8 @@ static enum oidc_end profile_ask(struct oidc_talk *talk, const json_t *tokens,
     enum oidc_end end = talk_ask(talk, &request, NULL, &claims);
     if (end == OIDC_IN && strcmp(talk_text(claims, "sub"), person->subject) != 0)
         end = talk_fail(talk, OIDC_ODD, "%.128s: it tells of somebody else", request.url);
-    if (end == OIDC_IN) oidc_claims_profile(claims, talk->settings->admins, person);
+    if (end == OIDC_IN)
+        oidc_claims_profile(claims, talk->settings->admins, talk->settings->guests, person);
     json_decref(claims);
     return end;
 }
@@ -174,14 +175,15 @@ static enum oidc_end profile_ask(struct oidc_talk *talk, const json_t *tokens,
 static enum oidc_end person_read(struct oidc_talk *talk, const struct oidc_trip *trip,
                                  const json_t *tokens, struct oidc_person *out)
 {
-    const char *admins = talk->settings->admins;
+    const char *admins = talk->settings->admins, *guests = talk->settings->guests;
     char nonce[SECRET_MARK_BYTES + 1];
     json_t *claims;
     derive(trip, "nonce", nonce);
     enum oidc_end end = talk_verify(talk, slice_str(talk_text(tokens, "id_token")), &claims);
     if (end == OIDC_IN) end = judge(talk, claims, nonce, out);
-    if (end == OIDC_IN) oidc_claims_profile(claims, admins, out);
-    bool thin = json_object_get(claims, "name") == NULL || (admins != NULL && !out->admin);
+    if (end == OIDC_IN) oidc_claims_profile(claims, admins, guests, out);
+    bool thin = json_object_get(claims, "name") == NULL || (admins != NULL && !out->admin) ||
+                (guests != NULL && !out->guest);
     if (end == OIDC_IN && thin) end = profile_ask(talk, tokens, out);
     json_decref(claims);
     return end;

@@ -103,7 +103,8 @@ static bool keep(const json_t *claims, const char *const keys[], char *out, size
     return false;
 }
 
-void oidc_claims_profile(const json_t *claims, const char *admins, struct oidc_person *out)
+void oidc_claims_profile(const json_t *claims, const char *admins, const char *guests,
+                         struct oidc_person *out)
 {
     static const char *const NAMES[] = {"name", "preferred_username", "nickname", "email", NULL};
     static const char *const LOGINS[] = {"email", "preferred_username", "upn", NULL};
@@ -114,4 +115,9 @@ void oidc_claims_profile(const json_t *claims, const char *admins, struct oidc_p
                         is_text(json_object_get(claims, "email"), out->login);
     for (size_t i = 0; i < ARRAY_COUNT(GROUPS) && admins != NULL; i++)
         out->admin |= names(json_object_get(claims, GROUPS[i]), admins);
+    if (guests == NULL) return;
+    for (size_t i = 0; i < ARRAY_COUNT(GROUPS); i++)
+        out->guest |= names(json_object_get(claims, GROUPS[i]), guests);
+    /* Entra ID leaves out a list of groups that is too long. It might have named the guests. */
+    out->guest |= json_object_get(json_object_get(claims, "_claim_names"), "groups") != NULL;
 }

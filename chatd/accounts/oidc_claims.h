@@ -39,6 +39,7 @@ struct oidc_person {
     char session[SECRET_MARK_BYTES + 1];   /* A mark of their session there. */
     bool session_told;                     /* The provider has named that session. */
     bool admin;                            /* In the group of administrators. */
+    bool guest;                            /* In the group of guests. */
     char name[ACCOUNT_NAME_BYTES_MAX + 1]; /* For people. */
     char login[LOGIN_BYTES_MAX + 1];       /* Mail address, or what they log in with there. */
     bool mail_theirs;                      /* The provider knows that the address is. */
@@ -54,7 +55,8 @@ struct oidc_expected {
 enum oidc_end oidc_claims_judge(const json_t *claims, const struct oidc_expected *expected,
                                 struct oidc_person *out, char why[OIDC_WHY_BYTES]);
 
-/* Fill the rest, with what there is. admins: the group; NULL: none. */
-void oidc_claims_profile(const json_t *claims, const char *admins, struct oidc_person *out);
+/* Fill the rest, with what there is. admins, guests: the names of those groups, or NULL. */
+void oidc_claims_profile(const json_t *claims, const char *admins, const char *guests,
+                         struct oidc_person *out);
 
 #endif /* CHATD_ACCOUNTS_OIDC_CLAIMS_H_ */

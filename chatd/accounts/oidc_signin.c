@@ -21,6 +21,7 @@
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
 #include "chatd/socket/http_head.h"
+#include "log/base/level.h"
 
 enum {
     ASKING_ADDRESS_MAX = 8, /* Of one address at a time, so that nobody keeps all others out. */
@@ -54,7 +55,8 @@ struct guest {
     struct oidc_session left; /* At the provider. */
     struct account_entry entry;
     struct account_with with; /* What the provider says of them: in sets. */
-    struct txn_set sets[2];
+    struct txn_set sets[3];
+    uint8_t now[8];
     char mail[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
     char login[LOGIN_STREAM_BYTES], user[ID_BYTES_MAX + 1], stream[USER_STREAM_BYTES];
     struct slice login_name; /* In login. */
@@ -288,19 +290,26 @@ static struct slice person_login(const struct oidc_person *person)
 
 static void guest_entered(struct account_entry *entry, int err);
 
-/* Written as they sign in: whether they are an administrator, and that an address which they may
- * log in by is theirs. */
+/* Written as they sign in: whether they are an administrator or a guest, and that an address which
+ * they may log in by is theirs. */
 static void guest_enter(struct guest *guest)
 {
     struct worker *worker = guest->worker;
     struct account_with *with = &guest->with;
     struct slice mail;
     *with = (struct account_with){.sets = guest->sets};
-    if (guest->settings->admins != NULL)
+    bool confined = guest->person.guest, admin = guest->person.admin && !confined;
+    put_u64(guest->now, (uint64_t)guest->now_ms);
+    if (guest->settings->admins != NULL || confined)
         guest->sets[with->sets_count++] =
             (struct txn_set){.key = slice_str(USER_RANK),
-                             .value = slice_str(guest->person.admin ? RANK_ADMIN : ""),
-                             .flags = guest->person.admin ? 0 : TXN_SET_DROP};
+                             .value = slice_str(admin ? RANK_ADMIN : ""),
+                             .flags = admin ? 0 : TXN_SET_DROP};
+    if (guest->settings->guests != NULL || admin)
+        guest->sets[with->sets_count++] =
+            (struct txn_set){.key = slice_str(USER_GUEST),
+                             .value = {guest->now, confined ? sizeof(guest->now) : 0},
+                             .flags = confined ? 0 : TXN_SET_DROP};
     if (guest->person.mail_theirs &&
         login_typed(slice_str(guest->person.login), guest->mail, &mail))
         guest->sets[with->sets_count++] =
@@ -423,6 +432,12 @@ static void guest_link(struct guest *guest)
 static void person_known(struct env_work *work)
 {
     struct guest *guest = guest_asked(work);
+    if (guest->end == OIDC_IN && guest->person.guest &&
+        client_level(guest->worker->client) < LEVEL_GUESTS) {
+        snprintf(guest->why, sizeof(guest->why),
+                 "guests can sign in after `parley cluster upgrade`");
+        guest->end = OIDC_ODD;
+    }
     if (guest->end != OIDC_IN) {
         guest_end(guest, guest->end);
         return;

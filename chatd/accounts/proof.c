@@ -86,6 +86,12 @@ static void absence_ask(struct proof *proof)
     client_query(proof->worker->client, &proof->query);
 }
 
+bool proof_possible(const struct session *session, struct fault *fault)
+{
+    return access_by_browser(&session->access) ||
+           fault_set(fault, FAULT_DENIED, "a token cannot change how a user logs in") == 0;
+}
+
 void proof_ask(struct proof *proof, struct worker *worker, struct slice user, struct slice browser,
                struct slice given)
 {

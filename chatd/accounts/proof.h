@@ -10,6 +10,8 @@
 #include "chatd/accounts/tries.h"
 #include "chatd/proto/error.h"
 
+struct session;
+
 struct proof {
     /* NULL: it is right, or there is no password yet. Else why it is refused. */
     void (*done)(struct proof *proof, const struct fault *fault);
@@ -25,6 +27,9 @@ struct proof {
     char stream[USER_STREAM_BYTES];
     struct slice user; /* In stream: all of it. */
 };
+/* Whether the session may change how its user logs in. One that came by another application's token
+ * may not, even if that names an account. False: *fault says so. */
+MUST_CHECK bool proof_possible(const struct session *session, struct fault *fault);
 /* browser: the mark of the one that asks. given: the password; empty: none was. All copied; done is
  * set. */
 void proof_ask(struct proof *proof, struct worker *worker, struct slice user, struct slice browser,

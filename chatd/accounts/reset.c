@@ -22,10 +22,29 @@ static bool row_next(struct reader *r, struct item_view *item, struct row *row)
 {
     if (reader_left(r) == 0) return false;
     item_decode(r, item);
+    if (!r->failed && slice_equal(item->key, slice_str(USER_RESET_CUT)))
+        return row_next(r, item, row);
     struct reader value = reader_of(item->value);
     row->until_ms = (int64_t)read_u64(&value);
     row->by = read_slice(&value, ID_BYTES_MAX);
     return !r->failed && !value.failed;
+}
+
+/* The version of the last reset_cut, whose row comes first; 0 if there was none. */
+static uint64_t cut_version(const struct client_query *query)
+{
+    struct reader r = reader_of(buf_bytes(&query->query.rows));
+    struct item_view item;
+    item_decode(&r, &item);
+    return !r.failed && slice_equal(item.key, slice_str(USER_RESET_CUT)) ? item.version : 0;
+}
+
+const struct txn_set *reset_cut(struct reset_cut *cut, int64_t now_ms)
+{
+    put_u64(cut->time, (uint64_t)now_ms);
+    cut->set =
+        (struct txn_set){.key = slice_str(USER_RESET_CUT), .value = {cut->time, sizeof(cut->time)}};
+    return &cut->set;
 }
 
 static struct slice row_key(struct slice secret, char out[RESET_KEY_BYTES])
@@ -42,15 +61,15 @@ static const struct txn_check THERE[] = {{.kind = TXN_IF_PRESENT, .key = {USER_A
                                          {.kind = TXN_IF_ABSENT, .key = {USER_OFF, 5}},
                                          {.kind = TXN_IF_ABSENT, .key = {USER_RANK, 4}}};
 
-/* All links of an account that is there and not deactivated. */
+/* The cut and all links of an account that is there and not deactivated. */
 static struct store_query rows_query(struct slice stream)
 {
     return (struct store_query){.kind = STORE_ATTRIBUTES,
                                 .stream = stream,
-                                .prefix = slice_str(USER_RESET),
+                                .prefix = {USER_RESET, strlen(USER_RESET) - 1},
                                 .checks = THERE,
                                 .checks_count = 2,
-                                .limit_count = RESET_ROWS_MAX,
+                                .limit_count = 1 + RESET_ROWS_MAX,
                                 .limit_bytes = VALUE_BYTES_MAX};
 }
 
@@ -66,7 +85,8 @@ static void made(struct client_txn *txn, int err, const struct outcome *outcome,
 {
     struct reset_make *make = CONTAINER_OF(txn, struct reset_make, txn);
     (void)after_ms;
-    if (err == 0 && outcome->status != 0) err = outcome->failed == 2 ? ERR_PERM : ERR_NOT_FOUND;
+    if (err == 0 && outcome->status != 0)
+        err = make->way == RESET_ADMIN && outcome->failed == 2 ? ERR_PERM : ERR_NOT_FOUND;
     make_end(make, err);
 }
 
@@ -79,7 +99,7 @@ static unsigned make_room(const struct reset_make *make, struct txn_set sets[], 
     struct row row;
     unsigned count = 0, good = 0;
     while (row_next(&r, &item, &row)) {
-        if (row.until_ms <= make->now_ms) {
+        if (row.until_ms <= make->now_ms || item.version < cut_version(&make->query)) {
             sets[count++] = (struct txn_set){.key = item.key, .flags = TXN_SET_DROP};
             continue;
         }
@@ -94,7 +114,7 @@ static unsigned make_room(const struct reset_make *make, struct txn_set sets[], 
 static void make_known(struct client_query *query, int err)
 {
     struct reset_make *make = CONTAINER_OF(query, struct reset_make, query);
-    struct txn_set sets[RESET_ROWS_MAX + 1];
+    struct txn_set sets[RESET_ROWS_MAX + 2];
     char key[RESET_KEY_BYTES];
     struct buf value = {0};
     struct slice user, secret;
@@ -110,9 +130,12 @@ static void make_known(struct client_query *query, int err)
     buf_u64(&value, (uint64_t)make->until_ms);
     buf_slice(&value, (struct slice){make->by, make->by_len});
     sets[count++] = (struct txn_set){.key = row_key(secret, key), .value = buf_bytes(&value)};
+    const struct txn_check has_login = {.kind = TXN_IF_PRESENT, .key = make->login};
+    const struct txn_check checks[] = {THERE[0], THERE[1],
+                                       make->login.len > 0 ? has_login : THERE[2]};
     struct txn txn = {.stream = {make->stream, make->stream_len},
-                      .checks = THERE,
-                      .checks_count = make->way == RESET_ADMIN ? 3 : 2,
+                      .checks = checks,
+                      .checks_count = make->way == RESET_ADMIN || make->login.len > 0 ? 3 : 2,
                       .sets = sets,
                       .sets_count = count};
     make->txn = (struct client_txn){.txn = &txn, .done = made};
@@ -199,7 +222,7 @@ static bool row_find(const struct reset_use *use, struct row *row)
     struct item_view item;
     while (row_next(&r, &item, row))
         if (slice_equal(item.key, (struct slice){use->key, RESET_KEY_BYTES}))
-            return row->until_ms > env_wall_ms(use->env);
+            return row->until_ms > env_wall_ms(use->env) && item.version > cut_version(&use->query);
     return false;
 }
 
@@ -237,8 +260,11 @@ bool reset_look(struct reset_use *use, struct client *client, struct env *env, s
 unsigned reset_checks(const struct reset_use *use, struct txn_check checks[RESET_CHECKS_MAX])
 {
     checks[0] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = {use->key, RESET_KEY_BYTES}};
-    checks[1] = THERE[2];
-    return use->handed ? 2 : 1;
+    checks[1] = (struct txn_check){.kind = TXN_IF_VERSION,
+                                   .key = slice_str(USER_RESET_CUT),
+                                   .number = cut_version(&use->query)};
+    checks[2] = THERE[2];
+    return use->handed ? 3 : 2;
 }
 
 static unsigned drop_rows(const struct buf *rows, struct txn_set sets[])
@@ -249,14 +275,16 @@ static unsigned drop_rows(const struct buf *rows, struct txn_set sets[])
     while (reader_left(&r) > 0) {
         item_decode(&r, &item);
         if (r.failed) break;
+        if (slice_equal(item.key, slice_str(USER_RESET_CUT))) continue;
         sets[count++] = (struct txn_set){.key = item.key, .flags = TXN_SET_DROP};
     }
     return count;
 }
 
-unsigned reset_drops(const struct reset_use *use, struct txn_set sets[RESET_DROPS_MAX])
+unsigned reset_drops(struct reset_use *use, struct txn_set sets[RESET_DROPS_MAX])
 {
     unsigned count = drop_rows(&use->query.query.rows, sets);
+    sets[count++] = *reset_cut(&use->cut, env_wall_ms(use->env));
     return count + drop_rows(&use->passkeys.query.rows, sets + count);
 }
 

@@ -32,6 +32,7 @@ struct key {
     EVP_PKEY *public; /* Owned; NULL for HS256. */
     uint8_t *secret;  /* Owned; of HS256 alone. */
     size_t secret_bytes;
+    bool restricted;
 };
 
 struct auth {
@@ -111,7 +112,9 @@ static char *copy_or_null(const char *text)
 /* given: judged before. */
 static struct key copy_key(const struct auth_key *given)
 {
-    struct key key = {.alg = alg_of(given->alg), .kid = copy_or_null(given->kid)};
+    struct key key = {.alg = alg_of(given->alg),
+                      .kid = copy_or_null(given->kid),
+                      .restricted = given->restricted};
     if (key.alg == JWT_ALG_HS256) {
         key.secret = mem_copy(given->key.data, given->key.len);
         key.secret_bytes = given->key.len;
@@ -301,17 +304,20 @@ static bool may_verify(const struct key *key, const json_t *header)
     return key->kid == NULL || kid == NULL || strcmp(kid, key->kid) == 0;
 }
 
-static bool verified(const struct auth *auth, const json_t *header, const struct parts *parts)
+/* The key that signed it, or NULL. */
+static const struct key *signer(const struct auth *auth, const json_t *header,
+                                const struct parts *parts)
 {
-    bool right = false;
+    const struct key *key = NULL;
     size_t bytes;
     uint8_t *signature = part_bytes(parts->signature, &bytes);
-    if (signature == NULL) return false;
-    for (size_t i = 0; i < auth->keys_count && !right; i++)
-        right = may_verify(&auth->keys[i], header) &&
-                verified_by(&auth->keys[i], parts->signed_, (struct slice){signature, bytes});
+    if (signature == NULL) return NULL;
+    for (size_t i = 0; i < auth->keys_count && key == NULL; i++)
+        if (may_verify(&auth->keys[i], header) &&
+            verified_by(&auth->keys[i], parts->signed_, (struct slice){signature, bytes}))
+            key = &auth->keys[i];
     free(signature);
-    return right;
+    return key;
 }
 
 /* ---- the claims ---- */
@@ -401,7 +407,8 @@ int auth_verify(const struct auth *auth, struct slice token, struct slice device
     json_t *header = part_json(parts.header);
     if (header == NULL) return ERR_PERM;
     *why = judge_header(header);
-    if (*why == NULL && !verified(auth, header, &parts)) *why = "no key of ours signed this token";
+    const struct key *key = *why == NULL ? signer(auth, header, &parts) : NULL;
+    if (*why == NULL && key == NULL) *why = "no key of ours signed this token";
     if (*why == NULL) {
         json_t *payload = part_json(parts.payload);
         *why = payload == NULL ? "this is not a JWT"
@@ -409,6 +416,7 @@ int auth_verify(const struct auth *auth, struct slice token, struct slice device
         json_decref(payload);
     }
     if (*why == NULL) mark_make(&parts, claims);
+    if (*why == NULL) claims->restricted = key->restricted;
     json_decref(header);
     return *why == NULL ? 0 : ERR_PERM;
 }

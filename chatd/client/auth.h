@@ -28,6 +28,7 @@ struct auth_key {
     const char *alg;  /* "HS256", "RS256" or "ES256". */
     const char *kid;  /* NULL: the key is tried whatever kid a token names. */
     struct slice key; /* The secret (HS256), or the public key as PEM. */
+    bool restricted;  /* Its tokens may not name accounts or bots; see struct auth_claims. */
 };
 
 struct auth_config {
@@ -40,6 +41,7 @@ struct auth_config {
 /* What an accepted token says. */
 struct auth_claims {
     char user[ID_BYTES_MAX + 1];
+    bool restricted;                  /* As the key that verified it; the caller enforces it. */
     int64_t exp_ms;                   /* Since 1970. */
     int64_t iat_ms;                   /* When it was issued, likewise; 0: it does not tell. */
     char jti[AUTH_JTI_BYTES_MAX + 1]; /* Empty when there is none. */

@@ -8,6 +8,7 @@
 static void bot_end(struct bot_act *act, int err)
 {
     buf_free(&act->row);
+    buf_free(&act->owner);
     act->done(act, err);
 }
 
@@ -15,7 +16,7 @@ static void bot_begin(struct bot_act *act, struct client *client, struct env *en
 {
     act->client = client;
     act->env = env;
-    act->row = (struct buf){0};
+    act->row = act->owner = (struct buf){0};
 }
 
 /* The row of a new secret, of which the caller gets the token; chat: of a webhook. */
@@ -71,8 +72,7 @@ void bot_make(struct bot_act *act, struct client *client, struct env *env, const
     bot_begin(act, client, env);
     account_id((struct slice){NULL, 0}, id);
     snprintf(act->user, sizeof(act->user), BOT_ID "%s", id + 1);
-    buf_u64(&origin, (uint64_t)env_wall_ms(env));
-    buf_slice(&origin, bot->by);
+    bot_owner_encode(bot->by, env_wall_ms(env), &origin);
     const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_BOT)};
     const struct txn_set sets[] = {{.key = slice_str(USER_BOT), .value = buf_bytes(&origin)},
                                    {.key = slice_str(USER_PROFILE "name"), .value = bot->name},
@@ -94,15 +94,16 @@ void bot_make(struct bot_act *act, struct client *client, struct env *env, const
 /* ---- one that is there ---- */
 
 /* Its tokens end, and this is set with that. */
-static void bot_change(struct bot_act *act, unsigned sets_count,
+static void bot_change(struct bot_act *act, unsigned sets_count, bool no_hook,
                        void (*done)(struct account_entry *entry, int err))
 {
     static const struct txn_check CHECKS[] = {{.kind = TXN_IF_PRESENT, .key = {USER_BOT, 3}},
-                                              {.kind = TXN_IF_ABSENT, .key = {USER_OFF, 5}}};
+                                              {.kind = TXN_IF_ABSENT, .key = {USER_OFF, 5}},
+                                              {.kind = TXN_IF_ABSENT, .key = {USER_HOOK, 4}}};
     const struct slice all = {NULL, 0};
     act->with = (struct account_with){.checks = CHECKS,
                                       .sets = act->sets,
-                                      .checks_count = ARRAY_COUNT(CHECKS),
+                                      .checks_count = no_hook ? 3 : 2,
                                       .sets_count = sets_count};
     act->entry = (struct account_entry){.done = done, .with = &act->with};
     account_leave(&act->entry, act->client, act->env, slice_str(act->user), all, all);
@@ -119,7 +120,18 @@ void bot_renew(struct bot_act *act, struct client *client, struct env *env, stru
     bot_begin(act, client, env);
     snprintf(act->user, sizeof(act->user), "%.*s", (int)user.len, (const char *)user.data);
     act->sets[0] = token_make(act, all);
-    bot_change(act, 1, renewed);
+    bot_change(act, 1, false, renewed);
+}
+
+void bot_adopt(struct bot_act *act, struct client *client, struct env *env, struct slice user,
+               const struct bot *bot)
+{
+    bot_begin(act, client, env);
+    snprintf(act->user, sizeof(act->user), "%.*s", (int)user.len, (const char *)user.data);
+    bot_owner_encode(bot->by, env_wall_ms(env), &act->owner);
+    act->sets[0] = token_make(act, bot->chat);
+    act->sets[1] = (struct txn_set){.key = slice_str(USER_BOT), .value = buf_bytes(&act->owner)};
+    bot_change(act, 2, bot->chat.len == 0, renewed);
 }
 
 static void removed(struct account_entry *entry, int err)
@@ -138,7 +150,7 @@ void bot_remove(struct bot_act *act, struct client *client, struct env *env, str
     buf_u64(&act->row, (uint64_t)env_wall_ms(env));
     act->sets[0] = (struct txn_set){.key = slice_str(USER_OFF), .value = buf_bytes(&act->row)};
     act->sets[1] = (struct txn_set){.key = slice_str(USER_PROFILE_VERSION), .value = {"1", 1}};
-    bot_change(act, 2, removed);
+    bot_change(act, 2, false, removed);
 }
 
 /* ---- webhooks ---- */
@@ -151,12 +163,4 @@ bool hook_read(struct slice text, char user[BOT_ID_BYTES + 1], char mark[SECRET_
     snprintf(user, BOT_ID_BYTES + 1, BOT_ID "%.*s", (int)id_bytes, id);
     secret_mark((struct slice){id + id_bytes + 1, SECRET_BYTES}, mark);
     return id_valid(slice_str(user));
-}
-
-int hook_decode(struct slice value, struct slice *mark, struct slice *chat)
-{
-    struct reader r = reader_of(value);
-    *mark = read_slice(&r, SECRET_MARK_BYTES);
-    *chat = read_slice(&r, CHAT_BYTES_MAX);
-    return r.failed ? ERR_CORRUPT : 0;
 }

@@ -5,7 +5,9 @@
  * a profile sees that it is a bot's. It has no account, and so gets neither password nor passkey: a
  * token that is taken back leaves no other way in.
  * Format:  a token is <id>.<secret>, as the cookie of a browser, and stored as that is, by a mark
- *          (chatd/proto/user.h, "a/s/<mark>"). Attribute "bot": u64 milliseconds, who made it.
+ *          (chatd/proto/user.h, "a/s/<mark>"). Attribute "bot" names its owner: whoever made
+ *          it, until an administrator adopts it. A bot is suspended while its owner lacks the right
+ *          to make it (chatd/people/permit.h).
  *          Of a webhook: attribute "hook", the mark of its secret and its group; such a bot has no
  *          token, but an address (chatd/hooks/incoming.h): whoever has that writes, and reads
  *          nothing.
@@ -20,7 +22,7 @@ enum { BOT_ID_BYTES = 4 + 15 };
 
 /* What a new one begins with. */
 struct bot {
-    struct slice name, by; /* by: who makes it. */
+    struct slice name, by; /* by: the user who makes it; empty for the operator. */
     struct slice chat;     /* Of a webhook; else empty. */
 };
 
@@ -35,7 +37,7 @@ struct bot_act {
     struct account_with with;
     struct txn_set sets[2];
     struct client_txn txn;
-    struct buf row;
+    struct buf row, owner;
     char key[ACCESS_KEY_BYTES];
 };
 
@@ -43,6 +45,11 @@ struct bot_act {
 void bot_make(struct bot_act *act, struct client *client, struct env *env, const struct bot *bot);
 /* A new token; the old one ends, and who is connected by it is closed. user: copied. */
 void bot_renew(struct bot_act *act, struct client *client, struct env *env, struct slice user);
+/* Make `by` the owner, or the operator if that is empty. The previous owner knows the secret, so it
+ * is replaced as by bot_renew. bot->chat: the group of a webhook; empty for other bots,
+ * and then a webhook is not found. All copied. */
+void bot_adopt(struct bot_act *act, struct client *client, struct env *env, struct slice user,
+               const struct bot *bot);
 /* Nobody comes in as this bot any more. Likewise. Its groups: chatd/hooks/place.h. */
 void bot_remove(struct bot_act *act, struct client *client, struct env *env, struct slice user);
 
@@ -50,7 +57,5 @@ void bot_remove(struct bot_act *act, struct client *client, struct env *env, str
  * none. */
 MUST_CHECK bool hook_read(struct slice text, char user[BOT_ID_BYTES + 1],
                           char mark[SECRET_MARK_BYTES + 1]);
-/* Of the attribute "hook"; borrowed from value. ERR_CORRUPT. */
-MUST_CHECK int hook_decode(struct slice value, struct slice *mark, struct slice *chat);
 
 #endif /* CHATD_HOOKS_BOT_H_ */

@@ -126,9 +126,10 @@ static void write_body(struct command_ask *ask)
     out_object_end(out);
 }
 
-static void member_known(struct client_query *query, int err)
+static void bot_judged(struct permit *permit, int err)
 {
-    struct command_ask *ask = CONTAINER_OF(query, struct command_ask, query);
+    struct command_ask *ask = CONTAINER_OF(permit, struct command_ask, permit);
+    permit_end(permit);
     ask->request = (struct outgoing_request){.reach = &ask->worker->front->config->reach,
                                              .url = ask->url,
                                              .headers = ask->head.lines,
@@ -138,8 +139,8 @@ static void member_known(struct client_query *query, int err)
     if (err == 0) err = outgoing_ask(ask->worker->jobs.outgoing, &ask->request);
     if (err == 0) return;
     struct fault fault = fault_from_err(err);
-    if (err == ERR_REJECTED)
-        refuse(ask, FAULT_FIELD, NO_COMMAND); /* Its bot was taken out of the group. */
+    if (permit->refusal != REFUSAL_NONE)
+        refuse(ask, FAULT_FIELD, NO_COMMAND); /* Its bot was removed or deactivated. */
     else if (err == ERR_INVAL)
         refuse(ask, FAULT_UNKNOWN, "its address is that of no server");
     else
@@ -176,14 +177,8 @@ static void command_known(struct client_query *query, int err)
              (const char *)command.bot.data);
     ask->url = mem_string(command.url);
     buf_free(&query->query.rows);
-    ask->member = (struct txn_check){.kind = TXN_IF_PRESENT,
-                                     .key = chat_key(ask->key, 'm', slice_str(ask->bot))};
-    ask->query = (struct client_query){.query = {.kind = STORE_HEAD,
-                                                 .stream = slice_str(ask->chat),
-                                                 .checks = &ask->member,
-                                                 .checks_count = 1},
-                                       .done = member_known};
-    client_query(ask->worker->client, &ask->query);
+    ask->permit = (struct permit){.done = bot_judged, .chat = slice_str(ask->chat)};
+    permit_ask(&ask->permit, ask->worker, slice_str(ask->bot));
 }
 
 void command_ask(struct command_ask *ask, struct worker *worker, struct slice chat,

@@ -11,6 +11,7 @@
 
 #include "chatd/hooks/signed.h"
 #include "chatd/hooks/slack.h"
+#include "chatd/people/permit.h"
 #include "chatd/people/visit.h"
 #include "chatd/proto/chat.h"
 #include "chatd/socket/outgoing.h"
@@ -45,7 +46,7 @@ struct command_ask {
     struct slack_message message;
     struct worker *worker; /* Private, as the rest. */
     struct client_query query;
-    struct txn_check member; /* The bot is one. */
+    struct permit permit; /* The bot is one. */
     struct outgoing_request request;
     struct errand errand;
     struct signed_head head;

@@ -1,4 +1,4 @@
-/* chatd/hooks/relay.c -- see relay.h. Calls visit, outgoing and the log client.
+/* chatd/hooks/relay.c -- see relay.h. Calls permit, visit, outgoing and the log client.
  *
  * A relay does one thing at a time, and relay_step says which is next:
  *
@@ -54,7 +54,8 @@ struct relay {
     int64_t pause_until_ms;
     struct env_timer timer;
     struct client_query query;
-    struct txn_check check;
+    struct permit permit;
+    seq_t visible;   /* The first event that the bot may read. */
     struct buf rows; /* Events that were read; */
     size_t rows_at;  /* those before are taken. */
     struct client_txn txn;
@@ -306,6 +307,7 @@ static void post_next(struct relay *relay)
     CHECK(!r.failed);
     relay->rows_at = relay->rows.len - reader_left(&r);
     relay->said.seq = record.seq;
+    if (event_changes(record.kind) && record.ref < relay->visible) record.flags |= RECORD_ERASED;
     write_body(relay, &record);
     if (relay->said.body.len == 0) {
         relay->lease.done = record.seq;
@@ -345,20 +347,74 @@ static void events_read(struct client_query *query, int err)
         relay_idle(relay, err == 0 || err == ERR_RESET ? 0 : RETRY_MS);
 }
 
-/* What the bot may read: removed from the group, it reads nothing. */
-static void read_events(struct relay *relay)
+static void settings_read(struct client_query *query, int err)
 {
-    relay->check = (struct txn_check){.kind = TXN_IF_PRESENT, .key = slice_str(relay->member)};
+    struct relay *relay = CONTAINER_OF(query, struct relay, query);
+    const struct txn_check check = {.kind = TXN_IF_PRESENT, .key = slice_str(relay->member)};
+    struct reader r = reader_of(buf_bytes(&query->query.rows));
+    struct item_view item = {.value = {"", 0}};
+    if (err != 0 || relay->all->stopped) {
+        events_read(query, err != 0 ? err : ERR_CANCELED);
+        return;
+    }
+    if (reader_left(&r) > 0) item_decode(&r, &item);
+    char *settings = mem_string(item.value);
+    relay->visible = chat_rules_of(settings).history_all ? 1 : relay->permit.member.joined;
+    free(settings);
+    buf_free(&query->query.rows);
+    /* It was removed and added again: what happened in between is not for it. */
+    if (relay->lease.done + 1 < relay->visible) relay->lease.done = relay->visible - 1;
     relay->query = (struct client_query){.query = {.kind = STORE_RECORDS,
                                                    .stream = relay->what.chat,
                                                    .from = relay->lease.done + 1,
-                                                   .checks = &relay->check,
+                                                   .checks = &check,
                                                    .checks_count = 1,
                                                    .limit_count = PAGE,
                                                    .limit_bytes = PAGE_BYTES},
                                          .done = events_read};
-    relay->busy = true;
     client_query(relay->all->worker->client, &relay->query);
+}
+
+static void membership_read(struct client_query *query, int err)
+{
+    events_read(query, err == 0 ? ERR_PERM : err);
+}
+
+/* Only find out whether it has ended. */
+static void relay_paused(struct relay *relay)
+{
+    const struct txn_check check = {.kind = TXN_IF_PRESENT, .key = slice_str(relay->member)};
+    relay->query = (struct client_query){.query = {.kind = STORE_HEAD,
+                                                   .stream = relay->what.chat,
+                                                   .checks = &check,
+                                                   .checks_count = 1},
+                                         .done = membership_read};
+    client_query(relay->all->worker->client, &relay->query);
+}
+
+/* A deactivated bot waits, since it may be activated again. Removed from the group, it ends. */
+static void bot_judged(struct permit *permit, int err)
+{
+    struct relay *relay = CONTAINER_OF(permit, struct relay, permit);
+    permit_end(permit);
+    relay->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
+                                                   .stream = relay->what.chat,
+                                                   .prefix = slice_str("settings"),
+                                                   .limit_count = 1},
+                                         .done = settings_read};
+    if (err == 0 && !relay->all->stopped)
+        client_query(relay->all->worker->client, &relay->query);
+    else if (permit->refusal == REFUSAL_OFF && !relay->all->stopped)
+        relay_paused(relay);
+    else
+        events_read(&relay->query, permit->refusal == REFUSAL_CHAT ? ERR_REJECTED : ERR_CANCELED);
+}
+
+static void read_events(struct relay *relay)
+{
+    relay->busy = true;
+    relay->permit = (struct permit){.done = bot_judged, .chat = relay->what.chat};
+    permit_ask(&relay->permit, relay->all->worker, slice_str(relay->bot));
 }
 
 static void chat_head(void *arg, const struct stream_head *head)

@@ -11,6 +11,7 @@ target_sources(parley_chat PRIVATE
   fold.c
   followed.c
   forward.c
+  op_adopt.c
   op_ban.c
   op_block.c
   op_bot.c

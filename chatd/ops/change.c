@@ -336,8 +336,8 @@ static void blocks_told(void *arg, int err, const bool blocked[])
     subjects_keep(change, blocked, false);
     for (size_t i = 0; i < change->subjects_count; i++)
         names[i] = change->subjects[i].name;
-    if (org_open_to_all(change->call.worker) || change->subjects_count == 0 ||
-        (session != NULL && session->errand))
+    bool open = session == NULL ? org_open_to_all(change->call.worker) : sight_open(session);
+    if (open || change->subjects_count == 0 || (session != NULL && session->errand))
         change->admitted(change);
     else
         sight_ask(change->call.worker, change_user(change), names, change->subjects_count,

@@ -37,7 +37,8 @@ static void refuse(struct session *session, struct slice line, struct op_id id,
  * (chatd/ops/op_send.c). */
 static bool says(const struct op_row *row)
 {
-    static const op_run SAYING[] = {op_note, op_chat_new, op_chat_set, op_chat_add, op_call_join};
+    static const op_run SAYING[] = {op_note,      op_chat_new, op_chat_set, op_chat_add,
+                                    op_call_join, op_command,  op_hook_new};
     for (size_t i = 0; i < ARRAY_COUNT(SAYING); i++)
         if (row->run == SAYING[i]) return true;
     return false;

@@ -2,6 +2,7 @@
 #include <jansson.h>
 
 #include "chatd/ops/parts.h"
+#include "chatd/people/sight.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
 #include "log/base/level.h"
@@ -97,6 +98,7 @@ void op_chat_new(struct session *session, struct op *op, struct args *args)
     size_t kept = 1;
     for (size_t i = 1; i <= count && !args_failed(args); i++)
         if (!slice_equal(users[i], users[0])) users[kept++] = users[i];
+    if (!args_failed(args) && !sight_beyond_groups(session, &args->fault)) args->failed = true;
     struct change *change = change_make(session, op, &NEW, users, kept);
     if (change_refused(change, args)) {
         change_fault(change, &args->fault);

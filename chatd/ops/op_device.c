@@ -6,6 +6,7 @@
  * front-end. */
 #include <stdlib.h>
 
+#include "chatd/accounts/reset.h"
 #include "chatd/ops/ops.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
@@ -126,18 +127,19 @@ static void drop_done(struct client_txn *txn, int err, const struct outcome *out
 
 /* The checks and sets of a drop; keys and values of its own live here. */
 struct drop {
-    struct txn_check check;
+    struct txn_check checks[2];
+    struct reset_cut cut;
     struct txn_set sets[ACCESS_DEVICES_MAX + ACCESS_BROWSERS_MAX + 2 * ACCESS_FORGET_MAX + 4];
-    unsigned sets_count;
+    unsigned checks_count, sets_count;
     char device[ACCESS_KEY_BYTES], token[ACCESS_KEY_BYTES], browser[ACCESS_KEY_BYTES];
-    uint8_t now[8];
+    uint8_t now[DROPPED_TOKEN_BYTES], floor[8];
 };
 
 static void drop_send(struct devices *devices, const struct drop *drop)
 {
     struct txn txn = {.stream = {devices->stream, devices->stream_len},
-                      .checks = &drop->check,
-                      .checks_count = 1,
+                      .checks = drop->checks,
+                      .checks_count = drop->checks_count,
                       .sets = drop->sets,
                       .sets_count = drop->sets_count};
     devices->txn = (struct client_txn){.txn = &txn, .done = drop_done};
@@ -147,7 +149,8 @@ static void drop_send(struct devices *devices, const struct drop *drop)
 /* Tokens tell when they were issued in whole seconds: this one counts as before. */
 static void drop_all(struct devices *devices, int64_t now_ms)
 {
-    struct drop drop = {.check = {.kind = TXN_IF_VERSION, .key = slice_str(USER_CUT)}};
+    struct drop drop = {.checks = {{.kind = TXN_IF_VERSION, .key = slice_str(USER_CUT)}},
+                        .checks_count = 1};
     struct reader r = reader_of(buf_bytes(&devices->query.query.rows));
     int64_t cut_ms = (now_ms / SECOND_MS + 1) * SECOND_MS;
     while (reader_left(&r) > 0) {
@@ -159,41 +162,82 @@ static void drop_all(struct devices *devices, int64_t now_ms)
             struct reader value = reader_of(item.value);
             int64_t before_ms = (int64_t)read_u64(&value);
             if (before_ms > cut_ms) cut_ms = before_ms; /* Another front-end's clock is ahead. */
-            drop.check.number = item.version;
+            drop.checks[0].number = item.version;
         }
         if ((access_key_is(item.key, 'd', &name) || access_key_is(item.key, 's', &name)) &&
-            drop.sets_count < ARRAY_COUNT(drop.sets) - 1)
+            drop.sets_count < ARRAY_COUNT(drop.sets) - 2)
             drop.sets[drop.sets_count++] = (struct txn_set){.key = item.key, .flags = TXN_SET_DROP};
     }
     put_u64(drop.now, (uint64_t)cut_ms);
     drop.sets[drop.sets_count++] =
-        (struct txn_set){.key = slice_str(USER_CUT), .value = {drop.now, sizeof(drop.now)}};
+        (struct txn_set){.key = slice_str(USER_CUT), .value = {drop.now, sizeof(uint64_t)}};
+    drop.sets[drop.sets_count++] = *reset_cut(&drop.cut, now_ms);
     drop_send(devices, &drop);
+}
+
+/* Beyond ACCESS_DROPPED_MAX the oldest rows of letter go. The floor rises to their time, so that
+ * the tokens they refused stay refused. */
+static void drop_oldest(struct drop *drop, struct slice rows, char letter, int64_t *floor_ms)
+{
+    struct reader r = reader_of(rows);
+    struct item_view item, oldest[2];
+    struct slice name;
+    unsigned count = 0;
+    while (access_row_next(&r, &item)) {
+        if (!access_key_is(item.key, letter, &name)) continue;
+        if (letter == 't' && item.value.len < DROPPED_TOKEN_BYTES) continue;
+        if (count < 2 || item.version < oldest[1].version) oldest[count == 0 ? 0 : 1] = item;
+        if (++count >= 2 && oldest[1].version < oldest[0].version) {
+            oldest[1] = oldest[0];
+            oldest[0] = item;
+        }
+    }
+    /* Two at a time, so that the list shrinks again after concurrent drops. */
+    for (unsigned i = 0; i < 2 && count >= ACCESS_DROPPED_MAX + i; i++) {
+        drop->sets[drop->sets_count++] =
+            (struct txn_set){.key = oldest[i].key, .flags = TXN_SET_DROP};
+        if (access_row_ms(&oldest[i]) > *floor_ms) *floor_ms = access_row_ms(&oldest[i]);
+    }
+}
+
+static void drop_prune(struct drop *drop, struct slice rows)
+{
+    struct reader r = reader_of(rows);
+    struct item_view item, floor = {.version = 0};
+    unsigned before = drop->sets_count;
+    while (access_row_next(&r, &item))
+        if (slice_equal(item.key, slice_str(USER_FLOOR))) floor = item;
+    int64_t floor_ms = access_row_ms(&floor);
+    drop_oldest(drop, rows, 'x', &floor_ms);
+    drop_oldest(drop, rows, 't', &floor_ms);
+    if (drop->sets_count == before) return;
+    put_u64(drop->floor, (uint64_t)floor_ms);
+    drop->sets[drop->sets_count++] =
+        (struct txn_set){.key = slice_str(USER_FLOOR), .value = {drop->floor, sizeof(drop->floor)}};
+    drop->checks[drop->checks_count++] = (struct txn_check){
+        .kind = TXN_IF_VERSION, .key = slice_str(USER_FLOOR), .number = floor.version};
 }
 
 /* there: the device's row; of a device that never came in all zeroes, and it never will. */
 static void drop_one(struct devices *devices, const struct item_view *there, int64_t now_ms)
 {
-    struct slice rows = buf_bytes(&devices->query.query.rows);
     struct slice name = {devices->device, devices->device_len};
-    struct drop drop = {.sets_count = 2};
-    struct slice now = {drop.now, sizeof(drop.now)};
+    struct drop drop = {.checks_count = 1, .sets_count = 2};
     struct device_value value;
     char key[ACCESS_KEY_BYTES];
     put_u64(drop.now, (uint64_t)now_ms);
-    drop.check = (struct txn_check){
+    drop.checks[0] = (struct txn_check){
         .kind = TXN_IF_VERSION, .key = access_key(key, 'd', name), .number = there->version};
-    drop.sets[0] = (struct txn_set){.key = drop.check.key, .flags = TXN_SET_DROP};
-    drop.sets[1] = (struct txn_set){.key = access_key(drop.device, 'x', name), .value = now};
-    drop.sets_count += access_forget(rows, 'x', 1, ACCESS_REFUSED_MAX, drop.sets + drop.sets_count);
+    drop.sets[0] = (struct txn_set){.key = drop.checks[0].key, .flags = TXN_SET_DROP};
+    drop.sets[1] = (struct txn_set){.key = access_key(drop.device, 'x', name),
+                                    .value = {drop.now, sizeof(uint64_t)}};
     if (device_decode(there->value, &value) == 0 && value.token.len == AUTH_MARK_BYTES) {
-        drop.sets[drop.sets_count++] =
-            (struct txn_set){.key = access_key(drop.token, 't', value.token), .value = now};
+        drop.sets[drop.sets_count++] = (struct txn_set){
+            .key = access_key(drop.token, 't', value.token), .value = {drop.now, sizeof(drop.now)}};
         drop.sets[drop.sets_count++] = (struct txn_set){
             .key = access_key(drop.browser, 's', value.token), .flags = TXN_SET_DROP};
-        drop.sets_count +=
-            access_forget(rows, 't', 1, ACCESS_REFUSED_MAX, drop.sets + drop.sets_count);
     }
+    drop_prune(&drop, buf_bytes(&devices->query.query.rows));
     drop_send(devices, &drop);
 }
 

@@ -162,7 +162,8 @@ static void page_judge(struct finding *finding)
 {
     struct worker *worker = finding->call.worker;
     struct slice users[FIND_PAGE_MAX];
-    if (!finding->sought->people || finding->wanted_count == 0 || org_open_to_all(worker)) {
+    if (!finding->sought->people || finding->wanted_count == 0 ||
+        sight_open(finding->call.session)) {
         page_tell(finding, NULL);
         return;
     }
@@ -255,8 +256,10 @@ static void find(struct session *session, struct op *op, struct args *args,
     out_object(&finding->ok);
     out_key(&finding->ok, sought->name);
     out_array(&finding->ok);
-    if (text.len > 0 && finding->asked.count == 0)
-        finding_answer(finding); /* "..." is in no title. */
+    /* Guests find no groups, and "..." is in no title. */
+    if ((!sought->people && session->person->guest.is) ||
+        (text.len > 0 && finding->asked.count == 0))
+        finding_answer(finding);
     else
         page_read(finding);
 }

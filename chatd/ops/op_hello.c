@@ -33,7 +33,7 @@ enum {
     "\"me.passkey.new\",\"me.passkeys\",\"me.passkey.drop\","                                     \
     "\"pres.set\",\"call\",\"call.join\",\"call.leave\",\"user.silence\",\"user.reset\","         \
     "\"audit\",\"files\",\"file.new\",\"file.get\",\"me.files\",\"push\",\"command\","            \
-    "\"commands\",\"hook.new\",\"bot.add\",\"bot.remove\"]"
+    "\"commands\",\"hook.new\",\"bot.add\",\"bot.remove\",\"bot.adopt\"]"
 /* What it has once the cluster's level allows them. */
 #define FEATURES_LISTS                                                                      \
     "\"fold\",\"th\",\"chat.thread\",\"threads\",\"pins\",\"report\",\"reports\",\"report." \
@@ -97,7 +97,7 @@ static void out_alt(const struct hello *hello, const struct session *session, st
 {
     const struct front *front = session->worker->front;
     struct slice host = conn_host(session->conn);
-    if (!hello->admission.access.browser || id_is_bot(session_user(session))) {
+    if (!access_by_browser(&hello->admission.access) || id_is_bot(session_user(session))) {
         out_key_raw(ok, "alt", slice_str(front->alt));
         return;
     }
@@ -177,13 +177,14 @@ static void hello_answer(struct hello *hello)
         return;
     }
     const struct front *front = session->worker->front;
-    int64_t until_ms = hello->admission.access.until_ms;
+    int64_t until_ms = hello->admission.permit.user.until_ms;
     session_accept(session, until_ms > 0 ? until_ms : hello->expires_ms);
     inbox_from(session, buf_bytes(&hello->iv));
     out_object(&ok);
     out_key_uint(&ok, "v", PROTOCOL_VERSION);
     out_key_string(&ok, "user", session_user(session));
-    if (hello->admission.admin) out_key_string(&ok, "rank", slice_str(RANK_ADMIN));
+    const char *rank = permit_rank(&hello->admission.permit);
+    if (rank != NULL) out_key_string(&ok, "rank", slice_str(rank));
     out_key_string(&ok, "sid", session_claim(session));
     out_key_uint(&ok, "epoch", hello->epoch);
     out_key_uint(&ok, "now", (uint64_t)env_wall_ms(session->worker->env));
@@ -198,6 +199,7 @@ static void hello_answer(struct hello *hello)
         out_array_end(&ok);
         if (front->index != NULL || front->config->index.others_count > 0) out_feature(&ok, "find");
     }
+    if (client_level(session->worker->client) >= LEVEL_GUESTS) out_feature(&ok, "guests");
     if (front->config->files.in_s3) out_feature(&ok, "file.put");
     if (!front->config->no_previews) out_feature(&ok, "link.get");
     if (front->oidc != NULL) out_feature(&ok, "oidc.link");
@@ -208,7 +210,7 @@ static void hello_answer(struct hello *hello)
         hello_join(hello, session);
     } else {
         call_begin(&hello->call, session, (struct op_id){0});
-        hello->admission.deadline_ms = 0;
+        hello->admission.permit.deadline_ms = 0;
         access_ask_again(&hello->admission);
     }
     session_entered(session);
@@ -251,8 +253,8 @@ static void hello_judged(struct admission *admission, int err, const char *why)
     }
     bool late = err == ERR_BUSY || err == ERR_TIMEOUT;
     bool passing = err == ERR_NO_LEADER || err == ERR_TIMEOUT;
-    if (late && !answered && session != NULL && admission->deadline_ms == ACCESS_MS) {
-        admission->deadline_ms = HELLO_LATE_MS;
+    if (late && !answered && session != NULL && admission->permit.deadline_ms == ACCESS_MS) {
+        admission->permit.deadline_ms = HELLO_LATE_MS;
         access_ask_again(admission);
         return;
     }
@@ -260,7 +262,7 @@ static void hello_judged(struct admission *admission, int err, const char *why)
         (void)fault_set(&fault, FAULT_AUTH, "%s", why);
         hello->call.worker->stats.refusals++;
         hello_refuse(&hello->call, &fault, CLOSE_TOKEN);
-    } else if (admission->access.browser || (!passing && (answered || late))) {
+    } else if (access_by_browser(&admission->access) || (!passing && (answered || late))) {
         fault = fault_from_err(err);
         hello_refuse(&hello->call, &fault, CLOSE_AWAY); /* It comes back. */
     }
@@ -307,7 +309,7 @@ static struct hello *hello_make(struct session *session, struct op *op, const st
     hello->producer_len = (uint8_t)session_producer(session, hello->producer).len;
     hello->admission.judged = hello_judged;
     hello->admission.entered = hello_entered;
-    hello->admission.deadline_ms = ACCESS_MS;
+    hello->admission.permit.deadline_ms = ACCESS_MS;
     for (size_t i = 0; i < count; i++)
         bytes += pos[i].chat.len;
     char *at = hello->memory = mem_alloc(bytes);
@@ -399,7 +401,7 @@ void op_hello(struct session *session, struct op *op, struct args *args)
     hello->expires_ms = claims.exp_ms;
     hello->epoch = epoch;
     if (same) buf_put(&hello->iv, iv.data, iv.len);
-    hello->admission.access.browser = browser;
+    hello->admission.permit.credential.kind = browser ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN;
     access_ask(&hello->admission, session->worker, device, agent, &claims);
     for (size_t i = 0; i < count; i++)
         hello_ask(hello, &hello->chats[i]);
@@ -469,7 +471,7 @@ void op_auth(struct session *session, struct op *op, struct args *args)
         return;
     }
     renewal->expires_ms = claims.exp_ms;
-    renewal->admission.access.browser = kept;
+    renewal->admission.permit.credential.kind = kept ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN;
     renewal->admission.judged = renewal_judged;
     renewal->admission.entered = renewal_entered;
     access_ask(&renewal->admission, session->worker, session_device(session),

@@ -9,6 +9,7 @@
 #include "chatd/hooks/incoming.h"
 #include "chatd/ops/reading.h"
 #include "chatd/ops/rights.h"
+#include "chatd/people/sight.h"
 #include "chatd/people/visit.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
@@ -105,6 +106,7 @@ void op_hook_new(struct session *session, struct op *op, struct args *args)
     struct slice name = arg_string(args, "name", ARG_REQUIRED, ACCOUNT_NAME_BYTES_MAX);
     if (!args_failed(args) && text_trim(name).len == 0)
         args_refuse(args, "name", "must not be blank");
+    if (!args_failed(args) && !sight_beyond_groups(session, &args->fault)) args->failed = true;
     if (!reading_begin(&hooking->reading, session, op, args, chat)) return;
     name = text_trim(name);
     memcpy(hooking->name, name.data, name.len);

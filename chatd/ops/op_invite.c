@@ -11,6 +11,7 @@
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/user.h"
+#include "log/base/level.h"
 
 enum { DAY_MS = 24 * 3600 * 1000 };
 
@@ -132,15 +133,17 @@ static struct slice keep(char **at, struct slice text)
 
 void op_invite_new(struct session *session, struct op *op, struct args *args)
 {
-    static const char *const RANKS[] = {"", RANK_ADMIN};
+    static const char *const RANKS[] = {"", RANK_ADMIN, RANK_GUEST};
     uint64_t uses = (uint64_t)arg_int_or(args, "uses", 1, INVITE_USES_MAX, 1);
     struct slice chat = arg_chat(args, "c", ARG_OPTIONAL);
     size_t rank = arg_word(args, "rank", ARG_OPTIONAL, RANKS, ARRAY_COUNT(RANKS));
     int64_t days =
-        arg_int_or(args, "days", 1, INVITE_DAYS_MAX, rank == 0 ? INVITE_DAYS : INVITE_DAYS_ADMIN);
+        arg_int_or(args, "days", 1, INVITE_DAYS_MAX, rank == 1 ? INVITE_DAYS_ADMIN : INVITE_DAYS);
     struct slice note = arg_string(args, "note", ARG_OPTIONAL, INVITE_NOTE_BYTES_MAX);
     if (!args_failed(args) && chat.len > 0 && chat_parse(chat, NULL, NULL) != CHAT_GROUP)
         args_refuse(args, "c", "must be a group");
+    if (rank == 2 && client_level(session->worker->client) < LEVEL_GUESTS)
+        args_refuse(args, "rank", "can be guest once the cluster upgrade is final");
     struct inviting *inviting = mem_zero(sizeof(*inviting));
     int64_t now_ms = env_wall_ms(session->worker->env);
     char *at = inviting->text, how[INVITE_WORDS_BYTES];

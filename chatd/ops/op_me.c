@@ -7,7 +7,6 @@
 
 #include "chatd/ops/ops.h"
 #include "chatd/people/directory.h"
-#include "chatd/people/rank.h"
 #include "chatd/people/sight.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
@@ -29,8 +28,9 @@ enum { PROFILE_ROWS_MAX = 64 }; /* More than there are: later builds may add som
 
 struct me {
     struct call call;
-    struct rank_ask rank;
-    bool admin; /* Of me.get: the user is an administrator of the organisation. */
+    struct permit permit; /* Of oneself, for the rank; or of a bot. */
+    bool own;             /* It is me.get. */
+    const char *rank;     /* Of me.get; NULL for a member. */
     struct client_query query;
     struct client_txn txn;
     char stream[USER_STREAM_BYTES];
@@ -71,7 +71,8 @@ static void profile_write(const struct me *me, struct buf *ok)
             if (slice_equal(item.key, slice_str(PROFILE[i].key)))
                 out_key_string(ok, PROFILE[i].name, item.value);
     }
-    if (me->admin) out_key_string(ok, "rank", slice_str(RANK_ADMIN));
+    if (me->rank != NULL) out_key_string(ok, "rank", slice_str(me->rank));
+    if (me->permit.refusal == REFUSAL_SUSPENDED) out_key_bool(ok, "suspended", true);
     out_key_uint(ok, "ver", version);
     out_object_end(ok);
 }
@@ -101,11 +102,12 @@ static void profile_get(struct me *me)
     client_query(me->call.worker->client, &me->query);
 }
 
-static void get_ranked(struct rank_ask *ask, int err, bool admin)
+static void get_judged(struct permit *permit, int err)
 {
-    struct me *me = CONTAINER_OF(ask, struct me, rank);
-    me->admin = admin;
-    if (err == 0) {
+    struct me *me = CONTAINER_OF(permit, struct me, permit);
+    if (me->own) me->rank = permit_rank(permit);
+    permit_end(permit);
+    if (err == 0 || err == ERR_PERM) {
         profile_get(me);
         return;
     }
@@ -117,8 +119,19 @@ void op_me_get(struct session *session, struct op *op, struct args *args)
 {
     struct me *me = me_make(session, op, session_user(session));
     (void)args;
-    me->rank.told = get_ranked;
-    rank_ask(&me->rank, session->worker->client, session_user(session), 0);
+    me->own = true;
+    me->permit.done = get_judged;
+    permit_ask(&me->permit, session->worker, session_user(session));
+}
+
+static void other_get(struct me *me)
+{
+    struct slice user = {me->stream + 2, me->stream_name.len - 2};
+    me->permit.done = get_judged;
+    if (id_is_bot(user))
+        permit_ask(&me->permit, me->call.worker, user);
+    else
+        profile_get(me);
 }
 
 /* Of somebody whom the user does not see they hear what they hear of nobody. */
@@ -126,7 +139,7 @@ static void get_seen(void *arg, int err, const bool seen[])
 {
     struct me *me = arg;
     if (err == 0 && seen[0])
-        profile_get(me);
+        other_get(me);
     else
         get_done(&me->query, err == 0 ? ERR_NO_STREAM : err);
 }
@@ -139,8 +152,8 @@ void op_user_get(struct session *session, struct op *op, struct args *args)
         return;
     }
     struct me *me = me_make(session, op, user);
-    if (org_open_to_all(session->worker))
-        profile_get(me);
+    if (sight_open(session))
+        other_get(me);
     else
         sight_ask(session->worker, session_user(session), &user, 1, SIGHT_EVER, get_seen, me);
 }

@@ -83,7 +83,8 @@ static enum verdict join_judge(struct change *change, struct room *room, struct 
 {
     const struct room_member *me = room_member_find(room, change_user(change));
     bool member = me != NULL && me->member, banned = me != NULL && me->banned;
-    if (member || !room->about.rules.open || banned)
+    bool guest = change->call.session->person->guest.is;
+    if (member || !room->about.rules.open || banned || guest)
         return right_held(RIGHT_JOIN, room, change_user(change), fault) ? CHANGE_DONE
                                                                         : CHANGE_REFUSED;
     change->subjects[0].concerned = true;

@@ -34,7 +34,8 @@ struct telling {
     struct txn_check checks[2]; /* That they are members: who tells, and who is told. */
     char to[ID_BYTES_MAX], to_key[CHAT_KEY_BYTES];
     uint8_t to_len;
-    bool rings; /* An offer. */
+    bool rings;  /* An offer. */
+    bool listed; /* The chat is in the sender's list: see person_shares. */
     bool refused;
     struct fault fault;
     struct buf packed;
@@ -70,11 +71,8 @@ static void telling_asked(struct client_query *request, int err)
 {
     struct telling *telling = CONTAINER_OF(request, struct telling, reading.request);
     struct seat *seat = reading_seat(&telling->reading);
-    struct slice user = reading_user(&telling->reading);
+    if (err == 0 && request->query.head.last == 0 && !telling->listed) err = ERR_NO_STREAM;
     telling->refused = err != 0;
-    /* Whoever is no member here, but at the store, has just become one. */
-    if (err == 0 && seat != NULL && seat->room->loaded && room_role(seat->room, user) != ROLE_NONE)
-        telling->refused = !right_held(RIGHT_NOTE, seat->room, user, &telling->fault);
     if (err == ERR_REJECTED && request->query.failed == 1)
         (void)fault_set(&telling->fault, FAULT_FIELD, "to.u must be a member of the chat");
     else if (err == ERR_REJECTED || err == ERR_NO_STREAM)
@@ -86,6 +84,27 @@ static void telling_asked(struct client_query *request, int err)
         (void)fault_set(&telling->fault, FAULT_FIELD, "re must be the event of the call");
     }
     sends_decided(seat == NULL ? NULL : &seat->notes, &telling->sending);
+}
+
+/* The room knows the sender's role. Someone who is no member there may just have become one, which
+ * the store decides; a newcomer is no admin. */
+static void telling_loaded(struct room_waiter *waiter, int err)
+{
+    struct telling *telling = CONTAINER_OF(waiter, struct telling, reading.waiter);
+    struct reading *reading = &telling->reading;
+    struct seat *seat = reading_seat(reading);
+    struct slice user = reading_user(reading);
+    if (err != 0 || seat == NULL) {
+        telling_asked(&reading->request, err != 0 ? err : ERR_CANCELED);
+        return;
+    }
+    bool newcomer =
+        room_role(seat->room, user) == ROLE_NONE && !seat->room->about.rules.admins_write;
+    telling->refused = !newcomer && !right_held(RIGHT_NOTE, seat->room, user, &telling->fault);
+    if (telling->refused)
+        sends_decided(&seat->notes, &telling->sending);
+    else
+        client_query(reading->call.worker->client, &reading->request);
 }
 
 /* Neither is used: what there is to do is done when it is told. */
@@ -124,7 +143,8 @@ static void tell_member(struct session *session, struct op *op, struct args *arg
                                                        .limit_count = 1,
                                                        .limit_bytes = PAYLOAD_BYTES_MAX},
                                              .done = telling_asked};
-    client_query(session->worker->client, &reading->request);
+    telling->listed = person_shares(session->person, note->chat, 0);
+    reading_wait(reading, telling_loaded);
 }
 
 /* ---- to those who follow ---- */

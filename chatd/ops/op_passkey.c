@@ -24,7 +24,7 @@ struct passkeys {
     struct proof proof;
     struct client_query query;
     struct client_txn txn;
-    struct txn_check checks[3];
+    struct txn_check checks[4];
     struct buf value; /* Of the new one. */
     char *old;        /* The password; NULL: none was given. */
     char stream[USER_STREAM_BYTES], key[PASSKEY_KEY_BYTES];
@@ -140,6 +140,8 @@ static void written(struct client_txn *txn, int err, const struct outcome *outco
         refuse_err(passkeys, err);
     } else if (outcome->status != 0 && outcome->failed == 2) {
         refuse(passkeys, FAULT_DENIED, "the password was changed in this moment");
+    } else if (outcome->status != 0 && outcome->failed == 3) {
+        refuse(passkeys, FAULT_RATE, "another passkey was added at the same time: try again");
     } else if (outcome->status != 0) {
         refuse(passkeys, FAULT_TAKEN, "this passkey is there already");
     } else {
@@ -159,12 +161,13 @@ static void proved(struct proof *proof, const struct fault *fault)
     const struct slice key = {passkeys->key, sizeof(passkeys->key)};
     passkeys->checks[1] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = key};
     passkeys->checks[2] = proof->still;
-    const struct txn_set set = {.key = key, .value = buf_bytes(&passkeys->value)};
+    const struct txn_set sets[] = {{.key = key, .value = buf_bytes(&passkeys->value)},
+                                   {.key = passkeys->checks[3].key}};
     const struct txn txn = {.stream = passkeys->user,
                             .checks = passkeys->checks,
-                            .checks_count = 3,
-                            .sets = &set,
-                            .sets_count = 1};
+                            .checks_count = ARRAY_COUNT(passkeys->checks),
+                            .sets = sets,
+                            .sets_count = ARRAY_COUNT(sets)};
     passkeys->txn = (struct client_txn){.txn = &txn, .done = written};
     client_txn(passkeys->call.worker->client, &passkeys->txn);
 }
@@ -192,6 +195,32 @@ static void room_known(struct client_query *query, int err)
               slice_str(passkeys->own), old);
 }
 
+/* Read before the passkeys are counted, so that the limit holds for concurrent requests. */
+static void guard_known(struct client_query *query, int err)
+{
+    struct passkeys *passkeys = CONTAINER_OF(query, struct passkeys, query);
+    struct reader r = reader_of(buf_bytes(&query->query.rows));
+    struct item_view item = {.version = 0};
+    if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
+    passkeys->checks[3] = (struct txn_check){
+        .kind = TXN_IF_VERSION, .key = slice_str(USER_PASSKEYS), .number = item.version};
+    buf_free(&query->query.rows);
+    if (err == 0 || err == ERR_NO_STREAM)
+        rows_read(passkeys, room_known);
+    else
+        refuse_err(passkeys, err);
+}
+
+static void guard_read(struct passkeys *passkeys)
+{
+    passkeys->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
+                                                      .stream = passkeys->user,
+                                                      .prefix = slice_str(USER_PASSKEYS),
+                                                      .limit_count = 1},
+                                            .done = guard_known};
+    client_query(passkeys->call.worker->client, &passkeys->query);
+}
+
 static void challenge_judged(struct challenge *challenge, int err)
 {
     struct passkeys *passkeys = CONTAINER_OF(challenge, struct passkeys, challenge);
@@ -200,7 +229,7 @@ static void challenge_judged(struct challenge *challenge, int err)
     else if (err != 0)
         refuse_err(passkeys, err);
     else
-        rows_read(passkeys, room_known);
+        guard_read(passkeys);
 }
 
 void op_me_passkey_new(struct session *session, struct op *op, struct args *args)
@@ -218,12 +247,12 @@ void op_me_passkey_new(struct session *session, struct op *op, struct args *args
         args_failed(args) ? NULL : passkey_client(client, PASSKEY_MADE, origin, challenge);
     if (why == NULL && !args_failed(args)) why = passkey_take(data, origin, &passkey, &memory);
     if (why != NULL) (void)fault_set(&args->fault, FAULT_FIELD, "%s", why);
-    if (why != NULL || args_failed(args)) {
+    if (why != NULL || args_failed(args) || !proof_possible(session, &args->fault)) {
         session_refuse(session, op->id, &args->fault, (struct slice){NULL, 0});
     } else {
         struct passkeys *passkeys = passkeys_make(session, op);
         if (old.len > 0) passkeys->old = mem_string(old);
-        memcpy(passkeys->own, session->access.token, sizeof(passkeys->own));
+        memcpy(passkeys->own, session->access.credential.mark, sizeof(passkeys->own));
         passkey_encode(&passkey, &passkeys->value);
         (void)passkey_key(passkey.id, passkeys->key);
         passkeys->challenge.done = challenge_judged;

@@ -1,13 +1,14 @@
 /* chatd/ops/op_password.c -- me.password: a log-in name and a password for one's account.
  *
  *     the log-in name there is -> the old password is right -> hash the new one
- *         -> claim the new log-in name -> write both, and sign all other browsers out
+ *         -> claim the new log-in name -> write both, sign all other browsers out, end reset links
  *         -> give up the old name */
 #include <stdlib.h>
 
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/proof.h"
+#include "chatd/accounts/reset.h"
 #include "chatd/accounts/text.h"
 #include "chatd/ops/ops.h"
 #include "chatd/people/worker.h"
@@ -21,7 +22,8 @@ struct change_password {
     struct account_entry entry;
     struct account_with with; /* What is written, in the two arrays. */
     struct txn_check checks[3];
-    struct txn_set sets[6];
+    struct txn_set sets[7];
+    struct reset_cut cut;
     char own[SECRET_MARK_BYTES + 1]; /* The browser that asks: it stays signed in. */
     struct proof proof;
     struct password_job job;
@@ -118,7 +120,8 @@ static void write_all(struct change_password *change)
     change->sets[0] =
         (struct txn_set){.key = slice_str(USER_PASSWORD), .value = slice_str(change->job.hash)};
     change->sets[1] = (struct txn_set){.key = slice_str(USER_TRIES), .flags = TXN_SET_DROP};
-    *with = (struct account_with){change->checks, change->sets, 3, 2};
+    change->sets[2] = *reset_cut(&change->cut, env_wall_ms(worker->env));
+    *with = (struct account_with){change->checks, change->sets, 3, 3};
     if (change->name.len > 0)
         change->sets[with->sets_count++] =
             (struct txn_set){.key = change->name, .value = text_of(change->login)};
@@ -228,13 +231,14 @@ void op_me_password(struct session *session, struct op *op, struct args *args)
     struct slice new = arg_string(args, "new", ARG_REQUIRED, PASSWORD_BYTES_MAX);
     const char *why = args_failed(args) ? NULL : password_judge(new, login);
     if (why != NULL) args_refuse(args, "new", why);
+    if (!args_failed(args) && !proof_possible(session, &args->fault)) args->failed = true;
     if (args_failed(args)) {
         session_refuse(session, op->id, &args->fault, (struct slice){NULL, 0});
         return;
     }
     struct change_password *change = mem_zero(sizeof(*change));
     call_begin(&change->call, session, op->id);
-    memcpy(change->own, session->access.token, sizeof(change->own));
+    memcpy(change->own, session->access.credential.mark, sizeof(change->own));
     change->user_len = (uint8_t)user_stream(change->user, session_user(session)).len;
     change->old = given(old);
     change->new = given(new);

@@ -65,7 +65,8 @@ static void watch_loaded(struct room_waiter *waiter, int err)
     struct buf ok = {0};
     if (err != 0)
         fault = fault_from_err(err);
-    else if (seat != NULL && room_role(seat->room, session_user(session)) != ROLE_NONE) {
+    else if (seat != NULL && room_role(seat->room, session_user(session)) != ROLE_NONE &&
+             person_shares(session->person, chat, seat->room->head.last)) {
         if (watch_all(watching, seat, &ok)) {
             call_ok(&watching->call, &ok);
             free(watching);

@@ -363,7 +363,8 @@ void op_push_add(struct session *session, struct op *op, struct args *args)
     made.way =
         (enum notice_way)arg_word(args, "provider", ARG_OPTIONAL, NOTICE_WAY_NAMES, NOTICE_FCM + 1);
     made.address = arg_string(args, "token", ARG_OPTIONAL, WISH_ADDRESS_BYTES_MAX);
-    if (session->access.browser) made.browser = slice_str(session->access.token);
+    if (access_by_browser(&session->access))
+        made.browser = slice_str(session->access.credential.mark);
     if (made.way == NOTICE_WEBPUSH)
         browser_read(op, args, &made);
     else if (!wish_way_open(&session->worker->front->config->apps, made.way))

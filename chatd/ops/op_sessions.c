@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "chatd/accounts/account.h"
+#include "chatd/accounts/reset.h"
 #include "chatd/ops/ops.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
@@ -14,6 +15,8 @@ struct sessions {
     struct call call;
     struct client_query query, names;
     struct account_entry entry;
+    struct account_with with;
+    struct reset_cut cut;
     char stream[USER_STREAM_BYTES];
     struct slice user; /* In stream. */
 };
@@ -30,7 +33,8 @@ static struct sessions *sessions_make(struct session *session, struct op *op)
 static void session_write(const struct session *session, struct slice mark,
                           const struct device_value *value, struct buf *ok)
 {
-    bool this = session->access.browser && slice_equal(mark, slice_str(session->access.token));
+    bool this = access_by_browser(&session->access) &&
+                slice_equal(mark, slice_str(session->access.credential.mark));
     out_object(ok);
     out_key_string(ok, "id", mark);
     if (value->agent.len > 0) out_key_string(ok, "ua", value->agent);
@@ -148,7 +152,7 @@ static void ended(struct account_entry *entry, int err)
 
 void op_me_session_end(struct session *session, struct op *op, struct args *args)
 {
-    struct slice none = {NULL, 0}, own = slice_str(session->access.token);
+    struct slice none = {NULL, 0}, own = slice_str(session->access.credential.mark);
     struct slice id = arg_string(args, "id", ARG_OPTIONAL, SECRET_MARK_BYTES);
     bool all = arg_bool(args, "all", ARG_OPTIONAL);
     if (!args_failed(args) && all == (id.len > 0))
@@ -159,6 +163,11 @@ void op_me_session_end(struct session *session, struct op *op, struct args *args
     }
     struct sessions *sessions = sessions_make(session, op);
     sessions->entry.done = ended;
+    if (all) {
+        sessions->with = (struct account_with){
+            .sets = reset_cut(&sessions->cut, env_wall_ms(session->worker->env)), .sets_count = 1};
+        sessions->entry.with = &sessions->with;
+    }
     account_leave(&sessions->entry, session->worker->client, session->worker->env,
                   session_user(session), id, all ? own : none);
 }

@@ -77,6 +77,7 @@ void op_threads(struct session *session, struct op *op, struct args *args);
 void op_report(struct session *session, struct op *op, struct args *args);
 void op_hook_new(struct session *session, struct op *op, struct args *args);
 void op_bot_add(struct session *session, struct op *op, struct args *args);
+void op_bot_adopt(struct session *session, struct op *op, struct args *args);
 void op_bot_remove(struct session *session, struct op *op, struct args *args);
 void op_link_get(struct session *session, struct op *op, struct args *args);
 void op_command(struct session *session, struct op *op, struct args *args);

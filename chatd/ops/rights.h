@@ -74,6 +74,7 @@
     X(SILENCE, "user.silence", NONE, NONE, NONE, WHY_RANK)                                  \
     X(RESET, "user.reset", NONE, NONE, NONE, WHY_RANK)                                      \
     X(BOT_ADD, "bot.add", NONE, NONE, NONE, WHY_RANK)                                       \
+    X(BOT_ADOPT, "bot.adopt", NONE, NONE, NONE, WHY_RANK)                                   \
     X(BOT_REMOVE, "bot.remove", NONE, NONE, NONE, WHY_RANK)                                 \
     X(LEAVE, "chat.leave", READER, READER, NOBODY, "")                                      \
     X(COMMAND, "command", MEMBER, ADMIN, NOBODY, "your role does not write here")           \

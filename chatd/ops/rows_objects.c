@@ -201,7 +201,7 @@ static const struct op_object OBJECTS[] = {
      FIELDS({"id", "string", 0, NEEDED, "for `invite.end`"},
             {"by", "user", 0, OPTION, "who made it; missing: an operator"},
             {"c", "chat", 0, OPTION, "the group that they enter"},
-            {"rank", "string", 0, OPTION, "`admin`: they are administrators"},
+            {"rank", "string", 0, OPTION, "their role in the organization: `admin` or `guest`"},
             {"note", "string", 0, OPTION, "what the maker noted"},
             {"left", "int", 0, NEEDED, "how many more it lets in"},
             {"made", "time", 0, NEEDED, "when it was made"},

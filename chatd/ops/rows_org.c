@@ -69,6 +69,19 @@ static const struct op_row ORG[] = {
      FIELDS({"u", "user", 0, NEEDED, "the bot"},
             {"token", "string", 0, NEEDED, "its token, which is told only now"})},
 
+    {"bot.adopt", op_bot_adopt,
+     "Takes over a [suspended](#bots) webhook or bot, and replaces its secret. Owners and admins "
+     "of "
+     "a group adopt its webhooks; administrators of the organization adopt other bots.",
+     "{\"user\":\"<SUSPENDED>\"}",
+     FIELDS({"user", "user", 0, NEEDED, "the bot"},
+            {"c", "chat", 0, OPTION, "the group of a webhook; leave it out for other bots"}),
+     "{\"u\":\"bot:abcdefghijklmno\",\"token\":\"bot:abcdefghijklmno.SECRET\"}",
+     FIELDS(
+         {"u", "user", 0, NEEDED, "the bot"},
+         {"token", "string", 0, OPTION, "its new token, returned only once"},
+         {"path", "string", 0, OPTION, "instead, for a webhook: its new path, as in `hook.new`"})},
+
     {"bot.remove", op_bot_remove,
      "Ends a bot's token, on every front-end, and takes it out of its groups. For administrators "
      "of the organisation.",

@@ -29,8 +29,7 @@ static const struct op_row TALK[] = {
      "\"feat\":[\"edit\",\"del\",\"react\",\"pin\",\"chat.role\",\"chat.owner\"]}",
      FIELDS(
          {"v", "int", 0, NEEDED, "the version to speak"}, {"user", "user", 0, NEEDED, "who it is"},
-         {"rank", "string", 0, OPTION,
-          "`admin` when the user is an administrator of the organisation"},
+         {"rank", "string", 0, OPTION, "the user's role in the organization: `admin` or `guest`"},
          {"sid", "string", 0, NEEDED, "an id of this connection"},
          {"epoch", "int", 0, NEEDED, "changes when the cluster is restored from a backup"},
          {"now", "time", 0, NEEDED, "the server's clock"},

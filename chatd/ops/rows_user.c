@@ -14,7 +14,8 @@ static const struct field PROFILE[] = {
     {"tz", "string", 0, OPTION, "their time zone"},
     {"dnd", "time", 0, OPTION, "do not disturb until then"},
     {"rank", "string", 0, OPTION,
-     "of `me.get`: `admin` when the user is an administrator of the organisation"},
+     "of `me.get`: the user's role in the organization, `admin` or `guest`"},
+    {"suspended", "bool", 0, OPTION, "`true` for a bot that is [suspended](#bots)"},
     {"ver", "int", 0, NEEDED, "version of all that; 0: they never told anything"},
     {0}};
 
@@ -201,7 +202,8 @@ static const struct op_row USER[] = {
      FIELDS({"uses", "int", 1000, OPTION, "how many people it lets in; default 1"},
             {"days", "int", 365, OPTION, "how long it is good for; default 7, and 1 with `rank`"},
             {"c", "chat", 0, OPTION, "a group that they enter, in which the user adds members"},
-            {"rank", "string", 0, OPTION, "`admin`: they are administrators, too"},
+            {"rank", "string", 0, OPTION,
+             "their role in the organization: `admin`, or [`guest`](#guests)"},
             {"note", "string", 256, OPTION, "for the list of invitations"}),
      "{\"code\":\"LSoDp2pm_q4pr8rrfMDOhg3SomETPb_MO_7FJ-4AuqM\",\"until\":1790000000000}",
      FIELDS({"code", "string", 0, NEEDED, "told this once: a hash of it is kept"},

@@ -1,5 +1,6 @@
 target_sources(parley_chat PRIVATE
   access.c
+  access_rows.c
   alert.c
   attend.c
   bell.c
@@ -26,6 +27,7 @@ target_sources(parley_chat PRIVATE
   note.c
   org.c
   pace.c
+  permit.c
   person.c
   queue.c
   rank.c

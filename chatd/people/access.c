@@ -1,4 +1,4 @@
-/* chatd/people/access.c -- see access.h. Calls the connection and the log client. */
+/* chatd/people/access.c -- see access.h. Calls permit, the connection and the log client. */
 #include "chatd/people/access.h"
 
 #include <stdlib.h>
@@ -7,177 +7,34 @@
 #include "chatd/people/worker.h"
 #include "chatd/proto/secret.h"
 
-enum {
-    ROWS_MAX = 2048, /* Beyond all bounds: what comes at the same time may exceed those a little. */
-    /* Twice what rows within the bounds take. A node has only so many bytes of answers on their way
-     * to a front-end: when thousands come back at once, each waits for room for this. */
-    ROWS_BYTES_MAX = 96 * 1024,
-    DAY_MS = 24 * 3600 * 1000, /* The list says when a device was here last, to a day. */
-};
+enum { DAY_MS = 24 * 3600 * 1000 }; /* The list says when a device was here last, to a day. */
 
-static const char WHY_DEVICE[] = "this device was removed from the account";
-static const char WHY_TOKEN[] = "this token was used by a device that was removed";
-static const char WHY_CUT[] = "all tokens issued before were ended";
-static const char WHY_OFF[] = "this account is deactivated";
-static const char WHY_OLD[] = "the log-in by the identity provider is too old: log in again";
-static const char WHY_ENDED[] = "this browser is not signed in any more";
+static const char WHY_CHANGED[] = "who may come in has changed: come back";
 
 _Static_assert((int)SECRET_MARK_BYTES == (int)AUTH_MARK_BYTES, "either fits where the other does");
 
-/* ---- the rows ---- */
-
-/* check: NULL for none. */
-static void rows_read(struct client *client, struct slice stream, uint32_t deadline_ms,
-                      const struct txn_check *check, struct client_query *query,
-                      void (*done)(struct client_query *query, int err))
+static struct slice admission_device(const struct admission *admission)
 {
-    *query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                             .stream = stream,
-                                             .checks = check,
-                                             .checks_count = check != NULL,
-                                             .prefix = slice_str(USER_ACCESS),
-                                             .limit_count = ROWS_MAX,
-                                             .limit_bytes = ROWS_BYTES_MAX},
-                                   .deadline_ms = deadline_ms,
-                                   .done = done};
-    client_query(client, query);
+    return slice_str(admission->access.credential.device);
 }
 
-void access_read(struct client *client, struct slice stream, uint32_t deadline_ms,
-                 struct client_query *query, void (*done)(struct client_query *query, int err))
+static struct slice admission_stream(const struct admission *admission)
 {
-    rows_read(client, stream, deadline_ms, NULL, query, done);
+    return (struct slice){admission->stream, admission->stream_len};
 }
 
-/* The next row; false: there is none. */
-static bool row_next(struct reader *r, struct item_view *item)
+static struct slice admission_rows(const struct admission *admission)
 {
-    if (reader_left(r) == 0) return false;
-    item_decode(r, item);
-    return !r->failed;
-}
-
-/* All values begin with a time. */
-static int64_t row_ms(const struct item_view *item)
-{
-    struct reader r = reader_of(item->value);
-    return (int64_t)read_u64(&r);
-}
-
-/* The oldest row of a/<letter>/... behind `after`, by time, then key; false: there is none. */
-static bool row_oldest(struct slice rows, char letter, const struct item_view *after,
-                       struct item_view *out)
-{
-    struct reader r = reader_of(rows);
-    struct item_view item;
-    struct slice name;
-    bool found = false;
-    while (row_next(&r, &item)) {
-        if (!access_key_is(item.key, letter, &name)) continue;
-        int64_t ms = row_ms(&item);
-        if (after != NULL && (ms < row_ms(after) ||
-                              (ms == row_ms(after) && slice_compare(item.key, after->key) <= 0)))
-            continue;
-        if (found && ms >= row_ms(out)) continue; /* Of one time the first key comes first. */
-        *out = item;
-        found = true;
-    }
-    return found;
-}
-
-unsigned access_forget(struct slice rows, char letter, unsigned more, unsigned max,
-                       struct txn_set sets[ACCESS_FORGET_MAX])
-{
-    struct reader r = reader_of(rows);
-    struct item_view item, before;
-    struct slice name;
-    unsigned there = more, count = 0;
-    while (row_next(&r, &item))
-        there += access_key_is(item.key, letter, &name);
-    while (there - count > max && count < ACCESS_FORGET_MAX &&
-           row_oldest(rows, letter, count == 0 ? NULL : &before, &item)) {
-        sets[count++] = (struct txn_set){.key = item.key, .flags = TXN_SET_DROP};
-        before = item;
-    }
-    return count;
-}
-
-/* The row a/<letter>/<name>; false: there is none. */
-static bool row_find(struct slice rows, char letter, struct slice name, struct item_view *out)
-{
-    struct reader r = reader_of(rows);
-    struct slice found;
-    while (row_next(&r, out))
-        if (access_key_is(out->key, letter, &found) && slice_equal(found, name)) return true;
-    return false;
+    return buf_bytes(&admission->permit.user.rows);
 }
 
 /* ---- whether it may ---- */
 
-/* Why one with this device and token may not be here, by this row; NULL: it may. Ending all
- * browsers takes their rows away, so those that were judged later are others. */
-static const char *row_judge(const struct item_view *item, struct slice device,
-                             const struct access *access)
+static void ask_done(struct permit *permit, int err)
 {
-    struct slice name;
-    if (slice_equal(item->key, slice_str(USER_OFF))) return WHY_OFF;
-    if (slice_equal(item->key, slice_str(USER_CUT)) && access->browser)
-        return item->version > access->version ? WHY_CUT : NULL;
-    if (slice_equal(item->key, slice_str(USER_CUT)))
-        return access->issued_ms < row_ms(item) ? WHY_CUT : NULL;
-    if (access_key_is(item->key, 'x', &name) && slice_equal(name, device)) return WHY_DEVICE;
-    if (access_key_is(item->key, 't', &name) && slice_equal(name, slice_str(access->token)))
-        return access->browser ? WHY_ENDED : WHY_TOKEN;
-    return NULL;
-}
-
-/* Why the browser may not come in; NULL: it may. Who came by the identity provider, which may have
- * forgotten them since, is asked to do so again after a time. */
-static const char *browser_judge(const struct admission *admission, struct slice rows,
-                                 struct access *access)
-{
-    const struct worker *worker = admission->worker;
-    struct device_value browser;
-    struct item_view item;
-    if (!row_find(rows, 's', slice_str(access->token), &item)) return WHY_ENDED;
-    if (device_decode(item.value, &browser) != 0 || browser.token.len == 0) return NULL;
-    access->until_ms = browser.first_ms + (int64_t)worker->front->config->oidc.days * DAY_MS;
-    return access->until_ms > env_wall_ms(worker->env) ? NULL : WHY_OLD;
-}
-
-static struct slice admission_device(const struct admission *admission)
-{
-    return (struct slice){admission->device, admission->device_len};
-}
-
-static void admission_read(struct admission *admission, const struct txn_check *check,
-                           void (*done)(struct client_query *query, int err))
-{
-    access_end(admission);
-    rows_read(admission->worker->client, (struct slice){admission->stream, admission->stream_len},
-              admission->deadline_ms, check, &admission->query, done);
-}
-
-static void ask_done(struct client_query *query, int err)
-{
-    struct admission *admission = CONTAINER_OF(query, struct admission, query);
-    if (err == ERR_REJECTED) { /* They have a rank. */
-        admission->admin = true;
-        admission_read(admission, NULL, ask_done);
-        return;
-    }
-    struct access *access = &admission->access;
-    struct slice rows = buf_bytes(&query->query.rows);
-    struct reader r = reader_of(rows);
-    struct item_view item;
-    const char *why = NULL;
-    access->version = query->query.head.version;
-    while (why == NULL && row_next(&r, &item))
-        why = row_judge(&item, admission_device(admission), access);
-    if (err == ERR_NO_STREAM) err = 0; /* They were never here. */
-    if (err == 0 && why == NULL && access->browser) why = browser_judge(admission, rows, access);
-    if (err == 0 && why != NULL) err = ERR_PERM;
-    admission->judged(admission, err, why);
+    struct admission *admission = CONTAINER_OF(permit, struct admission, permit);
+    admission->access.version = permit->user.version;
+    admission->judged(admission, err, err == ERR_PERM ? refusal_text(permit->refusal) : NULL);
 }
 
 bool access_cookie(struct slice cookie, struct auth_claims *out)
@@ -193,29 +50,71 @@ bool access_cookie(struct slice cookie, struct auth_claims *out)
 void access_ask(struct admission *admission, struct worker *worker, struct slice device,
                 struct slice agent, const struct auth_claims *claims)
 {
-    struct access *access = &admission->access;
+    struct credential *credential = &admission->permit.credential;
     CHECK(device.len <= ID_BYTES_MAX && agent.len <= AGENT_BYTES_MAX);
-    memcpy(admission->device, device.data, device.len);
-    admission->device_len = (uint8_t)device.len;
-    memcpy(access->agent, agent.data, agent.len);
-    memcpy(access->token, claims->mark, sizeof(access->token));
-    access->issued_ms = claims->iat_ms;
+    memcpy(credential->device, device.data, device.len);
+    memcpy(credential->mark, claims->mark, sizeof(credential->mark));
+    credential->issued_ms = claims->iat_ms;
+    credential->restricted = claims->restricted;
+    admission->access.credential = *credential;
+    memcpy(admission->access.agent, agent.data, agent.len);
     admission->worker = worker;
     admission->stream_len = (uint8_t)user_stream(admission->stream, slice_str(claims->user)).len;
-    access_ask_again(admission);
+    admission->permit.done = ask_done;
+    permit_ask(&admission->permit, worker, slice_str(claims->user));
 }
 
-/* One question tells that somebody is no administrator, as nearly nobody is, and their rows. */
 void access_ask_again(struct admission *admission)
 {
-    admission->admin = false;
-    admission->check = (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(USER_RANK)};
-    admission_read(admission, &admission->check, ask_done);
+    permit_ask_again(&admission->permit);
 }
 
 void access_end(struct admission *admission)
 {
-    buf_free(&admission->query.query.rows);
+    permit_end(&admission->permit);
+}
+
+/* ---- keeping the list short ---- */
+
+static void crowd_read(struct admission *admission, uint64_t version);
+
+static void crowd_pruned(struct client_txn *txn, int err, const struct outcome *outcome,
+                         uint32_t after_ms)
+{
+    struct admission *admission = CONTAINER_OF(txn, struct admission, txn);
+    (void)after_ms;
+    if (err == 0 && outcome->status == 0)
+        crowd_read(admission, admission->access.written);
+    else
+        admission->entered(admission);
+}
+
+static void crowd_known(struct client_query *query, int err)
+{
+    struct admission *admission = CONTAINER_OF(query, struct admission, query);
+    struct txn_set sets[ACCESS_FORGET_MAX];
+    struct slice rows = buf_bytes(&query->query.rows);
+    unsigned count = err == 0 ? access_forget(rows, 'd', 0, ACCESS_DEVICES_MAX, sets) : 0;
+    const struct txn txn = {
+        .stream = admission_stream(admission), .sets = sets, .sets_count = count};
+    admission->txn =
+        (struct client_txn){.txn = &txn, .deadline_ms = ACCESS_MS, .done = crowd_pruned};
+    if (count > 0) client_txn(admission->worker->client, &admission->txn);
+    buf_free(&query->query.rows);
+    if (count == 0) admission->entered(admission);
+}
+
+/* Devices that arrive together each prune by a list that lacks the others. Only the last of them
+ * passes this check, and prunes for all. */
+static void crowd_read(struct admission *admission, uint64_t version)
+{
+    const struct txn_check last = {
+        .kind = TXN_IF_VERSION, .key = slice_str(USER_DEVICES), .number = version};
+    admission->query = (struct client_query){
+        .query = {.stream = admission_stream(admission), .checks = &last, .checks_count = 1},
+        .deadline_ms = ACCESS_MS,
+        .done = crowd_known};
+    access_rows_read(admission->worker->client, &admission->query);
 }
 
 /* ---- writing it down ---- */
@@ -224,7 +123,7 @@ static struct slice access_device(const struct access *access, int64_t now_ms, s
 {
     struct device_value value = {.last_ms = now_ms,
                                  .first_ms = access->first_ms,
-                                 .token = slice_str(access->token),
+                                 .token = slice_str(access->credential.mark),
                                  .agent = slice_str(access->agent)};
     device_encode(&value, out);
     return buf_bytes(out);
@@ -234,20 +133,20 @@ static struct slice access_device(const struct access *access, int64_t now_ms, s
 static bool written_before(struct admission *admission, int64_t now_ms)
 {
     struct access *access = &admission->access;
-    struct reader r = reader_of(buf_bytes(&admission->query.query.rows));
+    struct reader r = reader_of(admission_rows(admission));
     struct device_value value;
     struct item_view item;
     struct slice name;
     access->first_ms = now_ms;
     admission->today = false;
-    while (row_next(&r, &item)) {
+    while (access_row_next(&r, &item)) {
         if (!access_key_is(item.key, 'd', &name)) continue;
         if (!slice_equal(name, admission_device(admission))) continue;
         if (device_decode(item.value, &value) != 0) break;
         access->first_ms = value.first_ms;
         access->written = item.version;
         admission->today = now_ms - value.last_ms < DAY_MS;
-        return slice_equal(value.token, slice_str(access->token)) &&
+        return slice_equal(value.token, slice_str(access->credential.mark)) &&
                slice_equal(value.agent, slice_str(access->agent)) && admission->today;
     }
     return false;
@@ -259,8 +158,8 @@ static struct slice browser_value(const struct admission *admission, int64_t now
 {
     struct device_value browser = {.first_ms = now_ms};
     struct item_view item;
-    if (row_find(buf_bytes(&admission->query.query.rows), 's', slice_str(admission->access.token),
-                 &item))
+    if (access_row_find(admission_rows(admission), 's',
+                        slice_str(admission->access.credential.mark), &item))
         (void)!device_decode(item.value, &browser);
     browser.last_ms = now_ms;
     device_encode(&browser, value);
@@ -280,16 +179,21 @@ static void write_done(struct client_txn *txn, int err, const struct outcome *ou
     (void)after_ms;
     admission->access.written = err == 0 && outcome->status == 0 ? outcome->version : 0;
     if (!admission->today) /* Else only its token is new. */
-        directory_update(admission->worker->client,
-                         (struct slice){admission->stream, admission->stream_len}, named, NULL);
-    admission->entered(admission);
+        directory_update(admission->worker->client, admission_stream(admission), named, NULL);
+    uint64_t written = admission->access.written;
+    bool raced = written != admission->access.version + 1;
+    if (admission->added && written != 0 && (raced || admission->crowded))
+        crowd_read(admission, written);
+    else
+        admission->entered(admission);
 }
 
 void access_enter(struct admission *admission)
 {
-    struct txn_set sets[2 + ACCESS_FORGET_MAX];
+    struct txn_set sets[3 + ACCESS_FORGET_MAX];
     char key[ACCESS_KEY_BYTES], dropped[ACCESS_KEY_BYTES], browser[ACCESS_KEY_BYTES];
-    struct slice device = admission_device(admission), token = slice_str(admission->access.token);
+    struct slice device = admission_device(admission),
+                 token = slice_str(admission->access.credential.mark);
     struct buf value = {0}, browser_row = {0};
     int64_t now_ms = env_wall_ms(admission->worker->env);
     if (written_before(admission, now_ms)) {
@@ -299,19 +203,22 @@ void access_enter(struct admission *admission)
     unsigned count = 1;
     sets[0] = (struct txn_set){.key = access_key(key, 'd', device),
                                .value = access_device(&admission->access, now_ms, &value)};
-    if (admission->access.written == 0)
-        count += access_forget(buf_bytes(&admission->query.query.rows), 'd', 1, ACCESS_DEVICES_MAX,
-                               sets + 1);
+    admission->added = admission->access.written == 0;
+    if (admission->added) {
+        count += access_forget(admission_rows(admission), 'd', 1, ACCESS_DEVICES_MAX, sets + 1);
+        admission->crowded = count > ACCESS_FORGET_MAX;
+        sets[count++] = (struct txn_set){.key = slice_str(USER_DEVICES)};
+    }
     struct txn_check checks[2] = {
         {.kind = TXN_IF_ABSENT, .key = access_key(dropped, 'x', device)},
         {.kind = TXN_IF_PRESENT, .key = access_key(browser, 's', token)},
     };
-    if (admission->access.browser)
+    if (access_by_browser(&admission->access))
         sets[count++] = (struct txn_set){.key = checks[1].key,
                                          .value = browser_value(admission, now_ms, &browser_row)};
-    struct txn txn = {.stream = {admission->stream, admission->stream_len},
+    struct txn txn = {.stream = admission_stream(admission),
                       .checks = checks,
-                      .checks_count = 1 + admission->access.browser,
+                      .checks_count = 1 + access_by_browser(&admission->access),
                       .sets = sets,
                       .sets_count = count};
     admission->txn = (struct client_txn){.txn = &txn, .deadline_ms = ACCESS_MS, .done = write_done};
@@ -322,15 +229,63 @@ void access_enter(struct admission *admission)
 
 /* ---- while it is connected ---- */
 
+static void owner_item(void *arg, const struct item_view *item)
+{
+    struct session *session = arg;
+    bool off = !item->dropped && slice_equal(item->key, slice_str(USER_OFF));
+    bool demoted = item->dropped && slice_equal(item->key, slice_str(USER_RANK));
+    if (off || (demoted && session->access.owner_by_rank))
+        conn_close(session->conn, CLOSE_TOKEN, refusal_text(REFUSAL_SUSPENDED));
+}
+
+static void owner_lost(void *arg, int err)
+{
+    struct session *session = arg;
+    (void)err;
+    conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
+}
+
+/* A connected bot is closed when its owner loses access. */
+static void owner_follow(struct session *session, const struct permit_owner *owner)
+{
+    static const struct tail_handlers TAIL = {.item = owner_item, .ended = owner_lost};
+    char stream[USER_STREAM_BYTES];
+    session->access.owner_by_rank = owner->group[0] == '\0';
+    session->access.owner_tail =
+        client_tail_open(session->worker->client, user_stream(stream, slice_str(owner->id)),
+                         TAIL_ALL, owner->judged, false, &TAIL, session);
+}
+
+static void standing_item(struct person *person, const struct item_view *item)
+{
+    silence_item(&person->silence, item);
+    if (!slice_equal(item->key, slice_str(USER_GUEST)) || item->version <= person->guest.version)
+        return;
+    person->guest = (struct person_guest){.version = item->version, .is = !item->dropped};
+}
+
+void access_learn(struct person *person, const struct permit *permit)
+{
+    struct reader r = reader_of(buf_bytes(&permit->user.rows));
+    struct item_view item;
+    while (access_row_next(&r, &item))
+        standing_item(person, &item);
+}
+
 void access_join(struct session *session, const struct admission *admission)
 {
-    struct reader r = reader_of(buf_bytes(&admission->query.query.rows));
-    struct item_view item;
-    while (row_next(&r, &item))
-        silence_item(&session->person->silence, &item); /* The tail may not have told it yet. */
+    access_learn(session->person, &admission->permit);
+    access_close(session);
     session->access = admission->access;
+    if (admission->permit.owner.id[0] != '\0') owner_follow(session, &admission->permit.owner);
     if (session->person->barred > session->access.version)
-        conn_close(session->conn, CLOSE_AWAY, "who may come in has changed: come back");
+        conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
+}
+
+void access_close(struct session *session)
+{
+    if (session->access.owner_tail != NULL) client_tail_close(session->access.owner_tail);
+    session->access.owner_tail = NULL;
 }
 
 bool access_leave(const struct session *session, char key[ACCESS_KEY_BYTES], struct buf *value,
@@ -345,15 +300,28 @@ bool access_leave(const struct session *session, char key[ACCESS_KEY_BYTES], str
     return true;
 }
 
+/* A bot with a new owner reconnects, to follow that one. */
+static void session_judge(struct session *session, const struct item_view *item)
+{
+    const struct access *access = &session->access;
+    enum refusal refusal = permit_revokes(item, &access->credential, access->version);
+    if (refusal != REFUSAL_NONE)
+        conn_close(session->conn, CLOSE_TOKEN, refusal_text(refusal));
+    else if (slice_equal(item->key, slice_str(USER_BOT)) && item->version > access->version)
+        conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
+}
+
 void access_item(struct person *person, const struct item_view *item)
 {
     struct slice name;
-    bool known = access_key_is(item->key, 'd', &name) || access_key_is(item->key, 's', &name);
-    silence_item(&person->silence, item);
-    if (item->dropped || known || slice_equal(item->key, slice_str(USER_SILENCE))) return;
-    if (item->version > person->barred) person->barred = item->version;
-    for (struct session *s = person->sessions; s != NULL; s = s->next_own) {
-        const char *why = row_judge(item, session_device(s), &s->access);
-        if (why != NULL) conn_close(s->conn, CLOSE_TOKEN, why);
+    bool listed = access_key_is(item->key, 'd', &name) || access_key_is(item->key, 's', &name);
+    standing_item(person, item);
+    if (item->dropped || listed || slice_equal(item->key, slice_str(USER_GUEST))) return;
+    if (slice_equal(item->key, slice_str(USER_SILENCE))) {
+        silence_enforce(person);
+        return;
     }
+    if (item->version > person->barred) person->barred = item->version;
+    for (struct session *s = person->sessions; s != NULL; s = s->next_own)
+        session_judge(s, item);
 }

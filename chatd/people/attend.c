@@ -95,7 +95,8 @@ void attend_begin(struct session *session, struct slice chat)
 void attend_end(struct session *session, struct slice chat)
 {
     struct attend *attend = attend_find(session);
-    if (attend != NULL && slice_equal(attend_chat(attend), chat)) attend_release(attend);
+    if (attend != NULL && (chat.len == 0 || slice_equal(attend_chat(attend), chat)))
+        attend_release(attend);
 }
 
 void attend_lost(struct session *session)

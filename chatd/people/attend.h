@@ -20,7 +20,7 @@ enum {
 
 /* The session's device is in the chat's call from now on, and in no other one. */
 void attend_begin(struct session *session, struct slice chat);
-/* It leaves it. */
+/* It leaves that call; with an empty chat, whichever call it is in. */
 void attend_end(struct session *session, struct slice chat);
 void attend_lost(struct session *session); /* The connection is gone. */
 void attend_stop(struct rooms *rooms);     /* The worker stops. */

@@ -130,6 +130,27 @@ static int set_key(void *arg, const char *value, const char **why)
     return *why == NULL ? 0 : -1;
 }
 
+static int set_restrict_key(void *arg, const char *value, const char **why)
+{
+    struct front_config *config = arg;
+    *why = "at most 64 key ids";
+    if (config->restricted_count == CONFIG_LIST_MAX) return -1;
+    return config_text(&config->restricted[config->restricted_count++], value, why);
+}
+
+/* A mistyped id would leave its key unrestricted, so it is an error. NULL: all were found. */
+static const char *restrict_keys(struct front_config *config)
+{
+    for (size_t i = 0; i < config->restricted_count; i++) {
+        bool all = strcmp(config->restricted[i], "*") == 0, found = all;
+        for (struct auth_key *key = config->keys; key < config->keys + config->keys_count; key++)
+            if (all || (key->kid != NULL && strcmp(key->kid, config->restricted[i]) == 0))
+                found = key->restricted = true;
+        if (!found) return "restrict-key matches no key: give the KID of a key, or * for all";
+    }
+    return NULL;
+}
+
 static int set_issuer(void *arg, const char *value, const char **why)
 {
     return config_text(&((struct front_config *)arg)->issuer, value, why);
@@ -164,6 +185,11 @@ static int set_oidc_secret(void *arg, const char *value, const char **why)
         secret == NULL || bytes == 0 ? NULL : mem_string((struct slice){secret, bytes});
     free(secret);
     return config->oidc.secret == NULL ? -1 : 0;
+}
+
+static int set_oidc_guests(void *arg, const char *value, const char **why)
+{
+    return config_text(&((struct front_config *)arg)->oidc.guests, value, why);
 }
 
 static int set_oidc_admins(void *arg, const char *value, const char **why)
@@ -491,6 +517,9 @@ static const struct option OPTIONS[] = {
     {"workers", "1-64", "threads, each with a part of the connections (2)", set_workers},
     {"key", "ALG:KID:FILE ...",
      "a key that tokens are verified with; several may be given (none: no tokens)", set_key},
+    {"restrict-key", "KID ...",
+     "refuse this key's tokens for accounts and bots; * restricts all keys (none)",
+     set_restrict_key},
     {"issuer", "TEXT", "refuse tokens whose iss is another", set_issuer},
     {"audience", "TEXT", "refuse tokens whose aud is another", set_audience},
     {"oidc", "ISSUER", "people log in by this OpenID Connect provider: https://...", set_oidc},
@@ -498,6 +527,8 @@ static const struct option OPTIONS[] = {
     {"oidc-secret", "FILE", "the secret that the provider gave for it", set_oidc_secret},
     {"oidc-admins", "GROUP", "its members there are administrators here (none: it does not say)",
      set_oidc_admins},
+    {"oidc-guests", "GROUP", "make the members of this provider group guests (none)",
+     set_oidc_guests},
     {"oidc-days", "1-365", "so long somebody is signed in by the provider (7)", set_oidc_days},
     {"origin", "ORIGIN ...", "a page that may connect; several (none: this server's own)",
      set_origin},
@@ -594,6 +625,7 @@ int front_config_read(int argc, char **argv, struct front_config *config,
     const char *wrong = judge_tls(config);
     if (wrong == NULL) wrong = notices_config_judge(config);
     if (wrong == NULL) wrong = judge_oidc(&config->oidc);
+    if (wrong == NULL) wrong = restrict_keys(config);
     if (wrong == NULL) wrong = judge_files(&config->files);
     if (missing != NULL)
         snprintf(why, OPTIONS_WHY_BYTES, "%s is needed, as a flag or in the file", missing);
@@ -657,6 +689,9 @@ void front_config_free(struct front_config *config)
     free(config->oidc.client);
     free(config->oidc.secret);
     free(config->oidc.admins);
+    free(config->oidc.guests);
+    for (size_t i = 0; i < config->restricted_count; i++)
+        free(config->restricted[i]);
     bucket_free(&config->files.bucket);
     free(config->web);
     free(config->index.folder);

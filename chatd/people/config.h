@@ -25,6 +25,7 @@ struct front_oidc {
     char *issuer; /* NULL: there is none. */
     char *client, *secret;
     char *admins;  /* The group of administrators; NULL: the provider does not say who is one. */
+    char *guests;  /* The group of guests; NULL: the provider does not say who is one. */
     uint64_t days; /* So long people are signed in by it. */
 };
 
@@ -57,6 +58,8 @@ struct front_config {
     uint64_t workers_count;
     struct auth_key keys[AUTH_KEYS_MAX]; /* Owned. */
     size_t keys_count;
+    char *restricted[CONFIG_LIST_MAX]; /* Ids of keys that are restricted, or "*". */
+    size_t restricted_count;
     char *issuer, *audience; /* Owned; NULL: not checked. */
     struct front_mail mail;
     struct front_apps apps;

@@ -109,7 +109,9 @@ static void direct_begin(struct direct *direct, struct slice by)
 {
     struct slice chat = {direct->chat, direct->chat_len}, a, b;
     CHECK(chat_parse(chat, &a, &b) == CHAT_DIRECT);
-    if (org_open_to_all(direct->worker))
+    struct person *person;
+    HASH_FIND(hh, direct->worker->people, by.data, by.len, person);
+    if (org_open_to_all(direct->worker) && (person == NULL || !person->guest.is))
         direct_make(direct);
     else
         sight_ask(direct->worker, by, slice_equal(a, by) ? &b : &a, 1, SIGHT_NOW, other_seen,

@@ -277,7 +277,8 @@ void follow_signal(struct seat *seat, struct slice signal)
     bool mine =
         slice_equal(user, session_user(session)) && slice_equal(device, session_device(session));
     if (mine || conn_blocked(session->conn)) return; /* Best effort: dropped. */
-    if (session->person != NULL && block_known(session->person, user)) return;
+    if (session->person == NULL || !session->person->loaded || block_known(session->person, user))
+        return;
     struct buf out = {0};
     out_object(&out);
     out_key(&out, "note");

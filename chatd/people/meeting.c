@@ -93,10 +93,13 @@ struct slice attendee_key(const struct attendee *attendee, char out[PRODUCER_BYT
     return (struct slice){out, (size_t)attendee->user_len + 1 + attendee->device_len};
 }
 
+/* Someone who may no longer call here is out, like someone who was removed. */
 static bool attends(struct room *room, const struct attendee *attendee)
 {
     const struct room_member *member = room_member_find(room, attendee_user(attendee));
-    return member != NULL && member->member && member->value.joined == attendee->joined;
+    enum role least = room->about.rules.admins_write ? ROLE_ADMIN : ROLE_MEMBER;
+    return member != NULL && member->member && member->value.joined == attendee->joined &&
+           member->value.role >= least;
 }
 
 void meeting_now(struct room *room, struct attendance *out)

@@ -72,7 +72,7 @@ static void note_deliver(struct person *person, struct slice whole)
     note.to = read_slice(&r, ID_BYTES_MAX);
     note.kind = read_slice(&r, ID_BYTES_MAX);
     note.body = read_slice(&r, NOTE_BODY_BYTES_MAX);
-    if (!reader_done(&r) || block_known(person, note.user)) return;
+    if (!reader_done(&r) || !person->loaded || block_known(person, note.user)) return;
     struct buf out = {0};
     out_object(&out);
     out_key(&out, "note");

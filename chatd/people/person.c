@@ -32,6 +32,11 @@ struct person_chat *person_chat_next(const struct person *person, const struct p
     return chat_of(table_next(&person->list.chats, chat == NULL ? NULL : &chat->link));
 }
 
+bool person_shares(const struct person *person, struct slice chat, seq_t last)
+{
+    return last > 0 || person_chat_find(person, chat) != NULL;
+}
+
 static void chat_free(struct person_chat *chat)
 {
     table_remove(&chat->person->list.chats, &chat->link);
@@ -136,7 +141,8 @@ static void person_item(void *arg, const struct item_view *item)
         person_blocks(person, user, !item->dropped);
     } else if (slice_equal(item->key, slice_str(USER_RANK))) {
         alert_rank(person, item);
-    } else if (item->key.len > 2 && memcmp(item->key.data, USER_ACCESS, 2) == 0) {
+    } else if ((item->key.len > 2 && memcmp(item->key.data, USER_ACCESS, 2) == 0) ||
+               slice_equal(item->key, slice_str(USER_BOT))) {
         access_item(person, item);
     }
 }
@@ -347,6 +353,10 @@ static void person_push(struct env_task *task)
     struct message *message = presence_message(person, (struct slice){NULL, 0});
     for (struct watch *watch = person->watches; watch != NULL; watch = watch->next) {
         struct slice watcher = session_user(watch->session);
+        if (!watch->seat->room->loaded) { /* Whether they may still watch is not known yet. */
+            env_timer_start(person->worker->env, &person->later, PERSON_RETRY_MS);
+            continue;
+        }
         struct message *own =
             block_known(person, watcher) ? presence_message(person, watcher) : NULL;
         (void)session_push(watch->session, own != NULL ? own : message);
@@ -475,6 +485,7 @@ void person_leave(struct session *session)
         at = &(*at)->next_own;
     *at = session->next_own;
     session->person = NULL;
+    access_close(session);
     for (struct session *s = person->sessions; s != NULL; s = s->next_own)
         same_device |= !s->visits && slice_equal(session_device(s), session_device(session));
     if (!same_device && !session->visits)
@@ -521,8 +532,10 @@ static void watch_end(struct watch *watch)
 static bool watch_allowed(const struct watch *watch, const struct seat *seat)
 {
     struct room *room = seat->room;
-    return !room->loaded || (room_role(room, session_user(watch->session)) != ROLE_NONE &&
-                             room_role(room, person_user(watch->person)) != ROLE_NONE);
+    return !room->loaded ||
+           (room_role(room, session_user(watch->session)) != ROLE_NONE &&
+            room_role(room, person_user(watch->person)) != ROLE_NONE &&
+            person_shares(watch->session->person, room_chat(room), room->head.last));
 }
 
 static void watch_over(struct watch *watch)

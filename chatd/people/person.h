@@ -46,6 +46,12 @@ struct person_list {
     uint64_t left;      /* Version with which one left it last; 0: none did. */
 };
 
+/* Whether they are a guest, as of this version of their stream. access.c writes it. */
+struct person_guest {
+    uint64_t version;
+    bool is;
+};
+
 struct person {
     UT_hash_handle hh; /* The worker's, by user. */
     struct worker *worker;
@@ -59,6 +65,7 @@ struct person {
     int64_t seen_ms;  /* Last online; 0: never, or not known. */
     int64_t quiet_ms; /* Do not disturb until then. */
     struct silence silence;
+    struct person_guest guest;
     struct alert alert;
     struct person_list list;
     struct mines mines;      /* What they set for some of them. */
@@ -84,6 +91,10 @@ struct person_chat *person_chat_find(const struct person *person, struct slice c
 /* The chats of the list, in no order: the one after chat; NULL: the first one, and behind the last.
  */
 struct person_chat *person_chat_next(const struct person *person, const struct person_chat *chat);
+
+/* Whether chat, whose last event is `last`, connects the person with its other members. Blocking
+ * someone creates the direct chat of the two, but puts it in no list and gives it no event. */
+bool person_shares(const struct person *person, struct slice chat, seq_t last);
 
 /* Whether a connection of this device is there, at any front-end. */
 bool person_device_online(struct person *person, struct slice device);

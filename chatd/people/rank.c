@@ -11,15 +11,14 @@ static void ask_done(struct client_query *query, int err)
     ask->told(ask, not ? 0 : err, err == 0);
 }
 
-/* Whether check holds in the user's stream. */
+/* Whether the checks hold in the user's stream. */
 static void ask_whether(struct rank_ask *ask, struct client *client, struct slice user,
-                        struct txn_check check, uint32_t deadline_ms)
+                        unsigned checks_count, uint32_t deadline_ms)
 {
-    ask->check = check;
     ask->query = (struct client_query){.query = {.kind = STORE_HEAD,
                                                  .stream = user_stream(ask->stream, user),
-                                                 .checks = &ask->check,
-                                                 .checks_count = 1},
+                                                 .checks = ask->checks,
+                                                 .checks_count = checks_count},
                                        .deadline_ms = deadline_ms,
                                        .done = ask_done};
     client_query(client, &ask->query);
@@ -27,13 +26,14 @@ static void ask_whether(struct rank_ask *ask, struct client *client, struct slic
 
 void rank_ask(struct rank_ask *ask, struct client *client, struct slice user, uint32_t deadline_ms)
 {
-    struct txn_check is = {
+    ask->checks[0] = (struct txn_check){
         .kind = TXN_IF_EQUALS, .key = slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)};
-    ask_whether(ask, client, user, is, deadline_ms);
+    ask->checks[1] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)};
+    ask_whether(ask, client, user, 2, deadline_ms);
 }
 
 void rank_ask_off(struct rank_ask *ask, struct client *client, struct slice user)
 {
-    struct txn_check is = {.kind = TXN_IF_PRESENT, .key = slice_str(USER_OFF)};
-    ask_whether(ask, client, user, is, 0);
+    ask->checks[0] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = slice_str(USER_OFF)};
+    ask_whether(ask, client, user, 1, 0);
 }

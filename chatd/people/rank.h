@@ -16,10 +16,11 @@ struct rank_ask {
     /* Once, on a later turn. err: it is not known, for a reason of the cluster's. */
     void (*told)(struct rank_ask *ask, int err, bool so);
     struct client_query query; /* Private, as the rest. */
-    struct txn_check check;
+    struct txn_check checks[2];
     char stream[USER_STREAM_BYTES];
 };
-/* Whether user is an administrator. told is set. user: copied. deadline_ms: 0 for the client's. */
+/* Whether user is an administrator and not deactivated. told is set. user: copied. deadline_ms: 0
+ * for the client's. */
 void rank_ask(struct rank_ask *ask, struct client *client, struct slice user, uint32_t deadline_ms);
 /* Whether the account of user is deactivated. Likewise. */
 void rank_ask_off(struct rank_ask *ask, struct client *client, struct slice user);

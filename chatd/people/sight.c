@@ -28,6 +28,7 @@ struct sight_asked {
     void (*done)(void *arg, int err, const bool seen[]);
     void *arg;
     enum sight sight;
+    bool guest;
     struct env_timer wait;
     unsigned waits_count;
     struct sight_asked *next; /* Of those that wait. */
@@ -162,7 +163,8 @@ static void sight_begin(struct sight_asked *asked, const struct person *person)
 static bool waits(struct sight_asked *asked, const struct person *person)
 {
     struct org *org = &asked->worker->org;
-    bool known = org->known && (!org->shared || person == NULL || person->loaded);
+    bool known =
+        org->known && ((!org->shared && !asked->guest) || person == NULL || person->loaded);
     return !known && ++asked->waits_count < WAITS_MAX;
 }
 
@@ -179,7 +181,7 @@ static void wait_over(struct env_timer *timer)
     while (*at != asked)
         at = &(*at)->next;
     *at = asked->next;
-    bool all = org_open_to_all(worker);
+    bool all = org_open_to_all(worker) && !asked->guest;
     if (!all && person != NULL && person->loaded && worker->org.known) {
         sight_begin(asked, person);
         return;
@@ -188,6 +190,17 @@ static void wait_over(struct env_timer *timer)
         asked->ones[i].seen = all;
     if (!all) asked->err = person == NULL ? ERR_CANCELED : ERR_NO_LEADER;
     sight_end(asked);
+}
+
+bool sight_open(const struct session *session)
+{
+    return org_open_to_all(session->worker) && !session->person->guest.is;
+}
+
+bool sight_beyond_groups(const struct session *session, struct fault *fault)
+{
+    return !session->person->guest.is ||
+           fault_set(fault, FAULT_DENIED, "guests may not do this") == 0;
 }
 
 void sights_stop(struct worker *worker)
@@ -213,6 +226,8 @@ void sight_ask(struct worker *worker, struct slice by, const struct slice users[
     asked->count = count;
     memcpy(asked->by, by.data, by.len);
     asked->by_len = (uint8_t)by.len;
+    const struct person *person = person_of(asked);
+    asked->guest = person != NULL && person->guest.is;
     for (size_t i = 0; i < count; i++) {
         asked->ones[i].asked = asked;
         asked->ones[i].stream_len = (uint8_t)user_stream(asked->ones[i].stream, users[i]).len;

@@ -1,5 +1,5 @@
 /* chatd/people/sight.h -- whom a user may see, where the organisation lets people see only those
- * with whom they share a group (chatd/people/org.h).
+ * with whom they share a group (chatd/people/org.h), and always for guests.
  *
  * One sees oneself, whom one has a direct chat with, and the members of one's groups;
  * administrators of the organisation see everybody. It is judged by the lists of chats, which
@@ -9,8 +9,10 @@
 #ifndef CHATD_PEOPLE_SIGHT_H_
 #define CHATD_PEOPLE_SIGHT_H_
 
+#include "chatd/proto/error.h"
 #include "log/base/base.h"
 
+struct session;
 struct worker;
 
 enum sight {
@@ -18,7 +20,12 @@ enum sight {
     SIGHT_EVER, /* Or was once: what they said there is still read. */
 };
 
-/* Unless org_open_to_all says that it need not be asked: which of users (1 at least; copied, as by
+/* Whether the session's user sees everybody: the organization allows it, and they are no guest. */
+bool sight_open(const struct session *session);
+/* Whether the session's user is no guest. False: *fault says that guests may not do this. */
+MUST_CHECK bool sight_beyond_groups(const struct session *session, struct fault *fault);
+
+/* Unless sight_open says that it need not be asked: which of users (1 at least; copied, as by
  * is) a person whose session is here may see. done runs once, on a later turn. err: it is not
  * known, for a reason of the cluster's. seen: one for each user, borrowed until it returns. */
 void sight_ask(struct worker *worker, struct slice by, const struct slice users[], size_t count,

@@ -1,6 +1,7 @@
 /* chatd/people/silence.c -- see silence.h. */
 #include "chatd/people/silence.h"
 
+#include "chatd/people/attend.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/user.h"
 
@@ -11,6 +12,13 @@ void silence_item(struct silence *silence, const struct item_view *item)
         return;
     silence->version = item->version;
     silence->until_ms = item->dropped ? 0 : (int64_t)read_u64(&r);
+}
+
+void silence_enforce(struct person *person)
+{
+    if (person->silence.until_ms <= env_wall_ms(person->worker->env)) return;
+    for (struct session *s = person->sessions; s != NULL; s = s->next_own)
+        attend_end(s, (struct slice){NULL, 0});
 }
 
 bool silence_over(const struct session *session, struct fault *fault)

@@ -9,6 +9,7 @@
 #include "chatd/proto/error.h"
 
 struct item_view;
+struct person;
 struct session;
 
 /* A person's. Only silence.c writes it. */
@@ -19,6 +20,9 @@ struct silence {
 
 /* An attribute of the person's stream, whichever: the latest version counts. */
 void silence_item(struct silence *silence, const struct item_view *item);
+
+/* If the person is silenced now, their devices leave the calls that they are in. */
+void silence_enforce(struct person *person);
 
 /* Whether the session's user may say something. False: *fault says until when they may not. */
 MUST_CHECK bool silence_over(const struct session *session, struct fault *fault);

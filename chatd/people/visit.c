@@ -197,15 +197,14 @@ static void open_add(struct visit *visit, struct request *request, struct errand
     env_timer_stop(visit->worker->env, &visit->idle);
 }
 
-/* The session is the user's without a hello. Nothing judged it: a deactivated user's ends all the
- * same, once their stream tells. */
+/* The session is the user's without a hello: a permit stands in for it. */
 static void enter(struct visit *visit, const struct visitor *visitor)
 {
     struct session *session = visit->session;
     session_enter(session, visitor->token, visitor->device);
     session_accept(session, INT64_MAX / 2);
     session->admitted = session->errand = true;
-    session->access = (struct access){.browser = true, .version = UINT64_MAX};
+    session->access = (struct access){.version = UINT64_MAX};
     person_join(session);
     session_entered(session);
 }
@@ -234,6 +233,7 @@ static void ask(struct worker *worker, struct request *request, struct errand *e
     else if (!visit->greeted)
         say_hello(visit, visitor);
     visit->greeted = true;
+    if (visitor->permit != NULL) access_learn(visit->session->person, visitor->permit);
     if (!visit->closed) session_frame(visit->session, buf_bytes(&line)); /* May wait for hello. */
     buf_free(&line);
 }
@@ -250,12 +250,49 @@ void visit_ask_for(struct worker *worker, struct errand *errand, const struct vi
     ask(worker, NULL, errand, visitor, name, fields);
 }
 
+/* An errand that waits for its user's permit. */
+struct pending_errand {
+    struct permit permit;
+    struct worker *worker;
+    struct errand *errand;
+    const char *name;
+    struct buf user, fields;
+};
+
+static void errand_judged(struct permit *permit, int err)
+{
+    struct pending_errand *pending = CONTAINER_OF(permit, struct pending_errand, permit);
+    const struct visitor visitor = {.token = buf_bytes(&pending->user),
+                                    .device = slice_str("errand"),
+                                    .kind = VISIT_ERRAND,
+                                    .permit = permit};
+    struct fault fault = {0};
+    if (err == ERR_PERM)
+        (void)fault_set(&fault, FAULT_DENIED, "%s", refusal_text(permit->refusal));
+    else if (err != 0)
+        fault = fault_from_err(err);
+    if (err == 0)
+        ask(pending->worker, NULL, pending->errand, &visitor, pending->name,
+            buf_bytes(&pending->fields));
+    else
+        refuse(NULL, pending->errand, &fault);
+    permit_end(permit);
+    buf_free(&pending->user);
+    buf_free(&pending->fields);
+    free(pending);
+}
+
 void visit_errand(struct worker *worker, struct errand *errand, struct slice user, const char *name,
                   struct slice fields)
 {
-    const struct visitor visitor = {
-        .token = user, .device = slice_str("errand"), .kind = VISIT_ERRAND};
-    ask(worker, NULL, errand, &visitor, name, fields);
+    struct pending_errand *pending = mem_zero(sizeof(*pending));
+    pending->permit.done = errand_judged;
+    pending->worker = worker;
+    pending->errand = errand;
+    pending->name = name;
+    buf_keep(&pending->user, user);
+    buf_keep(&pending->fields, fields);
+    permit_ask(&pending->permit, worker, user);
 }
 
 void visits_stop(struct worker *worker)

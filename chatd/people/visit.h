@@ -15,6 +15,7 @@
 #include "chatd/proto/frame.h"
 #include "chatd/socket/transport.h"
 
+struct permit;
 struct worker;
 
 enum {
@@ -25,7 +26,7 @@ enum {
 enum visit_kind {
     VISIT_TOKEN,
     VISIT_BROWSER, /* The token is a cookie: it comes with the connection. */
-    VISIT_ERRAND,  /* The token is the user, and is believed. */
+    VISIT_ERRAND,  /* The token is the user's id. */
 };
 
 /* Who asks. Borrowed until return; device and agent as in hello. */
@@ -34,6 +35,7 @@ struct visitor {
     struct slice origin; /* As conn_origin. */
     uint64_t address;    /* As conn_address. */
     enum visit_kind kind;
+    const struct permit *permit; /* Of VISIT_ERRAND: it was granted just now. */
 };
 
 /* Ask for operation name with fields, JSON text, and answer request with its answer. */
@@ -45,7 +47,7 @@ struct errand {
     void (*done)(struct errand *errand, const struct reply *reply);
 };
 /* Ask for operation name with fields as user would, who is not there: what they may not do is
- * refused. done is set. fields, user: copied. */
+ * refused, with 403 if they have no permit. done is set. fields, user: copied. name: static. */
 void visit_errand(struct worker *worker, struct errand *errand, struct slice user, const char *name,
                   struct slice fields);
 /* The same as visitor, who asked for something else that needs it. */

@@ -1,6 +1,10 @@
 /* chatd/proto/user.c -- see user.h. */
 #include "chatd/proto/user.h"
 
+#include "chatd/proto/secret.h"
+
+#define OPERATOR "operator"
+
 struct slice access_key(char out[ACCESS_KEY_BYTES], char letter, struct slice name)
 {
     CHECK(name.len <= ID_BYTES_MAX);
@@ -38,4 +42,30 @@ int device_decode(struct slice value, struct device_value *out)
     if (r.failed) return ERR_CORRUPT;
     *out = device;
     return 0;
+}
+
+void bot_owner_encode(struct slice owner, int64_t now_ms, struct buf *out)
+{
+    buf_u64(out, (uint64_t)now_ms);
+    buf_slice(out, owner.len > 0 ? owner : slice_str(OPERATOR));
+    buf_u8(out, owner.len > 0);
+}
+
+int bot_owner_decode(struct slice value, struct slice *owner)
+{
+    struct reader r = reader_of(value);
+    (void)read_u64(&r);
+    struct slice by = read_slice(&r, ID_BYTES_MAX);
+    bool user = reader_left(&r) > 0 ? read_u8(&r) != 0 : !slice_equal(by, slice_str(OPERATOR));
+    if (r.failed) return ERR_CORRUPT;
+    *owner = user ? by : (struct slice){"", 0};
+    return 0;
+}
+
+int hook_decode(struct slice value, struct slice *mark, struct slice *chat)
+{
+    struct reader r = reader_of(value);
+    *mark = read_slice(&r, SECRET_MARK_BYTES);
+    *chat = read_slice(&r, CHAT_BYTES_MAX);
+    return r.failed ? ERR_CORRUPT : 0;
 }

@@ -38,7 +38,6 @@ struct hearer {
     struct env_task settle; /* What came is judged at the end of the turn, when it is whole. */
     bool loaded, seen;      /* The attributes are known; and which devices are there. */
     struct fact *places;    /* Subscriptions, by device. */
-    struct fact *access;    /* Devices and browsers that may come in, and that nobody may. */
     struct fact *sessions;  /* By device. */
     struct unread *unread;
     struct mines mines;
@@ -46,7 +45,6 @@ struct hearer {
     bool mail;         /* They want summaries. */
     int64_t looked_ms; /* When they stopped looking. */
     int64_t quiet_ms;  /* Do not disturb until then. */
-    int64_t cut_ms;    /* Tokens from before are no longer good. */
     struct waiting *waiting;
     unsigned waiting_count;
     char user[ID_BYTES_MAX];
@@ -100,17 +98,6 @@ static void fact_set(struct fact **facts, struct slice key, struct slice value, 
 
 /* ---- judging ---- */
 
-/* A subscription ends with its device, with the browser that was signed in, and with the tokens
- * that were good when it was made. */
-static bool place_good(struct hearer *hearer, struct slice device, const struct subscription *place)
-{
-    char key[ACCESS_KEY_BYTES];
-    if (*fact_find(&hearer->access, slice_str(USER_OFF)) != NULL) return false;
-    if (*fact_find(&hearer->access, access_key(key, 'x', device)) != NULL) return false;
-    if (place->browser.len == 0) return place->made_ms >= hearer->cut_ms;
-    return *fact_find(&hearer->access, access_key(key, 's', place->browser)) != NULL;
-}
-
 static bool looks(const struct hearer *hearer)
 {
     for (const struct fact *device = hearer->sessions; device != NULL; device = device->next)
@@ -127,19 +114,18 @@ static bool wants(const struct hearer *hearer, const struct news *news, int64_t 
                                         news_mentions(news, hearer_user(hearer)), direct);
 }
 
-/* NOTICE_WAYS: the subscription is not good. */
-static enum notice_way place_way(struct hearer *hearer, const struct fact *place)
+/* NOTICE_WAYS: the subscription is damaged. post.c decides whether it may be served. */
+static enum notice_way place_way(const struct fact *place)
 {
     struct subscription subscription;
-    bool good = subscription_decode(buf_bytes(&place->value), &subscription) == 0 &&
-                place_good(hearer, buf_bytes(&place->key), &subscription);
+    bool good = subscription_decode(buf_bytes(&place->value), &subscription) == 0;
     return good ? subscription.way : NOTICE_WAYS;
 }
 
 static bool has_app(struct hearer *hearer)
 {
     for (const struct fact *place = hearer->places; place != NULL; place = place->next) {
-        enum notice_way way = place_way(hearer, place);
+        enum notice_way way = place_way(place);
         if (way == NOTICE_APNS || way == NOTICE_FCM) return true;
     }
     return false;
@@ -149,7 +135,7 @@ static bool has_app(struct hearer *hearer)
 static void send_all(struct hearer *hearer, struct news *news)
 {
     for (const struct fact *place = hearer->places; place != NULL; place = place->next) {
-        enum notice_way way = place_way(hearer, place);
+        enum notice_way way = place_way(place);
         const struct addressee to = {.user = hearer_user(hearer),
                                      .device = buf_bytes(&place->key),
                                      .unread = hearer->unread,
@@ -224,12 +210,6 @@ static void hearer_item(void *arg, const struct item_view *item)
         mine_item(&hearer->mines, name, item);
     } else if (key_begins(item->key, WISH_DEVICE, &name)) {
         fact_set(&hearer->places, name, item->value, item->version, !item->dropped);
-    } else if (slice_equal(item->key, slice_str(USER_CUT))) {
-        struct reader r = reader_of(item->value);
-        hearer->cut_ms = (int64_t)read_u64(&r);
-    } else if (key_begins(item->key, USER_ACCESS, &name)) {
-        fact_set(&hearer->access, item->key, (struct slice){NULL, 0}, item->version,
-                 !item->dropped);
     } else if (slice_equal(item->key, slice_str(WISH_KEY))) {
         if (wish_decode(item->value, &hearer->wish) != 0) hearer->wish = (struct wish){0};
     } else if (slice_equal(item->key, slice_str(WISH_MAIL))) {
@@ -334,7 +314,6 @@ static void hearer_free(struct hearer *hearer)
     env_undefer(env, &hearer->settle);
     HASH_DEL(hearer->all->by_user, hearer);
     facts_free(&hearer->places);
-    facts_free(&hearer->access);
     facts_free(&hearer->sessions);
     mines_free(&hearer->mines);
     unread_close(hearer->unread);

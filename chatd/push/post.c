@@ -42,12 +42,13 @@ struct post {
     } backlog[POST_NEWS_MAX];
     unsigned count;
     struct env_timer pause;
-    struct buf value; /* Of the subscription's attribute. */
-    uint64_t version;
+    struct buf value;                 /* Of the subscription's attribute. */
+    uint64_t version, judged_version; /* Of that attribute: now, and when the permit was asked. */
     struct unread *unread;
+    struct permit permit;
     struct notice_request written;
     struct outgoing_request request;
-    char user[ID_BYTES_MAX], device[ID_BYTES_MAX];
+    char user[ID_BYTES_MAX], device[ID_BYTES_MAX], key[WISH_KEY_BYTES];
     uint8_t user_len, device_len;
 };
 
@@ -272,7 +273,7 @@ static int post_write(struct post *post)
     return 0;
 }
 
-static void post_ask(struct post *post)
+static void post_permitted(struct post *post)
 {
     struct posts *posts = post->posts;
     int err = post_write(post);
@@ -290,6 +291,52 @@ static void post_ask(struct post *post)
     if (err == 0 && outgoing_ask(posts->worker->jobs.outgoing, &post->request) == 0) return;
     notice_request_free(&post->written);
     post_ended(post, NOTICE_UNREACHABLE, 0);
+}
+
+static void post_judged(struct permit *permit, int err)
+{
+    struct post *post = CONTAINER_OF(permit, struct post, permit);
+    struct posts *posts = post->posts;
+    permit_end(permit);
+    if (err == 0 && !posts->stopped) {
+        post_permitted(post);
+        return;
+    }
+    service_unasked(&posts->services, &post->place);
+    turn_soon(posts);
+    bool ended =
+        err == ERR_PERM && refusal_final(permit->refusal) && post->judged_version == post->version;
+    if (ended && !posts->stopped) forget_device(post);
+    if (ended || posts->stopped)
+        post_free(post);
+    else if (err == ERR_PERM)
+        post_next(post);
+    else
+        post_pause(post, 0);
+}
+
+/* A subscription lasts as long as the browser session that made it, or as the tokens that were
+ * valid when it was made. */
+static void post_ask(struct post *post)
+{
+    const struct news *news = post->backlog[0].news;
+    struct slice device = {post->device, post->device_len};
+    struct permit *permit = &post->permit;
+    struct subscription to;
+    CHECK(subscription_decode(buf_bytes(&post->value), &to) == 0);
+    *permit = (struct permit){
+        .done = post_judged,
+        .credential = {.kind = to.browser.len > 0 ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN,
+                       .issued_ms = to.made_ms},
+        .check = {.kind = TXN_IF_PRESENT, .key = wish_device_key(post->key, device)},
+        .chat = news->withdrawal ? (struct slice){NULL, 0} : news_chat(news),
+        .seq = news->seq};
+    memcpy(permit->credential.device, device.data, device.len);
+    if (to.browser.len == AUTH_MARK_BYTES)
+        memcpy(permit->credential.mark, to.browser.data, to.browser.len);
+    post->step = POST_ASKED;
+    post->judged_version = post->version;
+    permit_ask(permit, post->posts->worker, (struct slice){post->user, post->user_len});
 }
 
 /* At most SERVICE_ASKED_MAX wait for it. */
@@ -321,13 +368,15 @@ static void posts_turn(struct env_timer *timer)
 /* ---- a new one ---- */
 
 /* A browser's secret is a part of it: its push service does not learn the chat. */
-static uint64_t topic_of(struct slice user, const struct subscription *to, const struct news *news)
+static uint64_t topic_of(const struct addressee *whom, const struct subscription *to,
+                         const struct news *news)
 {
     struct buf text = {0};
     buf_u8(&text, (uint8_t)to->way);
     buf_put(&text, to->keys.auth, sizeof(to->keys.auth));
     buf_slice(&text, to->address);
-    buf_slice(&text, user);
+    buf_slice(&text, whom->user);
+    buf_slice(&text, whom->device);
     buf_slice(&text, news_chat(news));
     uint64_t topic = hash64(buf_bytes(&text));
     buf_free(&text);
@@ -361,7 +410,7 @@ void post_send(struct posts *posts, const struct addressee *to, struct news *new
     struct post *post;
     if (posts->stopped) return;
     CHECK(subscription_decode(to->value, &subscription) == 0);
-    uint64_t topic = topic_of(to->user, &subscription, news);
+    uint64_t topic = topic_of(to, &subscription, news);
     HASH_FIND(hh, posts->by_topic, &topic, sizeof(topic), post);
     if (post == NULL) post = post_make(posts, &subscription, topic);
     if (post == NULL) {

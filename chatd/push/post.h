@@ -6,6 +6,8 @@
  *        ^      `-> TOKEN ---^ |                       (TOKEN: FCM's is being fetched)
  *        `------- PAUSED <-----' busy or not there: longer each time, POST_TRIES at most
  *
+ * Every attempt begins with a permit (chatd/people/permit.h) for the device and the message, so a
+ * retry never reaches someone who lost access meanwhile, and never carries a deleted message.
  * Of a chat a device needs the latest notice alone: one that is paused gives way to a later one,
  * here and at the provider (struct notice's topic).
  * Thread: the worker's. Bounds: POSTS_MAX, of which services that are down get half; others are

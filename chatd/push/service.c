@@ -83,14 +83,18 @@ struct service_place *service_next(struct services *all)
     return place;
 }
 
+void service_unasked(struct services *all, struct service_place *place)
+{
+    place->service->asked_count--;
+    service_settle(all, place->service);
+}
+
 void service_ended(struct services *all, struct service_place *place, bool answered,
                    uint64_t now_ms)
 {
-    struct service *service = place->service;
-    service->asked_count--;
-    service->unanswered = !answered;
-    service->heard_ms = now_ms;
-    service_settle(all, service);
+    place->service->unanswered = !answered;
+    place->service->heard_ms = now_ms;
+    service_unasked(all, place);
 }
 
 bool service_down(const struct service_place *place, uint64_t now_ms)

@@ -39,6 +39,8 @@ struct service_place *service_next(struct services *all);
 /* answered: false when the server could not be reached, or said nothing in time. */
 void service_ended(struct services *all, struct service_place *place, bool answered,
                    uint64_t now_ms);
+/* Instead of service_ended: it had its turn, and made no request after all. */
+void service_unasked(struct services *all, struct service_place *place);
 /* Take it out of its queue, unasked. */
 void service_cancel(struct services *all, struct service_place *place);
 

@@ -31,6 +31,7 @@ struct summary {
     struct client_query query;
     struct client_txn txn;
     struct excerpt excerpt;
+    struct permit permit;
     struct buf rows;
     struct away away; /* In them. */
     struct summary_text text;
@@ -156,6 +157,19 @@ static void post(struct summary *summary)
     buf_free(&link);
 }
 
+/* Asked last, just before the email leaves. */
+static void permit_judged(struct permit *permit, int err)
+{
+    struct summary *summary = CONTAINER_OF(permit, struct summary, permit);
+    struct worker *worker = summary->all->worker;
+    permit_end(permit);
+    if (err == 0 && worker->front->config->mail.server == NULL) err = ERR_CANCELED;
+    if (err == ERR_PERM && !summary->all->stopped)
+        settle(summary, false);
+    else if (goes_on(summary, err))
+        post(summary);
+}
+
 static void excerpt_next(struct summary *summary);
 
 static void excerpt_done(struct excerpt *excerpt, int err, const struct news *news)
@@ -182,8 +196,9 @@ static void excerpt_next(struct summary *summary)
         excerpt_ask(&summary->excerpt);
     } else if (summary->text.chats_count == 0) {
         settle(summary, false); /* All was read meanwhile, or deleted. */
-    } else if (goes_on(summary, worker->front->config->mail.server == NULL ? ERR_CANCELED : 0)) {
-        post(summary);
+    } else {
+        summary->permit = (struct permit){.done = permit_judged, .credential.kind = CREDENTIAL_ANY};
+        permit_ask(&summary->permit, worker, slice_str(summary->user));
     }
 }
 

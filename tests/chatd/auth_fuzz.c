@@ -14,7 +14,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 /* The caller destroys it: made anew each time, since nothing here may outlive a call. */
 static struct auth *auth_make(void)
 {
-    struct auth_key key = {"HS256", NULL, slice_str(SECRET)};
+    struct auth_key key = {"HS256", NULL, slice_str(SECRET), false};
     struct auth_config config = {&key, 1, NULL, NULL};
     struct auth *auth;
     size_t which;

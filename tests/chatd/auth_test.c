@@ -34,7 +34,7 @@ static int create(const struct auth_key *keys, size_t count, const char *iss, co
 
 static void with_secret(const char *kid, const char *iss, const char *aud)
 {
-    struct auth_key key = {"HS256", kid, slice_str(SECRET)};
+    struct auth_key key = {"HS256", kid, slice_str(SECRET), false};
     cr_assert_eq(create(&key, 1, iss, aud), 0);
 }
 
@@ -250,7 +250,7 @@ Test(auth, issuer_and_audience_are_checked_when_configured)
 
 Test(auth, public_keys_verify_their_own_algorithm)
 {
-    struct auth_key keys[2] = {{"RS256", "r", {NULL, 0}}, {"ES256", "e", {NULL, 0}}};
+    struct auth_key keys[2] = {{"RS256", "r", {NULL, 0}, false}, {"ES256", "e", {NULL, 0}, false}};
     key_make("RSA", 2048);
     char *rsa_private = mem_string(slice_str(pem_private));
     char *rsa_public = mem_string(slice_str(pem_public));
@@ -274,7 +274,7 @@ Test(auth, public_keys_verify_their_own_algorithm)
 /* The classic attack: the public key, which everybody knows, used as the secret of HS256. */
 Test(auth, a_public_key_is_never_a_secret)
 {
-    struct auth_key key = {"RS256", NULL, {NULL, 0}};
+    struct auth_key key = {"RS256", NULL, {NULL, 0}, false};
     key_make("RSA", 2048);
     key.key = slice_str(pem_public);
     cr_assert_eq(create(&key, 1, NULL, NULL), 0);
@@ -359,12 +359,12 @@ Test(auth, what_is_no_token_is_refused)
 
 Test(auth, keys_that_cannot_be_right_are_refused_at_start)
 {
-    struct auth_key key = {"HS256", NULL, slice_str("too short")};
+    struct auth_key key = {"HS256", NULL, slice_str("too short"), false};
     cr_expect_eq(create(&key, 0, NULL, NULL), ERR_INVAL);
     cr_expect_eq(create(&key, 1, NULL, NULL), ERR_INVAL);
-    key = (struct auth_key){"none", NULL, slice_str(SECRET)};
+    key = (struct auth_key){"none", NULL, slice_str(SECRET), false};
     cr_expect_eq(create(&key, 1, NULL, NULL), ERR_INVAL);
-    key = (struct auth_key){"RS256", NULL, slice_str(SECRET)};
+    key = (struct auth_key){"RS256", NULL, slice_str(SECRET), false};
     cr_expect_eq(create(&key, 1, NULL, NULL), ERR_INVAL, "no PEM");
     key_make("P-256", 0);
     key.key = slice_str(pem_public);
@@ -372,9 +372,9 @@ Test(auth, keys_that_cannot_be_right_are_refused_at_start)
     key.key = slice_str(pem_private);
     cr_expect_eq(create(&key, 1, NULL, NULL), ERR_INVAL, "a private key has no place here");
     key_make("P-384", 0);
-    key = (struct auth_key){"ES256", NULL, slice_str(pem_public)};
+    key = (struct auth_key){"ES256", NULL, slice_str(pem_public), false};
     cr_expect_eq(create(&key, 1, NULL, NULL), ERR_INVAL, "another curve");
     key_make("RSA", 1024);
-    key = (struct auth_key){"RS256", NULL, slice_str(pem_public)};
+    key = (struct auth_key){"RS256", NULL, slice_str(pem_public), false};
     cr_expect_eq(create(&key, 1, NULL, NULL), ERR_INVAL, "too few bits");
 }

@@ -25,7 +25,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     bool unknown;
     CHECK(oidc_keys_verify(keys, (struct slice){data, bytes}, &unknown, &why) == NULL);
     CHECK(oidc_claims_judge(any, &expected, &person, reason) != OIDC_IN);
-    oidc_claims_profile(any, "admins", &person);
+    oidc_claims_profile(any, "admins", "guests", &person);
     oidc_keys_free(others);
     oidc_keys_free(keys);
     json_decref(any);

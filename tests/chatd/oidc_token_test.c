@@ -177,7 +177,7 @@ static void profile(const char *claims, const char *admins)
 {
     json_t *tree = json_loads(claims, 0, NULL);
     person = (struct oidc_person){.subject = "zoe"};
-    oidc_claims_profile(tree, admins, &person);
+    oidc_claims_profile(tree, admins, "guests", &person);
     json_decref(tree);
 }
 
@@ -197,6 +197,11 @@ Test(oidc_token, a_profile_is_what_there_is_of_it)
     cr_expect_not(person.admin);
     profile("{\"roles\":[\"admins\"]}", "admins");
     cr_expect(person.admin);
+    cr_expect_not(person.guest);
+    profile("{\"groups\":[\"guests\"]}", NULL);
+    cr_expect(person.guest);
+    profile("{\"_claim_names\":{\"groups\":\"src1\"}}", NULL);
+    cr_expect(person.guest, "a list of groups that was left out may have named the guests");
     struct buf text = {0}; /* An accent is not cut in two. */
     buf_put(&text, "{\"name\":\"a", 10);
     for (int i = 0; i < ACCOUNT_NAME_BYTES_MAX; i++)

@@ -65,7 +65,7 @@ Test(reference, the_answers_in_the_page_have_the_fields_below_them)
 static struct cluster cluster = {.search = true}; /* Each test runs in its own process. */
 static struct talker alice, bob, zoe; /* Zoe has an account; the others come by tokens. */
 static char *token, group[64], file[64], account[64]; /* Zoe's. */
-static char bot[64] = "bot:abcdefghijklmno", site[64];
+static char bot[64] = "bot:abcdefghijklmno", suspended[64] = "bot:abcdefghijklmno", site[64];
 static int asked = 100;
 
 static struct receiver receiver; /* Asked by a slash command. */
@@ -120,10 +120,11 @@ TestSuite(examples, .init = set_up, .fini = tear_down, .timeout = 120);
 /* What the examples leave open. */
 static json_t *fill(const char *example)
 {
-    static const char *const NAMES[] = {
-        "<JWT>",  "<CHAT>",    "<USER>", "<GROUP>",
-        "<FILE>", "<ACCOUNT>", "<BOT>",  "https://example.org/ferry"};
-    const char *values[] = {token, "d/alice/bob", "bob", group, file, account, bot, site};
+    static const char *const NAMES[] = {"<JWT>",   "<CHAT>",      "<USER>",
+                                        "<GROUP>", "<FILE>",      "<ACCOUNT>",
+                                        "<BOT>",   "<SUSPENDED>", "https://example.org/ferry"};
+    const char *values[] = {token,   "d/alice/bob", "bob",     group, file,
+                            account, bot,           suspended, site};
     struct buf out = {0};
     while (*example != '\0') {
         size_t i = 0;
@@ -222,6 +223,37 @@ static void add_command(void)
     free(out);
 }
 
+/* Bob makes a bot while he is an administrator, and then stops being one. */
+static void suspend_bot(void)
+{
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "user role bob admin"), 0, "%s", out);
+    free(out);
+    json_t *ok = ask_ok(&bob, "bot.add", json_pack("{s:s}", "name", "Orphan"));
+    snprintf(suspended, sizeof(suspended), "%s", json_string_value(json_object_get(ok, "u")));
+    json_decref(ok);
+    cr_assert_eq(cluster_parley(&cluster, &out, "user role bob member"), 0, "%s", out);
+    free(out);
+    ok = ask_ok(&alice, "user.get", json_pack("{s:s}", "user", suspended));
+    cr_expect(json_is_true(json_object_get(ok, "suspended")));
+    json_decref(ok);
+}
+
+/* Bob makes a webhook in a group that he then leaves to Alice. */
+static void adopt_webhook(void)
+{
+    json_t *made =
+        ask_ok(&bob, "chat.new", json_pack("{s:s, s:[s]}", "key", "k", "users", "alice"));
+    json_t *chat = json_object_get(made, "c");
+    json_t *hook = ask_ok(&bob, "hook.new", json_pack("{s:O, s:s}", "c", chat, "name", "Orphan"));
+    json_decref(ask_ok(&bob, "chat.owner", json_pack("{s:O, s:s}", "c", chat, "user", "alice")));
+    json_decref(ask_ok(&bob, "chat.leave", json_pack("{s:O}", "c", chat)));
+    json_decref(ask_ok(&alice, "bot.adopt",
+                       json_pack("{s:O, s:O}", "c", chat, "user", json_object_get(hook, "u"))));
+    json_decref(hook);
+    json_decref(made);
+}
+
 /* Alice runs all of them, in the table's order, but for those that are about an account. */
 static void run_examples(void)
 {
@@ -230,6 +262,7 @@ static void run_examples(void)
     for (size_t i = 0; i < count; i++) {
         bool own =
             strncmp(rows[i].name, "me.pass", 7) == 0 || strcmp(rows[i].name, "me.sessions") == 0;
+        if (strcmp(rows[i].name, "bot.adopt") == 0) suspend_bot();
         json_t *args = fill(rows[i].example);
         if (strcmp(rows[i].name, "me.passkey.new") == 0) make_passkey(args);
         if (strcmp(rows[i].name, "find") == 0) await_found();
@@ -244,6 +277,7 @@ static void run_examples(void)
             snprintf(file, sizeof(file), "%s", json_string_value(json_object_get(ok, "id")));
         json_decref(ok);
     }
+    adopt_webhook();
 }
 
 /* A value of another type than the field's, or larger than its limit. */

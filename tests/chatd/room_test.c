@@ -1149,7 +1149,7 @@ static struct auth *hello_make(struct buf *hello)
     static const char SECRET[] = "a secret of at least thirty-two bytes";
     const struct slice begin =
         slice_str("{\"i\":1,\"hello\":{\"v\":[1,1],\"dev\":\"phone\",\"tok\":\"");
-    struct auth_key key = {"HS256", NULL, slice_str(SECRET)};
+    struct auth_key key = {"HS256", NULL, slice_str(SECRET), false};
     struct auth_config one = {.keys = &key, .keys_count = 1};
     struct auth_grant grant = {.user = slice_str("bob"),
                                .exp_ms = env_wall_ms(worker.env) + 3600000};
@@ -1176,8 +1176,8 @@ Test(room, a_hello_waits_for_a_leader_that_has_much_to_do)
     query = NULL;
     judged->done(judged, ERR_TIMEOUT);
     cr_assert_eq(closed_code, 0);
-    cr_assert_eq(query, judged, "it is asked again");
-    judged->done(judged, ERR_BUSY);
+    cr_assert_not_null(query, "it is asked again");
+    query->done(query, ERR_BUSY);
     cr_expect(heard("\"t\":\"RATE\""));
     cr_expect_eq(closed_code, CLOSE_AWAY);
     session_closed(other);
@@ -1189,7 +1189,9 @@ Test(room, a_hello_waits_for_a_leader_that_has_much_to_do)
 
 Test(room, nobody_is_called_offline_before_it_is_known)
 {
-    cr_assert_eq(person_watch(seat_take(&session, slice_str("c/g")), slice_str("alice")), 0);
+    struct seat *seat = seat_take(&session, slice_str("c/g"));
+    room_learns(0, 1);
+    cr_assert_eq(person_watch(seat, slice_str("alice")), 0);
     struct stream_head head = {.version = 0};
     tail->handlers->started(tail->arg, &head);
     struct buf state = {0};
@@ -1208,10 +1210,27 @@ Test(room, nobody_is_called_offline_before_it_is_known)
     world_run_for(world, 1000);
 }
 
+Test(room, presence_waits_until_the_shared_chat_is_loaded)
+{
+    struct seat *seat = seat_take(&session, slice_str("c/g"));
+    cr_assert_eq(person_watch(seat, slice_str("alice")), 0);
+    tail->handlers->started(tail->arg, &(struct stream_head){.version = 0});
+    tail->handlers->session(tail->arg, slice_str("phone"), slice_str("1"), true);
+    world_run_for(world, 1000);
+    cr_expect_not(heard("pres"));
+    room_learns(0, 1);
+    world_run_for(world, 2000000);
+    cr_expect(heard("{\"pres\":{\"u\":\"alice\",\"on\":true"));
+    person_unwatch_all(&session);
+    world_run_for(world, 1000);
+}
+
 /* Devices are told before the list of whom she blocked. */
 Test(room, who_is_blocked_never_sees_her_online)
 {
-    cr_assert_eq(person_watch(seat_take(&session, slice_str("c/g")), slice_str("alice")), 0);
+    struct seat *seat = seat_take(&session, slice_str("c/g"));
+    room_learns(0, 1);
+    cr_assert_eq(person_watch(seat, slice_str("alice")), 0);
     struct stream_head head = {.version = 7};
     tail->handlers->started(tail->arg, &head);
     tail->handlers->session(tail->arg, slice_str("phone"), slice_str("1"), true);
