@@ -37,15 +37,18 @@ want() { # WHAT, EXIT CODE, TEXT that stands in the output
     [[ $out == *"$3"* ]] || fail "$1: nothing of '$3'"
 }
 
-# A base port nobody has: as tests/lib/cluster.c, by a lock that we hold until we end.
+# Reserves a range of ports until the script ends, and sets $port to its base (tests/lib/ports.h).
 take_port() {
-    local i lock
-    for i in {0..29}; do
-        port=$((21000 + i / 10 * 300 + i % 10 * 10))
+    local i lock offset
+    for i in {0..149}; do
+        port=$((21000 + i / 30 * 2000 + i / 10 % 3 * 300 + i % 10 * 10))
         lock=/tmp/parley-test-port-$port.lock
         { exec 9<"$lock" || exec 9>"$lock"; } 2>/dev/null || continue
         flock -n 9 || continue
-        (exec 8<>"/dev/tcp/127.0.0.1/$((port + 1))") 2>/dev/null || return # Nobody listens there.
+        for offset in {,10,20,100,110}{0..9}; do # A cluster may outlive its test.
+            { : <>"/dev/tcp/127.0.0.1/$((port + offset))"; } 2>/dev/null && continue 2
+        done
+        return 0
     done
     echo "all ports of tests are taken" && exit 1
 }

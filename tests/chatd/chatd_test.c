@@ -13,9 +13,10 @@
 
 #include "chatd/client/auth.h"
 #include "tests/lib/dir.h"
+#include "tests/lib/ports.h"
 #include "tests/lib/ws.h"
 
-enum { LISTEN = 20570, OPS = 20571 };
+enum { LISTEN, OPS }; /* Our ports, written {0} and {1} in settings. */
 
 #define OLD "an old secret of 32 bytes......."
 #define NEW "a new secret of 32 bytes........"
@@ -44,10 +45,11 @@ TestSuite(chatd, .init = set_up, .fini = tear_down, .timeout = 120);
 /* Its settings: a place to listen at, and the name of its secret. */
 static void settings(const char *listen, const char *secret)
 {
-    char text[1024];
+    char text[1024], address[64];
+    ports_expand(listen, address, sizeof(address));
     snprintf(text, sizeof(text),
              "[chatd]\nlisten = %s\nops = localhost:%d\nnodes = 127.0.0.1:1\nkey = HS256::%s/%s\n",
-             listen, OPS, dir.path, secret);
+             address, ports_get(OPS), dir.path, secret);
     (void)unlink(ini);
     dir_put(&dir, "chatd.ini", 0, slice_str(text));
 }
@@ -101,7 +103,7 @@ static void say_hello(struct ws *ws, const char *secret)
     buf_put(&hello, begin, strlen(begin));
     cr_assert_eq(auth_sign(&grant, slice_str(secret), &hello), 0);
     buf_put(&hello, "\"}}", 4);
-    ws_open(ws, LISTEN);
+    ws_open(ws, ports_get(LISTEN));
     ws_send(ws, (char *)hello.data);
     buf_free(&hello);
 }
@@ -119,7 +121,7 @@ static bool welcome(const char *secret)
 static bool says(const char *path, int status, const char *words)
 {
     struct buf answer = {0};
-    int got = http_get(OPS, path, &answer);
+    int got = http_get(ports_get(OPS), path, &answer);
     bool good = got == status && memmem(answer.data, answer.len, words, strlen(words)) != NULL;
     if (!good) cr_log_error("%s: %d %.*s", path, got, (int)answer.len, (char *)answer.data);
     buf_free(&answer);
@@ -128,7 +130,7 @@ static bool says(const char *path, int status, const char *words)
 
 Test(chatd, probes_tell_alive_from_ready)
 {
-    settings("[::]:20570", "old");
+    settings("[::]:{0}", "old");
     start();
     wait_log("serving");
     cr_expect(says("/healthz", 200, "ok"));
@@ -141,20 +143,20 @@ Test(chatd, probes_tell_alive_from_ready)
 
 Test(chatd, sighup_reads_the_keys_again)
 {
-    settings("localhost:20570", "old");
+    settings("localhost:{0}", "old");
     start();
     wait_log("serving");
     cr_expect(welcome(OLD));
     cr_expect_not(welcome(NEW));
 
-    settings("localhost:20572", "new");
+    settings("localhost:{2}", "new");
     kill(chatd, SIGHUP);
     wait_log("read again");
     cr_expect(welcome(NEW));
     cr_expect_not(welcome(OLD));
     cr_expect(logged("with a restart only option=listen"));
 
-    settings("localhost:20570", "nowhere");
+    settings("localhost:{0}", "nowhere");
     kill(chatd, SIGHUP);
     wait_log("the settings stay as they were");
     cr_expect(logged("chatd.ini:5: key = "));
@@ -170,9 +172,9 @@ Test(chatd, the_exit_code_says_whether_to_try_again)
         const char *listen, *words;
         int code;
     } cases[] = {
-        {"192.0.2.1:20570", "no such address", 1},
-        {"no..where:20570", "does not resolve", 1},
-        {"127.0.0.1:20571", "in use", 1}, /* Its own ops port has it. */
+        {"192.0.2.1:{0}", "no such address", 1},
+        {"no..where:{0}", "does not resolve", 1},
+        {"127.0.0.1:{1}", "in use", 1}, /* Its own ops port has it. */
         {"localhost", "HOST:PORT", 2},
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -188,7 +190,7 @@ Test(chatd, the_exit_code_says_whether_to_try_again)
 Test(chatd, without_the_cluster_nothing_is_done_for_a_device)
 {
     struct ws ws;
-    settings("localhost:20570", "old");
+    settings("localhost:{0}", "old");
     start();
     wait_log("serving");
     say_hello(&ws, OLD);

@@ -15,9 +15,11 @@
 
 #include "admin/authority.h"
 #include "tests/lib/dir.h"
+#include "tests/lib/ports.h"
 #include "tests/lib/ws.h"
 
-enum { LISTEN = 20580, HTTP = 20581, DAY_MS = 86400000 };
+enum { LISTEN, HTTP }; /* Our ports, written {0} and {1} in commands and settings. */
+enum { DAY_MS = 86400000 };
 
 static struct dir dir; /* Each test runs in its own process. */
 static pid_t chatd;
@@ -51,8 +53,9 @@ TestSuite(https, .init = set_up, .fini = tear_down, .timeout = 120);
 /* The output of a shell command in the test's folder; its exit code. */
 static int run(const char *command)
 {
-    char line[1024];
-    snprintf(line, sizeof(line), "cd '%s' && %s 2>&1", dir.path, command);
+    char expanded[900], line[1024];
+    ports_expand(command, expanded, sizeof(expanded));
+    snprintf(line, sizeof(line), "cd '%s' && %s 2>&1", dir.path, expanded);
     FILE *pipe = popen(line, "re");
     cr_assert(pipe != NULL);
     said[fread(said, 1, sizeof(said) - 1, pipe)] = '\0';
@@ -62,17 +65,20 @@ static int run(const char *command)
 
 static void want(const char *words, const char *command)
 {
+    char expanded[256];
+    ports_expand(words, expanded, sizeof(expanded));
     run(command);
-    cr_expect(strstr(said, words) != NULL, "'%s' in %s: %s", words, command, said);
+    cr_expect(strstr(said, expanded) != NULL, "'%s' in %s: %s", expanded, command, said);
 }
 
 static void settings(const char *more)
 {
-    char text[2048];
+    char text[2048], expanded[1024];
+    ports_expand(more, expanded, sizeof(expanded));
     snprintf(text, sizeof(text),
              "[chatd]\nlisten = localhost:%d\nnodes = 127.0.0.1:1\nkey = HS256::%s/secret\n"
              "tls-cert = %s/%s",
-             LISTEN, dir.path, dir.path, more);
+             ports_get(LISTEN), dir.path, dir.path, expanded);
     if (dir_has(&dir, "chatd.ini")) dir_remove(&dir, "chatd.ini");
     dir_put(&dir, "chatd.ini", 0, slice_str(text));
 }
@@ -104,7 +110,7 @@ static void wait_log(const char *words)
         (void)nanosleep(&(struct timespec){.tv_nsec = 10000000}, NULL);
 }
 
-#define CURL "curl -sS --cacert ca.pem --resolve chat.test:20580:127.0.0.1 "
+#define CURL "curl -sS --cacert ca.pem --resolve chat.test:{0}:127.0.0.1 "
 #define UPGRADE                                                                        \
     "-H 'Connection: Upgrade' -H 'Upgrade: websocket' -H 'Sec-WebSocket-Version: 13' " \
     "-H 'Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==' -H 'Sec-WebSocket-Protocol: parley.v1' "
@@ -114,20 +120,20 @@ Test(https, clients_that_trust_the_authority_are_served)
     settings("first.pem\n");
     start();
     wait_log("serving");
-    want("ok", CURL "https://localhost:20580/healthz");
-    want("ok", CURL "--tls-max 1.2 https://chat.test:20580/healthz");
-    want("ok", CURL "--tlsv1.3 https://chat.test:20580/healthz");
-    want("HTTP/1.1 101 ", CURL "-i -m 1 " UPGRADE "https://chat.test:20580/ws");
+    want("ok", CURL "https://localhost:{0}/healthz");
+    want("ok", CURL "--tls-max 1.2 https://chat.test:{0}/healthz");
+    want("ok", CURL "--tlsv1.3 https://chat.test:{0}/healthz");
+    want("HTTP/1.1 101 ", CURL "-i -m 1 " UPGRADE "https://chat.test:{0}/ws");
     want("HTTP/1.1 403 ",
-         CURL "-i -m 1 " UPGRADE "-H 'Origin: http://chat.test:20580' https://chat.test:20580/ws");
-    want("SSL certificate problem", "curl -sS https://localhost:20580/healthz");
+         CURL "-i -m 1 " UPGRADE "-H 'Origin: http://chat.test:{0}' https://chat.test:{0}/ws");
+    want("SSL certificate problem", "curl -sS https://localhost:{0}/healthz");
     want("Server Temp Key: X25519",
-         "openssl s_client -groups P-384:X25519 -connect localhost:20580 </dev/null");
+         "openssl s_client -groups P-384:X25519 -connect localhost:{0} </dev/null");
     want("alert protocol version",
-         "openssl s_client -connect localhost:20580 -tls1_1 "
+         "openssl s_client -connect localhost:{0} -tls1_1 "
          "-cipher ALL:@SECLEVEL=0 </dev/null");
-    want("location: https://chat.test:20580/\r\n",
-         CURL "-i 'http://chat.test:20580/x?a=b'"); /* The s was forgotten. */
+    want("location: https://chat.test:{0}/\r\n",
+         CURL "-i 'http://chat.test:{0}/x?a=b'"); /* The s was forgotten. */
     kill(chatd, SIGTERM);
     cr_expect_eq(end(), 0);
 }
@@ -147,7 +153,7 @@ static SSL *open_ws(char name[CERT_TEXT_BYTES])
     struct ws ws;
     if (context == NULL) context = SSL_CTX_new(TLS_client_method());
     SSL *ssl = SSL_new(context);
-    ws_connect(&ws, LISTEN);
+    ws_connect(&ws, ports_get(LISTEN));
     SSL_set_fd(ssl, ws.fd);
     cr_assert_eq(SSL_connect(ssl), 1);
     X509 *x509 = SSL_get1_peer_certificate(ssl);
@@ -236,7 +242,7 @@ Test(https, a_bad_token_ends_nobody_elses_connection)
     wait_log("serving");
     SSL *innocent = open_ws(name), *stranger = SSL_new(context);
     struct ws ws;
-    ws_connect(&ws, LISTEN);
+    ws_connect(&ws, ports_get(LISTEN));
     SSL_set_fd(stranger, ws.fd);
     cr_assert_eq(SSL_connect(stranger), 1);
 
@@ -272,7 +278,7 @@ Test(https, what_is_wrong_with_it_is_told_at_the_start)
         {"first.pem\ntls-key = %s/ca.key\n", "first.pem: this certificate and the key do not"},
         {"ended.pem\n", "ended.pem: this certificate ended on "},
         {"first.pem\nacme = /tmp\n", "acme needs http = HOST:80"},
-        {"first.pem\nhttp = localhost:20580\n", "http needs an address of its own"},
+        {"first.pem\nhttp = localhost:{0}\n", "http needs an address of its own"},
     };
     make("ended", 3);
     for (size_t i = 0; i < ARRAY_COUNT(WRONG); i++) {
@@ -292,29 +298,28 @@ Test(https, what_is_wrong_with_it_is_told_at_the_start)
 Test(https, the_plain_port_sends_people_on_and_answers_challenges)
 {
     char more[1024];
-    snprintf(more, sizeof(more), "later.pem\nhttp = localhost:%d\nacme = %s/web\n", HTTP, dir.path);
+    snprintf(more, sizeof(more), "later.pem\nhttp = localhost:{1}\nacme = %s/web\n", dir.path);
     settings(more);
     start();
     wait_log("nobody can log in until there is a certificate");
     wait_log("serving");
     run("mkdir -p web/.well-known/acme-challenge && echo proof "
         ">web/.well-known/acme-challenge/a-_1");
-    want("proof", "curl -sS http://localhost:20581/.well-known/acme-challenge/a-_1");
-    want("HTTP/1.1 404", "curl -sSi http://localhost:20581/.well-known/acme-challenge/b");
+    want("proof", "curl -sS http://localhost:{1}/.well-known/acme-challenge/a-_1");
+    want("HTTP/1.1 404", "curl -sSi http://localhost:{1}/.well-known/acme-challenge/b");
     want("HTTP/1.1 404",
          "curl -sSi --path-as-is "
-         "http://localhost:20581/.well-known/acme-challenge/../../../secret");
-    want("HTTP/1.1 404", "curl -sSi http://localhost:20581/.well-known/acme-challenge/%2e%2e%2fa");
+         "http://localhost:{1}/.well-known/acme-challenge/../../../secret");
+    want("HTTP/1.1 404", "curl -sSi http://localhost:{1}/.well-known/acme-challenge/%2e%2e%2fa");
     make("later", 0);
     kill(chatd, SIGHUP); /* As certbot's hook does. */
     wait_log("a certificate is in use");
-    want("HTTP/1.1 308 ", "curl -sSi http://localhost:20581/");
-    want("Location: https://localhost:20580/a%20b?c=%64\r\n",
-         "curl -sSi 'http://localhost:20581/a%20b?c=%64'");
-    want("ok", "curl -sSL --cacert ca.pem http://localhost:20581/healthz");
-    want("Location: https://[::1]:20580/\r\n",
-         "curl -sSi -H 'Host: [::1]' http://localhost:20581/");
-    want("HTTP/1.1 400 ", "curl -sSi -H 'Host: a/b' http://localhost:20581/");
+    want("HTTP/1.1 308 ", "curl -sSi http://localhost:{1}/");
+    want("Location: https://localhost:{0}/a%20b?c=%64\r\n",
+         "curl -sSi 'http://localhost:{1}/a%20b?c=%64'");
+    want("ok", "curl -sSL --cacert ca.pem http://localhost:{1}/healthz");
+    want("Location: https://[::1]:{0}/\r\n", "curl -sSi -H 'Host: [::1]' http://localhost:{1}/");
+    want("HTTP/1.1 400 ", "curl -sSi -H 'Host: a/b' http://localhost:{1}/");
     kill(chatd, SIGTERM);
     cr_expect_eq(end(), 0);
 }

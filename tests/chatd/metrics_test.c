@@ -8,9 +8,8 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include "tests/lib/ports.h"
 #include "tests/lib/ws.h"
-
-enum { PORT = 20576 };
 
 TestSuite(metrics, .timeout = 60);
 
@@ -39,15 +38,15 @@ Test(metrics, a_worker_that_hangs_is_told)
     uv_mutex_init(&first.told.mutex);
     uv_mutex_init(&second.told.mutex);
     first.told.stats.tick_ms = second.told.stats.tick_ms = UINT64_MAX / 2; /* Just now, for long. */
-    const struct env_address at = {"127.0.0.1", PORT};
+    const struct env_address at = {"127.0.0.1", ports_get(0)};
     cr_assert_eq(metrics_create(env_uv_env(uv), &at, workers, 2, &none, &none, &metrics), 0);
     cr_assert_eq(pthread_create(&thread, NULL, run, uv), 0);
-    cr_expect_eq(http_get(PORT, "/metrics", NULL), 200);
-    cr_expect_eq(http_get(PORT, "/readyz", NULL), 200);
+    cr_expect_eq(http_get(ports_get(0), "/metrics", NULL), 200);
+    cr_expect_eq(http_get(ports_get(0), "/readyz", NULL), 200);
     uv_mutex_lock(&second.told.mutex);
     second.told.stats.tick_ms = 0;
     uv_mutex_unlock(&second.told.mutex);
-    cr_expect_eq(http_get(PORT, "/metrics", &answer), 503);
+    cr_expect_eq(http_get(ports_get(0), "/metrics", &answer), 503);
     cr_expect(memmem(answer.data, answer.len, "worker 2 stands still", 21) != NULL);
     buf_free(&answer);
     kill(getpid(), SIGTERM);

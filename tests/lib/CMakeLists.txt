@@ -2,6 +2,7 @@
 add_library(parley_test_lib STATIC
   cluster.c
   dir.c
+  ports.c
   ws.c)
 target_link_libraries(parley_test_lib PUBLIC parley_chat_client)
 target_compile_definitions(parley_test_lib PRIVATE

@@ -1,28 +1,22 @@
 /* tests/lib/cluster.c -- see cluster.h. */
 #include "tests/lib/cluster.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/file.h>
 #include <sys/random.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "chatd/client/auth.h"
+#include "tests/lib/ports.h"
 
 enum {
     COMMAND_BYTES = 2048,
-    /* Below the ports that the kernel gives away. A cluster at P uses P, P+100, P+200, P+1000 and
-     * P+1100, each with ten numbers: so ten clusters in a block of 100, blocks 300 apart. */
-    PORT_FIRST = 21000,
-    PORT_TRIES = 30,
     TOKEN_MS = 24 * 3600 * 1000,
     GONE_MS = 20000,
     SETTLE_TRIES = 300,
@@ -36,46 +30,6 @@ static void sleep_ms(long ms)
 {
     struct timespec time = {ms / 1000, ms % 1000 * 1000000};
     (void)nanosleep(&time, NULL);
-}
-
-/* Whether nobody listens there: a cluster may outlive its test, and other programs have ports too.
- */
-static bool port_is_free(int port)
-{
-    struct sockaddr_in at = {.sin_family = AF_INET, .sin_port = htons((uint16_t)port)};
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), on = 1;
-    CHECK(fd >= 0);
-    at.sin_addr.s_addr = htonl(INADDR_ANY);
-    (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-    bool is_free = bind(fd, (struct sockaddr *)&at, sizeof(at)) == 0;
-    close(fd);
-    return is_free;
-}
-
-/* Of each kind that `parley dev` takes the first: nodes, their peers and operators, front-ends. */
-static bool ports_are_free(int port)
-{
-    static const int FIRSTS[] = {1, 101, 201, 1001, 1101};
-    for (size_t i = 0; i < ARRAY_COUNT(FIRSTS); i++)
-        if (!port_is_free(port + FIRSTS[i])) return false;
-    return true;
-}
-
-/* A base port is ours while a lock file of its number is held: tests run side by side. */
-static uint16_t port_take(void)
-{
-    for (int i = 0; i < PORT_TRIES; i++) {
-        char path[64];
-        int port = PORT_FIRST + i / 10 * 300 + i % 10 * 10;
-        snprintf(path, sizeof(path), "/tmp/parley-test-port-%d.lock", port);
-        int fd = open(path, O_RDONLY | O_CLOEXEC); /* It may be another user's. */
-        if (fd < 0) fd = open(path, O_RDONLY | O_CREAT | O_CLOEXEC, 0644);
-        bool ours = fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) == 0;
-        if (ours && ports_are_free(port)) return (uint16_t)port; /* Until we end. */
-        if (fd >= 0) close(fd);
-    }
-    CHECK(false); /* All port ranges are taken. */
-    return 0;
 }
 
 static int run(char **out, const char *command)
@@ -146,7 +100,7 @@ void cluster_set_up(struct cluster *cluster, unsigned nodes, unsigned fronts)
 {
     char *text = NULL;
     dir_set_up(&cluster->dir);
-    cluster->port = port_take();
+    cluster->port = ports_take();
     cluster->nodes = nodes;
     cluster->fronts = fronts;
     int rv = cluster_parley(

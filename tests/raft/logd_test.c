@@ -18,6 +18,7 @@
 #include "log/env/env_uv.h"
 #include "raft/wire/identity.h"
 #include "tests/lib/dir.h"
+#include "tests/lib/ports.h"
 
 static struct dir dir;
 static char said[4096]; /* The last program's stderr and stdout. */
@@ -34,11 +35,12 @@ TestSuite(logd, .init = set_up, .fini = tear_down, .timeout = 240);
 
 PRINTF_LIKE(1, 2) static int logd(const char *format, ...)
 {
-    char args[1024], command[2048];
+    char text[1024], args[1024], command[2048];
     va_list list;
     va_start(list, format);
-    vsnprintf(args, sizeof(args), format, list);
+    vsnprintf(text, sizeof(text), format, list);
     va_end(list);
+    ports_expand(text, args, sizeof(args));
     snprintf(command, sizeof(command), "timeout 60 '%s/logd' %s 2>&1", PARLEY_PROGRAMS, args);
     FILE *pipe = popen(command, "re");
     cr_assert_not_null(pipe);
@@ -58,9 +60,11 @@ static unsigned lines_said(void)
 
 static void expect_exit(int rv, int code, const char *words)
 {
+    char expanded[256];
+    ports_expand(words, expanded, sizeof(expanded));
     cr_expect_eq(rv, code, "exit %d: %s", rv, said);
     cr_expect_eq(lines_said(), 1, "%s", said);
-    cr_expect(strstr(said, words) != NULL, "%s", said);
+    cr_expect(strstr(said, expanded) != NULL, "%s", said);
 }
 
 static void expect_refused(int rv, const char *words)
@@ -85,9 +89,10 @@ static bool listens(unsigned port)
     return good;
 }
 
-/* Starts one that runs on, until stop. */
-static pid_t start(const char *folder, unsigned port)
+/* Starts a node on ports {0} and {1} that runs until stop. */
+static pid_t start(const char *folder)
 {
+    unsigned port = ports_get(0);
     char path[256], number[3][32];
     snprintf(path, sizeof(path), "%s/%s", dir.path, folder);
     for (unsigned i = 0; i < 2; i++)
@@ -120,7 +125,7 @@ Test(logd, a_wrong_configuration_is_one_line)
 
 Test(logd, check_only_checks)
 {
-    cr_expect_eq(logd("--node 1 --dir %s/a --client 127.0.0.1:20590 --peer 127.0.0.1:20591 "
+    cr_expect_eq(logd("--node 1 --dir %s/a --client 127.0.0.1:{0} --peer 127.0.0.1:{1} "
                       "--check",
                       dir.path),
                  0);
@@ -130,15 +135,14 @@ Test(logd, check_only_checks)
 Test(logd, who_sees_that_it_listens_may_stop_it)
 {
     for (unsigned i = 0; i < 10; i++)
-        stop(start("a", 20598));
+        stop(start("a"));
 }
 
 Test(logd, a_folder_in_use_is_waited_for)
 {
-    pid_t pid = start("a", 20580);
-    expect_later(
-        logd("--node 1 --dir %s/a --client 127.0.0.1:20584 --peer 127.0.0.1:20585", dir.path),
-        "in use by another process");
+    pid_t pid = start("a");
+    expect_later(logd("--node 1 --dir %s/a --client 127.0.0.1:{2} --peer 127.0.0.1:{3}", dir.path),
+                 "in use by another process");
     stop(pid);
 }
 
@@ -148,53 +152,47 @@ Test(logd, a_folder_of_somebody_else_is_refused_and_left_alone)
     char *photos = dir_path(&dir, "photos");
     cr_assert_eq(mkdir(photos, 0700), 0);
     dir_put(&dir, "photos/sea.jpg", 0, slice_str("mine"));
-    expect_refused(
-        logd("--node 1 --dir %s --client 127.0.0.1:20592 --peer 127.0.0.1:20593", photos),
-        "not a folder of logd");
+    expect_refused(logd("--node 1 --dir %s --client 127.0.0.1:{0} --peer 127.0.0.1:{1}", photos),
+                   "not a folder of logd");
     cr_expect_not(dir_has(&dir, "photos/LOCK"));
     free(photos);
 }
 
 Test(logd, a_port_in_use_is_waited_for)
 {
-    pid_t pid = start("a", 20586);
-    expect_later(
-        logd("--node 1 --dir %s/b --client 127.0.0.1:20586 --peer 127.0.0.1:20588", dir.path),
-        "127.0.0.1:20586: the address is in use");
+    pid_t pid = start("a");
+    expect_later(logd("--node 1 --dir %s/b --client 127.0.0.1:{0} --peer 127.0.0.1:{2}", dir.path),
+                 "127.0.0.1:{0}: the address is in use");
     /* A node without a cluster, too, though it has nobody to talk to yet. */
-    expect_later(
-        logd("--node 1 --dir %s/c --client 127.0.0.1:20588 --peer 127.0.0.1:20586", dir.path),
-        "127.0.0.1:20586: the address is in use");
+    expect_later(logd("--node 1 --dir %s/c --client 127.0.0.1:{2} --peer 127.0.0.1:{0}", dir.path),
+                 "127.0.0.1:{0}: the address is in use");
     stop(pid);
 }
 
 /* As when a machine boots: its address, or the name server, comes later. */
 Test(logd, an_address_that_is_not_there_yet_is_waited_for)
 {
-    expect_later(
-        logd("--node 1 --dir %s/a --client 192.0.2.1:20588 --peer 127.0.0.1:20589", dir.path),
-        "192.0.2.1:20588: this machine has no such address");
-    expect_later(
-        logd("--node 1 --dir %s/a --client 127.0.0.1:20588 --peer no..where:20589", dir.path),
-        "no..where:20589: the name does not resolve");
-    expect_later(logd("--node 1 --dir %s/a --client 127.0.0.1:20588 --peer 127.0.0.1:20589 "
-                      "--ops 192.0.2.1:20587",
+    expect_later(logd("--node 1 --dir %s/a --client 192.0.2.1:{2} --peer 127.0.0.1:{3}", dir.path),
+                 "192.0.2.1:{2}: this machine has no such address");
+    expect_later(logd("--node 1 --dir %s/a --client 127.0.0.1:{2} --peer no..where:{3}", dir.path),
+                 "no..where:{3}: the name does not resolve");
+    expect_later(logd("--node 1 --dir %s/a --client 127.0.0.1:{2} --peer 127.0.0.1:{3} "
+                      "--ops 192.0.2.1:{4}",
                       dir.path),
-                 "192.0.2.1:20587: this machine has no such address");
+                 "192.0.2.1:{4}: this machine has no such address");
 }
 
 Test(logd, a_folder_that_is_not_logds_is_refused)
 {
     dir_put(&dir, "holiday.jpg", 0, slice_str("sun"));
-    expect_refused(
-        logd("--node 1 --dir %s --client 127.0.0.1:20592 --peer 127.0.0.1:20593", dir.path),
-        "no identity");
+    expect_refused(logd("--node 1 --dir %s --client 127.0.0.1:{0} --peer 127.0.0.1:{1}", dir.path),
+                   "no identity");
 }
 
 Test(logd, a_folder_that_cannot_be_made_is_refused)
 {
-    expect_refused(logd("--node 1 --dir /proc/no/where --client 127.0.0.1:20594 "
-                        "--peer 127.0.0.1:20595"),
+    expect_refused(logd("--node 1 --dir /proc/no/where --client 127.0.0.1:{0} "
+                        "--peer 127.0.0.1:{1}"),
                    "/proc/no/where");
 }
 
@@ -204,9 +202,11 @@ Test(logd, a_formed_folder_without_its_log_is_refused)
     struct env_uv *uv;
     struct identity identity;
     char why[256];
-    static const char map[] =
+    char map[256];
+    ports_expand(
         "{\"cluster\":\"00000000000000aa\",\"partitions\":4,\"nodes\":["
-        "{\"node\":1,\"client\":\"127.0.0.1:20596\",\"peer\":\"127.0.0.1:20597\"}]}";
+        "{\"node\":1,\"client\":\"127.0.0.1:{0}\",\"peer\":\"127.0.0.1:{1}\"}]}",
+        map, sizeof(map));
     cr_assert_eq(env_uv_create(NULL, &uv), 0);
     cr_assert_eq(identity_parse_map(slice_str(map), &identity, why, sizeof(why)), 0);
     identity.node = 1;
@@ -214,15 +214,14 @@ Test(logd, a_formed_folder_without_its_log_is_refused)
     identity.formed = true;
     cr_assert_eq(identity_save(env_uv_env(uv), dir.path, &identity), 0);
     env_uv_destroy(uv);
-    expect_refused(logd("--node 1 --dir %s --client 127.0.0.1:20596 --peer 127.0.0.1:20597 "
+    expect_refused(logd("--node 1 --dir %s --client 127.0.0.1:{0} --peer 127.0.0.1:{1} "
                         "--log-level error",
                         dir.path),
                    "has lost its log");
+    expect_refused(logd("--node 2 --dir %s --client 127.0.0.1:{0} --peer 127.0.0.1:{1}", dir.path),
+                   "belongs to node 1");
     expect_refused(
-        logd("--node 2 --dir %s --client 127.0.0.1:20596 --peer 127.0.0.1:20597", dir.path),
-        "belongs to node 1");
-    expect_refused(
-        logd("--node 2 --dir %s --client 127.0.0.1:20596 --peer 127.0.0.1:20597 --check", dir.path),
+        logd("--node 2 --dir %s --client 127.0.0.1:{0} --peer 127.0.0.1:{1} --check", dir.path),
         "belongs to node 1");
 }
 
@@ -241,9 +240,9 @@ Test(logd, sighup_ends_nothing)
 {
     char *ini = dir_path(&dir, "logd.ini"), *log = dir_path(&dir, "log"), text[512];
     snprintf(text, sizeof(text),
-             "    [logd]\n    node = 1\n    dir = %s/a # data\n    client = localhost:20582\n"
-             "    peer = localhost:20583\n    log-level = warn\n",
-             dir.path);
+             "    [logd]\n    node = 1\n    dir = %s/a # data\n    client = localhost:%u\n"
+             "    peer = localhost:%u\n    log-level = warn\n",
+             dir.path, ports_get(0), ports_get(1));
     dir_put(&dir, "logd.ini", 0, slice_str(text));
     pid_t pid = fork();
     if (pid == 0) {
@@ -252,7 +251,7 @@ Test(logd, sighup_ends_nothing)
                   (char *)NULL);
         _exit(127);
     }
-    while (!listens(20582))
+    while (!listens(ports_get(0)))
         (void)nanosleep(&(struct timespec){.tv_nsec = 100000}, NULL);
     dir_put(&dir, "logd.ini", strlen(text) - 5, slice_str("info\n"));
     cr_expect_eq(kill(pid, SIGHUP), 0);
@@ -275,7 +274,7 @@ Test(logd, the_limit_of_open_files_is_raised)
     cr_assert_eq(getrlimit(RLIMIT_NOFILE, &limit), 0);
     limit.rlim_cur = 256;
     cr_assert_eq(setrlimit(RLIMIT_NOFILE, &limit), 0);
-    pid_t pid = start("a", 20594);
+    pid_t pid = start("a");
     cr_expect_eq(prlimit(pid, RLIMIT_NOFILE, NULL, &limit), 0);
     cr_expect_eq(limit.rlim_cur, limit.rlim_max);
     stop(pid);

@@ -8,9 +8,8 @@
 #include <time.h>
 
 #include "log/env/env_uv.h"
+#include "tests/lib/ports.h"
 #include "tests/lib/ws.h"
-
-enum { PORT = 20574 };
 
 static struct env_uv *uv;
 static struct report *report;
@@ -40,7 +39,7 @@ int clock_gettime(clockid_t clock, struct timespec *out)
 static bool says(const char *path, int status, const char *words)
 {
     struct buf answer = {0};
-    int got = http_get(PORT, path, &answer);
+    int got = http_get(ports_get(0), path, &answer);
     bool good = got == status && memmem(answer.data, answer.len, words, strlen(words)) != NULL;
     if (!good) cr_log_error("%s: %d %.*s", path, got, (int)answer.len, (char *)answer.data);
     buf_free(&answer);
@@ -68,7 +67,7 @@ static void stop(struct env_timer *timer)
 
 static void set_up(void)
 {
-    struct env_address at = {"localhost", PORT};
+    struct env_address at = {"localhost", ports_get(0)};
     cr_assert_eq(env_uv_create(NULL, &uv), 0);
     const struct report_handlers handlers = {.make = make};
     cr_assert_eq(report_create(env_uv_env(uv), &at, &handlers, &report), 0);

@@ -8,6 +8,8 @@
 #include <netdb.h>
 #include <unistd.h>
 
+#include "tests/lib/ports.h"
+
 TestSuite(start, .timeout = 20);
 
 int getaddrinfo(const char *host, const char *port, const struct addrinfo *hints,
@@ -55,8 +57,9 @@ Test(start, an_own_name_that_others_cannot_reach_is_seen)
 Test(start, a_port_is_taken_once)
 {
     int fd, second;
-    cr_assert_eq(start_listen(&(struct env_address){"both", 20575}, &fd), 0);
-    cr_expect_eq(start_listen(&(struct env_address){"both", 20575}, &second), ERR_ADDR_IN_USE);
+    cr_assert_eq(start_listen(&(struct env_address){"both", ports_get(0)}, &fd), 0);
+    cr_expect_eq(start_listen(&(struct env_address){"both", ports_get(0)}, &second),
+                 ERR_ADDR_IN_USE);
     cr_expect_eq(start_listen(&(struct env_address){"192.0.2.1", 1}, &second), ERR_ADDRESS);
     close(fd);
 }

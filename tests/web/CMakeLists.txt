@@ -73,9 +73,12 @@ function(web_test name file programs)
 endfunction()
 
 web_test(web_browser_test two_people release)
-foreach(name access account call day files https join library oidc push push_apps push_mail restore
-    shell status talk team)
+foreach(name access account call day files https join library restore shell status talk team)
   web_test(web_${name}_test ${name} release)
+endforeach()
+# No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.
+foreach(name oidc push push_apps push_mail)
+  web_test(web_${name}_test ${name} sanitized)
 endforeach()
 # Only the whole browser installs pages.
 set_property(TEST web_shell_test APPEND PROPERTY ENVIRONMENT CHROMIUM=${CHROMIUM})

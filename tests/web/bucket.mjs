@@ -16,7 +16,7 @@ export class Bucket {
     /** @param {import('./cluster.mjs').Cluster} cluster */
     static async open({ dir, port }) {
         const bucket = new Bucket();
-        const address = `127.0.0.1:${port + 50}`; // None of a cluster at any base (freePort).
+        const address = `127.0.0.1:${port + 9}`; // The cluster has no node 9.
         const login = path.join(dir, 's3.login');
         bucket.url = `http://${address}/chat`;
         bucket.options = ['--files', 's3', '--s3', bucket.url, '--s3-login', login];

@@ -2,15 +2,21 @@
  *
  * PARLEY names the command (default: the release build's). Front-end j serves on P + 1000 + j. */
 import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, existsSync, openSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import net from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
+import { freePort, releasePort } from './ports.mjs';
+
+export { freePort };
+
 export const PARLEY = process.env.PARLEY ?? new URL('../../build/parley', import.meta.url).pathname;
 const READY_MS = 60000;
+const STOP_MS = 40000; // `parley dev` gives the front-ends 15 s, then the nodes.
 const NODES = 3;
 const FRONTS = 2;
 
@@ -79,9 +85,20 @@ export class Cluster {
         await this.kill(`chatd-${j}`);
     }
 
+    /* Like killFront, but with SIGTERM: LeakSanitizer only runs when a process exits normally. */
+    async stopFront(j) {
+        this.command = await this.commandOf(`chatd-${j}`);
+        const pid = await this.kill(`chatd-${j}`, 'SIGTERM');
+        for (const end = Date.now() + STOP_MS; existsSync(`/proc/${pid}`); await sleep(20)) {
+            if (Date.now() > end) throw new Error(`front-end ${j} does not stop`);
+        }
+    }
+
     async startFront(j, ...more) {
         const [program, ...args] = this.command;
-        const front = spawn(program, [...args, ...more], { stdio: 'ignore' });
+        const log = openSync(path.join(this.dir, `chatd-${j}.log`), 'a');
+        const front = spawn(program, [...args, ...more], { stdio: ['ignore', log, log] });
+        closeSync(log);
         this.again.push(front);
         await writeFile(path.join(this.dir, `chatd-${j}.pid`), `${front.pid}\n`);
         await this.ready(j);
@@ -106,6 +123,7 @@ export class Cluster {
         const pid = Number(await readFile(file, 'utf8'));
         if (!['SIGSTOP', 'SIGCONT'].includes(signal)) await rm(file);
         process.kill(pid, signal);
+        return pid;
     }
 
     /* SIGSTOP or SIGCONT to all nodes that live. */
@@ -113,16 +131,19 @@ export class Cluster {
         for (let i = 1; i <= NODES; i++) await this.kill(`logd-${i}`, signal).catch(() => {});
     }
 
-    /* Ends what dev started, and what it left behind. */
+    /* Stops all processes, and throws if one of them reported a bug. */
     async stop() {
-        for (const front of this.again) front.kill('SIGTERM');
-        const gone = new Promise((resolve) => this.process.once('exit', resolve));
-        if (this.process.exitCode === null && this.process.kill('SIGINT')) {
-            await Promise.race([gone, sleep(15000, null, { ref: false })]);
+        // `parley dev` also stops the front-ends that startFront started: they have pid files.
+        if (this.process.kill('SIGINT')) {
+            await Promise.race([once(this.process, 'exit'), sleep(STOP_MS, null, { ref: false })]);
         }
+        for (const front of this.again) front.kill('SIGKILL');
+        const logs = new Map([['parley dev', this.output]]);
         for (const name of await readdir(this.dir)) {
+            const read = () => readFile(path.join(this.dir, name), 'utf8');
+            if (name.endsWith('.log')) logs.set(name, await read());
             if (!name.endsWith('.pid')) continue;
-            const pid = Number(await readFile(path.join(this.dir, name), 'utf8'));
+            const pid = Number(await read());
             try {
                 process.kill(pid, 'SIGKILL');
             } catch {
@@ -130,24 +151,13 @@ export class Cluster {
             }
         }
         await rm(this.dir, { recursive: true, force: true, maxRetries: 10 }); // They still end.
+        releasePort(this.port);
+        for (const [name, log] of logs) assertClean(name, log);
     }
 }
 
-/* A base whose ports are all free now. Bases are 97 apart: base + 7 to 9 are ports of another. */
-export async function freePort() {
-    for (;;) {
-        const base = 24000 + Math.floor(Math.random() * 70) * 97; // tests/lib has those below.
-        const ports = [];
-        for (let i = 1; i <= NODES; i++) ports.push(base + i, base + 100 + i, base + 200 + i);
-        for (let j = 1; j <= FRONTS; j++) ports.push(base + 1000 + j, base + 1100 + j);
-        const free = await Promise.all(ports.map(isFree));
-        if (free.every(Boolean)) return base;
-    }
-}
-
-function isFree(port) {
-    return new Promise((resolve) => {
-        const server = net.createServer().once('error', () => resolve(false));
-        server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-    });
+/* Throws if a daemon's output has a sanitizer report or a failed CHECK. */
+export function assertClean(name, log) {
+    const at = log.search(/^.*(Sanitizer|runtime error: |CHECK\(.*\) failed)/m);
+    if (at >= 0) throw new Error(`${name} reported a bug:\n${log.slice(at, at + 8000)}`);
 }

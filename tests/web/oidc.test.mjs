@@ -20,7 +20,7 @@ let provider;
 async function connect(j, secret = provider.secret, ...more) {
     const file = path.join(pages.cluster.dir, 'oidc.secret');
     await writeFile(file, `${secret}\n`);
-    await pages.cluster.killFront(j);
+    await pages.cluster.stopFront(j);
     const settings = ['--oidc', provider.issuer, '--oidc-client', provider.client];
     await pages.cluster.startFront(
         j,

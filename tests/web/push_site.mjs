@@ -10,7 +10,8 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
-import { freePort, PARLEY } from './cluster.mjs';
+import { assertClean, PARLEY } from './cluster.mjs';
+import { freePort, releasePort } from './ports.mjs';
 
 const PATIENCE_MS = 90000;
 
@@ -92,6 +93,11 @@ export class Site {
         return (await ended)[0];
     }
 
+    /* LeakSanitizer checks a front-end that stops like this, but not one that is killed. */
+    async stopFront(j) {
+        assert.equal(await this.end(`chatd-${j}`, 'SIGTERM'), 0, this.log);
+    }
+
     killFront(j) {
         return this.end(`chatd-${j}`, 'SIGKILL');
     }
@@ -115,14 +121,15 @@ export class Site {
         return new Person(this, name, { Authorization: `Bearer ${text}.${proof}` });
     }
 
-    /* Front-ends end well, whatever they were doing. */
+    /* Every daemon must exit cleanly, whatever it was doing, and none may have reported a bug. */
     async close() {
         const codes = [];
         for (const name of [...this.running.keys()].reverse()) {
-            if (name.startsWith('chatd')) codes.push(await this.end(name, 'SIGTERM'));
-            else await this.end(name, 'SIGKILL');
+            codes.push(await this.end(name, 'SIGTERM'));
         }
         await rm(this.dir, { recursive: true, force: true });
+        releasePort(this.port);
+        assertClean('a daemon', this.log);
         assert.ok(!codes.some((code) => code !== 0), this.log);
     }
 }

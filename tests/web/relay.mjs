@@ -2,7 +2,6 @@
  * microphone and a camera that make up what they hear and see. */
 import { spawn } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
-import net from 'node:net';
 import path from 'node:path';
 
 const SECRET = 'between the front-ends and the relay';
@@ -19,7 +18,7 @@ export const CALL_FLAGS = [
  * @param {...string} options - more of front-end 1
  */
 export async function startRelay(cluster, ...options) {
-    const port = await freePort();
+    const port = cluster.port + 7; // The cluster has no node 7.
     const relay = spawn(
         'turnserver',
         ['-n', '--listening-ip', '127.0.0.1', '--listening-port', port, '--relay-ip', '127.0.0.1']
@@ -35,13 +34,4 @@ export async function startRelay(cluster, ...options) {
     cluster.command.push('--turn', `${secret} turn:127.0.0.1:${port}`, ...options);
     await cluster.startFront(1);
     return relay;
-}
-
-function freePort() {
-    return new Promise((resolve) => {
-        const server = net.createServer().listen(0, '127.0.0.1', () => {
-            const { port } = server.address();
-            server.close(() => resolve(port));
-        });
-    });
 }

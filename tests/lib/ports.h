@@ -1,0 +1,23 @@
+/* tests/lib/ports.h -- TCP ports that no other test uses, in this clone or in another one.
+ *
+ * A range has the layout of `parley dev`: ten ports each from BASE, BASE + 100, BASE + 200,
+ * BASE + 1000 and BASE + 1100. A process owns a range while it holds the flock on
+ * /tmp/parley-test-port-BASE.lock. tests/admin/steps.sh and tests/web/ports.mjs use the same locks.
+ *
+ * Errors: the test aborts (CHECK) if all ranges are taken. */
+#ifndef TESTS_LIB_PORTS_H_
+#define TESTS_LIB_PORTS_H_
+
+#include <stddef.h>
+#include <stdint.h>
+
+/* Reserve another range until this process exits, and return its base. */
+uint16_t ports_take(void);
+
+/* Return port n (0 to 9) of a range that is reserved on the first call. */
+uint16_t ports_get(unsigned n);
+
+/* Copy text to out, replacing each of "{0}" to "{9}" with that port of ports_get. */
+void ports_expand(const char *text, char *out, size_t out_bytes);
+
+#endif /* TESTS_LIB_PORTS_H_ */
