@@ -9,7 +9,6 @@ target_sources(parley_chat PRIVATE
   files.c
   find_remote.c
   fold.c
-  followed.c
   forward.c
   op_adopt.c
   op_ban.c

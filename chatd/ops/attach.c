@@ -36,11 +36,9 @@ void attached_free(struct attached *attached)
 
 unsigned attached_tags(const struct send *send, struct slice tags[RECORD_TAGS_MAX])
 {
-    unsigned count = send->mentions.count;
-    memcpy(tags, send->mentions.tags, count * sizeof(tags[0]));
+    unsigned count = 0;
     for (unsigned i = 0; send->look.files != NULL && i < send->look.files->count; i++)
         tags[count++] = slice_str(send->look.files->files[i].tag);
-    CHECK(count <= RECORD_TAGS_MAX);
     return count;
 }
 

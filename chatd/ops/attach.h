@@ -14,7 +14,8 @@
 
 /* Look at the files in send's payload, then go on with send_begin, or refuse it. */
 void attach_begin(struct send *send, struct seat *seat);
-/* The record's tags: who is mentioned, then the files. Borrowed from send. */
+/* The tags of its files, borrowed from send; returns how many. The users it names fit behind them.
+ */
 unsigned attached_tags(const struct send *send, struct slice tags[RECORD_TAGS_MAX]);
 void attached_free(struct attached *attached); /* NULL is fine. */
 

@@ -200,6 +200,8 @@ static void hello_answer(struct hello *hello)
         if (front->index != NULL || front->config->index.others_count > 0) out_feature(&ok, "find");
     }
     if (client_level(session->worker->client) >= LEVEL_GUESTS) out_feature(&ok, "guests");
+    if (client_level(session->worker->client) >= LEVEL_THREAD_READS)
+        out_feature(&ok, "thread.mark");
     if (front->config->files.in_s3) out_feature(&ok, "file.put");
     if (!front->config->no_previews) out_feature(&ok, "link.get");
     if (front->oidc != NULL) out_feature(&ok, "oidc.link");

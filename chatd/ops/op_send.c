@@ -66,6 +66,30 @@ static unsigned send_rights(struct send *send, struct slice key, struct txn_chec
     return count + send->may.count;
 }
 
+static bool has_thread_reads(const struct send *send)
+{
+    return send->thread != 0 && client_level(send->call.worker->client) >= LEVEL_THREAD_READS;
+}
+
+/* The record's tags, by priority: its files, the users it names, a reply's mention tags for those,
+ * and the thread's other followers. Followers who do not fit get a `told` event (send_said.c).
+ * memory: for the mention tags. */
+static unsigned send_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX],
+                          char memory[RECORD_TAGS_MAX / 2][CHAT_KEY_BYTES])
+{
+    const struct slice *users = send->mentions.tags;
+    unsigned count = attached_tags(send, tags), told = 0;
+    CHECK(count + send->named_count <= RECORD_TAGS_MAX);
+    while (told < send->named_count)
+        tags[count++] = users[told++];
+    for (unsigned i = 0; i < told && count < RECORD_TAGS_MAX && has_thread_reads(send); i++)
+        tags[count++] = reply_mention_tag(memory[i], users[i]);
+    while (told < send->mentions.count && count < RECORD_TAGS_MAX)
+        tags[count++] = users[told++];
+    send->end.told_count = told;
+    return count;
+}
+
 void send_go(struct sending *sending)
 {
     struct send *send = CONTAINER_OF(sending, struct send, sending);
@@ -92,6 +116,7 @@ void send_go(struct sending *sending)
     bool call = send->kind == EVENT_CALL, deletion = send->kind == EVENT_DEL;
     bool message = send->kind == EVENT_MSG || (call && send->re == 0);
     struct slice tags[RECORD_TAGS_MAX];
+    char tag_memory[RECORD_TAGS_MAX / 2][CHAT_KEY_BYTES];
     struct txn_record record = {.kind = (uint16_t)send->kind,
                                 .flags = message            ? RECORD_COUNTED
                                          : deletion || call ? 0
@@ -99,7 +124,7 @@ void send_go(struct sending *sending)
                                 .ref = send->re,
                                 .payload = buf_bytes(&send->payload),
                                 .tags = tags,
-                                .tags_count = attached_tags(send, tags)};
+                                .tags_count = send_tags(send, tags, tag_memory)};
     if (send->thread != 0) {
         record.flags = RECORD_LISTED; /* The chat's count of messages leaves threads out. */
         record.ref = send->thread;
@@ -157,6 +182,7 @@ static struct send *send_make(struct session *session, const struct buf *payload
     memset(send, 0, sizeof(*send));
     send->payload = *payload;
     send->mentions = *mentions;
+    send->named_count = mentions->count;
     char *at = send->memory;
     for (unsigned i = 0; i < mentions->count; i++) {
         memcpy(at, mentions->tags[i].data, mentions->tags[i].len);

@@ -1,13 +1,14 @@
 /* chatd/ops/op_threads.c -- threads: those that the user follows, in all chats or in one.
  *
- * Their list (chatd/ops/followed.h) is short, and read as a whole. The chats of a page tell whether
- * the user is a member still, and how far they have read. That is a read for each, so a connection
- * has one page after the other. */
+ * Their list (chatd/people/followed.h) is short, and read as a whole. The chats of a page tell
+ * whether the user is a member still, and how far they have read. That takes several reads for each
+ * chat, so a connection has one page after the other. */
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/ops/followed.h"
 #include "chatd/ops/ops.h"
+#include "chatd/people/followed.h"
+#include "chatd/people/replies.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
 
@@ -18,10 +19,10 @@ struct threads;
 /* A thread of the page. */
 struct thread_row {
     struct threads *threads;
-    struct followed thread; /* Borrows from the list's rows. */
-    struct client_query request;
+    struct followed thread;         /* Borrows from the list's rows. */
+    const struct thread_row *first; /* Of the same chat: that row has the next two. */
+    struct replies_query unread;
     bool member;
-    seq_t read; /* The user's mark in the chat. */
 };
 
 struct threads {
@@ -43,7 +44,7 @@ static void threads_free(struct threads *threads)
 {
     call_end(&threads->call);
     for (unsigned i = 0; i < threads->count; i++)
-        buf_free(&threads->rows[i].request.query.rows);
+        replies_query_free(&threads->rows[i].unread);
     buf_free(&threads->list.query.rows);
     free(threads->rows);
     free(threads);
@@ -74,13 +75,21 @@ static void row_write(const struct thread_row *row, struct buf *ok)
 {
     const struct followed *thread = &row->thread;
     struct slice me = {row->threads->user, row->threads->user_len};
+    const struct replies_query *chat = &row->first->unread;
+    bool own = slice_equal(thread->by, me), replied = own && thread->seq != thread->thread;
+    seq_t read = thread_reads_of(&chat->reads, thread->thread);
+    if (replied && read < thread->seq) read = thread->seq; /* The position may not be stored yet. */
     out_object(ok);
     out_key_string(ok, "c", thread->chat);
     out_key_uint(ok, "th", thread->thread);
     out_key_uint(ok, "s", thread->seq);
     out_key_uint(ok, "ts", (uint64_t)thread->time_ms);
     out_key_string(ok, "u", thread->by);
-    out_key_bool(ok, "new", thread->seq > row->read && !slice_equal(thread->by, me));
+    out_key_bool(ok, "new", thread->seq > chat->reads.channel && !own);
+    out_key_uint(ok, "read", read);
+    out_key_bool(ok, "unread",
+                 !replied && replies_count(&chat->replies, thread->thread, false) > 0);
+    out_key_uint(ok, "mentions", replied ? 0 : replies_count(&chat->replies, thread->thread, true));
     out_object_end(ok);
 }
 
@@ -92,7 +101,7 @@ static void threads_answer(struct threads *threads)
     out_key(&ok, "threads");
     out_array(&ok);
     for (unsigned i = 0; i < threads->count; i++)
-        if (threads->rows[i].member) row_write(&threads->rows[i], &ok);
+        if (threads->rows[i].first->member) row_write(&threads->rows[i], &ok);
     out_array_end(&ok);
     if (threads->more) {
         const struct followed *last = &threads->rows[threads->count - 1].thread;
@@ -120,33 +129,27 @@ static void row_done(struct threads *threads)
     threads_fail(threads, threads->err);
 }
 
-static void row_known(struct client_query *request, int err)
+static void row_known(struct replies_query *query, int err)
 {
-    struct thread_row *row = CONTAINER_OF(request, struct thread_row, request);
-    struct reader r = reader_of(buf_bytes(&request->query.rows));
-    struct item_view item;
+    struct thread_row *row = CONTAINER_OF(query, struct thread_row, unread);
     row->member = err == 0;
-    if (err == 0 && reader_left(&r) > 0) {
-        item_decode(&r, &item);
-        if (!r.failed) row->read = item.seq;
-    }
     if (err != 0 && err != ERR_REJECTED && err != ERR_NO_STREAM) row->threads->err = err;
     row_done(row->threads);
 }
 
 static void row_ask(struct thread_row *row)
 {
-    char member[CHAT_KEY_BYTES], read[CHAT_KEY_BYTES];
-    struct slice user = {row->threads->user, row->threads->user_len};
-    struct txn_check check = {.kind = TXN_IF_PRESENT, .key = chat_key(member, 'm', user)};
-    row->request = (struct client_query){.query = {.kind = STORE_CURSORS,
-                                                   .stream = row->thread.chat,
-                                                   .prefix = chat_key(read, 'r', user),
-                                                   .checks = &check,
-                                                   .checks_count = 1,
-                                                   .limit_count = 1},
+    struct threads *threads = row->threads;
+    row->first = threads->rows;
+    while (!slice_equal(row->first->thread.chat, row->thread.chat))
+        row->first++;
+    if (row->first != row) return;
+    row->unread = (struct replies_query){.client = threads->call.worker->client,
+                                         .chat = row->thread.chat,
+                                         .user = {threads->user, threads->user_len},
                                          .done = row_known};
-    client_query(row->threads->call.worker->client, &row->request);
+    threads->pending_count++;
+    replies_ask(&row->unread);
 }
 
 /* ---- the list ---- */
@@ -186,7 +189,7 @@ static void list_read(struct client_query *list, int err)
         return;
     }
     page_take(threads);
-    threads->pending_count = threads->count + 1; /* Ours, until all are asked. */
+    threads->pending_count = 1; /* Ours, until all are asked. */
     for (unsigned i = 0; i < threads->count; i++)
         row_ask(&threads->rows[i]);
     row_done(threads);

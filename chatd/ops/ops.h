@@ -73,6 +73,7 @@ void op_chat_join(struct session *session, struct op *op, struct args *args);
 void op_chat_mine(struct session *session, struct op *op, struct args *args);
 void op_chat_thread(struct session *session, struct op *op, struct args *args);
 void op_pins(struct session *session, struct op *op, struct args *args);
+void op_thread_mark(struct session *session, struct op *op, struct args *args);
 void op_threads(struct session *session, struct op *op, struct args *args);
 void op_report(struct session *session, struct op *op, struct args *args);
 void op_hook_new(struct session *session, struct op *op, struct args *args);

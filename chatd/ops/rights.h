@@ -65,6 +65,7 @@
     X(JOIN, "chat.join", READER, READER, NOBODY, "")                                        \
     X(MINE, "chat.mine", READER, READER, MEMBER, "")                                        \
     X(THREAD, "chat.thread", READER, READER, MEMBER, "")                                    \
+    X(THREAD_MARK, "thread.mark", READER, READER, MEMBER, "")                               \
     X(PINS, "pins", READER, READER, MEMBER, "")                                             \
     X(THREADS, "threads", NONE, NONE, NONE, "")                                             \
     X(REPORT, "report", READER, READER, MEMBER, "")                                         \

@@ -184,12 +184,22 @@ static const struct op_row GROUPS[] = {
 
     {"chat.thread", op_chat_thread,
      "Follows a thread, or does not any more. Who wrote its message, said something there or was "
-     "mentioned there follows it by itself.",
+     "mentioned there follows it by itself. Unfollowing also marks the thread as read.",
      "{\"c\":\"<CHAT>\",\"th\":1,\"follow\":true}",
      FIELDS({"c", "chat", 0, NEEDED, "the chat"},
             {"th", "seq", 0, NEEDED, "the message that the thread hangs on"},
             {"follow", "bool", 0, OPTION, "what to do; without it nothing changes"}),
      "{\"follow\":true}", FIELDS({"follow", "bool", 0, NEEDED, "whether the user follows it now"})},
+
+    {"thread.mark", op_thread_mark,
+     "Marks a thread as read up to an event, on all of the user's devices. The position never "
+     "moves "
+     "back. Available from cluster level 6.",
+     "{\"c\":\"<CHAT>\",\"th\":1,\"read\":1}",
+     FIELDS({"c", "chat", 0, NEEDED, "the chat"},
+            {"th", "seq", 0, NEEDED, "the thread's root message"},
+            {"read", "seq", 0, NEEDED, "the last reply that was read; at most the chat's head"}),
+     "{}", NOTHING},
 
     {"pins", op_pins,
      "Lists the messages that are pinned in a chat, the latest first: what the last 99 pins come "
@@ -206,7 +216,9 @@ static const struct op_row GROUPS[] = {
             {"from", "string", 0, OPTION, "`next` of the page before"},
             {"limit", "int", 50, OPTION, "threads in the answer; default 20"}),
      "{\"threads\":[{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"th\":7,\"s\":12,"
-     "\n           \"ts\":1790000000000,\"u\":\"bob\",\"new\":true}],\"more\":false}",
+     "\n           "
+     "\"ts\":1790000000000,\"u\":\"bob\",\"new\":true,\"read\":9,\"unread\":true,\"mentions\":0}],"
+     "\n \"more\":false}",
      FIELDS({"threads", "thread[]", 0, NEEDED,
              "a page of them; it may be short where the user left chats, and others follow"},
             {"next", "string", 0, OPTION, "if there are more: `from` of the next page"},

@@ -31,7 +31,7 @@ static const struct op_row USER[] = {
      "{\"chats\":[{\"c\":\"d/alice/bob\",\"head\":1,\"last\":{\"c\":\"d/alice/bob\",\"s\":1,"
      "\"ts\":1790000000123,"
      "\n           \"u\":\"alice\",\"n\":1,\"k\":\"msg\",\"o\":1,\"b\":{\"text\":\"hello\"}},"
-     "\"unread\":0,\"ment\":0,\"recv\":1,"
+     "\"unread\":0,\"ment\":0,\"mentions\":0,\"threads\":0,\"recv\":1,"
      "\n           \"read\":1,\"mute\":true,\"pin\":false,\"hide\":false,\"unseen\":false}],"
      "\"gone\":[],\"iv\":\"2.7\",\"more\":false}",
      FIELDS(

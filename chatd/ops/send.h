@@ -89,6 +89,7 @@ struct send {
     struct buf reply;         /* Once decided. */
     struct buf payload;       /* The body, and what goes on behind it. */
     struct mentions mentions; /* In memory. */
+    unsigned named_count;     /* The first of those, whom it names; the others follow its thread. */
     char memory[];
 };
 

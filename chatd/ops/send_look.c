@@ -3,6 +3,7 @@
  * The room mostly knows both. A refusal, and what takes a role, rest on what is so now: then the
  * log store is asked, and the room waited for until it is as new. */
 #include "chatd/ops/send.h"
+#include "log/base/level.h"
 
 enum { LOUD_MEMBERS_MAX = 100 }; /* In larger groups owners and admins alone mention everybody. */
 
@@ -43,6 +44,31 @@ static bool thread_join(struct send *send, struct room *room)
     return all;
 }
 
+static void replies_stamped(struct client_txn *request, int err, const struct outcome *outcome,
+                            uint32_t after_ms)
+{
+    struct send *send = CONTAINER_OF(request, struct send, request);
+    (void)outcome, (void)after_ms; /* Rejected: another reply was first. */
+    if (err == 0)
+        followers_tell(&send->look.followers, send_chat(send), send->thread);
+    else
+        followers_told(&send->look.followers, err);
+}
+
+/* Record once from where on the chat's replies are no longer read with the channel. */
+static void replies_stamp(struct send *send)
+{
+    const struct txn_set set = {.key = slice_str(REPLIES_KEY), .flags = TXN_SET_STAMP};
+    const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = set.key};
+    const struct txn txn = {.stream = send_chat(send),
+                            .checks = &check,
+                            .checks_count = 1,
+                            .sets = &set,
+                            .sets_count = 1};
+    send->request = (struct client_txn){.txn = &txn, .done = replies_stamped};
+    client_txn(send->call.worker->client, &send->request);
+}
+
 /* What there is to be known of the message is known. Who may not write makes nobody follow. */
 static void about_over(struct send *send, struct room *room)
 {
@@ -55,7 +81,10 @@ static void about_over(struct send *send, struct room *room)
         followers->client = send->call.worker->client;
         followers->mentions = &send->mentions;
         followers->told = followers_told;
-        followers_tell(followers, send_chat(send), send->thread);
+        if (room->replies_since == 0 && client_level(followers->client) >= LEVEL_THREAD_READS)
+            replies_stamp(send);
+        else
+            followers_tell(followers, send_chat(send), send->thread);
     } else {
         send_ready(send);
     }

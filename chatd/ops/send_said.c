@@ -3,10 +3,11 @@
  * Two people who write there for the first time, at the same moment, may each have looked for
  * followers before the other one was any. So it is looked again: whoever came meanwhile is told by
  * an event of its own. Then the thread comes first in the lists of all who follow it
- * (chatd/ops/followed.h), which nobody waits for: if a front-end dies in between, the next message
- * there does it. */
-#include "chatd/ops/followed.h"
+ * (chatd/people/followed.h), which nobody waits for: if a front-end dies in between, the next
+ * message there does it. Nobody waits for the sender's own read position either. */
 #include "chatd/ops/send.h"
+#include "chatd/people/followed.h"
+#include "log/base/level.h"
 
 /* If it failed, they hear of the next message. */
 static void late_done(struct client_txn *request, int err, const struct outcome *outcome,
@@ -31,6 +32,13 @@ static void late_tell(struct send *send)
     buf_free(&payload);
 }
 
+static bool among(struct slice user, const struct slice users[], unsigned count)
+{
+    for (unsigned i = 0; i < count; i++)
+        if (slice_equal(users[i], user)) return true;
+    return false;
+}
+
 static void said_known(struct followers *followers, int err)
 {
     struct send *send = CONTAINER_OF(followers, struct send, look.followers);
@@ -42,7 +50,13 @@ static void said_known(struct followers *followers, int err)
                               .time_ms = send->end.outcome.time_ms,
                               .by = send_user(send)};
     for (unsigned i = 0; i < count; i++)
-        followed_write(followers->client, users[i], &thread, false, NULL, NULL);
+        followed_write(followers->client, users[i], &thread, FOLLOWED_PUT, NULL, NULL);
+    /* A member who is mentioned must be able to find the thread, even after unfollowing it. */
+    for (unsigned i = 0; i < send->named_count; i++) {
+        struct slice user = send->mentions.tags[i];
+        if (!among(user, users, count) && among(user, followers->taking_part, followers->count))
+            followed_write(followers->client, user, &thread, FOLLOWED_PUT, NULL, NULL);
+    }
     if (send->mentions.count > send->end.told_count)
         late_tell(send);
     else
@@ -51,7 +65,13 @@ static void said_known(struct followers *followers, int err)
 
 void send_said(struct send *send)
 {
-    send->end.told_count = send->mentions.count;
+    struct worker *worker = send->call.worker;
+    const struct thread_mark mark = {.chat = send_chat(send),
+                                     .user = send_user(send),
+                                     .thread = send->thread,
+                                     .read = send->end.outcome.last};
+    if (client_level(worker->client) >= LEVEL_THREAD_READS)
+        thread_reads_raise(&worker->rooms.thread_writers, worker->client, &mark);
     send->look.followers.told = said_known;
     followers_again(&send->look.followers);
 }

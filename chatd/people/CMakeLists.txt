@@ -16,6 +16,7 @@ target_sources(parley_chat PRIVATE
   files_job.c
   finish.c
   follow.c
+  followed.c
   inbox.c
   journal.c
   lists.c
@@ -29,10 +30,12 @@ target_sources(parley_chat PRIVATE
   pace.c
   permit.c
   person.c
+  picks.c
   queue.c
   rank.c
   rates.c
   reactions.c
+  replies.c
   room.c
   seat.c
   seating.c
@@ -41,5 +44,7 @@ target_sources(parley_chat PRIVATE
   sight.c
   silence.c
   stream.c
+  thread_counts.c
+  thread_reads.c
   visit.c
   worker.c)

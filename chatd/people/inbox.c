@@ -61,10 +61,14 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     if (unread < seat->mentions.count) unread = seat->mentions.count; /* In threads. */
     out_key_uint(out, "unread", unread);
     out_key_uint(out, "ment", seat->mentions.count);
+    unsigned mentions = seat->mentions.channel + replies_count(&seat->threads.replies, 0, true);
+    out_key_uint(out, "mentions", mentions < TAG_SEQS_MAX ? mentions : TAG_SEQS_MAX);
+    out_key_uint(out, "threads", replies_count(&seat->threads.replies, 0, false));
     out_key_uint(out, "recv", me->recv);
     out_key_uint(out, "read", me->read);
     struct mine mine = mine_find(&seat->session->person->mines, room_chat(room));
     seq_t mentioned = seat->mentions.count > 0 ? seat->mentions.last : 0;
+    if (mentioned < thread_counts_mentioned(seat)) mentioned = thread_counts_mentioned(seat);
     mine_write(&mine, room, me->read, mentioned, env_wall_ms(seat->session->worker->env), out);
     meeting_write(room, out);
     out_object_end(out);
@@ -284,7 +288,8 @@ static bool seat_rest(struct seat *seat)
 {
     const struct room *room = seat->room;
     struct person_chat *chat = person_chat_find(seat->session->person, room_chat(room));
-    bool waits = seat->inbox.dirty || seat->mentions.asking || room->change.torn;
+    bool waits =
+        seat->inbox.dirty || seat->mentions.asking || seat->threads.asking || room->change.torn;
     if (waits || !room->loaded || chat == NULL) return false;
     if (meeting_on(room)) return false; /* Somebody has to see when the last one is gone. */
     if (!bell_rest(chat, &room->head, mentions_are_none(seat))) return false;

@@ -1,4 +1,5 @@
-/* chatd/people/mentions.c -- see mentions.h. Calls inbox, call, seat and the log client.
+/* chatd/people/mentions.c -- see mentions.h. Calls inbox, call, seat, thread_counts and the log
+ * client.
  *
  * The store tells up to which event it counted. One that came here meanwhile and lies behind that
  * is missing in the count: it is asked for again. */
@@ -7,6 +8,7 @@
 #include <stdlib.h>
 
 #include "chatd/people/worker.h"
+#include "log/base/level.h"
 
 enum { SEQ_BYTES = 16 }; /* One in an answer. */
 
@@ -15,10 +17,12 @@ struct counting {
     struct client_query request;
     char chat[CHAT_BYTES_MAX];
     uint8_t chat_len;
-    uint32_t count; /* Of the user alone, */
-    seq_t counted;  /* as of this event, once that is known. */
-    seq_t last;     /* The latest that was counted. */
-    bool everybody; /* The present question is for those of everybody. */
+    uint32_t count;     /* Of the user alone, */
+    seq_t counted;      /* as of this event, once that is known. */
+    seq_t last;         /* The latest that was counted. */
+    bool everybody;     /* The present question is for those of everybody. */
+    struct picks picks; /* The user's own, to tell replies from messages in the channel. */
+    uint32_t replies_count;
 };
 
 static void mentions_last(struct counting *ask)
@@ -27,35 +31,36 @@ static void mentions_last(struct counting *ask)
     while (reader_left(&r) > 0) {
         struct item_view item;
         item_decode(&r, &item);
-        if (!r.failed && item.seq > ask->last) ask->last = item.seq;
+        if (r.failed) break;
+        if (item.seq > ask->last) ask->last = item.seq;
+        if (!ask->everybody) buf_u64(&ask->picks.seqs, item.seq);
     }
 }
 
-static void mentions_done(struct client_query *request, int err)
+static struct seat *counting_seat(const struct counting *ask)
 {
-    struct counting *ask = CONTAINER_OF(request, struct counting, request);
-    if (err == 0) mentions_last(ask);
     struct session *session = ask->call.session;
-    struct seat *seat =
-        session == NULL ? NULL : seat_find(session, (struct slice){ask->chat, ask->chat_len});
-    /* The first of everybody may be among those that the room has yet to hear of. */
-    bool alls = seat != NULL && err == 0 &&
-                (seat->room->alls || request->query.head.last > seat->room->head.last);
-    if (alls && !ask->everybody) {
-        ask->everybody = true;
-        ask->count = request->query.rows_count;
-        ask->counted = request->query.head.last;
-        buf_free(&request->query.rows);
-        request->query.prefix = slice_str(MENTION_ALL);
-        client_query(session->worker->client, request);
-        return;
-    }
+    return session == NULL ? NULL : seat_find(session, (struct slice){ask->chat, ask->chat_len});
+}
+
+static uint8_t capped(uint32_t count)
+{
+    return (uint8_t)(count < TAG_SEQS_MAX ? count : TAG_SEQS_MAX);
+}
+
+static void counting_end(struct picks *picks, int err)
+{
+    struct counting *ask = CONTAINER_OF(picks, struct counting, picks);
+    struct client_query *request = &ask->request;
+    struct seat *seat = counting_seat(ask);
     call_end(&ask->call);
     if (seat != NULL) {
         seat->mentions.asking = false;
         if (err == 0 || err == ERR_NO_STREAM) {
             uint32_t count = err == 0 ? ask->count + request->query.rows_count : 0;
-            seat->mentions.count = (uint8_t)(count < TAG_SEQS_MAX ? count : TAG_SEQS_MAX);
+            seat->mentions.count = capped(count);
+            seat->mentions.channel = err == 0 ? capped(count - ask->replies_count) : 0;
+            seat->mentions.replies = ask->replies_count > 0;
             seat->mentions.read = request->query.from;
             seat->mentions.counted = request->query.head.last;
             seat->mentions.first = request->query.head.first;
@@ -68,7 +73,40 @@ static void mentions_done(struct client_query *request, int err)
         }
     }
     buf_free(&request->query.rows);
+    buf_free(&picks->seqs);
     free(ask);
+}
+
+static void record_picked(struct picks *picks, const struct record_view *record)
+{
+    struct counting *ask = CONTAINER_OF(picks, struct counting, picks);
+    ask->replies_count += (record->flags & RECORD_LISTED) != 0 || record->kind == EVENT_TOLD;
+}
+
+static void mentions_done(struct client_query *request, int err)
+{
+    struct counting *ask = CONTAINER_OF(request, struct counting, request);
+    struct client *client = ask->call.worker->client;
+    struct seat *seat = counting_seat(ask);
+    if (err == 0) mentions_last(ask);
+    /* The first of everybody may be among those that the room has yet to hear of. */
+    bool alls = seat != NULL && err == 0 &&
+                (seat->room->alls || request->query.head.last > seat->room->head.last);
+    if (alls && !ask->everybody) {
+        ask->everybody = true;
+        ask->count = request->query.rows_count;
+        ask->counted = request->query.head.last;
+        buf_free(&request->query.rows);
+        request->query.prefix = slice_str(MENTION_ALL);
+        client_query(client, request);
+    } else if (seat != NULL && err == 0 && ask->picks.seqs.len > 0 &&
+               client_level(client) >= LEVEL_LISTS) {
+        ask->picks.each = record_picked;
+        ask->picks.done = counting_end;
+        picks_read(&ask->picks, client, request->query.stream);
+    } else {
+        counting_end(&ask->picks, err);
+    }
 }
 
 static void mentions_ask(struct seat *seat, seq_t read)
@@ -101,12 +139,17 @@ static void event_count(struct seat *seat, const struct room_event *event)
             !slice_equal(tag, slice_str(MENTION_ALL)))
             continue;
         if (seat->mentions.count < TAG_SEQS_MAX) seat->mentions.count++;
+        if (event->threaded || event->kind == EVENT_TOLD)
+            seat->mentions.replies = true;
+        else if (seat->mentions.channel < TAG_SEQS_MAX)
+            seat->mentions.channel++;
         seat->mentions.last = event->seq;
     }
 }
 
 void mentions_event(struct seat *seat, const struct room_event *event)
 {
+    thread_counts_event(seat, event);
     if (event->tags.len == 0 || event->seq <= seat->mentions.counted || seat->mentions.behind)
         return;
     event_count(seat, event);
@@ -115,6 +158,7 @@ void mentions_event(struct seat *seat, const struct room_event *event)
 void mentions_reload(struct seat *seat)
 {
     seat->mentions.known = seat->mentions.behind = false;
+    thread_counts_reload(seat);
 }
 
 /* ---- a seat that was given up, and is taken again ---- */
@@ -123,6 +167,7 @@ void mentions_none(struct seat *seat, seq_t counted)
 {
     if (counted == 0 || seat->mentions.known || seat->mentions.asking) return;
     seat->mentions = (struct mentioned){.behind = true, .counted = counted};
+    thread_counts_none(seat, counted);
 }
 
 /* The room loaded its latest events. If those do not reach back to counted, the store is asked. */
@@ -147,7 +192,8 @@ static void catch_up(struct seat *seat, seq_t read)
 
 bool mentions_are_none(struct seat *seat)
 {
-    return seat->mentions.known && seat->mentions.count == 0;
+    return seat->mentions.known && seat->mentions.count == 0 && seat->threads.known &&
+           seat->threads.replies.count == 0;
 }
 
 bool mentions_ready(struct seat *seat, seq_t read)
@@ -165,5 +211,5 @@ bool mentions_ready(struct seat *seat, seq_t read)
         return false;
     }
     seat->mentions.read = read;
-    return true;
+    return thread_counts_ready(seat, seat->mentions.replies);
 }

@@ -1,5 +1,6 @@
 /* chatd/people/mentions.h -- how many unread events of a chat mention a seat's user: counted once
- * from the store, then by the events that come.
+ * from the store, then by the events that come. The count includes replies in threads that the user
+ * follows. Each function here also drives the seat's thread_counts, which go by thread positions.
  *
  * Thread: the worker's. */
 #ifndef CHATD_PEOPLE_MENTIONS_H_
@@ -12,12 +13,14 @@ struct seat;
 /* A seat's. Only mentions.c writes it. */
 struct mentioned {
     bool known, asking;
-    bool behind;   /* There was none up to counted; the room has what came since. */
-    uint8_t count; /* Above the read mark, at most TAG_SEQS_MAX. */
-    seq_t read;    /* That mark. */
-    seq_t counted; /* The store counted up to here. */
-    seq_t first;   /* The first event that was kept then. */
-    seq_t last;    /* The latest mention that the room or the store told. */
+    bool behind;     /* There was none up to counted; the room has what came since. */
+    uint8_t count;   /* Above the read mark, at most TAG_SEQS_MAX. */
+    uint8_t channel; /* Those that are not replies in a thread; the same limit. */
+    bool replies;    /* Some are replies. */
+    seq_t read;      /* That mark. */
+    seq_t counted;   /* The store counted up to here. */
+    seq_t first;     /* The first event that was kept then. */
+    seq_t last;      /* The latest mention that the room or the store told. */
 };
 
 /* Whether they are known above the read mark; asks for what is missing, and inbox_dirty follows. */

@@ -79,6 +79,23 @@ bool room_hides(struct room *room, struct slice user, uint16_t kind, seq_t re)
     return event_changes(kind) && re < room_first_visible(room, user);
 }
 
+struct thread_reads room_thread_reads(const struct room *room, const struct room_member *member)
+{
+    return (struct thread_reads){.stored = {member->positions, member->positions_bytes},
+                                 .joined = member->value.joined,
+                                 .channel = member->read,
+                                 .since = room->replies_since};
+}
+
+static void member_positions(struct room *room, struct slice user, struct slice value)
+{
+    struct room_member *member = member_take(room, user);
+    if (member == NULL) return;
+    free(member->positions);
+    member->positions = value.len == 0 ? NULL : memcpy(mem_alloc(value.len), value.data, value.len);
+    member->positions_bytes = (uint16_t)value.len;
+}
+
 static void member_item(struct room *room, struct slice user, const struct item_view *item)
 {
     struct room_member *member = member_take(room, user);
@@ -129,6 +146,7 @@ static void members_free(struct room *room)
     HASH_ITER(hh, room->members, member, next)
     {
         HASH_DELETE(hh, room->members, member);
+        free(member->positions);
         free(member);
     }
     for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
@@ -176,7 +194,7 @@ static void description_clear(struct room *room)
     free(room->about.settings);
     room->about.title = room->about.settings = NULL;
     room->about.rules = (struct chat_rules){0};
-    room->about.version = room->bans = 0;
+    room->about.version = room->bans = room->replies_since = 0;
 }
 
 static void text_replace(char **text, const struct item_view *item)
@@ -198,6 +216,10 @@ static void room_item(void *arg, const struct item_view *item)
         member_item(room, user, item);
     else if (chat_key_is(item->key, 'b', &user))
         member_banned(room, user, !item->dropped);
+    else if (chat_key_is(item->key, THREAD_READS_LETTER, &user))
+        member_positions(room, user, item->value);
+    else if (slice_equal(item->key, slice_str(REPLIES_KEY)) && item->value.len >= TXN_STAMP_BYTES)
+        room->replies_since = get_u64(item->value.data);
     else if (slice_equal(item->key, slice_str("bans")))
         room->bans = item->version;
     else if (slice_equal(item->key, slice_str(MENTION_ALLS)))

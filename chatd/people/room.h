@@ -15,6 +15,7 @@
 #include "chatd/people/pace.h"
 #include "chatd/people/reactions.h"
 #include "chatd/people/table.h"
+#include "chatd/people/thread_reads.h"
 #include "chatd/proto/chat.h"
 #include "chatd/socket/transport.h"
 #include "log/base/histogram.h"
@@ -36,6 +37,8 @@ struct room_member {
     struct member_value value;
     seq_t recv, read;
     uint64_t read_ordinal;
+    uint8_t *positions; /* In threads: the value of their attribute; NULL: there is none. */
+    uint16_t positions_bytes;
     uint8_t user_len;
     char user[];
 };
@@ -72,6 +75,7 @@ struct rooms {
     const struct room_calls *calls;
     struct room *by_chat; /* Private. */
     struct reactions_known reactions;
+    struct thread_writers thread_writers;
     struct histogram events; /* From their commit until they were handed to connections. */
     bool late;               /* Marks wait. load.c writes it. */
     struct attend *attend;   /* Devices here that are in calls. attend.c writes it. */
@@ -118,6 +122,7 @@ struct room {
     struct room_about about;
     uint64_t trimmed_ordinal; /* Of the last event that retention took. */
     uint64_t bans;            /* Version of the last ban; 0: there was none. */
+    seq_t replies_since;      /* The seq in REPLIES_KEY; 0: there is none. */
     bool alls;                /* Some message mentioned everybody. */
     bool settled;             /* All sessions on it were told. meeting.c writes it, */
     struct meeting *meeting;  /* and who is in its call; NULL: there never was one. */
@@ -160,6 +165,8 @@ enum role room_role(struct room *room, struct slice user);
 struct message *room_mark(const struct room *room, const struct room_member *member);
 /* The first event this member may see. */
 seq_t room_first_visible(struct room *room, struct slice user);
+/* What decides the member's read positions in threads; borrowed until the room next changes. */
+struct thread_reads room_thread_reads(const struct room *room, const struct room_member *member);
 /* An event of the ring, or NULL. */
 struct room_event *room_event_find(struct room *room, seq_t seq);
 /* Whether an event of this kind changes a message, re, that the user may not read: they get it

@@ -27,6 +27,7 @@ static void seat_free(struct seat *seat)
     CHECK(!seat->inbox.dirty);
     sends_close(&seat->sends);
     sends_close(&seat->notes);
+    thread_counts_close(seat);
     HASH_DELETE(hh, seat->session->seats.by_chat, seat);
     room_leave(seat->room, &seat->in_room);
     free(seat);

@@ -11,6 +11,7 @@
 #include "chatd/people/mentions.h"
 #include "chatd/people/room.h"
 #include "chatd/people/sends.h"
+#include "chatd/people/thread_counts.h"
 
 enum { SEATS_MAX = 4000 }; /* Followed and listed chats, 2,000 each. */
 
@@ -23,6 +24,7 @@ struct seat {
     struct following following;
     struct inbox_seat inbox;
     struct mentioned mentions;
+    struct thread_counts threads;
     struct sends sends;
     struct sends notes; /* To members, which are looked up before. */
 };

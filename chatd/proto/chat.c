@@ -5,6 +5,7 @@
 
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
+#include "log/base/pack.h"
 
 enum { STAMP_BYTES = 16 };
 
@@ -103,6 +104,21 @@ bool chat_key_is(struct slice key, char letter, struct slice *name)
     if (key.len <= 2 || text[0] != letter || text[1] != '/') return false;
     *name = (struct slice){text + 2, key.len - 2};
     return true;
+}
+
+struct item_view chat_item(struct slice rows, struct slice key)
+{
+    struct reader r = reader_of(rows);
+    struct item_view item;
+    item_decode(&r, &item);
+    return !r.failed && slice_equal(item.key, key) ? item : (struct item_view){.version = 0};
+}
+
+/* A hash, because an id may be as long as a tag. No id has a slash. */
+struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user)
+{
+    char digits[NUMBER_BYTES_MAX];
+    return chat_key(out, '@', number_text(hash64(user), 16, digits));
 }
 
 struct slice user_stream(char out[USER_STREAM_BYTES], struct slice user)

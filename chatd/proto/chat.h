@@ -53,6 +53,12 @@ bool event_changes(uint16_t kind);
 #define MENTION_ALL "@all"
 #define MENTION_ALLS "alls"
 
+/* The attribute that is stamped before the chat's first reply at LEVEL_THREAD_READS, and the letter
+ * of each member's read positions in threads (chatd/people/thread_reads.h). Both sort before
+ * "settings", from where the search index reads a chat's description. */
+#define REPLIES_KEY "replies"
+#define THREAD_READS_LETTER 'p'
+
 /* The attribute that tells who is in a group's call. */
 #define MEETING_KEY "call"
 
@@ -102,6 +108,14 @@ enum { CHAT_KEY_BYTES = 2 + CHAT_BYTES_MAX };
 struct slice chat_key(char out[CHAT_KEY_BYTES], char letter, struct slice name);
 /* True when key is letter/..., *name then is what follows, borrowed from key. */
 bool chat_key_is(struct slice key, char letter, struct slice *name);
+
+/* The first of rows, as item_encode gives them, if it has exactly this key; otherwise all zeroes.
+ * A read by prefix may return the item of a longer key. Borrows from rows. */
+struct item_view chat_item(struct slice rows, struct slice key);
+
+/* The tag of a reply that mentions user. Their id alone is also on replies in threads that they
+ * follow. Borrowed from out. */
+struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user);
 
 /* Write u/<user>; borrowed from out. */
 enum { USER_STREAM_BYTES = 2 + ID_BYTES_MAX };

@@ -15,6 +15,7 @@ static void excerpt_end(struct excerpt *excerpt, int err)
     excerpt->news = NULL;
     buf_free(&excerpt->query.query.rows);
     buf_free(&excerpt->title);
+    replies_query_free(&excerpt->unread);
     excerpt->done(excerpt, err, err == 0 ? news : NULL);
     if (news != NULL) news_release(news);
 }
@@ -127,7 +128,9 @@ static void records_read(struct client_query *query, int err)
         struct record_view record;
         record_decode(&r, &record);
         if (r.failed) break;
-        excerpt->news = news_make(excerpt->chat, &record);
+        bool read = (record.flags & RECORD_LISTED) != 0 &&
+                    record.seq <= thread_reads_of(&excerpt->unread.reads, record.ref);
+        if (!read) excerpt->news = news_make(excerpt->chat, &record);
     }
     if (excerpt->news == NULL)
         excerpt_end(excerpt, 0);
@@ -135,18 +138,19 @@ static void records_read(struct client_query *query, int err)
         pick(excerpt, STORE_ABOUT, excerpt->news->seq, refs_read);
 }
 
-static void cursor_read(struct client_query *query, int err)
+static void marks_read(struct replies_query *unread, int err)
 {
-    struct excerpt *excerpt = CONTAINER_OF(query, struct excerpt, query);
-    const struct stream_head head = query->query.head;
-    const struct item_view read = unread_cursor(query, excerpt->user);
-    seq_t from = excerpt->from > read.seq ? excerpt->from : read.seq + 1;
+    struct excerpt *excerpt = CONTAINER_OF(unread, struct excerpt, unread);
+    const struct stream_head head = unread->head;
+    seq_t read = unread->reads.channel, mention = unread_thread_mention(unread);
+    seq_t from = excerpt->from > read ? excerpt->from : read + 1;
+    if (mention != 0 && mention < from) from = mention;
     if (from < head.first) from = head.first;
     if (err != 0 || from > head.last) {
         excerpt_end(excerpt, err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err);
         return;
     }
-    excerpt->unread_count = head.ordinal - read.ordinal;
+    excerpt->unread_count = head.ordinal - unread->read_ordinal;
     ask(excerpt,
         (struct store_query){.kind = STORE_RECORDS, .from = from, .limit_count = PAGE_RECORDS},
         records_read);
@@ -154,6 +158,10 @@ static void cursor_read(struct client_query *query, int err)
 
 void excerpt_ask(struct excerpt *excerpt)
 {
-    excerpt->query = (struct client_query){.done = cursor_read};
-    unread_cursor_ask(excerpt->client, &excerpt->query, excerpt->chat, excerpt->user);
+    excerpt->unread = (struct replies_query){.client = excerpt->client,
+                                             .chat = excerpt->chat,
+                                             .user = excerpt->user,
+                                             .brief = true,
+                                             .done = marks_read};
+    replies_ask(&excerpt->unread);
 }

@@ -6,6 +6,7 @@
 #ifndef CHATD_PUSH_EXCERPT_H_
 #define CHATD_PUSH_EXCERPT_H_
 
+#include "chatd/people/replies.h"
 #include "chatd/push/news.h"
 #include "raft/client/client.h"
 
@@ -21,6 +22,7 @@ struct excerpt {
     uint64_t unread_count; /* An answer: messages after their read mark. */
 
     struct client_query query; /* Private, as the rest. */
+    struct replies_query unread;
     struct news *news;
     struct buf title;
 };

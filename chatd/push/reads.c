@@ -43,11 +43,11 @@ static void chat_place(struct reads *reads, struct reads_chat *chat)
 
 static void page_read(struct client_query *query, int err);
 
-/* user: the last one of the page before. */
-static void page_ask(struct asking *asking, struct slice user)
+/* Ask for the attributes, or the cursors, after <letter>/<user>. */
+static void page_ask(struct asking *asking, bool cursors, struct slice user)
 {
-    char after[1 + CHAT_KEY_BYTES] = {1}; /* Cursors. */
-    size_t len = 1 + chat_key(after + 1, 'r', user).len;
+    char after[1 + CHAT_KEY_BYTES] = {(char)cursors};
+    size_t len = 1 + chat_key(after + 1, cursors ? 'r' : THREAD_READS_LETTER, user).len;
     buf_free(&asking->query.query.rows);
     asking->query = (struct client_query){.query = {.kind = STORE_CHANGES,
                                                     .stream = chat_name(asking->chat),
@@ -66,7 +66,7 @@ static void ask_some(struct reads *reads)
         *asking =
             (struct asking){.reads = reads, .chat = reads->now, .version = reads->now->version};
         DL_DELETE(reads->now, asking->chat);
-        page_ask(asking, slice_str(""));
+        page_ask(asking, false, slice_str(""));
     }
 }
 
@@ -77,16 +77,23 @@ static void page_read(struct client_query *query, int err)
     struct reads *reads = asking->reads;
     struct reader r = reader_of(buf_bytes(&query->query.rows));
     struct slice user = slice_str("");
-    bool more = err == 0 && !reads->stopped;
+    bool more = err == 0 && !reads->stopped, cursors = true;
     while (more && reader_left(&r) > 0) {
         struct item_view item;
         item_decode(&r, &item);
-        more = !r.failed && chat_key_is(item.key, 'r', &user) && user.len <= ID_BYTES_MAX;
-        if (more && takers_count_unread(reads->takers, user))
-            hearer_read(reads->hearers, user, chat_name(asking->chat), item.seq);
+        more = !r.failed && (!item.cursor || *(const char *)item.key.data <= 'r');
+        bool wanted = more &&
+                      chat_key_is(item.key, item.cursor ? 'r' : THREAD_READS_LETTER, &user) &&
+                      user.len <= ID_BYTES_MAX;
+        /* What stands between the positions and the read marks is skipped. */
+        cursors = !wanted || item.cursor;
+        if (!wanted) user = slice_str("");
+        if (wanted && takers_count_unread(reads->takers, user))
+            hearer_read(reads->hearers, user, chat_name(asking->chat),
+                        item.cursor ? item.seq : UNREAD_THREAD_READ);
     }
     if (more && query->query.more) {
-        page_ask(asking, user);
+        page_ask(asking, cursors, user);
         return;
     }
     if (err != ERR_TIMEOUT && err != ERR_NO_LEADER && err != ERR_BUSY)

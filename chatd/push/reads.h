@@ -1,7 +1,7 @@
 /* chatd/push/reads.h -- who has read further in a chat that changed.
  *
- * A feed gives records, and a read mark is none: the chat's cursors are asked for, those that moved
- * since the last time. A chat is asked once in READS_ROUND_MS at most.
+ * A feed gives records, and a read mark is none: the cursors and thread positions that moved
+ * since the last time are asked for. A chat is asked once in READS_ROUND_MS at most.
  * Owns:   its requests. Borrows: takers and hearers. Thread: the worker's.
  * Bounds: READS_CHATS_MAX are remembered; of another one all cursors count as moved. */
 #ifndef CHATD_PUSH_READS_H_

@@ -1,4 +1,4 @@
-/* chatd/push/unread.c -- see unread.h. Calls the log client.
+/* chatd/push/unread.c -- see unread.h. Calls replies and the log client.
  *
  * What is written counts here at once, and comes back by the tail. Whatever comes by the tail is
  * compared with the chat's read cursor once: it may have been read before it was written, or while
@@ -33,7 +33,7 @@ struct errand {
     struct batch *batch;
     seq_t seq;
     struct client_txn txn;
-    struct client_query query;
+    struct replies_query query;
     char chat[CHAT_BYTES_MAX];
     uint8_t chat_len;
 };
@@ -128,7 +128,7 @@ static void errand_free(struct errand *errand)
 {
     if (errand->batch != NULL) batch_release(errand->batch);
     unread_release(errand->unread);
-    buf_free(&errand->query.query.rows);
+    replies_query_free(&errand->query);
     free(errand);
 }
 
@@ -198,11 +198,9 @@ static void dropped(struct client_txn *txn, int err, const struct outcome *outco
     errand_free(errand);
 }
 
-void unread_read(struct unread *unread, struct slice name, seq_t seq)
+static void chat_withdraw(struct unread *unread, struct unread_chat *chat, seq_t seq)
 {
-    struct unread_chat *chat = chat_find(unread, name);
-    if (chat == NULL || seq < chat->last) return;
-    struct errand *errand = errand_make(unread, name);
+    struct errand *errand = errand_make(unread, (struct slice){chat->name, chat->len});
     errand->seq = seq;
     errand->txn.done = dropped;
     errand_write(errand, chat->first, true);
@@ -211,53 +209,66 @@ void unread_read(struct unread *unread, struct slice name, seq_t seq)
 
 /* ---- how far they have read ---- */
 
-void unread_cursor_ask(struct client *client, struct client_query *query, struct slice chat,
-                       struct slice user)
+seq_t unread_thread_mention(const struct replies_query *loaded)
 {
-    char member[CHAT_KEY_BYTES], cursor[CHAT_KEY_BYTES];
-    const struct txn_check check = {.kind = TXN_IF_PRESENT, .key = chat_key(member, 'm', user)};
-    query->query = (struct store_query){.kind = STORE_CURSORS,
-                                        .stream = chat,
-                                        .prefix = chat_key(cursor, 'r', user),
-                                        .checks = &check,
-                                        .checks_count = 1,
-                                        .limit_count = 1};
-    client_query(client, query);
+    seq_t oldest = 0;
+    for (unsigned i = 0; i < loaded->replies.count; i++) {
+        const struct unread_reply *reply = &loaded->replies.all[i];
+        bool recent = reply->time_ms > loaded->head.time_ms - UNREAD_THREAD_MS;
+        if (reply->mention && recent && !reply->deleted && (oldest == 0 || reply->seq < oldest))
+            oldest = reply->seq;
+    }
+    return oldest;
 }
 
-struct item_view unread_cursor(const struct client_query *query, struct slice user)
+/* The last notification is read with the channel, or, if it was a reply and nothing else is unread,
+ * with its thread. */
+static bool chat_is_read(const struct unread_chat *chat, const struct replies_query *loaded)
 {
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item;
-    struct slice whose; /* It may be of one whose id begins with theirs. */
-    item_decode(&r, &item);
-    bool theirs = !r.failed && chat_key_is(item.key, 'r', &whose) && slice_equal(whose, user);
-    return theirs ? item : (struct item_view){.seq = 0};
+    if (unread_thread_mention(loaded) != 0) return false;
+    if (loaded->reads.channel >= chat->last) return true;
+    return loaded->probe == chat->last && loaded->probe_thread != 0 &&
+           thread_reads_of(&loaded->reads, loaded->probe_thread) >= chat->last &&
+           loaded->replies.count == 0 && loaded->read_ordinal >= loaded->head.ordinal;
 }
 
-static void checked(struct client_query *query, int err)
+static void checked(struct replies_query *query, int err)
 {
     struct errand *errand = CONTAINER_OF(query, struct errand, query);
     struct unread *unread = errand->unread;
     struct unread_chat *chat = unread->arg == NULL ? NULL : chat_find(unread, errand_chat(errand));
-    if (chat != NULL && err == 0)
-        unread_read(unread, errand_chat(errand), unread_cursor(query, user_of(unread)).seq);
-    else if (chat != NULL && (err == ERR_REJECTED || err == ERR_NO_STREAM))
-        unread_read(unread, errand_chat(errand), chat->last);
-    else if (chat != NULL)
+    bool left = err == ERR_REJECTED || err == ERR_NO_STREAM;
+    seq_t read = query->reads.channel;
+    if (chat != NULL && (left || (err == 0 && chat_is_read(chat, query))))
+        chat_withdraw(unread, chat, read > chat->last ? read : chat->last);
+    else if (chat != NULL && err != 0)
         chat->checked = false;
     errand_free(errand);
 }
 
+static void chat_check(struct unread *unread, struct unread_chat *chat)
+{
+    struct errand *errand = errand_make(unread, (struct slice){chat->name, chat->len});
+    chat->checked = true;
+    errand->query = (struct replies_query){.client = unread->client,
+                                           .chat = errand_chat(errand),
+                                           .user = user_of(unread),
+                                           .brief = true,
+                                           .probe = chat->last,
+                                           .done = checked};
+    replies_ask(&errand->query);
+}
+
+void unread_read(struct unread *unread, struct slice name, seq_t seq)
+{
+    struct unread_chat *chat = chat_find(unread, name);
+    if (chat != NULL && seq >= chat->last) chat_check(unread, chat);
+}
+
 void unread_check(struct unread *unread)
 {
-    for (struct unread_chat *chat = unread->chats; chat != NULL; chat = chat->next) {
-        if (chat->checked) continue;
-        struct errand *errand = errand_make(unread, (struct slice){chat->name, chat->len});
-        chat->checked = true;
-        errand->query.done = checked;
-        unread_cursor_ask(unread->client, &errand->query, errand_chat(errand), user_of(unread));
-    }
+    for (struct unread_chat *chat = unread->chats; chat != NULL; chat = chat->next)
+        if (!chat->checked) chat_check(unread, chat);
 }
 
 /* ---- life ---- */

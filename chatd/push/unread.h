@@ -3,17 +3,26 @@
  *
  * Each is an attribute n/<chat> of the user's stream, written with the first such message and
  * dropped when the user has read the last, or left. Only the first is stored: a worker that did not
- * tell the others itself goes by that one.
+ * tell the others itself goes by that one. An unread mention in a thread keeps the attribute.
  * Owns:   its requests. It is freed with its last use. Thread: the worker's.
  * Bounds: UNREAD_CHATS_MAX; more are not counted.
  * Format: varint seq, varint time of the first message. Later builds may append to it. */
 #ifndef CHATD_PUSH_UNREAD_H_
 #define CHATD_PUSH_UNREAD_H_
 
+#include "chatd/people/replies.h"
 #include "chatd/push/news.h"
 #include "raft/client/client.h"
 
-enum { UNREAD_LETTER = 'n', UNREAD_CHATS_MAX = 99 };
+enum {
+    UNREAD_LETTER = 'n',
+    UNREAD_CHATS_MAX = 99,
+    /* An older mention in a thread no longer keeps a chat that was read: a client that does not
+     * know thread.mark has no other way to clear its badge. */
+    UNREAD_THREAD_MS = 7 * 24 * 3600 * 1000,
+};
+/* For unread_read: a thread was read, and the chat's read mark is not known. */
+#define UNREAD_THREAD_READ UINT64_MAX
 
 struct unread_value {
     seq_t seq;
@@ -50,11 +59,7 @@ bool unread_add(struct unread *unread, struct news *news);
 /* The user has read chat up to seq. */
 void unread_read(struct unread *unread, struct slice chat, seq_t seq);
 
-/* Ask how far user has read chat. ERR_REJECTED, ERR_NO_STREAM: they are no member. query's done is
- * set; its rows are empty. */
-void unread_cursor_ask(struct client *client, struct client_query *query, struct slice chat,
-                       struct slice user);
-/* Of its answer; all zeroes where they have read nothing. */
-struct item_view unread_cursor(const struct client_query *query, struct slice user);
+/* The oldest mention in a thread that keeps the loaded chat unread; 0: there is none. */
+seq_t unread_thread_mention(const struct replies_query *loaded);
 
 #endif /* CHATD_PUSH_UNREAD_H_ */

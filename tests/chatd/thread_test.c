@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/proto/chat.h"
 #include "tests/chatd/people.h"
 
 static struct cluster cluster; /* Each test runs in its own process. */
@@ -499,4 +500,215 @@ Test(thread, the_latest_two_hundred_are_kept)
     cr_expect_eq(found, KEPT);
     say(&bob, "{\"i\":6,\"threads\":{\"from\":\"soon\"}}");
     expect_err(&bob, 6, 422, "FIELD");
+}
+
+/* ---- read positions ---- */
+
+static json_int_t reply(struct talker *who, int n, json_int_t thread, const char *mentioned)
+{
+    char fields[800];
+    snprintf(fields, sizeof(fields), ",\"th\":%d,\"ment\":[%s]", (int)thread, mentioned);
+    return send_group(who, n, fields);
+}
+
+static void mark_channel(struct talker *who, json_int_t read)
+{
+    say(who, "{\"i\":4,\"mark\":{\"c\":\"%s\",\"read\":%d}}", group, (int)read);
+    expect_ok(who, 4);
+}
+
+static void ask_thread_mark(struct talker *who, json_int_t thread, json_int_t read)
+{
+    say(who, "{\"i\":4,\"thread.mark\":{\"c\":\"%s\",\"th\":%d,\"read\":%d}}", group, (int)thread,
+        (int)read);
+}
+
+static void mark_thread(struct talker *who, json_int_t thread, json_int_t read)
+{
+    ask_thread_mark(who, thread, read);
+    expect_ok(who, 4);
+}
+
+/* The counts of who's connection, and of a new one, which has to load them. */
+static void expect_counts(struct talker *who, json_int_t mentions, json_int_t threads)
+{
+    struct talker fresh;
+    connect_as(&fresh, &cluster, who->user, "fresh", 1);
+    for (struct talker *p = who; p != NULL; p = p == who ? &fresh : NULL) {
+        json_int_t got[2] = {count(p, "mentions"), count(p, "threads")};
+        cr_expect(got[0] == mentions && got[1] == threads, "%s, %s: %d and %d, not %d and %d",
+                  p->user, p == who ? "connected" : "new", (int)got[0], (int)got[1], (int)mentions,
+                  (int)threads);
+    }
+    ws_close(&fresh.ws);
+}
+
+/* Wait until the first entry of who's `threads` is about this reply, and check it. */
+static void expect_entry(struct talker *who, json_int_t last, bool unread, json_int_t mentions)
+{
+    json_t *tree = NULL, *row = NULL;
+    for (int i = 0; i < 1000 && json_integer_value(json_object_get(row, "s")) != last; i++) {
+        json_decref(tree);
+        say(who, "{\"i\":6,\"threads\":{}}");
+        tree = answer(who, 6);
+        row = json_array_get(json_object_get(json_object_get(tree, "ok"), "threads"), 0);
+    }
+    cr_expect_eq(json_integer_value(json_object_get(row, "s")), last);
+    cr_expect_eq(json_is_true(json_object_get(row, "unread")), unread);
+    cr_expect_eq(json_integer_value(json_object_get(row, "read")) < last, unread);
+    cr_expect_eq(json_integer_value(json_object_get(row, "mentions")), mentions);
+    json_decref(tree);
+}
+
+/* Alice sends more than a front-end keeps of a chat in memory. Returns the last seq. */
+static json_int_t outrun_memory(int *n)
+{
+    static char text[30000];
+    json_int_t seq = 0;
+    memset(text, 'x', sizeof(text) - 1);
+    for (int i = 0; i < 10; i++) {
+        say(&alice,
+            "{\"i\":8,\"send\":{\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",\"b\":{\"text\":\"%s\"}}}",
+            group, ++*n, text);
+        json_t *tree = answer(&alice, 8);
+        seq = member(tree, "ok", "s");
+        json_decref(tree);
+    }
+    return seq;
+}
+
+Test(thread, a_mention_stays_unread_until_its_thread_is_read)
+{
+    int n = 0;
+    make_group("\"bob\"");
+    json_int_t plain = send_group(&bob, 1, ""), root = send_group(&alice, ++n, "");
+    json_int_t said = reply(&alice, ++n, plain, "");
+    (void)send_group(&alice, ++n, ",\"ment\":[\"bob\"]");
+    json_int_t first = reply(&alice, ++n, root, "\"bob\""),
+               last = reply(&alice, ++n, root, "\"bob\"");
+    json_int_t head = outrun_memory(&n);
+    cr_expect_eq(count(&bob, "ment"), 4, "the older count includes plain replies");
+    expect_counts(&bob, 3, 2);
+    mark_channel(&bob, head);
+    expect_unread(&bob, 0, 0);
+    expect_counts(&bob, 2, 2);
+    expect_entry(&bob, last, true, 2);
+    mark_thread(&bob, root, first);
+    expect_counts(&bob, 1, 2);
+    mark_thread(&bob, root, last);
+    mark_thread(&bob, root, first); /* It does not move back. */
+    expect_counts(&bob, 0, 1);
+    expect_entry(&bob, last, false, 0);
+    mark_thread(&bob, plain, said);
+    expect_counts(&bob, 0, 0);
+
+    ask_thread_mark(&bob, root, head + 1);
+    expect_err(&bob, 4, 422, "FIELD");
+    ask_thread_mark(&bob, said, last);
+    expect_err(&bob, 4, 422, "FIELD");
+}
+
+Test(thread, other_devices_hear_that_it_was_read)
+{
+    struct talker laptop;
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, 1, ""), said = reply(&alice, 2, root, "\"bob\"");
+    connect_as(&laptop, &cluster, "bob", "laptop", 1);
+    cr_expect_eq(count(&laptop, "mentions"), 1);
+    mark_thread(&bob, root, said);
+    for (json_int_t mentions = 1; mentions > 0;) {
+        json_t *push = hear(&laptop, "inbox");
+        json_t *row = json_array_get(json_object_get(json_object_get(push, "inbox"), "chats"), 0);
+        mentions = json_integer_value(json_object_get(row, "mentions"));
+        json_decref(push);
+    }
+    ws_close(&laptop.ws);
+}
+
+Test(thread, replying_unfollowing_and_rejoining_mark_it_as_read)
+{
+    int n = 0;
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, ++n, "");
+    (void)reply(&alice, ++n, root, "\"bob\"");
+    expect_entry(&bob, reply(&bob, 1, root, ""), false, 0);
+    json_int_t said = reply(&alice, ++n, root, "");
+    (void)outrun_memory(&n);
+    expect_counts(&bob, 0, 1);
+    follow(&bob, root, "true");
+    expect_entry(&bob, said, true, 0);
+    follow(&bob, root, "false");
+    (void)reply(&alice, ++n, root, "");
+    expect_counts(&bob, 0, 0);
+    expect_entry(&bob, reply(&alice, ++n, root, "\"bob\""), true, 1); /* He can find a mention. */
+    expect_counts(&bob, 1, 1);
+    say(&bob, "{\"i\":3,\"chat.leave\":{\"c\":\"%s\"}}", group);
+    expect_ok(&bob, 3);
+    say(&alice, "{\"i\":3,\"chat.add\":{\"c\":\"%s\",\"users\":[\"bob\"]}}", group);
+    expect_ok(&alice, 3);
+    expect_counts(&bob, 0, 0);
+}
+
+/* Dropping the attribute leaves the chat as a cluster below level 6 wrote it. */
+Test(thread, replies_from_before_the_upgrade_are_read_with_the_channel)
+{
+    int n = 0;
+    make_group("\"bob\"");
+    json_int_t root[] = {send_group(&bob, 1, ""), send_group(&bob, 2, ""), send_group(&bob, 3, "")};
+    mark_channel(&bob, reply(&alice, ++n, root[0], ""));
+    (void)reply(&alice, ++n, root[1], "");
+    (void)outrun_memory(&n);
+    put_attribute(&cluster, group,
+                  (struct txn_set){.key = slice_str("replies"), .flags = TXN_SET_DROP});
+    ws_close(&alice.ws);
+    ws_close(&bob.ws);
+    restart_front(&cluster, 1, "");
+    connect_as(&alice, &cluster, "alice", "d", 1);
+    connect_as(&bob, &cluster, "bob", "d", 1);
+    expect_counts(&bob, 0, 1);
+    mark_channel(&bob, reply(&alice, ++n, root[2], ""));
+    expect_counts(&bob, 0, 1);
+}
+
+/* All marks are sent at once, from two devices, so that their writes meet. */
+Test(thread, the_positions_of_two_hundred_threads_are_kept)
+{
+    enum { THREADS = 203, AT_ONCE = 20 };
+    json_int_t root[THREADS], said[THREADS];
+    struct talker laptop, *devices[] = {&bob, &laptop};
+    int n = 0;
+    make_group("\"bob\"");
+    connect_as(&laptop, &cluster, "bob", "laptop", 1);
+    for (int i = 0; i < THREADS; i++) {
+        root[i] = send_group(&alice, ++n, "");
+        said[i] = reply(&alice, ++n, root[i], "\"bob\"");
+    }
+    for (int from = 0; from < THREADS - 1; from += AT_ONCE) {
+        for (int i = from; i < from + AT_ONCE && i < THREADS - 1; i++)
+            ask_thread_mark(devices[i % 2], root[i], said[i]);
+        for (int i = from; i < from + AT_ONCE && i < THREADS - 1; i++)
+            expect_ok(devices[i % 2], 4);
+    }
+    expect_counts(&bob, 1, 1);
+    struct buf rows = read_rows(&cluster, (struct store_query){.kind = STORE_ATTRIBUTES,
+                                                               .stream = slice_str(group),
+                                                               .prefix = slice_str("p/bob"),
+                                                               .limit_count = 1});
+    struct reader r = reader_of(chat_item(buf_bytes(&rows), slice_str("p/bob")).value);
+    cr_expect_eq(read_varint(&r), (seq_t)said[1], "the two oldest became the floor");
+    buf_free(&rows);
+    ws_close(&laptop.ws);
+}
+
+/* 32 mentions take all 64 tags of a record. */
+Test(thread, followers_hear_of_a_reply_that_mentions_many)
+{
+    char users[600] = "\"user0\"", all[700];
+    for (int i = 1; i < 32; i++)
+        snprintf(users + strlen(users), 20, ",\"user%d\"", i);
+    snprintf(all, sizeof(all), "%s,\"bob\"", users);
+    make_group(all);
+    (void)reply(&alice, 1, send_group(&bob, 1, ""), users);
+    expect_unread(&bob, 1, 1);
+    expect_counts(&bob, 0, 1);
 }

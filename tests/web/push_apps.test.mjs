@@ -182,6 +182,34 @@ describe('an app', { concurrency: true }, () => {
     });
 });
 
+test('a mention in a thread stays in the badge until the thread is read', LIMIT, async () => {
+    const [tess, uli, vic] = people('tess', 'uli', 'vic');
+    const [c, other] = ['d/tess/uli', 'd/tess/vic'];
+    const { s: th } = await tess.say(c, 'Plans?');
+    const phone = await apns.register(tess);
+    const told = async (from, chat, more) => {
+        const { s } = await from.say(chat, 'Hello', more);
+        assert.equal((await apns.next(phone)).data.s, s, 'nothing was withdrawn before it');
+        return s;
+    };
+    const withdrawal = async () => {
+        const { aps, data } = await apns.next(phone);
+        return [data.c, aps.badge];
+    };
+    const reply = await told(uli, c, { th, ment: ['tess'] });
+    await tess.ask('mark', { c, read: await told(uli, c) });
+    // Two withdrawals in another chat show that the mark above has been dealt with.
+    for (let i = 0; i < 2; i++) {
+        await tess.ask('mark', { c: other, read: await told(vic, other) });
+        assert.deepEqual(await withdrawal(), [other, 1]);
+    }
+    await tess.ask('thread.mark', { c, th, read: reply });
+    assert.deepEqual(await withdrawal(), [c, 0]);
+
+    await tess.ask('thread.mark', { c, th, read: await told(uli, c, { th }) });
+    assert.deepEqual(await withdrawal(), [c, 0], 'reading only the thread withdraws its reply');
+});
+
 test('one token serves all requests, until FCM wants another', LIMIT, async () => {
     assert.deepEqual([apns.bearers.size, fcm.grants.length], [1, 1]);
     const [kim, leo] = people('kim', 'leo');

@@ -121,6 +121,10 @@ test('one mail tells what is unread, as it is now, to who is away', LIMIT, async
     const edited = await tell(zoe, picnic, 'Before the edit');
     await change(picnic, 'edit', edited, { text: 'Bread?' });
     await tell(zoe, picnic, 'And cheese?');
+    const plans = await group('Plans');
+    const { s: th } = await zoe.say(plans, 'Who comes?');
+    const { s: reply } = await anna.say(plans, 'You?', { th, ment: [zoe.name] });
+    await zoe.ask('mark', { c: plans, read: await tell(zoe, plans, 'Read, unlike the thread') });
     await read(zoe, lunch, await tell(zoe, lunch, 'Read'));
     const hers = await tell(yara, direct(anna, yara), 'Hello');
     const headers = { ...yara.headers, 'Parley-Device': 'desk' };
@@ -132,12 +136,14 @@ test('one mail tells what is unread, as it is now, to who is away', LIMIT, async
     [, link] = /^<(.*)>$/.exec(mail.headers['List-Unsubscribe']);
     assert.equal(mail.headers['List-Unsubscribe-Post'], 'List-Unsubscribe=One-Click');
     assert.equal(mail.headers.Bcc, undefined);
-    assert.deepEqual(mail.text.split('\n\n').slice(0, 3), [
-        `While you were away, there were messages for you in 2 chats at\n${site.origin()}`,
+    assert.deepEqual(mail.text.split('\n\n').slice(0, 4), [
+        `While you were away, there were messages for you in 3 chats at\n${site.origin()}`,
         `From Аня  Bcc: x@example.org, unread messages: 2\n${long.replace(/^/gm, '> ')}\n` +
             `${site.origin()}/#chat=${c}&s=${s}`,
         'From Аня  Bcc: x@example.org in 野餐, unread messages: 2\n> Bread?\n' +
             `${site.origin()}/#chat=${picnic}&s=${edited}`,
+        'From Аня  Bcc: x@example.org in Plans\n> You?\n' +
+            `${site.origin()}/#chat=${plans}&s=${reply}`,
     ]);
     assert.ok(mail.text.endsWith(`\n${link}\n`));
     await eventually('it is counted', sent);

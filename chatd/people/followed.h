@@ -1,4 +1,5 @@
-/* chatd/ops/followed.h -- the threads that a user follows, and when something was said there last.
+/* chatd/people/followed.h -- the threads that a user follows, and when something was said there
+ * last.
  *
  * Who follows a thread stands with the chat (chatd/ops/threads.h) and decides who is told. This
  * list follows that, written by whoever says something there, so that a user's threads of all chats
@@ -39,9 +40,14 @@ int followed_order(const struct followed *a, const struct followed *b);
 void followed_read(struct client *client, struct client_query *query, struct slice user,
                    struct slice chat, void (*done)(struct client_query *query, int err));
 
-/* Put the thread into the user's list; or take it out, if drop is set. All copied. done runs once,
- * on a later turn; NULL: nobody waits. */
+enum followed_change {
+    FOLLOWED_PUT,
+    FOLLOWED_ADD, /* Only if the list does not have the thread: its row may name an unread reply. */
+    FOLLOWED_DROP,
+};
+/* Change the thread's row in the user's list. All copied. done runs once, on a later turn; NULL:
+ * nobody waits. */
 void followed_write(struct client *client, struct slice user, const struct followed *thread,
-                    bool drop, void (*done)(void *arg, int err), void *arg);
+                    enum followed_change change, void (*done)(void *arg, int err), void *arg);
 
 #endif /* CHATD_OPS_FOLLOWED_H_ */

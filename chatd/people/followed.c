@@ -1,8 +1,8 @@
-/* chatd/ops/followed.c -- see followed.h.
+/* chatd/people/followed.c -- see followed.h.
  *
  * A row is written without reading the others. The stream's version counts the changes, so one in
  * DROP_EVERY reads the list, and drops what is too old. */
-#include "chatd/ops/followed.h"
+#include "chatd/people/followed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -157,7 +157,7 @@ static void written(struct client_txn *txn, int err, const struct outcome *outco
 {
     struct writing *writing = CONTAINER_OF(txn, struct writing, txn);
     (void)after_ms;
-    if (err != 0 || outcome->version % DROP_EVERY != 0)
+    if (err != 0 || outcome->status != 0 || outcome->version % DROP_EVERY != 0)
         writing_end(writing, err);
     else
         followed_read(writing->client, &writing->query, writing_user(writing),
@@ -165,8 +165,9 @@ static void written(struct client_txn *txn, int err, const struct outcome *outco
 }
 
 void followed_write(struct client *client, struct slice user, const struct followed *thread,
-                    bool drop, void (*done)(void *arg, int err), void *arg)
+                    enum followed_change change, void (*done)(void *arg, int err), void *arg)
 {
+    bool drop = change == FOLLOWED_DROP;
     struct writing *writing = mem_zero(sizeof(*writing));
     struct buf value = {0};
     char stream[STREAM_BYTES], key[KEY_BYTES];
@@ -181,7 +182,12 @@ void followed_write(struct client *client, struct slice user, const struct follo
     struct txn_set set = {.key = followed_key(key, thread->chat, thread->thread),
                           .value = drop ? (struct slice){NULL, 0} : buf_bytes(&value),
                           .flags = drop ? TXN_SET_DROP : 0};
-    struct txn txn = {.stream = followed_stream(stream, user), .sets = &set, .sets_count = 1};
+    struct txn_check absent = {.kind = TXN_IF_ABSENT, .key = set.key};
+    struct txn txn = {.stream = followed_stream(stream, user),
+                      .checks = &absent,
+                      .checks_count = change == FOLLOWED_ADD,
+                      .sets = &set,
+                      .sets_count = 1};
     writing->txn = (struct client_txn){.txn = &txn, .done = written};
     client_txn(client, &writing->txn);
     buf_free(&value);
