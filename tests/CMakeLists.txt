@@ -39,7 +39,8 @@ endfunction()
 # parley_test(NAME LIBRARY FILE...): one Criterion program, one ctest.
 function(parley_test name library)
   add_executable(${name} ${ARGN})
-  target_link_libraries(${name} PRIVATE ${library} parley_test_lib PkgConfig::CRITERION)
+  target_link_libraries(${name} PRIVATE
+    ${library} parley_test_lib parley_test_start PkgConfig::CRITERION)
   add_test(NAME ${name} COMMAND ${name} -j1) # More jobs leak inside Criterion; ctest has its own.
   # Criterion ends with 0 when a test's process leaks, or dies in its tear-down.
   set_tests_properties(${name} PROPERTIES
@@ -67,20 +68,34 @@ function(parley_skipped name)
   parley_needs(${name})
 endfunction()
 
-# parley_fuzz(NAME LIBRARY SECONDS FILE...): one libFuzzer target (clang only), run for some seconds.
-function(parley_fuzz name library seconds)
+# libFuzzer is guided by stack depth too, so a run repeats exactly only if the stack starts at the same
+# address. Some containers do not allow turning off address randomization.
+set(SAME_ADDRESSES env -i PATH=/usr/bin:/bin)
+execute_process(COMMAND setarch -R true RESULT_VARIABLE refused OUTPUT_QUIET ERROR_QUIET)
+if(NOT refused)
+  list(APPEND SAME_ADDRESSES setarch -R)
+endif()
+
+# parley_fuzz(NAME LIBRARY RUNS FILE...): one libFuzzer target (clang only). It tries RUNS inputs from
+# a fixed seed, which should take about a second; tests/soak runs it longer.
+set(FUZZ_OPTIONS "-rss_limit_mb=1024 -timeout=10 -print_final_stats=0 -verbosity=0")
+function(parley_fuzz name library runs)
   if(CMAKE_C_COMPILER_ID MATCHES Clang AND SANITIZE MATCHES address)
     add_executable(${name} ${ARGN})
     target_link_libraries(${name} PRIVATE ${library})
     target_link_options(${name} PRIVATE -fsanitize=fuzzer)
-    add_test(NAME ${name} COMMAND ${name} -max_total_time=${seconds} -rss_limit_mb=1024
-                                          -timeout=10 -print_final_stats=0 -verbosity=0)
+    separate_arguments(FUZZ_OPTIONS)
+    # Compared values include addresses, so mutations that use them would differ from run to run.
+    add_test(NAME ${name}
+      COMMAND ${SAME_ADDRESSES} ./${name} -seed=1 -runs=${runs} -use_cmp=0 ${FUZZ_OPTIONS}
+      WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
+    set_property(GLOBAL APPEND PROPERTY PARLEY_FUZZ_TARGETS ${name})
     set_tests_properties(${name} PROPERTIES TIMEOUT 300)
     parley_needs(${name} ${name})
   endif()
 endfunction()
 
-foreach(folder lib log raft chatd admin jepsen web model fairness robustness)
+foreach(folder lib log raft chatd admin jepsen web model fairness robustness soak)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()

@@ -15,10 +15,10 @@ parley_test(authority_test parley_raft
   authority_test.c)
 add_dependencies(authority_test parley)
 target_compile_definitions(authority_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-parley_fuzz(revocations_fuzz parley_chat 2
+parley_fuzz(revocations_fuzz parley_chat 60000
   ${CMAKE_SOURCE_DIR}/admin/backup/revocations.c
   revocations_fuzz.c)
-parley_fuzz(remains_fuzz parley_chat 2
+parley_fuzz(remains_fuzz parley_chat 2000
   remains_fuzz.c)
 add_subdirectory(cluster)
 

@@ -37,12 +37,12 @@ parley_test(reach_test parley_chat
   reach_test.c)
 parley_test(outgoing_test parley_chat
   outgoing_test.c)
-parley_fuzz(chat_frame_fuzz parley_chat 5
+parley_fuzz(chat_frame_fuzz parley_chat 15000
   frame_fuzz.c
   value_same.c)
 parley_test(http_head_test parley_chat
   http_head_test.c)
-parley_fuzz(http_head_fuzz parley_chat 5
+parley_fuzz(http_head_fuzz parley_chat 100000
   http_head_fuzz.c)
 parley_test(transport_test parley_chat
   tls_proxy.c
@@ -50,11 +50,11 @@ parley_test(transport_test parley_chat
   transport_test.c)
 parley_test(auth_test parley_chat
   auth_test.c)
-parley_fuzz(auth_fuzz parley_chat 5
+parley_fuzz(auth_fuzz parley_chat 20000
   auth_fuzz.c)
 parley_test(oidc_token_test parley_chat
   oidc_token_test.c)
-parley_fuzz(oidc_fuzz parley_chat 5
+parley_fuzz(oidc_fuzz parley_chat 12000
   oidc_fuzz.c)
 parley_test(transport_http_test parley_chat
   tls_proxy.c
@@ -160,7 +160,7 @@ parley_test(passkey_test parley_chat
   passkey_test.c
   people.c)
 target_link_libraries(passkey_test PRIVATE PkgConfig::CRYPTO)
-parley_fuzz(passkey_fuzz parley_chat 5
+parley_fuzz(passkey_fuzz parley_chat 20000
   passkey_fuzz.c)
 parley_test(signin_test parley_chat
   browser.c
@@ -189,7 +189,7 @@ parley_test(preview_test parley_chat
   people.c
   preview_test.c
   receiver.c)
-parley_fuzz(page_fuzz parley_chat 3
+parley_fuzz(page_fuzz parley_chat 15000
   page_fuzz.c)
 parley_test(trace_test parley_chat
   people.c
@@ -246,7 +246,7 @@ parley_test(rights_test parley_chat
   rights_test.c)
 parley_test(slack_test parley_chat
   slack_test.c)
-parley_fuzz(slack_fuzz parley_chat 5
+parley_fuzz(slack_fuzz parley_chat 30000
   slack_fuzz.c)
 parley_test(words_test parley_chat
   words_test.c)

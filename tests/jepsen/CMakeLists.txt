@@ -26,7 +26,7 @@ parley_test(check_chat_test parley_check
 parley_test(check_report_test parley_check
   check_report_test.c
   ideal.c)
-parley_fuzz(history_fuzz parley_check 5
+parley_fuzz(history_fuzz parley_check 3000
   history_fuzz.c)
 parley_test(follower_test parley_load
   follower_test.c)
@@ -48,14 +48,15 @@ parley_test(disk_test parley_rig
   disk_test.c)
 target_compile_definitions(disk_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 
-# The fault harness, as operators run it.
+# The fault harness, as operators run it. With this seed every kind of fault occurs within 72 s, which
+# schedule_test checks.
 add_test(NAME harness_test
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} 2)
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} 1.2 266)
 set_tests_properties(harness_test PROPERTIES TIMEOUT 1200)
 parley_needs(harness_test sanitized parley-jepsen)
 # The same with ThreadSanitizer, which tests/run builds beside.
 add_test(NAME race_test
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 0.5)
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 0.5 19)
 # ctest begins with tests on which others depend: later there are never two free places for the first.
 set_tests_properties(race_test PROPERTIES
   TIMEOUT 600 RESOURCE_LOCK cluster_of_six DEPENDS harness_test)
@@ -68,15 +69,15 @@ add_test(NAME usage_test
     $<TARGET_FILE:parley-jepsen> $<TARGET_FILE:parley-sim>)
 parley_needs(usage_test sanitized parley-jepsen parley-sim)
 # Whole clusters in virtual time: what holds does so whatever else the machine does, so runs are
-# bounded by seeds.
+# bounded by seeds. Even seeds upgrade the cluster, 3 restores a backup, and 17 and 18 resize it.
 add_test(NAME same_run_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/same_run_test $<TARGET_FILE:parley-sim>)
 add_test(NAME sim_seeds_test
-  COMMAND parley-sim --seed 1 --seeds 12)
+  COMMAND parley-sim --seed 1 --seeds 4)
 add_test(NAME sim_place_test
   COMMAND parley-sim --seed 17 --seeds 2)
 add_test(NAME sim_five_test
-  COMMAND parley-sim --seed 7 --seeds 4 --nodes 5)
+  COMMAND parley-sim --seed 7 --seeds 2 --nodes 5)
 # Single seeds that something was found with.
 foreach(seed 8102301 652511226350)
   add_test(NAME sim_seed_${seed}_test
@@ -84,11 +85,10 @@ foreach(seed 8102301 652511226350)
   set_tests_properties(sim_seed_${seed}_test PROPERTIES TIMEOUT 900)
   parley_needs(sim_seed_${seed}_test parley-sim)
 endforeach()
-add_test(NAME sim_fresh_test
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sim_fresh_test $<TARGET_FILE:parley-sim>)
 add_test(NAME selftest_test
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/selftest_test $<TARGET_FILE:parley-sim>)
-foreach(name same_run_test sim_seeds_test sim_place_test sim_five_test sim_fresh_test selftest_test)
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/selftest_test $<TARGET_FILE:parley-sim>
+    sync_skipped checks_skipped)
+foreach(name same_run_test sim_seeds_test sim_place_test sim_five_test selftest_test)
   set_tests_properties(${name} PROPERTIES TIMEOUT 900)
   parley_needs(${name} parley-sim)
 endforeach()

@@ -14,7 +14,7 @@ parley_test(txn_test parley_log
   txn_test.c)
 parley_test(entry_test parley_log
   entry_test.c)
-parley_fuzz(txn_fuzz parley_log 5
+parley_fuzz(txn_fuzz parley_log 150000
   txn_fuzz.c)
 parley_test(env_uv_test parley_log
   env_uv_test.c)
@@ -72,7 +72,7 @@ parley_test(wal_damage_test parley_sim
   wal_damage_test.c
   wal_rig.c
   wal_scene.c)
-parley_fuzz(wal_fuzz parley_sim 5
+parley_fuzz(wal_fuzz parley_sim 3000
   wal_fuzz.c)
 parley_test(env_uv_chaos_test parley_log
   env_uv_chaos_test.c)
@@ -90,7 +90,7 @@ parley_test(manifest_test parley_sim
   manifest_test.c)
 parley_test(sealed_test parley_sim
   sealed_test.c)
-parley_fuzz(store_fuzz parley_log 8
+parley_fuzz(store_fuzz parley_log 80000
   store_fuzz.c)
 parley_test(store_crash_test parley_sim
   store_crash_test.c

@@ -65,8 +65,7 @@ set(early
   protocol_test
   grid_place_test
   sim_place_test
-  grid_merge_test
-  sim_fresh_test)
+  grid_merge_test)
 
 # The names of all tests in a folder and below it are appended to `all`.
 function(tests_find folder)
@@ -107,9 +106,12 @@ endforeach()
 string(APPEND script "set_tests_properties(harness_test race_test web_day_test PROPERTIES
   COST 10000 PROCESSORS 2 RESOURCE_LOCK cluster_of_six)\n")
 
-# `tests/run --quick` runs the style checks and the unit tests that are in none of the lists above.
+# `tests/run --quick` runs the style checks and the unit tests that are in none of the lists above,
+# except for these exhaustive ones, which take 3 to 10 s each.
+set(exhaustive check_search_test check_test follower_test gate_live_test grid_keep_test
+  grid_past_test grid_repair_test serve_test wal_crash_test wal_damage_test)
 get_property(quick GLOBAL PROPERTY PARLEY_UNIT_TESTS)
-list(REMOVE_ITEM quick ${waiting} ${computing} ${early})
+list(REMOVE_ITEM quick ${waiting} ${computing} ${early} ${exhaustive})
 list(JOIN quick " " quick)
 string(APPEND script "set_tests_properties(${quick}
   tidy lint python_lint_test web_lint_test web_types_test PROPERTIES LABELS quick)\n")

@@ -1,6 +1,6 @@
 parley_test(frame_test parley_raft
   frame_test.c)
-parley_fuzz(frame_fuzz parley_raft 5
+parley_fuzz(frame_fuzz parley_raft 100000
   frame_fuzz.c)
 parley_test(options_test parley_raft
   options_test.c)
@@ -12,7 +12,7 @@ parley_test(start_test parley_raft
   start_test.c)
 parley_test(settings_test parley_raft
   settings_test.c)
-parley_fuzz(settings_fuzz parley_raft 5
+parley_fuzz(settings_fuzz parley_raft 60000
   settings_fuzz.c)
 # The operators' command makes certificates.
 parley_test(cert_test parley_raft
@@ -45,7 +45,7 @@ parley_test(identity_test parley_raft
   identity_test.c)
 parley_test(wire_test parley_raft
   wire_test.c)
-parley_fuzz(wire_fuzz parley_raft 5
+parley_fuzz(wire_fuzz parley_raft 150000
   wire_fuzz.c)
 # Fake partitions in place of raft's: named before the library, so that they are the ones linked.
 foreach(name client_test client_chaos_test client_form_test client_noise_test serve_test tails_test)
@@ -63,7 +63,7 @@ parley_test(gate_safety_test parley_sim_raft
 parley_test(gate_live_test parley_sim_raft
   gate_live_test.c
   gate_rig.c)
-parley_fuzz(gate_fuzz parley_raft 5
+parley_fuzz(gate_fuzz parley_raft 150000
   gate_fuzz.c)
 parley_test(grid_test parley_sim_grid
   grid_test.c
@@ -94,7 +94,7 @@ target_link_libraries(confirm_test PRIVATE parley_raft)
 parley_test(links_test parley_sim
   links_test.c)
 target_link_libraries(links_test PRIVATE parley_raft)
-parley_fuzz(links_fuzz parley_raft 5
+parley_fuzz(links_fuzz parley_raft 150000
   links_fuzz.c)
 parley_test(cluster_test parley_raft
   cluster_test.c)
@@ -103,14 +103,14 @@ parley_test(logd_test parley_raft
   logd_test.c)
 add_dependencies(logd_test logd)
 target_compile_definitions(logd_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-parley_fuzz(items_fuzz parley_raft 5
+parley_fuzz(items_fuzz parley_raft 10000
   items_fuzz.c)
 if(TARGET items_fuzz)
   target_link_libraries(items_fuzz PRIVATE parley_sim parley_raft)
 endif()
-parley_fuzz(identity_fuzz parley_raft 5
+parley_fuzz(identity_fuzz parley_raft 50000
   identity_fuzz.c)
-parley_fuzz(gate_peer_fuzz parley_sim_raft 5
+parley_fuzz(gate_peer_fuzz parley_sim_raft 200
   gate_peer_fuzz.c
   gate_rig.c)
 parley_test(grid_form_test parley_sim_grid

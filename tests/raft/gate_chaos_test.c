@@ -20,17 +20,17 @@ static void expect_clean(struct chaos_options options, uint64_t first, uint64_t 
 
 Test(gate_chaos, three_nodes_survive_crashes_cuts_and_slow_disks)
 {
-    expect_clean((struct chaos_options){.nodes = 3, .steps = 30}, 1, 15);
+    expect_clean((struct chaos_options){.nodes = 3, .steps = 30}, 1, 4);
 }
 
 Test(gate_chaos, five_nodes_survive_crashes_cuts_and_slow_disks)
 {
-    expect_clean((struct chaos_options){.nodes = 5, .steps = 30}, 1, 6);
+    expect_clean((struct chaos_options){.nodes = 5, .steps = 30}, 1, 2);
 }
 
 Test(gate_chaos, members_come_and_go_under_faults)
 {
-    expect_clean((struct chaos_options){.nodes = 5, .members = true, .steps = 30}, 90, 6);
+    expect_clean((struct chaos_options){.nodes = 5, .members = true, .steps = 30}, 90, 3);
 }
 
 /* The simulator is of use only if a seed gives the same run again. */

@@ -236,6 +236,8 @@ test('an organisation may keep names and texts from the providers', LIMIT, async
 
 /* The front-end is killed before it has the provider's answer. */
 test('another front-end repeats with the same id, and knows the badge', LIMIT, async () => {
+    await site.stopFront(1); // The kill below would hide what it leaked in the earlier tests.
+    await start(1);
     const [rosa, sam] = people('rosa', 'sam');
     const phone = await apns.register(rosa);
     await sam.say('d/rosa/sam', 'Zero');

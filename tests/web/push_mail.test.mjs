@@ -171,7 +171,7 @@ test(
     LIMIT,
     async () => {
         await site.parley('org', 'notices', 'none');
-        await site.killFront(2);
+        await site.stopFront(2);
         await tell(yara, direct(anna, yara), 'Secret');
         refuse = (done) => {
             refuse = () => {};

@@ -1,0 +1,54 @@
+# tests/soak/: longer runs of the randomized tests, from a fresh seed (`tests/run --soak`).
+
+# soak(NAME COMMAND NEED...): COMMAND is a shell command that runs in the build tree, with the seed
+# in $seed.
+function(soak name command)
+  add_test(NAME ${name}_soak
+    COMMAND sh -ec "seed=\${PARLEY_SEED:-1}; ${command}"
+    WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
+  set_tests_properties(${name}_soak PROPERTIES
+    TIMEOUT 3600
+    FAIL_REGULAR_EXPRESSION "Sanitizer;setup or teardown")
+  parley_needs(${name}_soak ${ARGN})
+  parley_soak(${name}_soak)
+endfunction()
+
+set(tests ${PROJECT_SOURCE_DIR}/tests)
+
+# The log store.
+soak(wal_crash "WAL_SEEDS=$seed,1000 ./wal_crash_test -j1 --filter '*/random_*'" wal_crash_test)
+soak(store_model "for s in $(seq $seed $((seed + 99))); do PARLEY_SEED=$s ./store_model_test -j1; done"
+  store_model_test)
+soak(gate_three "./raft_chaos --nodes 3 --steps 30 $seed 60" raft_chaos)
+soak(gate_five "./raft_chaos --nodes 5 --steps 30 $seed 30" raft_chaos)
+soak(gate_members "./raft_chaos --nodes 5 --steps 30 --members $seed 30" raft_chaos)
+soak(grid_tail "GRID_SEED=$seed GRID_SEEDS=30 ./grid_tail_test -j1" grid_tail_test)
+
+# Whole clusters, simulated and real, and the checker of their histories.
+soak(sim_seeds "./parley-sim --seed $seed --seeds 60" parley-sim)
+soak(sim_five "./parley-sim --seed $seed --seeds 20 --nodes 5" parley-sim)
+soak(selftest "${tests}/jepsen/selftest_test ./parley-sim duplicate_admitted cursor_last_wins \
+  apply_unstable resume_skips GATE_F17" parley-sim)
+soak(harness "${tests}/jepsen/harness_test $PWD 10 $seed" sanitized parley-jepsen)
+soak(race "${tests}/jepsen/harness_test ${PROJECT_SOURCE_DIR}/build-race 3 $seed"
+  race build-race:parley-jepsen)
+set_tests_properties(harness_soak race_soak PROPERTIES RUN_SERIAL ON) # They check progress, too.
+soak(check_search "PARLEY_SEARCH_RUNS=1000000 ./check_search_test -j1" check_search_test)
+
+# The chat layer and the web client.
+foreach(name challenge directory grid_feed)
+  soak(${name} "GRID_SEED=$seed ./${name}_test -j1" ${name}_test)
+endforeach()
+soak(finish "GRID_SEED=$seed ./finish_test -j1" finish_test sanitized)
+soak(counts "COUNTS_SEED=$seed COUNTS_SEEDS=5 ./counts_test -j1" counts_test sanitized)
+soak(ops_chaos "PARLEY_CHAOS_SEED=$seed PARLEY_CHAOS_REQUESTS=20000 ./ops_chaos_test -j1"
+  ops_chaos_test sanitized)
+soak(transport_chaos "PARLEY_CHAOS_SEED=$seed PARLEY_CHAOS_CLIENTS=10000 ./transport_chaos_test -j1"
+  transport_chaos_test)
+soak(web_losses "SEED=$seed SEEDS=$((seed + 499)) ${NODE} --test ${tests}/web/losses.test.mjs" web)
+set_tests_properties(web_losses_soak PROPERTIES FIXTURES_REQUIRED web_browser)
+
+get_property(fuzz_targets GLOBAL PROPERTY PARLEY_FUZZ_TARGETS)
+foreach(name IN LISTS fuzz_targets)
+  soak(${name} "./${name} -seed=$seed -max_total_time=30 ${FUZZ_OPTIONS}" ${name})
+endforeach()
