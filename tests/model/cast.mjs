@@ -1,0 +1,73 @@
+/* tests/model/cast.mjs -- the actors that every seed starts with. They get their parts through the
+ * same steps that later run at random, and those steps then move the parts around. */
+import { addTokenClient } from './ops/connections.mjs';
+
+export async function assembleCast(t) {
+    const person = async (name) => {
+        const user = t.world.addUser('token', name, name);
+        await addTokenClient(t, user);
+        return user;
+    };
+    const account = async (rank) =>
+        t.do('join', { invitation: await t.do('parley invite', { rank, chat: null }) });
+
+    const boss = await person('boss');
+    await t.do('parley user role', { user: boss, rank: 'admin' });
+    const people = [await account('admin'), await account('member'), await account('member')];
+    for (const name of ['ann', 'bob', 'cyd', 'dee', 'eli', 'fay']) people.push(await person(name));
+    const [owner, admin, reader, late, blocked, banned, silenced, deactivated, erased] =
+        t.random.shuffle(people);
+    const sso = await t.do('single sign-on', { user: null });
+    const bot = await t.do('bot.add', { user: boss });
+    const guests = t.features.has('guests') ? [await account('guest')] : [];
+
+    const founders = [admin, reader, blocked, banned, silenced, deactivated, erased, sso, bot];
+    const chat = await t.do('chat.new', {
+        user: owner,
+        users: [...founders, ...guests],
+        settings: {},
+    });
+    await t.do('chat.new', { user: admin, users: [owner, sso, boss], settings: { join: 'open' } });
+    await t.do('chat.new', { user: boss, users: [reader, late], settings: { history: 'all' } });
+    await t.do('chat.role', { chat, user: owner, users: [admin], role: 'admin' });
+    await t.do('chat.role', { chat, user: owner, users: [reader], role: 'reader' });
+    await t.do('parley hook add --to', { chat });
+    await t.do('parley command add', { chat });
+    await t.do('hook.new', { chat, user: admin });
+    for (const user of [...founders, late, owner]) await t.do('push.add', { user });
+    for (const user of t.choose.actors) {
+        await t.do('me.set', { user });
+        await t.do('enable digests', { user });
+    }
+    for (const user of [owner, erased, banned, deactivated]) await t.do('send', { chat, user });
+
+    await t.do('chat.add', { chat, user: owner, users: [late] });
+    await t.do('chat.ban', { chat, user: owner, users: [banned] });
+    await t.do('me.block', { user: reader, other: blocked });
+    await t.do('parley user deactivate', { user: deactivated });
+    await t.do('parley user erase', { user: erased });
+    await t.do('me.device.drop', { user: boss, victim: await addTokenClient(t, boss) });
+    await t.do('a day passes');
+    await t.do('parley user silence', { user: silenced, silenced: true });
+    await t.do('single sign-on', { user: null });
+}
+
+/* The kinds of actor that a client is at this moment. */
+export function actorKinds(world, { user, revoked }) {
+    const late = (chat) => chat.members.has(user) && chat.first(user) > 1;
+    return Object.entries({
+        guest: user.rank === 'guest',
+        'late joiner': world.groups.some(late),
+        blocked: world.users.some((other) => other.blocks.has(user)),
+        banned: world.groups.some((chat) => chat.banned.has(user)),
+        silenced: user.silenced,
+        deactivated: user.deactivated,
+        erased: user.erased,
+        bot: user.kind === 'bot',
+    })
+        .flatMap(([kind, holds]) => (holds ? [kind] : []))
+        .concat(
+            revoked ?? [],
+            world.groups.map((chat) => chat.role(user)),
+        );
+}

@@ -1,0 +1,61 @@
+/* tests/model/coverage.mjs -- what a run must have exercised for a clean result to mean
+ * something. */
+
+const ACTORS = [
+    ...['owner', 'admin', 'member', 'reader', 'guest', 'late joiner', 'blocked', 'banned'],
+    ...['silenced', 'deactivated', 'erased', 'bot', 'expired single sign-on', 'dropped device'],
+];
+
+/* Each output channel must have carried a marker. The values are steps that can make it do so. */
+const CHANNELS = {
+    history: ['hist'],
+    threads: ['send reply', 'hist of a thread'],
+    pins: ['send pin', 'pins'],
+    inbox: ['inbox'],
+    find: ['find'],
+    files: ['send file', 'download'],
+    forwards: ['send forward'],
+    reports: ['report', 'reports'],
+    'ev pushes': ['open', 'send'],
+    'inbox pushes': ['hello', 'await inbox pushes'],
+    'note pushes': ['hello', 'note'],
+    'event streams': ['hello', 'send'],
+    'slash commands': ['parley command add', 'command'],
+    notifications: ['await a notification'],
+    'retried notifications': ['outage'],
+    email: ['await a digest'],
+    'outgoing webhooks': ['parley hook add --to', 'await outgoing webhooks'],
+    'retried outgoing webhooks': ['parley hook add --to', 'outage', 'await outgoing webhooks'],
+    'chat exports': ['parley chat export'],
+    'user exports': ['parley user export'],
+};
+
+/* Operations that succeed only after certain other steps. */
+const PREPARATIONS = {
+    'bot.adopt': ['hook.new', 'user.silence'],
+    'me.passkey.drop': ['me.passkey.new'],
+    'invite.end': ['invite.new'],
+    'report.close': ['report'],
+};
+
+const lacking = (run, kind, names) => names.filter((name) => !run.coverage.has(`${kind} ${name}`));
+
+export const stepsForGaps = (run) => [
+    ...lacking(run, 'operation', run.options.operations).flatMap((op) => [
+        ...(PREPARATIONS[op] ?? []),
+        op,
+    ]),
+    ...lacking(run, 'channel', Object.keys(CHANNELS)).flatMap((channel) => CHANNELS[channel]),
+];
+
+export function missingCoverage(run) {
+    const actors = ACTORS.filter((kind) => kind !== 'guest' || run.features.has('guests'));
+    const required = {
+        operation: run.options.operations,
+        channel: Object.keys(CHANNELS),
+        actor: actors,
+    };
+    return Object.entries(required).flatMap(([kind, names]) =>
+        lacking(run, kind, names).map((name) => `${kind} ${name}`),
+    );
+}

@@ -1,0 +1,145 @@
+/* tests/model/ops/invitations.mjs -- invitations, and the accounts that they create. */
+import { chatSettles } from '../barriers.mjs';
+import { expect, expectEqual } from '../findings.mjs';
+import { mayRefuse, needsOrgAdmin, needsRole, refuse } from '../rules.mjs';
+import { assignLogin, signIn } from './accounts.mjs';
+import { addClient } from './connections.mjs';
+import { latestEvents } from './exports.mjs';
+
+const MAX_ACCOUNTS = 7;
+
+const chooseRank = (t) =>
+    t.random.pick(['admin', 'member', 'member', ...(t.features.has('guests') ? ['guest'] : [])]);
+
+function addInvitation(t, fields) {
+    t.world.invitations.push({ ...fields, ended: null });
+    return t.world.invitations.at(-1);
+}
+
+/* An operator's invitation to a group acts in the name of that group's owner. */
+const makerLostRights = ({ maker, byOperator }) =>
+    Boolean(maker) && !(maker.active && (byOperator || maker.isAdmin));
+
+export default {
+    'invite.new': {
+        weight: 1.2,
+        async run(t, { user = t.choose.orgAdmin(), rank = chooseRank(t) }) {
+            const chat = t.random.chance(0.6) ? t.choose.group() : null;
+            const note = t.name('note');
+            const fields = {
+                c: chat?.id,
+                note,
+                days: 1,
+                rank: rank === 'member' ? undefined : rank,
+            };
+            const rules = needsOrgAdmin(user, ...(chat ? needsRole(chat, user, 'admin') : []));
+            rules.push(mayRefuse(423, user.silenced, 'silenced'));
+            const ok = await t.request(user, 'invite.new', fields, rules, { once: true });
+            if (ok) addInvitation(t, { code: ok.code, maker: user, rank, chat, note });
+        },
+    },
+
+    'parley invite': {
+        weight: 0.3,
+        async run(t, { rank = chooseRank(t), chat = t.choose.group() }) {
+            if (chat && !chat.owner?.active) return null;
+            const flags = [
+                ...(rank === 'member' ? [] : [`--${rank}`]),
+                ...(chat ? ['--group', chat.id] : []),
+            ];
+            const text = await t.operator(
+                'invite',
+                ...flags,
+                '--days',
+                '1',
+                '--url',
+                t.deployment.origin(),
+            );
+            return addInvitation(t, {
+                code: JSON.parse(text).code,
+                maker: chat?.owner,
+                byOperator: true,
+                rank,
+                chat,
+            });
+        },
+    },
+
+    invites: {
+        weight: 0.7,
+        readOnly: true,
+        async run(t, { user = t.choose.orgAdmin() }) {
+            const ok = await t.request(user, 'invites', {}, needsOrgAdmin(user));
+            for (const invitation of ok ? t.world.invitations.filter(({ note }) => note) : []) {
+                invitation.id = ok.invites.find(({ note }) => note === invitation.note)?.id;
+                if (invitation.doubtful || makerLostRights(invitation)) continue;
+                expectEqual(
+                    Boolean(invitation.id),
+                    !invitation.ended,
+                    'invites differs',
+                    invitation.note,
+                );
+            }
+        },
+    },
+
+    'invite.end': {
+        weight: 0.5,
+        async run(t, { user = t.choose.orgAdmin() }) {
+            await t.do('invites');
+            const invitation = t.random.pick(t.world.invitations.filter(({ id }) => id));
+            if (!invitation) return;
+            const ok = await t.request(
+                user,
+                'invite.end',
+                { id: invitation.id },
+                needsOrgAdmin(user),
+            );
+            if (ok) invitation.ended ??= 'withdrawn';
+        },
+    },
+
+    join: {
+        weight: 1,
+        async run(t, { invitation = t.random.pick(t.world.invitations.slice(-5)) }) {
+            if (!invitation) return null;
+            const { code, ended, maker, chat, rank } = invitation;
+            invitation.doubtful ||= makerLostRights(invitation);
+            const rules = [
+                refuse(410, ended, `the invitation has ended: ${ended}`),
+                refuse(410, makerLostRights(invitation), 'its maker is no longer an administrator'),
+            ];
+            const accounts = t.world.users.filter(({ kind }) => kind === 'account').length;
+            if (accounts >= MAX_ACCOUNTS && !rules.some(Boolean)) return null;
+            rules.push(mayRefuse(410, invitation.doubtful, 'it may have ended'));
+            const name = t.name(rank === 'guest' ? 'guest' : 'account');
+            const [login, password] = [`${name}@example.org`, t.name('a password ')];
+            const fields = { code, name, login, password, key: t.name('a-key-for-repeating-') };
+            const ok = await signIn(t, 'join', fields, rules);
+            if (!ok) return null;
+            invitation.ended = 'used';
+            const user = Object.assign(t.world.addUser('account', ok.user, name), {
+                rank,
+                password,
+            });
+            assignLogin(t, user, login);
+            const enters = Boolean(chat) && chat.holds(maker, 'admin') && !maker.silenced;
+            if (chat) {
+                const event = (await latestEvents(t, chat)).find(
+                    ({ k, b }) => k === 'join' && b.users.includes(user.id),
+                );
+                if (event) chat.add(user, event.s);
+                chatSettles(t, chat);
+                t.attempt(() =>
+                    expect(
+                        enters === Boolean(event),
+                        'an invitation to a group has the wrong effect',
+                        chat.id,
+                    ),
+                );
+            }
+            await addClient(t, user, { cookie: ok.cookie });
+            return user;
+        },
+    },
+};

@@ -1,0 +1,140 @@
+/* tests/model/ops/people.mjs -- profiles, blocking, and whom people see. */
+import { askBoth, chatSettles, connectionsOf } from '../barriers.mjs';
+import { expect, expectEqual } from '../findings.mjs';
+import { Client, User } from '../reference.mjs';
+import { refuse, seesPerson } from '../rules.mjs';
+import { freshToken } from './connections.mjs';
+
+function blocking(op, weight, method) {
+    const run = async (
+        t,
+        { user = t.choose.actor((each) => method === 'add' || each.blocks.size > 0), other },
+    ) => {
+        other ??= t.random.prefer(method === 'add' ? 0 : 0.9, user.blocks, t.choose.actors);
+        const rules = [refuse(422, other === user, 'oneself')];
+        if (!(await t.request(user, op, { user: other.id }, rules))) return;
+        const changed = user.blocks.has(other) !== (method === 'add');
+        user.blocks[method](other);
+        t.choose.focus.chat = t.world.direct(user, other);
+        t.choose.focus.chat.hadBlock = true;
+        chatSettles(t, t.choose.focus.chat);
+        if (changed) blockApplies(t, user, other);
+    };
+    return { weight, run };
+}
+
+/* A front-end pushes the change to the user's connections once it has learned of it. */
+function blockApplies(t, user, other) {
+    const connections = connectionsOf([user]);
+    t.barrier(() => {
+        for (const { closed, blocks } of connections) {
+            const known =
+                closed ||
+                (blocks.get(other.id) ?? user.blocks.has(other)) === user.blocks.has(other);
+            expect(known, 'a device does not hear of a block', `${user.name} `);
+        }
+    });
+}
+
+/* Two users outside the cast, who share no chat, show which setting each front-end uses. */
+async function settingApplies(t) {
+    const [viewer, stranger] = await Promise.all(
+        ['viewer', 'stranger'].map(async (id) => {
+            const user = new User('token', id, id);
+            return new Client(user, 'probe', { token: await freshToken(t, user) });
+        }),
+    );
+    await askBoth(t, stranger, 'me.set', { status: 'here' });
+    t.barrier(async () => {
+        for (const { value } of await askBoth(t, viewer, 'user.get', { user: 'stranger' })) {
+            expectEqual(value.ver > 0, t.world.people === 'all', 'org people has no effect');
+        }
+    });
+}
+
+/* Profiles stay readable after leaving a group, because the user's messages stay there. */
+const sharedGroupOnce = (world, viewer, user) =>
+    world.groups.some((chat) => chat.members.has(viewer) && chat.former.has(user));
+
+export default {
+    'me.block': blocking('me.block', 2, 'add'),
+    'me.unblock': blocking('me.unblock', 2.5, 'delete'),
+
+    'me.blocks': {
+        weight: 0.5,
+        readOnly: true,
+        async run(t, { user = t.choose.actor() }) {
+            const ok = await t.request(user, 'me.blocks', {});
+            const expected = [...user.blocks].map(({ id }) => id).sort();
+            if (ok) expectEqual(ok.users, expected, 'me.blocks differs', user.id);
+        },
+    },
+
+    'me.set': {
+        weight: 1,
+        readOnly: true,
+        async run(t, { user = t.choose.actor() }) {
+            const status = t.name('status');
+            if (await t.request(user, 'me.set', { name: user.name, status })) user.status = status;
+        },
+    },
+
+    'me.get': {
+        weight: 1,
+        readOnly: true,
+        async run(t, { user = t.choose.actor() }) {
+            await t.poll(user, 'me.get', {}, [], ({ u, status, rank = 'member' }) => {
+                expectEqual(
+                    [u, status, rank],
+                    [user.id, user.status, user.rank],
+                    'me.get differs',
+                    user.id,
+                );
+            });
+        },
+    },
+
+    'user.get': {
+        weight: 3,
+        readOnly: true,
+        async run(t, { user = t.choose.actor(), other = t.random.pick(t.choose.actors) }) {
+            const sees = seesPerson(t.world, user, other);
+            await t.poll(user, 'user.get', { user: other.id }, [], ({ status, ver }) => {
+                const subject = `${other.id} for ${user.name} `;
+                if (sees) expectEqual(status, other.status, 'user.get differs', subject);
+                else
+                    expect(
+                        ver === 0 || sharedGroupOnce(t.world, user, other),
+                        'user.get shows a stranger',
+                        subject,
+                    );
+            });
+        },
+    },
+
+    'user.find': {
+        weight: 2,
+        readOnly: true,
+        async run(t, { user = t.choose.actor() }) {
+            await t.poll(user, 'user.find', { limit: 100 }, [], ({ users }) => {
+                for (const other of t.choose.actors) {
+                    const found = users.some(({ u }) => u === other.id);
+                    const sees = seesPerson(t.world, user, other) && !other.erased;
+                    const subject = `${other.id} for ${user.name} `;
+                    expect(sees || !found, 'user.find shows a stranger', subject);
+                    const listed = other.status && other.active && !other.isProgram;
+                    expect(found || !sees || !listed, 'user.find omits a user', subject);
+                }
+            });
+        },
+    },
+
+    'parley org people': {
+        weight: 0.7,
+        async run(t, { people = t.world.people === 'all' ? 'shared' : 'all' }) {
+            await t.operator('org', 'people', people);
+            t.world.people = people;
+            await settingApplies(t);
+        },
+    },
+};

@@ -1,0 +1,44 @@
+/* tests/model/ops/sequences.mjs -- runs of random steps that stay with one message, file or person.
+ *
+ * Independent choices rarely apply three particular operations to the same thing in a row. */
+
+const LENGTH = 8;
+
+function sequence(weight, first, names) {
+    const run = async (t) => {
+        await t.do(first);
+        t.choose.sticky = true;
+        for (let i = 0; i < LENGTH; i++) {
+            const name = t.random.pick(names);
+            if (t.supports(name)) await t.do(name);
+        }
+        t.choose.sticky = false;
+    };
+    return { weight, run };
+}
+
+export default {
+    'about one message': sequence(4, 'send file', [
+        ...['send forward', 'send forward', 'send edit', 'send edit', 'send pin', 'send react'],
+        ...['send reply', 'report', 'report', 'find', 'hist', 'pins', 'download'],
+    ]),
+    'about one file': sequence(1, 'send file', [
+        ...['send del', 'send file', 'send forward', 'file.new by hash', 'download', 'download'],
+        ...['file.get', 'chat.add', 'chat.kick'],
+    ]),
+    'about one thread': sequence(1.5, 'send reply', [
+        ...['send reply', 'send reply', 'send', 'mark', 'thread.mark', 'chat.thread', 'threads'],
+        ...['inbox', 'hist of a thread'],
+    ]),
+    'about one member': sequence(2, 'chat.add', [
+        ...['chat.role', 'chat.kick', 'chat.set', 'open', 'hist', 'send', 'send reply', 'find'],
+        ...['pins', 'seen', 'hook.new', 'post to a webhook', 'command', 'call.join', 'inbox'],
+    ]),
+    'about two people': sequence(1.5, 'me.block', [
+        ...['me.unblock', 'me.unblock', 'note', 'pres.watch', 'send', 'hist', 'inbox', 'user.get'],
+    ]),
+    'about one account': sequence(0.7, 'parley user reset', [
+        ...['user.reset', 'use a reset link', 'use a reset link', 'me.password', 'me.device.drop'],
+        ...['me.session.end', 'sign in', 'push.add', 'hello with an ended credential'],
+    ]),
+};

@@ -1,0 +1,227 @@
+/* tests/model/reference.mjs -- the state of the reference model: users, chats, events and files. */
+
+export const ROLES = ['none', 'reader', 'member', 'admin', 'owner'];
+
+export class User {
+    rank = 'member'; // The organization role: admin, member or guest.
+    deactivated = false;
+    erased = false;
+    removed = false; // Bots only.
+    silenced = false;
+    maker = null; // The user whom a bot or webhook acts for; null if an operator created it.
+    blocks = new Set();
+    clients = [];
+    passkeys = [];
+    told = new Set(); // Markers of unstored things addressed to the user, such as notes.
+
+    /* kind: token, account, sso, bot, or hook (a webhook or slash command, which cannot log in). */
+    constructor(kind, id, name) {
+        Object.assign(this, { kind, id, name });
+    }
+
+    get active() {
+        const suspended =
+            this.kind === 'bot' && this.maker && !(this.maker.active && this.maker.isAdmin);
+        return !this.deactivated && !this.erased && !this.removed && !suspended;
+    }
+
+    get isAdmin() {
+        return this.rank === 'admin';
+    }
+
+    get isProgram() {
+        return this.kind === 'bot' || this.kind === 'hook';
+    }
+}
+
+/* One device with its credential, which is a token or a cookie. */
+export class Client {
+    revoked = null; // The reason, once the credential has ended.
+    connection = null;
+    numbers = new Map(); // By chat: the last `n` used.
+
+    constructor(user, device, credential) {
+        Object.assign(this, { user, device }, credential);
+    }
+
+    get valid() {
+        return this.user.active && !this.revoked;
+    }
+}
+
+/* An event that a user sent. Events about members and settings are not modeled. */
+export class Event {
+    edits = [];
+    files = [];
+    markers = [];
+    mentioned = new Set();
+    notified = new Set(); // The mentioned users and, in a thread, its followers at that time.
+    deleted = false;
+    target = null; // The message that an edit, reaction or pin changes.
+    root = null; // The message in whose thread this one is.
+    origin = null; // The author of the message that this one is a forwarded copy of.
+    followers = new Map(); // Of the thread on this message: user -> whether they follow it.
+    listed = new Set(); // The users whose list of threads includes that thread.
+    positions = new Map(); // By user: the read position in that thread.
+
+    constructor(fields) {
+        Object.assign(this, fields);
+    }
+
+    /* The event that holds the current text. */
+    get latest() {
+        return this.edits.at(-1) ?? this;
+    }
+
+    /* Editing a forwarded copy makes it the editor's own message. */
+    get attributedTo() {
+        return this.edits.length === 0 && this.origin ? this.origin : this.user;
+    }
+
+    get gone() {
+        return this.deleted || Boolean(this.target?.deleted);
+    }
+
+    get countsAsUnread() {
+        return (this.k === 'msg' && !this.root) || this.k === 'call';
+    }
+
+    get allMarkers() {
+        return [...this.markers, ...this.files.map((file) => file.name)];
+    }
+}
+
+export class Chat {
+    members = new Map(); // User -> {role, joined, recv, read}.
+    former = new Set();
+    banned = new Set();
+    events = new Map(); // By seq.
+    titles = []; // Each {s, marker}; the last one is current.
+    settings = {};
+    head = 0; // The last seq that the model knows; the server may have added events since.
+
+    /* pair: the two users of a direct chat, which exists only after its first message. */
+    constructor(id, name, pair = null) {
+        Object.assign(this, { id, name, pair });
+    }
+
+    get messages() {
+        return [...this.events.values()].filter((event) => event.k === 'msg');
+    }
+
+    get owner() {
+        return [...this.members.keys()].find((user) => this.role(user) === 'owner');
+    }
+
+    get isOpen() {
+        return this.settings.join === 'open';
+    }
+
+    get writerRole() {
+        return this.settings.send === 'admins' ? 'admin' : 'member';
+    }
+
+    role(user) {
+        return this.members.get(user)?.role ?? 'none';
+    }
+
+    level(user) {
+        return ROLES.indexOf(this.role(user));
+    }
+
+    holds(user, role) {
+        return this.level(user) >= ROLES.indexOf(role);
+    }
+
+    /* The first seq that a member can read. */
+    first(user) {
+        return this.settings.history === 'all' ? 1 : Math.max(1, this.members.get(user).joined);
+    }
+
+    canRead(user, s) {
+        return this.members.has(user) && s >= this.first(user);
+    }
+
+    /* A change to a message is as readable as that message. */
+    shows(user, event) {
+        return !event.gone && this.canRead(user, (event.target ?? event).s);
+    }
+
+    advance(s) {
+        this.head = Math.max(this.head, s);
+    }
+
+    add(user, s, role = 'member') {
+        if (!this.members.has(user)) this.members.set(user, { role, joined: s, recv: s, read: s });
+        this.former.delete(user);
+        this.advance(s);
+    }
+
+    remove(user) {
+        if (this.members.delete(user)) this.former.add(user);
+    }
+
+    mark(user, recv, read) {
+        const member = this.members.get(user);
+        if (!member) return;
+        member.recv = Math.max(member.recv, recv, read);
+        member.read = Math.max(member.read, read);
+    }
+
+    append(fields) {
+        const event = new Event({ chat: this, ...fields });
+        this.events.set(event.s, event);
+        this.advance(event.s);
+        if (event.k === 'edit') event.target.edits.push(event);
+        return event;
+    }
+}
+
+export class World {
+    users = [];
+    groups = [];
+    directs = new Map(); // By id.
+    files = []; // Each {id, chat, name, content, complete, uploaders, ...}.
+    reports = [];
+    links = []; // Password reset links.
+    invitations = [];
+    markers = new Map(); // Marker -> {kind, author}.
+    people = 'all'; // The setting `org people`.
+    notices = 'text'; // The setting `org notices`.
+    operator = new User('hook', 'operator', 'operator');
+
+    get chats() {
+        return [...this.groups, ...[...this.directs.values()].filter((chat) => chat.members.size)];
+    }
+
+    addUser(kind, id, name) {
+        const user = new User(kind, id, name);
+        this.users.push(user);
+        return user;
+    }
+
+    user(id) {
+        return this.users.find((user) => user.id === id);
+    }
+
+    chat(id) {
+        return this.directs.get(id) ?? this.groups.find((chat) => chat.id === id);
+    }
+
+    direct(a, b) {
+        const id = `d/${[a.id, b.id].sort().join('/')}`;
+        if (!this.directs.has(id)) {
+            this.directs.set(id, new Chat(id, `d/${a.name}/${b.name}`, [a, b]));
+        }
+        return this.directs.get(id);
+    }
+
+    /* A word that occurs nowhere else, and that search indexes as one term. */
+    marker(kind, author) {
+        const marker = `zq${this.markers.size + 1}qz`;
+        this.markers.set(marker, { kind, author });
+        return marker;
+    }
+}
+
+export const markersIn = (text) => [...new Set(text.match(/zq\d+qz/g))];

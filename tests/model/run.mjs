@@ -1,0 +1,249 @@
+/* tests/model/run.mjs -- one seed: a fresh cluster, a cast of actors, and a series of steps. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+
+import { actorKinds, assembleCast } from './cast.mjs';
+import { Choices } from './choices.mjs';
+import { stepsForGaps } from './coverage.mjs';
+import { Deployment } from './deployment.mjs';
+import { eventually, expect, Finding } from './findings.mjs';
+import { Kills } from './kills.mjs';
+import { Random } from './random.mjs';
+import { markersIn, World } from './reference.mjs';
+import { Requests } from './requests.mjs';
+import { STEPS } from './steps.mjs';
+import { Watchdog } from './watchdog.mjs';
+
+const EXPLAINING_STEPS = 40;
+const GAP_ROUNDS = 20;
+
+export class Run {
+    world = new World();
+    deployment = new Deployment();
+    watchdog = new Watchdog(this);
+    requests = new Requests(this);
+    kills = new Kills(this);
+    features = new Set(); // `feat` of `hello`.
+    step = 0;
+    settled = 0; // The last step whose effects have reached both front-ends.
+    scripted = false; // While set, no step uses an ended credential.
+    thorough = false; // While set, steps are not skipped for being slow.
+    #trace = [];
+    #current = {};
+    #barriers = [];
+    #names = 0;
+
+    /* coverage and findings are shared by all seeds. */
+    constructor(seed, options, coverage, findings) {
+        Object.assign(this, { seed, options, coverage, findings });
+        this.random = new Random(seed);
+        this.choose = new Choices(this.world, this.random);
+    }
+
+    /* Runs until the step limit, or until the time `endMs` of performance.now(). */
+    async play(endMs) {
+        const folder = await mkdtemp(path.join(tmpdir(), 'parley-model-'));
+        try {
+            await this.deployment.start(folder, this.options.nodes, this);
+            await this.script(() => assembleCast(this));
+            const limit = this.step + this.options.steps;
+            let deck = [];
+            while (this.step < limit && performance.now() < endMs) {
+                if (deck.length === 0) deck = this.#shuffledDeck();
+                await this.do(deck.pop());
+            }
+            this.thorough = true;
+            if (this.options.coverage) await this.#fillGaps();
+            await this.do('final audit');
+        } finally {
+            for (const user of this.world.users) {
+                for (const client of user.clients) client.connection?.close();
+            }
+            await this.deployment.stop();
+            await rm(folder, { recursive: true, force: true });
+        }
+    }
+
+    /* Each step is in the deck as often as its weight says, so even short runs include all. */
+    #shuffledDeck() {
+        const names = Object.keys(STEPS).filter((name) => this.supports(name));
+        const copies = (weight) => Math.floor(weight + this.random.next());
+        return this.random.shuffle(
+            names.flatMap((name) => Array(copies(STEPS[name].weight)).fill(name)),
+        );
+    }
+
+    /* Repeats the steps whose operation or channel has not been exercised by chance. */
+    async #fillGaps() {
+        for (let round = 0; round < GAP_ROUNDS; round++) {
+            const names = stepsForGaps(this).filter((name) => this.supports(name));
+            for (const name of names) await this.do(name);
+        }
+    }
+
+    supports(name) {
+        return !STEPS[name].feature || this.features.has(STEPS[name].feature);
+    }
+
+    async script(steps) {
+        const before = this.scripted;
+        this.scripted = true;
+        try {
+            return await steps();
+        } finally {
+            this.scripted = before;
+        }
+    }
+
+    /* Runs steps whose number depends on timing, without using up the seed's random choices. */
+    async aside(steps) {
+        const { random } = this;
+        this.random = this.choose.random = new Random(random.next());
+        try {
+            return await this.script(steps);
+        } finally {
+            this.random = this.choose.random = random;
+        }
+    }
+
+    /* Performs a step. It chooses at random whatever `given` leaves out. */
+    async do(name, given = {}) {
+        const outer = this.#current;
+        this.#current = STEPS[name];
+        this.step++;
+        let result;
+        try {
+            result = await STEPS[name].run(this, given);
+        } catch (error) {
+            if (!(error instanceof Finding)) throw error;
+            this.report(error);
+        }
+        if (!STEPS[name].readOnly) this.watchdog.update();
+        for (const barrier of this.#barriers.splice(0)) await this.eventually(barrier);
+        this.settled = this.step;
+        this.watchdog.drain();
+        const { crashed, site } = this.deployment;
+        expect(crashed.length === 0, 'a daemon crashed', `${crashed}: ${site.log.slice(-2000)}`);
+        this.#current = outer;
+        return result;
+    }
+
+    /* The step ends only when this check passes. It runs after the model has been updated. */
+    barrier(check) {
+        this.#barriers.push(check);
+    }
+
+    /* Returns a unique name that depends only on the seed. */
+    name(prefix) {
+        return `${prefix}${++this.#names}`;
+    }
+
+    client(user) {
+        const valid = this.scripted && user.clients.findLast((client) => client.valid);
+        return valid || this.choose.client(user);
+    }
+
+    /* Sends an operation as a user or from a client. Returns the result, or null if it is
+     * refused. */
+    async request(actor, op, fields, rules = [], options = {}) {
+        const client = actor?.clients ? this.client(actor) : actor;
+        if (client && !options.quiet) {
+            for (const kind of actorKinds(this.world, client)) this.coverage.add(`actor ${kind}`);
+        }
+        const send = this.requests.sender(client, op, fields, options);
+        return (
+            (await this.requests.perform(client, op, fields, send, rules, options))?.value ?? null
+        );
+    }
+
+    /* Repeats a request until its result passes the check, for results that lag behind. */
+    async poll(actor, op, fields, rules, check, options = {}) {
+        const client = actor.clients ? this.client(actor) : actor;
+        let result = await this.request(client, op, fields, rules, options);
+        const again = { ...options, quiet: true, front: this.random.pick([1, 2]) };
+        const send = this.requests.sender(client, op, fields, again);
+        await this.eventually(async () => {
+            try {
+                if (result) await check(result);
+            } catch (error) {
+                result = (await this.requests.perform(client, op, fields, send, rules, again))
+                    ?.value;
+                throw error;
+            }
+        });
+    }
+
+    /* Runs an operator command, and returns its output. */
+    async operator(...words) {
+        try {
+            const text = await this.deployment.site.parley(...words, '--json');
+            this.log(`parley ${words.join(' ')} -> ${text.trim().slice(0, 80)}`);
+            return text;
+        } catch (error) {
+            const rule = `parley ${words.slice(0, 2).join(' ')} fails`;
+            throw new Finding(rule, `${words.join(' ')}: ${error.stderr}`);
+        }
+    }
+
+    /* Waits for a condition. A finding that is known already is not waited for at length again. */
+    async eventually(check) {
+        const patience = ({ rule }) => (this.findings.has(rule) ? 50 : this.options.patienceMs);
+        try {
+            await eventually(patience, check);
+        } catch (error) {
+            if (!(error instanceof Finding)) throw error;
+            this.report(error);
+        }
+    }
+
+    attempt(check) {
+        try {
+            check();
+        } catch (error) {
+            if (!(error instanceof Finding)) throw error;
+            this.report(error);
+        }
+    }
+
+    /* Records a finding, and ends the run unless it is to keep going. */
+    report(finding) {
+        if (!this.findings.has(finding.rule)) {
+            const { seed, step } = this;
+            const known = { seed, step, count: 0, explanation: this.#explain(finding) };
+            this.findings.set(finding.rule, known);
+        }
+        this.findings.get(finding.rule).count++;
+        if (!this.options.keepGoing) throw new Stopped();
+    }
+
+    log(text) {
+        const line = `${String(this.step).padStart(6)} ${text}`;
+        this.#trace.push({ line, step: this.step, readOnly: this.#current.readOnly });
+        if (this.options.trace) console.log(this.#readable(line));
+    }
+
+    /* Selects the latest steps that changed the users, chats or markers which the finding names. */
+    #explain({ message }) {
+        const named = ({ id, name }) => message.includes(id) || message.includes(`${name} `);
+        const { users, groups, directs } = this.world;
+        const words = [...users, ...groups, ...directs.values()].filter(named).map(({ id }) => id);
+        words.push(...users.filter(named).map(({ name }) => ` ${name} (`));
+        const markers = markersIn(message);
+        const has = (list, { line, readOnly }) => !readOnly && list.some((w) => line.includes(w));
+        const related = this.#trace.filter((entry) => has(words, entry)).slice(-EXPLAINING_STEPS);
+        const shown = this.#trace.filter(
+            (entry) => related.includes(entry) || has(markers, entry) || entry.step > this.step - 3,
+        );
+        return this.#readable([message, ...shown.map(({ line }) => line)].join('\n'));
+    }
+
+    /* Replaces random ids by the names that the model gave. */
+    #readable(text) {
+        const { users, groups } = this.world;
+        return [...users, ...groups].reduce((all, { id, name }) => all.replaceAll(id, name), text);
+    }
+}
+
+/* Unwinds a run after its first finding. */
+export class Stopped extends Error {}

@@ -1,0 +1,43 @@
+/* tests/model/steps.mjs -- all steps, by name. Each operation of the protocol has one of its name.
+ *
+ * A step is {weight, run(t, given), readOnly?, feature?}. t is the Run. `given` fixes choices that
+ * are otherwise random. A step with a feature is left out if `feat` of `hello` lacks it. */
+import accounts from './ops/accounts.mjs';
+import audits from './ops/audits.mjs';
+import connections from './ops/connections.mjs';
+import deliveries from './ops/deliveries.mjs';
+import devices from './ops/devices.mjs';
+import exports from './ops/exports.mjs';
+import files from './ops/files.mjs';
+import groups from './ops/groups.mjs';
+import history from './ops/history.mjs';
+import integrations from './ops/integrations.mjs';
+import invitations from './ops/invitations.mjs';
+import live from './ops/live.mjs';
+import messages from './ops/messages.mjs';
+import moderation from './ops/moderation.mjs';
+import passkeys from './ops/passkeys.mjs';
+import people from './ops/people.mjs';
+import sequences from './ops/sequences.mjs';
+import unread from './ops/unread.mjs';
+
+export const STEPS = {
+    ...accounts,
+    ...audits,
+    ...connections,
+    ...deliveries,
+    ...devices,
+    ...exports,
+    ...files,
+    ...groups,
+    ...history,
+    ...integrations,
+    ...invitations,
+    ...live,
+    ...messages,
+    ...moderation,
+    ...passkeys,
+    ...people,
+    ...sequences,
+    ...unread,
+};
