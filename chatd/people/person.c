@@ -10,7 +10,12 @@
 #include "chatd/proto/user.h"
 #include "log/base/pack.h"
 
-enum { PERSON_RETRY_MS = 1000 };
+enum {
+    PERSON_RETRY_MS = 1000,
+    /* A new leader confirms only after 15 s that nobody else is online, but front-ends claim their
+     * devices as soon as they find it. After this wait, watchers are given the last-seen time. */
+    PRESENCE_GRACE_MS = 500,
+};
 
 /* ---- the list ---- */
 
@@ -164,7 +169,17 @@ static void person_head(void *arg, const struct stream_head *head)
 static void person_started(void *arg, const struct stream_head *head)
 {
     struct person *person = arg;
+    if (!person->seen)
+        env_timer_start(person->worker->env, &person->timers.grace, PRESENCE_GRACE_MS);
     if (head->version <= person->version) person_head(arg, head);
+}
+
+static void person_grace_over(struct env_timer *timer)
+{
+    struct person *person = CONTAINER_OF(timer, struct person, timers.grace);
+    if (person->seen || person->seen_ms == 0) return;
+    person->seen = true;
+    env_defer(person->worker->env, &person->push);
 }
 
 /* Where it is in the list, or the list's end. */
@@ -245,7 +260,7 @@ static void person_ended(void *arg, int err)
     person->tail = NULL;
     person->quiet_ms = 0;
     blocks_stale(person);
-    env_timer_start(person->worker->env, &person->retry, PERSON_RETRY_MS);
+    env_timer_start(person->worker->env, &person->timers.retry, PERSON_RETRY_MS);
 }
 
 static const struct tail_handlers PERSON_TAIL = {
@@ -268,7 +283,7 @@ static void person_open(struct person *person)
 
 static void person_retry(struct env_timer *timer)
 {
-    person_open(CONTAINER_OF(timer, struct person, retry));
+    person_open(CONTAINER_OF(timer, struct person, timers.retry));
 }
 
 /* ---- watchers ---- */
@@ -310,8 +325,9 @@ static void person_free(struct person *person)
 {
     if (person->tail != NULL) client_tail_close(person->tail);
     alert_close(person);
-    env_timer_stop(person->worker->env, &person->retry);
-    env_timer_stop(person->worker->env, &person->later);
+    env_timer_stop(person->worker->env, &person->timers.retry);
+    env_timer_stop(person->worker->env, &person->timers.later);
+    env_timer_stop(person->worker->env, &person->timers.grace);
     HASH_DELETE(hh, person->worker->people, person);
     devices_free(person);
     blocks_free(person);
@@ -347,14 +363,14 @@ static void person_push(struct env_task *task)
     }
     if (!person->seen || !person->loaded) return;
     if (load_puts_off(person->worker, LATE_PRESENCE)) {
-        env_timer_start(person->worker->env, &person->later, LOAD_LATER_MS);
+        env_timer_start(person->worker->env, &person->timers.later, LOAD_LATER_MS);
         return;
     }
     struct message *message = presence_message(person, (struct slice){NULL, 0});
     for (struct watch *watch = person->watches; watch != NULL; watch = watch->next) {
         struct slice watcher = session_user(watch->session);
         if (!watch->seat->room->loaded) { /* Whether they may still watch is not known yet. */
-            env_timer_start(person->worker->env, &person->later, PERSON_RETRY_MS);
+            env_timer_start(person->worker->env, &person->timers.later, PERSON_RETRY_MS);
             continue;
         }
         struct message *own =
@@ -367,7 +383,7 @@ static void person_push(struct env_task *task)
 
 static void person_later(struct env_timer *timer)
 {
-    struct person *person = CONTAINER_OF(timer, struct person, later);
+    struct person *person = CONTAINER_OF(timer, struct person, timers.later);
     env_defer(person->worker->env, &person->push);
 }
 
@@ -383,8 +399,9 @@ static struct person *person_take(struct worker *worker, struct slice user)
     memcpy(person->user, user.data, user.len);
     person->user_len = (uint8_t)user.len;
     env_task_init(&person->push, ENV_PHASE_WORK, person_push);
-    env_timer_init(&person->retry, person_retry);
-    env_timer_init(&person->later, person_later);
+    env_timer_init(&person->timers.retry, person_retry);
+    env_timer_init(&person->timers.later, person_later);
+    env_timer_init(&person->timers.grace, person_grace_over);
     HASH_ADD_KEYPTR(hh, worker->people, person->user, person->user_len, person);
     person_open(person);
     return person;

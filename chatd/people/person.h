@@ -52,6 +52,13 @@ struct person_guest {
     bool is;
 };
 
+/* Private. */
+struct person_timers {
+    struct env_timer retry; /* The tail is opened again. */
+    struct env_timer grace; /* See PRESENCE_GRACE_MS. */
+    struct env_timer later; /* The watchers are told when there is less to do. */
+};
+
 struct person {
     UT_hash_handle hh; /* The worker's, by user. */
     struct worker *worker;
@@ -76,9 +83,8 @@ struct person {
     struct watch *watches;
     struct notes_come *notes; /* NULL: none ever came. note.c writes it. */
     struct client_tail *tail;
-    struct env_task push;   /* Private: tell the watchers at the end of the turn. */
-    struct env_timer retry; /* Private. */
-    struct env_timer later; /* Private: the watchers are told when there is less to do. */
+    struct env_task push; /* Private: tell the watchers at the end of the turn. */
+    struct person_timers timers;
 };
 
 static inline struct slice person_user(const struct person *person)
