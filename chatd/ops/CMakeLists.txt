@@ -2,6 +2,7 @@ target_sources(parley_chat PRIVATE
   about.c
   admin_call.c
   attach.c
+  banned_bots.c
   beside.c
   change.c
   dispatch.c

@@ -4,6 +4,7 @@
  * point; whoever adds others has checked there that nobody was banned since they looked. */
 #include <stdlib.h>
 
+#include "chatd/ops/banned_bots.h"
 #include "chatd/ops/parts.h"
 #include "chatd/ops/reading.h"
 #include "chatd/people/worker.h"
@@ -53,11 +54,21 @@ static void ban_write(struct change *change, struct room *room, struct parts *pa
     parts_users(parts, change, EVENT_BAN, ROLE_NONE);
 }
 
-void op_chat_ban(struct session *session, struct op *op, struct args *args)
+/* The bots go first, so that an acknowledged ban covers them. */
+static enum verdict bots_judge(struct change *change, struct room *room, struct fault *fault)
 {
     static const struct change_kind BAN = {
         .moves = MOVES_OUT, .judge = ban_judge, .write = ban_write};
-    change_users(session, op, args, &BAN);
+    if (ban_judge(change, room, fault) == CHANGE_REFUSED) return CHANGE_REFUSED;
+    change->kind = &BAN;
+    banned_bots_remove(change);
+    return CHANGE_ASKS;
+}
+
+void op_chat_ban(struct session *session, struct op *op, struct args *args)
+{
+    static const struct change_kind BOTS = {.moves = MOVES_OUT, .judge = bots_judge};
+    change_users(session, op, args, &BOTS);
 }
 
 /* ---- chat.unban ---- */

@@ -156,8 +156,9 @@ static void tell_followers(struct session *session, struct op *op, struct args *
     struct fault fault = {.kind = FAULT_NOCHAT};
     if (!reading_begin(reading, session, op, args, note->chat)) return;
     struct seat *seat = reading_seat(reading);
-    bool allowed =
-        seat->room->loaded && right_held(RIGHT_NOTE, seat->room, session_user(session), &fault);
+    bool allowed = seat->room->loaded &&
+                   person_shares(session->person, note->chat, seat->room->head.last) &&
+                   right_held(RIGHT_NOTE, seat->room, session_user(session), &fault);
     if (allowed && follow_typing(seat)) {
         struct buf signal = {0};
         note_encode(&signal, note->user, note->device, note->kind, note->body);

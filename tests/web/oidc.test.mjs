@@ -29,6 +29,8 @@ async function connect(j, secret = provider.secret, ...more) {
         file,
         '--oidc-admins',
         'admins',
+        '--oidc-guests',
+        'guests',
         ...more,
     );
 }
@@ -82,6 +84,20 @@ test('a person has one account, wherever they log in, and the name they have at 
     assert.equal((await profile(zoe)).u, u);
     await zoe.context().close();
     await phone.context().close();
+});
+
+test('the group of guests makes a guest, even of an administrator', async (t) => {
+    const rankOf = async (name, groups) => {
+        const usual = IdentityProvider.prototype.claimsOf;
+        t.mock.method(provider, 'claimsOf', (id) => ({ ...usual.call(provider, id), groups }));
+        const page = await arrive(name);
+        await online(page);
+        const { rank } = await profile(page);
+        await page.context().close();
+        return rank;
+    };
+    assert.equal(await rankOf('gil', ['guests', 'admins']), 'guest');
+    assert.equal(await rankOf('gil', []), undefined);
 });
 
 test('who is in the group of administrators is one', async () => {
