@@ -13,6 +13,7 @@
 #include "chatd/index/index.h"
 #include "chatd/ops/ops.h"
 #include "chatd/people/cert_keeper.h"
+#include "chatd/people/ledger.h"
 #include "chatd/people/metrics.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
@@ -22,7 +23,6 @@
 enum {
     FILES_MAX = 20000, /* See transport.h: more costs at each close, for nothing. */
     FILES_OWN = 256,   /* Of them for listeners, loops and connections to the log store. */
-    HASHING_MAX = 2,   /* Passwords at a time: each takes 64 MiB, and a core. */
 };
 
 /* Settings as they were read once. Workers may look at them until they end: a few KB each. */
@@ -48,6 +48,7 @@ struct daemon {
     struct index *index; /* NULL: no --index. */
     unsigned conns_max;
     uv_sem_t hashing;
+    struct ledger *ledger;
     struct worker *workers[CONFIG_WORKERS_MAX];
     unsigned workers_count;
     struct plain *plain;     /* NULL: no --http. */
@@ -131,6 +132,7 @@ static void front_make(struct daemon *d, struct settings *settings)
                                      .index = index_lookers(d->index),
                                      .alt = (const char *)settings->alt.data,
                                      .conns_max = d->conns_max,
+                                     .ledger = d->ledger,
                                      .hashing = &d->hashing};
 }
 
@@ -154,7 +156,8 @@ static int open_front(struct daemon *d)
     cert_watch_set(&d->cluster, tls_keys_until_ms(d->keys));
     d->conns_max = limit_files(config->workers_count, config->tls_cert == NULL ? 1 : 3);
     s3_prepare();
-    CHECK(uv_sem_init(&d->hashing, HASHING_MAX) == 0);
+    CHECK(uv_sem_init(&d->hashing, memory_plan(config).hashes) == 0);
+    d->ledger = ledger_create();
     front_make(d, d->settings);
     return 0;
 }
@@ -168,6 +171,7 @@ static int open_index(struct daemon *d)
                                  .nodes = config->nodes,
                                  .nodes_count = config->nodes_count,
                                  .keys = d->keys,
+                                 .memory_bytes = memory_plan(config).index_bytes,
                                  .logging = config->logging};
     int err = index_create(&index, &d->index);
     front_make(d, d->settings);
@@ -261,6 +265,7 @@ static void close_all(struct daemon *d)
     for (unsigned i = 0; i < d->workers_count; i++)
         worker_destroy(d->workers[i]);
     index_destroy(d->index);
+    ledger_destroy(d->ledger);
     uv_sem_destroy(&d->hashing);
     webroot_destroy(d->files);
     cert_keeper_close(&d->keeper);

@@ -5,6 +5,7 @@
 #include "chatd/ops/ops.h"
 #include "chatd/people/files_job.h"
 #include "chatd/people/finish.h"
+#include "chatd/people/ledger.h"
 #include "chatd/people/worker.h"
 #include "chatd/push/push.h"
 
@@ -47,6 +48,7 @@ int front_in_lockstep(struct lockstep *lockstep, int argc, char **argv)
                             .auth = auth,
                             .alt = "[]",
                             .conns_max = LOCKSTEP_CONNS_MAX,
+                            .ledger = ledger_create(),
                             .lockstep = lockstep};
     return front_worker_create(front, true, &worker);
 }

@@ -48,6 +48,7 @@ add_library(parley_raft STATIC
   client/client_feed.c
   client/client_hold.c
   client/client_lane.c
+  client/client_meter.c
   client/client_replace.c
   client/client_resize.c
   client/client_route.c

@@ -111,7 +111,7 @@ static bool may_mail(const struct confirming *confirming, int64_t sent_ms, struc
         (void)fault_set(fault, FAULT_OP, "no mail is sent from here");
         return false;
     }
-    if (wait_ms > 0 || letters_full(worker)) {
+    if (wait_ms > 0 || letters_full(worker, slice_str(confirming->owner.claims.user))) {
         (void)fault_set(fault, FAULT_RATE, "a mail is on its way: wait a minute");
         fault->after_ms = wait_ms > 0 && wait_ms < PAUSE_MS ? (uint32_t)wait_ms : PAUSE_MS;
         return false;

@@ -90,7 +90,7 @@ static bool may_ask(struct worker *worker, uint64_t address, struct fault *fault
         (void)fault_set(fault, FAULT_OP, "no mail is sent from here: ask an administrator");
         return false;
     }
-    if (letters_full(worker)) {
+    if (letters_full(worker, slice_str(""))) {
         (void)fault_set(fault, FAULT_RATE, "many mails wait to be sent: try again");
         return false;
     }

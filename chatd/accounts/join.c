@@ -295,11 +295,13 @@ static void password_hashed(struct password_job *job, bool good)
 static void join_looked(struct invite_use *use, int err)
 {
     struct join *join = CONTAINER_OF(use, struct join, use);
+    char owner[SECRET_MARK_BYTES + 2] = "#"; /* There is no user yet, so the invitation pays. */
+    secret_mark(join->code, owner + 1);
     join->hash.done = password_hashed;
     if (err == 0 && join->password.len == 0)
         join_claim(join);
     else if (err == 0)
-        err = password_hash(&join->hash, join->form.worker, join->password);
+        err = password_hash(&join->hash, join->form.worker, slice_str(owner), join->password);
     if (err != 0) join_err(join, err);
 }
 

@@ -13,6 +13,7 @@ enum { TEXT_BYTES = 1024 };
 
 struct dispatch {
     struct worker *worker;
+    struct budget_waiter place; /* Users take turns. */
     struct env_work work;
     struct mail mail; /* Its texts are what follows. */
     char *user, *to, *text, *unsubscribe;
@@ -52,6 +53,7 @@ static void mail_sent(struct env_work *work)
         diag_warn(diag, "chatd", "a mail was not sent subject=\"%s\" user=%s reason=\"%s\"",
                   dispatch->mail.subject, dispatch->user, dispatch->why);
     dispatch->worker->signins.mailing--;
+    budget_leave(&dispatch->place);
     if (dispatch->done != NULL) dispatch->done(dispatch->arg, dispatch->rv == 0);
     explicit_bzero(dispatch->text, strlen(dispatch->text));
     free(dispatch->user);
@@ -59,6 +61,15 @@ static void mail_sent(struct env_work *work)
     free(dispatch->text);
     free(dispatch->unsubscribe);
     free(dispatch);
+}
+
+static void placed(struct budget_waiter *place)
+{
+    struct dispatch *dispatch = CONTAINER_OF(place, struct dispatch, place);
+    struct worker *worker = dispatch->worker;
+    if (worker->signins.mails == NULL)
+        worker->signins.mails = env_lane_create(worker->env, "mails");
+    env_work_submit(worker->env, worker->signins.mails, &dispatch->work);
 }
 
 void letter_post(struct worker *worker, const struct letter *letter)
@@ -83,9 +94,9 @@ void letter_post(struct worker *worker, const struct letter *letter)
                                    .now_ms = env_wall_ms(worker->env),
                                    .id = letter->id};
     worker->signins.mailing++;
-    if (worker->signins.mails == NULL)
-        worker->signins.mails = env_lane_create(worker->env, "mails");
-    env_work_submit(worker->env, worker->signins.mails, &dispatch->work);
+    struct budget *budget = budget_open(worker, letter->user);
+    budget_wait(budget, POOL_MAIL, &dispatch->place, placed);
+    budget_release(budget);
 }
 
 void letter_send(struct worker *worker, struct slice user, struct slice to, const char *subject,
@@ -105,7 +116,10 @@ void letter_send(struct worker *worker, struct slice user, struct slice to, cons
     explicit_bzero(text, sizeof(text));
 }
 
-bool letters_full(const struct worker *worker)
+bool letters_full(struct worker *worker, struct slice user)
 {
-    return worker->signins.mailing >= LETTERS_MAX;
+    struct budget *budget = user.len > 0 ? budget_open(worker, user) : NULL;
+    unsigned own_count = budget_queued(budget, POOL_MAIL);
+    budget_release(budget);
+    return worker->signins.mailing >= LETTERS_MAX || own_count >= LETTERS_USER_MAX;
 }

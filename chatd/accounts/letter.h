@@ -10,6 +10,7 @@ struct worker;
 
 enum {
     LETTERS_MAX = 32,
+    LETTERS_USER_MAX = 8, /* Of them, what one signed-in user can cause. */
     LETTER_NAMES_MAX = 8, /* Attributes about log-in names: an account has three at most. */
 };
 
@@ -33,7 +34,7 @@ void letter_post(struct worker *worker, const struct letter *letter);
 /* Likewise, a short one. format: its text, at most 1,000 bytes. */
 void letter_send(struct worker *worker, struct slice user, struct slice to, const char *subject,
                  const char *format, ...) PRINTF_LIKE(5, 6);
-/* Whether as many are on their way as may be. */
-bool letters_full(const struct worker *worker);
+/* Whether as many are on their way as may be: in all, or for user unless that is empty. */
+bool letters_full(struct worker *worker, struct slice user);
 
 #endif /* CHATD_ACCOUNTS_LETTER_H_ */

@@ -86,36 +86,57 @@ static void work_done(struct env_work *env_work)
     struct password_job *job = CONTAINER_OF(env_work, struct password_job, work);
     sodium_memzero(job->text.data, job->text.len);
     buf_free(&job->text);
+    struct budgets *budgets = &job->worker->budgets;
+    struct budget *owner = budget_retain(job->place.budget);
     job->worker->signins.hashing--;
+    budget_leave(&job->place);
+    struct budget *before = budgets_switch(budgets, owner);
     job->done(job, job->good);
+    (void)budgets_switch(budgets, before);
+    budget_release(owner);
 }
 
-static int submit(struct password_job *job, struct worker *worker, struct slice password)
+static void placed(struct budget_waiter *place)
+{
+    struct password_job *job = CONTAINER_OF(place, struct password_job, place);
+    budget_charge(place->budget, (uint64_t)WORK_PASSWORD_US * 1000);
+    job->work = (struct env_work){.work = work, .done = work_done, .class = ENV_CLASS_LONG};
+    env_work_submit(job->worker->env, NULL, &job->work);
+}
+
+static int submit(struct password_job *job, struct worker *worker, struct slice owner,
+                  struct slice password)
 {
     if (worker->signins.hashing >= PASSWORD_JOBS_MAX || worker->stop.under_way) return ERR_BUSY;
-    worker->signins.hashing++;
-    job->worker = worker;
-    job->text = (struct buf){0};
-    buf_reserve(&job->text, 1);
-    text_form(password, &job->text);
-    job->work = (struct env_work){.work = work, .done = work_done, .class = ENV_CLASS_LONG};
-    env_work_submit(worker->env, NULL, &job->work);
-    return 0;
+    struct budget *budget = budget_open(worker, owner);
+    bool full = budget_queued(budget, POOL_PASSWORD) >= PASSWORD_OWNER_JOBS_MAX;
+    if (!full) {
+        worker->signins.hashing++;
+        job->worker = worker;
+        job->text = (struct buf){0};
+        buf_reserve(&job->text, 1);
+        text_form(password, &job->text);
+        job->place = (struct budget_waiter){0};
+        budget_wait(budget, POOL_PASSWORD, &job->place, placed);
+    }
+    budget_release(budget);
+    return full ? ERR_BUSY : 0;
 }
 
-int password_hash(struct password_job *job, struct worker *worker, struct slice password)
+int password_hash(struct password_job *job, struct worker *worker, struct slice owner,
+                  struct slice password)
 {
     job->verify = false;
-    return submit(job, worker, password);
+    return submit(job, worker, owner, password);
 }
 
-int password_verify(struct password_job *job, struct worker *worker, struct slice password,
-                    struct slice hash)
+int password_verify(struct password_job *job, struct worker *worker, struct slice owner,
+                    struct slice password, struct slice hash)
 {
     if (hash.len == 0) hash = slice_str(NOBODYS);
     if (hash.len >= PASSWORD_HASH_BYTES) return ERR_CORRUPT;
     memcpy(job->hash, hash.data, hash.len);
     memset(job->hash + hash.len, 0, PASSWORD_HASH_BYTES - hash.len);
     job->verify = true;
-    return submit(job, worker, password);
+    return submit(job, worker, owner, password);
 }

@@ -45,7 +45,9 @@ static void counted(struct tries *tries, int err, struct slice hash, uint32_t af
         return;
     }
     proof->job.done = verified;
-    if (err == 0) err = password_verify(&proof->job, proof->worker, buf_bytes(&proof->given), hash);
+    struct slice user = {proof->stream + 2, proof->user.len - 2};
+    if (err == 0)
+        err = password_verify(&proof->job, proof->worker, user, buf_bytes(&proof->given), hash);
     if (err == 0) return;
     struct fault fault = fault_from_err(err);
     if (err == ERR_BUSY && after_ms > 0)

@@ -153,7 +153,7 @@ static void looked(struct reset_use *use, int err)
         refuse(renewal, &fault);
         return;
     }
-    err = password_hash(&renewal->hash, renewal->form.worker, renewal->password);
+    err = password_hash(&renewal->hash, renewal->form.worker, use->user, renewal->password);
     if (err != 0) refuse_err(renewal, err);
 }
 

@@ -103,6 +103,20 @@ static void verified(struct password_job *job, bool good)
         login_err(login, ERR_NOT_FOUND);
 }
 
+/* The name at this address pays, whether or not there is such an account: if the account paid, a
+ * stranger could use up its budget, or learn from the delay that it exists. */
+static int verify(struct login *login, struct slice hash)
+{
+    struct buf owner = {0};
+    buf_u8(&owner, '#');
+    buf_u64(&owner, login->form.address);
+    buf_put(&owner, login->name.data, login->name.len);
+    int err = password_verify(&login->verify, login->form.worker, buf_bytes(&owner),
+                              login->password, hash);
+    buf_free(&owner);
+    return err;
+}
+
 static void counted(struct tries *tries, int err, struct slice hash, uint32_t after_ms)
 {
     struct login *login = CONTAINER_OF(tries, struct login, tries);
@@ -113,8 +127,7 @@ static void counted(struct tries *tries, int err, struct slice hash, uint32_t af
         return;
     }
     login->verify.done = verified;
-    if (err == 0 || err == ERR_NOT_FOUND || full)
-        err = password_verify(&login->verify, login->form.worker, login->password, hash);
+    if (err == 0 || err == ERR_NOT_FOUND || full) err = verify(login, hash);
     if (err != 0) login_err(login, err);
 }
 

@@ -42,9 +42,12 @@ struct part {
     struct slice chat; /* Being read; in wanted. */
     seq_t first, from;
     struct shelf_batch batch;
-    bool more; /* The chat has more records. */
-    bool news; /* The scan found some. */
-    bool end;  /* The write is the scan's last. */
+    bool more;   /* The chat has more records. */
+    bool news;   /* The scan found some. */
+    bool turns;  /* Chats take turns in this scan. */
+    bool behind; /* The turn of a chat ended before its last record: scan again. */
+    size_t turn_bytes;
+    bool end; /* The write is the scan's last. */
 };
 
 struct gather {
@@ -98,7 +101,7 @@ static void part_rest(struct part *part, uint64_t ms)
     part->after.len = 0;
     buf_free(&part->batch.bytes);
     part->batch.chats_count = 0;
-    part->news = false;
+    part->news = part->behind = false;
     part_move(part, STEP_REST);
     env_timer_start(part->gather->config.env, &part->timer, ms);
 }
@@ -134,9 +137,9 @@ static void whole_judge(struct gather *gather)
 /* All that had changed was read, and written if there was anything. */
 static void scan_end(struct part *part)
 {
-    part->entry = part->next;
+    if (!part->behind) part->entry = part->next;
     if (!part->gather->config.lookers->whole) whole_judge(part->gather);
-    part_rest(part, REST_MS);
+    part_rest(part, part->behind ? 0 : REST_MS);
 }
 
 /* ---- SCAN, PLAN: which chats ---- */
@@ -150,6 +153,8 @@ static void changed_done(struct client_changed *changed, int err)
         return;
     }
     if (part->after.len == 0) part->next = changed->index;
+    /* A scan of several pages is too costly to repeat for each turn. */
+    part->turns = part->gather->config.lookers->whole && part->after.len == 0 && !changed->more;
     if (changed->index < part->entry)
         part->gather->config.lookers->damaged = true; /* It is of another past. */
     if (changed->streams_count > 0 || part->news || part->entry == 0)
@@ -203,6 +208,7 @@ static void chat_next(struct part *part)
         part->from = read_varint(&part->left);
         bool known = read_u8(&part->left) != 0;
         part->news = true;
+        part->turn_bytes = 0;
         shelf_batch_chat(&part->batch, part->chat, part->first);
         bool group = chat_parse(part->chat, NULL, NULL) == CHAT_GROUP;
         part_go(part, group && !known ? STEP_ABOUT : STEP_READ);
@@ -270,8 +276,14 @@ static void records_done(struct client_query *done, int err)
     shelf_batch_records(&part->batch, rows);
     part->end = false;
     part->more = done->query.more && done->query.rows_count > 0;
+    part->turn_bytes += rows.len;
+    if (part->more && part->turns && part->turn_bytes >= GATHER_TURN_BYTES) {
+        part->more = false;
+        part->behind = true;
+    }
     size_t bytes = part->batch.bytes.len;
-    if (bytes >= GATHER_BATCH_BYTES || bytes >= GATHER_BATCHES_BYTES / part->gather->parts_count)
+    if (bytes >= GATHER_BATCH_BYTES ||
+        bytes >= part->gather->config.memory_bytes / 2 / part->gather->parts_count)
         part_go(part, STEP_WRITE);
     else if (part->more)
         part_go(part, STEP_READ);
@@ -284,8 +296,8 @@ static void records_done(struct client_query *done, int err)
 static void write_work(struct env_work *work)
 {
     struct part *part = CONTAINER_OF(work, struct part, work);
-    part->err =
-        shelf_write(part->gather->shelf, &part->batch, part->number, part->end ? part->next : 0);
+    part->err = shelf_write(part->gather->shelf, &part->batch, part->number,
+                            part->end && !part->behind ? part->next : 0);
 }
 
 static void write_done(struct env_work *work)
@@ -369,6 +381,7 @@ static void open_work(struct env_work *open)
     if (gather->config.lookers->damaged) shelf_erase(config->lookers->folder);
     gather->err = shelf_open(config->lookers->folder, client_cluster(config->client),
                              client_epoch(config->client), &gather->shelf);
+    if (gather->err == 0) shelf_set_cache(gather->shelf, config->memory_bytes / 4);
     for (unsigned i = 0; i < gather->parts_count && gather->err == 0; i++)
         gather->parts[i].entry = shelf_part(gather->shelf, gather->parts[i].number);
 }

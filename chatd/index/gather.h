@@ -21,7 +21,8 @@
 enum {
     /* FTS5 sorts all words of a batch, and merges them into the rest: fewer batches cost less. */
     GATHER_BATCH_BYTES = 4 * 1024 * 1024,
-    GATHER_BATCHES_BYTES = 64 * 1024 * 1024, /* Of all partitions together. */
+    /* Of one chat in a scan, once the index is whole: other chats do not wait for the rest. */
+    GATHER_TURN_BYTES = 256 * 1024,
 };
 
 struct gather;
@@ -31,6 +32,7 @@ struct gather_config {
     struct client *client;
     struct diag *diag;
     struct lookers *lookers; /* Borrowed: it tells them how far it is. */
+    size_t memory_bytes;     /* Half is for batches, and a quarter for SQLite's page cache. */
 };
 
 struct gather *gather_create(const struct gather_config *config);

@@ -54,8 +54,11 @@ int index_create(const struct index_config *config, struct index **out)
     index->tls = tls_create(index->uv, config->keys, &index->diag);
     err = client_create(tls_env(index->tls, index->uv), &nodes, &index->client);
     if (err != 0) goto destroy_env;
-    struct gather_config gather = {
-        .env = env, .client = index->client, .diag = &index->diag, .lookers = &index->lookers};
+    struct gather_config gather = {.env = env,
+                                   .client = index->client,
+                                   .diag = &index->diag,
+                                   .lookers = &index->lookers,
+                                   .memory_bytes = config->memory_bytes};
     lookers_init(&index->lookers, config->folder);
     index->gather = gather_create(&gather);
     CHECK(uv_async_init(env_uv_loop(index->uv), &index->stop, stop_asked) == 0);

@@ -24,6 +24,7 @@ struct index_config {
     const struct env_address *nodes;
     unsigned nodes_count;
     struct logging logging;
+    size_t memory_bytes;   /* For batches and caches. */
     struct tls_keys *keys; /* NULL: plain connections. */
 };
 

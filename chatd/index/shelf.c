@@ -98,6 +98,14 @@ static int path_make(char out[SHELF_PATH_BYTES], const char *folder, const char 
     return len < SHELF_PATH_BYTES - 8 ? 0 : ERR_TOO_BIG; /* SQLite's own end with -wal and -shm. */
 }
 
+/* If this fails, the cache keeps its small default size. */
+void shelf_set_cache(struct shelf *shelf, size_t bytes)
+{
+    char text[64];
+    snprintf(text, sizeof(text), "PRAGMA cache_size=-%zu", bytes / 1024);
+    (void)!sql_run(shelf->db, text);
+}
+
 void shelf_erase(const char *folder)
 {
     static const char *const NAMES[] = {SHELF_FILE, SHELF_FILE "-wal", SHELF_FILE "-shm"};
@@ -139,7 +147,7 @@ static int db_open(struct shelf *shelf, const char *form)
     if (err == 0)
         err = sql_run(shelf->db,
                       "PRAGMA synchronous=NORMAL; PRAGMA secure_delete=1;"
-                      "PRAGMA cache_size=-32768; PRAGMA wal_autocheckpoint=8000");
+                      "PRAGMA wal_autocheckpoint=8000");
     for (unsigned i = 0; i < STATEMENTS && err == 0; i++) {
         shelf->statements[i] = sql_prepare(shelf->db, STATEMENT_TEXTS[i]);
         if (shelf->statements[i] == NULL) err = ERR_CORRUPT;

@@ -16,8 +16,12 @@
 #include "chatd/proto/out.h"
 
 enum {
-    ATTEMPTS_MAX = 5
-}; /* Each fails only when others change the members in those milliseconds. */
+    /* An attempt fails only when another change of the members came first. Near a limit, all
+     * changes of a connection compete. */
+    ATTEMPTS_MAX = CHANGES_MAX + 5,
+    /* More members than can be on their way into one group at a time. */
+    JOINING_MAX = 4 * CHANGES_MAX * CHANGE_USERS_MAX,
+};
 
 static void change_loaded(struct room_waiter *waiter, int err);
 
@@ -227,6 +231,44 @@ bool change_members(const struct change *change, struct fault *fault)
             return fault_set(fault, FAULT_FIELD, "%.*s is no member", (int)subject->name.len,
                              (const char *)subject->name.data) == 0;
     }
+    return true;
+}
+
+bool change_fits(struct change *change, const struct room *room, struct fault *fault)
+{
+    struct worker *worker = change->call.worker;
+    const struct front_limits *limits = &worker->front->config->limits;
+    uint64_t members = room == NULL ? 0 : room->members_count, new_bots = 0;
+    for (size_t i = 0; i < change->subjects_count; i++) {
+        members += change->subjects[i].concerned;
+        new_bots += change->subjects[i].concerned && id_is_bot(change->subjects[i].name);
+    }
+    bool bots_limited = limits->bots > 0 && new_bots > 0;
+    change->crowded =
+        bots_limited || (limits->members > 0 && members + JOINING_MAX > limits->members);
+    if (limits->members > 0 && members > limits->members) {
+        worker->stats.quotas[QUOTA_MEMBERS]++;
+        return fault_set(fault, FAULT_QUOTA, "a group may have %llu members",
+                         (unsigned long long)limits->members) == 0;
+    }
+    if (bots_limited && (room == NULL ? 0 : room->bots_count) + new_bots > limits->bots) {
+        worker->stats.quotas[QUOTA_BOTS]++;
+        return fault_set(fault, FAULT_QUOTA, "a group may have %llu bots and webhooks",
+                         (unsigned long long)limits->bots) == 0;
+    }
+    return true;
+}
+
+bool change_take_adds(struct change *change, struct fault *fault)
+{
+    struct slice user = change_user(change);
+    for (size_t i = 0; i < change->subjects_count && !change->adds_taken; i++) {
+        const struct subject *subject = &change->subjects[i];
+        if (subject->concerned && !slice_equal(subject->name, user) &&
+            !quota_add(change->call.worker, user, subject->name, fault))
+            return false;
+    }
+    change->adds_taken = true;
     return true;
 }
 

@@ -77,6 +77,8 @@ struct change {
     bool open;               /* It is an open group, or was one: the directory is to follow. */
     enum role role;          /* chat.role: theirs from now on. */
     struct vacancy *vacancy; /* chat.owner (op_owner.c); NULL: nothing was asked. */
+    bool crowded;            /* change_fits found the group near a limit: see parts_admission. */
+    bool adds_taken;
     unsigned attempts_count;
     seq_t seq;        /* Of its event; of the last one, when nothing changed. */
     uint64_t version; /* Of the stream after it. */
@@ -108,6 +110,11 @@ MUST_CHECK bool change_outranks(const struct change *change, struct room *room,
                                 struct fault *fault);
 /* Whether all subjects are members. */
 MUST_CHECK bool change_members(const struct change *change, struct fault *fault);
+/* Whether the group stays within `limit-members` and `limit-bots` when the concerned subjects join.
+ * room: NULL for a new group. */
+MUST_CHECK bool change_fits(struct change *change, const struct room *room, struct fault *fault);
+/* Count the concerned subjects against `limit-adds`, once however often the change is judged. */
+MUST_CHECK bool change_take_adds(struct change *change, struct fault *fault);
 /* Judge it anew, with the room as new as the chat; or answer err, if that is not 0. */
 void change_again(struct change *change, int err);
 

@@ -155,9 +155,9 @@ static enum range range_read(const char *text, uint64_t size, uint64_t *from, ui
 
 /* ---- on their way ---- */
 
-static void go_on(void *arg)
+static void send_some(struct budget_waiter *turn)
 {
-    struct transfer *transfer = arg;
+    struct transfer *transfer = CONTAINER_OF(turn, struct transfer, turn);
     struct download *download = transfer->download;
     struct slice bytes;
     while ((bytes = download_next(download)).len > 0)
@@ -169,6 +169,13 @@ static void go_on(void *arg)
     else
         return; /* ready follows. */
     transfer_end(transfer);
+}
+
+static void go_on(void *arg)
+{
+    struct transfer *transfer = arg;
+    if (!budget_waiting(&transfer->turn))
+        budget_wait(transfer->budget, POOL_NONE, &transfer->turn, send_some);
 }
 
 static void gone(void *arg)

@@ -18,7 +18,11 @@ static const char PATH[] = "/v1/files";
 
 void transfer_end(struct transfer *transfer)
 {
-    transfer->worker->visits.transfers--;
+    transfer->worker->visits.transfers -= transfer->running;
+    budget_leave(&transfer->turn);
+    budget_leave(&transfer->place);
+    budget_disconnect(transfer->budget);
+    budget_release(transfer->budget);
     if (transfer->upload != NULL) upload_close(transfer->upload);
     if (transfer->download != NULL) download_close(transfer->download);
     file_ask_end(&transfer->ask);
@@ -52,26 +56,55 @@ void transfer_date(struct request *request, const char *name, int64_t time_ms)
     request_field(request, name, (struct slice){text, len});
 }
 
-/* ---- a new one ---- */
+/* ---- the visitor may ---- */
 
-/* Where it is, and how much of it the chat has already: then the client sends only the rest. */
-static void new_known(struct file_ask *ask, int err)
+/* Of a new file: where it is, and how much of it the chat has, so that the client sends the rest.
+ */
+static void file_known(struct file_ask *ask, int err)
 {
     struct transfer *transfer = CONTAINER_OF(ask, struct transfer, ask);
     if (err != 0)
         transfer_err(transfer, err);
-    else
+    else if (transfer->tus || transfer->method == HTTP_POST)
         tus_begin(transfer);
+    else
+        file_out_begin(transfer);
 }
+
+static void placed(struct budget_waiter *place)
+{
+    struct transfer *transfer = CONTAINER_OF(place, struct transfer, place);
+    struct worker *worker = transfer->worker;
+    struct fault fault;
+    if (worker->visits.transfers >= worker->memory.plan.transfers) {
+        (void)fault_set(&fault, FAULT_RATE, "too many files come and go, wait a little");
+        transfer_refuse(transfer, &fault);
+        return;
+    }
+    worker->visits.transfers++;
+    transfer->running = true;
+    transfer->ask.told = file_known;
+    file_ask(&transfer->ask, worker->client, slice_str(transfer->ask.id));
+}
+
+/* The request goes on counting as one of the user's, as it did while the errand ran. */
+static void admit(struct transfer *transfer)
+{
+    transfer->budget = budget_retain(transfer->errand.budget);
+    (void)budget_connect(transfer->budget, NULL);
+    budget_wait(transfer->budget, POOL_TRANSFER, &transfer->place, placed);
+}
+
+/* ---- a new one ---- */
 
 static void new_judged(struct errand *errand, const struct reply *reply)
 {
     struct transfer *transfer = CONTAINER_OF(errand, struct transfer, errand);
     json_t *ok = json_loadb(reply->body.data, reply->body.len, 0, NULL);
     const char *id = json_string_value(json_object_get(ok, "id"));
-    if (reply->status == 200 && id != NULL) {
-        transfer->ask.told = new_known;
-        file_ask(&transfer->ask, transfer->worker->client, slice_str(id));
+    if (reply->status == 200 && id != NULL && file_id_valid(slice_str(id))) {
+        memcpy(transfer->ask.id, id, FILE_ID_BYTES);
+        admit(transfer);
     } else {
         request_json(transfer->request, reply->status, reply->after_ms, reply->body);
         transfer_end(transfer);
@@ -145,23 +178,11 @@ static int new_fields(const struct asked *asked, struct slice chat, struct buf *
 
 /* ---- one that is there ---- */
 
-static void file_known(struct file_ask *ask, int err)
-{
-    struct transfer *transfer = CONTAINER_OF(ask, struct transfer, ask);
-    if (err != 0)
-        transfer_err(transfer, err);
-    else if (transfer->tus)
-        tus_begin(transfer);
-    else
-        file_out_begin(transfer);
-}
-
 static void file_judged(struct errand *errand, const struct reply *reply)
 {
     struct transfer *transfer = CONTAINER_OF(errand, struct transfer, errand);
     if (reply->status == 200) {
-        transfer->ask.told = file_known;
-        file_ask(&transfer->ask, transfer->worker->client, slice_str(transfer->ask.id));
+        admit(transfer);
     } else {
         request_json(transfer->request, reply->status, reply->after_ms, reply->body);
         transfer_end(transfer);
@@ -222,7 +243,7 @@ static void tell_options(struct worker *worker, struct request *request)
 }
 
 /* Why the request is none that tus has; 0: it may be one. */
-static int judge(const struct asked *asked, bool new, struct worker *worker, struct fault *fault)
+static int judge(const struct asked *asked, bool new, struct fault *fault)
 {
     struct slice version = http_head_field(asked->head, HTTP_TUS_VERSION);
     if (version.data != NULL && !slice_equal(version, slice_str("1.0.0")))
@@ -231,8 +252,6 @@ static int judge(const struct asked *asked, bool new, struct worker *worker, str
         return fault_set(fault, FAULT_OP,
                          "files are made by POST "
                          "/v1/files");
-    if (worker->visits.transfers >= TRANSFERS_MAX)
-        return fault_set(fault, FAULT_RATE, "too many files come and go, wait a little");
     return 0;
 }
 
@@ -248,7 +267,7 @@ void files_request(struct worker *worker, struct request *request, const struct 
         return;
     }
     request_field(request, "tus-resumable", slice_str("1.0.0"));
-    int rv = judge(asked, new, worker, &fault);
+    int rv = judge(asked, new, &fault);
     if (rv == 0 && !query_read(asked->query, &chat, &attach))
         rv = fault_set(&fault, FAULT_FRAME, "the query is malformed");
     if (rv == 0 && new)
@@ -257,7 +276,6 @@ void files_request(struct worker *worker, struct request *request, const struct 
         rv = id_fields(asked, slice_str(id + 1), buf_bytes(&chat), &fields, &fault);
     if (rv == 0) {
         struct transfer *transfer = mem_zero(sizeof(*transfer));
-        worker->visits.transfers++;
         transfer->worker = worker;
         transfer->request = request;
         transfer->method = asked->head->method;

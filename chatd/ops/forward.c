@@ -69,7 +69,8 @@ static void forwarded(struct send *send, const struct fault *refusal)
     } else if (refusal != NULL || seat == NULL) {
         fault = refusal != NULL ? *refusal : fault_from_err(ERR_CANCELED);
         send_refuse(send, &fault, false);
-    } else if (!rate_copy(send->call.session, send->payload.len, &fault)) {
+    } else if (!rate_copy(send->call.session, send->payload.len, &fault) ||
+               !rate_bytes(send->call.session, send->payload.len, &fault)) {
         send_refuse(send, &fault, false);
     } else {
         attach_begin(send, seat);

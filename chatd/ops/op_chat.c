@@ -75,6 +75,13 @@ static void new_done(struct client_txn *request, int err, const struct outcome *
 
 static void new_send(struct change *change)
 {
+    struct fault fault = {0};
+    if (!change_fits(change, NULL, &fault) ||
+        !quota_group(change->call.worker, change_user(change), &fault) ||
+        !change_take_adds(change, &fault)) {
+        change_fault(change, &fault);
+        return;
+    }
     struct parts *parts = mem_zero(sizeof(*parts));
     parts_check(parts, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT});
     parts_put(parts, slice_str("kind"), kind_of(chat_rules_of(change->settings)));

@@ -13,8 +13,11 @@
 
 /* ---- command ---- */
 
+enum { QUEUED_MAX = 128 }; /* Commands of one user that run or wait. */
+
 struct asking {
     struct reading reading;
+    struct budget_waiter place;
     struct command_ask ask;
     char name[COMMAND_NAME_BYTES_MAX];
     uint8_t name_len;
@@ -30,6 +33,7 @@ static void asking_end(struct asking *asking, const struct fault *fault, struct 
     buf_free(&asking->ask.message.text);
     buf_free(&asking->ask.message.name);
     free(asking->text);
+    budget_leave(&asking->place);
     reading_close(&asking->reading);
 }
 
@@ -61,6 +65,16 @@ static void loaded(struct room_waiter *waiter, int err)
                 (struct slice){asking->name, asking->name_len}, slice_str(asking->text));
 }
 
+/* The user's right is checked after the wait, when the command is about to run. */
+static void placed(struct budget_waiter *place)
+{
+    struct asking *asking = CONTAINER_OF(place, struct asking, place);
+    if (reading_seat(&asking->reading) != NULL)
+        reading_wait(&asking->reading, loaded);
+    else
+        loaded(&asking->reading.waiter, ERR_CANCELED);
+}
+
 void op_command(struct session *session, struct op *op, struct args *args)
 {
     struct asking *asking = mem_zero(sizeof(*asking));
@@ -68,11 +82,15 @@ void op_command(struct session *session, struct op *op, struct args *args)
     struct slice name = arg_string(args, "name", ARG_REQUIRED, COMMAND_NAME_BYTES_MAX);
     struct slice text = arg_string(args, "text", ARG_OPTIONAL, BODY_BYTES_MAX);
     if (!args_failed(args) && !command_named(name)) args_refuse(args, "name", "is no command's");
+    if (!args_failed(args) && budget_queued(session->budget, POOL_OUTGOING) >= QUEUED_MAX) {
+        args->fault = fault_from_err(ERR_BUSY);
+        args->failed = true;
+    }
     if (!reading_begin(&asking->reading, session, op, args, chat)) return;
     memcpy(asking->name, name.data, name.len);
     asking->name_len = (uint8_t)name.len;
     asking->text = mem_string(text.len == 0 ? slice_str("") : text);
-    reading_wait(&asking->reading, loaded);
+    budget_wait(session->budget, POOL_OUTGOING, &asking->place, placed);
 }
 
 /* ---- commands ---- */

@@ -1,10 +1,10 @@
 /* chatd/ops/op_hello.c -- hello and auth: who is there, and going on where they were.
  *
  * The token is verified at once; without one the browser's cookie says who it is, if the cluster
- * knows it. The cluster is asked whether the device may come in (chatd/people/access.h) and, at the
- * same time, about the chats of pos. A refused hello closes the connection with a code, since a
- * browser sees nothing else of it. The reply tells, for each chat of pos, the last number this
- * device used there; the events above pos come behind it. */
+ * knows it. The cluster is asked whether the device may come in (chatd/people/access.h) and, once
+ * it is known whose budget pays for it, about the chats of pos. A refused hello closes the
+ * connection with a code, since a browser sees nothing else of it. The reply tells, for each chat
+ * of pos, the last number this device used there; the events above pos come behind it. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -54,6 +54,8 @@ struct hello_chat {
 struct hello {
     struct call call;
     struct admission admission;
+    struct budget_waiter turn;
+    bool authenticated;
     bool admitted;        /* The device may come in. */
     int64_t expires_ms;   /* The token. */
     struct buf iv;        /* As given. */
@@ -133,6 +135,7 @@ static void hello_free(struct hello *hello)
 /* The session is one of its person's, and follows again what it followed. */
 static void hello_join(struct hello *hello, struct session *session)
 {
+    struct budget *before = budgets_switch(&session->worker->budgets, session->budget);
     session->admitted = true;
     person_join(session);
     access_join(session, &hello->admission);
@@ -142,6 +145,7 @@ static void hello_join(struct hello *hello, struct session *session)
         if (seat != NULL && chat->mine) sends_used(&seat->sends, chat->request.query.number);
         open_resume(session, chat->chat, chat->seq);
     }
+    (void)budgets_switch(&session->worker->budgets, before);
     hello_free(hello);
 }
 
@@ -151,7 +155,9 @@ static void hello_refuse(struct call *call, const struct fault *fault, enum clos
     struct session *session = call->session;
     call->worker->stats.logins_refused[fault->kind]++;
     call_fault(call, fault);
-    if (session != NULL) conn_close(session->conn, code, fault_text(fault));
+    if (session == NULL) return;
+    conn_close(session->conn, code, fault_text(fault));
+    session_cancel_hello(session);
 }
 
 /* The cluster's; while nobody knows it, what the client said, or the first one. */
@@ -224,6 +230,8 @@ static void hello_known(struct hello *hello)
     if (--hello->pending_count == 0) hello_answer(hello);
 }
 
+static bool hello_authenticate(struct hello *hello);
+
 static void hello_entered(struct admission *admission)
 {
     struct hello *hello = CONTAINER_OF(admission, struct hello, admission);
@@ -245,6 +253,10 @@ static void hello_judged(struct admission *admission, int err, const char *why)
     const struct session *session = hello->call.session;
     bool answered = hello->pending_count == 0;
     struct fault fault = {0};
+    if (err == 0 && session != NULL && !hello->authenticated && !hello_authenticate(hello)) {
+        hello_known(hello);
+        return;
+    }
     if (err == 0 && session != NULL && session->visits) {
         hello_entered(admission); /* The list of devices is of those that connect. */
         return;
@@ -302,6 +314,37 @@ static void hello_ask(struct hello *hello, struct hello_chat *chat)
     client_query(hello->call.worker->client, &chat->request);
 }
 
+static void hello_ask_chats(struct budget_waiter *turn)
+{
+    struct hello *hello = CONTAINER_OF(turn, struct hello, turn);
+    struct session *session = hello->call.session;
+    if (session != NULL) {
+        session->hello_turn = NULL;
+        hello->pending_count += hello->chats_count;
+        for (size_t i = 0; i < hello->chats_count; i++)
+            hello_ask(hello, &hello->chats[i]);
+    }
+    hello_known(hello);
+}
+
+/* The token or cookie is the user's. False: hello was refused. An HTTP session does not wait here,
+ * since its requests do. */
+static bool hello_authenticate(struct hello *hello)
+{
+    struct session *session = hello->call.session;
+    struct fault fault = {0};
+    if (!session_authenticate(session, session_user(session), &fault)) {
+        hello_refuse(&hello->call, &fault, CLOSE_FULL);
+        return false;
+    }
+    hello->authenticated = true;
+    if (session->visits) return true;
+    hello->pending_count++;
+    session->hello_turn = &hello->turn;
+    budget_wait(session->budget, POOL_NONE, &hello->turn, hello_ask_chats);
+    return true;
+}
+
 static struct hello *hello_make(struct session *session, struct op *op, const struct chat_pos pos[],
                                 size_t count)
 {
@@ -323,7 +366,8 @@ static struct hello *hello_make(struct session *session, struct op *op, const st
         at += pos[i].chat.len;
     }
     hello->chats_count = count;
-    hello->pending_count = 1 + count; /* The admission, each chat. */
+    hello->pending_count = 1; /* The admission. */
+    call_holds(&hello->call, count * sizeof(hello->chats[0]) + bytes);
     return hello;
 }
 
@@ -404,9 +448,10 @@ void op_hello(struct session *session, struct op *op, struct args *args)
     hello->epoch = epoch;
     if (same) buf_put(&hello->iv, iv.data, iv.len);
     hello->admission.permit.credential.kind = browser ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN;
-    access_ask(&hello->admission, session->worker, device, agent, &claims);
-    for (size_t i = 0; i < count; i++)
-        hello_ask(hello, &hello->chats[i]);
+    if (browser || hello_authenticate(hello))
+        access_ask(&hello->admission, session->worker, device, agent, &claims);
+    else
+        hello_free(hello);
 }
 
 /* ---- auth ---- */

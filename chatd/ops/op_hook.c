@@ -43,6 +43,10 @@ static void added(struct errand *errand, const struct reply *reply)
     struct buf ok = {0}, path = {0};
     if (reply->status != 200) {
         hooking->fault.kind = reply->status == 403 ? FAULT_DENIED : FAULT_NOLEADER;
+        if (reply->status == 429 && reply->after_ms > 0) hooking->fault = fault_from_err(ERR_BUSY);
+        if (reply->status == 429 && reply->after_ms == 0)
+            (void)fault_set(&hooking->fault, FAULT_QUOTA,
+                            "the group has as many bots or members as it may");
         hooking->act.done = removed;
         bot_remove(&hooking->act, worker->client, worker->env, slice_str(hooking->act.user));
         return;
@@ -88,7 +92,8 @@ static void loaded(struct room_waiter *waiter, int err)
     struct seat *seat = reading_seat(reading);
     struct fault fault = fault_from_err(err != 0 ? err : ERR_CANCELED);
     if (err != 0 || seat == NULL ||
-        !right_held(RIGHT_HOOK, seat->room, reading_user(reading), &fault)) {
+        !right_held(RIGHT_HOOK, seat->room, reading_user(reading), &fault) ||
+        !quota_webhook(worker, reading_user(reading), &fault)) {
         hook_refuse(hooking, &fault);
         return;
     }

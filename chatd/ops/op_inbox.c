@@ -363,6 +363,7 @@ static void inbox_ask(struct inbox_call *inbox)
     size_t first = 0;
     chats_copy(inbox, person);
     size_t count = inbox->chats_count;
+    call_holds(&inbox->call, count * (sizeof(inbox->chats[0]) + GROUP_BYTES));
     inbox->parts =
         mem_zero((client_partitions(client) + count / HEADS_MAX + 1) * sizeof(inbox->parts[0]));
     position_copy(&inbox->to, &inbox->from);
@@ -459,14 +460,16 @@ static void inbox_look(struct inbox_waiter *waiter)
 {
     struct inbox_call *inbox = CONTAINER_OF(waiter, struct inbox_call, waiter);
     struct session *session = inbox->call.session;
+    struct budget *before = budgets_switch(&session->worker->budgets, session->budget);
     if (inbox->phase == INBOX_LISTING && session->person->loaded) {
         inbox_ask(inbox);
-    } else if (inbox->phase == INBOX_ROWS && rows_ready(inbox)) {
-        if (conn_blocked(session->conn)) return; /* It is looked at again when it is not. */
+    } else if (inbox->phase == INBOX_ROWS && rows_ready(inbox) && !conn_blocked(session->conn)) {
+        /* A connection that is blocked is looked at again when it is not. */
         inbox_wait_end(session, waiter);
         inbox_answer(inbox);
         inbox_free(inbox);
     }
+    (void)budgets_switch(&session->worker->budgets, before);
 }
 
 static void inbox_drop(struct inbox_waiter *waiter)

@@ -25,6 +25,7 @@ enum {
 
 struct linking {
     struct call call;
+    struct budget_waiter place;
     struct outgoing_request request;
     struct buf url, moved; /* With an end mark. */
     uint64_t until_ms;
@@ -78,6 +79,7 @@ static void linking_end(struct linking *linking, struct slice image)
     out_object_end(&ok);
     linking->call.worker->jobs.links--;
     call_ok(&linking->call, &ok);
+    budget_leave(&linking->place);
     page_free(&linking->page);
     buf_free(&linking->request.answer);
     buf_free(&linking->url);
@@ -124,6 +126,7 @@ static void answered(struct outgoing_request *request)
 {
     struct linking *linking = CONTAINER_OF(request, struct linking, request);
     const struct buf *fields = linking->page.fields;
+    budget_charge(linking->place.budget, request->answer.len * WORK_INPUT_NS);
     bool html = request->type[0] == '\0' || strcasestr(request->type, "html") != NULL;
     if (request->status / 100 == 3 && linking->moved.len > 0) {
         go(linking, slice_str((const char *)linking->moved.data));
@@ -140,6 +143,14 @@ static void answered(struct outgoing_request *request)
     }
 }
 
+/* The time that it waited counts: a preview that is late is empty. */
+static void placed(struct budget_waiter *place)
+{
+    struct linking *linking = CONTAINER_OF(place, struct linking, place);
+    linking->call.worker->jobs.links++;
+    go(linking, buf_bytes(&linking->moved));
+}
+
 void op_link_get(struct session *session, struct op *op, struct args *args)
 {
     struct worker *worker = session->worker;
@@ -148,7 +159,7 @@ void op_link_get(struct session *session, struct op *op, struct args *args)
     bool failed = args_failed(args);
     if (!failed && worker->front->config->no_previews)
         failed = fault_set(&fault, FAULT_OP, "this server makes no previews of links") != 0;
-    if (!failed && worker->jobs.links == LINKS_MAX) {
+    if (!failed && worker->jobs.links >= LINKS_MAX) {
         fault = fault_from_err(ERR_BUSY);
         failed = true;
     }
@@ -158,7 +169,7 @@ void op_link_get(struct session *session, struct op *op, struct args *args)
     }
     struct linking *linking = mem_zero(sizeof(*linking));
     call_begin(&linking->call, session, op->id);
-    worker->jobs.links++;
     linking->until_ms = env_now_ms(worker->env) + LINK_MS;
-    go(linking, url);
+    buf_put(&linking->moved, url.data, url.len);
+    budget_wait(session->budget, POOL_OUTGOING, &linking->place, placed);
 }

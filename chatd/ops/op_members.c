@@ -28,15 +28,16 @@ static enum verdict add_judge(struct change *change, struct room *room, struct f
                         (int)there->user_len, there->user);
         return CHANGE_REFUSED;
     }
-    return concern(change, false) == 0 ? CHANGE_DONE : CHANGE_GO;
+    if (concern(change, false) == 0) return CHANGE_DONE;
+    return change_fits(change, room, fault) && change_take_adds(change, fault) ? CHANGE_GO
+                                                                               : CHANGE_REFUSED;
 }
 
 /* One check for all bans: with one for each user there would be too many parts. */
 static void add_write(struct change *change, struct room *room, struct parts *parts)
 {
     (void)parts_is(parts, room, change_user(change));
-    parts_check(parts, (struct txn_check){
-                           .kind = TXN_IF_VERSION, .key = slice_str("bans"), .number = room->bans});
+    parts_admission(parts, change, room);
     for (size_t i = 0; i < change->subjects_count; i++) {
         if (!change->subjects[i].concerned) continue;
         struct slice key = parts_join(parts, change->subjects[i].name, ROLE_MEMBER);
@@ -88,7 +89,7 @@ static enum verdict join_judge(struct change *change, struct room *room, struct 
         return right_held(RIGHT_JOIN, room, change_user(change), fault) ? CHANGE_DONE
                                                                         : CHANGE_REFUSED;
     change->subjects[0].concerned = true;
-    return CHANGE_GO;
+    return change_fits(change, room, fault) ? CHANGE_GO : CHANGE_REFUSED;
 }
 
 /* The version of "kind" is that of the settings: the group is open still. */
@@ -102,6 +103,7 @@ static void join_write(struct change *change, struct room *room, struct parts *p
     parts_check(parts, (struct txn_check){.kind = TXN_IF_VERSION,
                                           .key = slice_str("kind"),
                                           .number = room->about.version});
+    if (change->crowded) parts_admission(parts, change, room);
     parts_users(parts, change, EVENT_JOIN, ROLE_NONE);
 }
 

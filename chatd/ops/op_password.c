@@ -169,7 +169,8 @@ static void hashed(struct password_job *job, bool good)
 static void make_hash(struct change_password *change)
 {
     change->job.done = hashed;
-    int err = password_hash(&change->job, change->call.worker, text_of(change->new));
+    int err =
+        password_hash(&change->job, change->call.worker, own_id(change), text_of(change->new));
     if (err != 0) refuse_err(change, err);
 }
 

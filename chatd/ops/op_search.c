@@ -7,6 +7,7 @@
  *
  *     names -> chats -> look -> judge -> answer */
 #include <stdlib.h>
+#include <time.h>
 
 #include "chatd/index/lookers.h"
 #include "chatd/ops/find_remote.h"
@@ -46,6 +47,8 @@ struct judged {
 struct search {
     struct call call;
     struct queued queued;
+    struct budget_waiter place; /* A user runs one search at a time. */
+    uint64_t work_ns;
     struct client_query query;
     struct env_work work;
     struct env_timer late;
@@ -63,6 +66,7 @@ struct search {
 static void search_free(struct search *search)
 {
     call_end(&search->call);
+    budget_leave(&search->place);
     for (unsigned i = 0; i < search->judged_count; i++) {
         buf_free(&search->judged[i].member.query.rows);
         buf_free(&search->judged[i].picked.query.rows);
@@ -279,10 +283,19 @@ static void search_judge(struct search *search)
 
 /* ---- look ---- */
 
+static uint64_t thread_cpu_ns(void)
+{
+    struct timespec time;
+    CHECK(clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time) == 0);
+    return (uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_nsec;
+}
+
 static void look_work(struct env_work *work)
 {
     struct search *search = CONTAINER_OF(work, struct search, work);
+    uint64_t before_ns = thread_cpu_ns();
     search->err = lookers_look(search->call.worker->front->index, &search->look);
+    search->work_ns = thread_cpu_ns() - before_ns;
 }
 
 static void look_done(struct env_work *work)
@@ -291,7 +304,10 @@ static void look_done(struct env_work *work)
     struct worker *worker = search->call.worker;
     env_timer_stop(worker->env, &search->late);
     worker->stop.searching--;
+    budget_charge(search->place.budget, search->work_ns);
+    struct budget *before = budgets_switch(&worker->budgets, search->place.budget);
     if (goes_on(search, search->err)) search_judge(search);
+    (void)budgets_switch(&worker->budgets, before);
 }
 
 static void look_late(struct env_timer *timer)
@@ -465,9 +481,16 @@ static void names_read(struct search *search)
 
 /* ---- the request ---- */
 
+static void search_placed(struct budget_waiter *place)
+{
+    struct search *search = CONTAINER_OF(place, struct search, place);
+    if (goes_on(search, 0)) names_read(search);
+}
+
 static void search_begin(struct queued *queued)
 {
-    names_read(CONTAINER_OF(queued, struct search, queued));
+    struct search *search = CONTAINER_OF(queued, struct search, queued);
+    budget_wait(search->call.session->budget, POOL_SEARCH, &search->place, search_placed);
 }
 
 /* `next` of the page before: time, seq and chat. */
@@ -515,6 +538,7 @@ void op_search(struct session *session, struct op *op, struct args *args)
     struct slice user = session_user(session);
     struct slice only = arg_chat(args, "c", ARG_OPTIONAL), by = arg_user(args, "u", ARG_OPTIONAL);
     call_begin(&search->call, session, op->id);
+    call_holds(&search->call, sizeof(*search));
     search->user_len = (uint8_t)user.len;
     memcpy(search->user, user.data, user.len);
     if (only.len > 0) memcpy(look->only, only.data, only.len);

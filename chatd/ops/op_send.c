@@ -284,7 +284,9 @@ void op_send(struct session *session, struct op *op, struct args *args)
     fault = (struct fault){.kind = FAULT_RATE};
     sends_add(&seat->sends, &send->sending);
     if (seat->sends.count > SESSION_INFLIGHT_MAX) goto refuse;
-    if (!rate_request(session, &fault) || !rate_message(seat, &fault)) goto refuse;
+    if (!rate_request(session, &fault) || !rate_message(seat, &fault) ||
+        !rate_bytes(session, send->payload.len, &fault))
+        goto refuse;
     session->worker->stats.sends++;
     send->look.forwards = kind == EVENT_MSG && original.seq != 0;
     if (kind != EVENT_NONE && kind != EVENT_DEL && !silence_over(session, &fault)) {

@@ -50,6 +50,14 @@ struct slice parts_join(struct parts *parts, struct slice user, enum role role)
     return key;
 }
 
+void parts_admission(struct parts *parts, const struct change *change, const struct room *room)
+{
+    struct slice key = slice_str("bans");
+    parts_check(parts,
+                (struct txn_check){.kind = TXN_IF_VERSION, .key = key, .number = room->bans});
+    if (change->crowded) parts_put(parts, key, slice_str(""));
+}
+
 struct slice parts_is(struct parts *parts, struct room *room, struct slice user)
 {
     struct slice key = parts_key(parts, 'm', user);

@@ -28,6 +28,9 @@ void parts_drop(struct parts *parts, struct slice key);
 
 /* The user is a member from now on, and has read the chat up to here. Returns the role's key. */
 struct slice parts_join(struct parts *parts, struct slice user, enum role role);
+/* Nobody was banned since the room was read. Near a limit the transaction also takes the next
+ * version of that attribute, so that of several that counted the same members only one commits. */
+void parts_admission(struct parts *parts, const struct change *change, const struct room *room);
 /* The user has read the chat up to here. */
 void parts_read(struct parts *parts, struct slice user);
 /* The user still has the role that the room knows. Returns its key. */

@@ -3,7 +3,7 @@
  * Happy path: files.c finds out what is asked for, and has an operation judge whether the visitor
  * may; then tus.c takes the file's bytes, or file_out.c gives them.
  * Owns:   the request, until its answer; an upload or a download. Borrows: worker.
- * Thread: the worker's. Bounds: TRANSFERS_MAX of a worker; each has some chunks in memory. */
+ * Thread: the worker's. Bounds: struct memory_plan; each has some chunks in memory. */
 #ifndef CHATD_OPS_TRANSFER_H_
 #define CHATD_OPS_TRANSFER_H_
 
@@ -13,8 +13,6 @@
 #include "chatd/people/visit.h"
 #include "chatd/people/worker.h"
 #include "chatd/socket/http_head.h"
-
-enum { TRANSFERS_MAX = 1000 }; /* Some 250 MiB, if all clients are slow. */
 
 /* What a download was asked with, as sent; owned. */
 struct transfer_wish {
@@ -26,6 +24,10 @@ struct transfer {
     struct errand errand;
     struct worker *worker;
     struct request *request;
+    struct budget *budget;      /* Retained, once the visitor is known. */
+    struct budget_waiter place; /* In the user's share of transfers. */
+    struct budget_waiter turn;  /* For budget to move the next bytes. */
+    bool running;               /* It counts among the worker's transfers. */
     enum http_method method;
     bool tus; /* It is an upload's state that is asked for. */
     struct file_ask ask;

@@ -111,21 +111,35 @@ static void flush(struct transfer *transfer)
     if (upload_flush(transfer->upload)) flushed(transfer);
 }
 
-static void came(void *arg, struct slice bytes)
+static void receive_more(struct budget_waiter *turn)
 {
-    struct transfer *transfer = arg;
-    upload_write(transfer->upload, bytes);
-    transfer->bytes -= bytes.len;
-    if (transfer->bytes == 0 || upload_err(transfer->upload) != 0)
-        flush(transfer);
-    else if (upload_full(transfer->upload))
-        request_receive(transfer->request, false);
+    struct transfer *transfer = CONTAINER_OF(turn, struct transfer, turn);
+    if (!transfer->gone) request_receive(transfer->request, true);
 }
 
 static void room(void *arg)
 {
     struct transfer *transfer = arg;
-    if (!transfer->gone) request_receive(transfer->request, true);
+    if (!budget_waiting(&transfer->turn))
+        budget_wait(transfer->budget, POOL_NONE, &transfer->turn, receive_more);
+}
+
+static void came(void *arg, struct slice bytes)
+{
+    struct transfer *transfer = arg;
+    struct budgets *budgets = &transfer->worker->budgets;
+    struct budget *before = budgets_switch(budgets, transfer->budget);
+    upload_write(transfer->upload, bytes);
+    transfer->bytes -= bytes.len;
+    if (transfer->bytes == 0 || upload_err(transfer->upload) != 0) {
+        flush(transfer);
+    } else if (upload_full(transfer->upload)) {
+        request_receive(transfer->request, false);
+    } else if (!budget_ready(transfer->budget)) {
+        request_receive(transfer->request, false);
+        room(transfer);
+    }
+    (void)budgets_switch(budgets, before);
 }
 
 /* What it sent is written; the answers above go nowhere. If all of it is there it is flushed

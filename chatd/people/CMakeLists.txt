@@ -5,10 +5,12 @@ target_sources(parley_chat PRIVATE
   attend.c
   bell.c
   block.c
+  budget.c
   call.c
   cert_keeper.c
   claim.c
   config.c
+  config_limits.c
   config_notices.c
   direct.c
   directory.c
@@ -18,10 +20,13 @@ target_sources(parley_chat PRIVATE
   follow.c
   followed.c
   inbox.c
+  intake.c
   journal.c
+  ledger.c
   lists.c
   load.c
   meeting.c
+  memory.c
   mentions.c
   metrics.c
   mine.c
@@ -32,6 +37,7 @@ target_sources(parley_chat PRIVATE
   person.c
   picks.c
   queue.c
+  quotas.c
   rank.c
   rates.c
   reactions.c

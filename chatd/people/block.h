@@ -17,8 +17,6 @@
 
 struct person;
 
-enum { BLOCKS_MAX = 1000 }; /* Of one user: what one answer lists. */
-
 /* One of a person's list, as their tail tells it. */
 struct blocked {
     UT_hash_handle hh; /* The person's, by user. */

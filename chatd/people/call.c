@@ -3,6 +3,8 @@
 
 #include "chatd/people/worker.h"
 
+enum { CALL_BYTES = 2048 }; /* A typical request, with what the log client keeps for it. */
+
 int session_push(struct session *session, struct message *message)
 {
     int err = conn_send(session->conn, message);
@@ -39,6 +41,14 @@ void call_begin(struct call *call, struct session *session, struct op_id id)
     if (call->next != NULL) call->next->prev = call;
     session->calls.first = call;
     session->calls.count++;
+    call_holds(call, CALL_BYTES);
+}
+
+void call_holds(struct call *call, size_t bytes)
+{
+    call->bytes += bytes;
+    call->session->calls.bytes += bytes;
+    call->worker->held_bytes += bytes;
 }
 
 struct seat *call_seat(struct call *call, struct slice chat)
@@ -63,6 +73,8 @@ void call_end(struct call *call)
     if (call->next != NULL) call->next->prev = call->prev;
     CHECK(session->calls.count > 0);
     session->calls.count--;
+    session->calls.bytes -= call->bytes;
+    worker->held_bytes -= call->bytes;
     call->session = NULL;
 }
 
@@ -83,6 +95,7 @@ void call_ok(struct call *call, struct buf *ok)
     if (call->session != NULL && call->id.given) {
         struct buf out = {0};
         reply_ok(&out, call->id, buf_bytes(ok));
+        budget_charge(call->session->budget, out.len * WORK_OUTPUT_NS);
         session_say(call->session, &out);
         buf_free(&out);
     }
@@ -122,4 +135,5 @@ void calls_close(struct session *session)
         call->next = call->prev = NULL;
     }
     session->calls.first = NULL;
+    session->worker->held_bytes -= session->calls.bytes;
 }

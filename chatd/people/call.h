@@ -28,10 +28,13 @@ struct call {
     struct worker *worker;
     struct op_id id;
     uint64_t begun_us;
+    size_t bytes;             /* Private: see call_holds. */
     struct seat *seat;        /* Private: held until the end. */
     struct call *next, *prev; /* Private. */
 };
 void call_begin(struct call *call, struct session *session, struct op_id id);
+/* The request takes this much memory beyond that of an ordinary one, until it ends. */
+void call_holds(struct call *call, size_t bytes);
 /* As seat_take, once a call: the seat stays until the call ends. */
 struct seat *call_seat(struct call *call, struct slice chat);
 /* Answer, and end the call; the caller frees it. ok: JSON text of an object; buf is freed. */

@@ -547,6 +547,7 @@ static const struct option OPTIONS[] = {
     {"limit-chat", "N", "messages a second to one chat, likewise (4000)", set_limit_chat},
     {"limit-address", "N", "requests a second from one address, likewise (20000)",
      set_limit_address},
+    LIMITS_OPTIONS,
     {"file-bytes-max", "BYTES", "the largest file that people may send (2147483648)",
      set_file_bytes_max},
     {"file-quota", "BYTES", "what all files of one user may take (21474836480)", set_file_quota},
@@ -612,6 +613,7 @@ int front_config_read(int argc, char **argv, struct front_config *config,
         .logging = LOGGING_DEFAULT,
         .oidc = {.days = OIDC_DAYS_DEFAULT},
         .files = {.bytes_max = FILE_BYTES_DEFAULT, .quota = 10 * FILE_BYTES_DEFAULT},
+        .limits = LIMITS_DEFAULT,
         .limit_user = RATE_USER_DEFAULT,
         .limit_chat = RATE_CHAT_DEFAULT,
         .limit_address = RATE_ADDRESS_DEFAULT};
@@ -653,6 +655,7 @@ const char *front_config_fixed(const struct front_config *old, const struct fron
     if ((old->tls_cert == NULL) != (new->tls_cert == NULL)) return "tls-cert";
     if (old->tls.mode != new->tls.mode) return "cluster-tls";
     if (old->workers_count != new->workers_count) return "workers";
+    if (old->limits.memory_bytes != new->limits.memory_bytes) return "memory";
     if (old->logging.json != new->logging.json) return "log-format";
     if (!same_text(old->web, new->web)) return "web";
     if (!same_text(old->index.folder, new->index.folder)) return "index";

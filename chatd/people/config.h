@@ -6,6 +6,7 @@
 #define CHATD_PEOPLE_CONFIG_H_
 
 #include "chatd/client/auth.h"
+#include "chatd/people/config_limits.h"
 #include "chatd/people/config_notices.h"
 #include "chatd/s3/bucket.h"
 #include "chatd/socket/reach.h"
@@ -78,6 +79,7 @@ struct front_config {
     size_t proxies_count;
     struct reach reach;                             /* Whom to ask, beside the public internet. */
     uint64_t limit_user, limit_chat, limit_address; /* Requests a second; 0: as many as come. */
+    struct front_limits limits;
     char *web; /* Folder of the web client; NULL: none is served. */
     struct front_index index;
     struct logging logging;

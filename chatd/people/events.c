@@ -8,6 +8,7 @@
 
 enum {
     RING_FIRST = 2,         /* Most chats of most people are quiet: each event is 100 bytes. */
+    COPIES = 3,             /* The text and two frames. */
     EVENT_HEAD_BYTES = 256, /* All but the body, unless names are very long. */
 };
 
@@ -41,9 +42,8 @@ void events_clear(struct events *events)
     *events = (struct events){0};
 }
 
-static void ring_grow(struct events *events)
+static void ring_resize(struct events *events, unsigned capacity)
 {
-    unsigned capacity = events->capacity == 0 ? RING_FIRST : events->capacity * 2;
     struct room_event *ring = mem_zero(capacity * sizeof(*ring));
     for (seq_t seq = events->first; seq != 0 && seq <= events->last; seq++)
         ring[seq & (capacity - 1)] = *ring_at(events, seq);
@@ -93,7 +93,8 @@ struct room_event *events_add(struct events *events, struct slice chat,
     if (events->first != 0 && record->seq != events->last + 1) events_clear(events);
     bool full = events->first != 0 && events->last - events->first + 1 == events->capacity;
     if (full && events->capacity == EVENTS_MAX) drop_first(events);
-    if (events->capacity == 0 || (full && events->capacity < EVENTS_MAX)) ring_grow(events);
+    if (events->capacity == 0 || (full && events->capacity < EVENTS_MAX))
+        ring_resize(events, events->capacity == 0 ? RING_FIRST : events->capacity * 2);
     struct room_event *event = ring_at(events, record->seq);
     event_fill(event, chat, record);
     if (events->first == 0) events->first = record->seq;
@@ -116,6 +117,10 @@ static void event_erase(struct events *events, struct room_event *event)
     events->bytes -= event->text.len;
     event->text.len = event->brief_bytes;
     out_object_end(&event->text);
+    struct buf brief = {0}; /* Give the body's memory back. */
+    buf_keep(&brief, buf_bytes(&event->text));
+    buf_free(&event->text);
+    event->text = brief;
     events->bytes += event->text.len;
     frames_free(event);
 }
@@ -127,6 +132,28 @@ void events_erase(struct events *events, seq_t message)
         bool about = event_changes(event->kind) && event->kind != EVENT_DEL;
         if (seq == message || (about && event->re == message)) event_erase(events, event);
     }
+}
+
+size_t events_memory(const struct events *events)
+{
+    return COPIES * events->bytes + events->capacity * sizeof(events->ring[0]);
+}
+
+void events_shrink(struct events *events, size_t memory_bytes)
+{
+    if (events->first == 0 || events_memory(events) <= memory_bytes) return;
+    unsigned capacity = events->capacity;
+    size_t slot_bytes = 2 * sizeof(events->ring[0]); /* The ring may be half empty. */
+    while (events->first < events->last &&
+           COPIES * events->bytes + (events->last - events->first + 1) * slot_bytes > memory_bytes)
+        drop_first(events);
+    while (capacity > RING_FIRST && events->last - events->first < capacity / 2)
+        capacity /= 2;
+    ring_resize(events, capacity);
+    if (events_memory(events) <= memory_bytes) return;
+    struct room_event *last = ring_at(events, events->last);
+    event_erase(events, last);
+    last->cut = true;
 }
 
 struct message *event_bare(const struct room_event *event)

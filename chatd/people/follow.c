@@ -88,7 +88,7 @@ static bool ring_advance(struct seat *seat)
     struct following *following = &seat->following;
     while (following->on && following->position < seat->room->head.last) {
         struct room_event *event = room_event_find(seat->room, following->position + 1);
-        if (event == NULL) return false;
+        if (event == NULL || event->cut) return false;
         push_event(seat, event);
     }
     /* An event whose head is yet to come was told to live seats alone: the others get it then. */

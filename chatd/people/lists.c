@@ -11,6 +11,7 @@
 
 /* Of one entry: its outcome was not known, or somebody else wrote it in between. */
 enum { ATTEMPTS_MAX = 10 };
+enum { WINDOW = 64 };  /* Entries in progress at a time: other users' requests go in between. */
 enum { CHECK_ERASED }; /* Its place among the checks. */
 
 struct lists;
@@ -29,22 +30,28 @@ struct lists {
     struct client *client;
     void (*done)(void *arg, int err);
     void *arg;
-    size_t pending_count;
+    size_t count, begun_count, pending_count;
     int err;
     struct list_write writes[];
 };
+
+static void write_read(struct list_write *write);
 
 static void write_end(struct list_write *write, int err)
 {
     struct lists *lists = write->lists;
     buf_free(&write->query.query.rows);
     if (lists->err == 0) lists->err = err;
+    /* The rest would wait just as long for a cluster that is away. The repair job writes them. */
+    if (lists->err != 0) lists->count = lists->begun_count;
+    if (lists->begun_count < lists->count) {
+        write_read(&lists->writes[lists->begun_count++]);
+        return;
+    }
     if (--lists->pending_count > 0) return;
     lists->done(lists->arg, lists->err);
     free(lists);
 }
-
-static void write_read(struct list_write *write);
 
 static void txn_done(struct client_txn *txn, int err, const struct outcome *outcome,
                      uint32_t after_ms)
@@ -123,13 +130,15 @@ void lists_write(struct client *client, struct slice chat, const struct list_ent
 {
     CHECK(count > 0 && chat.len <= CHAT_BYTES_MAX);
     struct lists *lists = mem_zero(sizeof(*lists) + count * sizeof(lists->writes[0]));
-    *lists = (struct lists){.client = client, .done = done, .arg = arg, .pending_count = count};
+    *lists = (struct lists){.client = client, .done = done, .arg = arg, .count = count};
     for (size_t i = 0; i < count; i++) {
         struct list_write *write = &lists->writes[i];
         write->lists = lists;
         write->stream_name = user_stream(write->stream, entries[i].user);
         write->key_name = chat_key(write->key, 'c', chat);
         write->listing = entries[i].listing;
-        write_read(write);
     }
+    lists->begun_count = lists->pending_count = count < WINDOW ? count : WINDOW;
+    for (size_t i = 0; i < lists->begun_count; i++)
+        write_read(&lists->writes[i]);
 }

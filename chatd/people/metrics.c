@@ -36,6 +36,10 @@ static const struct row ROWS[] = {
     ROW("put_off_total", "counter", put_off, "Less important news put off or left out under load."),
     ROW("limited_total", "counter", limited,
         "Requests refused for the rate of a user, chat or address."),
+    ROW("throttled_total", "counter", throttled,
+        "Times that a request waited for its user's work budget or share of a pool."),
+    ROW("work_nanoseconds_total", "counter", work_ns, "Estimated CPU time charged to users."),
+    ROW("evicted_total", "counter", evicted, "Connections closed to stay within `memory`."),
     ROW("frames_total", "counter", frames, "Frames received."),
     ROW("sends_total", "counter", sends, "Messages sent by clients."),
     ROW("pushes_total", "counter", pushes, "Pushes to clients."),
@@ -77,6 +81,23 @@ static void refusals_write(const struct worker_stats stats[], unsigned count, co
         snprintf(labels, sizeof(labels), "code=\"%d\",t=\"%s\"", fault_code((enum fault_kind)kind),
                  fault_name((enum fault_kind)kind));
         ops_value(text, name, labels, sum);
+    }
+}
+
+static void quotas_write(const struct worker_stats stats[], unsigned count, struct buf *text)
+{
+    static const char *const LABELS[QUOTA_KINDS] = {
+#define X(name, setting) "limit=\"" setting "\"",
+        QUOTA_TABLE(X)
+#undef X
+    };
+    ops_metric(text, "chatd_quota_refusals_total", "counter",
+               "Requests refused, by limit (LIMITS.md).");
+    for (int kind = 0; kind < QUOTA_KINDS; kind++) {
+        uint64_t sum = 0;
+        for (unsigned w = 0; w < count; w++)
+            sum += stats[w].quotas[kind];
+        ops_value(text, "chatd_quota_refusals_total", LABELS[kind], sum);
     }
 }
 
@@ -173,6 +194,7 @@ static void metrics_report(void *arg, struct report_texts *texts)
     refusals_write(stats, metrics->workers_count, "chatd_logins_refused_total",
                    "Log-ins refused, by why.", offsetof(struct worker_stats, logins_refused),
                    &texts->metrics);
+    quotas_write(stats, metrics->workers_count, &texts->metrics);
     notices_write(stats, metrics->workers_count, &texts->metrics);
     times_write(stats, metrics->workers_count, &texts->metrics);
     const struct front *front = metrics->workers[0]->front;

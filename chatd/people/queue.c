@@ -3,16 +3,28 @@
 
 #include "chatd/people/worker.h"
 
-static void queue_begin(struct session *session)
+static bool may_begin(const struct session *session)
 {
+    return session->queue.first != NULL && !session->queue.busy && !conn_blocked(session->conn);
+}
+
+static void turn_came(struct budget_waiter *waiter)
+{
+    struct session *session = CONTAINER_OF(waiter, struct session, queue.turn);
     struct queue *queue = &session->queue;
     struct queued *queued = queue->first;
-    if (queued == NULL || queue->busy || conn_blocked(session->conn)) return;
+    if (!may_begin(session)) return;
     queue->first = queued->next;
     if (queue->first == NULL) queue->end = &queue->first;
     queue->busy = true;
     env_timer_start(session->worker->env, &queue->timer, QUEUE_TURN_MS);
     queued->begin(queued);
+}
+
+static void queue_begin(struct session *session)
+{
+    if (may_begin(session) && !budget_waiting(&session->queue.turn))
+        budget_wait(session->budget, POOL_NONE, &session->queue.turn, turn_came);
 }
 
 static void queue_fired(struct env_timer *timer)
@@ -38,6 +50,7 @@ void queue_close(struct session *session)
 {
     struct queue *queue = &session->queue;
     env_timer_stop(session->worker->env, &queue->timer);
+    budget_leave(&queue->turn);
     while (queue->first != NULL) {
         struct queued *queued = queue->first;
         queue->first = queued->next;

@@ -2,10 +2,11 @@
  *
  * The next one begins when one was answered, or QUEUE_TURN_MS after it began: a chat without a
  * leader does not keep requests for other chats waiting. None begins while the connection is
- * blocked. Thread: the worker's. */
+ * blocked, or while the user's budget is overdrawn. Thread: the worker's. */
 #ifndef CHATD_PEOPLE_QUEUE_H_
 #define CHATD_PEOPLE_QUEUE_H_
 
+#include "chatd/people/budget.h"
 #include "log/env/env.h"
 
 struct session;
@@ -23,6 +24,7 @@ struct queued {
 struct queue {
     struct queued *first, **end; /* Not begun yet. */
     struct env_timer timer;      /* For the next one to begin. */
+    struct budget_waiter turn;
     bool busy; /* One began and was not answered, since less than QUEUE_TURN_MS. */
 };
 

@@ -1,4 +1,4 @@
-/* chatd/people/rates.c -- see rates.h. Calls nothing.
+/* chatd/people/rates.c -- see rates.h. Calls budget and quotas.
  *
  * A bucket is the moment at which it is full again: a request moves that by its share of a second,
  * and is refused when the bucket would be empty (the virtual scheduling of ATM's leaky bucket). So
@@ -120,6 +120,14 @@ bool rate_copy(struct session *session, size_t bytes, struct fault *fault)
     if (count > per_s) count = per_s; /* A bucket holds more than that. */
     return take_some(worker, 'u', session_user(session), per_s, count, "too much of this user",
                      fault);
+}
+
+bool rate_bytes(struct session *session, size_t bytes, struct fault *fault)
+{
+    if (bytes == 0) return true; /* A deletion is never refused for this. */
+    if (!quota_bytes(session->worker, budget_owner(session->budget), bytes, fault)) return false;
+    budget_charge(session->budget, bytes * WORK_INDEX_NS);
+    return true;
 }
 
 /* Of what one user does a few times a minute; what: in words. */

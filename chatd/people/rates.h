@@ -41,6 +41,9 @@ MUST_CHECK bool rate_message(struct seat *seat, struct fault *fault);
 /* The session's user has the server copy so many bytes, as a forwarded message does: that counts as
  * a request for each KiB. Likewise. */
 MUST_CHECK bool rate_copy(struct session *session, size_t bytes, struct fault *fault);
+/* The session's user writes a message of this size: that counts against `limit-message-bytes`, and
+ * indexing it is charged to their work budget. Likewise. */
+MUST_CHECK bool rate_bytes(struct session *session, size_t bytes, struct fault *fault);
 /* A report of a message: a few a minute, as people read each. Likewise. */
 MUST_CHECK bool rate_report(struct session *session, struct fault *fault);
 /* The session's user comes into a group's call, which all its members are told; likewise. */

@@ -15,6 +15,9 @@
 
 enum {
     ROOM_RETRY_MS = 1000,
+    ROOM_BYTES =
+        sizeof(struct room) + 768 + EVENTS_KEPT_BYTES, /* With its tail, title and hash table. */
+    MEMBER_BYTES = sizeof(struct room_member) + 32,    /* Without the id. */
     LOAD_BYTES = 16 * 1024, /* 1 KiB each: many rooms load at once (see chatd/people/access.c). */
 };
 
@@ -34,7 +37,39 @@ struct room_event *room_event_find(struct room *room, seq_t seq)
     return seq < room->head.first ? NULL : events_find(&room->events, seq);
 }
 
+static void events_count(struct room *room)
+{
+    size_t bytes = events_memory(&room->events);
+    room->rooms->events_bytes += bytes - room->events_bytes;
+    room->events_bytes = bytes;
+}
+
+/* Caps every room at ever smaller sizes until a quarter of the cache is free. The largest rooms
+ * lose the most, so one user's chats do not push everybody else's out. */
+static void events_fit(struct room *changed)
+{
+    struct rooms *rooms = changed->rooms;
+    size_t max = rooms->events_bytes_max;
+    events_count(changed);
+    /* What cannot be dropped has been counted in ROOM_BYTES. */
+    size_t kept = (size_t)HASH_COUNT(rooms->by_chat) * EVENTS_KEPT_BYTES;
+    if (max == 0 || rooms->events_bytes <= max + kept) return;
+    for (size_t cap = EVENTS_BYTES;
+         cap >= EVENTS_KEPT_BYTES && rooms->events_bytes > max / 4 * 3 + kept; cap /= 2)
+        for (struct room *room = rooms->by_chat; room != NULL; room = room->hh.next) {
+            events_shrink(&room->events, cap);
+            events_count(room);
+        }
+}
+
 /* ---- members ---- */
+
+/* change may be negative, in two's complement. */
+static void room_grow(struct room *room, size_t change)
+{
+    room->bytes += change;
+    room->rooms->bytes += change;
+}
 
 struct room_member *room_member_find(struct room *room, struct slice user)
 {
@@ -57,6 +92,7 @@ static struct room_member *member_take(struct room *room, struct slice user)
     member = mem_zero(sizeof(*member) + user.len);
     memcpy(member->user, user.data, user.len);
     member->user_len = (uint8_t)user.len;
+    room_grow(room, MEMBER_BYTES + user.len);
     HASH_ADD_KEYPTR(hh, room->members, member->user, member->user_len, member);
     return member;
 }
@@ -91,6 +127,7 @@ static void member_positions(struct room *room, struct slice user, struct slice 
 {
     struct room_member *member = member_take(room, user);
     if (member == NULL) return;
+    room_grow(room, value.len - member->positions_bytes);
     free(member->positions);
     member->positions = value.len == 0 ? NULL : memcpy(mem_alloc(value.len), value.data, value.len);
     member->positions_bytes = (uint16_t)value.len;
@@ -106,6 +143,8 @@ static void member_item(struct room *room, struct slice user, const struct item_
         room->owner = member;
     else if (room->owner == member)
         room->owner = NULL;
+    if (present != member->member && id_is_bot(user))
+        room->bots_count = present ? room->bots_count + 1 : room->bots_count - 1;
     if (present && !member->member) room->members_count++;
     if (!present && member->member) {
         room->members_count--;
@@ -151,7 +190,8 @@ static void members_free(struct room *room)
     }
     for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
         seat->own = NULL;
-    room->members_count = 0;
+    room->members_count = room->bots_count = 0;
+    room_grow(room, ROOM_BYTES - room->bytes);
     room->owner = NULL;
     room->change.marked = NULL;
 }
@@ -282,12 +322,17 @@ static void room_later(struct env_timer *timer)
 /* End the waits for what is there, or with err all of them. */
 static void waiters_end(struct room *room, int err)
 {
+    struct budgets *budgets = room->rooms->budgets;
     struct room_waiter *waiter = room->waiters, *next;
     room->waiters = NULL;
     for (; waiter != NULL; waiter = next) {
         next = waiter->next;
         if (err != 0 || waiter->version <= room->head.version) {
+            struct budget *payer = waiter->payer;
+            struct budget *before = budgets_switch(budgets, payer);
             waiter->ready(waiter, err);
+            (void)budgets_switch(budgets, before);
+            budget_release(payer);
         } else {
             waiter->next = room->waiters;
             room->waiters = waiter;
@@ -314,6 +359,7 @@ static void room_head(void *arg, const struct stream_head *head)
     for (struct room_seat *seat = room->seats; seat != NULL && call != NULL; seat = seat->next)
         room->rooms->calls->call(seat, call);
     if (call != NULL) message_unref(call);
+    events_fit(room);
 }
 
 /* A chat that does not exist: no head will come. */
@@ -351,6 +397,7 @@ static void room_ended(void *arg, int err)
     room->loaded = false;
     room->change.left = true;
     events_clear(&room->events);
+    events_count(room);
     pace_free(room);
     members_free(room);
     description_clear(room);
@@ -401,6 +448,7 @@ static void load_done(struct client_query *request, int err)
     struct tail_position from = {0, 0};
     if (err == 0) {
         ring_load(room, request);
+        events_fit(room);
         from.seq = request->query.head.last;
     }
     bool group = chat_parse(room_chat(room), NULL, NULL) == CHAT_GROUP; /* It may have a call. */
@@ -447,6 +495,7 @@ void room_when_changed(struct room *room, uint64_t version, struct room_waiter *
         waiter->ready(waiter, 0);
         return;
     }
+    waiter->payer = budget_retain(budgets_payer(room->rooms->budgets));
     waiter->next = room->waiters;
     room->waiters = waiter;
     if (!env_timer_started(&room->loading.timer))
@@ -465,6 +514,7 @@ static struct room *room_take(struct rooms *rooms, struct slice chat)
     if (room != NULL) return room;
     room = mem_zero(sizeof(*room));
     room->rooms = rooms;
+    room_grow(room, ROOM_BYTES);
     room->change.left = true;
     memcpy(room->chat, chat.data, chat.len);
     room->chat_len = (uint8_t)chat.len;
@@ -487,6 +537,8 @@ static void room_free(struct room *room)
     members_free(room);
     description_clear(room);
     meeting_free(room);
+    events_count(room);
+    room_grow(room, -room->bytes);
     free(room);
 }
 
@@ -496,6 +548,8 @@ struct room *room_enter(struct rooms *rooms, struct slice chat, struct room_seat
     *seat = (struct room_seat){.next = room->seats};
     if (seat->next != NULL) seat->next->prev = seat;
     room->seats = seat;
+    room->seats_count++;
+    rooms->seats_count++;
     return room;
 }
 
@@ -507,6 +561,8 @@ void room_leave(struct room *room, struct room_seat *seat)
     else
         room->seats = seat->next;
     if (seat->next != NULL) seat->next->prev = seat->prev;
+    room->seats_count--;
+    room->rooms->seats_count--;
     if (room->seats != NULL) return;
     waiters_end(room, ERR_CANCELED); /* Their connections have closed. */
     room_free(room);

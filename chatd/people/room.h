@@ -11,6 +11,7 @@
 #ifndef CHATD_PEOPLE_ROOM_H_
 #define CHATD_PEOPLE_ROOM_H_
 
+#include "chatd/people/budget.h"
 #include "chatd/people/events.h"
 #include "chatd/people/pace.h"
 #include "chatd/people/reactions.h"
@@ -73,7 +74,11 @@ struct rooms {
     struct env *env;
     struct client *client;
     const struct room_calls *calls;
-    struct room *by_chat; /* Private. */
+    struct budgets *budgets;
+    struct room *by_chat;      /* Private. */
+    size_t seats_count, bytes; /* Sums over all rooms. */
+    size_t events_bytes;       /* Likewise, of events_memory. */
+    size_t events_bytes_max;   /* Above it, the largest caches shrink; 0: no limit. */
     struct reactions_known reactions;
     struct thread_writers thread_writers;
     struct histogram events; /* From their commit until they were handed to connections. */
@@ -85,6 +90,7 @@ struct room_waiter {
     void (*ready)(struct room_waiter *waiter, int err); /* As client_late: not in time. */
     struct room_waiter *next;                           /* Private. */
     uint64_t version;                                   /* Private. */
+    struct budget *payer;                               /* Private: who pays for what ready does. */
 };
 
 /* What a chat says about itself. */
@@ -117,7 +123,8 @@ struct room {
     bool loaded; /* LIVE. */
     struct stream_head head;
     struct room_member *members; /* By user. */
-    unsigned members_count;      /* Those with member set. */
+    unsigned members_count;      /* Those with member set, */
+    unsigned bots_count;         /* and the bots among them. */
     struct room_member *owner;   /* One of them; NULL in a direct chat, or when they were erased. */
     struct room_about about;
     uint64_t trimmed_ordinal; /* Of the last event that retention took. */
@@ -128,6 +135,9 @@ struct room {
     struct meeting *meeting;  /* and who is in its call; NULL: there never was one. */
     struct events events;     /* The latest. */
     struct pace pace;         /* Who wrote lately. */
+    size_t bytes;             /* Roughly its memory, without events. */
+    size_t events_bytes;      /* As last added to the sum in rooms. */
+    unsigned seats_count;
     struct room_seat *seats;
     struct room_waiter *waiters;
     struct client_tail *tail;

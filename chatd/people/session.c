@@ -1,6 +1,6 @@
 /* chatd/people/session.c -- see session.h. The hello itself is chatd/ops/op_hello.c.
  *
- * Calls call, claim, follow, inbox, person, queue and seat. */
+ * Calls call, claim, follow, inbox, intake, person, queue and seat. */
 #include "chatd/people/session.h"
 
 #include <jansson.h>
@@ -10,16 +10,6 @@
 #include "chatd/proto/out.h"
 
 /* ---- what the transport tells ---- */
-
-static void line_say(struct session *session, struct slice line)
-{
-    if (!session->entry.under_way)
-        session->worker->line(session, line);
-    else if (session->entry.held.len + line.len <= SESSION_HELD_BYTES_MAX)
-        buf_slice(&session->entry.held, line);
-    else
-        conn_close(session->conn, CLOSE_FULL, "too much was asked for before hello was answered");
-}
 
 void session_frame(void *user, struct slice text)
 {
@@ -33,7 +23,7 @@ void session_frame(void *user, struct slice text)
         return;
     }
     for (size_t i = 0; i < count; i++)
-        line_say(session, lines[i]);
+        intake_add(session, lines[i]);
 }
 
 /* ---- life ---- */
@@ -69,12 +59,40 @@ void session_enter(struct session *session, struct slice user, struct slice devi
     session->who.user_len = (uint8_t)user.len;
     memcpy(session->who.device, device.data, device.len);
     session->who.device_len = (uint8_t)device.len;
-    session->entry.under_way = true;
+    session->entering = true;
+}
+
+/* The HTTP requests of a visit are counted one by one instead, by visit.c. */
+bool session_authenticate(struct session *session, struct slice payer, struct fault *fault)
+{
+    CHECK(session->entering && session->budget == NULL);
+    if (session->worker->memory.full && !session->errand)
+        return fault_set(fault, FAULT_RATE, "this server is out of memory: try again") == 0;
+    struct budget *budget = budget_open(session->worker, payer);
+    /* Such a hello would time out. Refusing it stops a client that does not wait for answers. */
+    bool late = budget_delay_ms(budget) > HELLO_MS && !session->errand;
+    if (late)
+        (void)fault_set(fault, FAULT_RATE, "this user has caused too much work: wait a little");
+    if (late || (!session->visits && !budget_connect(budget, fault))) {
+        budget_release(budget);
+        return false;
+    }
+    if (!session->visits) budget_listen(budget, true);
+    budget_charge(budget, (uint64_t)WORK_CONNECTION_US * 1000);
+    session->budget = budget;
+    return true;
+}
+
+void session_cancel_hello(struct session *session)
+{
+    struct budget_waiter *turn = session->hello_turn;
+    session->hello_turn = NULL;
+    if (turn != NULL) budget_expedite(turn);
 }
 
 void session_accept(struct session *session, int64_t expires_ms)
 {
-    CHECK(!session->open && session->entry.under_way);
+    CHECK(!session->open && session->entering);
     session->open = true;
     claim_open(session);
     session_renew(session, expires_ms);
@@ -85,13 +103,8 @@ void session_accept(struct session *session, int64_t expires_ms)
 
 void session_entered(struct session *session)
 {
-    struct buf held = session->entry.held;
-    session->entry.held = (struct buf){0};
-    session->entry.under_way = false;
-    struct reader r = reader_of(buf_bytes(&held));
-    while (reader_left(&r) > 0)
-        session->worker->line(session, read_slice(&r, CLIENT_FRAME_BYTES_MAX));
-    buf_free(&held);
+    session->entering = false;
+    intake_resume(session);
 }
 
 static void session_expired(struct env_timer *timer)
@@ -156,8 +169,9 @@ void session_closed(void *user)
         inbox_close(session);
         queue_close(session);
     }
-    buf_free(&session->entry.held);
+    intake_close(session);
     calls_close(session);
+    session_cancel_hello(session);
     person_unwatch_all(session);
     if (session->person != NULL) person_leave(session);
     seats_close(session);
@@ -168,6 +182,11 @@ void session_closed(void *user)
         worker->sessions = session->next;
     if (session->next != NULL) session->next->prev = session->prev;
     worker->stats.sessions--;
+    if (!session->visits) {
+        budget_listen(session->budget, false);
+        budget_disconnect(session->budget);
+    }
+    budget_release(session->budget);
     json_decref(session->stream);
     free(session);
 }

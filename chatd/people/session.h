@@ -16,6 +16,7 @@
 #include "chatd/people/access.h"
 #include "chatd/people/call.h"
 #include "chatd/people/claim.h"
+#include "chatd/people/intake.h"
 #include "chatd/people/person.h"
 #include "chatd/people/queue.h"
 #include "chatd/people/seat.h"
@@ -32,8 +33,6 @@ enum {
     SESSION_POS_MAX = 500,    /* Chats in hello's pos. */
     SESSION_BEHIND_MAX = 500, /* Events pushed to a client that comes back; beyond: `far`. */
     SESSION_BACK_MS = 3000,   /* back_ms of hello. */
-    /* Said before hello was judged: 32 messages without an answer, as large as may be. */
-    SESSION_HELD_BYTES_MAX = 1024 * 1024,
 };
 
 /* session.c's: who it is, */
@@ -41,11 +40,6 @@ struct session_who {
     char user[ID_BYTES_MAX], device[ID_BYTES_MAX];
     uint8_t user_len, device_len;
     uint64_t address; /* As conn_address; of a visit, its last request's. visit.c writes that. */
-};
-/* the lines that wait while hello has no answer, */
-struct session_entry {
-    bool under_way;
-    struct buf held; /* A slice each. */
 };
 /* and until when it may stay: before hello its deadline, then the token's end, and its warning. */
 struct session_expiry {
@@ -58,6 +52,7 @@ struct session_expiry {
 struct session_calls {
     struct call *first;
     unsigned count;
+    size_t bytes;
 };
 
 /* seat.c's. */
@@ -76,7 +71,10 @@ struct session {
     bool open;                   /* hello was answered. */
     bool admitted;               /* The cluster says that this device may come in. */
     struct session_who who;
-    struct session_entry entry;
+    bool entering;                    /* hello was said, and has no answer yet. */
+    struct budget *budget;            /* Retained; NULL until the user is authenticated. */
+    struct budget_waiter *hello_turn; /* While hello waits for budget. op_hello.c writes it. */
+    struct intake intake;
     struct session_expiry expiry;
 
     struct session_calls calls;
@@ -121,7 +119,14 @@ extern const struct room_calls SESSION_ROOM_CALLS;
 
 /* Somebody says to be this user, on this device: what they ask for waits until that is judged. */
 void session_enter(struct session *session, struct slice user, struct slice device);
-/* They are: the session is open until expires_ms (since 1970). */
+/* The claim is authentic: from now on the session's work is charged to payer, and a connection
+ * counts as one of theirs. False: there is no room for it, and *fault says why. That never happens
+ * to an errand. */
+MUST_CHECK bool session_authenticate(struct session *session, struct slice payer,
+                                     struct fault *fault);
+/* The call of hello has ended early. If it waits for budget, it runs now and frees itself. */
+void session_cancel_hello(struct session *session);
+/* They may come in: the session is open until expires_ms (since 1970). */
 void session_accept(struct session *session, int64_t expires_ms);
 /* hello was answered: do what was asked for meanwhile. */
 void session_entered(struct session *session);

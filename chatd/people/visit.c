@@ -14,6 +14,7 @@ struct visit_open {
     uint64_t i;
     struct request *request; /* NULL: of an errand. */
     struct errand *errand;
+    bool counted; /* Among the user's connections. */
 };
 
 struct visit {
@@ -52,6 +53,7 @@ void request_refuse(struct request *request, const struct fault *fault)
 static void open_end(struct visit *visit, struct visit_open *open)
 {
     HASH_DEL(visit->open, open);
+    if (open->counted) budget_disconnect(visit->session->budget);
     free(open);
     if (visit->open == NULL && !visit->closed)
         env_timer_start(visit->worker->env, &visit->idle,
@@ -60,6 +62,7 @@ static void open_end(struct visit *visit, struct visit_open *open)
 
 static void open_answer(struct visit *visit, struct visit_open *open, const struct reply *reply)
 {
+    if (open->errand != NULL) open->errand->budget = visit->session->budget;
     if (open->request != NULL)
         request_json(open->request, reply->status, reply->after_ms, reply->body);
     else
@@ -73,6 +76,31 @@ static void answer_all(struct visit *visit, const struct reply *reply)
     HASH_ITER(hh, visit->open, open, next) open_answer(visit, open, reply);
 }
 
+static void refuse_all(struct visit *visit, const struct fault *fault)
+{
+    struct buf refusal = {0};
+    reply_err(&refusal, (struct op_id){0}, fault, (struct slice){NULL, 0});
+    struct reply reply = reply_read(buf_bytes(&refusal));
+    answer_all(visit, &reply);
+    buf_free(&refusal);
+}
+
+/* Requests that came before it was known whose they are. If there is no room for the first, all are
+ * refused, and the session ends before any of them runs. */
+static void count_all(struct visit *visit)
+{
+    struct session *session = visit->session;
+    struct fault fault = {0};
+    for (struct visit_open *open = visit->open; open != NULL; open = open->hh.next) {
+        if (open->counted) continue;
+        open->counted = budget_connect(session->budget, open == visit->open ? &fault : NULL);
+        if (open->counted) continue;
+        conn_close(visit->conn, CLOSE_FULL, "");
+        refuse_all(visit, &fault);
+        return;
+    }
+}
+
 static void visit_said(void *arg, struct slice text)
 {
     static const char ANSWER[] = "{\"i\":";
@@ -81,6 +109,7 @@ static void visit_said(void *arg, struct slice text)
     if (text.len < strlen(ANSWER) || memcmp(text.data, ANSWER, strlen(ANSWER)) != 0) return;
     struct reply reply = reply_read(text);
     if (reply.i == HELLO && reply.status != 200) answer_all(visit, &reply);
+    if (reply.i == HELLO && reply.status == 200) count_all(visit);
     HASH_FIND(hh, visit->open, &reply.i, sizeof(reply.i), open);
     if (open != NULL) open_answer(visit, open, &reply);
 }
@@ -103,12 +132,8 @@ static void visit_end(struct visit *visit)
 {
     struct worker *worker = visit->worker;
     struct fault fault = {.kind = visit->code == CLOSE_TOKEN ? FAULT_AUTH : FAULT_UNKNOWN};
-    struct buf refusal = {0};
     visit->closed = true;
-    reply_err(&refusal, (struct op_id){0}, &fault, (struct slice){NULL, 0});
-    struct reply reply = reply_read(buf_bytes(&refusal));
-    answer_all(visit, &reply);
-    buf_free(&refusal);
+    refuse_all(visit, &fault);
     env_timer_stop(worker->env, &visit->idle);
     session_closed(visit->session);
     conn_inner_free(visit->conn);
@@ -165,11 +190,11 @@ static void visitor_key(struct worker *worker, const struct visitor *visitor,
     sha_end(&worker->visits.sha, key);
 }
 
-/* The visit of these, or a new one; NULL: there are too many, and none is idle long enough. */
+/* The visit of these, or a new one; NULL: there are too many, and none is idle. */
 static struct visit *visit_take(struct worker *worker, const struct visitor *visitor)
 {
     uint8_t key[SHA_BYTES];
-    struct visit *visit, *oldest = worker->visits.first;
+    struct visit *visit;
     visitor_key(worker, visitor, key);
     HASH_FIND(hh, worker->visits.first, key, SHA_BYTES, visit);
     if (visit != NULL && !visit->closed) {
@@ -177,12 +202,13 @@ static struct visit *visit_take(struct worker *worker, const struct visitor *vis
         HASH_ADD(hh, worker->visits.first, key, SHA_BYTES, visit);
         return visit;
     }
-    if (visit != NULL)
-        visit_end(visit);
-    else if (HASH_COUNT(worker->visits.first) >= VISITS_MAX && oldest->open != NULL)
-        return NULL;
-    else if (HASH_COUNT(worker->visits.first) >= VISITS_MAX)
-        visit_end(oldest);
+    if (visit == NULL && HASH_COUNT(worker->visits.first) >= VISITS_MAX) {
+        visit = worker->visits.first; /* The idle one that was used longest ago makes room. */
+        while (visit != NULL && visit->open != NULL)
+            visit = visit->hh.next;
+        if (visit == NULL) return NULL;
+    }
+    if (visit != NULL) visit_end(visit);
     return visit_begin(worker, visitor, key);
 }
 
@@ -193,17 +219,22 @@ static void open_add(struct visit *visit, struct request *request, struct errand
     open->request = request;
     open->errand = errand;
     open->i = i;
+    open->counted = visit->session->budget != NULL;
     HASH_ADD(hh, visit->open, i, sizeof(open->i), open);
     env_timer_stop(visit->worker->env, &visit->idle);
 }
 
-/* The session is the user's without a hello: a permit stands in for it. */
+/* The session is the user's without a hello: a permit stands in for it. What a webhook does is
+ * charged to its owner, who could otherwise multiply their budget. */
 static void enter(struct visit *visit, const struct visitor *visitor)
 {
     struct session *session = visit->session;
     session_enter(session, visitor->token, visitor->device);
-    session_accept(session, INT64_MAX / 2);
     session->admitted = session->errand = true;
+    const struct permit_owner *owner = &visitor->permit->owner;
+    bool owned = owner->id[0] != '\0' && owner->group[0] != '\0';
+    CHECK(session_authenticate(session, owned ? slice_str(owner->id) : visitor->token, NULL));
+    session_accept(session, INT64_MAX / 2);
     session->access = (struct access){.version = UINT64_MAX};
     person_join(session);
     session_entered(session);
@@ -221,17 +252,19 @@ static void ask(struct worker *worker, struct request *request, struct errand *e
         fault.kind = FAULT_RATE;
         visit = visit_take(worker, visitor);
     }
-    if (visit == NULL) {
+    if (visit != NULL && !visit->greeted && visitor->kind == VISIT_ERRAND) {
+        visit->greeted = true;
+        enter(visit, visitor);
+        env_timer_start(worker->env, &visit->idle, VISIT_IDLE_MS);
+    }
+    if (visit == NULL || !budget_connect(visit->session->budget, &fault)) {
         refuse(request, errand, &fault);
         buf_free(&line);
         return;
     }
     open_add(visit, request, errand, i);
     visit->session->who.address = visitor->address;
-    if (!visit->greeted && visitor->kind == VISIT_ERRAND)
-        enter(visit, visitor);
-    else if (!visit->greeted)
-        say_hello(visit, visitor);
+    if (!visit->greeted) say_hello(visit, visitor);
     visit->greeted = true;
     if (visitor->permit != NULL) access_learn(visit->session->person, visitor->permit);
     if (!visit->closed) session_frame(visit->session, buf_bytes(&line)); /* May wait for hello. */

@@ -15,6 +15,7 @@
 #include "chatd/proto/frame.h"
 #include "chatd/socket/transport.h"
 
+struct budget;
 struct permit;
 struct worker;
 
@@ -45,6 +46,7 @@ void visit_ask(struct worker *worker, struct request *request, const struct visi
 struct errand {
     /* Once, now or later. reply: borrowed until return. */
     void (*done)(struct errand *errand, const struct reply *reply);
+    struct budget *budget; /* Of the user, while done runs; NULL if they are not known. */
 };
 /* Ask for operation name with fields as user would, who is not there: what they may not do is
  * refused, with 403 if they have no permit. done is set. fields, user: copied. name: static. */

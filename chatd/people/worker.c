@@ -133,11 +133,14 @@ static void client_closed(void *arg)
     env_timer_stop(worker->env, &worker->told.tick);
     if (worker->signins.mails != NULL) env_lane_destroy(worker->env, worker->signins.mails);
     load_close(worker);
+    CHECK(worker->budgets.by_key == NULL);
     env_uv_stop(worker->uv);
 }
 
 static void worker_end(struct worker *worker)
 {
+    memory_close(worker);
+    budgets_stop(worker);
     attend_stop(&worker->rooms);
     rooms_stop(&worker->rooms);
     people_destroy(worker);
@@ -258,6 +261,8 @@ int worker_create(const struct front *front,
     worker->tls = tls_create(worker->uv, front->keys, &worker->diag);
     err = client_create(tls_env(worker->tls, worker->uv), &nodes, &worker->client);
     if (err != 0) goto destroy_transport;
+    budgets_open(worker);
+    client_set_meter(worker->client, &worker->budgets.meter);
     client_await_restore(worker->client);
     worker->jobs.outgoing = outgoing_create(worker->env);
     worker->jobs.s3 = (struct s3){.env = worker->env,
@@ -265,8 +270,10 @@ int worker_create(const struct front *front,
                                   .outgoing = worker->jobs.outgoing,
                                   .diag = &worker->diag,
                                   .bucket = &config->files.bucket};
-    worker->rooms =
-        (struct rooms){.env = worker->env, .client = worker->client, .calls = &SESSION_ROOM_CALLS};
+    worker->rooms = (struct rooms){.env = worker->env,
+                                   .client = worker->client,
+                                   .calls = &SESSION_ROOM_CALLS,
+                                   .budgets = &worker->budgets};
     if (jobs != NULL) client_when_ready(worker->client, FOUND_MS, worker_found, worker);
     CHECK(uv_async_init(&worker->loop, &worker->stop.asked, stop_asked) == 0);
     env_timer_init(&worker->told.tick, worker_tick);
@@ -274,6 +281,7 @@ int worker_create(const struct front *front,
     worker->told.stats.tick_ms = env_now_ms(worker->env); /* It has yet to begin. */
     env_timer_start(worker->env, &worker->told.tick, 0);
     load_open(worker);
+    memory_open(worker);
     org_open(worker);
     jobs_begin(worker, jobs, jobs_count);
     *out = worker;

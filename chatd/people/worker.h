@@ -17,8 +17,10 @@
 #include "chatd/people/config.h"
 #include "chatd/people/journal.h"
 #include "chatd/people/load.h"
+#include "chatd/people/memory.h"
 #include "chatd/people/notices_stats.h"
 #include "chatd/people/org.h"
+#include "chatd/people/quotas.h"
 #include "chatd/people/rates.h"
 #include "chatd/people/session.h"
 #include "chatd/s3/ask.h"
@@ -27,6 +29,7 @@
 #include "log/env/diag.h"
 #include "log/env/env_uv.h"
 
+struct ledger;  /* chatd/people/ledger.h */
 struct lookers; /* chatd/index/lookers.h */
 struct oidc;    /* chatd/accounts/oidc.h */
 
@@ -42,6 +45,7 @@ struct front {
     struct oidc *oidc;           /* The company's identity provider; NULL: none. Shared. */
     struct tls_keys *keys;       /* For the nodes; NULL: plain connections. Shared. */
     struct lookers *index;       /* Messages by their words; NULL: there is none. Shared. */
+    struct ledger *ledger;       /* Users' budgets; NULL: they have none. Shared. */
     struct lockstep *lockstep;   /* Runs the loop of the worker; NULL: a thread does. */
 };
 
@@ -51,6 +55,9 @@ struct worker_stats {
     uint64_t rooms, people, s3_failures;
     uint64_t put_off;             /* News told late, or typing not at all. load.c writes it. */
     uint64_t limited;             /* Refused for a rate. rates.c writes it. */
+    uint64_t work_ns, throttled;  /* Charged to users; times that one waited. budget.c's. */
+    uint64_t evicted;             /* Connections closed for memory. memory.c writes it. */
+    uint64_t quotas[QUOTA_KINDS]; /* Requests refused, by limit. */
     uint64_t faults[FAULT_KINDS]; /* Requests refused, by why; */
     uint64_t logins_refused[FAULT_KINDS]; /* and log-ins, by any way. */
     struct histogram requests;            /* Those that waited for the log store. */
@@ -145,7 +152,10 @@ struct worker {
     struct table bells;       /* Chats of their lists. bell.c writes them. */
     struct session *sessions; /* All connections. */
     struct rate *rates;       /* rates.c writes them. */
-    struct direct *directs;   /* Direct chats known to exist (chatd/people/direct.h). */
+    struct budgets budgets;
+    struct memory memory;
+    size_t held_bytes;      /* By the requests of all sessions: intake.c and call.c write it. */
+    struct direct *directs; /* Direct chats known to exist (chatd/people/direct.h). */
     struct worker_jobs jobs;
     struct worker_visits visits;
     struct worker_signins signins;

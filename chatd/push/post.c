@@ -27,10 +27,18 @@ enum {
 
 enum post_step { POST_QUEUED, POST_TOKEN, POST_ASKED, POST_PAUSED };
 
+/* A user who has posts. */
+struct recipient {
+    UT_hash_handle hh;
+    unsigned posts_count, asked_count;
+    char user[];
+};
+
 struct post {
     UT_hash_handle hh;
     uint64_t topic;
     struct posts *posts;
+    struct recipient *recipient;
     struct post *prev, *next; /* Of those that wait for FCM's token. */
     struct service_place place;
     enum notice_way way;
@@ -98,6 +106,10 @@ static void post_free(struct post *post)
     struct posts *posts = post->posts;
     env_timer_stop(posts->worker->env, &post->pause);
     HASH_DEL(posts->by_topic, post);
+    if (--post->recipient->posts_count == 0) {
+        HASH_DEL(posts->recipients, post->recipient);
+        free(post->recipient);
+    }
     service_leave(&posts->services, &post->place);
     while (post->count > 0)
         backlog_remove(post, 0);
@@ -167,6 +179,15 @@ static void post_next(struct post *post)
         post_free(post);
 }
 
+static void post_rest(struct post *post, uint64_t pause_ms)
+{
+    while (post->count > 1)
+        backlog_remove(post, 0);
+    backlog_release(post, 0);
+    post->step = POST_PAUSED;
+    env_timer_start(post->posts->worker->env, &post->pause, pause_ms);
+}
+
 /* Its latest notice is tried after a while; asked_ms: not before. */
 static void post_pause(struct post *post, uint64_t asked_ms)
 {
@@ -177,11 +198,7 @@ static void post_pause(struct post *post, uint64_t asked_ms)
         post_free(post);
         return;
     }
-    while (post->count > 1)
-        backlog_remove(post, 0);
-    backlog_release(post, 0);
-    post->step = POST_PAUSED;
-    env_timer_start(post->posts->worker->env, &post->pause, pause_ms);
+    post_rest(post, pause_ms);
 }
 
 /* It had its turn. */
@@ -189,6 +206,7 @@ static void post_ended(struct post *post, enum notice_end end, uint64_t asked_ms
 {
     struct posts *posts = post->posts;
     int64_t took_ms = env_wall_ms(posts->worker->env) - post->backlog[0].news->time_ms;
+    post->recipient->asked_count--;
     service_ended(&posts->services, &post->place, end != NOTICE_UNREACHABLE, now_of(posts));
     turn_soon(posts);
     stats_of(posts, post->way)->ends[end]++;
@@ -302,6 +320,7 @@ static void post_judged(struct permit *permit, int err)
         post_permitted(post);
         return;
     }
+    post->recipient->asked_count--;
     service_unasked(&posts->services, &post->place);
     turn_soon(posts);
     bool ended =
@@ -357,11 +376,23 @@ static void token_fetched(struct fcm_access *access, enum notice_end end,
     }
 }
 
+/* Waiting for the recipient's share does not count as a try. */
+static void post_begin(struct post *post)
+{
+    if (post->recipient->asked_count < POSTS_USER_ASKED_MAX) {
+        post->recipient->asked_count++;
+        post_ask(post);
+        return;
+    }
+    service_unasked(&post->posts->services, &post->place);
+    post_rest(post, POST_PAUSE_MS);
+}
+
 static void posts_turn(struct env_timer *timer)
 {
     struct posts *posts = CONTAINER_OF(timer, struct posts, turn);
     for (unsigned i = 0; i < POST_TURN && posts->services.ring != NULL; i++)
-        post_ask(CONTAINER_OF(service_next(&posts->services), struct post, place));
+        post_begin(CONTAINER_OF(service_next(&posts->services), struct post, place));
     turn_soon(posts);
 }
 
@@ -384,14 +415,24 @@ static uint64_t topic_of(const struct addressee *whom, const struct subscription
 }
 
 /* NULL: there is no room for it, or this front-end does not know its provider. */
-static struct post *post_make(struct posts *posts, const struct subscription *to, uint64_t topic)
+static struct post *post_make(struct posts *posts, struct slice user, const struct subscription *to,
+                              uint64_t topic)
 {
     const struct front_apps *apps = &posts->worker->front->config->apps;
     unsigned count = HASH_COUNT(posts->by_topic);
     if (count >= POSTS_MAX || !wish_way_open(apps, to->way)) return NULL;
+    struct recipient *recipient;
+    HASH_FIND(hh, posts->recipients, user.data, user.len, recipient);
+    if (recipient == NULL) {
+        recipient = mem_zero(sizeof(*recipient) + user.len);
+        memcpy(recipient->user, user.data, user.len);
+        HASH_ADD_KEYPTR(hh, posts->recipients, recipient->user, user.len, recipient);
+    }
+    if (recipient->posts_count == POSTS_USER_MAX) return NULL;
+    recipient->posts_count++;
     struct post *post = mem_zero(sizeof(*post));
     char *address = mem_string(to->address);
-    *post = (struct post){.topic = topic, .posts = posts, .way = to->way};
+    *post = (struct post){.topic = topic, .posts = posts, .recipient = recipient, .way = to->way};
     env_timer_init(&post->pause, pause_over);
     HASH_ADD(hh, posts->by_topic, topic, sizeof(topic), post);
     service_join(&posts->services, &post->place, to->way, to->way == NOTICE_WEBPUSH ? address : "");
@@ -412,7 +453,7 @@ void post_send(struct posts *posts, const struct addressee *to, struct news *new
     CHECK(subscription_decode(to->value, &subscription) == 0);
     uint64_t topic = topic_of(to, &subscription, news);
     HASH_FIND(hh, posts->by_topic, &topic, sizeof(topic), post);
-    if (post == NULL) post = post_make(posts, &subscription, topic);
+    if (post == NULL) post = post_make(posts, to->user, &subscription, topic);
     if (post == NULL) {
         stats_of(posts, subscription.way)->dropped++;
         return;

@@ -10,8 +10,8 @@
  * retry never reaches someone who lost access meanwhile, and never carries a deleted message.
  * Of a chat a device needs the latest notice alone: one that is paused gives way to a later one,
  * here and at the provider (struct notice's topic).
- * Thread: the worker's. Bounds: POSTS_MAX, of which services that are down get half; others are
- * dropped, and counted. */
+ * Thread: the worker's. Bounds: POSTS_MAX, of which services that are down get half, and one
+ * recipient POSTS_USER_MAX; others are dropped, and counted. */
 #ifndef CHATD_PUSH_POST_H_
 #define CHATD_PUSH_POST_H_
 
@@ -20,7 +20,13 @@
 #include "chatd/push/service.h"
 #include "chatd/push/unread.h"
 
-enum { POSTS_MAX = 20000 }; /* 3 KiB each. */
+enum {
+    POSTS_MAX = 20000, /* 3 KiB each. */
+    POSTS_USER_MAX = POSTS_MAX / 10,
+    /* Requests at a time for one recipient. Users choose their push services, and slow ones must
+     * not take up all outgoing requests. */
+    POSTS_USER_ASKED_MAX = 2 * SERVICE_ASKED_MAX,
+};
 
 struct takers;
 struct worker;
@@ -29,6 +35,7 @@ struct posts {
     struct worker *worker;
     const struct takers *takers;
     struct post *by_topic;
+    struct recipient *recipients; /* By user. */
     struct services services;
     struct apns apns;
     struct fcm_access fcm;

@@ -64,6 +64,7 @@ static void judge_silence(struct conn *conn, uint64_t now_ms)
         if (now_ms - conn->times.said_ms >= t->limits.ping_ms) (void)!conn_send(conn, t->alive);
         return;
     }
+    if (conn->paused) conn_heard(conn); /* Its signs of life are not being read. */
     uint64_t silent_ms = now_ms - conn->times.heard_ms;
     uint64_t ping_ms = conn->times.needed ? t->limits.needed_ms : t->limits.ping_ms;
     bool ask = silent_ms >= ping_ms && !conn->times.pinged;

@@ -147,6 +147,8 @@ void transport_frames(struct transport *t, const char *const *origins, size_t co
 
 uint16_t transport_port(const struct transport *t);
 unsigned transport_conns(const struct transport *t); /* Open WebSockets. */
+/* An upper bound of conn_buffered, summed over all connections. */
+size_t transport_buffered(const struct transport *t);
 struct transport_stats transport_stats(const struct transport *t);
 
 /* Stop listening, refuse upgrades with 503, and close per_second open connections a second with
@@ -195,6 +197,12 @@ struct slice conn_origin(const struct conn *conn);
 
 /* True from CONN_QUEUE_BYTES_HIGH on until the unblocked callback. */
 bool conn_blocked(const struct conn *conn);
+bool conn_is_open(const struct conn *conn); /* Neither side has begun to close it. */
+/* Bytes held for it, in both directions. A message is divided among all who hold it. */
+size_t conn_buffered(const struct conn *conn);
+/* Stop reading from a WebSocket at the end of this turn, or resume. It is not closed for silence in
+ * the meantime. Other connections ignore this. */
+void conn_pause(struct conn *conn, bool paused);
 /* Others rely on the client's being there: a sign of life is asked for sooner. */
 void conn_need(struct conn *conn, bool needed);
 uint64_t conn_silent_ms(const struct conn *conn); /* How long nothing was heard of it. */
@@ -202,6 +210,9 @@ uint64_t conn_silent_ms(const struct conn *conn); /* How long nothing was heard 
 /* Close with code and reason (cut to 120 bytes) behind what is queued; closed follows, close_ms
  * later at most. Closing twice does nothing. */
 void conn_close(struct conn *conn, enum close_code code, const char *reason);
+/* Close it with CLOSE_FULL and free its buffers at once; closed may run before this returns. Not
+ * from inside one of the transport's callbacks. */
+void conn_abort(struct conn *conn);
 
 /* ---- connections without a socket ---- */
 

@@ -105,6 +105,12 @@ void conn_rx_drop(struct conn *conn)
     buf_free(&conn->rx);
 }
 
+void conn_set_partial(struct conn *conn, size_t bytes)
+{
+    conn->t->conns.partial_bytes += bytes - conn->partial_bytes;
+    conn->partial_bytes = bytes;
+}
+
 struct conn *conn_create(struct transport *t)
 {
     struct conn *conn = mem_zero(sizeof(*conn));
@@ -140,6 +146,7 @@ void conn_destroy(struct conn *conn)
     dirty_remove(conn);
     conn_drop_queue(conn);
     conn_rx_drop(conn);
+    conn_set_partial(conn, 0);
     handshake_done(conn);
     http_close(conn);
     websocket_close(conn);
@@ -208,6 +215,31 @@ bool conn_blocked(const struct conn *conn)
     return conn->blocked;
 }
 
+bool conn_is_open(const struct conn *conn)
+{
+    return conn->phase == CONN_OPEN;
+}
+
+size_t conn_buffered(const struct conn *conn)
+{
+    size_t bytes = conn->rx.len + conn->partial_bytes;
+    for (uint32_t i = 0; i < conn->queue.count; i++)
+        bytes += sizeof(struct message *) + conn_queued(conn, i)->len / conn_queued(conn, i)->refs;
+    return bytes;
+}
+
+size_t transport_buffered(const struct transport *t)
+{
+    return t->conns.queue_bytes + t->conns.rx_bytes + t->conns.partial_bytes;
+}
+
+void conn_pause(struct conn *conn, bool paused)
+{
+    if (conn->websocket == NULL) return;
+    conn->paused = paused;
+    dirty_add(conn);
+}
+
 void conn_need(struct conn *conn, bool needed)
 {
     conn->times.needed = needed;
@@ -244,6 +276,15 @@ void conn_close(struct conn *conn, enum close_code code, const char *reason)
     message_unref(m);
     conn_rx_drop(conn);
     dirty_add(conn);
+}
+
+void conn_abort(struct conn *conn)
+{
+    conn_drop_queue(conn);
+    conn_close(conn, CLOSE_FULL, "this user's connections hold too much memory");
+    if (conn->inner != NULL) return;
+    (void)!conn_flush(conn); /* A client that is reading learns why. */
+    conn_destroy(conn);
 }
 
 /* ---- connections without a socket ---- */

@@ -110,6 +110,8 @@ struct conn {
     struct conn *next;
     struct conn_dirty dirty;
     bool blocked;
+    bool paused;
+    size_t partial_bytes; /* Of the last write, if the socket did not take all of it. */
     struct conn_queue queue;
     struct buf rx;     /* The head of a request, or a message of several pieces. */
     struct buf cookie; /* Of its request. transport_cookie.c writes all three. */
@@ -147,12 +149,13 @@ struct transport_door {
 struct transport_conns {
     struct conn *first;
     struct conn *last;
-    struct conn *cursor; /* Where the walk goes on; NULL: at first. */
-    struct conn *dirty;  /* To be flushed at the end of this turn. */
-    unsigned sockets;    /* In the list. */
-    unsigned open;       /* WebSockets among them, until closed. */
-    size_t queue_bytes;  /* Sum over the connections. */
-    size_t rx_bytes;     /* Likewise, of unfinished messages and heads. */
+    struct conn *cursor;  /* Where the walk goes on; NULL: at first. */
+    struct conn *dirty;   /* To be flushed at the end of this turn. */
+    unsigned sockets;     /* In the list. */
+    unsigned open;        /* WebSockets among them, until closed. */
+    size_t queue_bytes;   /* Sum over the connections. */
+    size_t rx_bytes;      /* Likewise, of unfinished messages and heads. */
+    size_t partial_bytes; /* Likewise. */
 };
 
 struct transport_turn {
@@ -224,6 +227,7 @@ MUST_CHECK int conn_flush(struct conn *conn); /* ERR_CLOSED: the socket is dead.
 void conn_heard(struct conn *conn);
 /* A piece of a message came. last: it ends it; remaining: what its frame has yet to bring. */
 void conn_received(struct conn *conn, struct slice piece, bool last, uint64_t remaining);
+void conn_set_partial(struct conn *conn, size_t bytes);
 void conn_rx_drop(struct conn *conn);       /* Forgets what rx holds. */
 bool conn_backlog(const struct conn *conn); /* Something waits to be taken by the socket. */
 void transport_flush(struct transport *t);

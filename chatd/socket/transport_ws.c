@@ -43,6 +43,7 @@ struct websocket {
     bool looks;            /* Its first frame is awaited, on our link, before the library reads. */
     bool doubled;          /* Until then it has two descriptors. */
     bool wants_write;      /* The library will call when the socket takes bytes again. */
+    bool paused;           /* The library does not read. */
     bool cut;              /* The last read ended within a frame. */
     unsigned listed;       /* Its place in t->ws.cut, from 1; 0: it has none. */
 };
@@ -182,9 +183,21 @@ static struct slice gather(const struct conn *conn)
     return (struct slice){out, bytes};
 }
 
+/* This is never done while the library delivers a frame: it would keep the rest of what it has read
+ * until some later event (L22). */
+static void flow_control(struct conn *conn)
+{
+    struct websocket *ws = conn->websocket;
+    bool paused = conn->paused && conn->phase == CONN_OPEN;
+    if (paused != ws->paused) (void)!lws_rx_flow_control(ws->wsi, !paused);
+    ws->paused = paused;
+}
+
 int websocket_flush(struct conn *conn)
 {
     struct websocket *ws = conn->websocket;
+    flow_control(conn);
+    if (conn->partial_bytes > 0 && !lws_partial_buffered(ws->wsi)) conn_set_partial(conn, 0);
     while (conn->queue.count > 0 && !ws->wants_write) {
         /* Not lws_send_pipe_choked: that is a poll() each time. */
         if (lws_partial_buffered(ws->wsi)) {
@@ -198,6 +211,9 @@ int websocket_flush(struct conn *conn)
         conn->times.said_ms = transport_now_ms(conn->t);
         conn->t->stats.writes++;
         conn_written(conn, bytes.len);
+        if (!lws_partial_buffered(ws->wsi)) continue;
+        conn_set_partial(conn, bytes.len);
+        want_write(ws);
     }
     return 0;
 }

@@ -31,6 +31,12 @@ void client_txn(struct client *client, struct client_txn *req)
     struct slice bytes = {call->body.data + start, call->body.len - start};
     if (err == 0) err = level_allows(client, txn_peek_level(bytes));
     if (!call_admit(call, err, 0, req->deadline_ms)) return;
+    if (call->payer != NULL)
+        meter_charge(client, call->payer,
+                     (struct client_usage){.read_rows = txn->checks_count,
+                                           .written_rows = txn->sets_count + txn->advances_count +
+                                                           txn->erases_count * TXN_ERASE_ROWS +
+                                                           txn->records_count});
     if (txn->producer.len > 0) lane_join(call, txn->stream, txn->producer, txn->n);
     route_submit(call, txn->stream);
 }

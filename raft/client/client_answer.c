@@ -119,6 +119,12 @@ static bool read_again(struct call *call, const struct wire_end *end)
     return call->state != CALL_SENT;
 }
 
+static void charge_rows(const struct call *call, uint64_t count, struct slice rows)
+{
+    meter_charge(call->client, call->payer,
+                 (struct client_usage){.read_rows = count, .read_bytes = (int64_t)rows.len});
+}
+
 void answer_query(struct call *call, const struct wire_query_done *m)
 {
     if (read_again(call, &m->end)) return;
@@ -130,6 +136,7 @@ void answer_query(struct call *call, const struct wire_query_done *m)
     query->rows_count = m->rows_count;
     query->rows.len = 0;
     buf_put(&query->rows, m->rows.data, m->rows.len);
+    charge_rows(call, m->rows_count, m->rows);
     call_finish(call, m->end.err, NULL, 0, no_text);
 }
 
@@ -141,6 +148,7 @@ void answer_heads(struct call *call, const struct wire_heads_done *m)
     heads->hits_count = m->hits_count;
     heads->hits.len = 0;
     buf_put(&heads->hits, m->hits.data, m->hits.len);
+    charge_rows(call, heads->streams_count, m->hits);
     call_finish(call, m->end.err, NULL, 0, no_text);
 }
 

@@ -130,6 +130,7 @@ struct call *call_take(struct client *client, enum call_kind kind, enum wire_kin
                           .frame = (uint8_t)frame,
                           .owner = owner,
                           .body = body,
+                          .payer = meter_retain(client),
                           .order = ++client->calls.orders};
     return call;
 }
@@ -170,6 +171,12 @@ bool call_admit(struct call *call, int err, size_t answer_bytes, uint32_t deadli
         call_end_later(call, err, BUSY_AFTER_MS);
         return false;
     }
+    call->answer_bytes = answer_bytes;
+    meter_charge(client, call->payer,
+                 (struct client_usage){.reads = call->kind != CALL_TXN,
+                                       .writes = call->kind == CALL_TXN,
+                                       .sent_bytes = call->body.len,
+                                       .read_bytes = (int64_t)answer_bytes});
     if (deadline_ms == 0) deadline_ms = CLIENT_DEADLINE_MS;
     deadline_add(&call->client->calls.deadlines, &call->deadline, deadline_ms);
     return true;
@@ -211,8 +218,13 @@ void call_finish(struct call *call, int err, const struct outcome *outcome, uint
 {
     enum call_kind kind = call->kind;
     uint8_t frame = call->frame;
-    void *owner = call->owner;
+    void *owner = call->owner, *payer = call->payer;
+    const struct client *client = call->client;
+    if (call->answer_bytes > 0)
+        meter_charge(client, payer,
+                     (struct client_usage){.read_bytes = -(int64_t)call->answer_bytes});
     call_free(call);
+    void *before = meter_switch(client, payer);
     if (kind == CALL_TXN) {
         struct client_txn *req = owner;
         req->done(req, err, err == 0 ? outcome : NULL, after_ms);
@@ -237,6 +249,8 @@ void call_finish(struct call *call, int err, const struct outcome *outcome, uint
         struct client_form *req = owner;
         req->done(req, err, text);
     }
+    (void)meter_switch(client, before);
+    meter_release(client, payer);
 }
 
 static void deadline_passed(struct deadlines *all, struct deadline *one)

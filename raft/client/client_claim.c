@@ -46,6 +46,8 @@ void client_signal(struct client *client, struct slice stream, struct slice payl
     size_t at = frame_begin(out, WIRE_SIGNAL);
     wire_signal_encode(&(struct wire_signal){stream, payload}, out);
     frame_end(out, at);
+    meter_charge(client, meter_payer(client),
+                 (struct client_usage){.signals = 1, .sent_bytes = payload.len});
 }
 
 static struct claim *claim_find(const struct client_claims *claims, struct slice stream,

@@ -7,6 +7,7 @@
 #define RAFT_CLIENT_CLIENT_IMPL_H_
 
 #include "raft/client/client.h"
+#include "raft/client/meter.h"
 #include "raft/program/table.h"
 #include "raft/wire/deadline.h"
 #include "raft/wire/frame.h"
@@ -92,12 +93,14 @@ struct call {
     uint32_t slot; /* Its place in client->calls.all, for good. */
     enum call_kind kind;
     enum call_state state;
-    uint8_t frame;   /* WIRE_TXN ... */
-    void *owner;     /* The caller's struct client_txn, client_query ... */
-    struct buf body; /* Of the frame; its id is set anew for each send. */
-    uint64_t id;     /* Of the last send. */
-    uint64_t order;  /* Of submission: calls of one partition are sent in this order. */
-    size_t cost;     /* Bytes it counts for on a connection, its answer's included. */
+    uint8_t frame;       /* WIRE_TXN ... */
+    void *owner;         /* The caller's struct client_txn, client_query ... */
+    struct buf body;     /* Of the frame; its id is set anew for each send. */
+    uint64_t id;         /* Of the last send. */
+    uint64_t order;      /* Of submission: calls of one partition are sent in this order. */
+    size_t cost;         /* Bytes it counts for on a connection, its answer's included. */
+    void *payer;         /* Retained; see meter.h. */
+    size_t answer_bytes; /* Charged in advance. */
 
     struct call_list *list;   /* Where it is: a queue, sent, ended. */
     struct call *next, *prev; /* In list, by order. */
@@ -300,7 +303,18 @@ struct client {
     struct client_hold hold;
     struct client_tails *tails;
     struct client_claims *claims;
+    struct client_meter *meter; /* NULL: nothing is metered. client_meter.c writes it. */
 };
+
+/* client_meter.c. Each accepts NULL for a payer. */
+static inline void *meter_payer(const struct client *client)
+{
+    return client->meter == NULL ? NULL : client->meter->payer;
+}
+void *meter_retain(const struct client *client); /* Returns the current payer. */
+void meter_release(const struct client *client, void *payer);
+void meter_charge(const struct client *client, void *payer, struct client_usage usage);
+void *meter_switch(const struct client *client, void *payer); /* Returns the previous one. */
 
 /* A question to one node; it waits until that node is UP. owner: the struct client_status,
  * client_form, client_rows or client_seed, by frame, whose done runs. */

@@ -19,6 +19,7 @@ struct client_tail {
     uint64_t id; /* Of the last opening. */
     const struct tail_handlers *handlers;
     void *arg;
+    void *payer; /* Retained until the tail has caught up; see meter.h. */
     struct tail_position position;
     struct client_node *node; /* Where it is open; NULL: nowhere. */
     bool heads, sessions;     /* What is wanted. */
@@ -135,10 +136,12 @@ struct client_tail *client_tail_open(struct client *client, struct slice stream,
                                  .sessions = sessions,
                                  .handlers = handlers,
                                  .arg = arg,
+                                 .payer = meter_retain(client),
                                  .position = from,
                                  .stream_len = (uint8_t)stream.len};
     memcpy(tail->stream, stream.data, stream.len);
     client->tails->tails[tail->slot] = tail;
+    meter_charge(client, tail->payer, (struct client_usage){.reads = 1});
     tail_open(tail);
     return tail;
 }
@@ -148,6 +151,7 @@ static void tail_free(struct client_tail *tail)
     struct client_tails *tails = tail->client->tails;
     tails->tails[tail->slot] = NULL;
     tails->free_slots[tails->free_count++] = tail->slot;
+    meter_release(tail->client, tail->payer);
     free(tail);
 }
 
@@ -214,6 +218,13 @@ static int tell(struct client_tail *tail, const struct wire_event *event)
     return ERR_CORRUPT;
 }
 
+/* No head follows the start if nothing has happened since the tail's position. */
+static bool catches_up(const struct client_tail *tail, const struct wire_event *event)
+{
+    return event->kind == WIRE_EVENT_HEAD ||
+           (event->kind == WIRE_EVENT_STARTED && event->head.version <= tail->position.version);
+}
+
 /* The tail that is open under this id on this node; NULL: it was closed, or moved, meanwhile. */
 static struct client_tail *tail_of(const struct client_node *node, uint64_t id)
 {
@@ -241,10 +252,21 @@ int client_tails_take_events(struct client_node *node, struct slice body)
     if (tail == NULL) return 0;
     client->tails->attempts = 0;
     tail->busy = true;
+    struct client_usage usage = {.read_bytes = (int64_t)body.len};
+    bool caught_up = false;
+    void *before = meter_switch(client, tail->payer);
     while (err == 0 && reader_left(&r) > 0 && !tail->closed && !client->closing) {
         struct wire_event event = {.kind = WIRE_EVENT_KINDS_END};
         err = wire_event_decode(&r, &event);
+        caught_up |= err == 0 && catches_up(tail, &event);
+        usage.read_rows++;
         if (err == 0) err = tell(tail, &event);
+    }
+    (void)meter_switch(client, before);
+    meter_charge(client, tail->payer, usage);
+    if (caught_up) {
+        meter_release(client, tail->payer);
+        tail->payer = NULL;
     }
     tail->busy = false;
     if (tail->closed) tail_free(tail);

@@ -71,6 +71,16 @@ bool conn_blocked(const struct conn *conn)
     return blocked;
 }
 
+bool conn_is_open(const struct conn *conn)
+{
+    (void)conn;
+    return true;
+}
+void conn_pause(struct conn *conn, bool paused)
+{
+    (void)conn, (void)paused;
+}
+
 static bool needed; /* Others rely on it. */
 void conn_need(struct conn *conn, bool need)
 {
@@ -305,7 +315,8 @@ static void set_up(void)
 {
     world = world_create(1);
     worker.env = sim_node_env(sim_node_create(world, "front", NULL, NULL));
-    worker.rooms = (struct rooms){.env = worker.env, .calls = &SESSION_ROOM_CALLS};
+    worker.rooms =
+        (struct rooms){.env = worker.env, .calls = &SESSION_ROOM_CALLS, .budgets = &worker.budgets};
     worker.line = ops_line;
     worker.front = &front;
     session = (struct session){
