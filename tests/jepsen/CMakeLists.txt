@@ -51,12 +51,12 @@ target_compile_definitions(disk_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR
 # The fault harness, as operators run it. With this seed every kind of fault is due within 72 s, which
 # schedule_test checks. The rest of the time is for faults that had to wait for earlier ones.
 add_test(NAME harness_test
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} 1.6 266)
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} 1.6 266 150)
 set_tests_properties(harness_test PROPERTIES TIMEOUT 1200)
 parley_needs(harness_test sanitized parley-jepsen)
 # The same with ThreadSanitizer, which tests/run builds beside.
 add_test(NAME race_test
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 0.5 19)
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 0.5 19 300)
 # ctest begins with tests on which others depend: later there are never two free places for the first.
 set_tests_properties(race_test PROPERTIES
   TIMEOUT 600 RESOURCE_LOCK cluster_of_six DEPENDS harness_test)

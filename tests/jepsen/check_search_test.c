@@ -13,7 +13,7 @@
 #include "jepsen/check/check.h"
 #include "jepsen/sim/splitmix.h"
 
-enum { RUNS = 100000, OPS_MAX = 7, KEYS = 4, TIMES = 24, LOG_MAX = OPS_MAX, FINE = 8 };
+enum { RUNS = 25000, OPS_MAX = 7, KEYS = 4, TIMES = 24, LOG_MAX = OPS_MAX, FINE = 8 };
 
 struct small_log {
     uint8_t keys[LOG_MAX + 1]; /* From 1 on: by seq. */

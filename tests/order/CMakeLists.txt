@@ -1,9 +1,9 @@
 # tests/order/: which tests run beside each other, so that the cores are busy from start to end.
 #
 # Left to itself ctest runs neighbours together: some that all wait for timers, then some that all
-# compute. So long tests are sorted into three kinds. For each two cores one test of each kind runs
-# at a time, in the order of its list, and all other tests take the places that are left. A test that
-# takes more than 10 s belongs into a list, unless it is of none of the kinds.
+# compute. So long tests are sorted into three kinds. For every two cores, two waiting tests and
+# one of each other kind run at a time, in the order of their lists, and all other tests take the slots
+# that are left. A test that takes more than 10 s belongs in a list, unless it is of none of the kinds.
 
 # They wait for processes and timers most of the time.
 set(waiting
@@ -88,12 +88,16 @@ cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
 set(cost 10000)
 set(script "")
 foreach(kind waiting computing browsing early)
+  math(EXPR lanes "(${cores} + 1) / 2")
+  if(kind STREQUAL "waiting")
+    math(EXPR lanes "${lanes} * 2")
+  endif()
   foreach(name IN LISTS ${kind})
     if(NOT name IN_LIST all)
       message(FATAL_ERROR "there is no test ${name}")
     endif()
     math(EXPR cost "${cost} - 1")
-    math(EXPR lane "${cost} % ((${cores} + 1) / 2)")
+    math(EXPR lane "${cost} % ${lanes}")
     string(APPEND script "set_tests_properties(${name} PROPERTIES COST ${cost})\n")
     if(NOT kind STREQUAL "early")
       string(APPEND script "set_tests_properties(${name} PROPERTIES RESOURCE_LOCK ${kind}_${lane})\n")

@@ -8,6 +8,7 @@
 
 #include "log/base/level.h"
 #include "raft/node/status.h"
+#include "tests/lib/soak.h"
 #include "tests/raft/grid_rig.h"
 
 enum { MS = 1000, CHANGE_US = 60 * SECOND_US };
@@ -343,6 +344,6 @@ static bool cut_at(bool gets, uint64_t k)
 Test(grid_place, a_power_cut_at_any_step)
 {
     for (int gets = 0; gets < 2; gets++)
-        for (uint64_t k = 1; !cut_at(gets, k); k += 2 + k / 3)
+        for (uint64_t k = 1; !cut_at(gets, k); k += 2 + k / (soaking() ? 3 : 1))
             cr_assert_lt(k, 2000);
 }

@@ -7,6 +7,7 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
+#include "tests/lib/soak.h"
 #include "tests/raft/grid_rig.h"
 
 enum { MS = 1000, REPLACE_US = 60 * SECOND_US };
@@ -101,14 +102,14 @@ static bool cut_at(uint64_t k)
  * of the first, when it takes its place, then fewer. */
 Test(grid_replace, a_power_cut_before_any_change_of_the_new_disk, .timeout = 300)
 {
-    for (uint64_t k = 1; !cut_at(k); k += 1 + k / 8)
+    for (uint64_t k = 1; !cut_at(k); k += 1 + k / (soaking() ? 8 : 2))
         cr_assert_lt(k, 2000);
 }
 
 /* Its disk is lost again, at any moment: what was half a member is gone from every group. */
 Test(grid_replace, a_newcomer_is_lost_again, .timeout = 300)
 {
-    for (uint64_t ms = 0; ms < 600; ms += 25) {
+    for (uint64_t ms = 0; ms < 600; ms += soaking() ? 25 : 75) {
         begin(ms + 1);
         go_on(ms * MS);
         grid_replace(&grid, lost);
@@ -119,7 +120,7 @@ Test(grid_replace, a_newcomer_is_lost_again, .timeout = 300)
 /* It is asked to stop at any moment of taking its place, and starts again. */
 Test(grid_replace, a_newcomer_is_stopped_politely, .timeout = 120)
 {
-    for (uint64_t ms = 0; ms < 300; ms += 25) {
+    for (uint64_t ms = 0; ms < 300; ms += soaking() ? 25 : 75) {
         begin(ms + 1);
         go_on(ms * MS);
         grid_stop(&grid, lost);
@@ -196,7 +197,7 @@ Test(grid_replace, a_place_is_given_to_one_folder_alone, .timeout = 60)
 /* Whoever leads most dies at any moment, and another one takes it up. */
 Test(grid_replace, a_leader_dies_meanwhile, .timeout = 300)
 {
-    for (uint64_t ms = 50; ms < 500; ms += 25) {
+    for (uint64_t ms = 50; ms < 500; ms += soaking() ? 25 : 75) {
         begin(ms);
         go_on(ms * MS);
         int leader = grid_leader(&grid, 0);
@@ -414,7 +415,7 @@ static void one_fault(void)
  * links are cut: after a few of them no disk is left of those that the first records went to. */
 Test(grid_replace, every_disk_is_lost_in_turn_among_crashes, .timeout = 300)
 {
-    for (uint64_t seed = 1; seed <= 5; seed++) {
+    for (uint64_t seed = 1; seed <= (soaking() ? 5 : 2); seed++) {
         begin(seed);
         for (unsigned round = 0; round < 5; round++) {
             for (uint64_t faults = below(6); faults > 0; faults--) {

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "log/base/level.h"
+#include "tests/lib/soak.h"
 #include "tests/raft/grid_rig.h"
 
 enum { MS = 1000, RESIZE_US = 60 * SECOND_US };
@@ -351,14 +352,14 @@ static bool cut_at(bool removes, unsigned node, uint64_t k)
 Test(grid_resize, a_power_cut_at_any_step_of_growing)
 {
     for (unsigned node = 0; node < 2; node++)
-        for (uint64_t k = 1; !cut_at(false, node, k); k += 1 + k / 8)
+        for (uint64_t k = 1; !cut_at(false, node, k); k += 1 + k / (soaking() ? 8 : 2))
             cr_assert_lt(k, 2000);
 }
 
 Test(grid_resize, a_power_cut_at_any_step_of_shrinking)
 {
     for (unsigned node = 1; node < 3; node++)
-        for (uint64_t k = 1; !cut_at(true, node, k); k += 1 + k / 8)
+        for (uint64_t k = 1; !cut_at(true, node, k); k += 1 + k / (soaking() ? 8 : 2))
             cr_assert_lt(k, 2000);
 }
 

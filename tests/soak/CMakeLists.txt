@@ -4,7 +4,7 @@
 # in $seed.
 function(soak name command)
   add_test(NAME ${name}_soak
-    COMMAND sh -ec "seed=\${PARLEY_SEED:-1}; ${command}"
+    COMMAND sh -ec "export PARLEY_SEED=\${PARLEY_SEED:-1}; seed=$PARLEY_SEED; ${command}"
     WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
   set_tests_properties(${name}_soak PROPERTIES
     TIMEOUT 3600
@@ -23,14 +23,17 @@ soak(gate_three "./raft_chaos --nodes 3 --steps 30 $seed 60" raft_chaos)
 soak(gate_five "./raft_chaos --nodes 5 --steps 30 $seed 30" raft_chaos)
 soak(gate_members "./raft_chaos --nodes 5 --steps 30 --members $seed 30" raft_chaos)
 soak(grid_tail "GRID_SEED=$seed GRID_SEEDS=30 ./grid_tail_test -j1" grid_tail_test)
+foreach(name grid_place grid_replace grid_resize) # More crash points, with their own seeds.
+  soak(${name} "./${name}_test -j1" ${name}_test)
+endforeach()
 
 # Whole clusters, simulated and real, and the checker of their histories.
 soak(sim_seeds "./parley-sim --seed $seed --seeds 60" parley-sim)
 soak(sim_five "./parley-sim --seed $seed --seeds 20 --nodes 5" parley-sim)
 soak(selftest "${tests}/jepsen/selftest_test ./parley-sim duplicate_admitted cursor_last_wins \
   apply_unstable resume_skips GATE_F17" parley-sim)
-soak(harness "${tests}/jepsen/harness_test $PWD 10 $seed" sanitized parley-jepsen)
-soak(race "${tests}/jepsen/harness_test ${PROJECT_SOURCE_DIR}/build-race 3 $seed"
+soak(harness "${tests}/jepsen/harness_test $PWD 10 $seed 300" sanitized parley-jepsen)
+soak(race "${tests}/jepsen/harness_test ${PROJECT_SOURCE_DIR}/build-race 3 $seed 300"
   race build-race:parley-jepsen)
 set_tests_properties(harness_soak race_soak PROPERTIES RUN_SERIAL ON) # They check progress, too.
 soak(check_search "PARLEY_SEARCH_RUNS=1000000 ./check_search_test -j1" check_search_test)

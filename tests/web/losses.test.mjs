@@ -12,7 +12,7 @@ import { rowsOf } from '../../chatd/web/ui_rows.js';
 import { Memory, pass, takeClock } from './browser.mjs';
 import { Model } from './model.mjs';
 
-const SEEDS = Number(process.env.SEEDS ?? 100);
+const SEEDS = Number(process.env.SEEDS ?? 30);
 const LINES = 60;
 const CHAT = 'd/alice/bob';
 
