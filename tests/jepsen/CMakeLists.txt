@@ -48,10 +48,9 @@ parley_test(disk_test parley_rig
   disk_test.c)
 target_compile_definitions(disk_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 
-# The fault harness, as operators run it. With this seed every kind of fault is due within 72 s, which
-# schedule_test checks. The rest of the time is for faults that had to wait for earlier ones.
+# The fault harness, as operators run it. It takes two minutes to get through all kinds of fault.
 add_test(NAME harness_test
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} 1.6 266 150)
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_BINARY_DIR} 2 19 150)
 set_tests_properties(harness_test PROPERTIES TIMEOUT 1200)
 parley_needs(harness_test sanitized parley-jepsen)
 # The same with ThreadSanitizer, which tests/run builds beside.

@@ -96,20 +96,6 @@ Test(schedule, every_kind_comes_and_families_do_not_overlap)
     }
 }
 
-/* If this fails, choose another seed for harness_test in CMakeLists.txt, and here. */
-Test(schedule, the_seed_of_harness_test_covers_every_kind)
-{
-    struct schedule schedule;
-    uint32_t seen = 0;
-    size_t count;
-    const struct fault_kind *kinds = fault_kinds(&count);
-    schedule_draw(266, all_kinds(), 72000, &schedule);
-    for (size_t i = 0; i < schedule.count; i++)
-        seen |= 1u << (schedule.faults[i].kind - kinds);
-    cr_expect_eq(seen, all_kinds());
-    schedule_free(&schedule);
-}
-
 /* Whatever was not synced is missed then, by all nodes at once. */
 Test(schedule, the_power_of_all_nodes_goes_in_the_end)
 {

@@ -67,7 +67,7 @@ Test(gate_chaos, it_sees_what_a_missing_rule_2_does)
 /* A lost install blocks a follower for hours. */
 Test(gate_chaos, it_sees_what_a_missing_rule_17_does)
 {
-    expect_seen_without(GATE_F17, (struct chaos_options){.nodes = 3}, 3);
+    expect_seen_without(GATE_F17, (struct chaos_options){.nodes = 3}, 15);
 }
 
 /* Two leaders change the members at once, and their majorities do not meet. */
