@@ -12,7 +12,7 @@ add_custom_command(OUTPUT ${PACKAGES}
   COMMENT "Fetching the packages of the web client")
 add_custom_command(OUTPUT ${PAGE}
   COMMAND ${NODE} build.mjs ${CMAKE_BINARY_DIR}/web
-  DEPENDS ${PACKAGES} build.mjs
+  DEPENDS ${PACKAGES} build.mjs build_modules.mjs
   DEPFILE ${CMAKE_BINARY_DIR}/web.d
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
   COMMENT "Building the web client")

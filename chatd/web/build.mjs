@@ -14,6 +14,7 @@ import { Resvg } from '@resvg/resvg-js';
 import { build } from 'esbuild';
 
 import { emojiOf } from './build_emoji.mjs';
+import { writeModules } from './build_modules.mjs';
 
 const PACKERS = { br: promisify(brotliCompress), gz: promisify(gzip) };
 const TARGET = ['chrome110', 'edge110', 'firefox115', 'safari16.4']; // boot.js says so.
@@ -45,7 +46,7 @@ async function bundle(options) {
         ...options,
     });
     for (const name of Object.keys(metafile.inputs))
-        if (!name.startsWith('<define:')) read.add(name); // Those are values, not files.
+        if (!/^(<define|modules):/.test(name)) read.add(name); // Those are not files.
     for (const name of Object.keys(metafile.outputs)) written.add(path.basename(name));
     const outputs = Object.entries(metafile.outputs).map(([name, { entryPoint }]) => [
         entryPoint,
@@ -141,13 +142,16 @@ const apart = {
     },
 };
 
+let emojiFiles; // They are written once, for all bundles.
+
 /* Where the emoji are. */
 const emoji = {
     name: 'emoji',
     setup({ onLoad }) {
-        onLoad({ filter: /\/emoji_files\.js$/ }, async () => ({
-            contents: `export const EMOJI_FILES = ${JSON.stringify(await writeEmoji())};`,
-        }));
+        onLoad({ filter: /\/emoji_files\.js$/ }, async () => {
+            emojiFiles ??= writeEmoji();
+            return { contents: `export const EMOJI_FILES = ${JSON.stringify(await emojiFiles)};` };
+        });
     },
 };
 
@@ -164,6 +168,9 @@ const names = await bundle({
 });
 // Emoji are kept once they were wanted.
 const kept = [...written].filter((name) => !/\.(map|json)$/.test(name)).sort();
+await writeModules(names, write, (options) =>
+    bundle({ ...options, plugins: [...options.plugins, apart, emoji], target: TARGET }),
+);
 await bundle({
     entryPoints: ['boot.js'],
     define: { TEXTS: JSON.stringify(await textsOfBoot()) },
