@@ -37,7 +37,7 @@ const WHY = {
  * @property {string} k - `msg`, `edit`, `join`, ...
  * @property {number} [re] - the message that it is about, or answers
  * @property {number} [th] - the message in whose thread it was said
- * @property {any} [b] - its body
+ * @property {any} [b] - its body as it was sent: any field may hold any JSON value
  */
 
 /**
@@ -68,8 +68,8 @@ export class Message {
         this.c = event.c;
         this.s = event.s;
         this.u = event.u;
-        /** What it says; '' when it was deleted. @type {string} */
-        this.text = event.b?.text ?? '';
+        /** What it says; '' when it was deleted, or `b.text` is not a string. @type {string} */
+        this.text = typeof event.b?.text === 'string' ? event.b.text : '';
         this.answers = 0;
     }
 

@@ -49,7 +49,8 @@ class Message:
     def __init__(self, parley, event):
         self.event = event
         self.c, self.s, self.u = event["c"], event["s"], event["u"]
-        self.text = (event.get("b") or {}).get("text", "")
+        text = (event.get("b") or {}).get("text")
+        self.text = text if isinstance(text, str) else ""  # A sender can put any JSON value there.
         self._parley = parley
         self._answers = 0
 

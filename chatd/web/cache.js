@@ -170,7 +170,8 @@ function shortened(ev) {
 /* The latest of a chat. What was deleted is not kept. */
 function endOf({ client, chat, info = null, members = null }) {
     const folded = foldOf(chat.events, client.me);
-    const deleted = ({ k, s, re }) => folded.get(k === 'msg' ? s : re)?.deleted;
+    const deleted = ({ k, s, re }) =>
+        folded.get(s)?.deleted || (k !== 'msg' && folded.get(re)?.deleted);
     const events = chat.events.map((ev) => (deleted(ev) ? { ...ev, b: undefined } : ev));
     let from = events.length;
     for (let messages = 0, bytes = 0; from > 0 && messages < MESSAGES_MAX; from--) {

@@ -20,6 +20,7 @@ export class Chat {
         this.held = new Map(); // seq -> event, beyond a hole.
         this.news = []; // Events that joined the window and were not taken by takeNews().
         this.marks = new Map(); // user -> {recv, read}
+        this.firsts = new Map(); // user -> the first seq that they can read
         this.typing = new Map(); // user -> when it ends, in the owner's clock.
     }
 
@@ -109,15 +110,23 @@ export class Chat {
         return now.recv > old.recv || now.read > old.read;
     }
 
-    /* How far an own message at seq s got: 'read', 'recv' or 'sent', by all of the others; and who of
-     * them has read it. */
-    ticks(s, others) {
-        if (others.length === 0) return { state: 'sent', read: [] };
+    /* A user can read the chat from seq first on. Returns whether that is a change. */
+    readsFrom(user, first = 1) {
+        const before = this.firsts.get(user) ?? 1;
+        this.firsts.set(user, first);
+        return first !== before;
+    }
+
+    /* How far an own message at seq s got: 'read', 'recv' or 'sent', by all of the members who can
+     * read it; how many those are, and who of them has read it. */
+    ticks(s, members) {
+        const others = members.filter((user) => (this.firsts.get(user) ?? 1) <= s);
+        if (others.length === 0) return { state: 'sent', read: [], all: 0 };
         const of = (user) => this.marks.get(user) ?? { recv: 0, read: 0 };
         const read = others.filter((user) => of(user).read >= s);
         const recv = others.filter((user) => of(user).recv >= s).length;
         const state = read.length === others.length ? 'read' : recv === others.length ? 'recv' : 'sent';
-        return { state, read };
+        return { state, read, all: others.length };
     }
 
     typed(user, now) {

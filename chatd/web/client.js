@@ -31,8 +31,10 @@ const WATCHED_MAX = 400; // Of the server's 500 a connection.
 
 export class Client {
     /* identity: {user, tok, dev}; own: this page's front-end; store: this user's Store; cache:
-     * their Cache, if there is one. */
-    constructor(identity, own, store, cache = null) {
+     * their Cache, if there is one; validate: as in validate.js, without which events stay as they
+     * were sent. */
+    constructor(identity, own, store, cache = null, validate = (source, data) => data) {
+        this.validate = validate;
         this.me = identity.user;
         this.dev = identity.dev;
         this.store = store;
@@ -41,7 +43,7 @@ export class Client {
         this.drafts = new Drafts(store);
         this.limits = { body: 32768, inflight: 32 };
         this.feat = new Set(); // What the server can do beyond the first version.
-        this.rank = ''; // 'admin': I am an administrator of the organisation.
+        this.rank = ''; // My role in the organization: 'admin', 'guest', or '' for a member.
         this.clockOff = 0; // The server's clock minus ours.
         this.inbox = new Inbox();
         this.inboxLoaded = false;
@@ -59,6 +61,7 @@ export class Client {
             hello: (reply) => this.hello(reply),
             push: (object) => this.push(object),
             probe: () => ['pres.set', { active: !this.away }],
+            validate,
         });
         this.people = new People(this);
         this.groups = new Groups(this);
@@ -73,7 +76,7 @@ export class Client {
         this.remembers = true; // The cache answers in time.
         this.recalled = cache
             ?.list()
-            .then((list) => this.recall(list))
+            .then((list) => this.recall(validate('cache', list)))
             .catch(() => cache.clear()); // It is damaged.
         cache?.follow(this);
         for (const c of this.box.keys()) {
@@ -91,6 +94,11 @@ export class Client {
 
     emit(what, detail) {
         for (const fn of this.listeners) fn(what, detail);
+    }
+
+    /* A guest cannot create, find or join groups, nor add webhooks. */
+    get isGuest() {
+        return this.rank === 'guest';
     }
 
     now() {
@@ -139,7 +147,7 @@ export class Client {
     /* The end of a chat as this browser knows it, or null. */
     async endOf(c) {
         await this.recalled;
-        const end = await this.cache.chat(c);
+        const end = this.validate('cache', await this.cache.chat(c));
         return end?.epoch === this.epoch ? end : null;
     }
 
@@ -300,7 +308,9 @@ export class Client {
 
     markPushed({ c, u, ...mark }) {
         const one = this.conversations.get(c);
-        if (!one || !one.chat.mark(u, mark)) return;
+        if (!one) return;
+        if (one.chat.readsFrom(u, mark.first)) this.changed(c);
+        if (!one.chat.mark(u, mark)) return;
         if (u === this.me) this.inbox.read(c, mark.read ?? 0);
         this.changed(c);
         if (u === this.me) this.emit('inbox');

@@ -144,7 +144,10 @@ export class Conversation {
     }
 
     takeMarks({ marks = [], mine }) {
-        for (const { u, ...mark } of asList(marks)) this.chat.mark(u, mark);
+        for (const { u, ...mark } of asList(marks)) {
+            this.chat.mark(u, mark);
+            this.chat.readsFrom(u, mark.first);
+        }
         if (mine) this.chat.mark(this.client.me, mine);
     }
 
@@ -188,6 +191,8 @@ export class Conversation {
         for (const ev of this.chat.takeNews()) {
             if (ev.u === me && ev.d === dev) ours = this.outbox.saw(ev.n, ev.k, ev.b) || ours;
             if (TOLD.has(ev.k) && this.info) this.refreshInfo();
+            // A reaction or pin was deleted that the server had folded into an older message.
+            if (ev.k === 'del' && ev.b?.of < this.chat.lo) this.past.clear();
         }
         this.outbox.covered(this.chat.last);
         if (ours) this.save();

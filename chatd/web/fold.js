@@ -64,7 +64,7 @@ export function foldOf(events, me) {
         }
         const s = changed(ev);
         if (s === undefined || ev.s <= asOf.get(s)) continue;
-        if (ev.th !== undefined && (ev.x || deleted.has(ev.s))) continue; // It is no reply any more.
+        if (ev.x || deleted.has(ev.s)) continue; // A deleted reply, reaction or pin does not count.
         if (!folded.has(s)) folded.set(s, stateOf({}, me));
         change(folded.get(s), ev);
     }

@@ -14,6 +14,7 @@ import { watchNetwork } from './network.js';
 import { Store, storageOf } from './store.js';
 import { App } from './ui_app.js';
 import { applyTheme } from './ui_theme.js';
+import { validate } from './validate.js';
 
 /** @param {object} what */
 const tell = (what) => window.parent.postMessage(what, '*'); // Nothing that others may not know.
@@ -74,7 +75,7 @@ export async function showFramed(own) {
     const store = of('localStorage');
     const dev = await takeDevice(store, of('sessionStorage'), window);
     const identity = { user, tok, dev, ua: agentOf(navigator.userAgent) };
-    const client = new Client(identity, own, store);
+    const client = new Client(identity, own, store, null, validate);
     watchNetwork(client.session, window);
     let doubted = false; // The last token was refused.
     client.subscribe(async (what) => {

@@ -1,7 +1,8 @@
 /* inbox.js -- my chats, as the server's inbox tells them, and where to go on from (iv).
  *
- * Pure. A row is {c, head, last, unread, ment, recv, read, mute, until, rule, pin, hide, unseen, call}; last
- * is the latest event, call who is in the group's call. For a chat seen twice the larger head wins; with equal heads, the larger marks. */
+ * Pure. A row is {c, head, last, unread, ment, mentions, threads, recv, read, mute, until, rule,
+ * pin, hide, unseen, call}; last is the latest event, call who is in the group's call.
+ * For a chat seen twice the larger head wins; with equal heads, the larger marks. */
 
 export class Inbox {
     constructor() {
@@ -52,6 +53,8 @@ export class Inbox {
             if (mine) row.unseen = false;
             row.unread = mine ? 0 : (row.unread ?? 0) + 1;
             row.ment = mine ? 0 : (row.ment ?? 0) + Number(mentioned);
+            // Writing in the channel reads it, but not its threads: the inbox reports what is left.
+            if (row.mentions !== undefined && !mine) row.mentions += Number(mentioned);
         }
         return true;
     }
@@ -71,7 +74,9 @@ export class Inbox {
         row.read = s;
         row.unseen = false;
         row.recv = Math.max(row.recv ?? 0, s);
-        if (s >= row.head) row.unread = row.ment = 0;
+        if (s < row.head) return;
+        row.unread = row.ment = 0;
+        if (row.threads === 0) row.mentions = 0;
     }
 
     /**
@@ -111,12 +116,19 @@ export class Inbox {
         let sum = 0;
         for (const row of this.rows.values()) {
             if (row.hide) continue;
-            if (this.muted(row, now)) sum += row.ment ?? 0;
-            else sum += row.unread || Number(row.unseen ?? false);
+            if (this.muted(row, now)) sum += mentionsOf(row);
+            else sum += row.unread || mentionsOf(row) || Number(row.unseen ?? false);
         }
         return sum;
     }
 }
+
+/**
+ * How many unread messages of a chat mention me. Servers without thread read positions report only
+ * `ment`, which also counts plain replies in followed threads.
+ * @param {{ment?: number, mentions?: number}} row
+ */
+export const mentionsOf = ({ ment = 0, mentions = ment }) => mentions;
 
 /* Each tells all of it: the larger version is enough. */
 const later = (old, call) => (old && !(call?.ver > old.ver) ? old : call);

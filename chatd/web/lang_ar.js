@@ -853,4 +853,17 @@ export default {
     '{who} wrote in a thread': 'كتب {who} في سلسلة ردود',
     '{who}: {text}': '{who}: {text}',
     '“{name}” is not a user id.': '«{name}» ليس معرّف مستخدم.',
+    'This message cannot be shown': 'يتعذر عرض هذه الرسالة',
+    'Reactions and pins': 'التفاعلات والتثبيتات',
+    'Show more': 'عرض المزيد',
+    'Invite as guests': 'الدعوة كضيوف',
+    'Guests see only the groups they are added to and the people in them.':
+        'لا يرى الضيوف إلا المجموعات التي أُضيفوا إليها وأعضاءها.',
+    'as guests': 'كضيوف',
+    'suspended': 'موقوف',
+    'Take over': 'تولّي الإدارة',
+    'Take over {who}? It will run under your account, with a new secret.':
+        'هل تريد تولّي إدارة {who}؟ سيعمل ضمن حسابك وبرمز سري جديد.',
+    'The new secret is shown only once. Give it to the program that uses it.':
+        'يُعرض الرمز السري الجديد مرة واحدة فقط. أدخله في البرنامج الذي يستخدمه.',
 };

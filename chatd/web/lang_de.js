@@ -789,4 +789,17 @@ export default {
     '{who} wrote in a thread': '{who} hat in einem Thread geschrieben',
     '{who}: {text}': '{who}: {text}',
     '“{name}” is not a user id.': '„{name}“ ist keine Nutzer-ID.',
+    'This message cannot be shown': 'Diese Nachricht kann nicht angezeigt werden',
+    'Reactions and pins': 'Reaktionen und Anheftungen',
+    'Show more': 'Mehr anzeigen',
+    'Invite as guests': 'Als Gäste einladen',
+    'Guests see only the groups they are added to and the people in them.':
+        'Gäste sehen nur die Gruppen, zu denen sie hinzugefügt wurden, und deren Mitglieder.',
+    'as guests': 'als Gäste',
+    'suspended': 'gesperrt',
+    'Take over': 'Übernehmen',
+    'Take over {who}? It will run under your account, with a new secret.':
+        '{who} übernehmen? Der Bot läuft dann unter deinem Konto und erhält einen neuen Schlüssel.',
+    'The new secret is shown only once. Give it to the program that uses it.':
+        'Der neue Schlüssel wird nur einmal angezeigt. Trage ihn in das Programm ein, das ihn verwendet.',
 };

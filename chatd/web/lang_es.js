@@ -794,4 +794,17 @@ export default {
     '{who} wrote in a thread': '{who} escribió en un hilo',
     '{who}: {text}': '{who}: {text}',
     '“{name}” is not a user id.': '«{name}» no es un ID de usuario.',
+    'This message cannot be shown': 'No se puede mostrar este mensaje',
+    'Reactions and pins': 'Reacciones y fijaciones',
+    'Show more': 'Mostrar más',
+    'Invite as guests': 'Invitar con acceso de invitado',
+    'Guests see only the groups they are added to and the people in them.':
+        'Los invitados solo ven los grupos a los que se les añade y a sus miembros.',
+    'as guests': 'como invitados',
+    'suspended': 'suspendido',
+    'Take over': 'Asumir el control',
+    'Take over {who}? It will run under your account, with a new secret.':
+        '¿Asumir el control de {who}? Funcionará con tu cuenta y con un secreto nuevo.',
+    'The new secret is shown only once. Give it to the program that uses it.':
+        'El secreto nuevo solo se muestra una vez. Ponlo en el programa que lo usa.',
 };

@@ -800,4 +800,17 @@ export default {
     '{who} wrote in a thread': '{who} a écrit dans un fil',
     '{who}: {text}': '{who}\u00a0: {text}',
     '“{name}” is not a user id.': '«\u00a0{name}\u00a0» n’est pas un identifiant.',
+    'This message cannot be shown': 'Impossible d’afficher ce message',
+    'Reactions and pins': 'Réactions et épinglages',
+    'Show more': 'Afficher plus',
+    'Invite as guests': 'Inviter avec un accès invité',
+    'Guests see only the groups they are added to and the people in them.':
+        'Les invités ne voient que les groupes auxquels ils sont ajoutés et leurs membres.',
+    'as guests': 'en tant qu’invités',
+    'suspended': 'suspendu',
+    'Take over': 'Reprendre',
+    'Take over {who}? It will run under your account, with a new secret.':
+        'Reprendre {who} ? Ce bot fonctionnera sous votre compte, avec un nouveau secret.',
+    'The new secret is shown only once. Give it to the program that uses it.':
+        'Le nouveau secret ne s’affiche qu’une fois. Transmettez-le au programme qui l’utilise.',
 };

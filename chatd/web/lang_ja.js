@@ -767,4 +767,17 @@ export default {
     '{who} wrote in a thread': '{who}がスレッドに書き込みました',
     '{who}: {text}': '{who}: {text}',
     '“{name}” is not a user id.': '「{name}」はユーザーIDではありません。',
+    'This message cannot be shown': 'このメッセージは表示できません',
+    'Reactions and pins': 'リアクションとピン留め',
+    'Show more': 'さらに表示',
+    'Invite as guests': 'ゲストとして招待',
+    'Guests see only the groups they are added to and the people in them.':
+        'ゲストには、追加されたグループとそのメンバーだけが表示されます。',
+    'as guests': 'ゲストとして',
+    'suspended': '停止中',
+    'Take over': '引き継ぐ',
+    'Take over {who}? It will run under your account, with a new secret.':
+        '{who}を引き継ぎますか？あなたのアカウントで動作し、シークレットは新しくなります。',
+    'The new secret is shown only once. Give it to the program that uses it.':
+        '新しいシークレットは一度だけ表示されます。使用するプログラムに設定してください。',
 };

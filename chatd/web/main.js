@@ -19,6 +19,7 @@ import { setPassword } from './ui_reset.js';
 import { askSwitch, showSignIn, signInText } from './ui_signin.js';
 import { applyTheme } from './ui_theme.js';
 import { waysIn } from './ui_ways.js';
+import { validate } from './validate.js';
 
 const login = new Login(storageOf(window, 'localStorage'), storageOf(window, 'sessionStorage'));
 
@@ -42,7 +43,7 @@ async function run(user, chat) {
     const cache = new Cache(user);
     const dev = await takeDevice(store, tab, window);
     const identity = { user, tok: login.token(user), dev, ua: agentOf(navigator.userAgent) };
-    const client = new Client(identity, ownAddress(), store, cache);
+    const client = new Client(identity, ownAddress(), store, cache, validate);
     replaceDropped(client, tab, () => location.reload());
     watchNetwork(client.session, window);
     window.onhashchange = () => linkOpened(client);

@@ -16,6 +16,7 @@ import MarkdownIt from 'markdown-it';
  */
 
 const DEPTH_MAX = 4; // Of quotes in quotes, and lists in lists.
+const MARKS_DEPTH_MAX = 16; // Thousands of nested elements overflow the stack, or crash the tab.
 const FENCE = /^ {0,3}```[\w+#.-]*\s*$/;
 const FENCE_END = /^ {0,3}```\s*$/;
 const QUOTE = /^ {0,3}>(?: |$)/; // Not >:( and the like.
@@ -100,8 +101,9 @@ function inline(text) {
         } else if (token.nesting > 0) {
             const mark = { tag: TAGS[token.tag], pieces: [] };
             if (mark.tag === 'a') mark.href = token.attrGet('href');
-            pieces.push(mark);
-            lists.push(mark.pieces);
+            const tooDeep = lists.length > MARKS_DEPTH_MAX;
+            if (!tooDeep) pieces.push(mark);
+            lists.push(tooDeep ? pieces : mark.pieces);
         } else if (token.type === 'code_inline') {
             pieces.push({ tag: 'code', pieces: [token.content] });
         } else if (token.content !== '') {

@@ -23,6 +23,7 @@ const PAGES_MAX = 5; // Of one search: where people see few others, pages may be
  * @property {string} zone - a time zone, or ''
  * @property {number} quiet - do not disturb until then; 0: it was never said
  * @property {number} ver - its version; 0: nothing was ever told
+ * @property {boolean} [suspended] - a bot or webhook whose creator has lost access
  * @property {number} at - when it was asked for; 0: never
  */
 
@@ -220,7 +221,7 @@ export class People {
 }
 
 /** @param {string} user @param {any} fields @param {number} at @returns {Profile} */
-function profileOf(user, { name, status, avatar, tz, dnd, ver }, at) {
+function profileOf(user, { name, status, avatar, tz, dnd, ver, suspended }, at) {
     const picture = typeof avatar === 'string' && avatar.startsWith('https://') ? avatar : '';
     const zone = typeof tz === 'string' ? tz : '';
     return {
@@ -230,6 +231,7 @@ function profileOf(user, { name, status, avatar, tz, dnd, ver }, at) {
         zone,
         quiet: Number(dnd) || 0,
         ver: Number(ver) || 0,
+        ...(suspended ? { suspended } : {}),
         at,
     };
 }

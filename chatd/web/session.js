@@ -17,7 +17,8 @@ const ENDS = { 4500: 'version', 4501: 'token', 4503: 'banned', 4505: 'version', 
 export class Session {
     /* identity: {user, tok, dev, ua: what the client calls itself}; own: the address of the page's
      * own front-end; store keeps the addresses. on: {state(session), resume() -> {epoch, pos, iv},
-     * hello(reply), push(object), probe(), as a Wire takes it}. */
+     * hello(reply), push(object), probe(), as a Wire takes it; optionally validate(op or 'push',
+     * data) -> data, through which every answer and push goes}. */
     constructor(identity, own, store, on) {
         this.identity = identity;
         this.own = own;
@@ -71,7 +72,7 @@ export class Session {
         try {
             const reply = await this.wire.request(op, fields);
             this.refused = false;
-            return reply;
+            return this.on.validate?.(op, reply) ?? reply;
         } catch (refusal) {
             if (!refusal.lost) this.refused = STORE_AWAY.has(refusal.code);
             throw refusal;
@@ -167,7 +168,7 @@ export class Session {
 
     push(object) {
         if (object.drain) this.drain(object.drain);
-        else this.on.push(object);
+        else this.on.push(this.on.validate?.('push', object) ?? object);
     }
 
     /* The server asks us to move; nothing is wrong, so nobody needs to see it. */

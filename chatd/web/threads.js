@@ -5,6 +5,8 @@
 const FRESH_MS = 60000; // An answer is good for so long: another device of mine may change it.
 const WRITTEN_MS = 2000; // The server has noted by then that I take part.
 const KEPT_MAX = 500;
+const RETRY_MS = 2000;
+const PAGE_MAX = 50; // The server's limit.
 
 /**
  * @typedef {object} Followed - a thread that I follow
@@ -13,6 +15,7 @@ const KEPT_MAX = 500;
  * @property {number} ts - when something was said there last
  * @property {string} u - by whom
  * @property {boolean} isNew - I have not read it
+ * @property {number} [mentions] - how many unread replies mention me
  * @property {{b?: object, media?: object[]} | null} root - that message as it is now; null: I cannot read it
  */
 
@@ -22,6 +25,52 @@ export class Threads {
         this.client = client;
         /** @type {Map<string, {follow: boolean, until: number}>} In order of asking. */
         this.known = new Map();
+        /** The read position that was sent last. */
+        this.marked = { c: '', th: 0, read: 0 };
+    }
+
+    /** Whether each thread has its own read position. */
+    get hasPositions() {
+        return this.client.feat.has('thread.mark');
+    }
+
+    /** How many threads have unread replies, in all chats. */
+    get unread() {
+        const rows = [...this.client.inbox.rows.values()];
+        return rows.reduce((sum, row) => sum + (row.threads ?? 0), 0);
+    }
+
+    /**
+     * The user has seen a thread up to seq `read`. Called at every drawing, which also retries.
+     * @param {string} c
+     * @param {number} th
+     * @param {number} read
+     */
+    async read(c, th, read) {
+        const { session } = this.client;
+        const before = this.marked;
+        const sent = before.c === c && before.th === th && before.read >= read;
+        if (sent || read <= th || !this.hasPositions || !session.online) return;
+        const mark = (this.marked = { c, th, read });
+        try {
+            await session.request('thread.mark', mark);
+        } catch (refusal) {
+            if (!refusal.lost && !refusal.retry) return;
+            const retry = () => this.marked === mark && (this.marked = before);
+            setTimeout(retry, refusal.after_ms ?? RETRY_MS);
+        }
+    }
+
+    /** Marks all threads of a chat as read. @param {string} c */
+    async readAll(c) {
+        const { session, inbox } = this.client;
+        const { head: read, threads = 0 } = inbox.rows.get(c);
+        let page = { threads: [], next: undefined, more: threads > 0 };
+        while (page.more) {
+            page = await session.request('threads', { c, from: page.next, limit: PAGE_MAX });
+            for (const { th, unread } of page.threads)
+                if (unread && th < read) await session.request('thread.mark', { c, th, read });
+        }
     }
 
     get able() {
@@ -62,7 +111,8 @@ export class Threads {
      */
     async list(from) {
         const page = await this.client.session.request('threads', from ? { from } : {});
-        const threads = page.threads.map(async ({ new: isNew, ...thread }) => {
+        const threads = page.threads.map(async ({ new: unmarked, unread, ...thread }) => {
+            const isNew = unread ?? unmarked;
             return { ...thread, isNew, root: await this.message(thread.c, thread.th) };
         });
         return { ...page, threads: await Promise.all(threads) };

@@ -1,8 +1,8 @@
-/* ui_bots.js -- administrators make a bot, and copy its token; and end one. */
+/* ui_bots.js -- administrators make a bot, and copy its token; end one, or take one over. */
 
 import { t } from './i18n.js';
 import { isBot } from './ids.js';
-import { confirmDialog, sheet, toast } from './ui_dialogs.js';
+import { chooseDialog, confirmDialog, sheet, toast } from './ui_dialogs.js';
 import { h } from './ui_dom.js';
 import { field, form } from './ui_form.js';
 import { madeLink } from './ui_invite.js';
@@ -40,4 +40,41 @@ export async function removeBot(client, user) {
         () => toast(t('Removed {on}', { on: who })),
         (refusal) => toast(whyNot(refusal)),
     );
+}
+
+/**
+ * Whether I may take a suspended bot over: as an administrator, or as an owner or admin of a group
+ * that it is in.
+ * @param {import('./client.js').Client} client
+ * @param {string} user
+ * @param {import('./conversation.js').Conversation} [group]
+ */
+export const mayAdoptBot = (client, user, group) =>
+    client.feat.has('bot.adopt') &&
+    Boolean(client.people.of(user).suspended) &&
+    (group ? group.manages && !client.isGuest : client.rank === 'admin');
+
+/**
+ * Takes over a suspended bot or webhook, and shows its new secret.
+ * @param {import('./client.js').Client} client
+ * @param {string} user
+ * @param {string} [c] - the group, if it may be a webhook
+ */
+export async function adoptBot(client, user, c) {
+    const who = client.people.name(user);
+    const asked = t('Take over {who}? It will run under your account, with a new secret.', { who });
+    if (!(await chooseDialog(asked, t('Take over'), t('Cancel')))) return;
+    const adopt = (fields) => client.session.request('bot.adopt', { user, ...fields });
+    // Only the server knows whether it is a webhook: it refuses `c` for a bot with a token.
+    const asBot = (refusal) => (c && refusal.t === 'FIELD' ? adopt({}) : Promise.reject(refusal));
+    try {
+        const { token, path } = await adopt({ c }).catch(asBot);
+        const made = madeLink(token ? t('Token') : t('Link'));
+        const about = t('The new secret is shown only once. Give it to the program that uses it.');
+        sheet(who, h('p.quiet-text', {}, about), made.root);
+        made.show(token ?? `${location.origin}${path}`);
+    } catch (refusal) {
+        toast(whyNot(refusal));
+    }
+    client.people.want(user);
 }

@@ -25,7 +25,11 @@ export function chatMenu(app, c, event) {
         change(client, c, fields);
     };
     const muted = client.inbox.muted(row, client.now());
-    const unread = row.unread > 0 || row.unseen;
+    const unread = row.unread > 0 || row.unseen || row.threads > 0;
+    const readAll = () => {
+        client.readAll(c);
+        client.threads.readAll(c).catch((refusal) => toast(whyNot(refusal)));
+    };
     showMenu(client.title(c) ?? t('Chat'), event, [
         { label: row.pin ? t('Unpin') : t('Pin to the top'), act: set({ pin: !row.pin }) },
         muted
@@ -35,7 +39,7 @@ export function chatMenu(app, c, event) {
             ? [{ label: t('Notify me of\u2026'), act: (chosen) => ruleMenu(client, row, chosen) }]
             : []),
         unread
-            ? { label: t('Mark as read'), act: () => client.readAll(c) }
+            ? { label: t('Mark as read'), act: readAll }
             : { label: t('Mark as unread'), act: away({ unseen: true }) },
         ...(client.feat.has('find')
             ? [{ label: t('Search in this chat'), act: () => searchDialog(app, c) }]

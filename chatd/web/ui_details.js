@@ -89,7 +89,8 @@ export class DetailsView {
         }
         setText(this.count, this.countText(one));
         this.form.hidden = this.renameButton.hidden = !one.manages || one.phase === 'gone';
-        this.hook.hidden = this.form.hidden || !app.client.feat.has('hook.new');
+        const { feat, isGuest } = app.client;
+        this.hook.hidden = this.form.hidden || !feat.has('hook.new') || isGuest;
         this.files.hidden = !app.client.uploads.able;
         // An owner may not leave.
         this.leaveButton.hidden = one.phase === 'gone' || one.info?.role === 'owner';

@@ -214,12 +214,14 @@ export function newChatDialog(client, go) {
                 h('h2', {}, t('New chat')),
                 iconButton('close', t('Close'), () => dialog.close()),
             ),
-            h(
-                'div.choices',
-                { role: 'radiogroup', 'aria-label': t('Kind') },
-                kind(false, t('Direct')),
-                kind(true, t('Group')),
-            ),
+            client.isGuest
+                ? null
+                : h(
+                      'div.choices',
+                      { role: 'radiogroup', 'aria-label': t('Kind') },
+                      kind(false, t('Direct')),
+                      kind(true, t('Group')),
+                  ),
             titleLine,
             h('label.field', {}, label, people.input),
             people.note,

@@ -6,10 +6,12 @@ import { h } from './ui_dom.js';
 
 const CHATS_MIN = 8; // A shorter list is seen whole.
 
-/** @type {Record<string, (row: {c: string, unread?: number, unseen?: boolean}) => boolean>} */
+/** @typedef {{c: string, unread?: number, unseen?: boolean, threads?: number}} Row */
+
+/** @type {Record<string, (row: Row) => boolean>} */
 const LETS = {
     all: () => true,
-    unread: ({ unread = 0, unseen = false }) => unread > 0 || unseen,
+    unread: ({ unread = 0, unseen = false, threads = 0 }) => unread > 0 || unseen || threads > 0,
     people: ({ c }) => isDirect(c),
     groups: ({ c }) => !isDirect(c),
 };

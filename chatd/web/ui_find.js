@@ -36,7 +36,7 @@ export class FindView {
     /** @param {string} wanted */
     async ask(wanted) {
         const { client } = this.app;
-        if (!client.feat.has('chat.find')) return;
+        if (!client.feat.has('chat.find') || client.isGuest) return;
         try {
             const groups = await client.groups.find(wanted, SHOWN);
             if (wanted === this.wanted) this.show(groups.filter(({ member }) => !member));

@@ -47,9 +47,10 @@ export async function inviteDialog(client, c = null, show = sheet) {
         amount(t('For how many people'), { name: 'uses', value: 10, max: PEOPLE_MAX }),
         amount(t('For how many days'), { name: 'days', value: 7, max: DAYS_MAX }),
     );
-    const body = form([amounts], t('Make a link'), async ({ uses, days }) => {
+    const inputs = [amounts, client.feat.has('guests') ? guestSwitch() : null];
+    const body = form(inputs, t('Make a link'), async ({ uses, days, rank }) => {
         const fields = { uses: Number(uses), days: Number(days), ...(c === null ? {} : { c }) };
-        const { code } = await client.session.request('invite.new', fields);
+        const { code } = await client.session.request('invite.new', { ...fields, rank });
         made.show(`${location.origin}/#join=${code}`);
         await load();
     });
@@ -63,6 +64,13 @@ export async function inviteDialog(client, c = null, show = sheet) {
 function alone() {
     const here = /^(localhost|127\..*|\[::1\])$/.test(location.hostname);
     return here ? h('p.quiet-text', {}, t('These links open on this computer alone.')) : null;
+}
+
+function guestSwitch() {
+    const input = h('input', { type: 'checkbox', role: 'switch', name: 'rank', value: 'guest' });
+    const about = t('Guests see only the groups they are added to and the people in them.');
+    const label = h('label.check', {}, input, h('span', {}, t('Invite as guests')));
+    return h('div', {}, label, h('p.quiet-text', {}, about));
 }
 
 function amount(label, attributes) {
@@ -104,6 +112,7 @@ function line(client, invite, here) {
         by === client.me ? '' : maker,
         c && c !== here ? t('to {group}', { group: client.title(c) ?? t('Group') }) : '',
         rank === 'admin' ? t('as administrators') : '',
+        rank === 'guest' ? t('as guests') : '',
         note,
     ];
     const button = h('button.link', { type: 'button', onclick: () => busy(button, end) }, t('End'));

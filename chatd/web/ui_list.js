@@ -2,6 +2,7 @@
 
 import { t, tn } from './i18n.js';
 import { isDirect, listNames, peerOf } from './ids.js';
+import { mentionsOf } from './inbox.js';
 import { arrange, h, icon, iconButton, setText } from './ui_dom.js';
 import { avatar } from './ui_face.js';
 import { chatMenu } from './ui_chat_menu.js';
@@ -58,6 +59,8 @@ export class ListView {
         const place = (name, label, onclick) =>
             h('button.place', { type: 'button', onclick }, icon(name), h('span', {}, label));
         this.threads = place('thread', t('Threads'), () => threadsDialog(app));
+        this.threadsUnread = h('span.badge', { hidden: true });
+        this.threads.append(this.threadsUnread);
         const notes = place('note', t('Notes to yourself'), () => app.go(client.direct(client.me)));
         this.places = h('div.places', {}, this.threads, notes);
         this.reports = h('button.notice', {
@@ -156,6 +159,9 @@ export class ListView {
         this.bell.draw();
         this.offer.draw();
         this.threads.hidden = !this.app.client.feat.has('threads');
+        const { unread } = this.app.client.threads;
+        setText(this.threadsUnread, unread > 99 ? '99+' : String(unread));
+        this.threadsUnread.hidden = unread === 0;
         const { open } = this.app.client.reports;
         this.reports.hidden = open === 0;
         setText(this.reports, tn('{n} reported message', '{n} reported messages', open));
@@ -284,8 +290,9 @@ export class ListView {
     }
 
     /* What is unread, and whether the chat is pinned or muted; returns it in words. */
-    drawMarks(part, { unread = 0, ment = 0, pin = false, unseen = false, ...row }) {
+    drawMarks(part, { unread = 0, pin = false, unseen = false, ...row }) {
         const { client } = this.app;
+        const ment = mentionsOf(row);
         const muted = client.inbox.muted(row, client.now());
         part.pinned.hidden = !pin;
         part.muted.hidden = !muted;

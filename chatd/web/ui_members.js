@@ -2,6 +2,7 @@
 
 import { t } from './i18n.js';
 import { isBot } from './ids.js';
+import { adoptBot, mayAdoptBot } from './ui_bots.js';
 import { confirmDialog, toast } from './ui_dialogs.js';
 import { arrange, h, iconButton, setText } from './ui_dom.js';
 import { avatar } from './ui_face.js';
@@ -55,7 +56,10 @@ export class MembersView {
         const id = face.name === u ? '' : u;
         setText(part.sub, [id, about].filter(Boolean).join(' \u00b7 '));
         drawDot(part.online, presence);
-        setText(part.role, [isBot(u) && t('bot'), roles()[role]].filter(Boolean).join(' \u00b7 '));
+        if (isBot(u)) client.people.look(u); // No push reports that a bot was suspended.
+        const suspended = client.people.of(u).suspended && t('suspended');
+        const labels = [isBot(u) && t('bot'), suspended, roles()[role]];
+        setText(part.role, labels.filter(Boolean).join(' \u00b7 '));
         part.more.hidden = u === client.me;
         return part.root;
     }
@@ -135,6 +139,11 @@ function deeds(client, one, { user, role }) {
             may: mine === 'admin' && role === 'owner' && feat.has('chat.owner'),
             ask: t('Become the owner? You can when the account of {who} is deactivated.', { who }),
             act: () => groups.handOver(one.c, client.me),
+        },
+        {
+            label: t('Take over'),
+            may: mayAdoptBot(client, user, one),
+            act: () => adoptBot(client, user, one.c),
         },
         {
             label: t('Remove'),

@@ -6,6 +6,7 @@ import { toast } from './ui_dialogs.js';
 import { copyText } from './ui_edit.js';
 import { forwardDialog } from './ui_forward.js';
 import { showMenu } from './ui_menu.js';
+import { mayModerate, reactionsDialog } from './ui_moderate.js';
 import { reportDialog } from './ui_report.js';
 import { seenDialog } from './ui_seen.js';
 
@@ -33,5 +34,7 @@ export function messageMenu(app, one, row) {
         items.push({ label: t('Forward\u2026'), act: () => forwardDialog(app, one.c, row.s) });
     if (!row.mine && client.feat.has('report'))
         items.push({ label: t('Report\u2026'), act: () => reportDialog(client, one.c, row.s) });
+    if (one.manages && mayModerate(one) && (row.pinned || row.reactions?.length > 0))
+        items.push({ label: t('Reactions and pins'), act: () => reactionsDialog(one, row.s) });
     return (event) => showMenu(t('Message'), event, items);
 }

@@ -8,6 +8,7 @@ import { isDirect } from './ids.js';
 import { kindOf } from './media.js';
 import { deedsOf } from './ui_deeds.js';
 import { arrange, h } from './ui_dom.js';
+import { callRowMenu } from './ui_moderate.js';
 import { drawRow } from './ui_row.js';
 import { seenDialog } from './ui_seen.js';
 import { viewer } from './ui_viewer.js';
@@ -177,6 +178,7 @@ export class MessagesView {
         const context = {
             group: !isDirect(one.c),
             deeds: row.kind === 'msg' ? deedsOf(app, one, row, composer) : null,
+            callMenu: row.kind === 'call' ? callRowMenu(one, row) : null,
             retry: () => one.retry(row.id),
             forget: () => one.forget(row.id),
             unfold: () => {

@@ -2,7 +2,7 @@
 
 import { t } from './i18n.js';
 import { isBot, isDirect, peerOf } from './ids.js';
-import { mayRemoveBot, removeBot } from './ui_bots.js';
+import { adoptBot, mayAdoptBot, mayRemoveBot, removeBot } from './ui_bots.js';
 import { confirmDialog, toast } from './ui_dialogs.js';
 import { h, iconButton, setText } from './ui_dom.js';
 import { avatar } from './ui_face.js';
@@ -43,6 +43,8 @@ export class PersonView {
         );
         const remove = () => removeBot(app.client, peerOf(app.active.c, app.client.me));
         this.remove = h('button.danger', { type: 'button', onclick: remove }, t('Remove this bot'));
+        const adopt = () => adoptBot(app.client, peerOf(app.active.c, app.client.me));
+        this.adopt = h('button.link', { type: 'button', onclick: adopt }, t('Take over'));
         this.files = filesButton(app);
         this.root = h(
             'aside.details',
@@ -59,6 +61,7 @@ export class PersonView {
                 h('div.details-head', {}, this.face, this.name, this.presence, this.status),
                 h('dl.facts', {}, h('div', {}, h('dt', {}, t('Id')), this.id), this.timeLine),
                 this.files,
+                this.adopt,
                 this.block,
                 this.silence,
                 this.reset,
@@ -76,7 +79,7 @@ export class PersonView {
         this.root.hidden = !detailsShown || !active || !isDirect(active.c);
         if (this.root.hidden) return;
         const user = peerOf(active.c, client.me);
-        const { name, status, zone } = client.people.of(user);
+        const { name, status, zone, suspended } = client.people.of(user);
         const face = client.people.face(user);
         if (this.drawn !== JSON.stringify(face)) {
             this.drawn = JSON.stringify(face);
@@ -85,7 +88,8 @@ export class PersonView {
         setText(this.name, name);
         setText(this.id, user);
         setText(this.status, status);
-        setText(this.presence, isBot(user) ? t('bot') : presenceText(client, user));
+        const bot = suspended ? `${t('bot')} \u00b7 ${t('suspended')}` : t('bot');
+        setText(this.presence, isBot(user) ? bot : presenceText(client, user));
         const time = zone ? timeThere(client.now(), zone) : '';
         setText(this.time, time);
         this.timeLine.hidden = time === '';
@@ -93,6 +97,7 @@ export class PersonView {
         this.block.hidden = !client.blocks.able;
         this.silence.hidden = !maySilence(client);
         this.reset.hidden = !mayReset(client, user);
+        this.adopt.hidden = !mayAdoptBot(client, user);
         this.remove.hidden = !mayRemoveBot(client, user);
         setText(this.block, client.blocks.users.has(user) ? t('Unblock') : t('Block'));
     }

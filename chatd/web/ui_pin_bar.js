@@ -1,10 +1,9 @@
 /* ui_pin_bar.js -- above the messages: what was pinned last, and the way to it. */
 
 import { t } from './i18n.js';
-import { unmarked } from './markdown.js';
 import { h, icon, iconButton, setText } from './ui_dom.js';
 import { pinsDialog } from './ui_pins.js';
-import { textOf } from './ui_rows.js';
+import { excerptOf, textOf } from './ui_rows.js';
 
 const TEXT_MAX = 200;
 
@@ -50,7 +49,8 @@ export class PinBar {
             const message = pin ? await client.threads.message(one.c, pin.s) : null;
             if (this.one !== one || this.asOf !== asOf) return;
             this.s = pin?.s;
-            setText(this.text, message ? unmarked(textOf(message.b, message.media), TEXT_MAX) : '');
+            const text = message ? textOf(message.b, message.media) : '';
+            setText(this.text, excerptOf(text, TEXT_MAX));
             this.all.hidden = pins.length < 2;
             this.root.hidden = message === null;
         } catch {

@@ -6,7 +6,10 @@ import { Composer } from './ui_composer.js';
 import { h, iconButton, setText } from './ui_dom.js';
 import { FollowButton } from './ui_follow.js';
 import { MessagesView } from './ui_messages.js';
+import { isLookedAt } from './ui_notify.js';
 import { rowsOf } from './ui_rows.js';
+
+const MARK_MS = 200;
 
 export class RepliesView {
     /** @param {import('./ui_app.js').App} app */
@@ -15,9 +18,11 @@ export class RepliesView {
         /** @type {Replies | null} */
         this.replies = null;
         this.changed = true;
+        this.markTimer = 0;
         this.note = h('div.thread-note');
         this.composer = new Composer(app, t('Reply'));
-        const options = { label: t('Thread'), composer: this.composer };
+        const moved = () => this.markSoon();
+        const options = { label: t('Thread'), composer: this.composer, moved };
         this.messages = new MessagesView(app, options, this.note);
         this.follow = new FollowButton(app);
         this.closeButton = iconButton('close', t('Close'), () => app.openThread(0));
@@ -55,6 +60,19 @@ export class RepliesView {
         if (this.replies === null) return;
         if (this.changed) this.drawRows();
         this.composer.draw();
+        this.markSoon();
+    }
+
+    /* Move the thread's read position to what is on the screen, at most once in a while. */
+    markSoon() {
+        this.markTimer ||= setTimeout(() => {
+            this.markTimer = 0;
+            const { replies, messages } = this;
+            if (replies === null || replies.loading || messages.going || !isLookedAt()) return;
+            const last = messages.all.findLast(({ s }) => s !== undefined)?.s ?? 0;
+            const seen = messages.atEnd ? last : messages.seen;
+            this.app.client.threads.read(replies.one.c, replies.root, seen);
+        }, MARK_MS);
     }
 
     drawRows() {

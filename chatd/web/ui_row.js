@@ -1,11 +1,13 @@
 /* ui_row.js -- a line among messages: a message, a day, news of the group, a call. */
 
-import { html, render } from 'lit-html';
+import { html, nothing, render } from 'lit-html';
 import { guard } from 'lit-html/directives/guard.js';
 
+import { contained } from './contain.js';
 import { t } from './i18n.js';
 import { icon } from './ui_dom.js';
 import { messageBody, messageClass } from './ui_message.js';
+import { unshowable } from './ui_rows.js';
 import { dayName, exactTime } from './ui_time.js';
 
 /** What each kind is drawn as: its classes and what is in it.
@@ -15,9 +17,15 @@ const KINDS = {
     day: ({ ts }, { now }) => ['row day', html`<span>${dayName(ts, now)}</span>`],
     unread: () => ['row unread-line', html`<span role="separator">${t('New messages')}</span>`],
     system: ({ text }) => ['row system', html`<span dir="auto">${text}</span>`],
-    call: ({ text, missed, ts }) => [
+    call: ({ text, missed, ts }, { callMenu }) => [
         missed ? 'row system call-row missed' : 'row system call-row',
-        html`${guard([], () => icon('phone'))}<span title=${exactTime(ts)}>${text}</span>`,
+        html`${guard([], () => icon('phone'))}<span title=${exactTime(ts)}>${text}</span>${
+            callMenu
+                ? html`<button type="button" class="round" aria-label=${t('More')}
+                      title=${t('More')} @click=${callMenu}
+                      >${guard([], () => icon('more'))}</button>`
+                : nothing
+        }`,
     ],
     thread: ({ text, root }, { openThread }) => [
         'row system',
@@ -40,8 +48,14 @@ function comeInSight({ currentTarget }) {
  * @param {import('./ui_message.js').Context & {now: number}} context
  */
 export function drawRow(element, row, context) {
-    const [classes, body] = KINDS[row.kind](row, context);
-    if (element.className !== classes) element.className = classes;
-    element.onfocus = row.kind === 'msg' ? comeInSight : null;
-    render(body, element);
+    const draw = (shown) => {
+        const [classes, body] = KINDS[shown.kind](shown, context);
+        if (element.className !== classes) element.className = classes;
+        element.onfocus = shown.kind === 'msg' ? comeInSight : null;
+        render(body, element);
+    };
+    contained(
+        () => draw(row),
+        () => draw(unshowable(row)),
+    );
 }

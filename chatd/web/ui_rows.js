@@ -6,6 +6,7 @@
  * called: it mentions me, by one of these names, media: its files, loading: they are on their way}. first and last say where a run of one person's messages begins and ends. The key of a message of this device
  * is its number, so that it stays the same element from the moment it is typed. */
 
+import { contained, unshowableText } from './contain.js';
 import { foldOf } from './fold.js';
 import { fill, t } from './i18n.js';
 import { isBot, isVisible, listNames } from './ids.js';
@@ -45,16 +46,24 @@ export function rowsOf(one, { me, dev, unreadFrom = 0, faceOf = byId, th, calls 
             threads.reply(rows, ev, folded.get(ev.s)?.deleted);
             continue;
         }
-        const row =
-            ev.k === 'call'
-                ? rowOfCall(ev, ends.get(ev.s), { me, live: calls(ev.s) })
-                : rowOfEvent(one.chat, ev, { me, dev, others, faceOf });
+        const state = folded.get(ev.s);
+        const build = () => {
+            if (ev.k === 'call' && state?.deleted) return null;
+            if (ev.k === 'call') return rowOfCall(ev, ends.get(ev.s), { me, live: calls(ev.s) });
+            const built = rowOfEvent(one.chat, ev, { me, dev, others, faceOf });
+            if (built?.kind === 'msg' && state) fold(built, state, { me, faceOf });
+            return built;
+        };
+        const row = contained(build, () => {
+            const { s, u: user, ts, th: root } = ev;
+            const known = { key: `s:${s}`, s, ts, user, th: root, mine: user === me };
+            return state?.deleted ? null : unshowable({ ...known, face: faceOf(user) });
+        });
         if (!row || (one.direct && row.kind === 'system')) continue; // Two people need no joining.
         if (!marked && ev.s >= unreadFrom && !row.mine && row.kind === 'msg') {
             rows.push({ key: 'unread', kind: 'unread' });
             marked = true;
         }
-        if (row.kind === 'msg' && folded.has(ev.s)) fold(row, folded.get(ev.s), { me, faceOf });
         if (th !== undefined) delete row.replies; // They stand below it.
         rows.push(row);
         shown.add(row.key);
@@ -65,6 +74,26 @@ export function rowsOf(one, { me, dev, unreadFrom = 0, faceOf = byId, th, calls 
     for (const item of refused) pend(rows, shown, item, { me, dev, state: 'failed', faceOf, th });
     for (const item of items) pend(rows, shown, item, { me, dev, state: 'sending', faceOf, th });
     return withRuns(withDays(rows));
+}
+
+/**
+ * The row that stands in for one that failed to render. It keeps only what the server wrote, which
+ * is enough to report and delete the event.
+ * @param {any} row
+ */
+export function unshowable({ key, s, ts, user = '', face = byId(user), mine, th, replies }) {
+    const state = mine ? 'sent' : '';
+    const known = { key, s, ts, user, face, mine, th, replies, state, first: true, last: true };
+    return { ...known, kind: 'msg', text: unshowableText() };
+}
+
+/**
+ * The beginning of a message's text as one line.
+ * @param {string} text
+ * @param {number} most - characters
+ */
+export function excerptOf(text, most) {
+    return contained(() => unmarked(text, most), unshowableText);
 }
 
 /* What was said in threads: told where it was said, unless the message stands right above. */
@@ -91,7 +120,7 @@ class Threads {
                 const others = [...row.users].filter((user) => user !== this.me);
                 const names = others.map((user) => this.faceOf(user).name);
                 if (row.users.has(this.me)) names.unshift(t('You'));
-                const text = unmarked(roots.get(row.root) ?? '', QUOTED_MAX);
+                const text = excerptOf(roots.get(row.root) ?? '', QUOTED_MAX);
                 const said = { names: listNames(names), text };
                 row.text = roots.has(row.root)
                     ? t('{names} replied to \u201c{text}\u201d', said)
@@ -116,6 +145,7 @@ function fold(row, { b, deleted, pinned, replies, reactions }, { me, faceOf }) {
         const text = textOf(b, row.media);
         const edited = b?.link === undefined || text !== row.text; // Not by its preview alone.
         Object.assign(row, { text, written: isWritten(b), edited, b });
+        delete row.from; // An edited copy no longer says what the first author wrote.
     }
     row.pinned = pinned;
     row.reactions = [...reactions].map(([emoji, { count, users }]) => {
@@ -153,9 +183,9 @@ function pend(rows, shown, item, { me, dev, state, faceOf, th }) {
 
 function rowOfCall(ev, end, { me, live }) {
     if (ev.re || end?.why === 'crossed') return null; // How one ended; two were one.
-    const { s, ts } = ev;
+    const { s, ts, u: user } = ev;
     const { text, missed } = callText(ev, end, { me, live });
-    return { key: `s:${s}`, kind: 'call', text, missed, ts, s };
+    return { key: `s:${s}`, kind: 'call', text, missed, ts, s, user, mine: user === me };
 }
 
 function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
@@ -186,7 +216,7 @@ function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
         row.written = isWritten(b);
         if (mine && others.length > 1) {
             const names = ticks.read.slice(0, NAMED_MAX).map((user) => faceOf(user).name);
-            row.readBy = { n: ticks.read.length, all: others.length, names };
+            row.readBy = { n: ticks.read.length, all: ticks.all, names };
         }
         return row;
     }
@@ -295,7 +325,10 @@ export function systemText({ u, k, b }, me, nameOf = (user) => user) {
 
 /* One line for a list of chats. In a long list the server leaves out the bodies of many. */
 export function previewOf(ev, me, isDirect, nameOf = (user) => user) {
-    if (!ev) return '';
+    return ev ? contained(() => lineOf(ev, me, isDirect, nameOf), unshowableText) : '';
+}
+
+function lineOf(ev, me, isDirect, nameOf) {
     const { u, k = 'msg', b, re } = ev;
     const mine = u === me;
     const who = nameOf(u);
@@ -311,7 +344,7 @@ export function previewOf(ev, me, isDirect, nameOf = (user) => user) {
     if (k === 'call' && !re) return by(t('You called'), t('{who} called'));
     if (k === 'call') return callText(ev, b, { me, live: true }).text;
     if (k !== 'msg' && k !== 'edit') return systemText(ev, me, nameOf) ?? '';
-    const text = unmarked(textOf(b, ev.media), 200);
+    const text = excerptOf(textOf(b, ev.media), 200);
     if (mine) return t('You: {text}', { text });
     return isDirect ? text : t('{who}: {text}', { who, text });
 }

@@ -37,7 +37,7 @@ export async function threadsDialog(app) {
  * @param {import('./threads.js').Followed} thread
  * @param {HTMLDialogElement} dialog
  */
-function threadLine(app, { c, th, ts, u, isNew, root }, dialog) {
+function threadLine(app, { c, th, ts, u, isNew, mentions = 0, root }, dialog) {
     const { client } = app;
     const who = u === client.me ? t('You') : client.people.name(u);
     const told = `${client.title(c) ?? ''} \u00b7 ${who}, ${listTime(ts, client.now())}`;
@@ -47,5 +47,6 @@ function threadLine(app, { c, th, ts, u, isNew, root }, dialog) {
         app.go(c);
         app.openThread(th);
     };
-    return line(text, told, exactTime(ts), isNew ? t('new') : '', open);
+    const mark = mentions > 0 ? t('Mentions you') : isNew ? t('new') : '';
+    return line(text, told, exactTime(ts), mark, open);
 }

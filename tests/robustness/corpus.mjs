@@ -23,6 +23,8 @@ const PNG = Buffer.from(
 );
 const FOREIGN = { id: 'not ours', key: 'k', name: 'a.png', mime: 'image/png', size: 1 };
 const SHORT = { b: { text: TEXT }, media: [{ id: 'not ours' }] };
+// The first forms already vary the objects and arrays around these fields.
+const SHORT_PATHS = ['b.text', 'media.0.id'].map((path) => path.split('.'));
 const about = (k) => async (lane) => ({ k, re: (await lane.say(TEXT)).s });
 
 /*
@@ -31,7 +33,9 @@ const about = (k) => async (lane) => ({ k, re: (await lane.say(TEXT)).s });
  * file: the type of the file that `media` names. look: the dialog or pane that shows the result.
  */
 const FORMS = {
-    text: { vary: { b: { text: TEXT, mentions: ['reader'], link: LINK }, ment: ['reader'], re: 1 } },
+    text: {
+        vary: { b: { text: TEXT, mentions: ['reader'], link: LINK }, ment: ['reader'], re: 1 },
+    },
     'no text': { vary: { b: { type: 'poll' }, media: [FOREIGN] }, look: 'files' },
     direct: { vary: { media: [{ id: 'not ours' }] }, fixed: () => ({ b: {} }), direct: true },
     picture: {
@@ -61,7 +65,10 @@ const FORMS = {
     report: { op: 'report', vary: { why: 'spam' }, fixed: (lane) => ({ s: lane.root }) },
     group: {
         op: 'chat.set',
-        vary: { title: 'Title', settings: { join: 'added', send: 'members', history: 'all', pace: 0 } },
+        vary: {
+            title: 'Title',
+            settings: { join: 'added', send: 'members', history: 'all', pace: 0 },
+        },
         look: 'details',
     },
     profile: {
@@ -100,6 +107,7 @@ class Lane {
     constructor(site, id, [name, form], path) {
         Object.assign(this, { site, id, form, path, name: `${name}: ${path.join('.')}` });
         this.sender = site.person(id);
+        this.valid = path.reduce((object, key) => object[key], form.vary);
     }
 
     async open() {
@@ -194,7 +202,7 @@ export async function inBatches(items, fn) {
 export async function openLanes(site) {
     const lanes = [];
     for (const form of Object.entries(FORMS))
-        for (const path of pathsOf(form[1].vary))
+        for (const path of form[1].vary === SHORT ? SHORT_PATHS : pathsOf(form[1].vary))
             lanes.push(new Lane(site, `lane-${lanes.length}`, form, path));
     await inBatches(lanes, (lane) => lane.open());
     return lanes;

@@ -32,7 +32,10 @@ async function expectEscaped(args, wanted = CONTROLS) {
     assert.doesNotMatch(json, RAW_CONTROL);
     const lines = json.startsWith('[') ? [json] : json.trim().split('\n');
     const values = lines.map((line) => JSON.parse(line)).flatMap(stringsIn);
-    assert.ok(values.some((value) => String(value).includes(wanted)), json.slice(0, 1000));
+    assert.ok(
+        values.some((value) => String(value).includes(wanted)),
+        json.slice(0, 1000),
+    );
 }
 
 const online = (...args) => [...args, '--nodes', site.nodes];

@@ -34,7 +34,8 @@ export const VALUES = {
     'deep array': `${'['.repeat(25)}${']'.repeat(25)}`,
     'long array': json(Array(7000).fill(0)),
     'empty object': '{}',
-    'object without a string form': '{"toString":1,"valueOf":1,"length":1e9,"__proto__":{"text":1}}',
+    'object without a string form':
+        '{"toString":1,"valueOf":1,"length":1e9,"__proto__":{"text":1}}',
 };
 
 /* The paths of all members and elements of a value, such as ['media', '0', 'id']. */

@@ -73,7 +73,8 @@ function(web_test name file programs)
 endfunction()
 
 web_test(web_browser_test two_people release)
-foreach(name access account call day files https join library restore shell status talk team)
+foreach(name access account call day files https join library messages modules restore roles shell
+    status talk team)
   web_test(web_${name}_test ${name} release)
 endforeach()
 # No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.

@@ -106,8 +106,18 @@ test('a tick tells how far a message got with all of the others', () => {
     assert.equal(chat.ticks(2, others).state, 'recv');
     chat.mark('bob', { read: 3 });
     chat.mark('carol', { read: 3 });
-    assert.deepEqual(chat.ticks(3, others), { state: 'read', read: others });
+    assert.deepEqual(chat.ticks(3, others), { state: 'read', read: others, all: 2 });
     assert.equal(chat.ticks(3, []).state, 'sent');
+});
+
+test('members who cannot read a message do not count for its tick', () => {
+    const chat = opened();
+    for (const user of ['bob', 'carol']) chat.mark(user, { read: 5 });
+    chat.readsFrom('carol', 5);
+    assert.deepEqual(chat.ticks(3, ['bob', 'carol']), { state: 'read', read: ['bob'], all: 1 });
+    assert.deepEqual(chat.ticks(3, ['carol']), { state: 'sent', read: [], all: 0 });
+    chat.readsFrom('carol', undefined); // The history was opened to all members.
+    assert.equal(chat.ticks(3, ['bob', 'carol']).all, 2);
 });
 
 test('who writes has read; a message ends typing, and so does time', () => {

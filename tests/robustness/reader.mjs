@@ -1,0 +1,99 @@
+/* tests/robustness/reader.mjs -- the web client of the user who receives everything. */
+import assert from 'node:assert/strict';
+
+import { PATIENCE_MS, until } from '../web/pages.mjs';
+
+export const UNSHOWABLE = 'This message cannot be shown';
+
+/* What a value looks like when code takes it for another type. */
+const GARBLED = /\[object \w+\]|undefined|NaN|Infinity|native code|Invalid Date/;
+
+export class Reader {
+    errors = []; // Uncaught in the page.
+
+    static async open(browser, site, user, prepare = () => {}) {
+        const reader = new Reader();
+        const viewport = { width: 1100, height: 700 };
+        reader.context = await browser.newContext({ viewport, reducedMotion: 'reduce' });
+        reader.context.setDefaultTimeout(PATIENCE_MS);
+        await reader.context.grantPermissions(['notifications']);
+        await reader.context.addInitScript(prepare);
+        const page = (reader.page = await reader.context.newPage());
+        page.on('pageerror', (error) => reader.errors.push(error.stack));
+        page.on('dialog', () => reader.errors.push('HTML from a message was executed'));
+        const token = site.person(user).headers.Authorization.slice('Bearer '.length);
+        await page.goto(`${site.origin()}/#token=${token}`);
+        await page.locator('.dot.online').waitFor();
+        return reader;
+    }
+
+    /* Waits until check() returns true in the page; fails at the first uncaught error. */
+    async until(what, check, argument) {
+        const done = async () => this.errors.length > 0 || this.page.evaluate(check, argument);
+        await until(what, done);
+        assert.ok(this.errors.length === 0, `${what}: ${this.errors[0]}`);
+    }
+
+    /* Fails unless all that is on the screen after the next frame makes sense. */
+    async expectIntact(what) {
+        const text = await this.page.evaluate(async () => {
+            await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+            return document.body.textContent;
+        });
+        assert.ok(this.errors.length === 0, `${what}: ${this.errors[0]}`);
+        assert.equal(GARBLED.exec(text)?.[0], undefined, what);
+        assert.ok(!text.includes(UNSHOWABLE), `${what}: validation let a bad value through`);
+        assert.ok(!text.includes('That did not work'), what);
+    }
+
+    expectCount(what, selector, count) {
+        const check = ([all, wanted]) => {
+            const { length } = document.querySelectorAll(all);
+            return length === wanted || `${length} of ${wanted} are shown`;
+        };
+        return this.until(what, check, [selector, count]);
+    }
+
+    /* Waits until the cached chat list has reached the heads, given as [chat, seq] pairs. */
+    expectCached(what, heads) {
+        const check = async (wanted) => {
+            window.dispatchEvent(new Event('pagehide')); // The client saves its cache at once.
+            const result = (request) =>
+                new Promise((done) => (request.onsuccess = () => done(request.result)));
+            const db = await result(indexedDB.open('parley/reader'));
+            const list = await result(db.transaction('list').objectStore('list').get('list'));
+            db.close();
+            const cached = new Map(JSON.parse(list ?? '{}').chats?.map(({ c, head }) => [c, head]));
+            return wanted.find(([c, head]) => !(cached.get(c) >= head)) ?? true;
+        };
+        return this.until(what, check, heads);
+    }
+
+    /* Clicks without the driver's checks for visibility and animation, which cost most of the time. */
+    async click(selector, hasText) {
+        await this.page.locator(selector, { hasText }).last().dispatchEvent('click');
+    }
+
+    openChat(c) {
+        return this.click(`[data-chat="${c}"]`);
+    }
+
+    /* Waits until the open dialog has loaded its list, checks it, and closes it. */
+    async expectDialog(what) {
+        await this.until(what, () => {
+            const dialog = document.querySelector('dialog[open]');
+            const loaded = dialog && !dialog.textContent.includes('Loading\u2026');
+            const more = [...(dialog?.querySelectorAll('button.link:not([hidden])') ?? [])].find(
+                ({ textContent }) => textContent === 'Show older ones',
+            );
+            const lines = dialog?.querySelectorAll('li, .media-cell').length;
+            if (loaded && more && more.asked !== lines) more.click();
+            if (loaded && more) more.asked = lines;
+            return Boolean(loaded && !more) || dialog?.textContent.slice(0, 200);
+        });
+        await this.expectIntact(what);
+        const lines = await this.page.locator('dialog[open] li').count();
+        await this.page.evaluate(() => document.querySelector('dialog[open]').close());
+        return lines;
+    }
+}
