@@ -90,18 +90,30 @@ static void work_done(struct env_work *env_work)
     struct budget *owner = budget_retain(job->place.budget);
     job->worker->signins.hashing--;
     budget_leave(&job->place);
+    budget_leave(&job->address_place);
     struct budget *before = budgets_switch(budgets, owner);
     job->done(job, job->good);
     (void)budgets_switch(budgets, before);
     budget_release(owner);
 }
 
+static void start(struct budget_waiter *place)
+{
+    struct password_job *job = CONTAINER_OF(place, struct password_job, address_place);
+    budget_charge(job->place.budget, (uint64_t)WORK_PASSWORD_US * 1000);
+    job->work = (struct env_work){.work = work, .done = work_done, .class = ENV_CLASS_LONG};
+    env_work_submit(job->worker->env, NULL, &job->work);
+}
+
+/* The address only has a place here, and is not charged: it may be that of a whole office. */
 static void placed(struct budget_waiter *place)
 {
     struct password_job *job = CONTAINER_OF(place, struct password_job, place);
-    budget_charge(place->budget, (uint64_t)WORK_PASSWORD_US * 1000);
-    job->work = (struct env_work){.work = work, .done = work_done, .class = ENV_CLASS_LONG};
-    env_work_submit(job->worker->env, NULL, &job->work);
+    uint8_t key[1 + sizeof(job->address)] = {'!'};
+    put_u64(key + 1, job->address);
+    struct budget *budget = job->address == 0 ? NULL : budget_open(job->worker, (struct slice){key, sizeof(key)});
+    budget_wait(budget, POOL_PASSWORD, &job->address_place, start);
+    budget_release(budget);
 }
 
 static int submit(struct password_job *job, struct worker *worker, struct slice owner,
@@ -116,7 +128,7 @@ static int submit(struct password_job *job, struct worker *worker, struct slice 
         job->text = (struct buf){0};
         buf_reserve(&job->text, 1);
         text_form(password, &job->text);
-        job->place = (struct budget_waiter){0};
+        job->place = job->address_place = (struct budget_waiter){0};
         budget_wait(budget, POOL_PASSWORD, &job->place, placed);
     }
     budget_release(budget);

@@ -111,6 +111,7 @@ static int verify(struct login *login, struct slice hash)
     buf_u8(&owner, '#');
     buf_u64(&owner, login->form.address);
     buf_put(&owner, login->name.data, login->name.len);
+    login->verify.address = login->form.address;
     int err = password_verify(&login->verify, login->form.worker, buf_bytes(&owner),
                               login->password, hash);
     buf_free(&owner);
@@ -272,11 +273,22 @@ static const struct row GETS[] = {
     {NULL, NULL},
 };
 
+static const struct row *row_find(const char *path, bool post)
+{
+    const struct row *row = post ? ROWS : GETS;
+    while (row->path != NULL && strcmp(path, row->path) != 0)
+        row++;
+    return row->path != NULL ? row : NULL;
+}
+
+bool signin_serves(const char *path, bool post)
+{
+    return row_find(path, post) != NULL;
+}
+
 bool signin_request(struct worker *worker, struct request *request, const struct asked *asked)
 {
-    const struct row *row = asked->post ? ROWS : GETS;
-    while (row->path != NULL && strcmp(request_path(request), row->path) != 0)
-        row++;
-    if (row->path != NULL) row->run(worker, request, asked);
-    return row->path != NULL;
+    const struct row *row = row_find(request_path(request), asked->post);
+    if (row != NULL) row->run(worker, request, asked);
+    return row != NULL;
 }

@@ -10,6 +10,7 @@
 /* Answer the request if its path is one of these; false: it is another's. */
 MUST_CHECK bool signin_request(struct worker *worker, struct request *request,
                                const struct asked *asked);
+bool signin_serves(const char *path, bool post); /* Whether signin_request would take it. */
 
 /* ---- join.c ---- */
 void signin_invitation(struct worker *worker, struct request *request, const struct asked *asked);

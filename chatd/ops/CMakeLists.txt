@@ -1,6 +1,7 @@
 target_sources(parley_chat PRIVATE
   about.c
   admin_call.c
+  anonymous.c
   attach.c
   banned_bots.c
   beside.c

@@ -9,6 +9,7 @@
 
 #include "chatd/accounts/signin.h"
 #include "chatd/hooks/incoming.h"
+#include "chatd/ops/anonymous.h"
 #include "chatd/ops/find_remote.h"
 #include "chatd/ops/ops.h"
 #include "chatd/people/stream.h"
@@ -134,6 +135,20 @@ static bool is_files(const char *path)
     return strcmp(path, "files") == 0 || strncmp(path, "files/", 6) == 0;
 }
 
+static bool is_anonymous(const char *path, bool post)
+{
+    return strncmp(path, HOOK_PATH, strlen(HOOK_PATH)) == 0 || signin_serves(path, post) ||
+           strcmp(path, UNSUBSCRIBE_PATH) == 0;
+}
+
+static void serve_anonymous(struct worker *worker, struct request *request,
+                            const struct asked *asked)
+{
+    bool served = hook_request(worker, request, asked) || signin_request(worker, request, asked) ||
+                  unsubscribe_request(worker, request, asked);
+    CHECK(served);
+}
+
 void ops_request(struct worker *worker, struct request *request, const struct asked *asked)
 {
     const char *path = request_path(request) + strlen("/v1/");
@@ -146,8 +161,10 @@ void ops_request(struct worker *worker, struct request *request, const struct as
     bool named = visitor_of(worker, asked, &visitor, device);
     if (!rate_address(worker, asked->address, &fault))
         row = NULL;
-    else if (hook_request(worker, request, asked) || signin_request(worker, request, asked) ||
-             unsubscribe_request(worker, request, asked) || find_serve(worker, request, asked))
+    else if (is_anonymous(request_path(request), asked->post)) {
+        anonymous_request(worker, request, asked, serve_anonymous);
+        return;
+    } else if (find_serve(worker, request, asked))
         return;
     else if (is_files(path) && (named || asked->head->method == HTTP_OPTIONS)) {
         files_request(worker, request, asked, &visitor);

@@ -32,18 +32,28 @@ struct lists {
     void *arg;
     size_t count, begun_count, pending_count;
     int err;
+    bool failed[PARTITIONS_MAX];
     struct list_write writes[];
 };
 
 static void write_read(struct list_write *write);
+
+static part_t part_of(const struct list_write *write)
+{
+    const struct client *client = write->lists->client;
+    return client_partitions(client) == 0 ? 0 : client_partition_of(client, write->stream_name);
+}
 
 static void write_end(struct list_write *write, int err)
 {
     struct lists *lists = write->lists;
     buf_free(&write->query.query.rows);
     if (lists->err == 0) lists->err = err;
-    /* The rest would wait just as long for a cluster that is away. The repair job writes them. */
-    if (lists->err != 0) lists->count = lists->begun_count;
+    /* Other entries of this partition would wait just as long. The repair job writes them. */
+    if (err != 0) lists->failed[part_of(write)] = true;
+    while (lists->begun_count < lists->count &&
+           lists->failed[part_of(&lists->writes[lists->begun_count])])
+        lists->begun_count++;
     if (lists->begun_count < lists->count) {
         write_read(&lists->writes[lists->begun_count++]);
         return;

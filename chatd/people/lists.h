@@ -4,8 +4,7 @@
  * What is written says as of which event of the chat it is true (struct listing), and never takes
  * the place of a later one: it may be done twice, late, in any order, by whomever. Who changed the
  * chat does it at once; chatd/people/finish.c does it for who died in between.
- * Thread: the worker's. Errors: the first one met; entries that have not
- * been started by then are left out. */
+ * Thread: the worker's. Errors: the first one met; other partitions are tried all the same. */
 #ifndef CHATD_PEOPLE_LISTS_H_
 #define CHATD_PEOPLE_LISTS_H_
 

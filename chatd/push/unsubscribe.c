@@ -8,7 +8,6 @@
 #include "chatd/push/wish.h"
 #include "chatd/socket/http_head.h"
 
-#define PATH "/v1/unsubscribe"
 #define PAGE(words)                                                          \
     "<!doctype html><html lang=en><meta charset=utf-8><title>Parley</title>" \
     "<meta name=viewport content='width=device-width'><h1>Parley</h1>" words "\n"
@@ -32,7 +31,7 @@ struct leaving {
 
 void unsubscribe_link(const char *page, struct slice user, struct slice secret, struct buf *out)
 {
-    static const char QUERY[] = PATH "?code=";
+    static const char QUERY[] = UNSUBSCRIBE_PATH "?code=";
     buf_put(out, page, strlen(page));
     buf_put(out, QUERY, strlen(QUERY));
     buf_put(out, user.data, user.len);
@@ -81,7 +80,7 @@ static void leave(struct worker *worker, struct request *request, struct slice u
 
 bool unsubscribe_request(struct worker *worker, struct request *request, const struct asked *asked)
 {
-    if (strcmp(request_path(request), PATH) != 0) return false;
+    if (strcmp(request_path(request), UNSUBSCRIBE_PATH) != 0) return false;
     struct slice query = asked->query, user, secret;
     struct buf name = {0}, code = {0};
     if (!http_query_next(&query, &name, &code) || !cookie_read(buf_bytes(&code), &user, &secret))

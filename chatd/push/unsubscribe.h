@@ -9,6 +9,8 @@
 
 #include "chatd/socket/transport.h"
 
+#define UNSUBSCRIBE_PATH "/v1/unsubscribe"
+
 struct worker;
 
 /* Append the link. page: https://HOST. user: an account's id, which needs no escapes. */

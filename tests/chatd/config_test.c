@@ -60,6 +60,17 @@ Test(front_config, forty_eight_origins_are_taken_and_sixty_five_are_not)
     buf_free(&lines);
 }
 
+Test(front_config, limits_have_defaults_and_ranges)
+{
+    cr_assert_eq(read_more("limit-members = 0\nlimit-message-bytes = 5000000000\n"), 0, "%s", why);
+    cr_expect_eq(config.limits.members, 0);
+    cr_expect_eq(config.limits.daily_bytes, 5000000000);
+    cr_expect_eq(config.limits.memory_bytes, 1 << 30);
+    cr_expect_neq(read_more("memory = 134217727\n"), 0);
+    cr_expect_not_null(strstr(why, "at least 134217728"));
+    cr_expect_neq(read_more("limit-blocks = 0\n"), 0);
+}
+
 Test(front_config, a_file_is_read_as_it_is_meant)
 {
     cr_assert_eq(read_more("issuer = \"corp\" # the log-in service\n"
