@@ -45,6 +45,7 @@ set(computing
   grid_load_test)
 
 set(browsing
+  robustness_test
   web_browser_test
   web_access_test
   web_team_test
