@@ -3,11 +3,18 @@
  * The log store knows the last TAG_SEQS_MAX messages of a tag, also those that are deleted. */
 #include "chatd/files/carried.h"
 
+static void tag_ask(struct carried *carried, struct slice chat, const struct txn_check *check);
+
+static void none_found(struct carried *carried, int err)
+{
+    carried->told(carried, err, carried->erased_count < TAG_SEQS_MAX ? CARRIED_NOT : CARRIED_MAYBE);
+}
+
+/* A page can end before a long message that still carries the file. */
 static void records_read(struct client_query *query, int err)
 {
     struct carried *carried = CONTAINER_OF(query, struct carried, query);
     struct reader rows = reader_of(buf_bytes(&query->query.rows));
-    unsigned erased_count = 0;
     while (err == 0 && reader_left(&rows) > 0) {
         struct record_view record;
         record_decode(&rows, &record);
@@ -19,9 +26,13 @@ static void records_read(struct client_query *query, int err)
             carried->told(carried, 0, CARRIED);
             return;
         }
-        erased_count++;
+        carried->erased_count++;
+        carried->after = record.seq;
     }
-    carried->told(carried, err, erased_count < TAG_SEQS_MAX ? CARRIED_NOT : CARRIED_MAYBE);
+    if (err == 0 && query->query.more && carried->erased_count < TAG_SEQS_MAX)
+        tag_ask(carried, query->query.stream, NULL);
+    else
+        none_found(carried, err);
 }
 
 static void tag_read(struct client_query *query, int err)
@@ -37,35 +48,42 @@ static void tag_read(struct client_query *query, int err)
         if (item.seq >= carried->from) buf_u64(&picks, item.seq);
     }
     if (err != 0 || picks.len == 0) {
-        carried->told(carried, err, CARRIED_NOT);
+        none_found(carried, err);
     } else {
         buf_free(&query->query.rows);
-        *query = (struct client_query){
-            .query = {.kind = STORE_PICKED,
-                      .stream = chat,
-                      .picks = buf_bytes(&picks),
-                      .limit_count = TAG_SEQS_MAX,
-                      .limit_bytes = PAYLOAD_BYTES_MAX}, /* Those that are deleted are small. */
-            .done = records_read};
+        *query = (struct client_query){.query = {.kind = STORE_PICKED,
+                                                 .stream = chat,
+                                                 .picks = buf_bytes(&picks),
+                                                 .limit_count = TAG_SEQS_MAX,
+                                                 .limit_bytes = PAYLOAD_BYTES_MAX},
+                                       .done = records_read};
         client_query(carried->client, query);
     }
     buf_free(&picks);
 }
 
-void carried_ask(struct carried *carried, struct client *client, struct slice chat, struct slice id,
-                 const struct txn_check *check)
+static void tag_ask(struct carried *carried, struct slice chat, const struct txn_check *check)
 {
     carried_end(carried);
-    carried->client = client;
     carried->query = (struct client_query){.query = {.kind = STORE_TAG,
                                                      .stream = chat,
-                                                     .prefix = file_tag(carried->tag, id),
+                                                     .prefix = slice_str(carried->tag),
+                                                     .from = carried->after,
                                                      .checks = check,
                                                      .checks_count = check != NULL,
                                                      .limit_count = TAG_SEQS_MAX,
                                                      .limit_bytes = PAYLOAD_BYTES_MAX},
                                            .done = tag_read};
-    client_query(client, &carried->query);
+    client_query(carried->client, &carried->query);
+}
+
+void carried_ask(struct carried *carried, struct client *client, struct slice chat, struct slice id,
+                 const struct txn_check *check)
+{
+    carried->client = client;
+    carried->after = carried->erased_count = 0;
+    (void)file_tag(carried->tag, id);
+    tag_ask(carried, chat, check);
 }
 
 void carried_end(struct carried *carried)

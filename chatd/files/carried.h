@@ -20,6 +20,8 @@ struct carried {
     seq_t seq;   /* Told: the first message that carries it, */
     seq_t first; /* and the oldest record that the chat keeps. */
     struct client *client;
+    seq_t after;           /* Private: the messages up to here are deleted, */
+    unsigned erased_count; /* and this is how many. */
     struct client_query query;
     char tag[FILE_STREAM_BYTES];
 };

@@ -7,8 +7,8 @@
 enum {
     ASKED_MAX = 500, /* Of a thread: those who follow, and those who do not want to. */
     ASKED_BYTES = 64 * 1024,
-    TRIES_MAX = 10, /* Each fails only when one of those who join was written at the same moment. */
-    STORED_MS = 1000, /* The sender waits for it, and the message is stored. */
+    TRIES_MAX = TAKING_PART_MAX + 10, /* Each that is rejected rules out one of those who join. */
+    STORED_MS = 1000,                 /* The sender waits for it, and the message is stored. */
 };
 
 struct slice threads_stream(char out[THREADS_STREAM_BYTES], struct slice chat)
@@ -47,6 +47,17 @@ void followers_add(struct followers *followers, struct slice user)
 }
 
 static void followers_ask(struct followers *followers);
+static unsigned joining_find(const struct followers *followers, struct slice out[TAKING_PART_MAX]);
+
+/* One who was to join has an attribute already. Reading again may not show it: only the first
+ * ASKED_MAX are read. */
+static void joining_rejected(struct followers *followers, unsigned place)
+{
+    struct slice joining[TAKING_PART_MAX];
+    if (place >= joining_find(followers, joining)) return;
+    for (unsigned i = 0; i < followers->count; i++)
+        followers->stated[i] |= slice_equal(followers->taking_part[i], joining[place]);
+}
 
 static void joining_done(struct client_txn *request, int err, const struct outcome *outcome,
                          uint32_t after_ms)
@@ -54,6 +65,7 @@ static void joining_done(struct client_txn *request, int err, const struct outco
     struct followers *followers = CONTAINER_OF(request, struct followers, joining);
     (void)after_ms;
     followers->joined = err == 0 && outcome->status == 0;
+    if (err == 0 && outcome->status == ERR_REJECTED) joining_rejected(followers, outcome->failed);
     if (err == 0 || err == ERR_UNKNOWN)
         followers_ask(followers); /* Others may have come at the same time, or were it. */
     else
@@ -84,8 +96,9 @@ static unsigned joining_find(const struct followers *followers, struct slice out
 {
     const struct store_query *query = &followers->request.query;
     struct reader r = reader_of(buf_bytes(&query->rows));
-    unsigned count = followers->count;
-    memcpy(out, followers->taking_part, count * sizeof(out[0]));
+    unsigned count = 0;
+    for (unsigned i = 0; i < followers->count; i++)
+        if (!followers->stated[i]) out[count++] = followers->taking_part[i];
     for (uint32_t i = 0; i < query->rows_count && !r.failed; i++) {
         struct item_view item;
         struct slice user;

@@ -32,6 +32,7 @@ struct followers {
     struct client_query request; /* Private, as the rest. */
     struct client_txn joining;
     struct slice taking_part[TAKING_PART_MAX];
+    bool stated[TAKING_PART_MAX]; /* They have an attribute, though it may not have been read. */
     unsigned count;
     unsigned tries_count;
     bool joined;       /* They were written. */

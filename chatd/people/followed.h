@@ -8,8 +8,8 @@
  * Thread: the worker's. Bounds: FOLLOWED_MAX threads of a user, those where something was said
  * last; what is said in another one brings it back.
  * Format: varint time, varint seq, slice user. Later builds may append to it. */
-#ifndef CHATD_OPS_FOLLOWED_H_
-#define CHATD_OPS_FOLLOWED_H_
+#ifndef CHATD_PEOPLE_FOLLOWED_H_
+#define CHATD_PEOPLE_FOLLOWED_H_
 
 #include "chatd/proto/chat.h"
 #include "raft/client/client.h"
@@ -50,4 +50,4 @@ enum followed_change {
 void followed_write(struct client *client, struct slice user, const struct followed *thread,
                     enum followed_change change, void (*done)(void *arg, int err), void *arg);
 
-#endif /* CHATD_OPS_FOLLOWED_H_ */
+#endif /* CHATD_PEOPLE_FOLLOWED_H_ */
