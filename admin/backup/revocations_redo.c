@@ -40,9 +40,11 @@ static int checked_write(struct redoing *redoing, const struct txn *txn)
 static int message_delete(struct redoing *redoing, struct slice chat,
                           const struct record_view *record)
 {
-    struct buf notice = {0};
-    if (record->kind != EVENT_MSG || (record->flags & RECORD_ERASED)) return 0;
-    notice_encode(&notice, event_user(record), slice_str("{}"));
+    struct buf notice = {0}, body = {0};
+    if (!event_posted(record) || (record->flags & RECORD_ERASED)) return 0;
+    deletion_body_write(&body, record);
+    notice_encode(&notice, event_user(record), body.len > 0 ? buf_bytes(&body) : slice_str("{}"));
+    buf_free(&body);
     const struct txn_check there = {.kind = TXN_IF_NOT_ERASED, .number = record->seq};
     const struct txn_record deletion = {
         .kind = EVENT_DEL, .ref = record->seq, .payload = buf_bytes(&notice)};

@@ -156,7 +156,7 @@ int bytes_put(struct cli_link *link, const struct file *file, bytes_source sourc
 {
     struct asking asking = {.sync = {0}};
     const struct file *known = &asking.ask.file;
-    file_id_known(file->chat, file->sha, file->size, id);
+    file_id_known(file, slice_str(""), id);
     int err = ensure(link, &asking, file, slice_str(id));
     if (err == 0 && !known->done) { /* It counts for its sender, but no quota refuses it. */
         quota_take(link->client, slice_str(id), known, UINT64_MAX, counted, &asking.sync);

@@ -12,6 +12,7 @@
 #include "chatd/accounts/login.h"
 #include "chatd/files/look.h"
 #include "chatd/proto/reports.h"
+#include "chatd/proto/scan.h"
 #include "chatd/proto/user.h"
 #include "log/base/level.h"
 
@@ -40,11 +41,15 @@ static int record_erase(struct erasure *erasure, struct slice stream, seq_t seq)
 
 /* ---- reports and files ---- */
 
-/* One has a copy of their message, or what they wrote about another's. */
+/* One has a copy of their message, forwarded or not, or what they wrote about another's. */
 static int report_take(void *arg, const struct record_view *record)
 {
-    bool theirs = record->kind == REPORT_MADE && (erase_names(arg, record->payload, "u") ||
-                                                  erase_names(arg, record->payload, "by"));
+    struct slice event, origin;
+    bool forwarded = scan_member(record->payload, "ev", &event) &&
+                     scan_member(event, "fwd", &origin) && erase_names(arg, origin, "u");
+    bool theirs =
+        record->kind == REPORT_MADE && (forwarded || erase_names(arg, record->payload, "u") ||
+                                        erase_names(arg, record->payload, "by"));
     return theirs ? record_erase(arg, slice_str(REPORTS_STREAM), record->seq) : 0;
 }
 
@@ -245,6 +250,12 @@ static int erase_person(struct cli *cli, struct cli_link *link, const struct per
         return cli_fail(EXIT_FAILED, "not all is erased, `parley user erase %s` goes on: %s",
                         person->id, err_text(err));
     tell(cli, &erasure, person);
+    if (erasure.pins_left > 0)
+        fprintf(stderr,
+                "parley: %" PRIu64
+                " pin%s cannot be erased below cluster level %d: run `parley "
+                "cluster upgrade`, then `parley user erase %s` again\n",
+                PLURAL(erasure.pins_left), LEVEL_DELETE_ANY, person->id);
     return EXIT_FINE;
 }
 

@@ -16,13 +16,14 @@ struct erasure {
     struct progress progress;
     uint64_t chats_count; /* That were read. */
     uint64_t messages_count, reactions_count, files_count;
+    uint64_t pins_left; /* That the cluster's level does not allow to delete. */
 };
 
 /* All of it. link and user are set. */
 MUST_CHECK int erase_all(struct erasure *erasure);
 
 /* They leave it, if it is a group. Their messages are deleted, and the copies that others forwarded
- * there; their reactions are erased. erasure: the struct. */
+ * there; so are their calls, reactions and pins. erasure: the struct. */
 MUST_CHECK int erase_chat(void *erasure, struct slice chat);
 
 /* Whether the member `key` of an object, as JSON text, is the user. */

@@ -1,6 +1,6 @@
 /* admin/data/erase_chat.c -- one person's part of one chat goes: see erase.h.
  *
- * Each message gets an event `del`, as if they had deleted it: by that, clients and search indexes
+ * Each event of theirs gets a `del`, as if they had deleted it: by that, clients and search indexes
  * forget their copies. */
 #include <inttypes.h>
 
@@ -9,16 +9,19 @@
 #include "chatd/proto/chat.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
+#include "log/base/level.h"
 
 enum { BATCH_MAX = 100 }; /* Of one transaction: it takes a replica some ms. */
 
 struct batch {
     struct erasure *erasure;
     struct slice chat;
-    struct buf notice; /* The payload of a deletion. */
+    seq_t first;                   /* The oldest record that is kept. */
+    struct buf notices[BATCH_MAX]; /* The payloads of the deletions. */
+    bool reactions;                /* Some are of reactions. */
     seq_t erases[BATCH_MAX];
     struct txn_record deletions[BATCH_MAX];
-    unsigned erases_count, deletions_count;
+    unsigned count;
 };
 
 /* No id has a character that JSON escapes. */
@@ -31,16 +34,33 @@ bool erase_names(const struct erasure *erasure, struct slice object, const char 
 
 static int batch_write(struct batch *batch)
 {
+    const struct txn_set erased = {.key = slice_str(REACTIONS_ERASED)};
     const struct txn txn = {.stream = batch->chat,
+                            .sets = &erased,
+                            .sets_count = batch->reactions,
                             .erases = batch->erases,
-                            .erases_count = batch->erases_count,
+                            .erases_count = batch->count,
                             .records = batch->deletions,
-                            .records_count = batch->deletions_count};
-    batch->erases_count = batch->deletions_count = 0;
+                            .records_count = batch->count};
+    batch->count = 0;
+    batch->reactions = false;
     return txn.erases_count == 0 ? 0 : sync_txn(batch->erasure->link, &txn);
 }
 
-/* Edits go with their message. */
+static void deletion_add(struct batch *batch, const struct record_view *record)
+{
+    struct buf *notice = &batch->notices[batch->count], body = {0};
+    deletion_body_write(&body, record);
+    notice->len = 0;
+    notice_encode(notice, batch->erasure->user, body.len > 0 ? buf_bytes(&body) : slice_str("{}"));
+    buf_free(&body);
+    batch->erases[batch->count] = record->seq;
+    batch->deletions[batch->count++] =
+        (struct txn_record){.kind = EVENT_DEL, .ref = record->seq, .payload = buf_bytes(notice)};
+    batch->reactions |= record->kind == EVENT_REACT;
+}
+
+/* An edit goes with its message, unless retention has removed that. */
 static int record_take(void *arg, const struct record_view *record)
 {
     struct batch *batch = arg;
@@ -50,16 +70,21 @@ static int record_take(void *arg, const struct record_view *record)
     progress_tell(&erasure->progress,
                   "erasing: %" PRIu64 " chats read, %" PRIu64 " messages so far",
                   erasure->chats_count, erasure->messages_count);
-    if ((record->flags & RECORD_ERASED) || (!message && record->kind != EVENT_REACT)) return 0;
+    if (batch->first == 0) batch->first = record->seq;
+    if ((record->flags & RECORD_ERASED) || !event_posted(record)) return 0;
+    if (record->kind == EVENT_EDIT && record->ref >= batch->first) return 0;
     if (!slice_equal(producer_user(record->producer), erasure->user) &&
         !(message && event_beside(record, "fwd", &origin) && erase_names(erasure, origin, "u")))
         return 0;
-    batch->erases[batch->erases_count++] = record->seq;
-    *(message ? &erasure->messages_count : &erasure->reactions_count) += 1;
-    if (message)
-        batch->deletions[batch->deletions_count++] = (struct txn_record){
-            .kind = EVENT_DEL, .ref = record->seq, .payload = buf_bytes(&batch->notice)};
-    return batch->erases_count == BATCH_MAX ? batch_write(batch) : 0;
+    /* An older front-end takes a message whose pin is erased for deleted. */
+    if (record->kind == EVENT_PIN && client_level(erasure->link->client) < LEVEL_DELETE_ANY) {
+        erasure->pins_left++;
+        return 0;
+    }
+    erasure->messages_count += message;
+    erasure->reactions_count += record->kind == EVENT_REACT;
+    deletion_add(batch, record);
+    return batch->count == BATCH_MAX ? batch_write(batch) : 0;
 }
 
 static int leave(struct erasure *erasure, struct slice chat)
@@ -91,15 +116,27 @@ static int leave(struct erasure *erasure, struct slice chat)
     return err == ERR_REJECTED ? 0 : err;
 }
 
+/* How far they had read each thread. */
+static int positions_drop(struct erasure *erasure, struct slice chat)
+{
+    char name[CHAT_KEY_BYTES];
+    const struct txn_set drop = {.key = chat_key(name, THREAD_READS_LETTER, erasure->user),
+                                 .flags = TXN_SET_DROP};
+    int err = sync_attribute(erasure->link, chat, drop.key, NULL);
+    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
+    return sync_txn(erasure->link, &(struct txn){.stream = chat, .sets = &drop, .sets_count = 1});
+}
+
 /* They leave first: nothing of theirs comes behind what is read. */
 int erase_chat(void *erasure, struct slice chat)
 {
     struct batch batch = {.erasure = erasure, .chat = chat};
     int err = chat_parse(chat, NULL, NULL) == CHAT_GROUP ? leave(erasure, chat) : 0;
-    notice_encode(&batch.notice, batch.erasure->user, slice_str("{}"));
+    if (err == 0) err = positions_drop(erasure, chat);
     if (err == 0) err = sync_records(batch.erasure->link, chat, record_take, &batch);
     if (err == 0) err = batch_write(&batch);
     batch.erasure->chats_count++;
-    buf_free(&batch.notice);
+    for (unsigned i = 0; i < BATCH_MAX; i++)
+        buf_free(&batch.notices[i]);
     return err;
 }

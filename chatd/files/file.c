@@ -23,13 +23,13 @@ void file_id_make(char out[FILE_ID_BYTES + 1])
     secret_mark(slice_str(secret), out + 1);
 }
 
-void file_id_known(struct slice chat, const uint8_t sha[SHA_BYTES], uint64_t size,
-                   char out[FILE_ID_BYTES + 1])
+void file_id_known(const struct file *file, struct slice scope, char out[FILE_ID_BYTES + 1])
 {
     struct buf text = {0};
-    buf_slice(&text, chat);
-    buf_put(&text, sha, SHA_BYTES);
-    buf_u64(&text, size);
+    buf_slice(&text, file->chat);
+    buf_put(&text, file->sha, SHA_BYTES);
+    buf_u64(&text, file->size);
+    if (scope.len > 0) buf_put(&text, scope.data, scope.len);
     out[0] = 'f';
     secret_mark(buf_bytes(&text), out + 1);
     buf_free(&text);
@@ -156,17 +156,7 @@ void file_ask(struct file_ask *ask, struct client *client, struct slice id)
 
 bool file_owned(const struct file_ask *ask, struct slice user)
 {
-    struct reader rows = reader_of(buf_bytes(&ask->query.query.rows));
-    size_t before = strlen(FILE_OWNER);
-    while (reader_left(&rows) > 0) {
-        struct item_view item;
-        item_decode(&rows, &item);
-        if (rows.failed) return false;
-        if (item.key.len == before + user.len && memcmp(item.key.data, FILE_OWNER, before) == 0 &&
-            memcmp((const char *)item.key.data + before, user.data, user.len) == 0)
-            return true;
-    }
-    return false;
+    return slice_equal(ask->file.user, user);
 }
 
 void file_ask_end(struct file_ask *ask)

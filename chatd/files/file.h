@@ -1,7 +1,7 @@
 /* chatd/files/file.h -- how a file lies in the log store, and what is known of it.
  *
  * Two kinds of streams. `file/<id>` tells of it by attributes: "a/about", what who sent it said;
- * "a/done", its SHA-256, once all of it is there; "a/own/<user>" for each who sent it to that chat;
+ * "a/done", its SHA-256, once all of it is there; "a/own/<user>" for who sent it to that chat;
  * "a/carried", written anew each time a message is about to carry it; "a/gone", it is being
  * removed; and "r/<chat>" for each chat that had such a message. Its bytes lie in `f/<data>/<k>`,
  * records of at most FILE_CHUNK_BYTES, FILE_PART_BYTES in each of these streams: so partitions
@@ -80,10 +80,10 @@ static inline bool file_in_bucket(const struct file *file)
 }
 
 bool file_id_valid(struct slice id); /* f and 32 hex digits. */
-/* A new one; or that of a file of a chat whose SHA-256 is known. With an end mark. */
+/* A new one; or the one that a file with this SHA-256 has in a chat. Different scopes give it
+ * different ids (chatd/ops/op_file.c). With an end mark. */
 void file_id_make(char out[FILE_ID_BYTES + 1]);
-void file_id_known(struct slice chat, const uint8_t sha[SHA_BYTES], uint64_t size,
-                   char out[FILE_ID_BYTES + 1]);
+void file_id_known(const struct file *file, struct slice scope, char out[FILE_ID_BYTES + 1]);
 
 /* The names of its streams, and the tag of its messages; borrowed from out. */
 struct slice file_stream(char out[FILE_STREAM_BYTES], struct slice id);
@@ -103,7 +103,8 @@ struct file_ask {
     char stream[FILE_STREAM_BYTES], id[FILE_ID_BYTES + 1];
 };
 void file_ask(struct file_ask *ask, struct client *client, struct slice id);
-/* Whether user sent it to its chat. */
+/* Whether user uploaded it. FILE_OWNER does not count: older versions wrote it for anybody who
+ * named the file's SHA-256. */
 bool file_owned(const struct file_ask *ask, struct slice user);
 void file_ask_end(struct file_ask *ask); /* Frees what it holds; it may ask again. */
 

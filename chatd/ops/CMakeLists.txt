@@ -13,6 +13,8 @@ target_sources(parley_chat PRIVATE
   fold.c
   forward.c
   op_adopt.c
+  lease.c
+  media.c
   op_ban.c
   op_block.c
   op_bot.c

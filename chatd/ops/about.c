@@ -7,7 +7,7 @@
 static bool may(enum event_kind kind, const struct about_facts *facts, enum role *role)
 {
     *role = ROLE_NONE;
-    if (facts->kind != EVENT_MSG) return false;
+    if (facts->kind != EVENT_MSG && !facts->deletable) return false;
     if (kind == EVENT_MSG) return !facts->threaded; /* Also where they read the answers alone. */
     if (!facts->readable) return false;
     if (kind == EVENT_EDIT) return facts->own;
@@ -51,8 +51,9 @@ struct fault about_fault(enum event_kind kind, unsigned failed)
     else if (kind == EVENT_EDIT)
         (void)fault_set(&fault, FAULT_DENIED, "only messages are edited, by their authors");
     else if (kind == EVENT_DEL)
-        (void)fault_set(&fault, FAULT_DENIED,
-                        "only messages are deleted, by their authors, owners and admins");
+        (void)fault_set(
+            &fault, FAULT_DENIED,
+            "only what a member sent can be deleted, by its author, an owner or an admin");
     else
         (void)fault_set(&fault, FAULT_DENIED, "only messages take reactions and pins");
     return fault;

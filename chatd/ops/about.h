@@ -18,6 +18,7 @@ struct about_facts {
     bool own;       /* They wrote it. */
     bool readable;  /* They may read it: it came after they joined. */
     bool threaded;  /* It is in a thread itself. */
+    bool deletable; /* It is no message, but a member sent it, and `del` may erase it. */
     uint16_t kind;  /* The event's: 0 when it is deleted, trimmed or to come. */
 };
 

@@ -1,12 +1,11 @@
 /* chatd/ops/attach.c -- see attach.h. */
 #include "chatd/ops/attach.h"
 
-#include <jansson.h>
 #include <stdlib.h>
 
 #include "chatd/files/file.h"
-#include "chatd/people/visit.h"
-#include "chatd/proto/out.h"
+#include "chatd/ops/media.h"
+#include "chatd/ops/op_file.h"
 
 struct attached_file {
     struct attached *all;
@@ -18,7 +17,6 @@ struct attached_file {
 
 struct attached {
     struct send *send;
-    json_t *media; /* As the message says. */
     unsigned count, pending_count;
     bool missing; /* Some file is not there, or not the sender's to send. */
     int err;      /* Something else is in the way now. */
@@ -30,7 +28,6 @@ void attached_free(struct attached *attached)
     if (attached == NULL) return;
     for (unsigned i = 0; i < attached->count; i++)
         file_ask_end(&attached->files[i].ask);
-    json_decref(attached->media);
     free(attached);
 }
 
@@ -52,52 +49,29 @@ static bool media_find(const struct send *send, struct slice *media)
     return event_beside(&record, "media", media);
 }
 
-static struct attached_file *file_of(struct attached *attached, const char *id)
+static const struct file *file_of(void *arg, struct slice id)
 {
+    const struct attached *attached = arg;
     for (unsigned i = 0; i < attached->count; i++)
-        if (strcmp(attached->files[i].ask.id, id) == 0) return &attached->files[i];
+        if (slice_equal(slice_str(attached->files[i].ask.id), id))
+            return &attached->files[i].ask.file;
     return NULL;
 }
 
-static void set_text(json_t *item, const char *name, struct slice text)
-{
-    json_object_del(item, name);
-    if (text.len > 0) json_object_set_new(item, name, json_stringn(text.data, text.len));
-}
-
-static void describe(json_t *item, const struct file *file)
-{
-    char hex[2 * SHA_BYTES + 1];
-    for (size_t i = 0; i < SHA_BYTES; i++)
-        snprintf(hex + 2 * i, 3, "%02x", file->sha[i]);
-    set_text(item, "name", file->name);
-    set_text(item, "mime", file->mime);
-    set_text(item, "sha256", slice_str(hex));
-    json_object_set_new(item, "size", json_integer((json_int_t)file->size));
-}
-
-/* What is known takes the place of what was said. False: it is too long. */
+/* What is known takes the place of what was said. False: it is too long. A forward never is: its
+ * text may come from a long edit, so it gives up the senders' own fields if it must. */
 static bool payload_write(struct send *send)
 {
-    struct attached *attached = send->look.files;
+    struct media_edit edit = {.file_of = file_of, .arg = send->look.files};
     struct slice said;
     struct buf payload = {0};
-    json_t *item;
-    size_t i;
     CHECK(media_find(send, &said));
-    json_array_foreach(attached->media, i, item)
-    {
-        const char *id = json_string_value(json_object_get(item, "id"));
-        struct attached_file *file = id == NULL ? NULL : file_of(attached, id);
-        if (file != NULL) describe(item, &file->ask.file);
+    media_rewrite(buf_bytes(&send->payload), said, &edit, &payload);
+    if (payload.len > PAYLOAD_BYTES_MAX && send->look.forwards) {
+        edit.brief = true;
+        payload.len = 0;
+        media_rewrite(buf_bytes(&send->payload), said, &edit, &payload);
     }
-    char *text = json_dumps(attached->media, JSON_COMPACT);
-    size_t before = (size_t)((const uint8_t *)said.data - send->payload.data);
-    buf_put(&payload, send->payload.data, before);
-    buf_put(&payload, text, strlen(text));
-    buf_put(&payload, send->payload.data + before + said.len,
-            send->payload.len - before - said.len);
-    free(text);
     buf_free(&send->payload);
     send->payload = payload;
     return payload.len <= PAYLOAD_BYTES_MAX;
@@ -177,14 +151,11 @@ static void reader_judged(struct errand *errand, const struct reply *reply)
 static void reader_ask(struct attached_file *file)
 {
     const struct send *send = file->all->send;
-    struct buf fields = {0};
-    out_object(&fields);
-    out_key_string(&fields, "c", send_chat(send));
-    out_key_string(&fields, "id", slice_str(file->ask.id));
-    out_object_end(&fields);
     file->errand.done = reader_judged;
-    visit_errand(send->call.worker, &file->errand, send_user(send), "file.get", buf_bytes(&fields));
-    buf_free(&fields);
+    file_get_ask(
+        send->call.worker, &file->errand,
+        &(struct file_wanted){
+            .user = send_user(send), .chat = send_chat(send), .id = slice_str(file->ask.id)});
 }
 
 static void file_told(struct file_ask *ask, int err)
@@ -206,21 +177,21 @@ static void file_told(struct file_ask *ask, int err)
 /* ---- the beginning ---- */
 
 /* The ids of ours in media, each once. */
-static void collect(struct attached *attached)
+static void collect(struct attached *attached, struct slice media)
 {
-    json_t *item;
-    size_t i;
-    json_array_foreach(attached->media, i, item)
-    {
-        const char *id = json_string_value(json_object_get(item, "id"));
-        if (id == NULL || !file_id_valid(slice_str(id)) || file_of(attached, id) != NULL) continue;
-        if (attached->count == MEDIA_MAX) return; /* Of an earlier build's message. */
+    struct values values = {0};
+    const struct value *list = values_read(media, JSON_DEPTH_MAX, &values);
+    for (const struct value *item = NULL; (item = value_next(list, item)) != NULL;) {
+        struct slice id = value_string(value_member(item, "id"));
+        if (!file_id_valid(id) || file_of(attached, id) != NULL) continue;
+        if (attached->count == MEDIA_MAX) break; /* Of an earlier build's message. */
         struct attached_file *file = &attached->files[attached->count++];
         file->all = attached;
         file->ask.told = file_told;
-        memcpy(file->ask.id, id, FILE_ID_BYTES);
-        (void)file_tag(file->tag, slice_str(id));
+        memcpy(file->ask.id, id.data, FILE_ID_BYTES);
+        (void)file_tag(file->tag, id);
     }
+    if (list != NULL) values_free(&values);
 }
 
 void attach_begin(struct send *send, struct seat *seat)
@@ -233,8 +204,7 @@ void attach_begin(struct send *send, struct seat *seat)
     }
     struct attached *attached = send->look.files = mem_zero(sizeof(*attached));
     attached->send = send;
-    attached->media = json_loadb(text.data, text.len, JSON_ALLOW_NUL, NULL);
-    collect(attached);
+    collect(attached, text);
     attached->pending_count = attached->count;
     if (attached->count == 0) {
         send_begin(send, seat);

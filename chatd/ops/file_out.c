@@ -155,11 +155,28 @@ static enum range range_read(const char *text, uint64_t size, uint64_t *from, ui
 
 /* ---- on their way ---- */
 
+static void go_on(void *arg);
+
+static void renewed(struct lease *lease, const struct fault *refusal)
+{
+    struct transfer *transfer = CONTAINER_OF(lease, struct transfer, lease);
+    if (refusal == NULL) {
+        go_on(transfer);
+        return;
+    }
+    request_break(transfer->request);
+    transfer_end(transfer);
+}
+
 static void send_some(struct budget_waiter *turn)
 {
     struct transfer *transfer = CONTAINER_OF(turn, struct transfer, turn);
     struct download *download = transfer->download;
     struct slice bytes;
+    if (!download_done(download) && !lease_valid(&transfer->lease)) {
+        lease_renew(&transfer->lease, renewed);
+        return;
+    }
     while ((bytes = download_next(download)).len > 0)
         if (!request_put(transfer->request, bytes)) return; /* taken follows. */
     if (download_done(download))

@@ -25,6 +25,7 @@ void transfer_end(struct transfer *transfer)
     budget_release(transfer->budget);
     if (transfer->upload != NULL) upload_close(transfer->upload);
     if (transfer->download != NULL) download_close(transfer->download);
+    lease_end(&transfer->lease);
     file_ask_end(&transfer->ask);
     free(transfer->wish.range);
     free(transfer->wish.if_range);
@@ -90,6 +91,7 @@ static void placed(struct budget_waiter *place)
 /* The request goes on counting as one of the user's, as it did while the errand ran. */
 static void admit(struct transfer *transfer)
 {
+    lease_begin(&transfer->lease, transfer->worker);
     transfer->budget = budget_retain(transfer->errand.budget);
     (void)budget_connect(transfer->budget, NULL);
     budget_wait(transfer->budget, POOL_TRANSFER, &transfer->place, placed);
@@ -205,6 +207,7 @@ static int id_fields(const struct asked *asked, struct slice id, struct slice ch
     out_object(out);
     if (chat.len > 0) out_key_string(out, "c", chat);
     out_key_string(out, "id", id);
+    out_key_bool(out, "upload", asked->head->method == HTTP_PATCH);
     out_object_end(out);
     return 0;
 }
@@ -289,6 +292,11 @@ void files_request(struct worker *worker, struct request *request, const struct 
                                                 .if_none = copy_of(asked->head, HTTP_IF_NONE_MATCH),
                                                 .attach = attach};
         if (!new) memcpy(transfer->ask.id, id + 1, FILE_ID_BYTES);
+        memcpy(transfer->lease.id, transfer->ask.id, FILE_ID_BYTES);
+        if (chat.len > 0 && chat.len <= CHAT_BYTES_MAX)
+            memcpy(transfer->lease.chat, chat.data, chat.len);
+        transfer->lease.upload = transfer->method == HTTP_PATCH;
+        transfer->errand.user = &transfer->lease.user;
         transfer->errand.done = new ? new_judged : file_judged;
         visit_ask_for(worker, &transfer->errand, visitor, new ? "file.new" : "file.get",
                       buf_bytes(&fields));

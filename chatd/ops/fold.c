@@ -92,7 +92,8 @@ static struct reactions_of reactions_of(const struct fold *fold, const struct fo
         .chat = chat,
         .message = event->record.seq,
         .last = fold->reactions[event->reactions_at + event->reactions_count - 1],
-        .count = event->reactions_count};
+        .count = event->reactions_count,
+        .erased = fold->erased};
 }
 
 void fold_refs(struct fold *fold, struct slice rows, bool more, const struct reactions_known *known,
@@ -223,12 +224,11 @@ void fold_records(struct fold *fold, struct buf *rows, uint32_t rows_count, bool
 
 /* ---- writing ---- */
 
-/* Deleted when it was read, or since: then its edits and pins are gone, too. A reaction that is
- * gone tells nothing: those of a user who was erased are. */
+/* Deleted when it was read, or since: then its edits are gone, too. A reaction or pin that is gone
+ * says nothing about the message: those can be deleted by themselves. */
 static bool event_deleted(const struct fold *fold, const struct fold_event *event)
 {
-    seq_t about = event->edit != 0 ? event->edit : event->pin;
-    const struct record_view *record = record_find(fold, about);
+    const struct record_view *record = record_find(fold, event->edit);
     return (event->record.flags & RECORD_ERASED) != 0 ||
            (record != NULL && (record->flags & RECORD_ERASED) != 0);
 }
@@ -247,7 +247,8 @@ static void about_write(const struct fold *fold, const struct fold_event *event,
             out_key(out, "r");
             reactions_write(event->counted, user, out);
         }
-        if (pin != NULL && reaction_on(event_body(pin))) out_key_bool(out, "pin", true);
+        if (pin != NULL && (pin->flags & RECORD_ERASED) == 0 && reaction_on(event_body(pin)))
+            out_key_bool(out, "pin", true);
         if (!event->known) out_key_bool(out, "part", true);
     }
     if (event->thread.count == 0) return;
@@ -259,6 +260,7 @@ static void about_write(const struct fold *fold, const struct fold_event *event,
     out_array_end(out);
 }
 
+/* out is empty. */
 static void event_tell(const struct fold *fold, const struct fold_event *event, struct slice chat,
                        struct slice user, bool folded, struct buf *out)
 {
@@ -266,10 +268,12 @@ static void event_tell(const struct fold *fold, const struct fold_event *event, 
     bool deleted = event_deleted(fold, event);
     bool own = slice_equal(event_user(&record), user);
     if (deleted) record.flags |= RECORD_ERASED;
-    if (!event_write(out, chat, &record, own) || !folded || record.kind != EVENT_MSG) return;
+    if (!event_write(out, chat, &record, own) || !folded) return;
+    if (record.kind != EVENT_MSG && !deleted) return;
     out->len--;
     about_write(fold, event, deleted, user, out);
     out_object_end(out);
+    if (event->edit != 0) edited_origin_rename(out, 0);
 }
 
 struct fold_told fold_write(const struct fold *fold, struct slice chat, struct slice user,

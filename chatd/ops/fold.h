@@ -31,8 +31,9 @@ struct fold_event {
 
 /* All zeroes but for head and back is an empty one; fold_free ends it. */
 struct fold {
-    seq_t head; /* What came later is not folded in: it is yet to be told. */
-    bool back;  /* A page that is cut loses its first events, not its last ones. */
+    seq_t head;      /* What came later is not folded in: it is yet to be told. */
+    bool back;       /* A page that is cut loses its first events, not its last ones. */
+    uint64_t erased; /* As in struct reactions_of, from before the reactions are read. */
 
     /* Private. */
     struct buf pages[FOLD_PAGES_MAX];

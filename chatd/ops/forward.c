@@ -1,6 +1,8 @@
 /* chatd/ops/forward.c -- see forward.h. */
 #include "chatd/ops/forward.h"
 
+#include <stdio.h>
+
 #include "chatd/ops/attach.h"
 #include "chatd/ops/quote.h"
 #include "chatd/proto/out.h"
@@ -25,14 +27,19 @@ struct chat_pos forward_arg(const struct op *op, struct args *args)
     return original;
 }
 
-/* Whose it is, and when it was written: of one that was forwarded itself as that says. */
-static void origin_write(const struct record_view *message, struct buf *out)
+/* Whose it is, and when it was written. A copy that was forwarded itself passes that on, unless it
+ * has been edited: then its text is the editor's. */
+static void origin_write(const struct quote *quote, struct send *send)
 {
-    struct slice origin;
-    if (event_beside(message, "fwd", &origin)) {
+    const struct record_view *message = &quote->message;
+    struct buf *out = &send->payload;
+    struct slice origin = {"", 0};
+    if (event_beside(message, "fwd", &origin) && quote->edit.seq == 0) {
         out_key_raw(out, "fwd", origin);
         return;
     }
+    snprintf(send->look.unedited_origin, sizeof(send->look.unedited_origin), "%.*s",
+             (int)origin.len, (const char *)origin.data);
     out_key(out, "fwd");
     out_object(out);
     out_key_string(out, "u", event_user(message));
@@ -41,15 +48,16 @@ static void origin_write(const struct record_view *message, struct buf *out)
 }
 
 /* What the sender said beside it goes on behind it. */
-static void text_write(const struct quote *quote, struct buf *payload)
+static void text_write(const struct quote *quote, struct send *send)
 {
+    struct buf *payload = &send->payload;
     const struct record_view *text = quote->edit.seq != 0 ? &quote->edit : &quote->message;
     struct slice body = event_body(text), media;
     struct buf beside = *payload;
     *payload = (struct buf){0};
     buf_put(payload, body.data, scan_value(body));
     if (event_beside(&quote->message, "media", &media)) out_key_raw(payload, "media", media);
-    origin_write(&quote->message, payload);
+    origin_write(quote, send);
     if (beside.len > 0) out_raw(payload, buf_bytes(&beside));
     buf_free(&beside);
 }
@@ -85,7 +93,7 @@ static void original_told(struct quote *quote, const struct fault *refusal)
     if (refusal != NULL)
         fault = *refusal;
     else
-        text_write(quote, &send->payload);
+        text_write(quote, send);
     bool there = refusal == NULL;
     quote_close(quote);
     forwarded(send, there ? NULL : &fault);
@@ -115,5 +123,6 @@ bool forward_is(const struct send *send, const struct record_view *record)
     struct slice there, here;
     if (record->flags & RECORD_ERASED) return true;
     if (!event_beside(record, "fwd", &there)) return false;
-    return !event_beside(&mine, "fwd", &here) || slice_equal(there, here);
+    return !event_beside(&mine, "fwd", &here) || slice_equal(there, here) ||
+           slice_equal(there, slice_str(send->look.unedited_origin));
 }

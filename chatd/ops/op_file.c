@@ -3,7 +3,10 @@
  *
  * Whoever writes in a chat may send files to it. A member of the chat may read a file if a message
  * that they may read carries it, or if they sent it themselves. All others hear the same of a file
- * that is there and of one that is not. */
+ * that is there and of one that is not.
+ *
+ * A SHA-256 is no proof of access. It finds a file that the user may read already; anybody else
+ * uploads their own copy, under another id. */
 #include <jansson.h>
 #include <strings.h>
 
@@ -11,6 +14,7 @@
 #include "chatd/files/look.h"
 #include "chatd/files/quota.h"
 #include "chatd/files/remove.h"
+#include "chatd/ops/op_file.h"
 #include "chatd/ops/reading.h"
 #include "chatd/ops/rights.h"
 #include "chatd/people/worker.h"
@@ -51,6 +55,15 @@ static bool sha_of(struct slice text, uint8_t out[SHA_BYTES])
 
 /* ---- file.new ---- */
 
+/* The ids that a file with a known SHA-256 may have, in the order in which they are tried. */
+enum id_scope {
+    /* What anybody can compute. It is only looked up: getting this id for a new file would reveal
+     * that the chat does not have the file. Files uploaded to older versions have it. */
+    SCOPE_PUBLIC,
+    SCOPE_CHAT, /* Salted with the cluster's id; the first uploader in the chat gets it. */
+    SCOPE_USER, /* For a user who may not read the chat's copy. */
+};
+
 struct filing {
     struct reading reading;
     struct client_txn txn;
@@ -58,11 +71,17 @@ struct filing {
     char id[FILE_ID_BYTES + 1], data[SECRET_MARK_BYTES + 1];
     struct buf memory; /* name, mime. */
     bool known;
+    int uncounted; /* Why it is not in the user's quota. */
+    enum id_scope scope;
+    bool raced; /* Somebody else made a file with this id just now. */
+    struct file_ask ask;
+    struct errand errand;
 };
 
 static void filing_end(struct filing *filing)
 {
     buf_free(&filing->memory);
+    file_ask_end(&filing->ask);
     reading_close(&filing->reading);
 }
 
@@ -91,26 +110,30 @@ static void filing_ok(struct filing *filing)
     filing_end(filing);
 }
 
-static void file_own(struct filing *filing);
+static void scope_look(struct filing *filing);
 
 static void removed(void *arg, int err)
 {
-    struct fault fault;
+    struct filing *filing = arg;
+    struct fault fault = fault_from_err(filing->uncounted);
     (void)err; /* Otherwise it goes when its time is over. */
-    (void)fault_set(&fault, FAULT_QUOTA, "your files take as much as they may: delete some");
-    filing_refuse(arg, &fault);
+    if (filing->uncounted == ERR_TOO_BIG)
+        (void)fault_set(&fault, FAULT_QUOTA, "your files take as much as they may: delete some");
+    filing_refuse(filing, &fault);
 }
 
+/* A file that was not counted must not stay: its hash would find it again, past the quota. */
 static void counted(void *arg, int err, uint64_t used)
 {
     struct filing *filing = arg;
     (void)used;
+    filing->uncounted = err;
     if (err == 0)
         filing_ok(filing);
-    else if (err == ERR_TOO_BIG)
-        file_remove(filing->reading.call.worker->client, slice_str(filing->id), 0, removed, filing);
-    else
+    else if (err == ERR_CANCELED)
         filing_err(filing, err, 0);
+    else
+        file_remove(filing->reading.call.worker->client, slice_str(filing->id), 0, removed, filing);
 }
 
 static void file_made(struct client_txn *txn, int err, const struct outcome *outcome,
@@ -118,33 +141,17 @@ static void file_made(struct client_txn *txn, int err, const struct outcome *out
 {
     struct filing *filing = CONTAINER_OF(txn, struct filing, txn);
     const struct fault busy = {.kind = FAULT_RATE};
-    if (err == 0 && outcome->status == 0 && filing->known)
-        filing_ok(filing);
-    else if (err == 0 && outcome->status == 0)
+    if (err != 0) {
+        filing_err(filing, err, after_ms);
+    } else if (outcome->status == 0) {
         quota_take(filing->reading.call.worker->client, slice_str(filing->id), &filing->file,
                    filing->reading.call.worker->front->config->files.quota, counted, filing);
-    else if (err == 0 && outcome->status == ERR_REJECTED && !filing->known)
-        file_own(filing);
-    else if (err == 0)
+    } else if (filing->file.hashed && !filing->raced) {
+        filing->raced = true;
+        scope_look(filing);
+    } else {
         filing_refuse(filing, &busy); /* It is being removed just now. */
-    else
-        filing_err(filing, err, after_ms);
-}
-
-/* Write what is known of it, or of one that is there who sent it, too. */
-static void file_write(struct filing *filing, const struct txn_check *check,
-                       const struct txn_set sets[], unsigned count)
-{
-    char stream[FILE_STREAM_BYTES];
-    const struct txn_check checks[] = {*check,
-                                       {.kind = TXN_IF_ABSENT, .key = slice_str(FILE_GONE)}};
-    const struct txn txn = {.stream = file_stream(stream, slice_str(filing->id)),
-                            .checks = checks,
-                            .checks_count = ARRAY_COUNT(checks),
-                            .sets = sets,
-                            .sets_count = count};
-    filing->txn = (struct client_txn){.txn = &txn, .done = file_made};
-    client_txn(filing->reading.call.worker->client, &filing->txn);
+    }
 }
 
 static struct slice owner_key(const struct filing *filing, char out[CHAT_KEY_BYTES])
@@ -158,7 +165,7 @@ static struct slice owner_key(const struct filing *filing, char out[CHAT_KEY_BYT
 
 static void file_make(struct filing *filing)
 {
-    char owner[CHAT_KEY_BYTES];
+    char owner[CHAT_KEY_BYTES], stream[FILE_STREAM_BYTES];
     struct buf about = {0};
     uint8_t sha[SHA_BYTES];
     const struct file *file = &filing->file;
@@ -169,9 +176,15 @@ static void file_make(struct filing *filing)
         {.key = owner_key(filing, owner), .value = slice_str("1")},
         {.key = slice_str(FILE_DONE), .value = {sha, sizeof(sha)}},
     };
-    const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(FILE_ABOUT)};
-    file_write(filing, &check, sets,
-               file->size == 0 ? 3 : 2); /* No bytes are all of an empty one. */
+    const struct txn_check checks[] = {{.kind = TXN_IF_ABSENT, .key = slice_str(FILE_ABOUT)},
+                                       {.kind = TXN_IF_ABSENT, .key = slice_str(FILE_GONE)}};
+    const struct txn txn = {.stream = file_stream(stream, slice_str(filing->id)),
+                            .checks = checks,
+                            .checks_count = ARRAY_COUNT(checks),
+                            .sets = sets,
+                            .sets_count = file->size == 0 ? 3 : 2}; /* An empty file is complete. */
+    filing->txn = (struct client_txn){.txn = &txn, .done = file_made};
+    client_txn(filing->reading.call.worker->client, &filing->txn);
     buf_free(&about);
 }
 
@@ -197,13 +210,77 @@ static void file_begin(struct filing *filing)
     client_txn(filing->reading.call.worker->client, &filing->txn);
 }
 
-static void file_own(struct filing *filing)
+static void filing_known(struct filing *filing)
 {
-    char owner[CHAT_KEY_BYTES];
-    const struct txn_set set = {.key = owner_key(filing, owner), .value = slice_str("1")};
-    const struct txn_check check = {.kind = TXN_IF_PRESENT, .key = slice_str(FILE_ABOUT)};
     filing->known = true;
-    file_write(filing, &check, &set, 1);
+    filing_ok(filing);
+}
+
+static void scope_next(struct filing *filing)
+{
+    if (filing->scope == SCOPE_USER) {
+        filing_err(filing, ERR_BUSY, 0);
+        return;
+    }
+    filing->scope++;
+    filing->raced = false;
+    scope_look(filing);
+}
+
+static void reader_judged(struct errand *errand, const struct reply *reply)
+{
+    struct filing *filing = CONTAINER_OF(errand, struct filing, errand);
+    if (reply->status == 200)
+        filing_known(filing);
+    else if (reply->status == 404)
+        scope_next(filing);
+    else
+        filing_err(filing, ERR_BUSY, reply->after_ms);
+}
+
+static void scope_looked(struct file_ask *ask, int err)
+{
+    struct filing *filing = CONTAINER_OF(ask, struct filing, ask);
+    const struct reading *reading = &filing->reading;
+    if (err == ERR_NOT_FOUND && filing->scope == SCOPE_PUBLIC) {
+        scope_next(filing);
+    } else if (err == ERR_NOT_FOUND) {
+        file_begin(filing);
+    } else if (err != 0) {
+        filing_err(filing, err, 0);
+    } else if (file_owned(ask, reading_user(reading))) {
+        filing_known(filing);
+    } else {
+        filing->errand.done = reader_judged;
+        file_get_ask(reading->call.worker, &filing->errand,
+                     &(struct file_wanted){.user = reading_user(reading),
+                                           .chat = reading_chat(reading),
+                                           .id = slice_str(filing->id)});
+    }
+}
+
+static void scope_look(struct filing *filing)
+{
+    struct client *client = filing->reading.call.worker->client;
+    struct buf scope = {0};
+    if (filing->scope >= SCOPE_CHAT) buf_u64(&scope, client_cluster(client));
+    if (filing->scope == SCOPE_USER) buf_slice(&scope, filing->file.user);
+    file_id_known(&filing->file, buf_bytes(&scope), filing->id);
+    buf_free(&scope);
+    file_ask_end(&filing->ask);
+    filing->ask.told = scope_looked;
+    file_ask(&filing->ask, client, slice_str(filing->id));
+}
+
+/* The user may upload to the chat. */
+static void filing_allowed(struct filing *filing)
+{
+    if (filing->file.hashed) {
+        scope_look(filing);
+    } else {
+        file_id_make(filing->id);
+        file_begin(filing);
+    }
 }
 
 static bool is_party(const struct reading *reading)
@@ -220,7 +297,7 @@ static void may_write(struct room_waiter *waiter, int err)
     struct fault fault = fault_from_err(err != 0 ? err : ERR_CANCELED);
     if (err == 0 && seat != NULL &&
         right_held(RIGHT_FILE_NEW, seat->room, reading_user(&filing->reading), &fault))
-        file_begin(filing);
+        filing_allowed(filing);
     else
         filing_refuse(filing, &fault);
 }
@@ -231,7 +308,7 @@ static void chat_known(struct client_query *query, int err)
     struct seat *seat = reading_seat(&filing->reading);
     struct fault fault = {.kind = FAULT_NOCHAT};
     if (err == ERR_NO_STREAM && is_party(&filing->reading)) { /* Its first message carries it. */
-        file_begin(filing);
+        filing_allowed(filing);
     } else if (err != 0 || seat == NULL) {
         if (err != ERR_REJECTED && err != ERR_NO_STREAM)
             fault = fault_from_err(err != 0 ? err : ERR_CANCELED);
@@ -263,6 +340,7 @@ void op_file_new(struct session *session, struct op *op, struct args *args)
                         (unsigned long long)most);
         args->failed = true;
     }
+    if (!args_failed(args) && !silence_over(session, &args->fault)) args->failed = true;
     if (!reading_begin(&filing->reading, session, op, args, chat)) return;
     secret_make(secret);
     secret_mark(slice_str(secret), filing->data);
@@ -275,10 +353,6 @@ void op_file_new(struct session *session, struct op *op, struct args *args)
     file->user = reading_user(&filing->reading);
     file->data = slice_str(filing->data);
     file->until_ms = env_wall_ms(session->worker->env) + FILE_LIFE_MS;
-    if (file->hashed)
-        file_id_known(file->chat, file->sha, file->size, filing->id);
-    else
-        file_id_make(filing->id);
     filing->reading.request = (struct client_query){.query = {.kind = STORE_HEAD,
                                                               .stream = file->chat,
                                                               .checks = &filing->reading.check,
@@ -293,6 +367,7 @@ struct getting {
     struct reading reading;
     struct file_ask ask;
     struct carried carried;
+    bool upload; /* They want to go on with its upload. */
 };
 
 static void getting_end(struct getting *getting)
@@ -331,6 +406,22 @@ static void getting_ok(struct getting *getting)
     getting_end(getting);
 }
 
+/* An upload takes the same rights as file.new, for as long as it lasts. room: NULL of a direct
+ * chat.
+ */
+static void upload_judge(struct getting *getting, struct room *room)
+{
+    struct reading *reading = &getting->reading;
+    struct fault fault = fault_from_err(ERR_CANCELED);
+    if (reading->call.session != NULL && silence_over(reading->call.session, &fault) &&
+        (room == NULL || right_held(RIGHT_FILE_NEW, room, reading_user(reading), &fault))) {
+        getting_ok(getting);
+        return;
+    }
+    call_fault(&reading->call, &fault);
+    getting_end(getting);
+}
+
 /* Who joined a group later may need a later message that carries it. */
 static void room_known(struct room_waiter *waiter, int err)
 {
@@ -342,7 +433,9 @@ static void room_known(struct room_waiter *waiter, int err)
         return;
     }
     getting->carried.from = room_first_visible(seat->room, reading_user(reading));
-    if (getting->carried.seq >= getting->carried.from)
+    if (getting->upload)
+        upload_judge(getting, seat->room);
+    else if (getting->carried.seq >= getting->carried.from)
         getting_ok(getting);
     else
         carried_ask(&getting->carried, reading->call.worker->client, reading_chat(reading),
@@ -369,11 +462,14 @@ static void chat_told(struct carried *carried, int err, enum carried_is is)
     bool own = slice_equal(getting->ask.file.chat, reading_chat(reading)) &&
                file_owned(&getting->ask, reading_user(reading));
     if (err == ERR_NO_STREAM && own && is_party(reading)) err = 0;
-    if (err == 0 && is != CARRIED && !own) err = ERR_NOT_FOUND;
+    getting->upload &= !getting->ask.file.done;
+    if (err == 0 && !own && (is != CARRIED || getting->upload)) err = ERR_NOT_FOUND;
     if (err != 0)
         getting_refuse(getting, err);
-    else if (!own && group && carried->from == 0)
+    else if (group && (getting->upload || (!own && carried->from == 0)))
         room_ask(getting);
+    else if (getting->upload)
+        upload_judge(getting, NULL);
     else
         getting_ok(getting);
 }
@@ -399,17 +495,31 @@ void op_file_get(struct session *session, struct op *op, struct args *args)
 {
     struct slice chat = arg_chat(args, "c", ARG_OPTIONAL);
     struct slice id = arg_string(args, "id", ARG_REQUIRED, FILE_ID_BYTES);
+    bool upload = arg_bool(args, "upload", ARG_OPTIONAL);
     if (args_failed(args)) {
         session_refuse(session, op->id, &args->fault, (struct slice){NULL, 0});
         return;
     }
     struct getting *getting = mem_zero(sizeof(*getting));
     reading_init(&getting->reading, session, op->id, chat);
+    getting->upload = upload;
     getting->ask.told = file_told;
     if (file_id_valid(id))
         file_ask(&getting->ask, session->worker->client, id);
     else
         getting_refuse(getting, ERR_NOT_FOUND);
+}
+
+void file_get_ask(struct worker *worker, struct errand *errand, const struct file_wanted *wanted)
+{
+    struct buf fields = {0};
+    out_object(&fields);
+    if (wanted->chat.len > 0) out_key_string(&fields, "c", wanted->chat);
+    out_key_string(&fields, "id", wanted->id);
+    out_key_bool(&fields, "upload", wanted->upload);
+    out_object_end(&fields);
+    visit_errand(worker, errand, wanted->user, "file.get", buf_bytes(&fields));
+    buf_free(&fields);
 }
 
 /* ---- me.files ---- */

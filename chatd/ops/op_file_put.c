@@ -1,11 +1,14 @@
 /* chatd/ops/op_file_put.c -- file.put: a client brings a file's bytes straight to the bucket.
  *
- * Each request is one step of chatd/s3/upload.h. Whoever announced the file may ask; they could
- * write in its chat then. Tests: s3_test. */
+ * Each request is one step of chatd/s3/upload.h. The user who announced the file may ask, as long
+ * as they may write in its chat. A finished file is `done` for all who may read it. Tests: s3_test.
+ */
 #include <stdlib.h>
 
 #include "chatd/files/remove.h"
+#include "chatd/ops/op_file.h"
 #include "chatd/ops/ops.h"
+#include "chatd/ops/rights.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
 #include "chatd/s3/upload.h"
@@ -15,6 +18,8 @@ enum { PUT_COST_KIB = 50 }; /* It counts as so many requests. */
 struct putting {
     struct call call;
     struct s3_upload upload;
+    struct errand errand;
+    char id[FILE_ID_BYTES + 1];
     bool steps; /* It is among the worker's, by its file's id. */
     UT_hash_handle hh;
 };
@@ -110,10 +115,7 @@ static void file_told(struct file_ask *ask, int err)
 {
     struct putting *putting = CONTAINER_OF(ask, struct putting, upload.ask);
     struct worker *worker = putting->call.worker;
-    struct session *session = putting->call.session;
     struct fault fault;
-    if (err == 0 && (session == NULL || !file_owned(ask, session_user(session))))
-        err = ERR_NOT_FOUND;
     if (err != 0) {
         putting_err(putting, err);
     } else if (ask->file.done) {
@@ -126,6 +128,20 @@ static void file_told(struct file_ask *ask, int err)
     }
 }
 
+static void uploader_judged(struct errand *errand, const struct reply *reply)
+{
+    struct putting *putting = CONTAINER_OF(errand, struct putting, errand);
+    struct session *session = putting->call.session;
+    struct fault fault = right_fault(RIGHT_FILE_NEW);
+    if (reply->status == 200)
+        file_ask(&putting->upload.ask, putting->call.worker->client, slice_str(putting->id));
+    else if (reply->status == 403 ||
+             (reply->status == 423 && session != NULL && !silence_over(session, &fault)))
+        putting_end(putting, &fault);
+    else
+        putting_err(putting, reply->status == 404 ? ERR_NOT_FOUND : ERR_BUSY);
+}
+
 void op_file_put(struct session *session, struct op *op, struct args *args)
 {
     struct putting *putting = mem_zero(sizeof(*putting));
@@ -134,10 +150,15 @@ void op_file_put(struct session *session, struct op *op, struct args *args)
     call_begin(&putting->call, session, op->id);
     putting->upload.done = stepped;
     putting->upload.ask.told = file_told;
-    if (args_failed(args) || !rate_copy(session, PUT_COST_KIB * 1024, &fault))
+    putting->errand.done = uploader_judged;
+    if (args_failed(args) || !rate_copy(session, PUT_COST_KIB * 1024, &fault)) {
         putting_end(putting, &fault);
-    else if (!file_id_valid(id))
+    } else if (!file_id_valid(id)) {
         putting_err(putting, ERR_NOT_FOUND);
-    else
-        file_ask(&putting->upload.ask, session->worker->client, id);
+    } else {
+        memcpy(putting->id, id.data, FILE_ID_BYTES);
+        file_get_ask(
+            session->worker, &putting->errand,
+            &(struct file_wanted){.user = session_user(session), .id = id, .upload = true});
+    }
 }

@@ -161,6 +161,7 @@ static void refs_done(struct client_query *request, int err)
 {
     struct folding *f = folding_of(request);
     if (!goes_on(f, err)) return;
+    f->fold.erased = reading_seat(&f->reading)->room->reactions_erased;
     fold_refs(&f->fold, buf_bytes(&request->query.rows), request->query.more,
               &f->reading.call.worker->rooms.reactions, reading_chat(&f->reading));
     struct store_query query = {.kind = STORE_PICKED,
@@ -338,7 +339,7 @@ static void thread_records(struct client_query *request, int err)
     if (!goes_on(f, err)) return;
     if (request->query.more) { /* So many are too long: fewer. */
         f->asked.limit = request->query.rows_count < f->asked.limit ? request->query.rows_count
-                                                                    : f->asked.limit / 2 + 1;
+                                                                    : (f->asked.limit + 1) / 2;
         thread_read(f);
         return;
     }

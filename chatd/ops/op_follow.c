@@ -14,9 +14,7 @@ static void out_marks(struct buf *out, struct room *room)
         for (struct room_member *m = room->members; m != NULL; m = m->hh.next) {
             if (!m->member) continue;
             out_object(out);
-            out_key_string(out, "u", (struct slice){m->user, m->user_len});
-            out_key_uint(out, "recv", m->recv);
-            out_key_uint(out, "read", m->read);
+            room_mark_write(room, m, out);
             out_object_end(out);
         }
     }

@@ -208,6 +208,7 @@ static void hello_answer(struct hello *hello)
     if (client_level(session->worker->client) >= LEVEL_GUESTS) out_feature(&ok, "guests");
     if (client_level(session->worker->client) >= LEVEL_THREAD_READS)
         out_feature(&ok, "thread.mark");
+    if (client_level(session->worker->client) >= LEVEL_DELETE_ANY) out_feature(&ok, "del.any");
     if (front->config->files.in_s3) out_feature(&ok, "file.put");
     if (!front->config->no_previews) out_feature(&ok, "link.get");
     if (front->oidc != NULL) out_feature(&ok, "oidc.link");

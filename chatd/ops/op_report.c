@@ -6,6 +6,7 @@
  * `reports` tells of it as its payload (chatd/ops/op_reports.c). */
 #include <stdio.h>
 
+#include "chatd/ops/media.h"
 #include "chatd/ops/quote.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
@@ -13,10 +14,9 @@
 #include "chatd/proto/scan.h"
 #include "raft/part/keep.h"
 
-enum {
-    WHY_BYTES_MAX = 1000,
-    AROUND_BYTES = 8 * 1024, /* Of a report: all but the message. */
-};
+enum { WHY_BYTES_MAX = 1000 };
+/* What a report leaves out so that it fits into one record; each includes the one before. */
+enum cut { CUT_NOTHING, CUT_EDITED_BODY, CUT_MEDIA_DETAILS, CUTS };
 /* What is kept unless an operator says otherwise: 90 days, and 4,000 of the largest ones. */
 #define REPORTS_KEEP_MS "7776000000"
 #define REPORTS_KEEP_BYTES "268435456"
@@ -42,17 +42,21 @@ static void report_end(struct report *report, const struct fault *fault)
     quote_close(&report->quote);
 }
 
-/* As `hist` with `fold` tells it. The longest body and the longest edit make no record together:
- * then the edit stays. */
-static void message_write(const struct quote *quote, struct buf *out)
+/* As `hist` with `fold` tells it. */
+static void message_write(const struct quote *quote, enum cut cut, struct buf *out)
 {
     struct record_view message = quote->message;
-    struct buf payload = {0};
-    if (message.payload.len + quote->edit.payload.len + AROUND_BYTES > PAYLOAD_BYTES_MAX) {
+    struct buf payload = {0}, brief = {0};
+    struct slice media;
+    if (cut >= CUT_EDITED_BODY && quote->edit.seq != 0) {
         size_t body = scan_value(message.payload);
         buf_put(&payload, "{}", 2);
         buf_put(&payload, (const char *)message.payload.data + body, message.payload.len - body);
         message.payload = buf_bytes(&payload);
+    }
+    if (cut >= CUT_MEDIA_DETAILS && event_beside(&message, "media", &media)) {
+        media_rewrite(message.payload, media, &(struct media_edit){.brief = true}, &brief);
+        message.payload = buf_bytes(&brief);
     }
     (void)event_write(out, reading_chat(&quote->reading), &message, false);
     if (quote->edit.seq != 0) {
@@ -61,9 +65,10 @@ static void message_write(const struct quote *quote, struct buf *out)
         out_object_end(out);
     }
     buf_free(&payload);
+    buf_free(&brief);
 }
 
-static void report_write(const struct report *report, struct buf *out)
+static void report_write(const struct report *report, enum cut cut, struct buf *out)
 {
     const struct quote *quote = &report->quote;
     out_object(out);
@@ -74,7 +79,7 @@ static void report_write(const struct report *report, struct buf *out)
     if (report->why_len > 0)
         out_key_string(out, "why", (struct slice){report->why, report->why_len});
     out_key(out, "ev");
-    message_write(quote, out);
+    message_write(quote, cut, out);
     out_object_end(out);
 }
 
@@ -104,7 +109,11 @@ static void report_append(struct client_txn *txn, int err, const struct outcome 
     }
     snprintf(name, sizeof(name), "%.*s %llu", reading->chat_len, reading->chat,
              (unsigned long long)report->quote.seq);
-    report_write(report, &payload);
+    for (enum cut cut = CUT_NOTHING; cut < CUTS; cut++) {
+        payload.len = 0;
+        report_write(report, cut, &payload);
+        if (payload.len <= PAYLOAD_BYTES_MAX) break;
+    }
     struct txn_record record = {.kind = REPORT_MADE, .payload = buf_bytes(&payload)};
     struct txn write = {
         .stream = slice_str(REPORTS_STREAM),
@@ -152,6 +161,7 @@ void op_report(struct session *session, struct op *op, struct args *args)
     report->why_len = (uint16_t)why.len;
     if (why.len > 0) memcpy(report->why, why.data, why.len);
     quote->field = "s";
+    quote->any_kind = true;
     quote->told = report_quoted;
     quote_ask(quote);
 }

@@ -49,11 +49,15 @@ static void reports_end(struct reports *reports, int err, struct buf *ok)
 static unsigned record_tell(const struct record_view *record, struct buf *ok)
 {
     const char *text = record->payload.data;
+    struct slice event;
     if (record->payload.len <= 2) return 0;
     out_object(ok);
     out_key_uint(ok, "id", record->seq);
     out_key_uint(ok, "ts", (uint64_t)record->time_ms);
+    size_t at = ok->len + 1; /* Behind the comma. */
     out_raw(ok, (struct slice){text + 1, record->payload.len - 2});
+    if (scan_member(record->payload, "ev", &event)) /* It is the last member. */
+        edited_origin_rename(ok, at + (size_t)((const char *)event.data - text - 1));
     out_object_end(ok);
     return 1;
 }

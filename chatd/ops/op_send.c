@@ -79,8 +79,8 @@ static unsigned send_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX],
 {
     const struct slice *users = send->mentions.tags;
     unsigned count = attached_tags(send, tags), told = 0;
-    CHECK(count + send->named_count <= RECORD_TAGS_MAX);
-    while (told < send->named_count)
+    CHECK(count + send->look.named_count <= RECORD_TAGS_MAX);
+    while (told < send->look.named_count)
         tags[count++] = users[told++];
     for (unsigned i = 0; i < told && count < RECORD_TAGS_MAX && has_thread_reads(send); i++)
         tags[count++] = reply_mention_tag(memory[i], users[i]);
@@ -137,8 +137,9 @@ void send_go(struct sending *sending)
                       .erases = &send->re,
                       .erases_count = deletion};
     struct txn_set alls = {.key = slice_str(MENTION_ALLS)};
-    txn.sets = &alls;
-    txn.sets_count = send->mentions.all;
+    struct txn_set erased = {.key = slice_str(REACTIONS_ERASED)};
+    txn.sets = deletion ? &erased : &alls;
+    txn.sets_count = send->mentions.all || send->look.unreacts;
     if (send->kind == EVENT_NONE || send->look.forwards || send->may.refused == SEND_NO_FILE)
         txn.flags = TXN_ANY_CONTENT;
     if (send->kind != EVENT_NONE) {
@@ -182,7 +183,7 @@ static struct send *send_make(struct session *session, const struct buf *payload
     memset(send, 0, sizeof(*send));
     send->payload = *payload;
     send->mentions = *mentions;
-    send->named_count = mentions->count;
+    send->look.named_count = mentions->count;
     char *at = send->memory;
     for (unsigned i = 0; i < mentions->count; i++) {
         memcpy(at, mentions->tags[i].data, mentions->tags[i].len);

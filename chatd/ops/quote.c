@@ -104,14 +104,19 @@ static void message_known(struct room_waiter *waiter, int err)
     struct slice user = reading_user(&quote->reading);
     struct buf picks = {0};
     if (!goes_on(quote, err)) return;
-    if (quote->seq < room_first_visible(reading_seat(&quote->reading)->room, user)) {
+    struct room *room = reading_seat(&quote->reading)->room;
+    bool other = quote->any_kind && message->kind != EVENT_MSG && event_posted(message);
+    if (quote->seq < room_first_visible(room, user) ||
+        (other && room_hides(room, user, message->kind, message->ref))) {
         refuse(quote, FAULT_NOCHAT, "is the seq of an event that you cannot read");
     } else if (message->seq == 0) { /* Retention took it. */
         refuse(quote, FAULT_GONE, "is the seq of an event that is no longer kept");
-    } else if (message->kind != EVENT_MSG) {
+    } else if (message->kind != EVENT_MSG && !other) {
         refuse(quote, FAULT_FIELD, "must be the seq of a message");
     } else if (message->flags & RECORD_ERASED) {
         refuse(quote, FAULT_GONE, "is the seq of a deleted message");
+    } else if (other) {
+        quote->told(quote, NULL);
     } else {
         buf_u64(&picks, quote->seq);
         ask(quote,

@@ -13,6 +13,7 @@ struct quote {
     struct reading reading; /* Begun, for the message's chat. */
     seq_t seq;
     const char *field; /* Of the request, that gave seq: for the refusal. */
+    bool any_kind;     /* Also a call, reaction, pin or edit that a member sent. */
     /* Once. refusal: NULL, or why there is nothing to be quoted. */
     void (*told)(struct quote *quote, const struct fault *refusal);
 

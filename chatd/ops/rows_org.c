@@ -24,7 +24,9 @@ static const struct op_row ORG[] = {
      "Shows a message to the administrators of the organisation, as it is now. Once more for the "
      "same message changes nothing.",
      "{\"c\":\"<CHAT>\",\"s\":1,\"why\":\"spam\"}",
-     FIELDS({"c", "chat", 0, NEEDED, "the chat"}, {"s", "seq", 0, NEEDED, "the message"},
+     FIELDS({"c", "chat", 0, NEEDED, "the chat"},
+            {"s", "seq", 0, NEEDED,
+             "the message, or a call, reaction, pin or edit that a member sent"},
             {"why", "string", 1000, OPTION, "what is wrong with it"}),
      "{}", NOTHING},
 

@@ -66,7 +66,9 @@ static const struct op_row TALK[] = {
              "`react` `{\"e\":\"\u2764\",\"on\":true}`, of `pin` `{\"on\":true}`, false takes it "
              "back. Not "
              "needed for `pin`, `call`, `del` and `void`"},
-            {"re", "seq", 0, OPTION, "the message that it is about, or answers"},
+            {"re", "seq", 0, OPTION,
+             "the message that it is about, or answers; `del` also takes a call, reaction, pin or "
+             "edit"},
             {"th", "seq", 0, OPTION,
              "say it in the thread of this message, which is in no thread itself"},
             {"ment", "string[]", 64, OPTION,
@@ -96,11 +98,13 @@ static const struct op_row TALK[] = {
             {"mime", "string", FILE_MIME_BYTES_MAX, OPTION,
              "its type; default: `application/octet-stream`"},
             {"sha256", "string", 64, OPTION,
-             "of its bytes, in hex: they are compared, and the chat has them only once"}),
+             "of its bytes, in hex: they are compared; a file that the user can already read in "
+             "the chat is not uploaded again"}),
      "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"until\":1790086400123}",
      FIELDS({"id", "string", 0, NEEDED, "the file"},
             {"until", "time", 0, NEEDED, "it goes then, unless a message carries it"},
-            {"known", "bool", 0, OPTION, "`true`: the chat has some of its bytes, or all"})},
+            {"known", "bool", 0, OPTION,
+             "`true`: the user began this upload before, or can read the file already"})},
 
     {"file.put", op_file_put,
      "Tells where the bytes of a file go that the user has announced, where files lie in a bucket: "
@@ -119,7 +123,9 @@ static const struct op_row TALK[] = {
      FIELDS({"c", "chat", 0, OPTION,
              "a chat with a message that carries it; default: the one that "
              "it was sent to"},
-            {"id", "string", FILE_ID_BYTES, NEEDED, "the file"}),
+            {"id", "string", FILE_ID_BYTES, NEEDED, "the file"},
+            {"upload", "bool", 0, OPTION,
+             "refuse an unfinished file unless the user may continue its upload"}),
      "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"name\":\"notes.txt\",\"mime\":\"text/"
      "plain\","
      "\n           \"size\":0,"

@@ -44,8 +44,13 @@ struct send_look {
     uint8_t author_len;
     enum send_refused unknown; /* It names an event that never was; 0: it does not. */
     bool quiet;                /* Only owners and admins write in the chat. */
-    bool forwards;             /* It says what another message says (chatd/ops/forward.h). */
-    struct attached *files;    /* NULL: it has none. attach.c writes it. */
+    unsigned named_count; /* The first of the mentions are users it names; the others follow its
+                             thread. */
+    bool unreacts;        /* It deletes a reaction. */
+    /* Of a forward of an edited copy: the `fwd` that it would have had before the edit. */
+    char unedited_origin[ID_BYTES_MAX + 40];
+    bool forwards;          /* It says what another message says (chatd/ops/forward.h). */
+    struct attached *files; /* NULL: it has none. attach.c writes it. */
 };
 
 /* What it takes, and the place of those checks in the transaction; 0: there are none. */
@@ -89,7 +94,6 @@ struct send {
     struct buf reply;         /* Once decided. */
     struct buf payload;       /* The body, and what goes on behind it. */
     struct mentions mentions; /* In memory. */
-    unsigned named_count;     /* The first of those, whom it names; the others follow its thread. */
     char memory[];
 };
 

@@ -122,6 +122,27 @@ static void about_known(struct room_waiter *waiter, int err)
     }
 }
 
+static void about_ask(struct send *send);
+
+/* A `del` of something other than a message. True: it is an edit, which is its message's text, so
+ * that message is deleted and is looked up instead. The same holds if the event is erased by now: a
+ * `del` that is sent again must have the same content. */
+static bool deletion_of_other(struct send *send, const struct record_view *record, seq_t first)
+{
+    if (send->kind != EVENT_DEL || record->kind == EVENT_MSG || !event_posted(record) ||
+        client_level(send->call.worker->client) < LEVEL_DELETE_ANY)
+        return false;
+    if (record->kind == EVENT_EDIT && record->ref >= first) {
+        send->re = record->ref;
+        about_ask(send);
+        return true;
+    }
+    send->look.facts.deletable = true;
+    send->look.unreacts = record->kind == EVENT_REACT;
+    deletion_body_write(&send->payload, record);
+    return false;
+}
+
 /* What the sender may is known once the room is as new as the read. */
 static void about_looked(struct client_query *request, int err)
 {
@@ -138,6 +159,7 @@ static void about_looked(struct client_query *request, int err)
     if (send->thread > request->query.head.last) send->look.unknown = SEND_NO_THREAD;
     if (request->query.rows_count > 0) {
         record_decode(&r, &record);
+        if (!r.failed && deletion_of_other(send, &record, request->query.head.first)) return;
         if (!r.failed && !(record.flags & RECORD_ERASED)) {
             send->look.facts.kind = record.kind;
             send->look.facts.threaded = (record.flags & RECORD_LISTED) != 0;
@@ -146,6 +168,20 @@ static void about_looked(struct client_query *request, int err)
     }
     send->look.loaded.ready = about_known;
     room_when_changed(seat->room, request->query.head.version, &send->look.loaded);
+}
+
+static void about_ask(struct send *send)
+{
+    buf_free(&send->again.query.rows);
+    send->again = (struct client_query){
+        .query = {.kind = send_about(send) != 0 ? STORE_RECORDS : STORE_HEAD,
+                  .stream = send_chat(send),
+                  .from = send_about(send),
+                  .limit_count = 1,
+                  .limit_bytes = PAYLOAD_BYTES_MAX},
+        .done = about_looked,
+    };
+    client_query(send->call.worker->client, &send->again);
 }
 
 /* Owners and admins need not wait. */
@@ -190,27 +226,21 @@ static void about_loaded(struct room_waiter *waiter, int err)
         return;
     }
     if (event != NULL) {
-        send->look.facts.kind = event->kind;
+        bool deleted = event->kind == EVENT_MSG && event->text.len == event->brief_bytes + 1;
+        send->look.facts.kind = deleted ? 0 : event->kind;
         send->look.facts.threaded = event->threaded;
         author_note(send, event->user);
     }
     bool sure =
         !silent && (send->look.facts.own || (send->kind != EVENT_EDIT && send->kind != EVENT_DEL));
+    if (send->kind == EVENT_DEL && send->look.facts.kind != EVENT_MSG) sure = false;
     if (send->re > seat->room->head.last) sure = false;
     if (send->thread != 0 && !thread_join(send, seat->room)) sure = false;
     if (event != NULL && send->look.facts.role != ROLE_NONE && send->look.facts.readable && sure) {
         about_over(send, seat->room);
         return;
     }
-    send->again = (struct client_query){
-        .query = {.kind = send_about(send) != 0 ? STORE_RECORDS : STORE_HEAD,
-                  .stream = send_chat(send),
-                  .from = send_about(send),
-                  .limit_count = 1,
-                  .limit_bytes = PAYLOAD_BYTES_MAX},
-        .done = about_looked,
-    };
-    client_query(send->call.worker->client, &send->again);
+    about_ask(send);
 }
 
 void send_look(struct send *send, struct room *room)

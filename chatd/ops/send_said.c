@@ -52,7 +52,7 @@ static void said_known(struct followers *followers, int err)
     for (unsigned i = 0; i < count; i++)
         followed_write(followers->client, users[i], &thread, FOLLOWED_PUT, NULL, NULL);
     /* A member who is mentioned must be able to find the thread, even after unfollowing it. */
-    for (unsigned i = 0; i < send->named_count; i++) {
+    for (unsigned i = 0; i < send->look.named_count; i++) {
         struct slice user = send->mentions.tags[i];
         if (!among(user, users, count) && among(user, followers->taking_part, followers->count))
             followed_write(followers->client, user, &thread, FOLLOWED_PUT, NULL, NULL);

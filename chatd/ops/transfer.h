@@ -10,6 +10,7 @@
 #include "chatd/files/download.h"
 #include "chatd/files/remove.h"
 #include "chatd/files/upload.h"
+#include "chatd/ops/lease.h"
 #include "chatd/people/visit.h"
 #include "chatd/people/worker.h"
 #include "chatd/socket/http_head.h"
@@ -30,6 +31,7 @@ struct transfer {
     bool running;               /* It counts among the worker's transfers. */
     enum http_method method;
     bool tus; /* It is an upload's state that is asked for. */
+    struct lease lease;
     struct file_ask ask;
     struct client_txn txn;
     struct upload *upload;

@@ -89,6 +89,15 @@ static void finish(struct transfer *transfer)
     client_txn(transfer->worker->client, &transfer->txn);
 }
 
+static void finish_renewed(struct lease *lease, const struct fault *refusal)
+{
+    struct transfer *transfer = CONTAINER_OF(lease, struct transfer, lease);
+    if (refusal != NULL)
+        transfer_refuse(transfer, refusal);
+    else
+        finish(transfer);
+}
+
 /* ---- its bytes ---- */
 
 /* All that came is written, or it failed. */
@@ -100,10 +109,12 @@ static void flushed(void *arg)
         refuse_place(transfer, transfer->offset);
     else if (err != 0)
         transfer_err(transfer, err);
-    else if (upload_at(transfer->upload) == transfer->ask.file.size)
+    else if (upload_at(transfer->upload) < transfer->ask.file.size)
+        tell(transfer, 204, upload_at(transfer->upload));
+    else if (lease_valid(&transfer->lease))
         finish(transfer);
     else
-        tell(transfer, 204, upload_at(transfer->upload));
+        lease_renew(&transfer->lease, finish_renewed);
 }
 
 static void flush(struct transfer *transfer)
@@ -111,10 +122,25 @@ static void flush(struct transfer *transfer)
     if (upload_flush(transfer->upload)) flushed(transfer);
 }
 
+static void room(void *arg);
+
+static void renewed(struct lease *lease, const struct fault *refusal)
+{
+    struct transfer *transfer = CONTAINER_OF(lease, struct transfer, lease);
+    if (refusal != NULL)
+        transfer_refuse(transfer, refusal);
+    else if (!upload_full(transfer->upload))
+        room(transfer);
+}
+
 static void receive_more(struct budget_waiter *turn)
 {
     struct transfer *transfer = CONTAINER_OF(turn, struct transfer, turn);
-    if (!transfer->gone) request_receive(transfer->request, true);
+    if (transfer->gone || transfer->bytes == 0) return;
+    if (lease_valid(&transfer->lease))
+        request_receive(transfer->request, true);
+    else
+        lease_renew(&transfer->lease, renewed);
 }
 
 static void room(void *arg)
@@ -135,7 +161,7 @@ static void came(void *arg, struct slice bytes)
         flush(transfer);
     } else if (upload_full(transfer->upload)) {
         request_receive(transfer->request, false);
-    } else if (!budget_ready(transfer->budget)) {
+    } else if (!budget_ready(transfer->budget) || !lease_valid(&transfer->lease)) {
         request_receive(transfer->request, false);
         room(transfer);
     }

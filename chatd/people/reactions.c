@@ -171,6 +171,7 @@ struct reactions_slot {
     struct reactions *reactions; /* NULL: it is free. */
     seq_t message, last;
     unsigned count;
+    uint64_t erased;
     uint8_t chat_len;
     char chat[CHAT_BYTES_MAX];
 };
@@ -186,7 +187,7 @@ struct reactions *reactions_find(const struct reactions_known *known, const stru
     if (known->slots == NULL) return NULL;
     const struct reactions_slot *slot = slot_of(known, of);
     if (slot->reactions == NULL || slot->message != of->message || slot->last != of->last ||
-        slot->count != of->count ||
+        slot->count != of->count || slot->erased != of->erased ||
         !slice_equal((struct slice){slot->chat, slot->chat_len}, of->chat))
         return NULL;
     slot->reactions->holders++;
@@ -200,8 +201,8 @@ void reactions_keep(struct reactions_known *known, const struct reactions_of *of
     struct reactions_slot *slot = slot_of(known, of);
     reactions_release(slot->reactions);
     reactions->holders++;
-    *slot = (struct reactions_slot){reactions, of->message,           of->last,
-                                    of->count, (uint8_t)of->chat.len, ""};
+    *slot = (struct reactions_slot){reactions,  of->message,           of->last, of->count,
+                                    of->erased, (uint8_t)of->chat.len, ""};
     memcpy(slot->chat, of->chat.data, of->chat.len);
 }
 

@@ -103,11 +103,17 @@ enum role room_role(struct room *room, struct slice user)
     return member == NULL || !member->member ? ROLE_NONE : member->value.role;
 }
 
+static seq_t member_first_visible(const struct room *room, const struct room_member *member)
+{
+    return room->about.rules.history_all || member->value.joined == 0 ? 1 : member->value.joined;
+}
+
+/* After a reload the room no longer knows when a user who has left had joined. */
 seq_t room_first_visible(struct room *room, struct slice user)
 {
-    struct room_member *member = room_member_find(room, user);
-    if (room->about.rules.history_all || member == NULL || member->value.joined == 0) return 1;
-    return member->value.joined;
+    const struct room_member *member = room_member_find(room, user);
+    bool known = member != NULL && member->value.role != ROLE_NONE;
+    return known ? member_first_visible(room, member) : room->head.last + 1;
 }
 
 bool room_hides(struct room *room, struct slice user, uint16_t kind, seq_t re)
@@ -160,6 +166,15 @@ static void member_banned(struct room *room, struct slice user, bool banned)
     if (member != NULL) member->banned = banned;
 }
 
+/* The member's marks are pushed at the end of the transaction. */
+static void member_marked(struct room *room, struct room_member *member)
+{
+    if (member->marked) return;
+    member->marked = true;
+    member->marked_next = room->change.marked;
+    room->change.marked = member;
+}
+
 static void member_cursor(struct room *room, struct slice user, const struct item_view *item,
                           bool read)
 {
@@ -173,10 +188,7 @@ static void member_cursor(struct room *room, struct slice user, const struct ite
     } else {
         return;
     }
-    if (member->marked) return;
-    member->marked = true;
-    member->marked_next = room->change.marked;
-    room->change.marked = member;
+    member_marked(room, member);
 }
 
 static void members_free(struct room *room)
@@ -243,6 +255,17 @@ static void text_replace(char **text, const struct item_view *item)
     *text = item->dropped ? NULL : mem_string(item->value);
 }
 
+/* Marks say from where on a member can read, which follows from the settings. */
+static void settings_item(struct room *room, const struct item_view *item)
+{
+    bool history_all = room->about.rules.history_all;
+    text_replace(&room->about.settings, item);
+    room->about.rules = chat_rules_of(room->about.settings);
+    if (!room->loaded || room->about.rules.history_all == history_all) return;
+    for (struct room_member *member = room->members; member != NULL; member = member->hh.next)
+        if (member->value.joined > 1) member_marked(room, member);
+}
+
 static void room_item(void *arg, const struct item_view *item)
 {
     struct room *room = arg;
@@ -260,6 +283,8 @@ static void room_item(void *arg, const struct item_view *item)
         member_positions(room, user, item->value);
     else if (slice_equal(item->key, slice_str(REPLIES_KEY)) && item->value.len >= TXN_STAMP_BYTES)
         room->replies_since = get_u64(item->value.data);
+    else if (slice_equal(item->key, slice_str(REACTIONS_ERASED)))
+        room->reactions_erased = item->version;
     else if (slice_equal(item->key, slice_str("bans")))
         room->bans = item->version;
     else if (slice_equal(item->key, slice_str(MENTION_ALLS)))
@@ -272,10 +297,17 @@ static void room_item(void *arg, const struct item_view *item)
         meeting_item(room, item);
     else if (slice_equal(item->key, slice_str("title")))
         text_replace(&room->about.title, item);
-    else if (slice_equal(item->key, slice_str("settings"))) {
-        text_replace(&room->about.settings, item);
-        room->about.rules = chat_rules_of(room->about.settings);
-    }
+    else if (slice_equal(item->key, slice_str("settings")))
+        settings_item(room, item);
+}
+
+void room_mark_write(const struct room *room, const struct room_member *member, struct buf *out)
+{
+    seq_t first = member_first_visible(room, member);
+    out_key_string(out, "u", (struct slice){member->user, member->user_len});
+    out_key_uint(out, "recv", member->recv);
+    out_key_uint(out, "read", member->read);
+    if (first > 1) out_key_uint(out, "first", first);
 }
 
 struct message *room_mark(const struct room *room, const struct room_member *member)
@@ -285,9 +317,7 @@ struct message *room_mark(const struct room *room, const struct room_member *mem
     out_key(&out, "mark");
     out_object(&out);
     out_key_string(&out, "c", room_chat(room));
-    out_key_string(&out, "u", (struct slice){member->user, member->user_len});
-    out_key_uint(&out, "recv", member->recv);
-    out_key_uint(&out, "read", member->read);
+    room_mark_write(room, member, &out);
     out_object_end(&out);
     out_object_end(&out);
     struct message *message = message_text(buf_bytes(&out));

@@ -127,16 +127,17 @@ struct room {
     unsigned bots_count;         /* and the bots among them. */
     struct room_member *owner;   /* One of them; NULL in a direct chat, or when they were erased. */
     struct room_about about;
-    uint64_t trimmed_ordinal; /* Of the last event that retention took. */
-    uint64_t bans;            /* Version of the last ban; 0: there was none. */
-    seq_t replies_since;      /* The seq in REPLIES_KEY; 0: there is none. */
-    bool alls;                /* Some message mentioned everybody. */
-    bool settled;             /* All sessions on it were told. meeting.c writes it, */
-    struct meeting *meeting;  /* and who is in its call; NULL: there never was one. */
-    struct events events;     /* The latest. */
-    struct pace pace;         /* Who wrote lately. */
-    size_t bytes;             /* Roughly its memory, without events. */
-    size_t events_bytes;      /* As last added to the sum in rooms. */
+    uint64_t trimmed_ordinal;  /* Of the last event that retention took. */
+    uint64_t bans;             /* Version of the last ban; 0: there was none. */
+    uint64_t reactions_erased; /* The version of REACTIONS_ERASED; 0: there is none. */
+    seq_t replies_since;       /* The seq in REPLIES_KEY; 0: there is none. */
+    bool alls;                 /* Some message mentioned everybody. */
+    bool settled;              /* All sessions on it were told. meeting.c writes it, */
+    struct meeting *meeting;   /* and who is in its call; NULL: there never was one. */
+    struct events events;      /* The latest. */
+    struct pace pace;          /* Who wrote lately. */
+    size_t bytes;              /* Roughly its memory, without events. */
+    size_t events_bytes;       /* As last added to the sum in rooms. */
     unsigned seats_count;
     struct room_seat *seats;
     struct room_waiter *waiters;
@@ -171,9 +172,11 @@ static inline bool room_was_member(const struct room_member *member)
 }
 /* The member's role, ROLE_NONE for others. */
 enum role room_role(struct room *room, struct slice user);
+/* Append the fields of a member's mark but for the chat. */
+void room_mark_write(const struct room *room, const struct room_member *member, struct buf *out);
 /* {"mark":...} of a member; the caller unrefs. */
 struct message *room_mark(const struct room *room, const struct room_member *member);
-/* The first event this member may see. */
+/* The first event this member may see. A user whom the room does not know as one sees nothing. */
 seq_t room_first_visible(struct room *room, struct slice user);
 /* What decides the member's read positions in threads; borrowed until the room next changes. */
 struct thread_reads room_thread_reads(const struct room *room, const struct room_member *member);

@@ -63,6 +63,11 @@ static void open_end(struct visit *visit, struct visit_open *open)
 static void open_answer(struct visit *visit, struct visit_open *open, const struct reply *reply)
 {
     if (open->errand != NULL) open->errand->budget = visit->session->budget;
+    if (open->errand != NULL && open->errand->user != NULL && reply->status == 200) {
+        struct slice id = session_user(visit->session);
+        *open->errand->user = (struct errand_user){.credential = visit->session->access.credential};
+        memcpy(open->errand->user->id, id.data, id.len);
+    }
     if (open->request != NULL)
         request_json(open->request, reply->status, reply->after_ms, reply->body);
     else

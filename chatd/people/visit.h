@@ -12,11 +12,11 @@
 #ifndef CHATD_PEOPLE_VISIT_H_
 #define CHATD_PEOPLE_VISIT_H_
 
+#include "chatd/people/permit.h"
 #include "chatd/proto/frame.h"
 #include "chatd/socket/transport.h"
 
 struct budget;
-struct permit;
 struct worker;
 
 enum {
@@ -42,11 +42,17 @@ struct visitor {
 /* Ask for operation name with fields, JSON text, and answer request with its answer. */
 void visit_ask(struct worker *worker, struct request *request, const struct visitor *visitor,
                const char *name, struct slice fields);
+/* Who a visitor turned out to be. */
+struct errand_user {
+    char id[ID_BYTES_MAX + 1];
+    struct credential credential;
+};
 /* Something that a front-end does in the name of a user. */
 struct errand {
     /* Once, now or later. reply: borrowed until return. */
     void (*done)(struct errand *errand, const struct reply *reply);
-    struct budget *budget; /* Of the user, while done runs; NULL if they are not known. */
+    struct errand_user *user; /* Optional: filled in before done gets a 200. */
+    struct budget *budget;    /* Of the user, while done runs; NULL if they are not known. */
 };
 /* Ask for operation name with fields as user would, who is not there: what they may not do is
  * refused, with 403 if they have no permit. done is set. fields, user: copied. name: static. */

@@ -28,6 +28,11 @@ bool event_changes(uint16_t kind)
            kind == EVENT_TOLD;
 }
 
+bool event_posted(const struct record_view *record)
+{
+    return record->producer.len > 0 && record->kind != EVENT_DEL;
+}
+
 static const char *const ROLE_NAMES[ROLES] = {"", "reader", "member", "admin", "owner"};
 
 const char *role_name(enum role role)
@@ -272,6 +277,26 @@ void edit_write(struct buf *out, const struct record_view *edit)
     out_object(out);
     out_key_uint(out, "ts", (uint64_t)edit->time_ms);
     out_key_raw(out, "b", event_body(edit));
+    out_object_end(out);
+}
+
+void edited_origin_rename(struct buf *out, size_t at)
+{
+    static const char OLD[] = "\"fwd\":", NEW[] = "\"orig\":";
+    struct slice event = {out->data + at, out->len - at}, origin, edit;
+    if (!scan_member(event, "fwd", &origin) || !scan_member(event, "e", &edit)) return;
+    size_t value = (size_t)((const uint8_t *)origin.data - out->data), len = out->len - value;
+    size_t key = value - strlen(OLD); /* The server wrote it, without blanks. */
+    (void)buf_grow(out, strlen(NEW) - strlen(OLD));
+    memmove(out->data + key + strlen(NEW), out->data + value, len);
+    memcpy(out->data + key, NEW, strlen(NEW));
+}
+
+void deletion_body_write(struct buf *out, const struct record_view *deleted)
+{
+    if (deleted->kind != EVENT_REACT && deleted->kind != EVENT_PIN) return;
+    out_object(out);
+    out_key_uint(out, "of", deleted->ref);
     out_object_end(out);
 }
 

@@ -49,6 +49,13 @@ const char *event_name(uint16_t kind);
  * that some are told of it later. */
 bool event_changes(uint16_t kind);
 
+/* Whether a member sent it, so that its body is their own words: no notice of the server. */
+bool event_posted(const struct record_view *record);
+
+/* The attribute that is written again whenever a reaction is deleted without its message: counts of
+ * reactions that were cached before its version are stale. */
+#define REACTIONS_ERASED "erased"
+
 /* The tag of a message that mentions everybody, and the attribute that tells of it. */
 #define MENTION_ALL "@all"
 #define MENTION_ALLS "alls"
@@ -142,6 +149,12 @@ MUST_CHECK int notice_decode(struct slice payload, struct slice *actor, struct s
 bool event_write(struct buf *out, struct slice chat, const struct record_view *record, bool own);
 /* Append "e":{..}, what a message says since this edit of it. */
 void edit_write(struct buf *out, const struct record_view *edit);
+/* The JSON object that begins at out->data + at and ends with out is a folded message. If it is an
+ * edited forward, rename its `fwd` to `orig`: the first author did not write its current text. */
+void edited_origin_rename(struct buf *out, size_t at);
+/* Append the body of the `del` that deletes this event: which message a reaction or pin was about.
+ */
+void deletion_body_write(struct buf *out, const struct record_view *deleted);
 /* Who did it, and the body as JSON, perhaps with fields behind it: borrowed from record; empty when
  * it is damaged. */
 struct slice event_user(const struct record_view *record);

@@ -26,6 +26,7 @@ enum {
     LEVEL_FORGET = 5,       /* Transactions may forget attributes (struct txn). */
     LEVEL_GUESTS = 6,       /* Users may be guests (chatd/proto/user.h). */
     LEVEL_THREAD_READS = 6, /* Threads have their own read positions. */
+    LEVEL_DELETE_ANY = 6,   /* Calls, reactions and pins can be deleted by themselves. */
     LEVEL_MAX = 6,          /* Of this build. */
 };
 

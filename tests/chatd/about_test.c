@@ -195,6 +195,71 @@ Test(about, who_may_is_judged_at_the_commit_point)
         ws_close(&all[i].ws);
 }
 
+/* The chat as p reads it, as text; the caller frees it. */
+static char *history(struct talker *p, const char *chat, const char *fold)
+{
+    say(p, "{\"i\":3,\"hist\":{\"c\":\"%s\",\"limit\":500,\"fold\":%s}}", chat, fold);
+    json_t *tree = answer(p, 3);
+    char *text = json_dumps(tree, JSON_COMPACT);
+    json_decref(tree);
+    return text;
+}
+
+static void expect_history(struct talker *p, const char *chat, const char *part, bool there)
+{
+    for (int fold = there; fold < 2; fold++) {
+        char *text = history(p, chat, fold ? "true" : "false");
+        cr_expect_eq(strstr(text, part) != NULL, there, "%s in %s", part, text);
+        free(text);
+    }
+}
+
+Test(about, a_moderator_deletes_whatever_a_member_posts)
+{
+    enum { KEPT = 2, REACT, PIN, CALL, MESSAGE, EDIT };
+    struct talker owner, bob, carol;
+    char chat[64];
+    connect_as(&owner, &cluster, "owner", "phone", 1);
+    connect_as(&bob, &cluster, "bob", "phone", 2);
+    connect_as(&carol, &cluster, "carol", "phone", 2);
+    say(&owner, "{\"i\":2,\"chat.new\":{\"key\":\"g\",\"users\":[\"bob\",\"carol\"]}}");
+    json_t *tree = answer(&owner, 2);
+    snprintf(chat, sizeof(chat), "%s",
+             json_string_value(json_object_get(json_object_get(tree, "ok"), "c")));
+    json_decref(tree);
+    cr_assert_eq(say_message(&carol, chat, 1, "kept"), KEPT);
+    send(&bob, chat, 1, "react", KEPT, "{\"e\":\"rude\"}");
+    send(&bob, chat, 2, "pin", KEPT, "{\"why\":\"rude\"}");
+    send(&bob, chat, 3, "call", KEPT, "{\"why\":\"rude\"}");
+    cr_assert_eq(say_message(&bob, chat, 4, "mild"), MESSAGE);
+    send(&bob, chat, 5, "edit", MESSAGE, "{\"text\":\"rude\"}");
+    expect_ok(&bob, 105);
+    expect_history(&carol, chat, "[\"rude\",1,false]", true);
+
+    int n = 0;
+    for (json_int_t seq = REACT; seq <= EDIT; seq += seq == CALL ? 2 : 1) {
+        send(&carol, chat, ++n + 1, "del", seq, "");
+        expect_refused(&carol, n + 1, 403, "DENIED");
+        for (int again = 0; again < 2; again++) {
+            send(&owner, chat, n, "del", seq, "");
+            expect_ok(&owner, 100 + n);
+        }
+    }
+    expect_history(&carol, chat, "rude", false);
+    expect_history(&carol, chat, "\"pin\":true", false);
+    expect_history(&carol, chat, "\"b\":{\"text\":\"kept\"}", true);
+    follow(&carol, chat, EDIT);
+    expect_event(&carol, "del", REACT, "{\"of\":2}");
+    expect_event(&carol, "del", PIN, "{\"of\":2}");
+    expect_event(&carol, "del", CALL, NULL);
+    expect_event(&carol, "del", MESSAGE, NULL);
+    send(&owner, chat, ++n, "del", 1, ""); /* That the group was made is the server's notice. */
+    expect_refused(&owner, n, 403, "DENIED");
+    ws_close(&owner.ws);
+    ws_close(&bob.ws);
+    ws_close(&carol.ws);
+}
+
 /* In a group, where the sender's role is checked beside it. */
 Test(about, a_message_takes_a_thousand_reactions)
 {
@@ -211,12 +276,21 @@ Test(about, a_message_takes_a_thousand_reactions)
     int n = 1;
     while (n < 1001) {
         for (int i = 0; i < TOGETHER; i++)
-            send(&alice, chat, ++n, "react", seq, "{\"e\":\"+1\"}");
+            send(&alice, chat, n + i + 1, "react", seq,
+                 n + i == 1 ? "{\"e\":\"first\"}" : "{\"e\":\"+1\"}");
+        n += TOGETHER;
         for (int i = TOGETHER; i-- > 0;)
             expect_ok(&alice, 100 + n - i);
     }
     send(&alice, chat, ++n, "react", seq, "{\"e\":\"+1\"}");
     expect_refused(&alice, n, 413, "BIG");
+    /* What so many come to is cached, but not past the deletion of the one that differs. */
+    expect_history(&alice, chat, "[\"first\",1,true]", true);
+    send(&alice, chat, ++n, "del", seq + 1, "");
+    expect_ok(&alice, 100 + n);
+    char *text = history(&alice, chat, "true");
+    cr_expect_null(strstr(text, "[\"first\""), "%s", text);
+    free(text);
     ws_close(&alice.ws);
 }
 

@@ -115,6 +115,25 @@ Test(forward, it_has_the_latest_text_and_the_first_author)
     json_decref(tree);
 }
 
+Test(forward, an_edited_copy_is_the_editor_s_own)
+{
+    static const char AGAIN[] = "\"k\":\"msg\",\"fwd\":{\"c\":\"d/bob/bob\",\"s\":1}";
+    (void)sends(&alice, SOURCE, 1, "\"k\":\"msg\",\"b\":{\"text\":\"hers\"}");
+    (void)sends(&bob, "d/bob/bob", 1, FORWARD(1));
+    int before = sends(&bob, TARGET, 1, AGAIN);
+    (void)sends(&bob, "d/bob/bob", 2, "\"k\":\"edit\",\"re\":1,\"b\":{\"text\":\"his\"}");
+    cr_expect_eq(sends(&bob, TARGET, 1, AGAIN), before, "sent again, it is still a duplicate");
+    char *event = last_event(&bob, "d/bob/bob");
+    expect_part(event, "\"fwd\"", false);
+    expect_part(event, "\"orig\":{\"u\":\"alice\"", true);
+    free(event);
+    (void)sends(&bob, TARGET, 2, AGAIN);
+    event = last_event(&carol, TARGET);
+    expect_part(event, "\"b\":{\"text\":\"his\"},\"fwd\":{\"u\":\"bob\"", true);
+    expect_part(event, "alice", false);
+    free(event);
+}
+
 /* Whatever became of the original before the answer was heard. */
 Test(forward, a_number_has_one_outcome)
 {

@@ -475,6 +475,8 @@ static void hear_fold(void)
         "\"k\":\"msg\",\"b\":{}",
         "\"k\":\"del\",\"re\":5",
         "\"k\":\"msg\",\"fwd\":{\"c\":\"d/alice/dave\",\"s\":1}",
+        "\"k\":\"msg\",\"fwd\":{\"c\":\"d/alice/dave\",\"s\":1}",
+        "\"k\":\"edit\",\"b\":{},\"re\":8",
     };
     int n = 0;
     memset(filler, 'x', sizeof(filler) - 1);
@@ -504,6 +506,16 @@ static void hear_threads(void)
             ask_ok(&alice, "chat.thread",
                    json_pack("{s:s, s:i, s:b}", "c", "d/alice/dave", "th", thread, "follow", 1)));
     json_decref(ask_ok(&alice, "threads", json_pack("{s:i}", "limit", 1)));
+}
+
+/* The mark of a member who cannot read the beginning of a group. */
+static void hear_late_member(void)
+{
+    json_t *made = ask_ok(&alice, "chat.new", json_pack("{s:s}", "key", "late"));
+    json_t *chat = json_object_get(made, "c");
+    json_decref(ask_ok(&alice, "chat.add", json_pack("{s:O, s:[s]}", "c", chat, "users", "dave")));
+    json_decref(ask_ok(&alice, "open", json_pack("{s:O}", "c", chat)));
+    json_decref(made);
 }
 
 /* She begins a group's call, and stays in it. */
@@ -607,6 +619,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_mallory();
     hear_fold();
     hear_threads();
+    hear_late_member();
     hear_call();
     hear_hits();
     hear_refusals(); /* Later: an inbox that is asked for saves its push. */

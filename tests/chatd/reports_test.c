@@ -218,3 +218,36 @@ Test(reports, a_user_reports_a_few_messages_a_minute)
     report(&bob, seq, ""); /* Others may. */
     expect_ok(&bob, 4);
 }
+
+Test(reports, whatever_a_member_sends_can_be_reported)
+{
+    char fields[128];
+    int seq = bob_sends(1, "\"k\":\"msg\",\"b\":{}");
+    snprintf(fields, sizeof(fields), "\"k\":\"react\",\"re\":%d,\"b\":{\"e\":\"rude\"}", seq);
+    report(&alice, bob_sends(2, fields), "a");
+    expect_ok(&alice, 4);
+    report(&alice, bob_sends(3, "\"k\":\"call\",\"b\":{\"why\":\"worse\"}"), "b");
+    expect_ok(&alice, 4);
+    expect_reports("",
+                   "2 by alice of bob, b: {\"why\":\"worse\"} (null) 0\n"
+                   "1 by alice of bob, a: {\"e\":\"rude\"} (null) 0\n");
+}
+
+Test(reports, an_edited_forward_is_not_attributed_to_the_first_author)
+{
+    char fields[128];
+    snprintf(fields, sizeof(fields), "\"k\":\"msg\",\"fwd\":{\"c\":\"%s\",\"s\":%d}", group,
+             bob_sends(1, "\"k\":\"msg\",\"b\":{}"));
+    int copy = bob_sends(2, fields);
+    snprintf(fields, sizeof(fields), "\"k\":\"edit\",\"re\":%d,\"b\":{}", copy);
+    (void)bob_sends(3, fields);
+    report(&alice, copy, "");
+    expect_ok(&alice, 4);
+    say(&root, "{\"i\":5,\"reports\":{}}");
+    json_t *tree = answer(&root, 5);
+    json_t *event = json_object_get(
+        json_array_get(json_object_get(json_object_get(tree, "ok"), "reports"), 0), "ev");
+    cr_expect_null(json_object_get(event, "fwd"));
+    cr_expect_not_null(json_object_get(event, "orig"));
+    json_decref(tree);
+}

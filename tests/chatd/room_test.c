@@ -217,6 +217,11 @@ term_t client_leader_term(const struct client *client, struct slice stream)
     return led;
 }
 
+uint64_t client_cluster(const struct client *client)
+{
+    (void)client;
+    return 1;
+}
 uint64_t client_epoch(const struct client *client)
 {
     (void)client;

@@ -85,3 +85,44 @@ Test(seen, members_who_could_read_it_are_told_in_pages)
     ws_close(&bob.ws);
     ws_close(&eve.ws);
 }
+
+/* `first` of the next mark of user that p is told; 0: it has none. */
+static json_int_t first_of(struct talker *p, const char *user)
+{
+    for (;;) {
+        json_t *tree = hear(p, "mark");
+        bool theirs = strcmp(json_string_value(json_object_get(json_object_get(tree, "mark"), "u")),
+                             user) == 0;
+        json_int_t first = member(tree, "mark", "first");
+        json_decref(tree);
+        if (theirs) return first;
+    }
+}
+
+Test(seen, marks_say_from_where_on_a_member_can_read)
+{
+    struct talker alice;
+    char chat[64];
+    connect_as(&alice, &cluster, "alice", "phone", 1);
+    say(&alice, "{\"i\":2,\"chat.new\":{\"key\":\"k\"}}");
+    json_t *tree = answer(&alice, 2);
+    snprintf(chat, sizeof(chat), "%s",
+             json_string_value(json_object_get(json_object_get(tree, "ok"), "c")));
+    json_decref(tree);
+    say(&alice, "{\"i\":3,\"send\":{\"c\":\"%s\",\"n\":1,\"k\":\"msg\",\"b\":{}}}", chat);
+    expect_ok(&alice, 3);
+    say(&alice, "{\"i\":4,\"open\":{\"c\":\"%s\"}}", chat);
+    expect_ok(&alice, 4);
+    say(&alice, "{\"chat.add\":{\"c\":\"%s\",\"users\":[\"late\"]}}", chat);
+    cr_assert_eq(first_of(&alice, "late"), 3, "the message is event 2");
+    say(&alice, "{\"i\":4,\"open\":{\"c\":\"%s\"}}", chat);
+    tree = answer(&alice, 4);
+    char *text = json_dumps(tree, JSON_COMPACT);
+    cr_expect_not_null(strstr(text, "{\"u\":\"late\",\"recv\":3,\"read\":3,\"first\":3}"), "%s",
+                       text);
+    free(text);
+    json_decref(tree);
+    say(&alice, "{\"chat.set\":{\"c\":\"%s\",\"settings\":{\"history\":\"all\"}}}", chat);
+    cr_expect_eq(first_of(&alice, "late"), 0);
+    ws_close(&alice.ws);
+}

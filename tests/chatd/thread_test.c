@@ -136,6 +136,10 @@ Test(thread, it_hangs_on_a_message_that_is_there_and_in_no_thread)
     const char *text = "\"k\":\"msg\",\"b\":{}";
     expect_refused(try_send(&bob, "\"th\":%d,%s", (int)said, text), "FIELD");
     expect_refused(try_send(&bob, "\"th\":%d,%s", (int)gone, text), "GONE");
+    say(&bob, "{\"i\":3,\"chat.thread\":{\"c\":\"" CHAT "\",\"th\":%d}}", (int)gone);
+    json_t *state = answer(&bob, 3);
+    cr_expect(json_is_false(json_object_get(json_object_get(state, "ok"), "follow")));
+    json_decref(state);
     expect_refused(try_send(&bob, "\"th\":%d,%s", 1000, text), "FIELD"); /* It is yet to come. */
     json_t *tree = try_send(&bob, "\"th\":%d,\"re\":1000,%s", (int)send(&alice, "msg", 0, 0), text);
     cr_expect_eq(member(tree, "err", "code"), 422, "so is what it answers");
@@ -711,4 +715,21 @@ Test(thread, followers_hear_of_a_reply_that_mentions_many)
     (void)reply(&alice, 1, send_group(&bob, 1, ""), users);
     expect_unread(&bob, 1, 1);
     expect_counts(&bob, 0, 1);
+}
+
+/* Only the first 500 followers are read, and Alice's id comes after all of theirs. */
+Test(thread, a_thread_with_over_five_hundred_followers_takes_replies)
+{
+    enum { ROUNDS = 9, EACH = 60 };
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, 1, "");
+    for (int round = 0; round < ROUNDS; round++) {
+        char users[600] = "";
+        for (int i = 0; i < EACH; i++)
+            snprintf(users + strlen(users), 10, "%s\"a%d\"", i == 0 ? "" : ",", round * EACH + i);
+        say(&alice, "{\"i\":3,\"chat.add\":{\"c\":\"%s\",\"users\":[%s]}}", group, users);
+        expect_ok(&alice, 3);
+        (void)reply(&alice, round + 2, root, users);
+    }
+    (void)reply(&bob, 1, root, "");
 }

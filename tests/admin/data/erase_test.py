@@ -61,6 +61,15 @@ class Person(unittest.TestCase):
     def test_nothing_that_is_hers_stays_when_she_is_erased(self):
         zoe, alice = self.zoe, self.alice
         helper("user", "role", alice.id, "admin")
+        stays = next(event["s"] for event in alice.events(self.group)
+                     if event.get("b") == {"text": "stays"})
+        zoe.send(self.group, k="pin", re=stays, b={"note": "hers"})
+        zoe.send(self.group, k="call", b={"note": "hers"})
+        for i in range(50):  # So many that front-ends cache what they come to.
+            alice.send(self.group, k="react", re=stays, b={"e": "x", "on": i % 2 == 0})
+        self.assertIn(["hers", 1, False], [one for event in alice.events(self.group, fold=True)
+                                           for one in event.get("r", [])])
+        alice.do("report", c=self.apart, s=2)
         until(lambda: "hers" in json.dumps(alice.ask("reports")))
         until(lambda: len(alice.ask("find", q="hers")["hits"]) == 4)
         self.assertIn("4 messages, 1 reaction, 1 file,", parley("user", "erase", self.login))
