@@ -5,8 +5,9 @@ find_program(CHROMIUM chromium REQUIRED)
 # The same browser without its own windows, menus and bars: a page costs a third of the CPU.
 find_program(HEADLESS chromium-headless-shell REQUIRED)
 
+# The seed is for Math.random, which the client uses for jitter.
 add_test(NAME web_logic_test
-  COMMAND ${NODE} --test
+  COMMAND ${NODE} --random-seed=1 --test
     build.test.mjs
     cache.test.mjs
     calls.test.mjs
