@@ -12,8 +12,8 @@ struct slice text_trim(struct slice text);
 void text_form(struct slice text, struct buf *out);
 /* The same without case. */
 void text_fold(struct slice text, struct buf *out);
-/* Append text as it may be shown in a terminal: without what moves its cursor, changes its colours
- * or turns the direction of a line; U+FFFD stands there. */
+/* Append text with U+FFFD in place of control and bidirectional characters, for use in a file name.
+ * Terminal output uses log/base/escape.h instead. */
 void text_show(struct slice text, struct buf *out);
 /* Whether its letters are of one alphabet, as those of names that one can tell apart: other
  * alphabets have letters that look the same. Chinese, Japanese and Korean ones stand beside any. */

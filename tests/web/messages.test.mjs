@@ -71,3 +71,27 @@ test('an edited forward is no longer attributed to the first author', async () =
     await has(page, 'what Ben wrote');
     assert.equal(await page.locator('.forwarded').count(), 0);
 });
+
+test("a moderator deletes a member's call and reaction", async () => {
+    const c = await openGroup();
+    const { s } = await ann.say(c, 'a message');
+    const reaction = await send(c, { k: 'react', re: s, b: { e: 'rude' } });
+    const call = await send(c, { k: 'call', b: { video: true } });
+
+    await page.locator('.call-row').getByRole('button', { name: 'More' }).click();
+    await page.getByRole('menuitem', { name: 'Delete' }).click();
+    await page.locator('dialog').getByRole('button', { name: 'Delete' }).click();
+    await gone(page.locator('.call-row'));
+
+    const row = page.locator('.thread .row.msg');
+    await row.locator('.reaction').waitFor();
+    await row.hover();
+    await row.getByRole('button', { name: 'More' }).click();
+    await page.getByRole('menuitem', { name: 'Reactions and pins' }).click();
+    await page.locator('dialog .member', { hasText: 'rude' }).getByRole('button').click();
+    await gone(row.locator('.reaction'));
+    await until('both are erased', async () => {
+        const { ev } = await ben.ask('hist', { c, from: reaction.s, to: call.s });
+        return ev.every(({ b }) => b === undefined) || ev;
+    });
+});
