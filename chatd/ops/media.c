@@ -1,7 +1,7 @@
 /* chatd/ops/media.c -- see media.h. */
 #include "chatd/ops/media.h"
 
-#include <sodium.h>
+#include <stdio.h>
 
 #include "chatd/ops/beside.h"
 #include "chatd/proto/out.h"
@@ -31,8 +31,9 @@ static void item_write(const struct value *item, const struct media_edit *edit, 
     if (file != NULL) {
         if (file->name.len > 0) out_key_string(out, "name", file->name);
         out_key_string(out, "mime", file->mime);
-        out_key_string(out, "sha256",
-                       slice_str(sodium_bin2hex(hex, sizeof(hex), file->sha, SHA_BYTES)));
+        for (size_t i = 0; i < SHA_BYTES; i++)
+            snprintf(hex + 2 * i, 3, "%02x", file->sha[i]);
+        out_key_string(out, "sha256", slice_str(hex));
         if (value_member(item, "size") == NULL) out_key_uint(out, "size", file->size);
     }
     out_object_end(out);
