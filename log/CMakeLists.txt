@@ -13,6 +13,7 @@ add_library(parley_log STATIC
   env/env_uv.c
   env/env_uv_brief.c
   env/env_uv_conn.c
+  env/env_uv_cpu.c
   env/env_uv_file.c
   env/env_uv_name.c
   env/env_uv_own.c

@@ -111,7 +111,8 @@ static void placed(struct budget_waiter *place)
     struct password_job *job = CONTAINER_OF(place, struct password_job, place);
     uint8_t key[1 + sizeof(job->address)] = {'!'};
     put_u64(key + 1, job->address);
-    struct budget *budget = job->address == 0 ? NULL : budget_open(job->worker, (struct slice){key, sizeof(key)});
+    struct budget *budget =
+        job->address == 0 ? NULL : budget_open(job->worker, (struct slice){key, sizeof(key)});
     budget_wait(budget, POOL_PASSWORD, &job->address_place, start);
     budget_release(budget);
 }

@@ -22,7 +22,8 @@ struct password_job {
     /* good: hash is the password's. Not on a worker that stops. */
     void (*done)(struct password_job *job, bool good);
     char hash[PASSWORD_HASH_BYTES];
-    uint64_t address; /* Optional: its jobs take turns with others, however many owners they have. */
+    uint64_t
+        address; /* Optional: its jobs take turns with others, however many owners they have. */
     struct env_work work; /* Private, as the rest. */
     struct budget_waiter place, address_place;
     struct worker *worker;

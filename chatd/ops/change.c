@@ -33,7 +33,7 @@ struct change *change_make(struct session *session, struct op *op, const struct 
         bytes += users[i].len;
     struct change *change = mem_zero(sizeof(*change) + bytes);
     call_begin(&change->call, session, op->id);
-    session->changes_count++;
+    session->calls.changes_count++;
     change->waiter.ready = change_loaded;
     change->kind = kind;
     change->user_len = session->who.user_len;
@@ -53,7 +53,7 @@ struct change *change_make(struct session *session, struct op *op, const struct 
 /* Before it is answered, which parts it from the session. */
 static void change_leave(struct change *change)
 {
-    if (change->call.session != NULL) change->call.session->changes_count--;
+    if (change->call.session != NULL) change->call.session->calls.changes_count--;
 }
 
 static void change_end(struct change *change, int err)
@@ -251,7 +251,7 @@ bool change_fits(struct change *change, const struct room *room, struct fault *f
         return fault_set(fault, FAULT_QUOTA, "a group may have %llu members",
                          (unsigned long long)limits->members) == 0;
     }
-    if (bots_limited && (room == NULL ? 0 : room->bots_count) + new_bots > limits->bots) {
+    if (bots_limited && (room == NULL ? 0 : room->usage.bots_count) + new_bots > limits->bots) {
         worker->stats.quotas[QUOTA_BOTS]++;
         return fault_set(fault, FAULT_QUOTA, "a group may have %llu bots and webhooks",
                          (unsigned long long)limits->bots) == 0;
@@ -404,7 +404,7 @@ void change_admit(struct change *change, void (*then)(struct change *change))
 
 bool change_refused(const struct change *change, struct args *args)
 {
-    if (!args_failed(args) && change->call.session->changes_count > CHANGES_MAX) {
+    if (!args_failed(args) && change->call.session->calls.changes_count > CHANGES_MAX) {
         (void)fault_set(&args->fault, FAULT_RATE, "%d changes of chats are not done yet",
                         CHANGES_MAX);
         args->failed = true;

@@ -320,7 +320,7 @@ static void hello_ask_chats(struct budget_waiter *turn)
     struct hello *hello = CONTAINER_OF(turn, struct hello, turn);
     struct session *session = hello->call.session;
     if (session != NULL) {
-        session->hello_turn = NULL;
+        session->entry.turn = NULL;
         hello->pending_count += hello->chats_count;
         for (size_t i = 0; i < hello->chats_count; i++)
             hello_ask(hello, &hello->chats[i]);
@@ -341,7 +341,7 @@ static bool hello_authenticate(struct hello *hello)
     hello->authenticated = true;
     if (session->visits) return true;
     hello->pending_count++;
-    session->hello_turn = &hello->turn;
+    session->entry.turn = &hello->turn;
     budget_wait(session->budget, POOL_NONE, &hello->turn, hello_ask_chats);
     return true;
 }

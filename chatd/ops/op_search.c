@@ -7,7 +7,6 @@
  *
  *     names -> chats -> look -> judge -> answer */
 #include <stdlib.h>
-#include <time.h>
 
 #include "chatd/index/lookers.h"
 #include "chatd/ops/find_remote.h"
@@ -15,6 +14,7 @@
 #include "chatd/people/directory.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
+#include "log/env/env_uv_cpu.h"
 
 enum {
     LIMIT_DEFAULT = 20,
@@ -283,19 +283,12 @@ static void search_judge(struct search *search)
 
 /* ---- look ---- */
 
-static uint64_t thread_cpu_ns(void)
-{
-    struct timespec time;
-    CHECK(clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time) == 0);
-    return (uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_nsec;
-}
-
 static void look_work(struct env_work *work)
 {
     struct search *search = CONTAINER_OF(work, struct search, work);
-    uint64_t before_ns = thread_cpu_ns();
+    uint64_t before_ns = env_uv_thread_cpu_ns();
     search->err = lookers_look(search->call.worker->front->index, &search->look);
-    search->work_ns = thread_cpu_ns() - before_ns;
+    search->work_ns = env_uv_thread_cpu_ns() - before_ns;
 }
 
 static void look_done(struct env_work *work)

@@ -48,7 +48,7 @@ void call_holds(struct call *call, size_t bytes)
 {
     call->bytes += bytes;
     call->session->calls.bytes += bytes;
-    call->worker->held_bytes += bytes;
+    call->worker->memory.requests_bytes += bytes;
 }
 
 struct seat *call_seat(struct call *call, struct slice chat)
@@ -74,7 +74,7 @@ void call_end(struct call *call)
     CHECK(session->calls.count > 0);
     session->calls.count--;
     session->calls.bytes -= call->bytes;
-    worker->held_bytes -= call->bytes;
+    worker->memory.requests_bytes -= call->bytes;
     call->session = NULL;
 }
 
@@ -135,5 +135,5 @@ void calls_close(struct session *session)
         call->next = call->prev = NULL;
     }
     session->calls.first = NULL;
-    session->worker->held_bytes -= session->calls.bytes;
+    session->worker->memory.requests_bytes -= session->calls.bytes;
 }

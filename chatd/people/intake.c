@@ -31,7 +31,7 @@ static void run(struct session *session, struct slice line)
 static void throttle(struct session *session)
 {
     struct intake *intake = &session->intake;
-    bool paused = intake->bytes >= INTAKE_PAUSE_BYTES && !session->entering;
+    bool paused = intake->bytes >= INTAKE_PAUSE_BYTES && !session->entry.under_way;
     if (paused != intake->paused) conn_pause(session->conn, paused);
     intake->paused = paused;
 }
@@ -48,7 +48,7 @@ static void turn_came(struct budget_waiter *waiter)
         run(session, (struct slice){line->text, line->len});
         DL_DELETE(intake->lines, line);
         intake->bytes -= line_bytes(line);
-        session->worker->held_bytes -= line_bytes(line);
+        session->worker->memory.requests_bytes -= line_bytes(line);
         free(line);
     }
     intake_resume(session);
@@ -58,7 +58,7 @@ void intake_resume(struct session *session)
 {
     struct intake *intake = &session->intake;
     throttle(session);
-    if (intake->lines != NULL && !session->entering && !budget_waiting(&intake->turn))
+    if (intake->lines != NULL && !session->entry.under_way && !budget_waiting(&intake->turn))
         budget_wait(session->budget, POOL_NONE, &intake->turn, turn_came);
 }
 
@@ -66,11 +66,11 @@ void intake_add(struct session *session, struct slice line)
 {
     struct intake *intake = &session->intake;
     bool first = intake->lines == NULL;
-    if (first && !session->entering && budget_ready(session->budget)) {
+    if (first && !session->entry.under_way && budget_ready(session->budget)) {
         run(session, line);
         return;
     }
-    if (session->entering && intake->bytes + line.len > INTAKE_HELLO_BYTES_MAX) {
+    if (session->entry.under_way && intake->bytes + line.len > INTAKE_HELLO_BYTES_MAX) {
         conn_close(session->conn, CLOSE_FULL, "too much was asked for before hello was answered");
         return;
     }
@@ -79,7 +79,7 @@ void intake_add(struct session *session, struct slice line)
     memcpy(copy->text, line.data, line.len);
     DL_APPEND(intake->lines, copy);
     intake->bytes += line_bytes(copy);
-    session->worker->held_bytes += line_bytes(copy);
+    session->worker->memory.requests_bytes += line_bytes(copy);
     if (first)
         intake_resume(session);
     else
@@ -93,6 +93,6 @@ void intake_close(struct session *session)
     budget_leave(&intake->turn);
     DL_FOREACH_SAFE(intake->lines, line, next) free(line);
     intake->lines = NULL;
-    session->worker->held_bytes -= intake->bytes;
+    session->worker->memory.requests_bytes -= intake->bytes;
     intake->bytes = 0;
 }

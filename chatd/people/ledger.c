@@ -6,7 +6,8 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <uthash.h>
-#include <uv.h>
+
+#include "log/env/env_uv.h"
 
 enum { SWEEP_COUNT = 2 }; /* Entries examined for each new one, so the table cannot just grow. */
 

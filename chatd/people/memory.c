@@ -58,7 +58,7 @@ struct holder {
 static size_t upper_bound(const struct worker *worker)
 {
     return transport_buffered(worker->transport) + worker->stats.sessions * SESSION_BYTES +
-           worker->held_bytes + worker->rooms.bytes +
+           worker->memory.requests_bytes + worker->rooms.bytes +
            worker->rooms.seats_count * sizeof(struct seat) +
            (size_t)HASH_COUNT(worker->people) * PERSON_BYTES + worker->bells.count * LISTED_BYTES;
 }
@@ -69,7 +69,7 @@ static size_t session_bytes(const struct session *session)
     size_t bytes =
         SESSION_BYTES + conn_buffered(session->conn) + session->intake.bytes + session->calls.bytes;
     for (const struct seat *seat = session->seats.by_chat; seat != NULL; seat = seat->hh.next)
-        bytes += sizeof(*seat) + seat->room->bytes / seat->room->seats_count;
+        bytes += sizeof(*seat) + seat->room->usage.bytes / seat->room->usage.seats_count;
     for (const struct watch *watch = session->watches; watch != NULL; watch = watch->hh.next) {
         const struct person *person = watch->person;
         bytes += sizeof(*watch);

@@ -20,17 +20,19 @@ struct memory_plan {
     size_t events_bytes, connections_bytes;
     unsigned transfers, user_transfers;
 };
+/* Divide the `memory` of config. */
 struct memory_plan memory_plan(const struct front_config *config);
 
-/* A worker's. Only memory.c writes it. */
+/* A worker's. Only memory.c writes it, except where noted. */
 struct memory {
     struct memory_plan plan;
+    size_t requests_bytes; /* Held by the requests of all sessions: intake.c and call.c write it. */
     struct env_timer check;
     bool full;         /* No single user is to blame, and no new connection is accepted. */
     uint64_t quiet_ms; /* The log says no more about it until then. */
 };
 
-void memory_open(struct worker *worker);
-void memory_close(struct worker *worker);
+void memory_open(struct worker *worker);  /* Makes the plan, and starts checking it. */
+void memory_close(struct worker *worker); /* Stops checking. */
 
 #endif /* CHATD_PEOPLE_MEMORY_H_ */

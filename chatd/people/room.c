@@ -40,8 +40,8 @@ struct room_event *room_event_find(struct room *room, seq_t seq)
 static void events_count(struct room *room)
 {
     size_t bytes = events_memory(&room->events);
-    room->rooms->events_bytes += bytes - room->events_bytes;
-    room->events_bytes = bytes;
+    room->rooms->events_bytes += bytes - room->usage.events_bytes;
+    room->usage.events_bytes = bytes;
 }
 
 /* Caps every room at ever smaller sizes until a quarter of the cache is free. The largest rooms
@@ -67,7 +67,7 @@ static void events_fit(struct room *changed)
 /* change may be negative, in two's complement. */
 static void room_grow(struct room *room, size_t change)
 {
-    room->bytes += change;
+    room->usage.bytes += change;
     room->rooms->bytes += change;
 }
 
@@ -150,7 +150,7 @@ static void member_item(struct room *room, struct slice user, const struct item_
     else if (room->owner == member)
         room->owner = NULL;
     if (present != member->member && id_is_bot(user))
-        room->bots_count = present ? room->bots_count + 1 : room->bots_count - 1;
+        room->usage.bots_count = present ? room->usage.bots_count + 1 : room->usage.bots_count - 1;
     if (present && !member->member) room->members_count++;
     if (!present && member->member) {
         room->members_count--;
@@ -202,8 +202,8 @@ static void members_free(struct room *room)
     }
     for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
         seat->own = NULL;
-    room->members_count = room->bots_count = 0;
-    room_grow(room, ROOM_BYTES - room->bytes);
+    room->members_count = room->usage.bots_count = 0;
+    room_grow(room, ROOM_BYTES - room->usage.bytes);
     room->owner = NULL;
     room->change.marked = NULL;
 }
@@ -568,7 +568,7 @@ static void room_free(struct room *room)
     description_clear(room);
     meeting_free(room);
     events_count(room);
-    room_grow(room, -room->bytes);
+    room_grow(room, -room->usage.bytes);
     free(room);
 }
 
@@ -578,7 +578,7 @@ struct room *room_enter(struct rooms *rooms, struct slice chat, struct room_seat
     *seat = (struct room_seat){.next = room->seats};
     if (seat->next != NULL) seat->next->prev = seat;
     room->seats = seat;
-    room->seats_count++;
+    room->usage.seats_count++;
     rooms->seats_count++;
     return room;
 }
@@ -591,7 +591,7 @@ void room_leave(struct room *room, struct room_seat *seat)
     else
         room->seats = seat->next;
     if (seat->next != NULL) seat->next->prev = seat->prev;
-    room->seats_count--;
+    room->usage.seats_count--;
     room->rooms->seats_count--;
     if (room->seats != NULL) return;
     waiters_end(room, ERR_CANCELED); /* Their connections have closed. */

@@ -115,6 +115,14 @@ struct room_loading {
     struct env_timer timer; /* It takes too long, or is to be tried again. */
 };
 
+/* What limits are checked against. Only room.c writes it. */
+struct room_usage {
+    size_t bytes;        /* Roughly the room's memory, without events. */
+    size_t events_bytes; /* As last added to the sum in struct rooms. */
+    unsigned seats_count;
+    unsigned bots_count; /* Among the members. */
+};
+
 struct room {
     UT_hash_handle hh; /* Of rooms, by chat. */
     struct rooms *rooms;
@@ -123,8 +131,7 @@ struct room {
     bool loaded; /* LIVE. */
     struct stream_head head;
     struct room_member *members; /* By user. */
-    unsigned members_count;      /* Those with member set, */
-    unsigned bots_count;         /* and the bots among them. */
+    unsigned members_count;      /* Those with member set. */
     struct room_member *owner;   /* One of them; NULL in a direct chat, or when they were erased. */
     struct room_about about;
     uint64_t trimmed_ordinal;  /* Of the last event that retention took. */
@@ -136,9 +143,7 @@ struct room {
     struct meeting *meeting;   /* and who is in its call; NULL: there never was one. */
     struct events events;      /* The latest. */
     struct pace pace;          /* Who wrote lately. */
-    size_t bytes;              /* Roughly its memory, without events. */
-    size_t events_bytes;       /* As last added to the sum in rooms. */
-    unsigned seats_count;
+    struct room_usage usage;
     struct room_seat *seats;
     struct room_waiter *waiters;
     struct client_tail *tail;

@@ -59,13 +59,13 @@ void session_enter(struct session *session, struct slice user, struct slice devi
     session->who.user_len = (uint8_t)user.len;
     memcpy(session->who.device, device.data, device.len);
     session->who.device_len = (uint8_t)device.len;
-    session->entering = true;
+    session->entry.under_way = true;
 }
 
 /* The HTTP requests of a visit are counted one by one instead, by visit.c. */
 bool session_authenticate(struct session *session, struct slice payer, struct fault *fault)
 {
-    CHECK(session->entering && session->budget == NULL);
+    CHECK(session->entry.under_way && session->budget == NULL);
     if (session->worker->memory.full && !session->errand)
         return fault_set(fault, FAULT_RATE, "this server is out of memory: try again") == 0;
     struct budget *budget = budget_open(session->worker, payer);
@@ -85,14 +85,14 @@ bool session_authenticate(struct session *session, struct slice payer, struct fa
 
 void session_cancel_hello(struct session *session)
 {
-    struct budget_waiter *turn = session->hello_turn;
-    session->hello_turn = NULL;
+    struct budget_waiter *turn = session->entry.turn;
+    session->entry.turn = NULL;
     if (turn != NULL) budget_expedite(turn);
 }
 
 void session_accept(struct session *session, int64_t expires_ms)
 {
-    CHECK(!session->open && session->entering);
+    CHECK(!session->open && session->entry.under_way);
     session->open = true;
     claim_open(session);
     session_renew(session, expires_ms);
@@ -103,7 +103,7 @@ void session_accept(struct session *session, int64_t expires_ms)
 
 void session_entered(struct session *session)
 {
-    session->entering = false;
+    session->entry.under_way = false;
     intake_resume(session);
 }
 

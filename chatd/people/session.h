@@ -41,6 +41,11 @@ struct session_who {
     uint8_t user_len, device_len;
     uint64_t address; /* As conn_address; of a visit, its last request's. visit.c writes that. */
 };
+/* its hello while that has no answer, */
+struct session_entry {
+    bool under_way;
+    struct budget_waiter *turn; /* While it waits for budget. op_hello.c writes it. */
+};
 /* and until when it may stay: before hello its deadline, then the token's end, and its warning. */
 struct session_expiry {
     struct env_timer timer;
@@ -52,6 +57,7 @@ struct session_expiry {
 struct session_calls {
     struct call *first;
     unsigned count;
+    unsigned changes_count; /* Of them: changes of chats. chatd/ops/change.c writes it. */
     size_t bytes;
 };
 
@@ -71,14 +77,12 @@ struct session {
     bool open;                   /* hello was answered. */
     bool admitted;               /* The cluster says that this device may come in. */
     struct session_who who;
-    bool entering;                    /* hello was said, and has no answer yet. */
-    struct budget *budget;            /* Retained; NULL until the user is authenticated. */
-    struct budget_waiter *hello_turn; /* While hello waits for budget. op_hello.c writes it. */
+    struct session_entry entry;
+    struct budget *budget; /* Retained; NULL until the user is authenticated. */
     struct intake intake;
     struct session_expiry expiry;
 
     struct session_calls calls;
-    unsigned changes_count; /* Of them: changes of chats. chatd/ops/change.c writes it. */
     struct session_seats seats;
     unsigned following_count; /* Of them. follow.c writes it. */
 

@@ -101,8 +101,8 @@ static void worker_tick(struct env_timer *timer)
     env_timer_start(worker->env, &worker->told.tick, TICK_MS);
     say_unled(worker, stats.tick_ms);
     const struct front *front = worker->front;
-    if (front == worker->origins_of) return;
-    worker->origins_of = front;
+    if (front == worker->thread.origins_of) return;
+    worker->thread.origins_of = front;
     transport_origins(worker->transport, (const char *const *)front->config->origins,
                       front->config->origins_count);
     transport_frames(worker->transport, (const char *const *)front->config->frames,
@@ -230,11 +230,11 @@ int worker_create(const struct front *front,
     struct worker *worker = mem_zero(sizeof(*worker));
     worker->line = line;
     worker->request = request;
-    worker->front = worker->origins_of = front;
-    CHECK(uv_loop_init(&worker->loop) == 0);
+    worker->front = worker->thread.origins_of = front;
+    CHECK(uv_loop_init(&worker->thread.loop) == 0);
     CHECK(uv_mutex_init(&worker->told.mutex) == 0);
     sha_init(&worker->visits.sha);
-    int err = env_uv_create(&worker->loop, &worker->uv);
+    int err = env_uv_create(&worker->thread.loop, &worker->uv);
     if (err != 0) goto free_worker;
     if (front->lockstep != NULL) lockstep_add(front->lockstep, worker->uv);
     worker->env = env_uv_env(worker->uv);
@@ -254,7 +254,7 @@ int worker_create(const struct front *front,
     transport.limits.conns_max = front->conns_max > 2 * TRANSPORT_FILES_MORE
                                      ? front->conns_max - TRANSPORT_FILES_MORE
                                      : front->conns_max / 2;
-    err = transport_create(&worker->loop, &transport, &HANDLERS, worker, &worker->transport);
+    err = transport_create(&worker->thread.loop, &transport, &HANDLERS, worker, &worker->transport);
     if (err != 0) goto destroy_env;
     transport_frames(worker->transport, (const char *const *)config->frames, config->frames_count);
     struct client_config nodes = {config->nodes, config->nodes_count};
@@ -275,7 +275,7 @@ int worker_create(const struct front *front,
                                    .calls = &SESSION_ROOM_CALLS,
                                    .budgets = &worker->budgets};
     if (jobs != NULL) client_when_ready(worker->client, FOUND_MS, worker_found, worker);
-    CHECK(uv_async_init(&worker->loop, &worker->stop.asked, stop_asked) == 0);
+    CHECK(uv_async_init(&worker->thread.loop, &worker->stop.asked, stop_asked) == 0);
     env_timer_init(&worker->told.tick, worker_tick);
     env_timer_init(&worker->stop.timer, stop_poll);
     worker->told.stats.tick_ms = env_now_ms(worker->env); /* It has yet to begin. */
@@ -292,12 +292,12 @@ destroy_transport:
 destroy_env:
     env_uv_destroy(worker->uv);
     tls_destroy(worker->tls);
-    uv_run(&worker->loop, UV_RUN_DEFAULT);
+    uv_run(&worker->thread.loop, UV_RUN_DEFAULT);
     if (worker->transport != NULL) transport_destroy(worker->transport);
 free_worker:
     sha_close(&worker->visits.sha);
     uv_mutex_destroy(&worker->told.mutex);
-    CHECK(uv_loop_close(&worker->loop) == 0);
+    CHECK(uv_loop_close(&worker->thread.loop) == 0);
     free(worker);
     return err;
 }
@@ -309,13 +309,13 @@ static void worker_main(void *arg)
     uv_close((uv_handle_t *)&worker->stop.asked, NULL);
     env_uv_destroy(worker->uv);
     tls_destroy(worker->tls);
-    uv_run(&worker->loop, UV_RUN_DEFAULT);
+    uv_run(&worker->thread.loop, UV_RUN_DEFAULT);
     transport_destroy(worker->transport);
 }
 
 void worker_start(struct worker *worker)
 {
-    CHECK(uv_thread_create(&worker->thread, worker_main, worker) == 0);
+    CHECK(uv_thread_create(&worker->thread.id, worker_main, worker) == 0);
 }
 
 void worker_ask_stop(struct worker *worker)
@@ -330,13 +330,13 @@ void worker_renew(struct worker *worker, const struct front *front)
 
 void worker_join(struct worker *worker)
 {
-    CHECK(uv_thread_join(&worker->thread) == 0);
+    CHECK(uv_thread_join(&worker->thread.id) == 0);
 }
 
 void worker_destroy(struct worker *worker)
 {
     sha_close(&worker->visits.sha);
     uv_mutex_destroy(&worker->told.mutex);
-    CHECK(uv_loop_close(&worker->loop) == 0);
+    CHECK(uv_loop_close(&worker->thread.loop) == 0);
     free(worker);
 }

@@ -134,13 +134,18 @@ struct worker_signins {
     uint64_t quiet_ms; /* Until then the log says no more of them. */
 };
 
+/* Only worker.c uses it. */
+struct worker_thread {
+    uv_thread_t id;
+    uv_loop_t loop;
+    const struct front *origins_of; /* Whose origins the transport has. */
+};
+
 struct worker {
     void (*line)(struct session *session, struct slice line); /* Does what it asks for. */
     worker_request_cb request;                                /* Likewise, over HTTP. */
     const struct front *_Atomic front; /* Set by worker_renew on main's thread. */
-    const struct front *origins_of;    /* Whose origins the transport has. */
-    uv_thread_t thread;
-    uv_loop_t loop;
+    struct worker_thread thread;
     struct env_uv *uv;
     struct tls *tls; /* NULL: plain connections to the nodes. */
     struct env *env;
@@ -154,7 +159,6 @@ struct worker {
     struct rate *rates;       /* rates.c writes them. */
     struct budgets budgets;
     struct memory memory;
-    size_t held_bytes;      /* By the requests of all sessions: intake.c and call.c write it. */
     struct direct *directs; /* Direct chats known to exist (chatd/people/direct.h). */
     struct worker_jobs jobs;
     struct worker_visits visits;
