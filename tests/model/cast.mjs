@@ -50,6 +50,7 @@ export async function assembleCast(t) {
     await t.do('a day passes');
     await t.do('parley user silence', { user: silenced, silenced: true });
     await t.do('single sign-on', { user: null });
+    await t.do('most users connect');
 }
 
 /* The kinds of actor that a client is at this moment. */

@@ -26,6 +26,8 @@ export class Choices {
 
     /* Mostly a user with access for whom `preferred` holds. */
     actor(preferred = () => true) {
+        const { user: last } = this.focus;
+        if (this.sticky && this.actors.includes(last) && this.random.chance(0.3)) return last;
         const able = this.actors.filter((user) => user.clients.some((client) => client.valid));
         const candidates = this.random.chance(0.8) ? able.filter(preferred) : [];
         if (candidates.length > 0) return this.#focused('user', 0.3, candidates);
@@ -73,13 +75,15 @@ export class Choices {
         return (this.focus.chat = this.random.prefer(0.6, this.world.groups, this.world.chats));
     }
 
-    /* Returns undefined if no event is suitable. */
+    /* Often a recent event, or one from before a member joined; undefined if none is suitable. */
     event(suitable = (event) => event.k === 'msg') {
         const all = this.world.chats.flatMap((chat) => [...chat.events.values()]).filter(suitable);
         const recent = all.filter((event) => event.chat === this.focus.chat).slice(-5);
+        const hidden = all.filter(({ chat, s }) => [...chat.members.keys()].some((user) => !chat.canRead(user, s)));
+        const others = this.random.pick([recent, recent, hidden, all]);
         const event = this.#focused('message', 0.5, [
             ...all.filter((event) => event === this.focus.message),
-            ...(recent.length > 0 && this.random.chance(0.5) ? recent : all),
+            ...(others.length > 0 ? others : all),
         ]);
         if (event) this.focus.chat = event.chat;
         return event;

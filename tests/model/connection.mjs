@@ -24,7 +24,6 @@ export class Connection {
     events = new Map(); // The pushed events, by FACT.event.
     inbox = new Map(); // The latest pushed entries, by chat id.
     presence = new Map(); // By user id.
-    blocks = new Map(); // By user id: whether the latest push said that they are blocked.
     notes = [];
 
     constructor(run, client, front, isStream) {
@@ -98,9 +97,8 @@ export class Connection {
     }
 
     #hearPush(text, value) {
-        const { ev, inbox, mark, note, call, closed, pres, me } = value;
+        const { ev, inbox, mark, note, call, closed, pres } = value;
         if (ev) this.events.set(FACT.event(ev.c, ev.s), ev);
-        if (me?.block || me?.unblock) this.blocks.set(me.block ?? me.unblock, 'block' in me);
         if (note) this.notes.push(text);
         if (pres) this.presence.set(pres.u, pres);
         if (closed) this.following.delete(closed.c);

@@ -99,7 +99,7 @@ export class Requests {
         const who = client ? `${client.user.name} (${client.device})` : 'anonymous';
         const result = succeeded ? reply.text : `${reply.code} ${reply.value?.msg ?? reply.text}`;
         const line = `${who} ${op} ${encode(fields).slice(0, 200)} -> ${result.slice(0, 120)}`;
-        if (!options.quiet) run.log(line);
+        if (!options.quiet) run.log(line, !succeeded);
         if (client?.valid) {
             const { channel = op, since } = options;
             run.watchdog.inspect({ ...reply, channel, user: client.user, since });

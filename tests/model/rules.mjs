@@ -90,19 +90,19 @@ export const FACT = {
     noticeText: 'text that `org notices` hides',
 };
 
-function* visibleInChat(chat, user) {
-    yield FACT.chat(chat.id);
+function addVisibleInChat(visible, chat, user) {
+    visible.add(FACT.chat(chat.id));
     for (const other of chat.members.keys()) {
-        if (!other.blocks.has(user)) yield FACT.presence(other.id);
+        if (!other.blocks.has(user)) visible.add(FACT.presence(other.id));
     }
     for (const title of chat.titles) {
-        if (title === chat.titles.at(-1) || chat.canRead(user, title.s)) yield title.marker;
+        if (title === chat.titles.at(-1) || chat.canRead(user, title.s)) visible.add(title.marker);
     }
     for (const event of chat.events.values()) {
         if (!chat.shows(user, event)) continue;
-        yield FACT.event(chat.id, event.s);
-        yield* event.allMarkers;
-        for (const file of event.files) yield file.content;
+        // This runs for every user and event at every step, so the list is built only once.
+        event.facts ??= [FACT.event(chat.id, event.s), ...event.allMarkers, ...event.files.map(({ content }) => content)];
+        for (const fact of event.facts) visible.add(fact);
     }
 }
 
@@ -112,14 +112,14 @@ export function visibleTo(world, user) {
     const visible = new Set(user.told);
     if (world.notices === 'text') visible.add(FACT.noticeText);
     for (const chat of world.chats) {
-        if (chat.members.has(user)) for (const fact of visibleInChat(chat, user)) visible.add(fact);
+        if (chat.members.has(user)) addVisibleInChat(visible, chat, user);
         else if (chat.isOpen && user.rank !== 'guest') visible.add(chat.titles.at(-1).marker);
     }
     for (const chat of world.directs.values()) {
         if (isLeftByBlock(chat, user)) visible.add(FACT.chat(chat.id));
     }
     for (const file of world.files) {
-        if (canReadFile(file.chat, user, file)) visible.add(file.name).add(file.content);
+        if (file.uploaders.has(user) && canReadFile(file.chat, user, file)) visible.add(file.name).add(file.content);
     }
     for (const report of user.isAdmin ? world.reports : []) {
         if (!report.gone) for (const marker of report.markers) visible.add(marker);

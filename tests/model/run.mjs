@@ -15,7 +15,7 @@ import { Requests } from './requests.mjs';
 import { STEPS } from './steps.mjs';
 import { Watchdog } from './watchdog.mjs';
 
-const EXPLAINING_STEPS = 40;
+const EXPLAINING_STEPS = 25;
 const GAP_ROUNDS = 20;
 
 export class Run {
@@ -110,6 +110,7 @@ export class Run {
     /* Performs a step. It chooses at random whatever `given` leaves out. */
     async do(name, given = {}) {
         const outer = this.#current;
+        if (outer.run && !outer.readOnly) await this.#endStep(outer);
         this.#current = STEPS[name];
         this.step++;
         let result;
@@ -119,14 +120,18 @@ export class Run {
             if (!(error instanceof Finding)) throw error;
             this.report(error);
         }
-        if (!STEPS[name].readOnly) this.watchdog.update();
+        await this.#endStep(STEPS[name]);
+        this.#current = outer;
+        return result;
+    }
+
+    async #endStep({ readOnly }) {
+        if (!readOnly) this.watchdog.update();
         for (const barrier of this.#barriers.splice(0)) await this.eventually(barrier);
         this.settled = this.step;
         this.watchdog.drain();
         const { crashed, site } = this.deployment;
         expect(crashed.length === 0, 'a daemon crashed', `${crashed}: ${site.log.slice(-2000)}`);
-        this.#current = outer;
-        return result;
     }
 
     /* The step ends only when this check passes. It runs after the model has been updated. */
@@ -217,24 +222,27 @@ export class Run {
         if (!this.options.keepGoing) throw new Stopped();
     }
 
-    log(text) {
+    log(text, refused = false) {
         const line = `${String(this.step).padStart(6)} ${text}`;
-        this.#trace.push({ line, step: this.step, readOnly: this.#current.readOnly });
+        this.#trace.push({ line, step: this.step, changes: !refused && !this.#current.readOnly });
         if (this.options.trace) console.log(this.#readable(line));
     }
 
-    /* Selects the latest steps that changed the users, chats or markers which the finding names. */
+    /* Selects the steps that changed most of what the finding names: users, chats and markers. */
     #explain({ message }) {
-        const named = ({ id, name }) => message.includes(id) || message.includes(`${name} `);
         const { users, groups, directs } = this.world;
-        const words = [...users, ...groups, ...directs.values()].filter(named).map(({ id }) => id);
-        words.push(...users.filter(named).map(({ name }) => ` ${name} (`));
-        const markers = markersIn(message);
-        const has = (list, { line, readOnly }) => !readOnly && list.some((w) => line.includes(w));
-        const related = this.#trace.filter((entry) => has(words, entry)).slice(-EXPLAINING_STEPS);
-        const shown = this.#trace.filter(
-            (entry) => related.includes(entry) || has(markers, entry) || entry.step > this.step - 3,
-        );
+        const named = ({ id, name }) => message.includes(id) || message.includes(`${name} `);
+        const subjects = [...users, ...groups, ...directs.values()].filter(named);
+        const seq = /(\d+) of /.exec(message)?.[1];
+        const terms = [
+            ...subjects.map(({ id, name }) => (line) => line.includes(id) || line.includes(` ${name} (`)),
+            ...markersIn(message).map((marker) => (line) => 2 * line.includes(marker)),
+            (line) => new RegExp(`"(s|re|th)":${seq}\\b`).test(line),
+        ];
+        const score = ({ line }) => terms.reduce((sum, term) => sum + term(line), 0);
+        const changes = this.#trace.filter((entry) => entry.changes && score(entry) > 0);
+        const best = new Set(changes.sort((a, b) => score(a) - score(b)).slice(-EXPLAINING_STEPS));
+        const shown = this.#trace.filter((entry) => best.has(entry) || entry.step > this.step - 3);
         return this.#readable([message, ...shown.map(({ line }) => line)].join('\n'));
     }
 

@@ -83,13 +83,14 @@ export class Watchdog {
         }
     }
 
-    #checkFact({ channel, user, text, since = this.run.step, recipient }, fact) {
+    #checkFact({ channel, user, text, since = this.run.step, recipient, isNotice }, fact) {
         const { visible, gained, lost } = this.#view(user);
         const { kind = fact.replace(/ (of|in|\d+) .*/, ''), author } =
             this.world.markers.get(fact) ?? {};
         const detail = `${user.name} received ${fact}: ${text.slice(0, 300)}`;
         const whose = author?.erased ? ' of an erased user' : '';
-        const allowed = visible.has(fact) || lost.get(fact) > since;
+        // A notice is retried as it was written, with the title of that time.
+        const allowed = visible.has(fact) || lost.get(fact) > (isNotice && kind === 'title' ? 0 : since);
         expect(allowed, `${channel} leaks ${kind}${whose}`, detail);
         if (!recipient) return;
         const entitled = this.#recipients.get(recipient) >= Math.max(since, gained.get(fact));

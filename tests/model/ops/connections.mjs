@@ -1,6 +1,7 @@
 /* tests/model/ops/connections.mjs -- connecting, renewing tokens, and following chats. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { validClient } from '../barriers.mjs';
 import { FRONTS } from '../deployment.mjs';
 import { expect, expectEqual } from '../findings.mjs';
 import { Client } from '../reference.mjs';
@@ -20,7 +21,6 @@ export async function addClient(t, user, credential) {
     const client = new Client(user, t.name('dev'), { ...credential, front: t.random.pick(FRONTS) });
     client.wasValid = client.valid;
     user.clients.push(client);
-    t.watchdog.update();
     await t.do('hello', { client, isStream: false });
     return client;
 }
@@ -112,6 +112,17 @@ export default {
             );
             await hello(t, other, { isStream: t.random.chance(0.3) });
             other.connection?.close();
+        },
+    },
+
+    'most users connect': {
+        weight: 1,
+        readOnly: true,
+        async run(t) {
+            for (const client of t.choose.actors.map(validClient).filter(Boolean)) {
+                const idle = !client.connection || client.connection.closed;
+                if (t.random.chance(idle ? 0.8 : 0.2)) await t.do('hello', { client });
+            }
         },
     },
 

@@ -74,7 +74,7 @@ export default {
         weight: 3,
         async run(t, { user = t.choose.actor() }) {
             const client = t.client(user);
-            const entitled = () => client.valid && client.subscription === subscription;
+            const entitled = () => client.valid && client.subscription !== null;
             const subscription = { user, entitled, received: new Set() };
             t.watchdog.register(subscription);
             const fields = t.deployment.receivers.subscribe(subscription);

@@ -66,6 +66,8 @@ function membership(op, weight, { candidates, extra = () => ({}), rules, apply }
         chat.advance(ok.seq);
         t.choose.focus.user = users[0];
         chatSettles(t, chat);
+        // Clients follow a chat when it appears in their inbox.
+        if (op === 'chat.add' && t.random.chance(0.6)) await t.do('open', { chat, user: users[0] });
     };
     return { weight, run };
 }
@@ -135,6 +137,11 @@ export default {
             for (const other of users) {
                 chat.remove(other);
                 chat.banned.add(other);
+            }
+            // Their bots' tokens would let them go on reading.
+            const owned = (bot) => bot.kind === 'bot' && users.includes(bot.maker);
+            for (const bot of t.world.users.filter(owned)) {
+                if (chat.level(bot) < chat.level(user)) chat.remove(bot);
             }
         },
     }),

@@ -18,7 +18,9 @@ export default {
             const others = (chat.pair ?? [...chat.members.keys()]).filter(
                 (other) => other !== user,
             );
-            const to = t.random.chance(0.6) && t.random.prefer(0.9, others, t.choose.actors);
+            const blockers = others.filter((other) => other.blocks.has(user));
+            const likely = blockers.length > 0 ? blockers : others;
+            const to = t.random.chance(0.7) && t.random.prefer(0.9, likely, t.choose.actors);
             const marker = t.world.marker('note', user);
             const fields = { c: chat.id, k: 'typing', b: { text: marker } };
             if (to) Object.assign(fields, { k: 'ice', to: { u: to.id } });

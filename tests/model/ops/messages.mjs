@@ -53,6 +53,9 @@ async function post(t, chat, user, fields, rules, details) {
     const numbered = t.random.chance(0.4);
     const onReply = ({ code, value }) => {
         if (numbered && (code === 200 || value?.used)) client.numbers.set(chat, n);
+        // The server records followers before it notices the block.
+        const { root, mentioned } = details;
+        if (code === 403 && isBlocked(chat) && root && !root.root && !root.deleted) startFollowing(root, user, mentioned);
     };
     const identity = numbered ? { n } : { key: t.name('key') };
     const ok = await t.request(client, 'send', { c: chat.id, ...identity, ...fields }, rules, {
@@ -85,16 +88,22 @@ function chooseMentions(t, chat, user, root) {
 }
 
 /* The authors of the root and of the reply, and whoever it mentions, start to follow the thread. */
+function startFollowing(root, author, mentioned) {
+    for (const user of [author, root.user, ...mentioned]) {
+        if (root.chat.members.has(user) && !root.followers.has(user)) root.followers.set(user, true);
+    }
+}
+
 function updateThread(t, reply) {
     const { root, chat, user, mentioned } = reply;
-    for (const other of [user, root.user, ...mentioned]) {
-        if (chat.members.has(other) && !root.followers.has(other)) root.followers.set(other, true);
-    }
+    startFollowing(root, user, mentioned);
     const followers = [...root.followers].filter(([, follows]) => follows).map(([other]) => other);
     reply.notified = new Set([...followers, ...mentioned].filter((other) => other !== user));
     root.positions.set(user, reply.s);
     const listsMentions = t.features.has('thread.mark');
-    for (const other of [...followers, ...(listsMentions ? mentioned : [])]) root.listed.add(other);
+    for (const other of [...followers, ...(listsMentions ? mentioned : [])]) {
+        if (chat.members.has(other) || root.followers.get(other)) root.listed.add(other);
+    }
     // The lists are written after the reply, so a kill may leave them as they were.
     reply.step = t.step;
 }
@@ -173,6 +182,14 @@ export default {
         weight: 30,
         run(t, { chat = t.choose.chat(), user = t.choose.actorIn(chat, 'member'), plain }) {
             return sendMessage(t, { chat, user, plain });
+        },
+    },
+
+    'send direct': {
+        weight: 4,
+        run(t, { user = t.choose.actor() }) {
+            const chat = t.world.direct(user, t.random.pick(t.choose.actors));
+            return sendMessage(t, { chat, user });
         },
     },
 

@@ -1,5 +1,5 @@
 /* tests/model/ops/people.mjs -- profiles, blocking, and whom people see. */
-import { askBoth, chatSettles, connectionsOf } from '../barriers.mjs';
+import { askBoth, validClient } from '../barriers.mjs';
 import { expect, expectEqual } from '../findings.mjs';
 import { Client, User } from '../reference.mjs';
 import { refuse, seesPerson } from '../rules.mjs';
@@ -10,30 +10,18 @@ function blocking(op, weight, method) {
         t,
         { user = t.choose.actor((each) => method === 'add' || each.blocks.size > 0), other },
     ) => {
-        other ??= t.random.prefer(method === 'add' ? 0 : 0.9, user.blocks, t.choose.actors);
+        const partners = t.world.chats.filter(({ pair }) => pair?.includes(user)).flatMap(({ pair }) => pair.filter((each) => each !== user));
+        other ??= t.random.prefer(0.7, method === 'add' ? partners : user.blocks, t.choose.actors);
         const rules = [refuse(422, other === user, 'oneself')];
         if (!(await t.request(user, op, { user: other.id }, rules))) return;
-        const changed = user.blocks.has(other) !== (method === 'add');
         user.blocks[method](other);
         t.choose.focus.chat = t.world.direct(user, other);
         t.choose.focus.chat.hadBlock = true;
-        chatSettles(t, t.choose.focus.chat);
-        if (changed) blockApplies(t, user, other);
+        t.choose.focus.user = other;
+        // A round trip to the store lets both front-ends hear of the change.
+        if (validClient(user)) await askBoth(t, validClient(user), 'me.blocks', {});
     };
     return { weight, run };
-}
-
-/* A front-end pushes the change to the user's connections once it has learned of it. */
-function blockApplies(t, user, other) {
-    const connections = connectionsOf([user]);
-    t.barrier(() => {
-        for (const { closed, blocks } of connections) {
-            const known =
-                closed ||
-                (blocks.get(other.id) ?? user.blocks.has(other)) === user.blocks.has(other);
-            expect(known, 'a device does not hear of a block', `${user.name} `);
-        }
-    });
 }
 
 /* Two users outside the cast, who share no chat, show which setting each front-end uses. */

@@ -20,7 +20,7 @@ function sequence(weight, first, names) {
 export default {
     'about one message': sequence(4, 'send file', [
         ...['send forward', 'send forward', 'send edit', 'send edit', 'send pin', 'send react'],
-        ...['send reply', 'report', 'report', 'find', 'hist', 'pins', 'download'],
+        ...['send reply', 'report', 'report', 'find', 'hist', 'pins', 'download', 'inbox'],
     ]),
     'about one file': sequence(1, 'send file', [
         ...['send del', 'send file', 'send forward', 'file.new by hash', 'download', 'download'],
@@ -34,8 +34,8 @@ export default {
         ...['chat.role', 'chat.kick', 'chat.set', 'open', 'hist', 'send', 'send reply', 'find'],
         ...['pins', 'seen', 'hook.new', 'post to a webhook', 'command', 'call.join', 'inbox'],
     ]),
-    'about two people': sequence(1.5, 'me.block', [
-        ...['me.unblock', 'me.unblock', 'note', 'pres.watch', 'send', 'hist', 'inbox', 'user.get'],
+    'about two people': sequence(2.5, 'me.block', [
+        ...['me.unblock', 'hello', 'note', 'note', 'pres.watch', 'send', 'send', 'hist', 'inbox', 'user.get'],
     ]),
     'about one account': sequence(0.7, 'parley user reset', [
         ...['user.reset', 'use a reset link', 'use a reset link', 'me.password', 'me.device.drop'],
