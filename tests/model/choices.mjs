@@ -50,7 +50,9 @@ export class Choices {
         if (role === 'reader' && this.actors.some(joinedLater) && this.random.chance(0.3)) {
             return this.actor(joinedLater);
         }
-        if (this.random.chance(0.8)) {
+        const tooLow = (user) => chat.members.has(user) && !chat.holds(user, role);
+        if (this.actors.some(tooLow) && this.random.chance(0.12)) return this.actor(tooLow);
+        if (this.random.chance(0.85)) {
             return this.actor((user) => chat.holds(user, role) || chat.pair?.includes(user));
         }
         return this.actor((user) => chat.former.has(user) || chat.members.has(user));
@@ -79,7 +81,9 @@ export class Choices {
     event(suitable = (event) => event.k === 'msg') {
         const all = this.world.chats.flatMap((chat) => [...chat.events.values()]).filter(suitable);
         const recent = all.filter((event) => event.chat === this.focus.chat).slice(-5);
-        const hidden = all.filter(({ chat, s }) => [...chat.members.keys()].some((user) => !chat.canRead(user, s)));
+        const hidden = all.filter(({ chat, s }) =>
+            [...chat.members.keys()].some((user) => !chat.canRead(user, s)),
+        );
         const others = this.random.pick([recent, recent, hidden, all]);
         const event = this.#focused('message', 0.5, [
             ...all.filter((event) => event === this.focus.message),

@@ -101,7 +101,11 @@ function addVisibleInChat(visible, chat, user) {
     for (const event of chat.events.values()) {
         if (!chat.shows(user, event)) continue;
         // This runs for every user and event at every step, so the list is built only once.
-        event.facts ??= [FACT.event(chat.id, event.s), ...event.allMarkers, ...event.files.map(({ content }) => content)];
+        event.facts ??= [
+            FACT.event(chat.id, event.s),
+            ...event.allMarkers,
+            ...event.files.map(({ content }) => content),
+        ];
         for (const fact of event.facts) visible.add(fact);
     }
 }
@@ -119,7 +123,8 @@ export function visibleTo(world, user) {
         if (isLeftByBlock(chat, user)) visible.add(FACT.chat(chat.id));
     }
     for (const file of world.files) {
-        if (file.uploaders.has(user) && canReadFile(file.chat, user, file)) visible.add(file.name).add(file.content);
+        if (file.uploaders.has(user) && canReadFile(file.chat, user, file))
+            visible.add(file.name).add(file.content);
     }
     for (const report of user.isAdmin ? world.reports : []) {
         if (!report.gone) for (const marker of report.markers) visible.add(marker);

@@ -235,7 +235,11 @@ export class Run {
         const subjects = [...users, ...groups, ...directs.values()].filter(named);
         const seq = /(\d+) of /.exec(message)?.[1];
         const terms = [
-            ...subjects.map(({ id, name }) => (line) => line.includes(id) || line.includes(` ${name} (`)),
+            ...subjects.map(
+                ({ id, name }) =>
+                    (line) =>
+                        line.includes(id) || line.includes(` ${name} (`),
+            ),
             ...markersIn(message).map((marker) => (line) => 2 * line.includes(marker)),
             (line) => new RegExp(`"(s|re|th)":${seq}\\b`).test(line),
         ];

@@ -90,7 +90,8 @@ export class Watchdog {
         const detail = `${user.name} received ${fact}: ${text.slice(0, 300)}`;
         const whose = author?.erased ? ' of an erased user' : '';
         // A notice is retried as it was written, with the title of that time.
-        const allowed = visible.has(fact) || lost.get(fact) > (isNotice && kind === 'title' ? 0 : since);
+        const allowed =
+            visible.has(fact) || lost.get(fact) > (isNotice && kind === 'title' ? 0 : since);
         expect(allowed, `${channel} leaks ${kind}${whose}`, detail);
         if (!recipient) return;
         const entitled = this.#recipients.get(recipient) >= Math.max(since, gained.get(fact));

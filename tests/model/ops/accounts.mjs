@@ -73,7 +73,7 @@ const hasRoomForLink = (t, user) =>
 
 function addLink(t, user, code, maker = null) {
     t.world.links.push({ user, code, maker, ended: null });
-    t.choose.focus.user = user;
+    t.choose.focus.user = maker ?? user;
 }
 
 function linkRules(link) {

@@ -31,7 +31,12 @@ export default {
         weight: 0,
         async run(t) {
             const { world } = t;
-            for (const name of ['await a notification', 'await outgoing webhooks'])
+            await t.do('parley org notices', { notices: t.random.pick(['name', 'none']) });
+            for (const name of [
+                'await a notification',
+                'await a digest',
+                'await outgoing webhooks',
+            ])
                 await t.do(name);
             await t.script(async () => {
                 for (const user of t.choose.actors.filter(validClient)) {

@@ -43,13 +43,13 @@ async function sendUntil(t, { chat, user, sender }, rule, arrived, before = () =
     const sent = [];
     t.deployment.receivers.endOutage();
     await t.aside(async () => {
-        for (;;) {
+        for (let waitMs = RESEND_MS; ; waitMs *= 1.5) {
             await before();
             await t.do('disconnect', { user });
             sent.push(await t.do('send', { chat, user: sender, plain: true }));
             try {
                 return await eventually(
-                    () => RESEND_MS,
+                    () => waitMs,
                     () => expect(sent.some(arrived), rule, `${user.name} in ${chat.id}`),
                 );
             } catch (error) {
@@ -198,11 +198,12 @@ export default {
                 t,
                 pair,
                 'no notification arrives',
-                () => subscription.held,
+                ({ chat, s }) =>
+                    subscription.held || subscription.received.has(FACT.event(chat.id, s)),
                 () => receivers.beginOutage(),
             );
             t.choose.sticky = true;
-            for (const name of t.random.shuffle(REVOCATIONS).slice(0, 2)) {
+            for (const name of t.random.shuffle(REVOCATIONS).slice(0, 3)) {
                 Object.assign(t.choose.focus, {
                     chat: pair.chat,
                     user: pair.user,

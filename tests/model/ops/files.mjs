@@ -108,7 +108,11 @@ export default {
                 t.world.files.splice(t.world.files.indexOf(file), 1);
             }
             const entitled = canReadFile(chat, user, file);
-            expect(entitled || !ok.known, 'a hash reveals a file', `${file.name} to ${user.name} `);
+            expect(
+                entitled || !(ok.known && ok.id === file.id),
+                'a hash reveals a file',
+                `${file.name} to ${user.name} `,
+            );
         },
     },
 

@@ -49,12 +49,13 @@ function membership(op, weight, { candidates, extra = () => ({}), rules, apply }
         const { chat = t.random.chance(0.05) ? t.choose.chat() : t.choose.group() } = given;
         const likely = [...candidates(t, chat)].filter(exists);
         const focused = likely.filter((other) => other === t.choose.focus.user);
-        const other = t.random.prefer(
-            0.4,
-            focused,
-            t.random.chance(0.9) && likely.length ? likely : t.choose.actors.filter(exists),
-        );
-        const { user = t.choose.actorIn(chat, 'admin'), users = [other] } = given;
+        const { user = t.choose.actorIn(chat, 'admin') } = given;
+        const superiors = likely.filter((other) => chat.level(other) >= chat.level(user));
+        const pools = [focused, superiors, likely, likely, t.choose.actors.filter(exists)];
+        const pool = t.choose.sticky && t.random.chance(0.7) ? focused : t.random.pick(pools);
+        const {
+            users = [t.random.pick(pool) ?? t.random.pick(likely) ?? t.random.pick(pools.at(-1))],
+        } = given;
         const more = extra(t, given);
         const all = [
             ...needsRole(chat, user, 'admin', ...rules(t, chat, user, users, more)),
@@ -130,7 +131,7 @@ export default {
         apply: (t, chat, user, users) => users.forEach((other) => chat.remove(other)),
     }),
 
-    'chat.ban': membership('chat.ban', 1.5, {
+    'chat.ban': membership('chat.ban', 2.5, {
         candidates: members,
         rules: (t, chat, user, users) => [outranks(chat, user, users)],
         apply(t, chat, user, users) {
@@ -146,7 +147,7 @@ export default {
         },
     }),
 
-    'chat.unban': membership('chat.unban', 1.5, {
+    'chat.unban': membership('chat.unban', 2.5, {
         candidates: (t, chat) => chat.banned,
         rules: () => [],
         apply: (t, chat, user, users) => users.forEach((other) => chat.banned.delete(other)),
@@ -208,7 +209,12 @@ export default {
     'chat.join': {
         weight: 4,
         async run(t, { chat = t.choose.group() }) {
-            const user = t.choose.actor((each) => !chat.members.has(each));
+            const barred = t.random.chance(0.4);
+            const user = t.choose.actor(
+                (each) =>
+                    !chat.members.has(each) &&
+                    (!barred || each.rank === 'guest' || chat.banned.has(each)),
+            );
             const isGuest = user.rank === 'guest';
             const rules = chat.members.has(user)
                 ? [mayRefuse(404, isGuest, 'a guest')]

@@ -146,7 +146,13 @@ export default {
 
     'post to a webhook': {
         weight: 4,
-        async run(t, { hook = t.random.pick(hooks(t).filter(({ path }) => path)) }) {
+        async run(t) {
+            const all = hooks(t).filter(({ path }) => path);
+            const hook = t.random.prefer(
+                0.6,
+                all.filter((each) => each.maker && isInstalled(each)),
+                all,
+            );
             if (!hook) return;
             const { chat } = hook;
             const path = t.random.prefer(0.2, hook.oldPaths, [hook.path]);

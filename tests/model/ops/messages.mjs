@@ -55,7 +55,8 @@ async function post(t, chat, user, fields, rules, details) {
         if (numbered && (code === 200 || value?.used)) client.numbers.set(chat, n);
         // The server records followers before it notices the block.
         const { root, mentioned } = details;
-        if (code === 403 && isBlocked(chat) && root && !root.root && !root.deleted) startFollowing(root, user, mentioned);
+        if (code === 403 && isBlocked(chat) && root && !root.root && !root.deleted)
+            startFollowing(root, user, mentioned);
     };
     const identity = numbered ? { n } : { key: t.name('key') };
     const ok = await t.request(client, 'send', { c: chat.id, ...identity, ...fields }, rules, {
@@ -90,7 +91,8 @@ function chooseMentions(t, chat, user, root) {
 /* The authors of the root and of the reply, and whoever it mentions, start to follow the thread. */
 function startFollowing(root, author, mentioned) {
     for (const user of [author, root.user, ...mentioned]) {
-        if (root.chat.members.has(user) && !root.followers.has(user)) root.followers.set(user, true);
+        if (root.chat.members.has(user) && !root.followers.has(user))
+            root.followers.set(user, true);
     }
 }
 
@@ -187,8 +189,16 @@ export default {
 
     'send direct': {
         weight: 4,
-        run(t, { user = t.choose.actor() }) {
-            const chat = t.world.direct(user, t.random.pick(t.choose.actors));
+        run(t) {
+            const strangers = (user) =>
+                t.choose.actors.filter((other) => !seesPerson(t.world, user, other));
+            const user = t.choose.actor(
+                t.random.chance(0.3) ? (each) => strangers(each).length > 0 : undefined,
+            );
+            const chat = t.world.direct(
+                user,
+                t.random.prefer(0.5, strangers(user), t.choose.actors),
+            );
             return sendMessage(t, { chat, user });
         },
     },

@@ -10,7 +10,9 @@ function blocking(op, weight, method) {
         t,
         { user = t.choose.actor((each) => method === 'add' || each.blocks.size > 0), other },
     ) => {
-        const partners = t.world.chats.filter(({ pair }) => pair?.includes(user)).flatMap(({ pair }) => pair.filter((each) => each !== user));
+        const partners = t.world.chats
+            .filter(({ pair }) => pair?.includes(user))
+            .flatMap(({ pair }) => pair.filter((each) => each !== user));
         other ??= t.random.prefer(0.7, method === 'add' ? partners : user.blocks, t.choose.actors);
         const rules = [refuse(422, other === user, 'oneself')];
         if (!(await t.request(user, op, { user: other.id }, rules))) return;

@@ -34,8 +34,27 @@ export default {
         ...['chat.role', 'chat.kick', 'chat.set', 'open', 'hist', 'send', 'send reply', 'find'],
         ...['pins', 'seen', 'hook.new', 'post to a webhook', 'command', 'call.join', 'inbox'],
     ]),
+    'about one webhook': sequence(1, 'hook.new', [
+        ...['chat.role', 'chat.role', 'chat.owner', 'user.silence', 'bot.adopt'],
+        ...['post to a webhook', 'post to a webhook', 'post to a webhook'],
+    ]),
+    'about one administrator': sequence(0.7, 'user.reset', [
+        ...['user.reset', 'invite.new', 'parley user role', 'parley user role', 'reports'],
+        ...['use a reset link', 'use a reset link', 'join'],
+    ]),
     'about two people': sequence(2.5, 'me.block', [
-        ...['me.unblock', 'hello', 'note', 'note', 'pres.watch', 'send', 'send', 'hist', 'inbox', 'user.get'],
+        ...[
+            'me.unblock',
+            'hello',
+            'note',
+            'note',
+            'pres.watch',
+            'send',
+            'send',
+            'hist',
+            'inbox',
+            'user.get',
+        ],
     ]),
     'about one account': sequence(0.7, 'parley user reset', [
         ...['user.reset', 'use a reset link', 'use a reset link', 'me.password', 'me.device.drop'],
