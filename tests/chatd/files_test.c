@@ -316,25 +316,67 @@ static void edit_to_the_longest(int n, int re)
     alice_sends(&request);
 }
 
-/* The server describes ten files whose names take six bytes a character in JSON, and the sender's
- * own field is full of numbers that grow when they are encoded again. */
-Test(files, the_longest_media_with_the_longest_edit_is_reported_and_forwarded)
+/* Append a `media` of ten files whose names take six bytes a character in JSON. The sender's own
+ * field is full of numbers that grow when they are encoded again. id: of the last file. */
+static void put_long_media(struct buf *request, char id[64])
 {
-    struct buf request = {0}, name = {0};
-    char id[64], item[128];
+    struct buf name = {0};
+    char item[128];
     repeat(&name, "\\u0001", 255);
-    repeat(&request, "{\"c\":\"" CHAT "\",\"n\":1,\"k\":\"msg\",\"b\":{},\"media\":[", 1);
+    repeat(request, "\"media\":[", 1);
     for (int i = 0; i < 10; i++) {
         cr_assert_eq(post(ALICE, "file.new", "{\"c\":\"" CHAT "\",\"size\":0,\"name\":\"%.*s\"}",
                           (int)name.len, name.data),
                      200);
         cr_assert_eq(sscanf(body.data, "{\"id\":\"%63[^\"]", id), 1);
         snprintf(item, sizeof(item), "%s{\"id\":\"%s\",\"w\":[", i == 0 ? "" : ",", id);
-        repeat(&request, item, 1);
-        repeat(&request, "1e5,", 390);
-        repeat(&request, "0.1]}", 1);
+        repeat(request, item, 1);
+        repeat(request, "1e5,", 390);
+        repeat(request, "0.1]}", 1);
     }
-    repeat(&request, "]}", 1);
+    repeat(request, "]", 1);
+    buf_free(&name);
+}
+
+/* Append a `ment` of the longest ids. */
+static void put_long_mentions(struct buf *request, int count)
+{
+    char item[80];
+    repeat(request, ",\"ment\":[", 1);
+    for (int i = 0; i < count; i++) {
+        snprintf(item, sizeof(item), "\"u%063d\"%s", i, i + 1 < count ? "," : "]");
+        repeat(request, item, 1);
+    }
+}
+
+/* With their tags the root and two replies do not fit into one read. */
+Test(files, a_thread_of_the_longest_messages_is_read_back)
+{
+    char id[64], text[128];
+    for (int n = 1; n <= 3; n++) {
+        struct buf request = {0};
+        snprintf(text, sizeof(text),
+                 "{\"c\":\"" CHAT "\",\"n\":%d,\"k\":\"msg\",%s\"b\":{\"text\":\"", n,
+                 n > 1 ? "\"th\":1," : "");
+        repeat(&request, text, 1);
+        repeat(&request, "x", 27000);
+        repeat(&request, "\"},", 1);
+        put_long_media(&request, id);
+        put_long_mentions(&request, 54);
+        repeat(&request, "}", 1);
+        alice_sends(&request);
+    }
+    cr_expect_eq(post(BOB, "hist", "{\"c\":\"" CHAT "\",\"th\":1,\"limit\":2}"), 200);
+    cr_expect_not_null(strstr(body.data, "\"more\":true"));
+}
+
+Test(files, the_longest_media_with_the_longest_edit_is_reported_and_forwarded)
+{
+    struct buf request = {0};
+    char id[64], item[128];
+    repeat(&request, "{\"c\":\"" CHAT "\",\"n\":1,\"k\":\"msg\",\"b\":{},", 1);
+    put_long_media(&request, id);
+    repeat(&request, "}", 1);
     alice_sends(&request);
     edit_to_the_longest(2, 1);
     cr_expect_eq(post(BOB, "hist", "{\"c\":\"" CHAT "\",\"fold\":true}"), 200);
@@ -346,7 +388,6 @@ Test(files, the_longest_media_with_the_longest_edit_is_reported_and_forwarded)
         200);
     snprintf(item, sizeof(item), "GET /v1/files/%s?c=d/bob/carol", id);
     cr_expect_eq(ask(CAROL, 2, item, "", slice_str("")), 200);
-    buf_free(&name);
 }
 
 /* Deleted messages keep their tags: with many mentions twenty of them fill one read. */
@@ -359,11 +400,8 @@ Test(files, a_file_stays_while_a_message_after_many_deleted_ones_carries_it)
         struct buf request = {0};
         snprintf(text, sizeof(text), SEND, CHAT, n, id);
         buf_put(&request, text, strlen(text) - 1);
-        repeat(&request, ",\"ment\":[", 1);
-        for (int i = 0; i < 60; i++) {
-            snprintf(text, sizeof(text), "\"u%063d\"%s", i, i < 59 ? "," : "]}");
-            repeat(&request, text, 1);
-        }
+        put_long_mentions(&request, 60);
+        repeat(&request, "}", 1);
         alice_sends(&request);
     }
     for (int seq = 1; seq <= DELETED; seq++)
