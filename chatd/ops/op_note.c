@@ -149,27 +149,38 @@ static void tell_member(struct session *session, struct op *op, struct args *arg
 
 /* ---- to those who follow ---- */
 
-static void tell_followers(struct session *session, struct op *op, struct args *args,
-                           const struct note *note)
+struct typing {
+    struct reading reading;
+    struct buf signal;
+};
+
+static void typing_loaded(struct room_waiter *waiter, int err)
 {
-    struct reading *reading = mem_zero(sizeof(*reading));
-    struct fault fault = {.kind = FAULT_NOCHAT};
-    if (!reading_begin(reading, session, op, args, note->chat)) return;
+    struct typing *typing = CONTAINER_OF(waiter, struct typing, reading.waiter);
+    struct reading *reading = &typing->reading;
     struct seat *seat = reading_seat(reading);
-    bool allowed = seat->room->loaded &&
-                   person_shares(session->person, note->chat, seat->room->head.last) &&
-                   right_held(RIGHT_NOTE, seat->room, session_user(session), &fault);
-    if (allowed && follow_typing(seat)) {
-        struct buf signal = {0};
-        note_encode(&signal, note->user, note->device, note->kind, note->body);
-        client_signal(session->worker->client, note->chat, buf_bytes(&signal));
-        buf_free(&signal);
-    }
+    struct slice chat = reading_chat(reading);
+    struct fault fault = err == 0 ? (struct fault){.kind = FAULT_NOCHAT} : fault_from_err(err);
+    bool allowed = err == 0 && seat != NULL &&
+                   person_shares(seat->session->person, chat, seat->room->head.last) &&
+                   right_held(RIGHT_NOTE, seat->room, reading_user(reading), &fault);
+    if (allowed && follow_typing(seat))
+        client_signal(reading->call.worker->client, chat, buf_bytes(&typing->signal));
     if (allowed)
         note_ok(&reading->call);
     else if (reading->call.id.given)
         call_fault(&reading->call, &fault);
+    buf_free(&typing->signal);
     reading_close(reading);
+}
+
+static void tell_followers(struct session *session, struct op *op, struct args *args,
+                           const struct note *note)
+{
+    struct typing *typing = mem_zero(sizeof(*typing));
+    if (!reading_begin(&typing->reading, session, op, args, note->chat)) return;
+    note_encode(&typing->signal, note->user, note->device, note->kind, note->body);
+    reading_wait(&typing->reading, typing_loaded);
 }
 
 /* ---- both ---- */

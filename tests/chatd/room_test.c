@@ -1226,6 +1226,23 @@ Test(room, nobody_is_called_offline_before_it_is_known)
     world_run_for(world, 1000);
 }
 
+/* A new leader of the log store says nothing about sessions for 15 s. */
+Test(room, the_last_seen_time_does_not_wait_for_a_new_leader_to_settle)
+{
+    struct seat *seat = seat_take(&session, slice_str("c/g"));
+    room_learns(0, 1);
+    cr_assert_eq(person_watch(seat, slice_str("alice")), 0);
+    tail->handlers->started(tail->arg, &(struct stream_head){.version = 7});
+    tell_item("seen", "1234", 7);
+    tell_head(0, 7);
+    world_run_for(world, 1000);
+    cr_expect_not(heard("pres"), "front-ends get time to claim her devices");
+    world_run_for(world, 1000000);
+    cr_expect(heard("{\"pres\":{\"u\":\"alice\",\"on\":false,\"last\":1234}}"));
+    person_unwatch_all(&session);
+    world_run_for(world, 1000);
+}
+
 Test(room, presence_waits_until_the_shared_chat_is_loaded)
 {
     struct seat *seat = seat_take(&session, slice_str("c/g"));

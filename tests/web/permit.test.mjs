@@ -269,6 +269,13 @@ test('blocking a stranger grants neither presence nor notes', LIMIT, async () =>
     for (const socket of [stranger, snoop]) socket.close();
 });
 
+test('a note waits for a chat that the front-end has not loaded', LIMIT, async () => {
+    const typist = site.person('typist');
+    const c = await group(typist, []);
+    typist.front = 2;
+    assert.equal(await status(typist, 'note', { c, k: 'typing' }), 200);
+});
+
 test('someone who may no longer write is out of the call', LIMIT, async () => {
     const host = site.person('host');
     const c = await group(host, [site.person('muted'), site.person('reader')]);
