@@ -406,7 +406,7 @@ static void room_ready(struct room_waiter *waiter, int err)
     struct folding *f = CONTAINER_OF(waiter, struct folding, reading.waiter);
     const struct hist_asked *asked = &f->asked;
     if (!goes_on(f, err)) return;
-    seq_t visible = room_first_visible(reading_seat(&f->reading)->room, reading_user(&f->reading));
+    seq_t visible = hist_first_to_read(reading_seat(&f->reading)->room, reading_user(&f->reading));
     if (asked->thread != 0) {
         thread_read(f);
         return;

@@ -168,6 +168,11 @@ static void hist_done(struct client_query *request, int err)
     room_when_changed(seat->room, request->query.head.version, &reading->waiter);
 }
 
+seq_t hist_first_to_read(struct room *room, struct slice user)
+{
+    return room_role(room, user) == ROLE_NONE ? 1 : room_first_visible(room, user);
+}
+
 static void hist_loaded(struct room_waiter *waiter, int err)
 {
     struct hist *hist = CONTAINER_OF(waiter, struct hist, reading.waiter);
@@ -178,7 +183,7 @@ static void hist_loaded(struct room_waiter *waiter, int err)
         return;
     }
     struct store_query *query = &reading->request.query;
-    hist->visible = room_first_visible(seat->room, reading_user(reading));
+    hist->visible = hist_first_to_read(seat->room, reading_user(reading));
     if (query->kind == STORE_RECORDS && !hist->back && query->from < hist->visible)
         query->from = hist->visible;
     query->stream = reading_chat(reading);

@@ -20,4 +20,8 @@ struct hist_asked {
 void hist_fold(struct session *session, struct op *op, struct args *args,
                const struct hist_asked *asked);
 
+/* Where a forward read may begin. Before the read the room may not know of the user's join yet;
+ * then nothing is skipped, and the answer is filtered once the room has caught up. */
+seq_t hist_first_to_read(struct room *room, struct slice user);
+
 #endif /* CHATD_OPS_OP_HIST_H_ */
