@@ -54,8 +54,15 @@ static void new_answer(const struct change *change, struct buf *ok)
 
 static const struct change_kind NEW = {.moves = MOVES_IN, .judge = new_judge, .answer = new_answer};
 
-/* Rejected: it was made before, by this user with this key. The lists are written all the same, as
- * the chat is now, and this device may have used numbers in it. */
+/* It was made before, by this user with this key. The lists are written all the same, as the chat
+ * is now, and this device may have used numbers in it. */
+static void new_again(struct change *change)
+{
+    struct slice producer = {change->producer, change->producer_len};
+    change_look(change,
+                (struct store_query){.kind = STORE_PRODUCER, .prefix = producer, .limit_count = 1});
+}
+
 static void new_done(struct client_txn *request, int err, const struct outcome *outcome,
                      uint32_t after_ms)
 {
@@ -67,9 +74,7 @@ static void new_done(struct client_txn *request, int err, const struct outcome *
     } else if (outcome->status == 0) {
         change_committed(change, outcome);
     } else {
-        struct slice producer = {change->producer, change->producer_len};
-        change_look(change, (struct store_query){
-                                .kind = STORE_PRODUCER, .prefix = producer, .limit_count = 1});
+        new_again(change);
     }
 }
 
@@ -92,6 +97,27 @@ static void new_send(struct change *change)
         (void)parts_join(parts, change->subjects[i].name, i == 0 ? ROLE_OWNER : ROLE_MEMBER);
     parts_users(parts, change, EVENT_JOIN, ROLE_NONE);
     change_send(change, parts, new_done);
+}
+
+static void new_looked(struct client_query *request, int err)
+{
+    struct change *change = CONTAINER_OF(request, struct change, head);
+    if (err == ERR_NO_STREAM) {
+        new_send(change);
+    } else if (err == 0) {
+        new_again(change);
+    } else {
+        struct fault fault = fault_from_err(err);
+        change_fault(change, &fault);
+    }
+}
+
+/* Programs repeat chat.new to find a group's id. That adds nothing, so no limit applies to it. */
+static void new_look(struct change *change)
+{
+    change->head = (struct client_query){
+        .query = {.kind = STORE_HEAD, .stream = change_chat(change)}, .done = new_looked};
+    client_query(change->call.worker->client, &change->head);
 }
 
 void op_chat_new(struct session *session, struct op *op, struct args *args)
@@ -118,7 +144,7 @@ void op_chat_new(struct session *session, struct op *op, struct args *args)
     if (title.len > 0) change->title = mem_string(title);
     if (settings.len > 0) change->settings = mem_string(settings);
     change->open = chat_rules_of(change->settings).open;
-    change_admit(change, new_send);
+    change_admit(change, new_look);
 }
 
 /* ---- chat.set ---- */

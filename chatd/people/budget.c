@@ -22,7 +22,7 @@ enum {
     READ_ROW_NS = 1000,
     WRITTEN_ROW_NS = 5000,
     SENT_BYTE_NS = 12,
-    READ_BYTE_NS = 2,
+    READ_BYTE_NS = 4,
     /* What a user writes is pushed to each of their own connections. */
     ECHO_NS = 5000,
     ECHO_BYTE_NS = 1,
