@@ -33,6 +33,8 @@ set(waiting
 # They keep a core busy. So do fuzz targets, which come last: they find less on half a core.
 set(computing
   levels_build
+  fairness_test
+  limits_test
   gate_chaos_test
   grid_replace_test
   sim_seeds_test

@@ -1,0 +1,57 @@
+/* tests/fairness/bench.mjs -- how much one account at its limits slows another down.
+ *
+ * usage: node tests/fairness/bench.mjs [SECONDS [REGEX]]
+ *
+ * Runs each workload whose name matches for SECONDS (1.5), and prints a row for it. The exit code is
+ * 1 if a workload misses a target. See admin/BENCH.md. */
+import { CHATD_MEMORY, measure, startScene } from './flood.mjs';
+import { MIB } from './rig.mjs';
+import { WORKLOADS } from './workloads.mjs';
+
+const TARGETS = { ratio: 3, searchMs: 2000, memory: 1.2 };
+const IDLE_MS = 3000;
+
+const [seconds = 1.5, pattern = ''] = process.argv.slice(2);
+const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
+const print = (name, ...cells) =>
+    console.log(name.padEnd(44) + cells.map((cell) => `${cell}`.padStart(11)).join(''));
+
+const scene = await startScene();
+try {
+    await scene.bystander.round(0); // The index catches up with the fixtures.
+    const idleMs = median((await scene.bystander.round(IDLE_MS)).sendMs);
+    const worst = { ratio: 0, searchMs: 0, memory: 0 };
+    const row = (name, { ratio, searchMs, memory }, ...rest) =>
+        print(
+            name,
+            ratio.toFixed(1),
+            searchMs.toFixed(0),
+            `${(memory * 100).toFixed(0)}%`,
+            ...rest,
+        );
+    console.log(`idle: median send ${idleMs.toFixed(2)} ms; memory = ${CHATD_MEMORY / MIB} MiB`);
+    print('workload', 'send/idle', 'search ms', 'peak RSS', 'answers/s');
+    for (const [name, workload] of Object.entries(WORKLOADS)) {
+        if (!new RegExp(pattern).test(name)) continue;
+        const result = await measure(scene, workload, seconds * (workload.long ? 3000 : 1000));
+        if (result.error) {
+            console.log(`${name}: the second account was refused: ${result.error}`);
+            process.exitCode = 1;
+            continue;
+        }
+        const figures = {
+            ratio: median(result.sendMs) / idleMs,
+            searchMs: result.searchMs,
+            memory: result.chatdBytes / CHATD_MEMORY,
+        };
+        const missed = Object.keys(TARGETS).some((key) => figures[key] > TARGETS[key]);
+        const answers = Object.values(result.outcomes).reduce((sum, count) => sum + count, 0);
+        for (const key of Object.keys(worst)) worst[key] = Math.max(worst[key], figures[key]);
+        row(name, figures, (answers / result.seconds).toFixed(0), missed ? 'MISSED' : '');
+        if (missed) process.exitCode = 1;
+    }
+    row('worst', worst);
+    row('target', TARGETS);
+} finally {
+    await scene.stop();
+}

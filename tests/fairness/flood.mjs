@@ -1,0 +1,171 @@
+/* tests/fairness/flood.mjs -- runs one workload against the bystander, and measures the effect. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Bystander } from './bystander.mjs';
+import { Refusal } from './client.mjs';
+import { MIB, PASSWORD, Rig, times } from './rig.mjs';
+import { makeFixtures } from './fixtures.mjs';
+
+export const CHATD_MEMORY = 256 * MIB;
+export const NODES = ['logd-1', 'logd-2', 'logd-3'];
+const PAUSE_MS = 100; // After a refusal that does not say how long to wait.
+const PAUSE_MS_MAX = 1000;
+
+/* What a workload is given: a fresh user, and ways to keep the server busy as that user. */
+class Flood {
+    outcomes = {}; // How often each occurred: `ok`, or the name of a refusal.
+    #loops = [];
+    #stop = new AbortController();
+    #count = 0;
+
+    constructor(scene, user) {
+        Object.assign(this, scene.fixtures, { rig: scene.rig, victim: scene.bystander.id, user });
+    }
+
+    /* A text that was not returned before. */
+    unique() {
+        return `${this.user.id}-${++this.#count}`;
+    }
+
+    /* Ids of users who do not exist, as long as ids may be. */
+    strangers(count = 500) {
+        return times(count, () => this.unique().padEnd(64, 'x'));
+    }
+
+    /* A new group that the user owns. */
+    async group(fields = {}) {
+        return (await this.user.post('chat.new', { key: this.unique(), ...fields })).c;
+    }
+
+    async #attempt(action) {
+        let outcome = 'ok';
+        let pauseMs = 0;
+        try {
+            await action();
+        } catch (error) {
+            if (!(error instanceof Refusal)) throw error;
+            outcome = error.t;
+            if (['RATE', 'QUOTA', 'CLOSED', '429'].includes(outcome))
+                pauseMs = error.afterMs ?? PAUSE_MS;
+        }
+        this.outcomes[outcome] = (this.outcomes[outcome] ?? 0) + 1;
+        return Math.min(pauseMs, PAUSE_MS_MAX);
+    }
+
+    #start(loop) {
+        this.#loops.push(loop.catch((error) => (this.error ??= error)));
+    }
+
+    /* Keeps `depth` calls of action in flight, and pauses only when the server asks it to. */
+    repeat(depth, action) {
+        const { signal } = this.#stop;
+        const loop = async (lane) => {
+            while (!signal.aborted) {
+                const pauseMs = await this.#attempt(() => action(lane));
+                if (pauseMs > 0) await sleep(pauseMs);
+            }
+        };
+        times(depth, (lane) => this.#start(loop(lane)));
+    }
+
+    /* Starts action `count` times at once; what it opens stays open until the end. */
+    async hold(count, action) {
+        await Promise.all(times(count, (i) => this.#attempt(() => action(i))));
+    }
+
+    /* Keeps `count` HTTP requests open without reading their answers; see User.open for `args`. */
+    occupy(count, ...args) {
+        const stopped = new Promise((resolve) =>
+            this.#stop.signal.addEventListener('abort', resolve),
+        );
+        this.repeat(count, async () => {
+            const response = await this.user.open(...args);
+            if (response.statusCode < 400) return stopped;
+            response.resume();
+            throw new Refusal(args[1], { t: `${response.statusCode}`, after_ms: PAUSE_MS_MAX });
+        });
+    }
+
+    /* Repeats an operation on several connections, `depth` at a time on each. `fields` may be a
+     * function of the lane. */
+    async requests(op, fields, { connections = 4, depth = 16 } = {}) {
+        const all = await Promise.all(times(connections, () => this.user.connect()));
+        this.repeat(connections * depth, (lane) =>
+            all[lane % connections].request(
+                op,
+                typeof fields === 'function' ? fields(lane) : fields,
+            ),
+        );
+    }
+
+    async stop() {
+        this.#stop.abort();
+        this.user.close();
+        await Promise.all(this.#loops);
+        this.rig.hangUp();
+        if (this.error) throw this.error;
+    }
+}
+
+/* One worker, so that both accounts are certain to share every pool and queue. */
+export async function startScene() {
+    const rig = await Rig.start({ workers: 1, memory: CHATD_MEMORY });
+    try {
+        const fixtures = await makeFixtures(rig);
+        const bystander = await Bystander.start(rig, PASSWORD);
+        const stop = () => bystander.stop().then(() => rig.stop());
+        return { rig, fixtures, bystander, stop };
+    } catch (error) {
+        await rig.stop();
+        throw error;
+    }
+}
+
+/* Reads and transactions of the log store so far. Every replica counts each transaction. */
+async function storeRequests(rig) {
+    const sum = await rig.metrics(...NODES);
+    return {
+        reads: sum('parley_logd_part_reads_total'),
+        writes: sum('parley_logd_part_txns_total') / NODES.length,
+    };
+}
+
+async function userFor(rig, workload) {
+    const user = workload.as === 'account' ? await rig.account(workload.login) : rig.user();
+    if (workload.as === 'admin') {
+        await user.post('me.set', { name: user.id });
+        await rig.cluster.parley('user', 'role', user.id, 'admin');
+    }
+    user.address = workload.from;
+    return user;
+}
+
+/* The flood lasts for at least `ms`, and until the bystander has finished a round and the server has
+ * given the answer that the workload is meant to get. */
+export async function measure(scene, workload, ms) {
+    const { rig, bystander } = scene;
+    const flood = new Flood(scene, await userFor(rig, workload));
+    const expected = workload.expect ?? 'ok';
+    const before = await storeRequests(rig);
+    const start = performance.now();
+    let round;
+    try {
+        await workload.run(flood);
+        for (let i = 0; i === 0 || (i < 5 && !round.error && !flood.outcomes[expected]); i++) {
+            round = await bystander.round(ms, workload.extra);
+        }
+    } finally {
+        await flood.stop();
+    }
+    const after = await storeRequests(rig);
+    const peaks = await Promise.all(['chatd-1', ...NODES].map((name) => rig.peakMemory(name)));
+    return {
+        ...round,
+        seconds: (performance.now() - start) / 1000,
+        outcomes: flood.outcomes,
+        answered: flood.outcomes[expected] > 0,
+        reads: after.reads - before.reads,
+        writes: Math.round(after.writes - before.writes),
+        chatdBytes: peaks[0],
+        logdBytes: Math.max(...peaks.slice(1)),
+    };
+}

@@ -1,0 +1,324 @@
+/* tests/fairness/limits.test.mjs -- each limit in admin/LIMITS.md holds, also under concurrency.
+ *
+ * The limits are set low here, so that reaching them takes little time. */
+import assert from 'node:assert/strict';
+import http from 'node:http';
+import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { BODY_BYTES, subscription } from './fixtures.mjs';
+import { listen, MIB, Rig, times } from './rig.mjs';
+
+const PAD = 'x'.repeat(BODY_BYTES);
+const MEMORY = 128 * MIB;
+
+let rig;
+before(async () => (rig = await Rig.start({})));
+after(() => rig?.stop());
+
+/* How many of the promises were fulfilled, and the names of the refusals. */
+async function tally(promises) {
+    const results = await Promise.allSettled(promises);
+    const refused = results.filter(({ status }) => status === 'rejected');
+    return {
+        ok: results.length - refused.length,
+        refusals: [...new Set(refused.map(({ reason }) => reason.t))],
+    };
+}
+
+async function until(condition) {
+    while (!(await condition())) await sleep(50);
+}
+
+const metric = async (series) => (await rig.metrics('chatd-1'))(series);
+const counted = (limit) =>
+    until(async () => (await metric(`chatd_quota_refusals_total{limit="${limit}"}`)) > 0);
+
+/* Connections are spread over the workers by the kernel. */
+const connections = (user, count = 8) => Promise.all(times(count, () => user.connect()));
+const spread = (all, count, op, fields) =>
+    tally(times(count, (i) => all[i % all.length].ask(op, fields(i))));
+const message = (c, key, b) => ({ c, key: `${key}`, k: 'msg', b });
+
+describe('limits on growth', { timeout: 120000 }, () => {
+    const limits = {
+        connections: 20,
+        members: 30,
+        bots: 5,
+        blocks: 10,
+        groups: 12,
+        adds: 4,
+        webhooks: 8,
+        'message-bytes': 10 * BODY_BYTES + 500,
+    };
+    let large;
+    before(async () => {
+        const owner = rig.user('owner');
+        const users = times(50, (i) => `old-${i}`);
+        large = (await owner.post('chat.new', { key: 'large', users })).c;
+        await rig.restart(
+            Object.fromEntries(
+                Object.entries(limits).map(([name, value]) => [`limit-${name}`, value]),
+            ),
+        );
+    });
+
+    test('connections, streams and HTTP requests count together, and closing one makes room', async () => {
+        const user = rig.user();
+        assert.deepEqual(await tally(times(60, () => user.connect())), {
+            ok: 20,
+            refusals: ['RATE'],
+        });
+        await assert.rejects(user.post('me.get'), { t: 'RATE' });
+        assert.equal((await user.open('GET', '/v1/stream')).statusCode, 429);
+        await rig.user().connect();
+        await counted('connections');
+        user.close();
+        await until(async () => (await tally([rig.user(user.id).post('me.get')])).ok);
+    });
+
+    test('members of a group, whether they are added or join', async () => {
+        const owner = rig.user();
+        const { c } = await owner.post('chat.new', {
+            key: 'a',
+            title: 'Open',
+            settings: { join: 'open' },
+        });
+        const all = await connections(owner);
+        await Promise.all([
+            spread(all, 16, 'chat.add', (i) => ({ c, users: [`a${i}`, `b${i}`] })),
+            tally(times(30, () => rig.user().post('chat.join', { c }))),
+        ]);
+        await tally([rig.user().post('chat.join', { c })]);
+        assert.equal((await owner.post('chat.members', { c })).members.length, 30);
+        await assert.rejects(owner.post('chat.add', { c, users: ['late'] }), { t: 'QUOTA' });
+        await assert.rejects(
+            owner.post('chat.new', { key: 'b', users: times(30, (i) => `c${i}`) }),
+            { t: 'QUOTA' },
+        );
+        await counted('members');
+    });
+
+    test('a group that is already larger goes on working, and can shrink', async () => {
+        const owner = rig.user('owner');
+        await assert.rejects(owner.post('chat.add', { c: large, users: ['new'] }), { t: 'QUOTA' });
+        await owner.post('chat.add', { c: large, users: ['old-1'] });
+        await rig.user('old-49').post('send', message(large, 1, { text: 'hello' }));
+        await owner.post('chat.kick', { c: large, users: ['old-1'] });
+        assert.equal((await owner.post('chat.members', { c: large })).members.length, 50);
+    });
+
+    test('webhooks in a group, and of a user', async () => {
+        const user = rig.user();
+        const all = await connections(user);
+        const [first, second] = await Promise.all(
+            ['a', 'b'].map((key) => user.post('chat.new', { key })),
+        );
+        assert.deepEqual(await spread(all, 7, 'hook.new', () => ({ c: first.c, name: 'Hook' })), {
+            ok: 5,
+            refusals: ['QUOTA'],
+        });
+        assert.deepEqual(await spread(all, 4, 'hook.new', () => ({ c: second.c, name: 'Hook' })), {
+            ok: 1,
+            refusals: ['QUOTA'],
+        });
+        await counted('bots');
+        await counted('webhooks');
+    });
+
+    test('blocks', async () => {
+        const user = rig.user();
+        assert.equal(
+            (await spread(await connections(user), 40, 'me.block', (i) => ({ user: `x${i}` }))).ok,
+            10,
+        );
+        const { users } = await user.post('me.blocks');
+        assert.equal(users.length, 10);
+        await assert.rejects(user.post('me.block', { user: 'other' }), { t: 'QUOTA' });
+        await user.post('me.block', { user: users[0] });
+        await user.post('me.unblock', { user: users[0] });
+        await user.post('me.block', { user: 'other' });
+        await counted('blocks');
+    });
+
+    test('groups that a user creates', async () => {
+        const made = await spread(await connections(rig.user()), 40, 'chat.new', (i) => ({
+            key: `${i}`,
+        }));
+        assert.deepEqual(made, { ok: 12, refusals: ['QUOTA'] });
+        await counted('groups');
+    });
+
+    test('repeating chat.new counts against no limit, and is never refused by one', async () => {
+        const user = rig.user();
+        for (let i = 0; i < 15; i++)
+            await user.post('chat.new', { key: 'same', users: ['friend'] });
+        await user.post('chat.new', { key: 'other', users: ['friend'] });
+        const users = times(50, (i) => `old-${i}`);
+        assert.equal((await rig.user('owner').post('chat.new', { key: 'large', users })).c, large);
+    });
+
+    test('groups to which one user adds another; others can still add them', async () => {
+        const user = rig.user();
+        const made = await spread(await connections(user), 10, 'chat.new', (i) => ({
+            key: `${i}`,
+            users: ['victim'],
+        }));
+        assert.deepEqual(made, { ok: 4, refusals: ['QUOTA'] });
+        const { c } = await user.post('chat.new', { key: 'more', users: ['somebody'] });
+        await assert.rejects(user.post('chat.add', { c, users: ['victim'] }), { t: 'QUOTA' });
+        await rig.user().post('chat.new', { key: 'a', users: ['victim'] });
+        await counted('adds');
+    });
+
+    test("message bytes, with forwards and the user's webhooks; deleting still works", async () => {
+        const user = rig.user();
+        const { c } = await user.post('chat.new', { key: 'a' });
+        const { path } = await user.post('hook.new', { c, name: 'Hook' });
+        const { s } = await user.post('send', message(c, 'first', { pad: PAD }));
+        const sent = await spread(await connections(user), 24, 'send', (i) =>
+            message(c, i, { pad: PAD }),
+        );
+        assert.deepEqual(sent, { ok: 9, refusals: ['RATE'] });
+        await assert.rejects(user.post('send', { ...message(c, 'copy'), fwd: { c, s } }), {
+            t: 'RATE',
+        });
+        await assert.rejects(user.fetch('POST', path, JSON.stringify({ text: PAD })), { t: '429' });
+        await user.post('send', { c, key: 'del', k: 'del', re: s });
+        await counted('message-bytes');
+    });
+});
+
+describe('the work budget', { timeout: 120000 }, () => {
+    before(() => rig.restart({ 'limit-work': 20 }));
+
+    test('requests beyond it are delayed, not refused, and keep their order', async () => {
+        const user = rig.user();
+        const { c } = await user.post('chat.new', { key: 'a' });
+        const connection = await user.connect();
+        const b = { pad: PAD.slice(0, 12000) };
+        const answers = await Promise.all(
+            times(32, (i) => connection.ask('send', { c, n: i + 1, k: 'msg', b })),
+        );
+        assert.deepEqual(
+            answers.map(({ s }) => s),
+            times(32, (i) => i + 2),
+        );
+        await until(async () => (await metric('chatd_throttled_total')) > 0);
+    });
+
+    test('a request that waits is dropped when its user is deactivated', async () => {
+        const user = rig.user();
+        const { c } = await user.post('chat.new', { key: 'a', users: ['witness'] });
+        const connection = await user.connect();
+        await connection.ask('chat.ban', { c, users: times(500, (i) => `x${i}`) });
+        await connection.ask('chat.add', { c, users: times(500, (i) => `y${i}`) });
+        const waiting = tally(
+            times(200, (i) => connection.ask('send', message(c, i, { pad: PAD }))),
+        );
+        await rig.cluster.parley('user', 'deactivate', user.id);
+        assert.deepEqual((await waiting).refusals, ['CLOSED']);
+    });
+});
+
+describe('shared pools', { timeout: 120000 }, () => {
+    before(() => rig.restart({ workers: 1, reach: '127.0.0.0/8' }));
+
+    test("one user's slow push services get only half of the outgoing requests", async (t) => {
+        const user = rig.user();
+        await user.post('push.get'); // This makes the server's key.
+        const hanging = new Set();
+        const chats = [];
+        for (let i = 0; i < 32; i++)
+            chats.push((await user.post('chat.new', { key: `${i}`, users: ['sender'] })).c);
+        for (let i = 0; i < 10; i++) {
+            const host = `127.0.0.${i + 2}`;
+            let answered = false; // The first answer shows that the service does not multiplex.
+            const server = await listen(
+                http.createServer((_, response) => {
+                    if (answered) hanging.add(response.on('close', () => hanging.delete(response)));
+                    else response.writeHead(201).end();
+                    answered = true;
+                }),
+                host,
+            );
+            t.after(() => server.close().hangUp());
+            const fields = subscription(`http://${host}:${server.address().port}/`);
+            await user.fetch('POST', '/v1/push.add', JSON.stringify(fields), {
+                'parley-device': `phone-${i}`,
+            });
+        }
+        const sender = rig.user('sender');
+        await Promise.all(chats.map((c) => sender.post('send', message(c, 1, { text: 'hello' }))));
+        await until(() => hanging.size >= 128);
+        assert.equal((await sender.post('link.get', { url: rig.fast })).title, 'Fast');
+        assert.equal(hanging.size, 128);
+    });
+});
+
+/* Without the work budget, so that the memory fills in seconds. */
+describe('memory', { timeout: 300000 }, () => {
+    before(() => rig.restart({ memory: MEMORY, workers: 1, 'limit-work': 0, 'limit-user': 0 }));
+
+    /* No password is hashed here, so the 64 MiB for that must stay unused. */
+    async function withinMemory() {
+        const bytes = await rig.peakMemory('chatd-1');
+        assert.ok(bytes <= MEMORY * 1.2 - 64 * MIB, `chatd took ${Math.round(bytes / MIB)} MiB`);
+    }
+
+    test('600 followed groups with 8 large messages each, which can all be read again', async () => {
+        const user = rig.user();
+        const connection = await user.connect();
+        const chats = [];
+        while (chats.length < 600) {
+            const made = times(10, (i) =>
+                connection.ask('chat.new', { key: `${chats.length + i}` }),
+            );
+            chats.push(...(await Promise.all(made)).map(({ c }) => c));
+        }
+        await Promise.all(chats.map((c) => connection.ask('open', { c })));
+        for (const c of chats)
+            await Promise.all(
+                times(8, (i) => connection.request('send', message(c, i, { pad: PAD }))),
+            );
+        await withinMemory();
+
+        const reader = await user.connect();
+        const bodies = [];
+        reader.socket.on('message', (data) => {
+            const { ev } = JSON.parse(data);
+            if (ev) bodies.push(ev.b?.pad);
+        });
+        await reader.ask('open', { c: chats[0], from: 8 });
+        await until(() => bodies.length > 0);
+        assert.ok(bodies[0] === PAD, 'the body of the latest event is missing');
+        user.close();
+    });
+
+    test('a group holds 50,000 people', async () => {
+        const owner = await rig.user().connect();
+        const { c } = await owner.ask('chat.new', { key: 'all' });
+        for (let i = 0; i < 100; i++)
+            await owner.ask('chat.add', { c, users: times(500, (k) => `m${i}-${k}`) });
+        await rig.user('m99-499').post('send', message(c, 1, { text: 'hello' }));
+        assert.equal((await owner.ask('chat.get', { c })).count, 50001);
+        await withinMemory();
+        owner.close();
+    });
+
+    test("connections that do not read are closed, and another user's are not", async () => {
+        const user = rig.user();
+        const other = await rig.user().connect();
+        const { c } = await user.post('chat.new', { key: 'a' });
+        for (let i = 0; i < 16; i++) await user.post('send', message(c, i, { pad: PAD }));
+        await rig.peakMemory('chatd-1');
+        for (let i = 0; i < 120; i++) {
+            const connection = await user.connect();
+            connection.socket.pause();
+            times(40, () => connection.request('hist', { c, from: 1 }).catch(() => {}));
+        }
+        await until(async () => (await metric('chatd_evicted_total')) > 0);
+        await other.ask('me.get');
+        await withinMemory();
+        user.close();
+    });
+});

@@ -1,0 +1,539 @@
+/* tests/fairness/workloads.mjs -- the costliest permitted use of every operation and HTTP route.
+ *
+ * A workload's name is its operation or route, optionally followed by a colon and a variant.
+ *   run     starts the flood; see Flood in flood.mjs
+ *   as      'account' or 'admin'; the default is a member with a token
+ *   expect  the answer that shows that the requests do what they are meant to; the default is 'ok'
+ *   extra   what else the bystander does; see EXTRAS in bystander.mjs
+ *   from    the address in X-Forwarded-For, where only that tells people apart; by default both
+ *           accounts have the same one
+ *   long    it takes a few seconds to build up */
+import { BYSTANDER_LOGIN } from './bystander.mjs';
+import { TUS } from './client.mjs';
+import { BODY_BYTES, coin, subscription, words } from './fixtures.mjs';
+import { MIB, PASSWORD, times } from './rig.mjs';
+
+const PAD = 'x'.repeat(BODY_BYTES);
+const FAR = 4e12; // A time in 2096.
+const pick = (list, lane) => list[lane % list.length];
+const call = (fields, ...args) => (typeof fields === 'function' ? fields(...args) : fields);
+const message = (f, c, fields) => ({ c, key: f.unique(), k: 'msg', b: { text: 'hi' }, ...fields });
+
+/* `fields` may be a function of the flood and the lane. */
+const repeated = (op, fields = {}, options = {}) => ({
+    run: (f) => f.requests(op, (lane) => call(fields, f, lane)),
+    ...options,
+});
+
+/* The same as a member of the big group. */
+const inBigGroup = (op, fields = {}) => ({
+    async run(f) {
+        await f.user.post('chat.join', { c: f.big.c });
+        await f.requests(op, (lane) => ({ c: f.big.c, ...call(fields, f, lane) }));
+    },
+});
+
+/* The steps in turn, as the owner of a group. Each step is [op, fields], and `fields` may be a
+ * function of the flood and the 500 other members. */
+const inOwnGroup = (steps, options = {}) => ({
+    async run(f) {
+        const users = f.strangers();
+        const c = await f.group({ users });
+        const connection = await f.user.connect();
+        f.repeat(16, async () => {
+            for (const [op, fields] of steps)
+                await connection.request(op, { ...call(fields, f, users), c });
+        });
+    },
+    ...options,
+});
+const everybody = (_, users) => ({ users });
+
+const posted = (name, fields = {}, options = {}) => ({
+    run: (f) => f.repeat(64, () => f.user.post(name, call(fields, f))),
+    ...options,
+});
+
+const fetched = (path, options = {}) => ({
+    async run(f) {
+        await f.user.post('chat.join', { c: f.big.c });
+        f.repeat(16, () => f.user.fetch('GET', call(path, f)));
+    },
+    ...options,
+});
+
+const absentChats = (f, count) => times(count, () => `c/${f.unique()}`);
+const positions = (chats) => Object.fromEntries(chats.map((c) => [c, 0]));
+
+async function manyGroups(f, count) {
+    const connection = await f.user.connect();
+    const chats = [];
+    while (chats.length < count) {
+        const made = times(10, () => connection.ask('chat.new', { key: f.unique() }));
+        chats.push(...(await Promise.all(made)).map(({ c }) => c));
+    }
+    return chats;
+}
+
+const MESSAGES = {
+    send: inOwnGroup([['send', (f) => message(f, undefined, { b: { text: words(BODY_BYTES) } })]], {
+        long: true,
+    }),
+    'send: short messages': inOwnGroup([['send', (f) => message(f)]]),
+    'send: to new direct chats': repeated('send', (f) =>
+        message(f, `d/${f.user.id}/z${f.unique()}`),
+    ),
+    'send: 64 mentions': inOwnGroup([
+        ['send', (f, users) => message(f, undefined, { ment: users.slice(0, 64) })],
+    ]),
+    'send: forwards': inBigGroup('send', (f, lane) => ({
+        ...message(f, `d/${f.user.id}/${f.user.id}`, { b: undefined }),
+        fwd: { c: f.big.c, s: pick(f.big.messages, lane) },
+    })),
+    'send: to 200 connections that do not read': {
+        async run(f) {
+            const c = await f.group();
+            await f.hold(200, async () =>
+                (await f.user.connect({ pos: { [c]: 0 } })).socket.pause(),
+            );
+            await f.requests('send', () => message(f, c, { b: { pad: PAD } }));
+        },
+    },
+    hist: inBigGroup('hist', { from: 1, limit: 500 }),
+    'hist: folded': inBigGroup('hist', { from: 1, limit: 500, fold: true }),
+    'hist: on 300 connections that do not read': {
+        long: true,
+        async run(f) {
+            await f.user.post('chat.join', { c: f.big.c });
+            await f.hold(300, async () => {
+                const connection = await f.user.connect();
+                connection.socket.pause();
+                const fields = { c: f.big.c, from: f.big.messages[0], limit: 500 };
+                times(64, () => connection.request('hist', fields).catch(() => {}));
+            });
+        },
+    },
+    open: inBigGroup('open', { from: 0 }),
+    'open: chats that do not exist': repeated('open', (f) => ({ c: absentChats(f, 1)[0] }), {
+        expect: 'NOCHAT',
+    }),
+    close: inBigGroup('close'),
+    mark: inBigGroup('mark', (f, lane) => ({ read: pick(f.big.messages, lane) })),
+    seen: inBigGroup('seen', (f) => ({ s: f.big.messages[0], limit: 500 })),
+    pins: inBigGroup('pins'),
+    report: inBigGroup('report', (f, lane) => ({
+        s: pick(f.big.messages, lane),
+        why: PAD.slice(0, 1000),
+    })),
+    'chat.thread': inBigGroup('chat.thread', (f, lane) => ({
+        th: pick(f.big.messages, lane),
+        follow: coin(),
+    })),
+    'thread.mark': inBigGroup('thread.mark', (f, lane) => ({
+        th: pick(f.big.messages, lane),
+        read: Math.max(...f.big.messages),
+    })),
+    threads: {
+        async run(f) {
+            const { c, messages } = f.big;
+            await f.user.post('chat.join', { c });
+            for (const th of messages.slice(0, 50))
+                await f.user.post('chat.thread', { c, th, follow: true });
+            await f.requests('threads', { limit: 50 });
+        },
+    },
+    find: {
+        async run(f) {
+            await f.user.post('chat.join', { c: f.big.c });
+            const q = times(32, (i) => `${(i + 1).toString(36)}*`).join(' ');
+            await f.requests('find', { q, best: true, limit: 25 }, { connections: 100, depth: 1 });
+        },
+    },
+    inbox: {
+        async run(f) {
+            await manyGroups(f, 300);
+            await f.requests('inbox', { limit: 200 }, { depth: 4 });
+        },
+    },
+    note: {
+        async run(f) {
+            const c = await f.group();
+            await f.hold(40, () => f.user.connect());
+            await f.requests('note', { c, k: 'ice', to: { u: f.user.id }, b: { pad: PAD } });
+        },
+    },
+    'link.get': repeated('link.get', (f) => ({ url: `${f.rig.mock}/slow` }), {
+        expect: 'RATE',
+        extra: 'preview',
+    }),
+    command: {
+        expect: 'RATE',
+        extra: 'command',
+        async run(f) {
+            const c = await f.group();
+            await f.rig.cluster.parley(
+                'command',
+                'add',
+                'slow',
+                '--chat',
+                c,
+                '--to',
+                `${f.rig.mock}/slow`,
+            );
+            await f.requests('command', { c, name: 'slow', text: PAD }, { depth: 40 });
+        },
+    },
+    commands: inBigGroup('commands'),
+};
+
+const GROUPS = {
+    'chat.new': repeated('chat.new', (f) => ({ key: f.unique(), users: f.strangers() }), {
+        long: true,
+    }),
+    'chat.add': inOwnGroup([['chat.add', (f) => ({ users: f.strangers() })]], { long: true }),
+    'chat.kick': inOwnGroup([
+        ['chat.kick', everybody],
+        ['chat.add', everybody],
+    ]),
+    'chat.ban': inOwnGroup([['chat.ban', (f) => ({ users: f.strangers() })]]),
+    'chat.unban': inOwnGroup([
+        ['chat.ban', everybody],
+        ['chat.unban', everybody],
+    ]),
+    'chat.bans': {
+        async run(f) {
+            const c = await f.group();
+            await f.hold(2, () => f.user.post('chat.ban', { c, users: f.strangers() }));
+            await f.requests('chat.bans', { c, limit: 1000 });
+        },
+    },
+    'chat.role': inOwnGroup(
+        ['admin', 'reader'].map((role) => ['chat.role', (_, users) => ({ users, role })]),
+    ),
+    'chat.set': inOwnGroup([
+        ['chat.set', () => ({ title: words(256), settings: { join: 'open', pad: words(4000) } })],
+    ]),
+    'chat.owner': {
+        async run(f) {
+            const connection = await f.user.connect();
+            f.repeat(16, async () => {
+                const { c } = await connection.ask('chat.new', {
+                    key: f.unique(),
+                    users: ['heir'],
+                });
+                await connection.request('chat.owner', { c, user: 'heir' });
+            });
+        },
+    },
+    'chat.join': inBigGroup('chat.join'),
+    'chat.leave': {
+        async run(f) {
+            const connection = await f.user.connect();
+            f.repeat(16, async () => {
+                await connection.request('chat.join', { c: f.big.c });
+                await connection.request('chat.leave', { c: f.big.c });
+            });
+        },
+    },
+    'chat.get': inBigGroup('chat.get'),
+    'chat.members': inBigGroup('chat.members', { limit: 1000 }),
+    'chat.mine': inBigGroup('chat.mine', () => ({ mute: FAR + Date.now() })),
+    'chat.find': repeated('chat.find', { q: 'g o m', limit: 100 }),
+    'hook.new': inOwnGroup([['hook.new', () => ({ name: words(128) })]]),
+    'call.join': inBigGroup('call.join'),
+    'call.leave': inBigGroup('call.leave'),
+    turn: repeated('turn'),
+    'pres.watch': {
+        async run(f) {
+            const { c, members } = f.big;
+            await f.user.post('chat.join', { c });
+            const all = await Promise.all(times(4, () => f.user.connect()));
+            f.repeat(4, async (lane) => {
+                const users = members.slice(lane * 500, lane * 500 + 500);
+                await all[lane].request('pres.watch', { c, users });
+                await all[lane].request('pres.unwatch', { users });
+            });
+        },
+    },
+    'pres.unwatch': repeated('pres.unwatch', (f) => ({ users: f.strangers() })),
+    'pres.set': repeated('pres.set', () => ({ active: coin() })),
+};
+
+const account = { as: 'account' };
+const PEOPLE = {
+    hello: {
+        run: (f) =>
+            f.repeat(64, async () =>
+                (await f.user.connect({ pos: positions(absentChats(f, 500)) })).close(),
+            ),
+    },
+    'hello: 1,500 connections': { run: (f) => f.hold(1500, () => f.user.connect()) },
+    'hello: with a wrong cookie': {
+        expect: 'AUTH',
+        run(f) {
+            Object.assign(f.user, {
+                token: undefined,
+                cookie: `parley=${f.victim}.${'A'.repeat(43)}`,
+            });
+            f.repeat(64, () => f.user.connect({ pos: positions(absentChats(f, 500)) }));
+        },
+    },
+    auth: repeated('auth', (f) => ({
+        tok: f.rig.token(f.user.id, { jti: f.unique(), pad: PAD.slice(0, 5000) }),
+    })),
+    'me.set': repeated('me.set', () => ({ name: words(128), status: words(256) })),
+    'me.get': repeated('me.get'),
+    'me.files': repeated('me.files'),
+    'user.get': repeated('user.get', (f, lane) => ({ user: pick(f.big.members, lane) })),
+    'user.find': repeated('user.find', { q: 'm', limit: 100 }),
+    'me.devices': repeated('me.devices'),
+    'me.device.drop': repeated('me.device.drop', (f) => ({ dev: f.unique() })),
+    'me.password': repeated(
+        'me.password',
+        { login: BYSTANDER_LOGIN, new: PASSWORD },
+        { ...account, expect: 'TAKEN', long: true },
+    ),
+    'me.passkey.new': repeated(
+        'me.passkey.new',
+        { name: 'Key', client: PAD.slice(0, 4096), data: PAD.slice(0, 4096) },
+        { ...account, expect: 'FIELD' },
+    ),
+    'me.passkeys': repeated('me.passkeys', {}, account),
+    'me.passkey.drop': repeated('me.passkey.drop', { id: 'AAAA' }, account),
+    'me.sessions': repeated('me.sessions', {}, account),
+    'me.session.end': repeated('me.session.end', { all: true }, account),
+    'me.block': repeated('me.block', (f) => ({ user: f.strangers(1)[0] })),
+    'me.unblock': repeated('me.unblock', (f) => ({ user: f.strangers(1)[0] })),
+    'me.blocks': {
+        async run(f) {
+            await f.hold(100, () => f.user.post('me.block', { user: f.strangers(1)[0] }));
+            await f.requests('me.blocks', {});
+        },
+    },
+    'push.add': repeated('push.add', (f) => subscription(`${f.rig.mock}/${f.unique()}`)),
+    'push.set': repeated('push.set', { rule: 'all', quiet: '22:00-07:00', tz: 'Europe/London' }),
+    'push.get': repeated('push.get'),
+    'push.drop': repeated('push.drop'),
+};
+
+const admin = { as: 'admin' };
+const ADMINISTRATION = {
+    reports: repeated('reports', { limit: 100 }, admin),
+    'report.close': repeated('report.close', { id: 1e9 }, { ...admin, expect: 'GONE' }),
+    'user.silence': repeated('user.silence', (f) => ({ user: f.unique(), until: FAR }), admin),
+    'user.reset': {
+        ...admin,
+        async run(f) {
+            const other = await f.rig.account();
+            other.close();
+            await f.requests('user.reset', { user: other.id });
+        },
+    },
+    'bot.add': repeated('bot.add', () => ({ name: words(128) }), admin),
+    'bot.remove': {
+        ...admin,
+        async run(f) {
+            const connection = await f.user.connect();
+            f.repeat(16, async () => {
+                const { u } = await connection.ask('bot.add', { name: 'Bot' });
+                await connection.request('bot.remove', { user: u });
+            });
+        },
+    },
+    'bot.adopt': {
+        async run(f) {
+            const maker = f.rig.user();
+            const c = await f.group({ users: [maker.id] });
+            await f.user.post('chat.role', { c, users: [maker.id], role: 'admin' });
+            const { u } = await maker.post('hook.new', { c, name: 'Hook' });
+            maker.close();
+            await f.user.post('chat.kick', { c, users: [maker.id] });
+            await f.requests('bot.adopt', { c, user: u });
+        },
+    },
+    'invite.new': repeated('invite.new', () => ({ note: words(256) }), admin),
+    invites: repeated('invites', {}, admin),
+    'invite.end': repeated('invite.end', { id: '0'.repeat(32) }, admin),
+    audit: repeated('audit', { limit: 100 }, admin),
+};
+
+const bigFile = (f) => `/v1/files/${f.big.file}?c=${f.big.c}`;
+const FILES = {
+    'file.new': inOwnGroup([['file.new', () => ({ size: 1, name: words(255) })]]),
+    'file.get': inBigGroup('file.get', (f) => ({ id: f.big.file })),
+    'file.put': repeated('file.put', (f) => ({ id: f.big.file }), { expect: 'NOCHAT' }), // No bucket.
+    '/v1/files: downloads': fetched(bigFile),
+    '/v1/files: downloads that are not read': {
+        expect: '429',
+        extra: 'upload',
+        async run(f) {
+            await f.user.post('chat.join', { c: f.big.c });
+            f.occupy(1100, 'GET', bigFile(f));
+        },
+    },
+    '/v1/files: uploads': {
+        extra: 'upload',
+        async run(f) {
+            const c = await f.group();
+            const bytes = Buffer.from(words(MIB));
+            f.repeat(8, () => f.user.upload(c, bytes));
+        },
+    },
+    '/v1/files: uploads that never end': {
+        expect: '429',
+        extra: 'upload',
+        async run(f) {
+            const { id } = await f.user.post('file.new', { c: await f.group(), size: MIB });
+            const headers = { ...TUS, 'content-length': MIB };
+            f.occupy(1100, 'PATCH', `/v1/files/${id}`, headers, (request) => request.write(PAD));
+        },
+    },
+    '/v1/files: creating and deleting': {
+        async run(f) {
+            const c = await f.group();
+            f.repeat(16, async () => {
+                const { headers } = await f.user.fetch('POST', `/v1/files?c=${c}`, '', {
+                    'upload-length': 1,
+                });
+                await f.user.fetch('HEAD', headers.location, undefined, {
+                    'tus-resumable': '1.0.0',
+                });
+                await f.user.fetch('DELETE', headers.location);
+            });
+        },
+    },
+};
+
+const WRONG = 'A'.repeat(43);
+const ROUTES = {
+    '/': fetched('/'),
+    '/healthz': fetched('/healthz'),
+    '/readyz': fetched('/readyz'),
+    '/ws': {
+        run: (f) =>
+            f.hold(1000, async () => {
+                const { socket } = await f.user.socket();
+                socket.send(PAD + PAD, { fin: false }, () => {});
+            }),
+    },
+    '/hooks/': {
+        async run(f) {
+            const c = await f.group();
+            const paths = [];
+            while (paths.length < 20)
+                paths.push((await f.user.post('hook.new', { c, name: 'Hook' })).path);
+            f.repeat(60, (lane) =>
+                f.user.fetch('POST', pick(paths, lane), JSON.stringify({ text: words(16000) })),
+            );
+        },
+    },
+    '/v1/events': fetched((f) => `/v1/events?c=${f.big.c}&from=1&limit=500`),
+    '/v1/inbox': fetched('/v1/inbox?limit=200'),
+    '/v1/me': fetched('/v1/me'),
+    '/v1/me: a new device each time': {
+        run: (f) =>
+            f.repeat(64, () =>
+                f.user.fetch('GET', '/v1/me', undefined, { 'parley-device': f.unique() }),
+            ),
+    },
+    '/v1/stream': {
+        async run(f) {
+            await f.user.post('chat.join', { c: f.big.c });
+            const body = JSON.stringify({ pos: positions([f.big.c]) });
+            await f.hold(300, () =>
+                f.user.open('POST', '/v1/stream', { 'parley-device': f.unique() }, (request) =>
+                    request.end(body),
+                ),
+            );
+        },
+    },
+    '/v1/index': {
+        expect: '403',
+        run: (f) => f.repeat(16, () => f.user.fetch('POST', '/v1/index', PAD)),
+    },
+    '/v1/ways': posted('ways'),
+    '/v1/challenge': posted('challenge'),
+    '/v1/invitation': posted('invitation', (f) => ({ code: f.rig.code })),
+    '/v1/join': {
+        expect: 'TAKEN',
+        async run(f) {
+            const fields = { code: f.invitation, name: 'Again', password: PASSWORD };
+            f.repeat(64, () => f.user.post('join', { ...fields, login: BYSTANDER_LOGIN }));
+        },
+    },
+    '/v1/login': posted(
+        'login',
+        { login: 'busy', password: PASSWORD },
+        { ...account, login: 'busy' },
+    ),
+    '/v1/login: a new name each time': posted(
+        'login',
+        (f) => ({ login: f.unique(), password: PASSWORD }),
+        { expect: 'AUTH', from: '192.0.2.1' },
+    ),
+    '/v1/logout': posted('logout', {}, account),
+    '/v1/forgot': posted(
+        'forgot',
+        { login: 'somebody@example.org' },
+        { extra: 'forgot', from: '192.0.2.2' },
+    ),
+    '/v1/confirm': posted(
+        'confirm',
+        {},
+        { ...account, login: 'confirm@example.org', extra: 'forgot' },
+    ),
+    '/v1/reset': {
+        ...account,
+        expect: 'TAKEN',
+        async run(f) {
+            const code = /#reset=(\S+)/.exec(
+                await f.rig.cluster.parley('user', 'reset', f.user.id),
+            )[1];
+            f.repeat(64, () =>
+                f.user.post('reset', { code, login: BYSTANDER_LOGIN, password: PASSWORD }),
+            );
+        },
+    },
+    '/v1/passkey': posted(
+        'passkey',
+        (f) => ({ user: f.victim, id: WRONG, client: WRONG, data: WRONG, signature: WRONG }),
+        { expect: 'FIELD' },
+    ),
+    '/v1/unsubscribe': {
+        run: (f) =>
+            f.repeat(64, () => f.user.fetch('POST', `/v1/unsubscribe?code=${f.victim}.${WRONG}`)),
+    },
+    '/v1/oidc/login': fetched('/v1/oidc/login?page=/'),
+    '/v1/oidc/back': {
+        run: (f) =>
+            f.repeat(64, async () => {
+                const { headers } = await f.user.fetch('GET', '/v1/oidc/login?page=/');
+                const state = new URL(headers.location, f.rig.url).searchParams.get('state');
+                const cookie = headers['set-cookie']?.[0].split(';')[0] ?? '';
+                await f.user.fetch('GET', `/v1/oidc/back?code=${WRONG}&state=${state}`, undefined, {
+                    cookie,
+                });
+            }),
+    },
+    '/v1/oidc/logout': {
+        expect: '400',
+        run: (f) =>
+            f.repeat(64, () => f.user.fetch('POST', '/v1/oidc/logout', `logout_token=${WRONG}`)),
+    },
+    '/v1/oidc/link': posted('oidc/link', { old: PASSWORD }, { ...account, login: 'linking' }),
+    '/v1/oidc/unlink': posted('oidc/unlink', {}, { ...account, login: 'unlinking' }),
+};
+
+export const WORKLOADS = {
+    ...MESSAGES,
+    ...GROUPS,
+    ...PEOPLE,
+    ...ADMINISTRATION,
+    ...FILES,
+    ...ROUTES,
+    // This is the last, since the bystander stays in those groups.
+    'chat.new: with the bystander': repeated('chat.new', (f) => ({
+        key: f.unique(),
+        users: [f.victim],
+    })),
+};
