@@ -21,8 +21,8 @@ enum {
     SIGNAL_NS = 15000,
     READ_ROW_NS = 1000,
     WRITTEN_ROW_NS = 5000,
-    SENT_BYTE_NS = 12,
-    READ_BYTE_NS = 4,
+    SENT_BYTE_NS = 20,
+    READ_BYTE_NS = 8,
     /* What a user writes is pushed to each of their own connections. */
     ECHO_NS = 5000,
     ECHO_BYTE_NS = 1,
@@ -40,6 +40,7 @@ struct budget {
     } pools[POOLS];
     unsigned next_pool; /* Pools take turns. */
     struct env_timer timer;
+    uint64_t due_ms; /* Of the timer. */
     char key[];
 };
 
@@ -61,6 +62,8 @@ void budget_charge(struct budget *budget, uint64_t work_ns)
     if (budget != NULL) charge(budget, (int64_t)work_ns);
 }
 
+static void refunded(struct budget *budget);
+
 static void meter_charge(void *payer, const struct client_usage *usage)
 {
     struct budget *budget = payer;
@@ -70,6 +73,7 @@ static void meter_charge(void *payer, const struct client_usage *usage)
     if (usage->writes + usage->signals > 0)
         work_ns += budget->listeners * (ECHO_NS + usage->sent_bytes * ECHO_BYTE_NS);
     charge(budget, (int64_t)work_ns + usage->read_bytes * READ_BYTE_NS);
+    if (usage->read_bytes < 0) refunded(budget);
 }
 
 static uint64_t overdrawn_us(const struct budget *budget)
@@ -124,12 +128,25 @@ static struct budget_waiter *next_waiter(const struct budget *budget)
     return NULL;
 }
 
+static void timer_start(struct budget *budget, uint64_t wait_ms)
+{
+    budget->due_ms = env_now_ms(budget->worker->env) + wait_ms;
+    env_timer_start(budget->worker->env, &budget->timer, wait_ms);
+}
+
 static void schedule(struct budget *budget)
 {
     if (env_timer_started(&budget->timer) || next_waiter(budget) == NULL) return;
     uint64_t wait_us = overdrawn_us(budget);
-    env_timer_start(budget->worker->env, &budget->timer,
-                    wait_us == 0 ? 0 : wait_us / 1000 + BATCH_MS);
+    timer_start(budget, wait_us == 0 ? 0 : wait_us / 1000 + BATCH_MS);
+}
+
+/* The timer may have been set for a debt that has just been refunded. */
+static void refunded(struct budget *budget)
+{
+    if (!env_timer_started(&budget->timer)) return;
+    uint64_t wait_ms = overdrawn_us(budget) / 1000 + BATCH_MS;
+    if (env_now_ms(budget->worker->env) + wait_ms < budget->due_ms) timer_start(budget, wait_ms);
 }
 
 static void dequeue(struct budget_waiter *waiter)

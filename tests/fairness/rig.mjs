@@ -3,7 +3,7 @@
  * Options that the chatd under test does not know are left out, so that the same tests can be run
  * against an older release: PARLEY=/path/to/its/parley. */
 import { execFile } from 'node:child_process';
-import { createHmac } from 'node:crypto';
+import { createHmac, generateKeyPairSync } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import http from 'node:http';
 import net from 'node:net';
@@ -14,6 +14,8 @@ import { User } from './client.mjs';
 
 export const MIB = 1024 * 1024;
 export const PASSWORD = 'correct horse battery';
+
+const KEY = generateKeyPairSync('ec', { namedCurve: 'P-256' }).publicKey.export({ format: 'jwk' });
 
 export async function chatd(...args) {
     return (await promisify(execFile)(path.join(path.dirname(PARLEY), 'chatd'), args)).stdout;
@@ -35,7 +37,7 @@ export async function listen(server, host = '127.0.0.1') {
 function mockWeb(request, response) {
     const issuer = `http://${request.headers.host}`;
     if (request.url === '/fast') response.end('<title>Fast</title>');
-    if (request.url === '/keys') response.end('{"keys":[]}');
+    if (request.url === '/keys') response.end(JSON.stringify({ keys: [KEY] }));
     if (request.url !== '/.well-known/openid-configuration') return;
     const endpoints = {
         authorization_endpoint: `${issuer}/authorize`,

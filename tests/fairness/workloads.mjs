@@ -504,7 +504,16 @@ const ROUTES = {
             f.repeat(64, () => f.user.fetch('POST', `/v1/unsubscribe?code=${f.victim}.${WRONG}`)),
     },
     '/v1/oidc/login': fetched('/v1/oidc/login?page=/'),
+    '/v1/oidc/logout': {
+        expect: '400',
+        run: (f) =>
+            f.repeat(64, () => f.user.fetch('POST', '/v1/oidc/logout', `logout_token=${WRONG}`)),
+    },
+    '/v1/oidc/link': posted('oidc/link', { old: PASSWORD }, { ...account, login: 'linking' }),
+    '/v1/oidc/unlink': posted('oidc/unlink', {}, { ...account, login: 'unlinking' }),
+    // This comes after the others, since it leaves the provider with requests that hang.
     '/v1/oidc/back': {
+        from: '192.0.2.3',
         run: (f) =>
             f.repeat(64, async () => {
                 const { headers } = await f.user.fetch('GET', '/v1/oidc/login?page=/');
@@ -515,13 +524,6 @@ const ROUTES = {
                 });
             }),
     },
-    '/v1/oidc/logout': {
-        expect: '400',
-        run: (f) =>
-            f.repeat(64, () => f.user.fetch('POST', '/v1/oidc/logout', `logout_token=${WRONG}`)),
-    },
-    '/v1/oidc/link': posted('oidc/link', { old: PASSWORD }, { ...account, login: 'linking' }),
-    '/v1/oidc/unlink': posted('oidc/unlink', {}, { ...account, login: 'unlinking' }),
 };
 
 export const WORKLOADS = {
