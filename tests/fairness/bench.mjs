@@ -45,7 +45,8 @@ try {
             memory: result.chatdBytes / CHATD_MEMORY,
         };
         const missed = Object.keys(TARGETS).some((key) => figures[key] > TARGETS[key]);
-        const answers = Object.values(result.outcomes).reduce((sum, count) => sum + count, 0);
+        const { CLOSED, ...answered } = result.outcomes;
+        const answers = Object.values(answered).reduce((sum, count) => sum + count, 0);
         for (const key of Object.keys(worst)) worst[key] = Math.max(worst[key], figures[key]);
         row(name, figures, (answers / result.seconds).toFixed(0), missed ? 'MISSED' : '');
         if (missed) process.exitCode = 1;
