@@ -21,11 +21,15 @@ const CHANNELS = {
     'note pushes': ['hello', 'note'],
     'event streams': ['hello', 'send'],
     'slash commands': ['parley command add', 'command'],
-    notifications: ['await a notification'],
-    'retried notifications': ['outage'],
-    email: ['await a digest'],
+    notifications: ['parley org notices', 'await a notification'],
+    'retried notifications': ['parley org notices', 'await a retry'],
+    email: ['parley org notices', 'enable digests', 'await a digest'],
     'outgoing webhooks': ['parley hook add --to', 'await outgoing webhooks'],
-    'retried outgoing webhooks': ['parley hook add --to', 'outage', 'await outgoing webhooks'],
+    'retried outgoing webhooks': [
+        'parley hook add --to',
+        'await a retry',
+        'await outgoing webhooks',
+    ],
     'chat exports': ['parley chat export'],
     'user exports': ['parley user export'],
 };
@@ -41,6 +45,7 @@ const PREPARATIONS = {
 const lacking = (run, kind, names) => names.filter((name) => !run.coverage.has(`${kind} ${name}`));
 
 export const stepsForGaps = (run) => [
+    'keep an administrator',
     ...lacking(run, 'operation', run.options.operations).flatMap((op) => [
         ...(PREPARATIONS[op] ?? []),
         op,

@@ -217,6 +217,7 @@ export class Run {
             const { seed, step } = this;
             const known = { seed, step, count: 0, explanation: this.#explain(finding) };
             this.findings.set(finding.rule, known);
+            console.log(`seed ${seed}, step ${step}: ${finding.rule}`);
         }
         this.findings.get(finding.rule).count++;
         if (!this.options.keepGoing) throw new Stopped();

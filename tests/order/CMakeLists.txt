@@ -10,6 +10,7 @@ set(waiting
   rig_test
   quickstart_test
   year_test
+  model_test
   transport_api_test
   move_test
   resize_test

@@ -188,7 +188,7 @@ export default {
     /* Makes deliveries of a message fail, and changes something before the server retries them. */
     outage: {
         weight: 0.6,
-        async run(t) {
+        async run(t, { changes = 3 }) {
             const pair = choosePair(t, (user) => user.clients.some(isSubscribed));
             if (!pair) return;
             const { receivers } = t.deployment;
@@ -203,7 +203,7 @@ export default {
                 () => receivers.beginOutage(),
             );
             t.choose.sticky = true;
-            for (const name of t.random.shuffle(REVOCATIONS).slice(0, 3)) {
+            for (const name of t.random.shuffle(REVOCATIONS).slice(0, changes)) {
                 Object.assign(t.choose.focus, {
                     chat: pair.chat,
                     user: pair.user,
@@ -213,6 +213,21 @@ export default {
             }
             t.choose.sticky = false;
             receivers.endOutage();
+            return { ...pair, subscription };
+        },
+    },
+
+    'await a retry': {
+        weight: 0.1,
+        async run(t) {
+            const { chat, user, subscription } = (await t.do('outage', { changes: 0 })) ?? {};
+            // A kill loses the notifications that wait for a retry.
+            if (!chat || t.kills.steps.at(-1) > t.step - 10) return;
+            const before = subscription.received.size;
+            await t.eventually(() => {
+                const arrived = subscription.received.size > before || !subscription.held;
+                expect(arrived, 'a notification is not retried', `${user.name} in ${chat.id}`);
+            });
         },
     },
 };

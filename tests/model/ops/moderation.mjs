@@ -1,5 +1,5 @@
 /* tests/model/ops/moderation.mjs -- reports, and what administrators and operators do to users. */
-import { chatSettles, revocationsApply, silenceApplies } from '../barriers.mjs';
+import { chatSettles, revocationsApply, silenceApplies, validClient } from '../barriers.mjs';
 import { HOUR_MS } from '../deployment.mjs';
 import { expectEqual } from '../findings.mjs';
 import { needsMember, needsOrgAdmin, refuse } from '../rules.mjs';
@@ -151,6 +151,16 @@ export default {
             await t.operator('user', 'role', user.id, rank);
             user.rank = rank;
             revocationsApply(t);
+        },
+    },
+
+    /* Without one, all administrative steps would be refused for the rest of the seed. */
+    'keep an administrator': {
+        weight: 4,
+        async run(t) {
+            const able = t.choose.actors.filter((user) => isPerson(user) && validClient(user));
+            if (able.length === 0 || able.some(({ isAdmin }) => isAdmin)) return;
+            await t.do('parley user role', { user: t.random.pick(able), rank: 'admin' });
         },
     },
 
