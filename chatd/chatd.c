@@ -279,14 +279,27 @@ static void close_all(struct daemon *d)
     }
 }
 
+/* Returns whether an option asked for a text instead of a server. */
+static bool print_requested(const struct front_config *config)
+{
+    if (config->help)
+        front_config_usage();
+    else if (config->version)
+        puts("chatd " PARLEY_VERSION);
+    else if (config->protocol)
+        print_protocol();
+    return config->help || config->version || config->protocol;
+}
+
 int main(int argc, char **argv)
 {
     struct daemon d = {.argc = argc, .argv = argv};
     char why[OPTIONS_WHY_BYTES];
     if (settings_open(&d, why) != 0) return refuse(why);
-    if (d.settings->config.help) return front_config_usage(), 0;
-    if (d.settings->config.version) return puts("chatd " PARLEY_VERSION), 0;
-    if (d.settings->config.protocol) return print_protocol(), 0;
+    if (print_requested(&d.settings->config)) {
+        settings_free(d.settings);
+        return 0;
+    }
     if (env_uv_create(NULL, &d.uv) != 0) return refuse("the system gives no event loop");
     logging_open(&d.settings->config.logging, env_uv_env(d.uv), &d.diag);
     int rv = open_front(&d);
