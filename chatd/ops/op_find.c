@@ -4,7 +4,9 @@
  * The directory (chatd/people/directory.h) has the entries of each word in the order of their
  * titles. Those of one word asked for are looked through for the others: of the longest that few
  * entries have. So a page costs what it answers; where all words are common, LOOK_MAX entries at
- * most. People whom the user does not see (chatd/people/sight.h) are left out. */
+ * most. People whom the user does not see (chatd/people/sight.h) are left out, and the cursor of
+ * such a user is encrypted: it holds the name and id of the last person who was looked at. */
+#include <sodium.h>
 #include <stdlib.h>
 
 #include "chatd/ops/ops.h"
@@ -12,6 +14,7 @@
 #include "chatd/people/sight.h"
 #include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
+#include "chatd/proto/secret.h"
 
 enum {
     FIND_PAGE_MAX = 100,
@@ -22,6 +25,8 @@ enum {
     LOOK_MAX = 1000,
     LOOK_SIGHT = 5, /* Whether somebody is seen takes as long as so many entries. */
     PARTS_MAX = 4,  /* Words that are tried. */
+    CURSOR_BYTES_MAX = 512,
+    CURSOR_SEALED = '~', /* The first byte of an encrypted cursor. No directory key has it. */
 };
 
 struct finding;
@@ -48,6 +53,7 @@ struct finding {
     unsigned wanted_count;
     unsigned limit, found, looked;
     bool more;
+    bool confined; /* Some people are hidden from the user. */
     struct buf ok;
 };
 
@@ -60,12 +66,65 @@ static void finding_free(struct finding *finding)
     free(finding);
 }
 
+/* The cluster's id is random, and known to all front-ends but to no client. */
+static struct slice cursor_key(const struct finding *finding, uint8_t out[8])
+{
+    put_u64(out, client_cluster(finding->call.worker->client));
+    return (struct slice){out, 8};
+}
+
+static void cursor_write(struct finding *finding)
+{
+    char text[CURSOR_BYTES_MAX] = {CURSOR_SEALED}, padded[DIRECTORY_KEY_BYTES] = "";
+    struct buf sealed = {0};
+    uint8_t key[8];
+    if (!finding->confined) {
+        out_key_string(&finding->ok, "next", (struct slice){finding->after, finding->after_len});
+        return;
+    }
+    memcpy(padded, finding->after, finding->after_len);
+    secret_seal(cursor_key(finding, key), slice_str(DIRECTORY_PEOPLE),
+                (struct slice){padded, sizeof(padded)}, &sealed);
+    (void)sodium_bin2base64(text + 1, sizeof(text) - 1, sealed.data, sealed.len,
+                            sodium_base64_VARIANT_URLSAFE_NO_PADDING);
+    out_key_string(&finding->ok, "next", slice_str(text));
+    buf_free(&sealed);
+}
+
+/* False: it is no valid cursor. A confined user could probe for names with cursors of their own. */
+static bool cursor_read(struct finding *finding, struct slice from)
+{
+    const char *text = from.data;
+    uint8_t sealed[CURSOR_BYTES_MAX], key[8];
+    struct buf padded = {0};
+    size_t len;
+    if (from.len == 0) return true;
+    if (text[0] != CURSOR_SEALED) {
+        if (finding->confined || from.len > sizeof(finding->after)) return false;
+        memcpy(finding->after, text, from.len);
+        finding->after_len = from.len;
+        return true;
+    }
+    if (sodium_base642bin(sealed, sizeof(sealed), text + 1, from.len - 1, NULL, &len, NULL,
+                          sodium_base64_VARIANT_URLSAFE_NO_PADDING) != 0 ||
+        !secret_open(cursor_key(finding, key), slice_str(DIRECTORY_PEOPLE),
+                     (struct slice){sealed, len}, &padded))
+        return false;
+    finding->after_len = padded.len < sizeof(finding->after) ? padded.len : sizeof(finding->after);
+    memcpy(finding->after, padded.data, finding->after_len);
+    while (finding->after_len > 0 && finding->after[finding->after_len - 1] == '\0')
+        finding->after_len--;
+    buf_free(&padded);
+    return true;
+}
+
 static void finding_answer(struct finding *finding)
 {
     struct buf *ok = &finding->ok;
     out_array_end(ok);
-    if (finding->more)
-        out_key_string(ok, "next", (struct slice){finding->after, finding->after_len});
+    /* Otherwise `more` would reveal whether a hidden person matches. */
+    finding->more |= finding->confined && finding->found == finding->limit;
+    if (finding->more) cursor_write(finding);
     out_key_bool(ok, "more", finding->more);
     out_object_end(ok);
     call_ok(&finding->call, ok);
@@ -169,6 +228,7 @@ static void page_judge(struct finding *finding)
     }
     for (unsigned i = 0; i < finding->wanted_count; i++)
         users[i] = entry_user(&finding->wanted[i]);
+    finding->confined = true;
     finding->looked += LOOK_SIGHT * finding->wanted_count;
     sight_ask(worker, session_user(finding->call.session), users, finding->wanted_count, SIGHT_NOW,
               page_seen, finding);
@@ -238,20 +298,22 @@ static void find(struct session *session, struct op *op, struct args *args,
                  const struct sought *sought)
 {
     struct slice text = arg_string(args, "q", ARG_OPTIONAL, QUERY_BYTES_MAX);
-    struct slice from = arg_string(args, "from", ARG_OPTIONAL, DIRECTORY_KEY_BYTES);
+    struct slice from = arg_string(args, "from", ARG_OPTIONAL,
+                                   sought->people ? CURSOR_BYTES_MAX : DIRECTORY_KEY_BYTES);
     int64_t limit = arg_int_or(args, "limit", 1, FIND_PAGE_MAX, FIND_PAGE_DEFAULT);
     struct finding *finding = mem_zero(sizeof(*finding));
     finding->sought = sought;
     call_begin(&finding->call, session, op->id);
+    finding->confined = sought->people && !sight_open(session);
+    if (!args_failed(args) && !cursor_read(finding, from))
+        args_refuse(args, "from", "must be `next` of the previous page");
     if (args_failed(args)) {
         call_fault(&finding->call, &args->fault);
         finding_free(finding);
         return;
     }
     words_of(text, &finding->asked);
-    parts_choose(finding, from);
-    if (from.len > 0) memcpy(finding->after, from.data, from.len);
-    finding->after_len = from.len;
+    parts_choose(finding, (struct slice){finding->after, finding->after_len});
     finding->limit = (unsigned)limit;
     out_object(&finding->ok);
     out_key(&finding->ok, sought->name);

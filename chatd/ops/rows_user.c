@@ -2,7 +2,6 @@
 #include "chatd/accounts/passkey.h"
 #include "chatd/index/look.h"
 #include "chatd/ops/rows.h"
-#include "chatd/people/directory.h"
 #include "chatd/people/inbox.h"
 
 /* Answers of more than one operation. */
@@ -83,7 +82,7 @@ static const struct op_row USER[] = {
      "not see is left out.",
      "{\"q\":\"ali\"}",
      FIELDS({"q", "string", 256, OPTION, "the words"},
-            {"from", "string", DIRECTORY_KEY_BYTES, OPTION, "`next` of the page before"},
+            {"from", "string", 512, OPTION, "`next` of the page before"},
             {"limit", "int", 100, OPTION, "people in the answer; default 20"}),
      "{\"users\":[{\"u\":\"alice\",\"name\":\"Alice Liddell\"}],\"more\":false}",
      FIELDS({"users", "named[]", 0, NEEDED,

@@ -341,3 +341,25 @@ test('a guest sees only their groups and the people in them', LIMIT, async () =>
     await site.parley('user', 'role', 'other', 'guest');
     await eventually('it applies at once', async () => !(await other.ask('chat.find')).groups[0]);
 });
+
+test('the pages of user.find reveal nobody whom a guest cannot see', LIMIT, async () => {
+    const hidden = Array.from({ length: 200 }, (_, i) => site.person(`hidden${i}`));
+    await Promise.all(hidden.map((person) => person.ask('me.set', { name: 'Quentin Adams' })));
+    await site.parley('user', 'role', 'u/visitor', 'guest');
+    const guest = site.person('visitor');
+    await guest.ask('me.set', { name: 'Quentin Zed' });
+    const first = await guest.ask('user.find', { q: 'quentin' });
+    assert.deepEqual(first.users, []);
+    assert.doesNotMatch(first.next, /hidden|adams/);
+    const second = await guest.ask('user.find', { q: 'quentin', from: first.next });
+    assert.deepEqual([second.users, second.more], [[{ u: 'visitor', name: 'Quentin Zed' }], false]);
+
+    /* Neither a cursor of the guest's choice nor `more` tests for a name. */
+    const { next } = await hidden[0].ask('user.find', { q: 'quentin' });
+    assert.equal(await status(guest, 'user.find', { q: 'quentin', from: next }), 422);
+    const more = async (name) => {
+        await guest.ask('me.set', { name });
+        return (await guest.ask('user.find', { q: name, limit: 1 })).more;
+    };
+    assert.equal(await more('Quen'), await more('Quex'));
+});
