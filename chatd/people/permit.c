@@ -299,12 +299,14 @@ static void login_known(struct client_query *query, int err)
 static void rows_known(struct client_query *query, int err);
 
 /* The order of the checks that go with the read; those that are not needed are left out. */
-enum condition { IF_NO_ADMIN, IF_NO_ACCOUNT, IF_CALLERS, CONDITIONS };
+enum condition { IF_RANK, IF_NO_ACCOUNT, IF_CALLERS, CONDITIONS };
+/* What the read assumes of the user's rank, in the order in which that is tried (state.step). */
+enum guess { GUESS_NO_RANK, GUESS_ADMIN, GUESS_NOTHING };
 
 static unsigned conditions(const struct permit *permit, enum condition out[CONDITIONS])
 {
     unsigned count = 0;
-    if (!permit->user.admin) out[count++] = IF_NO_ADMIN;
+    if (permit->state.step != GUESS_NOTHING) out[count++] = IF_RANK;
     if (permit->credential.restricted) out[count++] = IF_NO_ACCOUNT;
     if (permit->check.kind != 0) out[count++] = IF_CALLERS;
     return count;
@@ -313,8 +315,11 @@ static unsigned conditions(const struct permit *permit, enum condition out[CONDI
 /* Almost nobody is an administrator, so one read with that as its condition usually answers all. */
 static void rows_ask(struct permit *permit)
 {
+    const struct txn_check no_rank = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_RANK)};
+    const struct txn_check admin = {
+        .kind = TXN_IF_EQUALS, .key = no_rank.key, .value = slice_str(RANK_ADMIN)};
     const struct txn_check all[CONDITIONS] = {
-        [IF_NO_ADMIN] = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_RANK)},
+        [IF_RANK] = permit->state.step == GUESS_ADMIN ? admin : no_rank,
         [IF_NO_ACCOUNT] = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_ACCOUNT)},
         [IF_CALLERS] = permit->check};
     struct txn_check checks[CONDITIONS];
@@ -334,11 +339,11 @@ static void rows_rejected(struct permit *permit, unsigned failed)
 {
     enum condition wanted[CONDITIONS];
     CHECK(failed < conditions(permit, wanted));
-    if (wanted[failed] != IF_NO_ADMIN) {
+    if (wanted[failed] != IF_RANK) {
         refuse(permit, wanted[failed] == IF_NO_ACCOUNT ? REFUSAL_KEY : REFUSAL_CHECK);
         return;
     }
-    permit->user.admin = true;
+    permit->state.step++;
     rows_ask(permit);
 }
 
@@ -354,6 +359,8 @@ static void rows_known(struct client_query *query, int err)
         finish(permit, err);
         return;
     }
+    permit->user.admin = err == 0 && permit->state.step == GUESS_ADMIN;
+    permit->state.step = 0;
     permit->state.head = query->query.head;
     permit->user.version = query->query.head.version;
     permit->user.rows = query->query.rows;
