@@ -30,6 +30,7 @@ enum {
     PAUSE_FIRST_MS = 1000,      /* Doubled each time, */
     PAUSE_LAST_MS = 10 * 60000, /* up to this. */
     RETRY_MS = 1000,            /* The cluster did not do something. */
+    FRESH_MS = 2000, /* Older events are read again: they may be deleted, or the bot removed. */
     PAGE = 20,
     PAGE_BYTES = 128 * 1024,
 };
@@ -58,6 +59,7 @@ struct relay {
     seq_t visible;   /* The first event that the bot may read. */
     struct buf rows; /* Events that were read; */
     size_t rows_at;  /* those before are taken. */
+    int64_t rows_ms; /* When they were read. */
     struct client_txn txn;
     struct outgoing_request request;
     struct relay_said {
@@ -254,6 +256,7 @@ static void answered(struct outgoing_request *request)
         lease->done = relay->said.seq;
         lease->failing_ms = 0;
         relay->fails_count = 0;
+        if (now_ms - relay->rows_ms > FRESH_MS) relay->rows_at = relay->rows.len = 0;
         relay_step(relay);
         return;
     }
@@ -336,6 +339,7 @@ static void events_read(struct client_query *query, int err)
     buf_free(&relay->rows);
     relay->rows = query->query.rows;
     relay->rows_at = 0;
+    relay->rows_ms = now_of(relay);
     relay->busy = false;
     if (err != 0) relay->rows.len = 0;
     if (relay->all->stopped) return;

@@ -72,6 +72,17 @@ static void file_known(struct file_ask *ask, int err)
         file_out_begin(transfer);
 }
 
+static void allowed(struct lease *lease, const struct fault *refusal)
+{
+    struct transfer *transfer = CONTAINER_OF(lease, struct transfer, lease);
+    transfer->ask.told = file_known;
+    if (refusal != NULL)
+        transfer_refuse(transfer, refusal);
+    else
+        file_ask(&transfer->ask, transfer->worker->client, slice_str(transfer->ask.id));
+}
+
+/* After a long wait the user's access is checked again: the answer may be a link to the bucket. */
 static void placed(struct budget_waiter *place)
 {
     struct transfer *transfer = CONTAINER_OF(place, struct transfer, place);
@@ -84,8 +95,10 @@ static void placed(struct budget_waiter *place)
     }
     worker->visits.transfers++;
     transfer->running = true;
-    transfer->ask.told = file_known;
-    file_ask(&transfer->ask, worker->client, slice_str(transfer->ask.id));
+    if (lease_valid(&transfer->lease))
+        allowed(&transfer->lease, NULL);
+    else
+        lease_renew(&transfer->lease, allowed);
 }
 
 /* The request goes on counting as one of the user's, as it did while the errand ran. */
@@ -106,6 +119,7 @@ static void new_judged(struct errand *errand, const struct reply *reply)
     const char *id = json_string_value(json_object_get(ok, "id"));
     if (reply->status == 200 && id != NULL && file_id_valid(slice_str(id))) {
         memcpy(transfer->ask.id, id, FILE_ID_BYTES);
+        memcpy(transfer->lease.id, id, FILE_ID_BYTES);
         admit(transfer);
     } else {
         request_json(transfer->request, reply->status, reply->after_ms, reply->body);

@@ -38,10 +38,13 @@ static void renewal_failed(struct renewal *renewal)
 {
     struct lease *lease = renewal->lease;
     const struct fault fault = fault_from_err(ERR_NO_LEADER);
-    if (lease != NULL && renewal->asked_ms < renewal->begun_ms + LEASE_PATIENCE_MS)
-        env_timer_start(lease->worker->env, &renewal->retry, RETRY_MS);
-    else
+    if (lease == NULL || lease->worker->stop.under_way ||
+        renewal->asked_ms >= renewal->begun_ms + LEASE_PATIENCE_MS) {
         renewal_end(renewal, &fault);
+        return;
+    }
+    lease->worker->signins.open++; /* The worker does not stop before the timer has fired. */
+    env_timer_start(lease->worker->env, &renewal->retry, RETRY_MS);
 }
 
 static void renewal_refused(struct renewal *renewal, enum fault_kind kind)
@@ -79,13 +82,19 @@ static void user_judged(struct permit *permit, int err)
                                            .upload = lease->upload});
 }
 
-static void renewal_ask(struct env_timer *timer)
+static void renewal_ask(struct renewal *renewal)
 {
-    struct renewal *renewal = CONTAINER_OF(timer, struct renewal, retry);
     const struct lease *lease = renewal->lease;
     renewal->asked_ms = env_now_ms(lease->worker->env);
     renewal->permit = (struct permit){.done = user_judged, .credential = lease->user.credential};
     permit_ask(&renewal->permit, lease->worker, slice_str(lease->user.id));
+}
+
+static void renewal_retry(struct env_timer *timer)
+{
+    struct renewal *renewal = CONTAINER_OF(timer, struct renewal, retry);
+    renewal->lease->worker->signins.open--;
+    renewal_ask(renewal);
 }
 
 void lease_begin(struct lease *lease, struct worker *worker)
@@ -108,8 +117,8 @@ void lease_renew(struct lease *lease,
     renewal->lease = lease;
     renewal->errand.done = file_judged;
     renewal->begun_ms = env_now_ms(lease->worker->env);
-    env_timer_init(&renewal->retry, renewal_ask);
-    renewal_ask(&renewal->retry);
+    env_timer_init(&renewal->retry, renewal_retry);
+    renewal_ask(renewal);
 }
 
 void lease_end(struct lease *lease)
@@ -120,5 +129,6 @@ void lease_end(struct lease *lease)
     renewal->lease = NULL;
     if (!env_timer_started(&renewal->retry)) return;
     env_timer_stop(lease->worker->env, &renewal->retry);
+    lease->worker->signins.open--;
     free(renewal);
 }

@@ -55,7 +55,8 @@ static void loaded(struct room_waiter *waiter, int err)
     struct reading *reading = &asking->reading;
     struct seat *seat = reading_seat(reading);
     struct fault fault = fault_from_err(err != 0 ? err : ERR_CANCELED);
-    if (err != 0 || seat == NULL ||
+    if (err != 0 || seat == NULL || !conn_is_open(seat->session->conn) ||
+        !silence_over(seat->session, &fault) ||
         !right_held(RIGHT_COMMAND, seat->room, reading_user(reading), &fault)) {
         asking_end(asking, &fault, NULL);
         return;

@@ -254,7 +254,9 @@ static void hello_judged(struct admission *admission, int err, const char *why)
     const struct session *session = hello->call.session;
     bool answered = hello->pending_count == 0;
     struct fault fault = {0};
-    if (err == 0 && session != NULL && !hello->authenticated && !hello_authenticate(hello)) {
+    /* A revoked token must not use up its user's budget or connections. */
+    bool known = err == 0 || (err != ERR_PERM && !access_by_browser(&admission->access));
+    if (known && session != NULL && !hello->authenticated && !hello_authenticate(hello)) {
         hello_known(hello);
         return;
     }
@@ -344,6 +346,15 @@ static bool hello_authenticate(struct hello *hello)
     session->entry.turn = &hello->turn;
     budget_wait(session->budget, POOL_NONE, &hello->turn, hello_ask_chats);
     return true;
+}
+
+/* Then hello is refused anyway, which need not cost a read. */
+static bool far_overdrawn(const struct session *session)
+{
+    struct budget *budget = budget_open(session->worker, session_user(session));
+    bool overdrawn = budget_delay_ms(budget) > HELLO_MS;
+    budget_release(budget);
+    return overdrawn;
 }
 
 static struct hello *hello_make(struct session *session, struct op *op, const struct chat_pos pos[],
@@ -449,7 +460,7 @@ void op_hello(struct session *session, struct op *op, struct args *args)
     hello->epoch = epoch;
     if (same) buf_put(&hello->iv, iv.data, iv.len);
     hello->admission.permit.credential.kind = browser ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN;
-    if (browser || hello_authenticate(hello))
+    if (browser || !far_overdrawn(session) || hello_authenticate(hello))
         access_ask(&hello->admission, session->worker, device, agent, &claims);
     else
         hello_free(hello);

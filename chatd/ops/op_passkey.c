@@ -25,6 +25,7 @@ struct passkeys {
     struct client_query query;
     struct client_txn txn;
     struct txn_check checks[4];
+    char own_key[ACCESS_KEY_BYTES];
     struct buf value; /* Of the new one. */
     char *old;        /* The password; NULL: none was given. */
     char stream[USER_STREAM_BYTES], key[PASSKEY_KEY_BYTES];
@@ -138,6 +139,8 @@ static void written(struct client_txn *txn, int err, const struct outcome *outco
     (void)after_ms;
     if (err != 0) {
         refuse_err(passkeys, err);
+    } else if (outcome->status != 0 && outcome->failed == 0) {
+        refuse(passkeys, FAULT_AUTH, refusal_text(REFUSAL_ENDED));
     } else if (outcome->status != 0 && outcome->failed == 2) {
         refuse(passkeys, FAULT_DENIED, "the password was changed in this moment");
     } else if (outcome->status != 0 && outcome->failed == 3) {
@@ -159,6 +162,10 @@ static void proved(struct proof *proof, const struct fault *fault)
         return;
     }
     const struct slice key = {passkeys->key, sizeof(passkeys->key)};
+    /* The browser may have been signed out while the password waited to be verified. */
+    passkeys->checks[0] =
+        (struct txn_check){.kind = TXN_IF_PRESENT,
+                           .key = access_key(passkeys->own_key, 's', slice_str(passkeys->own))};
     passkeys->checks[1] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = key};
     passkeys->checks[2] = proof->still;
     const struct txn_set sets[] = {{.key = key, .value = buf_bytes(&passkeys->value)},

@@ -25,6 +25,7 @@ struct change_password {
     struct txn_set sets[7];
     struct reset_cut cut;
     char own[SECRET_MARK_BYTES + 1]; /* The browser that asks: it stays signed in. */
+    char own_key[ACCESS_KEY_BYTES];
     struct proof proof;
     struct password_job job;
     struct login_claim claim;
@@ -111,7 +112,9 @@ static void write_all(struct change_password *change)
 {
     struct worker *worker = change->call.worker;
     struct account_with *with = &change->with;
-    change->checks[0] = change->check;
+    /* The browser may have been signed out while the hashes waited for their turn. */
+    change->checks[0] = (struct txn_check){
+        .kind = TXN_IF_PRESENT, .key = access_key(change->own_key, 's', slice_str(change->own))};
     change->checks[1] =
         change->name_before.len > 0
             ? (struct txn_check){.kind = TXN_IF_PRESENT, .key = change->name_before}

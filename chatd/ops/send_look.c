@@ -203,6 +203,7 @@ static void about_loaded(struct room_waiter *waiter, int err)
     if (seat == NULL) return;
     struct slice user = {send->producer, send->user_len};
     struct room_event *event = room_event_find(seat->room, send_about(send));
+    if (event != NULL && event->cut) event = NULL; /* Only the store knows if it is deleted. */
     about_judge(send, seat->room);
     if (send->mentions.all && seat->room->members_count > LOUD_MEMBERS_MAX &&
         send->look.facts.role < ROLE_ADMIN) {

@@ -66,7 +66,8 @@ void intake_add(struct session *session, struct slice line)
 {
     struct intake *intake = &session->intake;
     bool first = intake->lines == NULL;
-    if (first && !session->entry.under_way && budget_ready(session->budget)) {
+    /* An errand has waited already, before its permit was granted (visit.c). */
+    if (session->errand || (first && !session->entry.under_way && budget_ready(session->budget))) {
         run(session, line);
         return;
     }

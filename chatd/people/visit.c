@@ -183,6 +183,14 @@ static struct visit *visit_begin(struct worker *worker, const struct visitor *vi
     return visit;
 }
 
+/* What a webhook does is charged to its owner, who could otherwise multiply their budget. */
+static struct slice errand_payer(const struct permit *permit, struct slice user)
+{
+    bool owned = permit->owner.id[0] != '\0' && permit->owner.group[0] != '\0';
+    return owned ? slice_str(permit->owner.id) : user;
+}
+
+/* An adopted webhook gets a new session, with its new owner's budget. */
 static void visitor_key(struct worker *worker, const struct visitor *visitor,
                         uint8_t key[SHA_BYTES])
 {
@@ -192,6 +200,8 @@ static void visitor_key(struct worker *worker, const struct visitor *visitor,
     sha_add(&worker->visits.sha, visitor->token);
     sha_add(&worker->visits.sha, (struct slice){"", 1}); /* No token holds a zero byte. */
     sha_add(&worker->visits.sha, visitor->device);
+    if (visitor->kind == VISIT_ERRAND)
+        sha_add(&worker->visits.sha, errand_payer(visitor->permit, visitor->token));
     sha_end(&worker->visits.sha, key);
 }
 
@@ -229,16 +239,13 @@ static void open_add(struct visit *visit, struct request *request, struct errand
     env_timer_stop(visit->worker->env, &visit->idle);
 }
 
-/* The session is the user's without a hello: a permit stands in for it. What a webhook does is
- * charged to its owner, who could otherwise multiply their budget. */
+/* The session is the user's without a hello: a permit stands in for it. */
 static void enter(struct visit *visit, const struct visitor *visitor)
 {
     struct session *session = visit->session;
     session_enter(session, visitor->token, visitor->device);
     session->admitted = session->errand = true;
-    const struct permit_owner *owner = &visitor->permit->owner;
-    bool owned = owner->id[0] != '\0' && owner->group[0] != '\0';
-    CHECK(session_authenticate(session, owned ? slice_str(owner->id) : visitor->token, NULL));
+    CHECK(session_authenticate(session, errand_payer(visitor->permit, visitor->token), NULL));
     session_accept(session, INT64_MAX / 2);
     session->access = (struct access){.version = UINT64_MAX};
     person_join(session);
@@ -288,14 +295,40 @@ void visit_ask_for(struct worker *worker, struct errand *errand, const struct vi
     ask(worker, NULL, errand, visitor, name, fields);
 }
 
-/* An errand that waits for its user's permit. */
+/* An errand that waits for its user's permit. If it then has to wait for budget, it needs another
+ * permit afterwards. */
 struct pending_errand {
     struct permit permit;
+    struct budget_waiter turn;
+    struct budget *budget; /* The payer's, from the first permit on. */
     struct worker *worker;
     struct errand *errand;
     const char *name;
     struct buf user, fields;
 };
+
+static void errand_turn_came(struct budget_waiter *turn)
+{
+    struct pending_errand *pending = CONTAINER_OF(turn, struct pending_errand, turn);
+    budget_disconnect(pending->budget);
+    permit_ask_again(&pending->permit);
+}
+
+/* 0: the errand may run now. ERR_BUSY: it waits. ERR_REJECTED: *fault says why it is refused. */
+static int errand_admit(struct pending_errand *pending, struct fault *fault)
+{
+    struct slice payer = errand_payer(&pending->permit, buf_bytes(&pending->user));
+    if (pending->budget != NULL) {
+        if (slice_equal(payer, budget_owner(pending->budget))) return 0;
+        (void)fault_set(fault, FAULT_DENIED, "this webhook was adopted, and has a new secret");
+        return ERR_REJECTED;
+    }
+    pending->budget = budget_open(pending->worker, payer);
+    if (budget_ready(pending->budget)) return 0;
+    if (!budget_connect(pending->budget, fault)) return ERR_REJECTED;
+    budget_wait(pending->budget, POOL_NONE, &pending->turn, errand_turn_came);
+    return ERR_BUSY;
+}
 
 static void errand_judged(struct permit *permit, int err)
 {
@@ -309,12 +342,15 @@ static void errand_judged(struct permit *permit, int err)
         (void)fault_set(&fault, FAULT_DENIED, "%s", refusal_text(permit->refusal));
     else if (err != 0)
         fault = fault_from_err(err);
+    else if ((err = errand_admit(pending, &fault)) == ERR_BUSY)
+        return;
     if (err == 0)
         ask(pending->worker, NULL, pending->errand, &visitor, pending->name,
             buf_bytes(&pending->fields));
     else
         refuse(NULL, pending->errand, &fault);
     permit_end(permit);
+    budget_release(pending->budget);
     buf_free(&pending->user);
     buf_free(&pending->fields);
     free(pending);

@@ -79,7 +79,7 @@ foreach(name access account call day files https join library messages modules r
   web_test(web_${name}_test ${name} release)
 endforeach()
 # No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.
-foreach(name oidc permit push push_apps push_mail)
+foreach(name oidc permit push push_apps push_mail waiting)
   web_test(web_${name}_test ${name} sanitized)
 endforeach()
 # Only the whole browser installs pages.
