@@ -156,7 +156,12 @@ export default {
                 mails
                     .slice(before)
                     .some((mail) => t.world.notices !== 'text' || markersIn(mail).length > 0);
-            await sendUntil(t, pair, 'no digest arrives', arrived, comeBack);
+            // A digest that a kill interrupted blocks the next one for minutes, so then one try
+            // is made, and it may fail.
+            const interrupted = t.kills.steps.at(-1) > t.deployment.receivers.restarted + 1;
+            const end = interrupted ? performance.now() + RESEND_MS : Infinity;
+            const done = () => arrived() || performance.now() > end;
+            await sendUntil(t, pair, 'no digest arrives', done, comeBack);
         },
     },
 
@@ -194,13 +199,16 @@ export default {
             const { receivers } = t.deployment;
             const { subscription } = pair.user.clients.find(isSubscribed);
             subscription.held = false;
+            t.log('the push service and the webhook server stop responding');
+            let tries = 0;
             await sendUntil(
                 t,
                 pair,
                 'no notification arrives',
                 ({ chat, s }) =>
                     subscription.held || subscription.received.has(FACT.event(chat.id, s)),
-                () => receivers.beginOutage(),
+                // Repeated outages would make the server back off from the push service.
+                () => (tries++ === 0 ? receivers.beginOutage() : receivers.endOutage()),
             );
             t.choose.sticky = true;
             for (const name of t.random.shuffle(REVOCATIONS).slice(0, changes)) {

@@ -82,7 +82,12 @@ export default {
             const ok = await t.request(client, 'me.sessions', {});
             const own = ok?.sessions.find((session) => session.this);
             if (ok)
-                expectEqual(Boolean(own), Boolean(client.cookie), 'me.sessions differs', user.id);
+                expectEqual(
+                    Boolean(own),
+                    Boolean(client.cookie) || user.isProgram,
+                    'me.sessions differs',
+                    user.id,
+                );
             return own?.id;
         },
     },
