@@ -9,10 +9,11 @@
 #include "chatd/accounts/account.h"
 #include "chatd/proto/user.h"
 #include "log/base/escape.h"
+#include "log/base/level.h"
 
 enum { TOLD_MAX = 10 }; /* Of the addresses that are not confirmed. */
 
-enum { KEY, NAME, MAIL, BOT, GONE, ID }; /* Columns of a person. */
+enum { KEY, NAME, MAIL, BOT, GONE, GUEST, ID }; /* Columns of a person. */
 
 /* User names of two servers may be the same, their mail addresses are not. */
 static void id_make(const struct import *import, sqlite3_stmt *person, char id[ID_BYTES_MAX + 1])
@@ -125,7 +126,13 @@ static int account_write(struct import *import, sqlite3_stmt *person)
                               .name = sql_text(person, NAME),
                               .confirmed = true,
                               .off = sqlite3_column_int(person, GONE) != 0};
+    bool guest = sqlite3_column_int(person, GUEST) != 0;
     int err = 0;
+    if (guest && client_level(link->client) >= LEVEL_GUESTS)
+        account.rank = slice_str(RANK_GUEST);
+    else if (guest)
+        stage_left_out(&import->stage, "guest roles, which need `parley cluster upgrade`",
+                       stage_text(person, NAME));
     if (login_typed(sql_text(person, MAIL), name, &account.login_stream)) {
         login_claim(&making.claim, link->client, link->env, (struct slice){NULL, 0},
                     account.login_stream, account.user);

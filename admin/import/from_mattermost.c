@@ -75,9 +75,11 @@ static int user_take(struct mattermost *from, json_t *user)
     if (username[0] == '\0') return fail(from, "a user without a username");
     snprintf(name, sizeof(name), "%s %s", member_text(user, "first_name"),
              member_text(user, "last_name"));
+    bool guest = strstr(member_text(user, "roles"), "system_guest") != NULL;
     stage_person(from->stage, &(struct staged_person){.key = username,
                                                       .name = name,
                                                       .mail = member_text(user, "email"),
+                                                      .guest = guest,
                                                       .gone = is_deleted(user, "delete_at")});
     json_array_foreach(json_object_get(user, "teams"), i, team)
     {

@@ -47,11 +47,13 @@ static int user_take(void *arg, json_t *user)
     struct slack *slack = arg;
     const json_t *profile = json_object_get(user, "profile");
     const char *name = first_of(member_text(profile, "real_name"), member_text(user, "real_name"));
+    bool guest = is_true(user, "is_restricted") || is_true(user, "is_ultra_restricted");
     stage_person(slack->stage,
                  &(struct staged_person){.key = member_text(user, "id"),
                                          .name = first_of(name, member_text(user, "name")),
                                          .mail = member_text(profile, "email"),
                                          .bot = is_true(user, "is_bot"),
+                                         .guest = guest,
                                          .gone = is_true(user, "deleted")});
     return 0;
 }

@@ -22,7 +22,8 @@ static const char TABLES[] =
     "CREATE TABLE entries(path TEXT PRIMARY KEY, place INT, disk TEXT, size INT, sha BLOB)"
     "    WITHOUT ROWID;"
     /* id: who they are here; known: they had an account before. */
-    "CREATE TABLE people(key TEXT PRIMARY KEY, name TEXT, mail TEXT, bot INT, gone INT, id TEXT,"
+    "CREATE TABLE people(key TEXT PRIMARY KEY, name TEXT, mail TEXT, bot INT, gone INT,"
+    " guest INT, id TEXT,"
     "    known INT) WITHOUT ROWID;"
     "CREATE TABLE chats(key TEXT PRIMARY KEY, kind INT, title TEXT, archived INT);"
     "CREATE TABLE members(chat TEXT, person TEXT, leads INT, UNIQUE(chat, person));"
@@ -121,9 +122,9 @@ void stage_person(struct stage *stage, const struct staged_person *person)
     struct slice name = cut(person->name, ACCOUNT_NAME_BYTES_MAX);
     if (name.len == 0) name = cut(person->key, ACCOUNT_NAME_BYTES_MAX);
     if (name.len == 0) name = slice_str("?");
-    stage_do(stage, "INSERT OR IGNORE INTO people VALUES(?, ?, ?, ?, ?, NULL, 0)", "sbbii",
+    stage_do(stage, "INSERT OR IGNORE INTO people VALUES(?, ?, ?, ?, ?, ?, NULL, 0)", "sbbiii",
              person->key, name, cut(person->mail == NULL ? "" : person->mail, LOGIN_BYTES_MAX),
-             (int64_t)person->bot, (int64_t)person->gone);
+             (int64_t)person->bot, (int64_t)person->gone, (int64_t)person->guest);
 }
 
 /* Whom the archive names and does not describe cannot sign in. */

@@ -46,7 +46,7 @@ const char *member_text(const json_t *object, const char *key);
 
 struct staged_person {
     const char *key, *name, *mail;
-    bool bot, gone; /* gone: deactivated there. */
+    bool bot, guest, gone; /* gone: deactivated there. */
 };
 /* Of two with one key the first counts. */
 void stage_person(struct stage *stage, const struct staged_person *person);

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { createHmac, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { mkdir } from 'node:fs/promises';
 import http from 'node:http';
 import { after, before, test } from 'node:test';
 
@@ -362,4 +363,30 @@ test('the pages of user.find reveal nobody whom a guest cannot see', LIMIT, asyn
         return (await guest.ask('user.find', { q: name, limit: 1 })).more;
     };
     assert.equal(await more('Quen'), await more('Quex'));
+});
+
+test('guests of Slack and Mattermost are imported as guests', LIMIT, async () => {
+    const slack = [
+        { id: 'U1', name: 'Imported member' },
+        { id: 'U2', name: 'Imported guest', is_restricted: true },
+        { id: 'U3', name: 'Imported guest', is_ultra_restricted: true },
+    ];
+    await mkdir(`${site.dir}/slack`);
+    await site.file('slack/users.json', JSON.stringify(slack));
+    await site.file('slack/channels.json', '[]');
+    await site.parley('import', `${site.dir}/slack`);
+    const user = (name, roles) => ({
+        type: 'user',
+        user: { username: name, first_name: 'Imported', last_name: name, roles },
+    });
+    const lines = [
+        { type: 'version', version: 1 },
+        user('member', 'system_user'),
+        user('guest', 'system_guest'),
+    ];
+    const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+    await site.parley('import', await site.file('import.jsonl', text));
+    const imported = JSON.parse(await site.parley('user', 'list', 'Imported', '--json'));
+    assert.equal(imported.length, 5);
+    for (const { name, rank } of imported) assert.equal(name, `Imported ${rank ?? 'member'}`);
 });
