@@ -6,7 +6,7 @@
  * entries have. So a page costs what it answers; where all words are common, LOOK_MAX entries at
  * most. People whom the user does not see (chatd/people/sight.h) are left out, and the cursor of
  * such a user is encrypted: it holds the name and id of the last person who was looked at. */
-#include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "chatd/ops/ops.h"
@@ -25,7 +25,7 @@ enum {
     LOOK_MAX = 1000,
     LOOK_SIGHT = 5, /* Whether somebody is seen takes as long as so many entries. */
     PARTS_MAX = 4,  /* Words that are tried. */
-    CURSOR_BYTES_MAX = 512,
+    CURSOR_BYTES_MAX = 640,
     CURSOR_SEALED = '~', /* The first byte of an encrypted cursor. No directory key has it. */
 };
 
@@ -85,8 +85,9 @@ static void cursor_write(struct finding *finding)
     memcpy(padded, finding->after, finding->after_len);
     secret_seal(cursor_key(finding, key), slice_str(DIRECTORY_PEOPLE),
                 (struct slice){padded, sizeof(padded)}, &sealed);
-    (void)sodium_bin2base64(text + 1, sizeof(text) - 1, sealed.data, sealed.len,
-                            sodium_base64_VARIANT_URLSAFE_NO_PADDING);
+    CHECK(2 * sealed.len + 2 <= sizeof(text));
+    for (size_t i = 0; i < sealed.len; i++)
+        snprintf(text + 1 + 2 * i, 3, "%02x", sealed.data[i]);
     out_key_string(&finding->ok, "next", slice_str(text));
     buf_free(&sealed);
 }
@@ -95,9 +96,9 @@ static void cursor_write(struct finding *finding)
 static bool cursor_read(struct finding *finding, struct slice from)
 {
     const char *text = from.data;
-    uint8_t sealed[CURSOR_BYTES_MAX], key[8];
+    uint8_t sealed[CURSOR_BYTES_MAX / 2], key[8];
     struct buf padded = {0};
-    size_t len;
+    size_t len = 0;
     if (from.len == 0) return true;
     if (text[0] != CURSOR_SEALED) {
         if (finding->confined || from.len > sizeof(finding->after)) return false;
@@ -105,9 +106,11 @@ static bool cursor_read(struct finding *finding, struct slice from)
         finding->after_len = from.len;
         return true;
     }
-    if (sodium_base642bin(sealed, sizeof(sealed), text + 1, from.len - 1, NULL, &len, NULL,
-                          sodium_base64_VARIANT_URLSAFE_NO_PADDING) != 0 ||
-        !secret_open(cursor_key(finding, key), slice_str(DIRECTORY_PEOPLE),
+    for (; 2 * len + 2 < from.len; len++) { /* What is not hexadecimal fails to decrypt. */
+        const char digits[] = {text[2 * len + 1], text[2 * len + 2], '\0'};
+        sealed[len] = (uint8_t)strtoul(digits, NULL, 16);
+    }
+    if (!secret_open(cursor_key(finding, key), slice_str(DIRECTORY_PEOPLE),
                      (struct slice){sealed, len}, &padded))
         return false;
     finding->after_len = padded.len < sizeof(finding->after) ? padded.len : sizeof(finding->after);

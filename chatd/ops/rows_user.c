@@ -82,7 +82,7 @@ static const struct op_row USER[] = {
      "not see is left out.",
      "{\"q\":\"ali\"}",
      FIELDS({"q", "string", 256, OPTION, "the words"},
-            {"from", "string", 512, OPTION, "`next` of the page before"},
+            {"from", "string", 640, OPTION, "`next` of the page before"},
             {"limit", "int", 100, OPTION, "people in the answer; default 20"}),
      "{\"users\":[{\"u\":\"alice\",\"name\":\"Alice Liddell\"}],\"more\":false}",
      FIELDS({"users", "named[]", 0, NEEDED,

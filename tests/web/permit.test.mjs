@@ -357,7 +357,9 @@ test('the pages of user.find reveal nobody whom a guest cannot see', LIMIT, asyn
 
     /* Neither a cursor of the guest's choice nor `more` tests for a name. */
     const { next } = await hidden[0].ask('user.find', { q: 'quentin' });
-    assert.equal(await status(guest, 'user.find', { q: 'quentin', from: next }), 422);
+    for (const from of [next, '~', '~'.padEnd(640, 'z'), first.next.slice(0, -2)]) {
+        assert.equal(await status(guest, 'user.find', { q: 'quentin', from }), 422);
+    }
     const more = async (name) => {
         await guest.ask('me.set', { name });
         return (await guest.ask('user.find', { q: name, limit: 1 })).more;
