@@ -1,5 +1,6 @@
 /* tests/model/cast.mjs -- the actors that every seed starts with. They get their parts through the
  * same steps that later run at random, and those steps then move the parts around. */
+import { askBoth } from './barriers.mjs';
 import { addTokenClient } from './ops/connections.mjs';
 
 export async function assembleCast(t) {
@@ -13,6 +14,8 @@ export async function assembleCast(t) {
 
     const boss = await person('boss');
     await t.do('parley user role', { user: boss, rank: 'admin' });
+    // The first `push.get` creates the server's key, without which no browser can subscribe.
+    await askBoth(t, boss.clients[0], 'push.get', {});
     const people = [await account('admin'), await account('member'), await account('member')];
     for (const name of ['ann', 'bob', 'cyd', 'dee', 'eli', 'fay']) people.push(await person(name));
     const [owner, admin, reader, late, blocked, banned, silenced, deactivated, erased] =
