@@ -38,7 +38,6 @@ static const struct row ROWS[] = {
         "Requests refused for the rate of a user, chat or address."),
     ROW("throttled_total", "counter", throttled,
         "Times that a request waited for its user's work budget or share of a pool."),
-    ROW("work_nanoseconds_total", "counter", work_ns, "Estimated CPU time charged to users."),
     ROW("evicted_total", "counter", evicted, "Connections closed to stay within `memory`."),
     ROW("frames_total", "counter", frames, "Frames received."),
     ROW("sends_total", "counter", sends, "Messages sent by clients."),
@@ -64,6 +63,18 @@ static void sums_write(const struct worker_stats stats[], unsigned count, struct
         ops_metric(text, ROWS[i].name, ROWS[i].type, ROWS[i].help);
         ops_value(text, ROWS[i].name, NULL, sum);
     }
+}
+
+static void work_write(const struct worker_stats stats[], unsigned count, struct buf *text)
+{
+    char line[64];
+    uint64_t work_ns = 0;
+    for (unsigned w = 0; w < count; w++)
+        work_ns += stats[w].work_ns;
+    ops_metric(text, "chatd_work_seconds_total", "counter", "Estimated CPU time charged to users.");
+    int len =
+        snprintf(line, sizeof(line), "chatd_work_seconds_total %.6f\n", (double)work_ns / 1e9);
+    buf_put(text, line, (size_t)len);
 }
 
 /* How often something was refused, by the code and the name that clients get. */
@@ -188,6 +199,7 @@ static void metrics_report(void *arg, struct report_texts *texts)
         ready = ready && stats[w].ready;
     }
     sums_write(stats, metrics->workers_count, &texts->metrics);
+    work_write(stats, metrics->workers_count, &texts->metrics);
     refusals_write(stats, metrics->workers_count, "chatd_errors_total",
                    "Requests refused, by why (PROTOCOL.md).", offsetof(struct worker_stats, faults),
                    &texts->metrics);

@@ -124,7 +124,7 @@ test('a browser that is signed out while its password waits sets none', LIMIT, a
     await reaches('chatd_throttled_total', 1);
     const ended = await paula.post('me.session.end', { all: true });
     await changed;
-    await reaches('chatd_work_nanoseconds_total', 120e6); // Both hashes have begun.
+    await reaches('chatd_work_seconds_total', 0.12); // Both hashes have begun.
     await site.stopFront(2);
     assert.equal((await paula.post('me.get')).status, ended.status);
 });
