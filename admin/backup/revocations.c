@@ -36,7 +36,7 @@ enum access_rule access_rule_of(struct slice stream, struct slice key)
         {USER_OFF, ACCESS_BAR},           {USER_SILENCE, ACCESS_BAR},
         {USER_ERASED, ACCESS_BAR},        {"b/", ACCESS_BAR},
         {USER_FLOOR, ACCESS_BAR},         {USER_GUEST, ACCESS_BAR},
-        {USER_RESET_CUT, ACCESS_BAR},
+        {USER_RESET_CUT, ACCESS_BAR},     {USER_BOT, ACCESS_OWNER},
     };
     /* The value of an invitation says how many uses are left. */
     if (slice_equal(stream, slice_str(INVITES_STREAM))) return ACCESS_SECRET;

@@ -58,6 +58,7 @@ enum access_rule {
     ACCESS_NO_RULE,
     ACCESS_GRANT,  /* It is dropped if it is gone by now. Its value is not noted. */
     ACCESS_SECRET, /* The same; or it gets today's value. */
+    ACCESS_OWNER,  /* It gets today's value if that was noted; older files lack it. */
     ACCESS_BAR,    /* It is as today, also where the backup has none. */
 };
 enum access_rule access_rule_of(struct slice stream, struct slice key);

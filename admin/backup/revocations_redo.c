@@ -219,7 +219,9 @@ static int attributes_redo(struct redoing *redoing, const struct revocation *one
     struct reader r = reader_of(buf_bytes(restored));
     int err = 0;
     while (err == 0 && pair_next(&r, &then)) {
-        if (!pair_find(&one->bytes, then.key, &now))
+        bool noted = pair_find(&one->bytes, then.key, &now);
+        if (!noted && access_rule_of(one->stream, then.key) == ACCESS_OWNER) continue;
+        if (!noted)
             now = (struct txn_set){.key = then.key, .flags = TXN_SET_DROP};
         else if (slice_equal(now.value, then.value))
             continue;

@@ -19,7 +19,7 @@ const PASSWORD = 'correct horse';
 
 const posted = []; // By the webhook.
 const said = {}; // Seqs.
-let site, mailbox, service, receiver, mail, kept, first, invitation, group, short;
+let site, mailbox, service, receiver, mail, kept, first, invitation, group, short, hook;
 let anna, bob, carl, dora, emil, zoe, zoePhone, yara, xaver;
 
 const invite = async () =>
@@ -79,6 +79,7 @@ async function populate() {
     group = (await anna.ask('chat.new', { key: 'g', title: 'Team', users })).c;
     short = (await anna.ask('chat.new', { key: 's', title: 'Short' })).c;
     await anna.ask('chat.role', { c: group, users: ['dora'], role: 'admin' });
+    hook = await dora.ask('hook.new', { c: group, name: 'Alerts' });
     const to = `http://127.0.0.1:${receiver.address().port}/`;
     await site.parley('hook', 'add', 'Archive', '--chat', group, '--to', to);
 
@@ -108,6 +109,8 @@ async function revoke() {
     await anna.ask('chat.add', { c: group, users: ['emil'] });
     await anna.ask('chat.ban', { c: group, users: ['carl'] });
     await anna.ask('chat.role', { c: group, users: ['dora'], role: 'member' });
+    hook = await anna.ask('bot.adopt', { c: group, user: hook.u });
+    await site.parley('user', 'role', 'bob', 'guest');
     await emil.ask('me.block', { user: 'bob' });
     await zoePhone.ask('logout');
     await xaver.ask('me.password', { old: PASSWORD, new: 'battery staple' });
@@ -198,6 +201,9 @@ test('ways in that were ended stay so, and the others work', LIMIT, async () => 
     assert.ok(await signIn('xaver', 'battery staple'));
     assert.equal(await join('victor', invitation), null);
     assert.deepEqual((await emil.ask('me.blocks')).users, ['bob']);
+    assert.equal((await bob.ask('me.get')).rank, 'guest');
+    const adopted = await anna.ask('user.get', { user: hook.u });
+    assert.ok(!adopted.suspended, 'it belongs to Anna, not to Dora');
 });
 
 // Each tells of a chat in its order: an old message would come first.
