@@ -146,9 +146,9 @@ export default {
 
     'post to a webhook': {
         weight: 4,
-        async run(t) {
+        async run(t, { hook }) {
             const all = hooks(t).filter(({ path }) => path);
-            const hook = t.random.prefer(
+            hook ??= t.random.prefer(
                 0.6,
                 all.filter((each) => each.maker && isInstalled(each)),
                 all,

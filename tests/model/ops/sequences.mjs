@@ -17,7 +17,30 @@ function sequence(weight, first, names) {
     return { weight, run };
 }
 
+/* Steps that may take a right away, each with the choices that aim it at a user. */
+const DEMOTIONS = [
+    (user, chat) => ['chat.role', { chat, users: [user], role: 'member' }],
+    (user, chat) => ['chat.kick', { chat, users: [user] }],
+    (user) => ['parley user role', { user, rank: 'member' }],
+    (user) => ['parley user silence', { user }],
+];
+
 export default {
+    /* A webhook or link follows the current rights of its maker. */
+    'demote a maker': {
+        weight: 2,
+        async run(t) {
+            const hooks = t.world.users.filter(({ path, maker }) => path && maker?.active);
+            const links = t.world.links.filter(({ maker, ended }) => maker?.active && !ended);
+            const made = t.random.pick(t.random.pick([hooks, links]));
+            if (!made || made.maker.isProgram) return;
+            const demotions = made.chat ? DEMOTIONS : DEMOTIONS.slice(2);
+            await t.do(...t.random.pick(demotions)(made.maker, made.chat));
+            if (made.chat) await t.do('post to a webhook', { hook: made });
+            else await t.do('use a reset link', { link: made });
+        },
+    },
+
     'about one message': sequence(4, 'send file', [
         ...['send forward', 'send forward', 'send edit', 'send edit', 'send pin', 'send react'],
         ...['send reply', 'report', 'report', 'find', 'hist', 'pins', 'download', 'inbox'],
