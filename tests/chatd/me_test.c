@@ -124,7 +124,7 @@ Test(me, an_operator_appoints_and_dismisses_administrators)
     expect_parley(0, "user role alice member", "alice is a member");
     expect_rank("alice", "");
     expect_parley(0, "user role alcie admin", "never signed in");
-    expect_parley(2, "user role alice owner", "admin or member");
+    expect_parley(2, "user role alice owner", "admin, member or guest");
     expect_parley(1, "user role al/ice admin", "is nobody");
     ws_close(&alice.ws);
 }
