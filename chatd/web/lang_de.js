@@ -146,7 +146,7 @@ export default {
     'Connection lost, trying again…': 'Verbindung verloren, neuer Versuch…',
     Copied: 'Kopiert',
     Copy: 'Kopieren',
-    'Copy it by hand': 'Bitte von Hand kopieren',
+    'Copy it manually': 'Bitte von Hand kopieren',
     'Copy text': 'Text kopieren',
     'Copy the code': 'Code kopieren',
     'Copy the link': 'Link kopieren',
@@ -187,8 +187,8 @@ export default {
     'Food and drink': 'Essen und Trinken',
     'For 8 hours': '8 Stunden',
     'For an hour': 'Eine Stunde',
-    'For how many days': 'Für wie viele Tage',
-    'For how many people': 'Für wie viele Personen',
+    'Days until it expires': 'Für wie viele Tage',
+    'Number of people': 'Für wie viele Personen',
     'For {n} people, until {time}': {
         one: 'Für {n} Person, bis {time}',
         other: 'Für {n} Personen, bis {time}',
@@ -202,7 +202,7 @@ export default {
     'Go on as before': 'Weiter wie bisher',
     'Go on as {who}': 'Als {who} weitermachen',
     'Go to the pinned message': 'Zur angepinnten Nachricht',
-    'Give this link to tools that write to Slack by a webhook. Whoever has it writes here; removing its bot from the group ends it.':
+    'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Gib diesen Link Werkzeugen, die per Webhook an Slack schreiben. Wer ihn hat, schreibt hier; wird sein Bot aus der Gruppe entfernt, endet er.',
     Group: 'Gruppe',
     Groups: 'Gruppen',
@@ -224,7 +224,7 @@ export default {
         'Wenn du hier ein Gerät abmeldest, musst du dich dort neu anmelden.',
     'Invite others': 'Andere einladen',
     'Invite people': 'Leute einladen',
-    'Invite people by a link': 'Leute per Link einladen',
+    'Invite with a link': 'Leute per Link einladen',
     'Invite people to {group}': 'Leute zu {group} einladen',
     'Invited people into {on}: {how}': 'Hat Leute in {on} eingeladen: {how}',
     'Invited people: {how}': 'Hat Leute eingeladen: {how}',
@@ -300,7 +300,7 @@ export default {
         'Hat einen Link erstellt, mit dem {on} ein neues Passwort setzt',
     'Made an account for {on}': 'Hat ein Konto für {on} angelegt',
     'Mail address': 'E-Mail-Adresse',
-    'Make a link': 'Link erstellen',
+    'Create link': 'Link erstellen',
     'Make admin': 'Zum Admin machen',
     'Make another account': 'Weiteres Konto erstellen',
     'Make group': 'Gruppe erstellen',
@@ -545,7 +545,7 @@ export default {
     'There is no connection. Try again in a moment.':
         'Keine Verbindung. Versuche es gleich noch einmal.',
     'There is none of these.': 'Davon gibt es keine.',
-    'These links open on this computer alone.': 'Diese Links öffnen sich nur auf diesem Computer.',
+    'These links work only on this computer.': 'Diese Links öffnen sich nur auf diesem Computer.',
     'They are in another call.': 'Am anderen Ende wird gerade telefoniert.',
     'They can write.': 'Schreiben ist wieder möglich.',
     'They cannot join, nor be added.': 'Sie können weder beitreten noch hinzugefügt werden.',
@@ -642,7 +642,7 @@ export default {
     'Where you are signed in': 'Wo du angemeldet bist',
     'Who did what': 'Wer was getan hat',
     'Who has read it': 'Wer sie gelesen hat',
-    'Who is banned': 'Wer gesperrt ist',
+    'Banned users': 'Wer gesperrt ist',
     'Whoever opens the link is {who} from then on: give it to nobody else.':
         'Wer diesen Link öffnet, ist von da an {who}: Gib ihn niemand anderem.',
     'With a passkey you log in by your finger, your face or the code of your device.':
@@ -658,7 +658,7 @@ export default {
     'You are invited to “{group}”. What is your name?':
         'Du bist zu „{group}“ eingeladen. Wie heißt du?',
     'You are invited. What is your name?': 'Du bist eingeladen. Wie heißt du?',
-    'What writes there': 'Was dort schreibt',
+    'Webhook name': 'Was dort schreibt',
     'You are no longer a member of this chat.': 'Du bist nicht mehr in diesem Chat.',
     'You are not a member of this chat.': 'Du bist nicht in diesem Chat.',
     'You are offline.': 'Du bist offline.',

@@ -147,7 +147,7 @@ export default {
     'Connection lost, trying again…': 'Se perdió la conexión, reintentando…',
     Copied: 'Copiado',
     Copy: 'Copiar',
-    'Copy it by hand': 'Cópialo a mano',
+    'Copy it manually': 'Cópialo a mano',
     'Copy text': 'Copiar el texto',
     'Copy the code': 'Copiar el código',
     'Copy the link': 'Copiar el enlace',
@@ -188,8 +188,8 @@ export default {
     'Food and drink': 'Comida y bebida',
     'For 8 hours': 'Durante 8 horas',
     'For an hour': 'Durante una hora',
-    'For how many days': 'Para cuántos días',
-    'For how many people': 'Para cuántas personas',
+    'Days until it expires': 'Para cuántos días',
+    'Number of people': 'Para cuántas personas',
     'For {n} people, until {time}': {
         one: 'Para {n} persona, hasta {time}',
         other: 'Para {n} personas, hasta {time}',
@@ -203,7 +203,7 @@ export default {
     'Go on as before': 'Seguir como hasta ahora',
     'Go on as {who}': 'Continuar como {who}',
     'Go to the pinned message': 'Ir al mensaje fijado',
-    'Give this link to tools that write to Slack by a webhook. Whoever has it writes here; removing its bot from the group ends it.':
+    'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Da este enlace a las herramientas que escriben en Slack mediante un webhook. Quien lo tenga escribe aquí; al quitar su bot del grupo, deja de funcionar.',
     Group: 'Grupo',
     Groups: 'Grupos',
@@ -225,7 +225,7 @@ export default {
         'Si cierras aquí la sesión de un dispositivo, tendrás que volver a iniciarla en él.',
     'Invite others': 'Invitar a otros',
     'Invite people': 'Invitar a gente',
-    'Invite people by a link': 'Invitar a gente con un enlace',
+    'Invite with a link': 'Invitar a gente con un enlace',
     'Invite people to {group}': 'Invitar a gente a {group}',
     'Invited people into {on}: {how}': 'Invitó a personas a {on}: {how}',
     'Invited people: {how}': 'Invitó a personas: {how}',
@@ -301,7 +301,7 @@ export default {
         'Creó un enlace para que {on} elija una contraseña nueva',
     'Made an account for {on}': 'Creó una cuenta para {on}',
     'Mail address': 'Correo electrónico',
-    'Make a link': 'Crear enlace',
+    'Create link': 'Crear enlace',
     'Make admin': 'Hacer administrador',
     'Make another account': 'Crear otra cuenta',
     'Make group': 'Crear grupo',
@@ -546,7 +546,7 @@ export default {
     'There is no connection. Try again in a moment.':
         'No hay conexión. Inténtalo de nuevo en un momento.',
     'There is none of these.': 'No hay ninguno de estos.',
-    'These links open on this computer alone.': 'Estos enlaces solo se abren en este ordenador.',
+    'These links work only on this computer.': 'Estos enlaces solo se abren en este ordenador.',
     'They are in another call.': 'Está en otra llamada.',
     'They can write.': 'Ya puede escribir.',
     'They cannot join, nor be added.': 'No pueden unirse ni ser añadidos.',
@@ -643,7 +643,7 @@ export default {
     'Where you are signed in': 'Dónde has iniciado sesión',
     'Who did what': 'Quién hizo qué',
     'Who has read it': 'Quién lo ha leído',
-    'Who is banned': 'Quién está expulsado',
+    'Banned users': 'Quién está expulsado',
     'Whoever opens the link is {who} from then on: give it to nobody else.':
         'Quien abra el enlace será {who} a partir de entonces: no se lo des a nadie más.',
     'With a passkey you log in by your finger, your face or the code of your device.':
@@ -659,7 +659,7 @@ export default {
     'You are invited to “{group}”. What is your name?':
         'Te han invitado a «{group}». ¿Cómo te llamas?',
     'You are invited. What is your name?': 'Te han invitado. ¿Cómo te llamas?',
-    'What writes there': 'Qué escribe ahí',
+    'Webhook name': 'Qué escribe ahí',
     'You are no longer a member of this chat.': 'Ya no estás en este chat.',
     'You are not a member of this chat.': 'No estás en este chat.',
     'You are offline.': 'No tienes conexión.',

@@ -148,7 +148,7 @@ export default {
     'Connection lost, trying again…': 'Connexion perdue, nouvel essai…',
     Copied: 'Copié',
     Copy: 'Copier',
-    'Copy it by hand': 'Copiez-le à la main',
+    'Copy it manually': 'Copiez-le à la main',
     'Copy text': 'Copier le texte',
     'Copy the code': 'Copier le code',
     'Copy the link': 'Copier le lien',
@@ -189,8 +189,8 @@ export default {
     'Food and drink': 'Nourriture et boissons',
     'For 8 hours': 'Pendant 8 heures',
     'For an hour': 'Pendant une heure',
-    'For how many days': 'Pour combien de jours',
-    'For how many people': 'Pour combien de personnes',
+    'Days until it expires': 'Pour combien de jours',
+    'Number of people': 'Pour combien de personnes',
     'For {n} people, until {time}': {
         one: 'Pour {n} personne, jusqu’à {time}',
         other: 'Pour {n} personnes, jusqu’à {time}',
@@ -204,7 +204,7 @@ export default {
     'Go on as before': 'Continuer comme avant',
     'Go on as {who}': 'Continuer en tant que {who}',
     'Go to the pinned message': 'Aller au message épinglé',
-    'Give this link to tools that write to Slack by a webhook. Whoever has it writes here; removing its bot from the group ends it.':
+    'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Donnez ce lien aux outils qui écrivent sur Slack par un webhook. Quiconque l’a peut écrire ici ; retirer son bot du groupe y met fin.',
     Group: 'Groupe',
     Groups: 'Groupes',
@@ -226,7 +226,7 @@ export default {
         'Si vous déconnectez un appareil ici, il faudra vous y connecter à nouveau.',
     'Invite others': 'Inviter d’autres personnes',
     'Invite people': 'Inviter des personnes',
-    'Invite people by a link': 'Inviter des personnes par un lien',
+    'Invite with a link': 'Inviter des personnes par un lien',
     'Invite people to {group}': 'Inviter des personnes dans {group}',
     'Invited people into {on}: {how}': 'A invité des personnes dans {on} : {how}',
     'Invited people: {how}': 'A invité des personnes : {how}',
@@ -302,7 +302,7 @@ export default {
         'A créé un lien pour que {on} choisisse un nouveau mot de passe',
     'Made an account for {on}': 'A créé un compte pour {on}',
     'Mail address': 'Adresse e-mail',
-    'Make a link': 'Créer un lien',
+    'Create link': 'Créer un lien',
     'Make admin': 'Nommer admin',
     'Make another account': 'Créer un autre compte',
     'Make group': 'Créer le groupe',
@@ -551,7 +551,7 @@ export default {
     'There is no connection. Try again in a moment.':
         'Pas de connexion. Réessayez dans un instant.',
     'There is none of these.': 'Il n’y en a aucun.',
-    'These links open on this computer alone.': 'Ces liens ne s’ouvrent que sur cet ordinateur.',
+    'These links work only on this computer.': 'Ces liens ne s’ouvrent que sur cet ordinateur.',
     'They are in another call.': 'Déjà en ligne sur un autre appel.',
     'They can write.': 'Cette personne peut écrire.',
     'They cannot join, nor be added.':
@@ -649,7 +649,7 @@ export default {
     'Where you are signed in': 'Où vous êtes connecté',
     'Who did what': 'Qui a fait quoi',
     'Who has read it': 'Qui l’a lu',
-    'Who is banned': 'Qui est banni',
+    'Banned users': 'Qui est banni',
     'Whoever opens the link is {who} from then on: give it to nobody else.':
         'La personne qui ouvre ce lien devient {who}\u00a0: ne le donnez à personne d’autre.',
     'With a passkey you log in by your finger, your face or the code of your device.':
@@ -665,7 +665,7 @@ export default {
     'You are invited to “{group}”. What is your name?':
         'Vous êtes invité dans «\u00a0{group}\u00a0». Comment vous appelez-vous\u202f?',
     'You are invited. What is your name?': 'Vous êtes invité. Comment vous appelez-vous\u202f?',
-    'What writes there': 'Ce qui y écrit',
+    'Webhook name': 'Ce qui y écrit',
     'You are no longer a member of this chat.': 'Vous n’êtes plus dans cette discussion.',
     'You are not a member of this chat.': 'Vous n’êtes pas dans cette discussion.',
     'You are offline.': 'Vous êtes hors ligne.',

@@ -142,7 +142,7 @@ export default {
     'Connection lost, trying again…': '接続が切れました。再接続中…',
     Copied: 'コピーしました',
     Copy: 'コピー',
-    'Copy it by hand': '手動でコピーしてください',
+    'Copy it manually': '手動でコピーしてください',
     'Copy text': 'テキストをコピー',
     'Copy the code': 'コードをコピー',
     'Copy the link': 'リンクをコピー',
@@ -183,8 +183,8 @@ export default {
     'Food and drink': '食べ物と飲み物',
     'For 8 hours': '8時間',
     'For an hour': '1時間',
-    'For how many days': '日数',
-    'For how many people': '人数',
+    'Days until it expires': '日数',
+    'Number of people': '人数',
     'For {n} people, until {time}': {
         other: '{n}人まで、{time}まで',
     },
@@ -197,7 +197,7 @@ export default {
     'Go on as before': 'このまま続ける',
     'Go on as {who}': '{who}さんとして続ける',
     'Go to the pinned message': 'ピン留めしたメッセージへ移動',
-    'Give this link to tools that write to Slack by a webhook. Whoever has it writes here; removing its bot from the group ends it.':
+    'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.':
         'Webhook で Slack に書き込むツールにこのリンクを渡してください。リンクを持つ人は誰でもここに書き込めます。ボットをグループから外すと無効になります。',
     Group: 'グループ',
     Groups: 'グループ',
@@ -219,7 +219,7 @@ export default {
         'ここで端末をログアウトすると、その端末ではもう一度ログインが必要です。',
     'Invite others': 'ほかの人を招待',
     'Invite people': '招待する',
-    'Invite people by a link': 'リンクで招待する',
+    'Invite with a link': 'リンクで招待する',
     'Invite people to {group}': '{group}に招待する',
     'Invited people into {on}: {how}': '{on} に人を招待しました: {how}',
     'Invited people: {how}': '人を招待しました: {how}',
@@ -295,7 +295,7 @@ export default {
         '{on} が新しいパスワードを設定するリンクを作成しました',
     'Made an account for {on}': '{on} のアカウントを作成しました',
     'Mail address': 'メールアドレス',
-    'Make a link': 'リンクを作成',
+    'Create link': 'リンクを作成',
     'Make admin': '管理者にする',
     'Make another account': '別のアカウントを作成',
     'Make group': 'グループを作成',
@@ -534,7 +534,7 @@ export default {
     'There is no connection. Try again in a moment.':
         '接続がありません。しばらくしてからもう一度お試しください。',
     'There is none of these.': '該当するものはありません。',
-    'These links open on this computer alone.': 'このリンクは、このコンピューターでだけ開けます。',
+    'These links work only on this computer.': 'このリンクは、このコンピューターでだけ開けます。',
     'They are in another call.': '相手は通話中です。',
     'They can write.': '書き込めるようになりました。',
     'They cannot join, nor be added.': '参加することも、追加されることもできません。',
@@ -628,7 +628,7 @@ export default {
     'Where you are signed in': 'ログイン中の端末',
     'Who did what': '操作履歴',
     'Who has read it': '既読の人を確認',
-    'Who is banned': '追放中の人',
+    'Banned users': '追放中の人',
     'Whoever opens the link is {who} from then on: give it to nobody else.':
         'このリンクを開いた人は{who}さんとしてログインします。ほかの人には渡さないでください。',
     'With a passkey you log in by your finger, your face or the code of your device.':
@@ -643,7 +643,7 @@ export default {
     'You added {names}': 'あなたが{names}を追加しました',
     'You are invited to “{group}”. What is your name?': '「{group}」に招待されています。お名前は?',
     'You are invited. What is your name?': '招待されています。お名前は?',
-    'What writes there': '書き込むもの',
+    'Webhook name': '書き込むもの',
     'You are no longer a member of this chat.': 'このトークのメンバーではなくなりました。',
     'You are not a member of this chat.': 'このトークのメンバーではありません。',
     'You are offline.': 'オフラインです。',

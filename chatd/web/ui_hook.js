@@ -12,14 +12,14 @@ const NAME_MAX = 64;
 export function hookDialog(client, c) {
     const made = madeLink();
     const input = h('input', { type: 'text', name: 'name', required: true, maxlength: NAME_MAX });
-    const field = h('label.field', {}, h('span', {}, t('What writes there')), input);
-    const body = form([field], t('Make a link'), async ({ name }) => {
+    const field = h('label.field', {}, h('span', {}, t('Webhook name')), input);
+    const body = form([field], t('Create link'), async ({ name }) => {
         const { path } = await client.session.request('hook.new', { c, name });
         client.conversation(c).refreshInfo();
         made.show(`${location.origin}${path}`);
     });
     const about = t(
-        'Give this link to tools that write to Slack by a webhook. Whoever has it writes here; removing its bot from the group ends it.',
+        'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the group.',
     );
     sheet(t('Add a webhook'), h('p.quiet-text', {}, about), body, made.root);
 }

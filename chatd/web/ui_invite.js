@@ -44,11 +44,11 @@ export async function inviteDialog(client, c = null, show = sheet) {
     const amounts = h(
         'div.amounts',
         {},
-        amount(t('For how many people'), { name: 'uses', value: 10, max: PEOPLE_MAX }),
-        amount(t('For how many days'), { name: 'days', value: 7, max: DAYS_MAX }),
+        amount(t('Number of people'), { name: 'uses', value: 10, max: PEOPLE_MAX }),
+        amount(t('Days until it expires'), { name: 'days', value: 7, max: DAYS_MAX }),
     );
     const inputs = [amounts, client.feat.has('guests') ? guestSwitch() : null];
-    const body = form(inputs, t('Make a link'), async ({ uses, days, rank }) => {
+    const body = form(inputs, t('Create link'), async ({ uses, days, rank }) => {
         const fields = { uses: Number(uses), days: Number(days), ...(c === null ? {} : { c }) };
         const { code } = await client.session.request('invite.new', { ...fields, rank });
         made.show(`${location.origin}/#join=${code}`);
@@ -63,7 +63,7 @@ export async function inviteDialog(client, c = null, show = sheet) {
 /* Who tries Parley on their own computer sends links that open there, and nowhere else. */
 function alone() {
     const here = /^(localhost|127\..*|\[::1\])$/.test(location.hostname);
-    return here ? h('p.quiet-text', {}, t('These links open on this computer alone.')) : null;
+    return here ? h('p.quiet-text', {}, t('These links work only on this computer.')) : null;
 }
 
 function guestSwitch() {
@@ -95,7 +95,7 @@ export function madeLink(label = t('Link')) {
 /* Pages without TLS have no navigator.clipboard. */
 function copyFrom(input, button) {
     input.select();
-    button.textContent = document.execCommand('copy') ? t('Copied') : t('Copy it by hand');
+    button.textContent = document.execCommand('copy') ? t('Copied') : t('Copy it manually');
 }
 
 /** @param {import('./client.js').Client} client @param {Invite} invite @param {string | null} here */

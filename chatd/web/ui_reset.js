@@ -91,7 +91,7 @@ export function resetDialog(client, user) {
     const text = t('Whoever opens the link is {who} from then on: give it to nobody else.', {
         who: name,
     });
-    const body = form([], t('Make a link'), async () => {
+    const body = form([], t('Create link'), async () => {
         const { code, until } = await client.session.request('user.reset', { user });
         const time = untilTime(until, client.now());
         note.textContent = t('It works once, until {time}.', { time });

@@ -43,12 +43,12 @@ export class SettingsView {
         this.invite = h(
             'button.link',
             { type: 'button', onclick: () => inviteDialog(app.client, app.active.c) },
-            t('Invite people by a link'),
+            t('Invite with a link'),
         );
         this.bans = h(
             'button.link',
             { type: 'button', onclick: () => bansDialog(app.client, app.active.c) },
-            t('Who is banned'),
+            t('Banned users'),
         );
         this.root = h(
             'fieldset.settings',
@@ -94,7 +94,7 @@ export class SettingsView {
 async function bansDialog(client, c) {
     const list = h('ul.members', { 'aria-label': t('Banned') });
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
-    sheet(t('Who is banned'), note, list);
+    sheet(t('Banned users'), note, list);
     const line = (user) => {
         const unban = async () => {
             await client.groups.unban(c, user);

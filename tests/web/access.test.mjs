@@ -127,7 +127,7 @@ test('a new message is said once, with who wrote it', async () => {
 test('where a row goes, the focus goes to the next', async () => {
     const page = await stage.play(COMPUTER_PX, sceneOf('settings-invite'));
     const rows = page.getByRole('dialog').getByRole('listitem');
-    await page.getByRole('button', { name: 'Make a link' }).click();
+    await page.getByRole('button', { name: 'Create link' }).click();
     await rows.nth(1).waitFor();
     await rows.first().getByRole('button', { name: 'End' }).focus();
     await page.keyboard.press('Enter');

@@ -109,8 +109,8 @@ test('a browser is signed out from another one, alone or with all others', async
 /* Make an invitation in the open dialog; its link. */
 async function invite(page, uses) {
     const dialog = page.locator('dialog');
-    await dialog.getByLabel('For how many people').fill(uses);
-    await dialog.getByRole('button', { name: 'Make a link' }).click();
+    await dialog.getByLabel('Number of people').fill(uses);
+    await dialog.getByRole('button', { name: 'Create link' }).click();
     await dialog.getByRole('button', { name: 'Copy' }).click();
     await dialog.getByRole('button', { name: 'Copied' }).waitFor();
     return dialog.getByLabel('Link', { exact: true }).inputValue();
@@ -182,7 +182,7 @@ test('who adds a passkey signs out without a password, and comes back by it', as
 test('a link that was made in a group leads into it', async () => {
     await makeGroup(zoe, 'Tea', []);
     await zoe.getByRole('button', { name: 'Members' }).click();
-    await zoe.getByRole('button', { name: 'Invite people by a link' }).click();
+    await zoe.getByRole('button', { name: 'Invite with a link' }).click();
     const carol = await pages.newcomer(await invite(zoe, '1'), 1280);
     await carol.getByText('\u201cTea\u201d').waitFor();
     await comeIn(carol, 'Carol');
@@ -197,7 +197,7 @@ test('who forgot the password sets a new one by the link of an administrator', a
     await writeTo(desk, 'Bob');
     await desk.getByRole('button', { name: 'About this person' }).click();
     await desk.getByRole('button', { name: 'Let them set a new password' }).click();
-    await dialog.getByRole('button', { name: 'Make a link' }).click();
+    await dialog.getByRole('button', { name: 'Create link' }).click();
     await dialog.getByRole('button', { name: 'Copy' }).waitFor();
     const link = await dialog.getByLabel('Link', { exact: true }).inputValue();
     const phone = await pages.newcomer(pages.cluster.url(2), 390);

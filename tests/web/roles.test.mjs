@@ -23,7 +23,7 @@ after(async () => {
 test('an administrator invites a guest, who is not offered groups', async () => {
     await admin.getByRole('button', { name: 'Invite others' }).click();
     await admin.getByRole('switch', { name: 'Invite as guests' }).check();
-    await admin.getByRole('button', { name: 'Make a link' }).click();
+    await admin.getByRole('button', { name: 'Create link' }).click();
     await admin.locator('dialog .member', { hasText: 'as guests' }).waitFor();
     const link = await admin.locator('.made-link input').inputValue();
     await admin.keyboard.press('Escape');

@@ -178,7 +178,7 @@ test('a group is handed over; who is banned stays out until that is lifted', asy
     await alice.getByRole('button', { name: 'Join Chess club' }).click();
     await alice.locator('.toast', { hasText: 'Could not join' }).waitFor();
 
-    await bob.getByRole('button', { name: 'Who is banned' }).click();
+    await bob.getByRole('button', { name: 'Banned users' }).click();
     await bob.locator('dialog li', { hasText: 'alice' }).getByText('Lift the ban').click();
     await bob.locator('dialog li').waitFor({ state: 'detached' });
     await bob.keyboard.press('Escape');
@@ -191,8 +191,8 @@ test('a tool writes into a group by a link; a command that is not there is no me
     await makeGroup(zoe, 'Alerts', ['bob']);
     await zoe.getByRole('button', { name: 'Members' }).click();
     await zoe.getByRole('button', { name: 'Add a webhook' }).click();
-    await zoe.getByLabel('What writes there').fill('Monitoring');
-    await zoe.getByRole('button', { name: 'Make a link' }).click();
+    await zoe.getByLabel('Webhook name').fill('Monitoring');
+    await zoe.getByRole('button', { name: 'Create link' }).click();
     await zoe.locator('dialog').getByRole('button', { name: 'Copy' }).waitFor();
     const link = await zoe.getByLabel('Link', { exact: true }).inputValue();
     const posted = await fetch(link, {
