@@ -203,6 +203,12 @@ static bool event_split(const struct record_view *record, struct slice *user, st
                         seq_t *to)
 {
     *to = 0;
+    if (record->producer.len == 0 && (record->flags & RECORD_ERASED)) {
+        /* The only notices that can be deleted are those of `parley chat post`. */
+        *user = slice_str("operator");
+        *body = (struct slice){"", 0};
+        return true;
+    }
     if (record->producer.len == 0) return notice_decode(record->payload, user, body) == 0;
     *user = producer_user(record->producer);
     *body = record->payload;

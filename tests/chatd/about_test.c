@@ -261,6 +261,25 @@ Test(about, a_moderator_deletes_whatever_a_member_posts)
 }
 
 /* In a group, where the sender's role is checked beside it. */
+Test(about, a_deleted_post_of_the_operator_leaves_no_hole)
+{
+    struct talker owner;
+    char chat[64], *out = NULL;
+    connect_as(&owner, &cluster, "owner", "phone", 1);
+    say(&owner, "{\"i\":2,\"chat.new\":{\"key\":\"g\"}}");
+    json_t *tree = answer(&owner, 2);
+    snprintf(chat, sizeof(chat), "%s",
+             json_string_value(json_object_get(json_object_get(tree, "ok"), "c")));
+    json_decref(tree);
+    cr_assert_eq(cluster_parley(&cluster, &out, "chat post %s hello", chat), 0, "%s", out);
+    free(out);
+    send(&owner, chat, 1, "del", 2, "");
+    expect_ok(&owner, 101);
+    expect_history(&owner, chat, "\"u\":\"operator\"", true);
+    expect_history(&owner, chat, "hello", false);
+    ws_close(&owner.ws);
+}
+
 Test(about, a_message_takes_a_thousand_reactions)
 {
     enum { TOGETHER = 25 };
