@@ -54,7 +54,7 @@ async function recordPosted(t, chat, user, { b, markers }) {
 function remove(t, bot) {
     bot.removed = true;
     for (const chat of t.world.groups.filter((each) => each.members.has(bot))) {
-        chat.remove(bot);
+        if (chat.members.get(bot).role !== 'owner') chat.remove(bot);
         chatSettles(t, chat);
     }
     revocationsApply(t);
