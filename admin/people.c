@@ -373,7 +373,7 @@ static int refuse(const char *typed, const char *why, const struct page *page)
 }
 
 /* What a word may be that is the id of nobody who came. */
-enum newcomer { NEWCOMER_NEVER, NEWCOMER_NOT_NAME, NEWCOMER_OR_NAME };
+enum newcomer { NEWCOMER_NEVER, NEWCOMER_NOT_PREFIX, NEWCOMER_NOT_NAME, NEWCOMER_OR_NAME };
 
 /* Nobody has this id. A name is no proof of who somebody is: where an id is expected that may come
  * one day, the one who is called so already is told and not taken. */
@@ -387,7 +387,8 @@ static int find_named(struct cli_link *link, const char *typed, enum newcomer ne
     int err = words.count == 0 ? 0 : page_read(link, page);
     if (err == 0) err = add_login(link, typed, page);
     unsigned exact = page->count;
-    if (err == 0 && exact == 0 && !may_come && words.count > 0) {
+    if (err == 0 && exact == 0 && (!may_come || newcomer == NEWCOMER_NOT_PREFIX) &&
+        words.count > 0) {
         page_begin(page, buf_bytes(&words.text), false);
         err = page_read(link, page);
     }
@@ -453,6 +454,11 @@ static int find(struct cli_link *link, const char *typed, enum newcomer newcomer
 int people_find(struct cli_link *link, const char *typed, bool new_too, struct person_view *out)
 {
     return find(link, typed, new_too ? NEWCOMER_NOT_NAME : NEWCOMER_NEVER, out);
+}
+
+int people_find_to_restrict(struct cli_link *link, const char *typed, struct person_view *out)
+{
+    return find(link, typed, NEWCOMER_NOT_PREFIX, out);
 }
 
 int people_find_any(struct cli_link *link, const char *typed, struct person_view *out)

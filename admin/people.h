@@ -27,6 +27,10 @@ void people_free(struct person_view *people, unsigned count); /* What they hold.
  * who never came. 0, or an exit code after a message that tells who may be meant. */
 MUST_CHECK int people_find(struct cli_link *link, const char *typed, bool new_too,
                            struct person_view *out);
+/* The same with new_too, for taking rights away: a new id is refused if it begins someone's name,
+ * since the operator would believe that this person had lost them. */
+MUST_CHECK int people_find_to_restrict(struct cli_link *link, const char *typed,
+                                       struct person_view *out);
 /* The same for what changes nothing: who is called so, or else an id that is not `known`. */
 MUST_CHECK int people_find_any(struct cli_link *link, const char *typed, struct person_view *out);
 

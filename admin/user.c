@@ -21,6 +21,7 @@ struct deciding {
     struct txn_set also; /* Optional: a second attribute. */
     unsigned level;      /* The cluster level that it needs. */
     bool new_too;        /* It may be about somebody who never came. */
+    bool restricts;      /* See people_find_to_restrict. */
     struct client_txn txn;
     bool done, followed; /* The directory, by which others find who is active. */
     int err;
@@ -77,7 +78,9 @@ static int decide(struct cli *cli, struct deciding *deciding)
     int rv = cli_acts(cli);
     if (rv == 0) rv = cli_open(cli, &link, true);
     if (rv != 0) return rv;
-    rv = people_find(&link, cli->words[0], deciding->new_too, &deciding->person);
+    rv = deciding->restricts
+             ? people_find_to_restrict(&link, cli->words[0], &deciding->person)
+             : people_find(&link, cli->words[0], deciding->new_too, &deciding->person);
     if (rv == 0) rv = decide_now(cli, &link, deciding);
     cli_close(&link);
     return rv;
@@ -105,7 +108,8 @@ int command_user_role(struct cli *cli)
     put_u64(now, (uint64_t)time(NULL) * 1000);
     struct deciding deciding = {.what = "user.role",
                                 .how = role,
-                                .new_too = admin || guest,
+                                .new_too = admin,
+                                .restricts = guest,
                                 .level = guest ? LEVEL_GUESTS : 0,
                                 .set = {.key = slice_str(USER_RANK),
                                         .value = slice_str(admin ? RANK_ADMIN : ""),

@@ -8,6 +8,7 @@ function roleText({ on, how: said }) {
     if (how && rank === 'admin') return t('Became an administrator {how}', { how });
     if (how) return t('Became a member like others {how}', { how });
     if (rank === 'admin') return t('Made {on} an administrator', { on });
+    if (rank === 'guest') return t('Made {on} a guest', { on });
     return t('Made {on} a member like others', { on });
 }
 
@@ -40,6 +41,7 @@ const WORDS = new Map([
     ],
     ['invite.end', () => t('Ended an invitation')],
     ['bot.add', ({ how }) => t('Made the bot {how}', { how })],
+    ['bot.adopt', ({ on }) => t('Took over {on}', { on })],
     ['bot.remove', ({ on }) => t('Removed {on}', { on })],
     ['report.close', ({ on }) => t('Closed {on}', { on })],
     ['chat.owner', ({ on, how }) => t('Handed {on} over {how}', { on, how })],

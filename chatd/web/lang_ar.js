@@ -315,6 +315,8 @@ export default {
     'Log-in and password': 'اسم الدخول وكلمة المرور',
     'Logged in {how}': 'سجّل الدخول: {how}',
     'Made {on} a member like others': 'جعل {on} عضوًا كغيره',
+    'Made {on} a guest': 'جعل {on} ضيفًا',
+    'Took over {on}': 'تولّى {on}',
     'Made {on} an administrator': 'جعل {on} مشرفًا',
     'Made a link by which {on} sets a new password': 'أنشأ رابطًا ليضع {on} كلمة مرور جديدة',
     'Made an account for {on}': 'أنشأ حسابًا لـ {on}',

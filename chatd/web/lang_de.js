@@ -295,6 +295,8 @@ export default {
     'Log-in and password': 'Anmeldename und Passwort',
     'Logged in {how}': 'Hat sich angemeldet: {how}',
     'Made {on} a member like others': 'Hat {on} wieder zum normalen Mitglied gemacht',
+    'Made {on} a guest': 'Hat {on} zum Gast gemacht',
+    'Took over {on}': 'Hat {on} übernommen',
     'Made {on} an administrator': 'Hat {on} zum Administrator gemacht',
     'Made a link by which {on} sets a new password':
         'Hat einen Link erstellt, mit dem {on} ein neues Passwort setzt',

@@ -296,6 +296,8 @@ export default {
     'Log-in and password': 'Inicio de sesión y contraseña',
     'Logged in {how}': 'Inició sesión: {how}',
     'Made {on} a member like others': 'Convirtió a {on} en un miembro como los demás',
+    'Made {on} a guest': 'Convirtió a {on} en invitado',
+    'Took over {on}': 'Se hizo cargo de {on}',
     'Made {on} an administrator': 'Nombró administrador a {on}',
     'Made a link by which {on} sets a new password':
         'Creó un enlace para que {on} elija una contraseña nueva',

@@ -297,6 +297,8 @@ export default {
     'Log-in and password': 'Identifiant et mot de passe',
     'Logged in {how}': 'S’est connecté : {how}',
     'Made {on} a member like others': 'A fait de {on} un membre comme les autres',
+    'Made {on} a guest': 'A fait de {on} un invité',
+    'Took over {on}': 'A repris {on}',
     'Made {on} an administrator': 'A nommé {on} administrateur',
     'Made a link by which {on} sets a new password':
         'A créé un lien pour que {on} choisisse un nouveau mot de passe',

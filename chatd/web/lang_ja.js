@@ -290,6 +290,8 @@ export default {
     'Log-in and password': 'ログイン名とパスワード',
     'Logged in {how}': 'ログインしました: {how}',
     'Made {on} a member like others': '{on} を一般メンバーにしました',
+    'Made {on} a guest': '{on} をゲストにしました',
+    'Took over {on}': '{on} を引き継ぎました',
     'Made {on} an administrator': '{on} を管理者にしました',
     'Made a link by which {on} sets a new password':
         '{on} が新しいパスワードを設定するリンクを作成しました',

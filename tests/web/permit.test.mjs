@@ -337,6 +337,11 @@ test('a guest sees only their groups and the people in them', LIMIT, async () =>
     await guest.ask('chat.add', { c: own, users: ['other'] });
     assert.equal((await guest.ask('chat.get', { c: own })).count, 2, 'a stranger is not added');
 
+    await lead.ask('me.set', { name: 'Lena Berg' });
+    await assert.rejects(site.parley('user', 'role', 'Lena', 'guest'), /Lena Berg/);
+    await site.parley('user', 'role', 'newcomer', 'guest');
+    assert.equal((await site.person('newcomer').ask('me.get')).rank, 'guest');
+
     await site.parley('user', 'role', guest.name, 'member');
     await eventually('a member joins', async () => guest.ask('chat.join', { c: open }));
     await site.parley('user', 'role', 'other', 'guest');
