@@ -87,9 +87,11 @@ test('a person has one account, wherever they log in, and the name they have at 
 });
 
 test('the group of guests makes a guest, even of an administrator', async (t) => {
-    const rankOf = async (name, groups) => {
-        const usual = IdentityProvider.prototype.claimsOf;
-        t.mock.method(provider, 'claimsOf', (id) => ({ ...usual.call(provider, id), groups }));
+    const usual = provider.claimsOf.bind(provider);
+    let groups;
+    t.mock.method(provider, 'claimsOf', (id) => ({ ...usual(id), groups }));
+    const rankOf = async (name, theirs) => {
+        groups = theirs;
         const page = await arrive(name);
         await online(page);
         const { rank } = await profile(page);

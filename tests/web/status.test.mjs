@@ -129,13 +129,16 @@ test('a thread is left and followed again, which decides what is news', async ()
     await reply(bob, 'and a dictionary');
     await say(bob, 'and you?');
     await alice.getByRole('button', { name: /^Books 1 unread\b/ }).waitFor(); // It mentions nobody.
+    const threadsBadge = alice.locator('.places .badge');
+    await threadsBadge.waitFor({ state: 'hidden' });
     await chat(alice, 'Books');
     await alice.getByRole('button', { name: '2 replies' }).click();
     await bell.press('Enter');
     await alice.getByRole('button', { name: 'Follow this thread', pressed: true }).waitFor();
     await chat(alice, 'bob');
     await reply(bob, 'and a cookbook');
-    await alice.getByRole('button', { name: /^Books .*mentions you\b/ }).waitFor();
+    await threadsBadge.waitFor();
+    assert.equal(await alice.getByRole('button', { name: /^Books .*mentions you\b/ }).count(), 0);
 });
 
 test('emoji come by their names while one writes, and from a picker that keys lead through', async () => {
