@@ -5,8 +5,9 @@ find_program(NPM npm REQUIRED)
 set(PACKAGES ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.package-lock.json)
 set(PAGE ${CMAKE_BINARY_DIR}/web/index.html)
 
+# All build trees share the packages, and installing them again would outdate the other trees.
 add_custom_command(OUTPUT ${PACKAGES}
-  COMMAND ${NPM} ci --silent --prefer-offline
+  COMMAND test ${PACKAGES} -nt package-lock.json || ${NPM} ci --silent --prefer-offline
   DEPENDS package-lock.json
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
   COMMENT "Fetching the packages of the web client")
