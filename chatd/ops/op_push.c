@@ -181,14 +181,10 @@ static void key_read(struct client_query *query, int err)
         return;
     }
     if (reader_left(&r) > 0) item_decode(&r, &item);
-    struct vapid *vapid = item.value.len > 0 ? vapid_open(item.value) : NULL;
-    if (vapid == NULL) {
+    if (vapid_public_of(item.value, &pushing->value))
+        address_ask(pushing);
+    else
         key_make(pushing);
-        return;
-    }
-    vapid_public(vapid, &pushing->value);
-    vapid_close(vapid);
-    address_ask(pushing);
 }
 
 static void key_ask(struct pushing *pushing)

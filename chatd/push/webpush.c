@@ -74,6 +74,17 @@ void vapid_close(struct vapid *vapid)
     free(vapid);
 }
 
+/* An ECPrivateKey ends with its public key, as a DER bit string (RFC 5915, section 3). */
+bool vapid_public_of(struct slice bytes, struct buf *out)
+{
+    static const uint8_t BIT_STRING[] = {0x03, WEBPUSH_POINT_BYTES + 1, 0x00};
+    if (bytes.len < sizeof(BIT_STRING) + WEBPUSH_POINT_BYTES) return false;
+    const uint8_t *point = (const uint8_t *)bytes.data + bytes.len - WEBPUSH_POINT_BYTES;
+    if (memcmp(point - sizeof(BIT_STRING), BIT_STRING, sizeof(BIT_STRING)) != 0) return false;
+    jws_base64((struct slice){point, WEBPUSH_POINT_BYTES}, out);
+    return true;
+}
+
 void vapid_public(const struct vapid *vapid, struct buf *out)
 {
     uint8_t point[WEBPUSH_POINT_BYTES];

@@ -24,6 +24,9 @@ struct vapid *vapid_open(struct slice bytes);
 void vapid_close(struct vapid *vapid); /* NULL is fine. */
 /* Append the public key in base64url: browsers subscribe with it. */
 void vapid_public(const struct vapid *vapid, struct buf *out);
+/* The same from the bytes that vapid_make wrote, without the millisecond that vapid_open takes.
+ * False: they are no such key. */
+MUST_CHECK bool vapid_public_of(struct slice bytes, struct buf *out);
 /* Append the value of the header Authorization for the push service at origin, https://HOST. site:
  * whom it may ask about us, https://... or mailto:...; empty: nobody. */
 void vapid_authorize(const struct vapid *vapid, struct slice origin, struct slice site,

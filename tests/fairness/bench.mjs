@@ -9,7 +9,7 @@ import { MIB } from './rig.mjs';
 import { WORKLOADS } from './workloads.mjs';
 
 const TARGETS = { ratio: 3, searchMs: 2000, memory: 1.2 };
-const IDLE_MS = 3000;
+const IDLE_MS = 200; // Before each workload, because the disk's speed drifts during a run.
 
 const [seconds = 1.5, pattern = ''] = process.argv.slice(2);
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
@@ -19,7 +19,14 @@ const print = (name, ...cells) =>
 const scene = await startScene();
 try {
     await scene.bystander.round(0); // The index catches up with the fixtures.
-    const idleMs = median((await scene.bystander.round(IDLE_MS)).sendMs);
+    const idle = [];
+    const results = new Map();
+    for (const [name, workload] of Object.entries(WORKLOADS)) {
+        if (!new RegExp(pattern).test(name)) continue;
+        idle.push(median((await scene.bystander.round(IDLE_MS)).sendMs));
+        results.set(name, await measure(scene, workload, seconds * (workload.long ? 3000 : 1000)));
+    }
+    const idleMs = median(idle);
     const worst = { ratio: 0, searchMs: 0, memory: 0 };
     const row = (name, { ratio, searchMs, memory }, ...rest) =>
         print(
@@ -31,9 +38,7 @@ try {
         );
     console.log(`idle: median send ${idleMs.toFixed(2)} ms; memory = ${CHATD_MEMORY / MIB} MiB`);
     print('workload', 'send/idle', 'search ms', 'peak RSS', 'answers/s');
-    for (const [name, workload] of Object.entries(WORKLOADS)) {
-        if (!new RegExp(pattern).test(name)) continue;
-        const result = await measure(scene, workload, seconds * (workload.long ? 3000 : 1000));
+    for (const [name, result] of results) {
         if (result.error) {
             console.log(`${name}: the second account was refused: ${result.error}`);
             process.exitCode = 1;
