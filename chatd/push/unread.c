@@ -12,7 +12,9 @@ struct unread_chat {
     struct unread_chat *next;
     struct unread_value first;
     seq_t last;
+    int64_t last_ms;
     bool checked;
+    bool held; /* The channel is read, and only a mention in a thread keeps the chat. */
     uint8_t len;
     char name[];
 };
@@ -101,7 +103,10 @@ void unread_item(struct unread *unread, const struct item_view *item)
             return;
         }
         if (chat == NULL) chat = chat_add(unread, name);
-        if (chat->last < first.seq) chat->last = first.seq;
+        if (chat->last < first.seq) {
+            chat->last = first.seq;
+            chat->last_ms = first.time_ms;
+        }
         chat->first = first;
         chat->checked = false;
     }
@@ -167,21 +172,32 @@ static void added(struct client_txn *txn, int err, const struct outcome *outcome
     errand_free(errand);
 }
 
+/* Writing the attribute makes the chat new for the next digest. batch: may be NULL. */
+static void chat_write(struct unread *unread, struct unread_chat *chat, seq_t first,
+                       struct batch *batch)
+{
+    chat->first = (struct unread_value){first, chat->last_ms};
+    chat->held = false;
+    chat->checked = true; /* Until it comes back. */
+    struct errand *errand = errand_make(unread, (struct slice){chat->name, chat->len});
+    errand->batch = batch;
+    if (batch != NULL) batch_use(batch);
+    errand->txn.done = added;
+    errand_write(errand, chat->first, false);
+}
+
 bool unread_add(struct unread *unread, struct news *news)
 {
     struct unread_chat *chat = chat_find(unread, news_chat(news));
-    if (chat != NULL && chat->last < news->seq) chat->last = news->seq;
-    if (chat != NULL || unread->count >= UNREAD_CHATS_MAX) return false;
-    chat = chat_add(unread, news_chat(news));
-    chat->first = (struct unread_value){news->seq, news->time_ms};
-    chat->last = news->seq;
-    chat->checked = true; /* Until it comes back. */
-    struct errand *errand = errand_make(unread, news_chat(news));
-    errand->batch = news->batch;
-    batch_use(news->batch);
-    errand->txn.done = added;
-    errand_write(errand, chat->first, false);
-    return true;
+    bool write = chat == NULL || (chat->held && chat->last < news->seq);
+    if (chat == NULL && unread->count >= UNREAD_CHATS_MAX) return false;
+    if (chat == NULL) chat = chat_add(unread, news_chat(news));
+    if (chat->last < news->seq) {
+        chat->last = news->seq;
+        chat->last_ms = news->time_ms;
+    }
+    if (write) chat_write(unread, chat, news->seq, news->batch);
+    return write;
 }
 
 /* A chat that is unread again has a later notice. What failed is found when the tail begins anew.
@@ -243,6 +259,10 @@ static void checked(struct replies_query *query, int err)
         chat_withdraw(unread, chat, read > chat->last ? read : chat->last);
     else if (chat != NULL && err != 0)
         chat->checked = false;
+    else if (chat != NULL && read >= chat->last)
+        chat->held = true;
+    else if (chat != NULL && read >= chat->first.seq)
+        chat_write(unread, chat, read + 1, NULL); /* A newer message overtook the read mark. */
     errand_free(errand);
 }
 
@@ -262,7 +282,7 @@ static void chat_check(struct unread *unread, struct unread_chat *chat)
 void unread_read(struct unread *unread, struct slice name, seq_t seq)
 {
     struct unread_chat *chat = chat_find(unread, name);
-    if (chat != NULL && seq >= chat->last) chat_check(unread, chat);
+    if (chat != NULL && seq >= chat->first.seq) chat_check(unread, chat);
 }
 
 void unread_check(struct unread *unread)

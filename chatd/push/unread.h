@@ -4,6 +4,7 @@
  * Each is an attribute n/<chat> of the user's stream, written with the first such message and
  * dropped when the user has read the last, or left. Only the first is stored: a worker that did not
  * tell the others itself goes by that one. An unread mention in a thread keeps the attribute.
+ * It is written again when its message is read and a later one is not.
  * Owns:   its requests. It is freed with its last use. Thread: the worker's.
  * Bounds: UNREAD_CHATS_MAX; more are not counted.
  * Format: varint seq, varint time of the first message. Later builds may append to it. */
@@ -32,7 +33,7 @@ struct unread_value {
 MUST_CHECK int unread_decode(struct slice value, struct unread_value *out);
 
 struct unread_calls {
-    /* One more chat is written. batch: of its message, not over yet. */
+    /* One more chat is written. batch: of its message, not over yet; or NULL. */
     void (*added)(void *arg, struct batch *batch);
     /* The user has read chat up to seq. Of all workers one hears that. */
     void (*withdrawn)(void *arg, struct slice chat, seq_t seq);

@@ -109,6 +109,7 @@ test('summaries go to a confirmed address alone', LIMIT, async () => {
 });
 
 let link;
+let mailed; // Chats that were in zoe's first mail.
 
 test('one mail tells what is unread, as it is now, to who is away', LIMIT, async () => {
     const group = async (title) =>
@@ -131,6 +132,7 @@ test('one mail tells what is unread, as it is now, to who is away', LIMIT, async
     const looking = (await fetch(`${site.origin()}/v1/stream`, { headers })).body.getReader();
     await looking.read();
 
+    mailed = { c, s, plans };
     await startSender();
     const mail = await mailTo(zoe);
     [, link] = /^<(.*)>$/.exec(mail.headers['List-Unsubscribe']);
@@ -152,6 +154,26 @@ test('one mail tells what is unread, as it is now, to who is away', LIMIT, async
     await looking.cancel();
     assert.match((await mailTo(yara)).text, /> Hello/);
     await read(yara, direct(anna, yara), hers);
+});
+
+test('a chat is in a digest again once the user has read what was sent', LIMIT, async () => {
+    const headers = { ...zoe.headers, 'Parley-Device': 'desk' };
+    const whileBack = async (act) => {
+        const stream = (await fetch(`${site.origin()}/v1/stream`, { headers })).body.getReader();
+        await stream.read();
+        await act();
+        await stream.cancel();
+    };
+    // The server notices the read mark only after the next message.
+    await whileBack(async () => {
+        await anna.say(mailed.c, 'Overtakes');
+        await zoe.ask('mark', { c: mailed.c, read: mailed.s });
+    });
+    assert.match((await mailTo(zoe)).text, /> Overtakes/);
+
+    // The mention in its thread is still unread.
+    await whileBack(() => anna.say(mailed.plans, 'More plans'));
+    assert.match((await mailTo(zoe)).text, /in Plans/);
 });
 
 test('who asks for the link stays; who posts to it gets no more', LIMIT, async () => {
