@@ -121,7 +121,7 @@ test('one mail tells what is unread, as it is now, to who is away', LIMIT, async
     const s = await tell(zoe, c, long);
     const edited = await tell(zoe, picnic, 'Before the edit');
     await change(picnic, 'edit', edited, { text: 'Bread?' });
-    await tell(zoe, picnic, 'And cheese?');
+    const cheese = await tell(zoe, picnic, 'And cheese?');
     const plans = await group('Plans');
     const { s: th } = await zoe.say(plans, 'Who comes?');
     const { s: reply } = await anna.say(plans, 'You?', { th, ment: [zoe.name] });
@@ -132,7 +132,7 @@ test('one mail tells what is unread, as it is now, to who is away', LIMIT, async
     const looking = (await fetch(`${site.origin()}/v1/stream`, { headers })).body.getReader();
     await looking.read();
 
-    mailed = { c, s, plans };
+    mailed = { c, s, picnic, cheese, plans };
     await startSender();
     const mail = await mailTo(zoe);
     [, link] = /^<(.*)>$/.exec(mail.headers['List-Unsubscribe']);
@@ -156,24 +156,16 @@ test('one mail tells what is unread, as it is now, to who is away', LIMIT, async
     await read(yara, direct(anna, yara), hers);
 });
 
+/* zoe is never online, so the next digest waits until no chat of the first is left as it was. */
 test('a chat is in a digest again once the user has read what was sent', LIMIT, async () => {
-    const headers = { ...zoe.headers, 'Parley-Device': 'desk' };
-    const whileBack = async (act) => {
-        const stream = (await fetch(`${site.origin()}/v1/stream`, { headers })).body.getReader();
-        await stream.read();
-        await act();
-        await stream.cancel();
-    };
-    // The server notices the read mark only after the next message.
-    await whileBack(async () => {
-        await anna.say(mailed.c, 'Overtakes');
-        await zoe.ask('mark', { c: mailed.c, read: mailed.s });
-    });
-    assert.match((await mailTo(zoe)).text, /> Overtakes/);
-
-    // The mention in its thread is still unread.
-    await whileBack(() => anna.say(mailed.plans, 'More plans'));
-    assert.match((await mailTo(zoe)).text, /in Plans/);
+    const { c, s, picnic, cheese, plans } = mailed;
+    await read(zoe, picnic, cheese);
+    await tell(zoe, c, 'Overtakes the read mark');
+    await zoe.ask('mark', { c, read: s });
+    await tell(zoe, plans, 'The mention in the thread is still unread');
+    const { text } = await mailTo(zoe);
+    assert.match(text, /> Overtakes/);
+    assert.match(text, /in Plans/);
 });
 
 test('who asks for the link stays; who posts to it gets no more', LIMIT, async () => {
