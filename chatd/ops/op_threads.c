@@ -71,6 +71,17 @@ static void threads_fail(struct threads *threads, int err)
     threads_end(threads, session);
 }
 
+/* The list may lag behind the chat, so others may have replied since the user's own reply. */
+static unsigned count_after(const struct replies *replies, seq_t thread, seq_t read, bool mentions)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < replies->count; i++) {
+        const struct unread_reply *reply = &replies->all[i];
+        count += reply->thread == thread && reply->seq > read && reply->mention == mentions;
+    }
+    return count;
+}
+
 static void row_write(const struct thread_row *row, struct buf *ok)
 {
     const struct followed *thread = &row->thread;
@@ -87,9 +98,8 @@ static void row_write(const struct thread_row *row, struct buf *ok)
     out_key_string(ok, "u", thread->by);
     out_key_bool(ok, "new", thread->seq > chat->reads.channel && !own);
     out_key_uint(ok, "read", read);
-    out_key_bool(ok, "unread",
-                 !replied && replies_count(&chat->replies, thread->thread, false) > 0);
-    out_key_uint(ok, "mentions", replied ? 0 : replies_count(&chat->replies, thread->thread, true));
+    out_key_bool(ok, "unread", count_after(&chat->replies, thread->thread, read, false) > 0);
+    out_key_uint(ok, "mentions", count_after(&chat->replies, thread->thread, read, true));
     out_object_end(ok);
 }
 

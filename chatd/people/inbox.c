@@ -61,9 +61,9 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     if (unread < seat->mentions.count) unread = seat->mentions.count; /* In threads. */
     out_key_uint(out, "unread", unread);
     out_key_uint(out, "ment", seat->mentions.count);
-    unsigned mentions = seat->mentions.channel + replies_count(&seat->threads.replies, 0, true);
+    unsigned mentions = seat->mentions.channel + replies_count(&seat->threads.replies, true);
     out_key_uint(out, "mentions", mentions < TAG_SEQS_MAX ? mentions : TAG_SEQS_MAX);
-    out_key_uint(out, "threads", replies_count(&seat->threads.replies, 0, false));
+    out_key_uint(out, "threads", replies_count(&seat->threads.replies, false));
     out_key_uint(out, "recv", me->recv);
     out_key_uint(out, "read", me->read);
     struct mine mine = mine_find(&seat->session->person->mines, room_chat(room));

@@ -55,12 +55,11 @@ void replies_prune(struct replies *replies, const struct thread_reads *reads, se
     }
 }
 
-unsigned replies_count(const struct replies *replies, seq_t thread, bool mentions)
+unsigned replies_count(const struct replies *replies, bool mentions)
 {
     unsigned count = 0;
     for (unsigned i = 0; i < replies->count; i++)
-        count += replies->all[i].mention == mentions &&
-                 (thread == 0 || replies->all[i].thread == thread);
+        count += replies->all[i].mention == mentions;
     return count;
 }
 

@@ -29,8 +29,8 @@ void replies_add(struct replies *replies, struct unread_reply reply);
 void replies_read(struct replies *replies, seq_t thread, seq_t seq);
 /* Remove what is read, and what retention has removed: everything below first. */
 void replies_prune(struct replies *replies, const struct thread_reads *reads, seq_t first);
-/* How many mentions, or how many unread threads, there are. thread 0: in the whole chat. */
-unsigned replies_count(const struct replies *replies, seq_t thread, bool mentions);
+/* How many mentions, or how many unread threads, there are. */
+unsigned replies_count(const struct replies *replies, bool mentions);
 void replies_free(struct replies *replies);
 
 /* Embedded by the caller, all zeroes but for the inputs. replies_query_free ends it. */
