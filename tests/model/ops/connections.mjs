@@ -57,11 +57,11 @@ export default {
             const ok = (await hello(t, client, { isStream, fields: { pos } }))?.value;
             if (!ok) return;
             for (const feature of ok.feat) t.features.add(feature);
-            const { following } = client.connection;
+            const { connection } = client; // A kill may replace it before the barrier runs.
             const strange = wanted.filter((chat) => !chat.members.has(user));
             t.barrier(() => {
                 const followed = strange.filter(
-                    ({ id }) => following.has(id) && !client.connection.closed,
+                    ({ id }) => connection.following.has(id) && !connection.closed,
                 );
                 expectEqual(
                     followed.map(({ id }) => id),
