@@ -2,7 +2,8 @@
  * their stream tell it.
  *
  * A summary is due when a chat has been unread (unread.h) for a while in which they were not there.
- * It has the chats that were in none before. After it there is no other until they have been back.
+ * It covers the chats whose unread attribute was written since the last one. After it there is no
+ * other until they have been back.
  * Thread: any; no state.
  * Format: "mailed" is varint version, sent, claimed, tries. Later builds may append to it. */
 #ifndef CHATD_PUSH_AWAY_H_
