@@ -21,7 +21,7 @@
 enum {
     /* FTS5 sorts all words of a batch, and merges them into the rest: fewer batches cost less. */
     GATHER_BATCH_BYTES = 4 * 1024 * 1024,
-    /* Of one chat in a scan, once the index is whole: other chats do not wait for the rest. */
+    /* The limit per chat and scan once the index is complete, so other chats need not wait. */
     GATHER_TURN_BYTES = 256 * 1024,
 };
 

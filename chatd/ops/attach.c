@@ -184,7 +184,7 @@ static void collect(struct attached *attached, struct slice media)
     for (const struct value *item = NULL; (item = value_next(list, item)) != NULL;) {
         struct slice id = value_string(value_member(item, "id"));
         if (!file_id_valid(id) || file_of(attached, id) != NULL) continue;
-        if (attached->count == MEDIA_MAX) break; /* Of an earlier build's message. */
+        if (attached->count == MEDIA_MAX) break; /* Older messages may have more. */
         struct attached_file *file = &attached->files[attached->count++];
         file->all = attached;
         file->ask.told = file_told;

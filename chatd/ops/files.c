@@ -59,8 +59,7 @@ void transfer_date(struct request *request, const char *name, int64_t time_ms)
 
 /* ---- the visitor may ---- */
 
-/* Of a new file: where it is, and how much of it the chat has, so that the client sends the rest.
- */
+/* Reports a new file's location and how much is stored, so that the client sends the rest. */
 static void file_known(struct file_ask *ask, int err)
 {
     struct transfer *transfer = CONTAINER_OF(ask, struct transfer, ask);

@@ -20,7 +20,7 @@ struct adoption {
     struct audit *audit;
     struct bot_act act;
     char by[ID_BYTES_MAX + 1], bot[BOT_ID_BYTES + 1];
-    char chat[CHAT_BYTES_MAX + 1]; /* Of a webhook; otherwise empty. */
+    char chat[CHAT_BYTES_MAX + 1]; /* The webhook's chat; empty for other bots. */
 };
 
 static void adoption_end(struct adoption *adoption, int err)

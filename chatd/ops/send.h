@@ -47,7 +47,7 @@ struct send_look {
     unsigned named_count; /* The first of the mentions are users it names; the others follow its
                              thread. */
     bool unreacts;        /* It deletes a reaction. */
-    /* Of a forward of an edited copy: the `fwd` that it would have had before the edit. */
+    /* When an edited copy is forwarded: the `fwd` that it would have had before the edit. */
     char unedited_origin[ID_BYTES_MAX + 40];
     bool forwards;          /* It says what another message says (chatd/ops/forward.h). */
     struct attached *files; /* NULL: it has none. attach.c writes it. */

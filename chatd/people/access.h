@@ -32,7 +32,7 @@ struct access {
     struct client_tail *owner_tail; /* On the stream of a bot's owner; NULL for other users. */
     bool owner_by_rank;             /* That owner must stay an administrator. */
     int64_t first_ms;               /* When the device came first. */
-    uint64_t version;               /* Of the user's stream when it was judged. */
+    uint64_t version;               /* The user's stream version at the last check. */
     uint64_t written; /* Of the device's attribute as this session knows it; 0: there is none. */
     char agent[AGENT_BYTES_MAX + 1];
 };

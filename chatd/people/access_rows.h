@@ -10,7 +10,7 @@
 #include "raft/client/client.h"
 
 enum {
-    ACCESS_DEVICES_MAX = 50, /* Of one user. */
+    ACCESS_DEVICES_MAX = 50, /* Per user. */
     ACCESS_BROWSERS_MAX = 50,
     ACCESS_REFUSED_MAX = 100,  /* Signed-out browsers that are remembered. */
     ACCESS_DROPPED_MAX = 1000, /* Removed devices that are remembered by name; see USER_FLOOR. */

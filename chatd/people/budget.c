@@ -40,7 +40,7 @@ struct budget {
     } pools[POOLS];
     unsigned next_pool; /* Pools take turns. */
     struct env_timer timer;
-    uint64_t due_ms; /* Of the timer. */
+    uint64_t due_ms; /* When the timer fires. */
     char key[];
 };
 

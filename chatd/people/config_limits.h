@@ -9,10 +9,10 @@
 struct front_limits {
     uint64_t memory_bytes;
     uint64_t work_ms;     /* Per second and user. */
-    uint64_t connections; /* Of one user. */
-    uint64_t members;     /* Of one group. */
+    uint64_t connections; /* Per user. */
+    uint64_t members;     /* Per group. */
     uint64_t bots;        /* In one group; every webhook is a bot. */
-    uint64_t blocks;      /* Of one user. */
+    uint64_t blocks;      /* Per user. */
     uint64_t daily_groups, daily_adds, daily_webhooks, daily_bytes;
 };
 

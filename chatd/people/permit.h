@@ -73,15 +73,15 @@ struct permit {
     enum refusal refusal;
     struct permit_user {
         struct buf rows;  /* All attributes under USER_ACCESS. */
-        uint64_t version; /* Of the user's stream: the rows are at least this new. */
+        uint64_t version; /* The rows are at least as new as this stream version. */
         int64_t until_ms; /* When the credential expires; 0 if it does not. */
         bool admin;       /* They are an administrator of the organization. */
     } user;
     struct member_value member; /* If chat was given. */
     struct permit_owner {
-        char id[ID_BYTES_MAX + 1];      /* Of a bot's owner; empty if it has none. */
+        char id[ID_BYTES_MAX + 1];      /* The bot's owner; empty if it has none. */
         struct tail_position judged;    /* The owner's stream when it was read. */
-        char group[CHAT_BYTES_MAX + 1]; /* Of a webhook; empty for other bots. */
+        char group[CHAT_BYTES_MAX + 1]; /* The webhook's group; empty for other bots. */
     } owner;
 
     struct permit_state { /* Private. */

@@ -52,7 +52,7 @@ struct errand {
     /* Once, now or later. reply: borrowed until return. */
     void (*done)(struct errand *errand, const struct reply *reply);
     struct errand_user *user; /* Optional: filled in before done gets a 200. */
-    struct budget *budget;    /* Of the user, while done runs; NULL if they are not known. */
+    struct budget *budget;    /* The user's budget while done runs; NULL if unknown. */
 };
 /* Ask for operation name with fields as user would, who is not there: what they may not do is
  * refused, with 403 if they have no permit. done is set. fields, user: copied. name: static. */

@@ -50,8 +50,8 @@ struct post {
     } backlog[POST_NEWS_MAX];
     unsigned count;
     struct env_timer pause;
-    struct buf value;                 /* Of the subscription's attribute. */
-    uint64_t version, judged_version; /* Of that attribute: now, and when the permit was asked. */
+    struct buf value;                 /* The subscription attribute's value. */
+    uint64_t version, judged_version; /* Its version now, and at the access check. */
     struct unread *unread;
     struct permit permit;
     struct notice_request written;

@@ -111,7 +111,7 @@ struct conn {
     struct conn_dirty dirty;
     bool blocked;
     bool paused;
-    size_t partial_bytes; /* Of the last write, if the socket did not take all of it. */
+    size_t partial_bytes; /* The last write's size, if it was only partly sent. */
     struct conn_queue queue;
     struct buf rx;     /* The head of a request, or a message of several pieces. */
     struct buf cookie; /* Of its request. transport_cookie.c writes all three. */
