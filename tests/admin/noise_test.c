@@ -16,7 +16,7 @@
 #include "tests/lib/cluster.h"
 #include "tests/lib/ws.h"
 
-enum { NODES = 3, FRONTS = 1, ROUNDS = 40, NOISE_BYTES_MAX = 20000 };
+enum { NODES = 3, FRONTS = 1, ROUNDS = 40, NOISE_BYTES_MAX = 20000, READY_TRIES = 1000 };
 
 static struct cluster cluster;
 static struct splitmix chance;
@@ -120,5 +120,10 @@ Test(noise, strangers_on_any_port_harm_nobody)
     int rv = cluster_parley(&cluster, &said, "bench append --inflight 16 --streams 16 --seconds 1");
     cr_expect_eq(rv, 0, "%s", said);
     free(said);
-    cr_expect_eq(http_get(cluster_front(&cluster, 1), "/readyz", NULL), 200);
+    /* A new cluster still hands over leaderships, and the front-end is not ready during one. */
+    for (unsigned tries = 0; http_get(cluster_front(&cluster, 1), "/readyz", NULL) != 200;
+         tries++) {
+        cr_assert_lt(tries, READY_TRIES, "the front-end is not ready");
+        usleep(10000);
+    }
 }
