@@ -260,7 +260,6 @@ Test(about, a_moderator_deletes_whatever_a_member_posts)
     ws_close(&carol.ws);
 }
 
-/* In a group, where the sender's role is checked beside it. */
 Test(about, a_deleted_post_of_the_operator_leaves_no_hole)
 {
     struct talker owner;
@@ -280,6 +279,7 @@ Test(about, a_deleted_post_of_the_operator_leaves_no_hole)
     ws_close(&owner.ws);
 }
 
+/* In a group, where the sender's role is checked beside it. */
 Test(about, a_message_takes_a_thousand_reactions)
 {
     enum { TOGETHER = 25 };

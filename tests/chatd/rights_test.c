@@ -286,6 +286,15 @@ Test(rights, administrators_may_what_is_refused_to_everybody_else)
                 try(&LINES[i], &chat, OUTSIDER, MAY[k].want);
 }
 
+/* A front-end from before level 6 stores the rank of a guest's invitation as it is. */
+Test(rights, no_other_rank_makes_an_administrator)
+{
+    put_attribute(&cluster, "u/outsider",
+                  (struct txn_set){.key = slice_str("rank"), .value = slice_str("guest")});
+    say(&people[OUTSIDER], "{\"i\":5,\"bot.adopt\":{\"user\":\"bot:abcdefghijklmno\"}}");
+    expect_err(&people[OUTSIDER], 5, 403, "DENIED");
+}
+
 /* ---- without a cluster ---- */
 
 TestSuite(rights_table);

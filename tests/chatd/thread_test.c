@@ -653,6 +653,32 @@ Test(thread, replying_unfollowing_and_rejoining_mark_it_as_read)
     expect_counts(&bob, 0, 0);
 }
 
+/* A front-end that dies right after a reply leaves the follower's entry at the reply before it. */
+Test(thread, a_reply_is_unread_even_if_the_entry_names_ones_own)
+{
+    char key[100];
+    struct buf stale = {0};
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, 1, ""), own = reply(&bob, 1, root, "");
+    expect_entry(&bob, own, false, 0);
+    expect_entry(&bob, reply(&alice, 2, root, "\"bob\""), true, 1);
+
+    snprintf(key, sizeof(key), "%s/%d", group, (int)root);
+    buf_varint(&stale, 1); /* Time, seq and author, as in chatd/people/followed.h. */
+    buf_varint(&stale, (uint64_t)own);
+    buf_slice(&stale, slice_str("bob"));
+    put_attribute(&cluster, "ut/bob",
+                  (struct txn_set){.key = slice_str(key), .value = buf_bytes(&stale)});
+    buf_free(&stale);
+    say(&bob, "{\"i\":6,\"threads\":{}}");
+    json_t *tree = answer(&bob, 6);
+    json_t *row = json_array_get(json_object_get(json_object_get(tree, "ok"), "threads"), 0);
+    cr_expect_eq(json_integer_value(json_object_get(row, "s")), own);
+    cr_expect(json_is_true(json_object_get(row, "unread")));
+    cr_expect_eq(json_integer_value(json_object_get(row, "mentions")), 1);
+    json_decref(tree);
+}
+
 /* Dropping the attribute leaves the chat as a cluster below level 6 wrote it. */
 Test(thread, replies_from_before_the_upgrade_are_read_with_the_channel)
 {
