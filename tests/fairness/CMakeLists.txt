@@ -3,6 +3,6 @@ web_test(fairness_test fairness release)
 web_test(limits_test limits release)
 
 web_test(fairness_soak fairness release)
-set_property(TEST fairness_soak APPEND PROPERTY ENVIRONMENT FAIRNESS_SECONDS=8)
 set_property(TEST fairness_soak PROPERTY TIMEOUT 3600)
-parley_soak(fairness_soak)
+web_test(limits_soak limits release)
+parley_soak(fairness_soak limits_soak)

@@ -16,7 +16,7 @@ const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 const print = (name, ...cells) =>
     console.log(name.padEnd(44) + cells.map((cell) => `${cell}`.padStart(11)).join(''));
 
-const scene = await startScene();
+const scene = await startScene(3);
 try {
     await scene.bystander.round(0); // The index catches up with the fixtures.
     const idle = [];

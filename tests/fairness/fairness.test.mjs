@@ -2,17 +2,17 @@
  *
  * For each workload, one account floods the front-end while a second one logs in, sends, searches and
  * downloads. The test checks refusals, memory and counted work; bench.mjs measures times.
- * FAIRNESS_SECONDS is the least duration of each flood. */
+ * A soak run floods for longer, on three nodes. */
 import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
-import { SEED } from './fixtures.mjs';
+import { SEED, SOAKING } from './fixtures.mjs';
 import { CHATD_MEMORY, measure, startScene } from './flood.mjs';
 import { chatd, MIB } from './rig.mjs';
 import { WORKLOADS } from './workloads.mjs';
 
-const SECONDS = Number(process.env.FAIRNESS_SECONDS ?? 0.3);
-const LONG_SECONDS = 3;
+const SECONDS = SOAKING ? 8 : 0.2; // The least duration of each flood.
+const LONG_SECONDS = 2;
 const LOGD_MEMORY = 256 * MIB;
 const MEMORY_MARGIN = 1.2;
 
@@ -47,7 +47,7 @@ async function routes() {
 let scene;
 before(async () => {
     console.log(`seed ${SEED}`);
-    scene = await startScene();
+    scene = await startScene(SOAKING ? 3 : 1);
 });
 after(() => scene?.stop());
 

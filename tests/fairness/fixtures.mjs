@@ -2,6 +2,7 @@
 import { createECDH } from 'node:crypto';
 import { MIB, times } from './rig.mjs';
 
+export const SOAKING = process.env.PARLEY_SEED !== undefined;
 export const SEED = Number(process.env.PARLEY_SEED ?? 1);
 export const BODY_BYTES = 32000;
 const MEMBERS = 2000;

@@ -1,4 +1,5 @@
 /* tests/fairness/flood.mjs -- runs one workload against the bystander, and measures the effect. */
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Bystander } from './bystander.mjs';
 import { Refusal } from './client.mjs';
@@ -6,15 +7,16 @@ import { MIB, PASSWORD, Rig, times } from './rig.mjs';
 import { makeFixtures } from './fixtures.mjs';
 
 export const CHATD_MEMORY = 256 * MIB;
-export const NODES = ['logd-1', 'logd-2', 'logd-3'];
 const PAUSE_MS = 100; // After a refusal that does not say how long to wait.
 const PAUSE_MS_MAX = 1000;
+const ANSWER_MS_MAX = 60000; // The work budget can hold back a flood's first answer for seconds.
 
 /* What a workload is given: a fresh user, and ways to keep the server busy as that user. */
 class Flood {
     outcomes = {}; // How often each occurred: `ok`, or the name of a refusal.
     #loops = [];
     #stop = new AbortController();
+    #stopped = once(this.#stop.signal, 'abort');
     #count = 0;
 
     constructor(scene, user) {
@@ -61,7 +63,7 @@ class Flood {
         const loop = async (lane) => {
             while (!signal.aborted) {
                 const pauseMs = await this.#attempt(() => action(lane));
-                if (pauseMs > 0) await sleep(pauseMs);
+                if (pauseMs > 0) await Promise.race([sleep(pauseMs), this.#stopped]);
             }
         };
         times(depth, (lane) => this.#start(loop(lane)));
@@ -74,12 +76,9 @@ class Flood {
 
     /* Keeps `count` HTTP requests open without reading their answers; see User.open for `args`. */
     occupy(count, ...args) {
-        const stopped = new Promise((resolve) =>
-            this.#stop.signal.addEventListener('abort', resolve),
-        );
         this.repeat(count, async () => {
             const response = await this.user.open(...args);
-            if (response.statusCode < 400) return stopped;
+            if (response.statusCode < 400) return this.#stopped;
             response.resume();
             throw new Refusal(args[1], { t: `${response.statusCode}`, after_ms: PAUSE_MS_MAX });
         });
@@ -107,8 +106,8 @@ class Flood {
 }
 
 /* One worker, so that both accounts are certain to share every pool and queue. */
-export async function startScene() {
-    const rig = await Rig.start({ workers: 1, memory: CHATD_MEMORY });
+export async function startScene(nodes) {
+    const rig = await Rig.start({ workers: 1, memory: CHATD_MEMORY }, nodes);
     try {
         const fixtures = await makeFixtures(rig);
         const bystander = await Bystander.start(rig, PASSWORD);
@@ -122,10 +121,10 @@ export async function startScene() {
 
 /* Reads and transactions of the log store so far. Every replica counts each transaction. */
 async function storeRequests(rig) {
-    const sum = await rig.metrics(...NODES);
+    const sum = await rig.metrics(...rig.cluster.nodes);
     return {
         reads: sum('parley_logd_part_reads_total'),
-        writes: sum('parley_logd_part_txns_total') / NODES.length,
+        writes: sum('parley_logd_part_txns_total') / rig.cluster.nodes.length,
     };
 }
 
@@ -150,14 +149,15 @@ export async function measure(scene, workload, ms) {
     let round;
     try {
         await workload.run(flood);
-        for (let i = 0; i === 0 || (i < 5 && !round.error && !flood.outcomes[expected]); i++) {
-            round = await bystander.round(ms, workload.extra);
-        }
+        const deadline = performance.now() + ANSWER_MS_MAX;
+        do round = await bystander.round(ms, workload.extra);
+        while (!round.error && !flood.outcomes[expected] && performance.now() < deadline);
     } finally {
         await flood.stop();
     }
     const after = await storeRequests(rig);
-    const peaks = await Promise.all(['chatd-1', ...NODES].map((name) => rig.peakMemory(name)));
+    const daemons = ['chatd-1', ...rig.cluster.nodes];
+    const peaks = await Promise.all(daemons.map((name) => rig.peakMemory(name)));
     return {
         ...round,
         seconds: (performance.now() - start) / 1000,

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import http from 'node:http';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { BODY_BYTES, subscription } from './fixtures.mjs';
+import { BODY_BYTES, SOAKING, subscription } from './fixtures.mjs';
 import { listen, MIB, Rig, times } from './rig.mjs';
 
 const PAD = 'x'.repeat(BODY_BYTES);
@@ -265,7 +265,9 @@ describe('memory', { timeout: 300000 }, () => {
         assert.ok(bytes <= MEMORY * 1.2 - 64 * MIB, `chatd took ${Math.round(bytes / MIB)} MiB`);
     }
 
-    test('600 followed groups with 8 large messages each, which can all be read again', async () => {
+    const long = { skip: !SOAKING && 'only in a soak run' };
+
+    test('600 followed groups with 8 large messages each can be read again', long, async () => {
         const user = rig.user();
         const connection = await user.connect();
         const chats = [];

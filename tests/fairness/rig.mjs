@@ -1,4 +1,4 @@
-/* tests/fairness/rig.mjs -- three nodes and one front-end, with mocks of the servers that it calls.
+/* tests/fairness/rig.mjs -- a cluster with one front-end, with mocks of the servers that it calls.
  *
  * Options that the chatd under test does not know are left out, so that the same tests can be run
  * against an older release: PARLEY=/path/to/its/parley. */
@@ -49,14 +49,14 @@ function mockWeb(request, response) {
 export class Rig {
     #users = 0;
 
-    static async start(options) {
+    static async start(options, nodes = 1) {
         const rig = new Rig();
         rig.web = await listen(http.createServer(mockWeb));
         rig.fastWeb = await listen(http.createServer(mockWeb));
         rig.fast = `http://127.0.0.1:${rig.fastWeb.address().port}/fast`;
         rig.smtp = await listen(net.createServer()); // It never greets.
         rig.mock = `http://127.0.0.1:${rig.web.address().port}`;
-        rig.cluster = await Cluster.start();
+        rig.cluster = await Cluster.start({ nodes });
         rig.url = rig.cluster.url(1);
         try {
             rig.secret = (await readFile(path.join(rig.cluster.dir, 'secret'), 'utf8')).trimEnd();

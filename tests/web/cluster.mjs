@@ -17,14 +17,15 @@ export { freePort };
 export const PARLEY = process.env.PARLEY ?? new URL('../../build/parley', import.meta.url).pathname;
 const READY_MS = 60000;
 const STOP_MS = 40000; // `parley dev` gives the front-ends 15 s, then the nodes.
-const NODES = 3;
 const FRONTS = 2;
 
 export class Cluster {
     again = []; // Front-ends that startFront started.
 
-    static async start() {
+    /* One node is enough for tests that kill none, and costs less CPU. */
+    static async start({ nodes = 1 } = {}) {
         const cluster = new Cluster();
+        cluster.nodes = Array.from({ length: nodes }, (_, i) => `logd-${i + 1}`);
         cluster.dir = await mkdtemp(path.join(tmpdir(), 'parley-web-'));
         cluster.port = await freePort();
         const args = [
@@ -34,7 +35,7 @@ export class Cluster {
             '--port',
             cluster.port,
             '--nodes',
-            NODES,
+            nodes,
             '--fronts',
             FRONTS,
         ];
@@ -128,7 +129,7 @@ export class Cluster {
 
     /* SIGSTOP or SIGCONT to all nodes that live. */
     async signalNodes(signal) {
-        for (let i = 1; i <= NODES; i++) await this.kill(`logd-${i}`, signal).catch(() => {});
+        for (const node of this.nodes) await this.kill(node, signal).catch(() => {});
     }
 
     /* Stops all processes, and throws if one of them reported a bug. */

@@ -28,14 +28,17 @@ export const startBrowser = (flags = []) =>
 /* Also that a browser is not signed in yet, that an invitation has ended, and what one may type. */
 const EXPECTED = /ERR_CONNECTION|WebSocket|status of 4(01|10|22)/;
 
+/* Without a GPU, every frame of an animation is drawn by the CPU. */
+const STILL = { reducedMotion: 'reduce' };
+
 export class Pages {
     /** @type {string[]} Errors of all pages. */
     complaints = [];
 
-    /* flags: more of the browser's. */
-    static async open(flags = []) {
+    /* flags: more of the browser's. options: for Cluster.start. */
+    static async open(flags = [], options = {}) {
         const pages = new Pages();
-        pages.cluster = await Cluster.start();
+        pages.cluster = await Cluster.start(options);
         pages.browser = await startBrowser(flags);
         return pages;
     }
@@ -53,7 +56,7 @@ export class Pages {
      */
     async visit(j, user, options = {}) {
         const viewport = { width: 1100, height: 700 };
-        const context = await this.browser.newContext({ viewport, ...options });
+        const context = await this.browser.newContext({ viewport, ...STILL, ...options });
         context.setDefaultTimeout(PATIENCE_MS);
         const page = await this.tab(context, user);
         await page.goto(await this.cluster.link(j, user));
@@ -63,7 +66,8 @@ export class Pages {
 
     /* A new browser that opens a link. */
     async newcomer(link, width) {
-        const context = await this.browser.newContext({ viewport: { width, height: 700 } });
+        const viewport = { width, height: 700 };
+        const context = await this.browser.newContext({ viewport, ...STILL });
         context.setDefaultTimeout(PATIENCE_MS);
         const page = await this.tab(context, 'newcomer');
         await page.goto(link);

@@ -28,7 +28,7 @@ let alice;
 let bob;
 
 before(async () => {
-    pages = await Pages.open(['--disable-features=LocalNetworkAccessChecks']);
+    pages = await Pages.open(['--disable-features=LocalNetworkAccessChecks'], { nodes: 3 });
     ({ cluster } = pages);
     alice = await pages.visit(1, 'alice');
     bob = await pages.visit(2, 'bob');
