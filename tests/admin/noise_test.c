@@ -16,7 +16,7 @@
 #include "tests/lib/cluster.h"
 #include "tests/lib/ws.h"
 
-enum { NODES = 3, FRONTS = 1, ROUNDS = 40, NOISE_BYTES_MAX = 20000, READY_TRIES = 1000 };
+enum { NODES = 3, FRONTS = 1, ROUNDS = 40, NOISE_BYTES_MAX = 20000, READY_TRIES = 100 };
 
 static struct cluster cluster;
 static struct splitmix chance;
@@ -124,6 +124,6 @@ Test(noise, strangers_on_any_port_harm_nobody)
     for (unsigned tries = 0; http_get(cluster_front(&cluster, 1), "/readyz", NULL) != 200;
          tries++) {
         cr_assert_lt(tries, READY_TRIES, "the front-end is not ready");
-        usleep(10000);
+        cluster_settle(&cluster);
     }
 }
