@@ -165,7 +165,8 @@ static enum verdict set_judge(struct change *change, struct room *room, struct f
         same_text(change->settings, room->about.settings == NULL ? "{}" : room->about.settings) &&
         (change->if_version == 0 || change->if_version == room->about.version);
     change->version = room->about.version;
-    change->open = room->about.rules.open || chat_rules_of(change->settings).open;
+    /* A retry finds the group closed already, but the first attempt may have left it listed. */
+    change->open = same || room->about.rules.open || chat_rules_of(change->settings).open;
     return same ? CHANGE_DONE : CHANGE_GO;
 }
 

@@ -321,6 +321,19 @@ static size_t find(struct talker *p, const char *q, char title[64])
     return count;
 }
 
+/* The attributes are set as by a front-end that died before it updated the directory. */
+Test(groups, a_retried_closing_takes_the_group_out_of_the_directory)
+{
+    char title[64];
+    make_group("\"title\":\"Picnic\",\"settings\":{\"join\":\"open\"}");
+    put_attribute(&cluster, group,
+                  (struct txn_set){.key = slice_str("settings"), .value = slice_str("{}")});
+    put_attribute(&cluster, group,
+                  (struct txn_set){.key = slice_str("kind"), .value = slice_str("group")});
+    (void)change(&alice, "chat.set", "\"settings\":{}");
+    cr_expect_eq(find(&bob, "picnic", title), 0);
+}
+
 Test(groups, an_open_group_is_found_by_its_title_and_joined)
 {
     char title[64];
