@@ -141,6 +141,8 @@ void send_done(struct client_txn *request, int err, const struct outcome *outcom
                uint32_t after_ms);
 /* Something was said in a thread: tell who follows it. send_ok follows. */
 void send_said(struct send *send);
+/* Raise the sender's read position in the thread to their reply, then call send_ok. */
+void send_reply_ok(struct send *send, seq_t thread);
 void send_ok(struct send *send); /* Answer with what became of it. */
 /* In a direct chat one has blocked the other: who did it is told to them alone. */
 struct fault send_block_fault(const struct send *send);

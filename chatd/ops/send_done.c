@@ -89,7 +89,11 @@ static void again_done(struct client_query *request, int err)
         send->end.outcome.ordinal = record.ordinal;
         send->end.outcome.time_ms = record.time_ms;
         memcpy(send->end.outcome.chain, record.chain, sizeof(record.chain));
-        send_ok(send);
+        /* The first attempt may have been cut off before it stored the read position. */
+        if (record.kind == EVENT_MSG && (record.flags & RECORD_LISTED) != 0)
+            send_reply_ok(send, record.ref);
+        else
+            send_ok(send);
         return;
     }
     struct fault fault = fault_from_err(ERR_UNKNOWN); /* Sent again, it is answered again. */

@@ -4,17 +4,41 @@
  * followers before the other one was any. So it is looked again: whoever came meanwhile is told by
  * an event of its own. Then the thread comes first in the lists of all who follow it
  * (chatd/people/followed.h), which nobody waits for: if a front-end dies in between, the next
- * message there does it. Nobody waits for the sender's own read position either. */
+ * message there does it. The answer does wait for the sender's own read position, which nothing
+ * would repair later. */
 #include "chatd/ops/send.h"
 #include "chatd/people/followed.h"
 #include "log/base/level.h"
+
+/* The reply is stored, so it is acknowledged even if the position could not be. */
+static void position_stored(void *arg, int err)
+{
+    (void)err;
+    send_ok(arg);
+}
+
+void send_reply_ok(struct send *send, seq_t thread)
+{
+    struct worker *worker = send->call.worker;
+    const struct thread_mark mark = {.chat = send_chat(send),
+                                     .user = send_user(send),
+                                     .thread = thread,
+                                     .read = send->end.outcome.last,
+                                     .done = position_stored,
+                                     .arg = send};
+    if (client_level(worker->client) >= LEVEL_THREAD_READS)
+        thread_reads_raise(&worker->rooms.thread_writers, worker->client, &mark);
+    else
+        send_ok(send);
+}
 
 /* If it failed, they hear of the next message. */
 static void late_done(struct client_txn *request, int err, const struct outcome *outcome,
                       uint32_t after_ms)
 {
+    struct send *send = CONTAINER_OF(request, struct send, request);
     (void)err, (void)outcome, (void)after_ms;
-    send_ok(CONTAINER_OF(request, struct send, request));
+    send_reply_ok(send, send->thread);
 }
 
 static void late_tell(struct send *send)
@@ -60,18 +84,11 @@ static void said_known(struct followers *followers, int err)
     if (send->mentions.count > send->end.told_count)
         late_tell(send);
     else
-        send_ok(send);
+        send_reply_ok(send, send->thread);
 }
 
 void send_said(struct send *send)
 {
-    struct worker *worker = send->call.worker;
-    const struct thread_mark mark = {.chat = send_chat(send),
-                                     .user = send_user(send),
-                                     .thread = send->thread,
-                                     .read = send->end.outcome.last};
-    if (client_level(worker->client) >= LEVEL_THREAD_READS)
-        thread_reads_raise(&worker->rooms.thread_writers, worker->client, &mark);
     send->look.followers.told = said_known;
     followers_again(&send->look.followers);
 }

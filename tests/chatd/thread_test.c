@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/people/thread_reads.h"
 #include "chatd/proto/chat.h"
 #include "tests/chatd/people.h"
 
@@ -677,6 +678,22 @@ Test(thread, a_reply_is_unread_even_if_the_entry_names_ones_own)
     cr_expect(json_is_true(json_object_get(row, "unread")));
     cr_expect_eq(json_integer_value(json_object_get(row, "mentions")), 1);
     json_decref(tree);
+}
+
+/* Dropping the positions leaves the chat as a front-end does that dies right after a reply. */
+Test(thread, a_retried_reply_stores_the_read_position)
+{
+    char key[CHAT_KEY_BYTES];
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, 1, "");
+    (void)reply(&alice, 2, root, "\"bob\"");
+    json_int_t own = reply(&bob, 1, root, "");
+    put_attribute(&cluster, group,
+                  (struct txn_set){.key = chat_key(key, THREAD_READS_LETTER, slice_str("bob")),
+                                   .flags = TXN_SET_DROP});
+    cr_expect_eq(reply(&bob, 1, root, ""), own);
+    json_int_t last = reply(&alice, 3, root, "");
+    expect_entry(&bob, last, true, 0);
 }
 
 /* Dropping the attribute leaves the chat as a cluster below level 6 wrote it. */
