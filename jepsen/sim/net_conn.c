@@ -323,7 +323,6 @@ void net_conn_accept(struct env *env, struct env_conn *conn, const struct env_co
                      void *arg)
 {
     (void)env;
-    CHECK(conn->ops == NULL);
     CHECK(conn->state == CONN_OPEN);
     conn->ops = ops;
     conn->arg = arg;

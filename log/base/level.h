@@ -27,7 +27,8 @@ enum {
     LEVEL_GUESTS = 6,       /* Users may be guests (chatd/proto/user.h). */
     LEVEL_THREAD_READS = 6, /* Threads have their own read positions. */
     LEVEL_DELETE_ANY = 6,   /* Calls, reactions and pins can be deleted by themselves. */
-    LEVEL_MAX = 6,          /* Of this build. */
+    LEVEL_RELAY = 7,        /* Nodes relay clients to each other (raft/wire/wire.h). */
+    LEVEL_MAX = 7,          /* Of this build. */
 };
 
 /* The level to write by. level: the cluster's; NULL, as in tests of one disk: the newest. */

@@ -41,6 +41,7 @@
     X(incarnation_reused, "a node that lost its disk comes back under its old name")        \
     X(past_votes, "a node whose folder was put back from a backup votes as if it were not") \
     X(copy_believed, "a node is believed to be who it says, whatever its address")          \
+    X(relay_off, "a client waits for a leader that only other nodes can reach")             \
     X(folder_unchecked, "a node starts with the folder of another one")
 
 /* Of front-ends and `parley`, which the simulator has none of: `parley-jepsen selftest` plants

@@ -367,6 +367,7 @@ static inline struct env_conn *env_connect(struct env *env, const struct env_add
 {
     return env->ops->connect(env, address, ops, arg);
 }
+/* Calling this again, from received(), passes the connection to another owner. */
 static inline void env_conn_accept(struct env *env, struct env_conn *conn,
                                    const struct env_conn_ops *ops, void *arg)
 {

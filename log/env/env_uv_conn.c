@@ -475,11 +475,11 @@ void env_uv_conn_accept(struct env *env, struct env_conn *conn, const struct env
                         void *arg)
 {
     (void)env;
-    CHECK(conn->ops == NULL);
     CHECK(conn->state == CONN_OPEN);
+    bool reading = conn->ops != NULL;
     conn->ops = ops;
     conn->arg = arg;
-    conn_read_start(conn);
+    if (!reading) conn_read_start(conn);
 }
 
 static void listener_closed(uv_handle_t *handle)

@@ -509,8 +509,7 @@ static void tls_conn_accept(struct env *env, struct env_conn *face, const struct
                             void *arg)
 {
     struct tls_conn *conn = conn_of(face);
-    CHECK(conn->ops == NULL);
-    CHECK(conn->state == CONN_LOOKING);
+    CHECK(conn->state == (conn->ops == NULL ? CONN_LOOKING : CONN_OPEN));
     conn->ops = ops;
     conn->arg = arg;
     env_conn_accept(tls_of(env)->env, conn->wire, wire_ops(conn), conn);
