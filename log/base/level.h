@@ -28,6 +28,8 @@ enum {
     LEVEL_THREAD_READS = 6, /* Threads have their own read positions. */
     LEVEL_DELETE_ANY = 6,   /* Calls, reactions and pins can be deleted by themselves. */
     LEVEL_RELAY = 7,        /* Nodes relay clients to each other (raft/wire/wire.h). */
+    LEVEL_RESCAN = 7,       /* Manifests of version 3 (log/store/erased.c). */
+    LEVEL_COPIES = 7,       /* Copied folders are detected (raft/node/seen.h). */
     LEVEL_MAX = 7,          /* Of this build. */
 };
 

@@ -27,6 +27,7 @@ void mutant_plant(const char *name)
     if (mutant_is(#row)) planted = MUTANT_##row;
     MUTANTS(X)
     MUTANTS_OF_FRONTS(X)
+    MUTANTS_OF_TESTS(X)
 #undef X
 }
 

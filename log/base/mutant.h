@@ -51,11 +51,22 @@
     X(backup_behind, "the newest backup in a folder is passed over")              \
     X(removed_follows, "who is removed from a chat follows it still")
 
+/* Bugs that need a history or a load that random seeds do not produce. Each has a test that plants
+ * it and expects its own check to fail. */
+#define MUTANTS_OF_TESTS(X)                                                            \
+    X(erased_first_only, "an erased payload is removed from only one of its runs")     \
+    X(erased_by_age, "the search for erased payloads assumes that runs never overlap") \
+    X(erased_mark_kept, "the result of a search below cluster level 7 is trusted")     \
+    X(erasure_first, "erasure takes both compaction slots, however many runs wait")    \
+    X(tails_unpaced, "a leader change ends and reopens all tails in a single turn")    \
+    X(copy_unnoticed, "a copied data folder starts as if it were the original")        \
+    X(overwritten_dropped, "entries that a restored node caused to be lost are not kept")
+
 #ifdef PARLEY_MUTANTS
 enum mutant {
     MUTANT_none,
 #define X(name, what) MUTANT_##name,
-    MUTANTS(X) MUTANTS_OF_FRONTS(X)
+    MUTANTS(X) MUTANTS_OF_FRONTS(X) MUTANTS_OF_TESTS(X)
 #undef X
 };
 
