@@ -25,24 +25,25 @@ static const struct {
 };
 
 /* About half of the kinds, at least one. */
-static uint32_t swarm(uint64_t seed, uint32_t kinds)
+static uint64_t swarm(uint64_t seed, uint64_t kinds)
 {
     struct splitmix chance = splitmix_stream(seed, CHANCE_SWARM, 0);
-    uint32_t some = (uint32_t)splitmix_next(&chance) & kinds;
+    uint64_t some = splitmix_next(&chance) & kinds;
     return some != 0 ? some : kinds;
 }
 
-static void kinds_choose(struct plan *plan, uint64_t seed, uint32_t kinds)
+static void kinds_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
 {
-    const uint32_t resizing = kinds & (1u << FAULT_add | 1u << FAULT_remove | 1u << FAULT_place);
+    const uint64_t resizing = kinds & (UINT64_C(1) << FAULT_add | UINT64_C(1) << FAULT_remove |
+                                       UINT64_C(1) << FAULT_place);
     plan->resizes = kinds == FAULTS_ALL ? seed % 20 >= 15 : resizing != 0;
     plan->restores = kinds == FAULTS_ALL ? seed % 7 == 3 : (kinds >> FAULT_restore & 1) != 0;
-    kinds &= ~(resizing | 1u << FAULT_restore);
-    if (plan->resizes) kinds &= ~(1u << FAULT_move);
+    kinds &= ~(resizing | UINT64_C(1) << FAULT_restore);
+    if (plan->resizes) kinds &= ~(UINT64_C(1) << FAULT_move);
     plan->kinds = swarm(seed, kinds) | (plan->resizes ? resizing : 0);
 }
 
-static enum fault_kind kind_draw(struct splitmix *chance, uint32_t kinds)
+static enum fault_kind kind_draw(struct splitmix *chance, uint64_t kinds)
 {
     uint64_t sum = 0;
     for (unsigned i = 0; i < FAULT_KINDS; i++)
@@ -62,7 +63,7 @@ static bool runs_its_course(enum fault_kind kind)
     return kind == FAULT_pause || kind == FAULT_stall || kind == FAULT_scarce;
 }
 
-void plan_make(struct plan *plan, uint64_t seed, unsigned nodes_count, uint32_t kinds,
+void plan_make(struct plan *plan, uint64_t seed, unsigned nodes_count, uint64_t kinds,
                uint64_t for_us)
 {
     CHECK(nodes_count > 1);
@@ -104,9 +105,9 @@ const char *fault_what(enum fault_kind kind)
     return rows[kind].what;
 }
 
-bool faults_parse(const char *text, uint32_t *kinds)
+bool faults_parse(const char *text, uint64_t *kinds)
 {
-    uint32_t found = 0;
+    uint64_t found = 0;
     if (strcmp(text, "all") == 0) found = FAULTS_ALL;
     while (found != FAULTS_ALL && strcmp(text, "none") != 0) {
         size_t len = strcspn(text, ",");
@@ -115,7 +116,7 @@ bool faults_parse(const char *text, uint32_t *kinds)
                (strlen(rows[i].name) != len || strncmp(rows[i].name, text, len) != 0))
             i++;
         if (i == FAULT_KINDS) return false;
-        found |= 1u << i;
+        found |= UINT64_C(1) << i;
         if (text[len] == '\0') break;
         text += len + 1;
     }

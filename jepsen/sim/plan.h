@@ -57,7 +57,7 @@ enum fault_kind {
 #undef X
         FAULT_KINDS
 };
-enum { FAULTS_ALL = (int)((1u << FAULT_KINDS) - 1) };
+#define FAULTS_ALL ((UINT64_C(1) << FAULT_KINDS) - 1)
 
 /* A fault to come. What only some kinds need is drawn for all. */
 struct fault_planned {
@@ -69,7 +69,7 @@ struct fault_planned {
 
 enum { PLAN_MAX = 192, PLAN_MACHINES = 5 };
 struct plan {
-    uint32_t kinds; /* A bit for each kind that may come. */
+    uint64_t kinds; /* A bit for each kind that may come. */
     bool resizes;   /* Nodes come and go: faults hit any of PLAN_MACHINES. */
     bool restores;  /* It is no fault that comes at some time, but a way for the run to end. */
     unsigned count;
@@ -77,12 +77,12 @@ struct plan {
 };
 
 /* kinds: what may be chosen from; all of them are taken when all is false is a swarm's subset. */
-void plan_make(struct plan *plan, uint64_t seed, unsigned nodes_count, uint32_t kinds,
+void plan_make(struct plan *plan, uint64_t seed, unsigned nodes_count, uint64_t kinds,
                uint64_t for_us);
 
 const char *fault_name(enum fault_kind kind);
 const char *fault_what(enum fault_kind kind);
 /* The bits of a list as "kill,power" or "all" or "none". False: it has a name that is none. */
-bool faults_parse(const char *text, uint32_t *kinds);
+bool faults_parse(const char *text, uint64_t *kinds);
 
 #endif /* JEPSEN_SIM_PLAN_H_ */

@@ -18,7 +18,7 @@
 struct trial_options {
     uint64_t seed;
     unsigned nodes_count;       /* 3 or 5; a third of the runs that add nodes begin with 1. */
-    uint32_t faults;            /* Kinds to draw from; 0: none come. */
+    uint64_t faults;            /* Kinds to draw from; 0: none come. */
     uint64_t faults_us;         /* How long they come. */
     uint8_t skip[PLAN_MAX / 8]; /* Faults of the plan that do not happen: a bit for each. */
     FILE *out;                  /* The trace goes there too; NULL: nowhere. */
