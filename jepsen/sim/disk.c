@@ -24,6 +24,7 @@ static const uint64_t capacity_first_bytes = UINT64_MAX / 2;
 struct inode *inode_create(struct disk *disk, bool is_dir)
 {
     struct inode *inode = mem_zero(sizeof(*inode));
+    inode->identity = ++disk->inodes_count;
     inode->is_dir = is_dir;
     inode->link = disk->inodes_end;
     *disk->inodes_end = inode;
@@ -275,6 +276,7 @@ static void folder_copy(struct disk *to, const struct inode *from, const char *p
             continue;
         }
         CHECK(disk_file_open(to, name, ENV_WRITE | ENV_CREATE, &file) == 0);
+        file->inode->identity = inode->identity;
         for (size_t p = 0; p < inode->pages_count; p++)
             if (inode->pages[p].now != NULL)
                 CHECK(disk_file_write(to, file, inode->pages[p].now, PAGE_BYTES, p * PAGE_BYTES) ==
@@ -290,6 +292,7 @@ struct disk *disk_clone(const struct disk *disk)
 {
     struct disk *clone = disk_create(disk->chance);
     clone->now_us = clone->at_us = disk->now_us;
+    clone->inodes_count = disk->inodes_count;
     folder_copy(clone, disk->root, "");
     return clone;
 }

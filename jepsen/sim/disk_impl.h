@@ -60,6 +60,7 @@ struct names {
 
 struct inode {
     struct inode *next, **link; /* disk->inodes, oldest first. */
+    uint64_t identity;          /* As env_file_identity returns it. */
     bool is_dir;
     bool locked;          /* A folder that env_dir_lock gave away. */
     unsigned refs_count;  /* Names of both kinds, name changes, open files. */
@@ -94,7 +95,7 @@ struct disk {
     uint64_t cut_us;
     uint64_t cut_left; /* Changing calls until then; 0: none is planned. */
     uint64_t changes_count;
-    uint64_t numbers_count;
+    uint64_t numbers_count, inodes_count;
 
     struct inode *root;
     struct inode *inodes, **inodes_end;

@@ -297,6 +297,12 @@ static int env_sim_file_sync(struct env *env, struct env_file *file)
     return disk_file_sync(disk_of(env), file);
 }
 
+static uint64_t env_sim_file_identity(struct env *env, struct env_file *file)
+{
+    (void)env;
+    return file->inode->identity;
+}
+
 static int env_sim_file_size(struct env *env, struct env_file *file, uint64_t *bytes)
 {
     (void)env;
@@ -376,6 +382,7 @@ const struct env_ops sim_env_ops = {
     .file_write = env_sim_file_write,
     .file_sync = env_sim_file_sync,
     .file_size = env_sim_file_size,
+    .file_identity = env_sim_file_identity,
     .file_truncate = env_sim_file_truncate,
     .rename = env_sim_rename,
     .replace = env_sim_replace,

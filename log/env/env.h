@@ -137,6 +137,7 @@ struct env_ops {
                       uint64_t offset);
     int (*file_sync)(struct env *, struct env_file *);
     int (*file_size)(struct env *, struct env_file *, uint64_t *bytes);
+    uint64_t (*file_identity)(struct env *, struct env_file *);
     int (*file_truncate)(struct env *, struct env_file *, uint64_t bytes);
     int (*rename)(struct env *, const char *from, const char *to);
     int (*replace)(struct env *, const char *dir, const char *from, const char *to);
@@ -297,6 +298,12 @@ MUST_CHECK static inline int env_file_sync(struct env *env, struct env_file *fil
 MUST_CHECK static inline int env_file_size(struct env *env, struct env_file *file, uint64_t *bytes)
 {
     return env->ops->file_size(env, file, bytes);
+}
+/* A number that survives writes, renames and restarts, but differs in a copy of the file; 0: not
+ * known. A snapshot of the whole disk keeps it. */
+static inline uint64_t env_file_identity(struct env *env, struct env_file *file)
+{
+    return env->ops->file_identity(env, file);
 }
 MUST_CHECK static inline int env_file_truncate(struct env *env, struct env_file *file,
                                                uint64_t bytes)

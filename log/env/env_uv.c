@@ -215,6 +215,7 @@ static const struct env_ops env_uv_ops = {
     .file_write = env_uv_file_write,
     .file_sync = env_uv_file_sync,
     .file_size = env_uv_file_size,
+    .file_identity = env_uv_file_identity,
     .file_truncate = env_uv_file_truncate,
     .rename = env_uv_rename,
     .replace = env_uv_replace,

@@ -13,6 +13,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "log/base/pack.h"
 #include "log/env/env_uv_impl.h"
 
 /* Data are for the service's user alone. */
@@ -111,6 +112,17 @@ int env_uv_file_size(struct env *env, struct env_file *file, uint64_t *bytes)
     if (fstat(file->fd, &st) != 0) return err_from_errno(errno);
     *bytes = (uint64_t)st.st_size;
     return 0;
+}
+
+/* File systems reuse inode numbers, hence the birth time. Device numbers change between boots. */
+uint64_t env_uv_file_identity(struct env *env, struct env_file *file)
+{
+    (void)env;
+    struct statx st;
+    if (statx(file->fd, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &st) != 0) return 0;
+    if ((st.stx_mask & STATX_BTIME) == 0) st.stx_btime = (struct statx_timestamp){0};
+    const uint64_t facts[] = {st.stx_ino, (uint64_t)st.stx_btime.tv_sec, st.stx_btime.tv_nsec};
+    return hash64((struct slice){facts, sizeof(facts)}) | 1;
 }
 
 int env_uv_file_truncate(struct env *env, struct env_file *file, uint64_t bytes)
