@@ -82,6 +82,10 @@ void inode_syncing(struct disk *disk, struct inode *inode)
 {
     disk_spend(disk, SYNC_US + splitmix_below(&disk->chance, SYNC_JITTER_US) +
                          pending_bytes(inode) / SYNC_FLUSH_BYTES_PER_US);
+    if (disk->sync_max_us > 0)
+        disk_spend(disk,
+                   disk->sync_min_us +
+                       splitmix_below(&disk->chance, disk->sync_max_us - disk->sync_min_us + 1));
     struct syncing *s = mem_alloc(sizeof(*s));
     *s = (struct syncing){inode->syncings, disk->numbers_count, disk->at_us};
     inode->syncings = s;

@@ -105,6 +105,7 @@ struct disk {
     uint64_t fail_syncs, fail_dir_syncs, fail_writes;
     const struct inode *failed; /* The last one whose sync failed. */
     uint64_t stalled_until_us;
+    uint64_t sync_min_us, sync_max_us; /* What a sync takes extra on its current machine. */
     bool (*keep)(void *arg, uint64_t n);
     void *keep_arg;
 };

@@ -74,6 +74,15 @@ static void env_sim_undefer(struct env *env, struct env_task *task)
 
 /* ---- work ---- */
 
+/* Note a call that blocks, if the loop makes it while it must not. Only workers' calls are timed.
+ */
+static void blocking_note(struct sim_node *node, const char *call)
+{
+    bool on_loop = node->life.running && !node->life.frozen && !node->disk->timed;
+    if (!on_loop || node->blocked != NULL || node->must_not_block == NULL) return;
+    if (node->must_not_block(node->arg)) node->blocked = call;
+}
+
 static void job_free(struct job *job)
 {
     timer_heap_stop(&job->lane->node->world->events, &job->event);
@@ -168,6 +177,7 @@ static void ready_forget(struct sim_node *node, const struct ready *ready);
 static void wait_for(struct sim_node *node, const struct job *job)
 {
     uint64_t done_us = job->event.due_us;
+    blocking_note(node, "a wait for a worker");
     if (done_us > node->busy_until_us) node->busy_until_us = done_us;
     if (done_us > node->disk->at_us) node->disk->at_us = done_us;
 }
@@ -270,9 +280,15 @@ static struct disk *disk_of(struct env *env)
     return sim_node_disk(sim_node_of(env));
 }
 
+static struct disk *disk_blocking(struct env *env, const char *call)
+{
+    blocking_note(sim_node_of(env), call);
+    return disk_of(env);
+}
+
 static int env_sim_file_open(struct env *env, const char *path, int flags, struct env_file **out)
 {
-    return disk_file_open(disk_of(env), path, flags, out);
+    return disk_file_open(disk_blocking(env, "env_file_open"), path, flags, out);
 }
 
 static void env_sim_file_close(struct env *env, struct env_file *file)
@@ -283,18 +299,18 @@ static void env_sim_file_close(struct env *env, struct env_file *file)
 static int env_sim_file_read(struct env *env, struct env_file *file, void *out, size_t bytes,
                              uint64_t offset, size_t *got)
 {
-    return disk_file_read(disk_of(env), file, out, bytes, offset, got);
+    return disk_file_read(disk_blocking(env, "env_file_read"), file, out, bytes, offset, got);
 }
 
 static int env_sim_file_write(struct env *env, struct env_file *file, const void *data,
                               size_t bytes, uint64_t offset)
 {
-    return disk_file_write(disk_of(env), file, data, bytes, offset);
+    return disk_file_write(disk_blocking(env, "env_file_write"), file, data, bytes, offset);
 }
 
 static int env_sim_file_sync(struct env *env, struct env_file *file)
 {
-    return disk_file_sync(disk_of(env), file);
+    return disk_file_sync(disk_blocking(env, "env_file_sync"), file);
 }
 
 static uint64_t env_sim_file_identity(struct env *env, struct env_file *file)
@@ -312,44 +328,44 @@ static int env_sim_file_size(struct env *env, struct env_file *file, uint64_t *b
 
 static int env_sim_file_truncate(struct env *env, struct env_file *file, uint64_t bytes)
 {
-    return disk_file_truncate(disk_of(env), file, bytes);
+    return disk_file_truncate(disk_blocking(env, "env_file_truncate"), file, bytes);
 }
 
 static int env_sim_rename(struct env *env, const char *from, const char *to)
 {
-    return disk_rename(disk_of(env), from, to);
+    return disk_rename(disk_blocking(env, "env_rename"), from, to);
 }
 
 static int env_sim_replace(struct env *env, const char *dir, const char *from, const char *to)
 {
-    int err = disk_rename(disk_of(env), from, to);
+    int err = disk_rename(disk_blocking(env, "env_rename"), from, to);
     if (err != 0) return err;
-    return disk_dir_sync(disk_of(env), dir) == 0 ? 0 : ERR_UNKNOWN;
+    return disk_dir_sync(disk_blocking(env, "env_dir_sync"), dir) == 0 ? 0 : ERR_UNKNOWN;
 }
 
 static int env_sim_unlink(struct env *env, const char *path)
 {
-    return disk_unlink(disk_of(env), path);
+    return disk_unlink(disk_blocking(env, "env_unlink"), path);
 }
 
 static int env_sim_dir_make(struct env *env, const char *path)
 {
-    return disk_dir_make(disk_of(env), path);
+    return disk_dir_make(disk_blocking(env, "env_dir_make"), path);
 }
 
 static int env_sim_dir_sync(struct env *env, const char *path)
 {
-    return disk_dir_sync(disk_of(env), path);
+    return disk_dir_sync(disk_blocking(env, "env_dir_sync"), path);
 }
 
 static int env_sim_dir_list(struct env *env, const char *path, env_name_cb each, void *arg)
 {
-    return disk_dir_list(disk_of(env), path, each, arg);
+    return disk_dir_list(disk_blocking(env, "env_dir_list"), path, each, arg);
 }
 
 static int env_sim_dir_lock(struct env *env, const char *path, struct env_file **lock)
 {
-    return disk_dir_lock(disk_of(env), path, lock);
+    return disk_dir_lock(disk_blocking(env, "env_dir_lock"), path, lock);
 }
 
 static int env_sim_disk_free(struct env *env, const char *path, uint64_t *bytes)

@@ -86,6 +86,10 @@ struct sim_node {
     uint64_t busy_until_us;   /* The loop, or a turn of it, takes until then. */
     uint64_t paused_until_us; /* Frozen by sim_node_pause. */
     struct ready *ready, *ready_last;
+    uint64_t slow_turn_us;             /* From sim_node_slow_turns. */
+    uint64_t sync_min_us, sync_max_us; /* From sim_node_slow_syncs. */
+    bool (*must_not_block)(void *arg); /* From sim_node_forbid_blocking. */
+    const char *blocked;
 
     struct env_lane *lanes;
     struct env_lane classes[ENV_CLASSES];

@@ -74,6 +74,17 @@ void sim_node_crash(struct sim_node *node, enum sim_crash how);
 /* Freeze the process (as SIGSTOP does) for us: nothing of it runs, its disk and sockets live on. */
 void sim_node_pause(struct sim_node *node, uint64_t us);
 
+/* Each sync takes between min_us and max_us longer from now on, also after a crash. */
+void sim_node_slow_syncs(struct sim_node *node, uint64_t min_us, uint64_t max_us);
+/* Each turn of its loop takes `us` longer from now on, as on a CPU that is starved. */
+void sim_node_slow_turns(struct sim_node *node, uint64_t us);
+
+/* While forbidden(arg) holds, with the arg of its program, the node's loop must neither call the
+ * disk nor wait for a worker. Closing a file and asking for sizes or free space are allowed,
+ * because the kernel answers those from memory. */
+void sim_node_forbid_blocking(struct sim_node *node, bool (*forbidden)(void *arg));
+const char *sim_node_blocked(const struct sim_node *node); /* The first such call, or NULL. */
+
 /* What the node took so far, but for its starts: zeroes in builds that do not count
  * (log/base/cost.h).
  */

@@ -42,6 +42,12 @@
     X(past_votes, "a node whose folder was put back from a backup votes as if it were not") \
     X(copy_believed, "a node is believed to be who it says, whatever its address")          \
     X(relay_off, "a client waits for a leader that only other nodes can reach")             \
+    X(late_votes_lost, "a candidate discards votes that arrive after its election timeout") \
+    X(election_interrupted, "voters start another election while votes are being synced")   \
+    X(timeouts_fixed, "timeouts ignore the measured sync and round-trip times")             \
+    X(slow_disk_stalled, "a disk that is only slow counts as one that hangs")               \
+    X(handover_unapplied, "leadership goes to a replica that has not applied its log")      \
+    X(map_saved_on_loop, "a new cluster map is synced on the event loop")                   \
     X(folder_unchecked, "a node starts with the folder of another one")
 
 /* Of front-ends and `parley`, which the simulator has none of: `parley-jepsen selftest` plants

@@ -30,6 +30,7 @@
 enum {
     IDLE_US = 20 * 1000, /* After so long without a batch an empty one proves the last. */
     RETRY_MS = 1000,     /* Between attempts to make a file: no room, or too many are open. */
+    FILL_US_PER_MIB = 20 * 1000, /* Of sync time that making a file may take. */
     /* A batch up to this size is brief work. With larger ones the loop has enough to do meanwhile.
      */
     BRIEF_BYTES = 32 * 1024,
@@ -59,6 +60,7 @@ struct making {
     const char *dir; /* Borrowed from struct wal. */
     wal_number_t number;
     uint64_t whole_bytes;
+    uint64_t sync_mib;     /* As for wal_file_make. */
     uint64_t bytes;        /* How large it became. */
     struct env_file *file; /* Owned when AHEAD_READY. */
     int err;
@@ -136,15 +138,22 @@ static void make_work(struct env_work *work)
     making->bytes = making->whole_bytes;
     making->err = wal_files_room(env, making->dir, making->bytes);
     if (making->err == 0)
-        making->err = wal_file_make(env, making->dir, making->number, making->bytes, &making->file);
+        making->err = wal_file_make(env, making->dir, making->number, making->bytes,
+                                    making->sync_mib, &making->file);
     making->low = making->err == ERR_NO_SPACE;
     if (!making->low) return;
     making->bytes = small_bytes(making->whole_bytes);
-    making->err = wal_file_make(env, making->dir, making->number, making->bytes, &making->file);
+    making->err = wal_file_make(env, making->dir, making->number, making->bytes, making->sync_mib,
+                                &making->file);
 }
 
+/* A new file is synced after each MiB, so that the log's own syncs never wait behind more. On a
+ * slow disk, that many syncs would take minutes, so it gets fewer. The first file after a start is
+ * synced only once: the log can write nothing until it exists. */
 static void make_begin(struct wal *wal)
 {
+    wal->making.sync_mib =
+        wal->file == NULL ? UINT64_MAX : 1 + wal->stats.sync_us_last / FILL_US_PER_MIB;
     wal->making.number = wal->number + 1;
     wal->making.file = NULL;
     wal->making.err = ERR_CANCELED; /* Until the lane says otherwise. */

@@ -6,10 +6,9 @@
 
 #include <stdlib.h>
 
-/* Written and synced at once. More would make the log's own syncs wait behind it. */
-enum { FILL_BYTES = 1024 * 1024 };
+enum { FILL_BYTES = 1024 * 1024 }; /* Written at once. */
 
-static int fill_zeroes(struct env *env, struct env_file *file, uint64_t bytes)
+static int fill_zeroes(struct env *env, struct env_file *file, uint64_t bytes, uint64_t sync_mib)
 {
     int err = 0;
     size_t most = bytes < FILL_BYTES ? (size_t)bytes : FILL_BYTES;
@@ -18,7 +17,8 @@ static int fill_zeroes(struct env *env, struct env_file *file, uint64_t bytes)
         uint64_t left = bytes - offset;
         size_t now = left < FILL_BYTES ? (size_t)left : FILL_BYTES;
         err = env_file_write(env, file, zeroes, now, offset);
-        if (err == 0) err = env_file_sync(env, file);
+        bool due = now == left || (offset / FILL_BYTES + 1) % sync_mib == 0;
+        if (err == 0 && due) err = env_file_sync(env, file);
     }
     free(zeroes);
     return err;
@@ -33,7 +33,7 @@ int wal_files_room(struct env *env, const char *dir, uint64_t bytes)
 }
 
 int wal_file_make(struct env *env, const char *dir, wal_number_t number, uint64_t bytes,
-                  struct env_file **out)
+                  uint64_t sync_mib, struct env_file **out)
 {
     char aside[WAL_PATH_BYTES], path[WAL_PATH_BYTES];
     struct env_file *file;
@@ -42,7 +42,7 @@ int wal_file_make(struct env *env, const char *dir, wal_number_t number, uint64_
     int err = env_file_open(env, aside, ENV_WRITE | ENV_CREATE | ENV_DIRECT, &file);
     if (err != 0) return err;
     const char *name = aside;
-    err = fill_zeroes(env, file, bytes);
+    err = fill_zeroes(env, file, bytes, sync_mib);
     if (err == 0) err = env_rename(env, aside, path);
     if (err == 0) name = path;
     if (err == 0) err = env_dir_sync(env, dir);

@@ -337,6 +337,33 @@ Test(wal_damage, a_stalled_disk_is_seen)
     scene_end(&scene);
 }
 
+/* Appends one entry and returns how long it took to become durable. */
+static uint64_t append_us(void)
+{
+    uint64_t begun_us = world_now_us(scene.world);
+    batch_t batch = rig_entry(scene.rig, 0, 100);
+    while (wal_durable(scene.rig->wal) < batch)
+        cr_assert(world_step(scene.world));
+    return world_now_us(scene.world) - begun_us;
+}
+
+/* Syncing each of its 16 MiB would take 16 syncs. */
+Test(wal_damage, on_a_slow_disk_a_new_file_takes_few_syncs)
+{
+    enum { SYNC_US = 1000 * 1000 };
+    scene_begin(&scene, 13);
+    scene_crash(&scene, SIM_KILL);
+    scene.rig->config.file_bytes = 16 * 1024 * 1024;
+    sim_node_slow_syncs(scene.node, SYNC_US, SYNC_US);
+    scene_boot(&scene);
+    cr_expect_lt(append_us(), 5 * SYNC_US, "the first file after a start");
+    while (!wal_turn(scene.rig->wal))
+        cr_assert(world_step(scene.world));
+    scene_run_us(&scene, 4 * SYNC_US);
+    cr_expect(wal_turn(scene.rig->wal), "a later file");
+    scene_end(&scene);
+}
+
 Test(wal_damage, a_sync_that_fails_stops_the_process, .signal = SIGABRT)
 {
     scene_begin(&scene, 14);
