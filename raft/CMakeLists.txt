@@ -49,6 +49,7 @@ add_library(parley_raft STATIC
   client/client_hold.c
   client/client_lane.c
   client/client_meter.c
+  client/client_relay.c
   client/client_replace.c
   client/client_resize.c
   client/client_route.c
@@ -74,6 +75,7 @@ add_library(parley_raft STATIC
   part/part_stop.c
   serve/rights.c
   serve/serve.c
+  serve/serve_relay.c
   serve/serve_request.c
   serve/sessions.c
   serve/tails.c

@@ -58,10 +58,16 @@ static struct link *way_link(const struct way *way)
     return link_between(wire->nodes[way->side], wire->nodes[1 - way->side]);
 }
 
+static bool wire_blocked(const struct wire *wire)
+{
+    uint16_t port = link_between(wire->nodes[0], wire->nodes[1])->set.blocked_port;
+    return port != 0 && port == wire->port;
+}
+
 /* Set the event of the way's first chunk. */
 static void way_arm(struct way *way)
 {
-    if (way->chunks.first == NULL || way_link(way)->set.cut) return;
+    if (way->chunks.first == NULL || way_link(way)->set.cut || wire_blocked(way->wire)) return;
     timer_heap_start(&way->wire->world->events, &way->arrival, way->chunks.first->arrive_us);
 }
 
@@ -190,6 +196,21 @@ struct net_link net_link(struct sim_node *from, struct sim_node *to)
     return link_between(from, to)->set;
 }
 
+/* Stops a way, or lets it go on after the time that TCP takes to retransmit. */
+static void way_hold(struct way *way, bool hold)
+{
+    struct world *world = way->wire->world;
+    if (hold) {
+        timer_heap_stop(&world->events, &way->arrival);
+        return;
+    }
+    uint64_t at_us = world->now_us + splitmix_below(&way_link(way)->chance, RETRANSMIT_US);
+    for (struct chunk *c = way->chunks.first; c != NULL; c = c->next)
+        if (c->arrive_us < at_us) c->arrive_us = at_us;
+    if (way->last_us < at_us) way->last_us = at_us;
+    way_arm(way);
+}
+
 void net_link_set(struct sim_node *from, struct sim_node *to, struct net_link set)
 {
     struct world *world = from->world;
@@ -199,18 +220,20 @@ void net_link_set(struct sim_node *from, struct sim_node *to, struct net_link se
     if (was_cut == set.cut) return;
     for (struct wire *wire = world->wires; wire != NULL; wire = wire->next)
         for (int side = 0; side < 2; side++) {
-            struct way *way = &wire->ways[side];
-            if (way_link(way) != link) continue;
-            if (set.cut) {
-                timer_heap_stop(&world->events, &way->arrival);
-                continue;
-            }
-            uint64_t at_us = world->now_us + splitmix_below(&link->chance, RETRANSMIT_US);
-            for (struct chunk *c = way->chunks.first; c != NULL; c = c->next)
-                if (c->arrive_us < at_us) c->arrive_us = at_us;
-            if (way->last_us < at_us) way->last_us = at_us;
-            way_arm(way);
+            if (way_link(&wire->ways[side]) == link) way_hold(&wire->ways[side], set.cut);
         }
+}
+
+void net_block(struct sim_node *from, struct sim_node *to, uint16_t port)
+{
+    struct link *link = link_between(from, to);
+    uint16_t before = link->set.blocked_port;
+    link->set.blocked_port = port;
+    for (struct wire *wire = from->world->wires; wire != NULL; wire = wire->next) {
+        if (wire->nodes[0] != from || wire->nodes[1] != to) continue;
+        for (int side = 0; side < 2 && (wire->port == port) != (wire->port == before); side++)
+            way_hold(&wire->ways[side], wire->port == port);
+    }
 }
 
 void net_cut(struct sim_node *from, struct sim_node *to)

@@ -19,6 +19,7 @@ struct net_link {
     uint32_t loss_ppm;     /* Of a million chunks so many are lost, each with its connection. */
     uint32_t bytes_per_ms; /* Speed; 0: without limit. */
     bool cut;              /* Nothing passes. */
+    uint16_t blocked_port; /* Connections to this port pass nothing, either way. 0: none. */
 };
 
 /* The link as it is set now; a new link has 50 us, 50 us of jitter, no loss, NET_BYTES_PER_MS. */
@@ -28,8 +29,9 @@ void net_link_set(struct sim_node *from, struct sim_node *to, struct net_link li
 /* The look-up of every name that this node connects to takes so long from now on. */
 void net_lookup_slow(struct sim_node *node, uint64_t lookup_us);
 
-void net_cut(struct sim_node *from, struct sim_node *to); /* One way. */
-void net_isolate(struct sim_node *node);                  /* Both ways, to all others. */
-void net_heal(struct world *world);                       /* All cuts and losses end. */
+void net_cut(struct sim_node *from, struct sim_node *to);                  /* One way. */
+void net_block(struct sim_node *from, struct sim_node *to, uint16_t port); /* 0: unblock. */
+void net_isolate(struct sim_node *node); /* Both ways, to all others. */
+void net_heal(struct world *world);      /* All cuts and losses end. */
 
 #endif /* JEPSEN_SIM_NET_H_ */

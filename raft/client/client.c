@@ -109,6 +109,12 @@ struct client_node *client_node_listed(const struct client *client, unsigned pla
     return place < client->nodes.config_count ? client->nodes.all[place] : NULL;
 }
 
+struct env_address client_address(const struct client *client, unsigned place)
+{
+    CHECK(place < client->nodes.config_count);
+    return client->nodes.all[place]->address;
+}
+
 void client_status(struct client *client, struct client_status *req)
 {
     client_ask(client, WIRE_STATUS, client_node_listed(client, req->node), (struct slice){NULL, 0},
@@ -174,6 +180,7 @@ void client_map_take(struct client *client, const struct wire_map *map)
     client->map = *map;
     client->mapped = true;
     client_nodes_follow(client);
+    relays_mapped(client);
     if (!first) return;
     hold_mapped(client);
     routes_mapped(client);
@@ -210,6 +217,11 @@ unsigned client_leaders_known(const struct client *client)
     for (unsigned i = 0; i < client_partitions(client); i++)
         if (route_node(&client->routes.all[i]) != NULL) count++;
     return count;
+}
+
+bool client_is_serving(const struct client *client)
+{
+    return client->mapped && 2 * client_leaders_known(client) >= client_partitions(client);
 }
 
 term_t client_leader_term(const struct client *client, struct slice stream)
@@ -275,6 +287,7 @@ int client_create(struct env *env, const struct client_config *config, struct cl
     env_timer_init(&client->ending, ending_fired);
     calls_init(client);
     routes_init(client);
+    relays_init(client);
     client_tails_init(client);
     client_claims_init(client);
     client_nodes_open(client, config);
@@ -290,6 +303,7 @@ void client_destroy(struct client *client, void (*closed)(void *arg), void *arg)
     client->closed_arg = arg;
     hold_close(client);
     routes_close(client);
+    relays_close(client);
     client_tails_close(client);
     client_claims_close(client);
     calls_cancel(client);
@@ -305,6 +319,7 @@ void client_abandon(struct client *client)
     client->closing = true;
     hold_close(client);
     routes_close(client);
+    relays_close(client);
     client_tails_close(client);
     client_claims_close(client);
     env_timer_stop(client->env, &client->ending);

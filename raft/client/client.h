@@ -5,7 +5,7 @@
  * node with many requests in flight, and retries what is safe: reads always, a transaction with a
  * producer (same producer, same n) always, one without a producer only when nothing was done.
  * Transactions of one (producer, stream) are sent in the order they were given, also after a change
- * of leader.
+ * of leader. A leader that it cannot connect to is reached through another node.
  *
  * Owns:   its connections, requests' copies. Request structs are the caller's until done.
  * Thread: the env's loop. done runs once, on a later turn, also when the client is destroyed
@@ -51,6 +51,10 @@ unsigned client_level(const struct client *client);
 uint64_t client_cluster(const struct client *client);
 part_t client_partition_of(const struct client *client, struct slice stream);
 unsigned client_leaders_known(const struct client *client); /* Partitions with a known leader. */
+/* Whether this client reaches the leaders of at least half of the partitions. Nodes relay it to any
+ * leader that they reach, so a client that does better must be across a network partition, and one
+ * there cannot have more than the other half. This is what a front-end's /readyz reports. */
+bool client_is_serving(const struct client *client);
 /* The term of the stream's last leader that was heard of: each later one has a larger term. 0: none
  * was. */
 term_t client_leader_term(const struct client *client, struct slice stream);
@@ -195,6 +199,9 @@ struct client_status {
     void *impl; /* Private. */
 };
 void client_status(struct client *client, struct client_status *req);
+
+/* The address at this place in the config's list. */
+struct env_address client_address(const struct client *client, unsigned place);
 
 /* Ask one node to join a cluster that is being made (`parley cluster init`): map is JSON text,
  * its fields are in raft/wire/identity.h. Only

@@ -3,7 +3,7 @@
  *     DOWN -> GREETING -> UP -> DOWN      (CLOSING on the way, when we are who closes)
  *
  * Happy path: connect, HELLO; WELCOME makes it UP; MAP and LEADERS follow by themselves. Every
- * TICK_MS a PROBE shows the node that we live, and its answer that it does.
+ * CLIENT_PROBE_MS a PROBE shows the node that we live, and its answer that it does.
  *
  * Failure: a connection that ends, or is silent for SILENT_MS, loses the calls in flight on it
  * (they are sent elsewhere, or end) and is made again after a pause that grows. */
@@ -12,8 +12,7 @@
 #include "raft/client/client_impl.h"
 
 enum {
-    TICK_MS = 2000,   /* A node that is there has welcomed us by then. */
-    SILENT_MS = 6000, /* Three probes without an answer. */
+    SILENT_MS = 3 * CLIENT_PROBE_MS, /* Three probes without an answer. */
 };
 
 static void node_connect(struct client_node *node);
@@ -32,7 +31,7 @@ static void node_move(struct client_node *node, enum node_state state)
 }
 
 /* It ends because of what it did, or by our wish; closed() does the rest. */
-static void node_drop(struct client_node *node, int err)
+void client_node_drop(struct client_node *node, int err)
 {
     if (node->state == NODE_CLOSING || node->conn == NULL) return;
     if (err != 0) node->err = err;
@@ -119,6 +118,8 @@ static int take_welcome(struct client_node *node, struct slice body)
     if (err != 0) return err;
     if (m.version < WIRE_VERSION_MIN || m.version > WIRE_VERSION_MAX) return ERR_VERSION;
     if (client->mapped && m.cluster != 0 && m.cluster != client->map.cluster) return ERR_FOREIGN;
+    if (node->relay.to != 0) err = relay_welcomed(node, m.node);
+    if (err != 0) return err;
     node->number = m.node;
     node_move(node, NODE_UP);
     node->attempts = 0;
@@ -248,7 +249,8 @@ static void node_received(struct env_conn *conn, void *arg, struct slice bytes)
     /* A peer address, or no port of ours. */
     if (node->state == NODE_GREETING && (err == ERR_CORRUPT || err == ERR_TOO_BIG))
         err = ERR_NOT_NODE;
-    if (err != 0) node_drop(node, err);
+    if (err != 0) client_node_drop(node, err);
+    relay_answered(node);
     routes_room(client);
 }
 
@@ -256,13 +258,14 @@ static void node_opened(struct env_conn *conn, void *arg)
 {
     struct client_node *node = arg;
     const struct client *client = node->client;
-    env_timer_start(client->env, &node->timer, TICK_MS);
+    env_timer_start(client->env, &node->timer, CLIENT_PROBE_MS);
     struct wire_hello hello = {.version_min = WIRE_VERSION_MIN,
                                .version_max = WIRE_VERSION_MAX,
                                .cluster = client->mapped ? client->map.cluster : 0,
                                .client = client->number};
     struct buf *out = env_conn_out(client->env, conn);
-    size_t at = frame_begin(out, WIRE_HELLO);
+    size_t at = frame_begin(out, node->relay.to == 0 ? WIRE_HELLO : WIRE_RELAY);
+    if (node->relay.to != 0) wire_relay_begin(node->relay.to, out);
     wire_hello_encode(&hello, out);
     frame_end(out, at);
 }
@@ -273,6 +276,11 @@ static void node_lose(struct client_node *node)
     while (node->calls.sent.last != NULL)
         call_lost(node->calls.sent.last);
     client_tails_node_down(node->client, node);
+    /* After a switch to a relay, or back, another connection is ready for what was lost. */
+    if (client_node_by_number(node->client, node->number) != NULL) {
+        client_tails_open_all(node->client);
+        client_flush(node->client);
+    }
     client_seek(node->client);
 }
 
@@ -286,8 +294,9 @@ static void node_closed(struct env_conn *conn, void *arg, int err)
     node_move(node, NODE_DOWN);
     frame_parser_free(&node->parser);
     env_timer_stop(client->env, &node->timer);
-    if (!client->closing) node_lose(node);
-    if (client->closing) return; /* client.c looks whether all are gone. */
+    bool relay = node->relay.to != 0;
+    if (!client->closing && !(relay && node->number == 0)) node_lose(node);
+    if (client->closing || relay) return; /* client.c looks whether all are gone. */
     env_timer_start(client->env, &node->timer, client_backoff_ms(client, node->attempts++));
     client_nodes_follow(client);
 }
@@ -315,11 +324,11 @@ static void timer_fired(struct env_timer *timer)
     }
     /* Nothing is said to it before it welcomes us, so nothing tells when it is gone and back. */
     if (node->state == NODE_GREETING || env_now_ms(env) - node->heard_ms > SILENT_MS) {
-        node_drop(node, ERR_TIMEOUT);
+        client_node_drop(node, ERR_TIMEOUT);
         return;
     }
     client_node_say(node, WIRE_PROBE, (struct slice){NULL, 0});
-    env_timer_start(env, timer, TICK_MS);
+    env_timer_start(env, timer, CLIENT_PROBE_MS);
 }
 
 /* ---- all nodes ---- */
@@ -329,19 +338,44 @@ static struct client_node *node_unused(const struct client *client)
 {
     for (unsigned i = client->nodes.config_count; i < client->nodes.count; i++) {
         struct client_node *node = client->nodes.all[i];
+        if (node->relay.to != 0) continue;
         if (node->state == NODE_DOWN && !node->mapped && node->calls.asks.first == NULL)
             return node;
     }
     return NULL;
 }
 
+static struct client_node *node_add(struct client *client)
+{
+    struct client_node *node = client->nodes.all[client->nodes.count++] = mem_zero(sizeof(*node));
+    node->client = client;
+    env_timer_init(&node->timer, timer_fired);
+    return node;
+}
+
+void client_node_relay(struct client *client, uint8_t to, const struct env_address *via)
+{
+    struct client_node *node = NULL;
+    for (unsigned i = 0; i < client->nodes.count; i++)
+        if (client->nodes.all[i]->relay.to != 0 && client->nodes.all[i]->state == NODE_DOWN &&
+            client->nodes.all[i]->calls.asks.first == NULL)
+            node = client->nodes.all[i];
+    if (node == NULL) {
+        if (client->nodes.relays_count == NODES_MAX) return;
+        client->nodes.relays_count++;
+        node = node_add(client);
+    }
+    node->relay = (struct node_relay){.to = to};
+    node->number = 0;
+    node->address = *via;
+    node_connect(node);
+}
+
 struct client_node *client_node_create(struct client *client, const struct env_address *address)
 {
     struct client_node *node;
-    if (client->nodes.count < CLIENT_NODES_MAX) {
-        node = client->nodes.all[client->nodes.count++] = mem_zero(sizeof(*node));
-        node->client = client;
-        env_timer_init(&node->timer, timer_fired);
+    if (client->nodes.count - client->nodes.relays_count < CLIENT_NODES_MAX) {
+        node = node_add(client);
     } else {
         node = node_unused(client);
         if (node == NULL) return NULL;
@@ -352,6 +386,7 @@ struct client_node *client_node_create(struct client *client, const struct env_a
     }
     node->address = *address;
     node->mapped = map_names(client, address);
+    node->heard_ms = env_now_ms(client->env);
     node_connect(node);
     return node;
 }
@@ -367,7 +402,7 @@ void client_nodes_close(struct client *client)
 {
     for (unsigned i = 0; i < client->nodes.count; i++) {
         env_timer_stop(client->env, &client->nodes.all[i]->timer);
-        node_drop(client->nodes.all[i], 0);
+        client_node_drop(client->nodes.all[i], 0);
     }
 }
 
@@ -399,8 +434,10 @@ void client_nodes_free(struct client *client)
 
 struct client_node *client_node_at(const struct client *client, const struct env_address *address)
 {
-    for (unsigned i = 0; i < client->nodes.count; i++)
-        if (address_equal(&client->nodes.all[i]->address, address)) return client->nodes.all[i];
+    for (unsigned i = 0; i < client->nodes.count; i++) {
+        struct client_node *node = client->nodes.all[i];
+        if (node->relay.to == 0 && address_equal(&node->address, address)) return node;
+    }
     return NULL;
 }
 
@@ -410,6 +447,7 @@ struct client_node *client_node_by_number(const struct client *client, uint8_t n
     for (unsigned i = 0; i < client->nodes.count; i++) {
         struct client_node *node = client->nodes.all[i];
         if (node->number != number || node->state != NODE_UP) continue;
+        if (node->relay.to != 0) return node;
         if (found == NULL || node->mapped) found = node;
     }
     return found;

@@ -15,6 +15,7 @@
 
 enum {
     CLIENT_NODES_MAX = 2 * NODES_MAX, /* Addresses given, and those of the map. */
+    CLIENT_PROBE_MS = 2000,           /* Between two probes of a connection. */
     CLIENT_BACKOFF_MS_MIN = 20,       /* The first pause before trying again ... */
     CLIENT_BACKOFF_MS_MAX = 500,      /* ... doubles up to this; half of it is chance. */
 };
@@ -197,6 +198,28 @@ void client_seek(struct client *client);
 /* Send what waits and can be sent, at the end of this turn. */
 void client_flush(struct client *client);
 
+/* ---- client_relay.c: reaching a node through another one ---- */
+
+/* Of a node; all zeroes for a direct connection. */
+struct node_relay {
+    uint8_t to; /* The target's number. The node's address is that of the relaying one. */
+    unsigned direct_ticks; /* For how long the target has answered directly again. */
+};
+
+/* Of a client. */
+struct client_relays {
+    struct env_timer tick;
+    unsigned cursor; /* In nodes.all: which node is asked to relay next. */
+};
+
+void relays_init(struct client *client);
+void relays_mapped(struct client *client); /* Called with each new map. */
+void relays_close(struct client *client);
+/* Node `number` welcomed a relayed connection. Not 0: close it. */
+MUST_CHECK int relay_welcomed(struct client_node *relay, uint8_t number);
+bool relay_draining(const struct client_node *node); /* It takes no new requests. */
+void relay_answered(struct client_node *node);       /* Closes a relay that has drained. */
+
 /* ---- client_conn.c: nodes ---- */
 
 enum node_state {
@@ -220,11 +243,13 @@ struct client_node {
     uint64_t heard_ms;
     int err; /* Why it is not UP: the last reason met. */
     struct node_calls calls;
+    struct node_relay relay;
 };
 
 struct client_nodes {
-    struct client_node *all[CLIENT_NODES_MAX]; /* The config's first, in its order. */
-    unsigned count, config_count;
+    /* The config's first, in its order. There is room for one relay to each node. */
+    struct client_node *all[CLIENT_NODES_MAX + NODES_MAX];
+    unsigned count, config_count, relays_count;
 };
 
 void client_nodes_open(struct client *client, const struct client_config *config);
@@ -235,9 +260,13 @@ void client_nodes_abandon(struct client *client); /* Their connections are gone 
 void client_nodes_free(struct client *client);
 /* One to this address, connecting; NULL when there are CLIENT_NODES_MAX, all of use. */
 struct client_node *client_node_create(struct client *client, const struct env_address *address);
-/* The one with this address, or NULL. */
+/* Connects to node `to` through the node at `via`, once: it is not retried when it ends. */
+void client_node_relay(struct client *client, uint8_t to, const struct env_address *via);
+/* Closes its connection, if it has one. err: why, or 0. */
+void client_node_drop(struct client_node *node, int err);
+/* The direct one with this address, or NULL. */
 struct client_node *client_node_at(const struct client *client, const struct env_address *address);
-/* UP, or NULL; the one that the map names, if there are two. */
+/* UP, or NULL. If there are several: the relay, or else the one that the map names. */
 struct client_node *client_node_by_number(const struct client *client, uint8_t number);
 /* A frame on a connection that is UP. body: copied. */
 void client_node_say(struct client_node *node, uint8_t kind, struct slice body);
@@ -300,6 +329,7 @@ struct client {
     struct client_lanes lanes;
     struct client_routes routes;
     struct client_nodes nodes;
+    struct client_relays relays;
     struct client_hold hold;
     struct client_tails *tails;
     struct client_claims *claims;

@@ -42,6 +42,7 @@ int client_late(const struct client *client, struct slice stream)
 static bool has_room(const struct client_node *node, const struct call *call)
 {
     size_t inflight_bytes = node->calls.inflight_bytes;
+    if (relay_draining(node)) return false;
     return inflight_bytes == 0 || inflight_bytes + call->cost <= CLIENT_INFLIGHT_BYTES_MAX;
 }
 

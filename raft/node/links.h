@@ -74,6 +74,8 @@ struct links_handlers {
     void (*map_heard)(void *arg, struct slice map);
     /* False when that node is known to vote in no partition: it is joining, or leaving. */
     bool (*votes)(void *arg, uint8_t node);
+    /* A peer relays a client. True: the handler took conn, with env_conn_accept. May be NULL. */
+    bool (*relayed)(void *arg, struct env_conn *conn, const struct link_relay *relay);
     void *arg;
 };
 
@@ -124,6 +126,10 @@ bool links_send(struct links *links, uint64_t to, enum link_class class, uint8_t
 bool links_met(const struct links *links);
 /* The raft id behind the sending connection to a node; 0 while there is none. */
 uint64_t links_peer_id(const struct links *links, uint8_t node);
+/* Prepares relaying a client to node relay->to: fills in who this node is, and the address to
+ * connect to. False while there is no link to that node. */
+MUST_CHECK bool links_relay(const struct links *links, struct link_relay *relay,
+                            struct env_address *address);
 /* What that node says of itself on our connection to it: which level its build knows, which start
  * of it this is. False while there is no connection. A build of level 1 says no more than that, and
  * only after the first item. */

@@ -84,6 +84,7 @@ enum link_caller_state {
     CALLER_WAITING,  /* Until the peer's address has answered who it is. */
     CALLER_BELIEVED, /* It is the peer: items are read. */
     CALLER_STRANGER, /* It is no peer: its map is waited for. */
+    CALLER_RELAYED,  /* It is a client's, and has another owner now. */
     CALLER_STATES
 };
 
@@ -117,6 +118,7 @@ struct links_accepting {
     unsigned greetings;     /* Connections that are not BELIEVED. */
     uint64_t refusal_ms;    /* When a refusal was logged last. */
     uint64_t refused_count; /* By us. */
+    uint64_t relayed_ms;    /* When a relayed client was logged last. */
 };
 
 /* ---- links.c: peers, connections of both kinds, life ---- */

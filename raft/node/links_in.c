@@ -3,7 +3,7 @@
  * Happy path: HELLO -> WELCOME, and the peer's address is asked which node is there -> the same
  * start answers: the caller is believed, and takes the place of the peer's connection before.
  *
- *     NEW -> WAITING -> BELIEVED        NEW -> STRANGER
+ *     NEW -> WAITING -> BELIEVED        NEW -> STRANGER        NEW -> RELAYED
  *
  * Failure modes: another start answers, or nothing does within LINK_OPEN_MS: refused, and tried
  * again by the peer. Until this node has met the others, items wait unread.
@@ -19,7 +19,7 @@
 static void caller_move(struct link_caller *caller, enum link_caller_state state)
 {
     static const bool allowed[CALLER_STATES][CALLER_STATES] = {
-        [CALLER_NEW] = {[CALLER_WAITING] = true, [CALLER_STRANGER] = true},
+        [CALLER_NEW] = {[CALLER_WAITING] = true, [CALLER_STRANGER] = true, [CALLER_RELAYED] = true},
         [CALLER_WAITING] = {[CALLER_BELIEVED] = true},
     };
     CHECK(allowed[caller->state][state]);
@@ -296,6 +296,53 @@ static int in_hello(struct link_conn *c, struct slice body)
     return 0;
 }
 
+/* ---- clients that a peer relays ---- */
+
+bool links_relay(const struct links *links, struct link_relay *relay, struct env_address *address)
+{
+    if (links->closing || level_of(links->self.level) < LEVEL_RELAY) return false;
+    if (links_peer_id(links, relay->to) == 0) return false;
+    relay->cluster = links->self.cluster;
+    relay->from = links->self.id;
+    relay->start = links->self.start;
+    *address = link_peer_find(links, relay->to)->who.address;
+    return true;
+}
+
+/* The peer vouches for the client's role, so it must be the process whose link is trusted. */
+static bool in_may_relay(const struct links *links, const struct link_relay *relay)
+{
+    const struct link_peer *peer = link_peer_find(links, node_of(relay->from));
+    if (peer == NULL || relay->cluster != links->self.cluster) return false;
+    const struct link_in *in = &peer->in[LINK_MESSAGES];
+    return relay->to == node_of(links->self.id) && in->conn != NULL && in->from == relay->from &&
+           in->start == relay->start;
+}
+
+/* Never returns 0: no further frame of this connection is read here. */
+static int in_relay(struct link_conn *c, struct slice body)
+{
+    struct links *links = c->links;
+    struct link_relay relay;
+    char text[LINK_REASON_BYTES_MAX];
+    int err = link_relay_decode(body, &relay);
+    if (err != 0) return err;
+    if (link_conn_impostor(c, node_of(relay.from), text) != NULL || !in_may_relay(links, &relay) ||
+        links->handlers.relayed == NULL ||
+        !links->handlers.relayed(links->handlers.arg, c->conn, &relay)) {
+        links->accepting.refused_count++;
+        return ERR_FOREIGN;
+    }
+    caller_move(&c->caller, CALLER_RELAYED);
+    uint64_t now_ms = env_now_ms(links->env), *logged_ms = &links->accepting.relayed_ms;
+    if (*logged_ms != 0 && now_ms - *logged_ms < REFUSAL_LOG_MS) return ERR_CLOSED;
+    *logged_ms = now_ms;
+    diag_warn(links->diag, "links", "a client cannot reach this node directly client=%.*s via=%u",
+              (int)relay.client.len, (const char *)relay.client.data,
+              (unsigned)node_of(relay.from));
+    return ERR_CLOSED;
+}
+
 /* ---- items ---- */
 
 /* How far logs were seen: a node that is connected here may turn out to have forgotten. */
@@ -380,6 +427,7 @@ static int in_frame(void *arg, uint8_t kind, struct slice body)
     if (c->closing) return ERR_CLOSED;
     switch (c->caller.state) {
         case CALLER_NEW:
+            if (kind == LINK_RELAY) return in_relay(c, body);
             return kind == LINK_HELLO ? in_hello(c, body) : ERR_CORRUPT;
         case CALLER_BELIEVED:
             return kind == LINK_ITEMS ? in_items(c, body) : ERR_CORRUPT;
@@ -394,7 +442,6 @@ static int in_frame(void *arg, uint8_t kind, struct slice body)
 
 static void in_received(struct env_conn *conn, void *arg, struct slice bytes)
 {
-    (void)conn;
     struct link_conn *c = arg;
     const struct links *links = c->links;
     /* A connection gets no memory before HELLO. */
@@ -403,6 +450,10 @@ static void in_received(struct env_conn *conn, void *arg, struct slice bytes)
                                                    [CALLER_BELIEVED] = FRAME_BYTES_MAX,
                                                    [CALLER_STRANGER] = IDENTITY_MAP_BYTES_MAX};
     int err = link_conn_feed(c, bytes, BODY_MAX[c->caller.state], in_frame);
+    if (c->caller.state == CALLER_RELAYED) {
+        link_conn_closed(conn, c, 0); /* Forgets it, and leaves it open. */
+        return;
+    }
     if (err == 0 || c->closing) return;
     if (c->caller.state == CALLER_BELIEVED)
         diag_warn(links->diag, "links", "connection closed from=%u reason=\"%s\"",

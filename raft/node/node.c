@@ -68,6 +68,12 @@ static int serve_wants_rows(void *arg, uint64_t whom, struct slice ask)
     return install_receive(node->member.install, whom, kind, (struct slice){r.at, reader_left(&r)});
 }
 
+static bool serve_wants_relay(void *arg, struct link_relay *relay, struct env_address *address)
+{
+    const struct node *node = arg;
+    return node->member.links != NULL && links_relay(node->member.links, relay, address);
+}
+
 static int clients_open(struct node *node, char *why, size_t why_bytes)
 {
     struct serve_config config = {.address = node->config.client,
@@ -75,6 +81,7 @@ static int clients_open(struct node *node, char *why, size_t why_bytes)
                                   .form = form_asked,
                                   .rows = serve_wants_rows,
                                   .seed = seed_asked,
+                                  .relay = serve_wants_relay,
                                   .arg = node};
     int err = serve_create(node->env, &config, &node->serve);
     if (err != 0) {

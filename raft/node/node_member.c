@@ -96,6 +96,12 @@ static int parts_start(struct node *node, char *why, size_t why_bytes)
     return 0;
 }
 
+static bool client_relayed(void *arg, struct env_conn *conn, const struct link_relay *relay)
+{
+    struct node *node = arg;
+    return node->serve != NULL && serve_adopt(node->serve, conn, relay);
+}
+
 int member_connect(struct node *node, char *why, size_t why_bytes)
 {
     struct links_peer peers[NODES_MAX];
@@ -110,6 +116,7 @@ int member_connect(struct node *node, char *why, size_t why_bytes)
                                   .diag = node->diag,
                                   .seen = node->past.seen,
                                   .handlers = node_links_handlers(node)};
+    config.handlers.relayed = client_relayed;
     int err = links_create(node->env, &config, &node->member.links);
     if (err == 0) {
         links_set_durable(node->member.links, wal_durable(node->member.wal));

@@ -211,6 +211,8 @@ static json_t *clients_json(const struct serve *serve)
     set(object, "queries", number(stats.queries_count));
     set(object, "busy", number(stats.busy_count));
     set(object, "closed", number(stats.closed_count));
+    set(object, "relayed", number(stats.relayed_count));
+    if (stats.relayed_count > 0) set(object, "relayed_from", json_string(stats.relayed_from));
     return object;
 }
 

@@ -212,6 +212,8 @@ void status_metrics(const struct node_view *view, struct buf *out)
     metric(out, "parley_logd_memory_used_bytes", "gauge", "Counted by the budget",
            view->budget->used_bytes);
     metric(out, "parley_logd_clients", "gauge", "Connections of clients", serve.connections_count);
+    metric(out, "parley_logd_clients_relayed", "gauge",
+           "Connections of clients that cannot reach this node directly", serve.relayed_count);
     metric(out, "parley_logd_tails", "gauge", "Open subscriptions", serve.tails_count);
     metric(out, "parley_logd_sessions", "gauge", "Sessions held here", serve.sessions_count);
     metric(out, "parley_logd_requests_open", "gauge", "Requests not answered yet",

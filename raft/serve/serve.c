@@ -9,6 +9,7 @@
  *
  * Invariants: a request is open exactly while a partition holds it. Only transactions that decode
  * reach a partition: what is in a raft entry is read by every replica. */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "log/base/cost.h"
@@ -30,7 +31,7 @@ static void unread_set(struct serve_conn *c, size_t bytes)
 }
 
 /* The connection must not be touched by the caller's frame loop afterwards: it returns err. */
-static int conn_close(struct serve_conn *c, int err)
+int serve_conn_close(struct serve_conn *c, int err)
 {
     if (c->state == CONN_CLOSED) return err;
     if (c->state == CONN_OPEN) tails_conn_end(&c->tails);
@@ -51,7 +52,7 @@ int serve_refuse(struct serve_conn *c, int err, const char *text)
     wire_error_encode(&(struct wire_error){err, slice_str(text)}, out);
     frame_end(out, at);
     serve->stats.closed_count++;
-    return conn_close(c, err);
+    return serve_conn_close(c, err);
 }
 
 /* Clients have read since, and tails have told. */
@@ -140,7 +141,7 @@ static int take_hello(struct serve_conn *c, struct slice body)
     const struct serve *serve = c->serve;
     struct wire_hello m;
     if (wire_hello_decode(body, &m) != 0) return serve_refuse(c, ERR_CORRUPT, "not a hello");
-    int err = take_role(c);
+    int err = c->relayed ? 0 : take_role(c);
     if (err != 0) return err;
     c->version = wire_version_common(&m, WIRE_VERSION_MIN, WIRE_VERSION_MAX);
     if (c->version == 0) return serve_refuse(c, ERR_VERSION, "no version in common");
@@ -151,6 +152,14 @@ static int take_hello(struct serve_conn *c, struct slice body)
     tails_conn_begin(&c->tails, serve->tails, c->conn, m.client);
     say_welcome(c);
     return 0;
+}
+
+static int take_relay(struct serve_conn *c, struct slice body)
+{
+    struct wire_relay m;
+    if (wire_relay_decode(body, &m) != 0) return serve_refuse(c, ERR_CORRUPT, "not a hello");
+    int err = take_role(c);
+    return err != 0 ? err : serve_take_relay(c, &m);
 }
 
 static void tell_run(struct env_task *task)
@@ -166,7 +175,9 @@ static void tell_run(struct env_task *task)
 static int take_frame(void *arg, uint8_t kind, struct slice body)
 {
     struct serve_conn *c = arg;
+    if (c->state == CONN_RELAY) return serve_conn_close(c, ERR_CORRUPT); /* It did not wait. */
     if (c->state == CONN_HELLO) {
+        if (kind == WIRE_RELAY) return take_relay(c, body);
         if (kind != WIRE_HELLO) return serve_refuse(c, ERR_CORRUPT, "hello is said first");
         return take_hello(c, body);
     }
@@ -221,6 +232,10 @@ static void conn_received(struct env_conn *conn, void *arg, struct slice bytes)
     struct serve_conn *c = arg;
     (void)conn;
     c->heard_ms = env_now_ms(c->serve->env);
+    if (c->state == CONN_RELAY) {
+        relay_received(c, bytes);
+        return;
+    }
     int err = frame_feed(&c->parser, bytes, FRAME_BYTES_MAX, take_frame, c);
     if (err != 0) (void)serve_refuse(c, err, "not a frame");
 }
@@ -232,6 +247,8 @@ static void conn_closed(struct env_conn *conn, void *arg, int err)
     (void)conn;
     (void)err;
     if (c->state == CONN_OPEN) tails_conn_end(&c->tails);
+    if (c->partner != NULL) relay_closed(c);
+    if (c->relayed) serve->stats.relayed_count--;
     unread_set(c, 0);
     serve_requests_orphan(c);
     if (c->next != NULL) c->next->prev = c->prev;
@@ -249,13 +266,32 @@ static void conn_drained(struct env_conn *conn, void *arg)
     struct serve_conn *c = arg;
     (void)conn;
     if (c->state == CONN_OPEN) tails_conn_drained(&c->tails);
+    if (c->state == CONN_RELAY) relay_drained(c);
+}
+
+static void conn_opened(struct env_conn *conn, void *arg)
+{
+    (void)conn;
+    (void)arg;
 }
 
 static const struct env_conn_ops conn_ops = {
+    .opened = conn_opened,
     .received = conn_received,
     .drained = conn_drained,
     .closed = conn_closed,
 };
+
+static struct serve_conn *conn_add(struct serve *serve, struct env_conn *conn)
+{
+    struct serve_conn *c = mem_zero(sizeof(*c));
+    *c = (struct serve_conn){.serve = serve, .conn = conn, .next = serve->conns};
+    c->heard_ms = env_now_ms(serve->env);
+    if (c->next != NULL) c->next->prev = c;
+    serve->conns = c;
+    serve->stats.connections_count++;
+    return c;
+}
 
 static void conn_accepted(void *arg, struct env_conn *conn)
 {
@@ -267,13 +303,31 @@ static void conn_accepted(void *arg, struct env_conn *conn)
         env_conn_close(serve->env, conn);
         return;
     }
-    struct serve_conn *c = mem_zero(sizeof(*c));
-    *c = (struct serve_conn){.serve = serve, .conn = conn, .next = serve->conns};
-    c->heard_ms = env_now_ms(serve->env);
-    if (c->next != NULL) c->next->prev = c;
-    serve->conns = c;
-    serve->stats.connections_count++;
+    env_conn_accept(serve->env, conn, &conn_ops, conn_add(serve, conn));
+}
+
+struct serve_conn *serve_connect(struct serve *serve, const struct env_address *address)
+{
+    struct serve_conn *c = conn_add(serve, NULL);
+    c->conn = env_connect(serve->env, address, &conn_ops, c);
+    return c;
+}
+
+bool serve_adopt(struct serve *serve, struct env_conn *conn, const struct link_relay *relay)
+{
+    struct serve_stats *stats = &serve->stats;
+    if (serve->closed || serve->node == 0 || stats->connections_count >= SERVE_CONNECTIONS_MAX)
+        return false;
+    if (relay->role == CERT_NONE || relay->role >= CERT_ROLES) return false;
+    struct serve_conn *c = conn_add(serve, conn);
+    c->relayed = true;
+    c->role = (enum cert_role)relay->role;
+    stats->relayed_count++;
+    snprintf(stats->relayed_from, sizeof(stats->relayed_from), "%.*s", (int)relay->client.len,
+             (const char *)relay->client.data);
     env_conn_accept(serve->env, conn, &conn_ops, c);
+    (void)take_hello(c, relay->hello); /* It closes the connection if that fails. */
+    return true;
 }
 
 /* Who said no hello, or nothing for long, is let go. */
@@ -288,6 +342,8 @@ static void sweep_fired(struct env_timer *timer)
             (void)serve_refuse(c, ERR_TIMEOUT, "no hello came");
         if (c->state == CONN_OPEN && silent_ms > SERVE_SILENT_MS)
             (void)serve_refuse(c, ERR_TIMEOUT, "nothing was heard");
+        if (c->state == CONN_RELAY && silent_ms > SERVE_SILENT_MS)
+            (void)serve_conn_close(c, ERR_TIMEOUT);
     }
     env_timer_start(serve->env, timer, SWEEP_MS);
 }
@@ -369,7 +425,7 @@ void serve_close(struct serve *serve)
     env_timer_stop(serve->env, &serve->sweep);
     tails_stop(serve->tails);
     for (struct serve_conn *c = serve->conns; c != NULL; c = c->next)
-        (void)conn_close(c, ERR_CLOSED);
+        (void)serve_conn_close(c, ERR_CLOSED);
 }
 
 void serve_destroy(struct serve *serve)

@@ -15,6 +15,7 @@
 
 #include "log/env/diag.h"
 #include "raft/part/part.h"
+#include "raft/wire/links_msg.h"
 #include "raft/wire/wire.h"
 
 struct serve;
@@ -31,6 +32,8 @@ struct serve_config {
     int (*rows)(void *arg, uint64_t whom, struct slice ask);
     /* A step of WIRE_SEED, for a node of no cluster. 0 or ERR_*. */
     int (*seed)(void *arg, struct slice step);
+    /* A client wants to be relayed to node relay->to: as links_relay. May be NULL. */
+    bool (*relay)(void *arg, struct link_relay *relay, struct env_address *address);
     void *arg;         /* Of all of them. */
     struct diag *diag; /* Borrowed; may be NULL. */
 };
@@ -48,6 +51,10 @@ void serve_join(struct serve *serve, const struct wire_map *map, uint8_t node,
 /* Nodes or addresses changed; map (copied) has a higher version. Clients are told. */
 void serve_map_changed(struct serve *serve, const struct wire_map *map);
 
+/* Serves a client that a peer relays. False: conn is still the caller's. relay: borrowed. */
+MUST_CHECK bool serve_adopt(struct serve *serve, struct env_conn *conn,
+                            const struct link_relay *relay);
+
 /* The answer to what program `whom` asked for last; dropped when it is gone. item: borrowed. */
 void serve_rows(struct serve *serve, uint64_t whom, uint8_t kind, struct slice item);
 
@@ -64,9 +71,11 @@ void serve_abandon(struct serve *serve);
 struct serve_stats {
     unsigned connections_count, tails_count, sessions_count;
     unsigned requests_open;
-    uint64_t txns_count, queries_count; /* Ever asked for. */
-    uint64_t busy_count;                /* Requests answered ERR_BUSY by a bound here. */
-    uint64_t closed_count;              /* Connections closed for what they did. */
+    unsigned relayed_count;                       /* Connections that come through a peer. */
+    char relayed_from[LINK_CLIENT_BYTES_MAX + 1]; /* The address of the latest one's client. */
+    uint64_t txns_count, queries_count;           /* Ever asked for. */
+    uint64_t busy_count;                          /* Requests answered ERR_BUSY by a bound here. */
+    uint64_t closed_count;                        /* Connections closed for what they did. */
 };
 void serve_stats(const struct serve *serve, struct serve_stats *out);
 

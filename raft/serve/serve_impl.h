@@ -11,6 +11,7 @@
 enum conn_state {
     CONN_HELLO, /* Accepted; nothing but HELLO may come. */
     CONN_OPEN,
+    CONN_RELAY,  /* Its bytes are copied to its partner (serve_relay.c). */
     CONN_CLOSED, /* Closed by us; the last callback is still to come. */
 };
 
@@ -28,7 +29,10 @@ struct serve_conn {
     uint64_t heard_ms;        /* When it said something last. */
     struct request *requests; /* Open ones. */
     unsigned requests_count;
-    struct tails_conn tails; /* From CONN_OPEN on. */
+    struct tails_conn tails;    /* From CONN_OPEN on. */
+    bool relayed;               /* It comes through a peer. */
+    struct serve_conn *partner; /* CONN_RELAY: the other connection. */
+    bool paused;                /* CONN_RELAY: it is not read until the partner has drained. */
 };
 
 /* What all kinds of open requests share; embedded first. A partition holds it. */
@@ -66,6 +70,10 @@ struct serve {
 struct wire_leader serve_leader_of(const struct serve *serve, const struct part *part);
 /* Tell the client what was wrong with it, then close. Gives err back. */
 int serve_refuse(struct serve_conn *c, int err, const char *text);
+/* Closes without telling the client why. Returns err. */
+int serve_conn_close(struct serve_conn *c, int err);
+/* Opens a connection that is counted and closed like a client's. */
+struct serve_conn *serve_connect(struct serve *serve, const struct env_address *address);
 /* After something was appended: a client that does not read is refused. */
 void serve_bound(struct serve_conn *c);
 
@@ -83,6 +91,12 @@ MUST_CHECK int serve_take_tail_open(struct serve_conn *c, struct slice body);
 MUST_CHECK int serve_take_tail_close(struct serve_conn *c, struct slice body);
 MUST_CHECK int serve_take_signal(struct serve_conn *c, struct slice body);
 MUST_CHECK int serve_take_claims(struct serve_conn *c, struct slice body);
+
+/* serve_relay.c. The last three are called for a connection that has a partner. */
+MUST_CHECK int serve_take_relay(struct serve_conn *c, const struct wire_relay *m);
+void relay_received(struct serve_conn *c, struct slice bytes);
+void relay_drained(struct serve_conn *c);
+void relay_closed(struct serve_conn *c);
 
 /* The connection is about to go; its open requests stay, as orphans. */
 void serve_requests_orphan(struct serve_conn *c);

@@ -39,6 +39,37 @@ int link_hello_decode(struct slice body, struct link_hello *m)
     return !r.failed && class < LINK_CLASSES && m->from != 0 && m->level > 0 ? 0 : ERR_CORRUPT;
 }
 
+void link_relay_encode(const struct link_relay *m, struct buf *out)
+{
+    struct slice client = m->client;
+    if (client.len > LINK_CLIENT_BYTES_MAX) client.len = LINK_CLIENT_BYTES_MAX;
+    buf_u64(out, m->cluster);
+    buf_u64(out, m->from);
+    buf_u64(out, m->start);
+    buf_u8(out, m->to);
+    buf_u8(out, m->role);
+    buf_slice(out, client);
+    buf_slice(out, m->hello);
+}
+
+int link_relay_decode(struct slice body, struct link_relay *m)
+{
+    struct reader r = reader_of(body);
+    m->cluster = read_u64(&r);
+    m->from = read_u64(&r);
+    m->start = read_u64(&r);
+    m->to = read_u8(&r);
+    m->role = read_u8(&r);
+    m->client = read_slice(&r, LINK_CLIENT_BYTES_MAX);
+    m->hello = read_slice(&r, LINK_HELLO_BODY_MAX);
+    if (r.failed) return ERR_CORRUPT;
+    for (size_t i = 0; i < m->client.len; i++) {
+        uint8_t byte = ((const uint8_t *)m->client.data)[i];
+        if (byte <= ' ' || byte > '~') return ERR_CORRUPT; /* It ends up in the status JSON. */
+    }
+    return 0;
+}
+
 void link_welcome_encode(const struct link_welcome *m, struct buf *out)
 {
     buf_u64(out, m->from);

@@ -22,7 +22,8 @@ enum link_frame {
     LINK_ITEMS,
     LINK_ALIVE,
     LINK_REPLACED,
-    LINK_MAP
+    LINK_MAP,
+    LINK_RELAY
 };
 
 enum {
@@ -71,6 +72,19 @@ struct link_hello {
  * nothing else. So above level 1 no such build gets anything from the others. */
 void link_hello_encode(const struct link_hello *m, struct buf *out);
 MUST_CHECK int link_hello_decode(struct slice body, struct link_hello *m);
+
+/* In place of HELLO, from LEVEL_RELAY on: the rest of this connection is a client's, in both
+ * directions (WIRE_RELAY in raft/wire/wire.h). */
+struct link_relay {
+    uint64_t cluster, from, start; /* Of the relaying node, as in its HELLO. */
+    uint8_t to;
+    uint8_t role;        /* enum cert_role: what the relaying node allows this client to do. */
+    struct slice client; /* The client's address, for people. Cut to LINK_CLIENT_BYTES_MAX. */
+    struct slice hello;  /* The body of the client's HELLO. */
+};
+enum { LINK_CLIENT_BYTES_MAX = 63 };
+void link_relay_encode(const struct link_relay *m, struct buf *out);
+MUST_CHECK int link_relay_decode(struct slice body, struct link_relay *m);
 
 /* Also the body of REPLACED. */
 struct link_welcome {

@@ -55,6 +55,19 @@ int wire_hello_decode(struct slice body, struct wire_hello *m)
     return r.failed || m->version_min > m->version_max ? ERR_CORRUPT : 0;
 }
 
+void wire_relay_begin(uint8_t node, struct buf *out)
+{
+    buf_u8(out, node);
+}
+
+int wire_relay_decode(struct slice body, struct wire_relay *m)
+{
+    struct reader r = reader_of(body);
+    m->node = read_u8(&r);
+    m->hello = read_bytes(&r, reader_left(&r));
+    return r.failed || m->hello.len > WIRE_RELAY_HELLO_BYTES_MAX ? ERR_CORRUPT : 0;
+}
+
 uint16_t wire_version_common(const struct wire_hello *m, uint16_t min, uint16_t max)
 {
     uint16_t highest = m->version_max < max ? m->version_max : max;

@@ -33,6 +33,7 @@ enum wire_kind {
     WIRE_CHANGED,
     WIRE_ROWS, /* A node says in its status that it answers this one and the next. */
     WIRE_SEED,
+    WIRE_RELAY, /* In place of HELLO, from LEVEL_RELAY on. */
     /* Node to client. */
     WIRE_WELCOME = 32,
     WIRE_MAP,
@@ -73,6 +74,18 @@ void wire_hello_encode(const struct wire_hello *m, struct buf *out);
 MUST_CHECK int wire_hello_decode(struct slice body, struct wire_hello *m);
 /* The highest version that the client has in common with a node that speaks min to max; 0: none. */
 uint16_t wire_version_common(const struct wire_hello *m, uint16_t min, uint16_t max);
+
+/* Asks a node to forward this connection to another node, which then answers with WELCOME. The
+ * client sends nothing until then. A node that has no link to the other one closes the connection.
+ */
+struct wire_relay {
+    uint8_t node;       /* The number of the other node. */
+    struct slice hello; /* The body of a HELLO, at most WIRE_RELAY_HELLO_BYTES_MAX. */
+};
+enum { WIRE_RELAY_HELLO_BYTES_MAX = 256 };
+/* wire_hello_encode to the same buffer completes the body. */
+void wire_relay_begin(uint8_t node, struct buf *out);
+MUST_CHECK int wire_relay_decode(struct slice body, struct wire_relay *m);
 
 struct wire_welcome {
     uint16_t version; /* What this connection speaks from now on. */

@@ -133,6 +133,9 @@ parley_test(spread_test parley_raft
 parley_test(grid_keep_test parley_sim_grid
   grid_keep_test.c
   grid_rig.c)
+parley_test(grid_relay_test parley_sim_grid
+  grid_relay_test.c
+  grid_rig.c)
 parley_test(grid_move_test parley_sim_grid
   grid_move_test.c)
 parley_test(grid_merge_test parley_sim_grid

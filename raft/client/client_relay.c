@@ -1,0 +1,157 @@
+/* raft/client/client_relay.c -- reaches a node through another one when the direct path is broken.
+ *
+ * A firewall can block a node's client port while its peers still reach it. The node then keeps
+ * leading, because Raft sees nothing wrong. Moving its leaderships would let one client with a bad
+ * network disturb all others, so the client takes a detour instead:
+ *
+ * 1. A node that is needed has gone silent: connect to another node, and send WIRE_RELAY.
+ * 2. The silent node welcomes the relayed connection: drop the direct one, and use the relay. A
+ *    node that is down or merely slow does not get this far, so nothing changes for it.
+ * 3. The direct connection has worked again for RETURN_TICKS: send nothing new on the relay, and
+ *    close it once its requests are answered.
+ *
+ * Questions to one particular node, such as its status, always go directly. */
+#include "log/base/level.h"
+#include "log/base/mutant.h"
+#include "raft/client/client_impl.h"
+
+enum {
+    RELAY_TICK_MS = 500,
+    UP_SILENT_MS = CLIENT_PROBE_MS + 1000, /* A probe has had no answer for a second. */
+    DOWN_SILENT_MS = 1000,                 /* Several attempts to connect have failed. */
+    RETURN_TICKS = 10, /* Each switch reopens tails, so a flaky path must not cause many. */
+};
+
+static uint64_t silent_ms(const struct client_node *node)
+{
+    return env_now_ms(node->client->env) - node->heard_ms;
+}
+
+static bool answers(const struct client_node *node)
+{
+    return node->state == NODE_UP && silent_ms(node) <= UP_SILENT_MS;
+}
+
+static bool answers_directly(const struct client *client, uint8_t number)
+{
+    for (unsigned i = 0; i < client->nodes.count; i++) {
+        const struct client_node *node = client->nodes.all[i];
+        if (node->relay.to == 0 && node->number == number && answers(node)) return true;
+    }
+    return false;
+}
+
+/* A node that refuses this client, for its certificate or its version, is not unreachable. */
+static bool is_unreachable(const struct client *client, const struct wire_node *target)
+{
+    const struct client_node *node = client_node_at(client, &target->address);
+    if (node == NULL || answers_directly(client, target->number)) return false;
+    if (node->state == NODE_UP) return !answers(node);
+    int err = node->err;
+    return silent_ms(node) > DOWN_SILENT_MS &&
+           (err == 0 || err == ERR_TIMEOUT || err == ERR_CONNECT || err == ERR_CLOSED ||
+            err == ERR_NAME);
+}
+
+/* An unknown leader may be this node: only the replicas of a partition can tell. */
+static bool may_lead(const struct client *client, uint8_t number)
+{
+    for (unsigned i = 0; i < client_partitions(client); i++) {
+        uint8_t leader = client->routes.all[i].leader;
+        if (leader == number || leader == 0) return true;
+    }
+    return false;
+}
+
+static bool has_relay(const struct client *client, uint8_t number)
+{
+    for (unsigned i = 0; i < client->nodes.count; i++) {
+        const struct client_node *node = client->nodes.all[i];
+        if (node->relay.to == number && node->state != NODE_DOWN) return true;
+    }
+    return false;
+}
+
+/* Takes turns, because a node that answers may not reach the target either. */
+static const struct client_node *next_via(struct client *client)
+{
+    for (unsigned i = 0; i < client->nodes.count; i++) {
+        const struct client_node *node =
+            client->nodes.all[client->relays.cursor++ % client->nodes.count];
+        if (node->relay.to == 0 && node->number != 0 && answers(node)) return node;
+    }
+    return NULL;
+}
+
+static void relays_open(struct client *client)
+{
+    for (unsigned i = 0; i < client->map.nodes_count; i++) {
+        const struct wire_node *target = &client->map.nodes[i];
+        if (!is_unreachable(client, target) || has_relay(client, target->number)) continue;
+        const struct client_node *via = may_lead(client, target->number) ? next_via(client) : NULL;
+        if (via != NULL) client_node_relay(client, target->number, &via->address);
+    }
+}
+
+bool relay_draining(const struct client_node *node)
+{
+    return node->relay.direct_ticks >= RETURN_TICKS;
+}
+
+void relay_answered(struct client_node *node)
+{
+    if (relay_draining(node) && node->calls.sent.first == NULL) client_node_drop(node, 0);
+}
+
+static void relay_check(struct client_node *node)
+{
+    /* Requests that a whole tick did not drain are sent again, so that the others need not wait. */
+    if (!answers(node) || relay_draining(node)) {
+        client_node_drop(node, ERR_TIMEOUT);
+        return;
+    }
+    bool direct = answers_directly(node->client, node->relay.to);
+    node->relay.direct_ticks = direct ? node->relay.direct_ticks + 1 : 0;
+    relay_answered(node);
+}
+
+static void tick_fired(struct env_timer *timer)
+{
+    struct client *client = CONTAINER_OF(timer, struct client, relays.tick);
+    env_timer_start(client->env, timer, RELAY_TICK_MS);
+    for (unsigned i = 0; i < client->nodes.count; i++) {
+        struct client_node *node = client->nodes.all[i];
+        if (node->relay.to != 0 && node->state == NODE_UP) relay_check(node);
+    }
+    relays_open(client);
+}
+
+int relay_welcomed(struct client_node *relay, uint8_t number)
+{
+    struct client *client = relay->client;
+    if (number != relay->relay.to) return ERR_FOREIGN;
+    if (answers_directly(client, number)) return ERR_CANCELED;
+    for (unsigned i = 0; i < client->nodes.count; i++) {
+        struct client_node *node = client->nodes.all[i];
+        if (node != relay && node->number == number && node->state == NODE_UP)
+            client_node_drop(node, ERR_TIMEOUT);
+    }
+    return 0;
+}
+
+void relays_init(struct client *client)
+{
+    env_timer_init(&client->relays.tick, tick_fired);
+}
+
+void relays_mapped(struct client *client)
+{
+    if (client->closing || client_level(client) < LEVEL_RELAY || MUTANT(relay_off)) return;
+    if (!env_timer_started(&client->relays.tick))
+        env_timer_start(client->env, &client->relays.tick, RELAY_TICK_MS);
+}
+
+void relays_close(struct client *client)
+{
+    env_timer_stop(client->env, &client->relays.tick);
+}

@@ -1,0 +1,58 @@
+/* raft/serve/serve_relay.c -- forwards a client's connection to a node that it cannot reach.
+ *
+ * The client sends WIRE_RELAY. This node connects to the target's peer address, sends LINK_RELAY,
+ * and from then on copies bytes in both directions. The target serves the connection like any other
+ * (serve_adopt), so requests, tails and sessions need no special handling, and no leader moves.
+ *
+ * Both connections are struct serve_conn in state CONN_RELAY, so the limit on connections and the
+ * idle timeout apply to them. When one closes, the other is closed too. */
+#include "raft/serve/serve_impl.h"
+
+enum { RELAY_BACKLOG_BYTES = 128 * 1024 }; /* Reading pauses while the other side is this behind. */
+
+int serve_take_relay(struct serve_conn *c, const struct wire_relay *m)
+{
+    struct serve *serve = c->serve;
+    struct link_relay relay = {.to = m->node,
+                               .role = (uint8_t)c->role,
+                               .client = slice_str(env_conn_peer(serve->env, c->conn)),
+                               .hello = m->hello};
+    struct env_address address;
+    /* Clients also try this for nodes that are down, so a refusal is not worth a log line. */
+    if (serve->stats.connections_count >= SERVE_CONNECTIONS_MAX || serve->config.relay == NULL ||
+        !serve->config.relay(serve->config.arg, &relay, &address))
+        return serve_conn_close(c, ERR_CONNECT);
+    struct serve_conn *target = serve_connect(serve, &address);
+    c->state = target->state = CONN_RELAY;
+    c->partner = target;
+    target->partner = c;
+    struct buf *out = env_conn_out(serve->env, target->conn);
+    size_t at = frame_begin(out, LINK_RELAY);
+    link_relay_encode(&relay, out);
+    frame_end(out, at);
+    return 0;
+}
+
+void relay_received(struct serve_conn *c, struct slice bytes)
+{
+    struct env *env = c->serve->env;
+    if (c->partner->state != CONN_RELAY) return;
+    buf_put(env_conn_out(env, c->partner->conn), bytes.data, bytes.len);
+    if (env_conn_backlog(env, c->partner->conn) <= RELAY_BACKLOG_BYTES) return;
+    c->paused = true;
+    env_conn_hold(env, c->conn, true);
+}
+
+void relay_drained(struct serve_conn *c)
+{
+    struct serve_conn *source = c->partner;
+    if (source->state != CONN_RELAY || !source->paused) return;
+    source->paused = false;
+    env_conn_hold(c->serve->env, source->conn, false);
+}
+
+void relay_closed(struct serve_conn *c)
+{
+    c->partner->partner = NULL;
+    (void)serve_conn_close(c->partner, ERR_CLOSED);
+}
