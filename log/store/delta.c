@@ -10,7 +10,11 @@
 #include "log/store/store_impl.h"
 #include "log/store/trim.h"
 
-enum { STEP_BYTES = 2 * 1024 * 1024 }; /* Of rows, read in one step: some 10 ms of a core. */
+enum {
+    STEP_BYTES = 2 * 1024 * 1024, /* Of rows, read in one step: some 10 ms of a core. */
+    /* A changed row may be the only one in its 16 KiB block, so it counts as at least this much. */
+    SPARSE_ROW_BYTES = 4096,
+};
 
 struct store_delta {
     struct env *env;
@@ -56,11 +60,11 @@ static int file_begin(struct delta_job *job)
 static int rows_write(struct delta_job *job)
 {
     struct merge *merge = &job->merge;
+    size_t row_overhead = job->from == 0 ? 0 : SPARSE_ROW_BYTES;
     int err = 0;
     for (size_t bytes = 0; merge->valid && err == 0 && bytes < STEP_BYTES; merge_next(merge)) {
-        bytes += merge->row.key.len + merge->row.value.len;
+        bytes += row_overhead + merge->row.key.len + merge->row.value.len;
         if (trim_drops(&job->trim, &merge->row)) continue;
-        if (merge->row.index <= job->from + MUTANT(delta_short)) continue;
         err = run_writer_add(job->writer, &merge->row);
         if (err == 0 && run_writer_bytes(job->writer) > job->bytes_max) err = ERR_NO_SPACE;
     }
@@ -119,6 +123,9 @@ static void sources_take(struct delta_job *job, const struct view *view)
         if (run_reaches(view->runs[i], job->from)) runs[count++] = view->runs[i];
     job->view = view_create(NULL, 0, runs, count);
     merge_init(&job->merge, count);
+    /* Blocks with only older rows are not read. Trimming still sees each head that it needs,
+     * because a transaction that changes a stream also rewrites its head. */
+    job->merge.since = job->from + MUTANT(delta_short);
     for (unsigned i = 0; i < count; i++)
         merge_add_run(&job->merge, runs[i], false);
     free(runs);

@@ -24,6 +24,15 @@ static int count_write(struct env *env, struct env_file *file, const void *data,
     return real_ops->file_write(env, file, data, bytes, offset);
 }
 
+static uint64_t read_bytes_count;
+
+static int count_read(struct env *env, struct env_file *file, void *out, size_t bytes,
+                      uint64_t offset, size_t *got)
+{
+    read_bytes_count += bytes;
+    return real_ops->file_read(env, file, out, bytes, offset, got);
+}
+
 static int count_sync(struct env *env, struct env_file *file)
 {
     unsynced_bytes = 0;
@@ -54,6 +63,7 @@ static void count_steps(struct env *env)
     ops = *real_ops;
     ops.work_submit = count_submit;
     ops.file_write = count_write;
+    ops.file_read = count_read;
     ops.file_sync = count_sync;
     ops.unlink = count_unlink;
     env->ops = &ops;
@@ -115,6 +125,33 @@ Test(store_steps, a_delta_that_nobody_wants_any_more_ends_with_its_step)
     rig_wait(&rig, &told.done);
     cr_expect_eq(told.err, ERR_CANCELED);
     cr_expect_leq(steps_count, 3, "the two, and one that deletes the file");
+}
+
+/* An incremental backup asks for such a delta. The old and the new rows share one run, as they do
+ * after a merge. */
+Test(store_steps, a_delta_reads_only_the_blocks_that_changed)
+{
+    static struct rig other; /* Its node outlives this function. */
+    struct told told = {0};
+    rig_open(&other, world, "n2", 64 * 1024 * 1024);
+    grow(4);
+    index_t base = store_facts(rig.store)->index;
+    append("c/large", slice_str("new"));
+    append("c/other", slice_str("new"));
+    cr_assert_eq(rig_checkpoint(&rig), 0);
+    cr_assert_eq(rig_seed(&other, &rig, 0), 0);
+    cr_assert_eq(store_runs_count(other.store), 1);
+    rig_crash(&other, SIM_KILL); /* This empties its block cache. */
+    other.env->ops = &ops;
+    read_bytes_count = 0;
+    cr_assert_eq(store_delta_make(other.store, base, UINT64_MAX, NULL, delta_told, &told), 0);
+    rig_wait(&other, &told.done);
+    cr_assert_eq(told.err, 0);
+    cr_expect_gt(read_bytes_count, 0);
+    cr_expect_lt(read_bytes_count, 4 * PAYLOAD_BYTES_MAX, "read %llu bytes of a 4 MiB run",
+                 (unsigned long long)read_bytes_count);
+    store_delta_release(told.delta);
+    rig_close(&other);
 }
 
 Test(store_steps, a_copy_is_made_and_checked_in_steps)
