@@ -62,6 +62,8 @@ struct cli {
     char who[CLI_PATH_BYTES], what[CLI_PATH_BYTES], after[CLI_PATH_BYTES];
     char key[CLI_PATH_BYTES];         /* Of a backup: its file; empty: none. */
     char revocations[CLI_PATH_BYTES]; /* Their folder, or "none"; empty: the backup's. */
+    char backup[CLI_PATH_BYTES];      /* The backup folder for a recovery; empty: none. */
+    bool quick, record, salvage;
     char web[CLI_PATH_BYTES], secret[CLI_PATH_BYTES], ca[CLI_PATH_BYTES + 16];
     char origin[CLI_PATH_BYTES]; /* Of somebody else's page, which may connect. */
     char issuer[CLI_PATH_BYTES], audience[CLI_PATH_BYTES]; /* Of a token. */
@@ -185,6 +187,7 @@ int command_backup_verify(struct cli *cli);
 int command_backup_list(struct cli *cli);
 int command_backup_revocations(struct cli *cli);
 int command_restore(struct cli *cli);
+int command_recover(struct cli *cli);
 int command_log_search(struct cli *cli);
 int command_log_stat(struct cli *cli);
 int command_log_dump(struct cli *cli);

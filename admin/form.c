@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "admin/cluster/advice.h"
 #include "log/base/level.h"
 
 enum {
@@ -197,6 +198,8 @@ static int form_node(struct cli *cli, struct cli_link *link, unsigned node, cons
 static int form_check(const struct cli *cli, const struct fresh *fresh)
 {
     const char *cluster = json_string_value(json_object_get(fresh->member, "cluster"));
+    int rv = fresh->formed_count < cli->nodes_count ? advice_refuse(cli) : 0;
+    if (rv != 0) return rv;
     if (!is_ours(cli, fresh))
         return cli_fail(
             EXIT_FAILED,
@@ -247,7 +250,7 @@ static int filled_check(const struct cli *cli, const struct fresh *fresh, unsign
         return cli_fail(
             EXIT_FAILED,
             "node %d belongs to cluster %s already. A restore needs empty folders: name other "
-            "nodes; or, if that cluster's data may be lost, stop its nodes and empty theirs",
+            "nodes, or stop that cluster's nodes and move their folders aside",
             number_of(fresh->member), json_string_value(json_object_get(fresh->member, "cluster")));
     if (!json_is_integer(json_object_get(fresh->said[0], "backup")) ||
         level_common(cli, fresh) < (json_int_t)level)

@@ -72,6 +72,9 @@ FLAG_OPTION(as_all)
 FLAG_OPTION(admin)
 FLAG_OPTION(guest)
 FLAG_OPTION(unconfirmed)
+FLAG_OPTION(quick)
+FLAG_OPTION(record)
+FLAG_OPTION(salvage)
 
 #define PATH_OPTION(name)                                                                        \
     static int set_##name(void *arg, const char *value, const char **why)                        \
@@ -109,6 +112,7 @@ static int name_take(char out[CLI_PATH_BYTES], const char *value, const char **w
 NAME_OPTION(who)
 NAME_OPTION(key)
 NAME_OPTION(revocations)
+NAME_OPTION(backup)
 NAME_OPTION(files)
 NAME_OPTION(s3)
 NAME_OPTION(s3_region)
@@ -330,6 +334,7 @@ static const struct option BACKUP[] = {
     REMOTE_OPTIONS,
     {"key", "FILE", "encrypt it with the secret in FILE, at least 32 bytes", set_key},
     {"rate", "MIB", "at most so many MiB a second (32)", set_rate},
+    {"quick", NULL, "check only the sizes of earlier files instead of reading them", set_quick},
 };
 static const struct option RESTORE[] = {
     {"nodes", "HOST:PORT,...", "client addresses of all its nodes, none of a cluster yet",
@@ -340,6 +345,22 @@ static const struct option RESTORE[] = {
     {"revocations", "FOLDER", "take them from a later folder; none: what was deleted comes back",
      set_revocations},
     {"until", "DATE", "the last backup that began by then: '2026-12-24 18:30', in UTC", set_until},
+    {"salvage", NULL, "restore what is readable; damaged partitions may be older, or empty",
+     set_salvage},
+    {"json", NULL, "print JSON, for programs", cli_set_json},
+};
+static const struct option RECOVER[] = {
+    {"nodes", "HOST:PORT,...", "client addresses of all new nodes, each on an empty folder",
+     cli_set_nodes},
+    CLI_TLS_OPTIONS,
+    {"backup", "FOLDER", "take partitions from this backup where no DIR has a newer replica",
+     set_backup},
+    REMOTE_OPTIONS,
+    {"key", "FILE", "decrypt the backup with the secret in FILE", set_key},
+    {"revocations", "FOLDER", "apply the revocations of this folder, or none (those of --backup)",
+     set_revocations},
+    {"salvage", NULL, "skip damaged sources, and start partitions without a source empty",
+     set_salvage},
     {"json", NULL, "print JSON, for programs", cli_set_json},
 };
 static const struct option LOG[] = {{"json", NULL, "print JSON, for programs", cli_set_json}};
@@ -352,7 +373,8 @@ static const struct option VERIFY[] = {
     REMOTE_OPTIONS,
     {"key", "FILE", "the secret that it is encrypted with", set_key},
     {"until", "DATE", "the last backup that began by then: '2026-12-24 18:30', in UTC", set_until},
-    {"json", NULL, "print JSON, for programs", cli_set_json},
+    {"record", NULL, "record a success in the cluster, for its metric and alert", set_record},
+    CLI_CLUSTER_OPTIONS,
 };
 static const struct option APPEND[] = {
     CLI_CLUSTER_OPTIONS,
@@ -444,6 +466,9 @@ static const struct command COMMANDS[] = {
     {"setup", "MACHINE ...", 1, COMMAND_WORDS_MAX, command_setup,
      "write settings and certificates for the machines of a new cluster", OPTIONS_OF(SETUP)},
     CLUSTER_CHANGE_COMMANDS,
+    {"cluster recover", "DIR ...", 1, NODES_MAX, command_recover,
+     "build a new cluster from the data folders of stopped nodes, after a majority is lost",
+     OPTIONS_OF(RECOVER)},
     {"ca init", "", 0, 0, command_ca_init, "make the authority that signs a cluster's certificates",
      OPTIONS_OF(CA)},
     {"cert new", "NAME", 1, 1, command_cert_new, "make a certificate and its key: NAME.pem",

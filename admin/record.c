@@ -72,8 +72,9 @@ int record_begin(const struct cli *cli, struct cli_link *link, const char *what,
         return 0;
     }
     audit_end(audit, waiting.err, NULL, NULL);
-    return cli_fail(EXIT_FAILED, "nothing was done, for it cannot be recorded: %s",
-                    err_text(waiting.err));
+    return cli_fail(EXIT_FAILED, "nothing was done, for it cannot be recorded: %s%s",
+                    err_text(waiting.err),
+                    waiting.err == ERR_NO_LEADER ? "; `parley status` says what to do" : "");
 }
 
 void record_end(struct cli_link *link, struct audit *audit, int err)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "log/base/level.h"
+#include "raft/client/restored.h"
 
 enum { ASK_MS = 1500 };
 
@@ -197,6 +198,51 @@ enum survey_place survey_place(const struct said *said)
     return survey_connected(said->survey, survey_number(own, "node")) ? PLACE_KNOWN : PLACE_MOVED;
 }
 
+/* ---- an unfinished restore ---- */
+
+struct restore_query {
+    struct client_query request;
+    bool done;
+    int err;
+};
+
+static void restore_told(struct client_query *request, int err)
+{
+    struct restore_query *query = CONTAINER_OF(request, struct restore_query, request);
+    buf_free(&request->query.rows);
+    query->err = err;
+    query->done = true;
+}
+
+/* Until the first node is formed, it reports the restore itself. After that, the cluster lacks the
+ * attribute that front-ends wait for. */
+static int restoring_find(struct survey *survey)
+{
+    struct cli_link link;
+    uint8_t cluster[8];
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+        survey->restoring |= json_is_true(json_object_get(survey->nodes[i].tree, "restoring"));
+    if (survey->map.parts_count == 0) return 0;
+    survey->restoring = false; /* A stray node does not speak for a cluster. */
+    if (!identity_is_restored(survey->map.cluster)) return 0;
+    int rv = cli_open(survey->cli, &link, false);
+    if (rv != 0) return rv;
+    put_u64(cluster, survey->map.cluster);
+    const struct txn_check done = {
+        .kind = TXN_IF_EQUALS, .key = slice_str(RESTORE_DONE), .value = {cluster, sizeof(cluster)}};
+    struct restore_query query = {.request = {.query = {.kind = STORE_HEAD,
+                                                        .stream = slice_str(RESTORE_STREAM),
+                                                        .checks = &done,
+                                                        .checks_count = 1},
+                                              .deadline_ms = ASK_MS,
+                                              .done = restore_told}};
+    client_query(link.client, &query.request);
+    CHECK(cli_run(&link, &query.done, 10 * ASK_MS));
+    cli_close(&link);
+    survey->restoring = query.err == ERR_REJECTED || query.err == ERR_NO_STREAM;
+    return 0;
+}
+
 int survey_make(struct cli *cli, struct survey *survey)
 {
     int rv = survey_ask(cli, survey);
@@ -207,6 +253,7 @@ int survey_make(struct cli *cli, struct survey *survey)
     if (rv != 0) return rv;
     if (survey->answers_count > 0) {
         rv = survey_ask_mapped(survey);
+        if (rv == 0) rv = restoring_find(survey);
         if (rv != 0) survey_free(survey);
         return rv;
     }

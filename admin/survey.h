@@ -21,6 +21,7 @@ struct survey {
     struct identity map; /* The newest; of no partitions when none was told that is understood. */
     unsigned pending_count, answers_count;
     bool done;
+    bool restoring; /* A restore or a recovery has begun and not finished. Set by survey_make. */
 };
 
 /* Ask the nodes that cli names. 0, or an exit code after its message; no answer is no error. */

@@ -1,12 +1,18 @@
 # admin/backup/: the commands of `parley` that make backups, look at them, and restore them.
 target_sources(parley PRIVATE
   backup.c
+  chain.c
+  feeds.c
   folder.c
   hush.c
   inspect.c
+  recover.c
   remote.c
   restore.c
+  restore_seed.c
   revocations.c
   revocations_file.c
   revocations_note.c
-  revocations_redo.c)
+  revocations_redo.c
+  survivor.c
+  verified.c)

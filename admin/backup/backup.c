@@ -1,18 +1,21 @@
 /* admin/backup/backup.c -- parley backup: everything that a cluster stores, in a
  * folder.
  *
- * Happy path: ask the leader of a partition how far it is -> have the rows up to there from another
- * node's disk, those that changed since the last backup alone -> one file for each partition -> the
- * list, which makes it complete. Partition 0 is first: what it says of others (how far feeds have
- * read) is never ahead of them.
- * Failure modes: a node that fails is left, and the partition had from another one. What was
- * interrupted leaves whole files, which the next backup goes on behind, and half ones, which it
- * deletes. */
+ * Happy path: verify the files of the last backup -> ask the leader of a partition how far it is ->
+ * fetch the rows that changed since those files from another node's disk -> one file for each
+ * partition, which is read back -> the list, which makes it complete. Partition 0 is first: what it
+ * says of others (how far feeds have read) is never ahead of them. Failure modes: a node that fails
+ * is left, and the partition had from another one. What was interrupted leaves whole files, which
+ * the next backup goes on behind, and half ones, which it deletes. What a missing or damaged file
+ * held is copied again. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "admin/backup/chain.h"
 #include "admin/backup/revocations.h"
+#include "admin/backup/verified.h"
+#include "admin/cluster/advice.h"
 #include "admin/record.h"
 #include "admin/survey.h"
 
@@ -33,6 +36,7 @@ struct backing {
     struct backup_folder folder;
     struct env_file *lock; /* Of the folder; NULL: not taken. */
     struct backup backup;  /* What was there, and becomes the new one. */
+    struct chain_reader reader;
     unsigned written_count;
     uint64_t written_bytes;
     uint64_t since_ms, sent_bytes; /* For the rate. */
@@ -204,24 +208,24 @@ static unsigned node_choose(const struct backing *backing, part_t part, unsigned
     return order[try % found];
 }
 
-static void link_add(struct backup_part *part, const struct backup_link *link)
+/* Read the new file back before a list names it. */
+static int link_keep(struct backing *backing, part_t number, const struct backup_link *link)
 {
-    if (link->from == 0) part->links_count = 0;
-    CHECK(part->links_count < BACKUP_LINKS_MAX);
-    part->links[part->links_count++] = *link;
-}
-
-/* From where on rows are needed: the last file's end, or everything. */
-static index_t part_end(const struct backup_part *part)
-{
-    return part->links_count == 0 ? 0 : part->links[part->links_count - 1].to;
+    char path[BACKUP_PATH_BYTES];
+    backup_rows_path(path, backing->folder.path, link->number, number);
+    int err = chain_verify(&backing->reader, number, link);
+    if (err != 0) return folder_fail(&backing->folder, path, err);
+    chain_append(&backing->backup.parts[number], link);
+    backing->written_count++;
+    backing->written_bytes += link->file_bytes;
+    return 0;
 }
 
 static int part_back(struct backing *backing, part_t number)
 {
     struct backup_part *part = &backing->backup.parts[number];
     struct backup_link link;
-    index_t index, from = part_end(part);
+    index_t index, from = backup_part_end(part);
     int err = point_ask(backing, number, &index);
     if (err != 0) return cli_fail(EXIT_FAILED, "partition %u: %s", (unsigned)number, err_text(err));
     if (index == from) return 0;
@@ -236,12 +240,7 @@ static int part_back(struct backing *backing, part_t number)
         err = rows_open(backing, &asked);
         if (err == 0) err = rows_write(backing, &asked, &link);
         buf_free(&asked.rows.answer);
-        if (err == 0) {
-            link_add(part, &link);
-            backing->written_count++;
-            backing->written_bytes += link.file_bytes;
-            return 0;
-        }
+        if (err == 0) return link_keep(backing, number, &link);
         if (backing->broken != NULL) return folder_fail(&backing->folder, backing->broken, err);
         if (err == ERR_ROLE) break;
     }
@@ -251,24 +250,21 @@ static int part_back(struct backing *backing, part_t number)
 
 /* ---- what is there already ---- */
 
-/* Whole files that no list names: a backup was interrupted after them. */
-static void leftovers_take(struct backing *backing, const struct backup_numbers *numbers)
+/* Keep only the files that are intact, and add those that an interrupted backup left. */
+static int chains_check(struct backing *backing)
 {
     struct backup *backup = &backing->backup;
-    for (uint64_t number = numbers->list + 1; number <= numbers->any; number++) {
-        for (unsigned i = 0; i < backup->parts_count; i++) {
-            struct backup_reader *reader;
-            const struct backup_rows *rows;
-            struct backup_part *part = &backup->parts[i];
-            if (backup_rows_open(backing->folder.env, backing->folder.path, &backing->folder.key,
-                                 number, (part_t)i, NULL, &reader, &rows) != 0)
-                continue;
-            struct backup_link link = backup_link_of(reader, number);
-            if (rows->cluster == backup->cluster && (link.from == 0 || link.from == part_end(part)))
-                link_add(part, &link);
-            backup_rows_close(reader);
-        }
+    int rv = 0;
+    backing->reader =
+        (struct chain_reader){.cli = backing->cli, .folder = &backing->folder, .backup = backup};
+    for (unsigned i = 0; i < backup->parts_count && rv == 0; i++) {
+        rv = chain_trim(&backing->reader, (part_t)i, &backup->parts[i],
+                        "copying its data again; earlier backups that need it cannot be restored");
+        if (rv == 0)
+            rv = chain_extend(&backing->reader, (part_t)i, backup->number + 1, UINT64_MAX,
+                              &backup->parts[i]);
     }
+    return rv;
 }
 
 static uint64_t cluster_of(const struct survey *survey)
@@ -280,26 +276,24 @@ static uint64_t cluster_of(const struct survey *survey)
     return 0;
 }
 
-static int last_load(struct backing *backing, const struct backup_numbers *numbers)
+static int last_load(struct backing *backing)
 {
     char path[BACKUP_PATH_BYTES];
     struct backup *backup = &backing->backup;
-    uint64_t cluster = cluster_of(&backing->survey);
+    uint64_t cluster = cluster_of(&backing->survey), damaged;
     unsigned parts_count = client_partitions(backing->link.client);
-    if (numbers->list > 0) {
-        backup_list_path(path, backing->folder.path, numbers->list);
-        int err = backup_load(backing->folder.env, backing->folder.path, &backing->folder.key,
-                              numbers->list, backup);
-        if (err != 0) return folder_fail(&backing->folder, path, err);
-        if (backup->cluster != cluster || backup->parts_count != parts_count)
-            return folder_foreign(&backing->folder, backup->cluster);
-    } else {
+    int rv = folder_readable(&backing->folder, 0, backup, &damaged);
+    if (rv != 0) return rv;
+    backup_list_path(path, backing->folder.path, damaged);
+    if (damaged != 0) folder_warn(path, ERR_CORRUPT, "the new backup does not need it");
+    if (backup->number == 0) {
         backup->cluster = cluster;
         backup->parts_count = parts_count;
         backup->parts = mem_zero(parts_count * sizeof(backup->parts[0]));
     }
-    leftovers_take(backing, numbers);
-    return 0;
+    if (backup->cluster != cluster || backup->parts_count != parts_count)
+        return folder_foreign(&backing->folder, backup->cluster);
+    return chains_check(backing);
 }
 
 /* ---- all of it ---- */
@@ -315,7 +309,7 @@ static int folder_take(struct backing *backing)
     if (err == 0) err = backup_numbers(env, path, &numbers);
     if (err != 0) return folder_fail(&backing->folder, path, err);
     backup_tidy(env, path);
-    int rv = last_load(backing, &numbers);
+    int rv = last_load(backing);
     if (rv != 0) return rv;
     backing->backup.number = numbers.any + 1;
     backing->backup.level = survey_level(&backing->survey);
@@ -346,6 +340,7 @@ static int backup_make(struct backing *backing)
     if (rv == 0)
         rv = revocations_update(backing->cli, &backing->link, &backing->folder, true, &time_ms);
     record_end(&backing->link, audit, rv == 0 ? 0 : ERR_CANCELED);
+    if (rv == 0 && !backing->cli->quick) rv = verified_record(&backing->link, &backing->backup);
     return rv;
 }
 
@@ -369,6 +364,8 @@ static void backup_print(const struct backing *backing)
 
 static int nodes_check(const struct backing *backing)
 {
+    /* Such a cluster may still have messages and accounts that were revoked. */
+    if (backing->survey.restoring) return cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE);
     for (unsigned i = 0; i < backing->cli->nodes_count; i++)
         if (node_serves(backing, i)) return 0;
     return cli_fail(EXIT_FAILED, "no node that answers knows backups: install this build there");

@@ -11,6 +11,8 @@
 #include "admin/backup/remote.h"
 #include "log/base/mutant.h"
 
+#define SALVAGE_HINT "restore with --salvage to get what is readable"
+
 enum { SECRET_BYTES_MAX = 64 * 1024, TELL_MS = 2000 };
 
 int folder_foreign(const struct backup_folder *folder, uint64_t cluster)
@@ -36,6 +38,23 @@ int folder_fail(const struct backup_folder *folder, const char *path, int err)
                         folder->key.given ? "it was made with another key than --key names, or none"
                                           : "it is encrypted: --key names the file with its key");
     return cli_fail(EXIT_FAILED, "%s: %s", path, err_text(err));
+}
+
+bool folder_is_damage(const struct backup_folder *folder, int err)
+{
+    return err == ERR_NOT_FOUND || err == ERR_CORRUPT || err == ERR_FOREIGN ||
+           (err == ERR_IO && folder->remote == NULL);
+}
+
+int folder_fail_salvage(const struct backup_folder *folder, const char *path, int err)
+{
+    if (!folder_is_damage(folder, err)) return folder_fail(folder, path, err);
+    return cli_fail(EXIT_FAILED, "%s: %s; " SALVAGE_HINT, path, err_text(err));
+}
+
+void folder_warn(const char *path, int err, const char *consequence)
+{
+    fprintf(stderr, "parley: warning: %s: %s; %s\n", path, err_text(err), consequence);
 }
 
 static int key_read(const char *path, struct sealed_key *out)
@@ -71,7 +90,7 @@ int folder_find(const struct cli *cli, struct cli_link *link, const char *name,
 {
     struct cli named = {0};
     const char *why;
-    *out = (struct backup_folder){.env = link->env};
+    *out = (struct backup_folder){.link = link, .env = link->env};
     if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the name of the folder is empty");
     int rv = cli->key[0] == '\0' ? 0 : key_read(cli->key, &out->key);
     if (rv != 0) return rv;
@@ -91,26 +110,52 @@ void folder_close(struct backup_folder *folder)
     folder->remote = NULL;
 }
 
-int folder_backup(const struct cli *cli, const struct backup_folder *folder, struct backup *out)
+int folder_readable(const struct backup_folder *folder, int64_t until_ms, struct backup *out,
+                    uint64_t *damaged)
 {
     char path[BACKUP_PATH_BYTES];
     uint64_t *numbers;
     unsigned count;
-    int err = backup_lists(folder->env, folder->path, &numbers, &count), rv = -1;
+    *out = (struct backup){0};
+    *damaged = 0;
+    int err = backup_lists(folder->env, folder->path, &numbers, &count), rv = 0;
     if (err != 0) return folder_fail(folder, folder->path, err);
     if (MUTANT(backup_behind) && count > 1) count--;
-    while (count-- > 0 && rv < 0) {
+    while (count-- > 0 && rv == 0 && out->number == 0) {
         backup_list_path(path, folder->path, numbers[count]);
         err = backup_load(folder->env, folder->path, &folder->key, numbers[count], out);
-        if (err != 0)
-            rv = folder_fail(folder, path, err);
-        else if (cli->until_ms == 0 || out->time_ms / 1000 <= cli->until_ms / 1000)
-            rv = 0;
-        else
+        if (err == 0 && until_ms != 0 && out->time_ms / 1000 > until_ms / 1000) {
             backup_free(out);
+            *damaged = 0; /* The damaged ones so far are later still. */
+        } else if (err != 0 && !folder_is_damage(folder, err)) {
+            rv = folder_fail(folder, path, err);
+        } else if (err != 0 && *damaged == 0) {
+            *damaged = numbers[count];
+        }
     }
     free(numbers);
-    if (rv >= 0) return rv;
+    return rv;
+}
+
+int folder_backup(const struct cli *cli, const struct backup_folder *folder, struct backup *out)
+{
+    char path[BACKUP_PATH_BYTES], time[FOLDER_TIME_BYTES];
+    uint64_t damaged;
+    int rv = folder_readable(folder, cli->until_ms, out, &damaged);
+    if (rv != 0) return rv;
+    backup_list_path(path, folder->path, damaged);
+    if (damaged != 0 && (cli->until_ms != 0 || cli->salvage)) {
+        folder_warn(path, ERR_CORRUPT, "skipping this list");
+    } else if (damaged != 0 && out->number == 0) {
+        return folder_fail_salvage(folder, path, ERR_CORRUPT);
+    } else if (damaged != 0) {
+        folder_time(out->time_ms, time);
+        backup_free(out);
+        return cli_fail(EXIT_FAILED,
+                        "%s: %s; --until '%s' selects the newest readable backup, or " SALVAGE_HINT,
+                        path, err_text(ERR_CORRUPT), time);
+    }
+    if (out->number != 0 || (cli->salvage && cli->until_ms == 0)) return 0;
     return cli_fail(EXIT_FAILED, "%s: no complete backup %s", folder->path,
                     cli->until_ms == 0 ? "is here" : "here is that old");
 }

@@ -11,6 +11,7 @@
 struct backup_folder {
     char path[CLI_PATH_BYTES]; /* Absolute, or s3://BUCKET/NAME. */
     struct sealed_key key;
+    struct cli_link *link; /* Borrowed. */
     struct env *env;       /* By which its files are reached. */
     struct remote *remote; /* NULL: they are on this machine. */
 };
@@ -20,13 +21,26 @@ struct backup_folder {
 MUST_CHECK int folder_find(const struct cli *cli, struct cli_link *link, const char *name,
                            struct backup_folder *out);
 void folder_close(struct backup_folder *folder);
-/* The newest backup there, or with cli's --until the last one before that; the caller frees it.
- * EXIT_FAILED: there is none, or it cannot be read. */
+/* Whether err means that one file is missing or damaged, rather than that the key is wrong or the
+ * store is unreachable. */
+bool folder_is_damage(const struct backup_folder *folder, int err);
+/* Report such a file on stderr, and what the command does about it. */
+void folder_warn(const char *path, int err, const char *consequence);
+
+/* Load the newest readable list that is no later than until_ms (0: any time); the caller frees it.
+ * out is all zeroes if there is none. *damaged: the newest list that was skipped, or 0. */
+MUST_CHECK int folder_readable(const struct backup_folder *folder, int64_t until_ms,
+                               struct backup *out, uint64_t *damaged);
+/* The same for the backup that cli selects. It fails if there is none, or if the newest list is
+ * damaged and neither --until nor --salvage allows an older one. With --salvage out may be all
+ * zeroes. */
 MUST_CHECK int folder_backup(const struct cli *cli, const struct backup_folder *folder,
                              struct backup *out);
 /* The message about its file `path`, err the reason. Returns EXIT_FAILED. */
 int folder_fail(const struct backup_folder *folder, const char *path, int err);
-/* Likewise: that it belongs to this cluster, which is another one. */
+/* The same for a restore, which can go on without a damaged file. */
+int folder_fail_salvage(const struct backup_folder *folder, const char *path, int err);
+/* The message that the folder belongs to this cluster, which is another one. */
 int folder_foreign(const struct backup_folder *folder, uint64_t cluster);
 /* "2026-12-24 18:30:00 UTC". */
 enum { FOLDER_TIME_BYTES = 32 };

@@ -1,49 +1,45 @@
 /* admin/backup/inspect.c -- parley backup verify, parley backup list: what a folder of backups has.
- * No cluster is asked. */
+ * Only `verify --record` contacts the cluster. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "admin/backup/chain.h"
 #include "admin/backup/revocations.h"
+#include "admin/backup/verified.h"
 
 /* ---- verify ---- */
 
-static int rows_verify(const struct backup_folder *folder, part_t part,
-                       const struct backup_link *link, uint64_t cluster)
+/* Read every byte that a restore would read, and name each damaged file. */
+static int files_verify(struct chain_reader *reader, unsigned *files_count, uint64_t *bytes)
 {
     char path[BACKUP_PATH_BYTES];
-    struct backup_reader *reader = NULL;
-    const struct backup_rows *rows;
-    struct slice bytes = {0};
-    backup_rows_path(path, folder->path, link->number, part);
-    int err = backup_rows_open(folder->env, folder->path, &folder->key, link->number, part, link,
-                               &reader, &rows);
-    if (err != 0) return folder_fail(folder, path, err);
-    if (rows->cluster != cluster) err = ERR_FOREIGN;
-    do {
-        if (err == 0) err = backup_rows_next(reader, &bytes);
-    } while (err == 0 && bytes.len > 0);
-    backup_rows_close(reader);
-    return err == 0 ? 0 : folder_fail(folder, path, err);
+    const struct backup_folder *folder = reader->folder;
+    int rv = 0;
+    for (unsigned i = 0; i < reader->backup->parts_count; i++) {
+        const struct backup_part *part = &reader->backup->parts[i];
+        for (unsigned k = 0; k < part->links_count; k++) {
+            backup_rows_path(path, folder->path, part->links[k].number, (part_t)i);
+            int err = chain_verify(reader, (part_t)i, &part->links[k]);
+            if (err != 0) rv = folder_fail(folder, path, err);
+            if (err != 0 && !folder_is_damage(folder, err)) return rv;
+            ++*files_count;
+            *bytes += part->links[k].file_bytes;
+        }
+    }
+    return rv;
 }
 
-/* Every byte that a restore would read. */
 static int backup_verify(const struct cli *cli, const struct backup_folder *folder,
                          const struct backup *backup, int64_t revocations_ms)
 {
-    struct folder_progress progress = {0};
+    struct chain_reader reader = {.cli = cli, .folder = folder, .backup = backup};
     char time[FOLDER_TIME_BYTES], revoked[FOLDER_TIME_BYTES];
     unsigned files_count = 0;
-    for (unsigned i = 0; i < backup->parts_count; i++) {
-        const struct backup_part *part = &backup->parts[i];
-        for (unsigned k = 0; k < part->links_count; k++) {
-            int rv = rows_verify(folder, (part_t)i, &part->links[k], backup->cluster);
-            if (rv != 0) return rv;
-            files_count++;
-            folder_progress(cli, folder->env, &progress, part->links[k].file_bytes, i,
-                            backup->parts_count);
-        }
-    }
+    uint64_t bytes = 0;
+    int rv = files_verify(&reader, &files_count, &bytes);
+    if (rv == 0 && cli->record) rv = verified_record(folder->link, backup);
+    if (rv != 0) return rv;
     folder_time(backup->time_ms, time);
     folder_time(revocations_ms, revoked);
     if (cli->json)
@@ -51,13 +47,13 @@ static int backup_verify(const struct cli *cli, const struct backup_folder *fold
                ",\"partitions\":%u,\"files\":%u,\"bytes\":%" PRIu64 ",\"revocations_ms\":%" PRId64
                "}\n",
                backup->number, backup->cluster, backup->time_ms, backup->parts_count, files_count,
-               progress.bytes, revocations_ms);
+               bytes, revocations_ms);
     else
         printf("backup %" PRIu64
                " is whole: %u files, %.1f MB, everything that was acknowledged "
                "before %s\n"
                "what was revoked before %s does not come back with it\n",
-               backup->number, files_count, (double)progress.bytes / 1e6, time, revoked);
+               backup->number, files_count, (double)bytes / 1e6, time, revoked);
     return EXIT_FINE;
 }
 
@@ -102,15 +98,16 @@ static int lists_print(const struct cli *cli, const struct backup_folder *folder
     if (err != 0) return folder_fail(folder, folder->path, err);
     if (cli->json) putchar('[');
     if (!cli->json && count == 0) printf("%s: no complete backup is here\n", folder->path);
-    for (unsigned i = 0; i < count && rv == EXIT_FINE; i++) {
+    for (unsigned i = 0, printed_count = 0; i < count; i++) {
         struct backup backup;
         backup_list_path(path, folder->path, numbers[i]);
         err = backup_load(folder->env, folder->path, &folder->key, numbers[i], &backup);
         if (err != 0) {
             rv = folder_fail(folder, path, err);
+            if (folder_is_damage(folder, err)) continue;
             break;
         }
-        list_print(cli, &backup, i == 0);
+        list_print(cli, &backup, printed_count++ == 0);
         backup_free(&backup);
     }
     if (cli->json) printf("]\n");
@@ -120,18 +117,25 @@ static int lists_print(const struct cli *cli, const struct backup_folder *folder
 
 /* ---- both ---- */
 
-static int inspect(const struct cli *cli,
+static int inspect(struct cli *cli,
                    int (*look)(const struct cli *cli, const struct backup_folder *folder))
 {
     struct backup_folder folder;
-    struct cli_link link = {0}; /* A loop without a client. */
-    if (env_uv_create(NULL, &link.uv) != 0)
-        return cli_fail(EXIT_FAILED, "the system gives no event loop");
+    struct cli_link link = {0}; /* Without --record, a loop without a client. */
+    int rv = 0;
+    if (cli->record)
+        rv = cli_open(cli, &link, true);
+    else if (env_uv_create(NULL, &link.uv) != 0)
+        rv = cli_fail(EXIT_FAILED, "the system gives no event loop");
+    if (rv != 0) return rv;
     link.env = env_uv_env(link.uv);
-    int rv = folder_find(cli, &link, cli->words[0], &folder);
+    rv = folder_find(cli, &link, cli->words[0], &folder);
     if (rv == 0) rv = look(cli, &folder);
     folder_close(&folder);
-    env_uv_destroy(link.uv);
+    if (cli->record)
+        cli_close(&link);
+    else
+        env_uv_destroy(link.uv);
     return rv;
 }
 

@@ -1,145 +1,39 @@
-/* admin/backup/restore.c -- parley restore: a new cluster with everything that a backup has.
+/* admin/backup/restore.c -- parley restore: a new cluster with everything that a backup has; see
+ * restore.h.
  *
  * Happy path: the first node gets the rows, partition by partition, in the steps of
  * raft/wire/seed.h -> it becomes the only member of a new cluster -> the other nodes join, as those
  * do that lost their disk, and have all from the first -> what was revoked since the backup is
  * revoked again -> notifications are moved behind it all -> RESTORE_DONE lets front-ends in.
  * Failure modes: run it again. Until the first node is formed nothing counts; afterwards it goes on
- * with that cluster. `parley cluster replace` brings in a node that was missed. */
+ * with that cluster, and brings in the nodes that were missed. */
+#include "admin/backup/restore.h"
+
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
+#include "admin/backup/chain.h"
+#include "admin/backup/feeds.h"
 #include "admin/backup/hush.h"
-#include "admin/backup/revocations.h"
 #include "admin/data/sync.h"
 #include "admin/form.h"
 #include "admin/record.h"
 #include "admin/survey.h"
+#include "log/base/level.h"
+#include "log/base/pack.h"
 #include "raft/client/restored.h"
 
-#define RESTORE_OF \
-    "of" /* Beside RESTORE_DONE: u64 this cluster, the old one, the backup's number. */
+/* Beside RESTORE_DONE: u64 this cluster, the old one, and plan_id. */
+#define RESTORE_OF "of"
 
 enum {
-    STEP_MS = 30 * 1000,
-    AGAIN_MS = 10,
     LOOK_MS = 250,
     TELL_MS = 5000,
     SILENT_MS = 60 * 1000, /* Nobody tells how far the others are. */
+    ADMIT_STEP_MS = 3000,
+    ADMIT_TRIES = 40, /* LOOK_MS apart. */
 };
-
-struct restoring {
-    struct cli *cli;
-    struct cli_link link;
-    struct backup_folder folder;
-    struct backup backup;
-    struct revocations revocations; /* time_ms 0: none are wanted. */
-    struct redone redone;
-    struct folder_progress progress;
-    uint64_t cluster; /* The new one; 0: an earlier run has formed it. */
-};
-
-/* ---- one step ---- */
-
-struct stepping {
-    struct client_seed request;
-    bool done;
-    int err;
-};
-
-static void step_told(struct client_seed *request, int err)
-{
-    struct stepping *stepping = CONTAINER_OF(request, struct stepping, request);
-    stepping->err = err;
-    stepping->done = true;
-}
-
-/* Repeated while the node is busy: its disk sets the pace. */
-static int step_take(struct restoring *restoring, const struct seed *seed)
-{
-    const bool never = false;
-    for (;;) {
-        struct stepping stepping = {
-            .request = {.node = 0, .seed = *seed, .deadline_ms = STEP_MS, .done = step_told}};
-        client_seed(restoring->link.client, &stepping.request);
-        CHECK(cli_run(&restoring->link, &stepping.done, 4 * STEP_MS));
-        if (stepping.err != ERR_BUSY) return stepping.err;
-        (void)cli_run(&restoring->link, &never, AGAIN_MS);
-    }
-}
-
-static int step_finish(struct restoring *restoring, enum seed_step step)
-{
-    int err = step_take(restoring, &(struct seed){.step = step});
-    return err == 0 ? step_take(restoring, &(struct seed){.step = SEED_WAIT}) : err;
-}
-
-/* ---- the rows ---- */
-
-/* The message about what did not work: a file here, or the node. */
-static int fail(const struct backup_folder *folder, const char *path, int here, int there)
-{
-    if (here != 0) return folder_fail(folder, path, here);
-    return cli_fail(EXIT_FAILED, "the first node did not take %s: %s", path, err_text(there));
-}
-
-static int rows_send(struct restoring *restoring, part_t part, const struct backup_link *link)
-{
-    char path[BACKUP_PATH_BYTES];
-    struct backup_reader *reader;
-    const struct backup_rows *rows;
-    const struct backup_folder *folder = &restoring->folder;
-    struct env *env = folder->env;
-    struct buf facts = {0};
-    struct slice bytes = {0};
-    int there = 0;
-    backup_rows_path(path, folder->path, link->number, part);
-    int here =
-        backup_rows_open(env, folder->path, &folder->key, link->number, part, link, &reader, &rows);
-    if (here != 0) return fail(folder, path, here, 0);
-    facts_encode(&rows->facts, &facts);
-    there = step_take(
-        restoring,
-        &(struct seed){.step = SEED_LINK, .from = link->from, .bytes = buf_bytes(&facts)});
-    buf_free(&facts);
-    while (there == 0) {
-        here = backup_rows_next(reader, &bytes);
-        if (here != 0 || bytes.len == 0) break;
-        there = step_take(restoring, &(struct seed){.step = SEED_BYTES, .bytes = bytes});
-        folder_progress(restoring->cli, env, &restoring->progress, bytes.len, part,
-                        restoring->backup.parts_count);
-    }
-    backup_rows_close(reader);
-    if (here == 0 && there == 0) there = step_finish(restoring, SEED_TAKE);
-    return here == 0 && there == 0 ? 0 : fail(folder, path, here, there);
-}
-
-static int part_send(struct restoring *restoring, part_t number, unsigned level)
-{
-    const struct backup_part *part = &restoring->backup.parts[number];
-    int err = step_take(
-        restoring,
-        &(struct seed){
-            .step = SEED_PART, .cluster = restoring->cluster, .part = number, .from = level});
-    int rv = 0;
-    for (unsigned i = 0; i < part->links_count && err == 0 && rv == 0; i++)
-        rv = rows_send(restoring, number, &part->links[i]);
-    if (err == 0 && rv == 0) err = step_finish(restoring, SEED_END);
-    if (err != 0)
-        rv = cli_fail(EXIT_FAILED, "the first node did not take partition %u: %s", (unsigned)number,
-                      err_text(err));
-    return rv;
-}
-
-static int rows_fill(void *arg, uint64_t cluster, unsigned level)
-{
-    struct restoring *restoring = arg;
-    int rv = 0;
-    restoring->cluster = cluster;
-    for (unsigned i = 0; i < restoring->backup.parts_count && rv == 0; i++)
-        rv = part_send(restoring, (part_t)i, level);
-    return rv;
-}
 
 /* ---- the other nodes ---- */
 
@@ -167,6 +61,38 @@ static uint64_t node_missed(const struct survey *survey)
     return 0;
 }
 
+struct admitting {
+    struct client_replace request;
+    struct sync sync;
+    char why[256];
+};
+
+static void admitted(struct client_replace *request, int err, const char *why)
+{
+    struct admitting *admitting = CONTAINER_OF(request, struct admitting, request);
+    snprintf(admitting->why, sizeof(admitting->why), "%s", why);
+    sync_done(&admitting->sync, err);
+}
+
+/* An interrupted run formed the first node but not this one. */
+static int node_admit(struct restoring *restoring, uint64_t node)
+{
+    const bool never = false;
+    struct admitting admitting = {
+        .request = {.node = (uint8_t)node, .deadline_ms = ADMIT_STEP_MS, .done = admitted}};
+    int err = ERR_BUSY;
+    for (unsigned i = 0; i < ADMIT_TRIES && (err == ERR_BUSY || err == ERR_NO_LEADER); i++) {
+        if (i > 0) (void)cli_run(&restoring->link, &never, LOOK_MS);
+        client_replace(restoring->link.client, &admitting.request);
+        err = sync_wait(&restoring->link, &admitting.sync);
+    }
+    if (err == 0) return 0;
+    return cli_fail(EXIT_UNHEALTHY,
+                    "node %" PRIu64 " has no data (%s): `parley cluster replace %" PRIu64
+                    "`, then run this command again",
+                    node, admitting.why, node);
+}
+
 static int members_wait(struct restoring *restoring)
 {
     const bool never = false;
@@ -183,11 +109,8 @@ static int members_wait(struct restoring *restoring)
         if (survey.nodes[0].tree != NULL) heard_ms = now_ms;
         survey_free(&survey);
         if (count == restoring->backup.parts_count) return 0;
-        if (missed != 0 && restoring->cluster == 0)
-            return cli_fail(EXIT_UNHEALTHY,
-                            "node %" PRIu64 " has no data: `parley cluster replace %" PRIu64
-                            "`, then restore again",
-                            missed, missed);
+        if (missed != 0 && restoring->cluster == 0) rv = node_admit(restoring, missed);
+        if (rv != 0) return rv;
         if (now_ms - heard_ms > SILENT_MS)
             return cli_fail(EXIT_UNHEALTHY, "the first node does not answer any more: see its log");
         if (!cli->json && now_ms - told_ms > TELL_MS) {
@@ -231,14 +154,27 @@ static int unfinished_find(struct restoring *restoring, bool *unfinished)
     bool done = true;
     int rv = survey_ask(restoring->cli, &survey);
     if (rv != 0) return rv;
-    bool member = json_is_string(json_object_get(survey.nodes[0].tree, "cluster"));
+    const char *cluster = json_string_value(json_object_get(survey.nodes[0].tree, "cluster"));
+    bool restored = cluster != NULL && identity_is_restored(strtoull(cluster, NULL, 16));
     survey_free(&survey);
-    if (member) rv = form_wait_leaders(link, NULL, NULL);
-    if (member && rv == 0 && client_epoch(link->client) != 1)
-        rv = mark_read(link, RESTORE_DONE, &value, &done);
+    if (restored) rv = form_wait_leaders(link, NULL, NULL);
+    if (restored && rv == 0) rv = mark_read(link, RESTORE_DONE, &value, &done);
     buf_free(&value);
     *unfinished = !done;
     return rv;
+}
+
+/* The backup's number; or, for mixed sources, a hash of where each partition ends. */
+static uint64_t plan_id(const struct restoring *restoring)
+{
+    uint8_t end[8];
+    uint64_t id = 0;
+    if (!restoring->mixed) return restoring->backup.number;
+    for (unsigned i = 0; i < restoring->backup.parts_count; i++) {
+        put_u64(end, backup_part_end(&restoring->backup.parts[i]));
+        id = hash64_seed((struct slice){end, sizeof(end)}, id);
+    }
+    return id;
 }
 
 /* The revocations go by the backup: a later one would leave out some that these data lack. */
@@ -249,7 +185,7 @@ static int origin_keep(struct restoring *restoring)
     bool ours;
     put_u64(origin, client_cluster(restoring->link.client));
     put_u64(origin + 8, restoring->backup.cluster);
-    put_u64(origin + 16, restoring->backup.number);
+    put_u64(origin + 16, plan_id(restoring));
     int rv = mark_read(&restoring->link, RESTORE_OF, &value, &ours);
     bool same = client_partitions(restoring->link.client) == restoring->backup.parts_count &&
                 (!ours || slice_equal(buf_bytes(&value), (struct slice){origin, sizeof(origin)}));
@@ -257,6 +193,10 @@ static int origin_keep(struct restoring *restoring)
     if (rv != 0) return rv;
     if (same)
         return mark_write(&restoring->link, RESTORE_OF, (struct slice){origin, sizeof(origin)});
+    if (restoring->mixed)
+        return cli_fail(EXIT_FAILED,
+                        "these nodes were filled from other sources: name the same folders and "
+                        "options as before, or stop the nodes, empty their folders and start them");
     return cli_fail(
         EXIT_FAILED,
         "these nodes have another backup than %" PRIu64
@@ -264,24 +204,174 @@ static int origin_keep(struct restoring *restoring)
         restoring->backup.number);
 }
 
+/* A surviving folder could otherwise form a majority with one old node that turns up again. */
+static int nodes_retire(struct restoring *restoring)
+{
+    for (unsigned i = 0; i < restoring->nodes_count; i++) {
+        int err = offline_retire(&restoring->nodes[i]);
+        if (err != 0)
+            return cli_fail(EXIT_FAILED, "%s/identity: %s; fix that and run this command again",
+                            restoring->nodes[i].dir, err_text(err));
+    }
+    return 0;
+}
+
 static int restore_finish(struct restoring *restoring)
 {
-    char time[FOLDER_TIME_BYTES], how[FOLDER_TIME_BYTES + 32];
+    char time[FOLDER_TIME_BYTES], how[FOLDER_TIME_BYTES + 64];
     uint8_t cluster[8];
     struct cli_link *link = &restoring->link;
     struct audit *audit;
     folder_time(restoring->backup.time_ms, time);
-    snprintf(how, sizeof(how), "%s%s", time,
+    snprintf(how, sizeof(how), "%s%s%s", time,
+             restoring->nodes_count > 0 ? ", recovered from surviving nodes"
+             : restoring->mixed         ? ", salvaged"
+                                        : "",
              restoring->revocations.time_ms == 0 ? ", without revocations" : "");
     int rv = record_begin(restoring->cli, link, "cluster.restore", "", how, &audit);
     if (rv != 0) return rv;
-    int err = revocations_redo(link, &restoring->revocations, &restoring->backup,
+    int err = restoring->mixed ? feeds_rewind(restoring) : 0;
+    if (err == 0)
+        err = revocations_redo(link, &restoring->revocations, &restoring->backup,
                                restoring->cli->json, &restoring->redone);
     if (err == 0) err = hush(link);
     record_end(link, audit, err);
     if (err != 0) return cluster_fail(err);
     put_u64(cluster, client_cluster(link->client));
     return mark_write(link, RESTORE_DONE, (struct slice){cluster, sizeof(cluster)});
+}
+
+/* ---- the result ---- */
+
+static const char *source_text(const struct restoring *restoring, unsigned part, char out[32])
+{
+    const struct backup_part *chain = &restoring->backup.parts[part];
+    const struct offline *node = restoring->sources[part].node;
+    if (chain->links_count == 0) return "none";
+    if (node != NULL)
+        snprintf(out, 32, "node %u", (unsigned)node->identity.node);
+    else
+        snprintf(out, 32, "backup %" PRIu64, chain->links[chain->links_count - 1].number);
+    return out;
+}
+
+static void result_json(const struct restoring *restoring)
+{
+    char source[32];
+    const struct redone *redone = &restoring->redone;
+    printf("{\"cluster\":\"%016" PRIx64 "\",\"nodes\":%u,\"backup\":%" PRIu64
+           ",\"time_ms\":%" PRId64 ",\"revocations_ms\":%" PRId64 ",\"messages\":%" PRIu64
+           ",\"members\":%" PRIu64 ",\"accounts\":%" PRIu64 ",\"erased\":%" PRIu64
+           ",\"partitions\":[",
+           client_cluster(restoring->link.client), restoring->cli->nodes_count,
+           restoring->backup.number, restoring->backup.time_ms, restoring->revocations.time_ms,
+           redone->messages_count, redone->members_count, redone->accounts_count,
+           redone->erased_count);
+    for (unsigned i = 0; i < restoring->backup.parts_count; i++)
+        printf("%s{\"part\":%u,\"source\":\"%s\",\"index\":%" PRIu64 ",\"time_ms\":%" PRId64 "}",
+               i == 0 ? "" : ",", i, source_text(restoring, i, source),
+               backup_part_end(&restoring->backup.parts[i]), restoring->sources[i].complete_ms);
+    printf("]}\n");
+}
+
+static void sources_print(const struct restoring *restoring)
+{
+    char source[32], time[FOLDER_TIME_BYTES];
+    printf("%-10s %-12s %s\n", "PARTITION", "SOURCE", "COMPLETE UP TO");
+    for (unsigned i = 0; i < restoring->backup.parts_count; i++) {
+        const char *complete = time;
+        folder_time(restoring->sources[i].complete_ms, time);
+        if (restoring->sources[i].complete_ms == 0) complete = "- (the source has no writes)";
+        if (restoring->backup.parts[i].links_count == 0) complete = "- (LOST: it starts empty)";
+        printf("%-10u %-12s %s\n", i, source_text(restoring, i, source), complete);
+    }
+}
+
+static void result_print(const struct restoring *restoring)
+{
+    char time[FOLDER_TIME_BYTES], revoked[FOLDER_TIME_BYTES];
+    const struct redone *redone = &restoring->redone;
+    folder_time(restoring->backup.time_ms, time);
+    folder_time(restoring->revocations.time_ms, revoked);
+    if (restoring->mixed) sources_print(restoring);
+    printf("cluster %016" PRIx64 " of %" PRIu64 " node%s", client_cluster(restoring->link.client),
+           PLURAL(restoring->cli->nodes_count));
+    if (restoring->mixed)
+        printf(" is running; writes after these times may be missing\n");
+    else
+        printf(" has everything that was acknowledged before %s\n", time);
+    if (restoring->revocations.time_ms == 0)
+        printf("what was deleted, erased or ended since then is back\n");
+    else
+        printf("revoked again, as of %s: %" PRIu64 " messages deleted, %" PRIu64
+               " members removed or lowered, access of %" PRIu64 " users changed, %" PRIu64
+               " erased\n",
+               revoked, redone->messages_count, redone->members_count, redone->accounts_count,
+               redone->erased_count);
+    if (restoring->nodes_count > 0)
+        printf(
+            "next: restart the front-ends, and start a new backup folder. If a lost machine "
+            "returns, empty its data folder before logd starts\n");
+}
+
+/* ---- which files of a backup ---- */
+
+/* Without a readable list, the revocations still say which cluster the files belong to. */
+static int backup_guess(struct restoring *restoring)
+{
+    struct revocations known = {0};
+    struct backup *backup = &restoring->backup;
+    int rv = revocations_load(&restoring->folder, NULL, &known);
+    if (rv == 0 && known.parts_count == 0)
+        rv = cli_fail(EXIT_FAILED, "%s: no backup is here", restoring->folder.path);
+    if (rv == 0)
+        *backup = (struct backup){.cluster = known.cluster,
+                                  .level = LEVEL_MAX,
+                                  .parts_count = known.parts_count,
+                                  .parts = mem_zero(known.parts_count * sizeof(backup->parts[0]))};
+    revocations_free(&known);
+    return rv;
+}
+
+/* Take the newest state of the partition that intact files lead to. */
+static int part_salvage(struct restoring *restoring, struct chain_reader *reader, part_t part)
+{
+    const struct backup *backup = &restoring->backup;
+    struct backup_part *chain = &backup->parts[part];
+    struct restore_source *source = &restoring->sources[part];
+    index_t listed_end = backup_part_end(chain);
+    uint64_t first = backup->number + 1;
+    uint64_t last = restoring->cli->until_ms == 0 ? UINT64_MAX : backup->number;
+    term_t term;
+    int64_t time_ms = 0;
+    int rv = chain_trim(reader, part, chain, "salvaging the partition from other files");
+    if (backup_part_end(chain) !=
+        listed_end) { /* An older chain may reach further than the rest. */
+        chain->links_count = 0;
+        first = 0;
+    }
+    if (rv == 0) rv = chain_extend(reader, part, first, last, chain);
+    if (rv != 0 || (listed_end != 0 && backup_part_end(chain) == listed_end)) return rv;
+    int err = chain->links_count == 0 ? 0 : chain_last_entry(reader, part, chain, &term, &time_ms);
+    if (backup_part_end(chain) < listed_end || time_ms > source->complete_ms)
+        source->complete_ms = time_ms;
+    restoring->mixed = true;
+    return err == 0 ? 0 : folder_fail(&restoring->folder, restoring->folder.path, err);
+}
+
+int restore_plan_backup(struct restoring *restoring, const char *folder)
+{
+    const struct cli *cli = restoring->cli;
+    struct backup *backup = &restoring->backup;
+    struct chain_reader reader = {.cli = cli, .folder = &restoring->folder, .backup = backup};
+    int rv = folder_find(cli, &restoring->link, folder, &restoring->folder);
+    if (rv == 0) rv = folder_backup(cli, &restoring->folder, backup);
+    if (rv == 0 && backup->number == 0) rv = backup_guess(restoring);
+    for (unsigned i = 0; i < backup->parts_count && rv == 0; i++) {
+        restoring->sources[i].complete_ms = backup->time_ms;
+        if (cli->salvage) rv = part_salvage(restoring, &reader, (part_t)i);
+    }
+    return rv;
 }
 
 /* ---- all of it ---- */
@@ -291,6 +381,7 @@ static int revocations_take(struct restoring *restoring)
     const struct cli *cli = restoring->cli;
     struct backup_folder other;
     if (strcmp(cli->revocations, "none") == 0) return 0;
+    if (cli->revocations[0] == '\0' && restoring->folder.env == NULL) return 0;
     if (cli->revocations[0] == '\0')
         return revocations_load(&restoring->folder, &restoring->backup, &restoring->revocations);
     int rv = folder_find(cli, &restoring->link, cli->revocations, &other);
@@ -299,69 +390,74 @@ static int revocations_take(struct restoring *restoring)
     return rv;
 }
 
-static int restore(struct restoring *restoring)
+/* The whole is as old as its oldest partition. */
+static int plan_close(struct restoring *restoring)
+{
+    struct backup *backup = &restoring->backup;
+    bool empty = true;
+    backup->time_ms = 0;
+    for (unsigned i = 0; i < backup->parts_count; i++) {
+        int64_t time_ms = restoring->sources[i].complete_ms;
+        if (time_ms != 0 && (backup->time_ms == 0 || time_ms < backup->time_ms))
+            backup->time_ms = time_ms;
+        if (backup->parts[i].links_count > 0) empty = false;
+    }
+    return empty ? cli_fail(EXIT_FAILED, "no partition is readable: nothing can be salvaged") : 0;
+}
+
+int restore_run(struct restoring *restoring)
 {
     char cluster[17];
     const struct backup *backup = &restoring->backup;
     bool unfinished = false;
-    int rv = folder_backup(restoring->cli, &restoring->folder, &restoring->backup);
+    int rv = plan_close(restoring);
     if (rv == 0) rv = revocations_take(restoring);
     if (rv == 0) rv = unfinished_find(restoring, &unfinished);
     if (rv == 0 && !unfinished)
         rv = form_filled(restoring->cli, &restoring->link, backup->level, backup->parts_count,
-                         rows_fill, restoring, cluster);
+                         restore_seed, restoring, cluster);
     if (rv == 0) rv = form_wait_leaders(&restoring->link, NULL, NULL);
     if (rv == 0) rv = origin_keep(restoring);
     if (rv == 0) rv = members_wait(restoring);
-    return rv == 0 ? restore_finish(restoring) : rv;
-}
-
-static void restore_print(const struct restoring *restoring)
-{
-    char time[FOLDER_TIME_BYTES], revoked[FOLDER_TIME_BYTES];
-    const struct redone *redone = &restoring->redone;
-    uint64_t cluster = client_cluster(restoring->link.client);
-    folder_time(restoring->backup.time_ms, time);
-    folder_time(restoring->revocations.time_ms, revoked);
-    if (restoring->cli->json) {
-        printf("{\"cluster\":\"%016" PRIx64 "\",\"nodes\":%u,\"backup\":%" PRIu64
-               ",\"time_ms\":%" PRId64 ",\"revocations_ms\":%" PRId64 ",\"messages\":%" PRIu64
-               ",\"members\":%" PRIu64 ",\"accounts\":%" PRIu64 ",\"erased\":%" PRIu64 "}\n",
-               cluster, restoring->cli->nodes_count, restoring->backup.number,
-               restoring->backup.time_ms, restoring->revocations.time_ms, redone->messages_count,
-               redone->members_count, redone->accounts_count, redone->erased_count);
-        return;
-    }
-    printf("cluster %016" PRIx64 " of %" PRIu64
-           " node%s has everything that was acknowledged before %s\n",
-           cluster, PLURAL(restoring->cli->nodes_count), time);
-    if (restoring->revocations.time_ms == 0)
-        printf("what was deleted, erased or ended since then is back\n");
+    if (rv == 0) rv = nodes_retire(restoring);
+    if (rv == 0) rv = restore_finish(restoring);
+    if (rv != 0) return rv;
+    if (restoring->cli->json)
+        result_json(restoring);
     else
-        printf("revoked again, as of %s: %" PRIu64 " messages deleted, %" PRIu64
-               " members removed or lowered, access of %" PRIu64 " users changed, %" PRIu64
-               " erased\n",
-               revoked, redone->messages_count, redone->members_count, redone->accounts_count,
-               redone->erased_count);
+        result_print(restoring);
+    return 0;
 }
 
-int command_restore(struct cli *cli)
+int restore_open(struct cli *cli, struct restoring *out)
 {
-    struct restoring restoring = {.cli = cli};
+    *out = (struct restoring){.cli = cli};
     if (cli->nodes_count == 0)
         return cli_fail(EXIT_USAGE,
                         "--nodes HOST:PORT,... must name every node of the new cluster");
     if (cli->nodes_count % 2 == 0)
         return cli_fail(EXIT_USAGE, "--nodes names %u nodes: a cluster has an odd number",
                         cli->nodes_count);
-    int rv = cli_open(cli, &restoring.link, false);
+    return cli_open(cli, &out->link, false);
+}
+
+void restore_close(struct restoring *restoring)
+{
+    for (unsigned i = 0; i < restoring->nodes_count; i++)
+        offline_close(&restoring->nodes[i]);
+    folder_close(&restoring->folder);
+    cli_close(&restoring->link);
+    revocations_free(&restoring->revocations);
+    backup_free(&restoring->backup);
+}
+
+int command_restore(struct cli *cli)
+{
+    struct restoring restoring;
+    int rv = restore_open(cli, &restoring);
     if (rv != 0) return rv;
-    rv = folder_find(cli, &restoring.link, cli->words[0], &restoring.folder);
-    if (rv == 0) rv = restore(&restoring);
-    if (rv == 0) restore_print(&restoring);
-    folder_close(&restoring.folder);
-    cli_close(&restoring.link);
-    revocations_free(&restoring.revocations);
-    backup_free(&restoring.backup);
+    rv = restore_plan_backup(&restoring, cli->words[0]);
+    if (rv == 0) rv = restore_run(&restoring);
+    restore_close(&restoring);
     return rv;
 }

@@ -78,7 +78,8 @@ MUST_CHECK int revocations_decode(struct slice bytes, struct revocations *out);
 
 /* ---- revocations_file.c: these return 0, or an exit code after its message ---- */
 
-/* Those of the folder, which must be of the backup's cluster. out: all zeroes; the caller frees. */
+/* Those of the folder, which must be of the backup's cluster unless backup is NULL. out: all
+ * zeroes; the caller frees. */
 MUST_CHECK int revocations_load(const struct backup_folder *folder, const struct backup *backup,
                                 struct revocations *out);
 /* Bring those of the folder up to date, or begin them. wait: for another process that is at it. */

@@ -39,12 +39,13 @@ int revocations_load(const struct backup_folder *folder, const struct backup *ba
     struct place place;
     place_of(folder, &place);
     int err = file_read(folder, &place, out);
-    if (err == ERR_NOT_FOUND || err == ERR_CORRUPT)
+    if (folder_is_damage(folder, err))
         return cli_fail(EXIT_FAILED,
                         "%s: %s. The next backup makes it anew; `parley restore --revocations` "
                         "names another folder of this cluster, or none",
                         place.path, err_text(err));
     if (err != 0) return folder_fail(folder, place.path, err);
+    if (backup == NULL) return 0;
     if (out->cluster == backup->cluster && out->parts_count == backup->parts_count) return 0;
     return cli_fail(EXIT_FAILED, "%s is of another cluster than the backup", place.path);
 }
@@ -70,15 +71,10 @@ static int lock_take(struct cli_link *link, const struct backup_folder *folder, 
 /* Without a file that tells, the newest backup says whose folder it is, and its key. */
 static int owner_read(const struct backup_folder *folder, uint64_t *cluster)
 {
-    char path[BACKUP_PATH_BYTES];
-    struct backup_numbers numbers;
     struct backup backup;
-    int err = backup_numbers(folder->env, folder->path, &numbers);
-    if (err != 0) return folder_fail(folder, folder->path, err);
-    if (numbers.list == 0) return 0;
-    backup_list_path(path, folder->path, numbers.list);
-    err = backup_load(folder->env, folder->path, &folder->key, numbers.list, &backup);
-    if (err != 0) return folder_fail(folder, path, err);
+    uint64_t damaged;
+    int rv = folder_readable(folder, 0, &backup, &damaged);
+    if (rv != 0) return rv;
     *cluster = backup.cluster;
     backup_free(&backup);
     return 0;
@@ -89,7 +85,7 @@ static int known_read(struct cli_link *link, const struct backup_folder *folder,
                       const struct place *place, struct revocations *out)
 {
     int err = file_read(folder, place, out), rv = 0;
-    if (err == ERR_NOT_FOUND || err == ERR_CORRUPT)
+    if (folder_is_damage(folder, err))
         rv = owner_read(folder, &out->cluster);
     else if (err != 0)
         rv = folder_fail(folder, place->path, err);

@@ -285,8 +285,8 @@ static bool is_later(const struct redoing *redoing, const struct revocation *one
     const struct backup *backup = redoing->backup;
     const struct backup_part *part =
         &backup->parts[client_partition_of(redoing->link->client, one->stream)];
-    return one->index > part->links[part->links_count - 1].to ||
-           erased_ms(one) > backup->time_ms - ERASING_MS;
+    return one->index > backup_part_end(part) ||
+           (erased_ms(one) != 0 && erased_ms(one) > backup->time_ms - ERASING_MS);
 }
 
 int revocations_redo(struct cli_link *link, const struct revocations *revocations,

@@ -1,5 +1,6 @@
 # admin/cluster/: the commands of `parley` that look at a cluster's nodes, and change them.
 target_sources(parley PRIVATE
+  advice.c
   change.c
   commands.c
   map.c

@@ -4,6 +4,7 @@
  * until the node votes in every partition. Whoever runs it again goes on where it was. */
 #include <stdio.h>
 
+#include "admin/cluster/advice.h"
 #include "admin/record.h"
 
 enum {
@@ -100,7 +101,8 @@ int command_replace(struct cli *cli)
     snprintf(on, sizeof(on), "node %u", (unsigned)node);
     r.request = (struct client_replace){
         .node = (uint8_t)node, .at = cli->cluster.at, .deadline_ms = STEP_MS, .done = replace_done};
-    rv = record_begin(cli, &link, "cluster.replace", on, "", &audit);
+    rv = advice_await_majority(cli, &link);
+    if (rv == 0) rv = record_begin(cli, &link, "cluster.replace", on, "", &audit);
     if (rv == 0) {
         rv = replace(cli, &link, &r);
         record_end(&link, audit, rv == EXIT_FINE ? 0 : r.err == 0 ? ERR_TIMEOUT : r.err);

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "admin/cluster/advice.h"
 #include "admin/cluster/change.h"
 #include "raft/program/cert_watch.h"
 
@@ -238,7 +239,8 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
         snprintf(out, NAME_BYTES, "was put back from the past: parley cluster replace %llu",
                  (unsigned long long)survey_number(said->tree, "node"));
     else if (json_object_get(said->tree, "partitions") == NULL &&
-             change_of(said).kind != CHANGE_NONE)
+             (change_of(said).kind != CHANGE_NONE || said->survey->restoring ||
+              advice_majority_lost(said->survey)))
         snprintf(out, NAME_BYTES, "has no data");
     else if (json_object_get(said->tree, "partitions") == NULL && members == 0)
         snprintf(
@@ -291,6 +293,8 @@ bool status_is_unhealthy(const struct survey *survey, char why[STATUS_WHY_BYTES]
 {
     char words[NAME_BYTES];
     struct part_view views[PARTITIONS_MAX];
+    snprintf(why, STATUS_WHY_BYTES, "a restore is unfinished");
+    if (survey->restoring) return true;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         if (survey->nodes[i].tree == NULL && survey_drained(survey, survey_node(survey, i)))
             continue;
@@ -367,9 +371,10 @@ static void status_json(const struct survey *survey, const struct part_view *vie
         if (said->tree != NULL) json_object_set(node, "status", said->tree);
         json_array_append_new(nodes, node);
     }
-    print_json(json_pack("{s:b, s:i, s:o, s:o}", "healthy", (int)healthy, "level",
-                         (int)survey_level(survey), "nodes", nodes, "partitions",
-                         parts_json(views, count)));
+    char advice[ADVICE_BYTES];
+    print_json(json_pack("{s:b, s:s, s:i, s:o, s:o}", "healthy", (int)healthy, "advice",
+                         advice_text(survey, advice), "level", (int)survey_level(survey), "nodes",
+                         nodes, "partitions", parts_json(views, count)));
 }
 
 /* What is no fault yet, behind its state. */
@@ -480,6 +485,8 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (change_words(&survey->nodes[i], list)) printf("%s\n", list);
     if (change_moves(survey, list)) printf("%s\n", list);
+    char advice[ADVICE_BYTES];
+    if (advice_text(survey, advice)[0] != '\0') printf("%s\n", advice);
     printf("%s\n", healthy ? "healthy" : "UNHEALTHY");
 }
 

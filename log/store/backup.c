@@ -195,6 +195,7 @@ int backup_numbers(struct env *env, const char *dir, struct backup_numbers *out)
 }
 
 struct lists {
+    const char *suffix; /* What follows the number in the wanted names. */
     uint64_t *numbers;
     unsigned count;
 };
@@ -203,7 +204,8 @@ static void list_gather(void *arg, const char *name)
 {
     struct lists *lists = arg;
     uint64_t number;
-    if (name_parse(name, &number) != NAME_LIST) return;
+    if (name_parse(name, &number) == NAME_OTHER) return;
+    if (strcmp(name + strspn(name, "0123456789"), lists->suffix) != 0) return;
     lists->numbers = mem_resize(lists->numbers, (lists->count + 1) * sizeof(lists->numbers[0]));
     lists->numbers[lists->count++] = number;
 }
@@ -214,9 +216,10 @@ static int number_order(const void *a, const void *b)
     return x < y ? -1 : x > y;
 }
 
-int backup_lists(struct env *env, const char *dir, uint64_t **numbers, unsigned *count)
+static int numbers_find(struct env *env, const char *dir, const char *suffix, uint64_t **numbers,
+                        unsigned *count)
 {
-    struct lists lists = {0};
+    struct lists lists = {.suffix = suffix};
     int err = env_dir_list(env, dir, list_gather, &lists);
     if (err != 0) {
         free(lists.numbers);
@@ -226,6 +229,19 @@ int backup_lists(struct env *env, const char *dir, uint64_t **numbers, unsigned 
     *numbers = lists.numbers;
     *count = lists.count;
     return 0;
+}
+
+int backup_lists(struct env *env, const char *dir, uint64_t **numbers, unsigned *count)
+{
+    return numbers_find(env, dir, ".backup", numbers, count);
+}
+
+int backup_rows_numbers(struct env *env, const char *dir, part_t part, uint64_t **numbers,
+                        unsigned *count)
+{
+    char suffix[16];
+    snprintf(suffix, sizeof(suffix), "-%03u.rows", (unsigned)part);
+    return numbers_find(env, dir, suffix, numbers, count);
 }
 
 static void name_gather(void *arg, const char *name)

@@ -31,6 +31,12 @@ struct backup_part {
     struct backup_link links[BACKUP_LINKS_MAX];
 };
 
+/* The last entry that the files cover; 0 if there are none. */
+static inline index_t backup_part_end(const struct backup_part *part)
+{
+    return part->links_count == 0 ? 0 : part->links[part->links_count - 1].to;
+}
+
 struct backup {
     uint64_t cluster;
     unsigned level;  /* The cluster's (log/base/level.h). */
@@ -70,6 +76,9 @@ struct backup_numbers {
 MUST_CHECK int backup_numbers(struct env *env, const char *dir, struct backup_numbers *out);
 /* The numbers of all lists, oldest first; the caller frees *numbers. */
 MUST_CHECK int backup_lists(struct env *env, const char *dir, uint64_t **numbers, unsigned *count);
+/* The same for the rows files of one partition. */
+MUST_CHECK int backup_rows_numbers(struct env *env, const char *dir, part_t part,
+                                   uint64_t **numbers, unsigned *count);
 /* Delete what was not written to its end. */
 void backup_tidy(struct env *env, const char *dir);
 

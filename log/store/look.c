@@ -56,6 +56,7 @@ int store_look(struct env *env, const char *dir, bool verify, struct store_look 
     if (err != 0) return err;
     struct store_look look = {.owner = manifest.owner,
                               .index = manifest.facts.index,
+                              .term = manifest.facts.term,
                               .time_ms = manifest.facts.time_ms,
                               .wal_from = manifest.facts.wal_from,
                               .runs_count = manifest.runs_count};

@@ -97,6 +97,8 @@ struct node_view {
     const struct store_budget *budget;
     bool low; /* The disk is nearly full. */
     struct env *env;
+    bool restoring;     /* It has part of a restore's data, and no cluster yet. */
+    uint64_t backup_ms; /* Unix time of the last verified backup; 0: none is known here. */
 };
 void node_view(struct node *node, struct node_view *out);
 

@@ -111,6 +111,7 @@ struct node_map {
     index_t looked_index; /* Where partition 0 was when it was looked at, */
     uint64_t looked_ms;   /* and when. */
     uint64_t seen;        /* The attribute's version that was read last. */
+    uint64_t backup_ms;   /* The attribute beside it: the time of the last verified backup. */
     bool replaced;        /* The caller was told. */
     uint64_t compared;    /* The map's version that our own addresses were compared with. */
     uint64_t told_ms; /* When links were told to go elsewhere than the map says; 0: they do not. */

@@ -215,11 +215,16 @@ static void look_done(struct store_query *query, int err)
     struct node *node = CONTAINER_OF(query, struct node, map.query);
     node->map.querying = false;
     struct reader r = reader_of(buf_bytes(&query->rows));
-    struct item_view item = {0};
-    if (err == 0 && query->rows_count > 0) item_decode(&r, &item);
-    if (!r.failed && item.version > node->map.seen) {
-        node->map.seen = item.version;
-        (void)!map_receive(node, item.value); /* It said why. */
+    for (uint32_t i = 0; err == 0 && i < query->rows_count; i++) {
+        struct item_view item = {0};
+        item_decode(&r, &item);
+        if (r.failed) break;
+        if (slice_equal(item.key, slice_str("backup")) && item.value.len == sizeof(uint64_t))
+            node->map.backup_ms = get_u64(item.value.data);
+        if (slice_equal(item.key, slice_str("map")) && item.version > node->map.seen) {
+            node->map.seen = item.version;
+            (void)!map_receive(node, item.value); /* It said why. */
+        }
     }
     buf_free(&query->rows);
 }
@@ -236,8 +241,7 @@ static void map_look(struct node *node)
     node->map.querying = true;
     node->map.query = (struct store_query){.kind = STORE_ATTRIBUTES,
                                            .stream = slice_str("sys/cluster"),
-                                           .prefix = slice_str("map"),
-                                           .limit_count = 1,
+                                           .limit_count = 2, /* "backup" and "map". */
                                            .limit_bytes = ITEM_BYTES_MAX,
                                            .done = look_done};
     store_query(store, &node->map.query);

@@ -181,12 +181,14 @@ static void map_fetched(struct store_fetch *fetch, int err)
     step_ended(node, err);
 }
 
-/* Partition 0 has the old cluster's map. This one begins without, as every cluster does. */
+/* Partition 0 has the old cluster's map and the time of its last verified backup. The new cluster
+ * starts with neither. */
 static void map_drop(struct node *node)
 {
     struct seeding *seeding = &node->seeding;
     struct txn_set sets[] = {{.key = slice_str("map"), .flags = TXN_SET_DROP},
-                             {.key = slice_str("version"), .flags = TXN_SET_DROP}};
+                             {.key = slice_str("version"), .flags = TXN_SET_DROP},
+                             {.key = slice_str("backup"), .flags = TXN_SET_DROP}};
     struct txn txn = {
         .stream = slice_str("sys/cluster"), .sets = sets, .sets_count = ARRAY_COUNT(sets)};
     struct entry entry = {0};
@@ -201,11 +203,13 @@ static void map_drop(struct node *node)
     if (store_fetch(seeding->store, &seeding->fetch)) map_forget(node);
 }
 
-static int rows_end(struct node *node)
+static int rows_end(struct node *node, bool may_be_empty)
 {
     struct seeding *seeding = &node->seeding;
     if (seeding->store == NULL || seeding->install != NULL) return ERR_INVAL;
-    if (store_facts(seeding->store)->index == 0) return ERR_INVAL; /* Nothing came. */
+    bool empty = store_facts(seeding->store)->index == 0;
+    if (empty && !may_be_empty) return ERR_INVAL;
+    if (empty) store_skip(seeding->store, 1, 1, NULL); /* Raft terms start at 1. */
     seeding->busy = true;
     if (seeding->part == 0)
         map_drop(node);
@@ -233,7 +237,7 @@ int seed_asked(void *arg, struct slice text)
         case SEED_TAKE:
             return link_take(node);
         case SEED_END:
-            return rows_end(node);
+            return rows_end(node, seed.from == 1);
         default:
             return seeding->err;
     }

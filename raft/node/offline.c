@@ -109,20 +109,48 @@ int offline_rows(struct offline *offline, unsigned part, struct slice only,
     return store_look_rows(offline->env, path, only, rows, why, why_bytes);
 }
 
-static int entry_give(struct slice entry, index_t index,
-                      bool (*each)(void *arg, index_t index, int64_t time_ms,
-                                   const struct txn *txn),
-                      void *arg)
+int offline_entries(struct offline *offline, unsigned part,
+                    int (*each)(void *arg, index_t index, term_t term, struct slice data),
+                    void *arg)
 {
+    CHECK(part < offline->identity.parts_count);
+    const struct offline_log *log = &offline->logs[part];
+    struct gate_boot boot = {.snapshot.index = log->manifest.index};
+    int err = log->err != 0 ? log->err : boot_result(log->boot, &boot);
+    for (size_t i = 0; i < boot.entries_count && err == 0; i++) {
+        const struct gate_boot_entry *entry = &boot.entries[i];
+        err = each(arg, log->manifest.index + 1 + i, entry->term,
+                   entry->type == GATE_NORMAL ? entry->data : (struct slice){NULL, 0});
+    }
+    return err;
+}
+
+static int log_fail(const struct offline *offline, unsigned part, int err, char *why,
+                    size_t why_bytes)
+{
+    snprintf(why, why_bytes, "%s/wal: partition %u: %s", offline->dir, part, err_text(err));
+    return err;
+}
+
+struct txn_visitor {
+    bool (*each)(void *arg, index_t index, int64_t time_ms, const struct txn *txn);
+    void *arg;
+};
+
+static int entry_give(void *arg, index_t index, term_t term, struct slice entry)
+{
+    const struct txn_visitor *visitor = arg;
     struct entry_view view;
     struct slice bytes;
+    (void)term;
+    if (entry.len == 0) return 0;
     int err = entry_open(entry, &view);
     if (err != 0) return err;
     while (err == 0 && entry_next(&view, &bytes)) {
         struct txn txn;
         err = txn_decode(bytes, &txn);
         if (err != 0) break;
-        if (!each(arg, index, view.time_ms, &txn)) err = ERR_CANCELED;
+        if (!visitor->each(visitor->arg, index, view.time_ms, &txn)) err = ERR_CANCELED;
         txn_free(&txn);
     }
     if (err == 0 && view.txns.failed) err = ERR_CORRUPT;
@@ -134,16 +162,46 @@ int offline_txns(struct offline *offline, unsigned part,
                  bool (*each)(void *arg, index_t index, int64_t time_ms, const struct txn *txn),
                  void *arg, char *why, size_t why_bytes)
 {
-    CHECK(part < offline->identity.parts_count);
-    const struct offline_log *log = &offline->logs[part];
-    struct gate_boot boot = {.snapshot.index = log->manifest.index};
-    int err = log->err != 0 ? log->err : boot_result(log->boot, &boot);
-    for (size_t i = 0; i < boot.entries_count && err == 0; i++)
-        if (boot.entries[i].type == GATE_NORMAL)
-            err = entry_give(boot.entries[i].data, log->manifest.index + 1 + i, each, arg);
-    if (err != 0)
-        snprintf(why, why_bytes, "%s/wal: partition %u: %s", offline->dir, part, err_text(err));
-    return err;
+    int err = offline_entries(offline, part, entry_give, &(struct txn_visitor){each, arg});
+    return err == 0 ? 0 : log_fail(offline, part, err, why, why_bytes);
+}
+
+static int end_advance(void *arg, index_t index, term_t term, struct slice entry)
+{
+    struct offline_end *end = arg;
+    struct entry_view view;
+    end->index = index;
+    end->term = term;
+    if (entry.len == 0) return 0;
+    int err = entry_open(entry, &view);
+    if (err != 0) return err;
+    if (view.time_ms > end->time_ms) end->time_ms = view.time_ms;
+    entry_view_free(&view);
+    return 0;
+}
+
+int offline_end(struct offline *offline, unsigned part, struct offline_end *out, char *why,
+                size_t why_bytes)
+{
+    struct store_look look;
+    int err = offline_part(offline, part, false, &look, why, why_bytes);
+    if (err != 0) return err;
+    struct offline_end end = {look.index, look.term, look.time_ms};
+    err = boot_gone(offline->logs[part].boot) ? ERR_CORRUPT
+                                              : offline_entries(offline, part, end_advance, &end);
+    if (err != 0) return log_fail(offline, part, err, why, why_bytes);
+    *out = end;
+    return 0;
+}
+
+/* Every release refuses a folder whose map names a later incarnation of its node. */
+int offline_retire(struct offline *offline)
+{
+    struct identity *identity = &offline->identity;
+    struct identity_node *self = identity_find(identity, identity->node);
+    if (self == NULL || self->incarnation > identity->incarnation) return 0;
+    self->incarnation = identity->incarnation + 1;
+    return identity_save(offline->env, offline->dir, identity);
 }
 
 void offline_close(struct offline *offline)

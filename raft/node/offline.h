@@ -1,9 +1,9 @@
 /* raft/node/offline.h -- a node's data folder, read while its logd is stopped.
  *
  * Owns:   what the write-ahead log has beyond the manifests, in memory; the folder's lock, from
- * offline_open to offline_close: no logd starts on it meanwhile. Thread: blocks; any. Nothing in
- * the folder changes. Errors: ERR_LOCKED: its logd runs. ERR_NOT_FOUND, ERR_CORRUPT, ERR_VERSION,
- * ERR_IO. why names the file and what is wrong with it, in one line. */
+ * offline_open to offline_close: no logd starts on it meanwhile. Thread: blocks; any. Only
+ * offline_retire changes the folder. Errors: ERR_LOCKED: its logd runs. ERR_NOT_FOUND, ERR_CORRUPT,
+ * ERR_VERSION, ERR_IO. why names the file and what is wrong with it, in one line. */
 #ifndef RAFT_NODE_OFFLINE_H_
 #define RAFT_NODE_OFFLINE_H_
 
@@ -37,5 +37,27 @@ MUST_CHECK int offline_txns(struct offline *offline, unsigned part,
                                          const struct txn *txn),
                             void *arg, char *why, size_t why_bytes);
 void offline_close(struct offline *offline);
+
+/* ---- for disaster recovery ---- */
+
+/* Visit those entries whole. data: borrowed until each returns; empty for an entry without
+ * transactions. An error from each ends the walk and is returned. */
+MUST_CHECK int offline_entries(struct offline *offline, unsigned part,
+                               int (*each)(void *arg, index_t index, term_t term,
+                                           struct slice data),
+                               void *arg);
+
+/* The last entry of a replica, committed or not. */
+struct offline_end {
+    index_t index; /* 0: the folder has no replica of the partition. */
+    term_t term;
+    int64_t time_ms; /* Of the last write; 0: there was none. */
+};
+/* ERR_CORRUPT also for a replica that stopped and gave up its log: its rows may be wrong. */
+MUST_CHECK int offline_end(struct offline *offline, unsigned part, struct offline_end *out,
+                           char *why, size_t why_bytes);
+
+/* Mark the folder as replaced, so that no logd starts on it again. It can still be read. */
+MUST_CHECK int offline_retire(struct offline *offline);
 
 #endif /* RAFT_NODE_OFFLINE_H_ */

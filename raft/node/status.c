@@ -278,6 +278,7 @@ void status_json(const struct node_view *view, struct buf *out)
     set(object, "version", json_string(PARLEY_VERSION));
     set(object, "level_max", number(LEVEL_MAX));
     set(object, "backup", number(1));
+    set(object, "restoring", json_boolean(view->restoring));
     set(object, "node", number(view->config->node));
     set(object, "client", address(&view->config->client));
     set(object, "peer", address(&view->config->peer));

@@ -4,6 +4,7 @@
  *   {"version": "0.1.0", "node": 1, "client": "HOST:PORT", "peer": "HOST:PORT",
  *    "cluster": "16 hex digits" or null while it belongs to none, "incarnation": 1, "raft_id": 257,
  *    "backup": 1 (absent from builds that `parley backup` and `parley restore` cannot ask),
+ *    "restoring": false (true: it has part of a restore's data, and no cluster yet),
  *    "uptime_ms": 1, "healthy": true, "disk_low": false, "disk_tight": false,
  *    "disk_free_bytes": 1, "cert_days": 396 (until its certificate ends; absent without one),
  *    "encrypted": "yes" | "no" | "unknown" (the device of its folder, when logd started),

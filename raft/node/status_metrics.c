@@ -226,6 +226,9 @@ void status_metrics(const struct node_view *view, struct buf *out)
     metric(out, "parley_logd_links_up", "gauge", "Connections to other nodes", links.up_count);
     metric(out, "parley_logd_links_bytes_sent_total", "counter", "Bytes to other nodes",
            links.bytes_sent);
+    metric(out, "parley_logd_backup_verified_timestamp_seconds", "gauge",
+           "Unix time of the last verified backup; 0 if there is none, or without partition 0",
+           view->backup_ms / 1000);
     wal_metrics(view->wal, out);
     times_metrics(view, out);
     parts_metrics(view, out);

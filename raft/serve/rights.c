@@ -1,13 +1,16 @@
 /* raft/serve/rights.c -- see rights.h. */
 #include "raft/serve/rights.h"
 
+#include "raft/client/restored.h"
+
 enum {
     COMMAND = 1 << CERT_OPERATOR | 1 << CERT_NODE, /* A node could change all by itself. */
     WORK = COMMAND | 1 << CERT_FRONT_END,
     LOOK = WORK | 1 << CERT_VIEWER,
 };
 
-/* Who may ask about any stream, or about none; and who about the cluster map. */
+/* Who may ask about any stream, or about none; and who about the cluster map and the state of a
+ * restore, which `parley status` reads. */
 static const struct right {
     uint8_t any, map;
 } RIGHTS[WIRE_KINDS_END] = {
@@ -29,6 +32,7 @@ static const struct right {
 bool rights_allow(enum cert_role role, enum wire_kind kind, struct slice stream)
 {
     const struct right *right = &RIGHTS[kind];
-    bool map = slice_equal(stream, slice_str("sys/cluster"));
+    bool map = slice_equal(stream, slice_str("sys/cluster")) ||
+               slice_equal(stream, slice_str(RESTORE_STREAM));
     return ((map ? right->map : right->any) >> role & 1) != 0;
 }

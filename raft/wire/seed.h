@@ -18,7 +18,7 @@ enum seed_step {
     SEED_LINK,  /* Rows written after entry `from` come; bytes: facts_encode of their state. */
     SEED_BYTES, /* More of them. ERR_BUSY: not taken, the disk has enough for now. */
     SEED_TAKE,  /* That were all of these rows. */
-    SEED_END,   /* That was all of this partition. */
+    SEED_END,   /* That was all of this partition. With `from` 1 it may be empty. */
     SEED_WAIT,  /* How the last step ended; ERR_BUSY: it has not yet. */
     SEED_STEPS
 };

@@ -25,6 +25,8 @@ set(waiting
   rates_test
   dev_test
   backup_test
+  recover_test
+  backup_damage_test
   alerts_test
   web_push_test
   tls_conn_test

@@ -27,6 +27,7 @@ Test(rights, who_looks_sees_the_cluster_and_no_chat)
 {
     cr_expect(may(CERT_VIEWER, WIRE_STATUS, NULL));
     cr_expect(may(CERT_VIEWER, WIRE_QUERY, "sys/cluster"));
+    cr_expect(may(CERT_VIEWER, WIRE_QUERY, "sys/restore"));
     static const enum wire_kind KINDS[] = {WIRE_TXN,     WIRE_QUERY,  WIRE_HEADS,  WIRE_TAIL_OPEN,
                                            WIRE_CHANGED, WIRE_SIGNAL, WIRE_CLAIMS, WIRE_FORM,
                                            WIRE_ROWS,    WIRE_SEED};

@@ -37,6 +37,8 @@ soak(race "${tests}/jepsen/harness_test ${PROJECT_SOURCE_DIR}/build-race 3 $seed
   race build-race:parley-jepsen)
 set_tests_properties(harness_soak race_soak PROPERTIES RUN_SERIAL ON) # They check progress, too.
 soak(check_search "PARLEY_SEARCH_RUNS=1000000 ./check_search_test -j1" check_search_test)
+soak(backup_damage "BACKUP_SEED=$seed ${tests}/admin/data/run backup_damage_test $PWD/parley"
+  release parley)
 
 # The chat layer and the web client.
 foreach(name challenge directory grid_feed)

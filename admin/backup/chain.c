@@ -1,0 +1,147 @@
+/* admin/backup/chain.c -- see chain.h. */
+#include "admin/backup/chain.h"
+
+#include <stdlib.h>
+
+enum { YIELD_PIECES = 128 }; /* 8 MiB. */
+
+/* Reading can take hours. Running the loop keeps its clock current and its connections alive. */
+static void loop_yield(const struct chain_reader *reader)
+{
+    const bool never = false;
+    (void)cli_run(reader->folder->link, &never, 0);
+}
+
+/* link: what the file must be; NULL: anything of this cluster. */
+static int file_open(const struct chain_reader *reader, part_t part, uint64_t number,
+                     const struct backup_link *link, struct backup_reader **file,
+                     const struct backup_rows **rows)
+{
+    const struct backup_folder *folder = reader->folder;
+    loop_yield(reader);
+    int err =
+        backup_rows_open(folder->env, folder->path, &folder->key, number, part, link, file, rows);
+    if (err != 0 || (*rows)->cluster == reader->backup->cluster) return err;
+    backup_rows_close(*file);
+    return ERR_FOREIGN;
+}
+
+static int file_read(struct chain_reader *reader, part_t part, struct backup_reader *file)
+{
+    struct slice bytes;
+    for (uint64_t count = 1;; count++) {
+        int err = backup_rows_next(file, &bytes);
+        if (err != 0 || bytes.len == 0) return err;
+        if (count % YIELD_PIECES == 0) loop_yield(reader);
+        folder_progress(reader->cli, reader->folder->env, &reader->progress, bytes.len, part,
+                        reader->backup->parts_count);
+    }
+}
+
+int chain_verify(struct chain_reader *reader, part_t part, const struct backup_link *link)
+{
+    struct backup_reader *file;
+    const struct backup_rows *rows;
+    int err = file_open(reader, part, link->number, link, &file, &rows);
+    if (err != 0) return err;
+    err = file_read(reader, part, file);
+    backup_rows_close(file);
+    return err;
+}
+
+int chain_last_entry(const struct chain_reader *reader, part_t part,
+                     const struct backup_part *chain, term_t *term, int64_t *time_ms)
+{
+    struct backup_reader *file;
+    const struct backup_rows *rows;
+    CHECK(chain->links_count > 0);
+    const struct backup_link *link = &chain->links[chain->links_count - 1];
+    int err = file_open(reader, part, link->number, link, &file, &rows);
+    if (err != 0) return err;
+    *term = rows->facts.term;
+    *time_ms = rows->facts.time_ms;
+    backup_rows_close(file);
+    return 0;
+}
+
+/* The position at which the file continues the chain; BACKUP_LINKS_MAX if it does not. */
+static unsigned position_of(const struct backup_part *chain, const struct backup_link *link)
+{
+    if (link->from == 0) return 0;
+    for (unsigned i = 0; i < chain->links_count; i++)
+        if (chain->links[i].to == link->from) return i + 1;
+    return BACKUP_LINKS_MAX;
+}
+
+void chain_append(struct backup_part *chain, const struct backup_link *link)
+{
+    unsigned position = position_of(chain, link);
+    CHECK(position < BACKUP_LINKS_MAX);
+    chain->links[position] = *link;
+    chain->links_count = position + 1;
+}
+
+static int size_check(const struct chain_reader *reader, const char *path, uint64_t wanted_bytes)
+{
+    struct env *env = reader->folder->env;
+    struct env_file *file;
+    uint64_t bytes = 0;
+    loop_yield(reader);
+    int err = env_file_open(env, path, ENV_READ, &file);
+    if (err != 0) return err;
+    err = env_file_size(env, file, &bytes);
+    env_file_close(env, file);
+    return err == 0 && bytes != wanted_bytes ? ERR_CORRUPT : err;
+}
+
+int chain_trim(struct chain_reader *reader, part_t part, struct backup_part *chain,
+               const char *consequence)
+{
+    char path[BACKUP_PATH_BYTES];
+    for (unsigned i = 0; i < chain->links_count; i++) {
+        const struct backup_link *link = &chain->links[i];
+        backup_rows_path(path, reader->folder->path, link->number, part);
+        int err = reader->cli->quick ? size_check(reader, path, link->file_bytes)
+                                     : chain_verify(reader, part, link);
+        if (err == 0) continue;
+        if (!folder_is_damage(reader->folder, err)) return folder_fail(reader->folder, path, err);
+        folder_warn(path, err, consequence);
+        chain->links_count = i;
+    }
+    return 0;
+}
+
+static int file_adopt(struct chain_reader *reader, part_t part, uint64_t number,
+                      struct backup_part *chain)
+{
+    struct backup_reader *file;
+    const struct backup_rows *rows;
+    int err = file_open(reader, part, number, NULL, &file, &rows);
+    if (err != 0) return err;
+    struct backup_link link = backup_link_of(file, number);
+    if (position_of(chain, &link) < BACKUP_LINKS_MAX) {
+        err = file_read(reader, part, file);
+        if (err == 0) chain_append(chain, &link);
+    }
+    backup_rows_close(file);
+    return err;
+}
+
+int chain_extend(struct chain_reader *reader, part_t part, uint64_t first, uint64_t last,
+                 struct backup_part *chain)
+{
+    char path[BACKUP_PATH_BYTES];
+    const struct backup_folder *folder = reader->folder;
+    uint64_t *numbers;
+    unsigned count;
+    int err = backup_rows_numbers(folder->env, folder->path, part, &numbers, &count), rv = 0;
+    if (err != 0) return folder_fail(folder, folder->path, err);
+    for (unsigned i = 0; i < count && rv == 0; i++) {
+        if (numbers[i] < first || numbers[i] > last) continue;
+        backup_rows_path(path, folder->path, numbers[i], part);
+        err = file_adopt(reader, part, numbers[i], chain);
+        if (err != 0 && !folder_is_damage(folder, err)) rv = folder_fail(folder, path, err);
+    }
+    free(numbers);
+    return rv;
+}

@@ -1,0 +1,37 @@
+/* admin/backup/chain.h -- the chain of files that holds one partition: a full copy, then
+ * increments. These functions find out how much of it is intact.
+ *
+ * Thread: blocks, and runs the folder's loop between reads. Tests: backup_damage_test. */
+#ifndef ADMIN_BACKUP_CHAIN_H_
+#define ADMIN_BACKUP_CHAIN_H_
+
+#include "admin/backup/folder.h"
+
+/* The caller sets the pointers, which are borrowed. */
+struct chain_reader {
+    const struct cli *cli;
+    const struct backup_folder *folder;
+    const struct backup *backup; /* Names the cluster that the files must belong to. */
+    struct folder_progress progress;
+};
+
+/* Read the whole file and check it against link. Returns 0 or an ERR_*. */
+MUST_CHECK int chain_verify(struct chain_reader *reader, part_t part,
+                            const struct backup_link *link);
+/* Read the term and the time of the last entry of a chain that is not empty. 0 or an ERR_*. */
+MUST_CHECK int chain_last_entry(const struct chain_reader *reader, part_t part,
+                                const struct backup_part *chain, term_t *term, int64_t *time_ms);
+
+/* Add a file, replacing those that it supersedes. The file must fit the chain. */
+void chain_append(struct backup_part *chain, const struct backup_link *link);
+
+/* Cut the chain before its first missing or damaged file, with a warning that ends in
+ * `consequence`. With --quick only sizes are checked. 0, or an exit code after its message. */
+MUST_CHECK int chain_trim(struct chain_reader *reader, part_t part, struct backup_part *chain,
+                          const char *consequence);
+/* Add each intact file of the backups first to last that fits, whether or not a list names it. 0,
+ * or an exit code after its message. */
+MUST_CHECK int chain_extend(struct chain_reader *reader, part_t part, uint64_t first, uint64_t last,
+                            struct backup_part *chain);
+
+#endif /* ADMIN_BACKUP_CHAIN_H_ */

@@ -1,0 +1,46 @@
+/* admin/backup/restore.h -- building a new cluster from old data: what `parley restore` and
+ * `parley cluster recover` share.
+ *
+ * A command opens a struct restoring, decides where each partition comes from, and calls
+ * restore_run. Thread: runs the link's loop. Errors: 0, or an exit code after its message, unless
+ * noted. Tests: backup_test, backup_damage_test, recover_test, web_restore_test. */
+#ifndef ADMIN_BACKUP_RESTORE_H_
+#define ADMIN_BACKUP_RESTORE_H_
+
+#include "admin/backup/revocations.h"
+#include "raft/node/offline.h"
+
+struct restoring {
+    struct cli *cli;
+    struct cli_link link;
+    struct backup_folder folder; /* env is NULL without a backup. */
+    /* What the new cluster gets. A partition that comes from a node has one link with number 0. */
+    struct backup backup;
+    struct restore_source {
+        struct offline *node; /* Borrowed. NULL: the backup's files, or nothing. */
+        int64_t complete_ms;  /* It has every write acknowledged before this time; 0: unknown. */
+    } sources[PARTITIONS_MAX];
+    bool mixed;                      /* The partitions are not simply those of one backup's list. */
+    struct offline nodes[NODES_MAX]; /* The open folders of surviving nodes. */
+    unsigned nodes_count;
+    struct revocations revocations; /* time_ms 0: none are wanted. */
+    struct redone redone;
+    struct folder_progress progress;
+    uint64_t cluster; /* The new one; 0: an earlier run has formed it. */
+};
+
+/* out: large; on success restore_close follows. */
+MUST_CHECK int restore_open(struct cli *cli, struct restoring *out);
+void restore_close(struct restoring *restoring);
+
+/* Take every partition from the backup in this folder that cli selects. */
+MUST_CHECK int restore_plan_backup(struct restoring *restoring, const char *folder);
+/* Form the cluster, or continue an interrupted run, and print the result. */
+MUST_CHECK int restore_run(struct restoring *restoring);
+
+/* ---- restore_seed.c ---- */
+
+/* Send every partition to the first node: the callback of form_filled. arg: a struct restoring. */
+MUST_CHECK int restore_seed(void *arg, uint64_t cluster, unsigned level);
+
+#endif /* ADMIN_BACKUP_RESTORE_H_ */

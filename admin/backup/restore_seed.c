@@ -1,0 +1,156 @@
+/* admin/backup/restore_seed.c -- sends the partitions to the first node of a new cluster, in the
+ * steps of raft/wire/seed.h; see restore.h. */
+#include <stdlib.h>
+
+#include "admin/backup/restore.h"
+#include "admin/backup/survivor.h"
+
+enum { STEP_MS = 30 * 1000, AGAIN_MS = 10 };
+
+/* ---- one step ---- */
+
+struct stepping {
+    struct client_seed request;
+    bool done;
+    int err;
+};
+
+static void step_told(struct client_seed *request, int err)
+{
+    struct stepping *stepping = CONTAINER_OF(request, struct stepping, request);
+    stepping->err = err;
+    stepping->done = true;
+}
+
+/* Repeated while the node is busy: its disk sets the pace. */
+static int step_take(struct restoring *restoring, const struct seed *seed)
+{
+    const bool never = false;
+    for (;;) {
+        struct stepping stepping = {
+            .request = {.node = 0, .seed = *seed, .deadline_ms = STEP_MS, .done = step_told}};
+        client_seed(restoring->link.client, &stepping.request);
+        CHECK(cli_run(&restoring->link, &stepping.done, 4 * STEP_MS));
+        if (stepping.err != ERR_BUSY) return stepping.err;
+        (void)cli_run(&restoring->link, &never, AGAIN_MS);
+    }
+}
+
+static int step_finish(struct restoring *restoring, const struct seed *seed)
+{
+    int err = step_take(restoring, seed);
+    return err == 0 ? step_take(restoring, &(struct seed){.step = SEED_WAIT}) : err;
+}
+
+/* ---- the rows ---- */
+
+static int link_begin(struct restoring *restoring, index_t from, const struct store_facts *facts)
+{
+    struct buf bytes = {0};
+    facts_encode(facts, &bytes);
+    int err = step_take(
+        restoring, &(struct seed){.step = SEED_LINK, .from = from, .bytes = buf_bytes(&bytes)});
+    buf_free(&bytes);
+    return err;
+}
+
+static int bytes_send(struct restoring *restoring, part_t part, struct slice bytes)
+{
+    folder_progress(restoring->cli, restoring->link.env, &restoring->progress, bytes.len, part,
+                    restoring->backup.parts_count);
+    return step_take(restoring, &(struct seed){.step = SEED_BYTES, .bytes = bytes});
+}
+
+static int node_fail(part_t part, int err)
+{
+    return cli_fail(EXIT_FAILED, "the first node did not take partition %u: %s", (unsigned)part,
+                    err_text(err));
+}
+
+/* The message about what did not work: a file here, or the node. */
+static int fail(const struct backup_folder *folder, const char *path, int here, int there)
+{
+    if (here != 0) return folder_fail_salvage(folder, path, here);
+    return cli_fail(EXIT_FAILED, "the first node did not take %s: %s", path, err_text(there));
+}
+
+static int rows_send(struct restoring *restoring, part_t part, const struct backup_link *link)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct backup_reader *reader;
+    const struct backup_rows *rows;
+    const struct backup_folder *folder = &restoring->folder;
+    struct env *env = folder->env;
+    struct slice bytes = {0};
+    backup_rows_path(path, folder->path, link->number, part);
+    int here =
+        backup_rows_open(env, folder->path, &folder->key, link->number, part, link, &reader, &rows);
+    if (here != 0) return fail(folder, path, here, 0);
+    if (rows->cluster != restoring->backup.cluster) here = ERR_FOREIGN;
+    int there = here == 0 ? link_begin(restoring, link->from, &rows->facts) : 0;
+    while (here == 0 && there == 0) {
+        here = backup_rows_next(reader, &bytes);
+        if (here != 0 || bytes.len == 0) break;
+        there = bytes_send(restoring, part, bytes);
+    }
+    backup_rows_close(reader);
+    if (here == 0 && there == 0) there = step_finish(restoring, &(struct seed){.step = SEED_TAKE});
+    return here == 0 && there == 0 ? 0 : fail(folder, path, here, there);
+}
+
+static int copy_send(struct restoring *restoring, part_t part, const struct survivor_copy *copy)
+{
+    uint8_t *bytes = mem_alloc(SEED_BYTES_MAX);
+    size_t got = 0;
+    int here = 0, there = link_begin(restoring, 0, store_delta_facts(copy->delta));
+    for (uint64_t offset = 0; there == 0; offset += got) {
+        here = store_delta_read(copy->delta, offset, bytes, SEED_BYTES_MAX, &got);
+        if (here != 0 || got == 0) break;
+        there = bytes_send(restoring, part, (struct slice){bytes, got});
+    }
+    free(bytes);
+    if (here != 0) return cli_fail(EXIT_FAILED, "%s: %s", copy->dir, err_text(here));
+    if (there == 0) there = step_finish(restoring, &(struct seed){.step = SEED_TAKE});
+    return there == 0 ? 0 : node_fail(part, there);
+}
+
+static int source_send(struct restoring *restoring, part_t number)
+{
+    const struct backup_part *part = &restoring->backup.parts[number];
+    struct offline *node = restoring->sources[number].node;
+    struct survivor_copy copy;
+    int rv = 0;
+    if (node == NULL) {
+        for (unsigned i = 0; i < part->links_count && rv == 0; i++)
+            rv = rows_send(restoring, number, &part->links[i]);
+        return rv;
+    }
+    rv = survivor_copy_open(&restoring->link, node, number, &copy);
+    if (rv == 0) rv = copy_send(restoring, number, &copy);
+    survivor_copy_close(&copy);
+    return rv;
+}
+
+static int part_send(struct restoring *restoring, part_t part, unsigned level)
+{
+    const struct seed begin = {
+        .step = SEED_PART, .cluster = restoring->cluster, .part = part, .from = level};
+    const struct seed end = {.step = SEED_END,
+                             .from = restoring->backup.parts[part].links_count == 0};
+    int err = step_take(restoring, &begin);
+    if (err != 0) return node_fail(part, err);
+    int rv = source_send(restoring, part);
+    if (rv != 0) return rv;
+    err = step_finish(restoring, &end);
+    return err == 0 ? 0 : node_fail(part, err);
+}
+
+int restore_seed(void *arg, uint64_t cluster, unsigned level)
+{
+    struct restoring *restoring = arg;
+    int rv = 0;
+    restoring->cluster = cluster;
+    for (unsigned i = 0; i < restoring->backup.parts_count && rv == 0; i++)
+        rv = part_send(restoring, (part_t)i, level);
+    return rv;
+}

@@ -1,0 +1,168 @@
+/* admin/backup/survivor.c -- see survivor.h.
+ *
+ * Every entry of the log is applied, whether or not it was committed: one node cannot tell which of
+ * its last entries the lost majority acknowledged, and no client was told that they failed. */
+#include "admin/backup/survivor.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <unistd.h>
+
+enum {
+    MEMORY_BYTES = 256 * 1024 * 1024,
+    DIRTY_BYTES_MAX = MEMORY_BYTES / 4,
+    YIELD_ENTRIES = 1024, /* Running the loop keeps its clock current and its connections alive. */
+    WAIT_MS = 60 * 1000,
+    PATH_BYTES = 2 * CLI_PATH_BYTES,
+};
+
+/* ---- the scratch folder ---- */
+
+struct linking {
+    const char *from, *to;
+    int error; /* The first errno. */
+};
+
+static void file_link(void *arg, const char *name)
+{
+    struct linking *linking = arg;
+    char from[PATH_BYTES], to[PATH_BYTES];
+    const char *suffix = strrchr(name, '.');
+    if (strcmp(name, "manifest") != 0 && (suffix == NULL || strcmp(suffix, ".run") != 0)) return;
+    snprintf(from, sizeof(from), "%s/%s", linking->from, name);
+    snprintf(to, sizeof(to), "%s/%s", linking->to, name);
+    if (symlink(from, to) != 0 && linking->error == 0) linking->error = errno;
+}
+
+static void file_remove(void *arg, const char *name)
+{
+    const struct survivor_copy *copy = arg;
+    char path[PATH_BYTES];
+    snprintf(path, sizeof(path), "%s/%s", copy->dir, name);
+    (void)!env_unlink(copy->link->env, path);
+}
+
+static void scratch_remove(struct survivor_copy *copy)
+{
+    (void)!env_dir_list(copy->link->env, copy->dir, file_remove, copy);
+    (void)rmdir(copy->dir);
+}
+
+static int scratch_make(struct survivor_copy *copy, const struct offline *node, part_t part)
+{
+    char from[CLI_PATH_BYTES + 16];
+    struct linking linking = {.from = from, .to = copy->dir};
+    snprintf(from, sizeof(from), "%s/part-%03u", node->dir, (unsigned)part);
+    scratch_remove(copy); /* An interrupted run leaves it behind. */
+    int err = env_dir_make(copy->link->env, copy->dir);
+    if (err == 0) err = env_dir_list(copy->link->env, from, file_link, &linking);
+    if (err == 0 && linking.error == 0) return 0;
+    return cli_fail(EXIT_FAILED, "%s: %s", copy->dir,
+                    err != 0 ? err_text(err) : strerror(linking.error));
+}
+
+/* ---- the store's calls, one at a time ---- */
+
+static void step_done(void *arg, int err)
+{
+    struct survivor_copy *copy = arg;
+    copy->done = true;
+    copy->err = err;
+}
+
+/* There is no deadline: the size of the partition decides how long the local disk needs. */
+static int step_wait(struct survivor_copy *copy)
+{
+    while (!copy->done)
+        (void)cli_run(copy->link, &copy->done, WAIT_MS);
+    copy->done = false;
+    return copy->err;
+}
+
+static void fetch_done(struct store_fetch *fetch, int err)
+{
+    step_done(CONTAINER_OF(fetch, struct survivor_copy, fetch), err);
+}
+
+static void delta_done(void *arg, int err, struct store_delta *delta)
+{
+    ((struct survivor_copy *)arg)->delta = delta;
+    step_done(arg, err);
+}
+
+static void txn_applied(void *arg, const struct applied_txn *applied)
+{
+    (void)arg;
+    (void)applied;
+}
+
+static int checkpoint(struct survivor_copy *copy)
+{
+    int err = 0;
+    while (err == 0 && store_manifest(copy->store)->index < store_facts(copy->store)->index) {
+        err = store_checkpoint(copy->store, step_done, copy);
+        if (err == 0) err = step_wait(copy);
+    }
+    return err;
+}
+
+static int entry_apply(struct survivor_copy *copy, index_t index, term_t term, struct slice entry)
+{
+    copy->fetch = (struct store_fetch){.entry = entry, .done = fetch_done};
+    bool ready = store_fetch(copy->store, &copy->fetch);
+    for (;;) {
+        int err = ready ? 0 : step_wait(copy);
+        if (err != 0) {
+            store_fetch_fail(copy->store, &copy->fetch);
+            return err;
+        }
+        int answer = store_apply(copy->store, index, term, entry, txn_applied, NULL);
+        if (answer != 1) return answer;
+        ready = store_fetch_more(copy->store, &copy->fetch);
+    }
+}
+
+static int entry_replay(void *arg, index_t index, term_t term, struct slice entry)
+{
+    struct survivor_copy *copy = arg;
+    int err = 0;
+    if (term < store_facts(copy->store)->term) return ERR_CORRUPT;
+    if (entry.len == 0)
+        store_skip(copy->store, index, term, NULL);
+    else
+        err = entry_apply(copy, index, term, entry);
+    if (index % YIELD_ENTRIES == 0) (void)cli_run(copy->link, &copy->done, 0);
+    if (err == 0 && store_dirty_bytes(copy->store) > DIRTY_BYTES_MAX) err = checkpoint(copy);
+    return err;
+}
+
+int survivor_copy_open(struct cli_link *link, struct offline *node, part_t part,
+                       struct survivor_copy *out)
+{
+    char why[PATH_BYTES];
+    *out = (struct survivor_copy){.link = link, .budget.limit_bytes = MEMORY_BYTES};
+    snprintf(out->dir, sizeof(out->dir), "%s/recover.tmp", node->dir);
+    int rv = scratch_make(out, node, part);
+    if (rv != 0) return rv;
+    const struct store_config config = {.dir = out->dir,
+                                        .part = part,
+                                        .owner = node->identity.cluster,
+                                        .budget = &out->budget,
+                                        .level = &node->identity.level};
+    if (store_open(link->env, &config, &out->store, why, sizeof(why)) != 0)
+        return cli_fail(EXIT_FAILED, "%s", why);
+    int err = offline_entries(node, part, entry_replay, out);
+    if (err == 0) err = checkpoint(out);
+    if (err == 0) err = store_delta_make(out->store, 0, UINT64_MAX, NULL, delta_done, out);
+    if (err == 0) err = step_wait(out);
+    if (err == 0) return 0;
+    return cli_fail(EXIT_FAILED, "%s: cannot make a copy of partition %u here: %s", out->dir,
+                    (unsigned)part, err_text(err));
+}
+
+void survivor_copy_close(struct survivor_copy *copy)
+{
+    if (copy->delta != NULL) store_delta_release(copy->delta);
+    if (copy->store != NULL) store_close(copy->store);
+    scratch_remove(copy);
+}

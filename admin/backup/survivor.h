@@ -1,0 +1,31 @@
+/* admin/backup/survivor.h -- one partition of a stopped node, with its write-ahead log applied, as
+ * a single run that another node can install.
+ *
+ * The work is done in a scratch store, DIR/recover.tmp, which links to the node's files. So the
+ * node's own data is never changed, and the copy stays on the same (possibly encrypted) disk.
+ *
+ * Owns:   the scratch folder, which needs room for one partition. Thread: runs the link's loop.
+ * Tests:  recover_test. */
+#ifndef ADMIN_BACKUP_SURVIVOR_H_
+#define ADMIN_BACKUP_SURVIVOR_H_
+
+#include "admin/cli.h"
+#include "raft/node/offline.h"
+
+struct survivor_copy {
+    struct store_delta *delta; /* The run. */
+    struct cli_link *link;     /* Private, as the rest. */
+    struct store *store;
+    struct store_budget budget;
+    struct store_fetch fetch;
+    char dir[CLI_PATH_BYTES + 16];
+    bool done;
+    int err;
+};
+
+/* Returns 0, or an exit code after its message; survivor_copy_close follows in either case. */
+MUST_CHECK int survivor_copy_open(struct cli_link *link, struct offline *node, part_t part,
+                                  struct survivor_copy *out);
+void survivor_copy_close(struct survivor_copy *copy);
+
+#endif /* ADMIN_BACKUP_SURVIVOR_H_ */

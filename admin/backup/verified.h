@@ -1,0 +1,15 @@
+/* admin/backup/verified.h -- records in the cluster that a backup was verified, so that logd can
+ * export its time as a metric.
+ *
+ * Thread: runs the link's loop. Format: log/FORMAT.md, chapter "A backup". */
+#ifndef ADMIN_BACKUP_VERIFIED_H_
+#define ADMIN_BACKUP_VERIFIED_H_
+
+#include "admin/cli.h"
+#include "log/store/backup.h"
+
+/* Record the backup's time, unless a later backup is recorded. Returns 0, or an exit code after its
+ * message. */
+MUST_CHECK int verified_record(struct cli_link *link, const struct backup *backup);
+
+#endif /* ADMIN_BACKUP_VERIFIED_H_ */

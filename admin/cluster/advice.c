@@ -1,0 +1,158 @@
+/* admin/cluster/advice.c -- see advice.h. */
+#include "admin/cluster/advice.h"
+
+#include <stdio.h>
+
+enum { START_MS = 10000, LOOK_MS = 250, NUMBERS_BYTES = 8 + 5 * NODES_MAX };
+
+/* Whether the node answers with its data. A folder that was put back counts: status has better
+ * advice for it. */
+static bool has_data(const struct said *said)
+{
+    return json_object_get(said->tree, "partitions") != NULL ||
+           survey_number(said->tree, "past") != 0;
+}
+
+static bool voter_answers(const struct survey *survey, const json_t *voter)
+{
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        const json_t *tree = survey->nodes[i].tree;
+        if (survey_number(tree, "past") != 0
+                ? survey_number(tree, "node") == survey_number(voter, "node")
+                : survey_number(tree, "raft_id") == replica_node_id(survey_number(voter, "id")))
+            return true;
+    }
+    return false;
+}
+
+/* The voters that a replica lists count, because the map can name replicas that do not vote yet.
+ * The map is used only when no replica of the partition answers. */
+static bool part_is_lost(const struct survey *survey, unsigned number)
+{
+    const struct replicas *row = &survey->map.placement.parts[number];
+    unsigned placed_count = 0;
+    bool listed = false;
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        const json_t *tree = survey->nodes[i].tree, *voter;
+        const json_t *part = json_array_get(json_object_get(tree, "partitions"), number);
+        const json_t *voters = json_object_get(part, "voters");
+        size_t k, up_count = 0;
+        json_array_foreach(voters, k, voter)
+        {
+            up_count += voter_answers(survey, voter);
+        }
+        if (2 * up_count > json_array_size(voters)) return false;
+        listed |= json_array_size(voters) > 0;
+        placed_count += has_data(&survey->nodes[i]) &&
+                        replicas_find(row, (uint8_t)survey_number(tree, "node")) != NULL;
+    }
+    return listed || 2 * placed_count <= row->count;
+}
+
+/* An interrupted `parley cluster init` leaves logs with a single entry. */
+static bool was_in_use(const struct survey *survey)
+{
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        const json_t *part;
+        size_t k;
+        json_array_foreach(json_object_get(survey->nodes[i].tree, "partitions"), k, part)
+        {
+            if (survey_number(part, "last") > 1) return true;
+        }
+    }
+    return false;
+}
+
+static unsigned lost_count(const struct survey *survey)
+{
+    unsigned count = 0;
+    bool missing = false;
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+        missing |= !has_data(&survey->nodes[i]);
+    for (unsigned i = 0; i < survey->map.parts_count; i++)
+        count += part_is_lost(survey, i);
+    return missing && was_in_use(survey) ? count : 0;
+}
+
+bool advice_majority_lost(const struct survey *survey)
+{
+    return lost_count(survey) > 0;
+}
+
+/* "node 3" or "nodes 1, 2": those with data, or those without. */
+static const char *numbers_text(const struct survey *survey, bool with_data,
+                                char out[NUMBERS_BYTES])
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+        count += has_data(&survey->nodes[i]) == with_data;
+    const char *separator = count == 1 ? "node " : "nodes ";
+    out[0] = '\0';
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        if (has_data(&survey->nodes[i]) != with_data) continue;
+        snprintf(out + strlen(out), NUMBERS_BYTES - strlen(out), "%s%u", separator,
+                 survey_node(survey, i));
+        separator = ", ";
+    }
+    return out;
+}
+
+/* A new cluster has an odd number of nodes. */
+static const char *addresses_text(const struct cli *cli, char *out, size_t bytes)
+{
+    char address[IDENTITY_ADDRESS_BYTES];
+    out[0] = '\0';
+    for (unsigned i = 0; i < cli->nodes_count - (cli->nodes_count % 2 == 0); i++) {
+        identity_address_text(&cli->nodes[i], address);
+        snprintf(out + strlen(out), bytes - strlen(out), "%s%s", i == 0 ? "" : ",", address);
+    }
+    return out;
+}
+
+const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES])
+{
+    char lost[NUMBERS_BYTES], left[NUMBERS_BYTES], nodes[NODES_MAX * IDENTITY_ADDRESS_BYTES];
+    unsigned count = lost_count(survey);
+    snprintf(out, ADVICE_BYTES, "%s", survey->restoring ? ADVICE_RESTORE : "");
+    if (survey->restoring || count == 0) return out;
+    snprintf(out, ADVICE_BYTES,
+             "%u of %u partitions have no majority. If you can, bring %s back with the old data: "
+             "then nothing is lost. If that data is gone for good, stop logd on %s, move each data "
+             "folder aside, start logd on an empty folder on every node, and run `parley cluster "
+             "recover OLD-FOLDER... --nodes %s` (with the new addresses, if they change)",
+             count, survey->map.parts_count, numbers_text(survey, false, lost),
+             numbers_text(survey, true, left), addresses_text(survey->cli, nodes, sizeof(nodes)));
+    return out;
+}
+
+int advice_refuse(const struct cli *cli)
+{
+    char text[ADVICE_BYTES];
+    struct cli all = *cli;
+    struct survey survey;
+    int rv = survey_make(&all, &survey);
+    if (rv != 0) return rv;
+    advice_text(&survey, text);
+    survey_free(&survey);
+    return text[0] == '\0' ? 0 : cli_fail(EXIT_FAILED, "%s", text);
+}
+
+int advice_await_majority(const struct cli *cli, struct cli_link *link)
+{
+    const bool never = false;
+    char text[ADVICE_BYTES];
+    for (uint64_t end_ms = env_now_ms(link->env) + START_MS;;) {
+        struct cli all = *cli;
+        struct survey survey;
+        int rv = survey_make(&all, &survey);
+        if (rv != 0) return rv;
+        bool lost = !survey.restoring && advice_majority_lost(&survey);
+        bool all_answer = survey.answers_count == all.nodes_count;
+        advice_text(&survey, text);
+        survey_free(&survey);
+        (void)cli_run(link, &never, lost ? LOOK_MS : 0); /* This also updates the loop's clock. */
+        if (!lost) return 0;
+        if (all_answer || env_now_ms(link->env) > end_ms)
+            return cli_fail(EXIT_UNHEALTHY, "%s", text);
+    }
+}

@@ -1,0 +1,27 @@
+/* admin/cluster/advice.h -- what to do about a cluster that cannot heal by itself: its majority is
+ * lost, or its restore is unfinished. `status`, `init` and `replace` all give this same advice.
+ *
+ * Tests: recover_test follows it literally. */
+#ifndef ADMIN_CLUSTER_ADVICE_H_
+#define ADMIN_CLUSTER_ADVICE_H_
+
+#include "admin/survey.h"
+
+#define ADVICE_RESTORE                                                                       \
+    "a restore is unfinished, so front-ends serve nothing. If `parley restore` (or `parley " \
+    "cluster recover`) is no longer running, run the same command again"
+
+enum { ADVICE_BYTES = 1400 };
+
+/* Whether the cluster has been in use, and too few voters of some partition answer to elect a
+ * leader. */
+bool advice_majority_lost(const struct survey *survey);
+/* The advice as one line; empty if neither case applies. Returns out. */
+const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES]);
+
+/* Ask the nodes, and fail with the advice if there is any. 0, or an exit code after its message. */
+MUST_CHECK int advice_refuse(const struct cli *cli);
+/* The same for a lost majority only. Nodes that do not answer get a few seconds to start. */
+MUST_CHECK int advice_await_majority(const struct cli *cli, struct cli_link *link);
+
+#endif /* ADMIN_CLUSTER_ADVICE_H_ */

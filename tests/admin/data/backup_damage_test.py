@@ -1,0 +1,247 @@
+"""Backups whose files are deleted, truncated or corrupted, in a local folder and in a bucket.
+
+BACKUP_SEED selects another sequence of damage, and makes the run long.
+"""
+import contextlib
+import itertools
+import json
+import os
+import random
+import re
+import shutil
+import subprocess
+import time
+import unittest
+from pathlib import Path
+
+from rig import HERE, MINIO, PORT, WORK, User, minio, request, until
+
+SEED = int(os.environ.get("BACKUP_SEED", 1))
+SOAK = "BACKUP_SEED" in os.environ
+STORE = f"http://127.0.0.1:{PORT + 9}"
+NEW = ["--nodes", f"127.0.0.1:{PORT + 2}"]
+ALICE = User("alice")
+CHATS = [f"d/alice/friend{i}" for i in range(12)]
+SERIAL = itertools.count()
+
+
+def run(*words, code=0, program="RELEASE"):
+    done = subprocess.run([os.environ[program], *map(str, words)], capture_output=True, text=True,
+                          timeout=300)
+    assert code in (None, done.returncode) and "Sanitizer" not in done.stderr, done
+    return done
+
+
+def write(chats=CHATS):
+    for chat in chats:
+        ALICE.send(chat, f"message {next(SERIAL)}")
+
+
+def messages(cluster):
+    """The texts of each chat that has any."""
+    found = {chat: re.findall(r"message \d+", run("chat", "tail", chat, "--limit", 10000, *cluster,
+                                                  code=None).stdout) for chat in CHATS}
+    return {chat: texts for chat, texts in found.items() if texts}
+
+
+@contextlib.contextmanager
+def empty_node():
+    shutil.rmtree(WORK / "new", ignore_errors=True)
+    with subprocess.Popen([Path(os.environ["RELEASE"]).parent / "logd", "--node", "1",
+                           "--dir", WORK / "new", "--client", NEW[1],
+                           "--peer", f"127.0.0.1:{PORT + 102}"], stderr=subprocess.DEVNULL) as node:
+        try:
+            until(lambda: run("status", *NEW, code=None).returncode == 10)
+            yield node
+        finally:
+            node.kill()
+
+
+class Folder:
+    def __init__(self, name):
+        self.path = WORK / name
+        self.words = [self.path]
+
+    def names(self):
+        return sorted(str(path.relative_to(self.path)) for path in self.path.rglob("*")
+                      if path.is_file() and path.name != "LOCK")
+
+    def read(self, name):
+        return (self.path / name).read_bytes()
+
+    def write(self, name, content):
+        (self.path / name).write_bytes(content)
+
+    def delete(self, name):
+        (self.path / name).unlink()
+
+
+class Bucket:
+    def __init__(self):
+        (WORK / "key").write_text("key" * 16)
+        self.words = ["s3://safe/damage", "--s3-endpoint", STORE, "--s3-login", WORK / "s3.login",
+                      "--key", WORK / "key"]
+
+    def ask(self, path, *words, content=None):
+        return subprocess.run(
+            ["curl", "-fsS", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:s3",
+             "--user", (WORK / "s3.login").read_text().strip(),
+             "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", *words, f"{STORE}/safe/{path}"],
+            input=content, stdout=subprocess.PIPE, check=True).stdout
+
+    def names(self):
+        top = WORK / "s3/safe/damage"
+        return sorted(str(path.parent.relative_to(top)) for path in top.rglob("xl.meta"))
+
+    def read(self, name):
+        return self.ask(f"damage/{name}")
+
+    def write(self, name, content):
+        self.ask(f"damage/{name}", "-X", "PUT", "--data-binary", "@-", content=content)
+
+    def delete(self, name):
+        self.ask(f"damage/{name}", "-X", "DELETE")
+
+
+def flip(place, name, at=0.5):
+    content = bytearray(place.read(name) or b"\0")
+    content[int(at * len(content))] ^= 1
+    place.write(name, content)
+
+
+def damage(place, rng):
+    names = place.names()
+    if not names:
+        return
+    name = rng.choice(names[-8:] if rng.random() < 0.5 else names)
+    how = rng.choice(["delete", "truncate", "flip", "flip", "overwrite"])
+    print(how, name)
+    if how == "delete":
+        place.delete(name)
+    elif how == "truncate":
+        content = place.read(name)
+        place.write(name, content[:rng.choice([0, int(rng.random() * len(content))])])
+    elif how == "flip":
+        flip(place, name, rng.random())
+    else:
+        place.write(name, place.read(rng.choice(names)))
+
+
+def backup(place, *words, **how):
+    return run("backup", *place.words, *HERE, *words, **how)
+
+
+def verified_time():
+    text = request(f"http://127.0.0.1:{PORT + 201}/metrics")[2].decode()
+    return int(re.search(r"^parley_logd_backup_verified_timestamp_seconds (\d+)", text, re.M)[1])
+
+
+def later_backup(place, *words):
+    """The time of a backup that starts in a later second than all before it."""
+    start = int(time.time())
+    until(lambda: int(time.time()) > start)
+    return json.loads(backup(place, "--json", *words).stdout)["time_ms"] // 1000
+
+
+class Damage(unittest.TestCase):
+    def check_property(self, place, rounds):
+        rng = random.Random(SEED)
+        for left in reversed(range(rounds)):
+            write(rng.sample(CHATS, rng.choice([0, 1, 6])))
+            for _ in range(rng.choice([1, 1, 2, 5])):
+                damage(place, rng)
+            backup(place)
+            run("backup", "verify", *place.words)
+            if left % 25 == 0:
+                with empty_node():
+                    run("restore", *place.words, *NEW)
+                    self.assertEqual(messages(NEW), messages(HERE))
+
+    def test_after_any_damage_the_next_backup_can_be_restored(self):
+        self.check_property(Folder("property"), 300 if SOAK else 20)
+
+    @unittest.skipUnless(MINIO.exists(), "admin/install brings it where there is micromamba")
+    def test_the_same_in_a_bucket(self):
+        minio(self.addCleanup, PORT + 9, "safe")
+        self.check_property(Bucket(), 60 if SOAK else 5)
+
+    def test_a_backup_names_the_files_that_it_replaces(self):
+        place = Folder("named")
+        backup(place)
+        place.delete("00000001-001.rows")
+        flip(place, "00000001-002.rows")
+        warnings = backup(place, "--quick").stderr
+        self.assertIn("00000001-001.rows: not found", warnings)
+        self.assertNotIn("00000001-002.rows", warnings, "--quick checks only sizes")
+        self.assertIn("00000001-002.rows: damaged", backup(place, program="PARLEY").stderr)
+        self.assertNotIn("warning", backup(place).stderr)
+
+    def test_a_damaged_list_hides_no_other_backup(self):
+        place = Folder("lists")
+        write()
+        backup(place)
+        first = messages(HERE)
+        write()
+        backup(place)
+        flip(place, "00000002.backup")
+        listed = run("backup", "list", place.path, "--json", code=1)
+        self.assertEqual([one["backup"] for one in json.loads(listed.stdout)], [1])
+        self.assertIn("00000002.backup: damaged", listed.stderr)
+        with empty_node():
+            refusal = run("restore", place.path, *NEW, code=1).stderr
+            advice = re.search(r"00000002.backup: damaged.*(--until) '(.*)'", refusal).groups()
+            run("restore", place.path, *NEW, *advice)
+            self.assertEqual(messages(NEW), first)
+        place.delete("00000001.backup")
+        with empty_node():
+            run("restore", place.path, *NEW, "--salvage")
+            self.assertEqual(messages(NEW), messages(HERE), "the rows need no list")
+
+    def test_salvage_restores_the_other_partitions(self):
+        place = Folder("salvage")
+        write()
+        backup(place)
+        first = messages(HERE)
+        write()
+        for key in range(12):  # The feed that updates chat lists moves its cursors for these.
+            ALICE.do("chat.new", key=f"group {key}", title=f"group {key}", users=["bob"])
+        until(lambda: len(User("bob").ask("inbox")["chats"]) == 12)
+        backup(place)
+        second = messages(HERE)
+        flip(place, "00000001-001.rows")
+        flip(place, "00000002-002.rows")
+        with empty_node() as node:
+            self.assertIn("--salvage", run("restore", place.path, *NEW, code=1).stderr)
+            done = run("restore", place.path, *NEW, "--salvage", "--json", program="PARLEY")
+            parts, found = json.loads(done.stdout)["partitions"], messages(NEW)
+            run("backup", WORK / "flushed", *NEW)
+            node.kill()
+        self.assertEqual([part["source"] for part in parts[1:3]], ["none", "backup 1"])
+        self.assertLess(parts[2]["time_ms"], parts[3]["time_ms"])
+        states = {"lost" if chat not in found else "first" if found[chat] == first[chat] else
+                  "second" if found[chat] == second[chat] else chat for chat in CHATS}
+        self.assertEqual(states, {"lost", "first", "second"})
+        dump = run("log", "dump", WORK / "new", "sys/feed/lists/1", "--json").stdout
+        cursor, = [line for line in map(json.loads, dump.splitlines())
+                   if line["what"] == "attribute" and line["key"] == "cursor"]
+        self.assertEqual(value_of(cursor)[:8], bytes(8), "the feed starts over with its partition")
+
+    def test_the_metric_has_the_time_of_the_last_verified_backup(self):
+        place = Folder("metric")
+        first = later_backup(place)
+        until(lambda: verified_time() == first)
+        second = later_backup(place, "--quick")
+        flip(place, "00000001-001.rows")
+        run("backup", "verify", place.path, "--record", *HERE, code=1)
+        self.assertEqual(verified_time(), first)
+        flip(place, "00000001-001.rows")
+        run("backup", "verify", place.path, "--record", *HERE, program="PARLEY")
+        until(lambda: verified_time() == second)
+
+
+def value_of(attribute):
+    return bytes.fromhex(attribute["value_hex"]) if "value_hex" in attribute else \
+        attribute["value"].encode()
+
+
+unittest.main(buffer=True)
