@@ -38,6 +38,10 @@ install(TARGETS parley RUNTIME COMPONENT parley)
 manual_page(parley 1 "looks after a Parley cluster" parley)
 install(FILES completion DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions
   RENAME parley COMPONENT parley)
+foreach(unit parley-backup parley-backup-revocations parley-backup-verify)
+  install(FILES ${unit}.service ${unit}.timer DESTINATION ${UNITS} COMPONENT parley)
+endforeach()
+configure_file(timers-prerm parley/prerm COPYONLY)
 install(FILES alerts.yml dashboard.json prometheus.yml
   DESTINATION ${CMAKE_INSTALL_DATADIR}/parley/watch COMPONENT parley)
 
@@ -80,4 +84,5 @@ foreach(daemon LOGD CHATD)
   set(CPACK_DEBIAN_${daemon}_PACKAGE_CONTROL_EXTRA
     "${CMAKE_CURRENT_BINARY_DIR}/${folder}/postinst;${CMAKE_CURRENT_BINARY_DIR}/${folder}/prerm")
 endforeach()
+set(CPACK_DEBIAN_PARLEY_PACKAGE_CONTROL_EXTRA "${CMAKE_CURRENT_BINARY_DIR}/parley/prerm")
 include(CPack)

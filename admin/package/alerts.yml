@@ -107,3 +107,10 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: A certificate on {{ $labels.instance }} ends in {{ $value | humanizeDuration }}
+      - alert: ParleyBackupOld
+        expr: time() - max(parley_logd_backup_verified_timestamp_seconds) > 36 * 3600
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: No backup from the last 36 hours has been verified
+          description: See `journalctl -u 'parley-backup*'`, or set up the timers as admin/BACKUP.md describes.

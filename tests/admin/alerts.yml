@@ -255,3 +255,19 @@ tests:
             exp_annotations:
               summary: Deleted messages are still in files of a after a day
               description: Merging them needs free disk space.
+  - interval: 5m
+    input_series: # The last verified backup is from hour 1. Node b has no replica of partition 0.
+      - series: parley_logd_backup_verified_timestamp_seconds{instance="a"}
+        values: 3600x480
+      - series: parley_logd_backup_verified_timestamp_seconds{instance="b"}
+        values: 0x480
+    alert_rule_test:
+      - eval_time: 37h30m
+        alertname: ParleyBackupOld
+      - eval_time: 39h
+        alertname: ParleyBackupOld
+        exp_alerts:
+          - exp_labels: { severity: ticket }
+            exp_annotations:
+              summary: No backup from the last 36 hours has been verified
+              description: See `journalctl -u 'parley-backup*'`, or set up the timers as admin/BACKUP.md describes.
