@@ -11,3 +11,5 @@ add_custom_target(parley-client
   DEPENDS ${PACKAGES}
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
   COMMENT "Packing the client library")
+# It bundles modules of the web client, which need that folder's packages.
+add_dependencies(parley-client web)

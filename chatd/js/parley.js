@@ -52,7 +52,7 @@ const WHY = {
 
 /**
  * @typedef {object} Options
- * @property {Storage | Memory} [store] - where positions and unsent messages are kept: `files(PATH)` of
+ * @property {Storage | Memory} [store] - where positions and unsent messages are kept: `file(PATH)` of
  *     Node, `await indexedDb(NAME)` or `localStorage` of a page. Without one a program that ends begins
  *     at what its user has not read
  * @property {string} [name] - what the program calls itself

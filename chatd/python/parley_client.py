@@ -95,7 +95,7 @@ class Parley:
     def me(self):
         """The user of the token."""
         if self._me is None:
-            self._me = self.request("me.get")["user"]
+            self._me = self.request("me.get")["u"]
         return self._me
 
     def send(self, to, what, key=None, **more):

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import http from 'node:http';
-import { mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -34,10 +34,9 @@ async function example(begin) {
 
 /* A bot that ends with the test, if not before. */
 function start({ command, script, token }) {
-    const PYTHONPATH = path.join(top, 'chatd/python');
     const bot = spawn(command, [script], {
         cwd: path.dirname(script),
-        env: { ...process.env, PYTHONPATH, TOKEN: token },
+        env: { ...process.env, TOKEN: token },
         stdio: ['ignore', 'inherit', 'inherit'],
     });
     running.add(bot);
@@ -46,6 +45,14 @@ function start({ command, script, token }) {
 }
 
 const tokenOf = async (user) => (await cluster.parley('token', user)).trim();
+
+/* Scripts in the target folder import the installed module. pip builds in its source, so it gets a copy. */
+async function installPython(target) {
+    const source = path.join(folder, 'source');
+    await cp(path.join(top, 'chatd/python'), source, { recursive: true });
+    const offline = ['--no-index', '--no-build-isolation', '--disable-pip-version-check'];
+    await run('/usr/bin/python3', ['-m', 'pip', 'install', ...offline, '--target', target, source]);
+}
 
 before(async () => {
     pages = await Pages.open();
@@ -58,6 +65,7 @@ before(async () => {
     const [packed] = (await readdir(packs)).filter((name) => name.endsWith('.tgz'));
     await writeFile(path.join(folder, 'package.json'), '{ "type": "module" }');
     await run('npm', ['install', '--offline', path.join(packs, packed)], { cwd: folder });
+    await installPython(path.join(folder, 'python'));
     await writeFile(path.join(folder, 'bot.mjs'), await example('import { connect, file }'));
     await writeFile(path.join(folder, 'python/bot.py'), await example('import os'));
     const installed = path.join(folder, 'node_modules/parley-client/node.js');
@@ -115,6 +123,81 @@ test('bots of a few lines survive the end of their front-end, and their own', LI
         );
     }
     alice.close();
+});
+
+test('packing the library first fetches the packages that it bundles', async () => {
+    const built = path.dirname(PARLEY);
+    const { stdout } = await run('ninja', ['-C', built, '-t', 'commands', 'parley-client']);
+    assert.match(stdout, /chatd\/web && .*npm ci/);
+});
+
+test('every documented call works in Python', LIMIT, async () => {
+    const script = path.join(folder, 'python/calls.py');
+    await cp(new URL('library_calls.py', import.meta.url), script);
+    await run('python3', [script, cluster.url(2), await tokenOf('pia'), await tokenOf('paul')]);
+});
+
+test('every documented call works in Node', LIMIT, async () => {
+    const states = [];
+    const nina = library.connect([cluster.url(2)], () => tokenOf('nina'), {
+        store: library.file(path.join(folder, 'nina.store')),
+        name: 'nina/1',
+        onState: (state) => states.push(state),
+    });
+    const noah = library.connect(cluster.url(2), await tokenOf('noah'));
+    const first = await nina.send('noah', 'hi', { key: 'greeting' });
+    assert.equal((await nina.send('d/nina/noah', 'hi', { key: 'greeting' })).s, first.s);
+    await assert.rejects(nina.send('noah', 'other', { key: 'greeting' }), library.Refusal);
+    assert.equal((await nina.request('me.get')).u, nina.me);
+    assert.ok(states.includes('online'));
+
+    const messages = noah.messages();
+    const { value: message } = await messages.next();
+    assert.deepEqual([message.u, message.s, message.text], ['nina', first.s, 'hi']);
+    await message.answer({ text: 'hello' });
+    const heard = [];
+    for await (const { u, b, re } of nina.events()) {
+        heard.push([u, b.text, re]);
+        if (u === 'noah') break;
+    }
+    assert.deepEqual(heard.at(-1), ['noah', 'hello', first.s]);
+    for (const parley of [nina, noah]) parley.close();
+    assert.equal((await messages.next()).done, true);
+    for (const part of ['Client', 'Session', 'Outbox', 'Chat', 'Inbox', 'Store'])
+        assert.equal(typeof library[part], 'function', part);
+});
+
+test('the installed types describe a program', LIMIT, async () => {
+    const program = `import { connect, file, indexedDb } from 'parley-client';
+        const parley = connect('url', async () => 'token', { store: file('x') });
+        for await (const message of parley.messages()) await message.answer(message.text, { key: 'k' });
+        connect(['url'], 'token', { store: await indexedDb('x') }).close();
+        // @ts-expect-error: the recipient is missing.
+        await parley.send();`;
+    await writeFile(path.join(folder, 'typed.ts'), program);
+    const tsc = path.join(top, 'chatd/js/node_modules/.bin/tsc');
+    const flags = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2022'];
+    await run(tsc, [...flags, 'typed.ts'], { cwd: folder }).catch(({ stdout }) => assert.fail(stdout));
+});
+
+test('both stores work in a browser', LIMIT, async () => {
+    const context = await pages.browser.newContext();
+    const bundle = path.join(folder, 'node_modules/parley-client/browser.js');
+    await context.route('**/library.js', (route) => route.fulfill({ path: bundle }));
+    const page = await context.newPage();
+    await page.goto(`${cluster.url(2)}healthz`);
+    const chat = async (token) => {
+        const { connect, indexedDb } = await import(`${location.origin}/library.js`);
+        const sent = [];
+        for (const store of [localStorage, await indexedDb('bot')]) {
+            const parley = connect(location.origin, token, { store });
+            sent.push((await parley.send('bea', 'hi')).s);
+            parley.close();
+        }
+        return sent;
+    };
+    assert.deepEqual(await page.evaluate(chat, await tokenOf('ben')), [1, 2]);
+    await context.close();
 });
 
 /* Another site. Its page /2 has a chat of front-end 2. @returns {Promise<string>} its origin */
