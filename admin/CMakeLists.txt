@@ -18,13 +18,13 @@ add_executable(parley
   bot.c
   ca.c
   chat.c
-  cli.c
   count.c
   crowd.c
   dev.c
   dev_certs.c
   dev_https.c
   form.c
+  installed.c
   invite.c
   keep.c
   log.c
@@ -35,7 +35,6 @@ add_executable(parley
   people.c
   record.c
   setup.c
-  survey.c
   table.c
   terminal.c
   trace.c
@@ -44,7 +43,24 @@ add_executable(parley
   user_list.c
   victim.c)
 target_link_libraries(parley PRIVATE
-  parley_chat)
+  parley_chat
+  parley_status)
+
+# What `parley status` concludes. The fault harness and the simulator check that very code.
+add_library(parley_status STATIC
+  cli.c
+  cluster/advice.c
+  cluster/change.c
+  cluster/status.c
+  survey.c)
+target_link_libraries(parley_status PUBLIC
+  parley_raft)
+
+include(GNUInstallDirs)
+file(RELATIVE_PATH web_from_bin
+  ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_DATADIR}/parley/web)
+set_source_files_properties(installed.c PROPERTIES
+  COMPILE_DEFINITIONS WEB_FROM_BIN="${web_from_bin}")
 add_subdirectory(backup)
 add_subdirectory(cluster)
 add_subdirectory(data)

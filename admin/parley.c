@@ -1,5 +1,6 @@
 /* admin/parley.c -- the operators' command: its table of commands. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <strings.h>
 #include <time.h>
 
@@ -129,11 +130,28 @@ static int set_url(void *arg, const char *value, const char **why)
 }
 
 /* As dates are printed, or as ISO 8601 has them. */
+/* "90s", "30m", "12h" or "7d": that long before now. */
+static bool ago_parse(const char *value, int64_t *ms)
+{
+    static const char UNITS[] = "smhd";
+    static const int64_t SECONDS[] = {1, 60, 3600, 86400};
+    size_t digits = strspn(value, "0123456789");
+    if (digits == 0 || digits > 9 || strlen(value) != digits + 1) return false;
+    const char *unit = strchr(UNITS, value[digits]);
+    if (unit == NULL) return false;
+    int64_t at_s = (int64_t)time(NULL) - strtoll(value, NULL, 10) * SECONDS[unit - UNITS];
+    *ms = at_s > 0 ? at_s * 1000 : 1; /* 0 means that no time was given. */
+    return true;
+}
+
 static int date_parse(const char *value, int64_t *ms, const char **why)
 {
     static const char *const FORMS[] = {"%Y-%m-%d", "%Y-%m-%d %H:%M", "%Y-%m-%d %H:%M:%S",
                                         "%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"};
-    *why = "a date, with or without a time of day: 2026-12-24, or '2026-12-24 18:30', in UTC";
+    if (ago_parse(value, ms)) return 0;
+    *why =
+        "a date, with or without a time of day: 2026-12-24, or '2026-12-24 18:30', in UTC; "
+        "or a time before now: 30m, 12h, 7d";
     for (size_t i = 0; i < ARRAY_COUNT(FORMS); i++) {
         struct tm parts = {0};
         const char *end = strptime(value, FORMS[i], &parts);

@@ -34,15 +34,6 @@ const json_t *survey_newest(const struct survey *survey)
     return newest;
 }
 
-static void said_done(struct client_status *request, int err, struct slice text)
-{
-    struct said *said = CONTAINER_OF(request, struct said, request);
-    said->err = err;
-    if (err == 0) said->tree = json_loadb(text.data, text.len, 0, NULL);
-    if (said->tree != NULL) said->survey->answers_count++;
-    said->survey->done = --said->survey->pending_count == 0;
-}
-
 void survey_free(struct survey *survey)
 {
     for (unsigned i = 0; i < NODES_MAX; i++) {
@@ -74,22 +65,43 @@ bool survey_drained(const struct survey *survey, uint64_t number)
     return node != NULL && node->drained;
 }
 
+static void said_done(struct client_status *request, int err, struct slice text)
+{
+    struct said *said = CONTAINER_OF(request, struct said, request);
+    struct survey *survey = said->survey;
+    said->err = err;
+    if (err == 0) said->tree = json_loadb(text.data, text.len, 0, NULL);
+    if (said->tree != NULL) survey->answers_count++;
+    if (--survey->pending_count > 0) return;
+    survey->done = true;
+    map_note(survey);
+    if (survey->answered != NULL) survey->answered(survey);
+}
+
+void survey_begin(struct survey *survey, struct cli *cli, struct client *client,
+                  const unsigned places[], void (*answered)(struct survey *survey))
+{
+    *survey = (struct survey){.cli = cli, .answered = answered, .pending_count = cli->nodes_count};
+    for (unsigned i = 0; i < cli->nodes_count; i++) {
+        survey->nodes[i].survey = survey;
+        survey->nodes[i].request =
+            (struct client_status){.node = places[i], .deadline_ms = ASK_MS, .done = said_done};
+        client_status(client, &survey->nodes[i].request);
+    }
+}
+
 int survey_ask(struct cli *cli, struct survey *survey)
 {
     struct cli_link link;
     *survey = (struct survey){.cli = cli};
     int rv = cli_open(cli, &link, false);
     if (rv != 0) return rv;
-    survey->pending_count = cli->nodes_count;
-    for (unsigned i = 0; i < cli->nodes_count; i++) {
-        survey->nodes[i].survey = survey;
-        survey->nodes[i].request =
-            (struct client_status){.node = i, .deadline_ms = ASK_MS, .done = said_done};
-        client_status(link.client, &survey->nodes[i].request);
-    }
+    unsigned places[NODES_MAX];
+    for (unsigned i = 0; i < NODES_MAX; i++)
+        places[i] = i;
+    survey_begin(survey, cli, link.client, places, NULL);
     CHECK(cli_run(&link, &survey->done, 10 * ASK_MS));
     cli_close(&link);
-    map_note(survey);
     return 0;
 }
 

@@ -19,6 +19,7 @@ struct survey {
         json_t *mapped;  /* Of one that moved: what answers at its address in the cluster map. */
     } nodes[NODES_MAX];  /* In the order of cli->nodes. */
     struct identity map; /* The newest; of no partitions when none was told that is understood. */
+    void (*answered)(struct survey *survey); /* May be NULL. */
     unsigned pending_count, answers_count;
     bool done;
     bool restoring; /* A restore or a recovery has begun and not finished. Set by survey_make. */
@@ -26,6 +27,10 @@ struct survey {
 
 /* Ask the nodes that cli names. 0, or an exit code after its message; no answer is no error. */
 MUST_CHECK int survey_ask(struct cli *cli, struct survey *survey);
+/* The same on the loop of the caller's client, without waiting. places: where each node of cli is
+ * in the client's list; borrowed until return. answered runs once, and may free the survey. */
+void survey_begin(struct survey *survey, struct cli *cli, struct client *client,
+                  const unsigned places[], void (*answered)(struct survey *survey));
 /* Ask every node of the cluster that cli names a part of, and put them into cli->nodes. 0, or an
  * exit code after its message: EXIT_NO_NODE when none answers. */
 MUST_CHECK int survey_make(struct cli *cli, struct survey *survey);

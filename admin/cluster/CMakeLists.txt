@@ -1,7 +1,5 @@
 # admin/cluster/: the commands of `parley` that look at a cluster's nodes, and change them.
 target_sources(parley PRIVATE
-  advice.c
-  change.c
   commands.c
   map.c
   move.c
@@ -9,8 +7,8 @@ target_sources(parley PRIVATE
   replace.c
   resize.c
   senders.c
+  senders_since.c
   slow.c
-  status.c
   top.c
   upgrade.c
   upgrade_check.c)

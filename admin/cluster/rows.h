@@ -6,6 +6,16 @@
 #include "admin/cli.h"
 
 static const struct option NAMED[] = {CLI_CLUSTER_OPTIONS};
+/* admin/parley.c defines these, for several commands. */
+static int set_since(void *arg, const char *value, const char **why);
+static int set_until(void *arg, const char *value, const char **why);
+
+static const struct option TOP[] = {
+    CLI_CLUSTER_OPTIONS,
+    {"since", "TIME", "count who sent most since then: 12h, or '2026-12-24 18:30' in UTC",
+     set_since},
+    {"until", "TIME", "stop counting at that time (default: now)", set_until},
+};
 static const struct option INIT[] = {
     {"nodes", "HOST:PORT,...", "client addresses of all its nodes, none of a cluster yet",
      cli_set_nodes},
@@ -54,7 +64,7 @@ static const struct option REPLACE[] = {
 #define CLUSTER_LOOK_COMMANDS                                                                      \
     {"status", "", 0, 0, command_status, "how the cluster is", OPTIONS_OF(NAMED)},                 \
     {"top", "", 0, 0, command_top, "what each node does now, what is slow, who sends most",        \
-     OPTIONS_OF(NAMED)},                                                                           \
+     OPTIONS_OF(TOP)},                                                                             \
     {"upgrade-check", "", 0, 0, command_upgrade_check, "whether the next node may be stopped",     \
      OPTIONS_OF(NAMED)},                                                                           \
     {"partitions", "", 0, 0, command_partitions, "where each partition is", OPTIONS_OF(NAMED)}

@@ -1,10 +1,10 @@
 /* admin/cluster/senders.c -- see senders.h. All partitions are asked at once which chats changed,
  * and each of these for its latest events. */
-#include "admin/cluster/senders.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 #include <uthash.h>
+
+#include "admin/cluster/senders_impl.h"
 
 enum {
     WAIT_MS = 3000, /* People look at this when the cluster has trouble. */
@@ -16,7 +16,6 @@ struct sender {
     UT_hash_handle hh;
     char id[ID_BYTES_MAX + 1];
     double count, most; /* In all chats, and in `chat`. */
-    double here;        /* In the chat that is being counted. */
     char chat[CHAT_BYTES_MAX + 1];
 };
 
@@ -40,51 +39,88 @@ struct chat_ask {
     char chat[CHAT_BYTES_MAX + 1];
 };
 
+/* ---- tallies ---- */
+
+static struct sender *sender_of(struct sender **tally, struct slice user)
+{
+    struct sender *sender;
+    HASH_FIND(hh, *tally, user.data, user.len, sender);
+    if (sender != NULL) return sender;
+    sender = mem_zero(sizeof(*sender));
+    memcpy(sender->id, user.data, user.len);
+    HASH_ADD_KEYPTR(hh, *tally, sender->id, user.len, sender);
+    return sender;
+}
+
+void tally_add(struct sender **tally, const struct record_view *record, double weight)
+{
+    struct slice user = event_user(record);
+    bool said =
+        record->kind == EVENT_MSG || record->kind == EVENT_EDIT || record->kind == EVENT_REACT;
+    if (said && id_valid(user)) sender_of(tally, user)->count += weight;
+}
+
+void tally_merge(struct sender **all, struct sender **of_chat, struct slice chat)
+{
+    for (const struct sender *here = *of_chat; here != NULL; here = here->hh.next) {
+        struct sender *sender = sender_of(all, slice_str(here->id));
+        sender->count += here->count;
+        if (here->count <= sender->most) continue;
+        sender->most = here->count;
+        snprintf(sender->chat, sizeof(sender->chat), "%.*s", (int)chat.len,
+                 (const char *)chat.data);
+    }
+    tally_free(of_chat);
+}
+
+static int sender_order(const struct sender *a, const struct sender *b)
+{
+    return (a->count < b->count) - (a->count > b->count);
+}
+
+void tally_report(struct sender **all, struct cli_link *link, struct senders *out)
+{
+    HASH_SORT(*all, sender_order);
+    for (struct sender *s = *all; s != NULL && out->count < SENDERS_MAX; s = s->hh.next) {
+        memcpy(out->people[out->count].id, s->id, sizeof(s->id));
+        memcpy(out->sent[out->count].chat, s->chat, sizeof(s->chat));
+        out->sent[out->count++].count = (uint64_t)(s->count + 0.5);
+    }
+    if (out->err == 0 && out->count > 0) out->err = people_read(link, out->people, out->count);
+}
+
+void tally_free(struct sender **tally)
+{
+    struct sender *sender = *tally, *next;
+    HASH_CLEAR(hh, *tally);
+    for (; sender != NULL; sender = next) {
+        next = sender->hh.next;
+        free(sender);
+    }
+}
+
+/* ---- the last moments ---- */
+
 static void answered(struct counting *counting, int err)
 {
     if (counting->out->err == 0) counting->out->err = err;
     counting->done = --counting->pending_count == 0;
 }
 
-static struct sender *sender_of(struct counting *counting, struct slice user)
-{
-    struct sender *sender;
-    HASH_FIND(hh, counting->by_id, user.data, user.len, sender);
-    if (sender != NULL) return sender;
-    sender = mem_zero(sizeof(*sender));
-    memcpy(sender->id, user.data, user.len);
-    HASH_ADD_KEYPTR(hh, counting->by_id, sender->id, user.len, sender);
-    return sender;
-}
-
 static void events_count(struct chat_ask *ask)
 {
     const struct store_query *query = &ask->request.query;
     struct reader r = reader_of(buf_bytes(&query->rows));
-    struct sender *senders[SAMPLE_EVENTS];
-    unsigned count = 0;
+    struct sender *tally = NULL;
     double weight = 0; /* For how many events each of these stands. */
-    while (reader_left(&r) > 0 && count < SAMPLE_EVENTS) {
+    while (reader_left(&r) > 0) {
         struct record_view record;
         record_decode(&r, &record);
         if (r.failed) break;
         if (weight == 0) weight = (double)(query->to + 1 - record.seq) / query->rows_count;
-        struct slice user = event_user(&record);
-        bool said =
-            record.kind == EVENT_MSG || record.kind == EVENT_EDIT || record.kind == EVENT_REACT;
-        if (!said || !id_valid(user)) continue;
-        senders[count] = sender_of(ask->counting, user);
-        senders[count++]->here += weight;
+        tally_add(&tally, &record, weight);
     }
-    for (unsigned i = 0; i < count; i++) {
-        struct sender *sender = senders[i];
-        if (sender->here > sender->most) {
-            sender->most = sender->here;
-            memcpy(sender->chat, ask->chat, sizeof(sender->chat));
-        }
-        sender->count += sender->here;
-        sender->here = 0;
-    }
+    tally_merge(&ask->counting->by_id, &tally, slice_str(ask->chat));
 }
 
 static void chat_read(struct client_query *request, int err)
@@ -161,23 +197,6 @@ static void parts_ask(struct counting *counting, const struct survey *before)
     }
 }
 
-static int sender_order(const struct sender *a, const struct sender *b)
-{
-    return (a->count < b->count) - (a->count > b->count);
-}
-
-static void first_take(struct counting *counting)
-{
-    struct senders *out = counting->out;
-    HASH_SORT(counting->by_id, sender_order);
-    for (struct sender *s = counting->by_id; s != NULL && out->count < SENDERS_MAX;
-         s = s->hh.next) {
-        memcpy(out->people[out->count].id, s->id, sizeof(s->id));
-        memcpy(out->sent[out->count].chat, s->chat, sizeof(s->chat));
-        out->sent[out->count++].count = (uint64_t)(s->count + 0.5);
-    }
-}
-
 static void map_known(void *arg, int err)
 {
     answered(arg, err);
@@ -202,14 +221,7 @@ void senders_find(const struct survey *before, uint64_t ms, struct senders *out)
         parts_ask(&counting, before);
         (void)answers_wait(&counting);
     }
-    first_take(&counting);
-    if (out->err == 0 && out->count > 0)
-        out->err = people_read(&counting.link, out->people, out->count);
+    tally_report(&counting.by_id, &counting.link, out);
     cli_close(&counting.link); /* What is still under way ends in here. */
-    struct sender *sender = counting.by_id, *next;
-    HASH_CLEAR(hh, counting.by_id);
-    for (; sender != NULL; sender = next) {
-        next = sender->hh.next;
-        free(sender);
-    }
+    tally_free(&counting.by_id);
 }

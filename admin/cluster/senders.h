@@ -1,9 +1,9 @@
-/* admin/cluster/senders.h -- who sent most in the last moments.
+/* admin/cluster/senders.h -- who sent most in the last moments, or in a given period.
  *
  * Nobody counts that while people write: the chats that changed are read afterwards, as far as an
  * operator's certificate allows. So sending costs nothing more, and no name is on an ops port.
- * Thread: runs a loop of its own. Bounds: SENDERS_CHATS_MAX chats are read; of a busy one the first
- * events stand for all. Tests: command_test. */
+ * Thread: runs a loop of its own. Bounds: senders_find reads SENDERS_CHATS_MAX chats; of a busy one
+ * the first events stand for all. Tests: command_test. */
 #ifndef ADMIN_CLUSTER_SENDERS_H_
 #define ADMIN_CLUSTER_SENDERS_H_
 
@@ -25,5 +25,7 @@ struct senders {
 
 /* Within the last ms, since the nodes said `before`. The caller ends out->people by people_free. */
 void senders_find(const struct survey *before, uint64_t ms, struct senders *out);
+/* The same from cli->since_ms to cli->until_ms, exactly. 0, or an exit code after its message. */
+MUST_CHECK int senders_since(struct cli *cli, struct senders *out);
 
 #endif /* ADMIN_CLUSTER_SENDERS_H_ */

@@ -58,13 +58,13 @@ static void top_table(const struct survey *survey, const struct slow_node nodes[
     if (!slow) printf("nothing is slow in the log store\n");
 }
 
-static void senders_table(const struct senders *senders)
+static void senders_table(const struct senders *senders, const char *who_head,
+                          const char *sent_head)
 {
-    static const char *const HEADS[] = {"WHO SENDS MOST", "IN 2 S", "MOST OF IT IN"};
-    struct table table = {.columns = ARRAY_COUNT(HEADS)};
-    putchar('\n');
-    for (size_t i = 0; i < ARRAY_COUNT(HEADS) && senders->count > 0; i++)
-        table_put(&table, HEADS[i]);
+    const char *const heads[] = {who_head, sent_head, "MOST OF IT IN"};
+    struct table table = {.columns = ARRAY_COUNT(heads)};
+    for (size_t i = 0; i < ARRAY_COUNT(heads) && senders->count > 0; i++)
+        table_put(&table, heads[i]);
     for (unsigned i = 0; i < senders->count; i++) {
         char *who = person_text(&senders->people[i]);
         table_put(&table, who);
@@ -92,6 +92,16 @@ static json_t *senders_json(const struct senders *senders)
     return rows;
 }
 
+/* nodes: taken; may be NULL. */
+static void json_print(json_t *nodes, const struct senders *senders)
+{
+    json_t *all = json_pack("{s:o*, s:o, s:b}", "nodes", nodes, "senders", senders_json(senders),
+                            "senders_whole", senders->err == 0 && !senders->more);
+    terminal_json(all);
+    putchar('\n');
+    json_decref(all);
+}
+
 static void top_json(const struct survey *survey, const struct slow_node nodes[],
                      const struct senders *senders)
 {
@@ -109,11 +119,23 @@ static void top_json(const struct survey *survey, const struct slow_node nodes[]
                       "commit_p99_us", (json_int_t)node->commit_us, "disk_p99_us",
                       (json_int_t)node->sync_us, "slow", why));
     }
-    json_t *all = json_pack("{s:o, s:o, s:b}", "nodes", rows, "senders", senders_json(senders),
-                            "senders_whole", senders->err == 0 && !senders->more);
-    terminal_json(all);
-    putchar('\n');
-    json_decref(all);
+    json_print(rows, senders);
+}
+
+static int top_since(struct cli *cli)
+{
+    struct senders senders;
+    if (cli->since_ms == 0) return cli_fail(EXIT_USAGE, "--until needs --since");
+    if (cli->until_ms != 0 && cli->until_ms <= cli->since_ms)
+        return cli_fail(EXIT_USAGE, "--until must be later than --since");
+    int rv = senders_since(cli, &senders);
+    if (rv != 0) return rv;
+    if (cli->json)
+        json_print(NULL, &senders);
+    else
+        senders_table(&senders, "WHO SENT MOST", "SENT");
+    people_free(senders.people, senders.count);
+    return senders.err == 0 ? EXIT_FINE : EXIT_FAILED;
 }
 
 int command_top(struct cli *cli)
@@ -121,6 +143,7 @@ int command_top(struct cli *cli)
     struct survey before, after;
     struct slow_node nodes[NODES_MAX];
     struct senders senders;
+    if (cli->since_ms != 0 || cli->until_ms != 0) return top_since(cli);
     int rv = survey_make(cli, &before);
     if (rv != 0) return rv;
     (void)nanosleep(&(struct timespec){.tv_sec = WATCH_MS / 1000}, NULL);
@@ -133,7 +156,8 @@ int command_top(struct cli *cli)
             top_json(&before, nodes, &senders);
         } else {
             top_table(&before, nodes);
-            senders_table(&senders);
+            putchar('\n');
+            senders_table(&senders, "WHO SENDS MOST", "IN 2 S");
         }
         people_free(senders.people, senders.count);
         survey_free(&after);

@@ -6,6 +6,7 @@ import re
 import subprocess
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from time import gmtime, strftime, time as now
 
 from rig import HERE, PORT, WORK, User, command, parley, until, zipped
 
@@ -185,6 +186,35 @@ class OnACluster(unittest.TestCase):
         first, second = until(watched)
         self.assertEqual((first["name"], first["c"], second["user"]), ("A Loud One", busy, "quiet"))
         self.assertGreater(first["sent"], second["sent"])
+
+    def test_top_since_counts_a_period_exactly(self):
+        def next_second():
+            at = int(now()) + 1
+            until(lambda: now() > at + 0.1)
+            return strftime("%Y-%m-%d %H:%M:%S", gmtime(at))
+
+        def counts(*words):
+            told = json.loads(parley("top", "--json", *words))
+            self.assertTrue(told["senders_whole"])
+            return [(row["user"], row["sent"], row["c"]) for row in told["senders"]]
+
+        owl, lark = User("owl"), User("lark")
+        nest = owl.ask("chat.new", key="n", users=["lark"])["c"]
+        lark.send(nest, "in the evening")
+        dusk = next_second()
+        for _ in range(12):  # More than one page of events.
+            owl.send(nest, "hoot" * 7000)
+        owl.send("d/lark/owl", "are you awake?")
+        lark.send(nest, "no")
+        dawn = next_second()
+        lark.send(nest, "in the morning")
+
+        self.assertEqual(counts("--since", dusk, "--until", dawn), [("owl", 13, nest), ("lark", 1, nest)])
+        self.assertEqual(counts("--since", dawn), [("lark", 1, nest)])
+        self.assertIn(("owl", 13, nest), counts("--since", "12h"))
+        self.assertIn("WHO SENT MOST", parley("top", "--since", "1d"))
+        self.assertIn("12h", parley("top", "--since", "12 hours", code=2))
+        self.assertIn("needs --since", parley("top", "--until", "1h", code=2))
 
 
 class LoneNode(unittest.TestCase):
