@@ -25,12 +25,13 @@
 #include "admin/dev_certs.h"
 #include "admin/dev_https.h"
 #include "admin/form.h"
+#include "admin/installed.h"
 #include "admin/invite.h"
 #include "chatd/client/auth.h"
 
 enum {
     ARGS_MAX = 32 + 10 * CLI_FRONTS_MAX, /* Each chatd is told of all. */
-    ARG_BYTES = 160,
+    ARG_BYTES = CLI_PATH_BYTES + 64,
     UP_MS = 20000,   /* A node that has a WAL to read takes a while. */
     STOP_MS = 15000, /* Handing over, draining; then SIGKILL. */
     POLL_MS = 20,
@@ -676,14 +677,12 @@ static int print_where(const struct dev *dev)
 
 static int find_programs(struct dev *dev)
 {
-    ssize_t bytes = readlink("/proc/self/exe", dev->bin, sizeof(dev->bin) - 1);
-    if (bytes <= 0) return cli_fail(EXIT_FAILED, "/proc/self/exe: %s", strerror(errno));
-    dev->bin[bytes] = '\0';
-    *strrchr(dev->bin, '/') = '\0';
+    if (!installed_bin(dev->bin))
+        return cli_fail(EXIT_FAILED, "/proc/self/exe: %s", strerror(errno));
     if (dev->cli->web[0] != '\0')
         snprintf(dev->web, sizeof(dev->web), "%s", dev->cli->web);
-    else
-        snprintf(dev->web, sizeof(dev->web), "%s/web", dev->bin);
+    else if (!installed_web(dev->web))
+        snprintf(dev->web, sizeof(dev->web), "%s/web", dev->bin); /* As in a build tree. */
     return 0;
 }
 

@@ -13,6 +13,7 @@
 
 #include "admin/authority.h"
 #include "admin/cli.h"
+#include "admin/installed.h"
 
 enum {
     MACHINES_MAX = 5, /* As nodes of a cluster that all have everything. */
@@ -118,7 +119,9 @@ static int write_file(const struct setup *setup, unsigned machine, const char *n
 
 static int write_settings(const struct setup *setup, unsigned i)
 {
-    char client[80], peer[80];
+    char client[80], peer[80], web[CLI_PATH_BYTES];
+    /* The machines are assumed to install Parley as this one did, or else from the packages. */
+    if (!installed_web(web)) snprintf(web, sizeof(web), "/usr/share/parley/web");
     const char *host = setup->machines[i - 1].host, *people = setup->cli->host;
     address(host, CLIENT_PORT, client);
     address(host, PEER_PORT, peer);
@@ -131,9 +134,9 @@ static int write_settings(const struct setup *setup, unsigned i)
         rv = write_file(setup, i, "chatd.ini",
                         "[chatd]\nlisten = 0.0.0.0:%u\nops = 127.0.0.1:%u\nnodes = %s\n"
                         "cluster-cert = %s/chat%u.pem\ncluster-ca = %s/ca.pem\n"
-                        "web = /usr/share/parley/web\nindex = /var/cache/parley/search\n"
+                        "web = %s\nindex = /var/cache/parley/search\n"
                         "restrict-key = *\n%s%s%s",
-                        CHATD_PORT, CHATD_OPS_PORT, setup->nodes, ETC, i, ETC,
+                        CHATD_PORT, CHATD_OPS_PORT, setup->nodes, ETC, i, ETC, web,
                         people[0] == '\0' ? "" : "origin = https://", people,
                         people[0] == '\0' ? "" : "\n");
     if (rv == 0)

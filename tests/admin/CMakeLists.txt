@@ -61,5 +61,7 @@ foreach(name alerts_test backup_test certs_test dev_test encrypt_test levels_tes
 endforeach()
 parley_needs(levels_build)
 parley_needs(package_test build:all)
+add_test(NAME install_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/install_test)
+parley_needs(install_test build:all)
 parley_needs(quickstart_test build:all)
 add_subdirectory(data)
