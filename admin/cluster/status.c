@@ -26,6 +26,7 @@ struct part_view {
     const json_t *voters; /* As its leader has them; as somebody does, without one. */
     struct replicas row;  /* As the cluster map has it. */
     unsigned leader, replicas, up, stopped;
+    unsigned followed; /* The leader that followers name in this term; 0: none. */
     uint64_t term, commit, applied_min, applied_max;
     char words[64]; /* What is wrong; empty: nothing. */
 };
@@ -41,8 +42,9 @@ static void part_add(struct part_view *view, const json_t *part)
     view->known = true;
     if (!json_is_null(json_object_get(part, "stopped"))) view->stopped++;
     if (term < view->term) return;
-    if (term > view->term) view->leader = 0;
+    if (term > view->term) view->leader = view->followed = 0;
     view->term = term;
+    if (view->followed == 0) view->followed = (unsigned)survey_number(part, "leader");
     if (json_is_true(json_object_get(part, "leads")))
         view->leader = (unsigned)survey_number(part, "leader");
     else if (view->leader != 0)
@@ -64,6 +66,22 @@ static unsigned voters_up(const struct survey *survey, const json_t *voters)
                 up++;
     }
     return up;
+}
+
+/* It does not answer this command, but it works with the other nodes. */
+static bool is_blocked(const struct survey *survey, uint64_t number)
+{
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+        if (survey_number(survey->nodes[i].tree, "node") == number) return false;
+    return survey_connected(survey, number);
+}
+
+static bool has_majority(const struct survey *survey, const struct part_view *view)
+{
+    unsigned count = view->up;
+    for (size_t k = 0; k < view->replicas; k++)
+        count += is_blocked(survey, survey_number(json_array_get(view->voters, k), "node"));
+    return 2 * count > view->replicas;
 }
 
 static unsigned parts_make(const struct survey *survey, struct part_view views[PARTITIONS_MAX])
@@ -89,13 +107,14 @@ static unsigned parts_make(const struct survey *survey, struct part_view views[P
         view->row = survey->map.placement.parts[p];
         view->replicas = (unsigned)json_array_size(view->voters);
         view->up = voters_up(survey, view->voters);
+        if (view->leader == 0 && is_blocked(survey, view->followed)) view->leader = view->followed;
         if (view->leader == 0)
             snprintf(view->words, sizeof(view->words), "no leader");
         else if (view->stopped > 0)
             snprintf(view->words, sizeof(view->words), "%u replicas stopped", view->stopped);
         else if (view->up < view->replicas)
             snprintf(view->words, sizeof(view->words), "%u of %u replicas%s", view->up,
-                     view->replicas, 2 * view->up > view->replicas ? "" : ", no majority");
+                     view->replicas, has_majority(survey, view) ? "" : ", no majority");
     }
     return count;
 }
@@ -170,7 +189,9 @@ static void silent_words(const struct said *said, char out[NAME_BYTES])
         snprintf(out, NAME_BYTES,
                  "down: its folder belongs to another cluster: start it on its own, or on none");
     else if (said->err != 0 && survey_connected(said->survey, number))
-        snprintf(out, NAME_BYTES, "down: %s, but other nodes reach it; moved? parley cluster move",
+        snprintf(out, NAME_BYTES,
+                 "down: %s, but other nodes reach it. Firewall? Open its client port. "
+                 "Has it moved? parley cluster move",
                  err_text(said->err));
     else
         snprintf(out, NAME_BYTES, "down: %s",
@@ -213,6 +234,16 @@ static uint64_t node_missed(const struct said *said)
     return 0;
 }
 
+/* Several nodes have no connection to this one, and none has one: the fault is on its side. */
+static bool is_shut_out(const struct said *said)
+{
+    uint64_t number = survey_number(said->tree, "node");
+    unsigned count = 0;
+    for (unsigned i = 0; i < said->survey->cli->nodes_count; i++)
+        count += node_missed(&said->survey->nodes[i]) == number;
+    return count > 1 && !survey_connected(said->survey, number);
+}
+
 /* Another node has a newer cluster map. */
 static bool is_behind(const struct said *said)
 {
@@ -228,6 +259,8 @@ static bool is_behind(const struct said *said)
 static const char *node_words(const struct said *said, char out[NAME_BYTES])
 {
     unsigned members = members_count(said->survey);
+    const char *relayed_from =
+        json_string_value(json_object_get(json_object_get(said->tree, "clients"), "relayed_from"));
     if (said->tree == NULL)
         silent_words(said, out);
     else if (survey_number(said->tree, "past") != 0 && most_are_past(said->survey))
@@ -265,9 +298,17 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
         snprintf(out, NAME_BYTES, "not where the cluster map has it: parley cluster move");
     else if (node_missed(said) != 0 && is_behind(said))
         snprintf(out, NAME_BYTES, "looks for the others where they were: parley cluster move");
+    else if (is_shut_out(said))
+        snprintf(out, NAME_BYTES,
+                 "other nodes cannot connect to %s: open that port in the firewall",
+                 json_string_value(json_object_get(said->tree, "peer")));
     else if (node_missed(said) != 0)
         snprintf(out, NAME_BYTES, "has no connection to node %llu",
                  (unsigned long long)node_missed(said));
+    else if (relayed_from != NULL)
+        snprintf(out, NAME_BYTES,
+                 "%s can reach it only through another node: open its client port in the firewall",
+                 relayed_from);
     else if (any_store(said->tree, "no_room"))
         snprintf(out, NAME_BYTES, "no room to merge files, erased messages may stay");
     else if (any_store(said->tree, "slowed"))

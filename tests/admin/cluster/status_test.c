@@ -18,11 +18,13 @@ enum { NODES = 3, EXIT_UNHEALTHY = 10, NEW_THIRD = 2 * 256 + 3 };
 
 static unsigned voter;           /* Raft id of the third voter, as all nodes tell it. */
 static bool cut;                 /* The first node has no connection to the second. */
+static bool shut_out;            /* No node has one to the second. */
 static unsigned past;            /* So many nodes were put back from a backup. */
 static unsigned cert_days = 396; /* Until the certificates of all end. */
 static const char *third = "";   /* More fields of node 3 in the map. */
 static unsigned uptime_ms = 60000;
 static const char *verb = "status";
+static const char *second = "";         /* More fields of node 2's answer, each with a comma. */
 static unsigned leader;                 /* Which node leads, from 0. */
 static const char *lag = ",\"lag\":0";  /* Of the third voter. */
 static unsigned commit = 9;             /* Of all replicas; 9 are applied. */
@@ -35,15 +37,16 @@ static void node_status(void *arg, struct buf *json)
     char text[1024];
     int len = snprintf(
         text, sizeof(text),
-        "{\"node\":%u,\"raft_id\":%u,\"uptime_ms\":%u,\"past\":%u,\"cert_days\":%u,"
+        "{%s\"node\":%u,\"raft_id\":%u,\"uptime_ms\":%u,\"past\":%u,\"cert_days\":%u,"
         "\"nodes\":[{\"node\":2,\"connected\":%s}],\"partitions\":[{\"part\":0,\"term\":2,"
         "\"leads\":%s,\"leader\":%u,\"commit\":%u,\"applied\":9,\"stopped\":null,"
         "\"voters\":[{\"id\":257,\"node\":1,\"lag\":0},{\"id\":258,\"node\":2,\"lag\":0},"
         "{\"id\":%u,\"node\":%u%s}]}],\"map\":{\"cluster\":\"00000000000000aa\","
         "\"partitions\":1,\"nodes\":[{\"node\":1," AT "},{\"node\":2," AT "},{\"node\":3," AT
         "%s}]}}",
-        i + 1, ids[i], uptime_ms, i < past, cert_days, cut && i == 0 ? "false" : "true",
-        i == leader ? "true" : "false", leader + 1, commit, voter, voter % 256, lag, third);
+        i == 1 ? second : "", i + 1, ids[i], uptime_ms, i < past, cert_days,
+        (cut && i == 0) || (shut_out && i != 1) ? "false" : "true", i == leader ? "true" : "false",
+        leader + 1, commit, voter, voter % 256, lag, third);
     buf_put(json, text, (size_t)len);
 }
 
@@ -104,6 +107,22 @@ Test(status, nodes_that_are_not_connected_are_told)
 {
     cut = true;
     cr_expect_eq(status_of(NEW_THIRD), EXIT_UNHEALTHY);
+}
+
+Test(status, a_node_whose_peer_port_is_blocked_is_named)
+{
+    shut_out = true;
+    second = "\"peer\":\"b:7101\",";
+    look = "| grep -q '^2 .* other nodes cannot connect to b:7101'";
+    cr_expect_eq(status_of(NEW_THIRD), 0);
+}
+
+Test(status, a_node_that_a_front_end_cannot_reach_is_named)
+{
+    second = "\"clients\":{\"relayed\":1,\"relayed_from\":\"f:4711\"},";
+    cr_expect_eq(status_of(NEW_THIRD), EXIT_UNHEALTHY);
+    look = "| grep -q '^2 .* f:4711 can reach it only through another node'";
+    cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
 /* One is replaced by the others; when most are of the past, there is nobody to do it. */
