@@ -72,6 +72,33 @@ groups:
         labels: { severity: page }
         annotations:
           summary: More than 1 request in 100 fails
+      # Catches what no server sees as an error: DNS, a load balancer, a broken client release.
+      # A drop that also happened a week ago, such as the end of the working day, is not reported.
+      - alert: ParleyMessagesDrop
+        expr: >
+          sum(rate(chatd_sends_total[10m])) < 0.2 * (sum(rate(chatd_sends_total[1h] offset 10m)) > 0.1)
+          unless sum(rate(chatd_sends_total[10m])) >= 0.2 * sum(rate(chatd_sends_total[10m] offset 1w))
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: Messages fell to less than a fifth of the last hour's rate
+          description: Check that the site opens from outside, then `parley status`.
+      - alert: ParleyConnectionsFail
+        expr: >
+          rate(chatd_connection_failures_total[5m]) > 0.1
+          and rate(chatd_connection_failures_total[5m]) > 0.25 * rate(chatd_accepted_total[5m])
+        for: 10m
+        labels: { severity: page }
+        annotations:
+          summary: More than a quarter of the connections to {{ $labels.instance }} fail
+          description: Check its TLS certificate, its `origin` setting and its limit on open files.
+      - alert: ParleyClientPortBlocked
+        expr: parley_logd_clients_relayed > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: Some front-ends reach {{ $labels.instance }} only through another node
+          description: Open its client port in the firewall. `parley status` names one of them.
       - alert: ParleyGuessing
         expr: sum(rate(chatd_logins_refused_total{t=~"AUTH|RATE"}[5m])) > 1
         for: 10m

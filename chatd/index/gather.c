@@ -10,9 +10,11 @@
 #include "chatd/proto/chat.h"
 
 enum {
-    REST_MS = 400,    /* Nothing changed: look again. What is said is found within a second. */
-    PAUSE_MS = 500,   /* A request failed: try again. */
-    REOPEN_MS = 5000, /* So did the disk. */
+    REST_MS = 400,         /* Nothing changed: look again. What is said is found within a second. */
+    PAUSE_MS = 500,        /* A request failed: try again. */
+    REOPEN_MS = 5000,      /* So did the disk. */
+    BACKOFF_MS_MIN = 1000, /* After a failed write: each retry reads and indexes a whole batch. */
+    BACKOFF_MS_MAX = 60000,
     READY_MS = 60000,
     FORGET_MS = 3600 * 1000, /* Words of deleted messages leave the disk so often, */
     FORGET_STEP_MS = 20,     /* in steps with this pause between. */
@@ -47,7 +49,8 @@ struct part {
     bool turns;  /* Chats take turns in this scan. */
     bool behind; /* The turn of a chat ended before its last record: scan again. */
     size_t turn_bytes;
-    bool end; /* The write is the scan's last. */
+    bool end;            /* The write is the scan's last. */
+    uint64_t backoff_ms; /* Not 0: the disk has failed since the last complete scan. */
 };
 
 struct gather {
@@ -106,10 +109,31 @@ static void part_rest(struct part *part, uint64_t ms)
     env_timer_start(part->gather->config.env, &part->timer, ms);
 }
 
+static bool gather_failing(const struct gather *gather)
+{
+    for (unsigned i = 0; i < gather->parts_count; i++)
+        if (gather->parts[i].backoff_ms != 0) return true;
+    return false;
+}
+
+/* Logs only the first failure of an outage; whole_judge logs its end. */
 static void part_fail(struct part *part, int err)
 {
-    if (err == ERR_CORRUPT) part->gather->config.lookers->damaged = true;
-    part_rest(part, PAUSE_MS);
+    const struct gather_config *config = &part->gather->config;
+    config->lookers->failures++;
+    if (err == ERR_CORRUPT) {
+        config->lookers->damaged = true;
+        part_rest(part, PAUSE_MS);
+        return;
+    }
+    if (!gather_failing(part->gather))
+        diag_warn(config->diag, "search",
+                  "the index cannot be written, retrying with backoff folder=%s reason=\"%s\"",
+                  config->lookers->folder, err_text(err));
+    config->lookers->whole = false;
+    part->backoff_ms = part->backoff_ms == 0 ? BACKOFF_MS_MIN : 2 * part->backoff_ms;
+    if (part->backoff_ms > BACKOFF_MS_MAX) part->backoff_ms = BACKOFF_MS_MAX;
+    part_rest(part, part->backoff_ms);
 }
 
 /* A step's answer came. False: the gather ends. */
@@ -125,7 +149,7 @@ static void timer_fired(struct env_timer *timer)
 
 static void whole_judge(struct gather *gather)
 {
-    bool whole = true;
+    bool whole = !gather_failing(gather);
     for (unsigned i = 0; i < gather->parts_count; i++)
         whole &= gather->parts[i].entry > 0;
     if (whole && !gather->config.lookers->whole)
@@ -138,6 +162,7 @@ static void whole_judge(struct gather *gather)
 static void scan_end(struct part *part)
 {
     if (!part->behind) part->entry = part->next;
+    part->backoff_ms = 0;
     if (!part->gather->config.lookers->whole) whole_judge(part->gather);
     part_rest(part, part->behind ? 0 : REST_MS);
 }
@@ -305,8 +330,6 @@ static void write_done(struct env_work *work)
     struct part *part = CONTAINER_OF(work, struct part, work);
     if (!part_back(part, 0)) return;
     if (part->err != 0) {
-        diag_warn(part->gather->config.diag, "search", "the index cannot be written reason=\"%s\"",
-                  err_text(part->err));
         part_fail(part, part->err);
         return;
     }
@@ -391,6 +414,7 @@ static void open_done(struct env_work *open)
     struct gather *gather = CONTAINER_OF(open, struct gather, open);
     if (gather->stopped) return;
     if (gather->err != 0) {
+        gather->config.lookers->failures++;
         if (gather->err != gather->told)
             diag_error(gather->config.diag, "search", "no index folder=%s reason=\"%s\"",
                        gather->config.lookers->folder, err_text(gather->err));
@@ -412,7 +436,7 @@ static void open_done(struct env_work *open)
 
 static void gather_open(struct gather *gather)
 {
-    if (gather->config.lookers->damaged) {
+    if (gather->config.lookers->damaged && gather->told == 0) { /* Not again with each retry. */
         diag_warn(gather->config.diag, "search", "the index is damaged and made anew folder=%s",
                   gather->config.lookers->folder);
         gather->config.lookers->whole = false;

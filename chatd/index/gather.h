@@ -9,7 +9,7 @@
  *
  * Owns:   the index on disk (chatd/index/shelf.h), on a lane of its own. Borrows: env, client and
  *         diag, which end after gather_stop.
- * Thread: the loop's. Errors: what fails is tried until it is done.
+ * Thread: the loop's. Errors: what fails is retried, a failed write with exponential backoff.
  * Bounds: a batch for each partition, as below, and a read. */
 #ifndef CHATD_INDEX_GATHER_H_
 #define CHATD_INDEX_GATHER_H_

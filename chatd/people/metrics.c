@@ -46,6 +46,8 @@ static const struct row ROWS[] = {
     ROW("s3_failures_total", "counter", s3_failures, "Requests to the S3 store that failed."),
     ROW("accepted_total", "counter", transport.accepted, "Sockets accepted."),
     ROW("refused_total", "counter", transport.refused, "Sockets and handshakes refused."),
+    ROW("connection_failures_total", "counter", transport.failed,
+        "Connections that failed their TLS handshake, or were refused before any request."),
     ROW("stalled_total", "counter", transport.stalled, "Sockets killed for taking no byte."),
     ROW("silent_total", "counter", transport.silent, "Connections closed for being silent."),
     ROW("writes_total", "counter", transport.writes, "Writes to sockets."),
@@ -170,6 +172,9 @@ static void index_write(struct lookers *index, struct buf *text)
     ops_value(text, "chatd_index_whole", NULL, index->whole);
     ops_metric(text, "chatd_index_bytes_total", "counter", "Bytes of events taken into it.");
     ops_value(text, "chatd_index_bytes_total", NULL, index->bytes);
+    ops_metric(text, "chatd_index_failures_total", "counter",
+               "Attempts to open or write the search index that failed.");
+    ops_value(text, "chatd_index_failures_total", NULL, index->failures);
 }
 
 /* A worker whose loop stands still, from 1; 0: none does. */
@@ -188,15 +193,16 @@ static bool metrics_lives(void *arg)
 
 static void metrics_report(void *arg, struct report_texts *texts)
 {
-    static const char unready[] = "not every partition has a leader that is known here\n";
+    static const char unready[] = WORKER_UNREADY;
     const struct metrics *metrics = arg;
     struct worker_stats stats[CONFIG_WORKERS_MAX];
     unsigned stuck = worker_stuck(metrics);
-    bool ready = true;
+    bool ready = true, reachable = true;
     char words[64];
     for (unsigned w = 0; w < metrics->workers_count; w++) {
         stats[w] = worker_published(metrics->workers[w]);
         ready = ready && stats[w].ready;
+        reachable = reachable && stats[w].reachable;
     }
     sums_write(stats, metrics->workers_count, &texts->metrics);
     work_write(stats, metrics->workers_count, &texts->metrics);
@@ -213,7 +219,7 @@ static void metrics_report(void *arg, struct report_texts *texts)
     if (front != NULL) index_write(front->index, &texts->metrics);
     ops_metric(&texts->metrics, "chatd_log_store_reachable", "gauge",
                "1 while every partition has a leader that is known here.");
-    ops_value(&texts->metrics, "chatd_log_store_reachable", NULL, ready);
+    ops_value(&texts->metrics, "chatd_log_store_reachable", NULL, reachable);
     cert_watch_metric(metrics->tls, "chatd_tls_certificate_seconds", &texts->metrics);
     cert_watch_metric(metrics->cluster, "chatd_cluster_certificate_seconds", &texts->metrics);
     if (!ready) buf_put(&texts->unready, unready, strlen(unready));

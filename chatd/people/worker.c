@@ -22,7 +22,8 @@
 
 enum {
     TICK_MS = 1000,
-    FOUND_MS = 5000, /* A cluster that is there is found by then. */
+    READY_GRACE_MS = 2000, /* Longer than an election, which no other front-end is spared either. */
+    FOUND_MS = 5000,       /* A cluster that is there is found by then. */
     SAY_AGAIN_MS = 60 * 1000,
     STOP_MS = 5000,
     STOP_POLL_MS = 50,
@@ -31,11 +32,12 @@ enum {
 
 /* ---- HTTP ---- */
 
+/* A load balancer drops a front-end that is not ready, so this is false only where another one may
+ * do better. */
 static bool worker_ready(const struct worker *worker)
 {
-    unsigned partitions = client_partitions(worker->client);
-    return !worker->stop.under_way && partitions > 0 &&
-           client_leaders_known(worker->client) == partitions;
+    return !worker->stop.under_way && (client_is_serving(worker->client) ||
+                                       env_now_ms(worker->env) < worker->told.ready_until_ms);
 }
 
 static void worker_request(void *arg, struct request *request, const struct asked *asked)
@@ -53,8 +55,7 @@ static void worker_request(void *arg, struct request *request, const struct aske
     else if (client_restore_pending(worker->client))
         request_reply(request, 503, "text/plain", slice_str(RESTORING "\n"));
     else
-        request_reply(request, 503, "text/plain",
-                      slice_str("not every partition has a leader that is known here\n"));
+        request_reply(request, 503, "text/plain", slice_str(WORKER_UNREADY));
 }
 
 static const struct transport_handlers HANDLERS = {
@@ -68,7 +69,7 @@ static const struct transport_handlers HANDLERS = {
 
 /* ---- numbers ---- */
 
-/* What /readyz says stands in the log, too, while it lasts. Before the map is known, worker_found
+/* Logs missing leaders for as long as they are missing. Before the map is known, worker_found
  * says more. */
 static void say_unled(struct worker *worker, uint64_t now_ms)
 {
@@ -94,7 +95,11 @@ static void worker_tick(struct env_timer *timer)
     stats.s3_failures = worker->jobs.s3.failures;
     stats.transport = transport_stats(worker->transport);
     stats.tick_ms = env_now_ms(worker->env);
+    if (client_is_serving(worker->client))
+        worker->told.ready_until_ms = stats.tick_ms + READY_GRACE_MS;
     stats.ready = worker_ready(worker);
+    stats.reachable =
+        stats.ready && client_leaders_known(worker->client) == client_partitions(worker->client);
     uv_mutex_lock(&worker->told.mutex);
     worker->told.stats = stats;
     uv_mutex_unlock(&worker->told.mutex);

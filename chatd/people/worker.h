@@ -65,8 +65,11 @@ struct worker_stats {
     struct notices_stats notices;
     struct transport_stats transport;
     uint64_t tick_ms; /* When they were copied. */
-    bool ready;       /* It knows a leader for every partition. */
+    bool ready;       /* What /readyz says. */
+    bool reachable;   /* It reaches the leader of every partition. */
 };
+
+#define WORKER_UNREADY "this front-end reaches no leader for most partitions, or is stopping\n"
 
 struct worker;
 /* Answers a request under /v1/. */
@@ -77,8 +80,9 @@ typedef void (*worker_request_cb)(struct worker *worker, struct request *request
 struct worker_told {
     struct env_timer tick; /* Once a second. */
     struct journal journal;
-    uint64_t unled_ms; /* When to say next that partitions have no leader. */
-    uv_mutex_t mutex;  /* Guards stats: of the last tick. */
+    uint64_t unled_ms;       /* When to say next that partitions have no leader. */
+    uint64_t ready_until_ms; /* It counts as ready until then, even without leaders. */
+    uv_mutex_t mutex;        /* Guards stats: of the last tick. */
     struct worker_stats stats;
 };
 

@@ -121,6 +121,7 @@ struct transport_config {
 struct transport_stats {
     uint64_t accepted;   /* Sockets. */
     uint64_t refused;    /* Sockets beyond a limit, handshakes and requests that were refused. */
+    uint64_t failed;     /* Failed TLS handshakes, and refusals but for 404s and redirects. */
     uint64_t no_files;   /* Times that accept found no file descriptor left. */
     uint64_t frames_in;  /* Text messages received. */
     uint64_t frames_out; /* Messages sent. */

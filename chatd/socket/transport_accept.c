@@ -81,6 +81,7 @@ static void refuse(struct transport *t, int fd, const char *status)
                        "connection: close\r\n\r\n",
                        status);
     t->stats.refused++;
+    t->stats.failed++;
     if (t->https == NULL) (void)!send(fd, answer, (size_t)len, MSG_NOSIGNAL | MSG_DONTWAIT);
     close(fd);
 }

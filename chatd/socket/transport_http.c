@@ -27,6 +27,7 @@ void http_refuse(struct conn *conn, int status, const char *why)
     int len = snprintf(line, sizeof(line), "%s\n", why);
     CHECK(len > 0 && (size_t)len < sizeof(line));
     conn->t->stats.refused++;
+    conn->t->stats.failed += status >= 400 && status != 404;
     conn->http->keeps = false; /* What follows may be a body. */
     begin_answer(conn);
     answer_copy(conn, status, "text/plain", 0, (struct slice){line, (size_t)len});

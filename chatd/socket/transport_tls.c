@@ -82,10 +82,13 @@ static void step(struct conn *conn)
     }
     int rv = SSL_do_handshake(link->tls);
     int error = SSL_get_error(link->tls, rv);
+    bool waits = error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE;
     ERR_clear_error();
+    /* A load balancer's TCP check connects and closes without a byte, which is no failure. */
+    if (rv != 1 && !waits && BIO_number_read(SSL_get_rbio(link->tls)) > 0) conn->t->stats.failed++;
     if (rv == 1)
         http_begin(conn);
-    else if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE)
+    else if (waits)
         link_wait(conn, error == SSL_ERROR_WANT_READ ? UV_READABLE : UV_WRITABLE);
     else
         conn_destroy(conn);

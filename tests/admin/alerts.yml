@@ -208,6 +208,70 @@ tests:
               summary: 2 log-ins a second are refused
               description: Somebody guesses passwords, or a program has an old token.
   - interval: 1m
+    input_series: # 60 messages a minute, which stop after two hours.
+      - series: chatd_sends_total{instance="a"}
+        values: 0+60x120 7200x60
+    alert_rule_test:
+      - eval_time: 120m
+        alertname: ParleyMessagesDrop
+      - eval_time: 140m
+        alertname: ParleyMessagesDrop
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: Messages fell to less than a fifth of the last hour's rate
+              description: Check that the site opens from outside, then `parley status`.
+  - interval: 5m
+    input_series: # They stopped at the same time a week before.
+      - series: chatd_sends_total{instance="a"}
+        values: 0+300x24 7200x1991 7500+300x23 14400x12
+    alert_rule_test:
+      - eval_time: 170h20m
+        alertname: ParleyMessagesDrop
+  - interval: 1m
+    input_series: # A small team pauses.
+      - series: chatd_sends_total{instance="a"}
+        values: 0+3x120 360x60
+    alert_rule_test:
+      - eval_time: 140m
+        alertname: ParleyMessagesDrop
+  - interval: 1m
+    input_series: # b is busy, and meets a scanner; c is idle, and does too.
+      - series: chatd_connection_failures_total{instance="a"}
+        values: 0+60x30
+      - series: chatd_accepted_total{instance="a"}
+        values: 0+100x30
+      - series: chatd_connection_failures_total{instance="b"}
+        values: 0+60x30
+      - series: chatd_accepted_total{instance="b"}
+        values: 0+1000x30
+      - series: chatd_connection_failures_total{instance="c"}
+        values: 0+2x30
+      - series: chatd_accepted_total{instance="c"}
+        values: 0+2x30
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: ParleyConnectionsFail
+        exp_alerts:
+          - exp_labels: { severity: page, instance: a }
+            exp_annotations:
+              summary: More than a quarter of the connections to a fail
+              description: Check its TLS certificate, its `origin` setting and its limit on open files.
+  - interval: 1m
+    input_series:
+      - series: parley_logd_clients_relayed{instance="a"}
+        values: 2x30
+      - series: parley_logd_clients_relayed{instance="b"}
+        values: 0x18 1 1 0x10
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ParleyClientPortBlocked
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: Some front-ends reach a only through another node
+              description: Open its client port in the firewall. `parley status` names one of them.
+  - interval: 1m
     input_series:
       - series: chatd_index_whole{instance="a"}
         values: 0x90
