@@ -59,6 +59,7 @@ add_library(parley_raft STATIC
   client/roll.c
   client/spread.c
   part/confirm.c
+  part/election_log.c
   part/history.c
   part/part.c
   part/part_apply.c
@@ -102,6 +103,7 @@ add_library(parley_raft STATIC
   node/seen.c
   node/status.c
   node/status_metrics.c
+  node/timing.c
   config.c)
 target_link_libraries(parley_raft PUBLIC
   parley_log

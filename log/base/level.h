@@ -30,6 +30,7 @@ enum {
     LEVEL_RELAY = 7,        /* Nodes relay clients to each other (raft/wire/wire.h). */
     LEVEL_RESCAN = 7,       /* Manifests of version 3 (log/store/erased.c). */
     LEVEL_COPIES = 7,       /* Copied folders are detected (raft/node/seen.h). */
+    LEVEL_PING = 7,         /* Nodes measure their round trips (raft/node/timing.h). */
     LEVEL_MAX = 7,          /* Of this build. */
 };
 

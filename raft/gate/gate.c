@@ -27,8 +27,8 @@ void gate_after(struct gate *gate)
         CHECK(gate->raft.state != RAFT_UNAVAILABLE);
         if (!gate_install_replaces(gate)) gate_tell_applied(gate, gate->raft.last_applied);
         moved = gate_out_finished(gate) || gate_trim_end(gate) || gate_log_stored(gate) ||
-                gate_lead_begin(gate) || gate_seed_end(gate) || gate_install_commit(gate) ||
-                gate_in_admit(gate);
+                gate_vote_win(gate) || gate_lead_begin(gate) || gate_seed_end(gate) ||
+                gate_install_commit(gate) || gate_in_admit(gate);
     }
     gate_out_flush(gate);
     gate_trim_aim(gate);
@@ -45,8 +45,10 @@ void gate_tick(struct gate *gate)
     /* F4: no candidacy over appends or an install in flight. A leader ticks on. */
     bool busy = gate_log_in_flight(gate) > 0 || gate_install_replaces(gate);
     if (!(gate_on(gate, GATE_F4) && gate->raft.state == RAFT_FOLLOWER && busy)) {
-        gate_vote_tick(gate);
-        gate_io_tick(gate);
+        gate_lead_tick(gate);
+        if (gate_vote_tick(gate)) gate_io_tick(gate);
+    } else {
+        gate_vote_postpone(gate);
     }
     gate_out_beat(gate);
     gate_trim_tick(gate);
@@ -58,10 +60,19 @@ void gate_durable(struct gate *gate, batch_t durable)
     CHECK(durable >= gate->durable);
     gate->durable = durable;
     /* Every partition hears of every batch, and most have nothing that waits. */
-    if (gate->log.count == 0 && gate->out.first == NULL && gate->in.first == NULL) return;
+    bool waits = gate->log.count > 0 || gate->out.first != NULL || gate->in.first != NULL;
+    if (!waits && gate->raft.state != RAFT_CANDIDATE) return;
     gate_enter(gate);
     gate_log_durable(gate);
     gate_after(gate);
+}
+
+void gate_set_timing(struct gate *gate, const struct gate_timing *timing)
+{
+    CHECK(timing->election_ms >= 2 * gate->config.heartbeat_ms);
+    bool changed = timing->election_ms != gate->timing.election_ms;
+    gate->timing = *timing;
+    if (changed) gate_vote_retime(gate);
 }
 
 void gate_share(struct gate *gate, size_t log_bytes, size_t held_bytes)

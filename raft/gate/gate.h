@@ -99,7 +99,7 @@ struct gate_config {
     struct wal *wal;
     part_t part;
     uint64_t self;         /* Our raft id. */
-    unsigned election_ms;  /* 300 in the product. Peers share both numbers. */
+    unsigned election_ms;  /* The election timeout, until gate_set_timing changes it. */
     unsigned heartbeat_ms; /* 50: gate_tick is called this often. */
     size_t log_bytes;      /* Budget of the log in memory: what is kept for slow peers. */
     uint32_t rules;        /* GATE_RULES_ALL; tests alone switch rules off. */
@@ -156,6 +156,21 @@ void gate_need(struct gate *gate, bool needs);
  * what messages may take that wait, each way. */
 void gate_share(struct gate *gate, size_t log_bytes, size_t held_bytes);
 
+/* Measurements that the group's timeouts adapt to. They affect liveness only, never safety. */
+struct gate_timing {
+    unsigned election_ms;  /* The election timeout. It covers the network, but no disk. */
+    unsigned own_sync_ms;  /* The slowest recent sync of this node, */
+    unsigned peer_sync_ms; /* and of any of its peers. */
+    bool reluctant;        /* This replica would be a slow leader, so the others campaign first. */
+};
+void gate_set_timing(struct gate *gate, const struct gate_timing *timing); /* timing: copied. */
+
+/* How long a record may take to become durable: it waits for the sync in progress, then its own. */
+static inline unsigned gate_durable_ms(unsigned sync_ms)
+{
+    return 2 * sync_ms;
+}
+
 /* The WAL's batches up to durable are on disk. */
 void gate_durable(struct gate *gate, batch_t durable);
 
@@ -209,6 +224,8 @@ size_t gate_held_bytes(const struct gate *gate); /* Messages that wait, both way
 size_t gate_uncovered_bytes(const struct gate *gate);
 size_t gate_uncommitted_bytes(const struct gate *gate); /* Of them; looks at each entry. */
 bool gate_transferring(const struct gate *gate);
+uint64_t gate_transfer_target(const struct gate *gate); /* Raft id; 0 unless transferring. */
+bool gate_taking_over(const struct gate *gate); /* It campaigns because its leader asked it to. */
 bool gate_changing(const struct gate *gate);
 bool gate_seeding(const struct gate *gate);    /* A peer is at our snapshot, or waits for one. */
 bool gate_installing(const struct gate *gate); /* Between install and gate_install_done. */

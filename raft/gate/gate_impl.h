@@ -86,7 +86,9 @@ void gate_trim_close(struct gate *gate);
 struct gate_ballot { /* As last given to the WAL. */
     term_t term;
     uint64_t vote;
-    batch_t batch; /* Both are durable with it. */
+    batch_t batch;        /* Both are durable with it. */
+    uint64_t unsynced_ms; /* When they were last seen not to be durable; 0: long ago. */
+    uint32_t granted;     /* While we campaign in this term, a bit for each voter that is for us. */
 };
 
 void gate_vote_load(struct gate *gate, const struct gate_boot *boot); /* To start with. */
@@ -94,7 +96,14 @@ void gate_vote_load(struct gate *gate, const struct gate_boot *boot); /* To star
 void gate_vote_write(struct gate *gate, term_t term, uint64_t vote);
 void gate_vote_set_term(struct gate *gate, term_t term);
 void gate_vote_set_vote(struct gate *gate, uint64_t vote);
-void gate_vote_tick(struct gate *gate); /* Before libraft's tick, which may call an election. */
+/* Before libraft's tick, which may call an election. False: skip that tick. */
+bool gate_vote_tick(struct gate *gate);
+void gate_vote_postpone(struct gate *gate); /* Instead of a tick: F4 forbids an election now. */
+void gate_vote_retime(struct gate *gate);   /* The election timeout changed. */
+/* Take a vote for our current campaign, or drop a pre-vote request that would interrupt an
+ * election. False: the message is neither, and libraft gets it. */
+bool gate_vote_intercept(struct gate *gate, const struct raft_message *message);
+bool gate_vote_win(struct gate *gate); /* Become leader if the votes suffice; false: they do not. */
 int gate_vote_timeout(struct gate *gate, int min, int max); /* How long to wait for a leader. */
 /* Whether libraft would vote a second time in its term because of this message. */
 bool gate_vote_twice(const struct gate *gate, const struct raft_message *message);
@@ -114,12 +123,14 @@ enum gate_lead_state {
 
 struct gate_lead {
     enum gate_lead_state state;
-    term_t term; /* That it is about: the last one that this node led in. */
+    term_t term;                      /* That it is about: the last one that this node led in. */
+    uint64_t elected_ms, transfer_ms; /* When that term began, and the last transfer. */
     struct raft_barrier barrier;
     struct raft_transfer transfer;
 };
 
 bool gate_lead_begin(struct gate *gate); /* After an election; false: there was none. */
+void gate_lead_tick(struct gate *gate);  /* Before libraft's tick: slow disks extend its timers. */
 /* Append an empty entry, for libraft to apply, if all is quiet. */
 void gate_lead_barrier(struct gate *gate);
 /* Whether libraft may count the log up to end as stored here (F5). */
@@ -132,6 +143,7 @@ void gate_lead_answered(struct gate *gate, const struct raft_message *message);
 struct gate_change {
     struct raft_change req;
     bool busy;
+    uint64_t begun_ms;
 };
 
 unsigned gate_member_at(const struct gate *gate, uint64_t id); /* Its place, or their number. */
@@ -320,9 +332,10 @@ void gate_tell_free(struct gate *gate);
 struct gate {
     /* The rules write into it: term, votes and leader by gate_vote.c, configuration by
      * gate_members.c (and gate_vote.c, for the time of a call), snapshot by gate_trim.c,
-     * progress by gate_lead.c. */
+     * progress by gate_lead.c, timers by gate_vote.c and gate_lead.c. */
     struct raft raft;
     struct gate_config config;
+    struct gate_timing timing;
     size_t held_bytes_max; /* Of messages that wait, each way. */
     batch_t durable;       /* The WAL is on disk up to here. */
     bool inside;           /* A call of the host is being worked on. */

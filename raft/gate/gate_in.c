@@ -123,6 +123,7 @@ static void deliver(struct gate *gate, struct gate_arrival *arrival)
         gate_msg_free(m);
         return;
     }
+    if (gate_vote_intercept(gate, m)) return;
     if (m->type == RAFT_IO_APPEND_ENTRIES) {
         gate_follow_receive(gate, m);
     } else if (m->type == RAFT_IO_APPEND_ENTRIES_RESULT) {

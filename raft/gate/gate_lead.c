@@ -56,6 +56,7 @@ bool gate_lead_begin(struct gate *gate)
     if (barrier_busy(gate) || r->transfer != NULL) return false;
     CHECK(r->current_term > gate->lead.term);
     gate->lead.term = r->current_term;
+    gate->lead.elected_ms = env_now_ms(gate->config.env);
     barrier_append(gate, GATE_LEAD_OPENING);
     return true;
 }
@@ -65,6 +66,28 @@ void gate_lead_barrier(struct gate *gate)
     const struct raft *r = &gate->raft;
     if (!gate_ready(gate) || barrier_busy(gate) || r->transfer != NULL) return;
     if (r->last_applied == gate_last_index(gate)) barrier_append(gate, GATE_LEAD_TRIMMING);
+}
+
+/* ---- timers ---- */
+
+/* libraft gives each of these steps one election timeout, although each waits for a disk. Their
+ * timers therefore start only after the time that the disk is expected to take. */
+void gate_lead_tick(struct gate *gate)
+{
+    struct raft *r = &gate->raft;
+    if (r->state != RAFT_LEADER) return;
+    uint64_t now_ms = env_now_ms(gate->config.env);
+    unsigned own_ms = gate_durable_ms(gate->timing.own_sync_ms);
+    unsigned peer_ms = gate_durable_ms(gate->timing.peer_sync_ms);
+    /* Until our first entry is durable, F1 holds back the answers that prove we have a quorum. */
+    bool opening = gate_term_of(gate, r->last_stored) != r->current_term;
+    if (opening && now_ms - gate->lead.elected_ms < own_ms) r->election_timer_start = now_ms;
+    /* The target of a transfer campaigns once its log is durable (F4). */
+    if (r->transfer != NULL && now_ms - gate->lead.transfer_ms < peer_ms)
+        r->transfer->start = now_ms;
+    /* A standby becomes a voter once it acknowledges a round of entries in time. */
+    if (r->leader_state.promotee_id != 0 && now_ms - gate->change.begun_ms < peer_ms)
+        r->leader_state.round_start = now_ms;
 }
 
 /* ---- followers' answers ---- */
@@ -128,6 +151,7 @@ int gate_transfer(struct gate *gate, uint64_t to)
     if (r->state != RAFT_LEADER) return ERR_NOT_LEADER;
     if (!gate_ready(gate) || r->transfer != NULL) return ERR_BUSY;
     gate_enter(gate);
+    gate->lead.transfer_ms = env_now_ms(gate->config.env);
     int rv = raft_transfer(r, &gate->lead.transfer, to, NULL);
     gate_after(gate);
     return gate_io_err(rv);
@@ -144,6 +168,11 @@ bool gate_ready(const struct gate *gate)
 bool gate_transferring(const struct gate *gate)
 {
     return gate->raft.transfer != NULL;
+}
+
+uint64_t gate_transfer_target(const struct gate *gate)
+{
+    return gate_transferring(gate) ? gate->raft.transfer->id : 0;
 }
 
 index_t gate_match(const struct gate *gate, uint64_t id)

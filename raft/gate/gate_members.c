@@ -31,6 +31,7 @@ static struct raft_change *change_begin(struct gate *gate)
     gate_enter(gate);
     CHECK(!gate->change.busy);
     gate->change.req.data = gate;
+    gate->change.begun_ms = env_now_ms(gate->config.env);
     return &gate->change.req;
 }
 

@@ -100,6 +100,7 @@ static struct gate *gate_create(const struct gate_config *config)
 {
     struct gate *gate = mem_zero(sizeof(*gate)); /* raft_init leaves fields as they are. */
     gate->config = *config;
+    gate->timing.election_ms = config->election_ms;
     gate->held_bytes_max = GATE_HELD_BYTES_MAX;
     gate->durable = wal_durable(config->wal);
     gate_in_init(gate);

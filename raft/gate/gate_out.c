@@ -53,7 +53,6 @@ bool gate_out_finished(struct gate *gate)
 
 static void pass(struct gate *gate, uint64_t to, struct slice bytes, bool urgent)
 {
-    CHECK(gate_settled(gate)); /* Else a promise could be forgotten in a crash, and broken. */
     gate->out.sent_count++;
     gate->config.host.send(gate->config.host.arg, to, bytes, urgent);
 }
@@ -108,6 +107,14 @@ static bool is_urgent(const struct raft_message *message)
     }
 }
 
+/* Most messages promise something that a crash must not undo. A request for a vote does not: the
+ * candidate counts its own vote only once that is durable (gate_vote_win). */
+static bool waits_for_ballot(const struct gate *gate, const struct raft_message *message)
+{
+    if (message->type == RAFT_IO_REQUEST_VOTE && !message->request_vote.pre_vote) return false;
+    return gate->out.first != NULL || !gate_settled(gate);
+}
+
 static void dispatch(struct gate *gate, const struct raft_message *message)
 {
     struct gate_out *out = &gate->out;
@@ -120,7 +127,7 @@ static void dispatch(struct gate *gate, const struct raft_message *message)
     gate_msg_encode(&out->scratch, &envelope, message);
     struct slice bytes = buf_bytes(&out->scratch);
     bool urgent = is_urgent(message);
-    if (out->first != NULL || !gate_settled(gate)) {
+    if (waits_for_ballot(gate, message)) {
         keep(gate, message->server_id, bytes, urgent);
     } else {
         pass(gate, message->server_id, bytes, urgent);

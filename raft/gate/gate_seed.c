@@ -153,7 +153,7 @@ static void watch_shipment(struct gate *gate, const struct gate_arrival *arrival
     if (*at == NULL) return;
     if (arrival->installing) (*at)->seen_ms = now;
     bool lost = m->append_entries_result.rejected != 0 && !arrival->installing &&
-                now - (*at)->seen_ms >= 2 * (uint64_t)gate->config.election_ms;
+                now - (*at)->seen_ms >= 2 * (uint64_t)gate->timing.election_ms;
     if (lost) shipment_end(gate, at, RAFT_NOCONNECTION);
 }
 

@@ -1,10 +1,33 @@
 /* raft/gate/gate_vote.c -- elections: when to stand, for whom to vote, and both on disk.
  *
  * libraft wants set_term and set_vote durable before they return. They are appended to the WAL
- * instead, and no message leaves before they are on disk (rule GATE_VOTE, gate_out.c).
+ * instead, and no promise leaves before they are on disk (rule GATE_VOTE, gate_out.c).
+ *
+ * An election must succeed however long those syncs take, without a longer timeout that would
+ * delay every failover:
+ * - A candidate requests votes while its own vote is being synced, so all syncs overlap.
+ * - Votes count for as long as their term lasts. After a timeout the candidate only asks for
+ *   pre-votes, and a voter answers those after it has answered the request for its vote. So a new
+ *   term begins only when a majority has answered and the election is lost.
+ * - A replica that waits for its own disk, or for that of the candidate it voted for, neither
+ *   campaigns nor answers pre-votes.
  *
  * Invariants: the term on disk never falls, and has one vote; both are libraft's. */
+#include "log/base/mutant.h"
 #include "raft/gate/gate_impl.h"
+
+/* The bit for a voter's position among the voters, which is also its index in libraft's tally.
+ * Returns 0 if id is not a voter. */
+static uint32_t voter_bit(const struct gate *gate, uint64_t id)
+{
+    const struct raft_configuration *c = &gate->raft.configuration;
+    for (unsigned i = 0, position = 0; i < c->n; i++) {
+        if (c->servers[i].role != RAFT_VOTER) continue;
+        if (c->servers[i].id == id) return 1u << position;
+        position++;
+    }
+    return 0;
+}
 
 /* ---- on disk ---- */
 
@@ -14,7 +37,8 @@ void gate_vote_write(struct gate *gate, term_t term, uint64_t vote)
     struct wal_record record = {
         .kind = WAL_VOTE, .part = gate->config.part, .term = term, .vote = vote};
     batch_t batch = wal_append(gate->config.wal, &record);
-    gate->ballot = (struct gate_ballot){term, vote, batch};
+    gate->ballot = (struct gate_ballot){
+        .term = term, .vote = vote, .batch = batch, .unsynced_ms = env_now_ms(gate->config.env)};
 }
 
 void gate_vote_set_term(struct gate *gate, term_t term)
@@ -28,6 +52,7 @@ void gate_vote_set_vote(struct gate *gate, uint64_t vote)
     const struct gate_ballot *b = &gate->ballot;
     if (gate_on(gate, GATE_F3)) CHECK(b->vote == 0 || b->vote == vote); /* One vote a term. */
     gate_vote_write(gate, b->term, vote);
+    if (vote == gate->config.self) gate->ballot.granted = voter_bit(gate, vote);
 }
 
 bool gate_settled(const struct gate *gate)
@@ -107,10 +132,63 @@ static void ask_again(struct gate *gate)
     r->candidate_state.disrupt_leader = false;
 }
 
-void gate_vote_tick(struct gate *gate)
+/* Whether the election of this term may still be waiting for a disk: ours, or that of the candidate
+ * we voted for. We give the candidate as long as our own disk needs. If its disk is much slower
+ * than ours, it is better replaced. */
+static bool election_pending(const struct gate *gate)
 {
+    const struct raft *r = &gate->raft;
+    if (MUTANT(election_interrupted) || r->state == RAFT_LEADER) return false;
+    if (!gate_settled(gate)) return true;
+    if (r->state != RAFT_FOLLOWER || gate_leader(gate) != 0) return false;
+    uint64_t waited_ms = env_now_ms(gate->config.env) - gate->ballot.unsynced_ms;
+    return r->voted_for != 0 && r->voted_for != r->id && gate_out_room(gate, r->voted_for) &&
+           waited_ms < gate_durable_ms(gate->timing.own_sync_ms);
+}
+
+/* A reluctant follower waits one more election timeout, so that every other voter campaigns first.
+ */
+static bool lets_others_campaign(const struct gate *gate)
+{
+    const struct raft *r = &gate->raft;
+    if (!gate->timing.reluctant || r->state != RAFT_FOLLOWER) return false;
+    uint64_t waited_ms = env_now_ms(gate->config.env) - r->election_timer_start;
+    return waited_ms < r->follower_state.randomized_election_timeout + r->election_timeout;
+}
+
+bool gate_vote_tick(struct gate *gate)
+{
+    struct raft *r = &gate->raft;
+    uint64_t now_ms = env_now_ms(gate->config.env);
+    /* A follower may get another configuration, and campaign again in the same term. */
+    if (r->state != RAFT_CANDIDATE) gate->ballot.granted = 0;
+    if (!gate_settled(gate)) gate->ballot.unsynced_ms = now_ms;
+    if (election_pending(gate) && gate_leader(gate) == 0) r->election_timer_start = now_ms;
+    if (lets_others_campaign(gate)) return false;
     raise_sole_voter(gate);
     ask_again(gate);
+    return true;
+}
+
+/* The random part of the timeout starts only when the disk is done. Otherwise, followers that
+ * waited for the same slow sync would campaign at once and split the vote. */
+void gate_vote_postpone(struct gate *gate)
+{
+    struct raft *r = &gate->raft;
+    uint64_t now_ms = env_now_ms(gate->config.env);
+    if (now_ms - r->election_timer_start > r->election_timeout)
+        r->election_timer_start = now_ms - r->election_timeout;
+}
+
+/* libraft draws a follower's timeout only when it becomes a follower. */
+void gate_vote_retime(struct gate *gate)
+{
+    struct raft *r = &gate->raft;
+    int ms = (int)gate->timing.election_ms;
+    raft_set_election_timeout(r, gate->timing.election_ms);
+    if (r->state == RAFT_FOLLOWER)
+        r->follower_state.randomized_election_timeout =
+            (unsigned)gate_vote_timeout(gate, ms, 2 * ms);
 }
 
 /* Here we differ from Raft (dissertation, section 3.4), where all draw from the same range and two
@@ -145,6 +223,47 @@ bool gate_vote_twice(const struct gate *gate, const struct raft_message *message
     const struct raft_request_vote *v = &message->request_vote;
     return !v->pre_vote && r->transfer != NULL && r->voted_for != 0 && v->term == r->current_term &&
            r->voted_for != v->candidate_id;
+}
+
+bool gate_vote_intercept(struct gate *gate, const struct raft_message *message)
+{
+    const struct raft *r = &gate->raft;
+    if (message->type == RAFT_IO_REQUEST_VOTE && message->request_vote.pre_vote) {
+        /* If the candidate that we voted for asks again, it is no longer waiting for its disk. */
+        if (message->server_id == r->voted_for) gate->ballot.unsynced_ms = 0;
+        return election_pending(gate);
+    }
+    if (message->type != RAFT_IO_REQUEST_VOTE_RESULT) return false;
+    const struct raft_request_vote_result *result = &message->request_vote_result;
+    if (result->pre_vote != raft_tribool_false || !result->vote_granted) return false;
+    if (r->state != RAFT_CANDIDATE || result->term != r->current_term) return false;
+    if (MUTANT(late_votes_lost) && r->candidate_state.in_pre_vote) return true;
+    if (gate->ballot.granted != 0) gate->ballot.granted |= voter_bit(gate, message->server_id);
+    return true;
+}
+
+/* libraft clears its tally at each timeout, and would count our own vote before it is durable. So
+ * the gate keeps the tally, and hands it over when it is a majority. */
+bool gate_vote_win(struct gate *gate)
+{
+    struct raft *r = &gate->raft;
+    uint32_t granted = gate->ballot.granted;
+    if (r->state != RAFT_CANDIDATE || granted == 0 || !gate_settled(gate)) return false;
+    unsigned voters_count = 0;
+    for (unsigned i = 0; i < r->configuration.n; i++)
+        voters_count += r->configuration.servers[i].role == RAFT_VOTER;
+    if ((unsigned)__builtin_popcount(granted) <= voters_count / 2) return false;
+    for (unsigned i = 0; i < voters_count; i++)
+        r->candidate_state.votes[i] = (granted >> i & 1) != 0;
+    r->candidate_state.in_pre_vote = false;
+    gate->ballot.granted = 0;
+    struct raft_message own = {.type = RAFT_IO_REQUEST_VOTE_RESULT,
+                               .server_id = r->id,
+                               .server_address = r->address,
+                               .request_vote_result = {r->current_term, true, raft_tribool_false}};
+    gate_io_receive(gate, &own);
+    CHECK(r->state == RAFT_LEADER);
+    return true;
 }
 
 /* F11: a node that its own last configuration, committed or not, does not name as voter refuses
@@ -192,6 +311,11 @@ enum gate_state gate_state(const struct gate *gate)
         default:
             return GATE_FOLLOWER;
     }
+}
+
+bool gate_taking_over(const struct gate *gate)
+{
+    return gate->raft.state == RAFT_CANDIDATE && gate->raft.candidate_state.disrupt_leader;
 }
 
 term_t gate_term(const struct gate *gate)

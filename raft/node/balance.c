@@ -3,8 +3,8 @@
 
 #include "raft/node/node_impl.h"
 
-/* Where partition p belongs: a raft id; 0 when that is here, or while that node is not heard or its
- * disk is full or stalled. */
+/* Where partition p belongs: a raft id; 0 when that is here, or while that node is not heard, its
+ * disk is full, stalled or slow, or it has yet to apply its log. */
 static uint64_t home_of(const struct node *node, unsigned p)
 {
     uint8_t number = identity_home(&node->identity, p);

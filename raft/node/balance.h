@@ -2,8 +2,8 @@
  * partition, so a node that leads all of them does the work of the whole cluster.
  *
  * A partition belongs with the first of its replicas in the cluster map. A node that leads
- * another's partition, for BALANCE_CALM_MS by now, hands it over when that node is heard, has room
- * on its disk and holds the whole log but the last few entries; one partition every
+ * another's partition, for BALANCE_CALM_MS by now, hands it over when that node is heard, reports
+ * no problem (LINK_STATE_*) and holds the whole log but the last few entries; one partition every
  * BALANCE_EVERY_MS. What is proposed stays: libraft lets the target catch up first, and clients
  * hear who leads. Thread: the loop's; called once a tick. */
 #ifndef RAFT_NODE_BALANCE_H_

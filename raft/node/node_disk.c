@@ -1,16 +1,14 @@
 /* raft/node/node_disk.c -- what a node does for its disk, a little with each tick: checkpoints,
- * merges, checks and repairs of what is kept there; and what it does when the disk is full or
- * hangs.
+ * merges, checks and repairs of what is kept there; and what it does when the disk is full.
  *
  * Failure modes: no room for the WAL or a checkpoint: partitions take no more, and the other nodes
- * are told, so that one of them leads. No answer from the disk: they are told that. A WAL that
+ * are told, so that one of them leads. A WAL that
  * checkpoints do not shorten: writes wait, and a replica that stopped gives its part up. */
 #include "raft/node/node_impl.h"
 
 uint8_t node_flags(const struct node *node)
 {
-    return (uint8_t)((node->disk.low ? LINK_STATE_LOW : 0) |
-                     (node->disk.stalled ? LINK_STATE_STALLED : 0));
+    return (uint8_t)((node->disk.low ? LINK_STATE_LOW : 0) | timing_flags(&node->timing));
 }
 
 /* The WAL makes its files ahead, with the room of another one beside. */
@@ -168,7 +166,7 @@ static void wall_tick(struct node *node)
         node->disk.log_wall_ms = now_ms;
 }
 
-/* ---- a disk that is full or hangs ---- */
+/* ---- a disk that is full ---- */
 
 /* The WAL or a checkpoint ran out of space. Stopped replicas write no checkpoints, so they are
  * skipped. */
@@ -262,19 +260,6 @@ static void press_tick(struct node *node)
         part_press(node->member.parts[i], pressed);
 }
 
-/* A disk that hangs would hold every write of the partitions that this node leads: they look for
- * another leader with their next tick. */
-static void stall_tick(struct node *node)
-{
-    struct wal_stats stats;
-    wal_stats(node->member.wal, &stats);
-    bool stalled = stats.stall_us > (uint64_t)NODE_STALL_MS * 1000;
-    if (stalled == node->disk.stalled) return;
-    node->disk.stalled = stalled;
-    diag_warn(node->diag, "node", stalled ? "disk does not answer" : "disk answers again");
-    if (node->member.links != NULL) links_set_flags(node->member.links, node_flags(node));
-}
-
 /* ---- the tick ---- */
 
 void node_disk_tick(struct node *node)
@@ -288,7 +273,6 @@ void node_disk_tick(struct node *node)
     scarce_tick(node);
     stopped_tick(node);
     press_tick(node);
-    stall_tick(node);
 }
 
 void node_disk_begin(struct node *node)

@@ -9,6 +9,7 @@
 #include "raft/node/balance.h"
 #include "raft/node/node.h"
 #include "raft/node/seen.h"
+#include "raft/node/timing.h"
 #include "raft/part/confirm.h"
 
 /* Items on the message links. On the bulk link: enum install_item. */
@@ -19,6 +20,8 @@ enum node_item {
     NODE_ITEM_TELL,     /* u16 part, u64 index, u64 history hash. */
     NODE_ITEM_MAP,      /* The cluster map as JSON (raft/wire/identity.h). */
     NODE_ITEM_LEFT,     /* u16 part, u64 version of the map: the group is as that wants it. */
+    NODE_ITEM_PING,     /* This and the next: see raft/node/timing.h. */
+    NODE_ITEM_PONG,
 };
 
 enum node_state {
@@ -105,6 +108,8 @@ void node_stop_tick(struct node *node); /* Stopping goes on; it may free the nod
 struct node_map {
     uint64_t folder;          /* Drawn at each start: names our folder while it is empty. */
     struct identity heard;    /* The newest map heard of; version 0: none since the start. */
+    struct job_list saving;   /* A map that is being written to disk. */
+    uint32_t replaced_by;     /* The incarnation that a peer says took our place; 0: none. */
     uint64_t again_ms;        /* Keeping it failed: not tried before. */
     struct store_query query; /* Of partition 0. */
     bool querying;
@@ -117,8 +122,13 @@ struct node_map {
     uint64_t told_ms; /* When links were told to go elsewhere than the map says; 0: they do not. */
 };
 
-void map_tick(struct node *node);             /* Look for a newer map. */
-bool map_is_newest(const struct node *node);  /* No newer one was heard of, and ours has us. */
+void map_tick(struct node *node);            /* Look for a newer map. */
+bool map_is_newest(const struct node *node); /* No newer one was heard of, and ours has us. */
+/* The cluster's level has risen, and the identity file does not say so yet. Until it does, entries
+ * and rows are refused: an older build must reject the folder before a new format is in it. */
+bool map_awaits_level(const struct node *node);
+void map_close(struct node *node);            /* Waits for a map that is being written. */
+void map_abandon(struct node *node);          /* The same when env is gone. */
 void map_say(struct node *node, uint64_t to); /* Tell one peer. */
 /* Somebody knows where the other nodes are now: links go there until a newer map comes. False: this
  * is not our map with other addresses. */
@@ -181,14 +191,13 @@ struct node_disk {
     uint64_t scarce_ms;   /* as was found at this time. */
     bool long_log;        /* The WAL is longer than checkpoints can follow. */
     bool pressed;         /* For that or another reason, writes wait. */
-    bool stalled;         /* The disk does not answer. */
 };
 
 void node_disk_begin(struct node *node); /* Of no cluster, from now on. */
 void node_disk_tick(struct node *node);
 void node_disk_space(void *arg, bool low);   /* The WAL's: the disk is nearly full. */
 uint64_t node_disk_room(void *arg);          /* Bytes that runs may take. */
-uint8_t node_flags(const struct node *node); /* What others are told of our disk: LINK_STATE_*. */
+uint8_t node_flags(const struct node *node); /* What others are told of this node: LINK_STATE_*. */
 
 /* ---- node_turn.c: the tick, and what partitions, links and the others ask of their node ---- */
 
@@ -224,6 +233,8 @@ struct node {
     struct seeding seeding;
     struct node_disk disk;
     struct balance balance;
+    struct timing timing;
+    struct election_log election_log;
 };
 
 void node_move(struct node *node, enum node_state state); /* node.c draws which moves there are. */

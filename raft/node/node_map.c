@@ -2,13 +2,13 @@
  *
  * The map is in partition 0 (raft/wire/map_txn.h); before its first change it is that of forming.
  *
- * Happy path: partition 0 went on -> look for the attribute -> a newer map is kept on disk -> links
- * and clients go by it, and the other nodes are told.
- * Failure modes: it cannot be written (tried again, we go by the old one until then); partition 0
- * is not here or not up to date, or cannot be reached by the addresses that we know: then a peer
- * tells. */
+ * Happy path: partition 0 went on -> look for the attribute -> a worker writes a newer map to disk
+ * -> links and clients go by it, and the other nodes are told. Failure modes: it cannot be written
+ * (tried again, we go by the old one until then); partition 0 is not here or not up to date, or
+ * cannot be reached by the addresses that we know: then a peer tells. */
 #include <stdio.h>
 
+#include "log/base/mutant.h"
 #include "raft/node/node_impl.h"
 
 enum {
@@ -74,19 +74,6 @@ static void end_when_past(struct node *node)
     if (node->config.replaced != NULL) node->config.replaced(node->config.arg, why);
 }
 
-void map_replaced(struct node *node, uint64_t by)
-{
-    struct identity next = node->identity;
-    struct identity_node *self = identity_find(&next, next.node);
-    if (self == NULL || self->incarnation >= by >> 8) return;
-    self->incarnation = (uint32_t)(by >> 8);
-    node_identify(node, &next);
-    /* The next start knows it then; if not, it is told again. */
-    int err = identity_save(node->env, node->dir, &node->identity);
-    if (err != 0) diag_warn(node->diag, "node", "map not kept: %s", err_text(err));
-    end_when_past(node);
-}
-
 void map_say(struct node *node, uint64_t to)
 {
     if (node->identity.version == 1 || node->member.links == NULL)
@@ -98,34 +85,107 @@ void map_say(struct node *node, uint64_t to)
     buf_free(&text);
 }
 
-/* Go by the map that was heard of, once it is on disk. */
-static void map_keep(struct node *node)
+/* Go by a newer map, which is on disk. */
+static void map_adopt(struct node *node, const struct identity *next)
 {
-    const struct identity *heard = &node->map.heard;
-    uint64_t now_ms = env_now_ms(node->env);
-    if (heard->version <= node->identity.version || now_ms < node->map.again_ms) return;
-    struct identity next = *heard;
-    next.node = node->identity.node;
-    next.incarnation = node->identity.incarnation;
-    next.formed = node->identity.formed;
-    int err = identity_save(node->env, node->dir, &next);
-    if (err != 0) {
-        node->map.again_ms = now_ms + AGAIN_MS;
-        diag_error(node->diag, "node", "cluster map not kept, trying again: %s", err_text(err));
-        return;
-    }
-    node_identify(node, &next);
+    node_identify(node, next);
     diag_info(node->diag, "node", "cluster map version=%llu level=%u",
-              (unsigned long long)next.version, next.level);
+              (unsigned long long)next->version, next->level);
     struct links_peer peers[NODES_MAX];
-    unsigned count = map_peers(&next, peers);
+    unsigned count = map_peers(next, peers);
     links_set_peers(node->member.links, peers, count);
-    node->map.told_ms = 0;
-    struct wire_map map = map_for_clients(&next);
+    node->map.told_ms = node->map.again_ms = 0;
+    struct wire_map map = map_for_clients(next);
     serve_map_changed(node->serve, &map);
     for (unsigned i = 0; i < count; i++)
         map_say(node, links_peer_id(node->member.links, (uint8_t)peers[i].id));
+}
+
+/* Record in map that a later incarnation took our place. False: none did, or map knows it. */
+static bool replacement_note(const struct node *node, struct identity *map)
+{
+    struct identity_node *self = identity_find(map, map->node);
+    if (self == NULL || self->incarnation >= node->map.replaced_by) return false;
+    self->incarnation = node->map.replaced_by;
+    return true;
+}
+
+struct map_save {
+    struct job job;
+    struct node *node; /* The worker reads only its env and dir, which never change. */
+    struct identity map;
+    int err;
+};
+
+static void save_run(struct job *job) /* On a worker. */
+{
+    struct map_save *save = CONTAINER_OF(job, struct map_save, job);
+    save->err = identity_save(save->node->env, save->node->dir, &save->map);
+}
+
+static void save_done(struct job *job)
+{
+    struct map_save *save = CONTAINER_OF(job, struct map_save, job);
+    struct node *node = save->node;
+    if (node->state != NODE_RUNNING) return;
+    if (save->err == 0 && save->map.version > node->identity.version) map_adopt(node, &save->map);
+    if (save->err != 0) {
+        node->map.again_ms = env_now_ms(node->env) + AGAIN_MS;
+        diag_error(node->diag, "node", "cluster map not kept, trying again: %s",
+                   err_text(save->err));
+    }
+    /* If the file does not record the replacement, the next start is told again. */
+    save->map = node->identity;
+    if (replacement_note(node, &save->map)) node_identify(node, &save->map);
     end_when_past(node);
+}
+
+static void save_release(struct job *job)
+{
+    (void)job;
+}
+
+/* Write the newest map that was heard of, unless one is being written. */
+static void map_keep(struct node *node)
+{
+    static const struct job_kind kind = {save_run, save_done, save_release, ENV_CLASS_LONG};
+    bool newer = node->map.heard.version > node->identity.version;
+    if (node->state != NODE_RUNNING || node->map.saving.first != NULL || node->map.replaced) return;
+    if ((!newer && node->map.replaced_by == 0) || env_now_ms(node->env) < node->map.again_ms)
+        return;
+    struct map_save *save = mem_zero(sizeof(*save));
+    save->node = node;
+    save->map = newer ? node->map.heard : node->identity;
+    save->map.node = node->identity.node;
+    save->map.incarnation = node->identity.incarnation;
+    save->map.formed = node->identity.formed;
+    (void)replacement_note(node, &save->map);
+    if (MUTANT(map_saved_on_loop)) save_run(&save->job);
+    job_start(node->env, &node->map.saving, &kind, &save->job);
+}
+
+void map_replaced(struct node *node, uint64_t by)
+{
+    node->map.replaced_by = (uint32_t)(by >> 8);
+    map_keep(node);
+}
+
+/* After a failed write, entries are taken anyway: the disk may be full, and a majority may need it.
+ */
+bool map_awaits_level(const struct node *node)
+{
+    return node->map.heard.level > node->identity.level && node->map.again_ms == 0;
+}
+
+void map_close(struct node *node)
+{
+    jobs_close(node->env, &node->map.saving);
+    node->map.replaced_by = 0;
+}
+
+void map_abandon(struct node *node)
+{
+    jobs_abandon(&node->map.saving);
 }
 
 static void map_hear(struct node *node, const struct identity *map)
@@ -136,9 +196,7 @@ static void map_hear(struct node *node, const struct identity *map)
     else
         diag_error(node->diag, "node", "cluster map refused, it does not follow ours version=%llu",
                    (unsigned long long)map->version);
-    /* Whoever told it writes new formats next: an older build must refuse our folder before the
-     * first of them is in it. */
-    if (node->map.heard.level > node->identity.level && node->state == NODE_RUNNING) map_keep(node);
+    if (map_awaits_level(node)) map_keep(node); /* Other maps can wait for the tick. */
 }
 
 int map_receive(struct node *node, struct slice bytes)
@@ -249,7 +307,8 @@ static void map_look(struct node *node)
 
 bool map_is_newest(const struct node *node)
 {
-    return node->map.heard.version <= node->identity.version && !node->map.replaced;
+    return node->map.heard.version <= node->identity.version && !node->map.replaced &&
+           node->map.replaced_by == 0;
 }
 
 void map_tick(struct node *node)

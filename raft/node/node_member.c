@@ -30,6 +30,7 @@ static int parts_open(struct node *node, char *why, size_t why_bytes)
             .log_bytes = node->config.memory_bytes / NODE_LOGS_SHARE / identity->parts_count,
             .unwritten_bytes = node->config.memory_bytes / NODE_UNWRITTEN_SHARE,
             .diag = node->diag,
+            .election_log = &node->election_log,
             .host = node_part_host(node)};
         int err = part_open(node->env, &config, &node->member.parts[i], why, why_bytes);
         if (err != 0) return err;
@@ -120,7 +121,7 @@ int member_connect(struct node *node, char *why, size_t why_bytes)
     int err = links_create(node->env, &config, &node->member.links);
     if (err == 0) {
         links_set_durable(node->member.links, wal_durable(node->member.wal));
-        links_set_flags(node->member.links, node_flags(node));
+        timing_tick(node);
         return 0;
     }
     char text[IDENTITY_ADDRESS_BYTES];
@@ -134,6 +135,8 @@ int member_open(struct node *node, char *why, size_t why_bytes)
     CHECK(node->member.parts == NULL);
     CHECK(node->member.wal == NULL);
     node->member.raft_id = identity_raft_id(node->identity.incarnation, node->identity.node);
+    node->timing = (struct timing){0};
+    node->election_log = (struct election_log){.env = node->env, .diag = node->diag};
     struct confirm_host confirm_host = node_confirm_host(node);
     struct install_host install_host = node_install_host(node);
     node->member.confirm = confirm_create(node->env, node->identity.parts_count, &confirm_host);
@@ -156,6 +159,7 @@ int member_open(struct node *node, char *why, size_t why_bytes)
 void member_shut(struct node *node)
 {
     struct member *member = &node->member;
+    map_close(node);
     if (member->links != NULL) links_abandon(member->links);
     for (unsigned i = 0; member->parts != NULL && i < node->identity.parts_count; i++)
         if (member->parts[i] != NULL) part_close(member->parts[i]);
@@ -169,6 +173,7 @@ void member_shut(struct node *node)
 void member_abandon(struct node *node)
 {
     struct member *member = &node->member;
+    map_abandon(node);
     if (member->links != NULL) links_abandon(member->links);
     if (member->install != NULL) install_abandon(member->install);
     member->links = NULL;

@@ -36,7 +36,8 @@ static bool leaderships_leave(struct node *node)
     for (unsigned i = 0; i < node->identity.parts_count; i++) {
         if (part_role(node->member.parts[i]) != PART_LEADER) continue;
         leads = true;
-        (void)part_hand_over(node->member.parts[i]); /* Under way already, or tried again. */
+        (void)part_hand_over_planned(
+            node->member.parts[i]); /* Under way already, or tried again. */
     }
     return leads;
 }

@@ -2,6 +2,8 @@
  * partitions, confirmation, installs and the write-ahead log ask of it. */
 #include "raft/node/node_impl.h"
 
+enum { CATCH_UP_BYTES = 16 * 1024 }; /* A smaller message adds little to what has to be applied. */
+
 /* ---- for partitions ---- */
 
 static void part_wants_send(void *arg, part_t part, uint64_t to, struct slice message, bool urgent)
@@ -215,7 +217,9 @@ static int item_raft(struct node *node, struct slice bytes)
     struct reader r = reader_of(bytes);
     part_t part = read_u16(&r);
     if (r.failed || part >= node->identity.parts_count) return ERR_CORRUPT;
-    part_receive(node->member.parts[part], (struct slice){r.at, reader_left(&r)});
+    struct slice message = {r.at, reader_left(&r)};
+    part_receive(node->member.parts[part], message, !map_awaits_level(node));
+    if (message.len > CATCH_UP_BYTES) timing_entries_received(node, node->member.parts[part]);
     return 0;
 }
 
@@ -245,6 +249,10 @@ static int item_receive(struct node *node, uint64_t from, uint8_t kind, struct s
             return map_receive(node, bytes);
         case NODE_ITEM_LEFT:
             return place_receive(node, bytes);
+        case NODE_ITEM_PING:
+            return timing_ping_received(node, from, bytes);
+        case NODE_ITEM_PONG:
+            return timing_pong_received(node, from, bytes);
         default:
             return ERR_CORRUPT;
     }
@@ -254,6 +262,7 @@ static void links_received(void *arg, uint64_t from, enum link_class class, uint
                            struct slice bytes)
 {
     struct node *node = arg;
+    if (class == LINK_BULK && map_awaits_level(node)) return; /* Installs ask again. */
     int err = class == LINK_BULK ? install_receive(node->member.install, from, kind, bytes)
                                  : item_receive(node, from, kind, bytes);
     /* The frame's checksum held, so this is a bug of the other side, not damage. */
@@ -361,6 +370,8 @@ void node_tick(struct env_timer *timer)
     form_tick(node);
     if (node->state >= NODE_RUNNING && node->member.parts != NULL) {
         share_tick(node);
+        timing_tick(node);
+        election_log_tick(&node->election_log);
         /* All partitions in one turn: their messages share frames. */
         for (unsigned i = 0; i < node->identity.parts_count; i++)
             part_tick(node->member.parts[i]);

@@ -287,10 +287,10 @@ bool part_disk_lags(const struct part *part)
     return wal_pending_bytes(part->wal) > part->config.unwritten_bytes;
 }
 
-void part_receive(struct part *part, struct slice message)
+void part_receive(struct part *part, struct slice message, bool take_entries)
 {
     if (part->gate == NULL || moving_is(part)) return;
-    if (part_disk_lags(part)) {
+    if (!take_entries || part_disk_lags(part)) {
         gate_receive_bare(part->gate, message);
         return;
     }

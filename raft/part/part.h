@@ -20,6 +20,7 @@
 #include "log/store/store.h"
 #include "raft/gate/gate.h"
 #include "raft/part/confirm.h"
+#include "raft/part/election_log.h"
 
 struct part;
 
@@ -133,6 +134,7 @@ struct part_config {
     size_t log_bytes;       /* The gate's budget for its log in memory, until part_share. */
     size_t unwritten_bytes; /* What may wait for the node's disk, of all partitions. */
     struct diag *diag;      /* Borrowed. */
+    struct election_log *election_log; /* Borrowed. */
     struct part_host host;
 };
 
@@ -167,9 +169,14 @@ struct part_share {
 };
 void part_share(struct part *part, const struct part_share *share);
 
+void part_set_timing(struct part *part, const struct gate_timing *timing); /* timing: copied. */
+/* Whether so much of the log is not applied yet that clients would wait if this replica led. */
+bool part_is_behind(const struct part *part);
+
 void part_tick(struct part *part); /* Every heartbeat_ms, all partitions in one turn. */
-void part_receive(struct part *part, struct slice message); /* From a peer's send. Borrowed. */
-void part_durable(struct part *part, batch_t durable);      /* The WAL says so. */
+/* From a peer's send; borrowed. Without take_entries it counts only as a heartbeat. */
+void part_receive(struct part *part, struct slice message, bool take_entries);
+void part_durable(struct part *part, batch_t durable); /* The WAL says so. */
 void part_heard(struct part *part, uint64_t from, index_t index, uint64_t history); /* A tell. */
 
 /* For raft/part/confirm.h, as its host's calls of the same names. */
@@ -202,10 +209,12 @@ void part_press(struct part *part, bool pressed);
  * and takes no part any more, also after a start, until this node is replaced. Does nothing while
  * it is still handing over, or a majority may need its log: others may have stopped as well. */
 void part_give_up(struct part *part);
-/* Hand leadership to the voter with most of the log, of those that are connected and whose disks
- * answer and have room. False: this node does not lead, there is no such voter, or it was tried
- * less than PART_HAND_AGAIN_MS ago. */
+/* Hand leadership to the best voter that is connected and whose disk answers and has room. False:
+ * this node does not lead, there is no such voter, or it was tried less than PART_HAND_AGAIN_MS
+ * ago. Use part_hand_over when this replica cannot serve its data: any voter will do then.
+ * part_hand_over_planned accepts only a voter that has applied its log. */
 bool part_hand_over(struct part *part);
+bool part_hand_over_planned(struct part *part);
 /* Hand leadership to the voter `to`. False: not led for calm_ms, `to` lacks more than lag_max
  * entries, a peer is getting a snapshot from here, or as above. */
 bool part_hand_to(struct part *part, uint64_t to, uint64_t calm_ms, index_t lag_max);

@@ -15,6 +15,7 @@
  * Invariant: the first item's index is the store's applied index + 1, or it is void. */
 #include <stdlib.h>
 
+#include "log/base/mutant.h"
 #include "raft/part/part_impl.h"
 
 enum {
@@ -24,6 +25,9 @@ enum {
      * first, and `parley upgrade-check` reports a lag above 32 entries. */
     GATHER_COUNT = 16,
     GATHER_BYTES = 16 * 1024,
+    /* More than a replica that keeps up has waiting, and about 100 ms of applying at most. */
+    BEHIND_COUNT = 4 * GATHER_COUNT,
+    BEHIND_BYTES = 2 * 1024 * 1024,
     READ_MS = 60000,    /* Rows that cannot be read for so long are lost, */
     REPAIR_MS = 600000, /* damaged ones when no peer's came in that time. */
 };
@@ -98,6 +102,15 @@ void apply_queue(struct part *part, index_t index, term_t term, enum gate_entry 
                         index - applying->first->index + 1 < GATHER_COUNT &&
                         applying->waiting_bytes < GATHER_BYTES;
     if (!applying->gathers) part_defer(part);
+}
+
+bool part_is_behind(const struct part *part)
+{
+    if (part->gate == NULL || part_stopped(part) != 0 || moving_is(part)) return false;
+    if (installing_replaces(part) || MUTANT(handover_unapplied)) return false;
+    /* After a restart, the entries in the log are not known to be committed yet. */
+    return gate_last_index(part->gate) > part_applied(part) + BEHIND_COUNT ||
+           part->applying.waiting_bytes + gate_uncommitted_bytes(part->gate) > BEHIND_BYTES;
 }
 
 void apply_tick(struct part *part)

@@ -34,6 +34,15 @@ struct leading {
     bool no_space;                 /* A majority is connected, none with room on its disks. */
     index_t commit;                /* What was committed at the last tick, */
     uint64_t commit_ms;            /* and when that moved last, or was all there is. */
+    struct gate_timing timing;     /* From part_set_timing. */
+    index_t lasts[2];              /* The log's end at two recent moments, the older one first, */
+    uint64_t last_ms;              /* and when the newer one was. */
+    enum gate_state logged_state;  /* What the election log was told last: the state, */
+    term_t logged_term;            /* the term, */
+    uint8_t logged_leader;         /* and the last leader's node; 0: none yet. */
+    uint64_t logged_heir;          /* The raft id that leadership was last offered to. */
+    uint64_t campaign_ms;          /* When this replica began to campaign, */
+    term_t campaign_term;          /* and for which term. */
 };
 
 void lead_changed(struct part *part); /* The gate says so, or this replica stopped. */
@@ -49,8 +58,11 @@ bool lead_disk_low(const struct part *part); /* This node's is. */
 bool lead_told(const struct part *part);     /* This node leads, as was confirmed lately. */
 /* The raft ids of the voters' nodes; borrowed until the next turn. */
 const uint64_t *lead_voters(const struct part *part, unsigned *count);
-/* Hand leadership to this voter. False: as for part_hand_over. */
+/* Hand leadership to this voter, because this replica is leaving. False: as for
+ * part_hand_over_planned. */
 bool lead_hand_to(struct part *part, uint64_t heir);
+/* How far a member's log should be by now, given how long the peers' disks take. */
+index_t lead_expected_match(const struct part *part);
 void lead_stats(const struct part *part, struct part_stats *out);
 
 /* ---- part_propose.c: transactions until their entry is applied ---- */

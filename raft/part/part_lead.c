@@ -4,13 +4,69 @@
  * what the queues held for a term that is over, and notes the new one -> once an entry of it is
  * applied, part_leads is true, and the observer is told.
  * Leadership is handed over when this node's disk is full or stalled and a majority can commit
- * without it, when rows are damaged here, and when the node asks for it.
- * Invariant: while `changed` is set, nothing is proposed: the queues may be of a term that ended.
+ * without it, when a majority waits for its slow disk, when rows are damaged here, and when the
+ * node asks for it. Elections and handovers are logged with their reason. Invariant: while
+ * `changed` is set, nothing is proposed: the queues may be of a term that ended.
  */
 #include "log/base/mutant.h"
 #include "raft/part/part_impl.h"
 
 enum { BEHIND_MAX = 256 }; /* Entries: a voter that lacks more has yet to catch up. */
+
+/* ---- the election log ---- */
+
+static struct diag *election_diag(struct part *part)
+{
+    return election_log_take(part->config.election_log);
+}
+
+static void log_campaign(struct part *part)
+{
+    struct leading *leading = &part->leading;
+    bool asked = gate_taking_over(part->gate);
+    leading->campaign_ms = env_now_ms(part->env);
+    leading->campaign_term = gate_term(part->gate) + (asked ? 0 : 1); /* Pre-votes come first. */
+    const char *reason = asked                         ? "the leader handed over"
+                         : leading->logged_leader != 0 ? "no heartbeat from a leader"
+                                                       : "no leader since the start";
+    diag_info(election_diag(part), "election",
+              "campaigning part=%u term=%llu last_leader=%u reason=\"%s\"", (unsigned)part->number,
+              (unsigned long long)leading->campaign_term, (unsigned)leading->logged_leader, reason);
+}
+
+static void log_step_down(struct part *part)
+{
+    term_t term = part->leading.logged_term;
+    uint64_t heir = part->leading.logged_heir;
+    const char *reason = "another node began a later term";
+    if (heir != 0 && gate_vote(part->gate) == heir) reason = "handed over";
+    if (gate_term(part->gate) == term) reason = "a majority did not answer";
+    part->leading.logged_heir = 0;
+    diag_info(election_diag(part), "election", "stepped down part=%u term=%llu reason=\"%s\"",
+              (unsigned)part->number, (unsigned long long)term, reason);
+}
+
+static void log_change(struct part *part)
+{
+    struct leading *leading = &part->leading;
+    enum gate_state state = gate_state(part->gate), was = leading->logged_state;
+    term_t term = gate_term(part->gate);
+    uint64_t took_ms = was == GATE_CANDIDATE ? env_now_ms(part->env) - leading->campaign_ms : 0;
+    if (was == GATE_LEADER && state != GATE_LEADER) log_step_down(part);
+    if (was != GATE_CANDIDATE && state == GATE_CANDIDATE) log_campaign(part);
+    if (state == GATE_CANDIDATE && term > leading->campaign_term) {
+        leading->campaign_term = term;
+        diag_info(election_diag(part), "election",
+                  "campaigning part=%u term=%llu reason=\"no majority in the previous term\"",
+                  (unsigned)part->number, (unsigned long long)term);
+    }
+    if (was != GATE_LEADER && state == GATE_LEADER)
+        diag_info(election_diag(part), "election", "elected part=%u term=%llu took_ms=%llu",
+                  (unsigned)part->number, (unsigned long long)term, (unsigned long long)took_ms);
+    leading->logged_state = state;
+    leading->logged_term = term;
+    if (part_leader_node(part) != 0) leading->logged_leader = part_leader_node(part);
+}
 
 /* ---- terms ---- */
 
@@ -49,7 +105,10 @@ void lead_settle(struct part *part)
     leading->changed = false;
     if (part->gate != NULL) {
         voters_note(part);
+        log_change(part);
         if (gate_state(part->gate) == GATE_LEADER) term = gate_term(part->gate);
+    } else {
+        leading->logged_state = GATE_FOLLOWER;
     }
     CHECK(term == 0 || term >= leading->term);
     /* Also when a leadership began and ended within this turn. */
@@ -117,37 +176,72 @@ static bool was_tried(const struct part *part, uint64_t id)
            env_now_ms(part->env) - leading->handed_ms < PART_HAND_AGAIN_MS;
 }
 
-/* The voter that could lead in our place; 0: there is none. libraft itself would choose a dead node
- * as well. */
-static uint64_t heir_find(const struct part *part)
+static uint8_t flags_of(const struct part *part, uint64_t id)
+{
+    int64_t wall_ms;
+    uint8_t flags;
+    return part->host.heard(part->host.arg, id, &wall_ms, &flags) ? flags : 0;
+}
+
+/* The best voter to lead in our place that has none of the `refused` flags; 0: there is none.
+ * libraft itself would choose a dead node as well. */
+static uint64_t heir_find(const struct part *part, uint8_t refused)
 {
     const struct leading *leading = &part->leading;
     uint64_t heir = 0;
+    bool heir_flagged = false;
     for (unsigned i = 0; i < leading->voters_count; i++) {
         uint64_t id = leading->voters[i];
-        int64_t wall_ms;
-        uint8_t flags = 0;
         if (id == part->config.self || part->host.room(part->host.arg, id) == 0) continue;
-        if (was_tried(part, id)) continue;
-        if (part->host.heard(part->host.arg, id, &wall_ms, &flags) && flags != 0) continue;
-        if (heir == 0 || gate_match(part->gate, id) > gate_match(part->gate, heir)) heir = id;
+        uint8_t flags = flags_of(part, id);
+        if (was_tried(part, id) || (flags & refused) != 0) continue;
+        bool flagged = flags != 0;
+        bool further = gate_match(part->gate, id) > gate_match(part->gate, heir);
+        if (heir != 0 && !(flagged == heir_flagged ? further : heir_flagged)) continue;
+        heir = id;
+        heir_flagged = flagged;
     }
     return heir;
 }
 
-bool lead_hand_to(struct part *part, uint64_t heir)
+static bool transfer(struct part *part, uint64_t to, const char *reason)
 {
-    if (was_tried(part, heir) || gate_transfer(part->gate, heir) != 0) return false;
+    if (gate_transfer(part->gate, to) != 0) return false;
+    part->leading.logged_heir = to;
+    diag_info(election_diag(part), "election", "handing over part=%u to=%u reason=\"%s\"",
+              (unsigned)part->number, (unsigned)(uint8_t)to, reason);
+    return true;
+}
+
+static bool hand_to(struct part *part, uint64_t heir, const char *reason)
+{
+    if (was_tried(part, heir) || !transfer(part, heir, reason)) return false;
     part->leading.handed_to = heir;
     part->leading.handed_ms = env_now_ms(part->env);
     return true;
 }
 
-bool part_hand_over(struct part *part)
+static bool hand_over(struct part *part, uint8_t refused, const char *reason)
 {
     if (part->gate == NULL || gate_state(part->gate) != GATE_LEADER) return false;
-    uint64_t heir = heir_find(part);
-    return heir != 0 && lead_hand_to(part, heir);
+    uint64_t heir = heir_find(part, refused | LINK_STATES_UNWRITABLE);
+    return heir != 0 && hand_to(part, heir, reason);
+}
+
+bool lead_hand_to(struct part *part, uint64_t heir)
+{
+    return (flags_of(part, heir) & LINK_STATE_BEHIND) == 0 &&
+           hand_to(part, heir, "this replica is being removed");
+}
+
+bool part_hand_over(struct part *part)
+{
+    return hand_over(part, 0, "this replica cannot read its data");
+}
+
+bool part_hand_over_planned(struct part *part)
+{
+    return hand_over(part, LINK_STATE_BEHIND, "this replica is stopping");
 }
 
 bool part_hand_to(struct part *part, uint64_t to, uint64_t calm_ms, index_t lag_max)
@@ -156,12 +250,56 @@ bool part_hand_to(struct part *part, uint64_t to, uint64_t calm_ms, index_t lag_
     if (gate_seeding(part->gate)) return false; /* The next leader would begin anew. */
     index_t match = gate_match(part->gate, to);
     if (match == 0 || match + lag_max < gate_last_index(part->gate)) return false;
-    return gate_transfer(part->gate, to) == 0;
+    return transfer(part, to, "balancing leaders");
+}
+
+/* ---- disks that are slow ---- */
+
+void part_set_timing(struct part *part, const struct gate_timing *timing)
+{
+    struct leading *leading = &part->leading;
+    part->config.election_ms = timing->election_ms;
+    leading->timing = *timing;
+    leading->timing.reluctant |= part_is_behind(part);
+    if (part->gate != NULL) gate_set_timing(part->gate, &leading->timing);
+}
+
+static void last_index_note(struct part *part)
+{
+    struct leading *leading = &part->leading;
+    uint64_t now_ms = env_now_ms(part->env);
+    if (now_ms - leading->last_ms < gate_durable_ms(leading->timing.peer_sync_ms)) return;
+    leading->last_ms = now_ms;
+    leading->lasts[0] = leading->lasts[1];
+    leading->lasts[1] = gate_last_index(part->gate);
+}
+
+index_t lead_expected_match(const struct part *part)
+{
+    const struct leading *leading = &part->leading;
+    index_t last = gate_last_index(part->gate);
+    bool slow = leading->timing.peer_sync_ms >= part->config.heartbeat_ms;
+    return slow && leading->lasts[0] < last ? leading->lasts[0] : last;
+}
+
+/* Whether a majority with fast disks holds entries that wait only for our disk: libraft commits
+ * nothing that the leader has not synced. */
+static bool holds_up_majority(const struct part *part)
+{
+    const struct leading *leading = &part->leading;
+    unsigned ahead_count = 0;
+    for (unsigned i = 0; i < leading->voters_count; i++) {
+        uint64_t id = leading->voters[i];
+        if (flags_of(part, id) == 0 && gate_match(part->gate, id) > gate_commit(part->gate))
+            ahead_count++;
+    }
+    return ahead_count > leading->voters_count / 2;
 }
 
 /* ---- disks that are full or stalled ---- */
 
-/* We lead, and for one election timeout nothing was committed, though there is something. */
+/* We lead, and entries have waited to be committed for an election timeout longer than the peers'
+ * disks need. */
 static bool is_stuck(struct part *part)
 {
     struct leading *leading = &part->leading;
@@ -172,7 +310,8 @@ static bool is_stuck(struct part *part)
         leading->commit = commit;
         leading->commit_ms = now_ms;
     }
-    return now_ms - leading->commit_ms >= part->config.election_ms;
+    return now_ms - leading->commit_ms >=
+           part->config.election_ms + gate_durable_ms(leading->timing.peer_sync_ms);
 }
 
 /* While we lead: it has yet to catch up, or its replica stopped. While writes are refused, a voter
@@ -200,15 +339,13 @@ static struct disks disks_count(struct part *part)
     bool stuck = is_stuck(part);
     for (unsigned i = 0; i < leading->voters_count; i++) {
         uint64_t id = leading->voters[i];
-        int64_t wall_ms;
-        uint8_t flags = 0;
         bool self = id == part->config.self;
         if (!self && part->host.room(part->host.arg, id) == 0) continue;
-        if (!part->host.heard(part->host.arg, id, &wall_ms, &flags)) flags = 0;
+        uint8_t flags = flags_of(part, id);
         disks.there_count++;
         if (flags & LINK_STATE_LOW)
             disks.full_count++;
-        else if (flags != 0)
+        else if (flags & LINK_STATE_STALLED)
             disks.stalled_count++;
         else if (voter_behind(part, id, stuck))
             disks.behind_count++;
@@ -235,8 +372,12 @@ void lead_tick(struct part *part)
     gate_need(part->gate, leading->no_space);
     /* Our disk is full or stalled. If a majority can commit without it, hand leadership over. A
      * voter that waits for a snapshot counts: the next leader can give it one, and we cannot. */
-    if (disks.own != 0 && (gate_seeding(part->gate) ? able_count : well_count) >= majority)
-        (void)part_hand_over(part);
+    if ((disks.own & LINK_STATES_UNWRITABLE) != 0 &&
+        (gate_seeding(part->gate) ? able_count : well_count) >= majority)
+        (void)hand_over(part, 0, leading->low ? "the disk is full" : "the disk is stalled");
+    else if ((disks.own & LINK_STATE_SLOW) != 0 && holds_up_majority(part))
+        (void)hand_over(part, LINK_STATE_SLOW | LINK_STATE_BEHIND, "the disk is slow");
+    last_index_note(part);
     if (was == leading->no_space || leading->term == 0) return;
     part_defer(part); /* What waits is refused. */
     diag_warn(part->diag, "part", "%s part=%u full=%u gone=%u stalled=%u behind=%u voters=%u",

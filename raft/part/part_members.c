@@ -38,8 +38,9 @@ static bool caught_up(struct part *part, uint64_t id)
     int64_t wall_ms;
     uint8_t flags;
     index_t match = gate_match(part->gate, id);
-    return match > 0 && match + LAG_MAX >= gate_last_index(part->gate) &&
-           part->host.heard(part->host.arg, id, &wall_ms, &flags) && flags == 0;
+    return match > 0 && match + LAG_MAX >= lead_expected_match(part) &&
+           part->host.heard(part->host.arg, id, &wall_ms, &flags) &&
+           (flags & LINK_STATES_UNWRITABLE) == 0;
 }
 
 /* It would acknowledge the next entry. While nothing is written, a dead node has caught up, too. */
@@ -162,7 +163,8 @@ static int step_take(struct part *part, enum step step, uint64_t id)
     switch (step) {
         case STEP_REMOVE:
             if (id != part->config.self) return gate_member_remove(part->gate, id);
-            (void)part_hand_over(part); /* We are the past: whoever leads next removes us. */
+            (void)part_hand_over_planned(
+                part); /* We are the past: whoever leads next removes us. */
             return ERR_BUSY;
         case STEP_ADD:
             return gate_member_add(part->gate, id);

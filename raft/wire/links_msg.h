@@ -122,6 +122,11 @@ struct link_state {
 enum {
     LINK_STATE_LOW = 1,     /* Its disk is nearly full. */
     LINK_STATE_STALLED = 2, /* Its disk does not answer. */
+    LINK_STATES_UNWRITABLE = LINK_STATE_LOW | LINK_STATE_STALLED,
+    /* It takes entries, but would be a slow leader. Builds below level 7 treat any flag that they
+     * do not know as a stalled disk, so they do not hand leadership to it either. */
+    LINK_STATE_SLOW = 4,   /* A recent sync took long. */
+    LINK_STATE_BEHIND = 8, /* A replica has yet to apply much of its log. */
 };
 
 void link_items_begin(const struct link_state *state, struct buf *out); /* Items follow. */

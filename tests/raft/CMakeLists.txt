@@ -80,6 +80,9 @@ parley_test(grid_repair_test parley_sim_grid
 parley_test(grid_level_test parley_sim_grid
   grid_level_test.c
   grid_rig.c)
+parley_test(grid_slow_test parley_sim_grid
+  grid_slow_test.c
+  grid_rig.c)
 parley_test(grid_tail_test parley_sim_grid
   grid_tail_test.c)
 parley_test(part_apply_test parley_raft

@@ -572,7 +572,7 @@ static void candidate_hears(unsigned from, const struct raft_message *message)
     struct buf bytes = {0};
     struct gate_envelope envelope = {.from = 257 + from, .to = 257 + candidate};
     gate_msg_encode(&bytes, &envelope, message);
-    part_receive(grid_part(&grid, candidate, 0), buf_bytes(&bytes));
+    part_receive(grid_part(&grid, candidate, 0), buf_bytes(&bytes), true);
     buf_free(&bytes);
 }
 

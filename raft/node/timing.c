@@ -1,0 +1,199 @@
+/* raft/node/timing.c -- see timing.h. */
+#include "raft/node/timing.h"
+
+#include "log/base/level.h"
+#include "log/base/mutant.h"
+#include "raft/node/node_impl.h"
+
+enum {
+    PING_MS = 250,
+    LOG_MS = 10 * 1000, /* Between two lines about the election timeout. */
+};
+
+static uint64_t larger(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
+static uint32_t at_most(uint64_t ms, uint32_t ms_max)
+{
+    return ms < ms_max ? (uint32_t)ms : ms_max;
+}
+
+static void samples_add(struct timing_samples *samples, uint64_t ms)
+{
+    samples->ms[samples->next] = at_most(ms, TIMING_ELECTION_MS_MAX);
+    samples->next = (samples->next + 1) % TIMING_SAMPLES;
+}
+
+/* The largest sample that more than half of them reach. */
+static uint32_t samples_median(const struct timing_samples *samples)
+{
+    uint32_t median = 0;
+    for (unsigned i = 0; i < TIMING_SAMPLES; i++) {
+        unsigned reach_count = 0;
+        if (samples->ms[i] <= median) continue;
+        for (unsigned k = 0; k < TIMING_SAMPLES; k++)
+            reach_count += samples->ms[k] >= samples->ms[i];
+        if (2 * reach_count > TIMING_SAMPLES) median = samples->ms[i];
+    }
+    return median;
+}
+
+/* ---- peers ---- */
+
+/* One ping is outstanding at a time, so a peer that pauses adds only one long sample. */
+static void peer_ping(struct node *node, struct timing_peer *peer, uint8_t number)
+{
+    struct links *links = node->member.links;
+    struct link_alive said;
+    uint64_t now_ms = env_now_ms(node->env), id = links_peer_id(links, number);
+    if (peer->id != id) *peer = (struct timing_peer){.id = id, .answered = true};
+    if (id == 0 || now_ms - peer->ping_ms < (peer->answered ? PING_MS : LINK_SILENT_MS)) return;
+    if (!links_said(links, number, &said) || said.level < LEVEL_PING) return;
+    uint8_t ping[8];
+    put_u64(ping, now_ms);
+    peer->ping_ms = now_ms;
+    peer->answered = false;
+    (void)links_send(links, id, LINK_MESSAGES, NODE_ITEM_PING, (struct slice){ping, sizeof(ping)});
+}
+
+int timing_ping_received(struct node *node, uint64_t from, struct slice bytes)
+{
+    struct reader r = reader_of(bytes);
+    uint8_t pong[8 + 4];
+    put_u64(pong, read_u64(&r));
+    put_u32(pong + 8, node->timing.sync_ms);
+    if (r.failed) return ERR_CORRUPT;
+    (void)links_send(node->member.links, from, LINK_MESSAGES, NODE_ITEM_PONG,
+                     (struct slice){pong, sizeof(pong)});
+    return 0;
+}
+
+int timing_pong_received(struct node *node, uint64_t from, struct slice bytes)
+{
+    struct reader r = reader_of(bytes);
+    uint64_t ping_ms = read_u64(&r);
+    uint32_t sync_ms = read_u32(&r);
+    if (r.failed) return ERR_CORRUPT;
+    for (unsigned i = 0; i < node->identity.nodes_count; i++) {
+        struct timing_peer *peer = &node->timing.peers[i];
+        if (peer->id != from || peer->answered || peer->ping_ms != ping_ms) continue;
+        peer->answered = true;
+        peer->sync_ms = at_most(sync_ms, TIMING_SYNC_MS_MAX);
+        samples_add(&peer->round_trips, env_now_ms(node->env) - ping_ms);
+    }
+    return 0;
+}
+
+/* ---- this node ---- */
+
+/* The last sync counts however old it is: an idle disk is no faster than it was. */
+static void syncs_measure(struct timing *timing, const struct wal_stats *stats, uint64_t now_ms)
+{
+    if (now_ms - timing->window_ms >= TIMING_WINDOW_MS) {
+        timing->window_ms = now_ms;
+        timing->peaks_us[1] = timing->peaks_us[0];
+        timing->peaks_us[0] = 0;
+    }
+    /* If the sync that the last tick saw in progress has ended, faster ones may have followed. */
+    if (stats->batches_count != timing->batches_count)
+        timing->peaks_us[0] =
+            larger(timing->peaks_us[0], larger(timing->stall_us, stats->sync_us_last));
+    timing->batches_count = stats->batches_count;
+    timing->stall_us = stats->stall_us;
+    uint64_t peak_us = larger(timing->peaks_us[0], timing->peaks_us[1]);
+    timing->sync_ms = at_most(larger(peak_us, stats->sync_us_last) / 1000, TIMING_SYNC_MS_MAX);
+}
+
+/* A disk that is known to be slow counts as stalled only when it takes much longer than it did. */
+static uint8_t flags_find(const struct node *node)
+{
+    const struct timing *timing = &node->timing;
+    bool slow = timing->sync_ms > NODE_STALL_MS && !MUTANT(slow_disk_stalled);
+    uint64_t stall_ms = slow ? 2 * TIMING_SYNC_MS_MAX : NODE_STALL_MS;
+    uint8_t flags = slow ? LINK_STATE_SLOW : 0;
+    if (timing->stall_us > stall_ms * 1000) flags |= LINK_STATE_STALLED;
+    for (unsigned i = 0; i < node->identity.parts_count; i++)
+        if (part_is_behind(node->member.parts[i])) flags |= LINK_STATE_BEHIND;
+    return flags;
+}
+
+static void flags_set(struct node *node, uint8_t flags)
+{
+    uint8_t changed = node->timing.flags ^ flags;
+    node->timing.flags = flags;
+    if (changed & LINK_STATE_STALLED)
+        diag_warn(node->diag, "node",
+                  flags & LINK_STATE_STALLED ? "disk does not answer" : "disk answers again");
+    if (changed & LINK_STATE_SLOW)
+        diag_warn(node->diag, "node", "disk is %s sync_ms=%u",
+                  flags & LINK_STATE_SLOW ? "slow" : "fast again", (unsigned)node->timing.sync_ms);
+    if (node->member.links != NULL) links_set_flags(node->member.links, node_flags(node));
+}
+
+void timing_entries_received(struct node *node, const struct part *part)
+{
+    if (part_is_behind(part)) flags_set(node, node->timing.flags | LINK_STATE_BEHIND);
+}
+
+uint8_t timing_flags(const struct timing *timing)
+{
+    return timing->flags;
+}
+
+/* ---- timeouts ---- */
+
+/* The longest round trip to allow for. A late tick delays heartbeats just as the network does. */
+static uint32_t round_trip_ms(const struct node *node)
+{
+    uint64_t ms = samples_median(&node->timing.lags);
+    for (unsigned i = 0; i < node->identity.nodes_count; i++)
+        ms = larger(ms, samples_median(&node->timing.peers[i].round_trips));
+    return (uint32_t)ms;
+}
+
+static void election_timeout_set(struct node *node, uint64_t now_ms)
+{
+    struct timing *timing = &node->timing;
+    uint32_t trip_ms = round_trip_ms(node);
+    /* In whole ticks, so that it does not change with every sample. */
+    uint64_t ms = TIMING_ROUND_TRIPS * trip_ms / NODE_HEARTBEAT_MS * (uint64_t)NODE_HEARTBEAT_MS;
+    timing->election_ms = at_most(larger(ms, NODE_ELECTION_MS), TIMING_ELECTION_MS_MAX);
+    if (timing->election_ms == larger(timing->logged_election_ms, NODE_ELECTION_MS)) return;
+    if (timing->logged_ms != 0 && now_ms - timing->logged_ms < LOG_MS) return;
+    timing->logged_ms = now_ms;
+    timing->logged_election_ms = timing->election_ms;
+    diag_info(node->diag, "election", "timeout changed timeout_ms=%u round_trip_ms=%u",
+              timing->election_ms, (unsigned)trip_ms);
+}
+
+static void parts_inform(struct node *node)
+{
+    const struct timing *timing = &node->timing;
+    struct gate_timing measured = {
+        .election_ms = timing->election_ms,
+        .own_sync_ms = timing->sync_ms,
+        .reluctant = (timing->flags & (LINK_STATE_STALLED | LINK_STATE_SLOW)) != 0};
+    for (unsigned i = 0; i < node->identity.nodes_count; i++)
+        measured.peer_sync_ms = (unsigned)larger(measured.peer_sync_ms, timing->peers[i].sync_ms);
+    if (MUTANT(timeouts_fixed)) measured = (struct gate_timing){.election_ms = NODE_ELECTION_MS};
+    for (unsigned i = 0; i < node->identity.parts_count; i++)
+        part_set_timing(node->member.parts[i], &measured);
+}
+
+void timing_tick(struct node *node)
+{
+    struct timing *timing = &node->timing;
+    struct wal_stats stats;
+    uint64_t now_ms = env_now_ms(node->env), due_ms = timing->tick_ms + NODE_HEARTBEAT_MS;
+    samples_add(&timing->lags, now_ms > due_ms ? now_ms - due_ms : 0);
+    timing->tick_ms = now_ms;
+    for (unsigned i = 0; node->member.links != NULL && i < node->identity.nodes_count; i++)
+        peer_ping(node, &timing->peers[i], node->identity.nodes[i].number);
+    wal_stats(node->member.wal, &stats);
+    syncs_measure(timing, &stats, now_ms);
+    flags_set(node, flags_find(node));
+    election_timeout_set(node, now_ms);
+    parts_inform(node);
+}
