@@ -38,6 +38,7 @@ target_link_libraries(raft_chaos PRIVATE
 add_library(parley_sim_trial STATIC
   damage.c
   faults.c
+  liveness.c
   load.c
   load_ask.c
   load_client.c

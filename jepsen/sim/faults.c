@@ -12,8 +12,9 @@ enum {
     KEEP_US = 200000,
     WRITE_US = 100000, /* For a checkpoint. */
     HOUR_MS = 3600 * 1000,
-    LAG_MAX = 32,          /* Entries: a leader has them in memory. */
-    WROTE_US = 1500000,    /* What nodes heard of each other is on their disks by then. */
+    LAG_MAX = 32,       /* Entries: a leader has them in memory. */
+    WROTE_US = 1500000, /* What nodes heard of each other is on their disks by then. */
+    INJECTED_MAX = 8,
     UNLED_MAX_US = 2000000 /* Some elections. */
 };
 
@@ -55,7 +56,9 @@ struct faults {
     uint8_t cuts[ENDS][ENDS];      /* How many faults cut the way from one to another. */
     uint64_t led_us[GRID_PARTS];   /* When last each partition was seen to have a leader. */
     const char *wrong;             /* faults_wrong. */
-    struct act all[PLAN_MAX];
+    struct act all[PLAN_MAX + INJECTED_MAX];
+    struct fault_planned injected[INJECTED_MAX];
+    unsigned injected_count;
     unsigned count;
 };
 
@@ -246,7 +249,7 @@ static void transfer_begin(struct act *f)
 {
     for (part_t p = 0; p < GRID_PARTS; p++) {
         struct part *part = grid_part(f->faults->grid, f->plan->node, p);
-        if (part != NULL) (void)part_hand_over(part);
+        if (part != NULL) (void)part_hand_over_planned(part);
     }
 }
 
@@ -518,6 +521,38 @@ static void stall_begin(struct act *f)
     disk_stall(sim_node_disk(sim_of(f->faults, f->plan->node)), f->plan->for_us);
 }
 
+/* One node's, or that of all. Where such faults overlap, the last to begin or end counts. */
+static void syncs_set(struct act *f, uint64_t max_us)
+{
+    for (unsigned i = 0; i < f->faults->grid->nodes_count; i++)
+        if (f->plan->dice & 1 || i == f->plan->node)
+            sim_node_slow_syncs(sim_of(f->faults, i), max_us == 0 ? 0 : FAULT_SYNC_US_MIN, max_us);
+}
+static void slowdisk_begin(struct act *f)
+{
+    syncs_set(f,
+              FAULT_SYNC_US_MIN + (f->plan->dice >> 8) % (FAULT_SYNC_US_MAX - FAULT_SYNC_US_MIN));
+}
+static void slowdisk_end(struct act *f)
+{
+    syncs_set(f, 0);
+}
+
+static void slowcpu_begin(struct act *f)
+{
+    sim_node_slow_turns(sim_of(f->faults, f->plan->node), f->plan->dice % FAULT_TURN_US_MAX);
+}
+static void slowcpu_end(struct act *f)
+{
+    sim_node_slow_turns(sim_of(f->faults, f->plan->node), 0);
+}
+
+/* It only marks the phase in the history; jepsen/sim/liveness.c does the rest. */
+static void gray_begin(struct act *f)
+{
+    (void)f;
+}
+
 static void room_set(struct faults *faults, unsigned node)
 {
     disk_set_capacity(sim_node_disk(sim_of(faults, node)),
@@ -694,12 +729,9 @@ static void swap_end(struct act *f)
     faults->held[b]--;
 }
 
-/* Every node is up and has what it needs, so that a majority is left with any disk full and one
- * more of no use. */
-static bool all_well(const struct faults *faults)
+bool faults_all_well(const struct faults *faults)
 {
-    if (!grid_moved(faults->grid) || is_resizing(faults) || grid_bears(faults->grid) == 0)
-        return false;
+    if (!grid_moved(faults->grid) || is_resizing(faults)) return false;
     for (unsigned i = 0; i < faults->grid->nodes_count; i++) {
         const struct grid_node *node = &faults->grid->nodes[i];
         if (node->spare) continue;
@@ -735,7 +767,9 @@ static void replicas_stop(struct faults *faults, unsigned node)
 static void scarce_begin(struct act *f)
 {
     unsigned other = f->plan->other;
-    f->alone = f->faults->on_count == 1 && all_well(f->faults);
+    /* Only then is a majority left with any disk full and one more node of no use. */
+    f->alone =
+        f->faults->on_count == 1 && faults_all_well(f->faults) && grid_bears(f->faults->grid) > 0;
     full_begin(f);
     if (f->plan->dice & 1)
         disk_stall(sim_node_disk(sim_of(f->faults, other)), f->plan->for_us);
@@ -795,6 +829,9 @@ static const struct {
     [FAULT_future] = {future_begin, future_end},
     [FAULT_add] = {add_begin, NULL},
     [FAULT_remove] = {remove_begin, NULL},
+    [FAULT_slowdisk] = {slowdisk_begin, slowdisk_end},
+    [FAULT_slowcpu] = {slowcpu_begin, slowcpu_end},
+    [FAULT_gray] = {gray_begin, NULL},
     [FAULT_place] = {place_begin, NULL},
 };
 
@@ -829,16 +866,31 @@ static void act_ends(void *arg)
     act_over(arg);
 }
 
-static void act_begins(void *arg)
+static void act_begin(struct act *f)
 {
-    struct act *f = arg;
-    if (f->faults->over) return;
     f->on = true;
     f->faults->on_count++;
     f->faults->begun_count++;
     act_tell(f, true);
     acts[f->plan->kind].begin(f);
+}
+
+static void act_begins(void *arg)
+{
+    struct act *f = arg;
+    if (f->faults->over) return;
+    act_begin(f);
     world_at(f->faults->grid->world, f->plan->for_us, act_ends, f);
+}
+
+void faults_inject(struct faults *faults, enum fault_kind kind, unsigned node, uint64_t dice)
+{
+    CHECK(faults->injected_count < INJECTED_MAX);
+    struct fault_planned *plan = &faults->injected[faults->injected_count++];
+    struct act *f = &faults->all[faults->count++];
+    *plan = (struct fault_planned){.kind = kind, .node = node, .dice = dice};
+    *f = (struct act){.faults = faults, .plan = plan, .id = faults->count};
+    act_begin(f);
 }
 
 struct faults *faults_begin(struct grid *grid, const struct plan *plan, const uint8_t *skip,

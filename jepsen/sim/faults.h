@@ -20,6 +20,10 @@ struct faults *faults_begin(struct grid *grid, const struct plan *plan, const ui
                             struct trace *trace, struct history *history);
 /* No fault begins any more, and all are over; what is down starts soon. */
 void faults_end(struct faults *faults);
+/* Begin a fault that is not in the plan. It lasts until the next faults_end. */
+void faults_inject(struct faults *faults, enum fault_kind kind, unsigned node, uint64_t dice);
+/* Every member is up and has caught up, and every partition has a leader. */
+bool faults_all_well(const struct faults *faults);
 /* A process gave itself up. True when it had to: its disk failed to sync. */
 bool faults_gave_up(const struct faults *faults, unsigned node);
 /* Its disk is damaged or of the past, and it was not replaced yet: it may refuse to start or serve.

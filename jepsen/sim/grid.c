@@ -64,6 +64,15 @@ static void node_died(void *arg)
     node->stopping = false;
 }
 
+/* Before a node has joined its peers and after it has left them, nobody waits for its loop. */
+static bool node_is_serving(void *arg)
+{
+    const struct grid_node *node = arg;
+    struct node_view view = {0};
+    if (node->node != NULL) node_view(node->node, &view);
+    return view.links != NULL && links_met(view.links);
+}
+
 static const struct sim_program program = {node_boot, node_died};
 
 /* All but the first node of a restored cluster join it, as those do that lost their disk. */
@@ -164,6 +173,7 @@ static void machines_start(struct grid *grid, unsigned level, uint64_t seed, uns
         *node = (struct grid_node){.grid = grid, .number = i + 1};
         snprintf(node->name, sizeof(node->name), "n%u", i + 1);
         node->sim = sim_node_create(grid->world, node->name, &program, node);
+        sim_node_forbid_blocking(node->sim, node_is_serving);
         sim_node_start(node->sim);
         addresses[i] = grid_address(node, GRID_CLIENT_PORT);
     }

@@ -8,11 +8,12 @@ enum {
     CHANCE_FAULT = 0xfa,
     GAP_MAX_US = 700000,
     LAST_MAX_US = 3000000,
-    DEAF_US = 2000000,   /* Longer than clients wait before they look for another leader. */
-    SCARCE_US = 3000000, /* Long enough to see that somebody leads. */
-    PAST_US = 3000000,   /* Long enough for the others to write down how far it was. */
-    COPY_US = 2000000,   /* Long enough to be refused more than once. */
-    DAMAGE_US = 4000000, /* Long enough to lead, and to be asked for old rows. */
+    DEAF_US = 2000000,     /* Longer than clients wait before they look for another leader. */
+    SCARCE_US = 3000000,   /* Long enough to see that somebody leads. */
+    PAST_US = 3000000,     /* Long enough for the others to write down how far it was. */
+    COPY_US = 2000000,     /* Long enough to be refused more than once. */
+    SLOWDISK_US = 2000000, /* Long enough for more than one sync. */
+    DAMAGE_US = 4000000,   /* Long enough to lead, and to be asked for old rows. */
 };
 
 static const struct {
@@ -38,7 +39,8 @@ static void kinds_choose(struct plan *plan, uint64_t seed, uint64_t kinds)
                                        UINT64_C(1) << FAULT_place);
     plan->resizes = kinds == FAULTS_ALL ? seed % 20 >= 15 : resizing != 0;
     plan->restores = kinds == FAULTS_ALL ? seed % 7 == 3 : (kinds >> FAULT_restore & 1) != 0;
-    kinds &= ~(resizing | UINT64_C(1) << FAULT_restore);
+    plan->gray = kinds == FAULTS_ALL ? seed % 5 == 1 : (kinds >> FAULT_gray & 1) != 0;
+    kinds &= ~(resizing | UINT64_C(1) << FAULT_restore | UINT64_C(1) << FAULT_gray);
     if (plan->resizes) kinds &= ~(UINT64_C(1) << FAULT_move);
     plan->kinds = swarm(seed, kinds) | (plan->resizes ? resizing : 0);
 }
@@ -80,6 +82,7 @@ void plan_make(struct plan *plan, uint64_t seed, unsigned nodes_count, uint64_t 
         f->kind = kind_draw(&chance, plan->kinds);
         f->at_us = at_us;
         f->for_us = splitmix_below(&chance, splitmix_below(&chance, LAST_MAX_US) + 1);
+        if (f->kind == FAULT_slowdisk) f->for_us += SLOWDISK_US;
         if (f->kind == FAULT_deaf) f->for_us += DEAF_US;
         if (f->kind == FAULT_damage) f->for_us += DAMAGE_US;
         if (f->kind == FAULT_past) f->for_us += PAST_US;

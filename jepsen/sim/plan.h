@@ -9,7 +9,8 @@
  * machines, of which some are spare, and no other addresses (move): their clients would not know
  * where to look.
  *
- * A seventh of the runs end with a restore, and all for which it is asked for by name.
+ * A seventh of the runs end with a restore, and all for which it is asked for by name. Likewise,
+ * a fifth get a phase of gray failures (jepsen/sim/liveness.h).
  *
  * Owns: nothing. Units: virtual us from the begin of the faults. */
 #ifndef JEPSEN_SIM_PLAN_H_
@@ -49,6 +50,10 @@
     X(add, 9, "nodes are added to the cluster")                                                 \
     X(remove, 9, "nodes are removed from it")                                                   \
     X(place, 24, "replicas move: to three nodes or to all, away from a drained one, or back")   \
+    X(slowdisk, 4, "syncs take 0.1 to 2 s, on one disk or on all")                              \
+    X(slowcpu, 3, "each turn of a node's loop takes up to 400 ms")                              \
+    X(gray, 0,                                                                                  \
+      "afterwards, a leader dies amid slow disks or CPUs, and writes must resume in time")      \
     X(restore, 0, "backups are made meanwhile; in the end a new cluster gets them, and is judged")
 
 enum fault_kind {
@@ -58,6 +63,8 @@ enum fault_kind {
         FAULT_KINDS
 };
 #define FAULTS_ALL ((UINT64_C(1) << FAULT_KINDS) - 1)
+
+enum { FAULT_SYNC_US_MIN = 100000, FAULT_SYNC_US_MAX = 2000000, FAULT_TURN_US_MAX = 400000 };
 
 /* A fault to come. What only some kinds need is drawn for all. */
 struct fault_planned {
@@ -72,6 +79,7 @@ struct plan {
     uint64_t kinds; /* A bit for each kind that may come. */
     bool resizes;   /* Nodes come and go: faults hit any of PLAN_MACHINES. */
     bool restores;  /* It is no fault that comes at some time, but a way for the run to end. */
+    bool gray;      /* The same for the phase that checks liveness. */
     unsigned count;
     struct fault_planned faults[PLAN_MAX]; /* By at_us. */
 };

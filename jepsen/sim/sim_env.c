@@ -79,8 +79,8 @@ static void env_sim_undefer(struct env *env, struct env_task *task)
 static void blocking_note(struct sim_node *node, const char *call)
 {
     bool on_loop = node->life.running && !node->life.frozen && !node->disk->timed;
-    if (!on_loop || node->blocked != NULL || node->must_not_block == NULL) return;
-    if (node->must_not_block(node->arg)) node->blocked = call;
+    if (!on_loop || node->blocking.call != NULL || node->blocking.forbidden == NULL) return;
+    if (node->blocking.forbidden(node->arg)) node->blocking.call = call;
 }
 
 static void job_free(struct job *job)

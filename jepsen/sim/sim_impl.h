@@ -65,6 +65,17 @@ struct sim_net {
     uint64_t lookup_us; /* Before each connect. */
 };
 
+/* What its turns and syncs take extra. */
+struct sim_slowness {
+    uint64_t turn_us, sync_min_us, sync_max_us;
+};
+
+/* See sim_node_forbid_blocking. */
+struct sim_blocking {
+    bool (*forbidden)(void *arg);
+    const char *call;
+};
+
 struct sim_node {
     struct env env; /* First: what the ops are given. */
     struct world *world;
@@ -86,10 +97,8 @@ struct sim_node {
     uint64_t busy_until_us;   /* The loop, or a turn of it, takes until then. */
     uint64_t paused_until_us; /* Frozen by sim_node_pause. */
     struct ready *ready, *ready_last;
-    uint64_t slow_turn_us;             /* From sim_node_slow_turns. */
-    uint64_t sync_min_us, sync_max_us; /* From sim_node_slow_syncs. */
-    bool (*must_not_block)(void *arg); /* From sim_node_forbid_blocking. */
-    const char *blocked;
+    struct sim_slowness slowness;
+    struct sim_blocking blocking;
 
     struct env_lane *lanes;
     struct env_lane classes[ENV_CLASSES];

@@ -12,6 +12,7 @@
 #include "jepsen/check/check.h"
 #include "jepsen/sim/faults.h"
 #include "jepsen/sim/grid_backup.h"
+#include "jepsen/sim/liveness.h"
 #include "jepsen/sim/splitmix.h"
 #include "jepsen/sim/watch.h"
 #include "log/base/level.h"
@@ -35,10 +36,11 @@ enum {
 
 static_assert((int)PLAN_MACHINES == (int)GRID_NODES_MAX, "a plan hits machines of the grid");
 
-/* Small memories: checkpoints and snapshots come often. */
-static size_t memory_bytes(uint64_t seed)
+/* Small memories: checkpoints and snapshots come often. The bounds on liveness are checked with the
+ * smallest memory that logd accepts. */
+static size_t memory_bytes(const struct plan *plan, uint64_t seed)
 {
-    return (size_t)1024 * 1024 << seed % 5;
+    return plan->gray ? NODE_MEMORY_BYTES_MIN : (size_t)1024 * 1024 << seed % 5;
 }
 
 struct running {
@@ -50,6 +52,7 @@ struct running {
     struct faults *faults;
     struct load *load;
     struct watch *watch;
+    struct liveness *liveness;  /* NULL: the run has no such phase, or not yet. */
     struct grid_backup *backup; /* NULL: none is made, or no more. */
     uint64_t backup_us;         /* When the next one begins. */
     unsigned backups_count;     /* That are complete. */
@@ -134,6 +137,10 @@ static void look_at_costs(struct running *run)
 {
     for (unsigned i = 0; i < run->grid.nodes_count; i++) {
         const struct sim_costs *costs = sim_node_costs(run->grid.nodes[i].sim);
+        const char *call = sim_node_blocked(run->grid.nodes[i].sim);
+        if (call != NULL)
+            end_with(run, TRIAL_VIOLATED, "%s blocked its event loop in %s",
+                     run->grid.nodes[i].name, call);
         if (costs->turn.steps > TURN_STEPS_MAX)
             end_with(run, TRIAL_VIOLATED, "%s was held for %llu steps in one turn",
                      run->grid.nodes[i].name, (unsigned long long)costs->turn.steps);
@@ -205,15 +212,20 @@ static void set_up(struct running *run)
     unsigned level = o->seed % 2 == 0 ? LEVEL_FIRST : LEVEL_MAX;
     run->raise_us = splitmix_below(&chance, o->faults_us + 1);
     plan_make(&run->plan, o->seed, o->nodes_count, o->faults, o->faults_us);
+    /* Work that began on a slow disk ends slowly, up to two syncs after the fault. */
+    if (run->plan.gray || run->plan.kinds >> FAULT_slowdisk & 1)
+        history_about(run->history, "limit recover_s", "9");
     if (run->plan.resizes) {
         unsigned members_count = splitmix_below(&chance, 3) == 0 ? 1 : o->nodes_count;
         run->raise_us /= 4; /* Nodes come and go only afterwards. */
         if (o->seed % 3 == 0) members_count = GRID_NODES_MAX - o->seed / 3 % 2;
-        grid_set_up_spare(&run->grid, level, o->seed, members_count, memory_bytes(o->seed));
+        grid_set_up_spare(&run->grid, level, o->seed, members_count,
+                          memory_bytes(&run->plan, o->seed));
         for (unsigned i = 0; i < GRID_NODES_MAX; i++)
             run->grid.nodes[i].zone = (unsigned)splitmix_below(&chance, 4);
     } else {
-        grid_set_up_at(&run->grid, level, o->seed, o->nodes_count, memory_bytes(o->seed));
+        grid_set_up_at(&run->grid, level, o->seed, o->nodes_count,
+                       memory_bytes(&run->plan, o->seed));
     }
     run->raise_us += world_now_us(run->grid.world);
     run->grid.heard = line_heard;
@@ -244,6 +256,26 @@ static void not_calm(struct running *run)
     (void)load_quiet(run->load, why, sizeof(why));
     end_with(run, TRIAL_VIOLATED, "%s, %u s after all healed", why,
              (AFTER_US + CALM_US) / SECOND_US);
+}
+
+/* The phase begins once the cluster has recovered. If it does not, calm_down says why. */
+static void gray_failures(struct running *run)
+{
+    faults_end(run->faults);
+    pass_looking(run, AFTER_US);
+    for (uint64_t us = 0;
+         !faults_mended(run->faults) || !grid_raised(&run->grid) || !faults_all_well(run->faults);
+         us += LOOK_US) {
+        if (us >= CALM_US || run->trial->end != TRIAL_OPEN) return;
+        pass_looking(run, LOOK_US);
+    }
+    run->liveness = liveness_begin(&run->grid, run->faults, &run->trial->trace, run->options->seed,
+                                   run->plan.resizes);
+    while (run->trial->end == TRIAL_OPEN && !liveness_step(run->liveness)) {
+        const char *violation = liveness_violation(run->liveness);
+        if (violation != NULL) end_with(run, TRIAL_VIOLATED, "%s", violation);
+        pass_looking(run, LOOK_US);
+    }
 }
 
 static void calm_down(struct running *run)
@@ -347,6 +379,7 @@ static void tear_down(struct running *run)
     run->trial->now_us = world_now_us(run->grid.world);
     grid_tear_down(&run->grid);
     faults_free(run->faults);
+    liveness_free(run->liveness);
     CHECK(history_close(run->history) == 0);
 }
 
@@ -356,6 +389,7 @@ void trial_run(const struct trial_options *options, struct trial *trial)
     *trial = (struct trial){.trace = {.out = options->out}};
     set_up(&run);
     pass_looking(&run, options->faults_us);
+    if (trial->end == TRIAL_OPEN && run.plan.gray) gray_failures(&run);
     if (trial->end == TRIAL_OPEN) calm_down(&run);
     if (trial->end == TRIAL_OPEN) judge(&run);
     if (trial->end == TRIAL_OPEN) days_pass(&run);

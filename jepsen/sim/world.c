@@ -174,8 +174,8 @@ void sim_node_enter(struct sim_node *node, bool timed)
     CHECK(!node->life.running);
     node->life.running = true;
     disk_enter(node->disk, node->world->now_us, timed);
-    node->disk->sync_min_us = node->sync_min_us;
-    node->disk->sync_max_us = node->sync_max_us;
+    node->disk->sync_min_us = node->slowness.sync_min_us;
+    node->disk->sync_max_us = node->slowness.sync_max_us;
 }
 
 void sim_node_leave(struct sim_node *node)
@@ -302,7 +302,7 @@ static void turn_fired(struct env_timer *event)
     if (node->ready != NULL) items_count += turn_run_ready(node);
     while (!sim_node_dying(node) && turn_run_one(&node->turn))
         items_count++;
-    uint64_t turn_us = TURN_US + items_count * ITEM_US + node->slow_turn_us;
+    uint64_t turn_us = TURN_US + items_count * ITEM_US + node->slowness.turn_us;
     node->busy_until_us = max_u64(node->busy_until_us, node->world->now_us + turn_us);
     sim_cost_note(&node->costs.turn, before);
     node->costs.loop_steps += cost_now().steps - before.steps;
@@ -439,23 +439,23 @@ void sim_node_pause(struct sim_node *node, uint64_t us)
 void sim_node_slow_syncs(struct sim_node *node, uint64_t min_us, uint64_t max_us)
 {
     CHECK(min_us <= max_us);
-    node->sync_min_us = min_us;
-    node->sync_max_us = max_us;
+    node->slowness.sync_min_us = min_us;
+    node->slowness.sync_max_us = max_us;
 }
 
 void sim_node_slow_turns(struct sim_node *node, uint64_t us)
 {
-    node->slow_turn_us = us;
+    node->slowness.turn_us = us;
 }
 
 void sim_node_forbid_blocking(struct sim_node *node, bool (*forbidden)(void *arg))
 {
-    node->must_not_block = forbidden;
+    node->blocking.forbidden = forbidden;
 }
 
 const char *sim_node_blocked(const struct sim_node *node)
 {
-    return node->blocked;
+    return node->blocking.call;
 }
 
 void sim_node_wall_shift(struct sim_node *node, int64_t ms)
