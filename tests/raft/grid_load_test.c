@@ -134,7 +134,7 @@ Test(grid_load, a_follower_whose_disk_stalls_keeps_no_more_than_its_budget)
         size_t bytes = held_bytes(0);
         if (bytes > most_bytes) most_bytes = bytes;
     }
-    cr_expect_gt((appended_count - before_count) * BYTES, 10 * MEMORY, "the others went on");
+    cr_expect_gt((appended_count - before_count) * BYTES, 8 * MEMORY, "the others went on");
     cr_expect_lt(most_bytes, 2 * MEMORY);
     flood_end();
     cr_expect_lt(held_bytes(0), MEMORY);

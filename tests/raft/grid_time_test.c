@@ -74,6 +74,7 @@ Test(grid_time, clocks_that_were_set_right_are_followed)
 Test(grid_time, a_night_in_which_all_slept_is_no_error_of_the_clocks)
 {
     (void)ahead_after(30); /* Leaderships are where they belong, and all heard of the time. */
+    world_run_for(grid.world, SECOND_US / 100); /* No frame with the old time is in flight. */
     for (unsigned i = 0; i < NODES; i++)
         sim_node_slept(grid.nodes[i].sim, (uint64_t)day_ms / 3);
     cr_expect_gt(ahead_now(), -1000);
