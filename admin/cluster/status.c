@@ -487,6 +487,32 @@ static bool may_rise(const struct survey *survey)
     return knows > survey_level(survey);
 }
 
+/* `cluster init` and `cluster move` need their nodes named, so the whole command is shown. */
+static void command_print(const struct survey *survey)
+{
+    unsigned empty_count = 0, moved_count = 0;
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        const struct said *said = &survey->nodes[i];
+        empty_count += json_is_string(json_object_get(said->tree, "folder")) &&
+                       survey_number(said->tree, "past") == 0;
+        moved_count +=
+            survey_place(said) == PLACE_MOVED || (node_missed(said) != 0 && is_behind(said));
+    }
+    bool fresh = empty_count == survey->cli->nodes_count && !survey->restoring;
+    if (!fresh && moved_count == 0) return;
+    printf("%s", fresh ? "if these are all nodes of a new cluster: parley cluster init --nodes"
+                       : "to update the cluster map: parley cluster move --nodes");
+    char separator = ' ';
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        char address[IDENTITY_ADDRESS_BYTES];
+        if (!fresh && json_object_get(survey->nodes[i].tree, "partitions") == NULL) continue;
+        identity_address_text(&survey->cli->nodes[i], address);
+        printf("%c%s", separator, address);
+        separator = ',';
+    }
+    putchar('\n');
+}
+
 static void status_table(const struct survey *survey, const struct part_view *views, unsigned count,
                          bool healthy)
 {
@@ -523,6 +549,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
         parts_list(views, count, views[p].words, list);
         printf("  %s: %s\n", views[p].words, list);
     }
+    command_print(survey);
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (change_words(&survey->nodes[i], list)) printf("%s\n", list);
     if (change_moves(survey, list)) printf("%s\n", list);
