@@ -1,5 +1,7 @@
 /* jepsen/sim/load_end.c -- after a run: every stream as the cluster gives it, and as it lies on
  * each replica. */
+#include <stdlib.h>
+
 #include "jepsen/sim/load_impl.h"
 #include "log/base/pack.h"
 
@@ -8,7 +10,10 @@ enum {
     PAGE_BYTES = 256 * 1024,
     DEADLINE_MS = 10000,
     WAIT_US = 20000000,
-    ERASURES_SOUGHT = 8, /* The last ones: each takes a search of all disks. */
+    /* The part of a payload that disks are searched for: random bytes, which nothing compresses. */
+    NEEDLE_AT = 16,
+    NEEDLE_END = NEEDLE_AT + 8,
+    FILTER_SLOTS = 1 << 16,
 };
 
 /* One page asked for, of the cluster or of one replica. */
@@ -74,7 +79,7 @@ static void page_note(struct load *load, const struct load_stream *stream, name_
 }
 
 /* Read all of a stream; store NULL: from the cluster. */
-static bool stream_read(struct load *load, const struct load_stream *stream, name_t node,
+static bool stream_read(struct load *load, struct load_stream *stream, name_t node,
                         struct store *store)
 {
     seq_t from = 0; /* The first there is. */
@@ -94,7 +99,7 @@ static bool stream_read(struct load *load, const struct load_stream *stream, nam
             store_query(store, &page.local);
         CHECK(world_run_until(load->grid->world, page_is_done, &page, WAIT_US));
         bool absent = page.err == ERR_NO_STREAM && stream->acked == 0;
-        if (from == 0) from = absent ? 1 : answer->head.first;
+        if (from == 0) from = stream->first = absent ? 1 : answer->head.first;
         if (page.err == 0 || absent) page_note(load, stream, node, answer, from);
         from += answer->rows_count;
         bool more = page.err == 0 && answer->more;
@@ -118,7 +123,7 @@ bool load_read_back(struct load *load)
     struct grid *grid = load->grid;
     load_leave(load);
     for (unsigned s = 0; s < load->streams_count; s++) {
-        const struct load_stream *stream = &load->streams[s];
+        struct load_stream *stream = &load->streams[s];
         part_t number = partition_of(slice_str(stream->name), GRID_PARTS);
         if (!stream_read(load, stream, 0, NULL)) return false;
         for (unsigned i = 0; i < grid->nodes_count; i++) {
@@ -136,28 +141,77 @@ bool load_read_back(struct load *load)
 
 /* ---- what was erased ---- */
 
-/* The payload that was sent as this record; its length, 0: it is not known. */
-static size_t payload_of(const struct load *load, name_t log, seq_t seq, uint8_t *out)
+/* A search of files for all erased and expired payloads at once. */
+struct search {
+    struct env *env;
+    const char *dir;
+    struct buf needles;        /* u64 each. */
+    bool filter[FILTER_SLOTS]; /* By the low bits of a needle. */
+    char found[128];           /* The path of a file that has one; "": none does. */
+};
+
+/* Whether retention or an acknowledged erasure has removed this record. */
+static bool is_removed(const struct load *load, const struct buf *erasures, name_t log, seq_t seq)
 {
-    for (size_t i = 0; i < load->history->ops_count; i++) {
-        const struct op *op = &load->history->ops[i];
-        bool told = op->f == OP_SEND && op->outcome == OP_OK && op->log == log && op->send.seq != 0;
-        if (told && seq - op->send.seq < op->send.entries_count)
-            return load_payload(load, op->send.entries[seq - op->send.seq].key, out);
-    }
-    return 0;
+    for (unsigned s = 0; s < load->streams_count; s++)
+        if (load->streams[s].log == log && seq < load->streams[s].first) return true;
+    const uint64_t wanted[] = {log, seq};
+    for (size_t at = 0; at < erasures->len; at += sizeof(wanted))
+        if (memcmp(erasures->data + at, wanted, sizeof(wanted)) == 0) return true;
+    return false;
 }
 
-static bool lies_somewhere(const struct grid *grid, struct slice payload, char *why, size_t bytes)
+static void needles_collect(const struct load *load, struct search *search)
 {
-    for (unsigned i = 0; i < grid->nodes_count; i++) {
-        const struct grid_node *node = &grid->nodes[i];
-        if (node->spare || !disk_holds(sim_node_disk(node->sim), payload)) continue;
-        snprintf(why, bytes, "a payload that was erased two days ago lies on the disk of %s",
-                 node->name);
-        return true;
+    const struct op *ops = load->history->ops, *end = ops + load->history->ops_count;
+    uint8_t payload[LOAD_PAYLOAD_MAX];
+    struct buf erasures = {0};
+    for (const struct op *op = ops; op < end; op++)
+        if (op->f == OP_ERASE && op->outcome == OP_OK)
+            buf_put(&erasures, (const uint64_t[]){op->log, op->erase.seq}, 2 * sizeof(uint64_t));
+    for (const struct op *op = ops; op < end; op++) {
+        if (op->f != OP_SEND || op->outcome != OP_OK || op->send.seq == 0) continue;
+        for (unsigned i = 0; i < op->send.entries_count; i++) {
+            if (!is_removed(load, &erasures, op->log, op->send.seq + i)) continue;
+            if (load_payload(load, op->send.entries[i].key, payload) < NEEDLE_END) continue;
+            buf_put(&search->needles, payload + NEEDLE_AT, sizeof(uint64_t));
+            search->filter[get_u64(payload + NEEDLE_AT) % FILTER_SLOTS] = true;
+        }
+    }
+    buf_free(&erasures);
+}
+
+static bool has_needle(const struct search *search, const uint8_t *bytes, size_t len)
+{
+    for (size_t at = 0; at + sizeof(uint64_t) <= len; at++) {
+        uint64_t word = get_u64(bytes + at);
+        if (word == 0 || !search->filter[word % FILTER_SLOTS]) continue;
+        for (size_t i = 0; i < search->needles.len; i += sizeof(word))
+            if (get_u64(search->needles.data + i) == word) return true;
     }
     return false;
+}
+
+static void file_search(void *arg, const char *name)
+{
+    struct search *search = arg;
+    const char *dir = search->dir;
+    char path[sizeof(search->found)];
+    struct env_file *file;
+    uint64_t bytes;
+    size_t got;
+    snprintf(path, sizeof(path), "%s/%s", dir, name);
+    search->dir = path;
+    bool folder = env_dir_list(search->env, path, file_search, search) == 0;
+    search->dir = dir;
+    if (folder) return;
+    CHECK(env_file_open(search->env, path, ENV_READ, &file) == 0);
+    CHECK(env_file_size(search->env, file, &bytes) == 0);
+    uint8_t *data = mem_alloc(bytes + 1);
+    CHECK(env_file_read(search->env, file, data, bytes, 0, &got) == 0);
+    if (has_needle(search, data, got)) memcpy(search->found, path, sizeof(path));
+    free(data);
+    env_file_close(search->env, file);
 }
 
 /* Whether wrong clocks have left entries with a time that is to come. What was erased then goes
@@ -176,18 +230,22 @@ static bool time_is_ahead(const struct load *load)
 
 bool load_erased_lies(const struct load *load, char *why, size_t bytes)
 {
-    uint8_t payload[LOAD_PAYLOAD_MAX];
-    unsigned sought = 0;
     if (time_is_ahead(load)) return false;
-    for (size_t i = load->history->ops_count; i > 0 && sought < ERASURES_SOUGHT; i--) {
-        const struct op *op = &load->history->ops[i - 1];
-        if (op->f != OP_ERASE || op->outcome != OP_OK) continue;
-        size_t len = payload_of(load, op->log, op->erase.seq, payload);
-        if (len < 2 * DISK_SOUGHT_MAX) continue; /* Short ones may look like others. */
-        sought++;
-        if (lies_somewhere(load->grid, (struct slice){payload + len / 2, DISK_SOUGHT_MAX}, why,
-                           bytes))
-            return true;
+    struct search *search = mem_zero(sizeof(*search));
+    bool found = false;
+    needles_collect(load, search);
+    for (unsigned i = 0; i < load->grid->nodes_count && search->needles.len > 0 && !found; i++) {
+        const struct grid_node *node = &load->grid->nodes[i];
+        if (node->spare) continue;
+        search->env = sim_node_env(node->sim);
+        search->dir = "";
+        file_search(search, "data");
+        found = search->found[0] != '\0';
+        if (found)
+            snprintf(why, bytes, "a payload that was erased two days ago is in %s on %s",
+                     search->found, node->name);
     }
-    return false;
+    buf_free(&search->needles);
+    free(search);
+    return found;
 }

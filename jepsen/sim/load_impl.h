@@ -57,6 +57,7 @@ struct load_stream {
     seq_t sent;    /* Of some record that a writer sent. */
     seq_t dealt;   /* Workers dealt with all up to it. */
     seq_t trimmed; /* Records before it may be gone; 0: none are. */
+    seq_t first;   /* Its first record when it was read back. */
     part_t part;
     int leader;      /* Of the partition, */
     uint64_t led_us; /* since then. */

@@ -19,6 +19,7 @@
  * in the order of their last entries, newest first: a merged one is where its newest part was. */
 #include <stdlib.h>
 
+#include "log/base/mutant.h"
 #include "log/store/split.h"
 #include "log/store/store_impl.h"
 #include "log/store/trim.h"
@@ -253,9 +254,9 @@ static struct compaction *search_create(struct store *store)
     compaction->search = erased_search_open(store->view, store->erasing.known.index,
                                             store->folder.manifest.facts.time_ms);
     const struct run *newest = store->view->runs[0];
-    erased_searches(
-        store, (struct erased_mark){run_facts(newest)->to,
-                                    run_time_ms(newest, store->folder.manifest.facts.time_ms)});
+    erased_searches(store, (struct erased_mark){.index = run_facts(newest)->to,
+                                                .time_ms = run_time_ms(
+                                                    newest, store->folder.manifest.facts.time_ms)});
     return compaction;
 }
 
@@ -516,11 +517,25 @@ static int begin_similar(struct store *store, uint64_t room_bytes)
     return 0;
 }
 
+static bool erasure_waits(const struct store *store)
+{
+    return store->merging.holders_count > 0 || erased_due(store);
+}
+
+/* An erasure pass can take hours. Runs must not pile up meanwhile, but neither may a store that
+ * always has many runs miss the deadline for erasure. */
+static bool merges_first(const struct store *store)
+{
+    /* What failed last may fail again, and shall not keep the other from its turn. */
+    if (store->merging.err != 0) return true;
+    return store_runs_count(store) >= STORE_RUNS_MANY && !erased_urgent(store) &&
+           !MUTANT(erasure_first);
+}
+
 /* ERR_NO_SPACE: one of them finds no room. */
 static int begin(struct store *store, uint64_t room_bytes)
 {
-    /* What failed last may fail again, and shall not keep the other from its turn. */
-    bool similar_first = store->merging.err != 0;
+    bool similar_first = merges_first(store);
     int first = (similar_first ? begin_similar : begin_erased)(store, room_bytes);
     if (store->merging.compaction != NULL) return 0;
     int second = (similar_first ? begin_erased : begin_similar)(store, room_bytes);
@@ -528,18 +543,20 @@ static int begin(struct store *store, uint64_t room_bytes)
 }
 
 /* Told once, and by the stats for as long as it is so. */
-static bool begin_is_news(struct store *store, uint64_t room_bytes)
+static bool begin_is_news(struct store *store, uint64_t room_bytes, bool may_erase)
 {
     if (store->merging.compaction != NULL || store->merging.over) return false;
     if (env_now_ms(store->env) < store->merging.after_ms) return false;
     bool before = store->merging.no_room;
-    store->merging.no_room = begin(store, room_bytes) == ERR_NO_SPACE;
+    int err = (may_erase ? begin : begin_similar)(store, room_bytes);
+    store->merging.no_room = err == ERR_NO_SPACE || (before && !may_erase && erasure_waits(store));
     return store->merging.no_room && !before;
 }
 
-int store_compact(struct store *store, uint64_t room_bytes)
+static int compact(struct store *store, uint64_t room_bytes, bool may_erase)
 {
-    if (begin_is_news(store, room_bytes)) return ERR_NO_SPACE;
+    erased_upgrade(store);
+    if (begin_is_news(store, room_bytes, may_erase)) return ERR_NO_SPACE;
     struct compaction *compaction = store->merging.compaction;
     if (compaction != NULL && !compaction->busy) {
         if (room_bytes == 0)
@@ -559,6 +576,16 @@ int store_compact(struct store *store, uint64_t room_bytes)
     return 1;
 }
 
+int store_compact(struct store *store, uint64_t room_bytes)
+{
+    return compact(store, room_bytes, true);
+}
+
+int store_merge(struct store *store, uint64_t room_bytes)
+{
+    return compact(store, room_bytes, false);
+}
+
 bool compaction_cancel(struct store *store)
 {
     if (store->merging.compaction != NULL && store->merging.compaction->busy) return false;
@@ -568,9 +595,9 @@ bool compaction_cancel(struct store *store)
     return true;
 }
 
-unsigned store_compact_need(const struct store *store)
+enum store_compaction store_compaction(const struct store *store)
 {
-    if (store->merging.compaction != NULL) return RUNS_MAX + 1;
-    return erased_due(store) || store->merging.holders_count > 0 ? RUNS_MAX
-                                                                 : store_runs_count(store);
+    const struct compaction *compaction = store->merging.compaction;
+    if (compaction == NULL) return erasure_waits(store) ? STORE_ERASURE_DUE : STORE_IDLE;
+    return compaction->search != NULL || compaction->without ? STORE_ERASING : STORE_MERGING;
 }

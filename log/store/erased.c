@@ -7,6 +7,9 @@
  * is written again by itself without the rows that newer runs replace (log/store/compact.c). What
  * retention took from a stream is found in the same way, by its head; and so are the attributes
  * that it forgot.
+ * Overlap: a repaired run reaches further than the run that it replaced, and an installed run may
+ * start inside an older one. A payload can therefore be in several runs, also in one whose position
+ * and recorded time say that it ended before the record was written.
  * Time: entries have the time of a majority's clocks, which never goes back, so it may be ahead of
  * ours for long after those were wrong. Then the time since the last search counts. */
 #include <stdlib.h>
@@ -17,13 +20,14 @@
 
 enum {
     ERASED_MS_MAX = 12 * 3600 * 1000, /* Half of what is promised; the log keeps them as well. */
+    URGENT_MS = 18 * 3600 * 1000,     /* From this age on, erasure no longer yields to merges. */
     AHEAD_MS_MAX = 3600 * 1000,       /* Clocks may differ so much without anything being wrong. */
 };
 
 struct erased_search {
     struct view *view;
     struct merge merge; /* Of the rows written since the last search, where an older run is. */
-    int64_t *times_ms;  /* Of the last entry of each run; or a later time. */
+    int64_t *times_ms;  /* For each run: no record in it was written later. */
     bool *holds;        /* Whether a run of the view has such a payload. */
 };
 
@@ -33,22 +37,27 @@ int64_t run_time_ms(const struct run *run, int64_t newer_ms)
     return run_facts(run)->time_ms < newer_ms ? run_facts(run)->time_ms : newer_ms;
 }
 
-/* Since when, at most, there are erased records whose payloads may lie in an older run than the
- * erasure; INT64_MAX: there are none. A record that was written before the next older run ended has
- * its payload there or further down, and was erased after that. */
+/* Whether the run has erasures that no search has covered yet. */
+static bool has_new_erasures(const struct store *store, const struct run *run)
+{
+    return run_newest(run) > store->erasing.known.index && run_facts(run)->erased_ms != INT64_MAX;
+}
+
+/* A lower bound for the time of the oldest erasure whose payload may still be in a run; INT64_MAX:
+ * there is none. An erasure happened after the next older run ended, unless the two overlap. */
 static int64_t erased_since(const struct store *store)
 {
     const struct view *view = store->view;
     const struct run *newer[2] = {NULL, NULL}; /* The last one with bulk streams, with others. */
     int64_t since_ms = INT64_MAX, time_ms = store->folder.manifest.facts.time_ms;
     for (unsigned i = 0; i < view->runs_count; i++) {
-        time_ms = run_time_ms(view->runs[i], time_ms);
+        const struct run *run = view->runs[i];
+        time_ms = run_time_ms(run, time_ms);
         for (unsigned kind = 0; kind < 2; kind++) {
-            if ((run_holds(view->runs[i]) & (kind == 0 ? RUN_BULK : RUN_OTHERS)) == 0) continue;
-            if (newer[kind] != NULL && run_newest(newer[kind]) > store->erasing.known.index &&
-                run_facts(newer[kind])->erased_ms <= time_ms)
-                since_ms = time_ms;
-            newer[kind] = view->runs[i];
+            if ((run_holds(run) & (kind == 0 ? RUN_BULK : RUN_OTHERS)) == 0) continue;
+            if (newer[kind] != NULL && has_new_erasures(store, newer[kind]))
+                since_ms = run_facts(run)->to <= run_facts(newer[kind])->from ? time_ms : INT64_MIN;
+            newer[kind] = run;
         }
     }
     return since_ms > store->erasing.known.time_ms ? since_ms : store->erasing.known.time_ms;
@@ -69,14 +78,34 @@ bool erased_due(const struct store *store)
     return erased_age_ms(store) >= ERASED_MS_MAX && !MUTANT(erased_stays);
 }
 
+bool erased_urgent(const struct store *store)
+{
+    return erased_age_ms(store) >= URGENT_MS;
+}
+
 void erased_open(struct store *store)
 {
     store->erasing.known = store->folder.manifest.erased;
 }
 
+void erased_upgrade(struct store *store)
+{
+    struct erasing *erasing = &store->erasing;
+    if (erasing->known.exact || level_of(store->level) < LEVEL_RESCAN) return;
+    /* The first entry cannot have erased anything that is in an older run. The time makes the
+     * search due now, and gives it the usual half day before it counts as late. */
+    if (erasing->known.index > 0 && !MUTANT(erased_mark_kept)) {
+        int64_t due_ms = env_wall_ms(store->env) - ERASED_MS_MAX;
+        erasing->known = (struct erased_mark){.index = 1, .time_ms = due_ms};
+    }
+    erasing->known.exact = true;
+    erasing->searched_up_to = erasing->known; /* A search that is under way skips too much. */
+}
+
 void erased_searches(struct store *store, struct erased_mark up_to)
 {
     store->erasing.searched_up_to = up_to;
+    store->erasing.searched_up_to.exact = store->erasing.known.exact;
 }
 
 void erased_gone(struct store *store)
@@ -88,7 +117,9 @@ void erased_gone(struct store *store)
 
 static void mark_lower(struct erased_mark *mark, const struct store_facts *facts)
 {
-    if (mark->index > facts->index) *mark = (struct erased_mark){facts->index, facts->time_ms};
+    if (mark->index <= facts->index) return;
+    mark->index = facts->index;
+    mark->time_ms = facts->time_ms;
 }
 
 void erased_returns(struct store *store, const struct store_facts *facts)
@@ -105,6 +136,16 @@ struct erased_mark erased_told(const struct store *store)
 
 /* ---- the search ---- */
 
+/* The time of the nearest run that starts after run `place` ends. The run's own time is too early
+ * if a repaired run was merged into it. times_ms: of the last entry of each newer run. */
+static int64_t written_until_ms(const struct view *view, const int64_t *times_ms, unsigned place)
+{
+    if (MUTANT(erased_by_age)) return times_ms[place];
+    for (unsigned i = place; i-- > 0;)
+        if (run_facts(view->runs[i])->from >= run_facts(view->runs[place])->to) return times_ms[i];
+    return INT64_MAX;
+}
+
 struct erased_search *erased_search_open(struct view *view, index_t since, int64_t time_ms)
 {
     struct erased_search *search = mem_zero(sizeof(*search));
@@ -118,6 +159,8 @@ struct erased_search *erased_search_open(struct view *view, index_t since, int64
         if (i + 1 < view->runs_count && run_newest(view->runs[i]) > since)
             merge_add_run(&search->merge, view->runs[i], false);
     }
+    for (unsigned i = view->runs_count; i-- > 0;) /* Oldest first: each reads only newer ones. */
+        search->times_ms[i] = written_until_ms(view, search->times_ms, i);
     return search;
 }
 
@@ -147,19 +190,16 @@ static int run_look(struct run *run, struct slice key, bool *payload)
     return err != 0 ? err : found;
 }
 
-/* The payload is in one run, mostly the oldest that has the record, which none does that ended
- * before it was written. An older one that was repaired may have the erasure as well. */
-static int payload_find(struct erased_search *search, struct slice key, int64_t written_ms)
+/* Mark every run that has the record's payload. */
+static int payload_find(struct erased_search *search, struct slice key, int64_t written_ms,
+                        size_t *bytes)
 {
     for (unsigned i = search->view->runs_count; i-- > 1;) {
-        bool payload = false;
-        if (search->times_ms[i] < written_ms) continue;
-        int answer = run_look(search->view->runs[i], key, &payload);
+        if (search->holds[i] || search->times_ms[i] < written_ms) continue;
+        *bytes += RUN_ROWS_BYTES; /* At most one block is read. */
+        int answer = run_look(search->view->runs[i], key, &search->holds[i]);
         if (answer < 0) return answer;
-        if (payload) {
-            search->holds[i] = true;
-            return 0;
-        }
+        if (search->holds[i] && MUTANT(erased_first_only)) break;
     }
     return 0;
 }
@@ -236,8 +276,7 @@ int erased_search_step(struct erased_search *search, size_t bytes_max, bool *ove
             err = lost_find(search, merge->row.key, &head, &bytes);
             continue;
         }
-        bytes += RUN_ROWS_BYTES; /* Read for it. */
-        err = payload_find(search, merge->row.key, written_ms);
+        err = payload_find(search, merge->row.key, written_ms, &bytes);
     }
     *over = !merge->valid;
     return err != 0 ? err : merge->err;

@@ -8,7 +8,7 @@
 #include "log/base/pack.h"
 
 enum {
-    MANIFEST_VERSION = 2, /* 1, which is read as well, has no mark of what was erased. */
+    MANIFEST_VERSION = 3, /* 1 has no mark of what was erased; that of 2 is not exact. */
     MANIFEST_RUN_BYTES_MAX = 8 + 4 * 10,
     MANIFEST_BYTES_MAX = 256 + STORE_CONFIGURATION_BYTES_MAX + RUNS_MAX * MANIFEST_RUN_BYTES_MAX,
 };
@@ -66,7 +66,7 @@ void manifest_encode(const struct manifest *manifest, struct buf *out)
 {
     size_t start = out->len;
     buf_put(out, manifest_magic, sizeof(manifest_magic));
-    buf_u32(out, manifest->erased.index == 0 ? 1 : MANIFEST_VERSION);
+    buf_u32(out, manifest->erased.index == 0 ? 1 : manifest->erased.exact ? 3 : 2);
     buf_u64(out, manifest->owner);
     buf_u16(out, manifest->part);
     facts_encode(&manifest->facts, out);
@@ -128,6 +128,7 @@ int manifest_decode(struct slice bytes, struct manifest *out)
     if (version >= 2) {
         manifest.erased.index = read_varint(&r);
         manifest.erased.time_ms = (int64_t)read_u64(&r);
+        manifest.erased.exact = version >= 3;
         if (manifest.erased.index == 0) r.failed = true;
     }
     if (!reader_done(&r)) {

@@ -20,6 +20,7 @@ struct manifest_run {
 struct erased_mark {
     index_t index;   /* 0: that is not known of any. */
     int64_t time_ms; /* Of the entry. */
+    bool exact;      /* From LEVEL_RESCAN on. Searches of earlier builds could miss payloads. */
 };
 
 struct manifest {

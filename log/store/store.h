@@ -243,9 +243,16 @@ size_t store_dirty_bytes(const struct store *store); /* Memtable bytes not yet i
  * turn; ERR_CORRUPT, ERR_NO_SPACE, ERR_IO: it failed, or what is due does not fit into room_bytes;
  * all is as before, and another one begins after a while. */
 MUST_CHECK int store_compact(struct store *store, uint64_t room_bytes);
-/* Who needs store_compact most has the largest number: of its runs; RUNS_MAX when payloads that
- * were erased are due; more when it is under way. */
-unsigned store_compact_need(const struct store *store);
+/* The same, but it starts only plain merges, and leaves erasure that is due for later. */
+MUST_CHECK int store_merge(struct store *store, uint64_t room_bytes);
+enum store_compaction {
+    STORE_IDLE,        /* Nothing is under way; a plain merge may be due. */
+    STORE_ERASURE_DUE, /* Nothing is under way; erased payloads should be removed. */
+    STORE_MERGING,
+    STORE_ERASING,
+};
+enum store_compaction store_compaction(const struct store *store);
+enum { STORE_RUNS_MANY = 32 }; /* With this many runs, merging goes before erasure. */
 
 enum { STORE_SCRUB_BYTES = 1024 * 1024 };
 /* One step of a slow walk that reads all runs from the disk and checks every block: that many

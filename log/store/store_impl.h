@@ -192,7 +192,10 @@ MUST_CHECK bool compaction_cancel(struct store *store);
 /* erased.c */
 uint64_t erased_age_ms(const struct store *store); /* As in struct store_stats. */
 bool erased_due(const struct store *store);        /* It is time to search. */
+bool erased_urgent(const struct store *store);     /* It has been due for hours. */
 void erased_open(struct store *store);             /* The manifest was read. */
+/* Once the cluster has reached LEVEL_RESCAN, schedule one search of all erasures ever made. */
+void erased_upgrade(struct store *store);
 /* A search begins: what it finds will be all up to there. */
 void erased_searches(struct store *store, struct erased_mark up_to);
 void erased_gone(struct store *store); /* All that the last search found was dealt with. */

@@ -44,7 +44,7 @@ enum {
     NODE_SCRUB_STEP_MS_MAX = 10 * 1000,   /* in less when there are few. */
     NODE_REPAIR_MS = 10 * 1000,           /* Between two tries to replace damaged rows. */
     NODE_CHECKPOINTS_MAX = 2,             /* At once: they share the disk with the log. */
-    NODE_RUNS_MANY = 32,                  /* In one partition: merging hurries. */
+    NODE_COMPACTIONS_MAX = 2,             /* At once; only one of them may be an erasure. */
     NODE_CHECKPOINT_AGE_MS = 3600 * 1000,
     NODE_CHECKPOINT_AGAIN_MS = 1000, /* After one that failed. */
     /* Files are taken while more is free than so many files of the log, and this part of all data

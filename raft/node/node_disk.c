@@ -4,6 +4,7 @@
  * Failure modes: no room for the WAL or a checkpoint: partitions take no more, and the other nodes
  * are told, so that one of them leads. A WAL that
  * checkpoints do not shorten: writes wait, and a replica that stopped gives its part up. */
+#include "log/base/mutant.h"
 #include "raft/node/node_impl.h"
 
 uint8_t node_flags(const struct node *node)
@@ -89,21 +90,55 @@ static void checkpoints_tick(struct node *node)
 
 /* ---- merges, checks, repairs ---- */
 
-/* What is under way goes on, then comes the one that needs it most: one partition at a time, one
- * step a tick, a fraction of a core and of the disk. Two work at once while one has many runs. */
+/* The compactions of one tick. */
+struct compactions {
+    uint64_t room_bytes;
+    unsigned runs[PARTITIONS_MAX]; /* Of each partition; 0 once it has had its turn. */
+    unsigned erasing, merging;
+};
+
+static bool has_slot(const struct compactions *tick)
+{
+    return tick->erasing + tick->merging < NODE_COMPACTIONS_MAX;
+}
+
+static void compact_step(struct node *node, struct compactions *tick, unsigned i, bool may_erase)
+{
+    struct part *part = node->member.parts[i];
+    tick->runs[i] = 0;
+    if (!part_compact(part, tick->room_bytes, may_erase)) return;
+    if (store_compaction(part_store(part)) == STORE_ERASING)
+        tick->erasing++;
+    else
+        tick->merging++;
+}
+
+/* Each compaction gets one step a tick, which is a fraction of a core and of the disk. Those under
+ * way continue. Erasure, which can take hours, gets one slot; the other goes to the partition with
+ * the most runs. Two merges run at once only if that partition has many runs. */
 static void compact_tick(struct node *node)
 {
-    uint64_t room_bytes = node_disk_room(node);
-    unsigned needs[PARTITIONS_MAX], working = 0;
-    for (unsigned i = 0; i < node->identity.parts_count; i++)
-        needs[i] = store_compact_need(part_store(node->member.parts[i]));
-    for (unsigned tried = 0; tried < node->identity.parts_count; tried++) {
+    struct compactions tick = {.room_bytes = node_disk_room(node)};
+    enum store_compaction states[PARTITIONS_MAX];
+    unsigned count = node->identity.parts_count;
+    for (unsigned i = 0; i < count; i++) {
+        const struct store *store = part_store(node->member.parts[i]);
+        states[i] = store_compaction(store);
+        tick.runs[i] = store_runs_count(store) + 1; /* Runs of files are merged too. */
+    }
+    for (unsigned i = 0; i < count && has_slot(&tick); i++)
+        if (states[i] == STORE_ERASING || states[i] == STORE_MERGING)
+            compact_step(node, &tick, i, false);
+    for (unsigned i = 0; i < count && has_slot(&tick); i++)
+        if (states[i] == STORE_ERASURE_DUE && (tick.erasing == 0 || MUTANT(erasure_first)))
+            compact_step(node, &tick, i, true);
+    while (has_slot(&tick)) {
         unsigned next = 0;
-        for (unsigned i = 1; i < node->identity.parts_count; i++)
-            if (needs[i] > needs[next]) next = i;
-        if (needs[next] == 0 || working >= (needs[next] >= NODE_RUNS_MANY ? 2 : 1)) return;
-        working += part_compact(node->member.parts[next], room_bytes);
-        needs[next] = 0;
+        for (unsigned i = 1; i < count; i++)
+            if (tick.runs[i] > tick.runs[next]) next = i;
+        if (tick.runs[next] == 0 || (tick.merging > 0 && tick.runs[next] <= STORE_RUNS_MANY))
+            return;
+        compact_step(node, &tick, next, false);
     }
 }
 

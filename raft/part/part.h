@@ -200,8 +200,8 @@ void part_checkpoint(struct part *part);
 /* Whether it would write anything new, now or after the one under way. */
 bool part_can_checkpoint(const struct part *part);
 bool part_checkpointing(const struct part *part);
-/* One step towards fewer files, see store_compact. False: nothing of that kind is to be done. */
-bool part_compact(struct part *part, uint64_t room_bytes);
+/* One step of store_compact or, without may_erase, of store_merge. False: nothing is to be done. */
+bool part_compact(struct part *part, uint64_t room_bytes, bool may_erase);
 /* The node's write-ahead log is too long, or its memory full: new entries are refused with
  * ERR_BUSY, or dropped, until it is called with false. */
 void part_press(struct part *part, bool pressed);

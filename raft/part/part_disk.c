@@ -139,10 +139,10 @@ void part_checkpoint(struct part *part)
     CHECK(err == 0 || err == ERR_BUSY);
 }
 
-bool part_compact(struct part *part, uint64_t room_bytes)
+bool part_compact(struct part *part, uint64_t room_bytes, bool may_erase)
 {
     if (installing_open(part) || installing_replaces(part) || moving_is(part)) return false;
-    int answer = store_compact(part->store, room_bytes);
+    int answer = (may_erase ? store_compact : store_merge)(part->store, room_bytes);
     if (answer < 0)
         diag_warn(part->diag, "part", "runs not merged part=%u reason=\"%s\"",
                   (unsigned)part->number, err_text(answer));

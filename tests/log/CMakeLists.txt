@@ -97,3 +97,6 @@ parley_test(store_crash_test parley_sim
   store_rig.c)
 parley_test(store_uv_test parley_test_lib
   store_uv_test.c)
+parley_test(erasure_test parley_sim
+  erasure_test.c
+  store_rig.c)

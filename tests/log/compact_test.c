@@ -149,7 +149,7 @@ Test(compact, what_gathered_is_merged_at_little_cost)
 {
     enum { RUNS = 300, BYTES = 4000 };
     append_runs(&rig, RUNS, BYTES);
-    cr_expect_eq(store_compact_need(rig.store), RUNS);
+    cr_expect_eq(store_runs_count(rig.store), RUNS);
     cr_assert_eq(compact(&rig), 0);
     cr_expect_lt(runs_count(&rig), 20);
     cr_expect_lt(compacted_bytes(), 4 * RUNS * BYTES, "%u MB", (unsigned)(compacted_bytes() >> 20));
@@ -262,6 +262,27 @@ Test(compact, payloads_go_also_when_clocks_were_ahead)
         cr_assert_eq(compact(&rig), 0);
         cr_expect(!on_disk());
     }
+}
+
+/* What a store with many runs starts with when an erasure is this old. */
+static enum store_compaction first_choice(int64_t age_ms)
+{
+    append_runs(&rig, STORE_RUNS_MANY, 100);
+    erase(&rig, 1);
+    checkpoint(&rig);
+    sim_node_wall_shift(rig.node, age_ms);
+    cr_assert_eq(store_compact(rig.store, UINT64_MAX), 1);
+    return store_compaction(rig.store);
+}
+
+Test(compact, many_runs_are_merged_before_erasure)
+{
+    cr_expect_eq(first_choice((int64_t)13 * HOUR_MS), STORE_MERGING);
+}
+
+Test(compact, erasure_that_is_nearly_late_goes_before_merges)
+{
+    cr_expect_eq(first_choice((int64_t)19 * HOUR_MS), STORE_ERASING);
 }
 
 /* Told once, and by the numbers for as long as it is so. */

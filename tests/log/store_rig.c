@@ -14,6 +14,7 @@ static void rig_boot(void *arg, struct env *env)
                                   .part = 3,
                                   .owner = rig->owner,
                                   .budget = rig->shares != NULL ? rig->shares : &rig->budget,
+                                  .level = rig->level,
                                   .pace = rig->pace};
     rig->env = env;
     rig->open_err = store_open(env, &config, &rig->store, rig->why, sizeof(rig->why));
@@ -321,7 +322,7 @@ static void entries_adopt(struct rig *to, const struct rig *from_rig, index_t in
     }
 }
 
-int rig_seed(struct rig *to, struct rig *from_rig, index_t from)
+static int delta_take(struct rig *to, struct rig *from_rig, index_t from, bool repair)
 {
     struct making making = {0};
     struct asking asking = {0};
@@ -329,22 +330,31 @@ int rig_seed(struct rig *to, struct rig *from_rig, index_t from)
     CHECK(store_delta_make(from_rig->store, from, UINT64_MAX, NULL, delta_made, &making) == 0);
     rig_wait(from_rig, &making.asking.done);
     CHECK(making.asking.err == 0);
-    index_t index = store_delta_facts(making.delta)->index;
     CHECK(store_install_begin(to->store, store_delta_facts(making.delta), from, &install) == 0);
     delta_carry(making.delta, install);
     store_delta_release(making.delta);
     store_install_finish(install, flag_done, &asking);
     rig_wait(to, &asking.done);
-    if (asking.err != 0) {
-        store_install_cancel(install);
-        return asking.err;
+    if (asking.err == 0) {
+        asking.done = false;
+        if (repair)
+            store_install_repair(install, flag_done, &asking);
+        else
+            store_install_commit(install, 1, flag_done, &asking);
+        rig_wait(to, &asking.done);
     }
-    asking.done = false;
-    store_install_commit(install, 1, flag_done, &asking);
-    rig_wait(to, &asking.done);
-    if (asking.err == 0)
-        entries_adopt(to, from_rig, index);
-    else
-        store_install_cancel(install);
+    if (asking.err != 0) store_install_cancel(install);
     return asking.err;
+}
+
+int rig_seed(struct rig *to, struct rig *from_rig, index_t from)
+{
+    int err = delta_take(to, from_rig, from, false);
+    if (err == 0) entries_adopt(to, from_rig, store_manifest(to->store)->index);
+    return err;
+}
+
+int rig_repair(struct rig *to, struct rig *from_rig, index_t from)
+{
+    return delta_take(to, from_rig, from, true);
 }

@@ -24,6 +24,7 @@ struct rig {
     void *arg;
     index_t applying;        /* The entry that `applied` is called for. */
     struct rig_ahead *ahead; /* Fetched and not applied, in order. */
+    const unsigned *level;   /* Given to store_open, from the next start on; NULL: the newest. */
     bool unsalted;           /* rig_txn writes entries as below LEVEL_SALTS. */
     unsigned pace;           /* Given to store_open, from the next start on. */
     uint64_t longest_steps;  /* The most that one call for applying took of the loop (cost.h). */
@@ -61,6 +62,8 @@ int rig_query(struct rig *rig, struct store_query *query);
 int rig_checkpoint(struct rig *rig);
 /* Copy from's state: a delta from index `from`, installed. */
 int rig_seed(struct rig *to, struct rig *from_rig, index_t from);
+/* Replace the damaged run that begins at index `from` with a delta from from_rig. */
+int rig_repair(struct rig *to, struct rig *from_rig, index_t from);
 
 /* Run the world until *flag. */
 void rig_wait(struct rig *rig, const bool *flag);

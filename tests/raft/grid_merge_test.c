@@ -1,6 +1,9 @@
 /* tests/raft/grid_merge_test.c -- a leader whose files cannot be merged as fast as they come. */
 #include <criterion/criterion.h>
 
+#include <stdio.h>
+
+#include "log/base/mutant.h"
 #include "log/base/pack.h"
 #include "tests/raft/grid_rig.h"
 
@@ -102,4 +105,82 @@ Test(grid_merge, writers_are_slowed_until_it_caught_up)
     cr_expect(world_run_until(grid.world, is_fast, NULL, 30 * (uint64_t)SECOND_US));
     writing = false;
     world_run_for(grid.world, SECOND_US);
+}
+
+/* ---- erasure beside merges ---- */
+
+static void txn_done(struct client_txn *req, int err, const struct outcome *outcome,
+                     uint32_t after_ms)
+{
+    (void)req;
+    (void)after_ms;
+    cr_assert(err == 0 && outcome->status == 0, "%s", err_text(err));
+    writing = false;
+}
+
+static bool is_written(void *part)
+{
+    return !writing && !part_checkpointing(part);
+}
+
+/* Commit txn to a stream of this partition, and write it to a run of its own. */
+static void commit_run(part_t number, struct txn txn)
+{
+    char name[16];
+    struct part *part = grid_part(&grid, 0, number);
+    for (unsigned i = 0; i == 0 || partition_of(txn.stream, GRID_PARTS) != number; i++)
+        txn.stream = (struct slice){name, (size_t)snprintf(name, sizeof(name), "s%u", i)};
+    write_req = (struct client_txn){.txn = &txn, .done = txn_done};
+    writing = true;
+    client_txn(grid.client, &write_req);
+    cr_assert(world_run_until(grid.world, is_written, part, SECOND_US));
+    part_checkpoint(part);
+    cr_assert(world_run_until(grid.world, is_written, part, SECOND_US));
+}
+
+static unsigned erasing_max; /* The most erasures that were under way at once. */
+static bool merged_meanwhile;
+
+static bool is_erased(void *arg)
+{
+    unsigned waiting = 0, erasing = 0, merging = 0;
+    (void)arg;
+    for (part_t p = 0; p < GRID_PARTS; p++) {
+        enum store_compaction state = store_compaction(part_store(grid_part(&grid, 0, p)));
+        waiting += state == STORE_ERASURE_DUE;
+        erasing += state == STORE_ERASING;
+        merging += state == STORE_MERGING;
+    }
+    if (erasing > erasing_max) erasing_max = erasing;
+    merged_meanwhile |= merging > 0 && erasing > 0 && waiting > 0;
+    return waiting + erasing == 0;
+}
+
+/* Three partitions have an erasure due when the fourth needs a merge. */
+static void erase_beside_merge(void)
+{
+    struct txn_record record = {.payload = slice_str("text")};
+    struct txn append = {.records = &record, .records_count = 1};
+    for (part_t p = 0; p < GRID_PARTS; p++) {
+        for (unsigned i = 0; i < (p < 3 ? 2 : 3); i++)
+            commit_run(p, append);
+        if (p < 3) commit_run(p, (struct txn){.erases = &(seq_t){1}, .erases_count = 1});
+    }
+    sim_node_wall_shift(grid.nodes[0].sim, 13 * 3600 * 1000);
+    commit_run(3, append);
+    cr_assert(world_run_until(grid.world, is_erased, NULL, 10 * SECOND_US));
+}
+
+Test(grid_merge, erasure_leaves_a_slot_for_merges)
+{
+    erase_beside_merge();
+    cr_expect_eq(erasing_max, 1);
+    cr_expect(merged_meanwhile);
+}
+
+Test(grid_merge, the_check_notices_erasure_that_takes_both_slots)
+{
+    mutant_plant("erasure_first");
+    erase_beside_merge();
+    cr_expect_eq(erasing_max, 2);
 }

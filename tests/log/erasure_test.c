@@ -1,0 +1,363 @@
+/* tests/log/erasure_test.c -- an erased payload leaves the disk, whatever happened to its store.
+ *
+ * Method: two replicas apply the same entries and write checkpoints at different times. Records
+ * carry random bytes that nothing compresses. In the end a day passes, and the simulated disks are
+ * searched: erased and expired payloads must be gone, and all others must be found. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+
+#include "jepsen/sim/splitmix.h"
+#include "log/base/level.h"
+#include "log/base/mutant.h"
+#include "log/store/manifest.h"
+#include "tests/lib/soak.h"
+#include "tests/log/store_rig.h"
+
+enum { HOUR_MS = 3600 * 1000, SECRET_BYTES = 32, SECRETS_MAX = 256, REPLICAS = 2 };
+
+static const char *const STREAMS[] = {"c/1", "c/2", "f/1"}; /* The last one holds a file. */
+
+static struct world *world;
+static struct rig rigs[REPLICAS], *const ours = &rigs[0], *const peer = &rigs[1];
+static struct splitmix dice;
+static struct secret {
+    uint8_t bytes[SECRET_BYTES];
+    unsigned stream;
+    seq_t seq;
+    bool erased;
+} secrets[SECRETS_MAX];
+static unsigned secrets_count;
+static seq_t lasts[ARRAY_COUNT(STREAMS)];
+
+static void begin(uint64_t seed)
+{
+    world = world_create(seed);
+    dice = (struct splitmix){seed};
+    secrets_count = 0;
+    memset(lasts, 0, sizeof(lasts));
+    rig_open(ours, world, "n1", 8 << 20);
+    rig_open(peer, world, "n2", 8 << 20);
+}
+
+static void end(void)
+{
+    rig_close(ours);
+    rig_close(peer);
+    world_destroy(world);
+}
+
+TestSuite(erasure, .timeout = 600);
+
+/* ---- what happens to records ---- */
+
+static void time_passes(int64_t ms)
+{
+    for (unsigned i = 0; i < REPLICAS; i++)
+        sim_node_wall_shift(rigs[i].node, ms);
+}
+
+static void apply(const struct txn *txn)
+{
+    time_passes(1000);
+    int64_t now_ms = env_wall_ms(ours->env);
+    for (unsigned i = 0; i < REPLICAS; i++)
+        cr_assert_eq(rig_txn(&rigs[i], txn, now_ms).status, 0);
+}
+
+static struct secret *append(unsigned stream)
+{
+    cr_assert_lt(secrets_count, SECRETS_MAX);
+    struct secret *secret = &secrets[secrets_count++];
+    *secret = (struct secret){.stream = stream, .seq = ++lasts[stream]};
+    for (size_t i = 0; i < SECRET_BYTES; i += 8)
+        put_u64(secret->bytes + i, splitmix_next(&dice));
+    struct txn_record record = {.payload = {secret->bytes, SECRET_BYTES}};
+    apply(&(struct txn){
+        .stream = slice_str(STREAMS[stream]), .records = &record, .records_count = 1});
+    return secret;
+}
+
+static void erase(struct secret *secret)
+{
+    secret->erased = true;
+    apply(&(struct txn){
+        .stream = slice_str(STREAMS[secret->stream]), .erases = &secret->seq, .erases_count = 1});
+}
+
+/* Retention takes this record and all before it. */
+static void expire(const struct secret *last)
+{
+    for (struct secret *secret = secrets; secret <= last; secret++)
+        secret->erased |= secret->stream == last->stream;
+    apply(&(struct txn){.stream = slice_str(STREAMS[last->stream]), .trim = last->seq + 1});
+}
+
+/* ---- what happens to stores ---- */
+
+static struct store_stats stats_of(const struct rig *rig)
+{
+    struct store_stats stats;
+    store_stats(rig->store, &stats);
+    return stats;
+}
+
+static index_t index_of(const struct rig *rig)
+{
+    return store_manifest(rig->store)->index;
+}
+
+/* A compaction that is under way may be writing the manifest. */
+static void quiesce(struct rig *rig)
+{
+    while (store_checkpointing(rig->store))
+        world_run_for(world, 1000);
+}
+
+static void checkpoint(struct rig *rig)
+{
+    quiesce(rig);
+    cr_assert_eq(rig_checkpoint(rig), 0);
+}
+
+static void merge(struct rig *rig)
+{
+    for (int quiet = 0; quiet < 3; world_run_for(world, 1000))
+        quiet = store_merge(rig->store, UINT64_MAX) > 0 ? 0 : quiet + 1;
+}
+
+/* Damage the run at this place in our manifest, and replace it with the peer's rows. The peer
+ * writes a checkpoint only if its last one is too old for that. */
+static void repair(unsigned place)
+{
+    struct manifest manifest;
+    char path[STORE_PATH_BYTES_MAX];
+    index_t from, to;
+    quiesce(ours);
+    cr_assert_eq(manifest_read(ours->env, "/data/store", &manifest), 0);
+    bool empty = manifest.runs_count == 0;
+    if (!empty) run_path(path, "/data/store", manifest.runs[place % manifest.runs_count].number);
+    manifest_free(&manifest);
+    if (empty) return;
+    cr_assert_eq(disk_flip(sim_node_disk(ours->node), path, 60, 1), 0);
+    while (store_scrub(ours->store))
+        world_run_for(world, 1000);
+    cr_assert(store_damaged(ours->store, &from, &to));
+    if (index_of(peer) < to) checkpoint(peer);
+    if (index_of(ours) < index_of(peer)) checkpoint(ours);
+    cr_assert_eq(rig_repair(ours, peer, from), 0);
+}
+
+/* As for a replica that fell behind. The delta may start inside one of our runs. */
+static void install(index_t from)
+{
+    checkpoint(peer);
+    quiesce(ours);
+    cr_assert_eq(rig_seed(ours, peer, from), 0);
+}
+
+static void cleared(void *arg, int err)
+{
+    cr_assert_eq(err, 0);
+    *(bool *)arg = true;
+}
+
+/* The replica moves away and comes back, or is restored: it starts from the peer's last checkpoint,
+ * as from a full backup, and an increment follows. */
+static void rebuild(void)
+{
+    bool done = false;
+    while (store_clear(ours->store, 1, cleared, &done) != 0)
+        world_run_for(world, 1000);
+    rig_wait(ours, &done);
+    if (index_of(peer) > 0) cr_assert_eq(rig_seed(ours, peer, 0), 0);
+    install(index_of(ours));
+}
+
+/* ---- the check ---- */
+
+/* Let a day pass, and compact only until the store says that no erased payload is left: a plain
+ * merge after that could hide one that was missed. */
+static void finish_erasure(struct rig *rig)
+{
+    checkpoint(rig);
+    sim_node_wall_shift(rig->node, 24 * HOUR_MS);
+    (void)!store_merge(rig->store, UINT64_MAX);
+    for (unsigned steps = 0; stats_of(rig).erased_ms > 0; steps++) {
+        cr_assert_lt(steps, 10000);
+        cr_assert_neq(store_compact(rig->store, UINT64_MAX), ERR_NO_SPACE);
+        world_run_for(world, 10000);
+        if (!stats_of(rig).compacting)
+            world_run_for(world, 600 * 1000000ull); /* After a failure. */
+    }
+    world_run_for(world, 100000); /* Files are deleted in the background. */
+    sim_node_wall_shift(rig->node, -24 * HOUR_MS);
+}
+
+static unsigned erased_left(struct rig *rig)
+{
+    unsigned count = 0;
+    finish_erasure(rig);
+    for (unsigned i = 0; i < secrets_count; i++) {
+        bool found =
+            disk_holds(sim_node_disk(rig->node), (struct slice){secrets[i].bytes, SECRET_BYTES});
+        cr_assert(found || secrets[i].erased, "record %u is lost", i);
+        count += found && secrets[i].erased;
+    }
+    return count;
+}
+
+/* ---- histories that used to leave a payload behind ---- */
+
+/* The payload is in a newer run, and the repair of the older run brings a second copy. */
+static void payload_in_two_runs(void)
+{
+    append(0);
+    checkpoint(ours);
+    struct secret *secret = append(1);
+    checkpoint(ours);
+    repair(1);
+    erase(secret);
+}
+
+/* The repaired run has a record that is newer than the run in front of it. */
+static void payload_ahead_of_its_run(void)
+{
+    for (unsigned i = 0; i < 2; i++) {
+        append(0);
+        checkpoint(ours);
+    }
+    struct secret *secret = append(1);
+    checkpoint(peer);
+    erase(secret);
+    checkpoint(ours);
+    repair(2);
+}
+
+static unsigned left_after(void (*history)(void), const char *mutant)
+{
+    begin(1);
+    mutant_plant(mutant);
+    history();
+    unsigned count = erased_left(ours);
+    end();
+    return count;
+}
+
+Test(erasure, every_run_that_has_the_payload_is_rewritten)
+{
+    cr_expect_eq(left_after(payload_in_two_runs, NULL), 0);
+    cr_expect_eq(left_after(payload_in_two_runs, "erased_first_only"), 1);
+}
+
+Test(erasure, a_repaired_run_is_searched_for_records_newer_than_its_position)
+{
+    cr_expect_eq(left_after(payload_ahead_of_its_run, NULL), 0);
+    cr_expect_eq(left_after(payload_ahead_of_its_run, "erased_by_age"), 1);
+}
+
+/* An earlier build missed a payload, and recorded in the manifest that none is left. */
+static unsigned left_after_upgrade(const char *mutant)
+{
+    unsigned level = LEVEL_RESCAN - 1;
+    begin(1);
+    ours->level = &level;
+    rig_crash(ours, SIM_KILL);
+    mutant_plant("erased_first_only");
+    payload_in_two_runs();
+    cr_assert_eq(erased_left(ours), 1);
+    append(2);
+    checkpoint(ours);
+    mutant_plant(mutant);
+    rig_crash(ours, SIM_KILL);
+    level = LEVEL_RESCAN;
+    (void)!store_merge(ours->store, 0);
+    cr_expect_leq(stats_of(ours).erased_ms, 13 * HOUR_MS, "the upgrade raises no alert");
+    unsigned count = erased_left(ours);
+    append(2);
+    checkpoint(ours);
+    rig_crash(ours, SIM_KILL);
+    (void)!store_merge(ours->store, 0);
+    cr_expect_eq(stats_of(ours).erased_ms, 0, "the full search happens once");
+    end();
+    return count;
+}
+
+Test(erasure, an_upgrade_removes_what_an_earlier_build_missed)
+{
+    cr_expect_eq(left_after_upgrade(NULL), 0);
+    cr_expect_eq(left_after_upgrade("erased_mark_kept"), 1);
+}
+
+/* ---- all combinations ---- */
+
+static unsigned below(uint64_t limit)
+{
+    return (unsigned)splitmix_below(&dice, limit);
+}
+
+static void records_change(void)
+{
+    for (unsigned i = below(4); i < 4; i++) {
+        append(below(ARRAY_COUNT(STREAMS)));
+        if (below(3) == 0) checkpoint(below(3) == 0 ? peer : ours);
+        struct secret *secret = &secrets[secrets_count - 1 - below(below(secrets_count) + 1)];
+        if (secret->erased || below(3) != 0) continue;
+        if (below(8) == 0)
+            expire(secret);
+        else
+            erase(secret);
+    }
+}
+
+enum event { REPAIR, INSTALL, REBUILD, MERGE, ERASURE_BEGINS, ERASURE_ENDS, POWER_CUT, EVENTS };
+
+static void happen(enum event event)
+{
+    switch (event) {
+        case REPAIR:
+            repair(below(64));
+            break;
+        case INSTALL:
+            install(below(index_of(ours) + 1));
+            break;
+        case REBUILD:
+            rebuild();
+            break;
+        case MERGE:
+            merge(below(4) == 0 ? peer : ours);
+            break;
+        case ERASURE_BEGINS: /* The next event finds it half done. */
+            time_passes(13 * HOUR_MS);
+            for (unsigned i = below(12); i < 12; i++, world_run_for(world, 2000))
+                (void)!store_compact(ours->store, UINT64_MAX);
+            break;
+        case ERASURE_ENDS:
+            cr_expect_eq(erased_left(ours), 0);
+            break;
+        case POWER_CUT:
+        case EVENTS:
+            rig_crash(ours, SIM_POWER);
+            break;
+    }
+}
+
+/* Each sequence of three events, with random writes and erasures around them. A soak run takes
+ * every sequence of four. */
+Test(erasure, no_sequence_of_events_leaves_a_payload_behind)
+{
+    unsigned length = soaking() ? 4 : 3, sequences = 1;
+    uint64_t seed = soaking() ? strtoull(getenv("PARLEY_SEED"), NULL, 10) : 1;
+    for (unsigned i = 0; i < length; i++)
+        sequences *= EVENTS;
+    for (unsigned sequence = 0; sequence < sequences; sequence++) {
+        begin(seed + sequence);
+        records_change();
+        for (unsigned i = 0, rest = sequence; i < length; i++, rest /= EVENTS) {
+            records_change();
+            happen((enum event)(rest % EVENTS));
+        }
+        records_change();
+        cr_expect_eq(erased_left(ours) + erased_left(peer), 0, "sequence %u", sequence);
+        end();
+    }
+}
