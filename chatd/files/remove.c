@@ -7,6 +7,7 @@
 
 #include "chatd/files/erase.h"
 #include "chatd/files/quota.h"
+#include "log/base/level.h"
 
 enum { SETS_MAX = 1000 };
 
@@ -81,9 +82,13 @@ static void rows_read(struct client_query *query, int err)
         rows_read_from(removal, "a/");
         return;
     }
+    /* A dropped attribute's value, here the file's name, stays on disk until some merge happens to
+     * meet it. A forgotten one is removed on the same schedule as an erased record. */
+    bool forgets = removal->last_rows && client_level(removal->client) >= LEVEL_FORGET;
     const struct txn txn = {.stream = file_stream(removal->stream, slice_str(removal->ask.id)),
                             .sets = sets,
-                            .sets_count = count};
+                            .sets_count = count,
+                            .forget = forgets ? query->query.head.version : 0};
     removal->txn = (struct client_txn){.txn = &txn, .done = rows_dropped};
     client_txn(removal->client, &removal->txn);
 }

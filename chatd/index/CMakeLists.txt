@@ -7,4 +7,5 @@ target_sources(parley_chat PRIVATE
   shelf.c
   sift.c
   sql.c
-  terms.c)
+  terms.c
+  wipe.c)

@@ -689,8 +689,11 @@ bool shelf_forget(struct shelf *shelf)
     int err = sql_do(ready(shelf, WORD_MERGE, pages));
     if (err == 0 && sqlite3_total_changes(shelf->db) - before >= 2) return true;
     shelf->forgetting = false;
+    /* The log has the old pages. Unlike the pragma, this call fails if a reader is in the way. */
+    if (err == 0)
+        err = sql_err(
+            sqlite3_wal_checkpoint_v2(shelf->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL));
     if (err == 0 && !shelf->dirty) err = sql_run(shelf->db, "DELETE FROM dirty");
-    if (err == 0) err = sql_run(shelf->db, "PRAGMA wal_checkpoint(TRUNCATE)");
     if (err != 0) shelf->dirty = true;
     return false;
 }

@@ -1,6 +1,8 @@
 /* chatd/index/sql.c -- see sql.h. */
 #include "chatd/index/sql.h"
 
+#include "chatd/index/wipe.h"
+
 int sql_err(int code)
 {
     switch (code & 0xff) {
@@ -36,7 +38,7 @@ int sql_open(const char *path, bool writes, sqlite3 **out)
     int flags = SQLITE_OPEN_NOMUTEX |
                 (writes ? SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE : SQLITE_OPEN_READWRITE);
     sqlite3 *db = NULL;
-    int err = sql_err(sqlite3_open_v2(path, &db, flags, NULL));
+    int err = sql_err(sqlite3_open_v2(path, &db, flags, wipe_vfs()));
     if (err == 0) {
         (void)sqlite3_busy_timeout(db, WAIT_MS);
         err = sql_run(db, writes ? "PRAGMA journal_mode=WAL" : "PRAGMA query_only=1");

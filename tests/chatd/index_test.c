@@ -12,7 +12,9 @@
 #include "chatd/index/shelf.h"
 #include "chatd/index/sql.h"
 #include "chatd/proto/chat.h"
+#include "jepsen/sim/splitmix.h"
 #include "tests/lib/dir.h"
+#include "tests/lib/soak.h"
 
 static struct dir dir; /* Each test runs in its own process. */
 static char folder[300];
@@ -194,6 +196,114 @@ Test(index, words_that_are_gone_leave_the_disk)
     cr_expect(!on_disk("walrus"));
     cr_expect(on_disk("unicorn"));
     cr_expect_eq(look_for("c/a", "unicorn"), 1);
+    shelf_close(shelf);
+}
+
+/* A long search keeps SQLite from truncating its log, which has the old pages. */
+Test(index, words_leave_the_disk_after_a_reader_got_in_the_way)
+{
+    struct shelf *shelf;
+    struct buf records = {0};
+    char path[SHELF_PATH_BYTES];
+    sqlite3 *reader;
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    record(&records, 1, EVENT_MSG, 0, "{\"text\":\"zebra\"}");
+    keep(shelf, "c/a", 1, &records);
+    cr_assert_eq(shelf_path(folder, path), 0);
+    cr_assert_eq(sql_open(path, false, &reader), 0);
+    cr_assert_eq(sql_run(reader, "BEGIN; SELECT * FROM message"), 0);
+    record(&records, 2, EVENT_DEL, 1, "");
+    keep(shelf, "c/a", 1, &records);
+    while (shelf_forget(shelf)) {
+    }
+    sql_close(reader);
+    while (shelf_forget(shelf)) {
+    }
+    cr_expect(!on_disk("zebra"));
+    shelf_close(shelf);
+}
+
+enum { CHATS = 5, WORDS_MAX = 6000 };
+
+/* Each version of a message has a word of its own: "qz" and its number. */
+struct history {
+    struct splitmix dice;
+    unsigned words[CHATS][WORDS_MAX]; /* Of the message at this seq; 0: there is none. */
+    seq_t first[CHATS], last[CHATS];
+    bool gone[WORDS_MAX];
+    unsigned words_count;
+};
+
+static void history_step(struct history *h, unsigned chat, struct buf *records)
+{
+    char body[6000];
+    seq_t seq = ++h->last[chat], ref = 1 + splitmix_below(&h->dice, seq);
+    unsigned *old = &h->words[chat][ref], kind = EVENT_MSG;
+    if (*old != 0) kind = splitmix_below(&h->dice, 3) == 0 ? EVENT_EDIT : EVENT_DEL;
+    if (*old != 0) h->gone[*old] = true;
+    *(kind == EVENT_MSG ? &h->words[chat][seq] : old) = kind == EVENT_DEL ? 0 : ++h->words_count;
+    int padding = (int)splitmix_below(&h->dice, splitmix_below(&h->dice, 30) == 0 ? 5000 : 300);
+    snprintf(body, sizeof(body), "{\"text\":\"%*sqz%05u\"}", padding, "", h->words_count);
+    record(records, seq, (uint16_t)kind, kind == EVENT_MSG ? 0 : ref,
+           kind == EVENT_DEL ? "" : body);
+}
+
+static void history_batch(struct history *h, struct shelf *shelf)
+{
+    struct buf records = {0};
+    unsigned chat = (unsigned)splitmix_below(&h->dice, CHATS);
+    char name[] = {'c', '/', (char)('a' + chat), '\0'};
+    for (unsigned expired = 0; expired < 2 && h->first[chat] < h->last[chat] / 4; expired++) {
+        unsigned *word = &h->words[chat][++h->first[chat]];
+        h->gone[*word] = true;
+        *word = 0;
+    }
+    for (uint64_t i = splitmix_below(&h->dice, 20); i < 20; i++)
+        history_step(h, chat, &records);
+    keep(shelf, name, h->first[chat] + 1, &records);
+}
+
+static unsigned gone_words_in(const struct history *h, const char *name)
+{
+    static char bytes[16 << 20];
+    char path[400];
+    unsigned count = 0;
+    snprintf(path, sizeof(path), "%s/%s", folder, name);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    ssize_t len = read(fd, bytes, sizeof(bytes) - 1);
+    cr_assert(len >= 0 && (size_t)len < sizeof(bytes) - 1);
+    close(fd);
+    for (char *at = bytes; at + 7 <= bytes + len; at++) {
+        if (at[0] != 'q' || at[1] != 'z') continue;
+        char digits[6] = {0}, *end;
+        unsigned long word = strtoul(memcpy(digits, at + 2, 5), &end, 10);
+        count += end == digits + 5 && word < WORDS_MAX && h->gone[word];
+    }
+    return count;
+}
+
+/* Messages, edits, deletions and retention in random order, so that SQLite moves rows between
+ * pages. Merges are interrupted by writes and restarts. Then the files are searched. */
+Test(index, no_history_leaves_a_deleted_word_on_the_disk)
+{
+    static struct history h;
+    struct shelf *shelf;
+    h.dice = (struct splitmix){soaking() ? strtoull(getenv("PARLEY_SEED"), NULL, 10) : 1};
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    for (unsigned round = 0; round < 4; round++) {
+        for (unsigned i = 0; i < 70; i++) {
+            history_batch(&h, shelf);
+            if (splitmix_below(&h.dice, 20) == 0) (void)shelf_forget(shelf);
+            if (splitmix_below(&h.dice, 50) != 0) continue;
+            shelf_close(shelf);
+            cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+        }
+        for (unsigned hour = 0; hour < 2; hour++)
+            while (shelf_forget(shelf)) {
+            }
+        cr_expect_eq(gone_words_in(&h, "search.db") + gone_words_in(&h, "search.db-wal"), 0,
+                     "round %u", round);
+    }
     shelf_close(shelf);
 }
 

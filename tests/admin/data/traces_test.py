@@ -17,6 +17,7 @@ NODE, CLOCK = DATA / "logd-1", WORK / "clock"
 NAME, LOGIN, EARLIER = "Zo\u00eb Quillfeather", "zq@heron.example", "Wrenfield"
 SAID = "meet me at the \u00e9tang behind xylophonics"
 HERS = [NAME, "quillfeather", EARLIER, LOGIN, SAID, "kestrel"]
+DELETED = ["osprey-plans.txt", "ospreys nest"]  # The name and content of another user's file.
 
 
 def search(folder, *texts, code=1, program="PARLEY"):
@@ -65,6 +66,8 @@ class Traces(unittest.TestCase):
         said = zoe.send(group, (SAID + " ") * 50, media=[{"id": file}])
         alice.send(direct(alice, zoe), fwd={"c": group, "s": said})
         alice.send(group, "xylophones stay behind")
+        self.file = alice.upload(group, DELETED[0], DELETED[1].encode())
+        self.group, self.carrier = group, alice.send(group, "see this", media=[{"id": self.file}])
         until(lambda: len(alice.ask("find", q="behind")["hits"]) == 3)
         hours_later(2)
         until(lambda: len({run.parent for run in NODE.glob("*/*.run")}) == 4)
@@ -84,11 +87,13 @@ class Traces(unittest.TestCase):
         later("dev", "--detach")
         alice, zoe = self.write()
         helper("dev", "--stop")
-        found, _ = search(DATA, *HERS)
-        self.assertEqual((texts(found, ".run"), texts(found, ".wal")), (set(HERS), set(HERS)))
-        self.assertEqual(texts(found, "", "messages"), {SAID, "kestrel"})
+        found, _ = search(DATA, *HERS, *DELETED)
+        self.assertEqual((texts(found, ".run"), texts(found, ".wal")), ({*HERS, *DELETED},) * 2)
+        self.assertEqual(texts(found, "", "messages"), {SAID, "kestrel", DELETED[0]})
 
         later("dev", "--detach")
+        alice.send(self.group, k="del", re=self.carrier)
+        until(lambda: alice.download(self.group, self.file) == 404)
         later("user", "erase", LOGIN)
         until(lambda: len(alice.ask("find", q="behind")["hits"]) == 1)
         # A search hides them before the index has deleted them, which it must have done by the next start.
@@ -97,7 +102,7 @@ class Traces(unittest.TestCase):
         later("dev", "--detach")  # An index forgets when it starts, and then every hour.
         self.let_half_a_day_pass()
         helper("dev", "--stop")
-        search(DATA, *HERS, "xylophonics", code=0, program="RELEASE")
+        search(DATA, *HERS, *DELETED, "xylophonics", code=0, program="RELEASE")
         found, _ = search(NODE, zoe.id, "xylophones stay", "login/name/", program="RELEASE")
         self.assertEqual(texts(found, ".run"), {zoe.id, "xylophones stay", "login/name/"})
         self.assertEqual({one["in"][:6] for one in found if one["text"] == "login/name/"}, {"login/"})
