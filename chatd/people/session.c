@@ -68,6 +68,9 @@ bool session_authenticate(struct session *session, struct slice payer, struct fa
     CHECK(session->entry.under_way && session->budget == NULL);
     if (session->worker->memory.full && !session->errand)
         return fault_set(fault, FAULT_RATE, "this server is out of memory: try again") == 0;
+    /* The user would be logged in, but would not get new messages. */
+    if (client_tails_refused(session->worker->client) && !session->errand && !session->visits)
+        return fault_set(fault, FAULT_RATE, "too many users are online: try again") == 0;
     struct budget *budget = budget_open(session->worker, payer);
     /* Such a hello would time out. Refusing it stops a client that does not wait for answers. */
     bool late = budget_delay_ms(budget) > HELLO_MS && !session->errand;

@@ -148,6 +148,8 @@ struct client_tail *client_tail_open(struct client *client, struct slice stream,
                                      const struct tail_handlers *handlers, void *arg);
 /* No handler runs afterwards. */
 void client_tail_close(struct client_tail *tail);
+/* Whether a node has no room for some of this client's tails. They are retried until it has. */
+bool client_tails_refused(const struct client *client);
 
 /* ---- signals and sessions: best effort ---- */
 /* To the current subscribers of a stream; stream and payload (at most 4 KiB) copied. */

@@ -1,17 +1,24 @@
 /* raft/client/client_claim.c -- signals, and claims of sessions.
  *
  * A claim is sent to the leader of its stream at once, again every CLAIM_MS, to each new leader,
- * and when a connection is UP again. A signal is lost while its stream has no leader. */
+ * and when a connection is UP again; these repeats go out in batches. A signal is lost while its
+ * stream has no leader. */
 #include <stdlib.h>
 
+#include "log/base/mutant.h"
 #include "log/base/pack.h"
 #include "raft/client/client_impl.h"
+#include "raft/program/list.h"
 
-enum { CLAIM_MS = 5000 };
+enum {
+    CLAIM_MS = 5000,
+    BATCH_CLAIMS = 500, /* Claims have no answer to wait for, so repeats are paced by time: */
+    BATCH_MS = 5,       /* 100,000 a second. */
+};
 
 struct claim {
     struct table_link link;
-    struct claim *next, **at; /* All claims. */
+    struct list part_link; /* In a list of its partition. */
     struct buf payload;
     uint8_t stream_len, key_len;
     char names[]; /* Stream and key. */
@@ -29,8 +36,12 @@ static struct slice claim_key(const struct claim *claim)
 struct client_claims {
     struct client *client;
     struct table table;
-    struct claim *first;
     struct env_timer repeat; /* Claim all again. */
+    struct env_timer batch;  /* While it is started, claims that are due wait for it. */
+    struct list unrouted;    /* Claims from before the map. */
+    struct {
+        struct list sent, due;
+    } parts[PARTITIONS_MAX];
 };
 
 void client_signal(struct client *client, struct slice stream, struct slice payload)
@@ -87,32 +98,61 @@ static void say_claim(const struct claim *claim, struct client *client, bool rel
     frame_end(out, at);
 }
 
-/* In as few frames as may be. */
+static struct claim *claim_first(const struct list *list)
+{
+    return CONTAINER_OF(list->next, struct claim, part_link);
+}
+
+/* Send at most `limit` of a partition's due claims, in as few frames as possible. Returns how
+ * many. */
+static unsigned part_send(struct client *client, part_t part, unsigned limit)
+{
+    struct list *due = &client->claims->parts[part].due;
+    struct client_node *node = list_empty(due) ? NULL : route_node(&client->routes.all[part]);
+    unsigned count = 0;
+    while (node != NULL && !list_empty(due) && count < limit) {
+        struct buf *out = env_conn_out(client->env, node->conn);
+        size_t at = frame_begin(out, WIRE_CLAIMS);
+        for (; !list_empty(due) && count < limit && out->len - at < WIRE_CLAIMS_BYTES_MAX;
+             count++) {
+            claim_encode(claim_first(due), false, out);
+            list_append(&client->claims->parts[part].sent, due->next);
+        }
+        frame_end(out, at);
+    }
+    return count;
+}
+
+static void batch_fired(struct env_timer *timer)
+{
+    struct client *client = CONTAINER_OF(timer, struct client_claims, batch)->client;
+    unsigned limit = MUTANT(tails_unpaced) ? UINT32_MAX : BATCH_CLAIMS, count = 0;
+    for (unsigned i = 0; i < client_partitions(client); i++)
+        count += part_send(client, (part_t)i, limit - count);
+    if (count > 0) env_timer_start(client->env, timer, BATCH_MS);
+}
+
+/* node NULL: whichever leads. */
 void client_claims_say(struct client *client, struct client_node *node, const struct route *route)
 {
-    struct buf *out = env_conn_out(client->env, node->conn);
-    size_t none = SIZE_MAX;
-    size_t at = none;
-    for (struct claim *claim = client->claims->first; claim != NULL; claim = claim->next) {
-        if (claim_node(claim, client) != node) continue;
-        if (route != NULL && route_of(client, claim_stream(claim)) != route) continue;
-        if (at == none) at = frame_begin(out, WIRE_CLAIMS);
-        claim_encode(claim, false, out);
-        if (out->len - at < WIRE_CLAIMS_BYTES_MAX) continue;
-        frame_end(out, at);
-        at = none;
+    struct client_claims *claims = client->claims;
+    if (!client->mapped || client->closing) return;
+    while (!list_empty(&claims->unrouted)) {
+        part_t part = client_partition_of(client, claim_stream(claim_first(&claims->unrouted)));
+        list_append(&claims->parts[part].due, claims->unrouted.next);
     }
-    if (at != none) frame_end(out, at);
+    unsigned end = route != NULL ? route->part + 1u : client_partitions(client);
+    for (unsigned i = route != NULL ? route->part : 0; i < end; i++)
+        if (node == NULL || route_node(&client->routes.all[i]) == node)
+            list_splice(&claims->parts[i].due, &claims->parts[i].sent);
+    if (claims->table.count > 0 && !env_timer_started(&claims->batch)) batch_fired(&claims->batch);
 }
 
 static void repeat_fired(struct env_timer *timer)
 {
     struct client_claims *claims = CONTAINER_OF(timer, struct client_claims, repeat);
-    struct client *client = claims->client;
-    for (unsigned i = 0; i < client->nodes.count; i++)
-        if (client->nodes.all[i]->state == NODE_UP)
-            client_claims_say(client, client->nodes.all[i], NULL);
-    if (claims->first != NULL) env_timer_start(client->env, timer, CLAIM_MS);
+    client_claims_say(claims->client, NULL, NULL);
+    if (claims->table.count > 0) env_timer_start(claims->client->env, timer, CLAIM_MS);
 }
 
 static struct claim *claim_add(struct client *client, struct slice stream, struct slice key)
@@ -123,10 +163,10 @@ static struct claim *claim_add(struct client *client, struct slice stream, struc
     claim->key_len = (uint8_t)key.len;
     memcpy(claim->names, stream.data, stream.len);
     memcpy(claim->names + stream.len, key.data, key.len);
-    claim->next = claims->first;
-    claim->at = &claims->first;
-    if (claim->next != NULL) claim->next->at = &claim->next;
-    claims->first = claim;
+    const struct route *route = route_of(client, stream);
+    list_init(&claim->part_link);
+    list_append(route == NULL ? &claims->unrouted : &claims->parts[route->part].sent,
+                &claim->part_link);
     table_add(&claims->table, &claim->link, hash64_pair(stream, key));
     if (!env_timer_started(&claims->repeat) && !client->closing)
         env_timer_start(client->env, &claims->repeat, CLAIM_MS);
@@ -135,8 +175,7 @@ static struct claim *claim_add(struct client *client, struct slice stream, struc
 
 static void claim_free(struct client_claims *claims, struct claim *claim)
 {
-    *claim->at = claim->next;
-    if (claim->next != NULL) claim->next->at = claim->at;
+    list_remove(&claim->part_link);
     table_remove(&claims->table, &claim->link);
     buf_free(&claim->payload);
     free(claim);
@@ -171,19 +210,29 @@ void client_claims_init(struct client *client)
     struct client_claims *claims = mem_zero(sizeof(*claims));
     claims->client = client;
     env_timer_init(&claims->repeat, repeat_fired);
+    env_timer_init(&claims->batch, batch_fired);
+    list_init(&claims->unrouted);
+    for (unsigned i = 0; i < PARTITIONS_MAX; i++) {
+        list_init(&claims->parts[i].sent);
+        list_init(&claims->parts[i].due);
+    }
     client->claims = claims;
 }
 
 void client_claims_close(struct client *client)
 {
     env_timer_stop(client->env, &client->claims->repeat);
+    env_timer_stop(client->env, &client->claims->batch);
 }
 
 void client_claims_free(struct client *client)
 {
     struct client_claims *claims = client->claims;
-    while (claims->first != NULL)
-        claim_free(claims, claims->first);
+    for (struct table_link *link = table_next(&claims->table, NULL), *next; link != NULL;
+         link = next) {
+        next = table_next(&claims->table, link);
+        claim_free(claims, CONTAINER_OF(link, struct claim, link));
+    }
     table_free(&claims->table);
     free(claims);
 }

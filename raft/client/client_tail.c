@@ -5,16 +5,25 @@
  * Records move the seq one by one; only HEAD moves the version, since items come in no order.
  *
  * Failure: what a node ends for a reason that passes is opened again after a pause. ERR_RESET is
- * the owner's to handle. Events of an earlier opening have another id, and are dropped. */
+ * the owner's to handle. Events of an earlier opening have another id, and are dropped.
+ *
+ * A leader change moves only list heads. The tails are then reopened as fast as the new leader
+ * answers, so neither side gets more of them at once than fit into a short turn. */
 #include <stdlib.h>
 
 #include "log/base/mutant.h"
 #include "raft/client/client_impl.h"
+#include "raft/program/list.h"
 
-enum { TAILS_MAX = 1 << 24 }; /* What an id has room for. */
+enum {
+    TAILS_MAX = 1 << 24,  /* What an id has room for. */
+    OPENING_MAX = 2000,   /* Reopening pauses while this many openings have no answer, */
+    OPENING_PART_MIN = 8, /* but a leader that hangs cannot stop the other partitions. */
+};
 
 struct client_tail {
     struct client *client;
+    struct list link; /* In a list of its partition, unless it has ended. */
     uint32_t slot;
     uint64_t id; /* Of the last opening. */
     const struct tail_handlers *handlers;
@@ -22,11 +31,23 @@ struct client_tail {
     void *payer; /* Retained until the tail has caught up; see meter.h. */
     struct tail_position position;
     struct client_node *node; /* Where it is open; NULL: nowhere. */
+    part_t part;              /* Once the map is known. */
+    bool opening;             /* The last opening has no answer yet. */
+    bool refused;             /* The last answer was ERR_BUSY. */
     bool heads, sessions;     /* What is wanted. */
-    bool ended;               /* The owner was told so. */
     bool busy, closed;        /* A handler runs; and closed it: freed behind it. */
     uint8_t stream_len; /* There are hundreds of thousands: the name is no memory of its own. */
     char stream[];
+};
+
+/* The tails of one partition. */
+struct part_tails {
+    struct list open;    /* All at the same node. */
+    struct list queued;  /* To be opened at the leader; they may still be open at the old one. */
+    struct list resting; /* A node ended them; they are queued after a pause. */
+    struct client_node *node;
+    uint64_t first_id;      /* Tails with a lower id are not in `open`. */
+    unsigned opening_count; /* Of those in `open`. */
 };
 
 struct client_tails {
@@ -35,8 +56,13 @@ struct client_tails {
     uint32_t *free_slots;
     uint32_t slots_count, slots_capacity, free_count;
     uint64_t opens;
-    struct env_timer again; /* Open those that are open nowhere. */
+    struct env_timer again; /* Queue those that rest. */
     unsigned attempts;      /* Of it, since an event came. */
+    struct env_task reopen; /* Open those that are queued. */
+    bool throttled;         /* Some are queued until openings are answered. */
+    unsigned opening_count, refused_count;
+    struct list unrouted; /* Tails from before the map. */
+    struct part_tails parts[PARTITIONS_MAX];
 };
 
 static struct slice tail_stream(const struct client_tail *tail)
@@ -46,12 +72,40 @@ static struct slice tail_stream(const struct client_tail *tail)
 
 /* ---- opening and closing ---- */
 
+static void say_close(const struct client_tail *tail)
+{
+    if (tail->node == NULL || tail->node->state != NODE_UP) return;
+    struct buf *out = env_conn_out(tail->client->env, tail->node->conn);
+    size_t at = frame_begin(out, WIRE_TAIL_CLOSE);
+    wire_tail_close_encode(tail->id, out);
+    frame_end(out, at);
+}
+
+/* The partition's tails belong at `node` from now on. Those that are open elsewhere are queued. */
+static void part_move(struct client_tails *tails, struct part_tails *part, struct client_node *node)
+{
+    if (part->node == node) return;
+    part->node = node;
+    part->first_id = (tails->opens + 1) * TAILS_MAX;
+    tails->opening_count -= part->opening_count;
+    part->opening_count = 0;
+    if (!list_empty(&part->open)) env_defer(tails->client->env, &tails->reopen);
+    list_splice(&part->queued, &part->open);
+}
+
 static void say_open(struct client_tail *tail, struct client_node *node)
 {
     struct client *client = tail->client;
+    struct part_tails *part = &client->tails->parts[tail->part];
     uint8_t flags = tail->heads ? WIRE_TAIL_HEADS : 0;
     if (tail->sessions) flags |= WIRE_TAIL_SESSIONS;
-    tail->id = ++client->tails->opens << 24 | tail->slot;
+    say_close(tail);
+    part_move(client->tails, part, node);
+    list_append(&part->open, &tail->link);
+    part->opening_count++;
+    client->tails->opening_count++;
+    tail->opening = true;
+    tail->id = ++client->tails->opens * TAILS_MAX + tail->slot;
     tail->node = node;
     if (MUTANT(resume_skips) && tail->position.seq > 0) tail->position.seq++;
     struct wire_tail_open m = {.tail = tail->id,
@@ -65,33 +119,83 @@ static void say_open(struct client_tail *tail, struct client_node *node)
     frame_end(out, at);
 }
 
-static void say_close(const struct client_tail *tail)
+/* The tail no longer waits for an answer to its opening. */
+static void tail_answered(struct client_tail *tail, bool refused)
 {
-    if (tail->node == NULL || tail->node->state != NODE_UP) return;
-    struct buf *out = env_conn_out(tail->client->env, tail->node->conn);
-    size_t at = frame_begin(out, WIRE_TAIL_CLOSE);
-    wire_tail_close_encode(tail->id, out);
-    frame_end(out, at);
+    struct client_tails *tails = tail->client->tails;
+    struct part_tails *part = &tails->parts[tail->part];
+    tails->refused_count += (unsigned)refused - (unsigned)tail->refused;
+    tail->refused = refused;
+    if (tail->opening && tail->id >= part->first_id) {
+        part->opening_count--;
+        tails->opening_count--;
+        if (tails->throttled && !tail->client->closing)
+            env_defer(tail->client->env, &tails->reopen);
+    }
+    tail->opening = false;
 }
 
-/* Open it where its stream's leader is, if that is known; if not, its finding opens it. */
+/* Open it at its stream's leader, or queue it until that is known. */
 static void tail_open(struct client_tail *tail)
 {
     struct client *client = tail->client;
-    if (client->closing || tail->ended || tail->node != NULL) return;
     const struct route *route = route_of(client, tail_stream(tail));
-    struct client_node *node = route == NULL ? NULL : route_node(route);
-    if (node != NULL)
+    if (route == NULL || client->closing) {
+        list_append(&client->tails->unrouted, &tail->link);
+        return;
+    }
+    tail->part = route->part;
+    struct client_node *node = route_node(route);
+    if (node != NULL) {
         say_open(tail, node);
-    else
-        client_seek(client);
+        return;
+    }
+    list_append(&client->tails->parts[tail->part].queued, &tail->link);
+    client_seek(client);
+}
+
+static bool may_reopen(const struct client_tails *tails, const struct part_tails *part)
+{
+    return tails->opening_count < OPENING_MAX || part->opening_count < OPENING_PART_MIN ||
+           MUTANT(tails_unpaced);
+}
+
+static void part_reopen(struct client_tails *tails, const struct route *route)
+{
+    struct part_tails *part = &tails->parts[route->part];
+    if (list_empty(&part->queued)) return;
+    struct client_node *node = route_node(route);
+    if (node == NULL) {
+        client_seek(tails->client);
+        return;
+    }
+    while (!list_empty(&part->queued) && may_reopen(tails, part))
+        say_open(CONTAINER_OF(part->queued.next, struct client_tail, link), node);
+    tails->throttled |= !list_empty(&part->queued);
+}
+
+static void reopen_run(struct env_task *task)
+{
+    struct client_tails *tails = CONTAINER_OF(task, struct client_tails, reopen);
+    tails->throttled = false;
+    for (unsigned i = 0; i < client_partitions(tails->client); i++)
+        part_reopen(tails, &tails->client->routes.all[i]);
 }
 
 void client_tails_open_all(struct client *client)
 {
     struct client_tails *tails = client->tails;
-    for (uint32_t i = 0; i < tails->slots_count; i++)
-        if (tails->tails[i] != NULL) tail_open(tails->tails[i]);
+    if (!client->mapped || client->closing) return;
+    while (!list_empty(&tails->unrouted))
+        tail_open(CONTAINER_OF(tails->unrouted.next, struct client_tail, link));
+    for (unsigned i = 0; i < client_partitions(client); i++)
+        list_splice(&tails->parts[i].queued, &tails->parts[i].resting);
+    reopen_run(&tails->reopen);
+}
+
+bool client_tails_refused(const struct client *client)
+{
+    return client->tails->refused_count > 0;
 }
 
 static void again_fired(struct env_timer *timer)
@@ -140,6 +244,7 @@ struct client_tail *client_tail_open(struct client *client, struct slice stream,
                                  .position = from,
                                  .stream_len = (uint8_t)stream.len};
     memcpy(tail->stream, stream.data, stream.len);
+    list_init(&tail->link);
     client->tails->tails[tail->slot] = tail;
     meter_charge(client, tail->payer, (struct client_usage){.reads = 1});
     tail_open(tail);
@@ -149,6 +254,8 @@ struct client_tail *client_tail_open(struct client *client, struct slice stream,
 static void tail_free(struct client_tail *tail)
 {
     struct client_tails *tails = tail->client->tails;
+    tail_answered(tail, false);
+    list_remove(&tail->link);
     tails->tails[tail->slot] = NULL;
     tails->free_slots[tails->free_count++] = tail->slot;
     meter_release(tail->client, tail->payer);
@@ -234,13 +341,6 @@ static struct client_tail *tail_of(const struct client_node *node, uint64_t id)
     return tail != NULL && tail->id == id && tail->node == node ? tail : NULL;
 }
 
-/* Open nowhere from now on. */
-static void tail_detach(struct client_tail *tail)
-{
-    tail->node = NULL;
-    tail->id = 0;
-}
-
 int client_tails_take_events(struct client_node *node, struct slice body)
 {
     struct client *client = node->client;
@@ -250,7 +350,8 @@ int client_tails_take_events(struct client_node *node, struct slice body)
     if (err != 0) return err;
     struct client_tail *tail = tail_of(node, id);
     if (tail == NULL) return 0;
-    client->tails->attempts = 0;
+    tail_answered(tail, false);
+    if (!client_tails_refused(client)) client->tails->attempts = 0;
     tail->busy = true;
     struct client_usage usage = {.read_bytes = (int64_t)body.len};
     bool caught_up = false;
@@ -280,14 +381,19 @@ int client_tails_take_ended(struct client_node *node, struct slice body)
     if (err != 0) return err;
     struct client_tail *tail = tail_of(node, m.id);
     if (tail == NULL) return 0;
-    tail_detach(tail);
+    struct part_tails *part = &node->client->tails->parts[tail->part];
+    bool queued = tail->id < part->first_id;
+    tail_answered(tail, m.err == ERR_BUSY);
+    tail->node = NULL;
+    tail->id = 0;
     if (m.err != ERR_RESET && m.err != ERR_ROLE) {
-        struct route *route = route_of(node->client, tail_stream(tail));
+        struct route *route = &node->client->routes.all[tail->part];
+        if (!queued) list_append(&part->resting, &tail->link);
         open_again(node->client);
         if (m.leader != 0) route_learn(route, m.leader, m.term, node->number);
         return 0;
     }
-    tail->ended = true;
+    list_remove(&tail->link);
     if (tail->handlers->ended != NULL) tail->handlers->ended(tail->arg, m.err);
     return 0;
 }
@@ -297,22 +403,18 @@ int client_tails_take_ended(struct client_node *node, struct slice body)
 void client_tails_node_down(struct client *client, const struct client_node *node)
 {
     struct client_tails *tails = client->tails;
-    for (uint32_t i = 0; i < tails->slots_count; i++)
-        if (tails->tails[i] != NULL && tails->tails[i]->node == node) tail_detach(tails->tails[i]);
+    for (unsigned i = 0; i < client_partitions(client); i++)
+        if (tails->parts[i].node == node) part_move(tails, &tails->parts[i], NULL);
 }
 
 void client_tails_moved(struct client *client, const struct route *route)
 {
     struct client_tails *tails = client->tails;
-    struct client_node *node = route_node(route);
-    for (uint32_t i = 0; i < tails->slots_count; i++) {
-        struct client_tail *tail = tails->tails[i];
-        if (tail == NULL || route_of(client, tail_stream(tail)) != route) continue;
-        if (tail->node == node && node != NULL) continue;
-        say_close(tail);
-        tail_detach(tail);
-        tail_open(tail);
-    }
+    struct part_tails *part = &tails->parts[route->part];
+    if (client->closing) return;
+    part_move(tails, part, route_node(route));
+    list_splice(&part->queued, &part->resting);
+    part_reopen(tails, route);
 }
 
 /* ---- life ---- */
@@ -322,12 +424,20 @@ void client_tails_init(struct client *client)
     struct client_tails *tails = mem_zero(sizeof(*tails));
     tails->client = client;
     env_timer_init(&tails->again, again_fired);
+    env_task_init(&tails->reopen, ENV_PHASE_WORK, reopen_run);
+    list_init(&tails->unrouted);
+    for (unsigned i = 0; i < PARTITIONS_MAX; i++) {
+        list_init(&tails->parts[i].open);
+        list_init(&tails->parts[i].queued);
+        list_init(&tails->parts[i].resting);
+    }
     client->tails = tails;
 }
 
 void client_tails_close(struct client *client)
 {
     env_timer_stop(client->env, &client->tails->again);
+    env_undefer(client->env, &client->tails->reopen);
 }
 
 void client_tails_free(struct client *client)

@@ -77,6 +77,7 @@ static bool serve_wants_relay(void *arg, struct link_relay *relay, struct env_ad
 static int clients_open(struct node *node, char *why, size_t why_bytes)
 {
     struct serve_config config = {.address = node->config.client,
+                                  .tails_limit = tails_limit(node->config.memory_bytes),
                                   .status = serve_wants_status,
                                   .form = form_asked,
                                   .rows = serve_wants_rows,

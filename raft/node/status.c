@@ -204,8 +204,12 @@ static json_t *clients_json(const struct serve *serve)
     serve_stats(serve, &stats);
     json_t *object = json_object();
     set(object, "connections", number(stats.connections_count));
-    set(object, "tails", number(stats.tails_count));
-    set(object, "sessions", number(stats.sessions_count));
+    set(object, "tails", number(stats.tails.tails_count));
+    set(object, "tails_limit", number(stats.tails.tails_limit));
+    set(object, "tails_refused", number(stats.tails.tails_refused));
+    set(object, "sessions", number(stats.tails.sessions_count));
+    set(object, "sessions_refused", number(stats.tails.claims_refused));
+    set(object, "full", json_boolean(stats.tails.full));
     set(object, "open", number(stats.requests_open));
     set(object, "txns", number(stats.txns_count));
     set(object, "queries", number(stats.queries_count));

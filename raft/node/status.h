@@ -32,6 +32,7 @@
  *    "links": {"up": 4, "frames_sent": 1, "bytes_sent": 1, "bytes_received": 1, "refused": 0},
  *    "clients": {"connections": 1, "tails": 0, "sessions": 0, "open": 0, "txns": 0, "queries": 0,
  *        "relayed": 0 (connections through a peer), "relayed_from": "HOST" (the latest one),
+ *        "tails_limit": 1, "tails_refused": 0, "sessions_refused": 0, "full": false (lately),
  *        "busy": 0, "closed": 0}}
  * A node of no cluster says "cluster": null, "folder": "16 hex digits" (drawn at its start, null
  * while it takes its place in a cluster), and neither "map" nor what follows it. */

@@ -214,8 +214,14 @@ void status_metrics(const struct node_view *view, struct buf *out)
     metric(out, "parley_logd_clients", "gauge", "Connections of clients", serve.connections_count);
     metric(out, "parley_logd_clients_relayed", "gauge",
            "Connections of clients that cannot reach this node directly", serve.relayed_count);
-    metric(out, "parley_logd_tails", "gauge", "Open subscriptions", serve.tails_count);
-    metric(out, "parley_logd_sessions", "gauge", "Sessions held here", serve.sessions_count);
+    metric(out, "parley_logd_tails", "gauge", "Open subscriptions", serve.tails.tails_count);
+    metric(out, "parley_logd_tails_limit", "gauge", "Subscriptions that this node's memory allows",
+           serve.tails.tails_limit);
+    metric(out, "parley_logd_tails_refused_total", "counter", "Subscriptions refused at the limit",
+           serve.tails.tails_refused);
+    metric(out, "parley_logd_sessions", "gauge", "Sessions held here", serve.tails.sessions_count);
+    metric(out, "parley_logd_sessions_refused_total", "counter", "Sessions refused at the limit",
+           serve.tails.claims_refused);
     metric(out, "parley_logd_requests_open", "gauge", "Requests not answered yet",
            serve.requests_open);
     if (view->config->cert != NULL)

@@ -362,7 +362,7 @@ int serve_create(struct env *env, const struct serve_config *config, struct serv
     }
     env_timer_init(&serve->sweep, sweep_fired);
     env_task_init(&serve->tell, ENV_PHASE_WORK, tell_run);
-    serve->tails = tails_create(env);
+    serve->tails = tails_create(env, config->tails_limit);
     env_timer_start(env, &serve->sweep, SWEEP_MS);
     *out = serve;
     return 0;
@@ -457,6 +457,5 @@ void serve_abandon(struct serve *serve)
 void serve_stats(const struct serve *serve, struct serve_stats *out)
 {
     *out = serve->stats;
-    out->tails_count = tails_count(serve->tails);
-    out->sessions_count = tails_sessions_count(serve->tails);
+    tails_stats(serve->tails, &out->tails);
 }

@@ -15,6 +15,7 @@
 
 #include "log/env/diag.h"
 #include "raft/part/part.h"
+#include "raft/serve/tails.h"
 #include "raft/wire/links_msg.h"
 #include "raft/wire/wire.h"
 
@@ -22,6 +23,7 @@ struct serve;
 
 struct serve_config {
     struct env_address address; /* Copied. Where clients connect; port 0: any that is free. */
+    size_t tails_limit;         /* As in tails_create. */
     /* Append what this node says of itself, as JSON text. */
     void (*status)(void *arg, struct buf *json);
     /* Asked to join a cluster that is being made; map (JSON text) is borrowed until return. 0 or
@@ -69,7 +71,8 @@ void serve_destroy(struct serve *serve);
 void serve_abandon(struct serve *serve);
 
 struct serve_stats {
-    unsigned connections_count, tails_count, sessions_count;
+    unsigned connections_count;
+    struct tails_stats tails;
     unsigned requests_open;
     unsigned relayed_count;                       /* Connections that come through a peer. */
     char relayed_from[LINK_CLIENT_BYTES_MAX + 1]; /* The address of the latest one's client. */

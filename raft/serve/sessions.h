@@ -7,7 +7,8 @@
  * that somebody is gone only once everybody had SESSION_MS to claim.
  *
  * Owns:   the sessions. Borrows: env. Thread: the loop's.
- * Errors: none: best effort. Bounds: below; claims beyond them are dropped. */
+ * Errors: none: best effort. Bounds: below and in sessions_create; claims beyond them are dropped.
+ */
 #ifndef RAFT_SERVE_SESSIONS_H_
 #define RAFT_SERVE_SESSIONS_H_
 
@@ -15,9 +16,9 @@
 
 enum {
     SESSION_MS = 15000,
-    SESSIONS_STREAM_MAX = 512,              /* On one stream: all of them fit into one frame. */
-    SESSIONS_MAX = 500000,                  /* On one node. */
-    SESSIONS_BYTES_MAX = 128 * 1024 * 1024, /* Likewise. */
+    SESSIONS_STREAM_MAX = 512, /* On one stream: all of them fit into one frame. */
+    SESSION_BYTES = 270,       /* What a session may take on average. */
+    SESSIONS_TURN_MAX = 2000,  /* Sessions that one turn removes. */
 };
 
 struct sessions;
@@ -29,18 +30,20 @@ struct sessions_hooks {
     void (*settled)(void *arg, part_t part);
     void *arg;
 };
-struct sessions *sessions_create(struct env *env, const struct sessions_hooks *hooks); /* Copied. */
+/* hooks: copied. limit: sessions on this node. */
+struct sessions *sessions_create(struct env *env, const struct sessions_hooks *hooks, size_t limit);
 void sessions_destroy(struct sessions *sessions);
 
 /* false: all sessions of the partition are forgotten, without a word. */
 void sessions_leading(struct sessions *sessions, part_t part, bool leading);
-/* client: who claims. claim: copied. Ignored when this node does not lead the partition. */
-void sessions_claim(struct sessions *sessions, part_t part, uint64_t client,
-                    const struct wire_claim *claim);
+/* client: who claims. claim: copied. Ignored when this node does not lead the partition. False: it
+ * was dropped because the node has as many sessions as it may. */
+MUST_CHECK bool sessions_claim(struct sessions *sessions, part_t part, uint64_t client,
+                               const struct wire_claim *claim);
 /* Append what tells a subscriber who is there: SESSION_RESET, then a SESSION each; before the
  * partition is settled without the RESET. */
 void sessions_list(const struct sessions *sessions, part_t part, struct slice stream,
                    struct buf *events);
-unsigned sessions_count(const struct sessions *sessions);
+size_t sessions_count(const struct sessions *sessions);
 
 #endif /* RAFT_SERVE_SESSIONS_H_ */

@@ -6,7 +6,8 @@
  * on.
  *
  * Failure: when leadership ends, all tails of the partition end, so that nobody listens to a
- * deposed leader. Streams whose last point went are freed with the dirty ones. */
+ * deposed leader. If they are many, that takes several turns, in which they still hear only what is
+ * committed. Streams whose last point went are freed with the dirty ones. */
 #include "raft/serve/tails.h"
 
 #include <stdlib.h>
@@ -27,13 +28,20 @@ void stream_dirty(struct tails_stream *stream)
     env_defer(tails->env, &tails->pump);
 }
 
+/* The low bits of hash64(name) are the same for all streams of a partition. */
+static uint64_t stream_hash(struct slice name)
+{
+    return hash64(name) >> 16;
+}
+
 static struct tails_stream *stream_find(const struct tails *tails, struct slice name)
 {
-    if (tails->streams == NULL) return NULL;
-    struct table_link *link = table_find(&tails->streams_table, hash64(name));
+    if (tails->streams_count == 0) return NULL;
+    const struct table *streams = &tails->by_part[partition_of(name, tails->parts_count)].streams;
+    struct table_link *link = table_find(streams, stream_hash(name));
     for (; link != NULL; link = table_find_next(link)) {
         struct tails_stream *stream = CONTAINER_OF(link, struct tails_stream, link);
-        if (slice_equal(buf_bytes(&stream->name), name)) return stream;
+        if (slice_equal(stream->name, name)) return stream;
     }
     return NULL;
 }
@@ -42,25 +50,20 @@ static struct tails_stream *stream_get(struct tails *tails, struct slice name)
 {
     struct tails_stream *stream = stream_find(tails, name);
     if (stream != NULL) return stream;
-    stream = mem_zero(sizeof(*stream));
+    stream = mem_alloc(sizeof(*stream) + name.len);
     *stream = (struct tails_stream){.tails = tails,
                                     .part = partition_of(name, tails->parts_count),
-                                    .next = tails->streams,
-                                    .at = &tails->streams};
-    if (stream->next != NULL) stream->next->at = &stream->next;
-    tails->streams = stream;
-    buf_put(&stream->name, name.data, name.len);
-    table_add(&tails->streams_table, &stream->link, hash64(name));
+                                    .name = {memcpy(stream + 1, name.data, name.len), name.len}};
+    table_add(&tails->by_part[stream->part].streams, &stream->link, stream_hash(name));
+    tails->streams_count++;
     return stream;
 }
 
 static void stream_free(struct tails_stream *stream)
 {
     CHECK(stream->points == NULL);
-    *stream->at = stream->next;
-    if (stream->next != NULL) stream->next->at = stream->at;
-    table_remove(&stream->tails->streams_table, &stream->link);
-    buf_free(&stream->name);
+    table_remove(&stream->tails->by_part[stream->part].streams, &stream->link);
+    stream->tails->streams_count--;
     buf_free(&stream->changes);
     free(stream);
 }
@@ -178,30 +181,32 @@ void sub_tell_sessions(struct tails_sub *sub)
 {
     const struct tails_stream *stream = sub->point->stream;
     struct buf events = {0};
-    sessions_list(stream->tails->sessions, stream->part, buf_bytes(&stream->name), &events);
+    sessions_list(stream->tails->sessions, stream->part, stream->name, &events);
     if (events.len > 0) sub_tell(sub, buf_bytes(&events));
     buf_free(&events);
     sub->missed = false;
 }
 
-static uint64_t sub_hash(const struct tails_conn *c, uint64_t id)
+static uint64_t sub_hash(uint64_t id)
 {
-    return hash64((struct slice){&id, sizeof(id)}) ^ c->client;
+    return hash64((struct slice){&id, sizeof(id)});
 }
 
 static struct tails_sub *sub_find(const struct tails_conn *c, uint64_t id)
 {
-    struct table_link *link = table_find(&c->tails->subs_table, sub_hash(c, id));
+    struct table_link *link = table_find(&c->subs_table, sub_hash(id));
     for (; link != NULL; link = table_find_next(link)) {
         struct tails_sub *sub = CONTAINER_OF(link, struct tails_sub, link);
-        if (sub->conn == c && sub->id == id) return sub;
+        if (sub->id == id) return sub;
     }
     return NULL;
 }
 
 static void sub_free(struct tails_sub *sub)
 {
-    table_remove(&sub->conn->tails->subs_table, &sub->link);
+    table_remove(&sub->conn->subs_table, &sub->link);
+    list_remove(&sub->part_link);
+    sub->conn->tails->count--;
     *sub->at = sub->next;
     if (sub->next != NULL) sub->next->at = sub->at;
     point_leave(sub);
@@ -229,6 +234,12 @@ void sub_end(struct tails_sub *sub, int err)
     sub_free(sub);
 }
 
+static void refusal_note(struct tails *tails, uint64_t *count)
+{
+    ++*count;
+    tails->full_until_ms = env_now_ms(tails->env) + TAILS_FULL_MS;
+}
+
 int tails_open(struct tails_conn *c, const struct wire_tail_open *m)
 {
     struct tails *tails = c->tails;
@@ -236,8 +247,11 @@ int tails_open(struct tails_conn *c, const struct wire_tail_open *m)
     if (sub_find(c, m->tail) != NULL) return ERR_INVAL;
     part_t part = partition_of(m->stream, tails->parts_count);
     int err = tails->parts[part] == NULL ? ERR_NOT_LEADER : 0;
-    if (tails->subs_table.count >= TAILS_MAX) err = ERR_BUSY;
     if (tails->stopped) err = ERR_NO_LEADER;
+    if (err == 0 && tails->count >= tails->limit) {
+        err = ERR_BUSY;
+        refusal_note(tails, &tails->refused_count);
+    }
     if (err != 0) {
         say_ended(c, m->tail, part, err);
         return 0;
@@ -250,7 +264,10 @@ int tails_open(struct tails_conn *c, const struct wire_tail_open *m)
     sub->at = &c->subs;
     if (sub->next != NULL) sub->next->at = &sub->next;
     c->subs = sub;
-    table_add(&tails->subs_table, &sub->link, sub_hash(c, m->tail));
+    table_add(&c->subs_table, &sub->link, sub_hash(m->tail));
+    list_init(&sub->part_link);
+    list_append(&tails->by_part[part].subs, &sub->part_link);
+    tails->count++;
     bool heads = (m->flags & WIRE_TAIL_HEADS) != 0;
     struct point *point = point_create(stream_get(tails, m->stream), heads, m->seq, m->version);
     point_join(point, sub);
@@ -274,6 +291,7 @@ void tails_conn_end(struct tails_conn *c)
 {
     while (c->subs != NULL)
         sub_free(c->subs);
+    table_free(&c->subs_table);
     c->conn = NULL;
 }
 
@@ -329,7 +347,8 @@ void tails_claim(struct tails_conn *c, const struct wire_claim *m)
 {
     struct tails *tails = c->tails;
     if (tails->stopped) return;
-    sessions_claim(tails->sessions, partition_of(m->stream, tails->parts_count), c->client, m);
+    if (!sessions_claim(tails->sessions, partition_of(m->stream, tails->parts_count), c->client, m))
+        refusal_note(tails, &tails->claims_refused_count);
 }
 
 static void session_told(void *arg, struct slice stream, const struct wire_event *event)
@@ -340,52 +359,68 @@ static void session_told(void *arg, struct slice stream, const struct wire_event
 static void sessions_settled(void *arg, part_t part)
 {
     struct tails *tails = arg;
-    for (struct tails_stream *stream = tails->streams; stream != NULL; stream = stream->next) {
-        if (stream->part != part) continue;
-        for (struct point *point = stream->points; point != NULL; point = point->next) {
-            if (!point->started) continue;
-            for (struct tails_sub *sub = point->subs; sub != NULL; sub = sub->point_next) {
-                if (!sub->sessions) continue;
-                sub->missed = true;
-                sub->conn->behind = true;
-                if (!tails_conn_full(sub->conn)) sub_tell_sessions(sub);
-            }
+    struct list *subs = &tails->by_part[part].subs;
+    for (struct list *link = subs->next; link != subs; link = link->next) {
+        struct tails_sub *sub = CONTAINER_OF(link, struct tails_sub, part_link);
+        if (!sub->sessions || !sub->point->started) continue;
+        if (!tails_conn_full(sub->conn)) {
+            sub_tell_sessions(sub);
+            continue;
         }
+        sub->missed = true;
+        sub->conn->behind = true;
     }
 }
 
 /* ---- leadership and life ---- */
 
-/* End the tails of one partition, or of all (PARTITIONS_MAX). */
-static void end_all(struct tails *tails, unsigned part, int err)
+void tails_work(struct tails *tails)
 {
-    for (struct tails_stream *stream = tails->streams; stream != NULL; stream = stream->next) {
-        if (part != PARTITIONS_MAX && stream->part != part) continue;
-        struct point *next;
-        for (struct point *point = stream->points; point != NULL; point = next) {
-            next = point->next;
-            unsigned left = 0;
-            for (struct tails_sub *sub = point->subs; sub != NULL; sub = sub->point_next)
-                left++;
-            while (left-- > 0)
-                sub_end(point->subs, err); /* The last may take the point along. */
-        }
+    while (!list_empty(&tails->ending) || !list_empty(&tails->starting)) {
+        if (tails->turn_count >= TAILS_TURN_MAX && !tails->stopped && !MUTANT(tails_unpaced))
+            return;
+        if (tails->turn_count++ == 0) env_timer_start(tails->env, &tails->next_turn, 1);
+        if (!list_empty(&tails->ending))
+            sub_end(CONTAINER_OF(tails->ending.next, struct tails_sub, part_link), ERR_NO_LEADER);
+        else
+            point_start(CONTAINER_OF(tails->starting.next, struct point, queue_link));
     }
+}
+
+static void next_turn_fired(struct env_timer *timer)
+{
+    struct tails *tails = CONTAINER_OF(timer, struct tails, next_turn);
+    tails->turn_count = 0;
+    tails_work(tails);
 }
 
 void tails_leading(struct tails *tails, part_t part, bool leading)
 {
     sessions_leading(tails->sessions, part, leading);
-    if (!leading) end_all(tails, part, ERR_NO_LEADER);
+    if (leading) return;
+    list_splice(&tails->ending, &tails->by_part[part].subs);
+    tails_work(tails);
 }
 
-struct tails *tails_create(struct env *env)
+size_t tails_limit(size_t memory_bytes)
+{
+    size_t limit = memory_bytes / TAILS_MEMORY_BYTES;
+    return limit > TAILS_LIMIT_MIN ? limit : TAILS_LIMIT_MIN;
+}
+
+struct tails *tails_create(struct env *env, size_t limit)
 {
     struct tails *tails = mem_zero(sizeof(*tails));
     struct sessions_hooks hooks = {session_told, sessions_settled, tails};
     tails->env = env;
-    tails->sessions = sessions_create(env, &hooks);
+    tails->limit = limit != 0 ? limit : TAILS_LIMIT_MIN;
+    tails->sessions = sessions_create(env, &hooks, tails->limit * 5 / 2);
     env_task_init(&tails->pump, ENV_PHASE_WORK, pump_run);
+    env_timer_init(&tails->next_turn, next_turn_fired);
+    list_init(&tails->ending);
+    list_init(&tails->starting);
+    for (unsigned i = 0; i < PARTITIONS_MAX; i++)
+        list_init(&tails->by_part[i].subs);
     return tails;
 }
 
@@ -399,33 +434,44 @@ void tails_join(struct tails *tails, struct part *const *parts, unsigned parts_c
 void tails_stop(struct tails *tails)
 {
     tails->stopped = true;
-    end_all(tails, PARTITIONS_MAX, ERR_NO_LEADER);
-    for (unsigned i = 0; i < tails->parts_count; i++)
+    for (unsigned i = 0; i < tails->parts_count; i++) {
         sessions_leading(tails->sessions, (part_t)i, false);
+        list_splice(&tails->ending, &tails->by_part[i].subs);
+    }
+    tails_work(tails);
+}
+
+static void streams_free(struct table *streams)
+{
+    for (struct table_link *link = table_next(streams, NULL), *next; link != NULL; link = next) {
+        struct tails_stream *stream = CONTAINER_OF(link, struct tails_stream, link);
+        next = table_next(streams, link);
+        stream->dirty = true; /* So that its last point does not queue it. */
+        while (stream->points != NULL)
+            point_destroy(stream->points);
+        stream_free(stream);
+    }
+    table_free(streams);
 }
 
 void tails_destroy(struct tails *tails)
 {
-    CHECK(tails->subs_table.count == 0);
-    while (tails->streams != NULL) {
-        while (tails->streams->points != NULL)
-            point_destroy(tails->streams->points);
-        stream_free(tails->streams);
-    }
+    CHECK(tails->count == 0);
+    for (unsigned i = 0; i < tails->parts_count; i++)
+        streams_free(&tails->by_part[i].streams);
     env_undefer(tails->env, &tails->pump);
+    env_timer_stop(tails->env, &tails->next_turn);
     sessions_destroy(tails->sessions);
-    table_free(&tails->streams_table);
-    table_free(&tails->subs_table);
     buf_free(&tails->events);
     free(tails);
 }
 
-unsigned tails_count(const struct tails *tails)
+void tails_stats(const struct tails *tails, struct tails_stats *out)
 {
-    return (unsigned)tails->subs_table.count;
-}
-
-unsigned tails_sessions_count(const struct tails *tails)
-{
-    return sessions_count(tails->sessions);
+    *out = (struct tails_stats){.tails_count = tails->count,
+                                .tails_limit = tails->limit,
+                                .sessions_count = sessions_count(tails->sessions),
+                                .tails_refused = tails->refused_count,
+                                .claims_refused = tails->claims_refused_count,
+                                .full = env_now_ms(tails->env) < tails->full_until_ms};
 }

@@ -9,16 +9,21 @@
  * Owns:   subscriptions, and the sessions (raft/serve/sessions.h). Borrows: env, partitions,
  * connections. Thread: the loop's. Errors: told to the client as TAIL_ENDED: ERR_NOT_LEADER,
  * ERR_NO_LEADER: go elsewhere; ERR_RESET: the position is too old or not of this history; ERR_BUSY:
- * TAILS_MAX are open. Bounds: a connection with more than TAILS_BACKLOG_BYTES unread gets no more;
- * its subscribers wait where they stand and go on once it drained. Signals meanwhile are lost. */
+ * the node has as many as it may. Bounds: a connection with more than TAILS_BACKLOG_BYTES unread
+ * gets no more; its subscribers wait where they stand and go on once it drained. Signals meanwhile
+ * are lost. */
 #ifndef RAFT_SERVE_TAILS_H_
 #define RAFT_SERVE_TAILS_H_
 
 #include "raft/part/part.h"
+#include "raft/program/table.h"
 #include "raft/wire/wire.h"
 
 enum {
-    TAILS_MAX = 200000,                /* On this node; some hundred bytes each. */
+    TAILS_LIMIT_MIN = 200000,          /* A node takes this many, however little its memory, */
+    TAILS_MEMORY_BYTES = 1024,         /* and one for so much of it. */
+    TAILS_TURN_MAX = 1000,             /* Tails that one turn starts or ends: a few ms. */
+    TAILS_FULL_MS = 15000,             /* After a refusal, the node reports being full. */
     TAILS_BACKLOG_BYTES = 1024 * 1024, /* As much as a client takes in some turns. */
     TAILS_CHANGES_BYTES = 256 * 1024,  /* Keys of a stream that changed, while they are told. */
     TAILS_PAGE_RECORDS = 256,          /* One read of what lies behind. */
@@ -27,7 +32,10 @@ enum {
 
 struct tails;
 
-struct tails *tails_create(struct env *env);
+/* How many tails a node with this memory budget takes. */
+size_t tails_limit(size_t memory_bytes);
+/* limit: of tails; that of sessions follows from it. 0: TAILS_LIMIT_MIN. */
+struct tails *tails_create(struct env *env, size_t limit);
 /* No connection is open any more, no confirmation is waited for, and the stores are closed. */
 void tails_destroy(struct tails *tails);
 /* This node has replicas from now on. parts: as in serve_join, but borrowed until destroy. */
@@ -44,7 +52,8 @@ struct tails_conn {
     struct env_conn *conn; /* NULL: ended. */
     uint64_t client;
     struct tails_sub *subs;
-    bool behind; /* Some were left behind since it drained last. */
+    struct table subs_table; /* By id. */
+    bool behind;             /* Some were left behind since it drained last. */
 };
 void tails_conn_begin(struct tails_conn *c, struct tails *tails, struct env_conn *conn,
                       uint64_t client);
@@ -58,8 +67,11 @@ void tails_close(struct tails_conn *c, uint64_t tail);
 void tails_signal(struct tails *tails, const struct wire_signal *m);
 void tails_claim(struct tails_conn *c, const struct wire_claim *m);
 
-/* For metrics: tails that are open, sessions that are claimed. */
-unsigned tails_count(const struct tails *tails);
-unsigned tails_sessions_count(const struct tails *tails);
+struct tails_stats {
+    size_t tails_count, tails_limit, sessions_count;
+    uint64_t tails_refused, claims_refused; /* Since the start, because of the node's limits. */
+    bool full;                              /* One was refused within TAILS_FULL_MS. */
+};
+void tails_stats(const struct tails *tails, struct tails_stats *out);
 
 #endif /* RAFT_SERVE_TAILS_H_ */

@@ -2,7 +2,7 @@
 #ifndef RAFT_SERVE_TAILS_IMPL_H_
 #define RAFT_SERVE_TAILS_IMPL_H_
 
-#include "raft/program/table.h"
+#include "raft/program/list.h"
 #include "raft/serve/sessions.h"
 #include "raft/serve/tails.h"
 #include "raft/wire/frame.h"
@@ -11,9 +11,8 @@
 struct tails_stream {
     struct table_link link;
     struct tails *tails;
-    struct tails_stream *next, **at; /* All of them. */
     part_t part;
-    struct buf name;
+    struct slice name; /* Points to the end of this struct. */
     struct point *points;
     uint64_t version; /* The latest heard of; 0: none yet. */
     /* Attributes and cursors that changed after version changes_from until changes_to: a varint
@@ -26,11 +25,11 @@ struct tails_stream {
 
 /* A position in a stream, with those who stand there.
  *
- *     CONFIRMING -> READING <-> RESTING      (a paused point rests, whatever comes)
+ *     CONFIRMING -> QUEUED -> READING <-> RESTING      (a paused point rests, whatever comes)
  *
  * The last subscriber to leave takes the point along, unless something is under way: then its
  * callback does. */
-enum point_state { POINT_CONFIRMING, POINT_READING, POINT_RESTING, POINT_STATES };
+enum point_state { POINT_CONFIRMING, POINT_QUEUED, POINT_READING, POINT_RESTING, POINT_STATES };
 struct point {
     struct tails_stream *stream;
     struct point *next, **at; /* Of its stream. */
@@ -43,7 +42,10 @@ struct point {
     seq_t seq;    /* Told up to here. */
     uint64_t version;
     struct tails_sub *subs;
-    struct part_confirm confirm;
+    union {
+        struct part_confirm confirm; /* CONFIRMING. */
+        struct list queue_link;      /* QUEUED. */
+    };
     struct point_read *read; /* READING. */
     struct stream_head page_head;
     struct buf after;
@@ -53,6 +55,7 @@ struct tails_sub {
     struct table_link link;
     struct tails_conn *conn;
     struct tails_sub *next, **at; /* Of its connection. */
+    struct list part_link;        /* In the list of its partition, or in tails->ending. */
     uint64_t id;                  /* The client's. */
     bool sessions;
     bool missed; /* Session events were lost while its connection was full. */
@@ -65,15 +68,27 @@ struct tails {
     struct part *const *parts; /* NULL before tails_join. */
     unsigned parts_count;
     struct sessions *sessions;
-    struct table streams_table, subs_table;
-    struct tails_stream *streams, *dirty;
+    struct {
+        struct table streams; /* One table for all would stall the loop when it grows. */
+        struct list subs;
+    } by_part[PARTITIONS_MAX];
+    struct tails_stream *dirty;
     struct env_task pump;
     struct buf events; /* Scratch: what is told to several. */
+    size_t streams_count, count, limit;
+    uint64_t refused_count, claims_refused_count;
+    uint64_t full_until_ms;
+    /* A leader change starts and ends many tails. Each turn handles TAILS_TURN_MAX of them. */
+    struct list ending;   /* Subscribers whose partition this node no longer leads. */
+    struct list starting; /* QUEUED points. */
+    unsigned turn_count;  /* Handled since next_turn was started. */
+    struct env_timer next_turn;
     bool stopped;
 };
 
 /* ---- tails.c ---- */
 void stream_dirty(struct tails_stream *stream); /* Look at it at the end of this turn. */
+void tails_work(struct tails *tails);           /* End and start as many tails as this turn may. */
 bool tails_conn_full(const struct tails_conn *c);
 /* Append what changed after version `from` to out; false: not all of that is known. */
 bool stream_changes(const struct tails_stream *stream, uint64_t from, struct buf *out);
@@ -88,6 +103,7 @@ void point_destroy(struct point *point);
 void point_join(struct point *point, struct tails_sub *sub);
 void point_leave(struct tails_sub *sub); /* Frees the point when it was the last and may. */
 void point_confirm(struct point *point); /* Then reads. */
+void point_start(struct point *point);   /* Takes it from the queue; may free it. */
 void point_pump(struct point *point);    /* Read what is new, if anything is; may free it. */
 
 #endif /* RAFT_SERVE_TAILS_IMPL_H_ */

@@ -27,7 +27,8 @@ struct point_read {
 static void point_move(struct point *point, enum point_state state)
 {
     static const bool allowed[POINT_STATES][POINT_STATES] = {
-        [POINT_CONFIRMING] = {[POINT_RESTING] = true},
+        [POINT_CONFIRMING] = {[POINT_RESTING] = true, [POINT_QUEUED] = true},
+        [POINT_QUEUED] = {[POINT_RESTING] = true},
         [POINT_READING] = {[POINT_RESTING] = true},
         [POINT_RESTING] = {[POINT_CONFIRMING] = true, [POINT_READING] = true},
     };
@@ -249,7 +250,8 @@ static void read_over(struct point_read *read)
     /* Rows that are damaged here are whole elsewhere. */
     if (err == ERR_CORRUPT) (void)part_hand_over(tails->parts[point->stream->part]);
     if (err != 0) {
-        point_end(point, err);
+        /* A former leader may have lost its replica since, and must not reset anybody. */
+        point_end(point, part_leads(tails->parts[point->stream->part]) ? err : ERR_NO_LEADER);
         return;
     }
     point_tell(point, buf_bytes(&tails->events), !point->started);
@@ -290,13 +292,13 @@ static void point_read(struct point *point)
     read->point = point;
     read->open = point->heads ? 1 : 2;
     read->records = (struct store_query){.kind = head_alone ? STORE_HEAD : STORE_RECORDS,
-                                         .stream = buf_bytes(&stream->name),
+                                         .stream = stream->name,
                                          .from = point->seq + 1,
                                          .limit_count = TAILS_PAGE_RECORDS,
                                          .limit_bytes = TAILS_PAGE_BYTES,
                                          .done = records_done};
     read->items = (struct store_query){.kind = STORE_CHANGES,
-                                       .stream = buf_bytes(&stream->name),
+                                       .stream = stream->name,
                                        .from = point->version,
                                        .after = buf_bytes(&point->after),
                                        .limit_count = WIRE_ROWS_COUNT_MAX,
@@ -328,16 +330,29 @@ void point_pump(struct point *point)
         (void)point_merge(point);
 }
 
-static void confirm_done(struct part_confirm *confirm, int err)
+void point_start(struct point *point)
 {
-    struct point *point = CONTAINER_OF(confirm, struct point, confirm);
+    list_remove(&point->queue_link);
     point_move(point, POINT_RESTING);
     if (point->subs == NULL)
         point_destroy(point);
-    else if (err != 0)
-        point_end(point, err);
     else
         point_pump(point);
+}
+
+static void confirm_done(struct part_confirm *confirm, int err)
+{
+    struct point *point = CONTAINER_OF(confirm, struct point, confirm);
+    struct tails *tails = point->stream->tails;
+    if (err != 0 || point->subs == NULL) {
+        point_move(point, POINT_RESTING);
+        point_end(point, err);
+        return;
+    }
+    point_move(point, POINT_QUEUED);
+    list_init(&point->queue_link);
+    list_append(&tails->starting, &point->queue_link);
+    tails_work(tails);
 }
 
 void point_confirm(struct point *point)

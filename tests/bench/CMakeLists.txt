@@ -10,3 +10,11 @@ add_executable(other-append EXCLUDE_FROM_ALL
   ${PROJECT_SOURCE_DIR}/admin/measure.c
   other_append.c)
 target_link_libraries(other-append PRIVATE parley_raft rabbitmq)
+
+# Built by `tails`.
+add_executable(tail-load EXCLUDE_FROM_ALL
+  tail_load.c)
+target_link_libraries(tail-load PRIVATE parley_raft)
+add_library(turn-times MODULE EXCLUDE_FROM_ALL
+  turn_times.c)
+target_link_libraries(turn-times PRIVATE parley_flags)

@@ -32,6 +32,7 @@ static void node_boot(void *arg, struct env *env)
 {
     struct served_node *node = arg;
     struct serve_config config = {.address = node->served->addresses[node->number - 1],
+                                  .tails_limit = node->served->tails_limit,
                                   .status = node_status,
                                   .form = node_form,
                                   .arg = node};

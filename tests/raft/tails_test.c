@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "log/base/mutant.h"
 #include "tests/raft/served.h"
 
 static struct served served;
@@ -431,12 +432,119 @@ Test(tails, tails_end_with_leadership)
     fake_lead(served.fake, p, 0);
     settle();
     serve_stats(served.nodes[leader - 1].serve, &stats);
-    cr_expect_eq(stats.tails_count, 0);
+    cr_expect_eq(stats.tails.tails_count, 0);
     fake_lead(served.fake, p, leader);
     put("c/1", 1, "", "x");
     settle();
     cr_expect_eq(f.last, 1);
     cr_expect_eq(f.starts, 2);
+}
+
+/* ---- many tails ---- */
+
+static unsigned starts_count;
+
+static void count_start(void *arg, const struct stream_head *head)
+{
+    (void)arg;
+    (void)head;
+    starts_count++;
+}
+
+/* Follow one more stream, and claim a session on it. */
+static struct client_tail *user_add(unsigned number)
+{
+    static const struct tail_handlers counting = {.started = count_start};
+    char name[16];
+    snprintf(name, sizeof(name), "u/%u", number);
+    client_claim(served.client, slice_str(name), slice_str("phone"), slice_str(""));
+    return client_tail_open(served.client, slice_str(name), TAIL_HEADS, start, true, &counting,
+                            NULL);
+}
+
+static struct tails_stats stats_of(unsigned node)
+{
+    struct serve_stats stats;
+    serve_stats(served.nodes[node - 1].serve, &stats);
+    return stats.tails;
+}
+
+static void lead_all(unsigned node)
+{
+    for (part_t p = 0; p < SERVED_PARTS; p++)
+        fake_lead(served.fake, p, node);
+}
+
+/* The steps of the longest turn of any node or the client, when all partitions change leaders. */
+static uint64_t longest_turn(unsigned count)
+{
+    lead_all(1);
+    settle();
+    starts_count = 0;
+    for (unsigned i = 0; i < count; i++) {
+        (void)user_add(i);
+        if (i % 100 == 0) world_run_for(served.world, 2000);
+    }
+    settle();
+    uint64_t longest = cost_now().steps;
+    lead_all(2); /* Outside any turn, so it is counted here. */
+    longest = cost_now().steps - longest;
+    settle();
+    cr_expect_eq(starts_count, 2 * count);
+    cr_expect(stats_of(1).tails_count == 0 && stats_of(1).sessions_count == 0);
+    cr_expect(stats_of(2).tails_count == count && stats_of(2).sessions_count == count);
+    for (unsigned i = 0; i < world_nodes_count(served.world); i++) {
+        uint64_t steps = sim_node_costs(world_node(served.world, i))->turn.steps;
+        if (steps > longest) longest = steps;
+    }
+    tear_down();
+    set_up();
+    return longest;
+}
+
+Test(tails, turns_during_a_leader_change_do_not_grow_with_the_number_of_tails)
+{
+    uint64_t few = longest_turn(3000), many = longest_turn(12000);
+    cr_expect_lt(many, 2 * few, "%llu steps, after %llu", (unsigned long long)many,
+                 (unsigned long long)few);
+    mutant_plant("tails_unpaced");
+    cr_expect_gt(longest_turn(12000), 2 * few);
+}
+
+Test(tails, a_full_node_says_so_and_refused_tails_start_when_there_is_room)
+{
+    enum { LIMIT = 10, USERS = 30 };
+    struct client_tail *tails[USERS];
+    served.tails_limit = LIMIT;
+    served_crash(&served, 1);
+    served_start(&served, 1);
+    settle();
+    lead_all(1);
+    settle();
+    for (unsigned i = 0; i < USERS; i++) {
+        if (i == LIMIT) cr_expect(!stats_of(1).full && !client_tails_refused(served.client));
+        tails[i] = user_add(i);
+        world_run_for(served.world, 10000);
+    }
+    cr_expect_eq(starts_count, LIMIT);
+    cr_expect(stats_of(1).full && client_tails_refused(served.client));
+    cr_expect_geq(stats_of(1).tails_refused, USERS - LIMIT);
+    cr_expect_eq(stats_of(1).claims_refused, USERS - LIMIT * 5 / 2);
+    for (unsigned i = 0; i < USERS; i++) {
+        char name[16];
+        snprintf(name, sizeof(name), "u/%u", i);
+        client_release(served.client, slice_str(name), slice_str("phone"));
+        if (i < USERS - LIMIT) client_tail_close(tails[i]);
+    }
+    world_run_for(served.world, (TAILS_FULL_MS + 1000) * 1000);
+    cr_expect_eq(starts_count, 2 * LIMIT);
+    cr_expect(!stats_of(1).full && !client_tails_refused(served.client));
+}
+
+Test(tails, the_limit_grows_with_memory)
+{
+    cr_expect_eq(tails_limit(32 << 20), TAILS_LIMIT_MIN);
+    cr_expect_geq(tails_limit(1 << 30), 1000000);
 }
 
 /* ---- signals and sessions ---- */

@@ -1,0 +1,20 @@
+/* tests/bench/turn_times.c -- preloaded into a program, it reports the long turns of its event
+ * loops.
+ *
+ * A turn is the CPU time of a thread between two waits for events, so other load on the machine
+ * hardly changes it. Each one above a millisecond is a line "turn_us N" on stderr. */
+#include <stdio.h>
+#include <sys/epoll.h>
+#include <time.h>
+
+int epoll_wait(int fd, struct epoll_event *events, int count, int timeout_ms)
+{
+    static _Thread_local long long began_us;
+    struct timespec now;
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
+    long long now_us = now.tv_sec * 1000000LL + now.tv_nsec / 1000;
+    if (began_us != 0 && now_us - began_us > 1000)
+        fprintf(stderr, "turn_us %lld\n", now_us - began_us);
+    began_us = now_us;
+    return epoll_pwait(fd, events, count, timeout_ms, NULL);
+}
