@@ -226,17 +226,17 @@ static void restore_told(struct client_query *request, int err)
     query->done = true;
 }
 
-/* Until the first node is formed, it reports the restore itself. After that, the cluster lacks the
+/* Until the first node runs, it reports the restore itself. After that, the cluster lacks the
  * attribute that front-ends wait for. */
 static int restoring_find(struct survey *survey)
 {
     struct cli_link link;
     uint8_t cluster[8];
+    bool formed = survey->map.parts_count > 0;
+    if (formed && !identity_is_restored(survey->map.cluster)) return 0;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         survey->restoring |= json_is_true(json_object_get(survey->nodes[i].tree, "restoring"));
-    if (survey->map.parts_count == 0) return 0;
-    survey->restoring = false; /* A stray node does not speak for a cluster. */
-    if (!identity_is_restored(survey->map.cluster)) return 0;
+    if (!formed || survey->restoring) return 0;
     int rv = cli_open(survey->cli, &link, false);
     if (rv != 0) return rv;
     put_u64(cluster, survey->map.cluster);

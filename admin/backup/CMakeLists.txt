@@ -14,5 +14,6 @@ target_sources(parley PRIVATE
   revocations_file.c
   revocations_note.c
   revocations_redo.c
+  rollback.c
   survivor.c
   verified.c)

@@ -14,6 +14,7 @@
 
 #include "admin/backup/chain.h"
 #include "admin/backup/revocations.h"
+#include "admin/backup/rollback.h"
 #include "admin/backup/verified.h"
 #include "admin/cluster/advice.h"
 #include "admin/record.h"
@@ -254,9 +255,18 @@ static int part_back(struct backing *backing, part_t number)
 static int chains_check(struct backing *backing)
 {
     struct backup *backup = &backing->backup;
-    int rv = 0;
+    bool rolled_back = false;
     backing->reader =
         (struct chain_reader){.cli = backing->cli, .folder = &backing->folder, .backup = backup};
+    int rv = rollback_check(&backing->folder, backup->number, &rolled_back);
+    if (rv == 0 && rolled_back) {
+        fprintf(stderr,
+                "parley: warning: the cluster was rolled back to before backup %" PRIu64
+                ", or the folder was moved; making a full backup\n",
+                backup->number);
+        memset(backup->parts, 0, backup->parts_count * sizeof(backup->parts[0]));
+        return 0;
+    }
     for (unsigned i = 0; i < backup->parts_count && rv == 0; i++) {
         rv = chain_trim(&backing->reader, (part_t)i, &backup->parts[i],
                         "copying its data again; earlier backups that need it cannot be restored");
@@ -331,6 +341,7 @@ static int backup_make(struct backing *backing)
     rv = revocations_update(backing->cli, &backing->link, &backing->folder, true, &time_ms);
     for (unsigned i = 0; i < backing->backup.parts_count && rv == 0; i++)
         rv = part_back(backing, (part_t)i);
+    if (rv == 0) rv = rollback_mark(&backing->folder, backing->backup.number);
     if (rv == 0) {
         backup_list_path(path, backing->folder.path, backing->backup.number);
         int err = backup_save(backing->folder.env, backing->folder.path, &backing->folder.key,

@@ -285,8 +285,11 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
         snprintf(out, NAME_BYTES, "has no data: parley cluster replace %llu",
                  (unsigned long long)survey_number(said->tree, "node"));
     else if (json_object_get(said->tree, "partitions") == NULL)
-        snprintf(out, NAME_BYTES,
-                 "has no data; was `parley cluster init` interrupted? Run it again");
+        snprintf(
+            out, NAME_BYTES, "has no data; was `parley %s` interrupted? Run it again",
+            said->survey->map.parts_count > 0 && identity_is_restored(said->survey->map.cluster)
+                ? "restore"
+                : "cluster init");
     else if (survey_place(said) == PLACE_TWICE)
         snprintf(out, NAME_BYTES, "runs at %s, too: stop the one that is a copy",
                  json_string_value(json_object_get(said->mapped, "client")));

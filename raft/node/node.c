@@ -239,7 +239,7 @@ void node_view(struct node *node, struct node_view *out)
                               .budget = &node->budget,
                               .low = (node_flags(node) & LINK_STATE_LOW) != 0,
                               .backup_ms = node->map.backup_ms,
-                              .restoring = alone && node->seeding.cluster != 0,
+                              .restoring = node->state < NODE_RUNNING && node->seeding.cluster != 0,
                               .env = node->env};
     if (!member) return;
     out->identity = &node->identity;

@@ -523,7 +523,8 @@ int identity_load(struct env *env, const char *dir, uint8_t node, struct identit
         err = env_dir_list(env, dir, name_seen, &holds);
         if (err == 0) err = holds ? ERR_FOREIGN : ERR_NOT_FOUND;
         snprintf(why, why_bytes, "%s: %s", dir,
-                 holds ? "holds files, but no identity: not a folder of logd, or a damaged one"
+                 holds ? "holds files, but no identity: not a folder of logd, or a damaged one. If "
+                         "a restore was interrupted here, empty it, start logd, and restore again"
                        : err_text(err));
     } else if (err == 0) {
         struct identity got;

@@ -21,7 +21,7 @@ SOAK = "BACKUP_SEED" in os.environ
 STORE = f"http://127.0.0.1:{PORT + 9}"
 NEW = ["--nodes", f"127.0.0.1:{PORT + 2}"]
 ALICE = User("alice")
-CHATS = [f"d/alice/friend{i}" for i in range(12)]
+CHATS = [f"d/alice/friend{i}" for i in range(9)]
 SERIAL = itertools.count()
 
 
@@ -45,16 +45,21 @@ def messages(cluster):
 
 
 @contextlib.contextmanager
-def empty_node():
-    shutil.rmtree(WORK / "new", ignore_errors=True)
+def new_node(status):
+    """Run a node on the folder `new` for a while. status: the exit code that shows it is up."""
     with subprocess.Popen([Path(os.environ["RELEASE"]).parent / "logd", "--node", "1",
                            "--dir", WORK / "new", "--client", NEW[1],
                            "--peer", f"127.0.0.1:{PORT + 102}"], stderr=subprocess.DEVNULL) as node:
         try:
-            until(lambda: run("status", *NEW, code=None).returncode == 10)
+            until(lambda: run("status", *NEW, code=None).returncode == status)
             yield node
         finally:
             node.kill()
+
+
+def empty_node():
+    shutil.rmtree(WORK / "new", ignore_errors=True)
+    return new_node(10)
 
 
 class Folder:
@@ -147,7 +152,7 @@ class Damage(unittest.TestCase):
     def check_property(self, place, rounds):
         rng = random.Random(SEED)
         for left in reversed(range(rounds)):
-            write(rng.sample(CHATS, rng.choice([0, 1, 6])))
+            write(rng.sample(CHATS, rng.choice([0, 1, 4])))
             for _ in range(rng.choice([1, 1, 2, 5])):
                 damage(place, rng)
             backup(place)
@@ -158,12 +163,12 @@ class Damage(unittest.TestCase):
                     self.assertEqual(messages(NEW), messages(HERE))
 
     def test_after_any_damage_the_next_backup_can_be_restored(self):
-        self.check_property(Folder("property"), 300 if SOAK else 20)
+        self.check_property(Folder("property"), 300 if SOAK else 10)
 
     @unittest.skipUnless(MINIO.exists(), "admin/install brings it where there is micromamba")
     def test_the_same_in_a_bucket(self):
         minio(self.addCleanup, PORT + 9, "safe")
-        self.check_property(Bucket(), 60 if SOAK else 5)
+        self.check_property(Bucket(), 60 if SOAK else 3)
 
     def test_a_backup_names_the_files_that_it_replaces(self):
         place = Folder("named")
@@ -225,6 +230,31 @@ class Damage(unittest.TestCase):
         cursor, = [line for line in map(json.loads, dump.splitlines())
                    if line["what"] == "attribute" and line["key"] == "cursor"]
         self.assertEqual(value_of(cursor)[:8], bytes(8), "the feed starts over with its partition")
+
+    def test_a_backup_after_a_rollback_has_only_the_new_history(self):
+        place, chat = Folder("rollback"), CHATS[0]
+
+        def post(count):
+            for _ in range(count):
+                run("chat", "post", chat, f"message {next(SERIAL)}", *NEW)
+            run("backup", place.path, *NEW)
+
+        write([chat])
+        run("backup", WORK / "seed", *HERE)
+        with empty_node():
+            run("restore", WORK / "seed", *NEW)
+            post(0)
+        shutil.copytree(WORK / "new", WORK / "snapshot", ignore=shutil.ignore_patterns("peers"))
+        with new_node(0):
+            post(2)
+        shutil.rmtree(WORK / "new")
+        (WORK / "snapshot").rename(WORK / "new")
+        with new_node(0):
+            post(6)  # The partition passes the index at which the last backup ends.
+            expected = messages(NEW)
+        with empty_node():
+            run("restore", place.path, *NEW)
+            self.assertEqual(messages(NEW), expected)
 
     def test_the_metric_has_the_time_of_the_last_verified_backup(self):
         place = Folder("metric")

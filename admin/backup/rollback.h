@@ -1,0 +1,19 @@
+/* admin/backup/rollback.h -- detects that a cluster was rolled back to a disk snapshot since its
+ * last backup.
+ *
+ * Such a cluster reuses commit indexes for other writes, so an increment would mix two histories.
+ * Each backup therefore stores its number in the cluster, where a rollback undoes it.
+ *
+ * Thread: runs the folder's loop. Errors: 0, or an exit code after its message.
+ * Format: log/FORMAT.md, chapter "A backup". Tests: backup_damage_test. */
+#ifndef ADMIN_BACKUP_ROLLBACK_H_
+#define ADMIN_BACKUP_ROLLBACK_H_
+
+#include "admin/backup/folder.h"
+
+/* Store the number of a backup whose rows have all been copied. */
+MUST_CHECK int rollback_mark(const struct backup_folder *folder, uint64_t number);
+/* *suspected: the cluster does not know this backup. That is also so if the folder was moved. */
+MUST_CHECK int rollback_check(const struct backup_folder *folder, uint64_t number, bool *suspected);
+
+#endif /* ADMIN_BACKUP_ROLLBACK_H_ */
