@@ -49,9 +49,6 @@ target_link_libraries(parley PRIVATE
 # What `parley status` concludes. The fault harness and the simulator check that very code.
 add_library(parley_status STATIC
   cli.c
-  cluster/advice.c
-  cluster/change.c
-  cluster/status.c
   survey.c)
 target_link_libraries(parley_status PUBLIC
   parley_raft)

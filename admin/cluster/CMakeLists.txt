@@ -12,3 +12,7 @@ target_sources(parley PRIVATE
   top.c
   upgrade.c
   upgrade_check.c)
+target_sources(parley_status PRIVATE
+  advice.c
+  change.c
+  status.c)

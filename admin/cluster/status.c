@@ -17,6 +17,8 @@
 enum {
     NAME_BYTES = 160,
     LIST_BYTES = 1400,
+    HUNG_US = 3000000,  /* The cluster works with syncs of up to 2 s. */
+    SLOW_US = 1000000,  /* A message waits for a few syncs, so people notice these. */
     CONNECT_MS = 10000, /* Nodes that are up for so long are connected. */
 };
 
@@ -259,6 +261,8 @@ static bool is_behind(const struct said *said)
 static const char *node_words(const struct said *said, char out[NAME_BYTES])
 {
     unsigned members = members_count(said->survey);
+    uint64_t stall_us = survey_number(json_object_get(said->tree, "wal"), "stall_us");
+    uint64_t sync_us = survey_number(json_object_get(said->tree, "wal"), "sync_us_last");
     const char *relayed_from =
         json_string_value(json_object_get(json_object_get(said->tree, "clients"), "relayed_from"));
     if (said->tree == NULL)
@@ -293,6 +297,11 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
     else if (survey_place(said) == PLACE_TWICE)
         snprintf(out, NAME_BYTES, "runs at %s, too: stop the one that is a copy",
                  json_string_value(json_object_get(said->mapped, "client")));
+    else if (stall_us > HUNG_US)
+        snprintf(out, NAME_BYTES, "its disk has not answered for %llu s",
+                 (unsigned long long)stall_us / 1000000);
+    else if (stall_us > 0 && sync_us >= SLOW_US) /* An idle disk's last sync may be old. */
+        snprintf(out, NAME_BYTES, "its disk takes %.1f s for a write", (double)sync_us / 1e6);
     else if (json_is_true(json_object_get(said->tree, "disk_low")))
         snprintf(out, NAME_BYTES, "disk full");
     else if (json_is_true(json_object_get(said->tree, "disk_tight")))

@@ -125,6 +125,23 @@ Test(status, a_node_that_a_front_end_cannot_reach_is_named)
     cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
+/* A lone node goes on leading, although it commits nothing. */
+Test(status, a_disk_that_hangs_is_named)
+{
+    second = "\"wal\":{\"stall_us\":4200000},";
+    look = "| grep -q '^2 .* its disk has not answered for 4 s'";
+    cr_expect_eq(status_of(NEW_THIRD), 0);
+}
+
+Test(status, a_slow_disk_is_named_while_it_is_in_use)
+{
+    look = "| grep -q '^2 .* its disk takes 1.5 s for a write'";
+    second = "\"wal\":{\"stall_us\":100,\"sync_us_last\":1500000},";
+    cr_expect_eq(status_of(NEW_THIRD), 0);
+    second = "\"wal\":{\"stall_us\":0,\"sync_us_last\":1500000},";
+    cr_expect_eq(status_of(NEW_THIRD), 1);
+}
+
 /* One is replaced by the others; when most are of the past, there is nobody to do it. */
 Test(status, nodes_of_the_past_are_told_what_helps)
 {
