@@ -18,7 +18,7 @@
 
 /* What a check protects. G1 .. G11 as in README. */
 #define GUARANTEE(n) (1u << (n))
-#define ALIVE GUARANTEE(12)    /* It works whenever a majority does. */
+#define ALIVE GUARANTEE(12)    /* G13: it works whenever a majority does. */
 #define PRESENCE GUARANTEE(13) /* Best effort: right once all is quiet. */
 enum { GUARANTEES_COUNT = 14 };
 

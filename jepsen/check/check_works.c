@@ -1,6 +1,7 @@
 /* jepsen/check/check_works.c -- works: every log takes writes again soon after the last fault is
  * over, and is never without for long while a majority can be reached, whatever the faults; no
- * process ends as none should. (Whether clients get on anywhere at all: check_progress.c.)
+ * process ends as none should. Under the gray failures of jepsen/rig/fault_gray.c, it takes writes
+ * within the bounds of G13. (Whether clients get on anywhere at all: check_progress.c.)
  *
  * A log that could not be read after the run is told here: nobody leads it. What was written to it
  * was not looked at, and nothing of it is called lost. */
@@ -24,21 +25,31 @@ int64_t calm_since(const struct history *h)
     return on > 0 || !reachable ? INT64_MAX : since;
 }
 
-/* A time in which a majority can be reached; a calm one: without any fault. */
+/* A condition under which every log must take writes within a limit. */
+struct condition {
+    uint64_t limit_s;
+    const char *text;
+    bool calm;         /* No fault is on. */
+    const char *fault; /* This fault is on, and no other. NULL: a majority can be reached. */
+};
+
 struct span {
     int64_t from_ns, to_ns;
 };
 
-/* All of them, in order. */
-static size_t spans(const struct history *h, bool calm, struct span *list)
+/* The times in which the condition holds, in order. */
+static size_t spans(const struct history *h, const struct condition *condition, struct span *list)
 {
     int64_t on = 0, since = 0;
     size_t count = 0;
-    bool well = true;
+    bool well = condition->fault == NULL;
     for (size_t i = 0; i < h->faults_count; i++) {
         const struct fault *fault = &h->faults[i];
         on += fault->begins ? 1 : -1;
-        bool now = fault->reachable && (!calm || on <= 0);
+        bool now = fault->reachable && (!condition->calm || on <= 0);
+        if (condition->fault != NULL)
+            now = fault->begins && on == 1 &&
+                  strcmp(history_text(h, fault->name), condition->fault) == 0;
         if (well && !now) list[count++] = (struct span){since, fault->time_ns};
         if (!well) since = fault->time_ns;
         well = now;
@@ -81,12 +92,11 @@ static struct answers answers_of(const struct book *book)
 
 /* Whenever somebody sends, somebody is answered within the limit, themselves or another. */
 static void log_takes(struct verdict *v, const struct book *book, const struct answers *answers,
-                      bool calm)
+                      const struct condition *condition)
 {
-    uint64_t limit_s = calm ? v->limits.recover_s : v->limits.without_s;
-    int64_t limit = (int64_t)(limit_s * v->limits.patience) * SECOND;
+    int64_t limit = (int64_t)(condition->limit_s * v->limits.patience) * SECOND;
     struct span *list = mem_alloc((book->h->faults_count + 1) * sizeof(*list)), *span = list;
-    struct span *end = list + spans(book->h, calm, list);
+    struct span *end = list + spans(book->h, condition, list);
     size_t next = 0, told = SIZE_MAX; /* Answers: the next one, and that of the last gap. */
     for (size_t i = 0; i < book->ops_count; i++) {
         const struct op *op = book_op(book, i);
@@ -105,7 +115,7 @@ static void log_takes(struct verdict *v, const struct book *book, const struct a
         told = next;
         found(v, CHECK_WORKS, book->log, op->invoked_ns, &witness, 1,
               "no write was taken for %ld ms, though %s", (until_ns - op->invoked_ns) / 1000000,
-              calm ? "there was no fault" : "a majority was in reach");
+              condition->text);
     }
     free(list);
 }
@@ -128,8 +138,14 @@ static void unread(struct verdict *v, const struct book *book)
 void check_log_works(struct verdict *verdict, const struct book *book)
 {
     struct answers answers = answers_of(book);
-    log_takes(verdict, book, &answers, true);
-    log_takes(verdict, book, &answers, false);
+    const struct condition conditions[] = {
+        {verdict->limits.recover_s, "there was no fault", true, NULL},
+        {verdict->limits.without_s, "a majority was in reach", false, NULL},
+        {5, "a majority was up, with syncs of 250 ms", false, "slowkill"},
+        {30, "a majority was up, and only slow", false, "crawl"},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(conditions); i++)
+        log_takes(verdict, book, &answers, &conditions[i]);
     free(answers.times_ns);
     unread(verdict, book);
 }

@@ -33,7 +33,7 @@ static const char *const GUARANTEES[GUARANTEES_COUNT][2] = {
     [10] = {"G10",
             "Damage on disk is found, never served (looked at in runs with the fault corrupt)"},
     [11] = {"G11", "When it cannot do what was asked it says so, and does not do it"},
-    [12] = {"Alive", "It works whenever a majority of the nodes does"},
+    [12] = {"G13", "Writes go on whenever a majority of the nodes is up, even if it is slow"},
     [13] = {"Presence", "Who is online is right once all is quiet (best effort)"},
 };
 

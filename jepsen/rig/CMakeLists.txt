@@ -4,6 +4,7 @@ add_library(parley_rig STATIC
   fault.c
   fault_clock.c
   fault_disk.c
+  fault_gray.c
   fault_lost.c
   fault_net.c
   fault_past.c

@@ -45,7 +45,18 @@ static const struct fault_kind kinds[] = {
     {"front", "front-ends are killed, stopped politely, paused, or cut off from their clients",
      "one all polite pause cut", FAULT_FRONTS, RIG_CAN_FRONTS | RIG_CAN_LINKS, 300, 4000, NULL,
      fault_front, fault_front_back},
+    {"slowkill", "by name only: all syncs take 250 ms, and a leader is killed", "leader",
+     FAULT_PROCS, RIG_CAN_MAJORITY, 8000, 10000, NULL, fault_gray, fault_gray_end},
+    {"crawl", "by name only: a leader is killed amid syncs of 2 s or slow CPUs, or is replaced",
+     "disks cpu replace", FAULT_PROCS, RIG_CAN_MAJORITY, 35000, 40000, NULL, fault_gray,
+     fault_gray_end},
 };
+
+/* Gray failures last long, and their bounds hold only while nothing else goes wrong. */
+static bool fault_by_name_only(const struct fault_kind *kind)
+{
+    return kind->begin == fault_gray;
+}
 
 const struct fault_kind *fault_kinds(size_t *count)
 {
@@ -86,6 +97,7 @@ static uint32_t choose_all(unsigned can, char why[RIG_WHY_BYTES])
     why[0] = '\0';
     for (size_t i = 0; i < ARRAY_COUNT(kinds); i++) {
         unsigned lacks = kinds[i].needs & ~can;
+        if (fault_by_name_only(&kinds[i])) continue;
         if (lacks == 0)
             chosen |= (uint32_t)1 << i;
         else

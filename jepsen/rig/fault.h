@@ -43,7 +43,8 @@ const struct fault_kind *fault_kinds(size_t *count);
 
 /* Choose from "kill,pause" or "all": bit i of *chosen is kind i of the table. can: RIG_CAN_* of the
  * rig. Of "all" those are left out that cannot be here, and why says which and what they need (""
- * if none). ERR_INVAL: a name that is not known, or asked for and not possible; why says it. */
+ * if none), and so are those that come by name only. ERR_INVAL: a name that is not known, or asked
+ * for and not possible; why says it. */
 MUST_CHECK int fault_choose(const char *names, unsigned can, uint32_t *chosen,
                             char why[RIG_WHY_BYTES]);
 

@@ -2,7 +2,7 @@
  *
  * fault.c: the table. fault_proc.c: faults of processes. fault_net.c: of the network.
  * fault_disk.c: of disks. fault_lost.c: lost and damaged disks. fault_past.c: old folders and
- * copies. fault_clock.c: of clocks. */
+ * copies. fault_clock.c: of clocks. fault_gray.c: a crash among slow nodes. */
 #ifndef JEPSEN_RIG_FAULT_IMPL_H_
 #define JEPSEN_RIG_FAULT_IMPL_H_
 
@@ -40,6 +40,8 @@ int fault_full(struct rig *rig, const struct blow *fault, struct fault_hit *hit)
 void fault_full_end(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
 int fault_slowdisk(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
 void fault_slowdisk_end(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
+int fault_gray(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
+void fault_gray_end(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
 int fault_eio(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
 int fault_clock(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
 void fault_clock_end(struct rig *rig, const struct blow *fault, struct fault_hit *hit);

@@ -1,5 +1,6 @@
 /* jepsen/rig/shim.c -- parley-shim.so: stands before the C library in a process of a rig, and does
- * to its clocks, syncs and connections what the harness writes into jepsen/rig/shim.h's page.
+ * to its clocks, syncs, event loop and connections what the harness writes into jepsen/rig/shim.h's
+ * page.
  *
  * Here are no CHECK and nothing of ours: it is alone in the process with the C library. Timers of
  * the kernel keep the true time; a process that sleeps by its own clock wakes and sees another. */
@@ -13,6 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -25,6 +27,7 @@ static struct shim_page *page = &nothing;
 static int (*real_fsync)(int);
 static int (*real_fdatasync)(int);
 static int (*real_clock_gettime)(clockid_t, struct timespec *);
+static int (*real_epoll_wait)(int, struct epoll_event *, int, int);
 static int (*real_connect)(int, const struct sockaddr *, socklen_t);
 static int (*real_timedwait)(pthread_cond_t *, pthread_mutex_t *, const struct timespec *);
 
@@ -33,6 +36,7 @@ __attribute__((constructor)) static void shim_load(void)
     /* POSIX lets a pointer to data become one to a function here. */
     *(void **)&real_fsync = dlsym(RTLD_NEXT, "fsync");
     *(void **)&real_fdatasync = dlsym(RTLD_NEXT, "fdatasync");
+    *(void **)&real_epoll_wait = dlsym(RTLD_NEXT, "epoll_wait");
     *(void **)&real_connect = dlsym(RTLD_NEXT, "connect");
     *(void **)&real_timedwait = dlsym(RTLD_NEXT, "pthread_cond_timedwait");
     *(void **)&real_clock_gettime = dlsym(RTLD_NEXT, "clock_gettime");
@@ -125,6 +129,21 @@ int pthread_cond_timedwait(pthread_cond_t *cond, pthread_mutex_t *mutex,
     return real_timedwait(cond, mutex, &moved);
 }
 
+/* ---- a slow CPU ---- */
+
+static void delay_by(const uint32_t *us)
+{
+    uint32_t delay_us = __atomic_load_n(us, __ATOMIC_RELAXED);
+    struct timespec delay = {delay_us / 1000000, delay_us % 1000000 * 1000};
+    if (delay_us > 0) (void)nanosleep(&delay, NULL);
+}
+
+int epoll_wait(int fd, struct epoll_event *events, int count, int timeout_ms)
+{
+    delay_by(&page->turn_delay_us);
+    return real_epoll_wait(fd, events, count, timeout_ms);
+}
+
 /* ---- disks ---- */
 
 static bool is_log(int fd)
@@ -139,9 +158,7 @@ static bool is_log(int fd)
 /* False: this sync shall fail. */
 static bool sync_allowed(int fd)
 {
-    uint32_t delay_us = __atomic_load_n(&page->sync_delay_us, __ATOMIC_RELAXED);
-    struct timespec delay = {delay_us / 1000000, delay_us % 1000000 * 1000};
-    if (delay_us > 0) (void)nanosleep(&delay, NULL);
+    delay_by(&page->sync_delay_us);
     if (__atomic_load_n(&page->syncs_fail, __ATOMIC_RELAXED) == 0) return true;
     if (is_log(fd)) __atomic_store_n(&page->syncs_fail, 0, __ATOMIC_RELAXED);
     errno = EIO;

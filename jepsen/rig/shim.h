@@ -28,6 +28,7 @@ struct shim_page {
     uint32_t syncs_fail;    /* 1: each fsync and fdatasync fails with EIO, until one of a file in
                                a folder wal/ did: the shim writes 0 then. */
     uint32_t sync_delay_us; /* Each takes so much longer. */
+    uint32_t turn_delay_us; /* So does each turn of an event loop. */
     struct shim_clocks clocks;
     /* Written before the start. Connections to NET.T are led to NET.(16 * T + place). */
     uint32_t net; /* The first three bytes of an IPv4 address; 0: nothing is led anywhere. */

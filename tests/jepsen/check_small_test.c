@@ -272,6 +272,22 @@ static void a_log_takes_writes_when_all_is_calm(struct tale *t, bool lie)
         send(t, (uint64_t)at, 0, at, at + 900, OP_FAIL);
     if (!lie) fault(t, true, 500), fault(t, false, 8500);
 }
+static void writes_resume_within(struct tale *t, const char *fault_name, int64_t ms)
+{
+    name_t name = history_word(t->h, fault_name);
+    history_fault(t->h, &(struct fault){500 * MS, 1, true, false, name, 0});
+    t->entries[t->length++] = entry(1);
+    send(t, 1, 1, 1000, 1000 + ms, OP_OK);
+    history_fault(t->h, &(struct fault){40000 * MS, 1, false, true, name, 0});
+}
+static void writes_resume_within_5_s_on_disks_of_250_ms(struct tale *t, bool lie)
+{
+    writes_resume_within(t, "slowkill", lie ? 5100 : 4900);
+}
+static void writes_resume_within_30_s_on_slower_nodes(struct tale *t, bool lie)
+{
+    writes_resume_within(t, "crawl", lie ? 30100 : 29900);
+}
 static void no_log_is_left_alone_while_others_go_on(struct tale *t, bool lie)
 {
     name_t kill = history_word(t->h, "kill"), alone = t->log, other = history_word(t->h, "c/2");
@@ -383,6 +399,8 @@ static const struct tale_row tales[] = {
     {time_stamps_go_on, CHECK_TIME},
     {a_page_by_time_begins_with_the_first, CHECK_SAME},
     {a_log_takes_writes_when_all_is_calm, CHECK_WORKS},
+    {writes_resume_within_5_s_on_disks_of_250_ms, CHECK_WORKS},
+    {writes_resume_within_30_s_on_slower_nodes, CHECK_WORKS},
     {no_log_is_left_alone_while_others_go_on, CHECK_WORKS},
     {clients_get_on, CHECK_PROGRESS},
     {a_stopped_replica_is_replaced, CHECK_WORKS},
