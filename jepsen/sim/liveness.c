@@ -8,6 +8,7 @@
 
 #include "jepsen/sim/splitmix.h"
 #include "log/base/pack.h"
+#include "raft/node/balance.h"
 
 enum {
     MS = 1000,
@@ -283,6 +284,8 @@ struct liveness *liveness_begin(struct grid *grid, struct faults *faults, struct
     if (resizes) resize_begin(l);
     /* From before any node has measured a slow sync to well after it. */
     l->phase_us = now_us(l) + splitmix_below(&l->chance, SECOND_US + 5 * l->sync_us);
+    /* By the restart, earlier handovers must no longer hold the balancer back. */
+    if (l->sync_us == 0) l->phase_us += BALANCE_AGAIN_MS * MS - DOWN_US;
     return l;
 }
 
