@@ -38,6 +38,7 @@ struct backing {
     struct env_file *lock; /* Of the folder; NULL: not taken. */
     struct backup backup;  /* What was there, and becomes the new one. */
     struct chain_reader reader;
+    bool rolled_back; /* Nothing in the folder can be built on. */
     unsigned written_count;
     uint64_t written_bytes;
     uint64_t since_ms, sent_bytes; /* For the rate. */
@@ -255,15 +256,13 @@ static int part_back(struct backing *backing, part_t number)
 static int chains_check(struct backing *backing)
 {
     struct backup *backup = &backing->backup;
-    bool rolled_back = false;
     backing->reader =
         (struct chain_reader){.cli = backing->cli, .folder = &backing->folder, .backup = backup};
-    int rv = rollback_check(&backing->folder, backup->number, &rolled_back);
-    if (rv == 0 && rolled_back) {
+    int rv = rollback_check(&backing->folder, &backing->rolled_back);
+    if (rv == 0 && backing->rolled_back) {
         fprintf(stderr,
-                "parley: warning: the cluster was rolled back to before backup %" PRIu64
-                ", or the folder was moved; making a full backup\n",
-                backup->number);
+                "parley: warning: making a full backup, because the cluster has no record of the "
+                "last one: the cluster was rolled back or upgraded, or the folder was moved\n");
         memset(backup->parts, 0, backup->parts_count * sizeof(backup->parts[0]));
         return 0;
     }
@@ -338,10 +337,15 @@ static int backup_make(struct backing *backing)
     if (rv != 0) return rv;
     rv = record_begin(backing->cli, &backing->link, "cluster.backup", "", "", &audit);
     if (rv != 0) return rv;
-    rv = revocations_update(backing->cli, &backing->link, &backing->folder, true, &time_ms);
+    rv =
+        revocations_update(backing->cli, &backing->link, &backing->folder,
+                           backing->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT, &time_ms);
+    /* After a rollback, the mark must not vouch for the old files until they are superseded. */
+    if (rv == 0 && !backing->rolled_back)
+        rv = rollback_mark(&backing->folder, backing->backup.number, false);
     for (unsigned i = 0; i < backing->backup.parts_count && rv == 0; i++)
         rv = part_back(backing, (part_t)i);
-    if (rv == 0) rv = rollback_mark(&backing->folder, backing->backup.number);
+    if (rv == 0) rv = rollback_mark(&backing->folder, backing->backup.number, true);
     if (rv == 0) {
         backup_list_path(path, backing->folder.path, backing->backup.number);
         int err = backup_save(backing->folder.env, backing->folder.path, &backing->folder.key,
@@ -349,7 +353,8 @@ static int backup_make(struct backing *backing)
         if (err != 0) rv = folder_fail(&backing->folder, path, err);
     }
     if (rv == 0)
-        rv = revocations_update(backing->cli, &backing->link, &backing->folder, true, &time_ms);
+        rv = revocations_update(backing->cli, &backing->link, &backing->folder, REVOCATIONS_WAIT,
+                                &time_ms);
     record_end(&backing->link, audit, rv == 0 ? 0 : ERR_CANCELED);
     if (rv == 0 && !backing->cli->quick) rv = verified_record(&backing->link, &backing->backup);
     return rv;

@@ -76,6 +76,7 @@ struct verifying {
     struct env_work work;
     struct offline *node;
     part_t part;
+    struct store_look look;
     char why[WHY_BYTES];
     int err;
     bool done;
@@ -84,8 +85,7 @@ struct verifying {
 static void verify_work(struct env_work *work)
 {
     struct verifying *v = CONTAINER_OF(work, struct verifying, work);
-    struct store_look look;
-    v->err = offline_part(v->node, v->part, true, &look, v->why, sizeof(v->why));
+    v->err = offline_part(v->node, v->part, true, &v->look, v->why, sizeof(v->why));
 }
 
 static void verify_done(struct env_work *work)
@@ -151,6 +151,7 @@ static int source_choose(struct restoring *restoring, part_t part)
         replica_verify(&restoring->link, &verifying);
         if (verifying.err == 0) {
             source_set(restoring, part, verifying.node, &ends[best]);
+            restoring->sources[part].committed = verifying.look.index;
             break;
         }
         rv = damage_report(restoring->cli, verifying.why);

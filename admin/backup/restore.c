@@ -216,6 +216,23 @@ static int nodes_retire(struct restoring *restoring)
     return 0;
 }
 
+/* A deposed leader's last entries may differ from those that the cluster committed at the same
+ * indexes. So where the revocations are newer than a node, all since its checkpoint are applied. */
+static int revocations_apply(struct restoring *restoring)
+{
+    struct backup base = restoring->backup;
+    base.parts = mem_copy(base.parts, base.parts_count * sizeof(base.parts[0]));
+    for (unsigned i = 0; i < base.parts_count; i++) {
+        const struct restore_source *source = &restoring->sources[i];
+        if (source->node != NULL && restoring->revocations.marks[i].time_ms > source->complete_ms)
+            base.parts[i].links[0].to = source->committed;
+    }
+    int err = revocations_redo(&restoring->link, &restoring->revocations, &base,
+                               restoring->cli->json, &restoring->redone);
+    backup_free(&base);
+    return err;
+}
+
 static int restore_finish(struct restoring *restoring)
 {
     char time[FOLDER_TIME_BYTES], how[FOLDER_TIME_BYTES + 64];
@@ -231,9 +248,7 @@ static int restore_finish(struct restoring *restoring)
     int rv = record_begin(restoring->cli, link, "cluster.restore", "", how, &audit);
     if (rv != 0) return rv;
     int err = restoring->mixed ? feeds_rewind(restoring) : 0;
-    if (err == 0)
-        err = revocations_redo(link, &restoring->revocations, &restoring->backup,
-                               restoring->cli->json, &restoring->redone);
+    if (err == 0) err = revocations_apply(restoring);
     if (err == 0) err = hush(link);
     record_end(link, audit, err);
     if (err != 0) return cluster_fail(err);

@@ -82,9 +82,15 @@ MUST_CHECK int revocations_decode(struct slice bytes, struct revocations *out);
  * zeroes; the caller frees. */
 MUST_CHECK int revocations_load(const struct backup_folder *folder, const struct backup *backup,
                                 struct revocations *out);
-/* Bring those of the folder up to date, or begin them. wait: for another process that is at it. */
+enum revocations_mode {
+    REVOCATIONS_TRY,     /* Fail if another process is updating them. */
+    REVOCATIONS_WAIT,    /* Wait for it. */
+    REVOCATIONS_REBUILD, /* Wait, then discard the entries: they may be of a lost history. */
+};
+/* Bring those of the folder up to date, or begin them. */
 MUST_CHECK int revocations_update(const struct cli *cli, struct cli_link *link,
-                                  const struct backup_folder *folder, bool wait, int64_t *time_ms);
+                                  const struct backup_folder *folder, enum revocations_mode mode,
+                                  int64_t *time_ms);
 
 /* ---- revocations_note.c ---- */
 

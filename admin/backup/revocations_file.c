@@ -107,16 +107,18 @@ static int changes_note(const struct cli *cli, struct cli_link *link, struct rev
 }
 
 int revocations_update(const struct cli *cli, struct cli_link *link,
-                       const struct backup_folder *folder, bool wait, int64_t *time_ms)
+                       const struct backup_folder *folder, enum revocations_mode mode,
+                       int64_t *time_ms)
 {
     struct revocations known = {0};
     struct buf bytes = {0};
     struct env_file *lock = NULL;
     struct place place;
     place_of(folder, &place);
-    int rv = lock_take(link, folder, place.dir, wait, &lock);
+    int rv = lock_take(link, folder, place.dir, mode != REVOCATIONS_TRY, &lock);
     if (rv != 0) return rv;
     rv = known_read(link, folder, &place, &known);
+    if (mode == REVOCATIONS_REBUILD) revocations_free(&known);
     if (rv == 0) rv = changes_note(cli, link, &known);
     if (rv == 0) {
         revocations_encode(&known, &bytes);
@@ -140,7 +142,7 @@ int command_backup_revocations(struct cli *cli)
     int rv = cli_open(cli, &link, true);
     if (rv != 0) return rv;
     rv = folder_find(cli, &link, cli->words[0], &folder);
-    if (rv == 0) rv = revocations_update(cli, &link, &folder, false, &time_ms);
+    if (rv == 0) rv = revocations_update(cli, &link, &folder, REVOCATIONS_TRY, &time_ms);
     folder_close(&folder);
     cli_close(&link);
     folder_time(time_ms, time);

@@ -11,9 +11,10 @@
 
 #include "admin/backup/folder.h"
 
-/* Store the number of a backup whose rows have all been copied. */
-MUST_CHECK int rollback_mark(const struct backup_folder *folder, uint64_t number);
-/* *suspected: the cluster does not know this backup. That is also so if the folder was moved. */
-MUST_CHECK int rollback_check(const struct backup_folder *folder, uint64_t number, bool *suspected);
+/* Store that this backup is about to write its first file, or has copied all of its rows. */
+MUST_CHECK int rollback_mark(const struct backup_folder *folder, uint64_t number, bool copied);
+/* *suspected: the cluster does not know of some file in the folder. That is also so if the folder
+ * was moved, or written by a release that stores no number. */
+MUST_CHECK int rollback_check(const struct backup_folder *folder, bool *suspected);
 
 #endif /* ADMIN_BACKUP_ROLLBACK_H_ */

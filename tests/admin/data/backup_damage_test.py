@@ -239,22 +239,35 @@ class Damage(unittest.TestCase):
                 run("chat", "post", chat, f"message {next(SERIAL)}", *NEW)
             run("backup", place.path, *NEW)
 
-        write([chat])
+        write()
         run("backup", WORK / "seed", *HERE)
         with empty_node():
             run("restore", WORK / "seed", *NEW)
-            post(0)
         shutil.copytree(WORK / "new", WORK / "snapshot", ignore=shutil.ignore_patterns("peers"))
         with new_node(0):
+            run("user", "silence", "alice", "--hours", 1, *NEW)
             post(2)
+        self.assertIn(b"a/silen", place.read("revocations/latest"))
         shutil.rmtree(WORK / "new")
         (WORK / "snapshot").rename(WORK / "new")
         with new_node(0):
-            post(6)  # The partition passes the index at which the last backup ends.
+            for _ in range(3):  # Every partition passes the index at which the last backup ends.
+                for other in CHATS:
+                    run("chat", "post", other, f"message {next(SERIAL)}", *NEW)
+            post(4)
             expected = messages(NEW)
+        self.assertNotIn(b"a/silen", place.read("revocations/latest"))
         with empty_node():
             run("restore", place.path, *NEW)
             self.assertEqual(messages(NEW), expected)
+
+    def test_a_file_that_the_cluster_does_not_know_of_is_not_built_on(self):
+        place = Folder("unknown")
+        backup(place)
+        place.write("00000002-001.rows", place.read("00000001-001.rows"))
+        self.assertIn("making a full backup", backup(place).stderr)
+        place.delete("00000003.backup")
+        self.assertNotIn("warning", backup(place).stderr, "an interrupted backup is continued")
 
     def test_the_metric_has_the_time_of_the_last_verified_backup(self):
         place = Folder("metric")
