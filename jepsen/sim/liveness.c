@@ -53,6 +53,7 @@ struct liveness {
     enum phase phase;
     uint64_t phase_us; /* When the crash is due; afterwards, when the phase began. */
     uint64_t sync_us, bound_us;
+    bool all_slow;       /* Every disk is. */
     uint64_t slowest_us; /* Of the probes. */
     int victim;          /* The node that crashed, or -1. */
     struct probe probes[GRID_PARTS];
@@ -143,6 +144,7 @@ static void disks_slow_down(struct liveness *l)
     const uint64_t *range = ranges[splitmix_below(&l->chance, ARRAY_COUNT(ranges))];
     uint64_t nodes = splitmix_below(&l->chance, 2) == 0 ? UINT64_MAX : splitmix_next(&l->chance);
     l->sync_us = range[1];
+    l->all_slow = nodes == UINT64_MAX;
     if (l->sync_us > QUICK_SYNC_US) l->bound_us = BOUND_US;
     for (unsigned i = 0; i < l->grid->nodes_count; i++) {
         if ((nodes >> i & 1) == 0) continue;
@@ -214,21 +216,22 @@ static void phase_move(struct liveness *l, enum phase phase)
     l->phase_us = now_us(l);
 }
 
-/* A node with a slow CPU may never catch up with the load, so only the disks stay slow for longer.
- */
+/* A slow node may never catch up with the load of a fast leader. So a membership change has to
+ * finish during the phase only if all disks are equally slow. */
 static void recovery_step(struct liveness *l)
 {
-    bool caught_up = victim_caught_up(l);
+    bool resizing = l->grid->resizing.on;
     uint64_t waited_us = now_us(l) - l->phase_us;
-    if (waited_us < CATCH_UP_US && !caught_up) return;
+    if ((!victim_caught_up(l) || resizing) && waited_us < CATCH_UP_US) return;
     for (unsigned i = 0; i < l->grid->nodes_count; i++)
-        if (waited_us >= CATCH_UP_US || !l->grid->resizing.on)
-            sim_node_slow_turns(l->grid->nodes[i].sim, 0);
-    if (l->grid->resizing.on && waited_us > RESIZE_BOUNDS * l->bound_us)
-        snprintf(l->violation, sizeof(l->violation),
-                 "the membership change is unfinished after %u s, with syncs of up to %u ms",
-                 (unsigned)(waited_us / SECOND_US), (unsigned)(l->sync_us / MS));
-    if (l->grid->resizing.on) return;
+        sim_node_slow_turns(l->grid->nodes[i].sim, 0);
+    if (resizing && l->all_slow) {
+        if (waited_us > RESIZE_BOUNDS * l->bound_us)
+            snprintf(l->violation, sizeof(l->violation),
+                     "the membership change is unfinished after %u s, with syncs of up to %u ms",
+                     (unsigned)(waited_us / SECOND_US), (unsigned)(l->sync_us / MS));
+        return;
+    }
     for (unsigned i = 0; i < l->grid->nodes_count; i++)
         sim_node_slow_syncs(l->grid->nodes[i].sim, 0, 0);
     trace_put(l->trace, now_us(l), "",

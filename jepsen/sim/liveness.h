@@ -5,7 +5,7 @@
  * while everything is still slow. Throughout, a probe writes to each partition, and the phase
  * checks that:
  * - each write is acknowledged within the bound, counted from its first attempt or from the crash;
- * - the membership change finishes although the disks stay slow;
+ * - the membership change finishes although all disks stay slow;
  * - the restarted node is not handed a partition whose log it has yet to apply.
  *
  * Borrows: grid, faults and trace. Thread: one. Units: virtual us. */
