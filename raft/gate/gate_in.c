@@ -67,11 +67,12 @@ static bool must_wait(const struct gate *gate, const struct gate_arrival *arriva
     return waits_for_own_term(gate, &arrival->message) || waits_for_disk(gate, &arrival->message);
 }
 
-/* Whether one of the messages before end is from the same sender. */
+/* Whether one of the messages before end is from the same sender. An order to campaign holds
+ * nothing back: its leader would get no answer to its heartbeats for as long as our disk takes. */
 static bool sender_waits(const struct gate *gate, uint64_t from, const struct gate_arrival *end)
 {
     for (const struct gate_arrival *a = gate->in.first; a != end; a = a->next) {
-        if (a->message.server_id == from) return true;
+        if (a->message.server_id == from && a->message.type != RAFT_IO_TIMEOUT_NOW) return true;
     }
     return false;
 }

@@ -228,9 +228,14 @@ static bool hand_over(struct part *part, uint8_t refused, const char *reason)
     return heir != 0 && hand_to(part, heir, reason);
 }
 
+/* Clients have already waited for one election. On slow disks, a new leader commits its first entry
+ * and their writes before it makes them wait for another. */
 bool lead_hand_to(struct part *part, uint64_t heir)
 {
-    return (flags_of(part, heir) & LINK_STATE_BEHIND) == 0 &&
+    const struct leading *leading = &part->leading;
+    uint64_t led_ms = env_now_ms(part->env) - leading->since_ms;
+    return led_ms >= 3 * (uint64_t)gate_durable_ms(leading->timing.peer_sync_ms) &&
+           (flags_of(part, heir) & LINK_STATE_BEHIND) == 0 &&
            hand_to(part, heir, "this replica is being removed");
 }
 

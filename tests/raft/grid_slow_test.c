@@ -168,6 +168,25 @@ Test(grid_slow, a_node_with_a_slow_disk_leads_nothing_until_it_is_fast_again)
     cr_expect(world_run_until(grid.world, balanced, NULL, 30 * SECOND_US));
 }
 
+/* The third node is down, so the leader depends on the answers of the target. */
+Test(grid_slow, a_leader_stays_in_office_while_its_successor_syncs)
+{
+    set_up(LEVEL_MAX, 3, MEMORY);
+    writer_start("s", 1);
+    writer_wait();
+    part_t p = part_of_writer();
+    unsigned leader = leader_of(p);
+    grid_crash(&grid, (leader + 1) % 3, SIM_KILL);
+    world_run_for(grid.world, SECOND_US);
+    syncs_take(7, 2000);
+    writer.until = writer.n;
+    writer_send();
+    world_run_for(grid.world, 300 * MS);
+    cr_assert(part_hand_over_planned(grid_part(&grid, leader, p)));
+    writer_wait();
+    cr_expect_eq(logged_count("a majority did not answer"), 0);
+}
+
 static index_t unapplied_max; /* On the restarted node, while it led. */
 
 static bool home_leads_again(void *arg)
