@@ -33,10 +33,19 @@ soak(sim_seeds "./parley-sim --seed $seed --seeds 60" parley-sim)
 soak(sim_five "./parley-sim --seed $seed --seeds 20 --nodes 5" parley-sim)
 soak(selftest "${tests}/jepsen/selftest_test ./parley-sim duplicate_admitted cursor_last_wins \
   apply_unstable resume_skips GATE_F17" parley-sim)
+soak(sim_gray "./parley-sim --seed $seed --seeds 60 --faults gray --seconds 1" parley-sim)
+soak(sim_gray_resize "./parley-sim --seed $seed --seeds 20 --faults gray,add,remove,place --seconds 2"
+  parley-sim)
+soak(selftest_gray "for bug in late_votes_lost election_interrupted timeouts_fixed slow_disk_stalled \
+  handover_unapplied map_saved_on_loop; do \
+  ./parley-sim --selftest --mutant $bug --faults gray --seconds 1; done" parley-sim)
+soak(harness_gray "${PROJECT_SOURCE_DIR}/build/parley-jepsen run --faults slowkill,crawl --minutes 6 \
+  --rate 100 --seed $seed --out jepsen-gray && rm -r jepsen-gray" release build:parley-jepsen)
 soak(harness "${tests}/jepsen/harness_test $PWD 10 $seed 300" sanitized parley-jepsen)
 soak(race "${tests}/jepsen/harness_test ${PROJECT_SOURCE_DIR}/build-race 3 $seed 300"
   race build-race:parley-jepsen)
-set_tests_properties(harness_soak race_soak PROPERTIES RUN_SERIAL ON) # They check progress, too.
+# They check progress, too.
+set_tests_properties(harness_soak harness_gray_soak race_soak PROPERTIES RUN_SERIAL ON)
 soak(check_search "PARLEY_SEARCH_RUNS=1000000 ./check_search_test -j1" check_search_test)
 soak(backup_damage "BACKUP_SEED=$seed ${tests}/admin/data/run backup_damage_test $PWD/parley"
   release parley)
