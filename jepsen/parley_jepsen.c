@@ -58,6 +58,13 @@ static int set_faults(void *arg, const char *value, const char **why)
     return 0;
 }
 
+static int set_alerts(void *arg, const char *value, const char **why)
+{
+    *why = "a file of alerting rules, such as admin/package/alerts.yml";
+    ((struct cli *)arg)->run.alerts = value;
+    return access(value, R_OK);
+}
+
 static int set_nodes(void *arg, const char *value, const char **why)
 {
     uint64_t nodes;
@@ -172,6 +179,7 @@ static const struct option RUN[] = {
     {"rate", "R", "messages a second (600)", set_rate},
     {"floor", "R", "as many must be acknowledged a second, over the whole run", set_floor},
     {"patience", "N", PATIENCE_HELP, set_patience},
+    {"alerts", "FILE", "run Prometheus with these alerts, and check that outages page", set_alerts},
     {"cluster", "HOST:PORT,...", "the nodes of a cluster that runs already; no faults",
      set_cluster},
     {"fronts", "HOST:PORT,...", "with --cluster: its front-ends", set_fronts},

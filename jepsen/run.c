@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "jepsen/load/health.h"
 #include "jepsen/load/watch.h"
 #include "jepsen/target.h"
 #include "log/env/env_uv.h"
@@ -43,6 +44,7 @@ struct run {
     struct load *load;
     struct rooms *rooms;
     struct watch *watch;
+    struct health_probes *health; /* NULL: health is not sampled, or no longer. */
     void *works[WORKLOADS];
     bool client_ready, client_closed;
     bool healed;
@@ -102,6 +104,11 @@ static bool set_up_over(struct run *run)
 
 static void healthy_begin(struct run *run)
 {
+    const struct target *target = &run->target;
+    /* Of somebody else's cluster, the run may know only some nodes, and a proxy for front-ends. */
+    if (target->own != NULL)
+        run->health = health_open(run->load, target->nodes_count,
+                                  target->prometheus.port != 0 ? &target->prometheus : NULL);
     if (run->rooms != NULL) rooms_talk(run->rooms);
     for (unsigned i = 0; i < WORKLOADS; i++)
         if (chosen(run, i) && WORKLOAD_TABLE[i]->begin != NULL)
@@ -170,8 +177,15 @@ static bool calm_over(struct run *run)
 
 /* ---- the end of it ---- */
 
+static void health_stop(struct run *run)
+{
+    if (run->health != NULL) health_close(run->health);
+    run->health = NULL;
+}
+
 static void stop_begin(struct run *run)
 {
+    health_stop(run);
     if (run->rooms != NULL) rooms_stop(run->rooms);
     for (unsigned i = 0; i < WORKLOADS; i++)
         if (run->works[i] != NULL) WORKLOAD_TABLE[i]->stop(run->works[i]);
@@ -278,6 +292,7 @@ static bool find_over(struct run *run)
 static void close_begin(struct run *run)
 {
     leave_begin(run);
+    health_stop(run);
     watch_close(run->watch);
     client_destroy(run->client, client_gone, run);
 }
@@ -407,6 +422,7 @@ static int open_target(struct run *run)
                                    .nodes_count = config->nodes,
                                    .fronts_count = FRONTS,
                                    .faults = config->faults,
+                                   .alerts = config->alerts,
                                    .seed = config->seed,
                                    .faults_ms = (uint32_t)(config->seconds * 1000)};
     snprintf(dir, sizeof(dir), "%s/cluster", config->dir);

@@ -96,7 +96,8 @@ int target_open(const struct target_config *config, struct target *out, char why
     for (unsigned i = 0; i < out->fronts_count; i++)
         address_add(&out->fronts[i], rig_name(made, out->nodes_count + i),
                     rig_address(made, out->nodes_count + i));
-    return 0;
+    return config->alerts == NULL ? 0
+                                  : rig_alerts_start(made, config->alerts, &out->prometheus, why);
 }
 
 void target_close(struct target *target)

@@ -23,6 +23,7 @@ struct target_config {
     const char *dir; /* Absolute: for data and logs. */
     unsigned nodes_count, fronts_count;
     const char *faults; /* "kill,pause", "all" or "none". */
+    const char *alerts; /* Prometheus runs with the rules in this file; NULL: it does not. */
     uint64_t seed;
     uint32_t faults_ms;
     /* Or there already: of the above only the counts and the seed. */
@@ -34,10 +35,11 @@ struct target_config {
 struct target {
     struct target_address nodes[NODES_MAX], fronts[TARGET_FRONTS_MAX];
     unsigned nodes_count, fronts_count;
-    const char *secret;     /* Signs tokens (HS256). */
-    size_t faults_count;    /* In the schedule. */
-    struct target_own *own; /* Private; NULL: it was there already. */
-    struct orders *orders;  /* Private; NULL: nothing is done to it. */
+    const char *secret;            /* Signs tokens (HS256). */
+    size_t faults_count;           /* In the schedule. */
+    struct env_address prometheus; /* Port 0: there is none. */
+    struct target_own *own;        /* Private; NULL: it was there already. */
+    struct orders *orders;         /* Private; NULL: nothing is done to it. */
 };
 
 /* Something was done to the cluster. */

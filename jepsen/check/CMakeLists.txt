@@ -1,10 +1,12 @@
 # jepsen/check/: histories, and the checkers that judge them.
 add_library(parley_check STATIC
+  availability.c
   book.c
   check.c
   check_cursor.c
   check_enough.c
   check_follow.c
+  check_health.c
   check_inbox.c
   check_member.c
   check_once.c
@@ -28,6 +30,12 @@ add_library(parley_check STATIC
 target_link_libraries(parley_check PUBLIC
   parley_log
   PkgConfig::JANSSON)
+
+# Separate, because it needs the client library and a part of `parley`.
+add_library(parley_status_probe STATIC
+  status_probe.c)
+target_link_libraries(parley_status_probe PUBLIC
+  parley_status)
 
 # The page is part of the program.
 set(page ${CMAKE_CURRENT_SOURCE_DIR}/report.html)

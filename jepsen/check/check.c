@@ -54,6 +54,7 @@ static void limits_read(struct limits *limits, const struct history *h)
     limits->recover_s = within(limits->recover_s, 0, 100000);
     limits->without_s = within(limits->without_s, 0, 100000);
     limits->catch_up_s = within(limits->catch_up_s, 0, 100000);
+    limits->settle_s = within(limits->settle_s, 0, 100000);
     limits->progress_percent = within(limits->progress_percent, 0, 100);
 }
 
@@ -95,6 +96,8 @@ struct verdict *check_history(const struct history *history)
     shelf_close(&shelf);
     check_works(verdict);
     check_progress(verdict);
+    check_health(verdict);
+    availability_measure(verdict);
     check_replicas(verdict);
     check_online(verdict);
     check_enough(verdict);

@@ -47,6 +47,7 @@ enum { GUARANTEES_COUNT = 14 };
     X(HONEST, "honest", GUARANTEE(11), "what was refused as not done is not there")               \
     X(WORKS, "works", ALIVE, "every log takes writes again in time; nothing crashes")             \
     X(PROGRESS, "progress", ALIVE, "in nearly every second clients that reach a majority get on") \
+    X(HEALTH, "health", ALIVE, "status, /readyz and the alerts agree with what clients see")      \
     X(ONLINE, "online", PRESENCE, "after a quiet while all front-ends know who is online")        \
     X(ENOUGH, "enough", 0, "the run had what a proof needs: operations, faults, retries")
 
@@ -73,6 +74,7 @@ extern const struct check_row check_rows[CHECK_COUNT];
     X(recover_s, 5, "after the last fault is over each log takes writes")                   \
     X(without_s, 15, "at most while a majority is in reach, each log takes no write")       \
     X(catch_up_s, 10, "after all is calm each subscriber has everything")                   \
+    X(settle_s, 10, "after the last fault, nothing complains about health any more")        \
     X(patience, 1, "so many times as long, and more often no progress: a busy machine")     \
     X(sends, 100, "acknowledged at least, or the run proved too little")                    \
     X(faults, 1, "at least, likewise; 0 for a run without")                                 \
@@ -112,13 +114,17 @@ struct verdict {
     uint64_t unread;   /* Logs that took messages, and that nobody read after the run. */
     uint64_t retries;  /* Messages found done by who sent them again, for want of an answer. */
     uint64_t seconds;  /* In which clients asked, and could reach a majority. */
-    struct finding *findings; /* In the order of the checks. */
+    uint64_t sends, sends_prompt; /* Messages, and those acknowledged within 1 s. */
+    struct finding *findings;     /* In the order of the checks. */
     size_t findings_count;
 };
 
 /* Judge everything. */
 struct verdict *check_history(const struct history *history);
 void verdict_free(struct verdict *verdict);
+
+/* Availability: the percentage of sends that were acknowledged within 1 s. */
+double verdict_availability(const struct verdict *verdict);
 
 /* The exit code of a program whose run this was: 0 all was judged and held, VERDICT_VIOLATION, or
  * VERDICT_TOO_LITTLE when nothing was violated but too little was proved. */

@@ -60,8 +60,7 @@ static size_t spans(const struct history *h, const struct condition *condition, 
 
 /* ---- each log takes writes ---- */
 
-/* Somebody leads the log: it took the write, or refused it for good. */
-static bool is_answer(const struct op *op)
+bool send_answered(const struct op *op)
 {
     bool nobody = op->why == WHY_LEADER || op->why == WHY_TIMEOUT || op->why == WHY_BUSY;
     return op->f == OP_SEND && (op->outcome == OP_OK || (op->outcome == OP_FAIL && !nobody));
@@ -83,7 +82,7 @@ static struct answers answers_of(const struct book *book)
 {
     struct answers answers = {mem_alloc(book->ops_count * sizeof(int64_t)), 0};
     for (size_t i = 0; i < book->ops_count; i++)
-        if (is_answer(book_op(book, i)))
+        if (send_answered(book_op(book, i)))
             answers.times_ns[answers.count++] = book_op(book, i)->done_ns;
     if (answers.count > 0)
         qsort(answers.times_ns, answers.count, sizeof(*answers.times_ns), by_value);
@@ -142,6 +141,7 @@ void check_log_works(struct verdict *verdict, const struct book *book)
         {verdict->limits.recover_s, "there was no fault", true, NULL},
         {verdict->limits.without_s, "a majority was in reach", false, NULL},
         {5, "a majority was up, with syncs of 250 ms", false, "slowkill"},
+        {5, "only one port of one node was blocked", false, "firewall"},
         {30, "a majority was up, and only slow", false, "crawl"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(conditions); i++)

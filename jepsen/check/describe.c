@@ -168,6 +168,9 @@ void verdict_print(const struct verdict *verdict, FILE *out)
     }
     for (size_t i = 0; i < verdict->findings_count; i++)
         finding_print(verdict, &verdict->findings[i], out);
+    if (verdict->sends > 0)
+        (void)fprintf(out, "\navailability: %.3f%% of %lu sends were acknowledged within 1 s\n",
+                      verdict_availability(verdict), verdict->sends);
     int code = verdict_code(verdict);
     (void)fprintf(out, "\n%s\n", endings[code == 0 ? 0 : code == VERDICT_TOO_LITTLE ? 1 : 2]);
 }

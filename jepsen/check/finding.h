@@ -5,6 +5,7 @@
 #define JEPSEN_CHECK_FINDING_H_
 
 #include "jepsen/check/book.h"
+#include "jepsen/check/map.h"
 
 /* So many more things were looked at. */
 static inline void judged(struct verdict *verdict, enum check check, uint64_t count)
@@ -47,8 +48,14 @@ void check_log_works(struct verdict *verdict, const struct book *book);
 void check_replicas(struct verdict *verdict);
 void check_works(struct verdict *verdict);
 void check_progress(struct verdict *verdict);
+void check_health(struct verdict *verdict);
 void check_online(struct verdict *verdict);
 void check_enough(struct verdict *verdict);
+
+void availability_measure(struct verdict *verdict); /* Sets verdict->sends and sends_prompt. */
+
+/* Whether op is a send that a leader took, or refused for good. */
+bool send_answered(const struct op *op);
 
 /* When all faults were over and clients could reach a majority, for good; 0 when there was no
  * fault, INT64_MAX when it never came to that. */

@@ -257,6 +257,11 @@ void history_trouble(struct history *h, const struct trouble *trouble)
     record(h, LINE_TROUBLE, trouble);
 }
 
+void history_health(struct history *h, const struct health *health)
+{
+    record(h, LINE_HEALTH, health);
+}
+
 void history_about(struct history *h, const char *key, const char *value)
 {
     struct about about = {history_word(h, key), history_word(h, value)};

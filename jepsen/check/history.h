@@ -254,6 +254,17 @@ struct trouble {
     name_t node; /* 0: none in particular. */
     name_t text;
 };
+/* What an operator was told about the cluster's health at some moment. */
+#define HEALTH_STATUS "status" /* Good: `parley status` says healthy. */
+#define HEALTH_READYZ "readyz" /* Good: that front-end is ready. */
+#define HEALTH_ALERTS "alerts" /* Good: no alert pages. */
+struct health {
+    int64_t time_ns;
+    name_t source; /* One of the above. */
+    name_t node;   /* The front-end, or 0. */
+    bool good;
+    name_t text; /* The complaint, or 0. */
+};
 /* A fact about the run: "seed", "command", "nodes", "version", "started" ... */
 struct about {
     name_t key;
@@ -273,6 +284,7 @@ struct history {
     struct presence *presences;
     struct listing *listings;
     struct trouble *troubles;
+    struct health *healths;
     struct about *abouts;
     size_t ops_count;
     size_t pushes_count;
@@ -283,6 +295,7 @@ struct history {
     size_t presences_count;
     size_t listings_count;
     size_t troubles_count;
+    size_t healths_count;
     size_t abouts_count;
     int64_t end_ns; /* The largest time told. */
     struct history_impl *impl;
@@ -322,6 +335,7 @@ void history_replica(struct history *h, const struct replica *replica);
 void history_presence(struct history *h, const struct presence *presence);
 void history_listing(struct history *h, const struct listing *listing);
 void history_trouble(struct history *h, const struct trouble *trouble);
+void history_health(struct history *h, const struct health *health);
 void history_about(struct history *h, const char *key, const char *value);
 
 /* Read a file back, into memory; lines of other kinds are skipped. ERR_CORRUPT: *line is the

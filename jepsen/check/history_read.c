@@ -51,6 +51,7 @@ static bool item_read(struct reading *r, const struct line *line)
         struct presence presence;
         struct listing listing;
         struct trouble trouble;
+        struct health health;
         struct about about;
     } item;
     memset(&item, 0, sizeof(item));
@@ -79,6 +80,9 @@ static bool item_read(struct reading *r, const struct line *line)
             break;
         case LINE_TROUBLE:
             history_trouble(r->h, &item.trouble);
+            break;
+        case LINE_HEALTH:
+            history_health(r->h, &item.health);
             break;
         default:
             history_about(r->h, history_text(r->h, item.about.key),

@@ -177,6 +177,12 @@ static const struct column columns[LINE_COUNT][16] = {
                       {"mentions", AT(mentions), U32, ASKED},
                       {"node", AT(node), NAME, ASKED}},
 #undef AT
+#define AT(field) offsetof(struct health, field)
+    [LINE_HEALTH] = {{NULL, AT(source), NAME, ASKED},
+                     {NULL, AT(good), BOOL, ASKED},
+                     {"node", AT(node), NAME, ASKED},
+                     {"text", AT(text), NAME, ASKED}},
+#undef AT
     [LINE_TROUBLE] = {{NULL, offsetof(struct trouble, node), NAME, ASKED},
                       {NULL, offsetof(struct trouble, text), NAME, ASKED}},
     [LINE_ABOUT] = {{NULL, offsetof(struct about, key), NAME, ASKED},
@@ -206,6 +212,7 @@ static const struct {
     [LINE_PRESENCE] = {"presence", "end"},
     [LINE_LISTING] = {"listing", "end"},
     [LINE_TROUBLE] = {"trouble", "node"},
+    [LINE_HEALTH] = {"health", "node"},
     [LINE_ABOUT] = {"about", "run"},
 };
 static const char *const types[] = {"invoke", "ok", "fail", "info"}; /* By enum op_outcome. */
@@ -234,6 +241,7 @@ const struct line_home line_homes[LINE_COUNT] = {
     [LINE_PRESENCE] = HOME(presences, presence, NO_TIME),
     [LINE_LISTING] = HOME(listings, listing, NO_TIME),
     [LINE_TROUBLE] = HOME(troubles, trouble, offsetof(struct trouble, time_ns)),
+    [LINE_HEALTH] = HOME(healths, health, offsetof(struct health, time_ns)),
     [LINE_ABOUT] = HOME(abouts, about, NO_TIME),
 };
 

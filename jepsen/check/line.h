@@ -19,6 +19,7 @@ enum {
     LINE_PRESENCE,
     LINE_LISTING,
     LINE_TROUBLE,
+    LINE_HEALTH,
     LINE_ABOUT,
     LINE_COUNT,
 };

@@ -200,6 +200,7 @@ int report_write(const struct verdict *verdict, const char *path)
     json_object_set_new(data, "seconds", json_real(report_seconds(h->end_ns)));
     put_verdict(data, verdict);
     put_counts(data, h);
+    json_object_set_new(data, "availability", json_real(verdict_availability(verdict)));
     put_faults(data, h);
     put_about(data, h);
     report_series(data, h);

@@ -4,6 +4,7 @@ add_library(parley_load STATIC
   direct.c
   follow.c
   follower.c
+  health.c
   hist.c
   host.c
   inbox.c
@@ -22,4 +23,5 @@ add_library(parley_load STATIC
 target_link_libraries(parley_load PUBLIC
   parley_chat_client
   parley_check
-  parley_raft)
+  parley_raft
+  parley_status_probe)

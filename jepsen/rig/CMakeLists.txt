@@ -14,6 +14,7 @@ add_library(parley_rig STATIC
   proc.c
   proxy.c
   rig.c
+  rig_alerts.c
   rig_copy.c
   rig_look.c
   rig_power.c

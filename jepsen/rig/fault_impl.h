@@ -31,6 +31,7 @@ void fault_front_back(struct rig *rig, const struct blow *fault, struct fault_hi
 int fault_roll(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
 void fault_roll_on(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
 int fault_partition(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
+int fault_firewall(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
 int fault_lossy(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
 int fault_slow(struct rig *rig, const struct blow *fault, struct fault_hit *hit);
 void fault_net_heal(struct rig *rig, const struct blow *fault, struct fault_hit *hit);

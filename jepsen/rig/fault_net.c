@@ -72,6 +72,20 @@ int fault_partition(struct rig *rig, const struct blow *fault, struct fault_hit 
     return 0;
 }
 
+/* The node that leads most drops what comes to its client port, or to its peer port. With "front",
+ * only one front-end cannot reach its client port. */
+int fault_firewall(struct rig *rig, const struct blow *fault, struct fault_hit *hit)
+{
+    unsigned node = fault_leader(rig, hit);
+    bool peers = strcmp(fault->how, "peers") == 0, one = strcmp(fault->how, "front") == 0;
+    uint16_t port = rig_port(rig, node, peers ? RIG_PORT_PEER : RIG_PORT_CLIENT).port;
+    hit->set = (procs_t)1 << node;
+    for (unsigned from = 0; from <= rig_procs(rig); from++)
+        if (from != node && (!one || from == rig_nodes(rig)))
+            net_set(rig->net, from, node, (struct net_link){.blocked_port = port});
+    return 0;
+}
+
 /* All links of a set, both ways, those to front-ends and clients included. */
 static void spoil(struct rig *rig, procs_t set, struct net_link link)
 {

@@ -18,6 +18,7 @@ struct net; /* Opaque. Made by net_create, freed by net_destroy. */
 struct net_link {
     bool cut;                     /* All is lost. */
     uint32_t delay_us, jitter_us; /* Each packet takes delay and up to jitter more. */
+    uint16_t blocked_port;        /* What goes to this port is lost. 0: none. */
     uint32_t loss_permille;       /* Packets lost, by chance. */
 };
 

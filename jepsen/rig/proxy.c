@@ -30,6 +30,7 @@ struct chunk {
 /* One way of a pair. */
 struct way {
     unsigned from, to;
+    uint16_t port;             /* That it goes to; 0 for the way back. */
     struct env_conn *in, *out; /* NULL: closed. */
     struct chunk *first, *last;
     size_t queued_bytes;
@@ -91,7 +92,8 @@ static void way_pass(struct proxy *proxy, struct way *way)
 {
     uint64_t now_us = env_now_us(proxy->env);
     if (way->first == NULL && !way->ended) return;
-    if (net_get(proxy->net, way->from, way->to).cut) return;
+    struct net_link link = net_get(proxy->net, way->from, way->to);
+    if (link.cut || (way->port != 0 && way->port == link.blocked_port)) return;
     while (way->first != NULL && way->first->due_us <= now_us) {
         struct chunk *chunk = way->first;
         way->first = chunk->next;
@@ -199,8 +201,9 @@ static void door_accepted(void *arg, struct env_conn *conn)
         .proxy = proxy,
         .next = proxy->pairs,
         .link = &proxy->pairs,
-        .ways = {{.from = door->from, .to = door->to, .in = conn, .out = onward},
-                 {.from = door->to, .to = door->from, .in = onward, .out = conn}},
+        .ways =
+            {{.from = door->from, .to = door->to, .port = door->port, .in = conn, .out = onward},
+             {.from = door->to, .to = door->from, .in = onward, .out = conn}},
     };
     if (pair->next != NULL) pair->next->link = &pair->next;
     proxy->pairs = pair;

@@ -349,6 +349,11 @@ void rig_destroy(struct rig *rig)
         if (p->disk != NULL) disk_destroy(p->disk);
         if (p->shim != NULL) CHECK(munmap(p->shim, sizeof(*p->shim)) == 0);
     }
+    if (rig->prometheus.pid != 0) {
+        int status;
+        proc_signal(&rig->prometheus, SIGKILL);
+        proc_reap(&rig->prometheus, &status);
+    }
     if (rig->keeper != NULL) keeper_destroy(rig->keeper);
     if (rig->net != NULL) net_destroy(rig->net);
     pthread_mutex_destroy(&rig->mutex);

@@ -137,6 +137,10 @@ bool rig_majority(struct rig *rig);
 bool rig_settled(struct rig *rig, procs_t set, int ms);
 /* How many partitions each node leads as it believes; 0 for one that does not answer. */
 void rig_leads(struct rig *rig, unsigned leads[NODES_MAX]);
+/* Start Prometheus with the alerts in this file, sped up; it ends with the rig. *at: its address.
+ * ERR_INVAL: the file cannot be read. */
+MUST_CHECK int rig_alerts_start(struct rig *rig, const char *rules_path, struct env_address *at,
+                                char why[RIG_WHY_BYTES]);
 /* Append one line for each thing that must not happen, whatever the faults: a process that ended
  * by itself or with the wrong exit code, a failed CHECK or a sanitizer's report in a log. Returns
  * how many there are since the start. */

@@ -44,7 +44,12 @@ static bool link_good(struct net_link link)
 
 static bool connected(const struct rig *rig, unsigned a, unsigned b)
 {
-    return a == b || (link_good(net_get(rig->net, a, b)) && link_good(net_get(rig->net, b, a)));
+    struct net_link there = net_get(rig->net, a, b), back = net_get(rig->net, b, a);
+    uint16_t peer_port = rig_port(rig, 0, RIG_PORT_PEER).port; /* A client port is relayed. */
+    if (a < rig->nodes && b < rig->nodes &&
+        (there.blocked_port == peer_port || back.blocked_port == peer_port))
+        return false;
+    return a == b || (link_good(there) && link_good(back));
 }
 
 /* Each of set is connected to each. */

@@ -92,6 +92,15 @@ static void deliver(const struct tap_switch *sw, unsigned to, const void *data, 
     (void)!write(sw->taps[to], data, bytes);
 }
 
+/* The destination port of a TCP segment; 0 for anything else. */
+static uint16_t port_of(const uint8_t *data, size_t bytes)
+{
+    enum { IP_BYTE = TYPE_BYTE + 2, PROTOCOL_BYTE = IP_BYTE + 9 };
+    if (bytes <= PROTOCOL_BYTE || data[PROTOCOL_BYTE] != IPPROTO_TCP) return 0;
+    size_t at = IP_BYTE + 4 * (size_t)(data[IP_BYTE] & 15) + 2;
+    return at + 2 > bytes ? 0 : (uint16_t)(data[at] << 8 | data[at + 1]);
+}
+
 static void forward(struct tap_switch *sw, unsigned from, const uint8_t *data, size_t bytes)
 {
     unsigned to = (unsigned)data[PLACE_BYTE] - 1;
@@ -99,6 +108,7 @@ static void forward(struct tap_switch *sw, unsigned from, const uint8_t *data, s
     if (!ipv4 || to >= sw->places || to == from) return;
     struct net_link link = net_get(sw->net, from, to);
     if (link.cut || splitmix_below(&sw->chance, 1000) < link.loss_permille) return;
+    if (link.blocked_port != 0 && link.blocked_port == port_of(data, bytes)) return;
     if (link.delay_us == 0 && link.jitter_us == 0) {
         deliver(sw, to, data, bytes);
         return;

@@ -38,6 +38,8 @@ target_link_libraries(raft_chaos PRIVATE
 add_library(parley_sim_trial STATIC
   damage.c
   faults.c
+  firewall.c
+  health.c
   liveness.c
   load.c
   load_ask.c
@@ -55,7 +57,8 @@ add_library(parley_sim_trial STATIC
   watch.c)
 target_link_libraries(parley_sim_trial PUBLIC
   parley_check
-  parley_sim_grid)
+  parley_sim_grid
+  parley_status_probe)
 
 add_executable(parley-sim
   parley_sim.c

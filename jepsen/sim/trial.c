@@ -11,7 +11,9 @@
 
 #include "jepsen/check/check.h"
 #include "jepsen/sim/faults.h"
+#include "jepsen/sim/firewall.h"
 #include "jepsen/sim/grid_backup.h"
+#include "jepsen/sim/health.h"
 #include "jepsen/sim/liveness.h"
 #include "jepsen/sim/splitmix.h"
 #include "jepsen/sim/watch.h"
@@ -26,7 +28,10 @@ enum {
     LENT_US = (INSTALL_LEND_MS + 5000) * MS,
     CHANCE_LEVEL = 0x1e,
     CHANCE_RESTORE = 0x5e,
-    BACKUP_US = 1500 * MS, /* Between two. */
+    CHANCE_FIREWALL = 0xf1,
+    CHANCE_OUTAGE = 0x07,
+    OUTAGE_US = 8 * SECOND_US, /* Longer than status may take to notice. */
+    BACKUP_US = 1500 * MS,     /* Between two. */
     /* One turn of a node's loop, and one piece of work, at most: some 20 ms, and memory beside what
      * the budget counts. */
     TURN_STEPS_MAX = 1500 * 1000,
@@ -52,6 +57,8 @@ struct running {
     struct faults *faults;
     struct load *load;
     struct watch *watch;
+    struct sim_health health;
+    bool judging;               /* Health is no longer sampled. */
     struct liveness *liveness;  /* NULL: the run has no such phase, or not yet. */
     struct grid_backup *backup; /* NULL: none is made, or no more. */
     uint64_t backup_us;         /* When the next one begins. */
@@ -170,6 +177,7 @@ static void look(struct running *run)
     if (watch_sees(run->watch, is_damaged, run, why, sizeof(why)))
         end_with(run, TRIAL_VIOLATED, "%s", why);
     look_at_costs(run);
+    if (!run->judging) health_sample(&run->health, &run->grid, run->load, run->history);
     const char *wrong = load_wrong(run->load);
     if (wrong == NULL) wrong = faults_wrong(run->faults);
     if (wrong != NULL) end_with(run, TRIAL_VIOLATED, "%s", wrong);
@@ -258,17 +266,49 @@ static void not_calm(struct running *run)
              (AFTER_US + CALM_US) / SECOND_US);
 }
 
-/* The phase begins once the cluster has recovered. If it does not, calm_down says why. */
-static void gray_failures(struct running *run)
+/* The next phases begin once the cluster has recovered. If it does not, calm_down says why. */
+static bool recover(struct running *run)
 {
     faults_end(run->faults);
     pass_looking(run, AFTER_US);
     for (uint64_t us = 0;
          !faults_mended(run->faults) || !grid_raised(&run->grid) || !faults_all_well(run->faults);
          us += LOOK_US) {
-        if (us >= CALM_US || run->trial->end != TRIAL_OPEN) return;
+        if (us >= CALM_US || run->trial->end != TRIAL_OPEN) return false;
         pass_looking(run, LOOK_US);
     }
+    return true;
+}
+
+static void firewall(struct running *run)
+{
+    struct splitmix chance = splitmix_stream(run->options->seed, CHANCE_FIREWALL, 0);
+    if (!recover(run)) return;
+    if (run->plan.resizes) firewall_resize(&run->grid, &run->trial->trace, splitmix_next(&chance));
+    pass_looking(run, splitmix_below(&chance, 500 * MS));
+    firewall_close(&run->grid, &run->trial->trace, splitmix_next(&chance));
+    pass_looking(run, FIREWALL_US);
+    firewall_open(&run->grid);
+}
+
+/* Other faults are too short for jepsen/check/check_health.c to demand that status notices them. */
+static void outage(struct running *run)
+{
+    static const enum fault_kind KINDS[] = {FAULT_stall, FAULT_full, FAULT_isolate, FAULT_kill};
+    struct splitmix chance = splitmix_stream(run->options->seed, CHANCE_OUTAGE, 0);
+    enum fault_kind kind = KINDS[splitmix_below(&chance, ARRAY_COUNT(KINDS))];
+    if (!recover(run)) return;
+    for (unsigned i = 0; i < run->grid.nodes_count; i++) {
+        if (run->grid.nodes[i].spare) continue;
+        faults_inject(run->faults, kind, i, 0);
+        if (kind == FAULT_stall) disk_stall(sim_node_disk(run->grid.nodes[i].sim), OUTAGE_US);
+    }
+    pass_looking(run, OUTAGE_US);
+}
+
+static void gray_failures(struct running *run)
+{
+    if (!recover(run)) return;
     run->liveness = liveness_begin(&run->grid, run->faults, &run->trial->trace, run->options->seed,
                                    run->plan.resizes);
     while (run->trial->end == TRIAL_OPEN && !liveness_step(run->liveness)) {
@@ -293,6 +333,17 @@ static void calm_down(struct running *run)
         pass_looking(run, LOOK_US);
     }
     if (run->trial->end == TRIAL_OPEN) not_calm(run);
+}
+
+static void await_healthy(struct running *run)
+{
+    for (uint64_t us = 0; !run->health.healthy && run->trial->end == TRIAL_OPEN; us += LOOK_US) {
+        if (us >= CALM_US)
+            end_with(run, TRIAL_VIOLATED, "the cluster works, but status says: %s",
+                     run->health.why);
+        pass_looking(run, LOOK_US);
+    }
+    run->judging = true;
 }
 
 /* The one that is under way may have begun before the last write. */
@@ -389,8 +440,11 @@ void trial_run(const struct trial_options *options, struct trial *trial)
     *trial = (struct trial){.trace = {.out = options->out}};
     set_up(&run);
     pass_looking(&run, options->faults_us);
+    if (trial->end == TRIAL_OPEN && run.plan.firewall) firewall(&run);
+    if (trial->end == TRIAL_OPEN && run.plan.outage && !run.plan.gray) outage(&run);
     if (trial->end == TRIAL_OPEN && run.plan.gray) gray_failures(&run);
     if (trial->end == TRIAL_OPEN) calm_down(&run);
+    if (trial->end == TRIAL_OPEN) await_healthy(&run);
     if (trial->end == TRIAL_OPEN) judge(&run);
     if (trial->end == TRIAL_OPEN) days_pass(&run);
     if (trial->end == TRIAL_VIOLATED) return;

@@ -23,6 +23,9 @@ parley_test(check_small_test parley_check
 parley_test(check_chat_test parley_check
   check_chat_test.c
   tale.c)
+parley_test(check_health_test parley_check
+  check_health_test.c
+  tale.c)
 parley_test(check_report_test parley_check
   check_report_test.c
   ideal.c)

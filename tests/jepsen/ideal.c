@@ -393,6 +393,8 @@ static void read_all(struct run *r)
         for (unsigned node = 0; node < 3; node++)
             history_presence(
                 r->h, &(struct presence){node == 0 ? 0 : r->producers[node], r->users[i], i < 5});
+    history_health(r->h,
+                   &(struct health){r->now_ns, history_word(r->h, HEALTH_STATUS), 0, true, 0});
     for (unsigned i = 0; i < 12; i++)
         history_replica(r->h, &(struct replica){r->now_ns, r->users[i % 3], 1, i / 6, 3 + i % 6 / 3,
                                                 1, i % 6 / 3 + 7, 1000 + i % 6 / 3, false});

@@ -39,9 +39,12 @@ soak(sim_gray_resize "./parley-sim --seed $seed --seeds 20 --faults gray,add,rem
 soak(selftest_gray "for bug in late_votes_lost election_interrupted timeouts_fixed slow_disk_stalled \
   handover_unapplied map_saved_on_loop; do \
   ./parley-sim --selftest --mutant $bug --faults gray --seconds 1; done" parley-sim)
+soak(sim_firewall "./parley-sim --seed $seed --seeds 20 --faults firewall,outage,add,remove,place \
+  --seconds 1 && ./parley-sim --selftest --mutant relay_off --faults firewall" parley-sim)
 soak(harness_gray "${PROJECT_SOURCE_DIR}/build/parley-jepsen run --faults slowkill,crawl --minutes 6 \
   --rate 100 --seed $seed --out jepsen-gray && rm -r jepsen-gray" release build:parley-jepsen)
-soak(harness "${tests}/jepsen/harness_test $PWD 10 $seed 300" sanitized parley-jepsen)
+soak(harness "${tests}/jepsen/harness_test $PWD 10 $seed 300 \
+  --alerts ${PROJECT_SOURCE_DIR}/admin/package/alerts.yml" sanitized parley-jepsen)
 soak(race "${tests}/jepsen/harness_test ${PROJECT_SOURCE_DIR}/build-race 3 $seed 300"
   race build-race:parley-jepsen)
 # They check progress, too.

@@ -1,0 +1,40 @@
+/* jepsen/check/availability.c -- the share of sends that were acknowledged within a second.
+ *
+ * A message counts once, from its first attempt to the first answer to any attempt, so retries make
+ * it neither better nor worse. One that was refused for good was not the cluster's failure, and is
+ * left out if that answer came in time. */
+#include "jepsen/check/finding.h"
+
+#define SECOND 1000000000
+
+void availability_measure(struct verdict *verdict)
+{
+    const struct history *h = verdict->history;
+    struct map first_ns = {0}; /* By key: when it was first sent, plus 1. */
+    struct map answered = {0};
+    for (size_t i = 0; i < h->ops_count; i++) {
+        const struct op *op = &h->ops[i];
+        if (op->f != OP_SEND) continue;
+        uint64_t key = map_pair(op->log, op->send.entries[0].key);
+        if (map_get(&first_ns, key) == 0) {
+            map_put(&first_ns, key, (uint64_t)op->invoked_ns + 1);
+            verdict->sends++;
+        }
+        bool prompt = op->done_ns - (int64_t)(map_get(&first_ns, key) - 1) <= SECOND;
+        if (!send_answered(op) || !prompt || map_get(&answered, key) != 0) continue;
+        map_put(&answered, key, 1);
+        if (op->outcome == OP_OK)
+            verdict->sends_prompt++;
+        else
+            verdict->sends--;
+    }
+    map_free(&first_ns);
+    map_free(&answered);
+}
+
+double verdict_availability(const struct verdict *verdict)
+{
+    /* Rounded down, so that 100% means all of them. */
+    uint64_t per_100k = verdict->sends == 0 ? 0 : verdict->sends_prompt * 100000 / verdict->sends;
+    return (double)per_100k / 1000;
+}

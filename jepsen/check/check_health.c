@@ -1,0 +1,204 @@
+/* jepsen/check/check_health.c -- health: what operators are told agrees with what clients see.
+ *
+ * The run is cut into seconds. For each, the sends say who tried and who was served, and the health
+ * samples say what `parley status`, /readyz and the alerts reported. A finding is a stretch of
+ * seconds, long enough for any of them to notice, in which the two disagree throughout. */
+#include <stdlib.h>
+
+#include "jepsen/check/finding.h"
+
+#define SECOND 1000000000
+enum {
+    SECONDS_MAX = 2 * 86400, /* Longer than any run; a file may hold any time. */
+    PENDING_S_MAX = 60,      /* A send counts as being tried for this long at most. */
+    LOGS_MIN = 8,            /* Fewer logs may all be in one partition. */
+};
+
+/* Flags of one second. The first two come from sends, the others from samples. */
+enum { TRIED = 1, SERVED = 2, SAID_GOOD = 4, SAID_BAD = 8 };
+
+/* An array of flags for each name: a log, a front-end or a source. Made on first use. */
+struct timelines {
+    uint8_t **by_name;
+    size_t seconds;
+};
+
+static uint8_t *timeline(struct timelines *t, name_t name)
+{
+    if (t->by_name[name] == NULL) t->by_name[name] = mem_zero(t->seconds);
+    return t->by_name[name];
+}
+
+static void flag(struct timelines *t, name_t name, int64_t from_ns, int64_t to_ns, uint8_t what)
+{
+    size_t first = (size_t)(from_ns / SECOND), last = (size_t)(to_ns / SECOND);
+    for (size_t s = first; s <= last && s < t->seconds && s <= first + PENDING_S_MAX; s++)
+        timeline(t, name)[s] |= what;
+}
+
+static void send_note(struct timelines *t, name_t name, const struct op *op)
+{
+    flag(t, name, op->invoked_ns, op->outcome == OP_OPEN ? op->invoked_ns : op->done_ns, TRIED);
+    if (send_answered(op)) flag(t, name, op->done_ns, op->done_ns, SERVED);
+}
+
+struct view {
+    struct verdict *verdict;
+    struct timelines logs, fronts;
+    uint8_t *status;  /* SAID_GOOD by status; SAID_BAD by status or by any /readyz. */
+    uint8_t *alerts;  /* SAID_* by the alerts. */
+    uint8_t *readyz;  /* SAID_* by any front-end. */
+    uint32_t *served; /* How many logs were. */
+    uint8_t *scratch;
+};
+
+static bool is_from(const struct history *h, const struct health *sample, const char *source)
+{
+    return strcmp(history_text(h, sample->source), source) == 0;
+}
+
+static void view_fill(struct view *view)
+{
+    const struct history *h = view->verdict->history;
+    for (size_t i = 0; i < h->ops_count; i++) {
+        const struct op *op = &h->ops[i];
+        if (op->f != OP_SEND) continue;
+        send_note(&view->logs, op->log, op);
+        if (op->node != 0) send_note(&view->fronts, op->node, op);
+    }
+    for (name_t log = 0; log < history_names(h); log++)
+        for (size_t s = 0; view->logs.by_name[log] != NULL && s < view->logs.seconds; s++)
+            view->served[s] += (view->logs.by_name[log][s] & SERVED) != 0;
+    for (size_t i = 0; i < h->healths_count; i++) {
+        const struct health *sample = &h->healths[i];
+        size_t s = (size_t)(sample->time_ns / SECOND);
+        uint8_t said = sample->good ? SAID_GOOD : SAID_BAD;
+        if (s >= view->logs.seconds) continue;
+        if (is_from(h, sample, HEALTH_STATUS)) view->status[s] |= said;
+        if (is_from(h, sample, HEALTH_ALERTS)) view->alerts[s] |= said;
+        if (!is_from(h, sample, HEALTH_READYZ)) continue;
+        view->status[s] |= said & SAID_BAD;
+        view->readyz[s] |= said;
+        timeline(&view->fronts, sample->node)[s] |= said;
+    }
+}
+
+/* The first second of a stretch of limit_s in which each second has the flags `seen` of TRIED and
+ * SERVED, most have a sample that says `said`, and none has one that says the opposite; or -1. */
+static int64_t stretch_find(const struct view *view, uint8_t seen, uint8_t said, uint64_t limit_s)
+{
+    const uint8_t *flags = view->scratch;
+    size_t length = 0, samples = 0, limit = limit_s * view->verdict->limits.patience;
+    for (size_t s = 0; s < view->logs.seconds; s++) {
+        bool fits = (flags[s] & ~said) == seen;
+        length = fits ? length + 1 : 0;
+        samples = fits ? samples + ((flags[s] & said) != 0) : 0;
+        if (length >= limit && 2 * samples > length) return (int64_t)(s + 1 - length) * SECOND;
+    }
+    return -1;
+}
+
+static void hidden_outages(struct view *view, const uint8_t *said, const char *text)
+{
+    struct verdict *v = view->verdict;
+    for (name_t log = 0; log < history_names(v->history); log++) {
+        if (view->logs.by_name[log] == NULL) continue;
+        for (size_t s = 0; s < view->logs.seconds; s++)
+            view->scratch[s] = view->logs.by_name[log][s] | said[s];
+        int64_t at_ns = stretch_find(view, TRIED, SAID_GOOD, v->limits.recover_s);
+        if (at_ns >= 0) found(v, CHECK_HEALTH, log, at_ns, NULL, 0, "no write was taken, %s", text);
+    }
+}
+
+/* A load balancer would keep sending people there. */
+static void ready_in_vain(struct view *view)
+{
+    struct verdict *v = view->verdict;
+    for (name_t front = 0; front < history_names(v->history); front++) {
+        if (view->fronts.by_name[front] == NULL) continue;
+        for (size_t s = 0; s < view->logs.seconds; s++)
+            view->scratch[s] = view->served[s] > 0 ? view->fronts.by_name[front][s] : 0;
+        int64_t at_ns = stretch_find(view, TRIED, SAID_GOOD, v->limits.without_s);
+        if (at_ns >= 0)
+            found(v, CHECK_HEALTH, 0, at_ns, NULL, 0,
+                  "%s was ready and took no write, while other front-ends did",
+                  history_text(v->history, front));
+    }
+}
+
+/* A load balancer would drop all front-ends, and turn a partial outage into a full one. */
+static void all_unready(struct view *view)
+{
+    struct verdict *v = view->verdict;
+    uint32_t peak = 0;
+    for (size_t s = 0; s < view->logs.seconds; s++)
+        if (view->served[s] > peak) peak = view->served[s];
+    for (size_t s = 0; s < view->logs.seconds; s++)
+        view->scratch[s] = (2 * view->served[s] > peak ? SERVED : 0) | view->readyz[s];
+    int64_t at_ns = stretch_find(view, SERVED, SAID_BAD, v->limits.recover_s);
+    if (at_ns >= 0 && peak >= LOGS_MIN)
+        found(v, CHECK_HEALTH, 0, at_ns, NULL, 0,
+              "no front-end was ready, while most logs took writes");
+}
+
+/* Once the last fault is long over, each source must report good health at least once. */
+static void false_alarms(struct verdict *v)
+{
+    const struct history *h = v->history;
+    int64_t calm_ns = calm_since(h);
+    int64_t settle_ns = (int64_t)(v->limits.settle_s * v->limits.patience) * SECOND;
+    enum { GOOD = 1, BAD_ONCE, TOLD };
+    struct map state = {0};
+    for (size_t i = h->healths_count; i-- > 0;) {
+        const struct health *sample = &h->healths[i];
+        if (sample->good && sample->time_ns - settle_ns >= calm_ns)
+            map_put(&state, map_pair(sample->source, sample->node), GOOD);
+    }
+    for (size_t i = h->healths_count; i-- > 0;) {
+        const struct health *sample = &h->healths[i];
+        uint64_t key = map_pair(sample->source, sample->node), was = map_get(&state, key);
+        if (sample->time_ns - settle_ns < calm_ns || was == GOOD || was == TOLD) continue;
+        map_put(&state, key, was == 0 ? BAD_ONCE : TOLD);
+        if (was == BAD_ONCE)
+            found(v, CHECK_HEALTH, 0, sample->time_ns, NULL, 0,
+                  "%.32s %.64s still complains long after the last fault: %s",
+                  history_text(h, sample->source), history_text(h, sample->node),
+                  history_text(h, sample->text));
+    }
+    map_free(&state);
+}
+
+void check_health(struct verdict *verdict)
+{
+    const struct history *h = verdict->history;
+    if (h->healths_count == 0) return;
+    size_t seconds = (size_t)(h->end_ns / SECOND) + 1;
+    if (seconds > SECONDS_MAX) seconds = SECONDS_MAX;
+    size_t names_bytes = history_names(h) * sizeof(uint8_t *);
+    struct view view = {.verdict = verdict,
+                        .logs = {mem_zero(names_bytes), seconds},
+                        .fronts = {mem_zero(names_bytes), seconds},
+                        .status = mem_zero(seconds),
+                        .alerts = mem_zero(seconds),
+                        .readyz = mem_zero(seconds),
+                        .served = mem_zero(seconds * sizeof(uint32_t)),
+                        .scratch = mem_zero(seconds)};
+    view_fill(&view);
+    judged(verdict, CHECK_HEALTH, h->healths_count);
+    hidden_outages(&view, view.status, "while status said healthy and all front-ends were ready");
+    hidden_outages(&view, view.alerts, "while no alert paged");
+    ready_in_vain(&view);
+    all_unready(&view);
+    false_alarms(verdict);
+    for (name_t name = 0; name < history_names(h); name++) {
+        free(view.logs.by_name[name]);
+        free(view.fronts.by_name[name]);
+    }
+    free(view.logs.by_name);
+    free(view.fronts.by_name);
+    free(view.status);
+    free(view.alerts);
+    free(view.readyz);
+    free(view.served);
+    free(view.scratch);
+}

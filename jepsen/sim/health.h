@@ -1,0 +1,29 @@
+/* jepsen/sim/health.h -- records once a second what `parley status` says of a simulated cluster,
+ * and whether each client library would make its front-end ready, for jepsen/check/check_health.c.
+ *
+ * Borrows: all that it is given. It must outlive the grid's client. Thread: one. */
+#ifndef JEPSEN_SIM_HEALTH_H_
+#define JEPSEN_SIM_HEALTH_H_
+
+#include "jepsen/check/status_probe.h"
+#include "jepsen/sim/load.h"
+
+enum { HEALTH_WHY_BYTES = 256 };
+
+/* The caller's memory; all zeroes at first. */
+struct sim_health {
+    bool healthy;               /* The last verdict of status, */
+    char why[HEALTH_WHY_BYTES]; /* and its complaint. */
+    /* Private. */
+    struct status_probe probe;
+    struct grid *grid;
+    struct history *history;
+    struct trace *trace;
+    uint64_t due_us;
+};
+
+/* Call it often: it takes the samples that are due. */
+void health_sample(struct sim_health *health, struct grid *grid, struct load *load,
+                   struct history *history);
+
+#endif /* JEPSEN_SIM_HEALTH_H_ */

@@ -1,0 +1,150 @@
+/* tests/jepsen/check_health_test.c -- the health check, the bound under a firewall, and availability. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+
+#include "tests/jepsen/tale.h"
+
+TestSuite(check_health, .timeout = 60);
+
+static uint64_t keys;
+
+/* One attempt in the given second, through a front-end. */
+static void attempt(struct tale *t, const char *log, const char *front, int second, bool served)
+{
+    struct entry sent = entry(++keys);
+    struct op op = {.f = OP_SEND,
+                    .log = history_word(t->h, log),
+                    .node = history_word(t->h, front),
+                    .why = served ? WHY_NONE : WHY_LEADER,
+                    .send = {.entries = &sent, .entries_count = 1, .if_last = UNSAID}};
+    op.send.seq = served ? keys : 0;
+    tell(t, op, second * 1000 + 100, second * 1000 + 101, served ? OP_OK : OP_FAIL);
+}
+
+static void sample(struct tale *t, const char *source, const char *node, int second, bool good)
+{
+    history_health(t->h, &(struct health){.time_ns = (second * 1000 + 500) * MS,
+                                          .source = history_word(t->h, source),
+                                          .node = history_word(t->h, node),
+                                          .good = good});
+}
+
+/* Only the health check is looked at: these histories have no final read. */
+static void expect_found_only_when_lying(void (*story)(struct tale *t, bool lie), enum check check)
+{
+    for (int lie = 0; lie < 2; lie++) {
+        struct tale t;
+        tale_begin(&t);
+        story(&t, lie);
+        struct verdict *verdict = tale_judge(&t);
+        cr_expect_eq(verdict->checks[check].found > 0, lie);
+        verdict_free(verdict);
+        cr_assert_eq(history_close(t.h), 0);
+    }
+}
+
+#define STORY(name, check)                         \
+    static void name(struct tale *t, bool lie);    \
+    Test(check_health, name)                       \
+    {                                              \
+        expect_found_only_when_lying(name, check); \
+    }                                              \
+    static void name(struct tale *t, bool lie)
+
+STORY(status_must_notice_an_outage, CHECK_HEALTH)
+{
+    for (int s = 0; s < 8; s++) {
+        attempt(t, "c/1", "f1", s, false);
+        sample(t, HEALTH_STATUS, "", s, lie || s < 3);
+    }
+}
+
+STORY(an_unready_front_end_explains_an_outage, CHECK_HEALTH)
+{
+    for (int s = 0; s < 8; s++) {
+        attempt(t, "c/1", "f1", s, false);
+        sample(t, HEALTH_STATUS, "", s, true);
+        sample(t, HEALTH_READYZ, "f1", s, lie);
+    }
+}
+
+STORY(a_short_outage_may_go_unnoticed, CHECK_HEALTH)
+{
+    for (int s = 0; s < 8; s++) {
+        attempt(t, "c/1", "f1", s, s == 0 || s > (lie ? 5 : 4));
+        sample(t, HEALTH_STATUS, "", s, true);
+    }
+}
+
+STORY(an_alert_must_page_during_an_outage, CHECK_HEALTH)
+{
+    for (int s = 0; s < 8; s++) {
+        attempt(t, "c/1", "f1", s, false);
+        sample(t, HEALTH_STATUS, "", s, false);
+        sample(t, HEALTH_ALERTS, "", s, lie || s < 3);
+    }
+}
+
+STORY(a_front_end_that_serves_nobody_must_not_be_ready, CHECK_HEALTH)
+{
+    fault(t, true, 0);
+    for (int s = 0; s < 20; s++) {
+        attempt(t, "c/1", "f1", s, false);
+        attempt(t, "c/1", "f2", s, true);
+        sample(t, HEALTH_READYZ, "f1", s, lie || s < 10);
+    }
+}
+
+STORY(a_partial_outage_must_leave_a_front_end_ready, CHECK_HEALTH)
+{
+    for (int s = 0; s < 8; s++) {
+        for (int i = 0; i < 9; i++) {
+            char log[16];
+            snprintf(log, sizeof(log), "c/%d", i);
+            attempt(t, log, "f1", s, s == 0 || i < 6);
+        }
+        sample(t, HEALTH_READYZ, "f1", s, !lie);
+        sample(t, HEALTH_READYZ, "f2", s, false);
+    }
+}
+
+STORY(complaints_must_end_after_the_last_fault, CHECK_HEALTH)
+{
+    fault(t, true, 0);
+    fault(t, false, 1000);
+    for (int s = 0; s < 14; s++)
+        sample(t, HEALTH_STATUS, "", s, s == 0 || (!lie && s == 12));
+}
+
+STORY(a_firewall_must_not_stop_writes_for_long, CHECK_WORKS)
+{
+    struct fault firewall = {.id = 1, .reachable = true, .name = history_word(t->h, "firewall")};
+    firewall.begins = true;
+    history_fault(t->h, &firewall);
+    for (int s = 0; s < 9; s++)
+        attempt(t, "c/1", "f1", s, s >= (lie ? 8 : 4));
+    firewall.begins = false;
+    firewall.time_ns = 9000 * MS;
+    history_fault(t->h, &firewall);
+}
+
+Test(check_health, availability_counts_each_message_once_from_its_first_attempt)
+{
+    struct tale t;
+    tale_begin(&t);
+    send(&t, 1, 1, 0, 1000, OP_OK);
+    send(&t, 1, 1, 1000, 1000, OP_OK); /* A duplicate. */
+    send(&t, 2, 0, 2000, 2100, OP_INFO);
+    send(&t, 2, 2, 2200, 2300, OP_OK);
+    send(&t, 3, 0, 3000, 3900, OP_FAIL);
+    send(&t, 3, 3, 3900, 4001, OP_OK); /* Too late, although this attempt was fast. */
+    send(&t, 4, 0, 5000, 5001, OP_FAIL);
+    send(&t, 5, 0, 6000, 6001, OP_FAIL);
+    t.h->ops[t.h->ops_count - 1].why = WHY_DENIED;
+    struct verdict *verdict = tale_judge(&t);
+    cr_expect_eq(verdict->sends, 4);
+    cr_expect_eq(verdict->sends_prompt, 2);
+    cr_expect_float_eq(verdict_availability(verdict), 50, 1e-9);
+    verdict_free(verdict);
+    cr_assert_eq(history_close(t.h), 0);
+}
