@@ -297,13 +297,13 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
     else if (survey_place(said) == PLACE_TWICE)
         snprintf(out, NAME_BYTES, "runs at %s, too: stop the one that is a copy",
                  json_string_value(json_object_get(said->mapped, "client")));
+    else if (json_is_true(json_object_get(said->tree, "disk_low"))) /* Its log waits too. */
+        snprintf(out, NAME_BYTES, "disk full");
     else if (stall_us > HUNG_US)
         snprintf(out, NAME_BYTES, "its disk has not answered for %llu s",
                  (unsigned long long)stall_us / 1000000);
     else if (stall_us > 0 && sync_us >= SLOW_US) /* An idle disk's last sync may be old. */
         snprintf(out, NAME_BYTES, "its disk takes %.1f s for a write", (double)sync_us / 1e6);
-    else if (json_is_true(json_object_get(said->tree, "disk_low")))
-        snprintf(out, NAME_BYTES, "disk full");
     else if (json_is_true(json_object_get(said->tree, "disk_tight")))
         snprintf(out, NAME_BYTES, "disk nearly full");
     else if (survey_place(said) == PLACE_MOVED)

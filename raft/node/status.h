@@ -31,7 +31,7 @@
  *    "times": {"queue": [counts by class, log/base/histogram.h], "commit": [], "sync": []},
  *    "links": {"up": 4, "frames_sent": 1, "bytes_sent": 1, "bytes_received": 1, "refused": 0},
  *    "clients": {"connections": 1, "tails": 0, "sessions": 0, "open": 0, "txns": 0, "queries": 0,
- *        "relayed": 0 (connections through a peer), "relayed_from": "HOST" (the latest one),
+ *        "relayed": 0 (connections through a peer), "relayed_from": "HOST:PORT" (the latest one),
  *        "tails_limit": 1, "tails_refused": 0, "sessions_refused": 0, "full": false (lately),
  *        "busy": 0, "closed": 0}}
  * A node of no cluster says "cluster": null, "folder": "16 hex digits" (drawn at its start, null

@@ -318,10 +318,14 @@ bool serve_adopt(struct serve *serve, struct env_conn *conn, const struct link_r
     struct serve_stats *stats = &serve->stats;
     if (serve->closed || serve->node == 0 || stats->connections_count >= SERVE_CONNECTIONS_MAX)
         return false;
-    if (relay->role == CERT_NONE || relay->role >= CERT_ROLES) return false;
+    /* A peer that still accepts plain clients must not open this node to them. */
+    const X509 *x509;
+    bool plain = relay->role == CERT_NONE;
+    if (relay->role >= CERT_ROLES || (plain && env_conn_certificate(serve->env, conn, &x509)))
+        return false;
     struct serve_conn *c = conn_add(serve, conn);
     c->relayed = true;
-    c->role = (enum cert_role)relay->role;
+    c->role = plain ? CERT_OPERATOR : (enum cert_role)relay->role;
     stats->relayed_count++;
     snprintf(stats->relayed_from, sizeof(stats->relayed_from), "%.*s", (int)relay->client.len,
              (const char *)relay->client.data);

@@ -13,8 +13,10 @@ enum { RELAY_BACKLOG_BYTES = 128 * 1024 }; /* Reading pauses while the other sid
 int serve_take_relay(struct serve_conn *c, const struct wire_relay *m)
 {
     struct serve *serve = c->serve;
+    const X509 *x509;
+    bool certified = env_conn_certificate(serve->env, c->conn, &x509);
     struct link_relay relay = {.to = m->node,
-                               .role = (uint8_t)c->role,
+                               .role = (uint8_t)(certified ? c->role : CERT_NONE),
                                .client = slice_str(env_conn_peer(serve->env, c->conn)),
                                .hello = m->hello};
     struct env_address address;

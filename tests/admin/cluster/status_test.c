@@ -131,6 +131,9 @@ Test(status, a_disk_that_hangs_is_named)
     second = "\"wal\":{\"stall_us\":4200000},";
     look = "| grep -q '^2 .* its disk has not answered for 4 s'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
+    second = "\"disk_low\":true,\"wal\":{\"stall_us\":4200000},";
+    look = "| grep -q '^2 .* disk full'";
+    cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
 Test(status, a_slow_disk_is_named_while_it_is_in_use)
