@@ -194,6 +194,13 @@ bool survey_connected(const struct survey *survey, uint64_t number)
     return false;
 }
 
+bool survey_blocked(const struct survey *survey, uint64_t number)
+{
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+        if (survey_number(survey->nodes[i].tree, "node") == number) return false;
+    return survey_connected(survey, number);
+}
+
 static bool same_field(const json_t *a, const json_t *b, const char *key)
 {
     return json_equal(json_object_get(a, key), json_object_get(b, key)) != 0;

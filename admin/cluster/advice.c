@@ -22,7 +22,7 @@ static bool voter_answers(const struct survey *survey, const json_t *voter)
                 : survey_number(tree, "raft_id") == replica_node_id(survey_number(voter, "id")))
             return true;
     }
-    return false;
+    return survey_blocked(survey, survey_number(voter, "node"));
 }
 
 /* The voters that a replica lists count, because the map can name replicas that do not vote yet.

@@ -70,19 +70,11 @@ static unsigned voters_up(const struct survey *survey, const json_t *voters)
     return up;
 }
 
-/* It does not answer this command, but it works with the other nodes. */
-static bool is_blocked(const struct survey *survey, uint64_t number)
-{
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-        if (survey_number(survey->nodes[i].tree, "node") == number) return false;
-    return survey_connected(survey, number);
-}
-
 static bool has_majority(const struct survey *survey, const struct part_view *view)
 {
     unsigned count = view->up;
     for (size_t k = 0; k < view->replicas; k++)
-        count += is_blocked(survey, survey_number(json_array_get(view->voters, k), "node"));
+        count += survey_blocked(survey, survey_number(json_array_get(view->voters, k), "node"));
     return 2 * count > view->replicas;
 }
 
@@ -109,7 +101,8 @@ static unsigned parts_make(const struct survey *survey, struct part_view views[P
         view->row = survey->map.placement.parts[p];
         view->replicas = (unsigned)json_array_size(view->voters);
         view->up = voters_up(survey, view->voters);
-        if (view->leader == 0 && is_blocked(survey, view->followed)) view->leader = view->followed;
+        if (view->leader == 0 && survey_blocked(survey, view->followed))
+            view->leader = view->followed;
         if (view->leader == 0)
             snprintf(view->words, sizeof(view->words), "no leader");
         else if (view->stopped > 0)
