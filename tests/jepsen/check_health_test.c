@@ -1,4 +1,5 @@
-/* tests/jepsen/check_health_test.c -- the health check, the bound under a firewall, and availability. */
+/* tests/jepsen/check_health_test.c -- the health check, the bound under a firewall, and
+ * availability. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
