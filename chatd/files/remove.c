@@ -73,7 +73,7 @@ static void rows_read(struct client_query *query, int err)
         if (rows.failed) err = ERR_CORRUPT;
         sets[count++] = (struct txn_set){.key = item.key, .flags = TXN_SET_DROP};
     }
-    if (err != 0) {
+    if (err != 0 || (count == 0 && removal->last_rows)) { /* Or another removal was faster. */
         removal_end(removal, err);
         return;
     }

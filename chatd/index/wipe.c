@@ -3,10 +3,9 @@
 #include "chatd/index/wipe.h"
 
 #include <pthread.h>
-#include <sqlite3.h>
 #include <stdlib.h>
 
-#include "log/base/base.h"
+#include "chatd/index/sql.h"
 
 enum { INDEX_INTERIOR = 2, INDEX_LEAF = 10, TABLE_LEAF = 13, PAGE_BYTES_MIN = 512 };
 
@@ -20,7 +19,8 @@ struct wiping {
 static sqlite3_vfs vfs, *real_vfs;
 
 /* Other pages begin with a big-endian page number. Its first byte can look like one of these types
- * only in a file of more than 100 GB, and then that type is left alone. */
+ * only in a file of more than 100 GB, and then that type is left alone. auto_vacuum must stay off:
+ * its pointer maps begin with such bytes. */
 static bool has_rows(const struct wiping *wiping, sqlite3_file *file, uint8_t type, int page_bytes)
 {
     sqlite3_int64 file_bytes;
