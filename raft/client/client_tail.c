@@ -19,6 +19,7 @@ enum {
     TAILS_MAX = 1 << 24,  /* What an id has room for. */
     OPENING_MAX = 2000,   /* Reopening pauses while this many openings have no answer, */
     OPENING_PART_MIN = 8, /* but a leader that hangs cannot stop the other partitions. */
+    REFUSED_MS = 3 * CLIENT_BACKOFF_MS_MAX, /* A node that stays full refuses again within this. */
 };
 
 struct client_tail {
@@ -33,7 +34,6 @@ struct client_tail {
     struct client_node *node; /* Where it is open; NULL: nowhere. */
     part_t part;              /* Once the map is known. */
     bool opening;             /* The last opening has no answer yet. */
-    bool refused;             /* The last answer was ERR_BUSY. */
     bool heads, sessions;     /* What is wanted. */
     bool busy, closed;        /* A handler runs; and closed it: freed behind it. */
     uint8_t stream_len; /* There are hundreds of thousands: the name is no memory of its own. */
@@ -60,7 +60,8 @@ struct client_tails {
     unsigned attempts;      /* Of it, since an event came. */
     struct env_task reopen; /* Open those that are queued. */
     bool throttled;         /* Some are queued until openings are answered. */
-    unsigned opening_count, refused_count;
+    unsigned opening_count;
+    uint64_t refused_until_ms;
     struct list unrouted; /* Tails from before the map. */
     struct part_tails parts[PARTITIONS_MAX];
 };
@@ -120,12 +121,10 @@ static void say_open(struct client_tail *tail, struct client_node *node)
 }
 
 /* The tail no longer waits for an answer to its opening. */
-static void tail_answered(struct client_tail *tail, bool refused)
+static void tail_answered(struct client_tail *tail)
 {
     struct client_tails *tails = tail->client->tails;
     struct part_tails *part = &tails->parts[tail->part];
-    tails->refused_count += (unsigned)refused - (unsigned)tail->refused;
-    tail->refused = refused;
     if (tail->opening && tail->id >= part->first_id) {
         part->opening_count--;
         tails->opening_count--;
@@ -195,7 +194,7 @@ void client_tails_open_all(struct client *client)
 
 bool client_tails_refused(const struct client *client)
 {
-    return client->tails->refused_count > 0;
+    return env_now_ms(client->env) < client->tails->refused_until_ms;
 }
 
 static void again_fired(struct env_timer *timer)
@@ -254,7 +253,7 @@ struct client_tail *client_tail_open(struct client *client, struct slice stream,
 static void tail_free(struct client_tail *tail)
 {
     struct client_tails *tails = tail->client->tails;
-    tail_answered(tail, false);
+    tail_answered(tail);
     list_remove(&tail->link);
     tails->tails[tail->slot] = NULL;
     tails->free_slots[tails->free_count++] = tail->slot;
@@ -350,7 +349,7 @@ int client_tails_take_events(struct client_node *node, struct slice body)
     if (err != 0) return err;
     struct client_tail *tail = tail_of(node, id);
     if (tail == NULL) return 0;
-    tail_answered(tail, false);
+    tail_answered(tail);
     if (!client_tails_refused(client)) client->tails->attempts = 0;
     tail->busy = true;
     struct client_usage usage = {.read_bytes = (int64_t)body.len};
@@ -383,7 +382,9 @@ int client_tails_take_ended(struct client_node *node, struct slice body)
     if (tail == NULL) return 0;
     struct part_tails *part = &node->client->tails->parts[tail->part];
     bool queued = tail->id < part->first_id;
-    tail_answered(tail, m.err == ERR_BUSY);
+    tail_answered(tail);
+    if (m.err == ERR_BUSY)
+        node->client->tails->refused_until_ms = env_now_ms(node->client->env) + REFUSED_MS;
     tail->node = NULL;
     tail->id = 0;
     if (m.err != ERR_RESET && m.err != ERR_ROLE) {

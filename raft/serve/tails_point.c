@@ -346,7 +346,7 @@ static void confirm_done(struct part_confirm *confirm, int err)
     struct tails *tails = point->stream->tails;
     if (err != 0 || point->subs == NULL) {
         point_move(point, POINT_RESTING);
-        point_end(point, err);
+        point_end(point, err == ERR_BUSY ? ERR_TIMEOUT : err); /* ERR_BUSY means "node full". */
         return;
     }
     point_move(point, POINT_QUEUED);

@@ -541,6 +541,24 @@ Test(tails, a_full_node_says_so_and_refused_tails_start_when_there_is_room)
     cr_expect(!stats_of(1).full && !client_tails_refused(served.client));
 }
 
+/* Otherwise one partition's outage would keep a front-end from taking any logins. */
+Test(tails, a_refusal_does_not_outlast_its_leader)
+{
+    served.tails_limit = 1;
+    served_crash(&served, 1);
+    served_start(&served, 1);
+    settle();
+    lead_all(1);
+    (void)user_add(0);
+    (void)user_add(1);
+    settle();
+    cr_assert(client_tails_refused(served.client));
+    served_crash(&served, 1);
+    settle();
+    settle();
+    cr_expect_not(client_tails_refused(served.client));
+}
+
 Test(tails, the_limit_grows_with_memory)
 {
     cr_expect_eq(tails_limit(32 << 20), TAILS_LIMIT_MIN);
