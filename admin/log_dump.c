@@ -2,9 +2,11 @@
  *
  * First what a partition has stored, then the transactions that are in the write-ahead log alone.
  * Those are not applied here: a folder does not tell which of them were committed.
+ * Given a node's file `overwritten` instead of a folder, it prints the transactions in there.
  * Text is `what key=value ...`; JSON has an object in each line, with the same keys. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/stat.h>
 
 #include "admin/cli.h"
 #include "admin/terminal.h"
@@ -263,6 +265,19 @@ static int folder_dump(struct dump *dump, struct env *env, const char *dir)
                     (const char *)dump->only.data);
 }
 
+static int overwritten_print(void *arg, const struct overwritten_entry *entry)
+{
+    return offline_entry_txns(entry->data, entry->index, txn_print, arg);
+}
+
+static int file_dump(struct dump *dump, struct env *env, const char *path)
+{
+    int err = overwritten_read(env, path, overwritten_print, dump);
+    if (err == 0 || err == ERR_CANCELED) return EXIT_FINE;
+    return cli_fail(EXIT_FAILED, "%s: %s (expected a data folder, or its file `%s`)", path,
+                    err_text(err), OVERWRITTEN_FILE);
+}
+
 int command_log_dump(struct cli *cli)
 {
     struct dump dump = {.json = cli->json,
@@ -276,7 +291,9 @@ int command_log_dump(struct cli *cli)
         return cli_fail(EXIT_USAGE, "%s: %s", cli->words[0], why);
     if (env_uv_create(NULL, &uv) != 0)
         return cli_fail(EXIT_FAILED, "the system gives no event loop");
-    int rv = folder_dump(&dump, env_uv_env(uv), named.dir);
+    struct stat st;
+    bool file = stat(named.dir, &st) == 0 && S_ISREG(st.st_mode);
+    int rv = (file ? file_dump : folder_dump)(&dump, env_uv_env(uv), named.dir);
     env_uv_destroy(uv);
     buf_free(&dump.line);
     return rv;

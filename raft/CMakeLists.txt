@@ -100,6 +100,7 @@ add_library(parley_raft STATIC
   node/node_stop.c
   node/node_turn.c
   node/offline.c
+  node/overwritten.c
   node/seen.c
   node/status.c
   node/status_metrics.c

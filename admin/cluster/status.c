@@ -256,8 +256,8 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
     unsigned members = members_count(said->survey);
     uint64_t stall_us = survey_number(json_object_get(said->tree, "wal"), "stall_us");
     uint64_t sync_us = survey_number(json_object_get(said->tree, "wal"), "sync_us_last");
-    const char *relayed_from =
-        json_string_value(json_object_get(json_object_get(said->tree, "clients"), "relayed_from"));
+    const json_t *clients = json_object_get(said->tree, "clients");
+    const char *relayed_from = json_string_value(json_object_get(clients, "relayed_from"));
     if (said->tree == NULL)
         silent_words(said, out);
     else if (survey_number(said->tree, "past") != 0 && most_are_past(said->survey))
@@ -290,6 +290,11 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
     else if (survey_place(said) == PLACE_TWICE)
         snprintf(out, NAME_BYTES, "runs at %s, too: stop the one that is a copy",
                  json_string_value(json_object_get(said->mapped, "client")));
+    else if (json_is_true(json_object_get(said->tree, "possible_loss")))
+        snprintf(out, NAME_BYTES,
+                 "possible loss of acknowledged writes: read the file `overwritten` in its folder "
+                 "(%llu entries) with `parley log dump`, then remove it",
+                 (unsigned long long)survey_number(said->tree, "overwritten"));
     else if (json_is_true(json_object_get(said->tree, "disk_low"))) /* Its log waits too. */
         snprintf(out, NAME_BYTES, "disk full");
     else if (stall_us > HUNG_US)
@@ -301,6 +306,12 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
         snprintf(out, NAME_BYTES, "disk nearly full");
     else if (survey_place(said) == PLACE_MOVED)
         snprintf(out, NAME_BYTES, "not where the cluster map has it: parley cluster move");
+    else if (survey_number(said->tree, "copy_awaits") != 0)
+        snprintf(
+            out, NAME_BYTES,
+            "its folder is a copy and waits for node %llu: start that node; or, if the copy is "
+            "up to date, stop logd, delete `peers` in the folder and start logd",
+            (unsigned long long)survey_number(said->tree, "copy_awaits"));
     else if (node_missed(said) != 0 && is_behind(said))
         snprintf(out, NAME_BYTES, "looks for the others where they were: parley cluster move");
     else if (is_shut_out(said))
@@ -314,6 +325,11 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
         snprintf(out, NAME_BYTES,
                  "%s can reach it only through another node: open its client port in the firewall",
                  relayed_from);
+    else if (json_is_true(json_object_get(clients, "full")))
+        snprintf(out, NAME_BYTES,
+                 "refuses subscriptions or presence (limit: %llu subscriptions), so logins fail: "
+                 "raise `memory`, or add nodes",
+                 (unsigned long long)survey_number(clients, "tails_limit"));
     else if (any_store(said->tree, "no_room"))
         snprintf(out, NAME_BYTES, "no room to merge files, erased messages may stay");
     else if (any_store(said->tree, "slowed"))

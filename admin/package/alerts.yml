@@ -36,6 +36,26 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} stopped its replica of partition {{ $labels.part }}"
           description: Its log tells why. `parley cluster replace` makes it anew.
+      - alert: ParleyPossibleLoss
+        expr: parley_logd_possible_loss == 1
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} may have overwritten acknowledged messages"
+          description: A node voted after it was restored from a snapshot. See "Possible loss" in admin/DEPLOY.md.
+      - alert: ParleyCopyWaits
+        expr: parley_logd_copy_waits == 1
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} runs on a copied folder and waits for a node that is down"
+          description: It does not vote meanwhile. `parley status` says what to do.
+      - alert: ParleySubscriptionsRefused
+        expr: rate(parley_logd_tails_refused_total[5m]) + rate(parley_logd_sessions_refused_total[5m]) > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} has no room for more users online"
+          description: Logins fail, and some users get no new messages. Raise its `memory`, or add nodes.
       - alert: ParleyDamage
         expr: parley_logd_part_damaged_runs > 0
         for: 1h

@@ -459,7 +459,7 @@ static void open_gate(struct replica *r)
         .log_bytes = c->config.log_bytes / r->pace,
         .rules = c->config.rules,
         .host = {host_send, host_clogged, host_room, host_committed, host_changed,
-                 host_snapshot_get, host_install, host_install_commit, r},
+                 host_snapshot_get, host_install, host_install_commit, NULL, r},
     };
     struct gate_member members[CLUSTER_NODES_MAX];
     for (unsigned i = 0; i < c->config.voters; i++) {

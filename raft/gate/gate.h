@@ -91,6 +91,9 @@ struct gate_host {
      * gate_install_done. WAL entries of this partition before wal_next() are void from there on;
      * committed entries that are still queued are void at once. All borrowed until return. */
     void (*install_commit)(void *arg, const struct gate_snapshot *snapshot);
+    /* A GATE_NORMAL entry that is not known to be committed gives way to a leader's entries or
+     * snapshot. data: borrowed until return. May be NULL. */
+    void (*dropped)(void *arg, index_t index, term_t term, struct slice data);
     void *arg;
 };
 

@@ -54,6 +54,7 @@ struct gate_log {
 struct raft_entry *gate_log_load(struct gate *gate, const struct gate_boot *boot);
 void gate_log_append(struct gate *gate, struct raft_io_append *req,
                      const struct raft_entry *entries, unsigned count);
+void gate_log_dropping(struct gate *gate, index_t index); /* Tell the host of it and the rest. */
 void gate_log_truncate(struct gate *gate, index_t index); /* Drop it and what follows. */
 void gate_log_durable(struct gate *gate);                 /* gate->durable moved. */
 size_t gate_log_in_flight(const struct gate *gate);       /* Appends that are not durable. */

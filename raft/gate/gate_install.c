@@ -133,6 +133,7 @@ void gate_install_drop(struct gate *gate)
 void gate_install_give(struct gate *gate)
 {
     install_move(gate, GATE_INSTALL_GIVEN);
+    gate_log_dropping(gate, gate_commit(gate) + 1); /* libraft frees its log before it asks us. */
 }
 
 void gate_install_given(struct gate *gate)

@@ -118,12 +118,23 @@ static void write_truncate(struct gate *gate, index_t index)
     (void)wal_append(gate->config.wal, &record);
 }
 
+void gate_log_dropping(struct gate *gate, index_t index)
+{
+    const struct gate_host *host = &gate->config.host;
+    for (; host->dropped != NULL && index <= gate_last_index(gate); index++) {
+        const struct raft_entry *entry = gate_entry(gate, index);
+        if (entry != NULL && entry->type == GATE_NORMAL)
+            host->dropped(host->arg, index, entry->term, gate_entry_bytes(entry));
+    }
+}
+
 void gate_log_truncate(struct gate *gate, index_t index)
 {
     struct gate_log *log = &gate->log;
     if (gate_on(gate, GATE_F4)) CHECK(gate_log_in_flight(gate) == 0);
     CHECK(index > gate->raft.commit_index); /* What is committed is never taken back. */
     CHECK(index < log->next_index);
+    gate_log_dropping(gate, index);
     write_truncate(gate, index);
     log->bytes -= gate_entries_bytes(gate, index, log->next_index - 1);
     log->next_index = index;

@@ -171,9 +171,31 @@ static bool enough_met(const struct links *links)
     return 2 * voters_met > voters_count;
 }
 
+uint8_t links_copy_awaits(const struct links *links)
+{
+    if (links->state != LINKS_MEETING || !seen_is_copy(links->seen)) return 0;
+    for (unsigned i = 0; i < links->peers_count; i++) {
+        uint8_t node = node_of(links->peers[i].who.id);
+        if (!link_out_vouches(&links->peers[i]) && links->handlers.votes(links->handlers.arg, node))
+            return node;
+    }
+    return 0;
+}
+
+/* A copy waits for all voters, and then lets them elect leaders among themselves: one that crashed
+ * within SEEN_SAVE_MS has no record of this node's last acknowledgements, but has the entries. */
+static bool copy_waits(struct links *links)
+{
+    uint64_t now_ms = env_now_ms(links->env);
+    if (!seen_is_copy(links->seen) || links->peers_count == 0) return false;
+    if (links_copy_awaits(links) != 0) links->copy_until_ms = now_ms + LINK_COPY_MS;
+    return now_ms < links->copy_until_ms;
+}
+
 void links_meet(struct links *links)
 {
-    if (links->state != LINKS_MEETING || links->closing || !enough_met(links)) return;
+    if (links->state != LINKS_MEETING || links->closing) return;
+    if (copy_waits(links) || !enough_met(links)) return;
     links_move(links, LINKS_MET);
     link_out_met(links);
     link_in_met(links);
@@ -274,6 +296,8 @@ int links_create(struct env *env, const struct links_config *config, struct link
         free(links);
         return err;
     }
+    if (seen_is_copy(links->seen) && links->peers_count > 0)
+        diag_warn(links->diag, "links", "the data folder is a copy; waiting for all other nodes");
     *out = links;
     links_tick(links);
     return 0;
@@ -299,6 +323,7 @@ void links_tick(struct links *links)
             if (class == LINK_MESSAGES) link_send_places(links, out, now_ms);
         }
     links_meet(links);
+    if (links_met(links) && level_of(links->self.level) >= LEVEL_COPIES) seen_stamp(links->seen);
 }
 
 void links_set_peers(struct links *links, const struct links_peer *peers, unsigned count)

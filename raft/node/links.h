@@ -48,6 +48,7 @@ enum {
     LINK_SILENT_MS = 3000,    /* Sent something, heard nothing for so long: made anew. */
     LINK_ALIVE_MS = 500,      /* At most so often who receives shows that it does. */
     LINK_MEET_MS = 1000,      /* After a start, a peer that does not answer is waited for. */
+    LINK_COPY_MS = 2000,      /* A copied folder waits this long after all have answered. */
     LINK_GREETINGS_MAX = 64,  /* Accepted connections whose HELLO is not believed yet. */
     LINK_CLOCK_MS_MAX = 5000, /* A peer's clock heard longer ago than this counts no more. */
 };
@@ -69,6 +70,9 @@ struct links_handlers {
     /* Node `by` saw this node's log at a batch that it does not have any more: nothing is sent or
      * received from now on. */
     void (*forgotten)(void *arg, uint8_t by, batch_t batch);
+    /* That node has forgotten some of its log, and took part before it was found out. May be
+     * NULL. */
+    void (*forgetful_voted)(void *arg, uint8_t node);
     /* Append this node's cluster map; take another node's, borrowed until return. */
     void (*map_put)(void *arg, struct buf *out);
     void (*map_heard)(void *arg, struct slice map);
@@ -124,6 +128,8 @@ bool links_send(struct links *links, uint64_t to, enum link_class class, uint8_t
 
 /* Whether this node takes part: before, nothing that it says counts for anybody. */
 bool links_met(const struct links *links);
+/* A node that this one waits for because its folder is a copy (raft/node/seen.h); 0: none. */
+uint8_t links_copy_awaits(const struct links *links);
 /* The raft id behind the sending connection to a node; 0 while there is none. */
 uint64_t links_peer_id(const struct links *links, uint8_t node);
 /* Prepares relaying a client to node relay->to: fills in who this node is, and the address to

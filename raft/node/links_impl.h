@@ -165,6 +165,7 @@ struct links {
     struct links_self self;
     enum links_state state;
     uint64_t created_ms;
+    uint64_t copy_until_ms; /* A copied folder does not take part before this. */
     unsigned level_checked; /* Connections to builds that do not know this level were closed. */
     struct env_listener *listener;
     struct link_peer peers[NODES_MAX];

@@ -93,14 +93,17 @@ static const char *in_objection(struct links *links, const struct link_hello *he
 }
 
 /* Refuse a node that has forgotten, and tell it why. False: it has not, as far as is known here. */
-static bool in_forgotten(struct link_conn *c, uint64_t id, uint64_t start, batch_t boot)
+static bool in_forgotten(struct link_conn *c, const struct link_hello *hello)
 {
+    const struct links_handlers *handlers = &c->links->handlers;
     char text[LINK_REASON_BYTES_MAX / 2];
     struct seen_place last;
-    if (!seen_beyond(c->links->seen, id, start, boot, &last)) return false;
+    if (!seen_beyond(c->links->seen, hello->from, hello->start, hello->boot, &last)) return false;
+    if (hello->met && handlers->forgetful_voted != NULL)
+        handlers->forgetful_voted(handlers->arg, node_of(hello->from));
     snprintf(text, sizeof text,
              "its folder is of the past: the log ends before batch %llu, and was seen at %llu",
-             (unsigned long long)boot, (unsigned long long)last.batch);
+             (unsigned long long)hello->boot, (unsigned long long)last.batch);
     in_refuse_for(c, text, last.batch);
     return true;
 }
@@ -278,7 +281,7 @@ static int in_hello(struct link_conn *c, struct slice body)
     if (peer != NULL && hello.cluster == links->self.cluster) {
         link_out_there(links, peer);
         /* Before its level: a folder of the past may be of a lower one, and must hear why. */
-        if (in_forgotten(c, hello.from, hello.start, hello.boot)) return ERR_FOREIGN;
+        if (in_forgotten(c, &hello)) return ERR_FOREIGN;
     }
     objection = in_objection(links, &hello, text, sizeof text);
     if (objection != NULL) {
@@ -362,7 +365,7 @@ static int in_places(struct link_conn *c, struct slice bytes)
         for (int class = 0; place.id != from && class < LINK_CLASSES; class ++) {
             const struct link_in *in = &link_peer_find(links, node_of(place.id))->in[class];
             if (in->conn == NULL || in->conn->closing) continue;
-            if (in_forgotten(in->conn, in->from, in->start, in->boot)) link_conn_close(in->conn);
+            if (in_forgotten(in->conn, &in->conn->caller.hello)) link_conn_close(in->conn);
         }
     }
     return 0;
@@ -375,6 +378,7 @@ static int in_item(struct link_conn *c, uint8_t kind, struct slice bytes)
     const struct link_hello *hello = &c->caller.hello;
     struct buf *pieces = &c->caller.pieces;
     const uint8_t kinds = LINK_ITEM_LAST - 1;
+    c->caller.hello.met = true; /* Only a node that takes part sends items. */
     if (kind == LINK_ITEM_PLACES) return in_places(c, bytes);
     if (kind <= kinds) {
         handlers->received(handlers->arg, hello->from, hello->class, kind, bytes);

@@ -292,7 +292,8 @@ static void out_connect(struct links *links, struct link_out *out)
                                .start = self->start,
                                .count = ++links->dialing.count,
                                .level = (uint16_t)level_of(self->level),
-                               .level_max = (uint16_t)self->level_max};
+                               .level_max = (uint16_t)self->level_max,
+                               .met = links_met(links)};
     struct buf *buf = env_conn_out(links->env, c->conn);
     size_t at = frame_begin(buf, LINK_HELLO);
     link_hello_encode(&hello, buf);

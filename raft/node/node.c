@@ -241,6 +241,8 @@ void node_view(struct node *node, struct node_view *out)
                               .backup_ms = node->map.backup_ms,
                               .restoring = node->state < NODE_RUNNING && node->seeding.cluster != 0,
                               .env = node->env};
+    if (node->past.overwritten != NULL)
+        out->possible_loss = overwritten_reports(node->past.overwritten, &out->overwritten_count);
     if (!member) return;
     out->identity = &node->identity;
     out->raft_id = node->member.raft_id;

@@ -90,10 +90,12 @@ struct node_view {
     const struct seen *seen; /* How far the logs of the others were seen. */
     struct serve *serve;     /* Always there. */
     const struct node_config *config;
-    uint64_t folder;     /* While it belongs to no cluster: what its folder is known by. */
-    batch_t past;        /* Not 0: the folder was put back from the past; its log was seen there. */
-    uint64_t past_of;    /* Which cluster it belongs to. */
-    uint64_t started_ms; /* env's clock. */
+    uint64_t folder;    /* While it belongs to no cluster: what its folder is known by. */
+    batch_t past;       /* Not 0: the folder was put back from the past; its log was seen there. */
+    uint64_t past_of;   /* Which cluster it belongs to. */
+    bool possible_loss; /* Acknowledged writes may be lost (raft/node/overwritten.h), */
+    uint64_t overwritten_count; /* and this many entries were saved. */
+    uint64_t started_ms;        /* env's clock. */
     const struct store_budget *budget;
     bool low; /* The disk is nearly full. */
     struct env *env;

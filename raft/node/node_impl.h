@@ -8,6 +8,7 @@
 #include "log/env/job.h"
 #include "raft/node/balance.h"
 #include "raft/node/node.h"
+#include "raft/node/overwritten.h"
 #include "raft/node/seen.h"
 #include "raft/node/timing.h"
 #include "raft/part/confirm.h"
@@ -22,6 +23,7 @@ enum node_item {
     NODE_ITEM_LEFT,     /* u16 part, u64 version of the map: the group is as that wants it. */
     NODE_ITEM_PING,     /* This and the next: see raft/node/timing.h. */
     NODE_ITEM_PONG,
+    NODE_ITEM_VOTED, /* u8 node that took part although it had forgotten. From LEVEL_COPIES on. */
 };
 
 enum node_state {
@@ -161,14 +163,19 @@ MUST_CHECK int place_receive(struct node *node,
 /* ---- node_past.c: a folder that was put back from the past ---- */
 
 struct node_past {
-    struct seen *seen;        /* NULL while the folder has no identity. */
-    struct job_list clearing; /* Files of a folder of the past are being deleted. */
+    struct seen *seen;               /* NULL while the folder has no identity. */
+    struct overwritten *overwritten; /* The same. */
+    struct job_list clearing;        /* Files of a folder of the past are being deleted. */
 };
 
 MUST_CHECK int past_load(struct node *node, char *why, size_t why_bytes); /* What was seen. */
 void past_free(struct node *node);
 void past_abandon(struct node *node);                         /* env is gone; past_free follows. */
 void past_told(struct node *node, uint8_t by, batch_t batch); /* Node `by` saw our log there. */
+/* For partitions and links: an entry leaves the log; a peer took part although it had forgotten. */
+void past_dropped(void *arg, part_t part, index_t index, term_t term, struct slice data);
+void past_voted(void *arg, uint8_t peer);
+MUST_CHECK int past_receive(struct node *node, struct slice bytes); /* NODE_ITEM_VOTED. */
 /* Delete files of the log and of stores that lie in dir, which may be missing. Blocks. */
 MUST_CHECK int past_folder_clear(struct env *env, const char *dir);
 bool past_is(const struct node *node); /* Our folder is of the past. */

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "log/base/level.h"
 #include "log/env/job.h"
 #include "raft/node/node_impl.h"
 
@@ -17,6 +18,8 @@ enum { PATH_BYTES = 4096, AGAIN_MS = 1000 };
 
 int past_load(struct node *node, char *why, size_t why_bytes)
 {
+    if (node->past.overwritten == NULL)
+        node->past.overwritten = overwritten_open(node->env, node->dir, node->diag);
     int err = seen_open(node->env, node->dir, node->diag, &node->past.seen);
     if (err != 0) snprintf(why, why_bytes, "%s/peers: %s", node->dir, err_text(err));
     return err;
@@ -25,12 +28,41 @@ int past_load(struct node *node, char *why, size_t why_bytes)
 void past_free(struct node *node)
 {
     jobs_close(node->env, &node->past.clearing);
+    if (node->past.overwritten != NULL) overwritten_close(node->past.overwritten);
     if (node->past.seen != NULL) seen_close(node->past.seen);
 }
 
 void past_abandon(struct node *node)
 {
     jobs_abandon(&node->past.clearing);
+    if (node->past.overwritten != NULL) overwritten_abandon(node->past.overwritten);
+}
+
+void past_dropped(void *arg, part_t part, index_t index, term_t term, struct slice data)
+{
+    struct node *node = arg;
+    overwritten_add(node->past.overwritten, &(struct overwritten_entry){part, index, term, data});
+}
+
+/* The refused peer stops, so the node that has the lost entries may never meet it. */
+void past_voted(void *arg, uint8_t peer)
+{
+    struct node *node = arg;
+    overwritten_suspect(node->past.overwritten, peer);
+    for (unsigned i = 0; node->identity.level >= LEVEL_COPIES && i < node->identity.nodes_count;
+         i++) {
+        uint64_t to = links_peer_id(node->member.links, node->identity.nodes[i].number);
+        if (to != 0)
+            (void)links_send(node->member.links, to, LINK_MESSAGES, NODE_ITEM_VOTED,
+                             (struct slice){&peer, 1});
+    }
+}
+
+int past_receive(struct node *node, struct slice bytes)
+{
+    if (bytes.len < 1) return ERR_CORRUPT;
+    overwritten_warn(node->past.overwritten, *(const uint8_t *)bytes.data);
+    return 0;
 }
 
 bool past_is(const struct node *node)

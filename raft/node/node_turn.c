@@ -94,6 +94,7 @@ struct part_host node_part_host(struct node *node)
                               .forget = part_wants_forget,
                               .fetch = part_wants_fetch,
                               .tell = part_wants_tell,
+                              .dropped = past_dropped,
                               .arg = node};
 }
 
@@ -249,6 +250,8 @@ static int item_receive(struct node *node, uint64_t from, uint8_t kind, struct s
             return map_receive(node, bytes);
         case NODE_ITEM_LEFT:
             return place_receive(node, bytes);
+        case NODE_ITEM_VOTED:
+            return past_receive(node, bytes);
         case NODE_ITEM_PING:
             return timing_ping_received(node, from, bytes);
         case NODE_ITEM_PONG:
@@ -321,6 +324,7 @@ struct links_handlers node_links_handlers(struct node *node)
                                    .up = links_up,
                                    .replaced = links_replaced,
                                    .forgotten = links_forgotten,
+                                   .forgetful_voted = past_voted,
                                    .map_put = links_want_map,
                                    .map_heard = links_heard_map,
                                    .votes = links_want_votes,
@@ -382,6 +386,7 @@ void node_tick(struct env_timer *timer)
                 links_tick(node->member.links); /* None if it stops while forming. */
         }
         seen_tick(node->past.seen);
+        overwritten_tick(node->past.overwritten);
         node_disk_tick(node);
         balance_tick(node);
         map_tick(node);

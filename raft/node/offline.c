@@ -166,6 +166,14 @@ int offline_txns(struct offline *offline, unsigned part,
     return err == 0 ? 0 : log_fail(offline, part, err, why, why_bytes);
 }
 
+int offline_entry_txns(struct slice entry, index_t index,
+                       bool (*each)(void *arg, index_t index, int64_t time_ms,
+                                    const struct txn *txn),
+                       void *arg)
+{
+    return entry_give(&(struct txn_visitor){each, arg}, index, 0, entry);
+}
+
 static int end_advance(void *arg, index_t index, term_t term, struct slice entry)
 {
     struct offline_end *end = arg;

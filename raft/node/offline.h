@@ -9,6 +9,7 @@
 
 #include "log/store/look.h"
 #include "log/wal/wal.h"
+#include "raft/node/overwritten.h"
 #include "raft/wire/identity.h"
 
 struct offline {
@@ -36,6 +37,11 @@ MUST_CHECK int offline_txns(struct offline *offline, unsigned part,
                             bool (*each)(void *arg, index_t index, int64_t time_ms,
                                          const struct txn *txn),
                             void *arg, char *why, size_t why_bytes);
+/* The same for one entry. */
+MUST_CHECK int offline_entry_txns(struct slice entry, index_t index,
+                                  bool (*each)(void *arg, index_t index, int64_t time_ms,
+                                               const struct txn *txn),
+                                  void *arg);
 void offline_close(struct offline *offline);
 
 /* ---- for disaster recovery ---- */

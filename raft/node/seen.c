@@ -24,6 +24,8 @@ struct seen {
     uint64_t version, saved_version; /* Of places; the latter is on disk, or on its way there. */
     uint64_t number;                 /* Of the slot written last. */
     batch_t condemned;
+    uint64_t identity; /* Of the file, as it is now; 0: not known. */
+    uint64_t stamp;    /* Its identity when this node last took part; 0: none was recorded. */
     uint64_t saved_ms;
     int err; /* Of the last write. */
 
@@ -54,6 +56,10 @@ static uint64_t slot_encode(struct seen *seen, uint8_t out[SLOT_BYTES])
         buf_u64(&text, seen->places[i].batch);
     }
     buf_u64(&text, hash64(buf_bytes(&text)));
+    if (seen->stamp != 0) {
+        buf_u64(&text, seen->stamp);
+        buf_u64(&text, hash64(buf_bytes(&text)));
+    }
     CHECK(text.len <= SLOT_BYTES);
     memset(out, 0, SLOT_BYTES);
     memcpy(out, text.data, text.len);
@@ -80,6 +86,9 @@ static void slot_decode(struct seen *seen, const uint8_t *slot)
     }
     uint64_t sum = hash64((struct slice){slot, (size_t)(r.at - slot)});
     if (read_u64(&r) != sum) return;
+    uint64_t stamp = read_u64(&r);
+    sum = hash64((struct slice){slot, (size_t)(r.at - slot)});
+    seen->stamp = read_u64(&r) == sum ? stamp : 0;
     seen->number = number;
     seen->condemned = condemned;
     seen->count = count;
@@ -123,6 +132,7 @@ int seen_open(struct env *env, const char *dir, struct diag *diag, struct seen *
     struct seen *seen = mem_zero(sizeof(*seen));
     *seen = (struct seen){
         .env = env, .diag = diag, .file = file, .lane = env_lane_create(env, "peers")};
+    seen->identity = env_file_identity(env, file);
     err = file_read(seen);
     /* On a full disk it is made by the first write that finds room. */
     if (err == 0) err = file_make(seen, dir);
@@ -191,6 +201,7 @@ int seen_pardon(struct seen *seen)
 {
     batch_t was = seen->condemned;
     seen->condemned = 0;
+    seen->stamp = 0; /* An empty folder is a copy of nothing. */
     int err = save_now(seen);
     if (err != 0) seen->condemned = was;
     return err;
@@ -199,6 +210,20 @@ int seen_pardon(struct seen *seen)
 batch_t seen_condemned(const struct seen *seen)
 {
     return seen->condemned;
+}
+
+bool seen_is_copy(const struct seen *seen)
+{
+    return seen->stamp != 0 && seen->identity != 0 && seen->stamp != seen->identity &&
+           !MUTANT(copy_unnoticed);
+}
+
+void seen_stamp(struct seen *seen)
+{
+    if (seen->stamp == seen->identity) return;
+    seen->stamp = seen->identity;
+    seen->saved_ms = 0; /* The next tick writes it: the folder may be copied at any time. */
+    seen->version++;
 }
 
 void seen_close(struct seen *seen)

@@ -21,10 +21,14 @@
  * SEEN_TELL_MS from N or another node. N meets it, or one that it told, and is refused. The same
  * holds for several nodes that were put back: what they remember of each other is no later than
  * the truth, so they accuse nobody wrongly, and any node that remembers more refuses them all.
- * What nobody can tell: all nodes that saw N go on are down when it comes back. Then every disk
- * that has the entry is down or has forgotten it, which is more than a minority.
- * A folder from a time when its node was the only voter waits for nobody: it serves until another
- * node reaches it, and clients that know a later map leave it alone (raft/client/client_conn.c).
+ *
+ * That fails if all nodes that saw N go on are down when it comes back. So the file also records
+ * its own identity (env_file_identity). A folder that was copied notices the difference, and waits
+ * for all voters instead of a majority; the operator can end the wait by deleting the file. A
+ * snapshot of a whole disk keeps the identity. Then N votes, and the node that finds out later
+ * saves what it has to overwrite (raft/node/overwritten.h). A folder from a time when its node was
+ * the only voter waits for nobody: it serves until another node reaches it, and clients that know a
+ * later map leave it alone (raft/client/client_conn.c).
  *
  * What was heard is on disk within SEEN_SAVE_MS. If all that know N's place die in that time, N's
  * folder may be put back from no earlier than that without being noticed.
@@ -72,6 +76,10 @@ MUST_CHECK bool seen_beyond(const struct seen *seen, uint64_t id, uint64_t start
 unsigned seen_places(const struct seen *seen, struct seen_place out[NODES_MAX]);
 /* Grows whenever a place changes. */
 uint64_t seen_version(const struct seen *seen);
+
+/* Whether this folder was copied since its node last took part. */
+bool seen_is_copy(const struct seen *seen);
+void seen_stamp(struct seen *seen); /* The node takes part: this folder is the original now. */
 
 /* This folder itself is of the past: another node saw it at `batch`. Written before it returns,
  * so that no later start takes part. ERR_IO, ERR_NO_SPACE: it is known until this process ends. */

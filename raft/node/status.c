@@ -46,10 +46,16 @@ bool status_disk_tight(const struct node_view *view)
     return view->low || (err == 0 && free_bytes < 2 * view->config->wal_file_bytes);
 }
 
+uint8_t status_copy_awaits(const struct node_view *view)
+{
+    return view->links == NULL ? 0 : links_copy_awaits(view->links);
+}
+
 const char *status_unready(const struct node_view *view)
 {
     if (view->past != 0) return "its folder was put back from the past";
     if (view->identity == NULL) return "belongs to no cluster";
+    if (status_copy_awaits(view) != 0) return "its folder is a copy, and waits for all other nodes";
     if (view->low) return "disk full";
     for (unsigned i = 0; i < view->identity->parts_count; i++) {
         struct part_stats stats;
@@ -291,6 +297,9 @@ void status_json(const struct node_view *view, struct buf *out)
     set(object, "cluster", json_null());
     set(object, "past", view->past == 0 ? json_null() : number(view->past));
     set(object, "past_of", view->past == 0 ? json_null() : hex(view->past_of));
+    set(object, "copy_awaits", number(status_copy_awaits(view)));
+    set(object, "possible_loss", json_boolean(view->possible_loss));
+    set(object, "overwritten", number(view->overwritten_count));
     set(object, "uptime_ms", number(env_now_ms(view->env) - view->started_ms));
     set(object, "healthy", json_boolean(status_healthy(view)));
     set(object, "disk_low", json_boolean(view->low));

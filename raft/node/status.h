@@ -5,6 +5,7 @@
  *    "cluster": "16 hex digits" or null while it belongs to none, "incarnation": 1, "raft_id": 257,
  *    "backup": 1 (absent from builds that `parley backup` and `parley restore` cannot ask),
  *    "restoring": false (true: it has part of a restore's data, and no cluster yet),
+ *    "copy_awaits": 0 (see status_copy_awaits), "possible_loss": false, "overwritten": 0 (entries),
  *    "uptime_ms": 1, "healthy": true, "disk_low": false, "disk_tight": false,
  *    "disk_free_bytes": 1, "cert_days": 396 (until its certificate ends; absent without one),
  *    "encrypted": "yes" | "no" | "unknown" (the device of its folder, when logd started),
@@ -47,6 +48,9 @@ void status_json(const struct node_view *view, struct buf *out);
 /* The disk is full, or about to be: the log may still have room in the files that it made ahead,
  * but the next one would find none, and checkpoints may not. */
 bool status_disk_tight(const struct node_view *view);
+
+/* A node that this one waits for because its folder is a copy; 0: none. */
+uint8_t status_copy_awaits(const struct node_view *view);
 
 /* Why this node does not serve all it could; NULL: each of its replicas knows a leader,
  * none stopped here, and the disk is not full. Static storage. */

@@ -206,6 +206,12 @@ void status_metrics(const struct node_view *view, struct buf *out)
     metric(out, "parley_logd_disk_low", "gauge", "1 while the disk is full", view->low);
     metric(out, "parley_logd_disk_tight", "gauge", "1 while it is full or about to be",
            status_disk_tight(view));
+    metric(out, "parley_logd_copy_waits", "gauge",
+           "1 while the data folder is a copy and waits for all other nodes",
+           status_copy_awaits(view) != 0);
+    metric(out, "parley_logd_possible_loss", "gauge",
+           "1 while the file `overwritten` exists: acknowledged writes may be lost",
+           view->possible_loss);
     uint64_t free_bytes;
     if (env_disk_free(view->env, view->config->dir, &free_bytes) == 0)
         metric(out, "parley_logd_disk_free_bytes", "gauge", "Free where the data lies", free_bytes);

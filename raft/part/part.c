@@ -84,6 +84,13 @@ static void host_install(void *arg, uint64_t from, const struct gate_snapshot *s
     installing_begin(arg, from, snapshot->index);
 }
 
+static void host_dropped(void *arg, index_t index, term_t term, struct slice data)
+{
+    struct part *part = arg;
+    if (part->host.dropped != NULL)
+        part->host.dropped(part->host.arg, part->number, index, term, data);
+}
+
 static void host_install_commit(void *arg, const struct gate_snapshot *snapshot)
 {
     installing_commit(arg, snapshot->index);
@@ -158,6 +165,7 @@ int part_gate_open(struct part *part, const struct gate_boot *boot)
                                           .snapshot_get = host_snapshot_get,
                                           .install = host_install,
                                           .install_commit = host_install_commit,
+                                          .dropped = host_dropped,
                                           .arg = part}};
     CHECK(part->gate == NULL);
     disk_gate_knows(part, boot->snapshot.index);

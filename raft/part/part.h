@@ -123,6 +123,8 @@ struct part_host {
     void (*fetch)(void *arg, part_t part, uint64_t from, index_t index);
     /* Tell the other replicas what we applied. */
     void (*tell)(void *arg, part_t part, index_t index, uint64_t history);
+    /* As in struct gate_host. May be NULL. */
+    void (*dropped)(void *arg, part_t part, index_t index, term_t term, struct slice data);
     void *arg;
 };
 

@@ -17,6 +17,7 @@ void link_hello_encode(const struct link_hello *m, struct buf *out)
     if (m->level == LEVEL_FIRST) return;
     buf_u16(out, m->level);
     buf_u16(out, m->level_max);
+    if (m->level >= LEVEL_COPIES && m->met) buf_u8(out, 1);
 }
 
 int link_hello_decode(struct slice body, struct link_hello *m)
@@ -36,6 +37,7 @@ int link_hello_decode(struct slice body, struct link_hello *m)
     m->count = read_u32(&r);
     m->level = version > 1 ? read_u16(&r) : LEVEL_FIRST;
     m->level_max = version > 1 ? read_u16(&r) : 0;
+    m->met = m->level >= LEVEL_COPIES && reader_left(&r) > 0 && (read_u8(&r) & 1) != 0;
     return !r.failed && class < LINK_CLASSES && m->from != 0 && m->level > 0 ? 0 : ERR_CORRUPT;
 }
 

@@ -67,6 +67,7 @@ struct link_hello {
     uint32_t count;     /* Grows with every connection of that start. */
     uint16_t level;     /* Of the cluster, as `from` has it (log/base/level.h). */
     uint16_t level_max; /* The highest that its build knows; 0: it does not say. */
+    bool met;           /* It takes part already. Sent from LEVEL_COPIES on. */
 };
 /* At level 1 in version 1, which says nothing of levels: builds that know none greet so, and take
  * nothing else. So above level 1 no such build gets anything from the others. */

@@ -29,6 +29,8 @@ add_test(NAME readme_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/readme_test)
 set_tests_properties(readme_test PROPERTIES TIMEOUT 900)
 add_test(NAME move_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/move_test)
 set_tests_properties(move_test PROPERTIES TIMEOUT 900)
+add_test(NAME copy_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/copy_test)
+set_tests_properties(copy_test PROPERTIES TIMEOUT 900)
 add_test(NAME backup_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/backup_test)
 set_tests_properties(backup_test PROPERTIES TIMEOUT 900)
 add_test(NAME recover_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/recover_test $<TARGET_FILE:parley>)
@@ -55,7 +57,7 @@ add_test(NAME dev_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/dev_test)
 set_tests_properties(dev_test PROPERTIES
   TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED release)
 
-foreach(name alerts_test backup_test certs_test dev_test encrypt_test levels_test move_test
+foreach(name alerts_test backup_test certs_test copy_test dev_test encrypt_test levels_test move_test
     readme_test)
   parley_needs(${name} release)
 endforeach()

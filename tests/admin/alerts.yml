@@ -305,6 +305,44 @@ tests:
               description: Files are not sent. Its log tells why, as `the S3 store fails`.
   - interval: 1m
     input_series:
+      - series: parley_logd_possible_loss{instance="a"}
+        values: 0 1x20
+      - series: parley_logd_copy_waits{instance="b"}
+        values: 0 1x20
+      - series: parley_logd_tails_refused_total{instance="c"}
+        values: 0 0+50x20
+      - series: parley_logd_sessions_refused_total{instance="c"}
+        values: 0x21
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: ParleyPossibleLoss
+      - eval_time: 10m
+        alertname: ParleyPossibleLoss
+        exp_alerts:
+          - exp_labels: { severity: page, instance: a }
+            exp_annotations:
+              summary: a may have overwritten acknowledged messages
+              description: A node voted after it was restored from a snapshot. See "Possible loss" in admin/DEPLOY.md.
+      - eval_time: 10m
+        alertname: ParleyCopyWaits
+      - eval_time: 20m
+        alertname: ParleyCopyWaits
+        exp_alerts:
+          - exp_labels: { severity: page, instance: b }
+            exp_annotations:
+              summary: b runs on a copied folder and waits for a node that is down
+              description: It does not vote meanwhile. `parley status` says what to do.
+      - eval_time: 10m
+        alertname: ParleySubscriptionsRefused
+      - eval_time: 20m
+        alertname: ParleySubscriptionsRefused
+        exp_alerts:
+          - exp_labels: { severity: page, instance: c }
+            exp_annotations:
+              summary: c has no room for more users online
+              description: Logins fail, and some users get no new messages. Raise its `memory`, or add nodes.
+  - interval: 1m
+    input_series:
       - series: parley_logd_part_erased_ms{instance="a"}
         values: 80000000 90000000x10
       - series: parley_logd_part_erased_ms{instance="b"}

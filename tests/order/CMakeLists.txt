@@ -13,6 +13,7 @@ set(waiting
   model_test
   transport_api_test
   move_test
+  copy_test
   resize_test
   levels_test
   web_push_apps_test

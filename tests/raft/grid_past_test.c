@@ -8,6 +8,8 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
+#include "log/base/mutant.h"
+#include "raft/node/overwritten.h"
 #include "raft/node/seen.h"
 #include "raft/node/status.h"
 #include "tests/raft/grid_rig.h"
@@ -157,6 +159,9 @@ Test(grid_past, whoever_remembers_speaks_before_the_others_lead)
     expect_found_out(LATE);
     write_on(10);
     replace(LATE);
+    struct node_view view;
+    node_view(grid.nodes[0].node, &view);
+    cr_expect_not(view.possible_loss, "it never voted");
 }
 
 /* It is refused again after each start, and a start alone makes its log no newer. */
@@ -353,6 +358,175 @@ Test(grid_past, a_power_cut_while_the_old_files_go, .timeout = 200)
         grid_start(&grid, LATE);
         replace(LATE);
     }
+}
+
+/* ---- no node that could object is up ---- */
+
+/* As `cp -a` leaves it: the same bytes in another file. The node is down. */
+static void folder_copy(unsigned node)
+{
+    static uint8_t bytes[8192];
+    static struct sim_node *machine;
+    if (machine == NULL) machine = sim_node_create(grid.world, "copier", NULL, NULL);
+    struct env *env = sim_node_env(machine);
+    struct env_file *file;
+    size_t len;
+    disk_swap(sim_node_disk(machine), disk_of(node));
+    cr_assert_eq(env_file_open(env, "/data/peers", ENV_READ, &file), 0);
+    cr_assert_eq(env_file_read(env, file, bytes, sizeof(bytes), 0, &len), 0);
+    env_file_close(env, file);
+    cr_assert_eq(env_unlink(env, "/data/peers"), 0);
+    cr_assert_eq(env_file_open(env, "/data/peers", ENV_WRITE | ENV_CREATE, &file), 0);
+    cr_assert_eq(env_file_write(env, file, bytes, len, 0), 0);
+    env_file_close(env, file);
+    disk_swap(sim_node_disk(machine), disk_of(node));
+}
+
+enum { LOST = 20 };
+static bool checkpointed; /* Node 1 writes the lost records to a run before it dies. */
+
+/* Node 2 is down while node 3's folder is saved and LOST records are written. Then nodes 1 and 3
+ * die, and 2 starts with the old folder of 3. witnessed: node 1 had time to note how far 3 got. */
+static void restore_unseen(bool copied, bool witnessed)
+{
+    grid_crash(&grid, 1, SIM_KILL);
+    world_run_for(grid.world, 10 * SECOND_US); /* No later term may favor node 1 by accident. */
+    write_on(1);
+    part_checkpoint(
+        grid_part(&grid, 0, part_of_writer())); /* So the next records stay in its log. */
+    world_run_for(grid.world, 2 * SEEN_SAVE_MS * MS);
+    keep_copy(LATE);
+    write_on(LOST);
+    if (checkpointed) part_checkpoint(grid_part(&grid, 0, part_of_writer()));
+    world_run_for(grid.world, 2 * SEEN_SAVE_MS * MS);
+    grid_crash(&grid, 0, SIM_KILL);
+    if (!witnessed) cr_assert_eq(disk_cut_file(disk_of(0), "/data/peers", 0), 0);
+    put_back(LATE);
+    if (copied) folder_copy(LATE);
+    grid_start(&grid, 1);
+    grid_start(&grid, LATE);
+}
+
+static struct node_view view_of(unsigned node)
+{
+    struct node_view view;
+    node_view(grid.nodes[node].node, &view);
+    return view;
+}
+
+Test(grid_past, a_copied_folder_waits_for_all_peers)
+{
+    restore_unseen(true, true);
+    for (unsigned starts = 0; starts < 2; starts++) {
+        world_run_for(grid.world, 5 * SECOND_US);
+        cr_expect_eq(links_copy_awaits(view_of(LATE).links), 1);
+        grid_crash(&grid, LATE, SIM_KILL);
+        grid_start(&grid, LATE);
+    }
+    end_without(0);
+    cr_expect_not(view_of(0).possible_loss);
+}
+
+Test(grid_past, the_check_notices_a_copy_that_does_not_wait)
+{
+    mutant_plant("copy_unnoticed");
+    restore_unseen(true, true);
+    world_run_for(grid.world, 5 * SECOND_US);
+    cr_expect(leads_anywhere());
+}
+
+/* Node 1 does not object. It has the records, and must win the election. */
+Test(grid_past, a_copy_lets_the_others_vote_first)
+{
+    restore_unseen(true, false);
+    world_run_for(grid.world, 3 * SECOND_US);
+    grid_start(&grid, 0);
+    write_on(10);
+    settle();
+}
+
+/* One after the other, then all at once. Afterwards a majority is enough again. */
+Test(grid_past, folders_that_moved_to_new_disks_take_part_again)
+{
+    grid_crash(&grid, LATE, SIM_KILL);
+    folder_copy(LATE);
+    grid_start(&grid, LATE);
+    write_on(10);
+    settle();
+    for (unsigned i = 0; i < 3; i++)
+        grid_crash(&grid, i, SIM_KILL);
+    for (unsigned i = 0; i < 3; i++) {
+        folder_copy(i);
+        grid_start(&grid, i);
+    }
+    write_on(10);
+    world_run_for(grid.world, 2 * SEEN_SAVE_MS * MS);
+    grid_crash(&grid, 0, SIM_KILL);
+    grid_crash(&grid, LATE, SIM_KILL);
+    grid_start(&grid, LATE);
+    write_on(10);
+}
+
+static int txns_count_up(void *arg, const struct overwritten_entry *entry)
+{
+    *(unsigned *)arg += entry->part == part_of_writer();
+    return 0;
+}
+
+static unsigned saved_count(void)
+{
+    unsigned count = 0;
+    struct env *env = sim_node_env(grid.nodes[0].sim);
+    cr_assert_eq(overwritten_read(env, "/data/" OVERWRITTEN_FILE, txns_count_up, &count), 0);
+    return count;
+}
+
+/* A disk snapshot cannot tell, so nodes 2 and 3 elect leaders that lack the records. late: node 1
+ * cannot reach node 3, so node 2 is the one to find out. Returns how many of the writer's entries
+ * it saves. */
+static unsigned saved_after_snapshot(bool late)
+{
+    restore_unseen(false, true);
+    world_run_for(grid.world, 5 * SECOND_US);
+    cr_assert(leads_anywhere());
+    if (late) net_cut(grid.nodes[0].sim, grid.nodes[LATE].sim);
+    if (late) net_cut(grid.nodes[LATE].sim, grid.nodes[0].sim);
+    grid_start(&grid, 0);
+    world_run_for(grid.world, 5 * SECOND_US);
+    cr_assert(view_of(0).possible_loss);
+    return saved_count();
+}
+
+Test(grid_past, overwritten_entries_are_saved_and_reported_until_the_file_is_removed)
+{
+    unsigned count = saved_after_snapshot(false);
+    cr_expect_geq(count, LOST, "%u entries", count);
+    grid_crash(&grid, 0, SIM_POWER);
+    grid_start(&grid, 0);
+    world_run_for(grid.world, 5 * SECOND_US);
+    cr_expect(view_of(0).possible_loss);
+    cr_expect_eq(saved_count(), count);
+    cr_assert_eq(env_unlink(sim_node_env(grid.nodes[0].sim), "/data/" OVERWRITTEN_FILE), 0);
+    world_run_for(grid.world, 2 * OVERWRITTEN_CHECK_MS * MS);
+    cr_expect_not(view_of(0).possible_loss);
+}
+
+Test(grid_past, entries_are_saved_when_another_node_finds_out)
+{
+    cr_expect_geq(saved_after_snapshot(true), LOST);
+}
+
+Test(grid_past, entries_that_are_in_a_checkpoint_stay_there_and_the_loss_is_reported)
+{
+    checkpointed = true;
+    cr_expect_eq(saved_after_snapshot(false), 0);
+    cr_expect_gt(part_applied(grid_part(&grid, 0, part_of_writer())), writer.acked);
+}
+
+Test(grid_past, the_check_notices_entries_that_are_not_saved)
+{
+    mutant_plant("overwritten_dropped");
+    cr_expect_eq(saved_after_snapshot(false), 0);
 }
 
 /* ---- a copy beside the original ---- */
