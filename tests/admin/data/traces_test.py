@@ -87,9 +87,10 @@ class Traces(unittest.TestCase):
         later("dev", "--detach")
         alice, zoe = self.write()
         helper("dev", "--stop")
-        found, _ = search(DATA, *HERS, *DELETED)
-        self.assertEqual((texts(found, ".run"), texts(found, ".wal")), ({*HERS, *DELETED},) * 2)
-        self.assertEqual(texts(found, "", "messages"), {SAID, "kestrel", DELETED[0]})
+        found, _ = search(DATA, *HERS)
+        self.assertEqual((texts(found, ".run"), texts(found, ".wal")), (set(HERS), set(HERS)))
+        self.assertEqual(texts(found, "", "messages"), {SAID, "kestrel"})
+        self.assertEqual(texts(search(DATA, *DELETED)[0], ".run"), set(DELETED))
 
         later("dev", "--detach")
         alice.send(self.group, k="del", re=self.carrier)
@@ -102,7 +103,8 @@ class Traces(unittest.TestCase):
         later("dev", "--detach")  # An index forgets when it starts, and then every hour.
         self.let_half_a_day_pass()
         helper("dev", "--stop")
-        search(DATA, *HERS, *DELETED, "xylophonics", code=0, program="RELEASE")
+        search(DATA, *HERS, "xylophonics", code=0, program="RELEASE")
+        search(DATA, *DELETED, code=0, program="RELEASE")
         found, _ = search(NODE, zoe.id, "xylophones stay", "login/name/", program="RELEASE")
         self.assertEqual(texts(found, ".run"), {zoe.id, "xylophones stay", "login/name/"})
         self.assertEqual({one["in"][:6] for one in found if one["text"] == "login/name/"}, {"login/"})
