@@ -79,7 +79,7 @@ MUST_CHECK int link_hello_decode(struct slice body, struct link_hello *m);
 struct link_relay {
     uint64_t cluster, from, start; /* Of the relaying node, as in its HELLO. */
     uint8_t to;
-    uint8_t role;        /* enum cert_role: what the relaying node allows this client to do. */
+    uint8_t role;        /* enum cert_role of the client's certificate; CERT_NONE: it has none. */
     struct slice client; /* The client's address, for people. Cut to LINK_CLIENT_BYTES_MAX. */
     struct slice hello;  /* The body of the client's HELLO. */
 };
