@@ -37,7 +37,7 @@ int link_hello_decode(struct slice body, struct link_hello *m)
     m->count = read_u32(&r);
     m->level = version > 1 ? read_u16(&r) : LEVEL_FIRST;
     m->level_max = version > 1 ? read_u16(&r) : 0;
-    m->met = m->level >= LEVEL_COPIES && reader_left(&r) > 0 && (read_u8(&r) & 1) != 0;
+    m->met = m->level >= LEVEL_COPIES && reader_left(&r) > 0 && read_u8(&r) == 1;
     return !r.failed && class < LINK_CLASSES && m->from != 0 && m->level > 0 ? 0 : ERR_CORRUPT;
 }
 
