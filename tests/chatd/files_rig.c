@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "chatd/files/look.h"
+#include "chatd/files/remove.h"
 #include "log/env/env_uv.h"
 
 struct cluster cluster;
@@ -149,20 +150,73 @@ static void closed(void *arg)
     ((struct looking *)arg)->closed = true;
 }
 
+static void client_open(struct env_uv **uv, struct client **client)
+{
+    struct env_address node = {"127.0.0.1", (uint16_t)(cluster.port + 1)};
+    struct client_config config = {&node, 1};
+    cr_assert_eq(env_uv_create(NULL, uv), 0);
+    cr_assert_eq(client_create(env_uv_env(*uv), &config, client), 0);
+}
+
+static void client_close(struct env_uv *uv, struct client *client)
+{
+    struct looking looking = {.closed = false};
+    client_destroy(client, closed, &looking);
+    while (!looking.closed)
+        uv_run(env_uv_loop(uv), UV_RUN_ONCE);
+    env_uv_destroy(uv);
+}
+
 void look_in(int64_t later_ms, const char *id)
 {
     struct looking looking = {.done = false};
     struct env_uv *uv;
     struct client *client;
-    struct env_address node = {"127.0.0.1", (uint16_t)(cluster.port + 1)};
-    struct client_config config = {&node, 1};
-    cr_assert_eq(env_uv_create(NULL, &uv), 0);
-    cr_assert_eq(client_create(env_uv_env(uv), &config, &client), 0);
+    client_open(&uv, &client);
     file_look(client, env_wall_ms(env_uv_env(uv)) + later_ms, slice_str(id), looked, &looking);
     while (!looking.done)
         uv_run(env_uv_loop(uv), UV_RUN_ONCE);
-    client_destroy(client, closed, &looking);
-    while (!looking.closed)
+    client_close(uv, client);
+}
+
+static unsigned answers_count;
+
+static void removed(void *arg, int err)
+{
+    (void)arg;
+    cr_expect(err == 0 || err == ERR_REJECTED, "%s", err_text(err));
+    answers_count++;
+}
+
+static int changes_err;
+
+static void changes_read(struct client_query *query, int err)
+{
+    changes_err = err;
+    buf_free(&query->query.rows);
+    answers_count++;
+}
+
+bool remove_twice(const char *id)
+{
+    char stream[FILE_STREAM_BYTES];
+    struct client_query changes = {.query = {.kind = STORE_CHANGES,
+                                             .stream = file_stream(stream, slice_str(id)),
+                                             .from = 1,
+                                             .limit_count = 1,
+                                             .limit_bytes = 1},
+                                   .done = changes_read};
+    struct env_uv *uv;
+    struct client *client;
+    client_open(&uv, &client);
+    answers_count = 0;
+    file_remove(client, slice_str(id), 0, removed, NULL);
+    file_remove(client, slice_str(id), 0, removed, NULL);
+    while (answers_count < 2)
         uv_run(env_uv_loop(uv), UV_RUN_ONCE);
-    env_uv_destroy(uv);
+    client_query(client, &changes);
+    while (answers_count < 3)
+        uv_run(env_uv_loop(uv), UV_RUN_ONCE);
+    client_close(uv, client);
+    return changes_err == ERR_RESET;
 }

@@ -38,5 +38,7 @@ void upload(int who, size_t count, const char *metadata, char id[64]);
 
 /* What a front-end does when it looks at a file, this much later. */
 void look_in(int64_t later_ms, const char *id);
+/* Remove a file that no message carries, twice at once. True: its attributes are forgotten. */
+bool remove_twice(const char *id);
 
 #endif /* TESTS_CHATD_FILES_RIG_H_ */

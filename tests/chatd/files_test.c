@@ -412,6 +412,15 @@ Test(files, a_file_stays_while_a_message_after_many_deleted_ones_carries_it)
     cr_expect_eq(get(BOB, 2, id, ""), 200);
 }
 
+/* Only attributes that are forgotten leave the disk within a day (tests/log/trim_test.c). */
+Test(files, overlapping_removals_end_and_the_name_is_forgotten)
+{
+    char id[64];
+    upload(ALICE, 100, NOTE, id);
+    cr_expect(remove_twice(id));
+    cr_expect_eq(get(ALICE, 1, id, ""), 404);
+}
+
 /* ---- what goes wrong ---- */
 
 /* A front-end dies while bytes come: another one goes on, and knows the digest of what came before.
