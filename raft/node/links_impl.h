@@ -148,6 +148,7 @@ struct link_peer {
     struct link_target target;
     struct link_in in[LINK_CLASSES];
     struct link_heard heard;
+    uint64_t forgetful_start; /* It was refused after it took part, and is not reported yet. */
 };
 
 /* This node, as it was at its start. */
@@ -240,6 +241,6 @@ void link_in_closed(struct link_conn *c);                /* The connection is go
 void link_in_met(struct links *links); /* This node takes part from now on: read what waits. */
 void link_in_dismiss(struct links *links, uint8_t node); /* Close all that come from this node. */
 /* The peer's address answered: callers that wait for that are believed or refused. */
-void link_in_answered(struct links *links, const struct link_peer *peer);
+void link_in_answered(struct links *links, struct link_peer *peer);
 
 #endif /* RAFT_NODE_LINKS_IMPL_H_ */

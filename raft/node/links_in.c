@@ -95,17 +95,24 @@ static const char *in_objection(struct links *links, const struct link_hello *he
 /* Refuse a node that has forgotten, and tell it why. False: it has not, as far as is known here. */
 static bool in_forgotten(struct link_conn *c, const struct link_hello *hello)
 {
-    const struct links_handlers *handlers = &c->links->handlers;
     char text[LINK_REASON_BYTES_MAX / 2];
     struct seen_place last;
     if (!seen_beyond(c->links->seen, hello->from, hello->start, hello->boot, &last)) return false;
-    if (hello->met && handlers->forgetful_voted != NULL)
-        handlers->forgetful_voted(handlers->arg, node_of(hello->from));
     snprintf(text, sizeof text,
              "its folder is of the past: the log ends before batch %llu, and was seen at %llu",
              (unsigned long long)hello->boot, (unsigned long long)last.batch);
     in_refuse_for(c, text, last.batch);
     return true;
+}
+
+/* An earlier start of a healthy node also looks as if it had forgotten, so a start that took part
+ * is reported only if it is the one that answers at the peer's address. */
+static void voter_report(struct links *links, struct link_peer *peer)
+{
+    if (peer->forgetful_start == 0 || peer->forgetful_start != peer->target.start) return;
+    peer->forgetful_start = 0;
+    if (links->handlers.forgetful_voted != NULL)
+        links->handlers.forgetful_voted(links->handlers.arg, node_of(peer->who.id));
 }
 
 /* Tell a node that a later incarnation has its place. False: none has. */
@@ -214,8 +221,9 @@ static bool in_waits(const struct link_conn *c)
     return c->out == NULL && c->caller.state == CALLER_WAITING && !c->closing;
 }
 
-void link_in_answered(struct links *links, const struct link_peer *peer)
+void link_in_answered(struct links *links, struct link_peer *peer)
 {
+    voter_report(links, peer);
     for (struct link_conn *c = links->conns; c != NULL; c = c->next)
         if (in_waits(c) && node_of(c->caller.hello.from) == node_of(peer->who.id)) in_judge(c);
 }
@@ -281,7 +289,11 @@ static int in_hello(struct link_conn *c, struct slice body)
     if (peer != NULL && hello.cluster == links->self.cluster) {
         link_out_there(links, peer);
         /* Before its level: a folder of the past may be of a lower one, and must hear why. */
-        if (in_forgotten(c, &hello)) return ERR_FOREIGN;
+        if (in_forgotten(c, &hello)) {
+            if (hello.met) peer->forgetful_start = hello.start;
+            voter_report(links, peer);
+            return ERR_FOREIGN;
+        }
     }
     objection = in_objection(links, &hello, text, sizeof text);
     if (objection != NULL) {
@@ -365,7 +377,11 @@ static int in_places(struct link_conn *c, struct slice bytes)
         for (int class = 0; place.id != from && class < LINK_CLASSES; class ++) {
             const struct link_in *in = &link_peer_find(links, node_of(place.id))->in[class];
             if (in->conn == NULL || in->conn->closing) continue;
-            if (in_forgotten(in->conn, &in->conn->caller.hello)) link_conn_close(in->conn);
+            /* This may be left over from an earlier start. One that is alive connects again, and
+             * is refused then. */
+            struct seen_place last;
+            if (seen_beyond(links->seen, in->from, in->start, in->boot, &last))
+                link_conn_close(in->conn);
         }
     }
     return 0;
@@ -378,7 +394,6 @@ static int in_item(struct link_conn *c, uint8_t kind, struct slice bytes)
     const struct link_hello *hello = &c->caller.hello;
     struct buf *pieces = &c->caller.pieces;
     const uint8_t kinds = LINK_ITEM_LAST - 1;
-    c->caller.hello.met = true; /* Only a node that takes part sends items. */
     if (kind == LINK_ITEM_PLACES) return in_places(c, bytes);
     if (kind <= kinds) {
         handlers->received(handlers->arg, hello->from, hello->class, kind, bytes);

@@ -467,6 +467,22 @@ Test(grid_past, folders_that_moved_to_new_disks_take_part_again)
     write_on(10);
 }
 
+/* Node 1 still has a connection from node 3's previous start when node 2 tells it of the new one.
+ */
+Test(grid_past, an_ordinary_restart_is_not_reported_as_loss)
+{
+    grid_crash(&grid, LATE, SIM_POWER);
+    net_cut(grid.nodes[0].sim, grid.nodes[LATE].sim);
+    net_cut(grid.nodes[LATE].sim, grid.nodes[0].sim);
+    grid_start(&grid, LATE);
+    world_run_for(grid.world, 3 * SECOND_US);
+    net_heal(grid.world);
+    write_on(10);
+    settle();
+    for (unsigned i = 0; i < 3; i++)
+        cr_expect_not(view_of(i).possible_loss);
+}
+
 static int txns_count_up(void *arg, const struct overwritten_entry *entry)
 {
     *(unsigned *)arg += entry->part == part_of_writer();
