@@ -29,6 +29,8 @@ void past_free(struct node *node)
 {
     jobs_close(node->env, &node->past.clearing);
     if (node->past.overwritten != NULL) overwritten_close(node->past.overwritten);
+    node->past.overwritten =
+        NULL; /* The simulator looks at the node while `seen` finishes a write. */
     if (node->past.seen != NULL) seen_close(node->past.seen);
 }
 
