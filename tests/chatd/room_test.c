@@ -210,6 +210,18 @@ part_t client_partition_of(const struct client *client, struct slice stream)
     return 0;
 }
 
+bool client_is_serving(const struct client *client)
+{
+    (void)client;
+    return true;
+}
+
+bool client_tails_refused(const struct client *client)
+{
+    (void)client;
+    return false;
+}
+
 static term_t led; /* The term of who leads the user's stream. */
 term_t client_leader_term(const struct client *client, struct slice stream)
 {

@@ -14,6 +14,7 @@ set(waiting
   transport_api_test
   move_test
   copy_test
+  advice_test
   resize_test
   levels_test
   web_push_apps_test

@@ -117,7 +117,7 @@ static int bench_open(struct bench *b, const struct gate_boot *boot)
         .log_bytes = 1024 * 1024,
         .rules = GATE_RULES_ALL,
         .host = {no_send, not_clogged, no_room, count_committed, ignore, ignore_get, ignore_install,
-                 ignore_commit, &b->committed},
+                 ignore_commit, .arg = &b->committed},
     };
     return gate_open(&config, boot, &b->gate);
 }
