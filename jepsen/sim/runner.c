@@ -154,7 +154,7 @@ static bool shrink_by(struct runner *r, struct trial_options *o, unsigned first,
     struct trial_options less = *o;
     for (unsigned i = first; i < first + count && i < PLAN_MAX; i++)
         less.skip[i / 8] = (uint8_t)(less.skip[i / 8] | 1u << i % 8);
-    if (memcmp(&less, o, sizeof(less)) == 0 || !fails(r, &less)) return false;
+    if (memcmp(less.skip, o->skip, sizeof(less.skip)) == 0 || !fails(r, &less)) return false;
     *o = less;
     return true;
 }
