@@ -105,7 +105,7 @@ static bool set_up_over(struct run *run)
 static void healthy_begin(struct run *run)
 {
     const struct target *target = &run->target;
-    /* Of somebody else's cluster, the run may know only some nodes, and a proxy for front-ends. */
+    /* With an external cluster, the run may know only some nodes and a front-end proxy. */
     if (target->own != NULL)
         run->health = health_open(run->load, target->nodes_count,
                                   target->prometheus.port != 0 ? &target->prometheus : NULL);

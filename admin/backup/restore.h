@@ -19,7 +19,7 @@ struct restoring {
     struct restore_source {
         struct offline *node; /* Borrowed. NULL: the backup's files, or nothing. */
         int64_t complete_ms;  /* It has every write acknowledged before this time; 0: unknown. */
-        index_t committed;    /* Of a node: its later entries may never have been committed. */
+        index_t committed;    /* A node's entries after this one may not be committed. */
     } sources[PARTITIONS_MAX];
     bool mixed;                      /* The partitions are not simply those of one backup's list. */
     struct offline nodes[NODES_MAX]; /* The open folders of surviving nodes. */

@@ -23,7 +23,7 @@ struct scan {
     struct reader left;  /* The streams of the page that are still to be read. */
     struct slice stream; /* The current one; borrowed from the page. */
     struct client_query reading;
-    struct sender *tally; /* Of the current stream. */
+    struct sender *tally; /* The senders in the current stream. */
 };
 
 static void scan_end(struct scan *scan, int err)

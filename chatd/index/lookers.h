@@ -16,9 +16,9 @@ struct lookers {
     const char *folder;
     atomic_bool whole;      /* It has everything up to a moment ago. gather.c writes it, */
     atomic_uint life;       /* and how many times the file was opened; 0: it was not yet. */
-    atomic_bool damaged;    /* It is to be made anew. */
-    atomic_ullong bytes;    /* Of events that it took in since the start. gather.c writes it. */
-    atomic_ullong failures; /* Of the disk since the start. gather.c writes it. */
+    atomic_bool damaged;    /* The index must be rebuilt. */
+    atomic_ullong bytes;    /* Event bytes indexed since the start. gather.c writes it. */
+    atomic_ullong failures; /* Disk errors since the start. gather.c writes it. */
 
     uv_mutex_t mutex; /* Guards what follows; private. */
     struct looker *idle[LOOKERS_MAX];

@@ -58,8 +58,8 @@ struct rig {
     uint16_t port_base; /* Of all processes: each has an address of its own. */
 
     struct rig_proc procs[RIG_PROCS_MAX];
-    struct proc copy;       /* Of the thread that starts and ends it. */
-    struct proc prometheus; /* Of the thread that made the rig. */
+    struct proc copy;       /* Owned by the thread that starts and ends it. */
+    struct proc prometheus; /* Owned by the thread that made the rig. */
     pthread_mutex_t mutex;  /* Guards what follows. */
     struct buf notes;       /* The lines of rig_troubles. */
     unsigned notes_count;

@@ -54,7 +54,7 @@ struct liveness {
     uint64_t phase_us; /* When the crash is due; afterwards, when the phase began. */
     uint64_t sync_us, bound_us;
     bool all_slow;       /* Every disk is. */
-    uint64_t slowest_us; /* Of the probes. */
+    uint64_t slowest_us; /* The longest time that a probe took. */
     int victim;          /* The node that crashed, or -1. */
     struct probe probes[GRID_PARTS];
     unsigned attempts_count;

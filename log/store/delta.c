@@ -11,7 +11,7 @@
 #include "log/store/trim.h"
 
 enum {
-    STEP_BYTES = 2 * 1024 * 1024, /* Of rows, read in one step: some 10 ms of a core. */
+    STEP_BYTES = 2 * 1024 * 1024, /* Row bytes per step: about 10 ms of CPU. */
     /* A changed row may be the only one in its 16 KiB block, so it counts as at least this much. */
     SPARSE_ROW_BYTES = 4096,
 };

@@ -30,7 +30,7 @@
 enum {
     IDLE_US = 20 * 1000, /* After so long without a batch an empty one proves the last. */
     RETRY_MS = 1000,     /* Between attempts to make a file: no room, or too many are open. */
-    FILL_US_PER_MIB = 20 * 1000, /* Of sync time that making a file may take. */
+    FILL_US_PER_MIB = 20 * 1000, /* Sync time allowed for creating a file. */
     /* A batch up to this size is brief work. With larger ones the loop has enough to do meanwhile.
      */
     BRIEF_BYTES = 32 * 1024,

@@ -200,7 +200,7 @@ void client_flush(struct client *client);
 
 /* ---- client_relay.c: reaching a node through another one ---- */
 
-/* Of a node; all zeroes for a direct connection. */
+/* A connection's relay state; all zeroes if it is direct. */
 struct node_relay {
     uint8_t to; /* The target's number. The node's address is that of the relaying one. */
     unsigned direct_ticks; /* For how long the target has answered directly again. */

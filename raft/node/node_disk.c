@@ -93,7 +93,7 @@ static void checkpoints_tick(struct node *node)
 /* The compactions of one tick. */
 struct compactions {
     uint64_t room_bytes;
-    unsigned runs[PARTITIONS_MAX]; /* Of each partition; 0 once it has had its turn. */
+    unsigned runs[PARTITIONS_MAX]; /* Runs per partition; 0 once it has had its turn. */
     unsigned erasing, merging;
 };
 

@@ -57,7 +57,7 @@ MUST_CHECK int offline_entries(struct offline *offline, unsigned part,
 struct offline_end {
     index_t index; /* 0: the folder has no replica of the partition. */
     term_t term;
-    int64_t time_ms; /* Of the last write; 0: there was none. */
+    int64_t time_ms; /* When the last write happened; 0: never. */
 };
 /* ERR_CORRUPT also for a replica that stopped and gave up its log: its rows may be wrong. */
 MUST_CHECK int offline_end(struct offline *offline, unsigned part, struct offline_end *out,

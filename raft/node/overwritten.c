@@ -36,7 +36,7 @@ struct overwritten {
 struct reading {
     int (*each)(void *arg, const struct overwritten_entry *entry); /* May be NULL. */
     void *arg;
-    uint64_t bytes, count; /* Of what is whole. */
+    uint64_t bytes, count; /* They cover only complete entries. */
 };
 
 static int frame_read(void *arg, uint8_t kind, struct slice body)

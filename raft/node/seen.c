@@ -24,7 +24,7 @@ struct seen {
     uint64_t version, saved_version; /* Of places; the latter is on disk, or on its way there. */
     uint64_t number;                 /* Of the slot written last. */
     batch_t condemned;
-    uint64_t identity; /* Of the file, as it is now; 0: not known. */
+    uint64_t identity; /* The file's current identity; 0: unknown. */
     uint64_t stamp;    /* Its identity when this node last took part; 0: none was recorded. */
     uint64_t saved_ms;
     int err; /* Of the last write. */

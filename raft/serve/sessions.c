@@ -32,7 +32,7 @@ struct place {
 struct session {
     struct table_link link;
     struct place *place;
-    struct session *next, **at; /* Of its place. */
+    struct session *next, **at; /* Links in the list of its place. */
     struct list by_claim;
     uint64_t client;
     uint64_t claimed_ms;

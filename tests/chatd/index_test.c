@@ -228,7 +228,7 @@ enum { CHATS = 5, WORDS_MAX = 6000 };
 /* Each version of a message has a word of its own: "qz" and its number. */
 struct history {
     struct splitmix dice;
-    unsigned words[CHATS][WORDS_MAX]; /* Of the message at this seq; 0: there is none. */
+    unsigned words[CHATS][WORDS_MAX]; /* The word in each message, by seq; 0: no message. */
     seq_t first[CHATS], last[CHATS];
     bool gone[WORDS_MAX];
     unsigned words_count;

@@ -31,7 +31,7 @@ struct served {
     struct client *client;
     struct env_address addresses[SERVED_NODES];
     struct wire_map map;
-    size_t tails_limit; /* Of each node, from its next start on; 0: the default. */
+    size_t tails_limit; /* Per node, from its next start on; 0: the default. */
 };
 
 /* Nodes up and formed, node 1 + p % 3 leads partition p, a client on its way. */
