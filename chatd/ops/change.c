@@ -36,6 +36,10 @@ struct change *change_make(struct session *session, struct op *op, const struct 
     session->calls.changes_count++;
     change->waiter.ready = change_loaded;
     change->kind = kind;
+    /* Each subject's block list and chat list are read, and the chat list is written. */
+    uint32_t moved = kind->moves == MOVES_NOBODY ? 0 : (uint32_t)count;
+    change->deposit =
+        budget_deposit(session->budget, (struct client_usage){.reads = 2 * moved, .writes = moved});
     change->user_len = session->who.user_len;
     memcpy(change->user, session->who.user, session->who.user_len);
     char *at = (char *)&change->subjects[count];
@@ -59,6 +63,7 @@ static void change_leave(struct change *change)
 static void change_end(struct change *change, int err)
 {
     if (change->kind->ended != NULL) change->kind->ended(change, err);
+    budget_refund(change->deposit);
     buf_free(&change->head.query.rows);
     free(change->title);
     free(change->settings);

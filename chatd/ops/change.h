@@ -15,6 +15,7 @@
 
 #include "chatd/ops/ops.h"
 #include "chatd/ops/rights.h"
+#include "chatd/people/budget.h"
 
 /* What is said of a value that an earlier build of logd would not check. */
 #define LEVEL_WANTED "can be this after the upgrade of the cluster is final"
@@ -68,6 +69,7 @@ struct change {
     struct client_query head;
     struct client_txn request;
     const struct change_kind *kind;
+    struct budget_deposit deposit;
     char chat[CHAT_BYTES_MAX];
     uint8_t chat_len, user_len, producer_len;
     char user[ID_BYTES_MAX], producer[PRODUCER_BYTES_MAX];

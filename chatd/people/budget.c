@@ -64,16 +64,36 @@ void budget_charge(struct budget *budget, uint64_t work_ns)
 
 static void refunded(struct budget *budget);
 
-static void meter_charge(void *payer, const struct client_usage *usage)
+static int64_t cost_ns(const struct budget *budget, const struct client_usage *usage)
 {
-    struct budget *budget = payer;
     uint64_t work_ns = (uint64_t)usage->reads * READ_NS + (uint64_t)usage->writes * WRITE_NS +
                        (uint64_t)usage->signals * SIGNAL_NS + usage->read_rows * READ_ROW_NS +
                        usage->written_rows * WRITTEN_ROW_NS + usage->sent_bytes * SENT_BYTE_NS;
     if (usage->writes + usage->signals > 0)
         work_ns += budget->listeners * (ECHO_NS + usage->sent_bytes * ECHO_BYTE_NS);
-    charge(budget, (int64_t)work_ns + usage->read_bytes * READ_BYTE_NS);
-    if (usage->read_bytes < 0) refunded(budget);
+    return (int64_t)work_ns + usage->read_bytes * READ_BYTE_NS;
+}
+
+static void meter_charge(void *payer, const struct client_usage *usage)
+{
+    charge(payer, cost_ns(payer, usage));
+    if (usage->read_bytes < 0) refunded(payer);
+}
+
+struct budget_deposit budget_deposit(struct budget *budget, struct client_usage estimate)
+{
+    if (budget == NULL) return (struct budget_deposit){0};
+    uint64_t work_ns = (uint64_t)cost_ns(budget, &estimate);
+    charge(budget, (int64_t)work_ns);
+    return (struct budget_deposit){budget_retain(budget), work_ns};
+}
+
+void budget_refund(struct budget_deposit deposit)
+{
+    if (deposit.budget == NULL) return;
+    charge(deposit.budget, -(int64_t)deposit.work_ns);
+    refunded(deposit.budget);
+    budget_release(deposit.budget);
 }
 
 static uint64_t overdrawn_us(const struct budget *budget)

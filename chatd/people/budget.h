@@ -77,6 +77,14 @@ static inline struct budget *budgets_payer(const struct budgets *budgets)
 }
 
 void budget_charge(struct budget *budget, uint64_t work_ns);
+/* A request whose work comes in later steps holds its estimated cost until it ends. Otherwise
+ * hundreds of them would start before the first is charged. */
+struct budget_deposit {
+    struct budget *budget;
+    uint64_t work_ns;
+};
+struct budget_deposit budget_deposit(struct budget *budget, struct client_usage estimate);
+void budget_refund(struct budget_deposit deposit);
 /* How long until the budget is no longer overdrawn. */
 uint64_t budget_delay_ms(const struct budget *budget);
 /* Whether a request may start at once: the budget is not overdrawn, and no earlier one waits. */

@@ -206,6 +206,22 @@ describe('the work budget', { timeout: 120000 }, () => {
         await until(async () => (await metric('chatd_throttled_total')) > 0);
     });
 
+    test('a costly request holds back the next ones before its work is done', async () => {
+        const user = rig.user();
+        const connection = await user.connect();
+        const users = times(500, (i) => `member-${i}`);
+        const groups = times(16, (i) => connection.ask('chat.new', { key: `${i}`, users }));
+        const settled = tally(groups);
+        const start = performance.now();
+        await Promise.any(groups);
+        const { chats } = await rig.user('member-0').post('inbox');
+        // Each group costs more than the burst and a second's budget together.
+        const seconds = (performance.now() - start) / 1000;
+        assert.ok(chats.length <= 1 + seconds, `${chats.length} groups within ${seconds} s`);
+        user.close();
+        await settled;
+    });
+
     test('a request that waits is dropped when its user is deactivated', async () => {
         const user = rig.user();
         const { c } = await user.post('chat.new', { key: 'a', users: ['witness'] });
