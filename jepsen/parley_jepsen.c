@@ -18,6 +18,7 @@
 #include "jepsen/selftest.h"
 #include "jepsen/year/year.h"
 #include "raft/program/commands.h"
+#include "raft/program/settings.h"
 
 enum { SECRET_BYTES_MIN = 32, SECRET_BYTES_MAX = 1024 }; /* As chatd takes them. */
 
@@ -25,6 +26,7 @@ struct cli {
     const char *words[COMMAND_WORDS_MAX];
     struct run_config run;
     char secret[SECRET_BYTES_MAX];
+    struct schedule schedule;
     char earlier[PATH_MAX], minio[PATH_MAX]; /* Absolute; "": none. */
 };
 
@@ -56,6 +58,24 @@ static int set_faults(void *arg, const char *value, const char **why)
     (void)why; /* Judged once it is known what this machine can do. */
     ((struct cli *)arg)->run.faults = value;
     return 0;
+}
+
+/* The file is read at once, because it may be in the folder that the run is about to empty. */
+static int set_schedule(void *arg, const char *value, const char **why)
+{
+    static char unread[SETTINGS_WHY_BYTES], invalid[RIG_WHY_BYTES];
+    struct cli *cli = arg;
+    struct buf text = {0};
+    *why = unread;
+    int err = settings_text(value, &text, unread);
+    if (err == 0) {
+        *why = invalid;
+        schedule_free(&cli->schedule);
+        err = schedule_read(slice_str((const char *)text.data), &cli->schedule, invalid);
+    }
+    buf_free(&text);
+    cli->run.schedule = &cli->schedule;
+    return err == 0 ? 0 : -1;
 }
 
 static int set_alerts(void *arg, const char *value, const char **why)
@@ -171,6 +191,8 @@ static int set_minio(void *arg, const char *value, const char **why)
 static const struct option RUN[] = {
     {"workload", "W,...", "what clients do (all)", set_workloads},
     {"faults", "F,...", "what is done to the cluster; none: nothing (all)", set_faults},
+    {"schedule", "FILE", "inject the faults that FILE lists, such as a run's schedule.edn",
+     set_schedule},
     {"nodes", "3|5", "how many logd (3)", set_nodes},
     {"minutes", "M", "how long faults last, fractions too (1)", set_minutes},
     {"seed", "S", "the same seed means the same run, as far as real processes can (a new one)",
@@ -248,6 +270,8 @@ static int run_defaults(struct cli *cli)
     if (run->cluster_count == 0 &&
         (run->fronts_count > 0 || run->secret != NULL || run->orders != NULL))
         return fail(EXIT_USAGE, "--fronts, --secret and --hurt", "are for --cluster");
+    if (run->schedule != NULL && (run->faults != NULL || run->cluster_count > 0))
+        return fail(EXIT_USAGE, "--schedule", "cannot be combined with --faults or --cluster");
     if (run->faults == NULL) run->faults = run->cluster_count > 0 ? "none" : "all";
     if (run->cluster_count > 0 && strcmp(run->faults, "none") != 0)
         return fail(EXIT_USAGE, "--faults", "is for a cluster that is started here; see --hurt");

@@ -422,6 +422,7 @@ static int open_target(struct run *run)
                                    .nodes_count = config->nodes,
                                    .fronts_count = FRONTS,
                                    .faults = config->faults,
+                                   .schedule = config->schedule,
                                    .alerts = config->alerts,
                                    .seed = config->seed,
                                    .faults_ms = (uint32_t)(config->seconds * 1000)};

@@ -12,11 +12,12 @@
 enum { RUN_PATH_BYTES = 512 };
 
 struct run_config {
-    char dir[RUN_PATH_BYTES];     /* Absolute. */
-    char command[RUN_PATH_BYTES]; /* The command line, for the report. */
-    uint32_t workloads;           /* Bit i: row i of WORKLOAD_TABLE. */
-    const char *faults;           /* "kill,pause", "all" or "none". */
-    const char *alerts;           /* A file of alerting rules to be checked too, or NULL. */
+    char dir[RUN_PATH_BYTES];        /* Absolute. */
+    char command[RUN_PATH_BYTES];    /* The command line, for the report. */
+    uint32_t workloads;              /* Bit i: row i of WORKLOAD_TABLE. */
+    const char *faults;              /* "kill,pause", "all" or "none". */
+    const struct schedule *schedule; /* Replaces the random faults, unless it is NULL. */
+    const char *alerts;              /* A file of alerting rules to be checked too, or NULL. */
     unsigned nodes;
     double seconds; /* Of faults. */
     uint64_t seed, rate, floor, patience;

@@ -51,11 +51,27 @@ static int target_there(const struct target_config *config, struct target *out,
 
 /* ---- what is started ---- */
 
+/* Fails if this machine cannot inject one of the faults. */
+static int schedule_copy(const struct schedule *given, unsigned can, struct schedule *out,
+                         char why[TARGET_WHY_BYTES])
+{
+    uint32_t chosen;
+    for (size_t i = 0; i < given->count; i++) {
+        int err = fault_choose(given->faults[i].kind->name, can, &chosen, why);
+        if (err != 0) return err;
+    }
+    if (given->count == 0) return 0;
+    *out = (struct schedule){mem_alloc(given->count * sizeof(*given->faults)), given->count};
+    memcpy(out->faults, given->faults, given->count * sizeof(*given->faults));
+    return 0;
+}
+
 static int schedule_make(const struct target_config *config, unsigned can, struct schedule *out,
                          char why[TARGET_WHY_BYTES])
 {
     uint32_t chosen;
     *out = (struct schedule){0};
+    if (config->schedule != NULL) return schedule_copy(config->schedule, can, out, why);
     if (strcmp(config->faults, "none") == 0) return 0;
     int err = fault_choose(config->faults, can, &chosen, why);
     if (err == 0) schedule_draw(config->seed, chosen, config->faults_ms, out);

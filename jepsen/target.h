@@ -22,7 +22,8 @@ struct target_config {
     /* To be started. */
     const char *dir; /* Absolute: for data and logs. */
     unsigned nodes_count, fronts_count;
-    const char *faults; /* "kill,pause", "all" or "none". */
+    const char *faults;              /* "kill,pause", "all" or "none". */
+    const struct schedule *schedule; /* Replaces the random faults, unless it is NULL. */
     const char *alerts; /* Prometheus runs with the rules in this file; NULL: it does not. */
     uint64_t seed;
     uint32_t faults_ms;

@@ -43,12 +43,14 @@ soak(sim_firewall "./parley-sim --seed $seed --seeds 20 --faults firewall,outage
   --seconds 1 && ./parley-sim --selftest --mutant relay_off --faults firewall" parley-sim)
 soak(harness_gray "${PROJECT_SOURCE_DIR}/build/parley-jepsen run --faults slowkill,crawl --minutes 6 \
   --rate 100 --seed $seed --out jepsen-gray && rm -r jepsen-gray" release build:parley-jepsen)
+soak(availability "${tests}/jepsen/availability_test 10 $seed" release build:parley-jepsen)
 soak(harness "${tests}/jepsen/harness_test $PWD 10 $seed 300 \
   --alerts ${PROJECT_SOURCE_DIR}/admin/package/alerts.yml" sanitized parley-jepsen)
 soak(race "${tests}/jepsen/harness_test ${PROJECT_SOURCE_DIR}/build-race 3 $seed 300"
   race build-race:parley-jepsen)
 # They check progress, too.
-set_tests_properties(harness_soak harness_gray_soak race_soak PROPERTIES RUN_SERIAL ON)
+set_tests_properties(availability_soak harness_soak harness_gray_soak race_soak
+  PROPERTIES RUN_SERIAL ON)
 soak(check_search "PARLEY_SEARCH_RUNS=1000000 ./check_search_test -j1" check_search_test)
 soak(backup_damage "BACKUP_SEED=$seed ${tests}/admin/data/run backup_damage_test $PWD/parley"
   release parley)
