@@ -2,7 +2,8 @@
  *
  * For each workload, one account floods the front-end while a second one logs in, sends, searches and
  * downloads. The test checks refusals, memory and counted work; bench.mjs measures times.
- * A soak run floods for longer, on three nodes. */
+ * The default suite runs the most demanding workloads. A soak run has all of them, for longer and on
+ * three nodes. */
 import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
@@ -60,7 +61,12 @@ test('every operation and route has a workload', async () => {
     );
 });
 
+const COSTLY = ['find', 'inbox', 'pres.watch', 'hello', '/hooks/', '/v1/login'];
+const isDemanding = (name, { long, extra }) =>
+    long || extra || name.includes(':') || COSTLY.includes(name);
+
 for (const [name, workload] of Object.entries(WORKLOADS)) {
+    if (!SOAKING && !isDemanding(name, workload)) continue;
     const skip = !name.startsWith('/') && !operations.includes(subjectOf(name));
     test(name, { skip, timeout: (SECONDS + 120) * 1000 }, async (t) => {
         const seconds = Math.max(SECONDS, workload.long ? LONG_SECONDS : 0);

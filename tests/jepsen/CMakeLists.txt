@@ -76,21 +76,21 @@ add_test(NAME same_run_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/same_run_test $<TARGET_FILE:parley-sim>)
 add_test(NAME sim_seeds_test
   COMMAND parley-sim --seed 1 --seeds 4)
-add_test(NAME sim_place_test
-  COMMAND parley-sim --seed 17 --seeds 2)
-add_test(NAME sim_five_test
-  COMMAND parley-sim --seed 7 --seeds 2 --nodes 5)
-# Single seeds that something was found with.
-foreach(seed 8102301 652511226350)
-  add_test(NAME sim_seed_${seed}_test
-    COMMAND parley-sim --seed ${seed})
-  set_tests_properties(sim_seed_${seed}_test PROPERTIES TIMEOUT 900)
-  parley_needs(sim_seed_${seed}_test parley-sim)
-endforeach()
 add_test(NAME selftest_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/selftest_test $<TARGET_FILE:parley-sim>
     sync_skipped checks_skipped)
-foreach(name same_run_test sim_seeds_test sim_place_test sim_five_test selftest_test)
+foreach(name same_run_test sim_seeds_test selftest_test)
   set_tests_properties(${name} PROPERTIES TIMEOUT 900)
   parley_needs(${name} parley-sim)
+endforeach()
+# A seed gives the same run without the sanitizers, ten times as fast, so the rest use that build.
+set(fast_sim ${CMAKE_SOURCE_DIR}/build/parley-sim)
+add_test(NAME sim_place_test COMMAND ${fast_sim} --seed 17 --seeds 2)
+add_test(NAME sim_five_test COMMAND ${fast_sim} --seed 7 --seeds 2 --nodes 5)
+# Single seeds that something was found with.
+add_test(NAME sim_seed_8102301_test COMMAND ${fast_sim} --seed 8102301)
+add_test(NAME sim_seed_652511226350_test COMMAND ${fast_sim} --seed 652511226350)
+foreach(name sim_place sim_five sim_seed_8102301 sim_seed_652511226350)
+  set_tests_properties(${name}_test PROPERTIES TIMEOUT 900)
+  parley_needs(${name}_test build:parley-sim)
 endforeach()

@@ -44,7 +44,6 @@ set(computing
   grid_replace_test
   sim_seeds_test
   grid_full_test
-  sim_five_test
   lint
   web_logic_test
   grid_test
@@ -72,7 +71,6 @@ set(early
   cluster_test
   protocol_test
   grid_place_test
-  sim_place_test
   grid_merge_test)
 
 # The names of all tests in a folder and below it are appended to `all`.
