@@ -14,6 +14,7 @@
 enum {
     FRONTS = 3, /* Two may be dead, and a client still has somewhere to go. */
     LOOK_MS = 20,
+    STALL_MS = 1000, /* The check of progress counts whole seconds. */
     FIND_MS = 5000,
     TELL_MS = 10000, /* A line for people, as long as a phase lasts. */
     HEALTHY_S = 5,
@@ -58,6 +59,7 @@ struct run {
     uint64_t begun_ms, told_ms, told_count; /* Of the phase. */
     bool over;
     struct env_timer look;
+    int64_t looked_ns; /* When it last fired, in the time of the history; 0: not yet. */
 };
 
 PRINTF_LIKE(2, 3) static void say(const struct run *run, const char *format, ...)
@@ -333,10 +335,20 @@ static void phase_tell(struct run *run)
     run->told_count = acknowledged(run);
 }
 
+/* On a busy machine, a single turn of this process's loop can take seconds. */
+static void stall_note(struct run *run)
+{
+    int64_t now_ns = load_now_ns(run->load), for_ns = now_ns - run->looked_ns;
+    if (run->looked_ns != 0 && for_ns >= STALL_MS * INT64_C(1000000))
+        history_stall(run->history, &(struct stall){run->looked_ns, (uint64_t)for_ns});
+    run->looked_ns = now_ns;
+}
+
 static void phase_look(struct env_timer *timer)
 {
     struct run *run = CONTAINER_OF(timer, struct run, look);
     uint64_t own_ms = run->phase->over == faults_over ? (uint64_t)(run->config->seconds * 1000) : 0;
+    if (run->load != NULL) stall_note(run);
     run->over = run->phase->over(run);
     phase_tell(run);
     uint64_t limit_ms = run->phase->limit_s * 1000 * run->config->patience;

@@ -141,7 +141,8 @@ static void all_unready(struct view *view)
               "no front-end was ready, while most logs took writes");
 }
 
-/* Once the last fault is long over, each source must report good health at least once. */
+/* Once the last fault is long over, each source must report good health at least once. Patience
+ * delays only the time from which complaints count, so that a busy machine has longer for it. */
 static void false_alarms(struct verdict *v)
 {
     const struct history *h = v->history;
@@ -151,7 +152,7 @@ static void false_alarms(struct verdict *v)
     struct map state = {0};
     for (size_t i = h->healths_count; i-- > 0;) {
         const struct health *sample = &h->healths[i];
-        if (sample->good && sample->time_ns - settle_ns >= calm_ns)
+        if (sample->good && sample->time_ns - (int64_t)v->limits.settle_s * SECOND >= calm_ns)
             map_put(&state, map_pair(sample->source, sample->node), GOOD);
     }
     for (size_t i = h->healths_count; i-- > 0;) {

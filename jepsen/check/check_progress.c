@@ -3,6 +3,7 @@
  * A second counts when the load ran through all of it and a majority could be reached; after one
  * came back there is a while for elections (limits.recover_s). In nearly all that count something
  * must be acknowledged. Of too few of them (limits.seconds) nothing is said; check_enough.c tells.
+ * A second during all of which the clients themselves stood still says nothing about the cluster.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -54,6 +55,16 @@ static void cuts(struct seconds *s, const struct verdict *v)
     for (size_t i = 0; i < h->faults_count; i++) {
         int64_t to = i + 1 < h->faults_count ? h->faults[i + 1].time_ns : h->end_ns;
         if (!h->faults[i].reachable) flag(s, h->faults[i].time_ns, to + grace, CUT_OFF);
+    }
+}
+
+static void stalls(struct seconds *s, const struct history *h)
+{
+    for (size_t i = 0; i < h->stalls_count; i++) {
+        uint64_t from_ns = (uint64_t)h->stalls[i].time_ns;
+        uint64_t end = (from_ns + h->stalls[i].for_ns) / SECOND;
+        for (uint64_t second = from_ns / SECOND + 1; second < end && second < s->count; second++)
+            s->flags[second] |= CUT_OFF;
     }
 }
 
@@ -121,6 +132,7 @@ void check_progress(struct verdict *verdict)
     char blame[160];
     sends(&s, h);
     cuts(&s, verdict);
+    stalls(&s, h);
     for (size_t i = 0; i < count; i++) {
         asked += (s.flags[i] & (TRIED | CUT_OFF)) == TRIED;
         if (is_idle(s.flags[i]) && idle++ == 0) first = (int64_t)i * SECOND;

@@ -262,6 +262,11 @@ void history_health(struct history *h, const struct health *health)
     record(h, LINE_HEALTH, health);
 }
 
+void history_stall(struct history *h, const struct stall *stall)
+{
+    record(h, LINE_STALL, stall);
+}
+
 void history_about(struct history *h, const char *key, const char *value)
 {
     struct about about = {history_word(h, key), history_word(h, value)};

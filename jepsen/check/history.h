@@ -265,6 +265,11 @@ struct health {
     bool good;
     name_t text; /* The complaint, or 0. */
 };
+/* The process that runs the clients stood still, so it could neither send nor see an answer. */
+struct stall {
+    int64_t time_ns; /* When it began. */
+    uint64_t for_ns;
+};
 /* A fact about the run: "seed", "command", "nodes", "version", "started" ... */
 struct about {
     name_t key;
@@ -285,6 +290,7 @@ struct history {
     struct listing *listings;
     struct trouble *troubles;
     struct health *healths;
+    struct stall *stalls;
     struct about *abouts;
     size_t ops_count;
     size_t pushes_count;
@@ -296,6 +302,7 @@ struct history {
     size_t listings_count;
     size_t troubles_count;
     size_t healths_count;
+    size_t stalls_count;
     size_t abouts_count;
     int64_t end_ns; /* The largest time told. */
     struct history_impl *impl;
@@ -336,6 +343,7 @@ void history_presence(struct history *h, const struct presence *presence);
 void history_listing(struct history *h, const struct listing *listing);
 void history_trouble(struct history *h, const struct trouble *trouble);
 void history_health(struct history *h, const struct health *health);
+void history_stall(struct history *h, const struct stall *stall);
 void history_about(struct history *h, const char *key, const char *value);
 
 /* Read a file back, into memory; lines of other kinds are skipped. ERR_CORRUPT: *line is the

@@ -52,6 +52,7 @@ static bool item_read(struct reading *r, const struct line *line)
         struct listing listing;
         struct trouble trouble;
         struct health health;
+        struct stall stall;
         struct about about;
     } item;
     memset(&item, 0, sizeof(item));
@@ -83,6 +84,9 @@ static bool item_read(struct reading *r, const struct line *line)
             break;
         case LINE_HEALTH:
             history_health(r->h, &item.health);
+            break;
+        case LINE_STALL:
+            history_stall(r->h, &item.stall);
             break;
         default:
             history_about(r->h, history_text(r->h, item.about.key),

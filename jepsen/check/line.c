@@ -185,6 +185,7 @@ static const struct column columns[LINE_COUNT][16] = {
 #undef AT
     [LINE_TROUBLE] = {{NULL, offsetof(struct trouble, node), NAME, ASKED},
                       {NULL, offsetof(struct trouble, text), NAME, ASKED}},
+    [LINE_STALL] = {{NULL, offsetof(struct stall, for_ns), COUNT, ASKED}},
     [LINE_ABOUT] = {{NULL, offsetof(struct about, key), NAME, ASKED},
                     {NULL, offsetof(struct about, value), NAME, ASKED}},
 };
@@ -213,6 +214,7 @@ static const struct {
     [LINE_LISTING] = {"listing", "end"},
     [LINE_TROUBLE] = {"trouble", "node"},
     [LINE_HEALTH] = {"health", "node"},
+    [LINE_STALL] = {"stall", "run"},
     [LINE_ABOUT] = {"about", "run"},
 };
 static const char *const types[] = {"invoke", "ok", "fail", "info"}; /* By enum op_outcome. */
@@ -242,6 +244,7 @@ const struct line_home line_homes[LINE_COUNT] = {
     [LINE_LISTING] = HOME(listings, listing, NO_TIME),
     [LINE_TROUBLE] = HOME(troubles, trouble, offsetof(struct trouble, time_ns)),
     [LINE_HEALTH] = HOME(healths, health, offsetof(struct health, time_ns)),
+    [LINE_STALL] = HOME(stalls, stall, offsetof(struct stall, time_ns)),
     [LINE_ABOUT] = HOME(abouts, about, NO_TIME),
 };
 

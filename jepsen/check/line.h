@@ -20,6 +20,7 @@ enum {
     LINE_LISTING,
     LINE_TROUBLE,
     LINE_HEALTH,
+    LINE_STALL,
     LINE_ABOUT,
     LINE_COUNT,
 };

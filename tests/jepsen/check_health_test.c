@@ -117,6 +117,15 @@ STORY(complaints_must_end_after_the_last_fault, CHECK_HEALTH)
         sample(t, HEALTH_STATUS, "", s, s == 0 || (!lie && s == 12));
 }
 
+STORY(with_patience_any_good_report_after_the_settling_time_counts, CHECK_HEALTH)
+{
+    history_about(t->h, "limit patience", "3");
+    fault(t, true, 0);
+    fault(t, false, 1000);
+    for (int s = 0; s < 34; s++)
+        sample(t, HEALTH_STATUS, "", s, s == (lie ? 10 : 11));
+}
+
 STORY(a_firewall_must_not_stop_writes_for_long, CHECK_WORKS)
 {
     struct fault firewall = {.id = 1, .reachable = true, .name = history_word(t->h, "firewall")};

@@ -314,6 +314,18 @@ static void clients_get_on(struct tale *t, bool lie)
     if (!lie) fault(t, true, 19000), fault(t, false, 34000); /* There was no majority. */
 }
 
+/* Nothing is acknowledged from 20 s to 28 s. The lie is a stall that explains only half of that. */
+static void stalled_clients_excuse_only_their_stall(struct tale *t, bool lie)
+{
+    uint64_t key = 0;
+    for (int64_t at = 0; at < 60000; at += 500) {
+        if (at >= 20000 && at < 28000) continue;
+        key++;
+        send(t, key, key, at, at + 1, OP_OK);
+    }
+    history_stall(t->h, &(struct stall){19600 * (int64_t)MS, (lie ? 4400 : 8400) * (uint64_t)MS});
+}
+
 /* Two messages, of which one names bob, who read the first. */
 enum wrong { NONE, LENGTH, READ, UNREAD, MENTIONS };
 static void list_tells(struct tale *t, enum wrong wrong)
@@ -403,6 +415,7 @@ static const struct tale_row tales[] = {
     {writes_resume_within_30_s_on_slower_nodes, CHECK_WORKS},
     {no_log_is_left_alone_while_others_go_on, CHECK_WORKS},
     {clients_get_on, CHECK_PROGRESS},
+    {stalled_clients_excuse_only_their_stall, CHECK_PROGRESS},
     {a_stopped_replica_is_replaced, CHECK_WORKS},
     {a_list_tells_all_of_a_chat, CHECK_INBOX},
     {a_list_tells_how_far_one_read, CHECK_INBOX},
