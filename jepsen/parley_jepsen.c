@@ -358,5 +358,7 @@ int main(int argc, char **argv)
     for (int i = 0; i < argc && used < sizeof(cli.run.command); i++)
         used += (size_t)snprintf(cli.run.command + used, sizeof(cli.run.command) - used, "%s%s",
                                  i == 0 ? "" : " ", argv[i]);
-    return commands_run(&JEPSEN, argc, argv, cli.words, &cli);
+    int rv = commands_run(&JEPSEN, argc, argv, cli.words, &cli);
+    schedule_free(&cli.schedule);
+    return rv;
 }
