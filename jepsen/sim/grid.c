@@ -417,6 +417,18 @@ bool grid_settled(struct grid *grid)
     return true;
 }
 
+bool grid_balanced(struct grid *grid)
+{
+    for (part_t p = 0; p < GRID_PARTS; p++) {
+        struct node_view view;
+        int leader = grid_leader(grid, p);
+        if (leader < 0) return false;
+        node_view(grid->nodes[leader].node, &view);
+        if (identity_home(view.identity, p) != view.identity->node) return false;
+    }
+    return true;
+}
+
 void grid_check_history(struct grid *grid)
 {
     for (part_t p = 0; p < GRID_PARTS; p++) {

@@ -155,6 +155,8 @@ bool grid_takes_part(const struct grid_node *node);
 /* True when every member is up, every partition has one leader that leads, and all replicas of it
  * applied the same index; other nodes have nothing of it. */
 bool grid_settled(struct grid *grid);
+/* True when every partition is led by the node that it belongs with (raft/node/balance.h). */
+bool grid_balanced(struct grid *grid);
 /* All replicas that applied the same index have the same history hash. Aborts otherwise. */
 void grid_check_history(struct grid *grid);
 /* Which node (from 0) leads a partition; -1: none does. */

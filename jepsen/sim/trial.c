@@ -381,6 +381,17 @@ static void restore(struct running *run)
     end_with(run, TRIAL_VIOLATED, "the restored cluster does not settle");
 }
 
+/* Its requests are sent only once, so a handover would leave the outcome of one unknown. */
+static void costs_measure(struct running *run)
+{
+    for (uint64_t us = 0; run->trial->end == TRIAL_OPEN && !grid_balanced(&run->grid);
+         us += LOOK_US) {
+        if (us >= CALM_US) end_with(run, TRIAL_VIOLATED, "the leaders are not balanced again");
+        pass_looking(run, LOOK_US);
+    }
+    if (run->trial->end == TRIAL_OPEN) load_costs(run->load);
+}
+
 static void judge(struct running *run)
 {
     char why[256];
@@ -389,7 +400,7 @@ static void judge(struct running *run)
          us += SECOND_US)
         pass_looking(run, SECOND_US);
     if (watch_sees_calm(run->watch, why, sizeof(why))) end_with(run, TRIAL_VIOLATED, "%s", why);
-    if (run->options->seed % COSTS_EVERY == 0) load_costs(run->load);
+    if (run->options->seed % COSTS_EVERY == 0) costs_measure(run);
     if (run->backup != NULL) restore(run);
     if (run->trial->end != TRIAL_OPEN) return;
     (void)load_read_back(run->load);

@@ -31,9 +31,7 @@ static unsigned logged_count(const char *text)
 static bool balanced(void *arg)
 {
     (void)arg;
-    for (part_t p = 0; p < GRID_PARTS; p++)
-        if (grid_leader(&grid, p) != (int)(p % grid.nodes_count)) return false;
-    return true;
+    return grid_balanced(&grid);
 }
 
 /* Node p % nodes_count leads partition p, and nothing is logged yet. */
