@@ -2,6 +2,7 @@
  * each replica. */
 #include <stdlib.h>
 
+#include "jepsen/check/map.h"
 #include "jepsen/sim/load_impl.h"
 #include "log/base/pack.h"
 
@@ -13,7 +14,6 @@ enum {
     /* The part of a payload that disks are searched for: random bytes, which nothing compresses. */
     NEEDLE_AT = 16,
     NEEDLE_END = NEEDLE_AT + 8,
-    FILTER_SLOTS = 1 << 16,
 };
 
 /* One page asked for, of the cluster or of one replica. */
@@ -145,49 +145,42 @@ bool load_read_back(struct load *load)
 struct search {
     struct env *env;
     const char *dir;
-    struct buf needles;        /* u64 each. */
-    bool filter[FILTER_SLOTS]; /* By the low bits of a needle. */
-    char found[128];           /* The path of a file that has one; "": none does. */
+    struct map needles;
+    char found[128]; /* The path of a file that has one; "": none does. */
 };
 
 /* Whether retention or an acknowledged erasure has removed this record. */
-static bool is_removed(const struct load *load, const struct buf *erasures, name_t log, seq_t seq)
+static bool is_removed(const struct load *load, const struct map *erasures, name_t log, seq_t seq)
 {
     for (unsigned s = 0; s < load->streams_count; s++)
         if (load->streams[s].log == log && seq < load->streams[s].first) return true;
-    const uint64_t wanted[] = {log, seq};
-    for (size_t at = 0; at < erasures->len; at += sizeof(wanted))
-        if (memcmp(erasures->data + at, wanted, sizeof(wanted)) == 0) return true;
-    return false;
+    return map_get(erasures, map_pair(log, seq)) != 0;
 }
 
 static void needles_collect(const struct load *load, struct search *search)
 {
     const struct op *ops = load->history->ops, *end = ops + load->history->ops_count;
     uint8_t payload[LOAD_PAYLOAD_MAX];
-    struct buf erasures = {0};
+    struct map erasures = {0};
     for (const struct op *op = ops; op < end; op++)
         if (op->f == OP_ERASE && op->outcome == OP_OK)
-            buf_put(&erasures, (const uint64_t[]){op->log, op->erase.seq}, 2 * sizeof(uint64_t));
+            map_put(&erasures, map_pair(op->log, op->erase.seq), 1);
     for (const struct op *op = ops; op < end; op++) {
         if (op->f != OP_SEND || op->outcome != OP_OK || op->send.seq == 0) continue;
         for (unsigned i = 0; i < op->send.entries_count; i++) {
             if (!is_removed(load, &erasures, op->log, op->send.seq + i)) continue;
             if (load_payload(load, op->send.entries[i].key, payload) < NEEDLE_END) continue;
-            buf_put(&search->needles, payload + NEEDLE_AT, sizeof(uint64_t));
-            search->filter[get_u64(payload + NEEDLE_AT) % FILTER_SLOTS] = true;
+            map_put(&search->needles, get_u64(payload + NEEDLE_AT), 1);
         }
     }
-    buf_free(&erasures);
+    map_free(&erasures);
 }
 
 static bool has_needle(const struct search *search, const uint8_t *bytes, size_t len)
 {
     for (size_t at = 0; at + sizeof(uint64_t) <= len; at++) {
         uint64_t word = get_u64(bytes + at);
-        if (word == 0 || !search->filter[word % FILTER_SLOTS]) continue;
-        for (size_t i = 0; i < search->needles.len; i += sizeof(word))
-            if (get_u64(search->needles.data + i) == word) return true;
+        if (word != 0 && map_get(&search->needles, word) != 0) return true;
     }
     return false;
 }
@@ -234,7 +227,7 @@ bool load_erased_lies(const struct load *load, char *why, size_t bytes)
     struct search *search = mem_zero(sizeof(*search));
     bool found = false;
     needles_collect(load, search);
-    for (unsigned i = 0; i < load->grid->nodes_count && search->needles.len > 0 && !found; i++) {
+    for (unsigned i = 0; i < load->grid->nodes_count && search->needles.count > 0 && !found; i++) {
         const struct grid_node *node = &load->grid->nodes[i];
         if (node->spare) continue;
         search->env = sim_node_env(node->sim);
@@ -245,7 +238,7 @@ bool load_erased_lies(const struct load *load, char *why, size_t bytes)
             snprintf(why, bytes, "a payload that was erased two days ago is in %s on %s",
                      search->found, node->name);
     }
-    buf_free(&search->needles);
+    map_free(&search->needles);
     free(search);
     return found;
 }
