@@ -52,6 +52,7 @@ static void limits_read(struct limits *limits, const struct history *h)
     /* Anything may stand in a file. */
     limits->patience = within(limits->patience, 1, 1000);
     limits->recover_s = within(limits->recover_s, 0, 100000);
+    limits->linger_s = within(limits->linger_s, 0, 100000);
     limits->without_s = within(limits->without_s, 0, 100000);
     limits->catch_up_s = within(limits->catch_up_s, 0, 100000);
     limits->settle_s = within(limits->settle_s, 0, 100000);

@@ -72,6 +72,7 @@ extern const struct check_row check_rows[CHECK_COUNT];
     X(progress_percent, 95, "of the seconds in which clients reach a majority they get on") \
     X(seconds, 20, "of that kind: of fewer the above is not judged; 0: nor asked")          \
     X(recover_s, 5, "after the last fault is over each log takes writes")                   \
+    X(linger_s, 0, "faults may have an effect for this long after they are over")           \
     X(without_s, 15, "at most while a majority is in reach, each log takes no write")       \
     X(catch_up_s, 10, "after all is calm each subscriber has everything")                   \
     X(settle_s, 10, "after the last fault, nothing complains about health any more")        \

@@ -89,11 +89,26 @@ static struct answers answers_of(const struct book *book)
     return answers;
 }
 
+/* For how much of this time the clients themselves stood still. */
+static int64_t stalled_ns(const struct history *h, int64_t from_ns, int64_t to_ns)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < h->stalls_count; i++) {
+        uint64_t begin = (uint64_t)h->stalls[i].time_ns, end = begin + h->stalls[i].for_ns;
+        if (begin < (uint64_t)from_ns) begin = (uint64_t)from_ns;
+        if (end > (uint64_t)to_ns) end = (uint64_t)to_ns;
+        if (begin < end) sum += end - begin;
+        if (sum > (uint64_t)(to_ns - from_ns)) return to_ns - from_ns;
+    }
+    return (int64_t)sum;
+}
+
 /* Whenever somebody sends, somebody is answered within the limit, themselves or another. */
 static void log_takes(struct verdict *v, const struct book *book, const struct answers *answers,
                       const struct condition *condition)
 {
     int64_t limit = (int64_t)(condition->limit_s * v->limits.patience) * SECOND;
+    int64_t linger_ns = condition->calm ? (int64_t)v->limits.linger_s * SECOND : 0;
     struct span *list = mem_alloc((book->h->faults_count + 1) * sizeof(*list)), *span = list;
     struct span *end = list + spans(book->h, condition, list);
     size_t next = 0, told = SIZE_MAX; /* Answers: the next one, and that of the last gap. */
@@ -107,8 +122,11 @@ static void log_takes(struct verdict *v, const struct book *book, const struct a
         while (next < answers->count && answers->times_ns[next] < op->invoked_ns)
             next++;
         int64_t until_ns = next < answers->count ? answers->times_ns[next] : book->h->end_ns;
-        bool late = until_ns - op->invoked_ns > limit;
-        if (late && op->invoked_ns + limit > span->to_ns) continue; /* They were cut off. */
+        int64_t from_ns = span->from_ns + linger_ns;
+        int64_t due_ns = (op->invoked_ns > from_ns ? op->invoked_ns : from_ns) + limit;
+        if (until_ns > due_ns) due_ns += stalled_ns(book->h, op->invoked_ns, until_ns);
+        bool late = until_ns > due_ns;
+        if (late && due_ns > span->to_ns) continue; /* They were cut off. */
         judged(v, CHECK_WORKS, 1);
         if (!late || next == told) continue;
         told = next;

@@ -222,7 +222,7 @@ static void set_up(struct running *run)
     plan_make(&run->plan, o->seed, o->nodes_count, o->faults, o->faults_us);
     /* Work that began on a slow disk ends slowly, up to two syncs after the fault. */
     if (run->plan.gray || run->plan.kinds >> FAULT_slowdisk & 1)
-        history_about(run->history, "limit recover_s", "9");
+        history_about(run->history, "limit linger_s", "4");
     if (run->plan.resizes) {
         unsigned members_count = splitmix_below(&chance, 3) == 0 ? 1 : o->nodes_count;
         run->raise_us /= 4; /* Nodes come and go only afterwards. */

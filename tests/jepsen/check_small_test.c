@@ -314,6 +314,20 @@ static void clients_get_on(struct tale *t, bool lie)
     if (!lie) fault(t, true, 19000), fault(t, false, 34000); /* There was no majority. */
 }
 
+/* A write takes 8 s. That is excused right after a fault that lingers, but not later. */
+static void a_fault_that_lingers_delays_only_the_first_writes(struct tale *t, bool lie)
+{
+    history_about(t->h, "limit linger_s", "4");
+    fault(t, true, 0), fault(t, false, 1000);
+    send(t, 1, 1, lie ? 3000 : 1000, lie ? 11000 : 9000, OP_OK);
+}
+
+static void a_stall_of_the_clients_is_not_part_of_the_wait(struct tale *t, bool lie)
+{
+    send(t, 1, 1, 2000, 10000, OP_OK);
+    history_stall(t->h, &(struct stall){(lie ? 0 : 3000) * (int64_t)MS, 4000 * (uint64_t)MS});
+}
+
 /* Nothing is acknowledged from 20 s to 28 s. The lie is a stall that explains only half of that. */
 static void stalled_clients_excuse_only_their_stall(struct tale *t, bool lie)
 {
@@ -414,6 +428,8 @@ static const struct tale_row tales[] = {
     {writes_resume_within_5_s_on_disks_of_250_ms, CHECK_WORKS},
     {writes_resume_within_30_s_on_slower_nodes, CHECK_WORKS},
     {no_log_is_left_alone_while_others_go_on, CHECK_WORKS},
+    {a_fault_that_lingers_delays_only_the_first_writes, CHECK_WORKS},
+    {a_stall_of_the_clients_is_not_part_of_the_wait, CHECK_WORKS},
     {clients_get_on, CHECK_PROGRESS},
     {stalled_clients_excuse_only_their_stall, CHECK_PROGRESS},
     {a_stopped_replica_is_replaced, CHECK_WORKS},
