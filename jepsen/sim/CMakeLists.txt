@@ -52,6 +52,7 @@ add_library(parley_sim_trial STATIC
   load_tail.c
   load_write.c
   plan.c
+  repair.c
   trace.c
   trial.c
   watch.c)

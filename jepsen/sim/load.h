@@ -48,6 +48,8 @@ struct load *load_create(struct grid *grid, uint64_t seed, struct history *histo
 void load_calm(struct load *load);
 /* Begin nothing new; what is open is finished. */
 void load_stop(struct load *load);
+/* Then: erase the newest record of some streams. load_quiet tells when that is done. */
+void load_erase_newest(struct load *load);
 /* Then: ask for each operation alone, and say what is wrong when one costs more than it is worth.
  */
 void load_costs(struct load *load);

@@ -182,6 +182,17 @@ static void erase_ask(struct asker *asker)
     txn_send(asker, &txn, erase_done);
 }
 
+void load_erase_newest(struct load *load)
+{
+    for (unsigned i = 0; i < load->askers_count; i++) {
+        struct asker *asker = &load->askers[i];
+        if (asker->kind->ask != erase_ask || asker->open) continue;
+        asker->client = load_any_client(load, &asker->chance);
+        asker->open = true;
+        erase_ask(asker);
+    }
+}
+
 static void trim_done(struct client_txn *req, int err, const struct outcome *outcome,
                       uint32_t after_ms)
 {

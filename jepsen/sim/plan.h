@@ -11,7 +11,8 @@
  *
  * A seventh of the runs end with a restore, and all for which it is asked for by name. Likewise,
  * a fifth get a phase of gray failures (jepsen/sim/liveness.h), another fifth one with a firewall
- * (jepsen/sim/firewall.h), and a tenth an outage.
+ * (jepsen/sim/firewall.h), a tenth an outage, and another tenth a repair
+ * (jepsen/sim/repair.h).
  *
  * Owns: nothing. Units: virtual us from the begin of the faults. */
 #ifndef JEPSEN_SIM_PLAN_H_
@@ -57,7 +58,8 @@
       "afterwards, a leader dies amid slow disks or CPUs, and writes must resume in time")         \
     X(restore, 0, "backups are made meanwhile; in the end a new cluster gets them, and is judged") \
     X(firewall, 0, "afterwards, a leader's client port or peer port is blocked")                   \
-    X(outage, 0, "afterwards, all nodes fail alike for 8 s, and `parley status` must notice")
+    X(outage, 0, "afterwards, all nodes fail alike for 8 s, and `parley status` must notice")      \
+    X(repair, 0, "in the end, one node repairs damaged runs, and then a record is erased")
 
 enum fault_kind {
 #define X(name, weight, what) FAULT_##name,
@@ -83,7 +85,7 @@ struct plan {
     bool resizes;   /* Nodes come and go: faults hit any of PLAN_MACHINES. */
     bool restores;  /* It is no fault that comes at some time, but a way for the run to end. */
     bool gray;      /* The same for the phase that checks liveness. */
-    bool firewall, outage; /* And for two more phases. */
+    bool firewall, outage, repair; /* And for three more phases. */
     unsigned count;
     struct fault_planned faults[PLAN_MAX]; /* By at_us. */
 };

@@ -15,6 +15,7 @@
 #include "jepsen/sim/grid_backup.h"
 #include "jepsen/sim/health.h"
 #include "jepsen/sim/liveness.h"
+#include "jepsen/sim/repair.h"
 #include "jepsen/sim/splitmix.h"
 #include "jepsen/sim/watch.h"
 #include "log/base/level.h"
@@ -30,6 +31,8 @@ enum {
     CHANCE_RESTORE = 0x5e,
     CHANCE_FIREWALL = 0xf1,
     CHANCE_OUTAGE = 0x07,
+    CHANCE_REPAIR = 0x4e,
+    REPAIR_US = 3 * GRID_NODES_MAX * NODE_REPAIR_MS * MS, /* Each peer is asked three times. */
     OUTAGE_US = 8 * SECOND_US, /* Longer than status may take to notice. */
     BACKUP_US = 1500 * MS,     /* Between two. */
     /* One turn of a node's loop, and one piece of work, at most: some 20 ms, and memory beside what
@@ -318,14 +321,9 @@ static void gray_failures(struct running *run)
     }
 }
 
-static void calm_down(struct running *run)
+static void await_quiet(struct running *run)
 {
     char why[256];
-    faults_end(run->faults);
-    load_calm(run->load);
-    trace_put(&run->trial->trace, world_now_us(run->grid.world), "", "all healed");
-    pass_looking(run, AFTER_US);
-    load_stop(run->load);
     for (uint64_t us = 0; us < CALM_US && run->trial->end == TRIAL_OPEN; us += LOOK_US) {
         if (load_quiet(run->load, why, sizeof(why)) && faults_mended(run->faults) &&
             grid_settled(&run->grid) && grid_raised(&run->grid))
@@ -333,6 +331,33 @@ static void calm_down(struct running *run)
         pass_looking(run, LOOK_US);
     }
     if (run->trial->end == TRIAL_OPEN) not_calm(run);
+}
+
+static void calm_down(struct running *run)
+{
+    faults_end(run->faults);
+    load_calm(run->load);
+    trace_put(&run->trial->trace, world_now_us(run->grid.world), "", "all healed");
+    if (run->plan.repair) repair_checkpoint(&run->grid);
+    pass_looking(run, AFTER_US);
+    load_stop(run->load);
+    await_quiet(run);
+}
+
+/* A repaired run also has the rows of newer ones, so the record that is erased may be in two. */
+static void repair_runs(struct running *run)
+{
+    struct splitmix chance = splitmix_stream(run->options->seed, CHANCE_REPAIR, 0);
+    struct repair repair;
+    repair_checkpoint(&run->grid);
+    pass_looking(run, SECOND_US);
+    repair_begin(&repair, &run->grid, &run->trial->trace, splitmix_next(&chance));
+    for (uint64_t us = 0; run->trial->end == TRIAL_OPEN && !repair_step(&repair); us += LOOK_US) {
+        if (us >= REPAIR_US) end_with(run, TRIAL_VIOLATED, "a damaged run is not repaired");
+        pass_looking(run, LOOK_US);
+    }
+    load_erase_newest(run->load);
+    await_quiet(run);
 }
 
 static void await_healthy(struct running *run)
@@ -455,6 +480,7 @@ void trial_run(const struct trial_options *options, struct trial *trial)
     if (trial->end == TRIAL_OPEN && run.plan.outage && !run.plan.gray) outage(&run);
     if (trial->end == TRIAL_OPEN && run.plan.gray) gray_failures(&run);
     if (trial->end == TRIAL_OPEN) calm_down(&run);
+    if (trial->end == TRIAL_OPEN && run.plan.repair) repair_runs(&run);
     if (trial->end == TRIAL_OPEN) await_healthy(&run);
     if (trial->end == TRIAL_OPEN) judge(&run);
     if (trial->end == TRIAL_OPEN) days_pass(&run);

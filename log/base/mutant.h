@@ -21,6 +21,7 @@
     X(wal_unchecked, "the write-ahead log's batches are read without their checksum")       \
     X(run_unchecked, "blocks of a run are read without their checksum")                     \
     X(erased_stays, "runs with payloads that were erased are not written anew")             \
+    X(erased_first_only, "an erased payload is removed from only one of its runs")          \
     X(delta_short, "what brings a replica up to date lacks the rows of its first entry")    \
     X(duplicate_admitted, "a producer's number that was used is taken once more")           \
     X(checks_skipped, "checks of a transaction are not judged where it is applied")         \
@@ -60,7 +61,6 @@
 /* Bugs that need a history or a load that random seeds do not produce. Each has a test that plants
  * it and expects its own check to fail. */
 #define MUTANTS_OF_TESTS(X)                                                            \
-    X(erased_first_only, "an erased payload is removed from only one of its runs")     \
     X(erased_by_age, "the search for erased payloads assumes that runs never overlap") \
     X(erased_mark_kept, "the result of a search below cluster level 7 is trusted")     \
     X(erasure_first, "erasure takes both compaction slots, however many runs wait")    \

@@ -41,6 +41,9 @@ soak(selftest_gray "for bug in late_votes_lost election_interrupted timeouts_fix
   ./parley-sim --selftest --mutant $bug --faults gray --seconds 1; done" parley-sim)
 soak(sim_firewall "./parley-sim --seed $seed --seeds 20 --faults firewall,outage,add,remove,place \
   --seconds 1 && ./parley-sim --selftest --mutant relay_off --faults firewall" parley-sim)
+soak(sim_erasure "./parley-sim --seed $seed --seeds 20 --faults repair,restore,place,add,remove,replace \
+  --seconds 3 && for bug in erased_stays erased_first_only; do \
+  ./parley-sim --selftest --mutant $bug --faults repair --seconds 1; done" parley-sim)
 soak(harness_gray "${PROJECT_SOURCE_DIR}/build/parley-jepsen run --faults slowkill,crawl --minutes 6 \
   --rate 100 --seed $seed --out jepsen-gray && rm -r jepsen-gray" release build:parley-jepsen)
 soak(availability "${tests}/jepsen/availability_test 10 $seed" release build:parley-jepsen)

@@ -1,0 +1,27 @@
+/* jepsen/sim/repair.h -- a phase of a run in which one node finds a damaged run in each of its
+ * partitions, and repairs it from a peer.
+ *
+ * The fault `damage` ends with a new disk. Here the repaired runs stay, so that the read-back and
+ * the search for erased payloads meet them. Borrows: the grid and the trace. */
+#ifndef JEPSEN_SIM_REPAIR_H_
+#define JEPSEN_SIM_REPAIR_H_
+
+#include "jepsen/sim/grid.h"
+#include "jepsen/sim/trace.h"
+
+/* All fields are private. */
+struct repair {
+    struct grid *grid;
+    unsigned node;
+    uint64_t runs[GRID_PARTS]; /* The number of the damaged run; 0: none is left. */
+};
+
+/* Every replica that can begins a checkpoint, which adds a run. */
+void repair_checkpoint(struct grid *grid);
+/* Damages the runs. Does nothing in a cluster that cannot lose a node. The cluster must be healthy.
+ */
+void repair_begin(struct repair *repair, struct grid *grid, struct trace *trace, uint64_t dice);
+/* Call it repeatedly while the world runs. True: no damaged run is left. */
+bool repair_step(struct repair *repair);
+
+#endif /* JEPSEN_SIM_REPAIR_H_ */
