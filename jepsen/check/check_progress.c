@@ -60,9 +60,9 @@ static void cuts(struct seconds *s, const struct verdict *v)
 
 static void stalls(struct seconds *s, const struct history *h)
 {
-    for (size_t i = 0; i < h->stalls_count; i++) {
-        uint64_t from_ns = (uint64_t)h->stalls[i].time_ns;
-        uint64_t end = (from_ns + h->stalls[i].for_ns) / SECOND;
+    for (size_t i = 0; i < h->clients.stalls_count; i++) {
+        uint64_t from_ns = (uint64_t)h->clients.stalls[i].time_ns;
+        uint64_t end = (from_ns + h->clients.stalls[i].for_ns) / SECOND;
         for (uint64_t second = from_ns / SECOND + 1; second < end && second < s->count; second++)
             s->flags[second] |= CUT_OFF;
     }

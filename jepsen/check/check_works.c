@@ -93,8 +93,9 @@ static struct answers answers_of(const struct book *book)
 static int64_t stalled_ns(const struct history *h, int64_t from_ns, int64_t to_ns)
 {
     uint64_t sum = 0;
-    for (size_t i = 0; i < h->stalls_count; i++) {
-        uint64_t begin = (uint64_t)h->stalls[i].time_ns, end = begin + h->stalls[i].for_ns;
+    for (size_t i = 0; i < h->clients.stalls_count; i++) {
+        uint64_t begin = (uint64_t)h->clients.stalls[i].time_ns,
+                 end = begin + h->clients.stalls[i].for_ns;
         if (begin < (uint64_t)from_ns) begin = (uint64_t)from_ns;
         if (end > (uint64_t)to_ns) end = (uint64_t)to_ns;
         if (begin < end) sum += end - begin;

@@ -290,7 +290,6 @@ struct history {
     struct listing *listings;
     struct trouble *troubles;
     struct health *healths;
-    struct stall *stalls;
     struct about *abouts;
     size_t ops_count;
     size_t pushes_count;
@@ -302,8 +301,11 @@ struct history {
     size_t listings_count;
     size_t troubles_count;
     size_t healths_count;
-    size_t stalls_count;
     size_t abouts_count;
+    struct {
+        struct stall *stalls;
+        size_t stalls_count;
+    } clients;
     int64_t end_ns; /* The largest time told. */
     struct history_impl *impl;
 };

@@ -244,7 +244,7 @@ const struct line_home line_homes[LINE_COUNT] = {
     [LINE_LISTING] = HOME(listings, listing, NO_TIME),
     [LINE_TROUBLE] = HOME(troubles, trouble, offsetof(struct trouble, time_ns)),
     [LINE_HEALTH] = HOME(healths, health, offsetof(struct health, time_ns)),
-    [LINE_STALL] = HOME(stalls, stall, offsetof(struct stall, time_ns)),
+    [LINE_STALL] = HOME(clients.stalls, stall, offsetof(struct stall, time_ns)),
     [LINE_ABOUT] = HOME(abouts, about, NO_TIME),
 };
 
