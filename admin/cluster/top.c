@@ -52,7 +52,12 @@ static void top_table(const struct survey *survey, const struct slow_node nodes[
     for (unsigned i = 0; i < count; i++) {
         if (survey_drained(survey, survey_node(survey, i)) || !slow_why(nodes, count, i, why))
             continue;
-        printf("node %u: %s\n", survey_node(survey, i), why);
+        char address[IDENTITY_ADDRESS_BYTES];
+        identity_address_text(&survey->cli->nodes[i], address);
+        if (survey_node(survey, i) == 0)
+            printf("node at %s: %s\n", address, why);
+        else
+            printf("node %u: %s\n", survey_node(survey, i), why);
         slow = true;
     }
     if (!slow) printf("nothing is slow in the log store\n");
@@ -128,6 +133,11 @@ static int top_since(struct cli *cli)
     if (cli->since_ms == 0) return cli_fail(EXIT_USAGE, "--until needs --since");
     if (cli->until_ms != 0 && cli->until_ms <= cli->since_ms)
         return cli_fail(EXIT_USAGE, "--until must be later than --since");
+    /* A local time east of UTC would otherwise report that nobody sent anything. */
+    if (cli->since_ms / 1000 > (int64_t)time(NULL) + 1)
+        return cli_fail(
+            EXIT_USAGE,
+            "--since is in the future; times are in UTC unless they have an offset such as +02:00");
     int rv = senders_since(cli, &senders);
     if (rv != 0) return rv;
     if (cli->json)

@@ -6,6 +6,7 @@ import re
 import subprocess
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timedelta, timezone
 from time import gmtime, strftime, time as now
 
 from rig import HERE, PORT, WORK, User, command, parley, until, zipped
@@ -213,7 +214,13 @@ class OnACluster(unittest.TestCase):
         self.assertEqual(counts("--since", dawn), [("lark", 1, nest)])
         self.assertIn(("owl", 13, nest), counts("--since", "12h"))
         self.assertIn("WHO SENT MOST", parley("top", "--since", "1d"))
-        self.assertIn("12h", parley("top", "--since", "12 hours", code=2))
+        for duration in ["12 hours ago", "0h30m", "1w"]:
+            self.assertIn(("owl", 13, nest), counts("--since", duration))
+        for wrong in ["12", "1M", "1h30", "ago", "2026-12-24-05", "2026-12-24 18:30+99"]:
+            self.assertIn("expected a duration", parley("top", "--since", wrong, code=2))
+        east = datetime.fromisoformat(dawn).replace(tzinfo=timezone.utc).astimezone(timezone(timedelta(hours=2)))
+        self.assertEqual(counts("--since", east.isoformat()), [("lark", 1, nest)])
+        self.assertIn("in the future", parley("top", "--since", f"{east:%F %T}", code=2))
         self.assertIn("needs --since", parley("top", "--until", "1h", code=2))
 
 
