@@ -27,6 +27,14 @@ static int files_verify(struct chain_reader *reader, unsigned *files_count, uint
             *bytes += part->links[k].file_bytes;
         }
     }
+    if (rv != 0 && !reader->cli->json)
+        return cli_fail(
+            rv,
+            "backup %" PRIu64
+            " cannot be restored completely. If the cluster still runs, "
+            "`parley backup` without --quick copies that data again. If not, restore an "
+            "older backup with --until, or add --salvage",
+            reader->backup->number);
     return rv;
 }
 
