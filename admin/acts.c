@@ -44,7 +44,7 @@ int cli_acts(struct cli *cli)
 {
     struct survey survey;
     const char *cluster;
-    int rv = survey_ask(cli, &survey);
+    int rv = survey_one_cluster(cli, &survey);
     if (rv != 0) return rv;
     const json_t *nodes = nodes_known(&survey, &cluster);
     if (nodes != NULL && cli->guessed && !all_local(nodes))

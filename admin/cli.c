@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "raft/client/restored.h"
+
 enum { READY_MS = 5000, ASK_MS = 60000, SECRET_BYTES_MAX = 8192, DEV_NODES_SEEDS = 3 };
 
 static bool says_json; /* --json was given. */
@@ -325,6 +327,7 @@ int cli_open(struct cli *cli, struct cli_link *link, bool wait)
         link_free(link);
         return cli_fail(EXIT_FAILED, "client: %s", err_text(err));
     }
+    client_pin_cluster(link->client, cli->pinned);
     if (!wait) return 0;
     client_when_ready(link->client, READY_MS, link_ready, &ready);
     if (cli_run(link, &ready.done, 2 * READY_MS) && ready.err == 0) return 0;

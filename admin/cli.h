@@ -36,7 +36,8 @@ struct cli {
     struct env_address nodes[NODES_MAX];
     unsigned nodes_count;
     struct tls_settings tls;
-    bool guessed; /* Nobody named nodes: they are where `parley dev` puts them. */
+    bool guessed;    /* Nobody named nodes: they are where `parley dev` puts them. */
+    uint64_t pinned; /* The cluster that a survey chose; cli_open uses no other. 0: any. */
     struct cluster_options cluster;
     bool json;
     uint64_t nodes_wanted, fronts_wanted, partitions;
@@ -120,7 +121,8 @@ MUST_CHECK int cli_cluster_find(const struct cli *cli, struct cli_cluster *out);
  * an exit code after its message. */
 MUST_CHECK int cli_find_nodes(struct cli *cli);
 /* For what changes a cluster: say on stderr (not with --json) which one that is. One that nobody
- * named must be of `parley dev`. 0 or an exit code after its message. */
+ * named must be of `parley dev`, and the named nodes must not belong to several. 0 or an exit code
+ * after its message. */
 MUST_CHECK int cli_acts(struct cli *cli);
 /* The front-ends' WebSocket addresses: from --dir or --port; and from --dir whether they speak TLS,
  * and by which authority. */

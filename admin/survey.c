@@ -1,6 +1,8 @@
 /* admin/survey.c -- see survey.h. */
 #include "admin/survey.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -72,6 +74,8 @@ static void said_done(struct client_status *request, int err, struct slice text)
     said->err = err;
     if (err == 0) said->tree = json_loadb(text.data, text.len, 0, NULL);
     if (said->tree != NULL) survey->answers_count++;
+    const char *cluster = json_string_value(json_object_get(said->tree, "cluster"));
+    if (cluster != NULL) said->cluster = strtoull(cluster, NULL, 16);
     if (--survey->pending_count > 0) return;
     survey->done = true;
     map_note(survey);
@@ -104,6 +108,81 @@ int survey_ask(struct cli *cli, struct survey *survey)
     cli_close(&link);
     return 0;
 }
+
+/* ---- nodes of several clusters ---- */
+
+/* A client talks to one cluster only, so each node of another one needs a client of its own. */
+static int ask_with_foreign(struct cli *cli, struct survey *survey)
+{
+    int rv = survey_ask(cli, survey);
+    for (unsigned i = 0; rv == 0 && i < cli->nodes_count; i++) {
+        if (survey->nodes[i].err != ERR_FOREIGN) continue;
+        struct cli alone = *cli;
+        struct survey answer;
+        alone.nodes[0] = cli->nodes[i];
+        alone.nodes_count = 1;
+        alone.pinned = 0;
+        rv = survey_ask(&alone, &answer);
+        survey->nodes[i].cluster = answer.nodes[0].cluster;
+        survey_free(&answer);
+        if (rv != 0) survey_free(survey);
+    }
+    return rv;
+}
+
+/* The cluster that most nodes belong to, or on a tie the first one's; 0: there is none. */
+static uint64_t cluster_of_most(const struct survey *survey)
+{
+    uint64_t best = 0;
+    unsigned best_count = 0;
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        unsigned count = 0;
+        for (unsigned k = 0; k < survey->cli->nodes_count; k++)
+            count += survey->nodes[k].cluster == survey->nodes[i].cluster;
+        if (survey->nodes[i].cluster == 0 || count <= best_count) continue;
+        best = survey->nodes[i].cluster;
+        best_count = count;
+    }
+    return best;
+}
+
+bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES])
+{
+    char address[IDENTITY_ADDRESS_BYTES], list[SURVEY_CONFLICT_BYTES - 400] = "";
+    uint64_t most = cluster_of_most(survey);
+    bool several = false;
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        uint64_t cluster = survey->nodes[i].cluster;
+        if (cluster == 0) continue;
+        several |= cluster != most;
+        identity_address_text(&survey->cli->nodes[i], address);
+        snprintf(list + strlen(list), sizeof(list) - strlen(list), "%s%s is in %016" PRIx64,
+                 list[0] == '\0' ? "" : ", ", address, cluster);
+    }
+    if (several)
+        snprintf(out, SURVEY_CONFLICT_BYTES,
+                 "the nodes belong to different clusters: %s. After a restore or a recovery, keep "
+                 "the cluster whose id that command printed, even if it has fewer nodes here: stop "
+                 "logd on the other nodes, and move their data folders aside. To use one cluster "
+                 "meanwhile, name only its nodes with --nodes",
+                 list);
+    return several;
+}
+
+int survey_one_cluster(struct cli *cli, struct survey *survey)
+{
+    char conflict[SURVEY_CONFLICT_BYTES];
+    int rv = ask_with_foreign(cli, survey);
+    if (rv != 0) return rv;
+    if (survey_conflict(survey, conflict)) {
+        survey_free(survey);
+        return cli_fail(EXIT_UNHEALTHY, "nothing was done: %s", conflict);
+    }
+    if (cli->pinned == 0) cli->pinned = cluster_of_most(survey);
+    return 0;
+}
+
+/* ---- the other nodes of the cluster ---- */
 
 /* Where node `number` answered; NULL: nowhere. It may have moved since the map was made. A member
  * comes before a copy of it that was refused. */
@@ -264,12 +343,17 @@ static int restoring_find(struct survey *survey)
 
 int survey_make(struct cli *cli, struct survey *survey)
 {
-    int rv = survey_ask(cli, survey);
-    if (rv == 0 && survey_learn(survey)) {
+    char conflict[SURVEY_CONFLICT_BYTES];
+    int rv = ask_with_foreign(cli, survey);
+    if (rv != 0) return rv;
+    bool ambiguous = survey_conflict(survey, conflict);
+    if (cli->pinned == 0) cli->pinned = cluster_of_most(survey);
+    if (ambiguous || survey_learn(survey)) {
         survey_free(survey);
-        rv = survey_ask(cli, survey);
+        rv = ask_with_foreign(cli, survey);
     }
     if (rv != 0) return rv;
+    survey->ambiguous = ambiguous;
     if (survey->answers_count > 0) {
         rv = survey_ask_mapped(survey);
         if (rv == 0) rv = restoring_find(survey);

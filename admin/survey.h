@@ -9,19 +9,23 @@
 #include "admin/cli.h"
 #include "raft/wire/identity.h"
 
+enum { SURVEY_CONFLICT_BYTES = 1400 };
+
 struct survey {
     struct cli *cli;
     struct said {
         struct client_status request;
         struct survey *survey;
         int err;
-        json_t *tree;    /* NULL: no answer. Owned. */
-        json_t *mapped;  /* Of one that moved: what answers at its address in the cluster map. */
-    } nodes[NODES_MAX];  /* In the order of cli->nodes. */
-    struct identity map; /* The newest; of no partitions when none was told that is understood. */
+        uint64_t cluster; /* The one that the node belongs to; 0: none, or unknown. */
+        json_t *tree;     /* NULL: no answer. Owned. */
+        json_t *mapped;   /* Of one that moved: what answers at its address in the cluster map. */
+    } nodes[NODES_MAX];   /* In the order of cli->nodes. */
+    struct identity map;  /* The newest; of no partitions when none was told that is understood. */
     void (*answered)(struct survey *survey); /* May be NULL. */
     unsigned pending_count, answers_count;
     bool done;
+    bool ambiguous; /* The named nodes belong to several clusters. Set by survey_make. */
     bool restoring; /* A restore or a recovery has begun and not finished. Set by survey_make. */
 };
 
@@ -31,10 +35,17 @@ MUST_CHECK int survey_ask(struct cli *cli, struct survey *survey);
  * in the client's list; borrowed until return. answered runs once, and may free the survey. */
 void survey_begin(struct survey *survey, struct cli *cli, struct client *client,
                   const unsigned places[], void (*answered)(struct survey *survey));
-/* Ask every node of the cluster that cli names a part of, and put them into cli->nodes. 0, or an
- * exit code after its message: EXIT_NO_NODE when none answers. */
+/* Like survey_ask, but fails if the nodes belong to several clusters. Sets cli->pinned. */
+MUST_CHECK int survey_one_cluster(struct cli *cli, struct survey *survey);
+/* Ask every node of the cluster that cli names a part of, put them into cli->nodes, and set
+ * cli->pinned. If the named nodes belong to several clusters, only they are asked, and the answers
+ * are those of the cluster that has most of them. 0, or an exit code after its message:
+ * EXIT_NO_NODE when none answers. */
 MUST_CHECK int survey_make(struct cli *cli, struct survey *survey);
 void survey_free(struct survey *survey);
+
+/* Whether the nodes belong to several clusters; then out says which, and what to do. */
+bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES]);
 
 /* A field that is a number; 0: there is none, or it is below. */
 uint64_t survey_number(const json_t *tree, const char *key);

@@ -380,6 +380,9 @@ static void backup_print(const struct backing *backing)
 
 static int nodes_check(const struct backing *backing)
 {
+    char conflict[SURVEY_CONFLICT_BYTES];
+    if (backing->survey.ambiguous && survey_conflict(&backing->survey, conflict))
+        return cli_fail(EXIT_UNHEALTHY, "nothing was done: %s", conflict);
     /* Such a cluster may still have messages and accounts that were revoked. */
     if (backing->survey.restoring) return cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE);
     for (unsigned i = 0; i < backing->cli->nodes_count; i++)

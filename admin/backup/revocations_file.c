@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "admin/backup/revocations.h"
+#include "admin/survey.h"
 
 enum {
     FILE_BYTES_MAX = 1 << 30, /* Millions of users. */
@@ -139,7 +140,11 @@ int command_backup_revocations(struct cli *cli)
     struct cli_link link;
     struct backup_folder folder;
     int64_t time_ms = 0;
-    int rv = cli_open(cli, &link, true);
+    struct survey survey;
+    int rv = survey_one_cluster(cli, &survey);
+    if (rv != 0) return rv;
+    survey_free(&survey);
+    rv = cli_open(cli, &link, true);
     if (rv != 0) return rv;
     rv = folder_find(cli, &link, cli->words[0], &folder);
     if (rv == 0) rv = revocations_update(cli, &link, &folder, REVOCATIONS_TRY, &time_ms);

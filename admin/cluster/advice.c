@@ -74,6 +74,17 @@ static unsigned lost_count(const struct survey *survey)
     return missing && was_in_use(survey) ? count : 0;
 }
 
+static bool needs_backup(const struct survey *survey)
+{
+    for (unsigned p = 0; p < survey->map.parts_count; p++) {
+        bool held = false;
+        for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+            held |= has_data(&survey->nodes[i]) && survey_holds(&survey->nodes[i], p);
+        if (!held) return true;
+    }
+    return false;
+}
+
 bool advice_majority_lost(const struct survey *survey)
 {
     return lost_count(survey) > 0;
@@ -113,15 +124,18 @@ const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES])
 {
     char lost[NUMBERS_BYTES], left[NUMBERS_BYTES], nodes[NODES_MAX * IDENTITY_ADDRESS_BYTES];
     unsigned count = lost_count(survey);
+    if (survey_conflict(survey, out)) return out;
     snprintf(out, ADVICE_BYTES, "%s", survey->restoring ? ADVICE_RESTORE : "");
     if (survey->restoring || count == 0) return out;
-    snprintf(out, ADVICE_BYTES,
-             "%u of %u partitions have no majority. If you can, bring %s back with the old data: "
-             "then nothing is lost. If that data is gone for good, stop logd on %s, move each data "
-             "folder aside, start logd on an empty folder on every node, and run `parley cluster "
-             "recover OLD-FOLDER... --nodes %s` (with the new addresses, if they change)",
-             count, survey->map.parts_count, numbers_text(survey, false, lost),
-             numbers_text(survey, true, left), addresses_text(survey->cli, nodes, sizeof(nodes)));
+    snprintf(
+        out, ADVICE_BYTES,
+        "%u of %u partitions have no majority. If you can, bring %s back with the old data: "
+        "then nothing is lost. If that data is gone for good, stop logd on %s, move each data "
+        "folder aside, start logd on an empty folder on every node, and run `parley cluster "
+        "recover OLD-FOLDER... --nodes %s` (with the new addresses, if they change)%s",
+        count, survey->map.parts_count, numbers_text(survey, false, lost),
+        numbers_text(survey, true, left), addresses_text(survey->cli, nodes, sizeof(nodes)),
+        needs_backup(survey) ? ". Add --backup FOLDER: some partitions have no replica left" : "");
     return out;
 }
 

@@ -1,5 +1,6 @@
 /* admin/cluster/advice.h -- what to do about a cluster that cannot heal by itself: its majority is
- * lost, or its restore is unfinished. `status`, `init` and `replace` all give this same advice.
+ * lost, its restore is unfinished, or it shares its addresses with another cluster. `status`,
+ * `init` and `replace` all give this same advice.
  *
  * Tests: recover_test follows it literally. */
 #ifndef ADMIN_CLUSTER_ADVICE_H_
@@ -11,12 +12,12 @@
     "a restore is unfinished, so front-ends serve nothing. If `parley restore` (or `parley " \
     "cluster recover`) is no longer running, run the same command again"
 
-enum { ADVICE_BYTES = 1400 };
+enum { ADVICE_BYTES = SURVEY_CONFLICT_BYTES };
 
 /* Whether the cluster has been in use, and too few voters of some partition answer to elect a
  * leader. */
 bool advice_majority_lost(const struct survey *survey);
-/* The advice as one line; empty if neither case applies. Returns out. */
+/* The advice as one line; empty if none of these cases applies. Returns out. */
 const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES]);
 
 /* Ask the nodes, and fail with the advice if there is any. 0, or an exit code after its message. */

@@ -78,7 +78,8 @@ static int plan_make(struct resizing *r)
     r->request.dry = true;
     for (step(r); r->err != 0; step(r)) {
         if (is_final(r->err) || env_now_ms(r->link.env) - since_ms > PLAN_MS)
-            return cli_fail(exit_of(r->err), "nothing was done: %s", r->why);
+            return cli_fail(exit_of(r->err), "nothing was done: %s%s", r->why,
+                            is_final(r->err) ? "" : "; `parley status` says what to do");
         rest(r);
     }
     r->request.dry = false;

@@ -180,7 +180,11 @@ static bool most_are_past(const struct survey *survey)
 static void silent_words(const struct said *said, char out[NAME_BYTES])
 {
     unsigned number = survey_node(said->survey, (unsigned)(said - said->survey->nodes));
-    if (said->err == ERR_FOREIGN)
+    if (said->err == ERR_FOREIGN && said->cluster != 0 &&
+        said->cluster != said->survey->map.cluster)
+        snprintf(out, NAME_BYTES, "down: it belongs to another cluster, %016llx",
+                 (unsigned long long)said->cluster);
+    else if (said->err == ERR_FOREIGN)
         snprintf(out, NAME_BYTES,
                  "down: its folder belongs to another cluster: start it on its own, or on none");
     else if (said->err != 0 && survey_connected(said->survey, number))
@@ -321,7 +325,8 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
     else if (node_missed(said) != 0)
         snprintf(out, NAME_BYTES, "has no connection to node %llu",
                  (unsigned long long)node_missed(said));
-    else if (relayed_from != NULL)
+    else if (relayed_from != NULL &&
+             is_long_up(said->tree)) /* Relays outlast a restart a little. */
         snprintf(out, NAME_BYTES,
                  "%s can reach it only through another node: open its client port in the firewall",
                  relayed_from);
@@ -439,14 +444,30 @@ static void status_json(const struct survey *survey, const struct part_view *vie
                          nodes, "partitions", parts_json(views, count)));
 }
 
+static bool cert_expires_soon(const json_t *tree)
+{
+    const json_t *days = json_object_get(tree, "cert_days");
+    return days != NULL && json_integer_value(days) < CERT_WARN_DAYS;
+}
+
 /* What is no fault yet, behind its state. */
 static void cert_words(const json_t *tree, char out[NAME_BYTES])
 {
-    const json_t *days = json_object_get(tree, "cert_days");
     out[0] = '\0';
-    if (days != NULL && json_integer_value(days) < CERT_WARN_DAYS)
-        snprintf(out, NAME_BYTES, "; its certificate ends in %d days: parley cert new",
-                 (int)json_integer_value(days));
+    if (cert_expires_soon(tree))
+        snprintf(out, NAME_BYTES, "; its certificate ends in %d days",
+                 (int)json_integer_value(json_object_get(tree, "cert_days")));
+}
+
+static void renewal_print(const json_t *tree)
+{
+    unsigned node = (unsigned)survey_number(tree, "node");
+    if (!cert_expires_soon(tree)) return;
+    printf(
+        "to renew the certificate of node %u: in the folder with ca.key, delete any node%u.pem and "
+        "run `parley cert new node%u --role node --node %u`; copy the new file over the node's "
+        "cluster-cert, and run `systemctl reload logd` there\n",
+        node, node, node, node);
 }
 
 /* Its zone, and what it has unless that is all. */
@@ -532,6 +553,10 @@ static void command_print(const struct survey *survey)
         separator = ',';
     }
     putchar('\n');
+    if (fresh)
+        printf(
+            "to bring back old data instead: parley restore (a backup), or parley cluster recover "
+            "(a data folder)\n");
 }
 
 static void status_table(const struct survey *survey, const struct part_view *views, unsigned count,
@@ -571,6 +596,8 @@ static void status_table(const struct survey *survey, const struct part_view *vi
         printf("  %s: %s\n", views[p].words, list);
     }
     command_print(survey);
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+        renewal_print(survey->nodes[i].tree);
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (change_words(&survey->nodes[i], list)) printf("%s\n", list);
     if (change_moves(survey, list)) printf("%s\n", list);

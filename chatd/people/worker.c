@@ -82,7 +82,10 @@ static void say_unled(struct worker *worker, uint64_t now_ms)
         diag_warn(&worker->diag, "chatd", RESTORING);
     else
         diag_warn(&worker->diag, "chatd", "no leader known partitions=%u of=%u%s", partitions - led,
-                  partitions, led > 0 ? "" : ": did the nodes move? `nodes` tells where they are");
+                  partitions,
+                  led > 0 ? ""
+                          : ": did the nodes move? Check `nodes`. After a restore or a recovery, "
+                            "restart this front-end");
 }
 
 static void worker_tick(struct env_timer *timer)

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "raft/client/client_impl.h"
+#include "raft/client/restored.h"
 
 enum {
     SILENT_MS = 3 * CLIENT_PROBE_MS, /* Three probes without an answer. */
@@ -78,14 +79,26 @@ static bool is_lone_past(const struct wire_map *map, const struct wire_map *know
            (known->nodes_count > 1 || known->nodes[0].number != map->nodes[0].number);
 }
 
+void client_pin_cluster(struct client *client, uint64_t cluster)
+{
+    CHECK(!client->mapped);
+    client->pinned = cluster;
+}
+
+static bool is_foreign(const struct client *client, uint64_t cluster)
+{
+    if (client->mapped) return cluster != client->map.cluster;
+    return client->pinned != 0 && cluster != client->pinned;
+}
+
 static int take_map(struct client_node *node, struct slice body)
 {
     struct client *client = node->client;
     struct wire_map map;
     int err = wire_map_decode(body, &map);
     if (err != 0) return err;
+    if (is_foreign(client, map.cluster)) return ERR_FOREIGN;
     if (client->mapped) {
-        if (map.cluster != client->map.cluster) return ERR_FOREIGN;
         if (map.parts_count != client->map.parts_count) return ERR_CORRUPT;
         if (is_lone_past(&map, &client->map)) return ERR_FOREIGN;
         if (map.version <= client->map.version) return 0;
@@ -117,7 +130,7 @@ static int take_welcome(struct client_node *node, struct slice body)
     int err = wire_welcome_decode(body, &m);
     if (err != 0) return err;
     if (m.version < WIRE_VERSION_MIN || m.version > WIRE_VERSION_MAX) return ERR_VERSION;
-    if (client->mapped && m.cluster != 0 && m.cluster != client->map.cluster) return ERR_FOREIGN;
+    if (m.cluster != 0 && is_foreign(client, m.cluster)) return ERR_FOREIGN;
     if (node->relay.to != 0) err = relay_welcomed(node, m.node);
     if (err != 0) return err;
     node->number = m.node;

@@ -319,6 +319,7 @@ struct client {
     uint64_t number; /* Drawn: names this client in hello. */
     struct wire_map map;
     bool mapped;
+    uint64_t pinned; /* The only cluster whose map is accepted; 0: any. */
     struct ready *ready;
     struct env_timer ending; /* Tells what ENDED, a moment later; frees the client at its end. */
     bool closing;

@@ -12,6 +12,11 @@
 #define RESTORE_STREAM "sys/restore"
 #define RESTORE_DONE "done"
 
+/* Right after client_create: use only the nodes of this cluster, instead of the cluster that
+ * answers first. After a restore, nodes of the old cluster may answer at some addresses. 0: any
+ * cluster. */
+void client_pin_cluster(struct client *client, uint64_t cluster);
+
 /* Right after client_create: of a restored cluster this client knows no leader, and so sends
  * nothing, until it has read RESTORE_DONE. */
 void client_await_restore(struct client *client);

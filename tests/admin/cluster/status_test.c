@@ -125,6 +125,16 @@ Test(status, a_node_that_a_front_end_cannot_reach_is_named)
     cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
+/* A front-end may reach a node that starts through a relay first, and keeps that for some seconds.
+ */
+Test(status, a_relay_just_after_a_restart_is_no_blocked_port)
+{
+    second = "\"clients\":{\"relayed\":1,\"relayed_from\":\"f:4711\"},";
+    uptime_ms = 3000;
+    look = "| grep -q firewall";
+    cr_expect_eq(status_of(NEW_THIRD), 1);
+}
+
 /* A lone node goes on leading, although it commits nothing. */
 Test(status, a_disk_that_hangs_is_named)
 {
@@ -175,7 +185,7 @@ Test(status, a_certificate_that_ends_soon_is_told)
     look = "| grep -q certificate";
     cr_expect_eq(status_of(NEW_THIRD), 1);
     cert_days = 29;
-    look = "| grep -q '^2 .* ok; its certificate ends in 29 days: parley cert new'";
+    look = "| grep -q '^2 .* ok; its certificate ends in 29 days'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
