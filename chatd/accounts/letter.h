@@ -10,7 +10,7 @@ struct worker;
 
 enum {
     LETTERS_MAX = 32,
-    LETTERS_USER_MAX = 8, /* Of them, what one signed-in user can cause. */
+    LETTERS_USER_MAX = 8, /* The share of one signed-in user. */
     LETTER_NAMES_MAX = 8, /* Attributes about log-in names: an account has three at most. */
 };
 

@@ -20,7 +20,9 @@
 enum {
     RESETS_MAX = 5,
     RESET_ROWS_MAX = 2 * RESETS_MAX, /* Several that are made at the same time may exceed it. */
-    RESET_DROPS_MAX = 2 + RESET_ROWS_MAX + 2 * PASSKEYS_MAX, /* Likewise; with the cut. */
+    /* The rows that securing an account changes. Passkeys can exceed their limit in the same way.
+     */
+    RESET_DROPS_MAX = 2 + RESET_ROWS_MAX + 2 * PASSKEYS_MAX,
     RESET_KEY_BYTES = 6 + SECRET_MARK_BYTES,
 };
 

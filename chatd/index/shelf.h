@@ -30,7 +30,7 @@ MUST_CHECK int shelf_open(const char *folder, uint64_t cluster, uint64_t epoch, 
 /* Where the file is in folder, for looker_open. ERR_TOO_BIG. */
 MUST_CHECK int shelf_path(const char *folder, char out[SHELF_PATH_BYTES]);
 void shelf_close(struct shelf *shelf);                   /* NULL is fine. */
-void shelf_set_cache(struct shelf *shelf, size_t bytes); /* Of SQLite's page cache. */
+void shelf_set_cache(struct shelf *shelf, size_t bytes); /* Sizes SQLite's page cache. */
 /* Delete it from disk; before shelf_open or after shelf_close. */
 void shelf_erase(const char *folder);
 

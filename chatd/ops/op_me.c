@@ -28,9 +28,9 @@ enum { PROFILE_ROWS_MAX = 64 }; /* More than there are: later builds may add som
 
 struct me {
     struct call call;
-    struct permit permit; /* Of oneself, for the rank; or of a bot. */
+    struct permit permit; /* The caller's, for their role, or a bot's. */
     bool own;             /* It is me.get. */
-    const char *rank;     /* Of me.get; NULL for a member. */
+    const char *rank;     /* The role that me.get returns; NULL for a member. */
     struct client_query query;
     struct client_txn txn;
     char stream[USER_STREAM_BYTES];

@@ -15,7 +15,7 @@ struct thread {
     struct reading reading;
     struct client_txn txn;
     seq_t seq;
-    seq_t read;         /* Of thread.mark; 0 in chat.thread. */
+    seq_t read;         /* The position that thread.mark sets; 0 in chat.thread. */
     seq_t head;         /* The chat's last event when the root was read. */
     bool given, follow; /* As asked; not given: tell how it is. */
     char stream[THREADS_STREAM_BYTES], key[THREADS_KEY_BYTES];

@@ -20,7 +20,7 @@ struct threads;
 struct thread_row {
     struct threads *threads;
     struct followed thread;         /* Borrows from the list's rows. */
-    const struct thread_row *first; /* Of the same chat: that row has the next two. */
+    const struct thread_row *first; /* The chat's first row, which holds the next two fields. */
     struct replies_query unread;
     bool member;
 };

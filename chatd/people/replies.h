@@ -48,7 +48,7 @@ struct replies_query {
 
     struct replies replies; /* Answers. */
     struct thread_reads reads;
-    uint64_t read_ordinal; /* Of reads.channel. */
+    uint64_t read_ordinal; /* The ordinal of reads.channel. */
     struct stream_head head;
     seq_t probe_thread; /* 0: in none. */
 

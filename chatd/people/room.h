@@ -77,7 +77,7 @@ struct rooms {
     struct budgets *budgets;
     struct room *by_chat;      /* Private. */
     size_t seats_count, bytes; /* Sums over all rooms. */
-    size_t events_bytes;       /* Likewise, of events_memory. */
+    size_t events_bytes;       /* The sum of their events_memory. */
     size_t events_bytes_max;   /* Above it, the largest caches shrink; 0: no limit. */
     struct reactions_known reactions;
     struct thread_writers thread_writers;

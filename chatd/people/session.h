@@ -57,7 +57,7 @@ struct session_expiry {
 struct session_calls {
     struct call *first;
     unsigned count;
-    unsigned changes_count; /* Of them: changes of chats. chatd/ops/change.c writes it. */
+    unsigned changes_count; /* How many are chat changes; kept by chatd/ops/change.c. */
     size_t bytes;
 };
 

@@ -36,7 +36,7 @@ struct visitor {
     struct slice origin; /* As conn_origin. */
     uint64_t address;    /* As conn_address. */
     enum visit_kind kind;
-    const struct permit *permit; /* Of VISIT_ERRAND: it was granted just now. */
+    const struct permit *permit; /* For VISIT_ERRAND, the permit that was just granted. */
 };
 
 /* Ask for operation name with fields, JSON text, and answer request with its answer. */

@@ -154,7 +154,7 @@ struct transport_conns {
     unsigned sockets;     /* In the list. */
     unsigned open;        /* WebSockets among them, until closed. */
     size_t queue_bytes;   /* Sum over the connections. */
-    size_t rx_bytes;      /* Likewise, of unfinished messages and heads. */
+    size_t rx_bytes;      /* Their unfinished messages and request heads. */
     size_t partial_bytes; /* Likewise. */
 };
 

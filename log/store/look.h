@@ -11,8 +11,8 @@
 struct store_look {
     uint64_t owner;
     index_t index;    /* What the manifest stands for; later entries are in the write-ahead log. */
-    term_t term;      /* Of that entry. */
-    int64_t time_ms;  /* Of that entry. */
+    term_t term;      /* That entry's term. */
+    int64_t time_ms;  /* That entry's time. */
     batch_t wal_from; /* Entries in earlier batches of that log are void. */
     unsigned runs_count;
     uint64_t runs_bytes;

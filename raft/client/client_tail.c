@@ -47,7 +47,7 @@ struct part_tails {
     struct list resting; /* A node ended them; they are queued after a pause. */
     struct client_node *node;
     uint64_t first_id;      /* Tails with a lower id are not in `open`. */
-    unsigned opening_count; /* Of those in `open`. */
+    unsigned opening_count; /* The tails in `open` that await an answer. */
 };
 
 struct client_tails {

@@ -77,7 +77,7 @@ MUST_CHECK int link_hello_decode(struct slice body, struct link_hello *m);
 /* In place of HELLO, from LEVEL_RELAY on: the rest of this connection is a client's, in both
  * directions (WIRE_RELAY in raft/wire/wire.h). */
 struct link_relay {
-    uint64_t cluster, from, start; /* Of the relaying node, as in its HELLO. */
+    uint64_t cluster, from, start; /* The relaying node's, as in its HELLO. */
     uint8_t to;
     uint8_t role;        /* enum cert_role of the client's certificate; CERT_NONE: it has none. */
     struct slice client; /* The client's address, for people. Cut to LINK_CLIENT_BYTES_MAX. */

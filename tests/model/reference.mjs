@@ -60,7 +60,7 @@ export class Event {
     target = null; // The message that an edit, reaction or pin changes.
     root = null; // The message in whose thread this one is.
     origin = null; // The author of the message that this one is a forwarded copy of.
-    followers = new Map(); // Of the thread on this message: user -> whether they follow it.
+    followers = new Map(); // By user: whether they follow this message's thread.
     listed = new Set(); // The users whose list of threads includes that thread.
     positions = new Map(); // By user: the read position in that thread.
 

@@ -17,7 +17,7 @@ import { latestEvents } from './exports.mjs';
 import { compose, record } from './messages.mjs';
 
 const MAX_BOTS = 3;
-const MAX_HOOKS = 3; // Of each kind.
+const MAX_HOOKS = 3; // The limit applies to each kind.
 
 const bots = (t) => t.world.users.filter(({ kind, removed }) => kind === 'bot' && !removed);
 const hooks = (t) => t.world.users.filter(({ kind }) => kind === 'hook');
