@@ -109,8 +109,8 @@ void step_install(const struct scene *scene)
     site_do(site,
             "for file in secret backup.key; do head -c 32 /dev/urandom | base64 >$file; done");
     set_up(site);
-    if (scene->earlier) { /* It may know neither certificates nor search. */
-        site_do(site, "sed -i -E 's/^(cluster-|index)/# &/' machine-*/*.ini");
+    if (scene->earlier) { /* It may know no certificates, search or key restrictions. */
+        site_do(site, "sed -i -E 's/^(cluster-|index|restrict-key)/# &/' machine-*/*.ini");
         for (unsigned machine = 1; machine <= STEP_FRONTS; machine++)
             site_install(site, machine, BUILD_EARLIER);
     }
