@@ -21,6 +21,8 @@
 enum {
     FETCH_AHEAD_MAX = 8, /* Entries whose rows are pinned before their turn. */
     TURN_WORK = 8192,    /* Of store_work: what applying takes from a turn at most. */
+    /* Both limits are for this election timeout. */
+    TURN_ELECTION_MS = 300,
     /* A follower applies its queue at this size, or at the next tick. A new leader has to apply it
      * first, and `parley upgrade-check` reports a lag above 32 entries. */
     GATHER_COUNT = 16,
@@ -211,16 +213,24 @@ static void item_go_on(struct env_timer *timer)
         item_move(item, APPLY_FETCHING);
 }
 
+/* The limits per turn grow with the election timeout. Otherwise, a node that gets few turns would
+ * take minutes to apply its backlog, and accept no entries meanwhile. */
+static unsigned turn_scale(const struct part *part)
+{
+    unsigned scale = part->config.election_ms / TURN_ELECTION_MS;
+    return scale > 1 ? scale : 1;
+}
+
 /* Whether a turn that began with store_work at `before` has done its share. */
 static bool turn_over(const struct part *part, uint64_t before)
 {
-    return store_work(part->store) - before >= TURN_WORK;
+    return store_work(part->store) - before >= (uint64_t)TURN_WORK * turn_scale(part);
 }
 
 static void fetch_ahead(struct part *part, uint64_t before)
 {
-    unsigned ahead = 0;
-    for (struct apply_item *item = part->applying.first; item != NULL && ahead < FETCH_AHEAD_MAX;
+    unsigned ahead = 0, ahead_max = FETCH_AHEAD_MAX * turn_scale(part);
+    for (struct apply_item *item = part->applying.first; item != NULL && ahead < ahead_max;
          item = item->next) {
         if (item->type != GATE_NORMAL) continue;
         if (ahead > 0 && turn_over(part, before)) return;
