@@ -18,7 +18,7 @@ enum {
     NAME_BYTES = 160,
     LIST_BYTES = 1400,
     HUNG_US = 3000000,  /* The cluster works with syncs of up to 2 s. */
-    SLOW_US = 1000000,  /* A message waits for a few syncs, so people notice these. */
+    SLOW_US = 500000,   /* A write can wait for six syncs, so people notice these. */
     CONNECT_MS = 10000, /* Nodes that are up for so long are connected. */
 };
 

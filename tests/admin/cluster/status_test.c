@@ -148,10 +148,10 @@ Test(status, a_disk_that_hangs_is_named)
 
 Test(status, a_slow_disk_is_named_while_it_is_in_use)
 {
-    look = "| grep -q '^2 .* its disk takes 1.5 s for a write'";
-    second = "\"wal\":{\"stall_us\":100,\"sync_us_last\":1500000},";
+    look = "| grep -q '^2 .* its disk takes 0.8 s for a write'";
+    second = "\"wal\":{\"stall_us\":100,\"sync_us_last\":800000},";
     cr_expect_eq(status_of(NEW_THIRD), 0);
-    second = "\"wal\":{\"stall_us\":0,\"sync_us_last\":1500000},";
+    second = "\"wal\":{\"stall_us\":0,\"sync_us_last\":800000},";
     cr_expect_eq(status_of(NEW_THIRD), 1);
 }
 
