@@ -5,6 +5,7 @@
 
 #include "jepsen/sim/damage.h"
 #include "jepsen/sim/splitmix.h"
+#include "raft/node/links.h"
 #include "raft/node/seen.h"
 #include "raft/part/part.h"
 
@@ -764,12 +765,29 @@ static void replicas_stop(struct faults *faults, unsigned node)
     note(faults, faults->grid->nodes[node].name, "is told that its history is wrong");
 }
 
+/* Whether one node has been told that another's disk is slow. */
+static bool known_as_slow(const struct faults *faults, unsigned observer, unsigned node)
+{
+    struct node_view own, other;
+    int64_t wall_ms;
+    uint8_t flags;
+    if (faults->grid->nodes[observer].node == NULL || faults->grid->nodes[node].node == NULL)
+        return false;
+    node_view(faults->grid->nodes[observer].node, &own);
+    node_view(faults->grid->nodes[node].node, &other);
+    return own.links != NULL && other.raft_id != 0 &&
+           links_heard(own.links, other.raft_id, &wall_ms, &flags) && (flags & LINK_STATE_SLOW);
+}
+
 static void scarce_begin(struct act *f)
 {
     unsigned other = f->plan->other;
     /* Only then is a majority left with any disk full and one more node of no use. */
     f->alone =
         f->faults->on_count == 1 && faults_all_well(f->faults) && grid_bears(f->faults->grid) > 0;
+    /* A disk that is known to be slow counts as stalled only after 5 s, which outlasts the fault.
+     */
+    if ((f->plan->dice & 1) && known_as_slow(f->faults, f->plan->node, other)) f->alone = false;
     full_begin(f);
     if (f->plan->dice & 1)
         disk_stall(sim_node_disk(sim_of(f->faults, other)), f->plan->for_us);
