@@ -254,13 +254,6 @@ static bool is_behind(const struct said *said)
     return false;
 }
 
-static bool is_outsider(const struct said *said)
-{
-    const struct identity *map = &said->survey->map;
-    return map->parts_count > 0 &&
-           identity_find(map, (uint8_t)survey_number(said->tree, "node")) == NULL;
-}
-
 /* What is wrong with a node; "": nothing. */
 static const char *node_words(const struct said *said, char out[NAME_BYTES])
 {
@@ -288,8 +281,6 @@ static const char *node_words(const struct said *said, char out[NAME_BYTES])
             out, NAME_BYTES,
             "has no data; new: parley cluster init; lost its disk: parley cluster replace %llu",
             (unsigned long long)survey_number(said->tree, "node"));
-    else if (json_object_get(said->tree, "partitions") == NULL && is_outsider(said))
-        snprintf(out, NAME_BYTES, "has no data and is not a member; to add it: parley cluster add");
     else if (json_object_get(said->tree, "partitions") == NULL &&
              2 * members > needed_count(said->survey))
         snprintf(out, NAME_BYTES, "has no data: parley cluster replace %llu",
