@@ -4,7 +4,7 @@
 
 #include "log/base/codec.h"
 
-/* Append them. what and how: as recorded (chatd/accounts/audit.h); on: as people call it. An act
+/* Append them. what and how: as recorded (chatd/db/audit.h); on: as people call it. An act
  * that this `parley` does not know is told as it is recorded. */
 void act_words(const char *what, const char *on, const char *how, struct buf *out);
 

@@ -10,7 +10,7 @@
 #include "admin/people.h"
 #include "admin/table.h"
 #include "admin/terminal.h"
-#include "chatd/accounts/audit.h"
+#include "chatd/db/audit.h"
 
 enum {
     PAGE_ACTS = 1000,

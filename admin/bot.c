@@ -9,10 +9,10 @@
 #include "admin/table.h"
 #include "admin/terminal.h"
 #include "chatd/accounts/text.h"
-#include "chatd/hooks/bot.h"
-#include "chatd/hooks/command.h"
-#include "chatd/hooks/place.h"
-#include "chatd/hooks/relay.h"
+#include "chatd/bots/bot.h"
+#include "chatd/bots/command.h"
+#include "chatd/bots/place.h"
+#include "chatd/bots/relay.h"
 #include "chatd/proto/out.h"
 
 enum {

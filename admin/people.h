@@ -5,7 +5,7 @@
 #define ADMIN_PEOPLE_H_
 
 #include "admin/cli.h"
-#include "chatd/people/directory.h"
+#include "chatd/db/directory.h"
 #include "chatd/proto/ids.h"
 
 struct person_view {

@@ -1,4 +1,4 @@
-/* admin/record.h -- what an operator does is recorded before it is done (chatd/accounts/audit.h):
+/* admin/record.h -- what an operator does is recorded before it is done (chatd/db/audit.h):
  * by whose certificate, and from which user of which machine.
  *
  * Thread: runs the link's loop until it is done. */
@@ -6,7 +6,7 @@
 #define ADMIN_RECORD_H_
 
 #include "admin/cli.h"
-#include "chatd/accounts/audit.h"
+#include "chatd/db/audit.h"
 
 /* Record that this command does what to on (a user, a chat, a node); how: in words; both may be
  * empty. 0: do it, then record_end(*out). Or an exit code after its message: it must not be done.

@@ -2,7 +2,7 @@
  *
  * The command names the person in the organisation's settings, for LEASE_MS at a time: so it ends
  * by itself when the command is killed. Front-ends tell each request by a signal
- * (chatd/people/journal.h). */
+ * (chatd/live/journal.h). */
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 #include "admin/people.h"
 #include "admin/record.h"
 #include "chatd/accounts/reset.h"
-#include "chatd/people/directory.h"
+#include "chatd/db/directory.h"
 #include "chatd/proto/chat.h"
 #include "chatd/proto/user.h"
 #include "log/base/level.h"

@@ -8,7 +8,7 @@
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/reset.h"
 #include "chatd/accounts/text.h"
-#include "chatd/people/directory.h"
+#include "chatd/db/directory.h"
 #include "chatd/proto/out.h"
 
 enum { WAIT_MS = 15000 };

@@ -1,4 +1,5 @@
-# chatd/: people. Keeps no disk state. libwebsockets is known in socket/transport_ws.c alone.
+# chatd/: the chat front-end. README.md describes the folders.
+
 # What a client of the protocol needs: who it is, and a connection.
 add_library(parley_chat_client STATIC
   proto/ids.c
@@ -11,6 +12,9 @@ target_link_libraries(parley_chat_client PUBLIC
 
 add_library(parley_chat STATIC
   front.c
+  metrics.c
+  routes.c
+  worker.c
   proto/args.c
   proto/chat.c
   proto/error.c
@@ -22,9 +26,11 @@ add_library(parley_chat STATIC
   proto/value.c
   proto/words.c
   proto/user.c)
-# The other rooms list their own files.
-foreach(room index files socket s3 people accounts hooks push ops)
-  add_subdirectory(${room})
+# The other folders list their own files.
+foreach(folder
+    net db config limits chat live rpc
+    sync users accounts sso files groups messages calls moderation previews search notify bots)
+  add_subdirectory(${folder})
 endforeach()
 target_link_libraries(parley_chat PUBLIC
   parley_chat_client

@@ -8,16 +8,16 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 
-#include "chatd/accounts/oidc.h"
+#include "chatd/config/cert_keeper.h"
 #include "chatd/front.h"
-#include "chatd/index/index.h"
-#include "chatd/ops/ops.h"
-#include "chatd/people/cert_keeper.h"
-#include "chatd/people/ledger.h"
-#include "chatd/people/metrics.h"
-#include "chatd/people/worker.h"
+#include "chatd/limits/ledger.h"
+#include "chatd/metrics.h"
+#include "chatd/net/plain.h"
 #include "chatd/proto/out.h"
-#include "chatd/socket/plain.h"
+#include "chatd/rpc/ops.h"
+#include "chatd/search/index.h"
+#include "chatd/sso/oidc.h"
+#include "chatd/worker.h"
 #include "raft/program/start.h"
 
 enum {

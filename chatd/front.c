@@ -1,13 +1,13 @@
 /* chatd/front.c -- see front.h. */
 #include "chatd/front.h"
 
-#include "chatd/hooks/relay.h"
-#include "chatd/ops/ops.h"
-#include "chatd/people/files_job.h"
-#include "chatd/people/finish.h"
-#include "chatd/people/ledger.h"
-#include "chatd/people/worker.h"
-#include "chatd/push/push.h"
+#include "chatd/bots/relay.h"
+#include "chatd/files/job.h"
+#include "chatd/groups/finish.h"
+#include "chatd/limits/ledger.h"
+#include "chatd/notify/push.h"
+#include "chatd/rpc/ops.h"
+#include "chatd/worker.h"
 
 enum { LOCKSTEP_CONNS_MAX = 1000 };
 

@@ -6,7 +6,7 @@
 
 #include "log/base/base.h"
 
-struct front;    /* chatd/people/worker.h */
+struct front;    /* chatd/worker.h */
 struct worker;   /* Likewise. */
 struct lockstep; /* log/env/lockstep.h */
 

@@ -2,10 +2,10 @@
 #include "admin/backup/hush.h"
 
 #include "admin/data/sync.h"
-#include "chatd/hooks/relay.h"
-#include "chatd/push/unread.h"
-#include "chatd/push/waiters.h"
-#include "chatd/push/wish.h"
+#include "chatd/bots/relay.h"
+#include "chatd/notify/unread.h"
+#include "chatd/notify/waiters.h"
+#include "chatd/notify/wish.h"
 #include "raft/client/restored.h"
 
 /* ---- push ---- */

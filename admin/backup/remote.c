@@ -1,4 +1,4 @@
-/* admin/backup/remote.c -- see remote.h. Calls chatd/s3/ask.h. */
+/* admin/backup/remote.c -- see remote.h. Calls chatd/net/bucket_request.h. */
 #include "admin/backup/remote.h"
 
 #include <inttypes.h>
@@ -10,7 +10,7 @@
 
 #include "admin/data/in_bucket.h"
 #include "admin/data/sync.h"
-#include "chatd/s3/ask.h"
+#include "chatd/net/bucket_request.h"
 #include "log/base/pack.h"
 
 #define HALF ".new"

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "chatd/accounts/invite.h"
+#include "chatd/notify/wish.h"
 #include "chatd/proto/user.h"
-#include "chatd/push/wish.h"
 
 static const uint8_t magic[8] = "parlrevo";
 

@@ -10,7 +10,7 @@
 #include "admin/backup/revocations.h"
 #include "admin/data/erase.h"
 #include "admin/data/sync.h"
-#include "chatd/people/directory.h"
+#include "chatd/db/directory.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/user.h"
 

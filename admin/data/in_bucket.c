@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "admin/data/sync.h"
-#include "chatd/socket/outgoing.h"
+#include "chatd/net/outgoing.h"
 
 enum {
     RANGE_BYTES = 8 * 1024 * 1024,

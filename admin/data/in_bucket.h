@@ -1,4 +1,4 @@
-/* admin/data/in_bucket.h -- the bytes of files that lie in an S3 bucket (chatd/s3/).
+/* admin/data/in_bucket.h -- the bytes of files that lie in an S3 bucket (chatd/files/s3_upload.h).
  *
  * Owns: the bucket's settings, and the thread that asks. Borrows: the link. Thread: runs the link's
  * loop. Errors: 0, or an ERR_*, unless it says otherwise. */
@@ -7,7 +7,7 @@
 
 #include "admin/cli.h"
 #include "chatd/files/file.h"
-#include "chatd/s3/bucket.h"
+#include "chatd/net/bucket.h"
 
 struct in_bucket {
     struct cli_link *link;

@@ -19,9 +19,9 @@
 #include "admin/data/progress.h"
 #include "admin/table.h"
 #include "admin/terminal.h"
-#include "chatd/index/remains.h"
-#include "chatd/people/directory.h"
+#include "chatd/db/directory.h"
 #include "chatd/proto/out.h"
+#include "chatd/search/remains.h"
 #include "log/store/contents.h"
 
 enum {

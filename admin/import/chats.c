@@ -8,8 +8,8 @@
 
 #include "admin/data/sync.h"
 #include "admin/import/import.h"
-#include "chatd/people/directory.h"
-#include "chatd/people/lists.h"
+#include "chatd/db/directory.h"
+#include "chatd/db/lists.h"
 #include "chatd/proto/out.h"
 #include "log/base/pack.h"
 #include "raft/part/keep.h"

@@ -1,12 +1,12 @@
 /* admin/import/markup.c -- see markup.h. Slack's marks, links and attachments are those of
- * webhooks: chatd/hooks/slack.h reads them. */
+ * webhooks: chatd/bots/slack.h reads them. */
 #include "admin/import/markup.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 
 #include "admin/import/emoji.h"
-#include "chatd/hooks/slack.h"
+#include "chatd/bots/slack.h"
 #include "chatd/proto/chat.h"
 
 struct markup {

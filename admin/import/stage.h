@@ -10,7 +10,7 @@
 
 #include <jansson.h>
 
-#include "chatd/index/sql.h"
+#include "chatd/search/sql.h"
 #include "log/base/codec.h"
 
 enum { STAGE_STATEMENTS_MAX = 64 };

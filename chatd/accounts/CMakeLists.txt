@@ -1,21 +1,18 @@
 target_sources(parley_chat PRIVATE
   account.c
-  audit.c
   challenge.c
   confirm.c
   forgot.c
-  form.c
   invite.c
   join.c
   letter.c
   login.c
-  oidc.c
-  oidc_claims.c
-  oidc_keys.c
-  oidc_link.c
-  oidc_session.c
-  oidc_signin.c
-  oidc_talk.c
+  op_device.c
+  op_invite.c
+  op_passkey.c
+  op_password.c
+  op_reset.c
+  op_sessions.c
   owner.c
   passkey.c
   password.c

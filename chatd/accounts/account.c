@@ -4,8 +4,8 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "chatd/net/sock.h"
 #include "chatd/proto/user.h"
-#include "chatd/socket/sock.h"
 
 void account_id(struct slice seed, char out[ACCOUNT_ID_BYTES + 1])
 {

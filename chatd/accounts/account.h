@@ -8,10 +8,10 @@
 #ifndef CHATD_ACCOUNTS_ACCOUNT_H_
 #define CHATD_ACCOUNTS_ACCOUNT_H_
 
-#include "chatd/accounts/audit.h"
 #include "chatd/accounts/login.h"
-#include "chatd/people/access.h"
-#include "chatd/people/rank.h"
+#include "chatd/db/audit.h"
+#include "chatd/db/rank.h"
+#include "chatd/live/access.h"
 
 enum {
     ACCOUNT_ID_BYTES = 16,

@@ -13,9 +13,9 @@
 #include "chatd/accounts/login.h"
 #include "chatd/accounts/owner.h"
 #include "chatd/accounts/signin.h"
-#include "chatd/people/worker.h"
+#include "chatd/net/mail.h"
 #include "chatd/proto/out.h"
-#include "chatd/socket/mail.h"
+#include "chatd/worker.h"
 
 enum {
     GOOD_MS = 24 * 3600 * 1000,

@@ -12,9 +12,9 @@
 #include "chatd/accounts/login.h"
 #include "chatd/accounts/reset.h"
 #include "chatd/accounts/signin.h"
-#include "chatd/people/worker.h"
+#include "chatd/net/mail.h"
 #include "chatd/proto/out.h"
-#include "chatd/socket/mail.h"
+#include "chatd/worker.h"
 
 struct forgot {
     struct worker *worker;

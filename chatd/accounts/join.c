@@ -18,11 +18,11 @@
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/signin.h"
 #include "chatd/accounts/text.h"
-#include "chatd/people/directory.h"
-#include "chatd/people/visit.h"
-#include "chatd/people/worker.h"
+#include "chatd/db/directory.h"
+#include "chatd/live/visit.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/user.h"
+#include "chatd/worker.h"
 
 enum {
     KEY_MIN = 16, /* Letters: with the code, it opens the account for a while. */
@@ -211,7 +211,7 @@ static void entered(struct account_entry *entry, int err)
         join_err(join, err);
 }
 
-/* If the directory did not take the name, it gets it later (chatd/people/directory.h). */
+/* If the directory did not take the name, it gets it later (chatd/db/directory.h). */
 static void enter(void *arg, int err)
 {
     struct join *join = arg;

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 
 #include "chatd/accounts/login.h"
-#include "chatd/people/worker.h"
-#include "chatd/socket/mail.h"
+#include "chatd/net/mail.h"
+#include "chatd/worker.h"
 
 enum { TEXT_BYTES = 1024 };
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "chatd/accounts/text.h"
-#include "chatd/socket/mail.h"
+#include "chatd/net/mail.h"
 
 enum {
     ATTEMPTS_MAX = 4, /* Each fails only when somebody else wants the same name in that moment. */

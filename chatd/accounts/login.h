@@ -11,7 +11,7 @@
 #ifndef CHATD_ACCOUNTS_LOGIN_H_
 #define CHATD_ACCOUNTS_LOGIN_H_
 
-#include "chatd/people/directory.h"
+#include "chatd/db/directory.h"
 #include "chatd/proto/chat.h"
 #include "chatd/proto/secret.h"
 #include "chatd/proto/user.h"

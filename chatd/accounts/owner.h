@@ -5,7 +5,7 @@
 #ifndef CHATD_ACCOUNTS_OWNER_H_
 #define CHATD_ACCOUNTS_OWNER_H_
 
-#include "chatd/people/access.h"
+#include "chatd/live/access.h"
 
 enum { OWNER_CHECKS = 3 };
 

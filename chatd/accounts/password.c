@@ -4,7 +4,7 @@
 #include <sodium.h>
 
 #include "chatd/accounts/text.h"
-#include "chatd/people/worker.h"
+#include "chatd/worker.h"
 
 _Static_assert((int)PASSWORD_HASH_BYTES == (int)crypto_pwhash_STRBYTES, "libsodium's");
 

@@ -7,7 +7,7 @@
 #ifndef CHATD_ACCOUNTS_PASSWORD_H_
 #define CHATD_ACCOUNTS_PASSWORD_H_
 
-#include "chatd/people/budget.h"
+#include "chatd/limits/budget.h"
 #include "log/env/env.h"
 
 enum {

@@ -4,8 +4,8 @@
  *     none was, or there is none: there is none -> no identity provider lets them in -> fine */
 #include "chatd/accounts/proof.h"
 
-#include "chatd/people/worker.h"
 #include "chatd/proto/user.h"
+#include "chatd/worker.h"
 
 static void proof_end(struct proof *proof, const struct fault *fault)
 {

@@ -11,9 +11,9 @@
 #include "chatd/accounts/reset.h"
 #include "chatd/accounts/signin.h"
 #include "chatd/accounts/text.h"
-#include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/user.h"
+#include "chatd/worker.h"
 
 struct renewal {
     struct form form;

@@ -14,7 +14,7 @@
 #define CHATD_ACCOUNTS_RESET_H_
 
 #include "chatd/accounts/passkey.h"
-#include "chatd/people/rank.h"
+#include "chatd/db/rank.h"
 #include "chatd/proto/secret.h"
 
 enum {

@@ -12,9 +12,9 @@
 
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/tries.h"
-#include "chatd/people/visit.h"
-#include "chatd/people/worker.h"
+#include "chatd/live/visit.h"
 #include "chatd/proto/out.h"
+#include "chatd/worker.h"
 
 enum {
     REFUSE_STEP_MS = 250, /* More than all steps take, so that their times tell nothing. */

@@ -5,7 +5,7 @@
 #ifndef CHATD_ACCOUNTS_SIGNIN_H_
 #define CHATD_ACCOUNTS_SIGNIN_H_
 
-#include "chatd/accounts/form.h"
+#include "chatd/rpc/form.h"
 
 /* Answer the request if its path is one of these; false: it is another's. */
 MUST_CHECK bool signin_request(struct worker *worker, struct request *request,

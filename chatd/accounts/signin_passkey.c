@@ -10,9 +10,9 @@
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/passkey.h"
 #include "chatd/accounts/signin.h"
-#include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/user.h"
+#include "chatd/worker.h"
 
 /* ---- what is to be signed ---- */
 

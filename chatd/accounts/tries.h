@@ -6,7 +6,7 @@
  *   its own: TRIES_OWN at once, then one each TRIES_PAUSE_MS.
  * - All others count together: TRIES_ALL at once, then one each TRIES_PAUSE_MS. That is half a
  *   million a year, however many they are. One address alone cannot use that up, since
- *   chatd/people/rates.h lets less of it pass.
+ *   chatd/limits/rates.h lets less of it pass.
  * Signing in forgets the counts. They stand in the user's stream, so that all front-ends count
  * alike: one attribute with a pair (who, when there is room for all again) for each who tried
  * lately. Thread: the loop's of the client. The request is the caller's until done, which runs

@@ -1,7 +1,7 @@
 /* chatd/accounts/ways.c -- POST /v1/ways: how one may sign in here, for the page to show. */
 #include "chatd/accounts/signin.h"
-#include "chatd/people/worker.h"
 #include "chatd/proto/out.h"
+#include "chatd/worker.h"
 
 void signin_ways(struct worker *worker, struct request *request, const struct asked *asked)
 {

@@ -6,8 +6,18 @@ target_sources(parley_chat PRIVATE
   due.c
   erase.c
   file.c
+  http.c
+  http_download.c
+  http_upload.c
+  job.c
+  lease.c
   look.c
+  op_file.c
+  op_file_put.c
   part.c
   quota.c
   remove.c
+  s3_move.c
+  s3_trash.c
+  s3_upload.c
   upload.c)

@@ -7,7 +7,8 @@
  * records of at most FILE_CHUNK_BYTES, FILE_PART_BYTES in each of these streams: so partitions
  * share a large file. data is drawn anew when a file comes again after it was removed.
  *
- * With "a/s3" its bytes are in an S3 bucket instead, or on their way there (chatd/s3/upload.h).
+ * With "a/s3" its bytes are in an S3 bucket instead, or on their way there
+ * (chatd/files/s3_upload.h).
  *
  * A message that carries a file has the tag @<id>: by it a chat knows its files, also when the
  * message is deleted. Thread: the loop's. */
@@ -81,7 +82,7 @@ static inline bool file_in_bucket(const struct file *file)
 
 bool file_id_valid(struct slice id); /* f and 32 hex digits. */
 /* A new one; or the one that a file with this SHA-256 has in a chat. Different scopes give it
- * different ids (chatd/ops/op_file.c). With an end mark. */
+ * different ids (chatd/files/op_file.c). With an end mark. */
 void file_id_make(char out[FILE_ID_BYTES + 1]);
 void file_id_known(const struct file *file, struct slice scope, char out[FILE_ID_BYTES + 1]);
 

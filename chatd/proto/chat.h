@@ -6,10 +6,10 @@
  * "m/<user>" for each member: the role, stamped with where they joined; "b/<user>" for each who is
  * banned, and "bans", written anew with each ban: its version tells that there was one; "alls"
  * likewise, with each message that mentions everybody; "call": who is in the group's call
- * (chatd/people/meeting.h). Sessions on it say whose front-end still knows them.
+ * (chatd/chat/meeting.h). Sessions on it say whose front-end still knows them.
  * Cursors: "d/<user>" delivered, "r/<user>" read. Everything that happens is one record.
  * A user's own stream is u/<user>: attributes "c/<chat>" for each chat that they are or were a
- * member of (struct listing), "s/<chat>" for what they set for it (chatd/people/mine.h), "seen":
+ * member of (struct listing), "s/<chat>" for what they set for it (chatd/chat/mine.h), "seen":
  * when they were last online, decimal milliseconds; sessions on it say who is online.
  * Thread: any; no state. */
 #ifndef CHATD_PROTO_CHAT_H_
@@ -61,7 +61,7 @@ bool event_posted(const struct record_view *record);
 #define MENTION_ALLS "alls"
 
 /* The attribute that is stamped before the chat's first reply at LEVEL_THREAD_READS, and the letter
- * of each member's read positions in threads (chatd/people/thread_reads.h). Both sort before
+ * of each member's read positions in threads (chatd/chat/thread_reads.h). Both sort before
  * "settings", from where the search index reads a chat's description. */
 #define REPLIES_KEY "replies"
 #define THREAD_READS_LETTER 'p'

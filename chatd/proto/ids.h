@@ -19,7 +19,7 @@ enum chat_kind {
 /* True when id is a user's or a device's. */
 bool id_valid(struct slice id);
 
-#define BOT_ID "bot:" /* What the ids of bots begin with, and no person's (chatd/hooks/bot.h). */
+#define BOT_ID "bot:" /* What the ids of bots begin with, and no person's (chatd/bots/bot.h). */
 bool id_is_bot(struct slice user);
 
 /* What chat is. For CHAT_DIRECT *a and *b are the two users, borrowed from chat; a and b may be

@@ -10,11 +10,11 @@
  * "a/cut" that tokens issued before are, "a/off" that nobody may: the account is deactivated.
  * "a/floor" refuses tokens issued before its time, and leaves browsers alone: it replaces the rows
  * of the oldest dropped devices when there are too many. "a/guest" makes the user a guest.
- * "a/silence" says until when they say nothing to others (chatd/people/silence.h); 0: they may. All
+ * "a/silence" says until when they say nothing to others (chatd/live/silence.h); 0: they may. All
  * begin with a time, u64 milliseconds.
  * "b/<user>" for each one whom they have blocked. Each such change is a record, too (enum
  * user_event), with the other's name: what follows from it in the direct chat of the two can be
- * finished by anybody (chatd/people/finish.c).
+ * finished by anybody (chatd/groups/finish.c).
  * Thread: any; no state. */
 #ifndef CHATD_PROTO_USER_H_
 #define CHATD_PROTO_USER_H_
@@ -41,7 +41,7 @@ enum { DROPPED_TOKEN_BYTES = 9 };
  * "login/<kind>/<hash>", log-in names (chatd/accounts/login.h); "passkey/<mark of its id>"
  * (chatd/accounts/passkey.h); "reset/<mark>", links by which a password is set
  * (chatd/accounts/reset.h); "linking", that they are on their way to the identity provider
- * (chatd/accounts/oidc_link.h). */
+ * (chatd/sso/oidc_link.h). */
 #define USER_ACCOUNT "account"
 #define USER_PASSWORD "password"
 #define USER_TRIES "password/tries"
@@ -50,10 +50,10 @@ enum { DROPPED_TOKEN_BYTES = 9 };
 #define USER_RESET_CUT "reset-cut" /* A time. Links that were written before it are void. */
 #define USER_PROVIDER "login/oidc/"
 #define USER_LINKING "linking"
-/* "bot" in place of an account: when a bot was made and by whom (chatd/hooks/bot.h). */
+/* "bot" in place of an account: when a bot was made and by whom (chatd/bots/bot.h). */
 #define USER_BOT "bot"
 #define USER_HOOK "hook" /* Of a bot that is a webhook. */
-/* "rank" is RANK_ADMIN of administrators of the organisation (chatd/people/rank.h); others have
+/* "rank" is RANK_ADMIN of administrators of the organisation (chatd/db/rank.h); others have
  * none. */
 #define USER_RANK "rank"
 #define RANK_ADMIN "admin"

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "chatd/index/remains.h"
-#include "chatd/index/shelf.h"
-#include "chatd/index/sql.h"
+#include "chatd/search/remains.h"
+#include "chatd/search/shelf.h"
+#include "chatd/search/sql.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 

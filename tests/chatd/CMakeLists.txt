@@ -1,11 +1,11 @@
 parley_test(ids_test parley_chat
-  ids_test.c)
+  proto/ids_test.c)
 parley_test(chat_frame_test parley_chat
-  frame_test.c)
+  proto/frame_test.c)
 parley_test(front_config_test parley_chat
-  config_test.c)
+  config/config_test.c)
 parley_test(metrics_test parley_chat
-  ${CMAKE_SOURCE_DIR}/chatd/people/metrics.c
+  ${CMAKE_SOURCE_DIR}/chatd/metrics.c
   metrics_test.c)
 parley_test(chatd_test parley_chat
   chatd_test.c)
@@ -14,69 +14,69 @@ target_compile_definitions(chatd_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DI
 parley_test(https_test parley_raft
   ${CMAKE_SOURCE_DIR}/admin/authority.c
   ${CMAKE_SOURCE_DIR}/admin/cli.c
-  https_test.c)
+  net/https_test.c)
 add_dependencies(https_test chatd)
 target_link_libraries(https_test PRIVATE PkgConfig::SSL)
 target_compile_definitions(https_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 parley_test(cert_keeper_test parley_chat
   ${CMAKE_SOURCE_DIR}/admin/authority.c
   ${CMAKE_SOURCE_DIR}/admin/cli.c
-  cert_keeper_test.c)
+  config/cert_keeper_test.c)
 target_link_libraries(cert_keeper_test PRIVATE parley_sim)
 parley_test(args_test parley_chat
-  args_test.c)
+  proto/args_test.c)
 
 parley_test(value_test parley_chat
-  value_same.c
-  value_test.c)
+  proto/value_same.c
+  proto/value_test.c)
 parley_test(mail_test parley_chat
-  mail_test.c)
+  net/mail_test.c)
 parley_test(wish_test parley_chat
-  wish_test.c)
+  notify/wish_test.c)
 parley_test(reach_test parley_chat
-  reach_test.c)
+  net/reach_test.c)
 parley_test(outgoing_test parley_chat
-  outgoing_test.c)
+  net/outgoing_test.c)
 parley_fuzz(chat_frame_fuzz parley_chat 15000
-  frame_fuzz.c
-  value_same.c)
+  proto/frame_fuzz.c
+  proto/value_same.c)
 parley_test(http_head_test parley_chat
-  http_head_test.c)
+  net/http_head_test.c)
 parley_fuzz(http_head_fuzz parley_chat 100000
-  http_head_fuzz.c)
+  net/http_head_fuzz.c)
 parley_test(transport_test parley_chat
-  tls_proxy.c
-  transport_fixture.c
-  transport_test.c)
+  net/tls_proxy.c
+  net/transport_fixture.c
+  net/transport_test.c)
 parley_test(auth_test parley_chat
-  auth_test.c)
+  client/auth_test.c)
 parley_fuzz(auth_fuzz parley_chat 20000
-  auth_fuzz.c)
+  client/auth_fuzz.c)
 parley_test(oidc_token_test parley_chat
-  oidc_token_test.c)
+  sso/oidc_token_test.c)
 parley_fuzz(oidc_fuzz parley_chat 12000
-  oidc_fuzz.c)
+  sso/oidc_fuzz.c)
 parley_test(transport_http_test parley_chat
-  tls_proxy.c
-  transport_fixture.c
-  transport_http_test.c)
+  net/tls_proxy.c
+  net/transport_fixture.c
+  net/transport_http_test.c)
 parley_test(transport_api_test parley_chat
-  tls_proxy.c
-  transport_api_test.c
-  transport_fixture.c)
+  net/tls_proxy.c
+  net/transport_api_test.c
+  net/transport_fixture.c)
 parley_test(ws_client_test parley_chat
-  tls_proxy.c
-  transport_fixture.c
-  ws_client_test.c)
+  net/tls_proxy.c
+  net/transport_fixture.c
+  client/ws_client_test.c)
 target_link_libraries(ws_client_test PRIVATE parley_sim)
 parley_test(proxy_test parley_chat
-  proxy_test.c
-  tls_proxy.c
-  transport_fixture.c)
+  net/proxy_test.c
+  net/tls_proxy.c
+  net/transport_fixture.c)
 parley_test(transport_chaos_test parley_chat
-  tls_proxy.c
-  transport_chaos_test.c
-  transport_fixture.c)
+  net/tls_proxy.c
+  net/transport_chaos_test.c
+  net/transport_fixture.c)
 # The same over TLS. Left out: what a proxy that reads ahead takes away from a slow reader.
 # Of the plain WebSockets what happens to their frames.
 set(tls_transport "*/@(a_message_in*|frames_may*|a_client_that_does*|a_close_of*|a_large*)")
@@ -90,171 +90,171 @@ foreach(name transport transport_http transport_api transport_chaos)
   parley_needs(${name}_tls_test ${name}_test)
 endforeach()
 parley_test(protocol_test parley_chat
-  people.c
+  lib/people.c
   protocol_test.c)
 parley_test(about_test parley_chat
-  about_test.c
-  people.c)
+  messages/about_test.c
+  lib/people.c)
 parley_test(block_test parley_chat
-  block_test.c
-  people.c)
+  users/block_test.c
+  lib/people.c)
 parley_test(device_test parley_chat
-  device_test.c
-  people.c)
+  accounts/device_test.c
+  lib/people.c)
 parley_test(me_test parley_chat
-  me_test.c
-  people.c)
+  users/me_test.c
+  lib/people.c)
 parley_test(call_test parley_chat
-  call_test.c
-  people.c)
+  calls/call_test.c
+  lib/people.c)
 parley_test(note_test parley_chat
-  note_test.c
-  people.c)
+  sync/note_test.c
+  lib/people.c)
 parley_test(inputs_test parley_chat
-  inputs_test.c
-  people.c)
+  rpc/inputs_test.c
+  lib/people.c)
 parley_test(groups_test parley_chat
-  groups_test.c
-  people.c)
+  groups/groups_test.c
+  lib/people.c)
 parley_test(fold_test parley_chat
-  fold_test.c
-  people.c)
+  messages/fold_test.c
+  lib/people.c)
 parley_test(forward_test parley_chat
-  forward_test.c
-  people.c)
+  messages/forward_test.c
+  lib/people.c)
 parley_test(thread_test parley_chat
-  people.c
-  thread_test.c)
+  lib/people.c
+  messages/thread_test.c)
 parley_test(hist_test parley_chat
-  hist_test.c
-  people.c)
+  messages/hist_test.c
+  lib/people.c)
 # Plays the client library and the connection: named before the libraries that have them.
 parley_test(room_test parley_chat
-  room_test.c)
+  chat/room_test.c)
 target_link_libraries(room_test PRIVATE parley_sim)
 parley_test(index_test parley_chat
-  index_test.c)
+  search/index_test.c)
 parley_test(search_test parley_chat
-  people.c
-  search_test.c)
+  lib/people.c
+  search/search_test.c)
 parley_test(seen_test parley_chat
-  people.c
-  seen_test.c)
+  lib/people.c
+  messages/seen_test.c)
 parley_test(account_test parley_chat
-  account_test.c
-  browser.c
-  people.c)
+  accounts/account_test.c
+  lib/browser.c
+  lib/people.c)
 parley_test(acts_test parley_chat
-  acts_test.c
-  browser.c
-  people.c)
+  moderation/acts_test.c
+  lib/browser.c
+  lib/people.c)
 # Plays the client library.
 parley_test(audit_test parley_chat
-  audit_test.c)
+  db/audit_test.c)
 parley_test(challenge_test parley_sim_grid
-  challenge_test.c)
+  accounts/challenge_test.c)
 target_link_libraries(challenge_test PRIVATE parley_chat)
 parley_test(passkey_test parley_chat
-  authenticator.c
-  browser.c
-  passkey_test.c
-  people.c)
+  lib/authenticator.c
+  lib/browser.c
+  accounts/passkey_test.c
+  lib/people.c)
 target_link_libraries(passkey_test PRIVATE PkgConfig::CRYPTO)
 parley_fuzz(passkey_fuzz parley_chat 20000
-  passkey_fuzz.c)
+  accounts/passkey_fuzz.c)
 parley_test(signin_test parley_chat
-  browser.c
-  people.c
-  signin_test.c)
+  lib/browser.c
+  lib/people.c
+  accounts/signin_test.c)
 parley_test(sight_test parley_chat
-  browser.c
-  people.c
-  sight_test.c)
+  lib/browser.c
+  lib/people.c
+  live/sight_test.c)
 parley_test(sends_test parley_chat
-  sends_test.c)
+  live/sends_test.c)
 parley_test(finish_test parley_sim_grid
-  finish_test.c
-  people.c)
+  groups/finish_test.c
+  lib/people.c)
 target_link_libraries(finish_test PRIVATE parley_chat)
 parley_test(directory_test parley_sim_grid
-  directory_test.c)
+  db/directory_test.c)
 target_link_libraries(directory_test PRIVATE parley_chat)
 parley_test(hooks_test parley_chat
-  browser.c
-  hooks_test.c
-  people.c
-  receiver.c)
+  lib/browser.c
+  bots/hooks_test.c
+  lib/people.c
+  lib/receiver.c)
 target_compile_definitions(hooks_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
 parley_test(preview_test parley_chat
-  people.c
-  preview_test.c
-  receiver.c)
+  lib/people.c
+  previews/preview_test.c
+  lib/receiver.c)
 parley_fuzz(page_fuzz parley_chat 15000
-  page_fuzz.c)
+  previews/page_fuzz.c)
 parley_test(trace_test parley_chat
-  people.c
-  trace_test.c)
+  lib/people.c
+  live/trace_test.c)
 target_compile_definitions(trace_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 parley_test(files_test parley_chat
-  files_rig.c
-  files_test.c
-  people.c)
+  files/files_rig.c
+  files/files_test.c
+  lib/people.c)
 target_compile_definitions(files_test PRIVATE
   PARLEY_SOURCE="${CMAKE_SOURCE_DIR}"
   PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 if(EXISTS ${MINIO})
   parley_test(s3_test parley_chat
-    files_rig.c
-    people.c
-    s3_test.c)
+    files/files_rig.c
+    lib/people.c
+    files/s3_test.c)
   target_compile_definitions(s3_test PRIVATE MINIO="${MINIO}")
 else()
   parley_skipped(s3_test)
 endif()
 parley_test(http_test parley_chat
-  http_test.c
-  people.c)
+  rpc/http_test.c
+  lib/people.c)
 target_compile_definitions(http_test PRIVATE
   PARLEY_SOURCE="${CMAKE_SOURCE_DIR}"
   PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 parley_test(rates_test parley_chat
-  people.c
-  rates_test.c)
+  lib/people.c
+  limits/rates_test.c)
 parley_test(ops_chaos_test parley_chat
   ops_chaos_test.c)
 parley_test(chaos_test parley_chat
   chaos_person.c
   chaos_test.c
-  people.c)
+  lib/people.c)
 parley_test(counts_test parley_chat
-  counts_device.c
-  counts_model.c
-  counts_test.c)
+  live/counts_device.c
+  live/counts_model.c
+  live/counts_test.c)
 parley_test(reference_test parley_chat
-  authenticator.c
-  browser.c
-  people.c
-  receiver.c
-  reference_test.c)
+  lib/authenticator.c
+  lib/browser.c
+  lib/people.c
+  lib/receiver.c
+  rpc/reference_test.c)
 target_link_libraries(reference_test PRIVATE PkgConfig::CRYPTO)
 target_compile_definitions(reference_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
 parley_test(reports_test parley_chat
-  people.c
-  reports_test.c)
+  lib/people.c
+  moderation/reports_test.c)
 parley_test(rights_test parley_chat
-  people.c
-  rights_test.c)
+  lib/people.c
+  rpc/rights_test.c)
 parley_test(slack_test parley_chat
-  slack_test.c)
+  bots/slack_test.c)
 parley_fuzz(slack_fuzz parley_chat 30000
-  slack_fuzz.c)
+  bots/slack_fuzz.c)
 parley_test(words_test parley_chat
-  words_test.c)
+  proto/words_test.c)
 parley_test(silence_test parley_chat
-  people.c
-  silence_test.c)
+  lib/people.c
+  moderation/silence_test.c)
 parley_test(slow_reader_test parley_chat
-  slow_reader_test.c)
+  live/slow_reader_test.c)
 add_test(NAME python_client_test
   COMMAND python3 -W ignore ${CMAKE_CURRENT_SOURCE_DIR}/python_client_test.py)
 parley_needs(python_client_test)

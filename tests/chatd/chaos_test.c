@@ -12,7 +12,7 @@
 #include <time.h>
 
 #include "tests/chatd/chaos_person.h"
-#include "tests/chatd/people.h"
+#include "tests/chatd/lib/people.h"
 
 enum { SENDERS = 3, PEOPLE = 5, NODES = 3, FRONTS = 2, ROUNDS = 6, SAMPLES = 12 };
 

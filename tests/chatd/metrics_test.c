@@ -1,7 +1,7 @@
 /* tests/chatd/metrics_test.c -- the ops port of a front-end tells when one of its workers hangs.
  *
  * Method: workers without a thread, one of which published its numbers long ago. */
-#include "chatd/people/metrics.h"
+#include "chatd/metrics.h"
 
 #include <criterion/criterion.h>
 #include <pthread.h>

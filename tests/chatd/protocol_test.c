@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "chatd/proto/ids.h"
-#include "tests/chatd/people.h"
+#include "tests/chatd/lib/people.h"
 
 static struct cluster cluster;
 static void set_up(void)

@@ -1,0 +1,66 @@
+/* chatd/accounts/op_reset.c -- user.reset: an administrator of the organisation makes a link by
+ * which somebody sets a new password.
+ *
+ * Not for administrators: whoever has the link is them. Operators make theirs. */
+#include <stdlib.h>
+
+#include "chatd/accounts/reset.h"
+#include "chatd/proto/out.h"
+#include "chatd/rpc/admin_call.h"
+#include "chatd/rpc/ops.h"
+#include "chatd/worker.h"
+
+struct resetting {
+    struct admin_call asked;
+    struct reset_make make;
+    char user[ID_BYTES_MAX], by[ID_BYTES_MAX];
+    uint8_t user_len, by_len;
+};
+
+static void made(struct reset_make *make, int err)
+{
+    struct resetting *resetting = CONTAINER_OF(make, struct resetting, make);
+    struct call *call = &resetting->asked.call;
+    struct fault fault = {0};
+    struct buf ok = {0};
+    audit_end(resetting->asked.audit, err, NULL, NULL);
+    if (err == ERR_NOT_FOUND) {
+        (void)fault_set(&fault, FAULT_DENIED,
+                        "this user has no account here, or it is deactivated");
+        call_fault(call, &fault);
+    } else if (err == ERR_PERM) {
+        (void)fault_set(&fault, FAULT_DENIED, "operators alone do this for administrators");
+        call_fault(call, &fault);
+    } else if (err != 0) {
+        call_err(call, err);
+    } else {
+        out_object(&ok);
+        out_key_string(&ok, "code", slice_str(make->code));
+        out_key_uint(&ok, "until", (uint64_t)make->until_ms);
+        out_object_end(&ok);
+        call_ok(call, &ok);
+    }
+    free(resetting);
+}
+
+static void make_it(struct admin_call *asked)
+{
+    struct resetting *resetting = CONTAINER_OF(asked, struct resetting, asked);
+    struct worker *worker = asked->call.worker;
+    resetting->make.done = made;
+    reset_make(&resetting->make, worker->client, worker->env, RESET_ADMIN,
+               (struct slice){resetting->user, resetting->user_len},
+               (struct slice){resetting->by, resetting->by_len});
+}
+
+void op_user_reset(struct session *session, struct op *op, struct args *args)
+{
+    struct resetting *resetting = mem_zero(sizeof(*resetting));
+    struct slice user = arg_user(args, "user", ARG_REQUIRED), by = session_user(session);
+    memcpy(resetting->user, user.data, user.len);
+    resetting->user_len = (uint8_t)user.len;
+    memcpy(resetting->by, by.data, by.len);
+    resetting->by_len = (uint8_t)by.len;
+    resetting->asked.audit = admin_act(session, RIGHT_RESET, user, "");
+    admin_call_begin(&resetting->asked, session, op, args, RIGHT_RESET, make_it);
+}

@@ -1,0 +1,192 @@
+/* chatd/chat/events.c -- see events.h. Calls the socket's frames. */
+#include "chatd/chat/events.h"
+
+#include <stdlib.h>
+
+#include "chatd/net/transport.h"
+#include "chatd/proto/out.h"
+
+enum {
+    RING_FIRST = 2,         /* Most chats of most people are quiet: each event is 100 bytes. */
+    COPIES = 3,             /* The text and two frames. */
+    EVENT_HEAD_BYTES = 256, /* All but the body, unless names are very long. */
+};
+
+static struct room_event *ring_at(const struct events *events, seq_t seq)
+{
+    return &events->ring[seq & (events->capacity - 1)];
+}
+
+static void frames_free(struct room_event *event)
+{
+    if (event->frame != NULL) message_unref(event->frame);
+    if (event->own != NULL) message_unref(event->own);
+    event->frame = event->own = NULL;
+}
+
+static void drop_first(struct events *events)
+{
+    struct room_event *event = ring_at(events, events->first);
+    events->bytes -= event->text.len;
+    frames_free(event);
+    buf_free(&event->text);
+    free(event->memory);
+    events->first = events->first == events->last ? 0 : events->first + 1;
+}
+
+void events_clear(struct events *events)
+{
+    while (events->first != 0)
+        drop_first(events);
+    free(events->ring);
+    *events = (struct events){0};
+}
+
+static void ring_resize(struct events *events, unsigned capacity)
+{
+    struct room_event *ring = mem_zero(capacity * sizeof(*ring));
+    for (seq_t seq = events->first; seq != 0 && seq <= events->last; seq++)
+        ring[seq & (capacity - 1)] = *ring_at(events, seq);
+    free(events->ring);
+    events->ring = ring;
+    events->capacity = capacity;
+}
+
+static struct slice copy_to(char **at, struct slice bytes)
+{
+    struct slice copy = {*at, bytes.len};
+    if (bytes.len > 0) memcpy(*at, bytes.data, bytes.len);
+    *at += bytes.len;
+    return copy;
+}
+
+static void event_fill(struct room_event *event, struct slice chat,
+                       const struct record_view *record)
+{
+    struct slice user = event_user(record), device = producer_device(record->producer);
+    struct buf text = {0};
+    char *memory = mem_alloc(user.len + record->tags.len + device.len), *at = memory;
+    *event = (struct room_event){.seq = record->seq,
+                                 .ordinal = record->ordinal,
+                                 .kind = record->kind,
+                                 .re = record->ref,
+                                 .threaded = (record->flags & RECORD_LISTED) != 0,
+                                 .memory = memory};
+    event->user = copy_to(&at, user);
+    event->tags = copy_to(&at, record->tags);
+    event->device = copy_to(&at, device);
+    buf_reserve(&text, EVENT_HEAD_BYTES + record->payload.len);
+    bool known = event_write(&text, chat, record, false);
+    buf_keep(&event->text, buf_bytes(&text));
+    buf_free(&text);
+    if (!known) return; /* Of an unknown kind: only counted. */
+    event->brief_bytes = event->text.len - 1;
+    size_t body_bytes = event_body(record).len;
+    if (!(record->flags & RECORD_ERASED) && body_bytes > 0)
+        event->brief_bytes -= body_bytes + strlen(",\"b\":");
+}
+
+struct room_event *events_add(struct events *events, struct slice chat,
+                              const struct record_view *record)
+{
+    if (events->first != 0 && record->seq <= events->last) return NULL;
+    if (events->first != 0 && record->seq != events->last + 1) events_clear(events);
+    bool full = events->first != 0 && events->last - events->first + 1 == events->capacity;
+    if (full && events->capacity == EVENTS_MAX) drop_first(events);
+    if (events->capacity == 0 || (full && events->capacity < EVENTS_MAX))
+        ring_resize(events, events->capacity == 0 ? RING_FIRST : events->capacity * 2);
+    struct room_event *event = ring_at(events, record->seq);
+    event_fill(event, chat, record);
+    if (events->first == 0) events->first = record->seq;
+    events->last = record->seq;
+    events->bytes += event->text.len;
+    while (events->bytes > EVENTS_BYTES && events->first < events->last)
+        drop_first(events);
+    return event;
+}
+
+struct room_event *events_find(const struct events *events, seq_t seq)
+{
+    bool there = events->first != 0 && seq >= events->first && seq <= events->last;
+    return there ? ring_at(events, seq) : NULL;
+}
+
+static void event_erase(struct events *events, struct room_event *event)
+{
+    if (event->text.len == 0) return;
+    events->bytes -= event->text.len;
+    event->text.len = event->brief_bytes;
+    out_object_end(&event->text);
+    struct buf brief = {0}; /* Give the body's memory back. */
+    buf_keep(&brief, buf_bytes(&event->text));
+    buf_free(&event->text);
+    event->text = brief;
+    events->bytes += event->text.len;
+    frames_free(event);
+}
+
+void events_erase(struct events *events, seq_t message)
+{
+    for (seq_t seq = events->first; seq != 0 && seq <= events->last; seq++) {
+        struct room_event *event = ring_at(events, seq);
+        bool about = event_changes(event->kind) && event->kind != EVENT_DEL;
+        if (seq == message || (about && event->re == message)) event_erase(events, event);
+    }
+}
+
+size_t events_memory(const struct events *events)
+{
+    return COPIES * events->bytes + events->capacity * sizeof(events->ring[0]);
+}
+
+void events_shrink(struct events *events, size_t memory_bytes)
+{
+    if (events->first == 0 || events_memory(events) <= memory_bytes) return;
+    unsigned capacity = events->capacity;
+    size_t slot_bytes = 2 * sizeof(events->ring[0]); /* The ring may be half empty. */
+    while (events->first < events->last &&
+           COPIES * events->bytes + (events->last - events->first + 1) * slot_bytes > memory_bytes)
+        drop_first(events);
+    while (capacity > RING_FIRST && events->last - events->first < capacity / 2)
+        capacity /= 2;
+    ring_resize(events, capacity);
+    if (events_memory(events) <= memory_bytes) return;
+    struct room_event *last = ring_at(events, events->last);
+    event_erase(events, last);
+    last->cut = true;
+}
+
+struct message *event_bare(const struct room_event *event)
+{
+    const struct slice parts[] = {
+        slice_str("{\"ev\":"), {event->text.data, event->brief_bytes}, slice_str("}}")};
+    return message_parts(parts, ARRAY_COUNT(parts));
+}
+
+/* The device stands before the kind; no id before it holds a quote. */
+static size_t device_place(const struct buf *text)
+{
+    static const char KIND[] = "\"k\":";
+    const uint8_t *kind = memmem(text->data, text->len, KIND, strlen(KIND));
+    CHECK(kind != NULL);
+    return (size_t)(kind - text->data);
+}
+
+struct message *event_frame(struct room_event *event, bool own)
+{
+    bool device = own && event->device.len > 0;
+    struct message **frame = device ? &event->own : &event->frame;
+    if (*frame != NULL || event->text.len == 0) return *frame;
+    struct buf own_key = {0};
+    size_t place = device ? device_place(&event->text) : 0;
+    if (device) out_key_string(&own_key, "d", event->device);
+    if (device) buf_u8(&own_key, ',');
+    const struct slice parts[] = {slice_str("{\"ev\":"),
+                                  {event->text.data, place},
+                                  buf_bytes(&own_key),
+                                  {event->text.data + place, event->text.len - place},
+                                  slice_str("}")};
+    *frame = message_parts(parts, ARRAY_COUNT(parts));
+    buf_free(&own_key);
+    return *frame;
+}

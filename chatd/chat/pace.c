@@ -1,0 +1,110 @@
+/* chatd/chat/pace.c -- see pace.h. Calls room. */
+#include "chatd/chat/pace.h"
+
+#include <stdlib.h>
+
+#include "chatd/chat/room.h"
+#include "chatd/proto/scan.h"
+#include "log/base/pack.h"
+
+enum { FORGET_LOOK = 2 }; /* Members looked at for each that is added: old ones go faster. */
+
+struct said {
+    UT_hash_handle hh;
+    int64_t ms, before_ms; /* When they wrote last, and before that. */
+    uint64_t what;         /* Which message that was; 0: not known. */
+    uint8_t user_len;
+    char user[ID_BYTES_MAX];
+};
+
+static uint64_t what_of(struct slice producer, uint64_t n)
+{
+    return hash64(producer) + n;
+}
+
+static struct said *said_find(struct room *room, struct slice user)
+{
+    struct said *said;
+    HASH_FIND(hh, room->pace.said, user.data, user.len, said);
+    return said;
+}
+
+static void said_put(struct room *room, struct slice user, int64_t ms, uint64_t what)
+{
+    struct said *said = said_find(room, user), *oldest;
+    int64_t pace_ms = (int64_t)room->about.rules.pace_s * 1000;
+    if (user.len > ID_BYTES_MAX) return;
+    for (int i = 0; i < FORGET_LOOK && said == NULL; i++) {
+        oldest = room->pace.said;
+        if (oldest == NULL || oldest->ms + pace_ms > ms) break;
+        HASH_DEL(room->pace.said, oldest);
+        free(oldest);
+    }
+    int64_t before_ms = said == NULL ? 0 : said->ms;
+    if (said != NULL && said->what == what) before_ms = said->before_ms;
+    if (said == NULL)
+        said = mem_zero(sizeof(*said));
+    else
+        HASH_DEL(room->pace.said, said);
+    said->ms = ms;
+    said->before_ms = before_ms;
+    said->what = what;
+    said->user_len = (uint8_t)user.len;
+    memcpy(said->user, user.data, user.len);
+    HASH_ADD_KEYPTR(hh, room->pace.said, said->user, said->user_len, said);
+}
+
+void pace_heard(struct room *room, const struct record_view *record)
+{
+    if (room->about.rules.pace_s == 0 || record->kind != EVENT_MSG) return;
+    said_put(room, event_user(record), record->time_ms, what_of(record->producer, record->n));
+}
+
+/* The events that the room was loaded with came before its settings. */
+static void load(struct room *room)
+{
+    const struct events *events = &room->events;
+    room->pace.loaded = true;
+    for (seq_t seq = events->first; seq != 0 && seq <= events->last; seq++) {
+        const struct room_event *event = events_find(events, seq);
+        struct slice ts;
+        char digits[24] = "";
+        if (event == NULL || event->kind != EVENT_MSG || said_find(room, event->user) != NULL)
+            continue;
+        if (!scan_member(buf_bytes(&event->text), "ts", &ts) || ts.len >= sizeof(digits)) continue;
+        memcpy(digits, ts.data, ts.len);
+        said_put(room, event->user, strtoll(digits, NULL, 10), 0);
+    }
+}
+
+uint32_t pace_ask(struct room *room, struct slice user, struct slice producer, uint64_t n)
+{
+    int64_t now_ms = env_wall_ms(room->rooms->env),
+            pace_ms = (int64_t)room->about.rules.pace_s * 1000;
+    uint64_t what = what_of(producer, n);
+    if (pace_ms == 0) return 0;
+    if (!room->pace.loaded) load(room);
+    const struct said *said = said_find(room, user);
+    if (said != NULL && said->what == what) return 0;
+    int64_t left_ms = said == NULL ? 0 : said->ms + pace_ms - now_ms;
+    if (left_ms > 0) return (uint32_t)(left_ms < pace_ms ? left_ms : pace_ms);
+    said_put(room, user, now_ms, what);
+    return 0;
+}
+
+void pace_forget(struct room *room, struct slice user, struct slice producer, uint64_t n)
+{
+    struct said *said = said_find(room, user);
+    if (said != NULL && said->what == what_of(producer, n)) said->ms = said->before_ms;
+}
+
+void pace_free(struct room *room)
+{
+    struct said *said, *next;
+    HASH_ITER(hh, room->pace.said, said, next)
+    {
+        HASH_DEL(room->pace.said, said);
+        free(said);
+    }
+    room->pace.loaded = false;
+}

@@ -1,0 +1,229 @@
+/* chatd/chat/replies.c -- see replies.h. Calls followed, picks and the log client. */
+#include "chatd/chat/replies.h"
+
+#include <stdlib.h>
+
+#include "chatd/db/followed.h"
+
+/* ---- the set ---- */
+
+static void reply_put(struct replies *replies, struct unread_reply reply)
+{
+    struct unread_reply *oldest = NULL;
+    unsigned same_kind = 0;
+    for (unsigned i = 0; i < replies->count; i++) {
+        struct unread_reply *known = &replies->all[i];
+        if (known->mention != reply.mention) continue;
+        if (reply.mention ? known->seq == reply.seq : known->thread == reply.thread) {
+            if (known->seq < reply.seq) *known = reply;
+            return;
+        }
+        same_kind++;
+        if (oldest == NULL || known->seq < oldest->seq) oldest = known;
+    }
+    if (oldest != NULL && same_kind == (reply.mention ? TAG_SEQS_MAX : FOLLOWED_MAX)) {
+        if (oldest->seq < reply.seq) *oldest = reply;
+        return;
+    }
+    if (replies->count == replies->capacity) {
+        replies->capacity = 2 * replies->capacity + 2;
+        replies->all = mem_resize(replies->all, replies->capacity * sizeof(reply));
+    }
+    replies->all[replies->count++] = reply;
+}
+
+void replies_add(struct replies *replies, struct unread_reply reply)
+{
+    if (reply.mention) reply_put(replies, reply);
+    reply.mention = false;
+    reply_put(replies, reply);
+}
+
+void replies_read(struct replies *replies, seq_t thread, seq_t seq)
+{
+    for (unsigned i = replies->count; i-- > 0;)
+        if (replies->all[i].thread == thread && replies->all[i].seq <= seq)
+            replies->all[i] = replies->all[--replies->count];
+}
+
+void replies_prune(struct replies *replies, const struct thread_reads *reads, seq_t first)
+{
+    for (unsigned i = replies->count; i-- > 0;) {
+        const struct unread_reply *reply = &replies->all[i];
+        if (reply->seq < first || reply->seq <= thread_reads_of(reads, reply->thread))
+            replies->all[i] = replies->all[--replies->count];
+    }
+}
+
+unsigned replies_count(const struct replies *replies, bool mentions)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < replies->count; i++)
+        count += replies->all[i].mention == mentions;
+    return count;
+}
+
+void replies_free(struct replies *replies)
+{
+    free(replies->all);
+    *replies = (struct replies){0};
+}
+
+/* ---- loading ---- */
+
+enum step { STEP_CHANNEL, STEP_SINCE, STEP_MEMBER, STEP_POSITIONS, STEP_LIST, STEP_TAG, STEPS };
+
+static void step_ask(struct replies_query *query);
+
+static void query_done(struct replies_query *query, int err)
+{
+    if (err == 0 && !query->positions_known)
+        replies_prune(&query->replies, &query->reads, query->head.first);
+    query->done(query, err);
+}
+
+static void record_picked(struct picks *picks, const struct record_view *record)
+{
+    struct replies_query *query = CONTAINER_OF(picks, struct replies_query, picks);
+    if ((record->flags & RECORD_LISTED) == 0) return;
+    if (record->seq == query->probe) query->probe_thread = record->ref;
+    if (record->seq == query->probe && !query->probe_mentions) return;
+    replies_add(&query->replies,
+                (struct unread_reply){.seq = record->seq,
+                                      .thread = record->ref,
+                                      .mention = true,
+                                      .deleted = (record->flags & RECORD_ERASED) != 0,
+                                      .time_ms = record->time_ms});
+}
+
+static void records_picked(struct picks *picks, int err)
+{
+    query_done(CONTAINER_OF(picks, struct replies_query, picks), err);
+}
+
+/* A tag has only seqs: the records say which threads they are in. */
+static void tag_take(struct replies_query *query, struct reader r)
+{
+    struct buf *seqs = &query->picks.seqs;
+    seq_t probe = query->probe;
+    while (reader_left(&r) > 0) {
+        struct item_view item;
+        item_decode(&r, &item);
+        if (r.failed) break;
+        if (probe != 0 && probe < item.seq) buf_u64(seqs, probe);
+        if (probe <= item.seq) probe = 0;
+        query->probe_mentions |= item.seq == query->probe;
+        buf_u64(seqs, item.seq);
+    }
+    if (probe != 0) buf_u64(seqs, probe);
+}
+
+static void list_take(struct replies_query *query, struct reader r)
+{
+    while (reader_left(&r) > 0) {
+        struct item_view item;
+        struct followed row;
+        item_decode(&r, &item);
+        if (r.failed) break;
+        if (followed_decode(&item, &row) != 0 || row.seq == row.thread) continue;
+        if (row.seq > query->floor && !slice_equal(row.by, query->user))
+            replies_add(&query->replies,
+                        (struct unread_reply){.seq = row.seq, .thread = row.thread});
+    }
+}
+
+/* The key that a step reads in the chat; borrowed from out. */
+static struct slice step_key(const struct replies_query *query, char out[CHAT_KEY_BYTES])
+{
+    if (query->step == STEP_CHANNEL) return chat_key(out, 'r', query->user);
+    if (query->step == STEP_SINCE) return slice_str(REPLIES_KEY);
+    if (query->step == STEP_MEMBER) return chat_key(out, 'm', query->user);
+    if (query->step == STEP_POSITIONS) return chat_key(out, THREAD_READS_LETTER, query->user);
+    return reply_mention_tag(out, query->user);
+}
+
+static void step_take(struct replies_query *query, const struct store_query *answer)
+{
+    char key[CHAT_KEY_BYTES];
+    const struct item_view item = chat_item(buf_bytes(&answer->rows), step_key(query, key));
+    struct member_value member;
+    switch (query->step) {
+        case STEP_CHANNEL:
+            query->head = answer->head;
+            query->reads.channel = item.seq;
+            query->read_ordinal = item.ordinal;
+            break;
+        case STEP_SINCE:
+            if (item.value.len >= TXN_STAMP_BYTES) query->reads.since = get_u64(item.value.data);
+            break;
+        case STEP_MEMBER:
+            if (member_decode(item.value, &member) == 0) query->reads.joined = member.joined;
+            break;
+        case STEP_POSITIONS:
+            buf_keep(&query->stored, item.value);
+            query->reads.stored = buf_bytes(&query->stored);
+            query->floor = thread_reads_floor(&query->reads);
+            break;
+        case STEP_LIST:
+            list_take(query, reader_of(buf_bytes(&answer->rows)));
+            break;
+        default:
+            tag_take(query, reader_of(buf_bytes(&answer->rows)));
+    }
+}
+
+static void step_done(struct client_query *request, int err)
+{
+    struct replies_query *query = CONTAINER_OF(request, struct replies_query, request);
+    if (err == ERR_NO_STREAM && query->step == STEP_LIST) err = 0;
+    if (err == 0) step_take(query, &request->query);
+    buf_free(&request->query.rows);
+    bool enough = query->brief && query->step == STEP_SINCE && query->reads.since == 0;
+    if (err == 0 && !enough && ++query->step < STEPS) {
+        step_ask(query);
+    } else if (query->picks.seqs.len > 0) {
+        query->picks.each = record_picked;
+        query->picks.done = records_picked;
+        picks_read(&query->picks, query->client, query->chat);
+    } else {
+        query_done(query, err);
+    }
+}
+
+static void step_ask(struct replies_query *query)
+{
+    char member[CHAT_KEY_BYTES], key[CHAT_KEY_BYTES];
+    if (query->step == STEP_LIST) {
+        followed_read(query->client, &query->request, query->user, query->chat, step_done);
+        return;
+    }
+    const struct txn_check check = {.kind = TXN_IF_PRESENT,
+                                    .key = chat_key(member, 'm', query->user)};
+    struct store_query ask = {
+        .kind = query->step == STEP_CHANNEL ? STORE_CURSORS : STORE_ATTRIBUTES,
+        .stream = query->chat,
+        .prefix = step_key(query, key),
+        .checks = &check,
+        .checks_count = 1,
+        .limit_count = 1};
+    if (query->step == STEP_TAG) {
+        ask.kind = STORE_TAG;
+        ask.from = query->floor;
+        ask.limit_count = TAG_SEQS_MAX;
+        ask.limit_bytes = VALUE_BYTES_MAX;
+    }
+    query->request = (struct client_query){.query = ask, .done = step_done};
+    client_query(query->client, &query->request);
+}
+
+void replies_ask(struct replies_query *query)
+{
+    query->step = query->positions_known ? STEP_LIST : STEP_CHANNEL;
+    step_ask(query);
+}
+
+void replies_query_free(struct replies_query *query)
+{
+    replies_free(&query->replies);
+    buf_free(&query->stored);
+}

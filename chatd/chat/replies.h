@@ -1,0 +1,64 @@
+/* chatd/chat/replies.h -- the unread replies of one member in one chat, and loading them.
+ *
+ * Nothing stores this set. It follows from the member's list of threads (followed.h), from the tag
+ * that a reply has for each user it mentions, and from their read positions (thread_reads.h).
+ * Thread: the worker's.
+ * Bounds: the latest reply of FOLLOWED_MAX threads, and the latest TAG_SEQS_MAX mentions. */
+#ifndef CHATD_CHAT_REPLIES_H_
+#define CHATD_CHAT_REPLIES_H_
+
+#include "chatd/chat/thread_reads.h"
+#include "chatd/db/picks.h"
+
+struct unread_reply {
+    seq_t seq, thread;
+    bool mention; /* Otherwise it is the latest unread reply of its thread. */
+    bool deleted; /* These two are known only of mentions that replies_ask loaded. */
+    int64_t time_ms;
+};
+
+/* All zeroes is an empty set; replies_free ends it. */
+struct replies {
+    struct unread_reply *all;
+    unsigned count, capacity;
+};
+
+/* Add a reply; adding it twice changes nothing. A mention makes its thread unread, too. */
+void replies_add(struct replies *replies, struct unread_reply reply);
+/* Remove the replies of one thread up to seq. */
+void replies_read(struct replies *replies, seq_t thread, seq_t seq);
+/* Remove what is read, and what retention has removed: everything below first. */
+void replies_prune(struct replies *replies, const struct thread_reads *reads, seq_t first);
+/* How many mentions, or how many unread threads, there are. */
+unsigned replies_count(const struct replies *replies, bool mentions);
+void replies_free(struct replies *replies);
+
+/* Embedded by the caller, all zeroes but for the inputs. replies_query_free ends it. */
+struct replies_query {
+    struct client *client;
+    struct slice chat, user; /* Borrowed until done. */
+    /* The caller knows the positions, and prunes the answer itself: only replies after floor are
+     * loaded. Otherwise reads, read_ordinal and head are loaded first. */
+    bool positions_known;
+    seq_t floor;
+    bool brief;  /* Stop early in a chat that had no reply since the upgrade. */
+    seq_t probe; /* Not 0: also find out which thread this event is in. */
+    /* Runs once, in a later turn. ERR_REJECTED, ERR_NO_STREAM: the user is no member. */
+    void (*done)(struct replies_query *query, int err);
+
+    struct replies replies; /* Answers. */
+    struct thread_reads reads;
+    uint64_t read_ordinal; /* The ordinal of reads.channel. */
+    struct stream_head head;
+    seq_t probe_thread; /* 0: in none. */
+
+    unsigned step; /* Private, as the rest. */
+    struct client_query request;
+    struct picks picks;
+    struct buf stored;
+    bool probe_mentions;
+};
+void replies_ask(struct replies_query *query);
+void replies_query_free(struct replies_query *query); /* Frees the answers. */
+
+#endif /* CHATD_CHAT_REPLIES_H_ */

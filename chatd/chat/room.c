@@ -1,0 +1,610 @@
+/* chatd/chat/room.c -- see room.h. Calls the log client, and its seats through struct room_calls.
+ *
+ * Loading: one read of the latest records gives the head, then the tail from there, with version 0,
+ * brings every attribute and cursor. The tail's head() ends each group of records and items that
+ * belong together: what seats are told about marks and removals waits for it, so that a removed
+ * member gets the event of the removal first. */
+#include "chatd/chat/room.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+
+#include "chatd/chat/meeting.h"
+#include "chatd/limits/load.h"
+#include "chatd/proto/out.h"
+
+enum {
+    ROOM_RETRY_MS = 1000,
+    ROOM_BYTES =
+        sizeof(struct room) + 768 + EVENTS_KEPT_BYTES, /* With its tail, title and hash table. */
+    MEMBER_BYTES = sizeof(struct room_member) + 32,    /* Without the id. */
+    LOAD_BYTES = 16 * 1024, /* 1 KiB each: many rooms load at once (see chatd/live/access.c). */
+};
+
+/* The read that starts a room; outlives it when the room goes first. */
+struct room_load {
+    struct client_query request;
+    struct room *room; /* NULL: the room is gone. */
+    char chat[CHAT_BYTES_MAX];
+};
+
+static void room_load(struct room *room);
+
+/* ---- events ---- */
+
+struct room_event *room_event_find(struct room *room, seq_t seq)
+{
+    return seq < room->head.first ? NULL : events_find(&room->events, seq);
+}
+
+static void events_count(struct room *room)
+{
+    size_t bytes = events_memory(&room->events);
+    room->rooms->events_bytes += bytes - room->usage.events_bytes;
+    room->usage.events_bytes = bytes;
+}
+
+/* Caps every room at ever smaller sizes until a quarter of the cache is free. The largest rooms
+ * lose the most, so one user's chats do not push everybody else's out. */
+static void events_fit(struct room *changed)
+{
+    struct rooms *rooms = changed->rooms;
+    size_t max = rooms->events_bytes_max;
+    events_count(changed);
+    /* What cannot be dropped has been counted in ROOM_BYTES. */
+    size_t kept = (size_t)HASH_COUNT(rooms->by_chat) * EVENTS_KEPT_BYTES;
+    if (max == 0 || rooms->events_bytes <= max + kept) return;
+    for (size_t cap = EVENTS_BYTES;
+         cap >= EVENTS_KEPT_BYTES && rooms->events_bytes > max / 4 * 3 + kept; cap /= 2)
+        for (struct room *room = rooms->by_chat; room != NULL; room = room->hh.next) {
+            events_shrink(&room->events, cap);
+            events_count(room);
+        }
+}
+
+/* ---- members ---- */
+
+/* change may be negative, in two's complement. */
+static void room_grow(struct room *room, size_t change)
+{
+    room->usage.bytes += change;
+    room->rooms->bytes += change;
+}
+
+struct room_member *room_member_find(struct room *room, struct slice user)
+{
+    struct room_member *member;
+    HASH_FIND(hh, room->members, user.data, user.len, member);
+    return member;
+}
+
+/* Who leaves stays in the table: members_free alone takes any out. */
+struct room_member *room_seat_member(struct room *room, struct room_seat *seat, struct slice user)
+{
+    if (seat->own == NULL) seat->own = room_member_find(room, user);
+    return seat->own;
+}
+
+static struct room_member *member_take(struct room *room, struct slice user)
+{
+    struct room_member *member = room_member_find(room, user);
+    if (member != NULL || user.len > ID_BYTES_MAX) return member;
+    member = mem_zero(sizeof(*member) + user.len);
+    memcpy(member->user, user.data, user.len);
+    member->user_len = (uint8_t)user.len;
+    room_grow(room, MEMBER_BYTES + user.len);
+    HASH_ADD_KEYPTR(hh, room->members, member->user, member->user_len, member);
+    return member;
+}
+
+enum role room_role(struct room *room, struct slice user)
+{
+    struct room_member *member = room_member_find(room, user);
+    return member == NULL || !member->member ? ROLE_NONE : member->value.role;
+}
+
+static seq_t member_first_visible(const struct room *room, const struct room_member *member)
+{
+    return room->about.rules.history_all || member->value.joined == 0 ? 1 : member->value.joined;
+}
+
+/* After a reload the room no longer knows when a user who has left had joined. */
+seq_t room_first_visible(struct room *room, struct slice user)
+{
+    const struct room_member *member = room_member_find(room, user);
+    bool known = member != NULL && member->value.role != ROLE_NONE;
+    return known ? member_first_visible(room, member) : room->head.last + 1;
+}
+
+bool room_hides(struct room *room, struct slice user, uint16_t kind, seq_t re)
+{
+    return event_changes(kind) && re < room_first_visible(room, user);
+}
+
+struct thread_reads room_thread_reads(const struct room *room, const struct room_member *member)
+{
+    return (struct thread_reads){.stored = {member->positions, member->positions_bytes},
+                                 .joined = member->value.joined,
+                                 .channel = member->read,
+                                 .since = room->replies_since};
+}
+
+static void member_positions(struct room *room, struct slice user, struct slice value)
+{
+    struct room_member *member = member_take(room, user);
+    if (member == NULL) return;
+    room_grow(room, value.len - member->positions_bytes);
+    free(member->positions);
+    member->positions = value.len == 0 ? NULL : memcpy(mem_alloc(value.len), value.data, value.len);
+    member->positions_bytes = (uint16_t)value.len;
+}
+
+static void member_item(struct room *room, struct slice user, const struct item_view *item)
+{
+    struct room_member *member = member_take(room, user);
+    if (member == NULL) return;
+    struct member_value value;
+    bool present = !item->dropped && member_decode(item->value, &value) == 0;
+    if (present && value.role == ROLE_OWNER)
+        room->owner = member;
+    else if (room->owner == member)
+        room->owner = NULL;
+    if (present != member->member && id_is_bot(user))
+        room->usage.bots_count = present ? room->usage.bots_count + 1 : room->usage.bots_count - 1;
+    if (present && !member->member) room->members_count++;
+    if (!present && member->member) {
+        room->members_count--;
+        room->change.left = true;
+    }
+    member->member = present;
+    if (present) member->value = value;
+}
+
+static void member_banned(struct room *room, struct slice user, bool banned)
+{
+    struct room_member *member = member_take(room, user);
+    if (member != NULL) member->banned = banned;
+}
+
+/* The member's marks are pushed at the end of the transaction. */
+static void member_marked(struct room *room, struct room_member *member)
+{
+    if (member->marked) return;
+    member->marked = true;
+    member->marked_next = room->change.marked;
+    room->change.marked = member;
+}
+
+static void member_cursor(struct room *room, struct slice user, const struct item_view *item,
+                          bool read)
+{
+    struct room_member *member = member_take(room, user);
+    if (member == NULL) return;
+    if (read && item->seq > member->read) {
+        member->read = item->seq;
+        member->read_ordinal = item->ordinal;
+    } else if (!read && item->seq > member->recv) {
+        member->recv = item->seq;
+    } else {
+        return;
+    }
+    member_marked(room, member);
+}
+
+static void members_free(struct room *room)
+{
+    struct room_member *member, *next;
+    HASH_ITER(hh, room->members, member, next)
+    {
+        HASH_DELETE(hh, room->members, member);
+        free(member->positions);
+        free(member);
+    }
+    for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
+        seat->own = NULL;
+    room->members_count = room->usage.bots_count = 0;
+    room_grow(room, ROOM_BYTES - room->usage.bytes);
+    room->owner = NULL;
+    room->change.marked = NULL;
+}
+
+/* ---- what the tail brings ---- */
+
+/* A removal may come together with later events, before the members' attributes say so: the removed
+ * user gets the event of the removal, and none after it. */
+static void room_removed(struct room *room, const struct record_view *record)
+{
+    struct slice body = event_body(record);
+    json_t *tree = json_loadb(body.data, body.len, 0, NULL), *name;
+    size_t at;
+    json_array_foreach(json_object_get(tree, "users"), at, name)
+    {
+        struct slice user = {json_string_value(name), json_string_length(name)};
+        for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
+            room->rooms->calls->left(seat, user);
+    }
+    json_decref(tree);
+}
+
+static void room_record(void *arg, const struct record_view *record)
+{
+    struct room *room = arg;
+    struct room_event *event = events_add(&room->events, room_chat(room), record);
+    if (event == NULL) return;
+    pace_heard(room, record);
+    if (record->kind == EVENT_DEL) events_erase(&room->events, record->ref);
+    for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
+        room->rooms->calls->event(seat, event);
+    int64_t age_ms = env_wall_ms(room->rooms->env) - record->time_ms; /* By two machines' clocks. */
+    histogram_add(&room->rooms->events, age_ms > 0 ? (uint64_t)age_ms * 1000 : 0, 1);
+    if (record->kind == EVENT_KICK || record->kind == EVENT_LEAVE) room_removed(room, record);
+}
+
+static void description_clear(struct room *room)
+{
+    free(room->about.title);
+    free(room->about.settings);
+    room->about.title = room->about.settings = NULL;
+    room->about.rules = (struct chat_rules){0};
+    room->about.version = room->bans = room->replies_since = 0;
+}
+
+static void text_replace(char **text, const struct item_view *item)
+{
+    free(*text);
+    *text = item->dropped ? NULL : mem_string(item->value);
+}
+
+/* Marks say from where on a member can read, which follows from the settings. */
+static void settings_item(struct room *room, const struct item_view *item)
+{
+    bool history_all = room->about.rules.history_all;
+    text_replace(&room->about.settings, item);
+    room->about.rules = chat_rules_of(room->about.settings);
+    if (!room->loaded || room->about.rules.history_all == history_all) return;
+    for (struct room_member *member = room->members; member != NULL; member = member->hh.next)
+        if (member->value.joined > 1) member_marked(room, member);
+}
+
+static void room_item(void *arg, const struct item_view *item)
+{
+    struct room *room = arg;
+    struct slice user;
+    room->change.torn = true;
+    if (item->cursor && chat_key_is(item->key, 'r', &user))
+        member_cursor(room, user, item, true);
+    else if (item->cursor && chat_key_is(item->key, 'd', &user))
+        member_cursor(room, user, item, false);
+    else if (chat_key_is(item->key, 'm', &user))
+        member_item(room, user, item);
+    else if (chat_key_is(item->key, 'b', &user))
+        member_banned(room, user, !item->dropped);
+    else if (chat_key_is(item->key, THREAD_READS_LETTER, &user))
+        member_positions(room, user, item->value);
+    else if (slice_equal(item->key, slice_str(REPLIES_KEY)) && item->value.len >= TXN_STAMP_BYTES)
+        room->replies_since = get_u64(item->value.data);
+    else if (slice_equal(item->key, slice_str(REACTIONS_ERASED)))
+        room->reactions_erased = item->version;
+    else if (slice_equal(item->key, slice_str("bans")))
+        room->bans = item->version;
+    else if (slice_equal(item->key, slice_str(MENTION_ALLS)))
+        room->alls = true;
+    else if (slice_equal(item->key, slice_str("kind")))
+        room->about.version = item->version;
+    else if (slice_equal(item->key, slice_str(TXN_TRIMMED)) && item->value.len >= TXN_STAMP_BYTES)
+        room->trimmed_ordinal = get_u64((const uint8_t *)item->value.data + 8);
+    else if (slice_equal(item->key, slice_str(MEETING_KEY)))
+        meeting_item(room, item);
+    else if (slice_equal(item->key, slice_str("title")))
+        text_replace(&room->about.title, item);
+    else if (slice_equal(item->key, slice_str("settings")))
+        settings_item(room, item);
+}
+
+void room_mark_write(const struct room *room, const struct room_member *member, struct buf *out)
+{
+    seq_t first = member_first_visible(room, member);
+    out_key_string(out, "u", (struct slice){member->user, member->user_len});
+    out_key_uint(out, "recv", member->recv);
+    out_key_uint(out, "read", member->read);
+    if (first > 1) out_key_uint(out, "first", first);
+}
+
+struct message *room_mark(const struct room *room, const struct room_member *member)
+{
+    struct buf out = {0};
+    out_object(&out);
+    out_key(&out, "mark");
+    out_object(&out);
+    out_key_string(&out, "c", room_chat(room));
+    room_mark_write(room, member, &out);
+    out_object_end(&out);
+    out_object_end(&out);
+    struct message *message = message_text(buf_bytes(&out));
+    buf_free(&out);
+    return message;
+}
+
+/* Also after the room loaded again: marks may have risen in between. */
+static void room_marks(struct room *room)
+{
+    if (room->rooms->late) {
+        env_timer_start(room->rooms->env, &room->change.later, LOAD_LATER_MS);
+        return;
+    }
+    bool told = room->members_count <= ROOM_MARKS_MEMBERS_MAX;
+    for (struct room_member *m = room->change.marked; m != NULL; m = m->marked_next) {
+        struct message *message = NULL;
+        m->marked = false;
+        if (!told || !m->member) continue;
+        for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
+            room->rooms->calls->mark(seat, m, &message);
+        if (message != NULL) message_unref(message);
+    }
+    room->change.marked = NULL;
+}
+
+static void room_later(struct env_timer *timer)
+{
+    room_marks(CONTAINER_OF(timer, struct room, change.later));
+}
+
+/* End the waits for what is there, or with err all of them. */
+static void waiters_end(struct room *room, int err)
+{
+    struct budgets *budgets = room->rooms->budgets;
+    struct room_waiter *waiter = room->waiters, *next;
+    room->waiters = NULL;
+    for (; waiter != NULL; waiter = next) {
+        next = waiter->next;
+        if (err != 0 || waiter->version <= room->head.version) {
+            struct budget *payer = waiter->payer;
+            struct budget *before = budgets_switch(budgets, payer);
+            waiter->ready(waiter, err);
+            (void)budgets_switch(budgets, before);
+            budget_release(payer);
+        } else {
+            waiter->next = room->waiters;
+            room->waiters = waiter;
+        }
+    }
+    if (room->waiters == NULL && room->loaded)
+        env_timer_stop(room->rooms->env, &room->loading.timer);
+}
+
+/* The end of what belongs together: tell the seats. */
+static void room_head(void *arg, const struct stream_head *head)
+{
+    struct room *room = arg;
+    room->head = *head;
+    room->change.torn = false;
+    if (room->change.marked != NULL) room_marks(room);
+    room->loaded = true;
+    waiters_end(room, 0);
+    bool left = room->change.left;
+    room->change.left = false;
+    for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
+        room->rooms->calls->head(seat, left);
+    struct message *call = meeting_head(room);
+    for (struct room_seat *seat = room->seats; seat != NULL && call != NULL; seat = seat->next)
+        room->rooms->calls->call(seat, call);
+    if (call != NULL) message_unref(call);
+    events_fit(room);
+}
+
+/* A chat that does not exist: no head will come. */
+static void room_started(void *arg, const struct stream_head *head)
+{
+    struct room *room = arg;
+    if (head->version == 0 && !room->loaded) room_head(room, head);
+}
+
+static void room_signal(void *arg, struct slice payload)
+{
+    struct room *room = arg;
+    for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
+        room->rooms->calls->signal(seat, payload);
+}
+
+static void room_session(void *arg, struct slice key, struct slice payload, bool present)
+{
+    (void)payload;
+    meeting_session(arg, key, present);
+}
+
+static void room_session_reset(void *arg)
+{
+    meeting_session_reset(arg);
+}
+
+/* The tail's position became too old for the log store: load again. */
+static void room_ended(void *arg, int err)
+{
+    struct room *room = arg;
+    (void)err;
+    client_tail_close(room->tail);
+    room->tail = NULL;
+    room->loaded = false;
+    room->change.left = true;
+    events_clear(&room->events);
+    events_count(room);
+    pace_free(room);
+    members_free(room);
+    description_clear(room);
+    meeting_reload(room);
+    for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
+        room->rooms->calls->reload(seat);
+    env_timer_start(room->rooms->env, &room->loading.timer, ROOM_RETRY_MS);
+}
+
+static const struct tail_handlers ROOM_TAIL = {
+    .started = room_started,
+    .head = room_head,
+    .record = room_record,
+    .item = room_item,
+    .signal = room_signal,
+    .session = room_session,
+    .session_reset = room_session_reset,
+    .ended = room_ended,
+};
+
+/* ---- loading ---- */
+
+static void ring_load(struct room *room, const struct client_query *request)
+{
+    struct record_view records[ROOM_LOAD_EVENTS];
+    struct reader r = reader_of(buf_bytes(&request->query.rows));
+    unsigned count = 0;
+    while (reader_left(&r) > 0 && count < ROOM_LOAD_EVENTS) {
+        record_decode(&r, &records[count]);
+        if (r.failed) break;
+        count++;
+    }
+    while (count > 0)
+        (void)events_add(&room->events, room_chat(room), &records[--count]); /* Latest first. */
+}
+
+static void load_done(struct client_query *request, int err)
+{
+    struct room_load *load = CONTAINER_OF(request, struct room_load, request);
+    struct room *room = load->room;
+    if (room == NULL) goto out;
+    room->loading.load = NULL;
+    if (err != 0 && err != ERR_NO_STREAM) {
+        waiters_end(room, err);
+        env_timer_start(room->rooms->env, &room->loading.timer, ROOM_RETRY_MS);
+        goto out;
+    }
+    struct tail_position from = {0, 0};
+    if (err == 0) {
+        ring_load(room, request);
+        events_fit(room);
+        from.seq = request->query.head.last;
+    }
+    bool group = chat_parse(room_chat(room), NULL, NULL) == CHAT_GROUP; /* It may have a call. */
+    room->tail = client_tail_open(room->rooms->client, room_chat(room), TAIL_ALL, from, group,
+                                  &ROOM_TAIL, room);
+out:
+    buf_free(&request->query.rows);
+    free(load);
+}
+
+static void room_load(struct room *room)
+{
+    CHECK(room->loading.load == NULL && room->tail == NULL);
+    struct room_load *load = mem_zero(sizeof(*load));
+    memcpy(load->chat, room->chat, room->chat_len);
+    load->room = room;
+    load->request = (struct client_query){
+        .query = {.kind = STORE_RECORDS,
+                  .stream = {load->chat, room->chat_len},
+                  .backwards = true,
+                  .limit_count = ROOM_LOAD_EVENTS,
+                  .limit_bytes = LOAD_BYTES},
+        .done = load_done,
+    };
+    room->loading.load = load;
+    env_timer_start(room->rooms->env, &room->loading.timer, ROOM_LOAD_MS);
+    client_query(room->rooms->client, &load->request);
+}
+
+static void room_timer(struct env_timer *timer)
+{
+    struct room *room = CONTAINER_OF(timer, struct room, loading.timer);
+    if (room->loading.load == NULL && room->tail == NULL) {
+        room_load(room);
+        return;
+    }
+    waiters_end(room, client_late(room->rooms->client, room_chat(room)));
+}
+
+void room_when_changed(struct room *room, uint64_t version, struct room_waiter *waiter)
+{
+    waiter->version = version;
+    if (room->loaded && !room->change.torn && version <= room->head.version) {
+        waiter->ready(waiter, 0);
+        return;
+    }
+    waiter->payer = budget_retain(budgets_payer(room->rooms->budgets));
+    waiter->next = room->waiters;
+    room->waiters = waiter;
+    if (!env_timer_started(&room->loading.timer))
+        env_timer_start(room->rooms->env, &room->loading.timer, ROOM_LOAD_MS);
+}
+
+void room_when_loaded(struct room *room, struct room_waiter *waiter)
+{
+    room_when_changed(room, 0, waiter);
+}
+
+static struct room *room_take(struct rooms *rooms, struct slice chat)
+{
+    struct room *room;
+    HASH_FIND(hh, rooms->by_chat, chat.data, chat.len, room);
+    if (room != NULL) return room;
+    room = mem_zero(sizeof(*room));
+    room->rooms = rooms;
+    room_grow(room, ROOM_BYTES);
+    room->change.left = true;
+    memcpy(room->chat, chat.data, chat.len);
+    room->chat_len = (uint8_t)chat.len;
+    env_timer_init(&room->loading.timer, room_timer);
+    env_timer_init(&room->change.later, room_later);
+    HASH_ADD_KEYPTR(hh, rooms->by_chat, room->chat, room->chat_len, room);
+    room_load(room);
+    return room;
+}
+
+static void room_free(struct room *room)
+{
+    if (room->tail != NULL) client_tail_close(room->tail);
+    if (room->loading.load != NULL) room->loading.load->room = NULL;
+    env_timer_stop(room->rooms->env, &room->loading.timer);
+    env_timer_stop(room->rooms->env, &room->change.later);
+    HASH_DELETE(hh, room->rooms->by_chat, room);
+    events_clear(&room->events);
+    pace_free(room);
+    members_free(room);
+    description_clear(room);
+    meeting_free(room);
+    events_count(room);
+    room_grow(room, -room->usage.bytes);
+    free(room);
+}
+
+struct room *room_enter(struct rooms *rooms, struct slice chat, struct room_seat *seat)
+{
+    struct room *room = room_take(rooms, chat);
+    *seat = (struct room_seat){.next = room->seats};
+    if (seat->next != NULL) seat->next->prev = seat;
+    room->seats = seat;
+    room->usage.seats_count++;
+    rooms->seats_count++;
+    return room;
+}
+
+void room_leave(struct room *room, struct room_seat *seat)
+{
+    CHECK(seat->prev != NULL ? seat->prev->next == seat : room->seats == seat);
+    if (seat->prev != NULL)
+        seat->prev->next = seat->next;
+    else
+        room->seats = seat->next;
+    if (seat->next != NULL) seat->next->prev = seat->prev;
+    room->usage.seats_count--;
+    room->rooms->seats_count--;
+    if (room->seats != NULL) return;
+    waiters_end(room, ERR_CANCELED); /* Their connections have closed. */
+    room_free(room);
+}
+
+void rooms_stop(struct rooms *rooms)
+{
+    struct room *room, *next;
+    HASH_ITER(hh, rooms->by_chat, room, next)
+    {
+        CHECK(room->seats == NULL);
+        room_free(room);
+    }
+    reactions_forget(&rooms->reactions);
+}

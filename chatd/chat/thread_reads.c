@@ -1,0 +1,234 @@
+/* chatd/chat/thread_reads.c -- see thread_reads.h. Calls the log client.
+ *
+ * A write reads the attribute, merges the marks into it, and stores it if its version is unchanged.
+ * Only the user's devices on other workers can get in between; then it starts over. */
+#include "chatd/chat/thread_reads.h"
+
+#include <stdlib.h>
+#include <utlist.h>
+
+#include "chatd/db/table.h"
+
+enum { TRIES_MAX = 16 }; /* Each fails only because another write succeeded. */
+
+/* ---- the value ---- */
+
+struct thread_position {
+    seq_t thread, read;
+};
+
+struct positions {
+    seq_t floor;
+    unsigned count;
+    struct thread_position all[THREAD_READS_MAX + 1];
+};
+
+static bool position_next(struct reader *r, struct thread_position *out)
+{
+    if (reader_left(r) == 0) return false;
+    out->thread = read_varint(r);
+    out->read = out->thread + read_varint(r);
+    return !r->failed;
+}
+
+static seq_t later(seq_t a, seq_t b)
+{
+    return a > b ? a : b;
+}
+
+seq_t thread_reads_floor(const struct thread_reads *reads)
+{
+    struct reader r = reader_of(reads->stored);
+    bool passed = reads->since != 0 && reads->channel > reads->since;
+    seq_t before_upgrade = passed ? reads->since : reads->channel;
+    return later(later(read_varint(&r), reads->joined), before_upgrade);
+}
+
+seq_t thread_reads_of(const struct thread_reads *reads, seq_t thread)
+{
+    struct reader r = reader_of(reads->stored);
+    struct thread_position position;
+    (void)read_varint(&r);
+    while (position_next(&r, &position))
+        if (position.thread == thread) return later(position.read, thread_reads_floor(reads));
+    return thread_reads_floor(reads);
+}
+
+static void positions_decode(struct slice value, struct positions *out)
+{
+    struct reader r = reader_of(value);
+    out->floor = read_varint(&r);
+    out->count = 0;
+    while (out->count < THREAD_READS_MAX && position_next(&r, &out->all[out->count]))
+        out->count++;
+}
+
+static void positions_encode(const struct positions *positions, struct buf *out)
+{
+    buf_varint(out, positions->floor);
+    for (unsigned i = 0; i < positions->count; i++) {
+        buf_varint(out, positions->all[i].thread);
+        buf_varint(out, positions->all[i].read - positions->all[i].thread);
+    }
+}
+
+/* Returns whether anything changed. */
+static bool positions_raise(struct positions *positions, struct thread_position to)
+{
+    struct thread_position *all = positions->all;
+    unsigned at = 0, lowest = 0;
+    while (at < positions->count && all[at].thread != to.thread)
+        at++;
+    if (to.read <= later(positions->floor, at < positions->count ? all[at].read : to.thread))
+        return false;
+    all[at] = to;
+    if (at == positions->count) positions->count++;
+    if (positions->count <= THREAD_READS_MAX) return true;
+    for (unsigned i = 1; i < positions->count; i++)
+        if (all[i].read < all[lowest].read) lowest = i;
+    positions->floor = later(positions->floor, all[lowest].read);
+    all[lowest] = all[--positions->count];
+    return true;
+}
+
+/* ---- writing ---- */
+
+struct pending {
+    struct pending *next;
+    struct thread_position to;
+    void (*done)(void *arg, int err);
+    void *arg;
+};
+
+struct thread_writer {
+    UT_hash_handle hh; /* By names. */
+    struct thread_writers *writers;
+    struct client *client;
+    struct client_query query;
+    struct client_txn txn;
+    struct pending *writing, *waiting;
+    unsigned tries_count;
+    struct slice chat, user; /* In names, with a zero byte between them. */
+    char names[CHAT_BYTES_MAX + 1 + ID_BYTES_MAX];
+};
+
+static void writer_read(struct thread_writer *writer);
+
+static void writer_done(struct thread_writer *writer, int err)
+{
+    struct pending *written = writer->writing, *pending, *next;
+    if (err == ERR_CANCELED) {
+        LL_CONCAT(written, writer->waiting);
+        writer->waiting = NULL;
+    }
+    writer->writing = NULL;
+    writer->tries_count = 0;
+    if (writer->waiting != NULL) {
+        writer_read(writer);
+    } else {
+        HASH_DEL(writer->writers->by_key, writer);
+        free(writer);
+    }
+    LL_FOREACH_SAFE(written, pending, next)
+    {
+        if (pending->done != NULL) pending->done(pending->arg, err);
+        free(pending);
+    }
+}
+
+static void stored(struct client_txn *txn, int err, const struct outcome *outcome,
+                   uint32_t after_ms)
+{
+    struct thread_writer *writer = CONTAINER_OF(txn, struct thread_writer, txn);
+    (void)after_ms;
+    if (err != 0 || outcome->status != ERR_REJECTED || outcome->failed == 0)
+        writer_done(writer, err != 0 ? err : outcome->status);
+    else if (writer->tries_count < TRIES_MAX)
+        writer_read(writer);
+    else
+        writer_done(writer, ERR_BUSY);
+}
+
+static void writer_store(struct thread_writer *writer, const struct positions *positions,
+                         uint64_t version)
+{
+    char member[CHAT_KEY_BYTES], key[CHAT_KEY_BYTES];
+    struct buf value = {0};
+    positions_encode(positions, &value);
+    const struct txn_set set = {.key = chat_key(key, THREAD_READS_LETTER, writer->user),
+                                .value = buf_bytes(&value)};
+    const struct txn_check checks[] = {
+        {.kind = TXN_IF_PRESENT, .key = chat_key(member, 'm', writer->user)},
+        {.kind = TXN_IF_VERSION, .key = set.key, .number = version}};
+    const struct txn txn = {.stream = writer->chat,
+                            .checks = checks,
+                            .checks_count = ARRAY_COUNT(checks),
+                            .sets = &set,
+                            .sets_count = 1};
+    writer->txn = (struct client_txn){.txn = &txn, .done = stored};
+    client_txn(writer->client, &writer->txn);
+    buf_free(&value);
+}
+
+static void value_read(struct client_query *query, int err)
+{
+    struct thread_writer *writer = CONTAINER_OF(query, struct thread_writer, query);
+    char key[CHAT_KEY_BYTES];
+    struct positions positions;
+    bool changed = false;
+    const struct item_view item =
+        chat_item(buf_bytes(&query->query.rows), chat_key(key, THREAD_READS_LETTER, writer->user));
+    positions_decode(item.value, &positions);
+    buf_free(&query->query.rows);
+    for (const struct pending *pending = writer->writing; pending != NULL; pending = pending->next)
+        changed |= positions_raise(&positions, pending->to);
+    if (err == 0 && changed)
+        writer_store(writer, &positions, item.version);
+    else
+        writer_done(writer, err);
+}
+
+static void writer_read(struct thread_writer *writer)
+{
+    char member[CHAT_KEY_BYTES], key[CHAT_KEY_BYTES];
+    const struct txn_check check = {.kind = TXN_IF_PRESENT,
+                                    .key = chat_key(member, 'm', writer->user)};
+    LL_CONCAT(writer->writing, writer->waiting);
+    writer->waiting = NULL;
+    writer->tries_count++;
+    writer->query =
+        (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
+                                        .stream = writer->chat,
+                                        .prefix = chat_key(key, THREAD_READS_LETTER, writer->user),
+                                        .checks = &check,
+                                        .checks_count = 1,
+                                        .limit_count = 1},
+                              .done = value_read};
+    client_query(writer->client, &writer->query);
+}
+
+void thread_reads_raise(struct thread_writers *writers, struct client *client,
+                        const struct thread_mark *mark)
+{
+    struct thread_writer *writer;
+    char names[sizeof(writer->names)] = "";
+    size_t len = mark->chat.len + 1 + mark->user.len;
+    CHECK(len <= sizeof(names));
+    memcpy(names, mark->chat.data, mark->chat.len);
+    memcpy(names + mark->chat.len + 1, mark->user.data, mark->user.len);
+    HASH_FIND(hh, writers->by_key, names, len, writer);
+    if (writer == NULL) {
+        writer = mem_zero(sizeof(*writer));
+        writer->writers = writers;
+        writer->client = client;
+        memcpy(writer->names, names, len);
+        writer->chat = (struct slice){writer->names, mark->chat.len};
+        writer->user = (struct slice){writer->names + mark->chat.len + 1, mark->user.len};
+        HASH_ADD_KEYPTR(hh, writers->by_key, writer->names, len, writer);
+    }
+    struct pending *pending = mem_alloc(sizeof(*pending));
+    *pending =
+        (struct pending){.to = {mark->thread, mark->read}, .done = mark->done, .arg = mark->arg};
+    LL_PREPEND(writer->waiting, pending);
+    if (writer->writing == NULL) writer_read(writer);
+}

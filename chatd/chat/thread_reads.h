@@ -1,0 +1,49 @@
+/* chatd/chat/thread_reads.h -- how far a member has read each thread of a chat.
+ *
+ * A member's positions are one attribute of the chat, p/<user>, so all their devices learn of a
+ * change as they do of a read mark, and a chat has no more of these attributes than members.
+ * Replies from before the chat's first one at LEVEL_THREAD_READS also count as read when the chat's
+ * read mark has passed them: so an upgrade makes no old thread unread.
+ *
+ * Thread: the worker's.
+ * Bounds: THREAD_READS_MAX positions. When the lowest is dropped, all threads count as read up to
+ * it. Format: log/FORMAT.md, "Thread read positions". */
+#ifndef CHATD_CHAT_THREAD_READS_H_
+#define CHATD_CHAT_THREAD_READS_H_
+
+#include "chatd/proto/chat.h"
+#include "raft/client/client.h"
+
+enum { THREAD_READS_MAX = 200 }; /* As many as `threads` lists; about 1 KB. */
+
+/* Everything that decides a member's positions in one chat. */
+struct thread_reads {
+    struct slice stored; /* The value of p/<user>; empty: there is none. */
+    seq_t joined;        /* Their latest join. */
+    seq_t channel;       /* Their read mark in the chat. */
+    seq_t since;         /* The seq in REPLIES_KEY; 0: there is none. */
+};
+
+/* The seq up to which every thread counts as read. */
+seq_t thread_reads_floor(const struct thread_reads *reads);
+/* The seq up to which the thread with this root counts as read. */
+seq_t thread_reads_of(const struct thread_reads *reads, seq_t thread);
+
+/* The writes under way on one worker, one for each member and chat. All zeroes at first. */
+struct thread_writers {
+    struct thread_writer *by_key; /* Private. */
+};
+
+struct thread_mark {
+    struct slice chat, user; /* Copied. */
+    seq_t thread, read;
+    /* Runs once, in a later turn; may be NULL. ERR_REJECTED, ERR_NO_STREAM: the user is no member.
+     */
+    void (*done)(void *arg, int err);
+    void *arg;
+};
+/* Raise a position; it never moves back. Marks that arrive during a write share the next one. */
+void thread_reads_raise(struct thread_writers *writers, struct client *client,
+                        const struct thread_mark *mark);
+
+#endif /* CHATD_CHAT_THREAD_READS_H_ */

@@ -1,0 +1,146 @@
+/* chatd/db/access_rows.c -- see access_rows.h. Calls the log client. */
+#include "chatd/db/access_rows.h"
+
+#include <stdlib.h>
+
+enum {
+    PAGE_ROWS = 2048,
+    /* A node has only so many bytes of answers on their way to a front-end: when thousands of
+     * clients reconnect at once, each read waits for room for this much. */
+    PAGE_BYTES = 96 * 1024,
+};
+
+bool access_row_next(struct reader *r, struct item_view *item)
+{
+    if (reader_left(r) == 0) return false;
+    item_decode(r, item);
+    return !r->failed;
+}
+
+bool access_row_find(struct slice rows, char letter, struct slice name, struct item_view *out)
+{
+    struct reader r = reader_of(rows);
+    struct item_view item;
+    struct slice found;
+    while (access_row_next(&r, &item)) {
+        if (!access_key_is(item.key, letter, &found) || !slice_equal(found, name)) continue;
+        *out = item;
+        return true;
+    }
+    return false;
+}
+
+int64_t access_row_ms(const struct item_view *item)
+{
+    struct reader r = reader_of(item->value);
+    return (int64_t)read_u64(&r);
+}
+
+/* ---- reading ---- */
+
+struct pager {
+    struct client_query page;
+    struct client_query *whole;
+    struct client *client;
+    char stream[USER_STREAM_BYTES];
+    uint8_t stream_len;
+    bool later_page;
+};
+
+static void page_done(struct client_query *page, int err);
+
+static void page_read(struct pager *pager, struct store_query query)
+{
+    query.kind = STORE_ATTRIBUTES;
+    query.stream = (struct slice){pager->stream, pager->stream_len};
+    query.prefix = slice_str(USER_ACCESS);
+    query.limit_count = PAGE_ROWS;
+    query.limit_bytes = PAGE_BYTES;
+    pager->page = (struct client_query){
+        .query = query, .deadline_ms = pager->whole->deadline_ms, .done = page_done};
+    client_query(pager->client, &pager->page);
+}
+
+static void page_done(struct client_query *page, int err)
+{
+    struct pager *pager = CONTAINER_OF(page, struct pager, page);
+    struct client_query *whole = pager->whole;
+    struct store_query *answer = &whole->query;
+    if (pager->later_page) {
+        buf_put(&answer->rows, page->query.rows.data, page->query.rows.len);
+        buf_free(&page->query.rows);
+    } else {
+        answer->head = page->query.head;
+        answer->failed = page->query.failed;
+        answer->rows = page->query.rows;
+    }
+    answer->rows_count += page->query.rows_count;
+    if (err != 0 || !page->query.more) {
+        free(pager);
+        whole->done(whole, err);
+        return;
+    }
+    struct reader r = reader_of(buf_bytes(&answer->rows));
+    struct item_view last = {.version = 0};
+    while (access_row_next(&r, &last))
+        continue;
+    pager->later_page = true;
+    page_read(pager, (struct store_query){.after = last.key});
+}
+
+void access_rows_read(struct client *client, struct client_query *query)
+{
+    struct pager *pager = mem_zero(sizeof(*pager));
+    CHECK(query->query.stream.len <= sizeof(pager->stream));
+    pager->whole = query;
+    pager->client = client;
+    pager->stream_len = (uint8_t)query->query.stream.len;
+    memcpy(pager->stream, query->query.stream.data, pager->stream_len);
+    page_read(pager, query->query);
+}
+
+void access_read(struct client *client, struct slice stream, uint32_t deadline_ms,
+                 struct client_query *query, void (*done)(struct client_query *query, int err))
+{
+    *query = (struct client_query){
+        .query = {.stream = stream}, .deadline_ms = deadline_ms, .done = done};
+    access_rows_read(client, query);
+}
+
+/* ---- pruning ---- */
+
+static bool prunable(const struct item_view *item, char letter)
+{
+    struct slice name;
+    return access_key_is(item->key, letter, &name) &&
+           (letter != 't' || item->value.len < DROPPED_TOKEN_BYTES);
+}
+
+/* By time, then by key. */
+static int row_order(const void *a, const void *b)
+{
+    const struct item_view *one = a, *other = b;
+    int64_t one_ms = access_row_ms(one), other_ms = access_row_ms(other);
+    if (one_ms != other_ms) return one_ms < other_ms ? -1 : 1;
+    return slice_compare(one->key, other->key);
+}
+
+unsigned access_forget(struct slice rows, char letter, unsigned more, unsigned max,
+                       struct txn_set sets[ACCESS_FORGET_MAX])
+{
+    struct reader r = reader_of(rows);
+    struct item_view item;
+    unsigned there = 0, count = 0;
+    while (access_row_next(&r, &item))
+        there += prunable(&item, letter);
+    if (there + more <= max) return 0;
+    struct item_view *sorted = mem_alloc((there + 1) * sizeof(*sorted));
+    for (r = reader_of(rows); access_row_next(&r, &item);)
+        if (prunable(&item, letter)) sorted[count++] = item;
+    qsort(sorted, there, sizeof(*sorted), row_order);
+    for (count = 0; count < there + more - max && count < there && count < ACCESS_FORGET_MAX;
+         count++)
+        sets[count] = (struct txn_set){.key = sorted[count].key, .flags = TXN_SET_DROP};
+    free(sorted);
+    return count;
+}

@@ -1,0 +1,39 @@
+/* chatd/db/access_rows.h -- reading and pruning the attributes of a user's stream that say who
+ * may sign in: those under USER_ACCESS (chatd/proto/user.h).
+ *
+ * Thread: the loop's of the client. */
+#ifndef CHATD_DB_ACCESS_ROWS_H_
+#define CHATD_DB_ACCESS_ROWS_H_
+
+#include "chatd/proto/chat.h"
+#include "chatd/proto/user.h"
+#include "raft/client/client.h"
+
+enum {
+    ACCESS_DEVICES_MAX = 50, /* Per user. */
+    ACCESS_BROWSERS_MAX = 50,
+    ACCESS_REFUSED_MAX = 100,  /* Signed-out browsers that are remembered. */
+    ACCESS_DROPPED_MAX = 1000, /* Removed devices that are remembered by name; see USER_FLOOR. */
+    ACCESS_FORGET_MAX = 80, /* Rows that one transaction prunes, or browsers that it signs out. */
+};
+
+/* Read all of them, in as many pages as that takes: a truncated answer could miss a revocation.
+ * The caller sets stream, checks (both copied), deadline_ms and done, and frees query.rows. The
+ * answer's head is that of the first page. */
+void access_rows_read(struct client *client, struct client_query *query);
+/* The same without checks; query is overwritten. */
+void access_read(struct client *client, struct slice stream, uint32_t deadline_ms,
+                 struct client_query *query, void (*done)(struct client_query *query, int err));
+
+/* The next row, or the row a/<letter>/<name>; both borrow from the rows. False if there is none. */
+bool access_row_next(struct reader *r, struct item_view *item);
+bool access_row_find(struct slice rows, char letter, struct slice name, struct item_view *out);
+int64_t access_row_ms(const struct item_view *item); /* The time that every value begins with. */
+
+/* `more` rows a/<letter>/... are about to be added: fill sets with drops of the oldest ones beyond
+ * max, and return their number. The keys borrow from rows. A token of a removed device is never
+ * pruned this way. */
+unsigned access_forget(struct slice rows, char letter, unsigned more, unsigned max,
+                       struct txn_set sets[ACCESS_FORGET_MAX]);
+
+#endif /* CHATD_DB_ACCESS_ROWS_H_ */

@@ -1,0 +1,149 @@
+/* chatd/db/audit.c -- see audit.h. Calls the log client. */
+#include "chatd/db/audit.h"
+
+#include <stdlib.h>
+
+#include "chatd/proto/out.h"
+#include "raft/part/keep.h"
+
+/* Numbers are on disk: never change them. */
+enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
+
+enum { ATTEMPTS_MAX = 3 }; /* To write the end, of CLIENT_DEADLINE_MS each. */
+
+struct audit {
+    struct client *client; /* NULL before it is begun. */
+    struct client_txn txn;
+    struct buf payload;
+    seq_t seq; /* Of its record; 0: there is none. */
+    unsigned attempts_count;
+    void (*begun)(void *arg, int err);
+    void (*ended)(void *arg);
+    void *arg;
+};
+
+static void key_text(struct buf *out, const char *key, struct slice text)
+{
+    if (text.len > 0) out_key_string(out, key, text);
+}
+
+struct audit *audit_make(const struct audit_act *act)
+{
+    struct audit *audit = mem_zero(sizeof(*audit));
+    out_object(&audit->payload);
+    out_key_string(&audit->payload, act->by_operator ? "operator" : "by", act->by);
+    key_text(&audit->payload, "from", act->from);
+    out_key_string(&audit->payload, "what", act->what);
+    key_text(&audit->payload, "on", act->on);
+    key_text(&audit->payload, "how", act->how);
+    out_object_end(&audit->payload);
+    return audit;
+}
+
+/* ---- before the act ---- */
+
+static void begin_written(struct client_txn *txn, int err, const struct outcome *outcome,
+                          uint32_t after_ms)
+{
+    struct audit *audit = CONTAINER_OF(txn, struct audit, txn);
+    (void)after_ms;
+    if (err == 0) audit->seq = outcome->last;
+    /* It may be recorded; the act is not done all the same. */
+    audit->begun(audit->arg, err == ERR_UNKNOWN ? ERR_NO_LEADER : err);
+}
+
+/* The stream is there. */
+static void begin_append(struct client_txn *txn, int err, const struct outcome *outcome,
+                         uint32_t after_ms)
+{
+    struct audit *audit = CONTAINER_OF(txn, struct audit, txn);
+    if (err != 0) {
+        begin_written(txn, err, outcome, after_ms);
+        return;
+    }
+    struct txn_record record = {.kind = AUDIT_BEGUN, .payload = buf_bytes(&audit->payload)};
+    struct txn write = {.stream = slice_str(AUDIT_STREAM), .records = &record, .records_count = 1};
+    audit->txn = (struct client_txn){.txn = &write, .done = begin_written};
+    client_txn(audit->client, &audit->txn);
+}
+
+/* The first act of all says how long they are kept. */
+void audit_begin(struct audit *audit, struct client *client, void (*begun)(void *arg, int err),
+                 void *arg)
+{
+    struct txn_check check = {.kind = TXN_IF_STREAM_ABSENT};
+    struct txn_set sets[] = {
+        {.key = slice_str(KEEP_MS), .value = slice_str(AUDIT_KEEP_MS)},
+        {.key = slice_str(KEEP_BYTES), .value = slice_str(AUDIT_KEEP_BYTES)},
+    };
+    struct txn txn = {.stream = slice_str(AUDIT_STREAM),
+                      .checks = &check,
+                      .checks_count = 1,
+                      .sets = sets,
+                      .sets_count = ARRAY_COUNT(sets)};
+    audit->client = client;
+    audit->begun = begun;
+    audit->arg = arg;
+    audit->txn = (struct client_txn){.txn = &txn, .done = begin_append};
+    client_txn(client, &audit->txn);
+}
+
+/* ---- after it ---- */
+
+static void audit_free(struct audit *audit)
+{
+    if (audit->ended != NULL) audit->ended(audit->arg);
+    buf_free(&audit->payload);
+    free(audit);
+}
+
+static void end_write(struct audit *audit);
+
+static void end_written(struct client_txn *txn, int err, const struct outcome *outcome,
+                        uint32_t after_ms)
+{
+    struct audit *audit = CONTAINER_OF(txn, struct audit, txn);
+    (void)outcome;
+    (void)after_ms;
+    if (err == 0 || err == ERR_CANCELED || ++audit->attempts_count == ATTEMPTS_MAX)
+        audit_free(audit);
+    else
+        end_write(audit);
+}
+
+/* It may be written several times, and counts once: the first record is there until then. */
+static void end_write(struct audit *audit)
+{
+    struct txn_check check = {.kind = TXN_IF_NOT_ERASED, .number = audit->seq};
+    struct txn_record record = {
+        .kind = AUDIT_ENDED, .ref = audit->seq, .payload = buf_bytes(&audit->payload)};
+    struct txn txn = {.stream = slice_str(AUDIT_STREAM),
+                      .checks = &check,
+                      .checks_count = 1,
+                      .erases = &audit->seq,
+                      .erases_count = 1,
+                      .records = &record,
+                      .records_count = 1};
+    audit->txn = (struct client_txn){.txn = &txn, .done = end_written};
+    client_txn(audit->client, &audit->txn);
+}
+
+void audit_end(struct audit *audit, int err, void (*ended)(void *arg), void *arg)
+{
+    if (audit == NULL) {
+        if (ended != NULL) ended(arg);
+        return;
+    }
+    audit->ended = ended;
+    audit->arg = arg;
+    bool known = err != ERR_UNKNOWN && err != ERR_TIMEOUT && err != ERR_CANCELED;
+    if (audit->seq == 0 || !known) {
+        audit_free(audit);
+        return;
+    }
+    const char *end = err == 0 ? "done" : err == ERR_REJECTED ? "refused" : err_text(err);
+    audit->payload.len--;
+    out_key_string(&audit->payload, "end", slice_str(end));
+    out_object_end(&audit->payload);
+    end_write(audit);
+}

@@ -1,0 +1,341 @@
+/* chatd/db/directory.c -- see directory.h. Calls the log client.
+ *
+ * The version of title and settings is read first, then those two, then the entry, which is written
+ * on condition that it is still that one. Of a user the settings are whether they are deactivated.
+ * What changes in between is newer than the version says: the update that follows that change takes
+ * its place. Whom a token names and nobody else has no profile: version 0, and no name. */
+#include "chatd/db/directory.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/proto/out.h"
+#include "chatd/proto/user.h"
+#include "raft/client/client.h"
+
+enum {
+    ATTEMPTS_MAX = 10,        /* Each fails only when others write at the same moment. */
+    KEYS_MAX = WORDS_MAX + 1, /* Of one title. */
+};
+
+/* What is read, in this order. */
+enum step { STEP_VERSION, STEP_SETTINGS, STEP_TITLE, STEP_ENTRY, STEPS };
+
+/* A directory, and the attributes that it follows. */
+struct source {
+    const char *directory, *version, *title;
+    const char *settings;
+};
+static const struct source GROUPS = {
+    .directory = DIRECTORY_GROUPS, .version = "kind", .title = "title", .settings = "settings"};
+static const struct source PEOPLE = {.directory = DIRECTORY_PEOPLE,
+                                     .version = USER_PROFILE_VERSION,
+                                     .title = USER_PROFILE "name",
+                                     .settings = USER_OFF};
+
+static const struct slice NAMELESS = {"", 0}; /* Their title. */
+
+struct update {
+    struct client *client;
+    const struct source *source;
+    void (*done)(void *arg, int err);
+    void *arg;
+    struct client_query query;
+    struct client_txn txn;
+    char subject[CHAT_BYTES_MAX];
+    uint8_t subject_len;
+    enum step step;
+    unsigned attempts_count;
+    uint64_t version; /* Of title and settings. */
+    char *title;      /* NULL: none. */
+    bool open;
+    bool off; /* A user who is deactivated. */
+};
+
+/* The keys of one title. */
+struct keys {
+    unsigned count;
+    size_t len[KEYS_MAX];
+    char bytes[KEYS_MAX][DIRECTORY_KEY_BYTES];
+};
+
+static struct slice update_subject(const struct update *update)
+{
+    return (struct slice){update->subject, update->subject_len};
+}
+
+static void update_end(struct update *update, int err)
+{
+    void (*done)(void *, int) = update->done;
+    void *arg = update->arg;
+    buf_free(&update->query.query.rows);
+    free(update->title);
+    free(update);
+    done(arg, err);
+}
+
+/* ---- keys ---- */
+
+static bool is_user(struct slice subject)
+{
+    return subject.len > 2 && memcmp(subject.data, "u/", 2) == 0;
+}
+
+struct slice directory_prefix(char out[DIRECTORY_KEY_BYTES], struct slice part)
+{
+    CHECK(part.len <= WORD_BYTES_MAX);
+    memcpy(out, "w/", 2);
+    if (part.len > 0) memcpy(out + 2, part.data, part.len);
+    if (part.len == 0) out[2] = ' ';
+    return (struct slice){out, 2 + (part.len > 0 ? part.len : 1)};
+}
+
+/* As keys has it: a name is cut there. */
+static struct slice sort_of(struct slice words)
+{
+    if (words.len > DIRECTORY_SORT_BYTES) words.len = DIRECTORY_SORT_BYTES;
+    return (struct slice){words.data, utf8_valid_bytes(words)};
+}
+
+struct slice directory_called(char out[DIRECTORY_KEY_BYTES], struct slice words)
+{
+    struct slice sort = sort_of(words);
+    int len =
+        snprintf(out, DIRECTORY_KEY_BYTES, "w/ %.*s u/", (int)sort.len, (const char *)sort.data);
+    return (struct slice){out, (size_t)len};
+}
+
+int directory_decode(const struct item_view *item, struct directory_entry *out)
+{
+    const char *key = item->key.data, *end = key + item->key.len;
+    if (item->key.len > 2 && memcmp(key, DIRECTORY_NAMELESS, 2) == 0) {
+        *out = (struct directory_entry){.subject = {key + 2, item->key.len - 2}};
+        return is_user(out->subject) ? 0 : ERR_CORRUPT;
+    }
+    const char *word_end = item->key.len > 2 ? memchr(key + 2, ' ', item->key.len - 2) : NULL;
+    const char *subject = end;
+    if (word_end == NULL) return ERR_CORRUPT;
+    while (subject > word_end && subject[-1] != ' ')
+        subject--;
+    *out = (struct directory_entry){.word = {key + 2, (size_t)(word_end - key) - 2},
+                                    .subject = {subject, (size_t)(end - subject)},
+                                    .title = item->value};
+    bool good = is_user(out->subject) || chat_parse(out->subject, NULL, NULL) == CHAT_GROUP;
+    return good ? 0 : ERR_CORRUPT;
+}
+
+static void keys_add(struct keys *keys, struct slice word, struct slice sort, struct slice subject)
+{
+    struct buf key = {0};
+    buf_put(&key, "w/", 2);
+    buf_put(&key, word.data, word.len);
+    buf_u8(&key, ' ');
+    buf_put(&key, sort.data, sort.len);
+    buf_u8(&key, ' ');
+    buf_put(&key, subject.data, subject.len);
+    CHECK(key.len <= DIRECTORY_KEY_BYTES);
+    bool there = false; /* A title may have a word twice. */
+    for (unsigned i = 0; i < keys->count; i++)
+        there |= slice_equal(buf_bytes(&key), (struct slice){keys->bytes[i], keys->len[i]});
+    if (!there) {
+        memcpy(keys->bytes[keys->count], key.data, key.len);
+        keys->len[keys->count++] = key.len;
+    }
+    buf_free(&key);
+}
+
+static void keys_make(struct keys *keys, struct slice title, struct slice subject)
+{
+    struct words words;
+    if (title.len == 0 && is_user(subject)) {
+        keys->len[0] =
+            (size_t)snprintf(keys->bytes[0], DIRECTORY_KEY_BYTES, DIRECTORY_NAMELESS "%.*s",
+                             (int)subject.len, (const char *)subject.data);
+        keys->count = 1;
+        return;
+    }
+    words_of(title, &words);
+    struct slice sort = sort_of(buf_bytes(&words.text));
+    keys->count = 0;
+    keys_add(keys, (struct slice){"", 0}, sort, subject);
+    for (unsigned i = 0; i < words.count; i++)
+        keys_add(keys, words.at[i], sort, subject);
+    words_free(&words);
+}
+
+static bool keys_have(const struct keys *keys, struct slice key)
+{
+    for (unsigned i = 0; i < keys->count; i++)
+        if (slice_equal(key, (struct slice){keys->bytes[i], keys->len[i]})) return true;
+    return false;
+}
+
+/* ---- writing ---- */
+
+static void update_read(struct update *update, enum step step);
+
+static void update_again(struct update *update)
+{
+    if (++update->attempts_count < ATTEMPTS_MAX)
+        update_read(update, STEP_VERSION);
+    else
+        update_end(update, ERR_BUSY);
+}
+
+static void txn_done(struct client_txn *txn, int err, const struct outcome *outcome,
+                     uint32_t after_ms)
+{
+    struct update *update = CONTAINER_OF(txn, struct update, txn);
+    (void)after_ms;
+    if (err == ERR_UNKNOWN || (err == 0 && outcome->status == ERR_REJECTED))
+        update_again(update);
+    else
+        update_end(update, err != 0 ? err : outcome->status);
+}
+
+/* old: the title that it has there, if it is open there; version: of the entry, 0: there is none.
+ */
+static void update_write(struct update *update, const struct slice *old, uint64_t version)
+{
+    struct keys now = {.count = 0}, before = {.count = 0};
+    struct txn_set sets[2 * KEYS_MAX + 1];
+    struct buf value = {0};
+    char name[CHAT_KEY_BYTES];
+    unsigned count = 0;
+    struct slice title = slice_str(update->open ? update->title : "");
+    if (update->open) keys_make(&now, title, update_subject(update));
+    if (old != NULL) keys_make(&before, *old, update_subject(update));
+    for (unsigned i = 0; i < before.count; i++) {
+        struct slice key = {before.bytes[i], before.len[i]};
+        if (!keys_have(&now, key))
+            sets[count++] = (struct txn_set){.key = key, .flags = TXN_SET_DROP};
+    }
+    for (unsigned i = 0; i < now.count; i++)
+        sets[count++] = (struct txn_set){.key = {now.bytes[i], now.len[i]},
+                                         .value = update->off ? (struct slice){"", 0} : title};
+    buf_u8(&value, update->open);
+    buf_varint(&value, update->version);
+    buf_put(&value, title.data, title.len);
+    struct slice entry = chat_key(name, 'c', update_subject(update));
+    sets[count++] = (struct txn_set){.key = entry, .value = buf_bytes(&value)};
+    struct txn_check check = {.kind = TXN_IF_VERSION, .key = entry, .number = version};
+    struct txn txn = {.stream = slice_str(update->source->directory),
+                      .checks = &check,
+                      .checks_count = 1,
+                      .sets = sets,
+                      .sets_count = count};
+    update->txn = (struct client_txn){.txn = &txn, .done = txn_done};
+    client_txn(update->client, &update->txn);
+    buf_free(&value);
+}
+
+/* ---- reading ---- */
+
+static void update_compare(struct update *update, const struct item_view *item)
+{
+    struct reader r = reader_of(item->version != 0 ? item->value : (struct slice){NULL, 0});
+    bool open = item->version != 0 && read_u8(&r) != 0;
+    uint64_t version = item->version != 0 ? read_varint(&r) : 0;
+    struct slice title = read_bytes(&r, reader_left(&r));
+    /* Of users without a name earlier builds wrote that they are not to be found. */
+    if (item->version != 0 && version >= update->version && (open || !update->open))
+        update_end(update, 0);
+    else
+        update_write(update, open ? &title : NULL, item->version);
+}
+
+static void update_take(struct update *update, const struct item_view *item)
+{
+    char *settings;
+    switch (update->step) {
+        case STEP_VERSION:
+            update->version = item->version;
+            if (item->version != 0) {
+                update_read(update, STEP_SETTINGS);
+            } else if (update->source == &GROUPS) {
+                update_end(update, 0); /* It is none. */
+            } else {
+                free(update->title);
+                update->title = mem_string(NAMELESS);
+                update->open = true;
+                update_read(update, STEP_ENTRY);
+            }
+            return;
+        case STEP_SETTINGS:
+            update->off = update->source == &PEOPLE && item->version != 0;
+            settings = item->version == 0 ? NULL : mem_string(item->value);
+            update->open = update->source == &PEOPLE || chat_rules_of(settings).open;
+            free(settings);
+            if (!update->open && update->version == 1)
+                update_end(update, 0); /* As most groups are made: it never was there. */
+            else
+                update_read(update, STEP_TITLE);
+            return;
+        case STEP_TITLE:
+            free(update->title);
+            update->title = item->version != 0          ? mem_string(item->value)
+                            : update->source == &PEOPLE ? mem_string(NAMELESS)
+                                                        : NULL;
+            update->open &= update->title != NULL;
+            update_read(update, STEP_ENTRY);
+            return;
+        default:
+            update_compare(update, item);
+    }
+}
+
+static struct slice step_key(const struct update *update, enum step step, char out[CHAT_KEY_BYTES])
+{
+    const struct source *source = update->source;
+    const char *const names[STEPS] = {[STEP_VERSION] = source->version,
+                                      [STEP_SETTINGS] = source->settings,
+                                      [STEP_TITLE] = source->title};
+    return step == STEP_ENTRY ? chat_key(out, 'c', update_subject(update)) : slice_str(names[step]);
+}
+
+static void query_done(struct client_query *query, int err)
+{
+    struct update *update = CONTAINER_OF(query, struct update, query);
+    struct buf rows = query->query.rows; /* The next read has its own. */
+    struct reader r = reader_of(buf_bytes(&rows));
+    struct item_view item = {.version = 0};
+    char name[CHAT_KEY_BYTES];
+    query->query.rows = (struct buf){0};
+    if (err != 0 && err != ERR_NO_STREAM) {
+        update_end(update, err);
+    } else {
+        if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
+        /* One whose key begins with this one's: there is none of this. */
+        if (r.failed || !slice_equal(item.key, step_key(update, update->step, name)))
+            item = (struct item_view){.version = 0};
+        update_take(update, &item);
+    }
+    buf_free(&rows);
+}
+
+static void update_read(struct update *update, enum step step)
+{
+    char name[CHAT_KEY_BYTES];
+    update->step = step;
+    update->query = (struct client_query){
+        .query = {.kind = STORE_ATTRIBUTES,
+                  .stream = step == STEP_ENTRY ? slice_str(update->source->directory)
+                                               : update_subject(update),
+                  .prefix = step_key(update, step, name),
+                  .limit_count = 1},
+        .done = query_done};
+    client_query(update->client, &update->query);
+}
+
+void directory_update(struct client *client, struct slice subject, void (*done)(void *arg, int err),
+                      void *arg)
+{
+    struct update *update = mem_zero(sizeof(*update));
+    update->client = client;
+    update->done = done;
+    update->arg = arg;
+    update->source = is_user(subject) ? &PEOPLE : &GROUPS;
+    memcpy(update->subject, subject.data, subject.len);
+    update->subject_len = (uint8_t)subject.len;
+    update_read(update, STEP_VERSION);
+}

@@ -1,0 +1,57 @@
+/* chatd/db/directory.h -- open groups, to be found by the words of their titles, and people, by
+ * those of their names.
+ *
+ * Each of the two is a stream of its own. What a group's chat or a user's profile says is the
+ * truth, and the directory follows it: whoever changed it updates the directory at once. For those
+ * who died in between, chatd/groups/finish.c does so for a group, and chatd/live/access.c for a
+ * user, when they come by a new device or on another day. An entry says as of which version of its
+ * source it is true, and never takes the place of a later one: updates may come late, twice, in any
+ * order, by whomever.
+ *
+ * Format: attribute "c/<subject>", which is c/<group> or u/<user>: u8 whether it is to be found,
+ * varint version, title. And if it is, "w/<word> <words of the title> <subject>": the title; for
+ * each word of it, and for an empty one. So the keys that begin with a word are the subjects that
+ * have it, by title; those of the empty one are all. A user's title is their name. Whoever is
+ * deactivated has an empty one there: operators find them by the key, and others do not. Users
+ * without a name stand under "n/<subject>" instead, for operators.
+ * Thread: the worker's. Bounds: WORDS_MAX words of a title count. */
+#ifndef CHATD_DB_DIRECTORY_H_
+#define CHATD_DB_DIRECTORY_H_
+
+#include "chatd/proto/chat.h"
+#include "chatd/proto/words.h"
+
+struct client;
+
+#define DIRECTORY_GROUPS "open"
+#define DIRECTORY_PEOPLE "people"
+
+/* Make it say of a group or a user what their stream says now. done runs once, on a later turn: 0,
+ * or what passes. subject: that stream; copied. */
+void directory_update(struct client *client, struct slice subject, void (*done)(void *arg, int err),
+                      void *arg);
+
+enum {
+    DIRECTORY_SORT_BYTES = 120, /* Of the title's words, in a key. */
+    DIRECTORY_KEY_BYTES = 2 + WORD_BYTES_MAX + 1 + DIRECTORY_SORT_BYTES + 1 + 2 + ID_BYTES_MAX,
+};
+_Static_assert((int)DIRECTORY_KEY_BYTES <= (int)KEY_BYTES_MAX, "it is the key of an attribute");
+
+#define DIRECTORY_NAMELESS "n/" /* What the keys of users without a name begin with. */
+
+/* What the keys of all subjects begin with that have a word which begins with part; empty: of all.
+ * Borrowed from out. */
+struct slice directory_prefix(char out[DIRECTORY_KEY_BYTES], struct slice part);
+
+/* What the key begins with of everybody who is called just so: text of chatd/proto/words.h.
+ * Borrowed from out. */
+struct slice directory_called(char out[DIRECTORY_KEY_BYTES], struct slice words);
+
+/* A subject under one of its words, or without any; all borrowed from the item. */
+struct directory_entry {
+    struct slice word, subject, title;
+};
+/* ERR_CORRUPT: it is none. */
+MUST_CHECK int directory_decode(const struct item_view *item, struct directory_entry *out);
+
+#endif /* CHATD_DB_DIRECTORY_H_ */

@@ -1,0 +1,194 @@
+/* chatd/db/followed.c -- see followed.h.
+ *
+ * A row is written without reading the others. The stream's version counts the changes, so one in
+ * DROP_EVERY reads the list, and drops what is too old. */
+#include "chatd/db/followed.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    DROP_EVERY = 64, /* Changes. */
+    ROWS_BYTES = 256 * 1024,
+    STREAM_BYTES = 3 + ID_BYTES_MAX,
+    KEY_BYTES = CHAT_BYTES_MAX + 22,
+};
+
+static struct slice followed_stream(char out[STREAM_BYTES], struct slice user)
+{
+    CHECK(user.len <= ID_BYTES_MAX);
+    memcpy(out, "ut/", 3);
+    memcpy(out + 3, user.data, user.len);
+    return (struct slice){out, 3 + user.len};
+}
+
+/* thread: 0, what all keys of the chat begin with. */
+static struct slice followed_key(char out[KEY_BYTES], struct slice chat, seq_t thread)
+{
+    char number[24] = "";
+    CHECK(chat.len <= CHAT_BYTES_MAX);
+    memcpy(out, chat.data, chat.len);
+    if (thread != 0) snprintf(number, sizeof(number), "%llu", (unsigned long long)thread);
+    size_t len = strlen(number);
+    out[chat.len] = '/';
+    memcpy(out + chat.len + 1, number, len);
+    return (struct slice){out, chat.len + 1 + len};
+}
+
+bool followed_key_read(struct slice key, struct followed *out)
+{
+    const char *text = key.data;
+    size_t at = key.len;
+    seq_t thread = 0, unit = 1;
+    for (; at > 0 && text[at - 1] >= '0' && text[at - 1] <= '9'; unit *= 10)
+        thread += unit * (seq_t)(text[--at] - '0');
+    if (thread == 0 || at == 0 || text[at - 1] != '/') return false;
+    *out = (struct followed){.chat = {text, at - 1}, .thread = thread};
+    return true;
+}
+
+int followed_decode(const struct item_view *item, struct followed *out)
+{
+    struct followed thread;
+    struct reader r = reader_of(item->value);
+    if (!followed_key_read(item->key, &thread)) return ERR_CORRUPT;
+    thread.time_ms = (int64_t)read_bounded(&r, INT64_MAX);
+    thread.seq = read_varint(&r);
+    thread.by = read_slice(&r, ID_BYTES_MAX);
+    if (r.failed) return ERR_CORRUPT;
+    *out = thread;
+    return 0;
+}
+
+int followed_order(const struct followed *a, const struct followed *b)
+{
+    if (a->time_ms != b->time_ms) return a->time_ms > b->time_ms ? -1 : 1;
+    int order = slice_compare(a->chat, b->chat);
+    if (order != 0) return order;
+    return a->thread > b->thread ? -1 : a->thread < b->thread;
+}
+
+void followed_read(struct client *client, struct client_query *query, struct slice user,
+                   struct slice chat, void (*done)(struct client_query *query, int err))
+{
+    char stream[STREAM_BYTES], prefix[KEY_BYTES];
+    *query = (struct client_query){
+        .query = {.kind = STORE_ATTRIBUTES,
+                  .stream = followed_stream(stream, user),
+                  .prefix = chat.len > 0 ? followed_key(prefix, chat, 0) : chat,
+                  .limit_count = FOLLOWED_ROWS_MAX,
+                  .limit_bytes = ROWS_BYTES},
+        .done = done};
+    client_query(client, query);
+}
+
+/* ---- writing ---- */
+
+struct writing {
+    struct client *client;
+    struct client_txn txn;
+    struct client_query query;
+    void (*done)(void *arg, int err);
+    void *arg;
+    uint8_t user_len;
+    char user[ID_BYTES_MAX];
+};
+
+static struct slice writing_user(const struct writing *writing)
+{
+    return (struct slice){writing->user, writing->user_len};
+}
+
+static void writing_end(struct writing *writing, int err)
+{
+    if (writing->done != NULL) writing->done(writing->arg, err);
+    buf_free(&writing->query.query.rows);
+    free(writing);
+}
+
+/* What was too old is gone, or goes next time. */
+static void old_dropped(struct client_txn *txn, int err, const struct outcome *outcome,
+                        uint32_t after_ms)
+{
+    (void)err, (void)outcome, (void)after_ms;
+    writing_end(CONTAINER_OF(txn, struct writing, txn), 0);
+}
+
+struct row {
+    struct followed thread;
+    struct slice key;
+};
+
+static int row_order(const void *a, const void *b)
+{
+    const struct row *x = a, *y = b;
+    return followed_order(&x->thread, &y->thread);
+}
+
+static void old_drop(struct client_query *query, int err)
+{
+    struct writing *writing = CONTAINER_OF(query, struct writing, query);
+    struct reader r = reader_of(buf_bytes(&query->query.rows));
+    struct row rows[FOLLOWED_ROWS_MAX];
+    struct txn_set sets[FOLLOWED_ROWS_MAX];
+    char stream[STREAM_BYTES];
+    unsigned count = 0, old = 0;
+    while (err == 0 && reader_left(&r) > 0 && count < FOLLOWED_ROWS_MAX) {
+        struct item_view item;
+        item_decode(&r, &item);
+        if (r.failed) break;
+        if (followed_decode(&item, &rows[count].thread) == 0) rows[count++].key = item.key;
+    }
+    if (count <= FOLLOWED_MAX) {
+        writing_end(writing, 0);
+        return;
+    }
+    qsort(rows, count, sizeof(rows[0]), row_order);
+    for (unsigned i = FOLLOWED_MAX; i < count; i++)
+        sets[old++] = (struct txn_set){.key = rows[i].key, .flags = TXN_SET_DROP};
+    struct txn txn = {
+        .stream = followed_stream(stream, writing_user(writing)), .sets = sets, .sets_count = old};
+    writing->txn = (struct client_txn){.txn = &txn, .done = old_dropped};
+    client_txn(writing->client, &writing->txn);
+}
+
+static void written(struct client_txn *txn, int err, const struct outcome *outcome,
+                    uint32_t after_ms)
+{
+    struct writing *writing = CONTAINER_OF(txn, struct writing, txn);
+    (void)after_ms;
+    if (err != 0 || outcome->status != 0 || outcome->version % DROP_EVERY != 0)
+        writing_end(writing, err);
+    else
+        followed_read(writing->client, &writing->query, writing_user(writing),
+                      (struct slice){NULL, 0}, old_drop);
+}
+
+void followed_write(struct client *client, struct slice user, const struct followed *thread,
+                    enum followed_change change, void (*done)(void *arg, int err), void *arg)
+{
+    bool drop = change == FOLLOWED_DROP;
+    struct writing *writing = mem_zero(sizeof(*writing));
+    struct buf value = {0};
+    char stream[STREAM_BYTES], key[KEY_BYTES];
+    writing->client = client;
+    writing->done = done;
+    writing->arg = arg;
+    writing->user_len = (uint8_t)user.len;
+    memcpy(writing->user, user.data, user.len);
+    buf_varint(&value, (uint64_t)thread->time_ms);
+    buf_varint(&value, thread->seq);
+    buf_slice(&value, thread->by);
+    struct txn_set set = {.key = followed_key(key, thread->chat, thread->thread),
+                          .value = drop ? (struct slice){NULL, 0} : buf_bytes(&value),
+                          .flags = drop ? TXN_SET_DROP : 0};
+    struct txn_check absent = {.kind = TXN_IF_ABSENT, .key = set.key};
+    struct txn txn = {.stream = followed_stream(stream, user),
+                      .checks = &absent,
+                      .checks_count = change == FOLLOWED_ADD,
+                      .sets = &set,
+                      .sets_count = 1};
+    writing->txn = (struct client_txn){.txn = &txn, .done = written};
+    client_txn(client, &writing->txn);
+    buf_free(&value);
+}

@@ -1,0 +1,264 @@
+/* chatd/files/http_download.c -- a file's bytes go to a client: all of them, or a range (RFC 9110,
+ * section 14).
+ *
+ * Whatever people send may be anything. So a browser is told not to guess what it is, shows only
+ * what is no program, and runs nothing of it with the rights of this server's pages.
+ * Of a file in a bucket the client gets a signed link. Tests: files_test, s3_test. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "chatd/files/transfer.h"
+
+static const char CACHE[] = "private, max-age=86400, immutable"; /* An id has no other bytes. */
+
+enum {
+    LINK_SAME_MS = 5 * 60 * 1000,
+    LINK_S = 15 * 60, /* Beyond that, and the five minutes for which browsers keep one. */
+    LINK_PLAYED_S = 4 * 3600,
+};
+
+/* ---- what it is called ---- */
+
+static bool mime_is(struct slice mime, const char *kind)
+{
+    return mime.len >= strlen(kind) && strncasecmp(mime.data, kind, strlen(kind)) == 0;
+}
+
+/* Shown in the page. SVG and HTML run scripts; PDF may. */
+static bool is_shown(struct slice mime)
+{
+    static const char *const KINDS[] = {"image/", "audio/", "video/", "text/plain"};
+    if (mime_is(mime, "image/svg")) return false;
+    for (size_t i = 0; i < ARRAY_COUNT(KINDS); i++)
+        if (mime_is(mime, KINDS[i])) return true;
+    return false;
+}
+
+/* The name in UTF-8 (RFC 8187), and for clients that do not know that, with _ for what is not
+ * ASCII. */
+static void put_name(struct slice name, struct buf *out)
+{
+    static const char PLAIN[] = "; filename=\"", WIDE[] = "\"; filename*=UTF-8''";
+    const char *text = name.data;
+    buf_put(out, PLAIN, strlen(PLAIN));
+    for (size_t i = 0; i < name.len; i++) {
+        bool plain = text[i] >= ' ' && text[i] <= '~' && strchr("\"\\%/", text[i]) == NULL;
+        buf_u8(out, plain ? (uint8_t)text[i] : '_');
+    }
+    buf_put(out, WIDE, strlen(WIDE));
+    for (size_t i = 0; i < name.len; i++) {
+        char c = text[i], code[4];
+        bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+                     c == '.' || c == '-' || c == '_';
+        snprintf(code, sizeof(code), "%%%02X", (unsigned char)c);
+        buf_put(out, plain ? &c : code, plain ? 1 : 3);
+    }
+}
+
+/* The value of Content-Disposition. */
+static void put_place(const struct transfer *transfer, struct buf *out)
+{
+    const struct file *file = &transfer->ask.file;
+    const char *how = is_shown(file->mime) && !transfer->wish.attach ? "inline" : "attachment";
+    buf_put(out, how, strlen(how));
+    if (file->name.len > 0) put_name(file->name, out);
+}
+
+static void put_fields(struct transfer *transfer, const char *etag)
+{
+    struct request *request = transfer->request;
+    struct buf place = {0};
+    put_place(transfer, &place);
+    request_field(request, "content-disposition", buf_bytes(&place));
+    request_field(request, "content-security-policy", slice_str("sandbox"));
+    request_field(request, "accept-ranges", slice_str("bytes"));
+    request_field(request, "x-accel-buffering", slice_str("no")); /* nginx keeps no copy. */
+    request_field(request, "etag", slice_str(etag));
+    request_cache(request, CACHE);
+    buf_free(&place);
+}
+
+/* ---- in a bucket ---- */
+
+/* A type that may be shown, and that no browser takes for another: a store sends neither nosniff
+ * nor a sandbox. */
+static bool is_plain(struct slice mime)
+{
+    return is_shown(mime) && memchr(mime.data, ',', mime.len) == NULL &&
+           memchr(mime.data, '+', mime.len) == NULL;
+}
+
+/* The link is the same for some minutes, so that browsers find what they have kept. Players go on
+ * asking by the one that they began with. */
+static void send_to_bucket(struct transfer *transfer)
+{
+    const struct file *file = &transfer->ask.file;
+    struct s3 *s3 = &transfer->worker->jobs.s3;
+    struct buf place = {0}, link = {0};
+    struct fault fault;
+    if (!s3_is_set(s3)) {
+        (void)fault_set(&fault, FAULT_BUG,
+                        "the file lies in a bucket that this server does not know");
+        transfer_refuse(transfer, &fault);
+        return;
+    }
+    bool played = mime_is(file->mime, "audio/") || mime_is(file->mime, "video/");
+    struct slice mime = is_plain(file->mime) ? file->mime : slice_str("application/octet-stream");
+    put_place(transfer, &place);
+    bucket_link(
+        s3->bucket,
+        &(struct bucket_link){.method = "GET",
+                              .object = file->data,
+                              .fields = {{"response-content-disposition", buf_bytes(&place)},
+                                         {"response-content-type", mime}},
+                              .from_ms = env_wall_ms(s3->env) / LINK_SAME_MS * LINK_SAME_MS,
+                              .life_s = played ? LINK_PLAYED_S : LINK_S},
+        &link);
+    request_cache(transfer->request, "private, max-age=300");
+    request_go(transfer->request, buf_bytes(&link));
+    buf_free(&place);
+    buf_free(&link);
+    transfer_end(transfer);
+}
+
+/* ---- which of its bytes ---- */
+
+enum range { RANGE_ALL, RANGE_SOME, RANGE_NONE };
+
+/* bytes=5-9, 5-, or -5: the last 5. Several, or what is malformed: all of it may be sent. */
+static enum range range_read(const char *text, uint64_t size, uint64_t *from, uint64_t *to)
+{
+    static const char UNIT[] = "bytes=";
+    char *end;
+    if (text == NULL || strncasecmp(text, UNIT, strlen(UNIT)) != 0) return RANGE_ALL;
+    text += strlen(UNIT);
+    bool tail = *text == '-';
+    if (tail) text++;
+    if (*text < '0' || *text > '9') return RANGE_ALL;
+    unsigned long long first = strtoull(text, &end, 10), last = UINT64_MAX;
+    if (tail) {
+        if (*end != '\0') return RANGE_ALL;
+        if (first == 0 || size == 0) return RANGE_NONE;
+        *from = first < size ? size - first : 0;
+        *to = size;
+        return RANGE_SOME;
+    }
+    if (*end++ != '-') return RANGE_ALL;
+    if (*end >= '0' && *end <= '9') last = strtoull(end, &end, 10);
+    if (*end != '\0' || last < first) return RANGE_ALL;
+    if (first >= size) return RANGE_NONE;
+    *from = first;
+    *to = last < size ? last + 1 : size;
+    return RANGE_SOME;
+}
+
+/* ---- on their way ---- */
+
+static void go_on(void *arg);
+
+static void renewed(struct lease *lease, const struct fault *refusal)
+{
+    struct transfer *transfer = CONTAINER_OF(lease, struct transfer, lease);
+    if (refusal == NULL) {
+        go_on(transfer);
+        return;
+    }
+    request_break(transfer->request);
+    transfer_end(transfer);
+}
+
+static void send_some(struct budget_waiter *turn)
+{
+    struct transfer *transfer = CONTAINER_OF(turn, struct transfer, turn);
+    struct download *download = transfer->download;
+    struct slice bytes;
+    if (!download_done(download) && !lease_valid(&transfer->lease)) {
+        lease_renew(&transfer->lease, renewed);
+        return;
+    }
+    while ((bytes = download_next(download)).len > 0)
+        if (!request_put(transfer->request, bytes)) return; /* taken follows. */
+    if (download_done(download))
+        request_finish(transfer->request);
+    else if (download_err(download) != 0)
+        request_break(transfer->request);
+    else
+        return; /* ready follows. */
+    transfer_end(transfer);
+}
+
+static void go_on(void *arg)
+{
+    struct transfer *transfer = arg;
+    if (!budget_waiting(&transfer->turn))
+        budget_wait(transfer->budget, POOL_NONE, &transfer->turn, send_some);
+}
+
+static void gone(void *arg)
+{
+    struct transfer *transfer = arg;
+    request_finish(transfer->request);
+    transfer_end(transfer);
+}
+
+static const struct request_calls REQUEST_CALLS = {.taken = go_on, .gone = gone};
+static const struct download_calls DOWNLOAD_CALLS = {.ready = go_on};
+
+static void refuse_range(struct transfer *transfer)
+{
+    char text[64];
+    int len =
+        snprintf(text, sizeof(text), "bytes */%llu", (unsigned long long)transfer->ask.file.size);
+    request_field(transfer->request, "content-range", (struct slice){text, (size_t)len});
+    request_reply(transfer->request, 416, "text/plain", slice_str("the file has no such bytes\n"));
+    transfer_end(transfer);
+}
+
+void file_out_begin(struct transfer *transfer)
+{
+    const struct file *file = &transfer->ask.file;
+    const struct transfer_wish *wish = &transfer->wish;
+    struct request *request = transfer->request;
+    char etag[2 * SHA_BYTES + 3], text[96], *mime;
+    uint64_t from = 0, to = file->size;
+    if (!file->done) {
+        transfer_err(transfer, ERR_NOT_FOUND);
+        return;
+    }
+    if (file_in_bucket(file) && transfer->method != HTTP_HEAD) {
+        send_to_bucket(transfer);
+        return;
+    }
+    etag[0] = '"';
+    for (size_t i = 0; i < SHA_BYTES; i++)
+        snprintf(etag + 1 + 2 * i, 4, "%02x\"", file->sha[i]);
+    bool same = wish->if_range == NULL || strcmp(wish->if_range, etag) == 0;
+    enum range range = same ? range_read(wish->range, file->size, &from, &to) : RANGE_ALL;
+    if (range == RANGE_NONE) {
+        refuse_range(transfer);
+        return;
+    }
+    put_fields(transfer, etag);
+    if (wish->if_none != NULL && strstr(wish->if_none, etag) != NULL) {
+        request_reply(request, 304, NULL, slice_str(""));
+        transfer_end(transfer);
+        return;
+    }
+    if (range == RANGE_SOME) {
+        int len = snprintf(text, sizeof(text), "bytes %llu-%llu/%llu", (unsigned long long)from,
+                           (unsigned long long)to - 1, (unsigned long long)file->size);
+        request_field(request, "content-range", (struct slice){text, (size_t)len});
+    }
+    mime = mem_string(file->mime);
+    request_begin(request, range == RANGE_SOME ? 206 : 200, mime, to - from);
+    free(mime);
+    if (transfer->method == HTTP_HEAD || from == to) {
+        request_finish(request);
+        transfer_end(transfer);
+        return;
+    }
+    request_pieces(request, &REQUEST_CALLS, transfer);
+    transfer->download =
+        download_open(transfer->worker->client, file, from, to, &DOWNLOAD_CALLS, transfer);
+}

@@ -1,0 +1,40 @@
+/* chatd/files/lease.h -- a running transfer's permission to move bytes, which has to be renewed.
+ *
+ * A transfer can last for hours, and its user can lose access meanwhile. So it moves bytes only for
+ * LEASE_MS after a check. The check is made when bytes are about to move, so a stalled transfer
+ * costs nothing.
+ * Thread: the worker's. Bounds: one check at a time, retried for LEASE_PATIENCE_MS. */
+#ifndef CHATD_FILES_LEASE_H_
+#define CHATD_FILES_LEASE_H_
+
+#include "chatd/files/file.h"
+#include "chatd/live/visit.h"
+
+enum {
+    LEASE_MS = 2000,
+    LEASE_PATIENCE_MS = 30000, /* A transfer outlasts an election, or its user's rate limit. */
+};
+
+/* Embedded by the transfer. All zeroes at first. */
+struct lease {
+    /* What file.get is asked, and for whom; set by the caller. Strings end with a zero byte. */
+    char id[FILE_ID_BYTES + 1], chat[CHAT_BYTES_MAX + 1];
+    bool upload;
+    struct errand_user user;
+
+    struct worker *worker; /* Private, as the rest. */
+    uint64_t until_ms;
+    struct renewal *renewal;
+    void (*renewed)(struct lease *lease, const struct fault *refusal);
+};
+
+/* The user was allowed to begin just now. */
+void lease_begin(struct lease *lease, struct worker *worker);
+bool lease_valid(const struct lease *lease);
+/* Check again. renewed runs in a later turn, with NULL if the transfer may go on. If a check is
+ * under way, renewed replaces its callback. */
+void lease_renew(struct lease *lease,
+                 void (*renewed)(struct lease *lease, const struct fault *refusal));
+void lease_end(struct lease *lease); /* No callback runs any more. */
+
+#endif /* CHATD_FILES_LEASE_H_ */

@@ -1,0 +1,10 @@
+target_sources(parley_chat PRIVATE
+  banned_bots.c
+  change.c
+  finish.c
+  op_ban.c
+  op_chat.c
+  op_info.c
+  op_members.c
+  op_owner.c
+  parts.c)

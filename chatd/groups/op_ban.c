@@ -1,0 +1,183 @@
+/* chatd/groups/op_ban.c -- chat.ban, chat.unban, chat.bans: who is kept out of a group.
+ *
+ * A ban is an attribute of the chat. Whoever joins by themselves has it checked at the commit
+ * point; whoever adds others has checked there that nobody was banned since they looked. */
+#include <stdlib.h>
+
+#include "chatd/groups/banned_bots.h"
+#include "chatd/groups/parts.h"
+#include "chatd/proto/out.h"
+#include "chatd/rpc/reading.h"
+#include "chatd/worker.h"
+
+enum { BANS_PAGE_MAX = 1000, BANS_PAGE_DEFAULT = 200, PAGE_BYTES = 256 * 1024 };
+
+static bool is_banned(struct room *room, const struct subject *subject)
+{
+    const struct room_member *there = room_member_find(room, subject->name);
+    return there != NULL && there->banned;
+}
+
+/* ---- chat.ban ---- */
+
+static enum verdict ban_judge(struct change *change, struct room *room, struct fault *fault)
+{
+    enum verdict verdict = CHANGE_DONE;
+    if (!right_held(RIGHT_BAN, room, change_user(change), fault)) return CHANGE_REFUSED;
+    if (!change_outranks(change, room, fault)) return CHANGE_REFUSED;
+    for (size_t i = 0; i < change->subjects_count; i++) {
+        struct subject *subject = &change->subjects[i];
+        subject->concerned = subject->listing.member || !is_banned(room, subject);
+        if (subject->concerned) verdict = CHANGE_GO;
+    }
+    return verdict;
+}
+
+/* Members are removed by an event of its own before: programs that do not know bans see that. */
+static void ban_write(struct change *change, struct room *room, struct parts *parts)
+{
+    bool removed = false;
+    (void)parts_is(parts, room, change_user(change));
+    for (size_t i = 0; i < change->subjects_count; i++) {
+        struct subject *subject = &change->subjects[i];
+        if (!subject->concerned) continue;
+        if (subject->listing.member)
+            parts_leave(parts, room, subject->name);
+        else
+            parts_check(parts, (struct txn_check){.kind = TXN_IF_ABSENT,
+                                                  .key = parts_key(parts, 'm', subject->name)});
+        parts_put(parts, parts_key(parts, 'b', subject->name), slice_str(""));
+        removed |= subject->listing.member;
+    }
+    parts_put(parts, slice_str("bans"), slice_str(""));
+    if (removed) parts_users(parts, change, EVENT_KICK, ROLE_NONE);
+    parts_users(parts, change, EVENT_BAN, ROLE_NONE);
+}
+
+/* The bots go first, so that an acknowledged ban covers them. */
+static enum verdict bots_judge(struct change *change, struct room *room, struct fault *fault)
+{
+    static const struct change_kind BAN = {
+        .moves = MOVES_OUT, .judge = ban_judge, .write = ban_write};
+    if (ban_judge(change, room, fault) == CHANGE_REFUSED) return CHANGE_REFUSED;
+    change->kind = &BAN;
+    banned_bots_remove(change);
+    return CHANGE_ASKS;
+}
+
+void op_chat_ban(struct session *session, struct op *op, struct args *args)
+{
+    static const struct change_kind BOTS = {.moves = MOVES_OUT, .judge = bots_judge};
+    change_users(session, op, args, &BOTS);
+}
+
+/* ---- chat.unban ---- */
+
+static enum verdict unban_judge(struct change *change, struct room *room, struct fault *fault)
+{
+    enum verdict verdict = CHANGE_DONE;
+    if (!right_held(RIGHT_UNBAN, room, change_user(change), fault)) return CHANGE_REFUSED;
+    for (size_t i = 0; i < change->subjects_count; i++) {
+        struct subject *subject = &change->subjects[i];
+        subject->concerned = is_banned(room, subject);
+        if (subject->concerned) verdict = CHANGE_GO;
+    }
+    return verdict;
+}
+
+static void unban_write(struct change *change, struct room *room, struct parts *parts)
+{
+    (void)parts_is(parts, room, change_user(change));
+    for (size_t i = 0; i < change->subjects_count; i++) {
+        if (!change->subjects[i].concerned) continue;
+        struct slice key = parts_key(parts, 'b', change->subjects[i].name);
+        parts_check(parts, (struct txn_check){.kind = TXN_IF_PRESENT, .key = key});
+        parts_drop(parts, key);
+    }
+    parts_users(parts, change, EVENT_UNBAN, ROLE_NONE);
+}
+
+void op_chat_unban(struct session *session, struct op *op, struct args *args)
+{
+    static const struct change_kind UNBAN = {.judge = unban_judge, .write = unban_write};
+    change_users(session, op, args, &UNBAN);
+}
+
+/* ---- chat.bans ---- */
+
+struct bans {
+    struct reading reading;
+    char after[CHAT_KEY_BYTES];
+};
+
+static void bans_write(const struct store_query *query, struct buf *ok)
+{
+    struct reader r = reader_of(buf_bytes(&query->rows));
+    out_object(ok);
+    out_key(ok, "users");
+    out_array(ok);
+    while (reader_left(&r) > 0) {
+        struct item_view item;
+        struct slice user;
+        item_decode(&r, &item);
+        if (r.failed || !chat_key_is(item.key, 'b', &user)) break;
+        out_string(ok, user);
+    }
+    out_array_end(ok);
+    out_key_bool(ok, "more", query->more);
+    out_object_end(ok);
+}
+
+static void bans_known(struct room_waiter *waiter, int err)
+{
+    struct reading *reading = CONTAINER_OF(waiter, struct reading, waiter);
+    struct seat *seat = reading_seat(reading);
+    struct fault fault = {0};
+    struct buf ok = {0};
+    if (err != 0 || seat == NULL) {
+        reading_err(reading, err != 0 ? err : ERR_CANCELED);
+        return;
+    }
+    if (right_held(RIGHT_BANS, seat->room, reading_user(reading), &fault)) {
+        bans_write(&reading->request.query, &ok);
+        call_ok(&reading->call, &ok);
+    } else {
+        call_fault(&reading->call, &fault);
+    }
+    reading_close(reading);
+}
+
+/* What the user's role is, is known once the room is as new as the read. */
+static void bans_read(struct client_query *request, int err)
+{
+    struct reading *reading = CONTAINER_OF(request, struct reading, request);
+    struct seat *seat = reading_seat(reading);
+    if (err != 0 || seat == NULL) {
+        reading_err(reading, err != 0 ? err : ERR_CANCELED);
+        return;
+    }
+    reading->waiter.ready = bans_known;
+    room_when_changed(seat->room, request->query.head.version, &reading->waiter);
+}
+
+void op_chat_bans(struct session *session, struct op *op, struct args *args)
+{
+    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
+    struct slice from = arg_user(args, "from", ARG_OPTIONAL);
+    int64_t limit = arg_int_or(args, "limit", 1, BANS_PAGE_MAX, BANS_PAGE_DEFAULT);
+    struct bans *bans = mem_zero(sizeof(*bans));
+    struct reading *reading = &bans->reading;
+    if (!reading_begin(reading, session, op, args, chat)) return;
+    reading->request = (struct client_query){
+        .query = {.kind = STORE_ATTRIBUTES,
+                  .stream = reading_chat(reading),
+                  .prefix = slice_str("b/"),
+                  .checks = &reading->check,
+                  .checks_count = 1,
+                  .limit_count = (uint32_t)limit,
+                  .limit_bytes = PAGE_BYTES},
+        .done = bans_read,
+    };
+    if (from.len > 0) reading->request.query.after = chat_key(bans->after, 'b', from);
+    client_query(session->worker->client, &reading->request);
+}

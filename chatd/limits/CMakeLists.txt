@@ -1,0 +1,7 @@
+target_sources(parley_chat PRIVATE
+  budget.c
+  ledger.c
+  load.c
+  memory.c
+  quotas.c
+  rates.c)

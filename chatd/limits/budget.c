@@ -1,0 +1,351 @@
+/* chatd/limits/budget.c -- see budget.h. Calls the ledger, and the requests that wait.
+ *
+ * Invariant: while a budget has a waiter whose pool has a free place, its timer is started or
+ * dispatch is running. */
+#include "chatd/limits/budget.h"
+
+#include <stdlib.h>
+#include <utlist.h>
+
+#include "chatd/limits/ledger.h"
+#include "chatd/worker.h"
+
+enum {
+    BURST_US = 2000000, /* Enough to log in with 2,000 chats. */
+    /* An overdrawn budget refills for this much longer than it has to. The requests then run in a
+     * batch, which is cheaper, and leave the cluster idle for others in between. */
+    BATCH_MS = 20,
+    /* The costs of the log store, rounded from admin/BENCH.md, for three replicas. */
+    READ_NS = 25000,
+    WRITE_NS = 70000,
+    SIGNAL_NS = 15000,
+    READ_ROW_NS = 1000,
+    WRITTEN_ROW_NS = 5000,
+    SENT_BYTE_NS = 20,
+    READ_BYTE_NS = 8,
+    /* What a user writes is pushed to each of their own connections. */
+    ECHO_NS = 5000,
+    ECHO_BYTE_NS = 1,
+};
+
+struct budget {
+    UT_hash_handle hh;
+    struct worker *worker;
+    struct ledger_entry *entry;
+    unsigned refs;
+    unsigned listeners;
+    struct {
+        struct budget_waiter *waiting;
+        unsigned waiting_count, running_count;
+    } pools[POOLS];
+    unsigned next_pool; /* Pools take turns. */
+    struct env_timer timer;
+    uint64_t due_ms; /* When the timer fires. */
+    char key[];
+};
+
+/* ---- the balance ---- */
+
+static void charge(struct budget *budget, int64_t work_ns)
+{
+    struct worker *worker = budget->worker;
+    int64_t ms_per_s = (int64_t)worker->front->config->limits.work_ms;
+    worker->budgets.work_ns += (uint64_t)work_ns;
+    /* A counter must not go back after a refund. */
+    if (worker->budgets.work_ns > worker->stats.work_ns)
+        worker->stats.work_ns = worker->budgets.work_ns;
+    if (ms_per_s > 0) ledger_charge(budget->entry, work_ns / ms_per_s, env_now_us(worker->env));
+}
+
+void budget_charge(struct budget *budget, uint64_t work_ns)
+{
+    if (budget != NULL) charge(budget, (int64_t)work_ns);
+}
+
+static void refunded(struct budget *budget);
+
+static int64_t cost_ns(const struct budget *budget, const struct client_usage *usage)
+{
+    uint64_t work_ns = (uint64_t)usage->reads * READ_NS + (uint64_t)usage->writes * WRITE_NS +
+                       (uint64_t)usage->signals * SIGNAL_NS + usage->read_rows * READ_ROW_NS +
+                       usage->written_rows * WRITTEN_ROW_NS + usage->sent_bytes * SENT_BYTE_NS;
+    if (usage->writes + usage->signals > 0)
+        work_ns += budget->listeners * (ECHO_NS + usage->sent_bytes * ECHO_BYTE_NS);
+    return (int64_t)work_ns + usage->read_bytes * READ_BYTE_NS;
+}
+
+static void meter_charge(void *payer, const struct client_usage *usage)
+{
+    charge(payer, cost_ns(payer, usage));
+    if (usage->read_bytes < 0) refunded(payer);
+}
+
+struct budget_deposit budget_deposit(struct budget *budget, struct client_usage estimate)
+{
+    if (budget == NULL) return (struct budget_deposit){0};
+    uint64_t work_ns = (uint64_t)cost_ns(budget, &estimate);
+    charge(budget, (int64_t)work_ns);
+    return (struct budget_deposit){budget_retain(budget), work_ns};
+}
+
+void budget_refund(struct budget_deposit deposit)
+{
+    if (deposit.budget == NULL) return;
+    charge(deposit.budget, -(int64_t)deposit.work_ns);
+    refunded(deposit.budget);
+    budget_release(deposit.budget);
+}
+
+static uint64_t overdrawn_us(const struct budget *budget)
+{
+    const struct worker *worker = budget->worker;
+    uint64_t spent_us = ledger_spent_us(budget->entry, env_now_us(worker->env));
+    bool limited = worker->front->config->limits.work_ms > 0 && !worker->stop.under_way;
+    return limited && spent_us > BURST_US ? spent_us - BURST_US : 0;
+}
+
+uint64_t budget_delay_ms(const struct budget *budget)
+{
+    return budget == NULL ? 0 : overdrawn_us(budget) / 1000;
+}
+
+bool budget_ready(const struct budget *budget)
+{
+    return budget == NULL ||
+           (budget->pools[POOL_NONE].waiting == NULL && overdrawn_us(budget) == 0);
+}
+
+struct budget *budgets_switch(struct budgets *budgets, struct budget *budget)
+{
+    struct budget *before = budgets->meter.payer;
+    budgets->meter.payer = budget;
+    return before;
+}
+
+/* ---- waiting ---- */
+
+static bool has_place(const struct budget *budget, enum pool pool)
+{
+    static const unsigned SHARES[POOLS] = {[POOL_SEARCH] = 1,
+                                           [POOL_PASSWORD] = 1,
+                                           [POOL_OUTGOING] = 8,
+                                           [POOL_BLOCKS] = 1,
+                                           [POOL_MAIL] = 1};
+    const struct worker *worker = budget->worker;
+    unsigned share = pool == POOL_TRANSFER ? worker->memory.plan.user_transfers : SHARES[pool];
+    return pool == POOL_NONE || budget->pools[pool].running_count < share ||
+           worker->budgets.stopped;
+}
+
+/* The waiter whose turn it is, or NULL. */
+static struct budget_waiter *next_waiter(const struct budget *budget)
+{
+    for (unsigned i = 0; i < POOLS; i++) {
+        enum pool pool = (budget->next_pool + i) % POOLS;
+        if (budget->pools[pool].waiting != NULL && has_place(budget, pool))
+            return budget->pools[pool].waiting;
+    }
+    return NULL;
+}
+
+static void timer_start(struct budget *budget, uint64_t wait_ms)
+{
+    budget->due_ms = env_now_ms(budget->worker->env) + wait_ms;
+    env_timer_start(budget->worker->env, &budget->timer, wait_ms);
+}
+
+static void schedule(struct budget *budget)
+{
+    if (env_timer_started(&budget->timer) || next_waiter(budget) == NULL) return;
+    uint64_t wait_us = overdrawn_us(budget);
+    timer_start(budget, wait_us == 0 ? 0 : wait_us / 1000 + BATCH_MS);
+}
+
+/* The timer may have been set for a debt that has just been refunded. */
+static void refunded(struct budget *budget)
+{
+    if (!env_timer_started(&budget->timer)) return;
+    uint64_t wait_ms = overdrawn_us(budget) / 1000 + BATCH_MS;
+    if (env_now_ms(budget->worker->env) + wait_ms < budget->due_ms) timer_start(budget, wait_ms);
+}
+
+static void dequeue(struct budget_waiter *waiter)
+{
+    struct budget *budget = waiter->budget;
+    DL_DELETE(budget->pools[waiter->pool].waiting, waiter);
+    budget->pools[waiter->pool].waiting_count--;
+    waiter->prev = NULL;
+}
+
+/* The waiter may be freed by run, and the budget with it. */
+static void start(struct budget_waiter *waiter)
+{
+    struct budget *budget = waiter->budget;
+    struct budgets *budgets = &budget->worker->budgets;
+    if (waiter->pool == POOL_NONE) {
+        waiter->budget = NULL;
+    } else {
+        budget->pools[waiter->pool].running_count++;
+        budget->refs++;
+    }
+    struct budget *before = budgets_switch(budgets, budget);
+    waiter->run(waiter);
+    (void)budgets_switch(budgets, before);
+    budget_release(budget);
+}
+
+static void dispatch(struct env_timer *timer)
+{
+    struct budget *budget = budget_retain(CONTAINER_OF(timer, struct budget, timer));
+    struct budget_waiter *waiter;
+    while (overdrawn_us(budget) == 0 && (waiter = next_waiter(budget)) != NULL) {
+        budget->next_pool = waiter->pool + 1;
+        dequeue(waiter);
+        start(waiter);
+    }
+    env_timer_stop(budget->worker->env, &budget->timer);
+    schedule(budget);
+    budget_release(budget);
+}
+
+void budget_wait(struct budget *budget, enum pool pool, struct budget_waiter *waiter,
+                 void (*run)(struct budget_waiter *waiter))
+{
+    CHECK(waiter->budget == NULL);
+    *waiter = (struct budget_waiter){.run = run, .budget = budget_retain(budget), .pool = pool};
+    if (budget == NULL) {
+        run(waiter);
+        return;
+    }
+    bool first = budget->pools[pool].waiting == NULL;
+    if (first && has_place(budget, pool) && overdrawn_us(budget) == 0) {
+        start(waiter);
+        return;
+    }
+    DL_APPEND(budget->pools[pool].waiting, waiter);
+    budget->pools[pool].waiting_count++;
+    budget->worker->stats.throttled++;
+    schedule(budget);
+}
+
+void budget_leave(struct budget_waiter *waiter)
+{
+    struct budget *budget = waiter->budget;
+    if (budget == NULL) return;
+    if (budget_waiting(waiter))
+        dequeue(waiter);
+    else
+        budget->pools[waiter->pool].running_count--;
+    waiter->budget = NULL;
+    schedule(budget);
+    budget_release(budget);
+}
+
+void budget_expedite(struct budget_waiter *waiter)
+{
+    if (!budget_waiting(waiter)) return;
+    dequeue(waiter);
+    start(waiter);
+}
+
+unsigned budget_queued(const struct budget *budget, enum pool pool)
+{
+    return budget == NULL ? 0
+                          : budget->pools[pool].waiting_count + budget->pools[pool].running_count;
+}
+
+/* ---- connections ---- */
+
+bool budget_connect(struct budget *budget, struct fault *fault)
+{
+    if (budget == NULL) return true;
+    struct worker *worker = budget->worker;
+    uint64_t max = worker->front->config->limits.connections;
+    if (ledger_connect(budget->entry, fault == NULL || max == 0 ? UINT64_MAX : max)) return true;
+    worker->stats.quotas[QUOTA_CONNECTIONS]++;
+    (void)fault_set(fault, FAULT_RATE,
+                    "this user has %llu connections and HTTP requests open: close one first",
+                    (unsigned long long)max);
+    return false;
+}
+
+void budget_disconnect(struct budget *budget)
+{
+    if (budget != NULL) ledger_disconnect(budget->entry);
+}
+
+void budget_listen(struct budget *budget, bool listening)
+{
+    if (budget == NULL) return;
+    CHECK(listening || budget->listeners > 0);
+    budget->listeners = listening ? budget->listeners + 1 : budget->listeners - 1;
+}
+
+/* ---- life ---- */
+
+struct budget *budget_open(struct worker *worker, struct slice owner)
+{
+    struct budget *budget;
+    if (worker->front->ledger == NULL) return NULL;
+    HASH_FIND(hh, worker->budgets.by_key, owner.data, owner.len, budget);
+    if (budget != NULL) return budget_retain(budget);
+    budget = mem_zero(sizeof(*budget) + owner.len);
+    budget->worker = worker;
+    budget->entry = ledger_open(worker->front->ledger, owner, env_now_us(worker->env));
+    budget->refs = 1;
+    env_timer_init(&budget->timer, dispatch);
+    memcpy(budget->key, owner.data, owner.len);
+    HASH_ADD_KEYPTR(hh, worker->budgets.by_key, budget->key, owner.len, budget);
+    return budget;
+}
+
+struct budget *budget_retain(struct budget *budget)
+{
+    if (budget != NULL) budget->refs++;
+    return budget;
+}
+
+void budget_release(struct budget *budget)
+{
+    if (budget == NULL) return;
+    CHECK(budget->refs > 0);
+    if (--budget->refs > 0) return;
+    env_timer_stop(budget->worker->env, &budget->timer);
+    ledger_close(budget->entry);
+    HASH_DEL(budget->worker->budgets.by_key, budget);
+    free(budget);
+}
+
+struct slice budget_owner(const struct budget *budget)
+{
+    return budget == NULL ? slice_str("") : (struct slice){budget->key, budget->hh.keylen};
+}
+
+static void meter_retain(void *payer)
+{
+    (void)budget_retain(payer);
+}
+
+static void meter_release(void *payer)
+{
+    budget_release(payer);
+}
+
+void budgets_open(struct worker *worker)
+{
+    worker->budgets.meter = (struct client_meter){
+        .charge = meter_charge, .retain = meter_retain, .release = meter_release};
+}
+
+void budgets_stop(struct worker *worker)
+{
+    struct budget *budget = budget_retain(worker->budgets.by_key);
+    CHECK(worker->stop.under_way);
+    worker->budgets.stopped = true;
+    while (budget != NULL) {
+        dispatch(&budget->timer);
+        struct budget *next = budget_retain(budget->hh.next);
+        budget_release(budget);
+        budget = next;
+    }
+}

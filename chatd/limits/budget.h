@@ -1,0 +1,115 @@
+/* chatd/limits/budget.h -- a user's budget for the work that their requests cause, and their share
+ * of each pool.
+ *
+ * Work is measured in estimated microseconds of CPU time, of the front-end and the cluster
+ * together. It is charged when it happens: the log client reports every request that is made on a
+ * user's behalf (raft/client/meter.h), so operations need no price list. A user who has overdrawn
+ * their budget is not refused. Their next request waits until it has refilled.
+ *
+ * Owns:   the budgets of one worker, while they are referenced. The balance is in the ledger.
+ * Thread: the worker's. Every function accepts NULL for a budget, which has no limits.
+ * Bounds: each waiter belongs to a request or a connection, and those are limited per user. */
+#ifndef CHATD_LIMITS_BUDGET_H_
+#define CHATD_LIMITS_BUDGET_H_
+
+#include "chatd/proto/error.h"
+#include "raft/client/meter.h"
+
+struct budget;
+struct worker;
+
+/* Work that the log client does not see. */
+enum {
+    WORK_LINE_US = 5,         /* Parsing a request and answering it. */
+    WORK_HTTP_US = 80,        /* In addition, for a request over HTTP. */
+    WORK_CONNECTION_US = 600, /* A handshake, a hello and the end of the connection. */
+    WORK_PASSWORD_US = 60000, /* One Argon2id hash. */
+    WORK_INPUT_NS = 10,       /* Per byte: reading a request from the socket and parsing it. */
+    WORK_OUTPUT_NS = 2,       /* Per byte of an answer. */
+    WORK_INDEX_NS = 150,      /* Per byte of a message: every search index takes it in. */
+};
+
+/* Slow or scarce resources. A user has only a few places in each at a time. */
+enum pool {
+    POOL_NONE, /* The waiter needs only budget. */
+    POOL_SEARCH,
+    POOL_PASSWORD,
+    POOL_TRANSFER,
+    POOL_OUTGOING, /* Link previews and slash commands. */
+    POOL_BLOCKS,   /* Changes of the block list, which are counted one at a time. */
+    POOL_MAIL,
+    POOLS
+};
+
+/* Embedded in a request; all zeroes at first. */
+struct budget_waiter {
+    void (*run)(struct budget_waiter *waiter); /* Private, as the rest. */
+    struct budget *budget;
+    struct budget_waiter *prev, *next; /* prev is NULL unless it waits. */
+    enum pool pool;
+};
+
+/* A worker's. Only budget.c writes it. */
+struct budgets {
+    struct budget *by_key;
+    struct client_meter meter;
+    uint64_t work_ns; /* Charged so far. */
+    bool stopped;
+};
+
+void budgets_open(struct worker *worker);
+/* The worker stops: all waiters run now, and later ones do not wait. */
+void budgets_stop(struct worker *worker);
+
+/* A new reference to the budget of a user. owner (copied): an id that has been authenticated, or
+ * for work before a login any other key that cannot be an id. */
+struct budget *budget_open(struct worker *worker, struct slice owner);
+struct budget *budget_retain(struct budget *budget);
+void budget_release(struct budget *budget);
+struct slice budget_owner(const struct budget *budget); /* Borrowed from it; empty for NULL. */
+
+/* From now on, requests to the log store are charged to budget. Returns the previous payer, which
+ * the caller restores before it returns to the loop. */
+struct budget *budgets_switch(struct budgets *budgets, struct budget *budget);
+static inline struct budget *budgets_payer(const struct budgets *budgets)
+{
+    return budgets->meter.payer;
+}
+
+void budget_charge(struct budget *budget, uint64_t work_ns);
+/* A request whose work comes in later steps holds its estimated cost until it ends. Otherwise
+ * hundreds of them would start before the first is charged. */
+struct budget_deposit {
+    struct budget *budget;
+    uint64_t work_ns;
+};
+struct budget_deposit budget_deposit(struct budget *budget, struct client_usage estimate);
+void budget_refund(struct budget_deposit deposit);
+/* How long until the budget is no longer overdrawn. */
+uint64_t budget_delay_ms(const struct budget *budget);
+/* Whether a request may start at once: the budget is not overdrawn, and no earlier one waits. */
+bool budget_ready(const struct budget *budget);
+/* Call run once, with budget as the payer, when there is budget and a free place in pool. That may
+ * be before this returns. The waiter has its place until budget_leave. With POOL_NONE it has none,
+ * and run may wait again. */
+void budget_wait(struct budget *budget, enum pool pool, struct budget_waiter *waiter,
+                 void (*run)(struct budget_waiter *waiter));
+/* Stop waiting, or give up the place. It does nothing if the waiter has neither. */
+void budget_leave(struct budget_waiter *waiter);
+static inline bool budget_waiting(const struct budget_waiter *waiter)
+{
+    return waiter->prev != NULL;
+}
+/* If it still waits, run it now, whatever the balance. */
+void budget_expedite(struct budget_waiter *waiter);
+/* How many of the user's waiters have a place in pool or wait for one. */
+unsigned budget_queued(const struct budget *budget, enum pool pool);
+
+/* Count a connection or an HTTP request of the user. False: they have `limit-connections` already,
+ * and *fault says so. With fault NULL it is counted in any case. */
+bool budget_connect(struct budget *budget, struct fault *fault);
+void budget_disconnect(struct budget *budget);
+/* The user has one more, or one fewer, connection on this worker that receives pushes. */
+void budget_listen(struct budget *budget, bool listening);
+
+#endif /* CHATD_LIMITS_BUDGET_H_ */

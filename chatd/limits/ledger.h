@@ -1,0 +1,34 @@
+/* chatd/limits/ledger.h -- per-user counters that all workers of a front-end share.
+ *
+ * A user who spreads their connections over several workers still has one budget. An entry is a
+ * token bucket, stored as the time at which it is full again, and a count of connections.
+ * Thread: any. Bounds: an entry is freed soon after it is full and nobody has it open. */
+#ifndef CHATD_LIMITS_LEDGER_H_
+#define CHATD_LIMITS_LEDGER_H_
+
+#include "log/base/base.h"
+
+struct ledger;
+struct ledger_entry;
+
+struct ledger *ledger_create(void);
+void ledger_destroy(struct ledger *ledger); /* No entry is open. NULL is fine. */
+
+/* Find or create the entry for key (copied). It stays valid until ledger_close. */
+struct ledger_entry *ledger_open(struct ledger *ledger, struct slice key, uint64_t now_us);
+void ledger_close(struct ledger_entry *entry);
+
+/* Take refill_us out of the bucket, even if that overdraws it. A negative amount is a refund. */
+void ledger_charge(struct ledger_entry *entry, int64_t refill_us, uint64_t now_us);
+/* Take refill_us out of a bucket that holds capacity_us. Returns 0, or how many microseconds from
+ * now that will be possible; then nothing was taken. */
+uint64_t ledger_take(struct ledger_entry *entry, uint64_t refill_us, uint64_t capacity_us,
+                     uint64_t now_us);
+/* The time until the bucket is full again. */
+uint64_t ledger_spent_us(const struct ledger_entry *entry, uint64_t now_us);
+
+/* Count one more connection. Returns false, and does not, if there are max already. */
+MUST_CHECK bool ledger_connect(struct ledger_entry *entry, uint64_t max);
+void ledger_disconnect(struct ledger_entry *entry);
+
+#endif /* CHATD_LIMITS_LEDGER_H_ */

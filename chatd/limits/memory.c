@@ -1,0 +1,174 @@
+/* chatd/limits/memory.c -- see memory.h. Calls the connections.
+ *
+ * A cheap upper bound is checked often. Only when that is too high are the sessions measured one by
+ * one, with each shared message, chat and person divided among those who hold it. */
+#include "chatd/limits/memory.h"
+
+#include <stdlib.h>
+
+#include "chatd/worker.h"
+
+enum {
+    MIB = 1024 * 1024,
+    PROGRAM_BYTES = 16 * MIB, /* Code, stacks and the web client. */
+    HASH_BYTES = 64 * MIB,
+    HASHES_MAX = 2, /* Each takes a core, too. */
+    INDEX_BYTES_MAX = 128 * MIB,
+    WORKER_BYTES_MIN = 8 * MIB,
+    TRANSFER_BYTES = 256 * 1024, /* Two windows of a download. */
+    TRANSFERS_MAX = 1000,
+    USER_TRANSFERS_MAX = 100,
+    SESSION_BYTES = 4096, /* With what libwebsockets keeps for the connection. */
+    PERSON_BYTES = 1024,
+    LISTED_BYTES = 256, /* A chat in somebody's list, with its bell and tail. */
+    CHECK_MS = 100,
+    FULL_CHECK_MS = 1000, /* Measuring takes milliseconds. */
+    HEAVY_DIVISOR = 16,   /* A user who holds less than this fraction is never disconnected. */
+    WARN_MS = 60 * 1000,
+};
+
+static size_t clamp(size_t value, size_t low, size_t high)
+{
+    return value < low ? low : value > high ? high : value;
+}
+
+struct memory_plan memory_plan(const struct front_config *config)
+{
+    size_t total = config->limits.memory_bytes;
+    struct memory_plan plan = {
+        .hashes = (unsigned)clamp(total / 4 / HASH_BYTES, 1, HASHES_MAX),
+        .index_bytes = config->index.folder == NULL ? 0 : clamp(total / 8, 0, INDEX_BYTES_MAX)};
+    size_t fixed = PROGRAM_BYTES + (size_t)plan.hashes * HASH_BYTES + plan.index_bytes;
+    size_t each = clamp((total - fixed) / config->workers_count, WORKER_BYTES_MIN, SIZE_MAX);
+    /* The last eighth is for requests on their way to the log store, and for notifications. */
+    plan.connections_bytes = each / 2;
+    plan.events_bytes = each / 8;
+    plan.transfers = (unsigned)clamp(each / 4 / TRANSFER_BYTES, 0, TRANSFERS_MAX);
+    plan.user_transfers = (unsigned)clamp(plan.transfers / 4, 1, USER_TRANSFERS_MAX);
+    return plan;
+}
+
+/* ---- measuring ---- */
+
+struct holder {
+    struct session *session;
+    size_t bytes;
+};
+
+static size_t upper_bound(const struct worker *worker)
+{
+    return transport_buffered(worker->transport) + worker->stats.sessions * SESSION_BYTES +
+           worker->memory.requests_bytes + worker->rooms.bytes +
+           worker->rooms.seats_count * sizeof(struct seat) +
+           (size_t)HASH_COUNT(worker->people) * PERSON_BYTES + worker->bells.count * LISTED_BYTES;
+}
+
+/* A watched user is counted in full for only one watcher. */
+static size_t session_bytes(const struct session *session)
+{
+    size_t bytes =
+        SESSION_BYTES + conn_buffered(session->conn) + session->intake.bytes + session->calls.bytes;
+    for (const struct seat *seat = session->seats.by_chat; seat != NULL; seat = seat->hh.next)
+        bytes += sizeof(*seat) + seat->room->usage.bytes / seat->room->usage.seats_count;
+    for (const struct watch *watch = session->watches; watch != NULL; watch = watch->hh.next) {
+        const struct person *person = watch->person;
+        bytes += sizeof(*watch);
+        if (person->sessions == NULL && person->watches == watch)
+            bytes += PERSON_BYTES + person->list.chats.count * sizeof(struct person_chat);
+    }
+    if (session->person != NULL && session->person->sessions == session)
+        bytes += PERSON_BYTES + session->person->list.chats.count * sizeof(struct person_chat);
+    return bytes;
+}
+
+/* By user, and the largest first. All connections that are not authenticated count as one user. */
+static int by_user(const void *a, const void *b)
+{
+    const struct holder *one = a, *other = b;
+    uintptr_t first = (uintptr_t)one->session->budget, second = (uintptr_t)other->session->budget;
+    if (first != second) return first < second ? -1 : 1;
+    return (one->bytes < other->bytes) - (one->bytes > other->bytes);
+}
+
+/* The place of the first session of the user who holds the most, and in *most how much. */
+static size_t heaviest(const struct holder holders[], size_t count, size_t *most)
+{
+    size_t found = 0, first = 0, sum = 0;
+    *most = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (holders[i].session->budget != holders[first].session->budget) {
+            first = i;
+            sum = 0;
+        }
+        sum += holders[i].bytes;
+        if (sum <= *most) continue;
+        *most = sum;
+        found = first;
+    }
+    return found;
+}
+
+/* ---- making room ---- */
+
+static void warn(struct worker *worker, const char *what, struct slice user)
+{
+    uint64_t now_ms = env_now_ms(worker->env);
+    if (now_ms < worker->memory.quiet_ms) return;
+    worker->memory.quiet_ms = now_ms + WARN_MS;
+    diag_warn(&worker->diag, "chatd", "`memory` is used up: %s user=%.*s", what, (int)user.len,
+              (const char *)user.data);
+}
+
+/* Close one user's largest connections until excess bytes are freed, or the user is down to the
+ * share that everybody may have. Returns whether any was closed. */
+static bool evict(struct worker *worker, struct holder holders[], size_t count, size_t excess)
+{
+    size_t share = worker->memory.plan.connections_bytes / HEAVY_DIVISOR, held, freed = 0;
+    qsort(holders, count, sizeof(holders[0]), by_user);
+    size_t at = heaviest(holders, count, &held);
+    if (held <= share) return false;
+    warn(worker, "closing connections of the user who holds the most",
+         holders[at].session->budget != NULL ? session_user(holders[at].session) : slice_str("-"));
+    for (; freed < excess && held - freed > share; at++) {
+        freed += holders[at].bytes;
+        worker->stats.evicted++;
+        conn_abort(holders[at].session->conn);
+    }
+    return true;
+}
+
+/* Returns whether the worker is full of what no single user is to blame for. */
+static bool make_room(struct worker *worker)
+{
+    size_t limit = worker->memory.plan.connections_bytes, total = 0, count = 0;
+    struct holder *holders = mem_alloc(worker->stats.sessions * sizeof(*holders));
+    for (struct session *s = worker->sessions; s != NULL; s = s->next) {
+        holders[count] = (struct holder){s, session_bytes(s)};
+        total += holders[count++].bytes;
+    }
+    bool full = total > limit && !evict(worker, holders, count, total - limit / 4 * 3);
+    free(holders);
+    if (full) warn(worker, "refusing new connections", slice_str("-"));
+    return full;
+}
+
+static void check(struct env_timer *timer)
+{
+    struct worker *worker = CONTAINER_OF(timer, struct worker, memory.check);
+    struct memory *memory = &worker->memory;
+    memory->full = upper_bound(worker) > memory->plan.connections_bytes && make_room(worker);
+    env_timer_start(worker->env, timer, memory->full ? FULL_CHECK_MS : CHECK_MS);
+}
+
+void memory_open(struct worker *worker)
+{
+    worker->memory.plan = memory_plan(worker->front->config);
+    worker->rooms.events_bytes_max = worker->memory.plan.events_bytes;
+    env_timer_init(&worker->memory.check, check);
+    env_timer_start(worker->env, &worker->memory.check, CHECK_MS);
+}
+
+void memory_close(struct worker *worker)
+{
+    env_timer_stop(worker->env, &worker->memory.check);
+}

@@ -1,0 +1,38 @@
+/* chatd/limits/memory.h -- how a front-end stays within its `memory` setting.
+ *
+ * The setting is divided among password hashing, the search index and the workers. A worker limits
+ * its cache of events and its file transfers. The rest is for what connections hold: buffers, chats
+ * and watched users. When that is full, the worker closes connections of the user who holds the
+ * most; when many users fill it, it accepts no new ones.
+ * Thread: memory_plan: any. The rest: the worker's. */
+#ifndef CHATD_LIMITS_MEMORY_H_
+#define CHATD_LIMITS_MEMORY_H_
+
+#include "log/env/env.h"
+
+struct front_config;
+struct worker;
+
+struct memory_plan {
+    unsigned hashes; /* Passwords that the process hashes at a time. */
+    size_t index_bytes;
+    /* The rest is per worker. */
+    size_t events_bytes, connections_bytes;
+    unsigned transfers, user_transfers;
+};
+/* Divide the `memory` of config. */
+struct memory_plan memory_plan(const struct front_config *config);
+
+/* A worker's. Only memory.c writes it, except where noted. */
+struct memory {
+    struct memory_plan plan;
+    size_t requests_bytes; /* Held by the requests of all sessions: intake.c and call.c write it. */
+    struct env_timer check;
+    bool full;         /* No single user is to blame, and no new connection is accepted. */
+    uint64_t quiet_ms; /* The log says no more about it until then. */
+};
+
+void memory_open(struct worker *worker);  /* Makes the plan, and starts checking it. */
+void memory_close(struct worker *worker); /* Stops checking. */
+
+#endif /* CHATD_LIMITS_MEMORY_H_ */

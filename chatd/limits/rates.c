@@ -1,0 +1,230 @@
+/* chatd/limits/rates.c -- see rates.h. Calls budget and quotas.
+ *
+ * A bucket is the moment at which it is full again: a request moves that by its share of a second,
+ * and is refused when the bucket would be empty (the virtual scheduling of ATM's leaky bucket). So
+ * one that is full needs no memory. */
+#include "chatd/limits/rates.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <uthash.h>
+
+#include "chatd/worker.h"
+
+enum {
+    SECOND_US = 1000000,
+    FORGET_LOOK = 2, /* Buckets looked at for each new one: full ones go faster than they come. */
+};
+
+struct rate {
+    UT_hash_handle hh; /* The worker's, by key. */
+    uint64_t full_us;
+    uint8_t key_len;
+    char key[]; /* What it is of, and whose. */
+};
+
+static void forget_some(struct worker *worker, uint64_t now_us)
+{
+    for (int i = 0; i < FORGET_LOOK && worker->rates != NULL; i++) {
+        struct rate *rate = worker->rates;
+        HASH_DEL(worker->rates, rate);
+        if (rate->full_us > now_us)
+            HASH_ADD_KEYPTR(hh, worker->rates, rate->key, rate->key_len, rate); /* The last now. */
+        else
+            free(rate);
+    }
+}
+
+static struct rate *rate_find(struct worker *worker, char kind, struct slice name, uint64_t now_us)
+{
+    char key[1 + CHAT_BYTES_MAX];
+    struct rate *rate;
+    CHECK(name.len <= CHAT_BYTES_MAX);
+    key[0] = kind;
+    memcpy(key + 1, name.data, name.len);
+    uint8_t len = (uint8_t)(1 + name.len);
+    HASH_FIND(hh, worker->rates, key, len, rate);
+    if (rate != NULL) return rate;
+    forget_some(worker, now_us);
+    rate = mem_alloc(sizeof(*rate) + len);
+    rate->full_us = now_us;
+    rate->key_len = len;
+    memcpy(rate->key, key, len);
+    HASH_ADD_KEYPTR(hh, worker->rates, rate->key, len, rate);
+    return rate;
+}
+
+/* 0: it is taken. Else how long to wait for room, in ms. */
+static uint32_t spend(struct worker *worker, char kind, struct slice name, uint64_t share_us,
+                      uint64_t burst_us)
+{
+    uint64_t now_us = env_now_us(worker->env), most_us = now_us + burst_us;
+    struct rate *rate = rate_find(worker, kind, name, now_us);
+    uint64_t full_us = (rate->full_us > now_us ? rate->full_us : now_us) + share_us;
+    if (full_us <= most_us) {
+        rate->full_us = full_us;
+        return 0;
+    }
+    worker->stats.limited++;
+    return (uint32_t)((full_us - most_us) / 1000 + 1);
+}
+
+/* So many requests at once. per_s 0: there is no limit. */
+static bool take_some(struct worker *worker, char kind, struct slice name, uint64_t per_s,
+                      uint64_t count, const char *what, struct fault *fault)
+{
+    uint32_t after_ms = per_s == 0 ? 0
+                                   : spend(worker, kind, name, count * SECOND_US / per_s,
+                                           (uint64_t)RATE_BURST_S * SECOND_US);
+    if (after_ms == 0) return true;
+    (void)fault_set(fault, FAULT_RATE, "%s: %llu requests a second at most", what,
+                    (unsigned long long)per_s);
+    fault->after_ms = after_ms;
+    return false;
+}
+
+static bool take(struct worker *worker, char kind, struct slice name, uint64_t per_s,
+                 const char *what, struct fault *fault)
+{
+    return take_some(worker, kind, name, per_s, 1, what, fault);
+}
+
+/* From this machine itself come proxies and tools, not people: 0. */
+bool rate_address(struct worker *worker, uint64_t address, struct fault *fault)
+{
+    const struct front_config *config = worker->front->config;
+    return address == 0 || take(worker, 'a', (struct slice){&address, sizeof(address)},
+                                config->limit_address, "too much from this address", fault);
+}
+
+bool rate_request(struct session *session, struct fault *fault)
+{
+    struct worker *worker = session->worker;
+    return take(worker, 'u', session_user(session), worker->front->config->limit_user,
+                "too much of this user", fault) &&
+           rate_address(worker, conn_address(session->conn), fault);
+}
+
+bool rate_message(struct seat *seat, struct fault *fault)
+{
+    struct worker *worker = seat->session->worker;
+    if (seat_member(seat) == NULL) return true;
+    return take(worker, 'c', room_chat(seat->room), worker->front->config->limit_chat,
+                "too much in this chat", fault);
+}
+
+bool rate_copy(struct session *session, size_t bytes, struct fault *fault)
+{
+    struct worker *worker = session->worker;
+    uint64_t per_s = worker->front->config->limit_user, count = bytes / 1024;
+    if (count > per_s) count = per_s; /* A bucket holds more than that. */
+    return take_some(worker, 'u', session_user(session), per_s, count, "too much of this user",
+                     fault);
+}
+
+bool rate_bytes(struct session *session, size_t bytes, struct fault *fault)
+{
+    if (bytes == 0) return true; /* A deletion is never refused for this. */
+    if (!quota_bytes(session->worker, budget_owner(session->budget), bytes, fault)) return false;
+    budget_charge(session->budget, bytes * WORK_INDEX_NS);
+    return true;
+}
+
+/* Of what one user does a few times a minute; what: in words. */
+static bool take_minute(struct session *session, char kind, unsigned per_min, const char *what,
+                        struct fault *fault)
+{
+    uint64_t minute_us = 60 * (uint64_t)SECOND_US;
+    uint32_t after_ms =
+        spend(session->worker, kind, session_user(session), minute_us / per_min, minute_us);
+    if (after_ms == 0) return true;
+    (void)fault_set(fault, FAULT_RATE, "a user %s a minute at most", what);
+    fault->after_ms = after_ms;
+    return false;
+}
+
+bool rate_report(struct session *session, struct fault *fault)
+{
+    char what[32];
+    snprintf(what, sizeof(what), "reports %d messages", RATE_REPORTS_PER_MIN);
+    return take_minute(session, 'r', RATE_REPORTS_PER_MIN, what, fault);
+}
+
+bool rate_call(struct session *session, struct fault *fault)
+{
+    char what[32];
+    snprintf(what, sizeof(what), "joins %d calls", RATE_CALLS_PER_MIN);
+    return take_minute(session, 'j', RATE_CALLS_PER_MIN, what, fault);
+}
+
+bool rate_link(struct session *session, struct fault *fault)
+{
+    char what[32];
+    snprintf(what, sizeof(what), "previews %d links", RATE_LINKS_PER_MIN);
+    return take_minute(session, 'p', RATE_LINKS_PER_MIN, what, fault);
+}
+
+bool rate_hook(struct worker *worker, struct slice user, struct fault *fault)
+{
+    return take(worker, 'h', user, RATE_HOOK_DEFAULT, "too much of this webhook", fault);
+}
+
+bool rate_mail(struct worker *worker, uint64_t address, struct fault *fault)
+{
+    uint64_t minute_us = 60 * (uint64_t)SECOND_US;
+    if (address == 0) return true;
+    uint32_t after_ms = spend(worker, 'm', (struct slice){&address, sizeof(address)},
+                              minute_us / RATE_MAILS_PER_MIN, minute_us);
+    if (after_ms == 0) return true;
+    (void)fault_set(fault, FAULT_RATE, "too many mails were asked for: wait a minute");
+    fault->after_ms = after_ms;
+    return false;
+}
+
+/* A log-in name as tried from an address. */
+enum { TRY_BYTES = sizeof(uint64_t) + 64 };
+static struct slice try_name(uint64_t address, struct slice name, char out[TRY_BYTES])
+{
+    CHECK(name.len <= TRY_BYTES - sizeof(address));
+    memcpy(out, &address, sizeof(address));
+    memcpy(out + sizeof(address), name.data, name.len);
+    return (struct slice){out, sizeof(address) + name.len};
+}
+
+bool rate_try(struct worker *worker, uint64_t address, struct slice name, struct fault *fault)
+{
+    const uint64_t share_us = (uint64_t)RATE_TRY_S * SECOND_US;
+    const uint64_t address_us = (uint64_t)RATE_ADDRESS_TRY_S * SECOND_US;
+    char key[TRY_BYTES];
+    uint32_t after_ms =
+        spend(worker, 'l', try_name(address, name, key), share_us, RATE_TRIES * share_us);
+    if (after_ms == 0 && address != 0)
+        after_ms = spend(worker, 'f', (struct slice){&address, sizeof(address)}, address_us,
+                         RATE_ADDRESS_TRIES * address_us);
+    if (after_ms == 0) return true;
+    (void)fault_set(fault, FAULT_RATE, "too many log-ins failed");
+    fault->after_ms = after_ms;
+    return false;
+}
+
+/* Whoever can log in as somebody must not make room for guesses at others by that. */
+void rate_succeeded(struct worker *worker, uint64_t address, struct slice name)
+{
+    uint64_t now_us = env_now_us(worker->env);
+    char key[TRY_BYTES];
+    rate_find(worker, 'l', try_name(address, name, key), now_us)->full_us = now_us;
+    if (address == 0) return;
+    const uint64_t share_us = (uint64_t)RATE_ADDRESS_TRY_S * SECOND_US;
+    struct rate *rate = rate_find(worker, 'f', (struct slice){&address, sizeof(address)}, now_us);
+    rate->full_us = rate->full_us > now_us + share_us ? rate->full_us - share_us : now_us;
+}
+
+void rates_destroy(struct worker *worker)
+{
+    struct rate *rate, *next;
+    HASH_ITER(hh, worker->rates, rate, next)
+    {
+        HASH_DEL(worker->rates, rate);
+        free(rate);
+    }
+}

@@ -1,0 +1,327 @@
+/* chatd/live/access.c -- see access.h. Calls permit, the connection and the log client. */
+#include "chatd/live/access.h"
+
+#include <stdlib.h>
+
+#include "chatd/db/directory.h"
+#include "chatd/proto/secret.h"
+#include "chatd/worker.h"
+
+enum { DAY_MS = 24 * 3600 * 1000 }; /* The list says when a device was here last, to a day. */
+
+static const char WHY_CHANGED[] = "who may come in has changed: come back";
+
+_Static_assert((int)SECRET_MARK_BYTES == (int)AUTH_MARK_BYTES, "either fits where the other does");
+
+static struct slice admission_device(const struct admission *admission)
+{
+    return slice_str(admission->access.credential.device);
+}
+
+static struct slice admission_stream(const struct admission *admission)
+{
+    return (struct slice){admission->stream, admission->stream_len};
+}
+
+static struct slice admission_rows(const struct admission *admission)
+{
+    return buf_bytes(&admission->permit.user.rows);
+}
+
+/* ---- whether it may ---- */
+
+static void ask_done(struct permit *permit, int err)
+{
+    struct admission *admission = CONTAINER_OF(permit, struct admission, permit);
+    admission->access.version = permit->user.version;
+    admission->judged(admission, err, err == ERR_PERM ? refusal_text(permit->refusal) : NULL);
+}
+
+bool access_cookie(struct slice cookie, struct auth_claims *out)
+{
+    struct slice user, secret;
+    if (!cookie_read(cookie, &user, &secret)) return false;
+    *out = (struct auth_claims){.exp_ms = INT64_MAX / 2}; /* Its row says when it ends. */
+    memcpy(out->user, user.data, user.len);
+    secret_mark(secret, out->mark);
+    return true;
+}
+
+void access_ask(struct admission *admission, struct worker *worker, struct slice device,
+                struct slice agent, const struct auth_claims *claims)
+{
+    struct credential *credential = &admission->permit.credential;
+    CHECK(device.len <= ID_BYTES_MAX && agent.len <= AGENT_BYTES_MAX);
+    memcpy(credential->device, device.data, device.len);
+    memcpy(credential->mark, claims->mark, sizeof(credential->mark));
+    credential->issued_ms = claims->iat_ms;
+    credential->restricted = claims->restricted;
+    admission->access.credential = *credential;
+    memcpy(admission->access.agent, agent.data, agent.len);
+    admission->worker = worker;
+    admission->stream_len = (uint8_t)user_stream(admission->stream, slice_str(claims->user)).len;
+    admission->permit.done = ask_done;
+    permit_ask(&admission->permit, worker, slice_str(claims->user));
+}
+
+void access_ask_again(struct admission *admission)
+{
+    permit_ask_again(&admission->permit);
+}
+
+void access_end(struct admission *admission)
+{
+    permit_end(&admission->permit);
+}
+
+/* ---- keeping the list short ---- */
+
+static void crowd_read(struct admission *admission, uint64_t version);
+
+static void crowd_pruned(struct client_txn *txn, int err, const struct outcome *outcome,
+                         uint32_t after_ms)
+{
+    struct admission *admission = CONTAINER_OF(txn, struct admission, txn);
+    (void)after_ms;
+    if (err == 0 && outcome->status == 0)
+        crowd_read(admission, admission->access.written);
+    else
+        admission->entered(admission);
+}
+
+static void crowd_known(struct client_query *query, int err)
+{
+    struct admission *admission = CONTAINER_OF(query, struct admission, query);
+    struct txn_set sets[ACCESS_FORGET_MAX];
+    struct slice rows = buf_bytes(&query->query.rows);
+    unsigned count = err == 0 ? access_forget(rows, 'd', 0, ACCESS_DEVICES_MAX, sets) : 0;
+    const struct txn txn = {
+        .stream = admission_stream(admission), .sets = sets, .sets_count = count};
+    admission->txn =
+        (struct client_txn){.txn = &txn, .deadline_ms = ACCESS_MS, .done = crowd_pruned};
+    if (count > 0) client_txn(admission->worker->client, &admission->txn);
+    buf_free(&query->query.rows);
+    if (count == 0) admission->entered(admission);
+}
+
+/* Devices that arrive together each prune by a list that lacks the others. Only the last of them
+ * passes this check, and prunes for all. */
+static void crowd_read(struct admission *admission, uint64_t version)
+{
+    const struct txn_check last = {
+        .kind = TXN_IF_VERSION, .key = slice_str(USER_DEVICES), .number = version};
+    admission->query = (struct client_query){
+        .query = {.stream = admission_stream(admission), .checks = &last, .checks_count = 1},
+        .deadline_ms = ACCESS_MS,
+        .done = crowd_known};
+    access_rows_read(admission->worker->client, &admission->query);
+}
+
+/* ---- writing it down ---- */
+
+static struct slice access_device(const struct access *access, int64_t now_ms, struct buf *out)
+{
+    struct device_value value = {.last_ms = now_ms,
+                                 .first_ms = access->first_ms,
+                                 .token = slice_str(access->credential.mark),
+                                 .agent = slice_str(access->agent)};
+    device_encode(&value, out);
+    return buf_bytes(out);
+}
+
+/* Whether the list has it as it is; access then knows what the list says. */
+static bool written_before(struct admission *admission, int64_t now_ms)
+{
+    struct access *access = &admission->access;
+    struct reader r = reader_of(admission_rows(admission));
+    struct device_value value;
+    struct item_view item;
+    struct slice name;
+    access->first_ms = now_ms;
+    admission->today = false;
+    while (access_row_next(&r, &item)) {
+        if (!access_key_is(item.key, 'd', &name)) continue;
+        if (!slice_equal(name, admission_device(admission))) continue;
+        if (device_decode(item.value, &value) != 0) break;
+        access->first_ms = value.first_ms;
+        access->written = item.version;
+        admission->today = now_ms - value.last_ms < DAY_MS;
+        return slice_equal(value.token, slice_str(access->credential.mark)) &&
+               slice_equal(value.agent, slice_str(access->agent)) && admission->today;
+    }
+    return false;
+}
+
+/* The browser was here today: value is its row's, as of now. */
+static struct slice browser_value(const struct admission *admission, int64_t now_ms,
+                                  struct buf *value)
+{
+    struct device_value browser = {.first_ms = now_ms};
+    struct item_view item;
+    if (access_row_find(admission_rows(admission), 's',
+                        slice_str(admission->access.credential.mark), &item))
+        (void)!device_decode(item.value, &browser);
+    browser.last_ms = now_ms;
+    device_encode(&browser, value);
+    return buf_bytes(value);
+}
+
+static void named(void *arg, int err)
+{
+    (void)arg;
+    (void)err; /* Another day, then. */
+}
+
+static void write_done(struct client_txn *txn, int err, const struct outcome *outcome,
+                       uint32_t after_ms)
+{
+    struct admission *admission = CONTAINER_OF(txn, struct admission, txn);
+    (void)after_ms;
+    admission->access.written = err == 0 && outcome->status == 0 ? outcome->version : 0;
+    if (!admission->today) /* Else only its token is new. */
+        directory_update(admission->worker->client, admission_stream(admission), named, NULL);
+    uint64_t written = admission->access.written;
+    bool raced = written != admission->access.version + 1;
+    if (admission->added && written != 0 && (raced || admission->crowded))
+        crowd_read(admission, written);
+    else
+        admission->entered(admission);
+}
+
+void access_enter(struct admission *admission)
+{
+    struct txn_set sets[3 + ACCESS_FORGET_MAX];
+    char key[ACCESS_KEY_BYTES], dropped[ACCESS_KEY_BYTES], browser[ACCESS_KEY_BYTES];
+    struct slice device = admission_device(admission),
+                 token = slice_str(admission->access.credential.mark);
+    struct buf value = {0}, browser_row = {0};
+    int64_t now_ms = env_wall_ms(admission->worker->env);
+    if (written_before(admission, now_ms)) {
+        admission->entered(admission);
+        return;
+    }
+    unsigned count = 1;
+    sets[0] = (struct txn_set){.key = access_key(key, 'd', device),
+                               .value = access_device(&admission->access, now_ms, &value)};
+    admission->added = admission->access.written == 0;
+    if (admission->added) {
+        count += access_forget(admission_rows(admission), 'd', 1, ACCESS_DEVICES_MAX, sets + 1);
+        admission->crowded = count > ACCESS_FORGET_MAX;
+        sets[count++] = (struct txn_set){.key = slice_str(USER_DEVICES)};
+    }
+    struct txn_check checks[2] = {
+        {.kind = TXN_IF_ABSENT, .key = access_key(dropped, 'x', device)},
+        {.kind = TXN_IF_PRESENT, .key = access_key(browser, 's', token)},
+    };
+    if (access_by_browser(&admission->access))
+        sets[count++] = (struct txn_set){.key = checks[1].key,
+                                         .value = browser_value(admission, now_ms, &browser_row)};
+    struct txn txn = {.stream = admission_stream(admission),
+                      .checks = checks,
+                      .checks_count = 1 + access_by_browser(&admission->access),
+                      .sets = sets,
+                      .sets_count = count};
+    admission->txn = (struct client_txn){.txn = &txn, .deadline_ms = ACCESS_MS, .done = write_done};
+    client_txn(admission->worker->client, &admission->txn);
+    buf_free(&value);
+    buf_free(&browser_row);
+}
+
+/* ---- while it is connected ---- */
+
+static void owner_item(void *arg, const struct item_view *item)
+{
+    struct session *session = arg;
+    bool off = !item->dropped && slice_equal(item->key, slice_str(USER_OFF));
+    bool demoted = item->dropped && slice_equal(item->key, slice_str(USER_RANK));
+    if (off || (demoted && session->access.owner_by_rank))
+        conn_close(session->conn, CLOSE_TOKEN, refusal_text(REFUSAL_SUSPENDED));
+}
+
+static void owner_lost(void *arg, int err)
+{
+    struct session *session = arg;
+    (void)err;
+    conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
+}
+
+/* A connected bot is closed when its owner loses access. */
+static void owner_follow(struct session *session, const struct permit_owner *owner)
+{
+    static const struct tail_handlers TAIL = {.item = owner_item, .ended = owner_lost};
+    char stream[USER_STREAM_BYTES];
+    session->access.owner_by_rank = owner->group[0] == '\0';
+    session->access.owner_tail =
+        client_tail_open(session->worker->client, user_stream(stream, slice_str(owner->id)),
+                         TAIL_ALL, owner->judged, false, &TAIL, session);
+}
+
+static void standing_item(struct person *person, const struct item_view *item)
+{
+    silence_item(&person->silence, item);
+    if (!slice_equal(item->key, slice_str(USER_GUEST)) || item->version <= person->guest.version)
+        return;
+    person->guest = (struct person_guest){.version = item->version, .is = !item->dropped};
+}
+
+void access_learn(struct person *person, const struct permit *permit)
+{
+    struct reader r = reader_of(buf_bytes(&permit->user.rows));
+    struct item_view item;
+    while (access_row_next(&r, &item))
+        standing_item(person, &item);
+}
+
+void access_join(struct session *session, const struct admission *admission)
+{
+    access_learn(session->person, &admission->permit);
+    access_close(session);
+    session->access = admission->access;
+    if (admission->permit.owner.id[0] != '\0') owner_follow(session, &admission->permit.owner);
+    if (session->person->barred > session->access.version)
+        conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
+}
+
+void access_close(struct session *session)
+{
+    if (session->access.owner_tail != NULL) client_tail_close(session->access.owner_tail);
+    session->access.owner_tail = NULL;
+}
+
+bool access_leave(const struct session *session, char key[ACCESS_KEY_BYTES], struct buf *value,
+                  struct txn_set *set, struct txn_check *check)
+{
+    if (session->access.written == 0) return false;
+    struct slice name = access_key(key, 'd', session_device(session));
+    int64_t now_ms = env_wall_ms(session->worker->env);
+    *set = (struct txn_set){.key = name, .value = access_device(&session->access, now_ms, value)};
+    *check =
+        (struct txn_check){.kind = TXN_IF_VERSION, .key = name, .number = session->access.written};
+    return true;
+}
+
+/* A bot with a new owner reconnects, to follow that one. */
+static void session_judge(struct session *session, const struct item_view *item)
+{
+    const struct access *access = &session->access;
+    enum refusal refusal = permit_revokes(item, &access->credential, access->version);
+    if (refusal != REFUSAL_NONE)
+        conn_close(session->conn, CLOSE_TOKEN, refusal_text(refusal));
+    else if (slice_equal(item->key, slice_str(USER_BOT)) && item->version > access->version)
+        conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
+}
+
+void access_item(struct person *person, const struct item_view *item)
+{
+    struct slice name;
+    bool listed = access_key_is(item->key, 'd', &name) || access_key_is(item->key, 's', &name);
+    standing_item(person, item);
+    if (item->dropped || listed || slice_equal(item->key, slice_str(USER_GUEST))) return;
+    if (slice_equal(item->key, slice_str(USER_SILENCE))) {
+        silence_enforce(person);
+        return;
+    }
+    if (item->version > person->barred) person->barred = item->version;
+    for (struct session *s = person->sessions; s != NULL; s = s->next_own)
+        session_judge(s, item);
+}

@@ -1,0 +1,50 @@
+/* chatd/live/alert.c -- see alert.h. Calls call and the log client. */
+#include "chatd/live/alert.h"
+
+#include "chatd/proto/out.h"
+#include "chatd/proto/reports.h"
+#include "chatd/proto/user.h"
+#include "chatd/worker.h"
+
+/* {"me":{"ver":..,"reports":true}} */
+static void alert_head(void *arg, const struct stream_head *head)
+{
+    struct person *person = arg;
+    struct buf out = {0};
+    if (head->version <= person->alert.version) return;
+    person->alert.version = head->version;
+    out_object(&out);
+    out_key(&out, "me");
+    out_object(&out);
+    out_key_uint(&out, "ver", person->profile);
+    out_key_bool(&out, "reports", true);
+    out_object_end(&out);
+    out_object_end(&out);
+    for (struct session *s = person->sessions; s != NULL; s = s->next_own)
+        session_say(s, &out);
+    buf_free(&out);
+}
+
+/* Nothing more is heard before their stream is read anew. */
+static void alert_ended(void *arg, int err)
+{
+    (void)err;
+    alert_close(arg);
+}
+
+void alert_rank(struct person *person, const struct item_view *item)
+{
+    static const struct tail_handlers TAIL = {.head = alert_head, .ended = alert_ended};
+    const struct tail_position from = {0, 0};
+    if (item->dropped || !slice_equal(item->value, slice_str(RANK_ADMIN)))
+        alert_close(person);
+    else if (person->alert.tail == NULL)
+        person->alert.tail = client_tail_open(person->worker->client, slice_str(REPORTS_STREAM),
+                                              TAIL_HEADS, from, false, &TAIL, person);
+}
+
+void alert_close(struct person *person)
+{
+    if (person->alert.tail != NULL) client_tail_close(person->alert.tail);
+    person->alert.tail = NULL;
+}

@@ -1,0 +1,139 @@
+/* chatd/live/call.c -- see call.h. Calls seat and the connection. */
+#include "chatd/live/call.h"
+
+#include "chatd/worker.h"
+
+enum { CALL_BYTES = 2048 }; /* A typical request, with what the log client keeps for it. */
+
+int session_push(struct session *session, struct message *message)
+{
+    int err = conn_send(session->conn, message);
+    if (err == 0) session->worker->stats.pushes++;
+    return err;
+}
+
+void session_say(struct session *session, const struct buf *text)
+{
+    struct message *message = message_text(buf_bytes(text));
+    int err = conn_send(session->conn, message);
+    message_unref(message);
+    if (err == ERR_BUSY) conn_close(session->conn, CLOSE_FULL, "answers were not read");
+}
+
+void session_refuse(struct session *session, struct op_id id, const struct fault *fault,
+                    struct slice more)
+{
+    struct buf out = {0};
+    session->worker->stats.refusals++;
+    journal_answered(session, &(struct answered){.id = id, .fault = fault});
+    reply_err(&out, id, fault, more);
+    session_say(session, &out);
+    buf_free(&out);
+}
+
+void call_begin(struct call *call, struct session *session, struct op_id id)
+{
+    *call = (struct call){.session = session,
+                          .worker = session->worker,
+                          .id = id,
+                          .begun_us = env_now_us(session->worker->env)};
+    call->next = session->calls.first;
+    if (call->next != NULL) call->next->prev = call;
+    session->calls.first = call;
+    session->calls.count++;
+    call_holds(call, CALL_BYTES);
+}
+
+void call_holds(struct call *call, size_t bytes)
+{
+    call->bytes += bytes;
+    call->session->calls.bytes += bytes;
+    call->worker->memory.requests_bytes += bytes;
+}
+
+struct seat *call_seat(struct call *call, struct slice chat)
+{
+    CHECK(call->seat == NULL);
+    call->seat = seat_take(call->session, chat);
+    if (call->seat != NULL) seat_hold(call->seat);
+    return call->seat;
+}
+
+void call_end(struct call *call)
+{
+    struct session *session = call->session;
+    struct worker *worker = call->worker;
+    histogram_add(&worker->stats.requests, env_now_us(worker->env) - call->begun_us, 1);
+    if (session == NULL) return;
+    if (call->seat != NULL) seat_release(call->seat);
+    if (call->prev != NULL)
+        call->prev->next = call->next;
+    else
+        session->calls.first = call->next;
+    if (call->next != NULL) call->next->prev = call->prev;
+    CHECK(session->calls.count > 0);
+    session->calls.count--;
+    session->calls.bytes -= call->bytes;
+    worker->memory.requests_bytes -= call->bytes;
+    call->session = NULL;
+}
+
+static void call_answered(const struct call *call, const struct fault *fault)
+{
+    struct slice chat =
+        call->seat != NULL && call->session != NULL ? room_chat(call->seat->room) : slice_str("");
+    if (call->session != NULL)
+        journal_answered(
+            call->session,
+            &(struct answered){
+                .id = call->id, .chat = chat, .fault = fault, .begun_us = call->begun_us});
+}
+
+void call_ok(struct call *call, struct buf *ok)
+{
+    call_answered(call, NULL);
+    if (call->session != NULL && call->id.given) {
+        struct buf out = {0};
+        reply_ok(&out, call->id, buf_bytes(ok));
+        budget_charge(call->session->budget, out.len * WORK_OUTPUT_NS);
+        session_say(call->session, &out);
+        buf_free(&out);
+    }
+    buf_free(ok);
+    call_end(call);
+}
+
+void call_fault(struct call *call, const struct fault *fault)
+{
+    call_fault_more(call, fault, (struct slice){NULL, 0});
+}
+
+void call_fault_more(struct call *call, const struct fault *fault, struct slice more)
+{
+    call_answered(call, fault);
+    if (call->session != NULL) {
+        struct buf out = {0};
+        reply_err(&out, call->id, fault, more);
+        session_say(call->session, &out);
+        buf_free(&out);
+    }
+    call_end(call);
+}
+
+void call_err(struct call *call, int err)
+{
+    struct fault fault = fault_from_err(err);
+    call_fault(call, &fault);
+}
+
+void calls_close(struct session *session)
+{
+    struct call *next;
+    for (struct call *call = session->calls.first; call != NULL; call = next) {
+        next = call->next;
+        call->session = NULL;
+        call->next = call->prev = NULL;
+    }
+    session->calls.first = NULL;
+    session->worker->memory.requests_bytes -= session->calls.bytes;
+}

@@ -1,0 +1,162 @@
+/* chatd/live/direct.c -- see direct.h. Calls block, lists, sight and the log client. */
+#include "chatd/live/direct.h"
+
+#include <stdlib.h>
+
+#include "chatd/db/lists.h"
+#include "chatd/live/block.h"
+#include "chatd/live/sight.h"
+#include "chatd/worker.h"
+
+enum { ATTEMPTS_MAX = 3 }; /* Of a making whose outcome is not known: twice is once. */
+enum { CHECK_BLOCK };      /* Its place among the checks. */
+
+/* One request at a time per chat; it outlives nothing: the worker waits for its client. */
+struct direct_make {
+    struct client_txn request;
+    struct direct *direct;
+    unsigned attempts_count;
+};
+
+static void make_send(struct direct_make *make);
+
+static void direct_end(struct direct *direct, int err)
+{
+    struct direct_waiter *waiter = direct->waiters, *next;
+    direct->waiters = NULL;
+    direct->waiters_end = &direct->waiters;
+    direct->there = err == 0;
+    if (err != 0) HASH_DELETE(hh, direct->worker->directs, direct);
+    for (; waiter != NULL; waiter = next) {
+        next = waiter->next;
+        waiter->ready(waiter, err);
+    }
+    if (err != 0) free(direct);
+}
+
+static void lists_done(void *arg, int err)
+{
+    direct_end(arg, err);
+}
+
+static void make_done(struct client_txn *request, int err, const struct outcome *outcome,
+                      uint32_t after_ms)
+{
+    struct direct_make *make = CONTAINER_OF(request, struct direct_make, request);
+    struct direct *direct = make->direct;
+    struct slice chat = {direct->chat, direct->chat_len};
+    struct list_entry entries[2] = {{.listing.member = true}, {.listing.member = true}};
+    (void)after_ms;
+    if (err == ERR_UNKNOWN && make->attempts_count < ATTEMPTS_MAX) {
+        make_send(make);
+        return;
+    }
+    free(make);
+    if (err != 0) {
+        direct_end(direct, err);
+        return;
+    }
+    /* Rejected: one has blocked the other, and so it comes into nobody's list; or somebody made it
+     * before. */
+    if (outcome->status == ERR_REJECTED && outcome->failed == CHECK_BLOCK) {
+        direct_end(direct, ERR_PERM);
+        return;
+    }
+    CHECK(chat_parse(chat, &entries[0].user, &entries[1].user) == CHAT_DIRECT);
+    size_t count = slice_equal(entries[0].user, entries[1].user) ? 1 : 2;
+    lists_write(direct->worker->client, chat, entries, count, lists_done, direct);
+}
+
+static void make_send(struct direct_make *make)
+{
+    struct direct *direct = make->direct;
+    struct slice chat = {direct->chat, direct->chat_len}, a, b;
+    char key_a[CHAT_KEY_BYTES], key_b[CHAT_KEY_BYTES];
+    CHECK(chat_parse(chat, &a, &b) == CHAT_DIRECT);
+    struct slice role = slice_str(role_name(ROLE_MEMBER));
+    struct txn_check checks[] = {[CHECK_BLOCK] = BLOCK_CHECK, {.kind = TXN_IF_STREAM_ABSENT}};
+    struct txn_set sets[] = {
+        {.key = slice_str("kind"), .value = slice_str("direct")},
+        {.key = chat_key(key_a, 'm', a), .value = role, .flags = TXN_SET_STAMP},
+        {.key = chat_key(key_b, 'm', b), .value = role, .flags = TXN_SET_STAMP},
+    };
+    struct txn txn = {.stream = chat,
+                      .checks = checks,
+                      .checks_count = ARRAY_COUNT(checks),
+                      .sets = sets,
+                      .sets_count = slice_equal(a, b) ? 2 : 3};
+    make->attempts_count++;
+    make->request = (struct client_txn){.txn = &txn, .done = make_done};
+    client_txn(direct->worker->client, &make->request);
+}
+
+static void direct_make(struct direct *direct)
+{
+    struct direct_make *make = mem_zero(sizeof(*make));
+    make->direct = direct;
+    make_send(make);
+}
+
+static void other_seen(void *arg, int err, const bool seen[])
+{
+    if (err == 0 && seen[0])
+        direct_make(arg);
+    else
+        direct_end(arg, err == 0 ? ERR_PERM : err);
+}
+
+static void direct_begin(struct direct *direct, struct slice by)
+{
+    struct slice chat = {direct->chat, direct->chat_len}, a, b;
+    CHECK(chat_parse(chat, &a, &b) == CHAT_DIRECT);
+    struct person *person;
+    HASH_FIND(hh, direct->worker->people, by.data, by.len, person);
+    if (org_open_to_all(direct->worker) && (person == NULL || !person->guest.is))
+        direct_make(direct);
+    else
+        sight_ask(direct->worker, by, slice_equal(a, by) ? &b : &a, 1, SIGHT_NOW, other_seen,
+                  direct);
+}
+
+/* Forget the oldest that nobody waits for. */
+static void directs_bound(struct worker *worker)
+{
+    struct direct *oldest = worker->directs;
+    if (HASH_COUNT(worker->directs) < DIRECTS_MAX || !oldest->there) return;
+    HASH_DELETE(hh, worker->directs, oldest);
+    free(oldest);
+}
+
+bool direct_ensure(struct worker *worker, struct slice by, struct slice chat,
+                   struct direct_waiter *waiter)
+{
+    struct direct *direct;
+    HASH_FIND(hh, worker->directs, chat.data, chat.len, direct);
+    if (direct != NULL && direct->there) return true;
+    bool begin = direct == NULL;
+    if (begin) {
+        directs_bound(worker);
+        direct = mem_zero(sizeof(*direct));
+        direct->worker = worker;
+        memcpy(direct->chat, chat.data, chat.len);
+        direct->chat_len = (uint8_t)chat.len;
+        direct->waiters_end = &direct->waiters;
+        HASH_ADD_KEYPTR(hh, worker->directs, direct->chat, direct->chat_len, direct);
+    }
+    waiter->next = NULL;
+    *direct->waiters_end = waiter;
+    direct->waiters_end = &waiter->next;
+    if (begin) direct_begin(direct, by);
+    return false;
+}
+
+void directs_destroy(struct worker *worker)
+{
+    struct direct *direct, *next;
+    HASH_ITER(hh, worker->directs, direct, next)
+    {
+        CHECK(direct->waiters == NULL);
+        HASH_DELETE(hh, worker->directs, direct);
+        free(direct);
+    }
+}

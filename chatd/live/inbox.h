@@ -1,0 +1,108 @@
+/* chatd/live/inbox.h -- the list of a user's chats, with what is unread: told as it changes.
+ *
+ * After hello a session gets {"inbox":{...}} for each chat of its user that changes, gathered over
+ * INBOX_GATHER_MS. Rows come from rooms in memory. A chat that is quiet gives up its seat.
+ * Thread: the worker's. */
+#ifndef CHATD_LIVE_INBOX_H_
+#define CHATD_LIVE_INBOX_H_
+
+#include "chatd/chat/room.h"
+#include "chatd/live/seating.h"
+#include "chatd/proto/position.h"
+
+struct seat;
+struct session;
+
+enum {
+    INBOX_GATHER_MS = 200,
+    INBOX_PAGE_MAX = 200,
+    INBOX_PAGE_DEFAULT = 50,
+    /* A frame of rows: from here on their latest events come without their bodies ... */
+    INBOX_BODIES_BYTES_MAX = 192 * 1024,
+    /* ... and from here on there are none: what waits for a socket has to hold it, and others. */
+    INBOX_BYTES_MAX = 384 * 1024,
+    /* Chats that left the list, as text, while the client did not read: with more it comes back. */
+    INBOX_GONE_BYTES_MAX = 256 * 1024,
+};
+
+/* Embedded in a request that waits for rows. */
+struct inbox_waiter {
+    /* The list or a row may be ready: answer, or wait on. */
+    void (*look)(struct inbox_waiter *waiter);
+    /* The session ends. */
+    void (*close)(struct inbox_waiter *waiter);
+    struct inbox_waiter *next; /* Private. */
+};
+
+/* A session's. Only inbox.c writes it. */
+struct inbox {
+    struct seat *dirty;     /* Chats that changed and were not told. */
+    struct buf gone;        /* A slice each: chats that left the list and were not told. */
+    struct env_timer timer; /* When all that is told. */
+    bool soon;              /* It was started for a request that waits. */
+    struct inbox_waiter *waiting;
+    struct seat
+        *listed; /* Seats of listed chats, by inbox.next: the one not used for longest first. */
+    unsigned listed_count;
+    struct seating seating;
+    struct position told;  /* How far the client knows its inbox. */
+    struct position paged; /* The same, once it has the last page of the list too. */
+};
+
+/* A seat's. Only inbox.c writes it. */
+struct inbox_seat {
+    bool listed;              /* The chat is in the user's list. */
+    bool dirty;               /* Listed, and something changed. */
+    struct seat *next, *prev; /* Listed: see struct inbox. */
+    struct seat *dirty_next;
+    uint64_t awake_ms; /* It keeps its seat until then. */
+};
+
+void inbox_open(struct session *session);   /* The session begins. */
+void inbox_close(struct session *session);  /* It ends. */
+void inbox_resume(struct session *session); /* The connection is no longer blocked. */
+/* Look at what waits, and push what changed once nothing does, in a moment. */
+void inbox_soon(struct session *session);
+
+/* The client knows its inbox as of iv, which an earlier session told it. Other text is ignored. */
+void inbox_from(struct session *session, struct slice iv);
+/* The client gets a page of its list: after the last one it knows its inbox as of position, which
+ * is taken over. */
+void inbox_paged(struct session *session, struct position *position, bool last);
+
+/* The chat came into the user's list, or left it. If the client knows it as it is, or with
+ * SESSION_CHATS_MAX seats, it gets none, but a bell (chatd/live/bell.h). */
+void inbox_listed(struct session *session, struct slice chat, bool listed);
+/* A listed chat is wanted, or has news: it gets a seat, if need be that of the chat which was not
+ * used for longest. */
+void inbox_take(struct session *session, struct slice chat);
+/* The same for a row of a page: a chat that left the list meanwhile gets none. */
+void inbox_want(struct session *session, struct slice chat);
+
+/* Listed chats in which nothing happened lately, and nobody is, give up their seats. */
+void inbox_rest(struct session *session);
+/* All of them get one again, as far as there are. False: none did. */
+bool inbox_wake(struct session *session);
+
+/* The user set something for a listed chat: push its row. */
+void inbox_set(struct session *session, struct slice chat);
+
+/* As in struct room_calls. */
+void inbox_event(struct seat *seat);
+/* The chat's row changed: push it. */
+void inbox_dirty(struct seat *seat);
+
+/* "gone":[...]. chats: a slice each. Chats that are in the list again are left out: they have a
+ * row, or the client knows them as they are. */
+void inbox_gone_write(const struct session *session, struct slice chats, struct buf *out);
+
+/* Between the two, look runs after each change. */
+void inbox_wait(struct session *session, struct inbox_waiter *waiter);
+void inbox_wait_end(struct session *session, struct inbox_waiter *waiter);
+
+/* What the row of a chat says is known; asks for what is missing. */
+bool inbox_row_ready(struct seat *seat);
+/* Append the row; false, and nothing is, when it is not ready, not a member's, or does not fit. */
+bool inbox_row_write(struct seat *seat, struct buf *out);
+
+#endif /* CHATD_LIVE_INBOX_H_ */

@@ -1,0 +1,90 @@
+/* chatd/live/org.c -- see org.h. Calls the log client. */
+#include "chatd/live/org.h"
+
+#include "chatd/worker.h"
+
+enum { RETRY_MS = 1000 };
+
+static void trace_take(struct org *org, struct slice value)
+{
+    struct reader r = reader_of(value);
+    org->trace_ms = (int64_t)read_u64(&r);
+    struct slice user = read_slice(&r, ID_BYTES_MAX);
+    org->traced_len = (uint8_t)user.len;
+    if (user.len > 0) memcpy(org->traced, user.data, user.len);
+}
+
+static void org_item(void *arg, const struct item_view *item)
+{
+    struct org *org = arg;
+    if (slice_equal(item->key, slice_str(ORG_TRACE))) trace_take(org, item->value);
+    if (slice_equal(item->key, slice_str(ORG_PEOPLE)))
+        org->shared = slice_equal(item->value, slice_str(PEOPLE_SHARED));
+    if (slice_equal(item->key, slice_str(ORG_NOTICES)))
+        org->notices = slice_equal(item->value, slice_str(NOTICES_NONE))   ? NOTICES_BARE
+                       : slice_equal(item->value, slice_str(NOTICES_NAME)) ? NOTICES_NAMED
+                                                                           : NOTICES_WHOLE;
+}
+
+static void org_head(void *arg, const struct stream_head *head)
+{
+    struct org *org = arg;
+    (void)head;
+    org->known = true;
+}
+
+/* What was set before comes next, and ends with the head; if nothing was, that never comes. */
+static void org_started(void *arg, const struct stream_head *head)
+{
+    if (head->version == 0) org_head(arg, head);
+}
+
+static void org_ended(void *arg, int err)
+{
+    struct org *org = arg;
+    struct worker *worker = CONTAINER_OF(org, struct worker, org);
+    (void)err;
+    client_tail_close(org->tail);
+    org->tail = NULL;
+    env_timer_start(worker->env, &org->retry, RETRY_MS);
+}
+
+static void org_begin(struct org *org)
+{
+    static const struct tail_handlers TAIL = {
+        .started = org_started, .head = org_head, .item = org_item, .ended = org_ended};
+    const struct tail_position from = {0, 0};
+    struct worker *worker = CONTAINER_OF(org, struct worker, org);
+    org->tail =
+        client_tail_open(worker->client, slice_str(ORG_STREAM), TAIL_ALL, from, false, &TAIL, org);
+}
+
+static void org_again(struct env_timer *timer)
+{
+    org_begin(CONTAINER_OF(timer, struct org, retry));
+}
+
+void org_open(struct worker *worker)
+{
+    env_timer_init(&worker->org.retry, org_again);
+    org_begin(&worker->org);
+}
+
+void org_close(struct worker *worker)
+{
+    env_timer_stop(worker->env, &worker->org.retry);
+    if (worker->org.tail != NULL) client_tail_close(worker->org.tail);
+    worker->org.tail = NULL;
+}
+
+bool org_open_to_all(const struct worker *worker)
+{
+    return worker->org.known && !worker->org.shared;
+}
+
+bool org_traces(const struct worker *worker, struct slice user)
+{
+    const struct org *org = &worker->org;
+    return org->traced_len > 0 && slice_equal(user, (struct slice){org->traced, org->traced_len}) &&
+           env_wall_ms(worker->env) < org->trace_ms;
+}

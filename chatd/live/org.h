@@ -1,0 +1,37 @@
+/* chatd/live/org.h -- what operators have set for the whole organisation, as this worker knows
+ * it.
+ *
+ * Attributes of the stream sys/org, which `parley org` writes; a tail brings them to all workers
+ * within a moment. "people" is PEOPLE_SHARED: people see those with whom they share a group
+ * (chatd/live/sight.h); else everybody sees everybody.
+ * Thread: the worker's. */
+#ifndef CHATD_LIVE_ORG_H_
+#define CHATD_LIVE_ORG_H_
+
+#include "chatd/proto/limits.h"
+#include "chatd/proto/org.h"
+#include "log/env/env.h"
+
+struct client_tail;
+struct sight_asked;
+struct worker;
+
+/* Written by org.c, but for waiting. */
+struct org {
+    struct client_tail *tail;
+    struct env_timer retry;
+    bool known, shared;
+    enum org_notices notices;
+    int64_t trace_ms; /* Until then this user is traced; 0: nobody. */
+    char traced[ID_BYTES_MAX];
+    uint8_t traced_len;
+    struct sight_asked *waiting; /* sight.c's. */
+};
+
+void org_open(struct worker *worker);
+void org_close(struct worker *worker); /* Before client_destroy. */
+/* Whether everybody sees everybody; false as long as that is not known. */
+bool org_open_to_all(const struct worker *worker);
+bool org_traces(const struct worker *worker, struct slice user); /* See journal.h. */
+
+#endif /* CHATD_LIVE_ORG_H_ */

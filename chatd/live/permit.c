@@ -1,0 +1,401 @@
+/* chatd/live/permit.c -- see permit.h. Calls access_rows and the log client. */
+#include "chatd/live/permit.h"
+
+#include <stdlib.h>
+
+#include "chatd/db/access_rows.h"
+#include "chatd/worker.h"
+
+enum {
+    DAY_MS = 24 * 3600 * 1000,
+    OWNERS_MAX = 4, /* A bot may own a bot; a longer chain, or a cycle, is refused. */
+};
+
+static const struct {
+    const char *text;
+    bool final;
+} REFUSALS[] = {
+#define X(name, text, final) [REFUSAL_##name] = {text, final},
+    REFUSAL_TABLE(X)
+#undef X
+};
+
+const char *refusal_text(enum refusal refusal)
+{
+    return REFUSALS[refusal].text;
+}
+
+bool refusal_final(enum refusal refusal)
+{
+    return REFUSALS[refusal].final;
+}
+
+/* ---- the rules ---- */
+
+enum refusal permit_revokes(const struct item_view *item, const struct credential *credential,
+                            uint64_t version)
+{
+    bool browser = credential->kind == CREDENTIAL_BROWSER;
+    bool cut = slice_equal(item->key, slice_str(USER_CUT));
+    struct slice name;
+    if (item->dropped) return REFUSAL_NONE;
+    if (slice_equal(item->key, slice_str(USER_OFF))) return REFUSAL_OFF;
+    if (!browser && credential->kind != CREDENTIAL_TOKEN) return REFUSAL_NONE;
+    if (browser && cut && item->version > version) return REFUSAL_CUT;
+    if (!browser && (cut || slice_equal(item->key, slice_str(USER_FLOOR))) &&
+        credential->issued_ms < access_row_ms(item))
+        return REFUSAL_CUT;
+    if (access_key_is(item->key, 'x', &name) && slice_equal(name, slice_str(credential->device)))
+        return REFUSAL_DEVICE;
+    if (access_key_is(item->key, 't', &name) && slice_equal(name, slice_str(credential->mark)))
+        return browser ? REFUSAL_ENDED : REFUSAL_TOKEN;
+    return REFUSAL_NONE;
+}
+
+/* The identity provider may have removed the user since, so its sessions expire. 0: never. */
+static int64_t browser_until_ms(const struct permit *permit, const struct item_view *row)
+{
+    struct device_value browser;
+    if (device_decode(row->value, &browser) != 0) return 1;
+    if (browser.token.len == 0) return 0;
+    return browser.first_ms + (int64_t)permit->state.worker->front->config->oidc.days * DAY_MS;
+}
+
+static bool expired(const struct permit *permit, int64_t until_ms)
+{
+    return until_ms != 0 && until_ms <= env_wall_ms(permit->state.worker->env);
+}
+
+static enum refusal credential_judge(struct permit *permit)
+{
+    const struct credential *credential = &permit->credential;
+    struct slice rows = buf_bytes(&permit->user.rows);
+    struct reader r = reader_of(rows);
+    struct item_view item, own = {.version = 0};
+    bool browser = credential->kind == CREDENTIAL_BROWSER;
+    bool signed_in = browser && access_row_find(rows, 's', slice_str(credential->mark), &own);
+    while (access_row_next(&r, &item)) {
+        enum refusal refusal = permit_revokes(&item, credential, own.version);
+        if (refusal != REFUSAL_NONE) return refusal;
+    }
+    if (!browser) return REFUSAL_NONE;
+    if (!signed_in) return REFUSAL_ENDED;
+    permit->user.until_ms = browser_until_ms(permit, &own);
+    return expired(permit, permit->user.until_ms) ? REFUSAL_EXPIRED : REFUSAL_NONE;
+}
+
+static bool any_browser_valid(const struct permit *permit)
+{
+    struct reader r = reader_of(buf_bytes(&permit->user.rows));
+    struct item_view item;
+    struct slice mark;
+    while (access_row_next(&r, &item))
+        if (access_key_is(item.key, 's', &mark) &&
+            !expired(permit, browser_until_ms(permit, &item)))
+            return true;
+    return false;
+}
+
+static bool silenced(const struct permit *permit)
+{
+    struct reader r = reader_of(buf_bytes(&permit->user.rows));
+    struct silence silence = {0};
+    struct item_view item;
+    while (access_row_next(&r, &item))
+        silence_item(&silence, &item);
+    return silence.until_ms > env_wall_ms(permit->state.worker->env);
+}
+
+static bool guest(const struct permit *permit)
+{
+    struct reader r = reader_of(buf_bytes(&permit->user.rows));
+    struct item_view item;
+    while (access_row_next(&r, &item))
+        if (slice_equal(item.key, slice_str(USER_GUEST))) return true;
+    return false;
+}
+
+const char *permit_rank(const struct permit *permit)
+{
+    return guest(permit) ? RANK_GUEST : permit->user.admin ? RANK_ADMIN : NULL;
+}
+
+/* ---- reading ---- */
+
+static struct permit *permit_of(struct client_query *query)
+{
+    return CONTAINER_OF(query, struct permit, state.query);
+}
+
+static struct slice permit_stream(const struct permit *permit)
+{
+    return (struct slice){permit->state.stream, permit->state.stream_len};
+}
+
+static struct slice permit_user(const struct permit *permit)
+{
+    return (struct slice){permit->state.stream + 2, permit->state.stream_len - 2U};
+}
+
+static void finish(struct permit *permit, int err)
+{
+    buf_free(&permit->state.query.query.rows);
+    permit->done(permit, err);
+}
+
+static void refuse(struct permit *permit, enum refusal refusal)
+{
+    permit->refusal = refusal;
+    finish(permit, ERR_PERM);
+}
+
+/* Read the first attribute whose key begins with query.prefix. */
+static void read_one(struct permit *permit, struct store_query query,
+                     void (*done)(struct client_query *query, int err))
+{
+    buf_free(&permit->state.query.query.rows);
+    if (query.stream.len == 0) query.stream = permit_stream(permit);
+    query.kind = STORE_ATTRIBUTES;
+    query.limit_count = 1;
+    query.limit_bytes = VALUE_BYTES_MAX;
+    permit->state.query =
+        (struct client_query){.query = query, .deadline_ms = permit->deadline_ms, .done = done};
+    client_query(permit->state.worker->client, &permit->state.query);
+}
+
+/* The attribute that read_one found; its key is empty if there was none. */
+static struct item_view found(const struct client_query *query)
+{
+    struct reader r = reader_of(buf_bytes(&query->query.rows));
+    struct item_view item;
+    return access_row_next(&r, &item) ? item : (struct item_view){.version = 0};
+}
+
+/* ---- the chat ---- */
+
+static void member_read(struct client_query *query, int err)
+{
+    struct permit *permit = permit_of(query);
+    struct item_view item = found(query);
+    struct slice user;
+    bool member = err == 0 && chat_key_is(item.key, 'm', &user) &&
+                  slice_equal(user, permit_user(permit)) &&
+                  member_decode(item.value, &permit->member) == 0;
+    if (err != 0 && err != ERR_NO_STREAM && err != ERR_REJECTED)
+        finish(permit, err);
+    else if (!member || (permit->seq != 0 && permit->seq < permit->member.joined))
+        refuse(permit, REFUSAL_CHAT);
+    else
+        finish(permit, 0);
+}
+
+static void chat_ask(struct permit *permit)
+{
+    char key[CHAT_KEY_BYTES];
+    const struct txn_check kept = {.kind = TXN_IF_NOT_ERASED, .number = permit->seq};
+    if (permit->chat.len == 0) {
+        finish(permit, 0);
+        return;
+    }
+    read_one(permit,
+             (struct store_query){.stream = permit->chat,
+                                  .prefix = chat_key(key, 'm', permit_user(permit)),
+                                  .checks = &kept,
+                                  .checks_count = permit->seq != 0},
+             member_read);
+}
+
+/* ---- a bot's owner ---- */
+
+struct owner_permit {
+    struct permit permit;
+    struct permit *bot;
+};
+
+/* A bot works while its owner could create it again: a webhook as an admin of its group, any other
+ * bot as an administrator of the organization. */
+static void owner_judged(struct permit *owner, int err)
+{
+    struct owner_permit *asked = CONTAINER_OF(owner, struct owner_permit, permit);
+    struct permit *bot = asked->bot;
+    bot->owner.judged = (struct tail_position){owner->state.head.last, owner->state.head.version};
+    bool entitled = owner->chat.len == 0
+                        ? owner->user.admin
+                        : owner->member.role >= ROLE_ADMIN && !silenced(owner) && !guest(owner);
+    permit_end(owner);
+    free(asked);
+    if (err != 0 && err != ERR_PERM)
+        finish(bot, err);
+    else if (err != 0 || !entitled)
+        refuse(bot, REFUSAL_SUSPENDED);
+    else
+        chat_ask(bot);
+}
+
+static void hook_known(struct client_query *query, int err)
+{
+    struct permit *permit = permit_of(query);
+    struct slice mark, chat = {"", 0};
+    struct item_view item = found(query);
+    if (err == 0 && item.key.len > 0) err = hook_decode(item.value, &mark, &chat);
+    if (err != 0) {
+        finish(permit, err);
+        return;
+    }
+    struct owner_permit *asked = mem_zero(sizeof(*asked));
+    asked->bot = permit;
+    asked->permit.done = owner_judged;
+    asked->permit.deadline_ms = permit->deadline_ms;
+    asked->permit.chat = (struct slice){memcpy(permit->owner.group, chat.data, chat.len), chat.len};
+    asked->permit.state.depth = permit->state.depth + 1;
+    permit_ask(&asked->permit, permit->state.worker, slice_str(permit->owner.id));
+}
+
+static void bot_known(struct client_query *query, int err)
+{
+    struct permit *permit = permit_of(query);
+    struct item_view item = found(query);
+    struct slice owner = {"", 0};
+    if (err == 0 && item.key.len > 0) err = bot_owner_decode(item.value, &owner);
+    if (err != 0 && err != ERR_NO_STREAM) {
+        finish(permit, err);
+    } else if (owner.len == 0) {
+        chat_ask(permit);
+    } else if (permit->state.depth == OWNERS_MAX) {
+        refuse(permit, REFUSAL_SUSPENDED);
+    } else {
+        memcpy(permit->owner.id, owner.data, owner.len);
+        read_one(permit, (struct store_query){.prefix = slice_str(USER_HOOK)}, hook_known);
+    }
+}
+
+/* ---- a user without a valid browser session ---- */
+
+/* Only the identity provider knows whether a user who depends on it still has access. Such a user
+ * has a provider login, and neither a password nor a passkey. */
+static void login_known(struct client_query *query, int err)
+{
+    static const char *const LOGINS[] = {USER_PROVIDER, USER_PASSKEY};
+    const struct txn_check no_password = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_PASSWORD)};
+    struct permit *permit = permit_of(query);
+    unsigned step = permit->state.step++;
+    bool there = found(query).key.len > 0;
+    if (err == ERR_REJECTED || err == ERR_NO_STREAM || (err == 0 && step == 1 && !there) ||
+        (err == 0 && step == 2 && there))
+        chat_ask(permit);
+    else if (err != 0)
+        finish(permit, err);
+    else if (step == ARRAY_COUNT(LOGINS))
+        refuse(permit, REFUSAL_EXPIRED);
+    else
+        read_one(permit,
+                 (struct store_query){
+                     .prefix = slice_str(LOGINS[step]), .checks = &no_password, .checks_count = 1},
+                 login_known);
+}
+
+/* ---- the user ---- */
+
+static void rows_known(struct client_query *query, int err);
+
+/* The order of the checks that go with the read; those that are not needed are left out. */
+enum condition { IF_RANK, IF_NO_ACCOUNT, IF_CALLERS, CONDITIONS };
+/* What the read assumes of the user's rank, in the order in which that is tried (state.step). */
+enum guess { GUESS_NO_RANK, GUESS_ADMIN, GUESS_NOTHING };
+
+static unsigned conditions(const struct permit *permit, enum condition out[CONDITIONS])
+{
+    unsigned count = 0;
+    if (permit->state.step != GUESS_NOTHING) out[count++] = IF_RANK;
+    if (permit->credential.restricted) out[count++] = IF_NO_ACCOUNT;
+    if (permit->check.kind != 0) out[count++] = IF_CALLERS;
+    return count;
+}
+
+/* Almost nobody is an administrator, so one read with that as its condition usually answers all. */
+static void rows_ask(struct permit *permit)
+{
+    const struct txn_check no_rank = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_RANK)};
+    const struct txn_check admin = {
+        .kind = TXN_IF_EQUALS, .key = no_rank.key, .value = slice_str(RANK_ADMIN)};
+    const struct txn_check all[CONDITIONS] = {
+        [IF_RANK] = permit->state.step == GUESS_ADMIN ? admin : no_rank,
+        [IF_NO_ACCOUNT] = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_ACCOUNT)},
+        [IF_CALLERS] = permit->check};
+    struct txn_check checks[CONDITIONS];
+    enum condition wanted[CONDITIONS];
+    unsigned count = conditions(permit, wanted);
+    for (unsigned i = 0; i < count; i++)
+        checks[i] = all[wanted[i]];
+    buf_free(&permit->state.query.query.rows);
+    permit->state.query = (struct client_query){
+        .query = {.stream = permit_stream(permit), .checks = checks, .checks_count = count},
+        .deadline_ms = permit->deadline_ms,
+        .done = rows_known};
+    access_rows_read(permit->state.worker->client, &permit->state.query);
+}
+
+static void rows_rejected(struct permit *permit, unsigned failed)
+{
+    enum condition wanted[CONDITIONS];
+    CHECK(failed < conditions(permit, wanted));
+    if (wanted[failed] != IF_RANK) {
+        refuse(permit, wanted[failed] == IF_NO_ACCOUNT ? REFUSAL_KEY : REFUSAL_CHECK);
+        return;
+    }
+    permit->state.step++;
+    rows_ask(permit);
+}
+
+static void rows_known(struct client_query *query, int err)
+{
+    struct permit *permit = permit_of(query);
+    bool bot = id_is_bot(permit_user(permit));
+    if (err == ERR_REJECTED) {
+        rows_rejected(permit, query->query.failed);
+        return;
+    }
+    if (err != 0 && err != ERR_NO_STREAM) { /* A user who never came has no stream. */
+        finish(permit, err);
+        return;
+    }
+    permit->user.admin = err == 0 && permit->state.step == GUESS_ADMIN;
+    permit->state.step = 0;
+    permit->state.head = query->query.head;
+    permit->user.version = query->query.head.version;
+    permit->user.rows = query->query.rows;
+    query->query.rows = (struct buf){0};
+    enum refusal refusal =
+        bot && permit->credential.restricted ? REFUSAL_KEY : credential_judge(permit);
+    if (refusal != REFUSAL_NONE)
+        refuse(permit, refusal);
+    else if (bot)
+        read_one(permit, (struct store_query){.prefix = slice_str(USER_BOT)}, bot_known);
+    else if (permit->credential.kind == CREDENTIAL_ANY && !any_browser_valid(permit))
+        login_known(query, 0);
+    else
+        chat_ask(permit);
+}
+
+void permit_ask_again(struct permit *permit)
+{
+    permit_end(permit);
+    permit->refusal = REFUSAL_NONE;
+    permit->user = (struct permit_user){0};
+    permit->member = (struct member_value){0};
+    permit->owner = (struct permit_owner){0};
+    permit->state.step = 0;
+    rows_ask(permit);
+}
+
+void permit_ask(struct permit *permit, struct worker *worker, struct slice user)
+{
+    permit->state.worker = worker;
+    permit->state.stream_len = (uint8_t)user_stream(permit->state.stream, user).len;
+    permit_ask_again(permit);
+}
+
+void permit_end(struct permit *permit)
+{
+    buf_free(&permit->user.rows);
+}

@@ -1,0 +1,108 @@
+/* chatd/live/permit.h -- the one decision on whether a user may be served or acted for right now.
+ *
+ * Every way in and out asks here at the moment it takes effect: hello and auth, requests that the
+ * server makes in a user's name, each attempt to deliver a notification or a digest, webhooks and
+ * slash commands. The answer comes from linearizable reads of the user's stream
+ * (chatd/proto/user.h), so all front-ends agree. A read that fails grants nothing. What a member
+ * may do inside a chat is the table in chatd/rpc/rights.h.
+ *
+ *     the user's access rows -> a bot's owner, by the same rules -> membership of the chat
+ *
+ * Thread: the worker's. */
+#ifndef CHATD_LIVE_PERMIT_H_
+#define CHATD_LIVE_PERMIT_H_
+
+#include "chatd/client/auth.h"
+#include "chatd/proto/chat.h"
+#include "chatd/proto/user.h"
+#include "raft/client/client.h"
+
+struct worker;
+
+enum credential_kind {
+    CREDENTIAL_NONE,    /* The server acts for the user: the account must be active. */
+    CREDENTIAL_ANY,     /* As before, and the user must still have some way to sign in. */
+    CREDENTIAL_TOKEN,   /* A JWT. */
+    CREDENTIAL_BROWSER, /* A cookie or a bot's token, which is valid while its row exists. */
+};
+
+/* What a user signed in with. */
+struct credential {
+    enum credential_kind kind;
+    bool restricted;                /* The token's key may not act for accounts and bots. */
+    int64_t issued_ms;              /* When the token was issued; 0 if it does not say. */
+    char mark[AUTH_MARK_BYTES + 1]; /* The hash that identifies it; empty if unknown. */
+    char device[ID_BYTES_MAX + 1];
+};
+
+/* X(name, explanation for the client, whether this credential is over for good). */
+#define REFUSAL_TABLE(X)                                                                       \
+    X(DEVICE, "this device was removed from the account", true)                                \
+    X(TOKEN, "this token was used by a device that was removed", true)                         \
+    X(CUT, "all tokens issued before were ended", true)                                        \
+    X(ENDED, "this browser is not signed in any more", true)                                   \
+    X(EXPIRED, "the log-in by the identity provider is too old: log in again", true)           \
+    X(OFF, "this account is deactivated", false)                                               \
+    X(KEY, "the key that signed this token may not sign for accounts or bots", false)          \
+    X(SUSPENDED, "this bot is suspended: its owner lost access; an admin can adopt it", false) \
+    X(CHAT, "no such chat, or the user cannot read the message", false)                        \
+    X(CHECK, "what this was for no longer exists", false)
+
+enum refusal {
+    REFUSAL_NONE,
+#define X(name, text, final) REFUSAL_##name,
+    REFUSAL_TABLE(X)
+#undef X
+};
+/* The explanation, in static storage; and whether the credential can never be valid again. */
+const char *refusal_text(enum refusal refusal);
+bool refusal_final(enum refusal refusal);
+
+/* One question. The caller embeds it, zeroes it and fills in the first group of fields. */
+struct permit {
+    /* Runs once, on a later turn. 0: granted. ERR_PERM: refused, see `refusal`. Any other error:
+     * the answer is not known now. */
+    void (*done)(struct permit *permit, int err);
+    struct credential credential;
+    uint32_t deadline_ms;   /* For each read; 0 is the client's default. */
+    struct txn_check check; /* Optional: must hold in the user's stream. Borrowed until done. */
+    struct slice chat;      /* Optional: the user must be a member. Borrowed until done. */
+    seq_t seq; /* Optional: this message of chat came after they joined, and is not deleted. */
+
+    /* The answer, valid until permit_end or the next permit_ask. */
+    enum refusal refusal;
+    struct permit_user {
+        struct buf rows;  /* All attributes under USER_ACCESS. */
+        uint64_t version; /* The rows are at least as new as this stream version. */
+        int64_t until_ms; /* When the credential expires; 0 if it does not. */
+        bool admin;       /* They are an administrator of the organization. */
+    } user;
+    struct member_value member; /* If chat was given. */
+    struct permit_owner {
+        char id[ID_BYTES_MAX + 1];      /* The bot's owner; empty if it has none. */
+        struct tail_position judged;    /* The owner's stream when it was read. */
+        char group[CHAT_BYTES_MAX + 1]; /* The webhook's group; empty for other bots. */
+    } owner;
+
+    struct permit_state { /* Private. */
+        struct worker *worker;
+        struct client_query query;
+        struct stream_head head;
+        char stream[USER_STREAM_BYTES];
+        uint8_t stream_len, depth, step;
+    } state;
+};
+/* Decide for user, who is copied. */
+void permit_ask(struct permit *permit, struct worker *worker, struct slice user);
+/* Ask the same question again after done has run. */
+void permit_ask_again(struct permit *permit);
+/* The user's role in the organization: RANK_ADMIN, RANK_GUEST, or NULL for a member. */
+const char *permit_rank(const struct permit *permit);
+void permit_end(struct permit *permit); /* Frees the answer. */
+
+/* Whether one attribute of a user's stream revokes a credential that was granted at `version` of
+ * that stream. Open connections apply this to every change. */
+enum refusal permit_revokes(const struct item_view *item, const struct credential *credential,
+                            uint64_t version);
+
+#endif /* CHATD_LIVE_PERMIT_H_ */

@@ -1,0 +1,255 @@
+/* chatd/live/session.c -- see session.h. The hello itself is chatd/sync/op_hello.c.
+ *
+ * Calls call, claim, follow, inbox, intake, person, queue and seat. */
+#include "chatd/live/session.h"
+
+#include <jansson.h>
+
+#include "chatd/live/attend.h"
+#include "chatd/proto/out.h"
+#include "chatd/worker.h"
+
+/* ---- what the transport tells ---- */
+
+void session_frame(void *user, struct slice text)
+{
+    struct session *session = user;
+    struct slice lines[FRAME_LINES_MAX];
+    struct fault fault = {0};
+    size_t count;
+    session->worker->stats.frames++;
+    if (frame_split(text, lines, &count, &fault) != 0) {
+        session_refuse(session, (struct op_id){0}, &fault, (struct slice){NULL, 0});
+        return;
+    }
+    for (size_t i = 0; i < count; i++)
+        intake_add(session, lines[i]);
+}
+
+/* ---- life ---- */
+
+struct slice session_producer(const struct session *session, char out[PRODUCER_BYTES_MAX])
+{
+    memcpy(out, session->who.user, session->who.user_len);
+    out[session->who.user_len] = '/';
+    memcpy(out + session->who.user_len + 1, session->who.device, session->who.device_len);
+    return (struct slice){out, (size_t)session->who.user_len + 1 + session->who.device_len};
+}
+
+static void expiry_start(struct session *session)
+{
+    int64_t left_ms = session->expiry.at_ms - env_wall_ms(session->worker->env);
+    int64_t next_ms = session->expiry.told ? left_ms : left_ms - EXPIRY_WARNING_MS;
+    if (next_ms < 0) next_ms = 0;
+    if (next_ms > EXPIRY_TURN_MS) next_ms = EXPIRY_TURN_MS;
+    env_timer_start(session->worker->env, &session->expiry.timer, (uint64_t)next_ms);
+}
+
+void session_renew(struct session *session, int64_t expires_ms)
+{
+    session->expiry.at_ms = expires_ms;
+    session->expiry.told = false;
+    expiry_start(session);
+}
+
+void session_enter(struct session *session, struct slice user, struct slice device)
+{
+    CHECK(!session->open && user.len <= ID_BYTES_MAX && device.len <= ID_BYTES_MAX);
+    memcpy(session->who.user, user.data, user.len);
+    session->who.user_len = (uint8_t)user.len;
+    memcpy(session->who.device, device.data, device.len);
+    session->who.device_len = (uint8_t)device.len;
+    session->entry.under_way = true;
+}
+
+/* The HTTP requests of a visit are counted one by one instead, by visit.c. */
+bool session_authenticate(struct session *session, struct slice payer, struct fault *fault)
+{
+    CHECK(session->entry.under_way && session->budget == NULL);
+    if (session->worker->memory.full && !session->errand)
+        return fault_set(fault, FAULT_RATE, "this server is out of memory: try again") == 0;
+    /* The user would be logged in, but would not get new messages. */
+    if (client_tails_refused(session->worker->client) && !session->errand && !session->visits)
+        return fault_set(fault, FAULT_RATE, "too many users are online: try again") == 0;
+    struct budget *budget = budget_open(session->worker, payer);
+    /* Such a hello would time out. Refusing it stops a client that does not wait for answers. */
+    bool late = budget_delay_ms(budget) > HELLO_MS && !session->errand;
+    if (late)
+        (void)fault_set(fault, FAULT_RATE, "this user has caused too much work: wait a little");
+    if (late || (!session->visits && !budget_connect(budget, fault))) {
+        budget_release(budget);
+        return false;
+    }
+    if (!session->visits) budget_listen(budget, true);
+    budget_charge(budget, (uint64_t)WORK_CONNECTION_US * 1000);
+    session->budget = budget;
+    return true;
+}
+
+void session_cancel_hello(struct session *session)
+{
+    struct budget_waiter *turn = session->entry.turn;
+    session->entry.turn = NULL;
+    if (turn != NULL) budget_expedite(turn);
+}
+
+void session_accept(struct session *session, int64_t expires_ms)
+{
+    CHECK(!session->open && session->entry.under_way);
+    session->open = true;
+    claim_open(session);
+    session_renew(session, expires_ms);
+    inbox_open(session);
+    queue_open(session);
+    session->worker->stats.hellos++;
+}
+
+void session_entered(struct session *session)
+{
+    session->entry.under_way = false;
+    intake_resume(session);
+}
+
+static void session_expired(struct env_timer *timer)
+{
+    struct session *session = CONTAINER_OF(timer, struct session, expiry.timer);
+    if (!session->open) {
+        conn_close(session->conn, CLOSE_POLICY, "no hello within 10 s");
+        return;
+    }
+    int64_t left_ms = session->expiry.at_ms - env_wall_ms(session->worker->env);
+    if (left_ms <= 0) {
+        conn_close(session->conn, CLOSE_TOKEN, "the token has expired");
+        return;
+    }
+    if (!session->expiry.told && left_ms <= EXPIRY_WARNING_MS) {
+        struct buf out = {0};
+        session->expiry.told = true;
+        out_object(&out);
+        out_key(&out, "exp");
+        out_object(&out);
+        out_key_uint(&out, "in_ms", (uint64_t)left_ms);
+        out_object_end(&out);
+        out_object_end(&out);
+        session_say(session, &out);
+        buf_free(&out);
+    }
+    expiry_start(session);
+}
+
+void *session_opened(void *arg, struct conn *conn)
+{
+    struct worker *worker = arg;
+    struct session *session = mem_zero(sizeof(*session));
+    session->worker = worker;
+    session->conn = conn;
+    session->who.address = conn_address(conn);
+    env_timer_init(&session->expiry.timer, session_expired);
+    env_timer_start(worker->env, &session->expiry.timer, HELLO_MS);
+    seats_open(session);
+    session->next = worker->sessions;
+    if (session->next != NULL) session->next->prev = session;
+    worker->sessions = session;
+    worker->stats.sessions++;
+    return session;
+}
+
+void session_unblocked(void *user)
+{
+    struct session *session = user;
+    if (!session->open) return;
+    inbox_resume(session);
+    queue_resume(session);
+}
+
+void session_closed(void *user)
+{
+    struct session *session = user;
+    struct worker *worker = session->worker;
+    env_timer_stop(worker->env, &session->expiry.timer);
+    if (session->open) {
+        claim_close(session);
+        inbox_close(session);
+        queue_close(session);
+    }
+    intake_close(session);
+    calls_close(session);
+    session_cancel_hello(session);
+    person_unwatch_all(session);
+    if (session->person != NULL) person_leave(session);
+    seats_close(session);
+    attend_lost(session);
+    if (session->prev != NULL)
+        session->prev->next = session->next;
+    else
+        worker->sessions = session->next;
+    if (session->next != NULL) session->next->prev = session->prev;
+    worker->stats.sessions--;
+    if (!session->visits) {
+        budget_listen(session->budget, false);
+        budget_disconnect(session->budget);
+    }
+    budget_release(session->budget);
+    json_decref(session->stream);
+    free(session);
+}
+
+/* ---- what rooms tell ---- */
+
+static void told_event(struct room_seat *in_room, struct room_event *event)
+{
+    struct seat *seat = seat_of(in_room);
+    follow_event(seat, event);
+    mentions_event(seat, event);
+    inbox_event(seat);
+}
+
+static void told_left(struct room_seat *in_room, struct slice user)
+{
+    follow_left(seat_of(in_room), user);
+}
+
+static void told_mark(struct room_seat *in_room, const struct room_member *member,
+                      struct message **message)
+{
+    follow_mark(seat_of(in_room), member, message);
+}
+
+static void told_head(struct room_seat *in_room, bool left)
+{
+    struct seat *seat = seat_of(in_room);
+    if (left) person_left(seat);
+    follow_head(seat);
+    inbox_dirty(seat);
+}
+
+static void told_signal(struct room_seat *in_room, struct slice payload)
+{
+    follow_signal(seat_of(in_room), payload);
+}
+
+/* Whoever does not read now has the same in the chat's row, later. */
+static void told_call(struct room_seat *in_room, struct message *message)
+{
+    struct seat *seat = seat_of(in_room);
+    struct session *session = seat->session;
+    if (session->visits || conn_blocked(session->conn)) return;
+    if (seat_member(seat) != NULL) (void)session_push(session, message);
+}
+
+static void told_reload(struct room_seat *in_room)
+{
+    struct seat *seat = seat_of(in_room);
+    follow_reload(seat);
+    mentions_reload(seat);
+}
+
+const struct room_calls SESSION_ROOM_CALLS = {
+    .event = told_event,
+    .left = told_left,
+    .mark = told_mark,
+    .head = told_head,
+    .signal = told_signal,
+    .call = told_call,
+    .reload = told_reload,
+};

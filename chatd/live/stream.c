@@ -1,0 +1,94 @@
+/* chatd/live/stream.c -- see stream.h. Calls session, seat and the connection. */
+#include "chatd/live/stream.h"
+
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/proto/args.h"
+#include "chatd/proto/frame.h"
+#include "chatd/worker.h"
+
+/* Set the seqs of pos to last, which has them alone, in that order: 1187.12.5. False: it is another
+ * request's. */
+static bool resume(json_t *pos, struct slice last)
+{
+    char *text = mem_string(last), *at = text;
+    const char *chat;
+    json_t *seq;
+    size_t left = json_object_size(pos);
+    json_object_foreach(pos, chat, seq)
+    {
+        char *end, between = --left > 0 ? '.' : '\0';
+        unsigned long long told = strtoull(at, &end, 10);
+        if (end == at || *end != between || told >= (uint64_t)INT_MAX_53) break;
+        (void)json_integer_set(seq, (json_int_t)told);
+        at = end + (between != '\0');
+    }
+    bool whole = left == 0 && *at == '\0';
+    free(text);
+    return whole;
+}
+
+/* What hello says; NULL: *fault tells why it cannot. */
+static json_t *hello_of(const struct visitor *visitor, struct slice fields, struct slice last,
+                        struct fault *fault)
+{
+    struct buf line = {0};
+    if (frame_line(1, "hello", fields, &line, fault) != 0) return NULL;
+    buf_free(&line);
+    json_t *hello = json_loadb(fields.data, fields.len, JSON_ALLOW_NUL, NULL);
+    CHECK(hello != NULL); /* It was read just now. */
+    json_object_set_new(hello, "v", json_pack("[i, i]", 1, 1));
+    json_object_del(hello, "tok");
+    if (visitor->kind == VISIT_TOKEN)
+        json_object_set_new(hello, "tok", json_stringn(visitor->token.data, visitor->token.len));
+    json_object_set_new(hello, "dev", json_stringn(visitor->device.data, visitor->device.len));
+    json_object_set_new(hello, "ua", json_stringn(visitor->agent.data, visitor->agent.len));
+    if (last.len == 0 || resume(json_object_get(hello, "pos"), last)) return hello;
+    (void)fault_set(fault, FAULT_FIELD, "Last-Event-ID is not from a stream of these fields");
+    json_decref(hello);
+    return NULL;
+}
+
+void stream_ask(struct worker *worker, struct request *request, const struct visitor *visitor,
+                struct slice fields, struct slice last)
+{
+    struct fault fault = {.kind = FAULT_NOLEADER};
+    json_t *hello = worker->stop.under_way ? NULL : hello_of(visitor, fields, last, &fault);
+    if (hello == NULL) {
+        request_refuse(request, &fault);
+        return;
+    }
+    struct session *session = request_stream(request);
+    json_t *line = json_pack("{s:i, s:O}", "i", 1, "hello", hello);
+    char *text = json_dumps(line, JSON_COMPACT);
+    if (session != NULL) {
+        session->stream = json_incref(json_object_get(hello, "pos"));
+        session_frame(session, slice_str(text));
+    }
+    free(text);
+    json_decref(line);
+    json_decref(hello);
+}
+
+/* A chat that was closed since stays where it was: its seat may be gone. */
+void stream_position(void *user, struct buf *out)
+{
+    struct session *session = user;
+    const char *chat, *between = "";
+    json_t *seq;
+    json_object_foreach(session->stream, chat, seq)
+    {
+        char text[24];
+        struct seat *seat = seat_find(session, slice_str(chat));
+        json_int_t at = json_integer_value(seq);
+        if (seat != NULL && (json_int_t)seat->following.position > at) {
+            at = (json_int_t)seat->following.position;
+            (void)json_integer_set(seq, at);
+        }
+        int len = snprintf(text, sizeof(text), "%s%lld", between, (long long)at);
+        buf_put(out, text, (size_t)len);
+        between = ".";
+    }
+}

@@ -1,0 +1,138 @@
+/* chatd/live/thread_counts.c -- see thread_counts.h. Calls inbox, call, seat and replies.
+ *
+ * The user's list of threads and their position after an own reply are written just after that
+ * reply. So the room's latest events are applied on top of whatever was loaded. */
+#include "chatd/live/thread_counts.h"
+
+#include <stdlib.h>
+
+#include "chatd/worker.h"
+
+struct loading {
+    struct call call;
+    struct replies_query query;
+    char chat[CHAT_BYTES_MAX], user[ID_BYTES_MAX];
+};
+
+static bool has_tag(const struct room_event *event, struct slice wanted)
+{
+    struct reader r = reader_of(event->tags);
+    for (uint64_t count = read_bounded(&r, RECORD_TAGS_MAX); count > 0 && !r.failed; count--)
+        if (slice_equal(read_slice(&r, TAG_BYTES_MAX), wanted)) return true;
+    return false;
+}
+
+/* False: the event is about a reply that the room no longer has. */
+static bool event_apply(struct seat *seat, const struct room_event *event)
+{
+    if (!event->threaded && event->kind != EVENT_TOLD) return true;
+    struct slice user = session_user(seat->session);
+    char tag[CHAT_KEY_BYTES];
+    if (event->threaded && slice_equal(event->user, user))
+        replies_read(&seat->threads.replies, event->re, event->seq);
+    if (!has_tag(event, user)) return true;
+    const struct room_event *reply =
+        event->threaded ? event : events_find(&seat->room->events, event->re);
+    if (reply == NULL) return false;
+    replies_add(&seat->threads.replies,
+                (struct unread_reply){.seq = reply->seq,
+                                      .thread = reply->re,
+                                      .mention = has_tag(reply, reply_mention_tag(tag, user))});
+    return true;
+}
+
+/* Apply the room's events after seq. False: it does not have all of them. */
+static bool events_apply(struct seat *seat, seq_t seq)
+{
+    const struct events *events = &seat->room->events;
+    bool all = seq >= seat->room->head.last || (events->first != 0 && events->first <= seq + 1);
+    for (seq = seq < events->first ? events->first : seq + 1; events_find(events, seq) != NULL;
+         seq++)
+        all &= event_apply(seat, events_find(events, seq));
+    return all;
+}
+
+static void loaded(struct replies_query *query, int err)
+{
+    struct loading *loading = CONTAINER_OF(query, struct loading, query);
+    struct session *session = loading->call.session;
+    struct seat *seat = session == NULL ? NULL : seat_find(session, query->chat);
+    if (seat != NULL) seat->threads.asking = false;
+    if (seat != NULL && (err == 0 || err == ERR_REJECTED || err == ERR_NO_STREAM)) {
+        for (unsigned i = 0; i < query->replies.count; i++)
+            replies_add(&seat->threads.replies, query->replies.all[i]);
+        (void)events_apply(seat, query->floor);
+        seat->threads.known = !seat->threads.stale;
+        inbox_dirty(seat);
+    }
+    call_end(&loading->call);
+    replies_query_free(query);
+    free(loading);
+}
+
+static void load(struct seat *seat, seq_t floor)
+{
+    struct loading *loading = mem_zero(sizeof(*loading));
+    struct slice chat = room_chat(seat->room), user = session_user(seat->session);
+    call_begin(&loading->call, seat->session, (struct op_id){0});
+    CHECK(call_seat(&loading->call, chat) == seat);
+    memcpy(loading->chat, chat.data, chat.len);
+    memcpy(loading->user, user.data, user.len);
+    loading->query = (struct replies_query){.client = seat->session->worker->client,
+                                            .chat = {loading->chat, chat.len},
+                                            .user = {loading->user, user.len},
+                                            .positions_known = true,
+                                            .floor = floor,
+                                            .done = loaded};
+    seat->threads.asking = true;
+    seat->threads.stale = false;
+    replies_ask(&loading->query);
+}
+
+bool thread_counts_ready(struct seat *seat, bool old_replies)
+{
+    struct thread_counts *counts = &seat->threads;
+    const struct room *room = seat->room;
+    const struct thread_reads reads = room_thread_reads(room, seat_member(seat));
+    if (!counts->known && !counts->asking) {
+        seq_t floor = thread_reads_floor(&reads);
+        seq_t before_new = reads.since == 0 ? room->head.last : reads.since;
+        if (floor < counts->clean) floor = counts->clean;
+        if (floor < before_new && !old_replies) floor = before_new;
+        counts->known = events_apply(seat, floor);
+        if (!counts->known) load(seat, floor);
+    }
+    if (counts->known) replies_prune(&counts->replies, &reads, room->head.first);
+    return counts->known;
+}
+
+void thread_counts_event(struct seat *seat, const struct room_event *event)
+{
+    bool counting = seat->threads.known || seat->threads.asking;
+    if (counting && !event_apply(seat, event)) thread_counts_reload(seat);
+}
+
+void thread_counts_reload(struct seat *seat)
+{
+    seat->threads.known = false;
+    seat->threads.stale = true;
+}
+
+void thread_counts_none(struct seat *seat, seq_t seq)
+{
+    seat->threads.clean = seq;
+}
+
+seq_t thread_counts_mentioned(const struct seat *seat)
+{
+    const struct replies *replies = &seat->threads.replies;
+    seq_t latest = 0;
+    for (unsigned i = 0; i < replies->count; i++)
+        if (replies->all[i].mention && replies->all[i].seq > latest) latest = replies->all[i].seq;
+    return latest;
+}
+
+void thread_counts_close(struct seat *seat)
+{
+    replies_free(&seat->threads.replies);
+}

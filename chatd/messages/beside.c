@@ -1,0 +1,74 @@
+/* chatd/messages/beside.c -- see beside.h. */
+#include "chatd/messages/beside.h"
+
+#include "chatd/proto/ids.h"
+#include "chatd/proto/out.h"
+
+void mentions_add(struct mentions *mentions, struct slice tag)
+{
+    for (unsigned i = 0; i < mentions->count; i++)
+        if (slice_equal(mentions->tags[i], tag)) return;
+    if (mentions->count < RECORD_TAGS_MAX) mentions->tags[mentions->count++] = tag;
+}
+
+void mentions_drop(struct mentions *mentions, struct slice tag)
+{
+    for (unsigned i = mentions->count; i-- > 0;)
+        if (slice_equal(mentions->tags[i], tag))
+            mentions->tags[i] = mentions->tags[--mentions->count];
+}
+
+/* b.mentions: ids; anything else there is the clients' own affair. */
+static void body_read(const struct op *op, struct mentions *mentions)
+{
+    const struct value *list = value_member(value_member(op->args, "b"), "mentions");
+    if (!value_is(list, VALUE_ARRAY)) return;
+    for (const struct value *name = NULL; (name = value_next(list, name)) != NULL;)
+        if (id_valid(value_string(name))) mentions_add(mentions, value_string(name));
+}
+
+static void ment_read(struct args *args, const struct value *list, struct mentions *mentions,
+                      struct buf *out)
+{
+    if (!value_is(list, VALUE_ARRAY) || value_count(list) > RECORD_TAGS_MAX) {
+        args_refuse(args, "ment", "must be an array of at most 64 users");
+        return;
+    }
+    out_key(out, "ment");
+    out_array(out);
+    for (const struct value *name = NULL; (name = value_next(list, name)) != NULL;) {
+        struct slice id = value_string(name);
+        bool all =
+            slice_equal(id, slice_str(MENTION_ALL)) || slice_equal(id, slice_str(MENTION_HERE));
+        if (!all && !id_valid(id)) {
+            args_refuse(args, "ment", "must have ids of users, " MENTION_ALL " or " MENTION_HERE);
+            return;
+        }
+        if (!all) mentions_add(mentions, id);
+        mentions->all |= all;
+        out_string(out, id);
+    }
+    out_array_end(out);
+}
+
+static void media_read(struct args *args, const struct value *list, struct buf *out)
+{
+    bool sound = value_is(list, VALUE_ARRAY) && value_count(list) <= MEDIA_MAX;
+    for (const struct value *item = NULL; sound && (item = value_next(list, item)) != NULL;)
+        sound = value_is(item, VALUE_OBJECT);
+    if (sound && list->text.len <= MEDIA_BYTES_MAX)
+        out_key_raw(out, "media", list->text);
+    else
+        args_refuse(args, "media", "must be an array of at most 10 objects, 16384 bytes in all");
+}
+
+struct mentions beside_read(struct op *op, struct args *args, struct buf *out)
+{
+    struct mentions mentions = {0};
+    const struct value *ment = value_member(op->args, "ment"),
+                       *media = value_member(op->args, "media");
+    body_read(op, &mentions);
+    if (value_given(ment)) ment_read(args, ment, &mentions, out);
+    if (value_given(media)) media_read(args, media, out);
+    return mentions;
+}

@@ -1,0 +1,4 @@
+target_sources(parley_chat PRIVATE
+  op_report.c
+  op_reports.c
+  op_silence.c)

@@ -1,0 +1,52 @@
+/* chatd/net/bucket.h -- a bucket of an S3-compatible store, and signed links into it.
+ *
+ * A link lets whoever has it make one kind of request for one object, for a time. Our own requests
+ * use such links, too.
+ * Thread: any; a bucket never changes once it is set.
+ * Format: AWS Signature Version 4, in the query. Tests: s3_test. */
+#ifndef CHATD_NET_BUCKET_H_
+#define CHATD_NET_BUCKET_H_
+
+#include "log/base/codec.h"
+
+/* All owned, until bucket_free. */
+struct bucket {
+    char *origin; /* https://HOST, with a port unless it is the usual one. NULL: there is none. */
+    char *path;   /* What objects' paths begin with: "/", "/bucket/", "/bucket/folder/". */
+    char *region; /* NULL: us-east-1, which stores without regions take. */
+    char *login;  /* KEY-ID:SECRET. */
+};
+
+/* url: https://HOST/BUCKET, perhaps with a folder behind it, or https://BUCKET.HOST. -1: it is
+ * none. */
+MUST_CHECK int bucket_set_url(struct bucket *bucket, const char *url);
+/* text: KEY-ID:SECRET as an editor saves it; copied. -1: it is none. */
+MUST_CHECK int bucket_set_login(struct bucket *bucket, struct slice text);
+void bucket_free(struct bucket *bucket);
+
+enum { LINK_FIELDS_MAX = 2 };
+
+/* A request. All borrowed until return. */
+struct bucket_link {
+    const char *method;
+    struct slice object; /* Letters, digits, and - . _ ~ / */
+    struct {
+        const char *name; /* Begins with a small letter; NULL: no more. In byte order. */
+        struct slice value;
+    } fields[LINK_FIELDS_MAX];
+    uint64_t body_bytes; /* Not 0: the body must have so many, and see bucket_guards. */
+    int64_t from_ms;     /* Since 1970. */
+    unsigned life_s;
+};
+/* Whether a request with body_bytes must have the header BUCKET_GUARD, with the value
+ * BUCKET_GUARD_VALUE. Amazon refuses headers of its own that are not signed. MinIO does not: with
+ * x-amz-copy-source, a link to write a part would read any object. The guard lets every copy fail.
+ */
+#define BUCKET_GUARD "x-amz-copy-source-if-match"
+#define BUCKET_GUARD_VALUE "never"
+bool bucket_guards(const struct bucket *bucket);
+
+/* Append the link, and an end mark behind out->len. */
+void bucket_link(const struct bucket *bucket, const struct bucket_link *link, struct buf *out);
+
+#endif /* CHATD_NET_BUCKET_H_ */

@@ -1,0 +1,231 @@
+/* chatd/net/outgoing_asker.c -- see outgoing_impl.h. Calls libcurl.
+ *
+ * Shared between the threads is the list of what begins; the rest changes hands as a whole, since
+ * the loop looks only when asker_run has returned. */
+#include <arpa/inet.h>
+#include <curl/curl.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <utlist.h>
+
+#include "chatd/net/outgoing_impl.h"
+
+enum {
+    WAIT_MS = 1000, /* libcurl wakes earlier when something happens. */
+    CONNECT_MS = 5000,
+    IDLE_CONNS_MAX = 32, /* Kept for the next request to their hosts. */
+};
+
+struct asker {
+    CURLM *multi;
+    const char *authorities; /* SSL_CERT_FILE, which libcurl itself does not read; or NULL. */
+    pthread_mutex_t mutex;
+    struct errand *begun; /* Under the mutex. */
+    atomic_bool stopping;
+    struct errand *under_way, *ended;
+};
+
+struct asker *asker_create(void)
+{
+    struct asker *asker = mem_zero(sizeof(*asker));
+    asker->multi = curl_multi_init();
+    asker->authorities = getenv("SSL_CERT_FILE");
+    CHECK(asker->multi != NULL && pthread_mutex_init(&asker->mutex, NULL) == 0);
+    curl_multi_setopt(asker->multi, CURLMOPT_MAXCONNECTS, (long)IDLE_CONNS_MAX);
+    return asker;
+}
+
+void asker_destroy(struct asker *asker)
+{
+    CHECK(asker->begun == NULL && asker->under_way == NULL && asker->ended == NULL);
+    CHECK(curl_multi_cleanup(asker->multi) == CURLM_OK);
+    CHECK(pthread_mutex_destroy(&asker->mutex) == 0);
+    free(asker);
+}
+
+/* ---- one request ---- */
+
+static bool allowed(struct errand *errand, const struct sockaddr *address)
+{
+    bool plain = strncmp(errand->request->url, "http:", 5) == 0;
+    errand->refused = !reach_allows(errand->request->reach, address, plain);
+    return !errand->refused;
+}
+
+/* Before each request: its connection may be left from one that was allowed more. */
+static int connected(void *arg, char *host, char *own_host, int port, int own_port)
+{
+    struct sockaddr_in four = {.sin_family = AF_INET};
+    struct sockaddr_in6 six = {.sin6_family = AF_INET6};
+    (void)own_host, (void)port, (void)own_port;
+    bool good = inet_pton(AF_INET, host, &four.sin_addr) == 1
+                    ? allowed(arg, (struct sockaddr *)&four)
+                    : inet_pton(AF_INET6, host, &six.sin6_addr) == 1 &&
+                          allowed(arg, (struct sockaddr *)&six);
+    return good ? CURL_PREREQFUNC_OK : CURL_PREREQFUNC_ABORT;
+}
+
+/* The very address that is about to be connected to. */
+static curl_socket_t socket_opened(void *arg, curlsocktype purpose, struct curl_sockaddr *address)
+{
+    (void)purpose; /* There is one. */
+    if (!allowed(arg, &address->addr)) return CURL_SOCKET_BAD;
+    return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
+}
+
+/* Less than it was given ends the transfer: what counts is there by then. */
+static size_t received(char *bytes, size_t one, size_t count, void *arg)
+{
+    struct errand *errand = arg;
+    struct outgoing_request *request = errand->request;
+    size_t most = request->bytes_max > 0 ? request->bytes_max : OUTGOING_ANSWER_BYTES_MAX;
+    size_t room = most - request->answer.len;
+    const char *type = NULL;
+    long status = 0;
+    (void)one; /* It is 1. */
+    curl_easy_getinfo(errand->curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(errand->curl, CURLINFO_CONTENT_TYPE, &type);
+    if (type != NULL && request->type[0] == '\0')
+        snprintf(request->type, sizeof(request->type), "%s", type);
+    if (request->took != NULL && status / 100 == 2)
+        return request->took(request, (struct slice){bytes, count}) ? count : 0;
+    buf_put(&request->answer, bytes, count < room ? count : room);
+    return count <= room ? count : 0;
+}
+
+static void errand_ask(struct asker *asker, struct errand *errand)
+{
+    struct outgoing_request *request = errand->request;
+    CURL *curl = errand->curl = curl_easy_init();
+    CHECK(curl != NULL);
+    curl_easy_setopt(curl, CURLOPT_PRIVATE, errand);
+    curl_easy_setopt(curl, CURLOPT_URL, request->url);
+    curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+    curl_easy_setopt(curl, CURLOPT_PROXY, "");
+    if (asker->authorities != NULL) curl_easy_setopt(curl, CURLOPT_CAINFO, asker->authorities);
+    curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, socket_opened);
+    curl_easy_setopt(curl, CURLOPT_OPENSOCKETDATA, errand);
+    curl_easy_setopt(curl, CURLOPT_PREREQFUNCTION, connected);
+    curl_easy_setopt(curl, CURLOPT_PREREQDATA, errand);
+    curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+    /* A name server that hangs must not hold up this thread when the time is over. */
+    curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);
+    curl_easy_setopt(curl, CURLOPT_PIPEWAIT, 1L); /* For a connection that all can share. */
+    curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS,
+                     request->limit_ms > 0 ? (long)request->limit_ms : (long)OUTGOING_MS);
+    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
+    curl_easy_setopt(curl, CURLOPT_USERAGENT, "parley");
+    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, request->why);
+    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, received);
+    curl_easy_setopt(curl, CURLOPT_WRITEDATA, errand);
+    curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->method);
+    curl_easy_setopt(curl, CURLOPT_SSL_VERIFYPEER, request->sealed ? 0L : 1L);
+    curl_easy_setopt(curl, CURLOPT_SSL_VERIFYHOST, request->sealed ? 0L : 2L);
+    if (request->body.data != NULL) {
+        curl_easy_setopt(curl, CURLOPT_POST, 1L);
+        curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE, (long)request->body.len);
+        curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request->body.data);
+        errand->headers = curl_slist_append(NULL, "Expect:"); /* Nobody waits for a 100. */
+    }
+    for (size_t i = 0; request->headers != NULL && request->headers[i] != NULL; i++)
+        errand->headers = curl_slist_append(errand->headers, request->headers[i]);
+    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, errand->headers);
+    CHECK(curl_multi_add_handle(asker->multi, curl) == CURLM_OK);
+    DL_APPEND(asker->under_way, errand);
+}
+
+/* code: CURLE_OK, or why it came to nothing. */
+static void errand_end(struct asker *asker, struct errand *errand, CURLcode code)
+{
+    struct outgoing_request *request = errand->request;
+    long status = 0;
+    curl_off_t wait_s = 0;
+    const char *moved = NULL;
+    curl_easy_getinfo(errand->curl, CURLINFO_REDIRECT_URL, &moved);
+    if (moved != NULL && request->moved != NULL) buf_put(request->moved, moved, strlen(moved) + 1);
+    curl_easy_getinfo(errand->curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(errand->curl, CURLINFO_RETRY_AFTER, &wait_s);
+    CHECK(curl_multi_remove_handle(asker->multi, errand->curl) == CURLM_OK);
+    curl_easy_cleanup(errand->curl);
+    curl_slist_free_all(errand->headers);
+    bool answered = code == CURLE_OK || (code == CURLE_WRITE_ERROR && status > 0);
+    request->status = answered ? (int)status : -1;
+    request->retry_after_ms = (uint64_t)wait_s * 1000;
+    if (answered)
+        request->why[0] = '\0';
+    else if (errand->refused)
+        snprintf(request->why, sizeof(request->why),
+                 "the address is not on the public internet, or not https; see reach");
+    else if (request->why[0] == '\0')
+        snprintf(request->why, sizeof(request->why), "%s", curl_easy_strerror(code));
+    DL_DELETE(asker->under_way, errand);
+    DL_APPEND(asker->ended, errand);
+}
+
+/* ---- all of them ---- */
+
+void asker_begin(struct asker *asker, struct errand *errand)
+{
+    pthread_mutex_lock(&asker->mutex);
+    DL_APPEND(asker->begun, errand);
+    pthread_mutex_unlock(&asker->mutex);
+    CHECK(curl_multi_wakeup(asker->multi) == CURLM_OK);
+}
+
+void asker_stop(struct asker *asker)
+{
+    asker->stopping = true;
+    CHECK(curl_multi_wakeup(asker->multi) == CURLM_OK);
+}
+
+static void take_begun(struct asker *asker)
+{
+    pthread_mutex_lock(&asker->mutex);
+    struct errand *begun = asker->begun, *errand, *after;
+    asker->begun = NULL;
+    pthread_mutex_unlock(&asker->mutex);
+    DL_FOREACH_SAFE(begun, errand, after)
+    {
+        DL_DELETE(begun, errand);
+        errand_ask(asker, errand);
+    }
+}
+
+void asker_run(struct asker *asker)
+{
+    int running, left;
+    while (!asker->stopping) {
+        take_begun(asker);
+        CHECK(curl_multi_perform(asker->multi, &running) == CURLM_OK);
+        CURLMsg *said;
+        while ((said = curl_multi_info_read(asker->multi, &left)) != NULL) {
+            struct errand *errand = NULL;
+            if (said->msg != CURLMSG_DONE) continue;
+            curl_easy_getinfo(said->easy_handle, CURLINFO_PRIVATE, &errand);
+            errand_end(asker, errand, said->data.result);
+        }
+        if (asker->ended != NULL || asker->under_way == NULL) return;
+        CHECK(curl_multi_poll(asker->multi, NULL, 0, WAIT_MS, NULL) == CURLM_OK);
+    }
+}
+
+static void give_up(struct asker *asker)
+{
+    struct errand *errand, *after;
+    take_begun(asker);
+    DL_FOREACH_SAFE(asker->under_way, errand, after)
+    {
+        snprintf(errand->request->why, OUTGOING_WHY_BYTES, "%s", OUTGOING_STOPS);
+        errand_end(asker, errand, CURLE_ABORTED_BY_CALLBACK);
+    }
+}
+
+struct errand *asker_ended(struct asker *asker)
+{
+    if (asker->stopping) give_up(asker);
+    struct errand *ended = asker->ended;
+    asker->ended = NULL;
+    return ended;
+}

@@ -1,0 +1,35 @@
+/* chatd/net/outgoing_impl.h -- between the loop, which knows whose turn it is (outgoing.c), and
+ * the thread that talks to servers (outgoing_asker.c).
+ *
+ * Thread: a request is the loop's until asker_begin, the asker's until asker_ended gives it back.
+ */
+#ifndef CHATD_NET_OUTGOING_IMPL_H_
+#define CHATD_NET_OUTGOING_IMPL_H_
+
+#include "chatd/net/outgoing.h"
+
+#define OUTGOING_STOPS "this front-end stops" /* Why a request was given up. */
+
+/* A request under way, or one that waits. */
+struct errand {
+    struct outgoing_request *request;
+    struct host *host;          /* outgoing.c's. */
+    void *curl;                 /* This and what follows is the asker's. */
+    struct curl_slist *headers; /* Owned. */
+    bool refused;               /* An address was not to be asked. */
+    struct errand *prev, *next; /* Whoever has it. */
+};
+
+struct asker;
+struct asker *asker_create(void);
+void asker_destroy(struct asker *asker); /* Nothing is under way. */
+/* On the loop: ask the server. */
+void asker_begin(struct asker *asker, struct errand *errand);
+/* On a thread that may wait: returns when some have ended, when nothing is under way, and soon
+ * after asker_stop. */
+void asker_run(struct asker *asker);
+void asker_stop(struct asker *asker); /* For good. */
+/* On the loop while asker_run does not run: those that ended, a utlist; after asker_stop all. */
+struct errand *asker_ended(struct asker *asker);
+
+#endif /* CHATD_NET_OUTGOING_IMPL_H_ */

@@ -1,0 +1,183 @@
+/* chatd/net/transport_answer.c -- answers to HTTP requests: their head, and writing them.
+ *
+ * Happy path: head and body go to the socket in one write. Then another request may follow, or we
+ * close our side, and wait until the client closes its own: closing earlier would reset the
+ * connection under a client that is still sending, and take the answer from it. */
+#include <stdarg.h>
+#include <stdio.h>
+#include <time.h>
+
+#include "chatd/net/http_impl.h"
+
+enum {
+    DATE_BYTES = 32,
+    RETRY_MS = 5000, /* When a status asks to come back, and nothing better is known. */
+};
+
+struct status {
+    int code;
+    const char *reason;
+    const char *more; /* Fields that belong to it. */
+};
+
+/* The last one stands for any other. */
+static const struct status STATUSES[] = {
+    {200, "OK", ""},
+    {201, "Created", ""},
+    {204, "No Content", ""},
+    {206, "Partial Content", ""},
+    {303, "See Other", ""},
+    {304, "Not Modified", ""},
+    {308, "Permanent Redirect", ""},
+    {400, "Bad Request", ""},
+    {401, "Unauthorized", "www-authenticate: Bearer\r\n"},
+    {403, "Forbidden", ""},
+    {404, "Not Found", ""},
+    {405, "Method Not Allowed", "allow: GET, HEAD, OPTIONS\r\n"},
+    {408, "Request Timeout", ""},
+    {409, "Conflict", ""},
+    {410, "Gone", ""},
+    {412, "Precondition Failed", ""},
+    {413, "Content Too Large", ""},
+    {414, "URI Too Long", ""},
+    {415, "Unsupported Media Type", ""},
+    {416, "Range Not Satisfiable", ""},
+    {422, "Unprocessable Content", ""},
+    {423, "Locked", ""},
+    {426, "Upgrade Required", "upgrade: websocket\r\nsec-websocket-version: 13\r\n"},
+    {429, "Too Many Requests", ""},
+    {431, "Request Header Fields Too Large", ""},
+    {500, "Internal Server Error", ""},
+    {501, "Not Implemented", ""},
+    {503, "Service Unavailable", ""},
+    {504, "Gateway Timeout", ""},
+    {505, "HTTP Version Not Supported", ""},
+    {507, "Insufficient Storage", ""},
+    {0, "-", ""},
+};
+
+static const struct status *status_of(int code)
+{
+    const struct status *status = STATUSES;
+    while (status->code != code && status->code != 0)
+        status++;
+    return status;
+}
+
+static void put_date(char out[DATE_BYTES])
+{
+    uv_timeval64_t now;
+    struct tm parts;
+    CHECK(uv_gettimeofday(&now) == 0);
+    time_t seconds = (time_t)now.tv_sec;
+    CHECK(gmtime_r(&seconds, &parts) != NULL);
+    CHECK(strftime(out, DATE_BYTES, "%a, %d %b %Y %H:%M:%S GMT", &parts) > 0);
+}
+
+static void put(struct buf *out, const char *format, ...) PRINTF_LIKE(2, 3);
+static void put(struct buf *out, const char *format, ...)
+{
+    char text[256];
+    va_list list;
+    va_start(list, format);
+    int len = vsnprintf(text, sizeof(text), format, list);
+    va_end(list);
+    CHECK(len >= 0 && (size_t)len < sizeof(text));
+    buf_put(out, text, (size_t)len);
+}
+
+void answer_head(struct http *http, int code, const char *type, const char *etag, size_t bytes,
+                 uint32_t retry_ms)
+{
+    const struct status *status = status_of(code);
+    struct buf *out = &http->head;
+    char date[DATE_BYTES];
+    put_date(date);
+    put(out, "HTTP/1.1 %d %s\r\nserver: parley\r\ndate: %s\r\n", code, status->reason, date);
+    if (!http->keeps) put(out, "connection: close%s\r\n", code == 426 ? ", upgrade" : "");
+    if (type != NULL) put(out, "content-type: %s\r\n", type);
+    if (bytes != HTTP_ENDLESS && code != 204 && code != 304)
+        put(out, "content-length: %zu\r\n", bytes);
+    if (bytes == HTTP_ENDLESS) put(out, "x-accel-buffering: no\r\n"); /* nginx passes it on. */
+    /* JSON says it of an operation, which takes the method that all of them take. */
+    bool operation = code == 405 && type != NULL && strcmp(type, TYPE_JSON) == 0;
+    put(out, "%s", operation ? "allow: POST\r\n" : status->more);
+    if (retry_ms == 0 && (code == 429 || code == 503)) retry_ms = RETRY_MS;
+    if (retry_ms > 0) put(out, "retry-after: %u\r\n", (retry_ms + 999) / 1000);
+    if (etag != NULL) put(out, "etag: %s\r\n", etag);
+    buf_put(out, http->fields.data, http->fields.len);
+    put(out, "cache-control: %s\r\n", http->cache != NULL ? http->cache : "no-cache");
+    put(out,
+        "x-content-type-options: nosniff\r\n"
+        /* Other front-ends and a bucket may be anywhere: browsers keep the page, with this, while
+         * settings change. */
+        "content-security-policy: default-src 'self'; connect-src 'self' ws: wss: http: https:; "
+        /* People's pictures, and what the page itself made: previews, what it is about to send. */
+        "img-src 'self' http: https: data: blob:; media-src 'self' http: https: blob:; "
+        "frame-ancestors");
+    buf_put(out, http->frames.data, http->frames.len);
+    put(out, "%s\r\n\r\n", http->frames.len == 0 ? " 'none'" : "");
+}
+
+static struct iovec rest_of(struct slice part, size_t from)
+{
+    if (from == part.len) return (struct iovec){NULL, 0};
+    return (struct iovec){(uint8_t *)(uintptr_t)part.data + from, part.len - from};
+}
+
+ssize_t answer_some(struct conn *conn)
+{
+    struct http *http = conn->http;
+    while (http->sent < http->head.len + http->body.len) {
+        size_t head = http->sent < http->head.len ? http->sent : http->head.len;
+        size_t body = http->sent - head;
+        const struct iovec parts[2] = {rest_of(buf_bytes(&http->head), head),
+                                       rest_of(http->body, body)};
+        ssize_t sent = link_write(conn, parts, 2);
+        if (sent < 0) return sent;
+        http->sent += (size_t)sent;
+    }
+    return 0;
+}
+
+void answer_write(struct conn *conn)
+{
+    ssize_t rv = answer_some(conn);
+    if (rv == LINK_LATER) {
+        link_wait(conn, UV_WRITABLE);
+        return;
+    }
+    if (rv == LINK_DEAD) {
+        conn_destroy(conn);
+        return;
+    }
+    if (conn->http->keeps) {
+        http_next(conn);
+        return;
+    }
+    link_end(conn);
+    conn_move(conn, CONN_ANSWERED);
+    link_wait(conn, UV_READABLE);
+}
+
+static void begin(struct conn *conn, struct slice body)
+{
+    struct http *http = conn->http;
+    if (!http->head_only) http->body = body;
+    answer_write(conn);
+}
+
+void answer_body(struct conn *conn, int code, const char *type, const char *etag, struct slice body)
+{
+    answer_head(conn->http, code, type, etag, body.len, 0);
+    begin(conn, body);
+}
+
+void answer_copy(struct conn *conn, int code, const char *type, uint32_t retry_ms,
+                 struct slice body)
+{
+    struct http *http = conn->http;
+    buf_put(&http->copy, body.data, body.len);
+    answer_head(http, code, type, NULL, body.len, retry_ms);
+    begin(conn, body.len == 0 ? slice_str("") : buf_bytes(&http->copy));
+}

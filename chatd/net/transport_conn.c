@@ -1,0 +1,348 @@
+/* chatd/net/transport_conn.c -- connections, whatever carries them: the flush, the close, the
+ * end.
+ *
+ * Happy path: conn_send queues a message that was framed once; at the end of the loop's turn
+ * transport_flush writes what waits for each socket.
+ * Failure: a write that fails ends the connection.
+ * Invariant: a connection is in the dirty list exactly while dirty. */
+#include <stdlib.h>
+
+#include "chatd/net/http_impl.h"
+
+enum {
+    OPCODE_CLOSE = 0x88,          /* With FIN. */
+    CLOSE_REASON_BYTES_MAX = 120, /* A control frame carries 125, two are the code. */
+};
+
+/* moves[from] holds the phases that may follow. */
+static const unsigned moves[] = {
+    [CONN_HANDSHAKE] = 1u << CONN_HTTP | 1u << CONN_OPEN | 1u << CONN_GONE,
+    [CONN_HTTP] = 1u << CONN_HANDSHAKE | 1u << CONN_ANSWERED | 1u << CONN_OPEN | 1u << CONN_GONE,
+    [CONN_ANSWERED] = 1u << CONN_GONE,
+    [CONN_OPEN] = 1u << CONN_CLOSING | 1u << CONN_GONE,
+    [CONN_CLOSING] = 1u << CONN_GONE,
+    [CONN_GONE] = 0,
+};
+
+void conn_move(struct conn *conn, enum conn_phase to)
+{
+    CHECK(moves[conn->phase] & 1u << to);
+    conn->phase = to;
+    conn->times.since_ms = transport_now_ms(conn->t);
+}
+
+uint64_t transport_now_ms(const struct transport *t)
+{
+    return uv_now(t->loop);
+}
+
+/* ---- what is to be flushed ---- */
+
+/* Keeps the loop awake, and has nothing to do itself. */
+static void idle_ran(uv_idle_t *idle)
+{
+    (void)idle;
+}
+
+static void dirty_add(struct conn *conn)
+{
+    struct transport *t = conn->t;
+    if (conn->dirty.on) return;
+    if (t->conns.dirty == NULL) uv_idle_start(&t->turn.idle, idle_ran);
+    conn->dirty.on = true;
+    conn->dirty.prev = NULL;
+    conn->dirty.next = t->conns.dirty;
+    if (t->conns.dirty != NULL) t->conns.dirty->dirty.prev = conn;
+    t->conns.dirty = conn;
+}
+
+static void dirty_remove(struct conn *conn)
+{
+    struct transport *t = conn->t;
+    if (!conn->dirty.on) return;
+    conn->dirty.on = false;
+    if (conn->dirty.prev != NULL)
+        conn->dirty.prev->dirty.next = conn->dirty.next;
+    else
+        t->conns.dirty = conn->dirty.next;
+    if (conn->dirty.next != NULL) conn->dirty.next->dirty.prev = conn->dirty.prev;
+    if (t->conns.dirty == NULL) uv_idle_stop(&t->turn.idle);
+}
+
+int conn_flush(struct conn *conn)
+{
+    if (conn->phase != CONN_OPEN && conn->phase != CONN_CLOSING) return 0;
+    int rv = conn->websocket == NULL ? stream_flush(conn) : websocket_flush(conn);
+    if (rv != 0) return rv;
+    if (conn->blocked && conn->queue.bytes <= CONN_QUEUE_BYTES_LOW) {
+        conn->blocked = false;
+        if (conn->phase == CONN_OPEN) conn->t->handlers.unblocked(conn->user);
+    }
+    return 0;
+}
+
+/* The list is taken whole: what the unblocked handler sends meanwhile is flushed in the next turn,
+ * so this ends. Nobody else leaves the list while it is walked. */
+void transport_flush(struct transport *t)
+{
+    struct conn *list = t->conns.dirty;
+    if (list == NULL) return;
+    t->conns.dirty = NULL;
+    uv_idle_stop(&t->turn.idle);
+    while (list != NULL) {
+        struct conn *conn = list;
+        list = conn->dirty.next;
+        conn->dirty.on = false;
+        if (conn_flush(conn) != 0) conn_destroy(conn);
+    }
+}
+
+/* ---- a connection's life ---- */
+
+void conn_rx_drop(struct conn *conn)
+{
+    conn->t->conns.rx_bytes -= conn->rx.len;
+    buf_free(&conn->rx);
+}
+
+void conn_set_partial(struct conn *conn, size_t bytes)
+{
+    conn->t->conns.partial_bytes += bytes - conn->partial_bytes;
+    conn->partial_bytes = bytes;
+}
+
+struct conn *conn_create(struct transport *t)
+{
+    struct conn *conn = mem_zero(sizeof(*conn));
+    conn->t = t;
+    conn->phase = CONN_HANDSHAKE;
+    conn->times.since_ms = conn->times.heard_ms = transport_now_ms(t);
+    conn->prev = t->conns.last;
+    if (t->conns.last != NULL)
+        t->conns.last->next = conn;
+    else
+        t->conns.first = conn;
+    t->conns.last = conn;
+    t->conns.sockets++;
+    return conn;
+}
+
+void conn_opened(struct conn *conn)
+{
+    struct transport *t = conn->t;
+    handshake_done(conn);
+    conn_move(conn, CONN_OPEN);
+    conn->times.heard_ms = conn->times.said_ms = transport_now_ms(t);
+    conn->opened = true;
+    t->conns.open++;
+    conn->user = t->handlers.opened(t->arg, conn);
+}
+
+/* The handlers are told when nothing is left of it but its struct. */
+void conn_destroy(struct conn *conn)
+{
+    struct transport *t = conn->t;
+    conn_move(conn, CONN_GONE);
+    dirty_remove(conn);
+    conn_drop_queue(conn);
+    conn_rx_drop(conn);
+    conn_set_partial(conn, 0);
+    handshake_done(conn);
+    http_close(conn);
+    websocket_close(conn);
+    line_leave(conn);
+    link_close(conn);
+    if (conn->from.refused) t->door.refusals--;
+    if (t->conns.cursor == conn) t->conns.cursor = conn->next;
+    if (conn->prev != NULL)
+        conn->prev->next = conn->next;
+    else
+        t->conns.first = conn->next;
+    if (conn->next != NULL)
+        conn->next->prev = conn->prev;
+    else
+        t->conns.last = conn->prev;
+    t->conns.sockets--;
+    if (conn->opened) {
+        t->conns.open--;
+        t->handlers.closed(conn->user);
+    }
+    buf_free(&conn->cookie);
+    buf_free(&conn->host);
+    buf_free(&conn->origin);
+    free(conn);
+}
+
+bool conn_backlog(const struct conn *conn)
+{
+    if (conn->queue.count > 0) return true;
+    return conn->websocket == NULL ? stream_backlog(conn) : websocket_backlog(conn);
+}
+
+/* ---- for the handlers ---- */
+
+static bool queue_fits(const struct conn *conn, size_t bytes)
+{
+    return conn->queue.bytes + bytes <= CONN_QUEUE_BYTES_MAX &&
+           conn->t->conns.queue_bytes + bytes <= TRANSPORT_QUEUE_BYTES_MAX;
+}
+
+int conn_send(struct conn *conn, struct message *m)
+{
+    if (conn->phase != CONN_OPEN || conn->t->ended) return ERR_CLOSED;
+    if (conn->inner != NULL) {
+        conn->inner->said(conn->user, message_body(m));
+        return 0;
+    }
+    if (conn->queue.count > 0 && !queue_fits(conn, m->len)) return ERR_BUSY;
+    conn_queue(conn, m);
+    if (conn->queue.bytes >= CONN_QUEUE_BYTES_HIGH) conn->blocked = true;
+    dirty_add(conn);
+    return 0;
+}
+
+/* IPv4 stands behind four zeroes: see sock_host. */
+uint64_t conn_address(const struct conn *conn)
+{
+    const uint8_t *bytes = (const uint8_t *)&conn->from.client;
+    uint32_t network;
+    memcpy(&network, bytes, sizeof(network));
+    return network == 0 && bytes[4] == 127 ? 0 : conn->from.client;
+}
+
+bool conn_blocked(const struct conn *conn)
+{
+    return conn->blocked;
+}
+
+bool conn_is_open(const struct conn *conn)
+{
+    return conn->phase == CONN_OPEN;
+}
+
+size_t conn_buffered(const struct conn *conn)
+{
+    size_t bytes = conn->rx.len + conn->partial_bytes;
+    for (uint32_t i = 0; i < conn->queue.count; i++)
+        bytes += sizeof(struct message *) + conn_queued(conn, i)->len / conn_queued(conn, i)->refs;
+    return bytes;
+}
+
+size_t transport_buffered(const struct transport *t)
+{
+    return t->conns.queue_bytes + t->conns.rx_bytes + t->conns.partial_bytes;
+}
+
+void conn_pause(struct conn *conn, bool paused)
+{
+    if (conn->websocket == NULL) return;
+    conn->paused = paused;
+    dirty_add(conn);
+}
+
+void conn_need(struct conn *conn, bool needed)
+{
+    conn->times.needed = needed;
+}
+
+uint64_t conn_silent_ms(const struct conn *conn)
+{
+    return transport_now_ms(conn->t) - conn->times.heard_ms;
+}
+
+static struct message *close_frame(enum close_code code, const char *reason)
+{
+    uint8_t frame[4 + CLOSE_REASON_BYTES_MAX];
+    size_t reason_bytes = strnlen(reason, CLOSE_REASON_BYTES_MAX);
+    frame[0] = OPCODE_CLOSE;
+    frame[1] = (uint8_t)(2 + reason_bytes);
+    frame[2] = (uint8_t)((unsigned)code >> 8);
+    frame[3] = (uint8_t)code;
+    memcpy(frame + 4, reason, reason_bytes);
+    return message_raw((struct slice){frame, 4 + reason_bytes});
+}
+
+void conn_close(struct conn *conn, enum close_code code, const char *reason)
+{
+    if (conn->phase != CONN_OPEN || conn->t->ended) return;
+    conn_move(conn, CONN_CLOSING);
+    if (conn->inner != NULL) {
+        conn->inner->closing(conn->user, code, reason);
+        return;
+    }
+    struct message *m =
+        conn->websocket == NULL ? stream_close(code, reason) : close_frame(code, reason);
+    conn_queue(conn, m);
+    message_unref(m);
+    conn_rx_drop(conn);
+    dirty_add(conn);
+}
+
+void conn_abort(struct conn *conn)
+{
+    conn_drop_queue(conn);
+    conn_close(conn, CLOSE_FULL, "this user's connections hold too much memory");
+    if (conn->inner != NULL) return;
+    (void)!conn_flush(conn); /* A client that is reading learns why. */
+    conn_destroy(conn);
+}
+
+/* ---- connections without a socket ---- */
+
+struct conn *conn_inner_create(struct transport *t, const struct conn_inner *calls, void *arg,
+                               struct slice cookie, struct slice origin)
+{
+    struct conn *conn = mem_zero(sizeof(*conn));
+    *conn = (struct conn){.t = t, .phase = CONN_OPEN, .inner = calls, .user = arg};
+    buf_put(&conn->cookie, cookie.data, cookie.len);
+    buf_put(&conn->origin, origin.data, origin.len);
+    return conn;
+}
+
+void conn_inner_free(struct conn *conn)
+{
+    CHECK(conn->inner != NULL);
+    buf_free(&conn->cookie);
+    buf_free(&conn->origin);
+    free(conn);
+}
+
+/* ---- input ---- */
+
+void conn_heard(struct conn *conn)
+{
+    conn->times.heard_ms = transport_now_ms(conn->t);
+    conn->times.pinged = false;
+}
+
+static void deliver(struct conn *conn, struct slice text)
+{
+    conn->t->stats.frames_in++;
+    if (text.len > 0) conn->t->handlers.frame(conn->user, text);
+}
+
+void conn_received(struct conn *conn, struct slice piece, bool last, uint64_t remaining)
+{
+    if (conn->phase != CONN_OPEN) return; /* After our close frame nothing counts. */
+    if (remaining > CLIENT_FRAME_BYTES_MAX ||
+        conn->rx.len + piece.len + remaining > CLIENT_FRAME_BYTES_MAX) {
+        conn_close(conn, CLOSE_TOO_BIG, "a frame may have 64 KiB");
+        return;
+    }
+    if (last && conn->rx.len == 0) {
+        deliver(conn, piece); /* Whole, in place. */
+        return;
+    }
+    if (conn->t->conns.rx_bytes + piece.len > TRANSPORT_RX_BYTES_MAX) {
+        conn_close(conn, CLOSE_FULL, "too many unfinished messages");
+        return;
+    }
+    buf_put(&conn->rx, piece.data, piece.len);
+    conn->t->conns.rx_bytes += piece.len;
+    if (!last) return;
+    struct buf whole = conn->rx;
+    conn->rx = (struct buf){.data = NULL};
+    conn->t->conns.rx_bytes -= whole.len;
+    deliver(conn, buf_bytes(&whole));
+    buf_free(&whole);
+}

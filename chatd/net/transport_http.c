@@ -1,0 +1,603 @@
+/* chatd/net/transport_http.c -- the requests of a socket, until it is a WebSocket.
+ *
+ * Happy path: the head is read, and not a byte behind it. A file in memory is answered at once,
+ * another request by the handler. A WebSocket's handshake is judged, and transport_ws.c goes on.
+ * Under /v1/ a request may have a body, and another request may follow the answer; everywhere else
+ * a socket brings one request, and no body is read.
+ * Failures: whatever can be read gets a status (transport_answer.c). */
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "chatd/net/http_impl.h"
+#include "chatd/net/sock.h"
+
+/* It counts no more as unfinished, and what it sent is no longer needed. */
+static void begin_answer(struct conn *conn)
+{
+    link_wait(conn, 0);
+    conn_move(conn, CONN_HTTP);
+    handshake_done(conn);
+    conn_rx_drop(conn);
+}
+
+void http_refuse(struct conn *conn, int status, const char *why)
+{
+    char line[128];
+    int len = snprintf(line, sizeof(line), "%s\n", why);
+    CHECK(len > 0 && (size_t)len < sizeof(line));
+    conn->t->stats.refused++;
+    conn->t->stats.failed += status >= 400 && status != 404;
+    conn->http->keeps = false; /* What follows may be a body. */
+    begin_answer(conn);
+    answer_copy(conn, status, "text/plain", 0, (struct slice){line, (size_t)len});
+}
+
+void http_late(struct conn *conn)
+{
+    if (conn->rx.len > 0)
+        http_refuse(conn, 408, "the request took too long");
+    else
+        conn_destroy(conn); /* Browsers open sockets that they may never need. */
+}
+
+unsigned http_limit_ms(const struct conn *conn)
+{
+    const struct transport_limits *limits = &conn->t->limits;
+    if (conn->http->head_bytes > 0) return limits->body_ms;
+    return conn->http->again && conn->rx.len == 0 ? limits->idle_ms : limits->handshake_ms;
+}
+
+/* ---- upgrades ---- */
+
+static const char WHY_ORIGIN[] = "this origin is not allowed: chatd's origin names those that are";
+
+/* A browser says on whose page the script runs that asks; other programs say nothing. */
+static bool origin_allowed(const struct transport *t, const struct http_head *head)
+{
+    struct slice origin = http_head_field(head, HTTP_ORIGIN);
+    if (origin.data == NULL) return true;
+    for (size_t i = 0; i < t->origins.count; i++)
+        if (strlen(t->origins.all[i]) == origin.len &&
+            strncasecmp(origin.data, t->origins.all[i], origin.len) == 0)
+            return true;
+    if (t->origins.count > 0 || origin.len < head->host.len + 3) return false;
+    const char *scheme = origin.data, *authority = scheme + origin.len - head->host.len;
+    bool alike =
+        t->https == NULL || (authority - scheme == 8 && strncasecmp(scheme, "https", 5) == 0);
+    return alike && memcmp(authority - 3, "://", 3) == 0 &&
+           strncasecmp(authority, head->host.data, head->host.len) == 0;
+}
+
+static bool wants_websocket(const struct http_head *head)
+{
+    return head->method == HTTP_GET && !head->http_1_0 &&
+           http_head_lists(head, HTTP_CONNECTION, "upgrade") &&
+           http_head_lists(head, HTTP_UPGRADE, "websocket");
+}
+
+static bool is_ws_key(struct slice key)
+{
+    static const char BASE64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    const char *text = key.data;
+    size_t digits = 0;
+    while (digits < key.len && text[digits] != '\0' && strchr(BASE64, text[digits]) != NULL)
+        digits++;
+    return key.len == WS_KEY_BYTES && digits == WS_KEY_BYTES - 2 &&
+           memcmp(text + digits, "==", 2) == 0;
+}
+
+/* The status to refuse a handshake with (RFC 6455, section 4.2); 0: it is right. */
+static int judge_websocket(const struct transport *t, const struct http_head *head,
+                           const char **why)
+{
+    *why = "going away, connect elsewhere";
+    if (t->drain.on) return 503;
+    *why = "WebSockets are at /ws";
+    if (strcmp(head->path, "/ws") != 0) return 404;
+    *why = "the version of WebSockets must be 13";
+    if (!slice_equal(http_head_field(head, HTTP_WS_VERSION), slice_str("13"))) return 426;
+    *why = "Sec-WebSocket-Key must be 16 bytes in base64";
+    if (!is_ws_key(http_head_field(head, HTTP_WS_KEY))) return 400;
+    *why = "the subprotocol must be parley.v1";
+    if (!http_head_lists(head, HTTP_WS_PROTOCOL, "parley.v1")) return 400;
+    *why = WHY_ORIGIN;
+    return origin_allowed(t, head) ? 0 : 403;
+}
+
+static void become_websocket(struct conn *conn, const struct http_head *head)
+{
+    char key[WS_KEY_BYTES];
+    memcpy(key, http_head_field(head, HTTP_WS_KEY).data, sizeof(key));
+    conn_rx_drop(conn);
+    http_close(conn);
+    websocket_open(conn, (struct slice){key, sizeof(key)});
+}
+
+/* ---- requests ---- */
+
+static bool is_api(const struct http_head *head)
+{
+    return strncmp(head->path, "/v1/", 4) == 0;
+}
+
+static bool is_hook(const struct http_head *head)
+{
+    return strncmp(head->path, "/hooks/", 7) == 0;
+}
+
+static bool is_files(const struct http_head *head)
+{
+    static const char FILES[] = "/v1/files";
+    size_t len = strlen(FILES);
+    return strncmp(head->path, FILES, len) == 0 &&
+           (head->path[len] == '/' || head->path[len] == '\0');
+}
+
+/* Of a PATCH, as http_head_read checked it: no file is as long as what does not fit. */
+static uint64_t pieces_bytes(const struct http_head *head)
+{
+    struct slice length = http_head_field(head, HTTP_CONTENT_LENGTH);
+    uint64_t bytes = 0;
+    for (size_t i = 0; i < length.len && bytes < UINT64_MAX / 20; i++)
+        bytes = bytes * 10 + (uint64_t)(((const char *)length.data)[i] - '0');
+    return bytes;
+}
+
+/* The length of the body; one that is too long is BODY_LONG. */
+enum { BODY_LONG = CLIENT_FRAME_BYTES_MAX + 1 };
+static size_t body_bytes(const struct http_head *head)
+{
+    struct slice length = http_head_field(head, HTTP_CONTENT_LENGTH);
+    size_t bytes = 0;
+    for (size_t i = 0; i < length.len && bytes < BODY_LONG; i++)
+        bytes = bytes * 10 + (size_t)(((const char *)length.data)[i] - '0');
+    return bytes < BODY_LONG ? bytes : BODY_LONG;
+}
+
+/* The status to refuse a request's form with; 0: it is one that we answer. An unknown Upgrade may
+ * be ignored (RFC 9110, section 7.8). */
+static int judge_form(const struct http_head *head, const char **why)
+{
+    bool post = head->method == HTTP_POST && (is_api(head) || is_hook(head));
+    bool patch = head->method == HTTP_PATCH && is_files(head);
+    bool drop = head->method == HTTP_DELETE && is_files(head);
+    *why = "only GET and HEAD; POST under /v1/ and /hooks/, PATCH and DELETE under /v1/files/";
+    if (head->method > HTTP_OPTIONS && !post && !patch && !drop) return 405;
+    *why = "no transfer encodings";
+    if (http_head_field(head, HTTP_TRANSFER_ENCODING).data != NULL) return 501;
+    if (patch) return 0;
+    *why = post ? "a body may have 64 KiB" : "no bodies";
+    return body_bytes(head) > (post ? CLIENT_FRAME_BYTES_MAX : 0) ? 413 : 0;
+}
+
+static int judge_request(const struct transport *t, const struct http_head *head, const char **why)
+{
+    *why = WHY_ORIGIN;
+    if (is_api(head) && !origin_allowed(t, head)) return 403;
+    *why = "a WebSocket: behind a proxy, HTTP/1.1, Upgrade and Connection must be passed on";
+    return head->method != HTTP_OPTIONS && strcmp(head->path, "/ws") == 0 ? 426 : 0;
+}
+
+/* The client has this version. A proxy that compresses makes a weak tag of ours. */
+static bool is_known(const struct http_head *head, const char *etag)
+{
+    char weak[64];
+    snprintf(weak, sizeof(weak), "W/%s", etag);
+    return http_head_lists(head, HTTP_IF_NONE_MATCH, etag) ||
+           http_head_lists(head, HTTP_IF_NONE_MATCH, weak) ||
+           http_head_lists(head, HTTP_IF_NONE_MATCH, "*");
+}
+
+/* A coding with a weight is taken for refused: what is not packed is right for everybody. */
+static const struct webform *form_for(const struct http_head *head, const struct webfile *file)
+{
+    const struct webform *form = file->forms;
+    while (form->coding != NULL && !http_head_lists(head, HTTP_ACCEPT_ENCODING, form->coding))
+        form++;
+    return form;
+}
+
+/* Browsers that have a page already keep to what was said of frames then (RFC 9111, section 3.2:
+ * they need not take it from a 304). So the one page that may be in frames is sent each time. */
+static void answer_file(struct conn *conn, const struct http_head *head, const struct webfile *file)
+{
+    static const char CODING[] = "content-encoding: ", VARY[] = "vary: accept-encoding\r\n";
+    const struct webform *form = form_for(head, file);
+    struct buf *fields = &conn->http->fields;
+    bool framed = strcmp(file->path, "/frame.html") == 0;
+    if (file->lasting) conn->http->cache = "public, max-age=31536000, immutable";
+    if (framed) conn->http->frames = buf_bytes(&conn->t->frames);
+    if (file->forms_count > 1) buf_put(fields, VARY, strlen(VARY));
+    if (!framed && is_known(head, form->etag)) {
+        answer_body(conn, 304, NULL, form->etag, slice_str(""));
+        return;
+    }
+    if (form->coding != NULL) {
+        buf_put(fields, CODING, strlen(CODING));
+        buf_put(fields, form->coding, strlen(form->coding));
+        buf_put(fields, "\r\n", 2);
+    }
+    answer_body(conn, 200, file->type, framed ? NULL : form->etag, form->body);
+}
+
+/* A page of another origin, which is allowed, asks before what it may send, and may read the answer
+ * only if that says so (CORS). */
+static void allow_page(struct http *http, const struct http_head *head)
+{
+    struct slice origin = http_head_field(head, HTTP_ORIGIN);
+    static const char PAGE[] = "access-control-allow-origin: ", VARY[] = "\r\nvary: origin\r\n";
+    static const char ASKED[] =
+        "access-control-allow-methods: GET, POST, HEAD, PATCH, DELETE\r\n"
+        "access-control-max-age: 86400\r\n"
+        "access-control-allow-headers: authorization, content-type, last-event-id, "
+        "parley-device, range, tus-resumable, upload-length, upload-metadata, upload-offset\r\n";
+    static const char READ[] =
+        "access-control-expose-headers: location, tus-resumable, upload-expires, upload-length, "
+        "upload-offset\r\n";
+    if (origin.data == NULL) return;
+    buf_put(&http->fields, PAGE, strlen(PAGE));
+    buf_put(&http->fields, origin.data, origin.len);
+    buf_put(&http->fields, VARY, strlen(VARY));
+    if (is_files(head)) buf_put(&http->fields, READ, strlen(READ));
+    if (head->method == HTTP_OPTIONS) buf_put(&http->fields, ASKED, strlen(ASKED));
+}
+
+/* Some editors begin a file with a byte order mark. */
+static struct slice unmarked(struct slice text)
+{
+    bool marked = text.len >= 3 && memcmp(text.data, "\xef\xbb\xbf", 3) == 0;
+    return marked ? (struct slice){(const char *)text.data + 3, text.len - 3} : text;
+}
+
+static void hand_over(struct conn *conn, const struct http_head *head, struct slice body)
+{
+    const struct asked asked = {
+        .post = head->method == HTTP_POST,
+        .query = head->query,
+        .authorization = http_head_field(head, HTTP_AUTHORIZATION),
+        .agent = http_head_field(head, HTTP_AGENT),
+        .device = http_head_field(head, HTTP_DEVICE),
+        .last_event = http_head_field(head, HTTP_LAST_EVENT_ID),
+        .cookie = conn_cookie(conn),
+        .origin = conn_origin(conn),
+        .trip = cookie_trip(conn, head),
+        .host = head->host,
+        .secure = conn->from.secure,
+        .body = unmarked(body),
+        .address = conn_address(conn),
+        .head = head,
+        .bytes = conn->http->left,
+    };
+    struct request *request = mem_zero(sizeof(*request));
+    request->conn = conn;
+    memcpy(request->path, head->path, sizeof(request->path));
+    conn->http->request = request;
+    /* May reply, and free it, at once. */
+    conn->t->handlers.request(conn->t->arg, request, &asked);
+}
+
+/* conn may be gone when it returns. */
+static void serve(struct conn *conn, const struct http_head *head, struct slice body)
+{
+    const struct webroot *files = conn->t->files;
+    const struct webfile *file = files == NULL ? NULL : webroot_find(files, head->path);
+    begin_answer(conn);
+    if (is_api(head)) {
+        conn->http->left = head->method == HTTP_PATCH ? pieces_bytes(head) : 0;
+        conn->http->expects = http_head_lists(head, HTTP_EXPECT, "100-continue");
+        conn->http->keeps = !head->http_1_0 && !conn->t->drain.on &&
+                            !http_head_lists(head, HTTP_CONNECTION, "close");
+        allow_page(conn->http, head);
+    }
+    if (head->method == HTTP_OPTIONS && !is_files(head)) {
+        static const char ALLOW[] = "allow: GET, HEAD, OPTIONS\r\n";
+        buf_put(&conn->http->fields, ALLOW, strlen(ALLOW));
+        answer_body(conn, 204, NULL, NULL, slice_str(""));
+    } else if (file != NULL)
+        answer_file(conn, head, file);
+    else
+        hand_over(conn, head, body);
+}
+
+/* All of it is there. What was received is kept until the handler returns. */
+static void request_received(struct conn *conn, const struct http_head *head, size_t head_bytes)
+{
+    struct buf text = conn->rx;
+    conn->t->conns.rx_bytes -= text.len;
+    conn->rx = (struct buf){.data = NULL};
+    serve(conn, head, (struct slice){text.data + head_bytes, text.len - head_bytes});
+    buf_free(&text);
+}
+
+/* Some clients send their body only when they are told to, or a second later. */
+static void await_body(struct conn *conn, const struct http_head *head)
+{
+    static char text[] = "HTTP/1.1 100 Continue\r\n\r\n";
+    static const struct iovec go_on = {text, sizeof(text) - 1};
+    conn->http->head_bytes = conn->rx.len;
+    conn->http->body_bytes = body_bytes(head);
+    if (http_head_lists(head, HTTP_EXPECT, "100-continue") &&
+        link_write(conn, &go_on, 1) != (ssize_t)go_on.iov_len)
+        conn_destroy(conn);
+}
+
+/* The nearest in the chain that is no proxy of ours; what stands before it anybody may write. */
+static void name_client(struct conn *conn, const struct http_head *head)
+{
+    conn->from.client = conn->from.ip;
+    conn->from.secure =
+        conn->link->tls != NULL || (is_proxy(conn->t, conn->from.ip) &&
+                                    (http_head_lists(head, HTTP_FORWARDED_PROTO, "https") ||
+                                     http_head_lists(head, HTTP_FORWARDED_PROTO, "wss")));
+    for (size_t back = 0; is_proxy(conn->t, conn->from.client); back++) {
+        struct slice address = http_head_item(head, HTTP_FORWARDED_FOR, back);
+        uint64_t client = address.data == NULL ? 0 : sock_host_of(address);
+        if (client == 0) return;
+        conn->from.client = client;
+    }
+}
+
+/* Who comes without TLS where it is spoken finds us behind the same name and port. */
+static void send_to_tls(struct conn *conn, const struct http_head *head)
+{
+    static const char BEGIN[] = "location: https://", END[] = "/\r\n";
+    struct slice host = head->host.data == NULL ? slice_str("") : head->host;
+    buf_put(&conn->http->fields, BEGIN, strlen(BEGIN));
+    buf_put(&conn->http->fields, host.data, host.len);
+    buf_put(&conn->http->fields, END, strlen(END));
+    http_refuse(conn, host.len > 0 ? 308 : 400, "https is spoken here");
+}
+
+static void head_received(struct conn *conn)
+{
+    struct http_head head;
+    const char *why;
+    int status = http_head_read(buf_bytes(&conn->rx), &head, &why);
+    conn->http->head_only = head.method == HTTP_HEAD;
+    if (status == 0) name_client(conn, &head);
+    bool websocket = status == 0 && wants_websocket(&head);
+    if (status == 0) status = judge_form(&head, &why);
+    if (status == 0)
+        status =
+            websocket ? judge_websocket(conn->t, &head, &why) : judge_request(conn->t, &head, &why);
+    if (status == 0) cookie_take(conn, &head);
+    if (status != 0)
+        http_refuse(conn, status, why);
+    else if (conn->t->https != NULL && conn->link->tls == NULL)
+        send_to_tls(conn, &head);
+    else if (websocket)
+        become_websocket(conn, &head);
+    else if (head.method != HTTP_PATCH && body_bytes(&head) > 0)
+        await_body(conn, &head);
+    else
+        request_received(conn, &head, conn->rx.len);
+}
+
+static void body_received(struct conn *conn)
+{
+    struct http_head head;
+    size_t head_bytes = conn->http->head_bytes;
+    const char *why;
+    /* It was read before, and has moved since. */
+    CHECK(http_head_read((struct slice){conn->rx.data, head_bytes}, &head, &why) == 0);
+    request_received(conn, &head, head_bytes);
+}
+
+/* ---- input ---- */
+
+/* A request may have empty lines before it (RFC 9112, section 2.2). */
+static size_t blank_bytes(struct slice bytes)
+{
+    const char *text = bytes.data;
+    size_t count = 0;
+    while (count < bytes.len && (text[count] == '\r' || text[count] == '\n'))
+        count++;
+    return count;
+}
+
+/* Take the bytes of the head from the socket, and leave it those behind: they are a WebSocket's
+ * first frames. True: the head is whole. */
+static bool take_head(struct conn *conn, struct slice seen)
+{
+    struct transport *t = conn->t;
+    size_t before = conn->rx.len;
+    size_t blank = before == 0 ? blank_bytes(seen) : 0;
+    buf_put(&conn->rx, (const uint8_t *)seen.data + blank, seen.len - blank);
+    size_t end = http_head_end(buf_bytes(&conn->rx), before);
+    if (end > 0) conn->rx.len = end;
+    size_t taken = conn->rx.len - before;
+    t->conns.rx_bytes += taken;
+    (void)!link_read(conn, t->scratch, blank + taken);
+    return end > 0;
+}
+
+static void receive_body(struct conn *conn)
+{
+    struct transport *t = conn->t;
+    struct http *http = conn->http;
+    size_t left = http->head_bytes + http->body_bytes - conn->rx.len;
+    ssize_t got =
+        link_read(conn, t->scratch, left < sizeof(t->scratch) ? left : sizeof(t->scratch));
+    if (got == LINK_LATER) return;
+    if (got == LINK_DEAD) {
+        conn_destroy(conn);
+        return;
+    }
+    buf_put(&conn->rx, t->scratch, (size_t)got);
+    t->conns.rx_bytes += (size_t)got;
+    if (got == 0)
+        http_refuse(conn, 400, "the request ends within its body");
+    else if ((size_t)got == left)
+        body_received(conn);
+    else if (t->conns.rx_bytes > TRANSPORT_RX_BYTES_MAX)
+        http_refuse(conn, 503, "too many unfinished requests");
+}
+
+static void receive_head(struct conn *conn)
+{
+    struct transport *t = conn->t;
+    ssize_t got = link_peek(conn, t->scratch, sizeof(t->scratch));
+    if (got == LINK_LATER) return;
+    if (got == LINK_DEAD || (got == 0 && conn->rx.len == 0)) {
+        conn_destroy(conn);
+        return;
+    }
+    if (conn->rx.len == 0 && conn->http->again) {
+        conn->times.since_ms = transport_now_ms(t);
+        if (!conn->from.counted && !handshake_begin(conn)) {
+            http_refuse(conn, 429, "too many unfinished requests of one address");
+            return;
+        }
+    }
+    bool whole = take_head(conn, (struct slice){t->scratch, (size_t)got});
+    struct slice text = buf_bytes(&conn->rx);
+    const char *stranger = http_head_stranger(text);
+    if (stranger != NULL)
+        http_refuse(conn, 400, stranger);
+    else if (got == 0)
+        http_refuse(conn, 400, "the request ends within its head");
+    else if (text.len > HTTP_HEAD_BYTES_MAX && memchr(text.data, '\n', HTTP_HEAD_BYTES_MAX) == NULL)
+        http_refuse(conn, 414, "the request's target is too long");
+    else if (text.len > HTTP_HEAD_BYTES_MAX)
+        http_refuse(conn, 431, "the headers may have 40 KiB");
+    else if (whole)
+        head_received(conn);
+    else if (t->conns.rx_bytes > TRANSPORT_RX_BYTES_MAX)
+        http_refuse(conn, 503, "too many unfinished requests");
+}
+
+/* Whatever follows the request is thrown away, so that the kernel does not reset the connection
+ * before the client has read its answer. */
+static void drain(struct conn *conn)
+{
+    ssize_t got = link_read(conn, conn->t->scratch, sizeof(conn->t->scratch));
+    if (got == 0 || got == LINK_DEAD) conn_destroy(conn);
+}
+
+void http_polled(struct conn *conn, int events)
+{
+    if (conn->phase == CONN_HANDSHAKE && conn->http->head_bytes > 0)
+        receive_body(conn);
+    else if (conn->phase == CONN_HANDSHAKE)
+        receive_head(conn);
+    else if (conn->phase == CONN_HTTP && conn->http->request != NULL)
+        pieces_polled(conn, events);
+    else if (conn->phase == CONN_HTTP)
+        answer_write(conn);
+    else if (conn->phase == CONN_OPEN || conn->phase == CONN_CLOSING)
+        stream_polled(conn, events);
+    else
+        drain(conn);
+}
+
+/* ---- begin and end ---- */
+
+void http_open(struct conn *conn, int status, const char *why)
+{
+    conn->http = mem_zero(sizeof(*conn->http));
+    *conn->http = (struct http){.status = status, .why = why, .body = slice_str("")};
+}
+
+void http_begin(struct conn *conn)
+{
+    if (conn->http->status != 0)
+        http_refuse(conn, conn->http->status, conn->http->why);
+    else
+        link_wait(conn, UV_READABLE);
+}
+
+static void answer_free(struct http *http)
+{
+    buf_free(&http->fields);
+    buf_free(&http->head);
+    buf_free(&http->copy);
+}
+
+void http_next(struct conn *conn)
+{
+    struct http *http = conn->http;
+    answer_free(http);
+    http->body = slice_str("");
+    http->sent = http->head_bytes = http->body_bytes = 0;
+    http->keeps = false;
+    http->cache = NULL;
+    http->again = true;
+    conn_move(conn, CONN_HANDSHAKE);
+    link_wait(conn, UV_READABLE);
+}
+
+void http_close(struct conn *conn)
+{
+    struct http *http = conn->http;
+    if (http == NULL) return;
+    struct request *request = http->request;
+    conn->http = NULL;
+    answer_free(http);
+    free(http);
+    if (request == NULL) return;
+    request->conn = NULL;
+    if (request->calls != NULL) request->calls->gone(request->arg);
+}
+
+/* ---- for the handlers ---- */
+
+const char *request_path(const struct request *request)
+{
+    return request->path;
+}
+
+/* A body that was not taken is in the way of another request. */
+struct conn *request_end(struct request *request)
+{
+    struct conn *conn = request->conn;
+    free(request);
+    if (conn == NULL) return NULL;
+    conn->http->request = NULL;
+    if (conn->http->left > 0) conn->http->keeps = false;
+    return conn;
+}
+
+void request_reply(struct request *request, int status, const char *type, struct slice body)
+{
+    struct conn *conn = request_end(request);
+    if (conn != NULL) answer_copy(conn, status, type, 0, body);
+}
+
+void request_json(struct request *request, int status, uint32_t retry_ms, struct slice body)
+{
+    struct conn *conn = request_end(request);
+    if (conn != NULL) answer_copy(conn, status, TYPE_JSON, retry_ms, body);
+}
+
+void request_field(struct request *request, const char *name, struct slice value)
+{
+    struct buf *fields = request->conn == NULL ? NULL : &request->conn->http->fields;
+    CHECK(memchr(value.data, '\n', value.len) == NULL);
+    if (fields == NULL) return;
+    buf_put(fields, name, strlen(name));
+    buf_put(fields, ": ", 2);
+    buf_put(fields, value.data, value.len);
+    buf_put(fields, "\r\n", 2);
+}
+
+void request_cache(struct request *request, const char *cache)
+{
+    if (request->conn != NULL) request->conn->http->cache = cache;
+}
+
+void request_go(struct request *request, struct slice address)
+{
+    request_field(request, "location", address);
+    request_reply(request, 303, "text/plain", slice_str(""));
+}
+
+void *request_stream(struct request *request)
+{
+    struct conn *conn = request_end(request);
+    if (conn == NULL) return NULL;
+    conn->http->keeps = false;
+    link_wait(conn, UV_READABLE);
+    conn_opened(conn);
+    return conn->user;
+}

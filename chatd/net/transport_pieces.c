@@ -1,0 +1,124 @@
+/* chatd/net/transport_pieces.c -- bodies that are longer than memory: of requests, as they come,
+ * and of answers, as the socket takes them.
+ *
+ * Happy path: the handler gives a request calls. A body is read while request_receive is on; what
+ * is not read waits in the kernel, and there the client's pace ends. An answer is begun, then put
+ * piece by piece, one at a time. Failure: the client goes away, or its socket does nothing for
+ * HTTP_REPLY_MS while it is awaited: gone. */
+#include "chatd/net/http_impl.h"
+
+enum { PIECE_BYTES = 64 * 1024 }; /* Read at a time; then others have their turn. */
+
+static struct http *http_of(struct request *request)
+{
+    return request->conn == NULL ? NULL : request->conn->http;
+}
+
+/* Something moved: the time for the rest begins anew. */
+static void moved(struct conn *conn)
+{
+    conn->times.since_ms = transport_now_ms(conn->t);
+}
+
+void request_pieces(struct request *request, const struct request_calls *calls, void *arg)
+{
+    request->calls = calls;
+    request->arg = arg;
+}
+
+/* ---- in ---- */
+
+void request_receive(struct request *request, bool on)
+{
+    static char text[] = "HTTP/1.1 100 Continue\r\n\r\n";
+    static const struct iovec go_on = {text, sizeof(text) - 1};
+    struct http *http = http_of(request);
+    if (http == NULL) return;
+    moved(request->conn);
+    on = on && http->left > 0;
+    /* A socket without room for it is dead, or is found full when it is read. */
+    if (on && http->expects) (void)!link_write(request->conn, &go_on, 1);
+    if (on) http->expects = false;
+    link_wait(request->conn, on ? UV_READABLE : 0);
+}
+
+/* What comes may lead to a reply, and with that to the end of the connection. */
+static void receive(struct conn *conn)
+{
+    uint8_t piece[PIECE_BYTES];
+    struct http *http = conn->http;
+    struct request *request = http->request;
+    ssize_t got = link_read(conn, piece, http->left < sizeof(piece) ? http->left : sizeof(piece));
+    if (got == LINK_LATER) return;
+    if (got <= 0) {
+        conn_destroy(conn);
+        return;
+    }
+    moved(conn);
+    http->left -= (uint64_t)got;
+    if (http->left == 0) link_wait(conn, 0);
+    request->calls->came(request->arg, (struct slice){piece, (size_t)got});
+}
+
+/* ---- out ---- */
+
+void request_begin(struct request *request, int status, const char *type, uint64_t bytes)
+{
+    struct http *http = http_of(request);
+    if (http != NULL) answer_head(http, status, type, NULL, bytes, 0);
+}
+
+/* 0: nothing of it is left. */
+static ssize_t write_piece(struct conn *conn)
+{
+    struct http *http = conn->http;
+    size_t before = http->sent;
+    ssize_t rv = answer_some(conn);
+    if (http->sent != before) moved(conn);
+    if (rv != 0) return rv;
+    link_wait(conn, 0);
+    buf_free(&http->head);
+    http->body = slice_str("");
+    http->sent = 0;
+    return 0;
+}
+
+/* A socket that is dead says so when it is asked again, in a later turn. */
+bool request_put(struct request *request, struct slice bytes)
+{
+    struct http *http = http_of(request);
+    if (http == NULL) return false;
+    http->body = bytes;
+    moved(request->conn);
+    if (write_piece(request->conn) == 0) return true;
+    link_wait(request->conn, UV_WRITABLE);
+    return false;
+}
+
+void request_finish(struct request *request)
+{
+    struct conn *conn = request_end(request);
+    if (conn != NULL) answer_write(conn);
+}
+
+void request_break(struct request *request)
+{
+    struct conn *conn = request_end(request);
+    if (conn != NULL) conn_destroy(conn);
+}
+
+/* ---- both ---- */
+
+void pieces_polled(struct conn *conn, int events)
+{
+    struct request *request = conn->http->request;
+    if (events & UV_WRITABLE) {
+        ssize_t rv = write_piece(conn);
+        if (rv == LINK_DEAD)
+            conn_destroy(conn);
+        else if (rv == 0)
+            request->calls->taken(request->arg);
+    } else if (events & UV_READABLE) {
+        receive(conn);
+    }
+}

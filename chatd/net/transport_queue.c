@@ -1,0 +1,136 @@
+/* chatd/net/transport_queue.c -- messages, framed once for all who get them, and those that wait
+ * for one socket.
+ *
+ * Invariant: queue_bytes is the sum over all queues. */
+#include <stdlib.h>
+
+#include "chatd/net/transport_impl.h"
+
+enum { OPCODE_TEXT = 0x81 }; /* With FIN. */
+
+/* ---- messages ---- */
+
+struct message *message_raw(struct slice bytes)
+{
+    struct message *m = mem_alloc(sizeof(*m) + bytes.len);
+    *m = (struct message){.refs = 1, .len = bytes.len};
+    memcpy(m->bytes, bytes.data, bytes.len);
+    return m;
+}
+
+struct message *message_parts(const struct slice parts[], size_t count)
+{
+    size_t bytes = 0;
+    for (size_t i = 0; i < count; i++)
+        bytes += parts[i].len;
+    CHECK(bytes <= SERVER_FRAME_BYTES_MAX);
+    size_t header_bytes = bytes < 126 ? 2 : bytes < 65536 ? 4 : 10;
+    struct message *m = mem_alloc(sizeof(*m) + header_bytes + bytes);
+    *m = (struct message){.refs = 1, .text_at = (uint8_t)header_bytes, .len = header_bytes + bytes};
+    m->bytes[0] = OPCODE_TEXT;
+    m->bytes[1] = header_bytes == 2 ? (uint8_t)bytes : header_bytes == 4 ? 126 : 127;
+    for (size_t i = 2; i < header_bytes; i++)
+        m->bytes[i] = (uint8_t)((uint64_t)bytes >> (8 * (header_bytes - 1 - i)));
+    uint8_t *at = m->bytes + header_bytes;
+    for (size_t i = 0; i < count; at += parts[i++].len)
+        if (parts[i].len > 0) memcpy(at, parts[i].data, parts[i].len);
+    return m;
+}
+
+struct message *message_text(struct slice text)
+{
+    return message_parts(&text, 1);
+}
+
+static struct message *message_ref(struct message *m)
+{
+    CHECK(m->refs > 0);
+    m->refs++;
+    return m;
+}
+
+void message_unref(struct message *m)
+{
+    CHECK(m->refs > 0);
+    if (--m->refs == 0) free(m);
+}
+
+/* ---- what waits for one socket ---- */
+
+struct message *conn_queued(const struct conn *conn, uint32_t place)
+{
+    return conn->queue.ring[(conn->queue.head + place) & (conn->queue.slots - 1)];
+}
+
+static void ring_free(struct conn_queue *queue)
+{
+    if (queue->ring != queue->few) free(queue->ring);
+}
+
+void conn_queue(struct conn *conn, struct message *m)
+{
+    if (conn->queue.slots == 0) {
+        conn->queue.ring = conn->queue.few;
+        conn->queue.slots = ARRAY_COUNT(conn->queue.few);
+    } else if (conn->queue.count == conn->queue.slots) {
+        uint32_t slots = conn->queue.slots * 4;
+        struct message **queue = mem_alloc(slots * sizeof(struct message *));
+        for (uint32_t i = 0; i < conn->queue.count; i++)
+            queue[i] = conn_queued(conn, i);
+        ring_free(&conn->queue);
+        conn->queue.ring = queue;
+        conn->queue.slots = slots;
+        conn->queue.head = 0;
+    }
+    conn->queue.ring[(conn->queue.head + conn->queue.count) & (conn->queue.slots - 1)] =
+        message_ref(m);
+    conn->queue.count++;
+    conn->queue.bytes += m->len;
+    conn->t->conns.queue_bytes += m->len;
+}
+
+/* An idle connection keeps no ring: most are idle. */
+static void queue_pop(struct conn *conn)
+{
+    struct message *m = conn_queued(conn, 0);
+    conn->queue.head = (conn->queue.head + 1) & (conn->queue.slots - 1);
+    conn->queue.count--;
+    conn->queue.bytes -= m->len;
+    conn->t->conns.queue_bytes -= m->len;
+    message_unref(m);
+    if (conn->queue.count > 0) return;
+    CHECK(conn->queue.bytes == 0);
+    ring_free(&conn->queue);
+    conn->queue.ring = NULL;
+    conn->queue.slots = conn->queue.head = 0;
+}
+
+/* Bodies come as they were sent, and may have a CR between their parts: an event would end there.
+ */
+void conn_take_event(struct conn *conn, struct buf *out)
+{
+    const struct message *m = conn_queued(conn, 0);
+    struct slice text = message_body(m);
+    if (m->text_at > 0) buf_put(out, "data: ", 6);
+    uint8_t *at = buf_grow(out, text.len), *end = at + text.len;
+    memcpy(at, text.data, text.len);
+    while (m->text_at > 0 && (at = memchr(at, '\r', (size_t)(end - at))) != NULL)
+        *at = ' ';
+    if (m->text_at > 0) buf_put(out, "\n\n", 2);
+    queue_pop(conn);
+}
+
+void conn_written(struct conn *conn, size_t bytes)
+{
+    while (bytes > 0) {
+        bytes -= conn_queued(conn, 0)->len;
+        queue_pop(conn);
+        conn->t->stats.frames_out++;
+    }
+}
+
+void conn_drop_queue(struct conn *conn)
+{
+    while (conn->queue.count > 0)
+        queue_pop(conn);
+}

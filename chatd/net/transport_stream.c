@@ -1,0 +1,118 @@
+/* chatd/net/transport_stream.c -- event streams (Server-Sent Events): connections that only
+ * hear, for places that let no WebSocket through.
+ *
+ * Happy path: a request became a connection (request_stream). At the end of a turn what is queued
+ * for it is written as events, a message each, and behind them an id: where to go on after them.
+ * A client that comes back sends the last one it heard. The socket is ours; what it does not take
+ * at once waits in http->head, at most one write. Whatever the client sends is thrown away. */
+#include <stdio.h>
+
+#include "chatd/net/http_impl.h"
+#include "chatd/proto/frame.h"
+#include "chatd/proto/out.h"
+
+struct message *stream_close(enum close_code code, const char *reason)
+{
+    static const char EVENT[] = "event: close\ndata: ";
+    struct buf out = {0};
+    out_object(&out);
+    out_key_uint(&out, "code", (uint64_t)code);
+    out_key_string(&out, "reason", slice_str(reason));
+    out_object_end(&out);
+    struct buf event = {0};
+    buf_put(&event, EVENT, strlen(EVENT));
+    buf_put(&event, out.data, out.len);
+    buf_put(&event, "\n\n", 2);
+    struct message *m = message_raw(buf_bytes(&event));
+    buf_free(&out);
+    buf_free(&event);
+    return m;
+}
+
+/* A stream begins with its first message. When that is an error, it is the answer, and all. */
+static void begin(struct conn *conn)
+{
+    struct http *http = conn->http;
+    struct reply reply = reply_read(message_body(conn_queued(conn, 0)));
+    http->streams = true;
+    http->refused = reply.given && reply.status != 200;
+    if (!http->refused) {
+        answer_head(http, 200, "text/event-stream", NULL, HTTP_ENDLESS, 0);
+        return;
+    }
+    answer_head(http, reply.status, TYPE_JSON, NULL, reply.body.len, reply.after_ms);
+    buf_put(&http->head, reply.body.data, reply.body.len);
+}
+
+/* Some of the queue; behind the last one, the position after all of them. */
+static void gather(struct conn *conn)
+{
+    struct transport *t = conn->t;
+    struct buf *out = &conn->http->head;
+    if (!conn->http->streams) begin(conn);
+    if (conn->http->refused) {
+        conn_drop_queue(conn);
+        return;
+    }
+    while (conn->queue.count > 0 && out->len < CONN_WRITE_BYTES) {
+        conn_take_event(conn, out);
+        t->stats.frames_out++;
+    }
+    if (conn->queue.count > 0 || t->handlers.position == NULL) return;
+    buf_put(out, "id: ", 4);
+    t->handlers.position(conn->user, out);
+    buf_put(out, "\n\n", 2);
+}
+
+/* 0: all is written, or the socket takes no more now. */
+static int write_some(struct conn *conn)
+{
+    struct http *http = conn->http;
+    while (http->sent < http->head.len) {
+        const struct iovec rest = {http->head.data + http->sent, http->head.len - http->sent};
+        ssize_t sent = link_write(conn, &rest, 1);
+        if (sent == LINK_LATER) return 0;
+        if (sent == LINK_DEAD) return ERR_CLOSED;
+        http->sent += (size_t)sent;
+        conn->times.said_ms = transport_now_ms(conn->t);
+        conn->t->stats.writes++;
+    }
+    buf_free(&http->head);
+    http->sent = 0;
+    return 0;
+}
+
+int stream_flush(struct conn *conn)
+{
+    int rv = write_some(conn);
+    while (rv == 0 && !stream_backlog(conn) && conn->queue.count > 0) {
+        gather(conn);
+        rv = write_some(conn);
+    }
+    if (rv != 0) return rv;
+    if (stream_backlog(conn) != conn->http->wants_write) {
+        conn->http->wants_write = !conn->http->wants_write;
+        link_wait(conn, UV_READABLE | (conn->http->wants_write ? UV_WRITABLE : 0));
+    }
+    bool last = conn->phase == CONN_CLOSING || conn->http->refused;
+    if (last && !conn->http->wants_write) link_end(conn);
+    return 0;
+}
+
+bool stream_backlog(const struct conn *conn)
+{
+    return conn->http->head.len > 0;
+}
+
+void stream_polled(struct conn *conn, int events)
+{
+    struct transport *t = conn->t;
+    if (events & UV_READABLE) {
+        ssize_t got = link_read(conn, t->scratch, sizeof(t->scratch));
+        if (got == 0 || got == LINK_DEAD) {
+            conn_destroy(conn);
+            return;
+        }
+    }
+    if ((events & UV_WRITABLE) && conn_flush(conn) != 0) conn_destroy(conn);
+}

@@ -1,0 +1,104 @@
+/* chatd/net/transport_tls.c -- handshakes of TLS, few at a time.
+ *
+ * One costs as much CPU as a hundred messages. After a front-end died, thousands of clients come at
+ * once: those who are connected must not wait for all of them.
+ * Happy path: a socket that can go on with its handshake stands in a line, and each turn of the
+ * loop takes the first few. While the line is long nobody is accepted, and the kernel keeps them.
+ * Failures: a client that speaks HTTP is told where to go (transport_http.c); what is neither ends.
+ */
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <sys/socket.h>
+
+#include "chatd/net/http_impl.h"
+
+enum {
+    STEPS_PER_TURN = 8, /* 1 to 5 ms, by the kind of the key. */
+    LINE_LONG = 256,    /* 100 ms of work. */
+    TLS_HANDSHAKE = 22, /* The first byte of who speaks TLS. */
+};
+
+/* Keeps the loop awake, and has nothing to do itself. */
+static void idle_ran(uv_idle_t *idle)
+{
+    (void)idle;
+}
+
+void line_join(struct conn *conn)
+{
+    struct transport_line *line = &conn->t->line;
+    link_wait(conn, 0);
+    if (line->first == NULL) uv_idle_start(&line->idle, idle_ran);
+    conn->link->in_line = true;
+    conn->link->before = line->last;
+    if (line->last != NULL)
+        line->last->link->behind = conn;
+    else
+        line->first = conn;
+    line->last = conn;
+    line->count++;
+}
+
+void line_leave(struct conn *conn)
+{
+    struct transport_line *line = &conn->t->line;
+    struct link *link = conn->link;
+    if (link == NULL || !link->in_line) return;
+    if (link->before != NULL)
+        link->before->link->behind = link->behind;
+    else
+        line->first = link->behind;
+    if (link->behind != NULL)
+        link->behind->link->before = link->before;
+    else
+        line->last = link->before;
+    link->in_line = false;
+    link->before = link->behind = NULL;
+    line->count--;
+    if (line->first == NULL) uv_idle_stop(&line->idle);
+}
+
+bool line_long(const struct transport *t)
+{
+    return t->line.count >= LINE_LONG;
+}
+
+/* Nothing of TLS was said yet: people leave the s of https out. */
+static bool speaks_plainly(const struct link *link)
+{
+    uint8_t first;
+    return SSL_in_before(link->tls) && recv(link->fd, &first, 1, MSG_PEEK) == 1 &&
+           first != TLS_HANDSHAKE;
+}
+
+static void step(struct conn *conn)
+{
+    struct link *link = conn->link;
+    if (speaks_plainly(link)) {
+        SSL_free(link->tls);
+        link->tls = NULL;
+        http_begin(conn);
+        return;
+    }
+    int rv = SSL_do_handshake(link->tls);
+    int error = SSL_get_error(link->tls, rv);
+    bool waits = error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE;
+    ERR_clear_error();
+    /* A load balancer's TCP check connects and closes without a byte, which is no failure. */
+    if (rv != 1 && !waits && BIO_number_read(SSL_get_rbio(link->tls)) > 0) conn->t->stats.failed++;
+    if (rv == 1)
+        http_begin(conn);
+    else if (waits)
+        link_wait(conn, error == SSL_ERROR_WANT_READ ? UV_READABLE : UV_WRITABLE);
+    else
+        conn_destroy(conn);
+}
+
+void line_turn(struct transport *t)
+{
+    for (int steps = 0; steps < STEPS_PER_TURN && t->line.first != NULL; steps++) {
+        struct conn *conn = t->line.first;
+        line_leave(conn);
+        step(conn);
+    }
+}

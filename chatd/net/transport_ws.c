@@ -1,0 +1,385 @@
+/* chatd/net/transport_ws.c -- WebSockets, once their handshake was judged: by libwebsockets,
+ * which is known here alone.
+ *
+ * Happy path: the library gets the socket and a handshake in our own words, which it answers; it
+ * cuts what comes into frames, answers pings and echoes closes. Our own frames are ready when they
+ * are written: it only passes them on, and keeps what the socket did not take.
+ * It has a socket of its own for each client. With TLS that is one end of a pair, and what goes
+ * through it is carried by transport_tunnel.c.
+ *
+ * Version 4.1.6, as packaged in Debian 12, must be kept from what follows:
+ *   L1-L5, L19, L20  its HTTP hangs, aborts or ends the socket without a word, depending on the
+ *                    headers: it never gets what a client sent, only a handshake of ours
+ *   L2               permessage-deflate aborts the process: no extensions
+ *   L6               a close from outside its receive callback sends no frame: ours is queued
+ *   L7               timers set from outside its callbacks wait for its next event: wake it
+ *   L8               a sorted list of all sockets is walked at each handshake: no validity policy
+ *   L9, L10          its listener spins without file descriptors, and shares no port: we accept
+ *   L11              with a limit of files of its own it searches a table for every event: none
+ *   L12              its writable callback costs four epoll_ctl: only for a socket that is full
+ *   L13              writes are cut to tx_packet_size, and the rest copied: 1 MiB
+ *   L14              receive flow control may spin over TLS: it has none
+ *   L15, L16         only an asynchronous kill is firm; a socket may end without having opened
+ *   L17              an empty pong is not told: our pings have a payload
+ *   L23              it writes a line for each bad client: no log after the start
+ *   (none)           it takes frames without a mask: the first one is looked at before */
+#include <fcntl.h>
+#include <libwebsockets.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/net/transport_impl.h"
+
+enum {
+    RX_BUFFER_BYTES = 256, /* Of each client, always. What is longer comes in pieces. */
+    READS_MAX = 16,        /* Of one socket in a turn, after the first: others wait meanwhile. */
+    HANDSHAKE_BYTES = 512, /* Ours are of 230. */
+    MASKED = 0x80,         /* In the second byte of a frame. */
+};
+
+struct websocket {
+    struct lws *wsi;       /* Borrowed; NULL: the library let go of it. */
+    struct tunnel *tunnel; /* Owned; NULL: without TLS. */
+    bool looks;            /* Its first frame is awaited, on our link, before the library reads. */
+    bool doubled;          /* Until then it has two descriptors. */
+    bool wants_write;      /* The library will call when the socket takes bytes again. */
+    bool paused;           /* The library does not read. */
+    bool cut;              /* The last read ended within a frame. */
+    unsigned listed;       /* Its place in t->ws.cut, from 1; 0: it has none. */
+};
+
+/* ---- the library's callbacks ---- */
+
+/* The library's struct for the socket that it was given is made. */
+static void adopted(struct lws *wsi)
+{
+    struct transport *t = lws_context_user(lws_get_context(wsi));
+    CHECK(t->ws.adopting != NULL);
+    t->ws.adopting->websocket->wsi = wsi;
+    lws_set_opaque_user_data(wsi, t->ws.adopting);
+    t->ws.adopting = NULL;
+}
+
+static void ended(struct conn *conn)
+{
+    lws_set_opaque_user_data(conn->websocket->wsi, NULL);
+    conn->websocket->wsi = NULL;
+    conn_destroy(conn);
+}
+
+/* Everything before a WebSocket is open. */
+static int http_callback(struct lws *wsi, enum lws_callback_reasons reason, void *user, void *in,
+                         size_t len)
+{
+    (void)user;
+    (void)in;
+    (void)len;
+    if (reason == LWS_CALLBACK_SERVER_NEW_CLIENT_INSTANTIATED) adopted(wsi);
+    struct conn *conn = lws_get_opaque_user_data(wsi);
+    /* The latter is the last word of a socket of either protocol. */
+    if (conn != NULL && (reason == LWS_CALLBACK_CLOSED_HTTP || reason == LWS_CALLBACK_WSI_DESTROY))
+        ended(conn);
+    return 0;
+}
+
+static void received(struct conn *conn, struct slice piece)
+{
+    struct lws *wsi = conn->websocket->wsi;
+    if (lws_frame_is_binary(wsi)) conn_close(conn, CLOSE_UNSUPPORTED, "text frames only");
+    struct websocket *ws = conn->websocket;
+    struct transport *t = conn->t;
+    ws->cut = lws_remaining_packet_payload(wsi) > 0;
+    if (ws->cut && ws->listed == 0 && t->ws.cut_count < ARRAY_COUNT(t->ws.cut)) {
+        t->ws.cut[t->ws.cut_count++] = conn;
+        ws->listed = t->ws.cut_count;
+    }
+    conn_heard(conn);
+    conn_received(conn, piece, lws_is_final_fragment(wsi), lws_remaining_packet_payload(wsi));
+}
+
+/* The library echoes the close of a peer that began it, and hangs up on one that answers ours. */
+static int peer_closed(struct conn *conn)
+{
+    if (conn->phase == CONN_OPEN) {
+        conn_move(conn, CONN_CLOSING);
+        conn_drop_queue(conn);
+        return 0;
+    }
+    (void)!conn_flush(conn); /* Both began at once: ours may still be queued. */
+    return -1;
+}
+
+static int ws_callback(struct lws *wsi, enum lws_callback_reasons reason, void *user, void *in,
+                       size_t len)
+{
+    struct conn *conn = lws_get_opaque_user_data(wsi);
+    (void)user;
+    if (conn == NULL) return 0; /* It ended, or never began (L16). */
+    switch (reason) {
+        case LWS_CALLBACK_ESTABLISHED:
+            conn_opened(conn);
+            return 0;
+        case LWS_CALLBACK_RECEIVE:
+            received(conn, (struct slice){in, len});
+            return 0;
+        case LWS_CALLBACK_RECEIVE_PONG:
+            conn_heard(conn);
+            return 0;
+        case LWS_CALLBACK_SERVER_WRITEABLE:
+            conn->websocket->wants_write = false;
+            return conn_flush(conn) != 0 ? -1 : 0;
+        case LWS_CALLBACK_WS_PEER_INITIATED_CLOSE:
+            return peer_closed(conn);
+        case LWS_CALLBACK_CLOSED:
+            ended(conn);
+            return 0;
+        default:
+            return 0;
+    }
+}
+
+/* The library reads RX_BUFFER_BYTES of a socket in a turn. Requests that were sent together would
+ * each go to the log store alone, and each of their events to every socket. A socket that finds no
+ * place in the list goes on in the next turn. */
+void websockets_read_on(struct transport *t)
+{
+    for (unsigned i = 0; i < t->ws.cut_count; i++) {
+        struct conn *const *conn = &t->ws.cut[i]; /* NULL once it has ended. */
+        for (unsigned k = 0; k < READS_MAX && *conn != NULL && (*conn)->websocket->cut; k++) {
+            struct websocket *ws = (*conn)->websocket;
+            struct lws_pollfd ready = {lws_get_socket_fd(ws->wsi), POLLIN, POLLIN};
+            ws->cut = false;
+            (void)lws_service_fd(t->ws.context, &ready);
+        }
+        if (*conn != NULL) (*conn)->websocket->listed = 0;
+    }
+    t->ws.cut_count = 0;
+}
+
+/* ---- output ---- */
+
+/* The library's writable callback costs four epoll_ctl: only for a socket that is full (L12). */
+static void want_write(struct websocket *ws)
+{
+    ws->wants_write = true;
+    lws_callback_on_writable(ws->wsi);
+}
+
+/* Gather what comes next into one write of whole frames: what the library sends itself falls
+ * between them. One large frame is not copied. */
+static struct slice gather(const struct conn *conn)
+{
+    const struct message *m = conn_queued(conn, 0);
+    uint8_t *out = conn->t->scratch;
+    size_t bytes = 0;
+    if (conn->queue.count == 1 || m->len + conn_queued(conn, 1)->len > CONN_WRITE_BYTES)
+        return (struct slice){m->bytes, m->len};
+    for (uint32_t i = 0; i < conn->queue.count; i++) {
+        m = conn_queued(conn, i);
+        if (bytes + m->len > CONN_WRITE_BYTES) break;
+        memcpy(out + bytes, m->bytes, m->len);
+        bytes += m->len;
+    }
+    return (struct slice){out, bytes};
+}
+
+/* This is never done while the library delivers a frame: it would keep the rest of what it has read
+ * until some later event (L22). */
+static void flow_control(struct conn *conn)
+{
+    struct websocket *ws = conn->websocket;
+    bool paused = conn->paused && conn->phase == CONN_OPEN;
+    if (paused != ws->paused) (void)!lws_rx_flow_control(ws->wsi, !paused);
+    ws->paused = paused;
+}
+
+int websocket_flush(struct conn *conn)
+{
+    struct websocket *ws = conn->websocket;
+    flow_control(conn);
+    if (conn->partial_bytes > 0 && !lws_partial_buffered(ws->wsi)) conn_set_partial(conn, 0);
+    while (conn->queue.count > 0 && !ws->wants_write) {
+        /* Not lws_send_pipe_choked: that is a poll() each time. */
+        if (lws_partial_buffered(ws->wsi)) {
+            want_write(ws);
+            break;
+        }
+        struct slice bytes = gather(conn);
+        /* RAW: the frames are ready, and shared; the library copies only what the socket left. */
+        if (lws_write(ws->wsi, (uint8_t *)(uintptr_t)bytes.data, bytes.len, LWS_WRITE_RAW) < 0)
+            return ERR_CLOSED;
+        conn->times.said_ms = transport_now_ms(conn->t);
+        conn->t->stats.writes++;
+        conn_written(conn, bytes.len);
+        if (!lws_partial_buffered(ws->wsi)) continue;
+        conn_set_partial(conn, bytes.len);
+        want_write(ws);
+    }
+    return 0;
+}
+
+bool websocket_backlog(const struct conn *conn)
+{
+    const struct websocket *ws = conn->websocket;
+    return lws_partial_buffered(ws->wsi) || (ws->tunnel != NULL && tunnel_backlog(ws->tunnel));
+}
+
+int websocket_fd(const struct conn *conn)
+{
+    return conn->link != NULL ? conn->link->fd : lws_get_socket_fd(conn->websocket->wsi);
+}
+
+/* ---- the first frame ---- */
+
+/* A client masks all its frames or none, and one that does not must be closed (RFC 6455, section
+ * 5.1). The library takes both and does not tell. A head of which only one byte is there passes:
+ * waiting for the other would spin. */
+static void first_frame(struct conn *conn)
+{
+    struct websocket *ws = conn->websocket;
+    uint8_t head[2];
+    ssize_t got = link_peek(conn, head, sizeof(head));
+    if (got == LINK_LATER) return;
+    ws->looks = false;
+    conn->t->ws.doubled -= ws->doubled;
+    ws->doubled = false;
+    if (ws->tunnel == NULL)
+        link_close(conn); /* What went wrong the library finds out for itself. */
+    if (got == sizeof(head) && (head[1] & MASKED) == 0)
+        conn_close(conn, CLOSE_PROTOCOL, "frames of clients must be masked");
+    (void)!lws_rx_flow_control(ws->wsi, 1);
+}
+
+void websocket_polled(struct conn *conn, int events)
+{
+    struct websocket *ws = conn->websocket;
+    if (ws->looks && (events & UV_READABLE)) first_frame(conn);
+    if (ws->looks) events &= ~UV_READABLE; /* Only a part of its head is there. */
+    if (ws->tunnel != NULL) tunnel_polled(ws->tunnel, events);
+}
+
+/* ---- begin and end ---- */
+
+/* The descriptor for the library; -1: there is none. Ours stays open beside it until the first
+ * frame is there, unless too many do: then this one is not looked at. */
+static int give_away(struct conn *conn)
+{
+    struct transport *t = conn->t;
+    struct websocket *ws = conn->websocket;
+    int fd = -1;
+    ws->looks = true;
+    if (conn->link->tls != NULL) {
+        ws->tunnel = tunnel_open(conn, &fd);
+        return fd;
+    }
+    if (t->ws.doubled < DOUBLED_MAX) fd = fcntl(conn->link->fd, F_DUPFD_CLOEXEC, 0);
+    if (fd < 0) {
+        ws->looks = false;
+        return link_give(conn);
+    }
+    ws->doubled = true;
+    t->ws.doubled++;
+    return fd;
+}
+
+/* The library reads a handshake within this call, and conn_opened runs before it returns. What the
+ * client really sent it never sees: it takes a header that it does not know for the beginning of
+ * one that it knows, and ends the socket without a word for many reasons (L3, L4, L5, L20). */
+void websocket_open(struct conn *conn, struct slice key)
+{
+    struct transport *t = conn->t;
+    char text[HANDSHAKE_BYTES];
+    int len = snprintf(text, sizeof(text),
+                       "GET /ws HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\n"
+                       "Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
+                       "Sec-WebSocket-Protocol: parley.v1\r\nSec-WebSocket-Key: %.*s\r\n\r\n",
+                       (int)key.len, (const char *)key.data);
+    CHECK(len > 0 && (size_t)len < sizeof(text));
+    conn->websocket = mem_zero(sizeof(*conn->websocket));
+    int fd = give_away(conn);
+    if (fd < 0) {
+        conn_destroy(conn);
+        return;
+    }
+    t->ws.adopting = conn;
+    struct lws *wsi = lws_adopt_socket_vhost_readbuf(t->ws.vhost, fd, text, (size_t)len);
+    if (t->ws.adopting != NULL) { /* It failed before it took note of conn, and closed fd. */
+        t->ws.adopting = NULL;
+        conn_destroy(conn);
+    } else if (wsi != NULL && conn->websocket->looks) { /* Without wsi conn is gone. */
+        (void)!lws_rx_flow_control(wsi, 0);
+        link_wait(conn, UV_READABLE);
+    }
+}
+
+/* The library lets go of the socket later. ASYNC is the firm way: no flush, no close frame (L15).
+ * Its timers are armed only by its own events: wake it (L7). */
+static void let_go(struct lws *wsi)
+{
+    lws_set_opaque_user_data(wsi, NULL);
+    lws_set_timeout(wsi, PENDING_TIMEOUT_USER_REASON_BASE, LWS_TO_KILL_ASYNC);
+    lws_cancel_service(lws_get_context(wsi));
+}
+
+void websocket_close(struct conn *conn)
+{
+    struct websocket *ws = conn->websocket;
+    if (ws == NULL) return;
+    conn->websocket = NULL;
+    if (ws->listed != 0) conn->t->ws.cut[ws->listed - 1] = NULL;
+    conn->t->ws.doubled -= ws->doubled;
+    if (ws->wsi != NULL) let_go(ws->wsi);
+    if (ws->tunnel != NULL) tunnel_close(ws->tunnel);
+    free(ws);
+}
+
+/* tx_packet_size: a smaller one makes the library chop and copy every write (L13). */
+static const struct lws_protocols protocols[] = {
+    {"-", http_callback, 0, 0, 0, NULL, 1 << 20},
+    {"parley.v1", ws_callback, 0, RX_BUFFER_BYTES, 0, NULL, 1 << 20},
+    {NULL, NULL, 0, 0, 0, NULL, 0},
+};
+
+int websockets_open(struct transport *t)
+{
+    /* All zero: no validity checks. The default ones keep a sorted list of all sockets (L8). */
+    static const lws_retry_bo_t no_validity = {.secs_since_valid_ping = 0};
+    void *loops[1] = {t->loop};
+    struct lws_context_creation_info info = {
+        .options = LWS_SERVER_OPTION_LIBUV | LWS_SERVER_OPTION_DISABLE_IPV6 |
+                   LWS_SERVER_OPTION_UV_NO_SIGSEGV_SIGFPE_SPIN,
+        .port = CONTEXT_PORT_NO_LISTEN_SERVER, /* We accept ourselves (L9, L10). */
+        .foreign_loops = loops,
+        .protocols = protocols,
+        .pcontext = &t->ws.context, /* Made NULL by the end. */
+        .user = t,
+        .gid = -1,
+        .uid = -1,
+        .vhost_name = "default",
+        .extensions = NULL, /* L2: permessage-deflate aborts the process. */
+        .retry_and_idle_policy = &no_validity,
+        .pt_serv_buf_size = 16384,
+        .max_http_header_data = HANDSHAKE_BYTES,
+        .fd_limit_per_thread = 0, /* L11. */
+    };
+    /* What goes wrong at start is told; later the library would write a line, at whatever rate
+     * they come, for every bad request (L23). */
+    lws_set_log_level(LLL_ERR, NULL);
+    t->ws.context = lws_create_context(&info);
+    lws_set_log_level(0, NULL);
+    if (t->ws.context == NULL) return ERR_IO;
+    t->ws.vhost = lws_get_vhost_by_name(t->ws.context, "default");
+    CHECK(t->ws.vhost != NULL);
+    return 0;
+}
+
+void websockets_close(struct transport *t)
+{
+    lws_context_destroy(t->ws.context);
+}
+
+void websockets_free(struct transport *t)
+{
+    if (t->ws.context != NULL) lws_context_destroy(t->ws.context); /* The second call frees it. */
+    CHECK(t->ws.context == NULL);
+}

@@ -1,0 +1,118 @@
+/* chatd/notify/apns.c -- see apns.h. Calls jws, and jansson. */
+#include "chatd/notify/apns.h"
+
+#include <jansson.h>
+#include <openssl/evp.h>
+#include <stdio.h>
+
+#include "chatd/notify/jws.h"
+#include "chatd/proto/out.h"
+
+enum { UUID_BYTES = 36 };
+
+void apns_close(struct apns *apns)
+{
+    buf_free(&apns->token);
+}
+
+/* Settings that were read again keep the token, unless they name another key. */
+static bool token_good(const struct apns *apns, const struct front_apns *config, int64_t now_ms)
+{
+    const struct front_apns *old = apns->config;
+    if (old == NULL || now_ms < apns->made_ms || now_ms - apns->made_ms >= APNS_TOKEN_MS)
+        return false;
+    return old == config ||
+           (strcmp(old->key_id, config->key_id) == 0 && strcmp(old->team, config->team) == 0 &&
+            EVP_PKEY_eq(old->key, config->key) == 1);
+}
+
+static void token_make(struct apns *apns, const struct front_apns *config, int64_t now_ms)
+{
+    struct buf claims = {0};
+    out_object(&claims);
+    out_key_string(&claims, "iss", slice_str(config->team));
+    out_key_uint(&claims, "iat", (uint64_t)now_ms / 1000);
+    out_object_end(&claims);
+    apns->made_ms = now_ms;
+    apns->token.len = 0;
+    jws_sign(config->key, config->key_id, buf_bytes(&claims), &apns->token);
+    buf_free(&claims);
+}
+
+/* The same whichever front-end sends this message to this device, and however often: the topic,
+ * then the seq, whose first bit tells a withdrawal. */
+static struct slice id_of(const struct notice *notice, char out[UUID_BYTES + 1])
+{
+    unsigned long long seq = notice->news->seq | (uint64_t)notice->news->withdrawal << 63;
+    snprintf(out, UUID_BYTES + 1, "%.8s-%.4s-%.4s-%04llx-%012llx", notice->topic, notice->topic + 8,
+             notice->topic + 12, seq >> 48, seq & 0xffffffffffff);
+    return slice_str(out);
+}
+
+/* An app that has no translation of a loc-key shows the key. */
+static void alert_write(const struct news *news, struct buf *out)
+{
+    out_key(out, "alert");
+    out_object(out);
+    if (news->title.len > 0) out_key_string(out, "title", buf_bytes(&news->title));
+    if (news->name.len > 0)
+        out_key_string(out, news->title.len > 0 ? "subtitle" : "title", buf_bytes(&news->name));
+    if (news->text.len > 0)
+        out_key_string(out, "body", buf_bytes(&news->text));
+    else
+        out_key_string(out, "loc-key", slice_str("New message"));
+    out_object_end(out);
+    out_key_string(out, "sound", slice_str("default"));
+    out_key_string(out, "thread-id", news_chat(news));
+}
+
+/* A withdrawal shows nothing: it sets the badge, and wakes the app, which removes its notices. */
+static void body_write(const struct notice *notice, struct buf *out)
+{
+    const struct news *news = notice->news;
+    out_object(out);
+    out_key(out, "aps");
+    out_object(out);
+    out_key_uint(out, "badge", notice->badge);
+    if (news->withdrawal)
+        out_key_uint(out, "content-available", 1);
+    else
+        alert_write(news, out);
+    out_object_end(out);
+    out_key_string(out, "c", news_chat(news));
+    out_key_uint(out, news->withdrawal ? "read" : "s", news->seq);
+    if (!news->withdrawal) out_key_uint(out, "ts", (uint64_t)news->time_ms);
+    out_object_end(out);
+}
+
+void apns_write(struct apns *apns, const struct front_apns *config, const struct notice *notice,
+                struct notice_request *out)
+{
+    char id[UUID_BYTES + 1], until[NUMBER_BYTES_MAX];
+    if (!token_good(apns, config, notice->now_ms)) token_make(apns, config, notice->now_ms);
+    apns->config = config;
+    notice_url(out,
+               (struct slice[]){
+                   slice_str(config->server), slice_str("/3/device/"), notice->to->address, {0}});
+    notice_header(out, "authorization: bearer ", buf_bytes(&apns->token));
+    notice_header(out, "apns-topic: ", slice_str(config->topic));
+    notice_header(out, "apns-push-type: ", slice_str("alert"));
+    notice_header(out, "apns-priority: ", slice_str(notice->news->withdrawal ? "5" : "10"));
+    notice_header(out, "apns-expiration: ",
+                  number_text((uint64_t)notice->now_ms / 1000 + NOTICE_TTL_S, 10, until));
+    notice_header(out, "apns-collapse-id: ", slice_str(notice->topic));
+    notice_header(out, "apns-id: ", id_of(notice, id));
+    notice_header(out, "content-type: ", slice_str("application/json"));
+    body_write(notice, &out->body);
+}
+
+enum notice_end apns_end(int status, struct slice answer)
+{
+    if (status == 410) return NOTICE_GONE;
+    if (status != 400) return notice_end_of(status);
+    json_t *tree = json_loadb(answer.data, answer.len, 0, NULL);
+    const char *reason = json_string_value(json_object_get(tree, "reason"));
+    bool gone = reason != NULL && strcmp(reason, "BadDeviceToken") == 0;
+    json_decref(tree);
+    return gone ? NOTICE_GONE : NOTICE_REQUEST;
+}

@@ -1,0 +1,94 @@
+/* chatd/notify/fcm.c -- see fcm.h. Calls jansson. */
+#include "chatd/notify/fcm.h"
+
+#include <jansson.h>
+#include <stdio.h>
+
+#include "chatd/proto/out.h"
+
+static void put_number(struct buf *out, const char *key, uint64_t value)
+{
+    char text[NUMBER_BYTES_MAX];
+    out_key_string(out, key, number_text(value, 10, text));
+}
+
+/* FCM takes strings alone there. */
+static void data_write(const struct notice *notice, struct buf *out)
+{
+    const struct news *news = notice->news;
+    out_key(out, "data");
+    out_object(out);
+    out_key_string(out, "c", news_chat(news));
+    put_number(out, "badge", notice->badge);
+    put_number(out, news->withdrawal ? "read" : "s", news->seq);
+    if (!news->withdrawal) put_number(out, "ts", (uint64_t)news->time_ms);
+    if (news->name.len > 0) out_key_string(out, "name", buf_bytes(&news->name));
+    if (news->title.len > 0) out_key_string(out, "title", buf_bytes(&news->title));
+    if (news->text.len > 0) out_key_string(out, "text", buf_bytes(&news->text));
+    out_object_end(out);
+}
+
+/* Android lowers the priority of an app whose urgent messages show nothing. */
+static void android_write(const struct notice *notice, struct buf *out)
+{
+    char ttl[NUMBER_BYTES_MAX];
+    snprintf(ttl, sizeof(ttl), "%ds", NOTICE_TTL_S);
+    out_key(out, "android");
+    out_object(out);
+    out_key_string(out, "collapse_key", slice_str(notice->topic));
+    out_key_string(out, "priority", slice_str(notice->news->withdrawal ? "NORMAL" : "HIGH"));
+    out_key_string(out, "ttl", slice_str(ttl));
+    out_object_end(out);
+}
+
+void fcm_write(const struct front_fcm *config, struct slice access, const struct notice *notice,
+               struct notice_request *out)
+{
+    notice_url(out, (struct slice[]){slice_str(config->server),
+                                     slice_str("/v1/projects/"),
+                                     slice_str(config->project),
+                                     slice_str("/messages:send"),
+                                     {0}});
+    notice_header(out, "Authorization: Bearer ", access);
+    notice_header(out, "Content-Type: ", slice_str("application/json"));
+    out_object(&out->body);
+    out_key(&out->body, "message");
+    out_object(&out->body);
+    out_key_string(&out->body, "token", notice->to->address);
+    data_write(notice, &out->body);
+    android_write(notice, &out->body);
+    out_object_end(&out->body);
+    out_object_end(&out->body);
+}
+
+static bool text_is(const json_t *value, const char *text)
+{
+    return json_is_string(value) && strcmp(json_string_value(value), text) == 0;
+}
+
+/* The status alone does not tell: a project that is not there is a 404, too. An invalid argument is
+ * the device's token unless another field is named. */
+static bool token_dead(struct slice answer)
+{
+    json_t *tree = json_loadb(answer.data, answer.len, 0, NULL), *detail, *field;
+    bool dead = false, other = false;
+    size_t i, k;
+    json_array_foreach(json_object_get(json_object_get(tree, "error"), "details"), i, detail)
+    {
+        const json_t *code = json_object_get(detail, "errorCode");
+        dead = dead || text_is(code, "UNREGISTERED") || text_is(code, "INVALID_ARGUMENT");
+        json_array_foreach(json_object_get(detail, "fieldViolations"), k, field)
+        {
+            other = other || !text_is(json_object_get(field, "field"), "message.token");
+        }
+    }
+    json_decref(tree);
+    return dead && !other;
+}
+
+enum notice_end fcm_end(int status, struct slice answer)
+{
+    if (status == 401) return NOTICE_EXPIRED;
+    if ((status == 400 || status == 404) && token_dead(answer)) return NOTICE_GONE;
+    return notice_end_of(status);
+}

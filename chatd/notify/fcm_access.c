@@ -1,0 +1,107 @@
+/* chatd/notify/fcm_access.c -- see fcm_access.h. Calls jws, outgoing, and jansson. */
+#include "chatd/notify/fcm_access.h"
+
+#include <jansson.h>
+
+#include "chatd/notify/jws.h"
+#include "chatd/proto/out.h"
+#include "chatd/worker.h"
+
+#define SCOPE "https://www.googleapis.com/auth/firebase.messaging"
+
+enum {
+    LIFE_S_MAX = 3600,   /* Of an assertion, and of the token for it. */
+    USED_MS_PER_S = 900, /* A token is used for nine tenths of its life. */
+};
+
+void fcm_access_close(struct fcm_access *access)
+{
+    CHECK(!access->fetching);
+    buf_free(&access->form);
+    buf_free(&access->token);
+}
+
+/* It stands in a header. */
+static bool token_good(const char *token)
+{
+    if (token == NULL || token[0] == '\0') return false;
+    while (*token > ' ' && *token < 0x7f)
+        token++;
+    return *token == '\0';
+}
+
+static bool token_take(struct fcm_access *access, struct slice answer)
+{
+    json_t *tree = json_loadb(answer.data, answer.len, 0, NULL);
+    const char *token = json_string_value(json_object_get(tree, "access_token"));
+    json_int_t life_s = json_integer_value(json_object_get(tree, "expires_in"));
+    bool good = token_good(token) && life_s > 0;
+    if (good) {
+        buf_keep(&access->token, slice_str(token));
+        if (life_s > LIFE_S_MAX) life_s = LIFE_S_MAX;
+        access->until_ms = env_now_ms(access->worker->env) + (uint64_t)life_s * USED_MS_PER_S;
+    }
+    json_decref(tree);
+    return good;
+}
+
+static void fetch_done(struct outgoing_request *request)
+{
+    struct fcm_access *access = CONTAINER_OF(request, struct fcm_access, request);
+    enum notice_end end = notice_end_of(request->status);
+    if (end == NOTICE_REQUEST) end = NOTICE_CREDENTIALS; /* OAuth says that by a 400. */
+    if (end == NOTICE_SENT && !token_take(access, buf_bytes(&request->answer))) {
+        end = NOTICE_SERVER;
+        request->answer.len = 0; /* It may have a secret, and would be in the log. */
+    }
+    struct outgoing_request ended = *request; /* The next fetch may begin meanwhile. */
+    access->fetching = false;
+    access->fetched(access, end, &ended);
+    buf_free(&ended.answer);
+}
+
+static void form_write(struct fcm_access *access)
+{
+    static const char GRANT[] =
+        "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer&assertion=";
+    const struct front_fcm *config = access->config;
+    uint64_t now_s = (uint64_t)env_wall_ms(access->worker->env) / 1000;
+    struct buf claims = {0};
+    out_object(&claims);
+    out_key_string(&claims, "iss", slice_str(config->email));
+    out_key_string(&claims, "scope", slice_str(SCOPE));
+    out_key_string(&claims, "aud", slice_str(config->token_url));
+    out_key_uint(&claims, "iat", now_s);
+    out_key_uint(&claims, "exp", now_s + LIFE_S_MAX);
+    out_object_end(&claims);
+    buf_keep(&access->form, slice_str(GRANT));
+    jws_sign(config->key, config->key_id, buf_bytes(&claims), &access->form);
+    buf_free(&claims);
+}
+
+int fcm_access_get(struct fcm_access *access, const struct front_fcm *config, struct slice *token)
+{
+    static const char *const HEADERS[] = {"Content-Type: application/x-www-form-urlencoded", NULL};
+    struct worker *worker = access->worker;
+    if (access->fetching) return ERR_BUSY;
+    if (access->config == config && env_now_ms(worker->env) < access->until_ms) {
+        *token = buf_bytes(&access->token);
+        return 0;
+    }
+    access->config = config;
+    access->until_ms = 0;
+    form_write(access);
+    access->request = (struct outgoing_request){.reach = &worker->front->config->reach,
+                                                .url = config->token_url,
+                                                .headers = HEADERS,
+                                                .body = buf_bytes(&access->form),
+                                                .done = fetch_done};
+    access->fetching = outgoing_ask(worker->jobs.outgoing, &access->request) == 0;
+    return access->fetching ? ERR_BUSY : ERR_IO;
+}
+
+void fcm_access_refused(struct fcm_access *access, const char *header)
+{
+    if (slice_equal(slice_str(strrchr(header, ' ') + 1), buf_bytes(&access->token)))
+        access->until_ms = 0;
+}

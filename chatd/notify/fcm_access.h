@@ -1,0 +1,36 @@
+/* chatd/notify/fcm_access.h -- the access token that FCM wants: fetched with the key of a service
+ * account when it is first needed, and kept until shortly before it ends.
+ *
+ * Owns:   the token, and one request. Borrows: the worker. Thread: the worker's.
+ * Format: RFC 7523, as Google's "Using OAuth 2.0 for server to server applications" has it. */
+#ifndef CHATD_NOTIFY_FCM_ACCESS_H_
+#define CHATD_NOTIFY_FCM_ACCESS_H_
+
+#include "chatd/config/config_notices.h"
+#include "chatd/net/outgoing.h"
+#include "chatd/notify/notice.h"
+
+struct worker;
+
+struct fcm_access {
+    struct worker *worker;
+    /* A fetch ended. NOTICE_SENT: there is a token; else why there is none. */
+    void (*fetched)(struct fcm_access *access, enum notice_end end,
+                    const struct outgoing_request *request);
+    const struct front_fcm *config; /* Private, as the rest: what the token is for. */
+    bool fetching;
+    struct outgoing_request request;
+    struct buf form, token;
+    uint64_t until_ms;
+};
+/* After outgoing_destroy. */
+void fcm_access_close(struct fcm_access *access);
+
+/* 0: *token is borrowed until the next turn. ERR_BUSY: ask again when fetched has run. ERR_IO: it
+ * cannot be fetched now. config: borrowed as long as access lives. */
+MUST_CHECK int fcm_access_get(struct fcm_access *access, const struct front_fcm *config,
+                              struct slice *token);
+/* FCM refused the token with which this header ends. */
+void fcm_access_refused(struct fcm_access *access, const char *header);
+
+#endif /* CHATD_NOTIFY_FCM_ACCESS_H_ */

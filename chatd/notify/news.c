@@ -1,0 +1,111 @@
+/* chatd/notify/news.c -- see news.h. Calls jansson. */
+#include "chatd/notify/news.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+
+#include "chatd/proto/out.h"
+
+void batch_release(struct batch *batch)
+{
+    if (--batch->uses > 0) return;
+    if (batch->arg != NULL) batch->over(batch->arg);
+    free(batch);
+}
+
+/* At most max bytes, and no part of a letter. Control characters become spaces, but for the ends of
+ * lines where there may be several: in JSON each would take six bytes. */
+static void put_text(struct buf *out, struct slice text, size_t max, bool lines)
+{
+    if (text.len > max) text.len = max;
+    const uint8_t *at = text.data;
+    for (size_t i = 0, len = utf8_valid_bytes(text); i < len; i++)
+        buf_u8(out, at[i] >= ' ' || (lines && at[i] == '\n') ? at[i] : ' ');
+}
+
+/* What was said, or the name of the first file. */
+static void read_text(struct news *news, const struct record_view *record)
+{
+    struct slice body = event_body(record), media = {"", 0};
+    json_t *tree = json_loadb(body.data, body.len, JSON_DISABLE_EOF_CHECK, NULL);
+    json_t *files =
+        event_beside(record, "media", &media) ? json_loadb(media.data, media.len, 0, NULL) : NULL;
+    const char *text = json_string_value(json_object_get(tree, "text"));
+    if (text == NULL || text[0] == '\0')
+        text = json_string_value(json_object_get(json_array_get(files, 0), "name"));
+    if (text != NULL) put_text(&news->text, slice_str(text), NEWS_TEXT_BYTES_MAX, true);
+    json_decref(tree);
+    json_decref(files);
+}
+
+struct news *news_make(struct slice chat, const struct record_view *record)
+{
+    struct slice by = event_user(record), imported_at;
+    if (record->kind != EVENT_MSG || (record->flags & RECORD_ERASED) != 0) return NULL;
+    if (event_beside(record, "at", &imported_at)) return NULL;
+    if (!id_valid(by) || chat.len > CHAT_BYTES_MAX) return NULL;
+    struct news *news = mem_zero(sizeof(*news));
+    news->uses = 1;
+    news->seq = record->seq;
+    news->time_ms = record->time_ms;
+    memcpy(news->chat, chat.data, chat.len);
+    news->chat_len = (uint8_t)chat.len;
+    memcpy(news->by, by.data, by.len);
+    news->by_len = (uint8_t)by.len;
+    buf_put(&news->tags, record->tags.data, record->tags.len);
+    read_text(news, record);
+    return news;
+}
+
+void news_edit(struct news *news, const struct record_view *edit)
+{
+    news->text.len = 0;
+    read_text(news, edit);
+}
+
+struct news *news_withdrawal(struct slice chat, seq_t seq)
+{
+    struct news *news = mem_zero(sizeof(*news));
+    *news = (struct news){.uses = 1, .withdrawal = true, .seq = seq, .chat_len = (uint8_t)chat.len};
+    memcpy(news->chat, chat.data, chat.len);
+    return news;
+}
+
+void news_release(struct news *news)
+{
+    if (--news->uses > 0) return;
+    buf_free(&news->tags);
+    buf_free(&news->name);
+    buf_free(&news->title);
+    buf_free(&news->text);
+    buf_free(&news->notice);
+    free(news);
+}
+
+bool news_mentions(const struct news *news, struct slice user)
+{
+    struct reader r = reader_of(buf_bytes(&news->tags));
+    for (uint64_t left = read_varint(&r); left > 0 && !r.failed; left--) {
+        struct slice tag = read_slice(&r, news->tags.len);
+        if (slice_equal(tag, user) || slice_equal(tag, slice_str(MENTION_ALL))) return true;
+    }
+    return false;
+}
+
+void news_write(struct news *news, enum org_notices shown, struct slice name, struct slice title)
+{
+    struct buf *out = &news->notice;
+    if (shown != NOTICES_BARE) {
+        put_text(&news->name, name.len > 0 ? name : news_by(news), NEWS_NAME_BYTES_MAX, false);
+        put_text(&news->title, title, NEWS_NAME_BYTES_MAX, false);
+    }
+    if (shown != NOTICES_WHOLE) news->text.len = 0;
+    out_object(out);
+    out_key_string(out, "c", news_chat(news));
+    out_key_uint(out, "s", news->seq);
+    out_key_uint(out, "ts", (uint64_t)news->time_ms);
+    if (news->name.len > 0) out_key_string(out, "name", buf_bytes(&news->name));
+    if (news->title.len > 0) out_key_string(out, "title", buf_bytes(&news->title));
+    if (shown == NOTICES_WHOLE) out_key_string(out, "text", buf_bytes(&news->text));
+    out_object_end(out);
+}

@@ -1,0 +1,105 @@
+/* chatd/notify/service.c -- see service.h.
+ *
+ * Invariant: a service is in the ring exactly when it has a queue, and room for a request. */
+#include "chatd/notify/service.h"
+
+#include <stdlib.h>
+#include <uthash.h>
+#include <utlist.h>
+
+#include "chatd/net/url.h"
+
+struct service {
+    UT_hash_handle hh;
+    struct service *prev, *next; /* In the ring. */
+    bool in_ring;
+    struct service_place *queue;
+    unsigned uses, asked_count;
+    bool unanswered;               /* Its last request was. */
+    uint64_t heard_ms;             /* Its last answer, or when it got something to do. */
+    char name[1 + URL_HOST_BYTES]; /* A digit for the provider, and the host. */
+};
+
+static void service_settle(struct services *all, struct service *service)
+{
+    bool ready = service->queue != NULL && service->asked_count < SERVICE_ASKED_MAX;
+    if (service->in_ring == ready) return;
+    service->in_ring = ready;
+    if (ready)
+        DL_APPEND(all->ring, service);
+    else
+        DL_DELETE(all->ring, service);
+}
+
+static bool service_idle(const struct service *service)
+{
+    return service->queue == NULL && service->asked_count == 0;
+}
+
+void service_join(struct services *all, struct service_place *place, enum notice_way way,
+                  const char *url)
+{
+    char name[1 + URL_HOST_BYTES] = {(char)('0' + way)};
+    if (!url_host(url, "http", name + 1)) name[1] = '\0';
+    HASH_FIND_STR(all->by_name, name, place->service);
+    if (place->service == NULL) {
+        place->service = mem_zero(sizeof(*place->service));
+        memcpy(place->service->name, name, sizeof(name));
+        HASH_ADD_STR(all->by_name, name, place->service);
+    }
+    place->service->uses++;
+}
+
+void service_leave(struct services *all, struct service_place *place)
+{
+    if (--place->service->uses > 0) return;
+    CHECK(service_idle(place->service));
+    HASH_DEL(all->by_name, place->service);
+    free(place->service);
+}
+
+void service_queue(struct services *all, struct service_place *place, uint64_t now_ms)
+{
+    if (service_idle(place->service)) place->service->heard_ms = now_ms;
+    DL_APPEND(place->service->queue, place);
+    service_settle(all, place->service);
+}
+
+void service_cancel(struct services *all, struct service_place *place)
+{
+    DL_DELETE(place->service->queue, place);
+    service_settle(all, place->service);
+}
+
+struct service_place *service_next(struct services *all)
+{
+    struct service *service = all->ring;
+    if (service == NULL) return NULL;
+    struct service_place *place = service->queue;
+    DL_DELETE(all->ring, service);
+    service->in_ring = false;
+    service->asked_count++;
+    service_cancel(all, place); /* The service goes to the end of the ring. */
+    return place;
+}
+
+void service_unasked(struct services *all, struct service_place *place)
+{
+    place->service->asked_count--;
+    service_settle(all, place->service);
+}
+
+void service_ended(struct services *all, struct service_place *place, bool answered,
+                   uint64_t now_ms)
+{
+    place->service->unanswered = !answered;
+    place->service->heard_ms = now_ms;
+    service_unasked(all, place);
+}
+
+bool service_down(const struct service_place *place, uint64_t now_ms)
+{
+    const struct service *service = place->service;
+    return service->unanswered ||
+           (!service_idle(service) && now_ms - service->heard_ms >= SERVICE_SILENT_MS);
+}

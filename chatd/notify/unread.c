@@ -1,0 +1,327 @@
+/* chatd/notify/unread.c -- see unread.h. Calls replies and the log client.
+ *
+ * What is written counts here at once, and comes back by the tail. Whatever comes by the tail is
+ * compared with the chat's read cursor once: it may have been read before it was written, or while
+ * no worker looked. */
+#include "chatd/notify/unread.h"
+
+#include <stdlib.h>
+#include <utlist.h>
+
+struct unread_chat {
+    struct unread_chat *next;
+    struct unread_value first;
+    seq_t last;
+    int64_t last_ms;
+    bool checked;
+    bool held; /* The channel is read, and only a mention in a thread keeps the chat. */
+    uint8_t len;
+    char name[];
+};
+
+struct unread {
+    unsigned uses, count;
+    struct client *client;
+    const struct unread_calls *calls;
+    void *arg; /* NULL: closed. */
+    struct unread_chat *chats;
+    char user[ID_BYTES_MAX];
+    uint8_t user_len;
+};
+
+/* A request about one chat. */
+struct errand {
+    struct unread *unread;
+    struct batch *batch;
+    seq_t seq;
+    struct client_txn txn;
+    struct replies_query query;
+    char chat[CHAT_BYTES_MAX];
+    uint8_t chat_len;
+};
+
+int unread_decode(struct slice value, struct unread_value *out)
+{
+    struct reader r = reader_of(value);
+    struct unread_value made = {.seq = read_varint(&r)};
+    made.time_ms = (int64_t)read_bounded(&r, INT64_MAX);
+    if (r.failed) return ERR_CORRUPT;
+    *out = made;
+    return 0;
+}
+
+static struct slice user_of(const struct unread *unread)
+{
+    return (struct slice){unread->user, unread->user_len};
+}
+
+/* ---- the list ---- */
+
+static struct unread_chat *chat_find(const struct unread *unread, struct slice name)
+{
+    struct unread_chat *chat = unread->chats;
+    while (chat != NULL && !slice_equal((struct slice){chat->name, chat->len}, name))
+        chat = chat->next;
+    return chat;
+}
+
+static struct unread_chat *chat_add(struct unread *unread, struct slice name)
+{
+    struct unread_chat *chat = mem_zero(sizeof(*chat) + name.len);
+    memcpy(chat->name, name.data, name.len);
+    chat->len = (uint8_t)name.len;
+    LL_PREPEND(unread->chats, chat);
+    unread->count++;
+    return chat;
+}
+
+static void chat_remove(struct unread *unread, struct unread_chat *chat)
+{
+    if (chat == NULL) return;
+    LL_DELETE(unread->chats, chat);
+    unread->count--;
+    free(chat);
+}
+
+void unread_reset(struct unread *unread)
+{
+    while (unread->chats != NULL)
+        chat_remove(unread, unread->chats);
+}
+
+void unread_item(struct unread *unread, const struct item_view *item)
+{
+    struct unread_value first;
+    struct slice name;
+    if (chat_key_is(item->key, 'c', &name)) { /* They may have left it. */
+        struct unread_chat *chat = chat_find(unread, name);
+        if (chat != NULL) chat->checked = false;
+    } else if (chat_key_is(item->key, UNREAD_LETTER, &name) && name.len <= CHAT_BYTES_MAX) {
+        struct unread_chat *chat = chat_find(unread, name);
+        if (item->dropped || unread_decode(item->value, &first) != 0) {
+            chat_remove(unread, chat);
+            return;
+        }
+        if (chat == NULL) chat = chat_add(unread, name);
+        if (chat->last < first.seq) {
+            chat->last = first.seq;
+            chat->last_ms = first.time_ms;
+        }
+        chat->first = first;
+        chat->checked = false;
+    }
+}
+
+/* ---- writing ---- */
+
+static struct errand *errand_make(struct unread *unread, struct slice chat)
+{
+    struct errand *errand = mem_zero(sizeof(*errand));
+    errand->unread = unread;
+    unread_use(unread);
+    memcpy(errand->chat, chat.data, chat.len);
+    errand->chat_len = (uint8_t)chat.len;
+    return errand;
+}
+
+static struct slice errand_chat(const struct errand *errand)
+{
+    return (struct slice){errand->chat, errand->chat_len};
+}
+
+static void errand_free(struct errand *errand)
+{
+    if (errand->batch != NULL) batch_release(errand->batch);
+    unread_release(errand->unread);
+    replies_query_free(&errand->query);
+    free(errand);
+}
+
+/* Set the chat's attribute to first; or drop it, if it is that still. */
+static void errand_write(struct errand *errand, struct unread_value first, bool drop)
+{
+    char stream[USER_STREAM_BYTES], key[CHAT_KEY_BYTES];
+    struct buf value = {0};
+    buf_varint(&value, first.seq);
+    buf_varint(&value, (uint64_t)first.time_ms);
+    const struct txn_check same = {.kind = TXN_IF_EQUALS,
+                                   .key = chat_key(key, UNREAD_LETTER, errand_chat(errand)),
+                                   .value = buf_bytes(&value)};
+    const struct txn_set set = {.key = same.key, .value = same.value},
+                         unset = {.key = same.key, .flags = TXN_SET_DROP};
+    const struct txn txn = {.stream = user_stream(stream, user_of(errand->unread)),
+                            .checks = &same,
+                            .checks_count = drop,
+                            .sets = drop ? &unset : &set,
+                            .sets_count = 1};
+    errand->txn.txn = &txn;
+    client_txn(errand->unread->client, &errand->txn);
+    buf_free(&value);
+}
+
+/* What failed is written with the chat's next message. */
+static void added(struct client_txn *txn, int err, const struct outcome *outcome, uint32_t after_ms)
+{
+    struct errand *errand = CONTAINER_OF(txn, struct errand, txn);
+    struct unread *unread = errand->unread;
+    (void)after_ms;
+    if (err != 0 || outcome->status != 0)
+        chat_remove(unread, chat_find(unread, errand_chat(errand)));
+    else if (unread->arg != NULL)
+        unread->calls->added(unread->arg, errand->batch);
+    errand_free(errand);
+}
+
+/* Writing the attribute makes the chat new for the next digest. batch: may be NULL. */
+static void chat_write(struct unread *unread, struct unread_chat *chat, seq_t first,
+                       struct batch *batch)
+{
+    chat->first = (struct unread_value){first, chat->last_ms};
+    chat->held = false;
+    chat->checked = true; /* Until it comes back. */
+    struct errand *errand = errand_make(unread, (struct slice){chat->name, chat->len});
+    errand->batch = batch;
+    if (batch != NULL) batch_use(batch);
+    errand->txn.done = added;
+    errand_write(errand, chat->first, false);
+}
+
+bool unread_add(struct unread *unread, struct news *news)
+{
+    struct unread_chat *chat = chat_find(unread, news_chat(news));
+    bool write = chat == NULL || (chat->held && chat->last < news->seq);
+    if (chat == NULL && unread->count >= UNREAD_CHATS_MAX) return false;
+    if (chat == NULL) chat = chat_add(unread, news_chat(news));
+    if (chat->last < news->seq) {
+        chat->last = news->seq;
+        chat->last_ms = news->time_ms;
+    }
+    if (write) chat_write(unread, chat, news->seq, news->batch);
+    return write;
+}
+
+/* A chat that is unread again has a later notice. What failed is found when the tail begins anew.
+ */
+static void dropped(struct client_txn *txn, int err, const struct outcome *outcome,
+                    uint32_t after_ms)
+{
+    struct errand *errand = CONTAINER_OF(txn, struct errand, txn);
+    struct unread *unread = errand->unread;
+    (void)after_ms;
+    if (err == 0 && outcome->status == 0 && unread->arg != NULL &&
+        chat_find(unread, errand_chat(errand)) == NULL)
+        unread->calls->withdrawn(unread->arg, errand_chat(errand), errand->seq);
+    errand_free(errand);
+}
+
+static void chat_withdraw(struct unread *unread, struct unread_chat *chat, seq_t seq)
+{
+    struct errand *errand = errand_make(unread, (struct slice){chat->name, chat->len});
+    errand->seq = seq;
+    errand->txn.done = dropped;
+    errand_write(errand, chat->first, true);
+    chat_remove(unread, chat);
+}
+
+/* ---- how far they have read ---- */
+
+seq_t unread_thread_mention(const struct replies_query *loaded)
+{
+    seq_t oldest = 0;
+    for (unsigned i = 0; i < loaded->replies.count; i++) {
+        const struct unread_reply *reply = &loaded->replies.all[i];
+        bool recent = reply->time_ms > loaded->head.time_ms - UNREAD_THREAD_MS;
+        if (reply->mention && recent && !reply->deleted && (oldest == 0 || reply->seq < oldest))
+            oldest = reply->seq;
+    }
+    return oldest;
+}
+
+/* The last notification is read with the channel, or, if it was a reply and nothing else is unread,
+ * with its thread. */
+static bool chat_is_read(const struct unread_chat *chat, const struct replies_query *loaded)
+{
+    if (unread_thread_mention(loaded) != 0) return false;
+    if (loaded->reads.channel >= chat->last) return true;
+    return loaded->probe == chat->last && loaded->probe_thread != 0 &&
+           thread_reads_of(&loaded->reads, loaded->probe_thread) >= chat->last &&
+           loaded->replies.count == 0 && loaded->read_ordinal >= loaded->head.ordinal;
+}
+
+static void checked(struct replies_query *query, int err)
+{
+    struct errand *errand = CONTAINER_OF(query, struct errand, query);
+    struct unread *unread = errand->unread;
+    struct unread_chat *chat = unread->arg == NULL ? NULL : chat_find(unread, errand_chat(errand));
+    bool left = err == ERR_REJECTED || err == ERR_NO_STREAM;
+    seq_t read = query->reads.channel;
+    if (chat != NULL && (left || (err == 0 && chat_is_read(chat, query))))
+        chat_withdraw(unread, chat, read > chat->last ? read : chat->last);
+    else if (chat != NULL && err != 0)
+        chat->checked = false;
+    else if (chat != NULL && read >= chat->last)
+        chat->held = true;
+    else if (chat != NULL && read >= chat->first.seq)
+        chat_write(unread, chat, read + 1, NULL); /* A newer message overtook the read mark. */
+    errand_free(errand);
+}
+
+static void chat_check(struct unread *unread, struct unread_chat *chat)
+{
+    struct errand *errand = errand_make(unread, (struct slice){chat->name, chat->len});
+    chat->checked = true;
+    errand->query = (struct replies_query){.client = unread->client,
+                                           .chat = errand_chat(errand),
+                                           .user = user_of(unread),
+                                           .brief = true,
+                                           .probe = chat->last,
+                                           .done = checked};
+    replies_ask(&errand->query);
+}
+
+void unread_read(struct unread *unread, struct slice name, seq_t seq)
+{
+    struct unread_chat *chat = chat_find(unread, name);
+    if (chat != NULL && seq >= chat->first.seq) chat_check(unread, chat);
+}
+
+void unread_check(struct unread *unread)
+{
+    for (struct unread_chat *chat = unread->chats; chat != NULL; chat = chat->next)
+        if (!chat->checked) chat_check(unread, chat);
+}
+
+/* ---- life ---- */
+
+struct unread *unread_open(struct client *client, struct slice user,
+                           const struct unread_calls *calls, void *arg)
+{
+    struct unread *unread = mem_zero(sizeof(*unread));
+    *unread = (struct unread){
+        .uses = 1, .client = client, .calls = calls, .arg = arg, .user_len = (uint8_t)user.len};
+    memcpy(unread->user, user.data, user.len);
+    return unread;
+}
+
+void unread_close(struct unread *unread)
+{
+    unread->arg = NULL;
+    unread_release(unread);
+}
+
+void unread_use(struct unread *unread)
+{
+    unread->uses++;
+}
+
+void unread_release(struct unread *unread)
+{
+    if (--unread->uses > 0) return;
+    unread_reset(unread);
+    free(unread);
+}
+
+unsigned unread_count(const struct unread *unread)
+{
+    return unread->count < UNREAD_CHATS_MAX ? unread->count : UNREAD_CHATS_MAX;
+}

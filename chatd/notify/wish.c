@@ -1,0 +1,126 @@
+/* chatd/notify/wish.c -- see wish.h. Calls ICU, which knows the zones. */
+#include "chatd/notify/wish.h"
+
+#include <stdlib.h>
+#include <unicode/ucal.h>
+#include <unicode/ustring.h>
+
+#include "chatd/proto/out.h"
+
+const char *const WISH_RULE_NAMES[WISH_RULES] = {"all", "mentions", "nothing"};
+
+struct slice wish_device_key(char out[WISH_KEY_BYTES], struct slice device)
+{
+    memcpy(out, WISH_DEVICE, strlen(WISH_DEVICE));
+    memcpy(out + strlen(WISH_DEVICE), device.data, device.len);
+    return (struct slice){out, strlen(WISH_DEVICE) + device.len};
+}
+
+bool wish_way_open(const struct front_apps *apps, enum notice_way way)
+{
+    if (way == NOTICE_APNS) return apps->apns.server != NULL;
+    return way == NOTICE_FCM ? apps->fcm.server != NULL : way == NOTICE_WEBPUSH;
+}
+
+void subscription_encode(const struct subscription *subscription, struct buf *out)
+{
+    buf_u64(out, (uint64_t)subscription->made_ms);
+    if (subscription->way != NOTICE_WEBPUSH)
+        buf_varint(out, WISH_ADDRESS_BYTES_MAX + subscription->way);
+    buf_slice(out, subscription->address);
+    buf_slice(out, subscription->browser);
+    if (subscription->way != NOTICE_WEBPUSH) return;
+    buf_slice(out, subscription->site);
+    buf_put(out, subscription->keys.point, WEBPUSH_POINT_BYTES);
+    buf_put(out, subscription->keys.auth, WEBPUSH_AUTH_BYTES);
+}
+
+int subscription_decode(struct slice value, struct subscription *out)
+{
+    struct reader r = reader_of(value);
+    struct subscription made = {.made_ms = (int64_t)read_u64(&r)};
+    struct reader behind = r;
+    uint64_t first = read_bounded(&behind, WISH_ADDRESS_BYTES_MAX + NOTICE_FCM);
+    if (first > WISH_ADDRESS_BYTES_MAX) {
+        made.way = (enum notice_way)(first - WISH_ADDRESS_BYTES_MAX);
+        r = behind;
+    }
+    made.address = read_slice(&r, WISH_ADDRESS_BYTES_MAX);
+    made.browser = read_slice(&r, ID_BYTES_MAX);
+    if (made.way == NOTICE_WEBPUSH) {
+        made.site = read_slice(&r, WISH_SITE_BYTES_MAX);
+        struct slice point = read_bytes(&r, WEBPUSH_POINT_BYTES);
+        struct slice auth = read_bytes(&r, WEBPUSH_AUTH_BYTES);
+        if (r.failed) return ERR_CORRUPT;
+        memcpy(made.keys.point, point.data, point.len);
+        memcpy(made.keys.auth, auth.data, auth.len);
+    }
+    if (r.failed) return ERR_CORRUPT;
+    *out = made;
+    return 0;
+}
+
+void wish_encode(const struct wish *wish, struct buf *out)
+{
+    buf_u8(out, (uint8_t)wish->rule);
+    buf_u16(out, wish->from);
+    buf_u16(out, wish->to);
+    buf_slice(out, slice_str(wish->zone));
+}
+
+int wish_decode(struct slice value, struct wish *out)
+{
+    struct reader r = reader_of(value);
+    struct wish made = {.rule = read_u8(&r)};
+    made.from = read_u16(&r);
+    made.to = read_u16(&r);
+    struct slice zone = read_slice(&r, WISH_ZONE_BYTES_MAX);
+    if (r.failed || made.rule >= WISH_RULES || made.from >= DAY_MINUTES || made.to >= DAY_MINUTES)
+        return ERR_CORRUPT;
+    memcpy(made.zone, zone.data, zone.len);
+    *out = made;
+    return 0;
+}
+
+int64_t wish_time(struct slice value)
+{
+    char digits[NUMBER_BYTES_MAX + 1] = "";
+    if (value.len > 0 && value.len < sizeof(digits)) memcpy(digits, value.data, value.len);
+    return strtoll(digits, NULL, 10);
+}
+
+/* In UTC when there is no such zone. */
+static unsigned minute_of_day(const char *zone, int64_t now_ms)
+{
+    UChar name[WISH_ZONE_BYTES_MAX + 1];
+    UErrorCode code = U_ZERO_ERROR;
+    int32_t len = 0;
+    u_strFromUTF8(name, ARRAY_COUNT(name), &len, zone, -1, &code);
+    if (U_FAILURE(code) || len == 0) u_uastrcpy(name, "UTC");
+    code = U_ZERO_ERROR;
+    UCalendar *day = ucal_open(name, -1, "en", UCAL_GREGORIAN, &code);
+    CHECK(day != NULL && U_SUCCESS(code));
+    ucal_setMillis(day, (UDate)now_ms, &code);
+    int32_t hour = ucal_get(day, UCAL_HOUR_OF_DAY, &code);
+    int32_t minute = ucal_get(day, UCAL_MINUTE, &code);
+    CHECK(U_SUCCESS(code));
+    ucal_close(day);
+    return (unsigned)(hour * 60 + minute);
+}
+
+bool wish_quiet(const struct wish *wish, int64_t now_ms)
+{
+    if (wish->from == wish->to) return false;
+    unsigned minute = minute_of_day(wish->zone, now_ms);
+    if (wish->from < wish->to) return minute >= wish->from && minute < wish->to;
+    return minute >= wish->from || minute < wish->to; /* Over midnight. */
+}
+
+bool wish_tells(const struct wish *wish, enum mine_rule rule, bool muted, bool mentioned,
+                bool direct)
+{
+    if (rule == MINE_DEFAULT && wish->rule == WISH_NOTHING) return false;
+    if (rule == MINE_NOTHING) return false;
+    if (muted || rule == MINE_MENTIONS) return mentioned;
+    return mentioned || direct || rule == MINE_ALL || wish->rule == WISH_ALL;
+}

@@ -1,0 +1,189 @@
+/* chatd/routes.c -- what is asked over HTTP, under /v1/: which operation it is, and who asks.
+ *
+ * POST /v1/<operation> has the fields as its body. A few that only read can be had by GET, with the
+ * fields as the query. /v1/stream, by either, is a connection that only hears: its fields are those
+ * of hello. Tests: http_test. */
+#include <jansson.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "chatd/accounts/signin.h"
+#include "chatd/bots/incoming.h"
+#include "chatd/live/stream.h"
+#include "chatd/live/visit.h"
+#include "chatd/net/http_head.h"
+#include "chatd/notify/unsubscribe.h"
+#include "chatd/proto/out.h"
+#include "chatd/rpc/anonymous.h"
+#include "chatd/rpc/ops.h"
+#include "chatd/search/find_remote.h"
+#include "chatd/worker.h"
+
+enum { AGENT_BYTES = 128 }; /* Of hello's ua. */
+
+static const struct {
+    const char *path, *op;
+} GETS[] = {{"events", "hist"}, {"inbox", "inbox"}, {"me", "me.get"}, {"stream", "hello"}};
+
+/* They mean nothing without a connection that hears what comes later. */
+static const op_run CONNECTED[] = {op_hello,    op_auth,       op_open,
+                                   op_close,    op_pres_watch, op_pres_unwatch,
+                                   op_pres_set, op_call_join,  op_call_leave};
+
+/* The operation, or NULL: *fault says why there is none. */
+static const struct op_row *route(const char *path, bool post, struct fault *fault)
+{
+    const char *name = post ? path : NULL;
+    for (size_t i = 0; i < ARRAY_COUNT(GETS) && !post; i++)
+        if (strcmp(GETS[i].path, path) == 0) name = GETS[i].op;
+    const struct op_row *row = name == NULL ? NULL : op_row_find(name);
+    for (size_t i = 0; i < ARRAY_COUNT(CONNECTED) && row != NULL && post; i++)
+        if (row->run == CONNECTED[i]) {
+            (void)fault_set(fault, FAULT_OP, "%s needs a WebSocket", name);
+            return NULL;
+        }
+    if (row == NULL && op_row_find(path) != NULL)
+        (void)fault_set(fault, FAULT_OP, "%s is asked by POST", path);
+    else if (row == NULL)
+        (void)fault_set(fault, FAULT_OP, "unknown operation: %.64s", path);
+    return row;
+}
+
+/* ---- who asks ---- */
+
+/* Those that name none have one for each token: their numbers are apart. */
+static struct slice device_of(struct worker *worker, const struct asked *asked, struct slice token,
+                              char out[ID_BYTES_MAX + 1])
+{
+    uint8_t digest[SHA_BYTES];
+    if (asked->device.data != NULL) return asked->device;
+    if (auth_device(token, out)) return slice_str(out);
+    sha_256(&worker->visits.sha, token, digest);
+    snprintf(out, ID_BYTES_MAX + 1, "http-%016llx", (unsigned long long)get_u64(digest));
+    return slice_str(out);
+}
+
+/* False: neither a token nor a cookie. */
+static bool visitor_of(struct worker *worker, const struct asked *asked, struct visitor *out,
+                       char device[ID_BYTES_MAX + 1])
+{
+    static const char BEARER[] = "bearer ";
+    const char *text = asked->authorization.data;
+    size_t skip = strlen(BEARER);
+    *out =
+        (struct visitor){.token = asked->cookie, .address = asked->address, .kind = VISIT_BROWSER};
+    if (text == NULL && asked->cookie.len == 0) return false;
+    if (text != NULL) {
+        out->kind = VISIT_TOKEN;
+        if (asked->authorization.len <= skip || strncasecmp(text, BEARER, skip) != 0) return false;
+        while (text[skip] == ' ' && skip + 1 < asked->authorization.len)
+            skip++;
+        out->token = (struct slice){text + skip, asked->authorization.len - skip};
+    }
+    out->device = device_of(worker, asked, out->token, device);
+    out->agent = asked->agent;
+    out->origin = asked->origin;
+    if (out->agent.len > AGENT_BYTES) out->agent.len = AGENT_BYTES;
+    out->agent.len = utf8_valid_bytes(out->agent);
+    return true;
+}
+
+/* ---- fields ---- */
+
+/* A value of the query, which has no types: text where the field is one. */
+static void put_value(const struct op_row *row, struct slice name, struct slice value,
+                      struct buf *out)
+{
+    static const char *const TEXTS[] = {"string", "chat", "user", "device"};
+    const struct field *field = row->fields;
+    while (field->name != NULL && !slice_equal(name, slice_str(field->name)))
+        field++;
+    bool text = field->name == NULL;
+    for (size_t i = 0; i < ARRAY_COUNT(TEXTS) && !text; i++)
+        text = strcmp(field->type, TEXTS[i]) == 0;
+    json_t *tree = text ? NULL : json_loadb(value.data, value.len, JSON_DECODE_ANY, NULL);
+    if (tree == NULL)
+        out_string(out, value);
+    else
+        out_raw(out, value);
+    json_decref(tree);
+}
+
+/* The fields as JSON text. -1: the query is malformed. */
+static int put_fields(const struct op_row *row, const struct asked *asked, struct buf *out)
+{
+    struct slice query = asked->query;
+    struct buf name = {0}, value = {0};
+    if (asked->post && asked->body.len > 0) {
+        buf_put(out, asked->body.data, asked->body.len);
+        return 0;
+    }
+    out_object(out);
+    while (http_query_next(&query, &name, &value)) {
+        out_name(out, buf_bytes(&name));
+        put_value(row, buf_bytes(&name), buf_bytes(&value), out);
+        name.len = value.len = 0;
+    }
+    out_object_end(out);
+    buf_free(&name);
+    buf_free(&value);
+    return query.len == 0 ? 0 : -1;
+}
+
+static bool is_files(const char *path)
+{
+    return strcmp(path, "files") == 0 || strncmp(path, "files/", 6) == 0;
+}
+
+static bool is_anonymous(const char *path, bool post)
+{
+    return strncmp(path, HOOK_PATH, strlen(HOOK_PATH)) == 0 || signin_serves(path, post) ||
+           strcmp(path, UNSUBSCRIBE_PATH) == 0;
+}
+
+static void serve_anonymous(struct worker *worker, struct request *request,
+                            const struct asked *asked)
+{
+    bool served = hook_request(worker, request, asked) || signin_request(worker, request, asked) ||
+                  unsubscribe_request(worker, request, asked);
+    CHECK(served);
+}
+
+void ops_request(struct worker *worker, struct request *request, const struct asked *asked)
+{
+    const char *path = request_path(request) + strlen("/v1/");
+    bool stream = strcmp(path, "stream") == 0;
+    char device[ID_BYTES_MAX + 1];
+    struct visitor visitor;
+    struct fault fault = {.kind = FAULT_AUTH};
+    struct buf fields = {0};
+    const struct op_row *row = NULL;
+    bool named = visitor_of(worker, asked, &visitor, device);
+    if (!rate_address(worker, asked->address, &fault))
+        row = NULL;
+    else if (is_anonymous(request_path(request), asked->post)) {
+        anonymous_request(worker, request, asked, serve_anonymous);
+        return;
+    } else if (find_serve(worker, request, asked))
+        return;
+    else if (is_files(path) && (named || asked->head->method == HTTP_OPTIONS)) {
+        files_request(worker, request, asked, &visitor);
+        return;
+    } else if (named)
+        row = route(path, asked->post && !stream, &fault);
+    else
+        (void)fault_set(&fault, FAULT_AUTH,
+                        "the header Authorization: Bearer TOKEN is needed, or the cookie of a "
+                        "browser that is signed in, from a page of this server");
+    if (row != NULL && put_fields(row, asked, &fields) != 0) {
+        (void)fault_set(&fault, FAULT_FRAME, "the query is malformed");
+        row = NULL;
+    }
+    if (row == NULL)
+        request_refuse(request, &fault);
+    else if (stream)
+        stream_ask(worker, request, &visitor, buf_bytes(&fields), asked->last_event);
+    else
+        visit_ask(worker, request, &visitor, row->name, buf_bytes(&fields));
+    buf_free(&fields);
+}

@@ -1,0 +1,14 @@
+target_sources(parley_chat PRIVATE
+  find_remote.c
+  gather.c
+  index.c
+  look.c
+  lookers.c
+  op_directory.c
+  op_search.c
+  remains.c
+  shelf.c
+  sift.c
+  sql.c
+  terms.c
+  wipe.c)

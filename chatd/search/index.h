@@ -1,0 +1,41 @@
+/* chatd/search/index.h -- a front-end's search index: a thread that keeps it, and connections for
+ * those who search.
+ *
+ * It holds what everybody wrote, in a folder of its own that can be deleted at any time: all in it
+ * comes from the cluster. Front-ends share nothing: each that has one has a whole one.
+ *
+ *     gather (its thread) -> shelf (a lane) -> the file -> look (workers of whoever searches)
+ *
+ * Owns:   its thread, with a loop and a client of the log store; the folder. Borrows: the config,
+ *         while it lives.
+ * Thread: main's.
+ * Errors: what is wrong with the folder stands in the log, and is tried again; searches fail.
+ * Tests:  index_test, search_test. */
+#ifndef CHATD_SEARCH_INDEX_H_
+#define CHATD_SEARCH_INDEX_H_
+
+#include "chatd/search/lookers.h"
+#include "raft/program/logging.h"
+
+struct tls_keys;
+
+struct index_config {
+    const char *folder; /* Absolute; made if it is not there. */
+    const struct env_address *nodes;
+    unsigned nodes_count;
+    struct logging logging;
+    size_t memory_bytes;   /* For batches and caches. */
+    struct tls_keys *keys; /* NULL: plain connections. */
+};
+
+struct index;
+
+/* ERR_IO: the system gives no event loop or thread. */
+MUST_CHECK int index_create(const struct index_config *config, struct index **out);
+/* Ends the thread. Nobody searches any more. NULL is fine. */
+void index_destroy(struct index *index);
+
+/* For those who search; it lives as long as index. NULL for NULL. */
+struct lookers *index_lookers(struct index *index);
+
+#endif /* CHATD_SEARCH_INDEX_H_ */

@@ -1,0 +1,435 @@
+/* chatd/search/look.c -- see look.h.
+ *
+ * FTS5 tells candidates: which messages have all the words, or the beginnings that it has lists of.
+ * Their texts tell the rest: phrases, longer beginnings, who wrote them, and where the place is.
+ *
+ * A word that few messages have is looked up once, for all chats. Of a common one that would read
+ * everybody's messages; so the user's chats are looked through one by one, those with the latest
+ * messages first, until none can have a later hit than those found. In both cases a page costs what
+ * it answers, not what the index holds. Without words the messages themselves are gone through,
+ * likewise. */
+#include "chatd/search/look.h"
+
+#include <stdlib.h>
+
+#include "chatd/proto/chat.h"
+#include "chatd/search/shelf.h"
+#include "chatd/search/sql.h"
+
+enum {
+    FEW = 2000,       /* Messages that a word may have to be looked up once for all. */
+    BEST_OF = 1000,   /* Hits that are compared for the best. */
+    STEPS = 2000,     /* Of SQLite's machine, between two looks at the time: less than 1 ms. */
+    LETTERS_LONG = 4, /* FTS5 has lists of beginnings with so many letters, */
+    LETTERS_SHORT = 2 /* and so many. */
+};
+
+enum statement { CHAT_GET, WORDS_ALL, WORDS_IN, MESSAGES_IN, MESSAGE_GET, MESSAGE_AT, STATEMENTS };
+static const char *const TEXTS[STATEMENTS] = {
+    [CHAT_GET] = "SELECT id, ts, shared, title FROM chat WHERE name=?",
+    [WORDS_ALL] = "SELECT rowid FROM word WHERE word MATCH ? ORDER BY rowid DESC LIMIT ?",
+    [WORDS_IN] = ("SELECT rowid FROM word WHERE word MATCH ?1 AND rowid BETWEEN ?2 AND ?3 "
+                  "ORDER BY rowid DESC"),
+    [MESSAGES_IN] = "SELECT id FROM message WHERE id BETWEEN ?2 AND ?3 ORDER BY id DESC",
+    [MESSAGE_GET] = "SELECT ts, user, thread, has, text FROM message WHERE id=?",
+    [MESSAGE_AT] = "SELECT id, ts FROM message WHERE id BETWEEN ? AND ? ORDER BY id DESC LIMIT 1",
+};
+
+struct looker {
+    sqlite3 *db;
+    sqlite3_stmt *statements[STATEMENTS];
+    struct look *look; /* Under way. */
+};
+
+/* One of the user's. */
+struct place {
+    int64_t id, time_ms; /* Of its last message. */
+    seq_t first;         /* That the user may read. */
+    struct slice name;   /* In look->chats. */
+};
+
+/* A search under way. */
+struct search {
+    struct looker *looker;
+    struct look *look;
+    struct buf words; /* For FTS5; empty: there are none. */
+    struct place *places;
+    unsigned places_count;
+    unsigned seen; /* Hits, also those that were not among the first. */
+    int err;
+};
+
+static int late(void *arg)
+{
+    const struct looker *looker = arg;
+    return looker->look != NULL && looker->look->late;
+}
+
+void looker_close(struct looker *looker)
+{
+    for (unsigned i = 0; i < STATEMENTS; i++)
+        (void)sqlite3_finalize(looker->statements[i]);
+    sql_close(looker->db);
+    free(looker);
+}
+
+int looker_open(const char *path, struct looker **out)
+{
+    struct looker *looker = mem_zero(sizeof(*looker));
+    int err = sql_open(path, false, &looker->db);
+    for (unsigned i = 0; i < STATEMENTS && err == 0; i++) {
+        looker->statements[i] = sql_prepare(looker->db, TEXTS[i]);
+        if (looker->statements[i] == NULL) err = ERR_CORRUPT;
+    }
+    if (err != 0) {
+        looker_close(looker);
+        return err;
+    }
+    sqlite3_progress_handler(looker->db, STEPS, late, looker);
+    *out = looker;
+    return 0;
+}
+
+/* ---- what is asked of FTS5 ---- */
+
+static void word_put(struct buf *out, struct slice text, bool begins)
+{
+    if (out->len > 0) buf_put(out, " AND ", 5);
+    buf_u8(out, '"'); /* Terms have no quotes. */
+    buf_put(out, text.data, text.len);
+    buf_u8(out, '"');
+    if (begins) buf_u8(out, '*');
+}
+
+/* The longest beginning of a word that there is a list of; len 0: the word is shorter. */
+static struct slice beginning(const struct term *term)
+{
+    size_t letters = 0, found = 0;
+    for (size_t at = 1; at <= term->len; at++) {
+        if (at < term->len && ((uint8_t)term->text[at] & 0xC0) == 0x80) continue;
+        letters++;
+        if (letters == LETTERS_SHORT || letters == LETTERS_LONG) found = at;
+    }
+    return (struct slice){term->text, found};
+}
+
+static void phrase_put(const struct sift *sift, const struct sift_phrase *phrase, struct buf *out)
+{
+    for (unsigned i = 0; i < phrase->count; i++) {
+        const struct term *term = &sift->terms[phrase->first + i];
+        const struct term *next = i + 1U < phrase->count ? term + 1 : NULL;
+        struct slice text = {term->text, term->len};
+        char pair[2 * TERM_BYTES_MAX];
+        if (term->single && next != NULL && next->single) {
+            memcpy(pair, term->text, term->len);
+            memcpy(pair + term->len, next->text, next->len);
+            word_put(out, (struct slice){pair, (size_t)term->len + next->len}, false);
+            if (i + 2U == phrase->count) i++; /* The last one is in it. */
+        } else if (next == NULL && phrase->begins) {
+            struct slice begin = beginning(term);
+            word_put(out, begin.len > 0 ? begin : text, begin.len > 0);
+        } else {
+            word_put(out, text, false);
+        }
+    }
+}
+
+/* ---- hits ---- */
+
+static int place_order(const struct look_place *a, const struct look_place *b)
+{
+    if (a->time_ms != b->time_ms) return a->time_ms > b->time_ms ? -1 : 1;
+    int order =
+        slice_compare((struct slice){a->chat, a->chat_len}, (struct slice){b->chat, b->chat_len});
+    if (order != 0) return order;
+    return a->seq == b->seq ? 0 : a->seq > b->seq ? -1 : 1;
+}
+
+static bool hit_before(const struct look *look, const struct look_hit *a, const struct look_hit *b)
+{
+    if (look->best && a->score != b->score) return a->score > b->score;
+    return place_order(&a->place, &b->place) < 0;
+}
+
+/* Put hit among the others, and drop what is one too many. It is taken. */
+static void hit_add(struct look *look, struct look_hit *hit)
+{
+    unsigned at = look->hits_count, room = look->limit + 1;
+    while (at > 0 && hit_before(look, hit, &look->hits[at - 1]))
+        at--;
+    if (at == room) {
+        buf_free(&hit->excerpt);
+        return;
+    }
+    if (look->hits_count == room) buf_free(&look->hits[--look->hits_count].excerpt);
+    memmove(&look->hits[at + 1], &look->hits[at], (look->hits_count - at) * sizeof(*hit));
+    look->hits[at] = *hit;
+    look->hits_count++;
+}
+
+/* Whether a hit of this time cannot be among the first ones any more. */
+static bool too_old(const struct search *search, int64_t time_ms)
+{
+    const struct look *look = search->look;
+    if (time_ms < look->sift.from_ms) return true;
+    if (look->best) return search->seen >= BEST_OF;
+    return look->hits_count == look->limit + 1 && time_ms < look->hits[look->limit].place.time_ms;
+}
+
+static bool user_wanted(const struct look *look, struct slice user)
+{
+    bool named = false, found = false;
+    if (look->by_len > 0 && !slice_equal(user, (struct slice){look->by, look->by_len}))
+        return false;
+    for (unsigned i = 0; i < look->sift.names_count; i++)
+        named |= !look->sift.names[i].chat;
+    for (unsigned i = 0; i < look->users_count && !found; i++) {
+        const struct look_user *one = &look->users[i];
+        found = !look->sift.names[one->name].chat &&
+                slice_equal(user, (struct slice){one->user, one->len});
+    }
+    return !named || found;
+}
+
+/* More places, in a shorter text: those are about it. */
+static unsigned score_of(const struct sift_found *found, size_t bytes)
+{
+    unsigned times = found->times < 20 ? found->times : 20;
+    return times * 1000 / (unsigned)(10 + (bytes < 4000 ? bytes : 4000) / 40);
+}
+
+/* Look at a candidate. False: those before it in its chat are too old. */
+static bool message_look(struct search *search, const struct place *place, int64_t id)
+{
+    struct look *look = search->look;
+    sqlite3_stmt *get = search->looker->statements[MESSAGE_GET];
+    struct sift_found found;
+    bool goes_on = true;
+    (void)sqlite3_bind_int64(get, 1, id);
+    int rc = sqlite3_step(get);
+    if (rc != SQLITE_ROW) { /* Gone this moment, or nothing is left of the time. */
+        (void)sqlite3_reset(get);
+        search->err = sql_err(rc);
+        return search->err == 0;
+    }
+    struct look_hit hit = {.thread = (seq_t)sqlite3_column_int64(get, 2),
+                           .place = {.time_ms = sqlite3_column_int64(get, 0),
+                                     .seq = (seq_t)id & ((1ULL << SHELF_SEQ_BITS) - 1),
+                                     .chat_len = (uint8_t)place->name.len}};
+    struct slice user = sql_text(get, 1), text = sql_text(get, 4);
+    memcpy(hit.place.chat, place->name.data, place->name.len);
+    hit.user_len = (uint8_t)(user.len < sizeof(hit.user) ? user.len : sizeof(hit.user));
+    memcpy(hit.user, user.data, hit.user_len);
+    unsigned has = (unsigned)sqlite3_column_int(get, 3);
+    if (too_old(search, hit.place.time_ms))
+        goes_on = false;
+    else if (hit.place.time_ms < look->sift.to_ms && (has & look->sift.has) == look->sift.has &&
+             (look->after.time_ms == 0 || place_order(&look->after, &hit.place) < 0) &&
+             user_wanted(look, user) && sift_text(&look->sift, text, &found)) {
+        hit.score = score_of(&found, text.len);
+        sift_excerpt(text, &found, &hit.excerpt);
+        hit_add(look, &hit);
+        search->seen++;
+    }
+    (void)sqlite3_reset(get);
+    return goes_on;
+}
+
+/* ---- chats ---- */
+
+/* Whether the title or the other one of two people is what an in: names. */
+static bool chat_wanted(const struct look *look, struct slice name, struct slice title)
+{
+    struct slice a, b;
+    bool named = false, found = false;
+    if (look->only_len > 0 && !slice_equal(name, (struct slice){look->only, look->only_len}))
+        return false;
+    bool direct = chat_parse(name, &a, &b) == CHAT_DIRECT;
+    for (unsigned i = 0; i < look->sift.names_count && !found; i++) {
+        const struct sift_name *one = &look->sift.names[i];
+        struct slice text = {one->text, one->len};
+        struct sift sift;
+        struct sift_found places;
+        if (!one->chat) continue;
+        named = true;
+        found = slice_equal(name, text);
+        for (unsigned k = 0; k < look->users_count && direct && !found; k++) {
+            struct slice user = {look->users[k].user, look->users[k].len};
+            found = look->users[k].name == i && (slice_equal(user, a) || slice_equal(user, b));
+        }
+        if (direct || found) continue;
+        struct buf begins = {0}; /* The title has words that begin so. */
+        buf_put(&begins, text.data, text.len);
+        for (size_t at = 0; at < begins.len; at++)
+            if (begins.data[at] == ':' || begins.data[at] == '-') begins.data[at] = ' ';
+        buf_u8(&begins, '*');
+        found = sift_parse(buf_bytes(&begins), 0, &sift) == 0 && sift_has_words(&sift) &&
+                sift_text(&sift, title, &places);
+        buf_free(&begins);
+    }
+    return !named || found;
+}
+
+static int by_time(const void *a, const void *b)
+{
+    const struct place *one = a, *other = b;
+    return (one->time_ms < other->time_ms) - (one->time_ms > other->time_ms);
+}
+
+static int by_id(const void *a, const void *b)
+{
+    const struct place *one = a, *other = b;
+    return (one->id > other->id) - (one->id < other->id);
+}
+
+/* Which chats of the list are to be looked through. */
+static int places_find(struct search *search)
+{
+    struct look *look = search->look;
+    struct reader r = reader_of(buf_bytes(&look->chats));
+    sqlite3_stmt *get = search->looker->statements[CHAT_GET];
+    unsigned room = 0;
+    while (reader_left(&r) > 0) {
+        struct item_view item;
+        struct listing listing;
+        struct slice name;
+        item_decode(&r, &item);
+        if (r.failed) return ERR_CORRUPT;
+        if (!chat_key_is(item.key, 'c', &name) || listing_decode(item.value, &listing) != 0 ||
+            !listing.member || name.len > CHAT_BYTES_MAX)
+            continue;
+        sql_bind(get, 1, name);
+        int rc = sqlite3_step(get);
+        if (rc == SQLITE_ROW && chat_wanted(look, name, sql_text(get, 3))) {
+            if (search->places_count == room) {
+                room = room == 0 ? 64 : 2 * room;
+                search->places = mem_resize(search->places, room * sizeof(search->places[0]));
+            }
+            bool all =
+                sqlite3_column_int(get, 2) != 0 || chat_parse(name, NULL, NULL) != CHAT_GROUP;
+            search->places[search->places_count++] =
+                (struct place){.id = sqlite3_column_int64(get, 0),
+                               .time_ms = sqlite3_column_int64(get, 1),
+                               .first = all ? 0 : listing.seq,
+                               .name = name};
+        }
+        (void)sqlite3_reset(get);
+        if (sql_err(rc) != 0) return sql_err(rc);
+    }
+    return 0;
+}
+
+/* The last message of a chat that is not newer than time_ms: its row's number. Messages lie in the
+ * order of time. */
+static int64_t last_until(struct search *search, int64_t low, int64_t high, int64_t time_ms)
+{
+    sqlite3_stmt *at = search->looker->statements[MESSAGE_AT];
+    while (low < high) {
+        int64_t middle = low + (high - low + 1) / 2;
+        (void)sqlite3_bind_int64(at, 1, low);
+        (void)sqlite3_bind_int64(at, 2, middle);
+        bool there = sqlite3_step(at) == SQLITE_ROW;
+        int64_t id = there ? sqlite3_column_int64(at, 0) : low;
+        bool newer = there && sqlite3_column_int64(at, 1) > time_ms;
+        (void)sqlite3_reset(at);
+        if (newer)
+            high = id > low ? id - 1 : low;
+        else
+            low = middle;
+    }
+    return high;
+}
+
+static void place_look(struct search *search, const struct place *place)
+{
+    const struct look *look = search->look;
+    int64_t low = place->id << SHELF_SEQ_BITS, high = low | ((1LL << SHELF_SEQ_BITS) - 1);
+    int64_t until_ms = look->sift.to_ms;
+    if (look->after.time_ms != 0 && look->after.time_ms < until_ms) until_ms = look->after.time_ms;
+    low |= (int64_t)place->first;
+    if (place->time_ms > until_ms) high = last_until(search, low, high, until_ms);
+    sqlite3_stmt *next = search->looker->statements[search->words.len > 0 ? WORDS_IN : MESSAGES_IN];
+    if (search->words.len > 0) sql_bind(next, 1, buf_bytes(&search->words));
+    (void)sqlite3_bind_int64(next, 2, low);
+    (void)sqlite3_bind_int64(next, 3, high);
+    int rc;
+    while ((rc = sqlite3_step(next)) == SQLITE_ROW)
+        if (!message_look(search, place, sqlite3_column_int64(next, 0))) break;
+    (void)sqlite3_reset(next);
+    if (rc != SQLITE_ROW && search->err == 0) search->err = sql_err(rc);
+}
+
+/* ---- the search ---- */
+
+/* Few messages have the words: all of them are known, *ids then. False: there are many. */
+static bool few_have(struct search *search, int64_t ids[FEW], unsigned *count)
+{
+    sqlite3_stmt *next = search->looker->statements[WORDS_ALL];
+    int rc = SQLITE_DONE;
+    *count = 0;
+    sql_bind(next, 1, buf_bytes(&search->words));
+    (void)sqlite3_bind_int(next, 2, FEW);
+    while (*count < FEW && (rc = sqlite3_step(next)) == SQLITE_ROW)
+        ids[(*count)++] = sqlite3_column_int64(next, 0);
+    (void)sqlite3_reset(next);
+    search->err = sql_err(rc);
+    return *count < FEW;
+}
+
+static void few_look(struct search *search, const int64_t ids[], unsigned count)
+{
+    if (search->places_count == 0) return;
+    qsort(search->places, search->places_count, sizeof(search->places[0]), by_id);
+    for (unsigned i = 0; i < count && search->err == 0; i++) {
+        struct place wanted = {.id = ids[i] >> SHELF_SEQ_BITS};
+        const struct place *place = bsearch(&wanted, search->places, search->places_count,
+                                            sizeof(search->places[0]), by_id);
+        seq_t seq = (seq_t)ids[i] & ((1ULL << SHELF_SEQ_BITS) - 1);
+        if (place != NULL && seq >= place->first) (void)message_look(search, place, ids[i]);
+    }
+}
+
+static void search_run(struct search *search)
+{
+    const struct sift *sift = &search->look->sift;
+    int64_t ids[FEW];
+    unsigned count = 0;
+    for (unsigned i = 0; i < sift->phrases_count; i++)
+        if (!sift->phrases[i].without) phrase_put(sift, &sift->phrases[i], &search->words);
+    buf_u8(&search->words, 0);
+    search->words.len--;
+    search->err = places_find(search);
+    if (search->err != 0) return;
+    if (search->words.len > 0 && search->places_count > 1 && few_have(search, ids, &count)) {
+        few_look(search, ids, count);
+        return;
+    }
+    if (search->places_count > 0)
+        qsort(search->places, search->places_count, sizeof(search->places[0]), by_time);
+    for (unsigned i = 0; i < search->places_count && search->err == 0; i++) {
+        if (too_old(search, search->places[i].time_ms)) break;
+        place_look(search, &search->places[i]);
+    }
+}
+
+int look_run(struct looker *looker, struct look *look)
+{
+    struct search search = {.looker = looker, .look = look};
+    looker->look = look;
+    search_run(&search);
+    looker->look = NULL;
+    look->whole = search.err == 0;
+    look->more = look->hits_count > look->limit;
+    if (look->more) buf_free(&look->hits[--look->hits_count].excerpt);
+    buf_free(&search.words);
+    free(search.places);
+    return search.err == ERR_TIMEOUT ? 0 : search.err;
+}
+
+void look_free(struct look *look)
+{
+    for (unsigned i = 0; i < look->hits_count; i++)
+        buf_free(&look->hits[i].excerpt);
+    look->hits_count = 0;
+    buf_free(&look->chats);
+}

@@ -1,0 +1,74 @@
+/* chatd/search/look.h -- a search: the messages that have what was asked for, the latest first.
+ *
+ * The caller says which chats the user is in, and judges what comes back: the index may be a moment
+ * behind.
+ * Owns:   its answers, until look_free. Thread: look_run blocks, and belongs on a worker of its
+ *         class; one at a time for each connection.
+ * Errors: as chatd/search/sql.h. */
+#ifndef CHATD_SEARCH_LOOK_H_
+#define CHATD_SEARCH_LOOK_H_
+
+#include <stdatomic.h>
+
+#include "chatd/search/sift.h"
+#include "log/base/limits.h"
+
+enum {
+    LOOK_HITS_MAX = 25,   /* In one answer: texts of all fit into one read of a chat. */
+    LOOK_USERS_MAX = 200, /* Whom the names of a query mean. */
+};
+
+/* A place in all results: in the order of time, then chat, then seq. */
+struct look_place {
+    int64_t time_ms;
+    seq_t seq;
+    uint8_t chat_len;
+    char chat[CHAT_BYTES_MAX];
+};
+
+struct look_hit {
+    struct look_place place;
+    seq_t thread; /* That it was said in; 0: none. */
+    uint8_t user_len;
+    char user[ID_BYTES_MAX];
+    struct buf excerpt; /* As sift_excerpt writes it. */
+    unsigned score;     /* With best. */
+};
+
+/* Which users a name of the query means. */
+struct look_user {
+    uint8_t name; /* Its place in sift.names. */
+    uint8_t len;
+    char user[ID_BYTES_MAX];
+};
+
+struct look {
+    struct sift sift;
+    struct buf chats; /* Attributes c/<chat> of the user's list, as item_encode gives them. */
+    char only[CHAT_BYTES_MAX]; /* In this chat alone; only_len 0: in all. */
+    uint8_t only_len;
+    char by[ID_BYTES_MAX]; /* Written by this user; by_len 0: by anybody. */
+    uint8_t by_len;
+    struct look_user users[LOOK_USERS_MAX];
+    unsigned users_count;
+    struct look_place after; /* What comes behind it; time_ms 0: from the first. */
+    unsigned limit;          /* 1 .. LOOK_HITS_MAX. */
+    bool best;               /* Of the latest ones those that fit best, the best first. */
+    atomic_bool late;        /* Any thread: it ends soon, with what it has. */
+
+    struct look_hit hits[LOOK_HITS_MAX + 1]; /* Answers. */
+    unsigned hits_count;
+    bool more;  /* There are others behind the last one. */
+    bool whole; /* It looked at all it had to. */
+};
+
+struct looker; /* A connection to the index. */
+
+/* path: of the file (shelf_path). */
+MUST_CHECK int looker_open(const char *path, struct looker **out);
+void looker_close(struct looker *looker);
+/* After an error nothing is answered. */
+MUST_CHECK int look_run(struct looker *looker, struct look *look);
+void look_free(struct look *look); /* What it holds, not look itself. */
+
+#endif /* CHATD_SEARCH_LOOK_H_ */

@@ -1,0 +1,100 @@
+/* chatd/search/remains.c -- see remains.h.
+ *
+ * No query of FTS5 shows the words of deleted rows, so its pages are read here. A leaf begins with
+ * two u16, big endian, of which the second says where its list of terms begins: differences of
+ * their offsets, as varints. The first term is its length and bytes; each other one how many bytes
+ * it shares with the one before, and length and bytes of the rest. Whole words begin with '0'. */
+#include "chatd/search/remains.h"
+
+#include <unistd.h>
+
+#include "chatd/search/shelf.h"
+#include "chatd/search/sql.h"
+#include "chatd/search/terms.h"
+
+/* Rows up to 10 tell of the whole; of the others, those with one of these bits are no leaves. */
+static const char LEAVES[] = "SELECT block FROM word_data WHERE id>10 AND (id>>31)&63=0";
+
+/* SQLite's: the highest seven bits first. */
+static size_t number_read(struct reader *r)
+{
+    size_t number = 0;
+    for (uint8_t byte = 0x80; byte & 0x80;) {
+        byte = read_u8(r);
+        number = number << 7 | (byte & 0x7f);
+    }
+    return number;
+}
+
+static bool leaf_has(struct slice leaf, struct slice wanted, struct buf *term)
+{
+    struct reader list = reader_of(leaf);
+    (void)read_u16(&list);
+    size_t list_at = (size_t)read_u8(&list) << 8, at = 0;
+    list_at |= read_u8(&list);
+    list = reader_of(leaf);
+    (void)read_bytes(&list, list_at);
+    for (bool first = true; !list.failed && reader_left(&list) > 0; first = false) {
+        struct reader r = reader_of(leaf);
+        (void)read_bytes(&r, at += number_read(&list));
+        size_t shared = first ? 0 : number_read(&r);
+        struct slice rest = read_bytes(&r, number_read(&r));
+        if (r.failed || shared > term->len) return false;
+        term->len = shared;
+        buf_put(term, rest.data, rest.len);
+        if (slice_equal(buf_bytes(term), wanted)) return true;
+    }
+    return false;
+}
+
+static int leaves_have(sqlite3 *db, const struct term *word, bool *has)
+{
+    char wanted[1 + TERM_BYTES_MAX] = "0";
+    struct buf term = {0};
+    sqlite3_stmt *leaves = sql_prepare(db, LEAVES);
+    int rc = SQLITE_CORRUPT;
+    memcpy(wanted + 1, word->text, word->len);
+    while (leaves != NULL && !*has && (rc = sqlite3_step(leaves)) == SQLITE_ROW) {
+        struct slice leaf = {.data = sqlite3_column_blob(leaves, 0)};
+        leaf.len = (size_t)sqlite3_column_bytes(leaves, 0);
+        *has = leaf_has(leaf, (struct slice){wanted, 1 + (size_t)word->len}, &term);
+    }
+    (void)sqlite3_finalize(leaves);
+    buf_free(&term);
+    return sql_err(rc);
+}
+
+static int number_ask(sqlite3 *db, const char *question, struct slice text, uint64_t *out)
+{
+    sqlite3_stmt *statement = sql_prepare(db, question);
+    if (statement == NULL) return ERR_CORRUPT;
+    sql_bind(statement, 1, text);
+    int rc = sqlite3_step(statement);
+    if (rc == SQLITE_ROW) *out = (uint64_t)sqlite3_column_int64(statement, 0);
+    (void)sqlite3_finalize(statement);
+    return sql_err(rc);
+}
+
+int remains_find(const char *folder, struct slice text, struct remains *out)
+{
+    char path[SHELF_PATH_BYTES];
+    struct terms terms = terms_of(text);
+    struct term word;
+    sqlite3 *db;
+    if (shelf_path(folder, path) != 0 || access(path, F_OK) != 0) return ERR_NOT_FOUND;
+    int err = sql_open(path, false, &db);
+    if (err != 0) return err;
+    *out = (struct remains){0};
+    err = number_ask(db, "SELECT count(*) FROM message WHERE instr(lower(text), lower(?))", text,
+                     &out->messages_count);
+    while (err == 0 && terms_next(&terms, &word)) {
+        uint64_t used = 0;
+        bool left = false;
+        err = number_ask(db, "SELECT EXISTS(SELECT 1 FROM word WHERE word MATCH '\"'||?||'\"')",
+                         (struct slice){word.text, word.len}, &used);
+        if (err == 0 && used == 0) err = leaves_have(db, &word, &left);
+        out->words_count += left;
+    }
+    sql_close(db);
+    return err;
+}

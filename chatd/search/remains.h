@@ -1,0 +1,19 @@
+/* chatd/search/remains.h -- whether a search index still has a text, in the forms that a search of
+ * its bytes can miss: a long message lies on several pages, and words share their beginnings.
+ *
+ * Thread: blocks; any, while no front-end has the folder. Errors: as chatd/search/sql.h.
+ * Tests: index_test. */
+#ifndef CHATD_SEARCH_REMAINS_H_
+#define CHATD_SEARCH_REMAINS_H_
+
+#include "log/base/base.h"
+
+struct remains {
+    uint64_t messages_count; /* That have the text, without regard to the case of ASCII letters. */
+    uint64_t words_count;    /* Of the text that are still there, although no message has them. */
+};
+
+/* ERR_NOT_FOUND: folder has no index. */
+MUST_CHECK int remains_find(const char *folder, struct slice text, struct remains *out);
+
+#endif /* CHATD_SEARCH_REMAINS_H_ */

@@ -1,0 +1,700 @@
+/* chatd/search/shelf.c -- see shelf.h.
+ *
+ * Happy path: the chats of a batch in the order of their numbers, the new messages of each in
+ * order, then what changed older ones, likewise: FTS5 begins a table of its own whenever a row's
+ * number goes back. An edit or deletion of a message in the same batch is folded in before. FTS5
+ * has no text, only which rows have a term; to take a row out of it the text is given again, as it
+ * was. */
+#include "chatd/search/shelf.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "chatd/proto/chat.h"
+#include "chatd/proto/scan.h"
+#include "chatd/search/sift.h"
+#include "chatd/search/sql.h"
+
+#define SHELF_FORM "2" /* The version of tables and terms. An index of another one is rebuilt. */
+#define SHELF_FILE "search.db"
+
+enum {
+    FORGET_PAGES = 64, /* Written by one step. */
+    CHAT_MARK = 1,     /* What a batch has: a chat, its attributes, its records. */
+    ABOUT_MARK,
+    RECORDS_MARK,
+};
+
+/* Prefixes of two and four characters have lists of their own; chatd/search/look.c goes by these.
+ */
+static const char TABLES[] =
+    "CREATE TABLE form(text TEXT);"
+    "CREATE TABLE part(part INTEGER PRIMARY KEY, entry INTEGER);"
+    "CREATE TABLE dirty(since INTEGER PRIMARY KEY);"
+    "CREATE TABLE chat(id INTEGER PRIMARY KEY, name TEXT UNIQUE, first INTEGER, last INTEGER,"
+    " ts INTEGER, shared INTEGER, title TEXT);"
+    "CREATE TABLE message(id INTEGER PRIMARY KEY, ts INTEGER, user TEXT, thread INTEGER,"
+    " has INTEGER, text TEXT, names TEXT);"
+    "CREATE VIRTUAL TABLE word USING fts5(text, content='', columnsize=0, detail=none,"
+    " prefix='2 4', tokenize='ascii');"
+    "INSERT INTO word(word, rank) VALUES('hashsize', 8388608);";
+
+enum statement {
+    PART_GET,
+    PART_PUT,
+    CHAT_GET,
+    CHAT_NEW,
+    CHAT_PUT,
+    MESSAGE_NEW,
+    MESSAGE_GET,
+    MESSAGE_SET,
+    MESSAGE_DROP,
+    MESSAGE_NEXT,
+    WORD_ADD,
+    WORD_DROP,
+    WORD_MERGE,
+    DIRTY,
+    STATEMENTS
+};
+static const char *const STATEMENT_TEXTS[STATEMENTS] = {
+    [PART_GET] = "SELECT entry FROM part WHERE part=?",
+    [PART_PUT] = "REPLACE INTO part VALUES(?,?)",
+    [CHAT_GET] = "SELECT id, first, last, ts, shared, title FROM chat WHERE name=?",
+    [CHAT_NEW] = "INSERT INTO chat VALUES(NULL,?,0,0,0,0,'')",
+    [CHAT_PUT] = "UPDATE chat SET first=?2, last=?3, ts=?4, shared=?5, title=?6 WHERE id=?1",
+    [MESSAGE_NEW] = "INSERT INTO message VALUES(?,?,?,?,?,?,?)",
+    [MESSAGE_GET] = "SELECT text, has, names FROM message WHERE id=?",
+    [MESSAGE_SET] = "UPDATE message SET text=?2, has=?3 WHERE id=?1",
+    [MESSAGE_DROP] = "DELETE FROM message WHERE id=?",
+    [MESSAGE_NEXT] = "SELECT id FROM message WHERE id>=? AND id<? LIMIT 1",
+    [WORD_ADD] = "INSERT INTO word(rowid, text) VALUES(?,?)",
+    [WORD_DROP] = "INSERT INTO word(word, rowid, text) VALUES('delete',?,?)",
+    [WORD_MERGE] = "INSERT INTO word(word, rank) VALUES('merge',?)",
+    [DIRTY] = "REPLACE INTO dirty VALUES(1)",
+};
+
+struct shelf {
+    char path[SHELF_PATH_BYTES];
+    int lock; /* File descriptor: held while it is open. */
+    sqlite3 *db;
+    sqlite3_stmt *statements[STATEMENTS];
+    struct buf terms;       /* Of one text. */
+    struct change *changes; /* Of older messages, in this batch. */
+    unsigned changes_count, changes_room;
+    bool dirty;      /* Something was deleted since the last merge of all began, */
+    bool forgetting; /* which is under way. */
+};
+
+/* ---- the file ---- */
+
+static int path_make(char out[SHELF_PATH_BYTES], const char *folder, const char *name)
+{
+    int len = snprintf(out, SHELF_PATH_BYTES, "%s/%s", folder, name);
+    return len < SHELF_PATH_BYTES - 8 ? 0 : ERR_TOO_BIG; /* SQLite's own end with -wal and -shm. */
+}
+
+/* If this fails, the cache keeps its small default size. */
+void shelf_set_cache(struct shelf *shelf, size_t bytes)
+{
+    char text[64];
+    snprintf(text, sizeof(text), "PRAGMA cache_size=-%zu", bytes / 1024);
+    (void)!sql_run(shelf->db, text);
+}
+
+void shelf_erase(const char *folder)
+{
+    static const char *const NAMES[] = {SHELF_FILE, SHELF_FILE "-wal", SHELF_FILE "-shm"};
+    char path[SHELF_PATH_BYTES];
+    for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++)
+        if (path_make(path, folder, NAMES[i]) == 0) (void)unlink(path);
+}
+
+static void db_close(struct shelf *shelf)
+{
+    for (unsigned i = 0; i < STATEMENTS; i++)
+        (void)sqlite3_finalize(shelf->statements[i]);
+    memset(shelf->statements, 0, sizeof(shelf->statements));
+    sql_close(shelf->db);
+    shelf->db = NULL;
+}
+
+/* Whether the file is this build's, and this cluster's. */
+static bool form_right(struct shelf *shelf, const char *form)
+{
+    sqlite3_stmt *get = sql_prepare(shelf->db, "SELECT text FROM form");
+    bool right = get != NULL && sqlite3_step(get) == SQLITE_ROW &&
+                 slice_equal(sql_text(get, 0), slice_str(form));
+    (void)sqlite3_finalize(get);
+    return right;
+}
+
+static int db_open(struct shelf *shelf, const char *form)
+{
+    char text[128];
+    int err = sql_open(shelf->path, true, &shelf->db);
+    if (err != 0) return err;
+    if (!form_right(shelf, form)) {
+        err = sql_run(shelf->db, "BEGIN");
+        if (err == 0) err = sql_run(shelf->db, TABLES);
+        snprintf(text, sizeof(text), "INSERT INTO form VALUES('%s'); COMMIT", form);
+        if (err == 0) err = sql_run(shelf->db, text);
+    }
+    if (err == 0)
+        err = sql_run(shelf->db,
+                      "PRAGMA synchronous=NORMAL; PRAGMA secure_delete=1;"
+                      "PRAGMA wal_autocheckpoint=8000");
+    for (unsigned i = 0; i < STATEMENTS && err == 0; i++) {
+        shelf->statements[i] = sql_prepare(shelf->db, STATEMENT_TEXTS[i]);
+        if (shelf->statements[i] == NULL) err = ERR_CORRUPT;
+    }
+    if (err != 0) db_close(shelf);
+    return err;
+}
+
+static int folder_lock(const char *folder, int *out)
+{
+    char path[SHELF_PATH_BYTES];
+    int err = path_make(path, folder, "lock");
+    if (err != 0) return err;
+    if (mkdir(folder, 0700) != 0 && errno != EEXIST) return err_from_errno(errno);
+    int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    if (fd < 0) return err_from_errno(errno);
+    if (flock(fd, LOCK_EX | LOCK_NB) != 0) {
+        close(fd);
+        return ERR_LOCKED;
+    }
+    *out = fd;
+    return 0;
+}
+
+int shelf_open(const char *folder, uint64_t cluster, uint64_t epoch, struct shelf **out)
+{
+    char form[64];
+    struct shelf *shelf = mem_zero(sizeof(*shelf));
+    int err = path_make(shelf->path, folder, SHELF_FILE);
+    if (err == 0) err = folder_lock(folder, &shelf->lock);
+    if (err != 0) goto free_shelf;
+    snprintf(form, sizeof(form), SHELF_FORM " %016llx %llu", (unsigned long long)cluster,
+             (unsigned long long)epoch);
+    err = db_open(shelf, form);
+    if (err == ERR_CORRUPT) { /* Damaged, or another build's or cluster's tables are there. */
+        shelf_erase(folder);
+        err = db_open(shelf, form);
+    }
+    if (err != 0) goto unlock;
+    sqlite3_stmt *get = sql_prepare(shelf->db, "SELECT since FROM dirty");
+    shelf->dirty = get != NULL && sqlite3_step(get) == SQLITE_ROW;
+    (void)sqlite3_finalize(get);
+    *out = shelf;
+    return 0;
+unlock:
+    close(shelf->lock);
+free_shelf:
+    free(shelf);
+    return err;
+}
+
+int shelf_path(const char *folder, char out[SHELF_PATH_BYTES])
+{
+    return path_make(out, folder, SHELF_FILE);
+}
+
+void shelf_close(struct shelf *shelf)
+{
+    if (shelf == NULL) return;
+    db_close(shelf);
+    close(shelf->lock);
+    buf_free(&shelf->terms);
+    free(shelf->changes);
+    free(shelf);
+}
+
+/* ---- what it knows ---- */
+
+static sqlite3_stmt *ready(struct shelf *shelf, enum statement which, int64_t id)
+{
+    sqlite3_stmt *statement = shelf->statements[which];
+    (void)sqlite3_bind_int64(statement, 1, id);
+    return statement;
+}
+
+index_t shelf_part(struct shelf *shelf, part_t part)
+{
+    sqlite3_stmt *get = ready(shelf, PART_GET, part);
+    index_t entry = sqlite3_step(get) == SQLITE_ROW ? (index_t)sqlite3_column_int64(get, 0) : 0;
+    (void)sqlite3_reset(get);
+    return entry;
+}
+
+/* A chat while a batch is written. */
+struct chat {
+    struct shelf_chat known;
+    int64_t time_ms; /* Of its last message. */
+    bool shared;     /* Members read what was before they joined. */
+    char *title;
+    struct slice name;
+    struct reader parts; /* Of the batch. */
+    seq_t first;         /* As the batch says. */
+};
+
+static int chat_get(struct shelf *shelf, struct slice name, struct chat *out)
+{
+    sqlite3_stmt *get = shelf->statements[CHAT_GET];
+    *out = (struct chat){.name = name};
+    sql_bind(get, 1, name);
+    int rc = sqlite3_step(get);
+    if (rc == SQLITE_ROW) {
+        out->known = (struct shelf_chat){.id = sqlite3_column_int64(get, 0),
+                                         .first = (seq_t)sqlite3_column_int64(get, 1),
+                                         .last = (seq_t)sqlite3_column_int64(get, 2)};
+        out->time_ms = sqlite3_column_int64(get, 3);
+        out->shared = sqlite3_column_int(get, 4) != 0;
+        out->title = mem_string(sql_text(get, 5));
+    }
+    (void)sqlite3_reset(get);
+    return sql_err(rc);
+}
+
+int shelf_chat(struct shelf *shelf, struct slice name, struct shelf_chat *out)
+{
+    struct chat chat;
+    int err = chat_get(shelf, name, &chat);
+    if (err == 0) *out = chat.known;
+    free(chat.title);
+    return err;
+}
+
+/* ---- batches ---- */
+
+void shelf_batch_chat(struct shelf_batch *batch, struct slice chat, seq_t first)
+{
+    buf_u8(&batch->bytes, CHAT_MARK);
+    buf_slice(&batch->bytes, chat);
+    buf_varint(&batch->bytes, first);
+    batch->chats_count++;
+}
+
+void shelf_batch_about(struct shelf_batch *batch, struct slice items)
+{
+    buf_u8(&batch->bytes, ABOUT_MARK);
+    buf_slice(&batch->bytes, items);
+}
+
+void shelf_batch_records(struct shelf_batch *batch, struct slice records)
+{
+    buf_u8(&batch->bytes, RECORDS_MARK);
+    buf_slice(&batch->bytes, records);
+}
+
+/* ---- messages ---- */
+
+/* A message of the batch; what it borrows is the batch's. */
+struct entry {
+    struct record_view record;
+    struct slice edit; /* The body since its last edit; len 0: as it was. */
+    bool gone;
+};
+/* Of a message that was written before. */
+struct change {
+    int64_t id;
+    unsigned place;    /* In the batch. */
+    struct slice edit; /* len 0: it was deleted. */
+};
+
+/* The string that a member of a JSON object is. */
+static void string_put(struct slice object, const char *name, struct buf *out)
+{
+    struct slice value;
+    if (!scan_member(object, name, &value) || value.len < 2 || *(const char *)value.data != '"')
+        return;
+    if (memchr(value.data, '\\', value.len) == NULL) {
+        buf_put(out, (const char *)value.data + 1, value.len - 2);
+        return;
+    }
+    json_t *string = json_loadb(value.data, value.len, JSON_DECODE_ANY, NULL);
+    buf_put(out, json_string_value(string), json_string_length(string));
+    json_decref(string);
+}
+
+/* Append a line for the name of each file. Returns SIFT_FILE if there are any files. */
+static unsigned names_put(struct slice media, struct buf *out)
+{
+    size_t at;
+    json_t *file;
+    json_t *files = media.len == 0 ? NULL : json_loadb(media.data, media.len, JSON_ALLOW_NUL, NULL);
+    json_array_foreach(files, at, file)
+    {
+        const char *name = json_string_value(json_object_get(file, "name"));
+        if (name == NULL) continue;
+        if (out->len > 0) buf_u8(out, '\n');
+        buf_put(out, name, strlen(name));
+    }
+    unsigned has = json_array_size(files) > 0 ? SIFT_FILE : 0;
+    json_decref(files);
+    return has;
+}
+
+/* Append what is searched: the text, then the file names. Returns SIFT_LINK if it has a link. */
+static unsigned text_put(struct slice body, struct slice names, struct buf *out)
+{
+    buf_reserve(out, 1);
+    string_put(body, "text", out);
+    bool link = memmem(out->data, out->len, "http://", 7) != NULL ||
+                memmem(out->data, out->len, "https://", 8) != NULL;
+    if (out->len > 0 && names.len > 0) buf_u8(out, '\n');
+    if (names.len > 0) buf_put(out, names.data, names.len);
+    return link ? SIFT_LINK : 0;
+}
+
+static int words_do(struct shelf *shelf, enum statement which, int64_t id, struct slice text)
+{
+    shelf->terms.len = 0;
+    terms_write(text, &shelf->terms);
+    if (shelf->terms.len == 0) return 0;
+    sqlite3_stmt *statement = ready(shelf, which, id);
+    sql_bind(statement, 2, buf_bytes(&shelf->terms));
+    return sql_do(statement);
+}
+
+static int message_new(struct shelf *shelf, int64_t id, const struct entry *entry)
+{
+    const struct record_view *record = &entry->record;
+    struct slice media = {NULL, 0};
+    struct buf text = {0}, names = {0};
+    (void)event_beside(record, "media", &media);
+    unsigned has = names_put(media, &names);
+    has |=
+        text_put(entry->edit.len > 0 ? entry->edit : event_body(record), buf_bytes(&names), &text);
+    sqlite3_stmt *insert = ready(shelf, MESSAGE_NEW, id);
+    (void)sqlite3_bind_int64(insert, 2, event_written_ms(record));
+    sql_bind(insert, 3, event_user(record));
+    seq_t thread = (record->flags & RECORD_LISTED) != 0 ? record->ref : 0;
+    (void)sqlite3_bind_int64(insert, 4, (int64_t)thread);
+    (void)sqlite3_bind_int64(insert, 5, has);
+    sql_bind(insert, 6, buf_bytes(&text));
+    sql_bind(insert, 7, buf_bytes(&names));
+    int err = sql_do(insert);
+    if (err == 0) err = words_do(shelf, WORD_ADD, id, buf_bytes(&text));
+    buf_free(&names);
+    buf_free(&text);
+    return err;
+}
+
+/* A message as the index has it. The caller frees the strings; NULL: there is no such message. */
+struct indexed {
+    char *text, *names;
+    unsigned has;
+};
+
+/* Take the words of a message out of the index. */
+static int message_open(struct shelf *shelf, int64_t id, struct indexed *old)
+{
+    sqlite3_stmt *get = ready(shelf, MESSAGE_GET, id);
+    int rc = sqlite3_step(get);
+    if (rc == SQLITE_ROW)
+        *old = (struct indexed){.text = mem_string(sql_text(get, 0)),
+                                .has = (unsigned)sqlite3_column_int(get, 1),
+                                .names = mem_string(sql_text(get, 2))};
+    (void)sqlite3_reset(get);
+    if (rc != SQLITE_ROW) return sql_err(rc);
+    if (!shelf->dirty) {
+        shelf->dirty = true;
+        int err = sql_do(shelf->statements[DIRTY]);
+        if (err != 0) return err;
+    }
+    return words_do(shelf, WORD_DROP, id, slice_str(old->text));
+}
+
+static int message_drop(struct shelf *shelf, int64_t id)
+{
+    struct indexed old = {0};
+    int err = message_open(shelf, id, &old);
+    if (err == 0 && old.text != NULL) err = sql_do(ready(shelf, MESSAGE_DROP, id));
+    free(old.text);
+    free(old.names);
+    return err;
+}
+
+/* An edit replaces the whole text, and cannot change the files. */
+static int message_edit(struct shelf *shelf, int64_t id, struct slice body)
+{
+    struct indexed old = {0};
+    struct buf text = {0};
+    int err = message_open(shelf, id, &old);
+    if (err != 0 || old.text == NULL) goto out;
+    unsigned has_now = text_put(body, slice_str(old.names), &text) | (old.has & SIFT_FILE);
+    sqlite3_stmt *set = ready(shelf, MESSAGE_SET, id);
+    sql_bind(set, 2, buf_bytes(&text));
+    (void)sqlite3_bind_int64(set, 3, has_now);
+    err = sql_do(set);
+    if (err == 0) err = words_do(shelf, WORD_ADD, id, buf_bytes(&text));
+out:
+    free(old.text);
+    free(old.names);
+    buf_free(&text);
+    return err;
+}
+
+/* ---- a chat's part of a batch ---- */
+
+static void settings_take(struct chat *chat, struct slice settings)
+{
+    char *text = mem_string(settings);
+    chat->shared = chat_rules_of(text).history_all;
+    free(text);
+}
+
+static void title_take(struct chat *chat, struct slice title)
+{
+    free(chat->title);
+    chat->title = mem_string(title);
+}
+
+static void about_take(struct chat *chat, struct slice items)
+{
+    struct reader r = reader_of(items);
+    while (reader_left(&r) > 0) {
+        struct item_view item;
+        item_decode(&r, &item);
+        if (r.failed) break;
+        if (slice_equal(item.key, slice_str("settings"))) settings_take(chat, item.value);
+        if (slice_equal(item.key, slice_str("title"))) title_take(chat, item.value);
+    }
+}
+
+static void told_take(struct chat *chat, const struct record_view *record)
+{
+    struct slice body = event_body(record), settings;
+    struct buf title = {0};
+    if (record->kind == EVENT_SETTINGS) {
+        if (scan_member(body, "settings", &settings)) settings_take(chat, settings);
+        return;
+    }
+    string_put(body, "title", &title);
+    title_take(chat, buf_bytes(&title));
+    buf_free(&title);
+}
+
+/* New messages of a chat, in order. */
+struct entries {
+    struct entry *all;
+    unsigned count, room;
+};
+
+static struct entry *entry_find(const struct entries *entries, seq_t seq)
+{
+    unsigned low = 0, high = entries->count;
+    while (low < high) {
+        unsigned middle = (low + high) / 2;
+        if (entries->all[middle].record.seq < seq)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low < entries->count && entries->all[low].record.seq == seq ? &entries->all[low] : NULL;
+}
+
+static int64_t message_id(const struct chat *chat, seq_t seq)
+{
+    return (chat->known.id << SHELF_SEQ_BITS) | (int64_t)(seq & ((1ULL << SHELF_SEQ_BITS) - 1));
+}
+
+static void change_take(struct shelf *shelf, const struct chat *chat, struct entries *entries,
+                        const struct record_view *record)
+{
+    bool edit = record->kind == EVENT_EDIT;
+    struct entry *entry = entry_find(entries, record->ref);
+    struct slice body = edit ? event_body(record) : (struct slice){NULL, 0};
+    if (edit && ((record->flags & RECORD_ERASED) != 0 || body.len == 0)) return;
+    if (entry != NULL) {
+        entry->edit = body;
+        entry->gone |= !edit;
+        return;
+    }
+    if (shelf->changes_count == shelf->changes_room) {
+        shelf->changes_room = shelf->changes_room == 0 ? 64 : 2 * shelf->changes_room;
+        shelf->changes =
+            mem_resize(shelf->changes, shelf->changes_room * sizeof(shelf->changes[0]));
+    }
+    shelf->changes[shelf->changes_count] = (struct change){
+        .id = message_id(chat, record->ref), .place = shelf->changes_count, .edit = body};
+    shelf->changes_count++;
+}
+
+static void records_take(struct shelf *shelf, struct chat *chat, struct slice records,
+                         struct entries *entries)
+{
+    struct reader r = reader_of(records);
+    while (reader_left(&r) > 0) {
+        struct entry entry = {.gone = false};
+        record_decode(&r, &entry.record);
+        const struct record_view *record = &entry.record;
+        if (r.failed) break;
+        if (record->seq <= chat->known.last) continue;
+        chat->known.last = record->seq;
+        if (record->kind == EVENT_EDIT || record->kind == EVENT_DEL)
+            change_take(shelf, chat, entries, record);
+        if (record->kind == EVENT_TITLE || record->kind == EVENT_SETTINGS) told_take(chat, record);
+        if (record->kind != EVENT_MSG || (record->flags & RECORD_ERASED) != 0) continue;
+        if (entries->count == entries->room) {
+            entries->room = entries->room == 0 ? 256 : 2 * entries->room;
+            entries->all = mem_resize(entries->all, entries->room * sizeof(entry));
+        }
+        entries->all[entries->count++] = entry;
+    }
+}
+
+/* Retention took what lies below first. */
+static int chat_trim(struct shelf *shelf, struct chat *chat)
+{
+    int err = 0;
+    while (err == 0 && chat->first > chat->known.first) {
+        sqlite3_stmt *next = ready(shelf, MESSAGE_NEXT, message_id(chat, 0));
+        (void)sqlite3_bind_int64(next, 2, message_id(chat, chat->first));
+        int rc = sqlite3_step(next);
+        int64_t id = rc == SQLITE_ROW ? sqlite3_column_int64(next, 0) : 0;
+        (void)sqlite3_reset(next);
+        if (rc == SQLITE_DONE) chat->known.first = chat->first;
+        err = rc == SQLITE_ROW ? message_drop(shelf, id) : sql_err(rc);
+    }
+    return err;
+}
+
+static int chat_put(struct shelf *shelf, const struct chat *chat)
+{
+    sqlite3_stmt *put = ready(shelf, CHAT_PUT, chat->known.id);
+    (void)sqlite3_bind_int64(put, 2, (int64_t)chat->known.first);
+    (void)sqlite3_bind_int64(put, 3, (int64_t)chat->known.last);
+    (void)sqlite3_bind_int64(put, 4, chat->time_ms);
+    (void)sqlite3_bind_int(put, 5, chat->shared);
+    sql_bind(put, 6, chat->title == NULL ? (struct slice){NULL, 0} : slice_str(chat->title));
+    return sql_do(put);
+}
+
+static int chat_write(struct shelf *shelf, struct chat *chat)
+{
+    struct entries entries = {.all = NULL};
+    int err = chat_trim(shelf, chat);
+    while (reader_left(&chat->parts) > 0 && !chat->parts.failed) {
+        uint8_t mark = read_u8(&chat->parts);
+        if (mark == CHAT_MARK) break; /* The next one. */
+        struct slice bytes = read_slice(&chat->parts, SIZE_MAX);
+        if (mark == ABOUT_MARK)
+            about_take(chat, bytes);
+        else
+            records_take(shelf, chat, bytes, &entries);
+    }
+    if (entries.count > 0) chat->time_ms = event_written_ms(&entries.all[entries.count - 1].record);
+    for (unsigned i = 0; i < entries.count && err == 0; i++)
+        if (!entries.all[i].gone)
+            err = message_new(shelf, message_id(chat, entries.all[i].record.seq), &entries.all[i]);
+    free(entries.all);
+    return err == 0 ? chat_put(shelf, chat) : err;
+}
+
+/* ---- a batch ---- */
+
+static int chat_order(const void *a, const void *b)
+{
+    const struct chat *one = a, *other = b;
+    return (one->known.id > other->known.id) - (one->known.id < other->known.id);
+}
+
+static int change_order(const void *a, const void *b)
+{
+    const struct change *one = a, *other = b;
+    if (one->id != other->id) return one->id > other->id ? 1 : -1;
+    return one->place > other->place ? 1 : -1;
+}
+
+static int chats_find(struct shelf *shelf, const struct shelf_batch *batch, struct chat chats[])
+{
+    struct reader r = reader_of(buf_bytes(&batch->bytes));
+    int err = 0;
+    for (unsigned i = 0; i < batch->chats_count && err == 0; i++) {
+        while (read_u8(&r) != CHAT_MARK && !r.failed)
+            (void)read_slice(&r, SIZE_MAX);
+        struct slice name = read_slice(&r, STREAM_NAME_BYTES_MAX);
+        seq_t first = read_varint(&r);
+        CHECK(!r.failed);
+        err = chat_get(shelf, name, &chats[i]);
+        if (err == 0 && chats[i].known.id == 0) {
+            sql_bind(shelf->statements[CHAT_NEW], 1, name);
+            err = sql_do(shelf->statements[CHAT_NEW]);
+            chats[i].known.id = sqlite3_last_insert_rowid(shelf->db);
+        }
+        chats[i].first = first;
+        chats[i].parts = r;
+    }
+    return err;
+}
+
+static int changes_write(struct shelf *shelf)
+{
+    int err = 0;
+    if (shelf->changes_count > 1)
+        qsort(shelf->changes, shelf->changes_count, sizeof(shelf->changes[0]), change_order);
+    for (unsigned i = 0; i < shelf->changes_count && err == 0; i++) {
+        const struct change *change = &shelf->changes[i];
+        err = change->edit.len > 0 ? message_edit(shelf, change->id, change->edit)
+                                   : message_drop(shelf, change->id);
+    }
+    return err;
+}
+
+static int batch_write(struct shelf *shelf, const struct shelf_batch *batch)
+{
+    struct chat *chats = mem_zero((batch->chats_count + 1) * sizeof(chats[0]));
+    int err = chats_find(shelf, batch, chats);
+    if (err == 0) qsort(chats, batch->chats_count, sizeof(chats[0]), chat_order);
+    shelf->changes_count = 0;
+    for (unsigned i = 0; i < batch->chats_count; i++) {
+        if (err == 0) err = chat_write(shelf, &chats[i]);
+        free(chats[i].title);
+    }
+    free(chats);
+    return err == 0 ? changes_write(shelf) : err;
+}
+
+int shelf_write(struct shelf *shelf, const struct shelf_batch *batch, part_t part, index_t entry)
+{
+    bool dirty = shelf->dirty;
+    int err = sql_run(shelf->db, "BEGIN IMMEDIATE");
+    if (err != 0) return err;
+    err = batch_write(shelf, batch);
+    if (err == 0 && entry > 0) {
+        sqlite3_stmt *put = ready(shelf, PART_PUT, part);
+        (void)sqlite3_bind_int64(put, 2, (int64_t)entry);
+        err = sql_do(put);
+    }
+    if (err == 0) err = sql_run(shelf->db, "COMMIT");
+    if (err == 0) return 0;
+    shelf->dirty = dirty;
+    int undone = sqlite3_get_autocommit(shelf->db) != 0 ? 0 : sql_run(shelf->db, "ROLLBACK");
+    return undone == 0 ? err : undone;
+}
+
+bool shelf_forget(struct shelf *shelf)
+{
+    if (!shelf->forgetting && !shelf->dirty) return false;
+    int pages = shelf->forgetting ? FORGET_PAGES : -FORGET_PAGES; /* Below 0: merge all there is. */
+    if (!shelf->forgetting) shelf->dirty = false;
+    shelf->forgetting = true;
+    int before = sqlite3_total_changes(shelf->db);
+    int err = sql_do(ready(shelf, WORD_MERGE, pages));
+    if (err == 0 && sqlite3_total_changes(shelf->db) - before >= 2) return true;
+    shelf->forgetting = false;
+    /* The log has the old pages. Unlike the pragma, this call fails if a reader is in the way. */
+    if (err == 0)
+        err = sql_err(
+            sqlite3_wal_checkpoint_v2(shelf->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL));
+    if (err == 0 && !shelf->dirty) err = sql_run(shelf->db, "DELETE FROM dirty");
+    if (err != 0) shelf->dirty = true;
+    return false;
+}

@@ -1,0 +1,66 @@
+/* chatd/search/shelf.h -- the index on disk: messages as they are now, and the words in them.
+ *
+ * One SQLite file in a folder of its own. All in it comes from the cluster, and so does all again
+ * when the folder is gone, damaged, or of another cluster. What was read of the cluster and how far
+ * that was are written in one transaction: a crash loses nothing and doubles nothing.
+ *
+ * Owns:   the folder: one process at a time. Thread: one at a time; chatd/search/look.h reads
+ * beside it, by connections of its own. Errors: as chatd/search/sql.h; after ERR_CORRUPT only
+ * shelf_close and shelf_open are left. Tests:  index_test. */
+#ifndef CHATD_SEARCH_SHELF_H_
+#define CHATD_SEARCH_SHELF_H_
+
+#include "log/base/codec.h"
+#include "log/base/limits.h"
+
+enum {
+    /* A message's row has the number chat * 2^SHELF_SEQ_BITS + seq: so those of a chat lie
+     * together, in order, and a search in one chat looks at no other. */
+    SHELF_SEQ_BITS = 36,
+    SHELF_PATH_BYTES = 512,
+};
+
+struct shelf;
+
+/* cluster, epoch: whose messages they are (raft/client/client.h). Another one's index, or a damaged
+ * one, is emptied. ERR_LOCKED:
+ * another process has the folder. */
+MUST_CHECK int shelf_open(const char *folder, uint64_t cluster, uint64_t epoch, struct shelf **out);
+/* Where the file is in folder, for looker_open. ERR_TOO_BIG. */
+MUST_CHECK int shelf_path(const char *folder, char out[SHELF_PATH_BYTES]);
+void shelf_close(struct shelf *shelf);                   /* NULL is fine. */
+void shelf_set_cache(struct shelf *shelf, size_t bytes); /* Sizes SQLite's page cache. */
+/* Delete it from disk; before shelf_open or after shelf_close. */
+void shelf_erase(const char *folder);
+
+/* All entries of a partition up to this one are in the index; 0: not even once. */
+index_t shelf_part(struct shelf *shelf, part_t part);
+
+/* A chat as the index knows it. */
+struct shelf_chat {
+    int64_t id;        /* 0: it does not know it. */
+    seq_t first, last; /* Records from before first were trimmed; those up to last were read. */
+};
+MUST_CHECK int shelf_chat(struct shelf *shelf, struct slice chat, struct shelf_chat *out);
+
+/* What is to be written together. */
+struct shelf_batch {
+    struct buf bytes; /* Private. */
+    unsigned chats_count;
+};
+/* What comes next is about this chat; first: its oldest record that is kept. */
+void shelf_batch_chat(struct shelf_batch *batch, struct slice chat, seq_t first);
+/* Its attributes "settings" and "title", as item_encode gives them. */
+void shelf_batch_about(struct shelf_batch *batch, struct slice items);
+/* Its next records, as record_encode gives them. */
+void shelf_batch_records(struct shelf_batch *batch, struct slice records);
+
+/* Write batch, and how far that is: part's entry, unless it is 0. All or nothing. */
+MUST_CHECK int shelf_write(struct shelf *shelf, const struct shelf_batch *batch, part_t part,
+                           index_t entry);
+
+/* Words of deleted messages stay in the file until the tables that hold them are merged: one step
+ * of that, of some 10 ms. False: there is nothing to be done. */
+bool shelf_forget(struct shelf *shelf);
+
+#endif /* CHATD_SEARCH_SHELF_H_ */

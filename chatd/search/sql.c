@@ -1,0 +1,82 @@
+/* chatd/search/sql.c -- see sql.h. */
+#include "chatd/search/sql.h"
+
+#include "chatd/search/wipe.h"
+
+int sql_err(int code)
+{
+    switch (code & 0xff) {
+        case SQLITE_OK:
+        case SQLITE_ROW:
+        case SQLITE_DONE:
+            return 0;
+        case SQLITE_FULL:
+            return ERR_NO_SPACE;
+        case SQLITE_BUSY:
+        case SQLITE_LOCKED:
+            return ERR_BUSY;
+        case SQLITE_INTERRUPT:
+            return ERR_TIMEOUT;
+        case SQLITE_IOERR:
+        case SQLITE_CANTOPEN:
+        case SQLITE_READONLY:
+        case SQLITE_PERM:
+            return ERR_IO;
+        default: /* SQLITE_CORRUPT, _NOTADB, and what only a strange table can lead to. */
+            return ERR_CORRUPT;
+    }
+}
+
+int sql_run(sqlite3 *db, const char *text)
+{
+    return sql_err(sqlite3_exec(db, text, NULL, NULL, NULL));
+}
+
+int sql_open(const char *path, bool writes, sqlite3 **out)
+{
+    enum { WAIT_MS = 5000 }; /* For another connection, which takes turns of milliseconds. */
+    int flags = SQLITE_OPEN_NOMUTEX |
+                (writes ? SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE : SQLITE_OPEN_READWRITE);
+    sqlite3 *db = NULL;
+    int err = sql_err(sqlite3_open_v2(path, &db, flags, wipe_vfs()));
+    if (err == 0) {
+        (void)sqlite3_busy_timeout(db, WAIT_MS);
+        err = sql_run(db, writes ? "PRAGMA journal_mode=WAL" : "PRAGMA query_only=1");
+    }
+    if (err == 0)
+        *out = db;
+    else
+        sql_close(db);
+    return err;
+}
+
+void sql_close(sqlite3 *db)
+{
+    CHECK(sqlite3_close(db) == SQLITE_OK);
+}
+
+sqlite3_stmt *sql_prepare(sqlite3 *db, const char *text)
+{
+    sqlite3_stmt *statement = NULL;
+    int rc = sqlite3_prepare_v3(db, text, -1, SQLITE_PREPARE_PERSISTENT, &statement, NULL);
+    return rc == SQLITE_OK ? statement : NULL;
+}
+
+int sql_do(sqlite3_stmt *statement)
+{
+    int rc = sqlite3_step(statement);
+    (void)sqlite3_reset(statement);
+    return sql_err(rc);
+}
+
+void sql_bind(sqlite3_stmt *statement, int place, struct slice text)
+{
+    const char *data = text.len == 0 ? "" : text.data;
+    (void)sqlite3_bind_text(statement, place, data, (int)text.len, SQLITE_STATIC);
+}
+
+struct slice sql_text(sqlite3_stmt *statement, int column)
+{
+    const void *data = sqlite3_column_text(statement, column);
+    return (struct slice){data, (size_t)sqlite3_column_bytes(statement, column)};
+}

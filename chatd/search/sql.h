@@ -1,0 +1,26 @@
+/* chatd/search/sql.h -- a connection to SQLite, with our errors and settings.
+ *
+ * Thread: one at a time for each connection.
+ * Errors: ERR_CORRUPT: the file is damaged, or none of ours; ERR_NO_SPACE, ERR_IO; ERR_BUSY:
+ * another connection writes; ERR_TIMEOUT: it was interrupted. */
+#ifndef CHATD_SEARCH_SQL_H_
+#define CHATD_SEARCH_SQL_H_
+
+#include <sqlite3.h>
+
+#include "log/base/base.h"
+
+int sql_err(int code); /* 0 for SQLITE_OK, _ROW and _DONE. */
+/* Open the database at path; writes: make it if it is not there. *out is closed by sql_close. */
+MUST_CHECK int sql_open(const char *path, bool writes, sqlite3 **out);
+void sql_close(sqlite3 *db); /* Its statements were finalized. NULL is fine. */
+MUST_CHECK int sql_run(sqlite3 *db, const char *text); /* Statements without an answer. */
+/* NULL: the database is damaged, or another build's. */
+sqlite3_stmt *sql_prepare(sqlite3 *db, const char *text);
+/* Run a statement whose values were bound, and make it ready for the next time. */
+MUST_CHECK int sql_do(sqlite3_stmt *statement);
+/* Text is borrowed until the statement was reset. */
+void sql_bind(sqlite3_stmt *statement, int place, struct slice text);
+struct slice sql_text(sqlite3_stmt *statement, int column); /* Borrowed until the next step. */
+
+#endif /* CHATD_SEARCH_SQL_H_ */

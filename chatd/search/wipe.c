@@ -1,0 +1,75 @@
+/* chatd/search/wipe.c -- see wipe.h. Pages are as in SQLite's "Database File Format", section 1.6.
+ */
+#include "chatd/search/wipe.h"
+
+#include <pthread.h>
+#include <stdlib.h>
+
+#include "chatd/search/sql.h"
+
+enum { INDEX_INTERIOR = 2, INDEX_LEAF = 10, TABLE_LEAF = 13, PAGE_BYTES_MIN = 512 };
+
+/* Follows the default VFS's own struct of an open file. */
+struct wiping {
+    sqlite3_io_methods methods; /* The file's pMethods points here. */
+    const sqlite3_io_methods *real;
+};
+
+/* SQLite's list of VFSs is global, too. */
+static sqlite3_vfs vfs, *real_vfs;
+
+/* Other pages begin with a big-endian page number. Its first byte can look like one of these types
+ * only in a file of more than 100 GB, and then that type is left alone. auto_vacuum must stay off:
+ * its pointer maps begin with such bytes. */
+static bool has_rows(const struct wiping *wiping, sqlite3_file *file, uint8_t type, int page_bytes)
+{
+    sqlite3_int64 file_bytes;
+    if (type != TABLE_LEAF && type != INDEX_LEAF && type != INDEX_INTERIOR) return false;
+    return wiping->real->xFileSize(file, &file_bytes) == SQLITE_OK &&
+           file_bytes / page_bytes < ((sqlite3_int64)type << 24) / 4 * 3;
+}
+
+static int wiping_write(sqlite3_file *file, const void *data, int bytes, sqlite3_int64 offset)
+{
+    const struct wiping *wiping = (const struct wiping *)file->pMethods;
+    const uint8_t *page = data;
+    if (bytes < PAGE_BYTES_MIN || offset % bytes != 0 || !has_rows(wiping, file, page[0], bytes))
+        return wiping->real->xWrite(file, data, bytes, offset);
+    int cells_count = page[3] << 8 | page[4], content_at = page[5] << 8 | page[6];
+    int free_at = (page[0] == INDEX_INTERIOR ? 12 : 8) + 2 * cells_count;
+    uint8_t *wiped = mem_copy(data, (size_t)bytes);
+    if (free_at < content_at && content_at <= bytes)
+        memset(wiped + free_at, 0, (size_t)(content_at - free_at));
+    int rc = wiping->real->xWrite(file, wiped, bytes, offset);
+    free(wiped);
+    return rc;
+}
+
+static int wiping_open(sqlite3_vfs *self, const char *name, sqlite3_file *file, int flags, int *out)
+{
+    int rc = real_vfs->xOpen(self, name, file, flags, out);
+    if (rc != SQLITE_OK || (flags & SQLITE_OPEN_MAIN_DB) == 0) return rc;
+    struct wiping *wiping = (struct wiping *)((char *)file + real_vfs->szOsFile);
+    *wiping = (struct wiping){*file->pMethods, file->pMethods};
+    wiping->methods.xWrite = wiping_write;
+    file->pMethods = &wiping->methods;
+    return rc;
+}
+
+static void vfs_register(void)
+{
+    real_vfs = sqlite3_vfs_find(NULL);
+    CHECK(real_vfs != NULL);
+    vfs = *real_vfs;
+    vfs.zName = "parley-wipe";
+    vfs.szOsFile += (int)sizeof(struct wiping);
+    vfs.xOpen = wiping_open;
+    CHECK(sqlite3_vfs_register(&vfs, 0) == SQLITE_OK);
+}
+
+const char *wipe_vfs(void)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    CHECK(pthread_once(&once, vfs_register) == 0);
+    return vfs.zName;
+}

@@ -1,0 +1,14 @@
+/* chatd/search/wipe.h -- a SQLite VFS that zeroes the unused middle of every page it writes.
+ *
+ * `PRAGMA secure_delete` zeroes a row where it is deleted. But when SQLite rebalances pages, it
+ * leaves old copies of the rows it moved in their free space, and those would outlive the deletion.
+ * Only the database file is wiped; its log is truncated by shelf_forget.
+ *
+ * Thread: any. Tests: index_test. */
+#ifndef CHATD_SEARCH_WIPE_H_
+#define CHATD_SEARCH_WIPE_H_
+
+/* Registers it on first use. Returns its name, for sqlite3_open_v2. */
+const char *wipe_vfs(void);
+
+#endif /* CHATD_SEARCH_WIPE_H_ */

@@ -1,0 +1,216 @@
+/* chatd/sso/oidc.c -- see oidc.h. Calls talk and the claims. */
+#include "chatd/sso/oidc.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/sso/oidc_talk.h"
+
+struct slice oidc_issuer(const char *issuer)
+{
+    size_t len = strlen(issuer);
+    return (struct slice){issuer, len > 0 && issuer[len - 1] == '/' ? len - 1 : len};
+}
+
+struct slice oidc_login(const char *issuer, const char *subject, char out[LOGIN_STREAM_BYTES])
+{
+    struct buf name = {0};
+    buf_slice(&name, oidc_issuer(issuer));
+    buf_slice(&name, slice_str(subject));
+    struct slice stream = login_stream("oidc", buf_bytes(&name), out);
+    buf_free(&name);
+    return stream;
+}
+
+/* ---- to the provider ---- */
+
+/* A mark of the secret for one purpose: nobody finds the secret by it, nor another mark. */
+static void derive(const struct oidc_trip *trip, const char *what, char out[SECRET_MARK_BYTES + 1])
+{
+    char text[SECRET_BYTES + 16];
+    int len = snprintf(text, sizeof(text), "%s %s", what, trip->secret);
+    secret_mark((struct slice){text, (size_t)len}, out);
+}
+
+void oidc_state(const struct oidc_trip *trip, char out[SECRET_MARK_BYTES + 1])
+{
+    derive(trip, "state", out);
+}
+
+static bool lists(const json_t *known, const char *key, const char *text)
+{
+    json_t *item;
+    size_t i;
+    json_array_foreach(json_object_get(known, key), i, item)
+    {
+        if (json_is_string(item) && strcmp(json_string_value(item), text) == 0) return true;
+    }
+    return false;
+}
+
+static void put_query(const struct oidc_talk *talk, const struct oidc_trip *trip, struct buf *query)
+{
+    char state[SECRET_MARK_BYTES + 1], nonce[SECRET_MARK_BYTES + 1];
+    char challenge[SECRET_BYTES + 1];
+    bool groups = (talk->settings->admins != NULL || talk->settings->guests != NULL) &&
+                  lists(talk->known, "scopes_supported", "groups");
+    oidc_state(trip, state);
+    derive(trip, "nonce", nonce);
+    secret_challenge(slice_str(trip->secret), challenge);
+    fetch_field(query, "response_type", slice_str("code"));
+    fetch_field(query, "client_id", slice_str(talk->settings->client));
+    fetch_field(query, "redirect_uri", slice_str(trip->back));
+    fetch_field(query, "scope",
+                slice_str(groups ? "openid profile email groups" : "openid profile email"));
+    fetch_field(query, "state", slice_str(state));
+    fetch_field(query, "nonce", slice_str(nonce));
+    fetch_field(query, "code_challenge", slice_str(challenge));
+    fetch_field(query, "code_challenge_method", slice_str("S256"));
+}
+
+enum oidc_end oidc_address(struct oidc *oidc, int64_t now_ms, const struct oidc_trip *trip,
+                           struct buf *out, char why[OIDC_WHY_BYTES])
+{
+    struct oidc_talk talk;
+    struct buf query = {0};
+    enum oidc_end end = talk_begin(&talk, oidc, now_ms, why);
+    if (end == OIDC_IN) {
+        const char *address = talk_text(talk.known, "authorization_endpoint");
+        put_query(&talk, trip, &query);
+        buf_put(out, address, strlen(address));
+        buf_put(out, strchr(address, '?') == NULL ? "?" : "&", 1);
+        buf_put(out, query.data, query.len);
+    }
+    buf_free(&query);
+    talk_end(&talk);
+    return end;
+}
+
+/* ---- and back ---- */
+
+static enum oidc_end refused(struct oidc_talk *talk, const json_t *answer)
+{
+    const char *error = talk_text(answer, "error");
+    enum oidc_end end = OIDC_ODD;
+    if (strcmp(error, "invalid_grant") == 0) end = OIDC_LATE;
+    if (strcmp(error, "invalid_client") == 0 || strcmp(error, "unauthorized_client") == 0)
+        end = OIDC_CLIENT;
+    return talk_fail(talk, end, "the provider refuses%s: %.64s: %.160s",
+                     end == OIDC_CLIENT ? " oidc-client with oidc-secret" : "", error,
+                     talk_text(answer, "error_description"));
+}
+
+/* Both are escaped before they are joined (RFC 6749, section 2.3.1). The caller frees it. */
+static char *escape(const char *text)
+{
+    struct buf field = {0};
+    fetch_field(&field, "", slice_str(text));
+    char *escaped = mem_string((struct slice){field.data + 1, field.len - 1});
+    buf_free(&field);
+    return escaped;
+}
+
+/* The tokens for a code; the caller decrefs them. */
+static enum oidc_end tokens_ask(struct oidc_talk *talk, const struct oidc_trip *trip,
+                                struct slice code, json_t **out)
+{
+    static const char METHODS[] = "token_endpoint_auth_methods_supported";
+    bool basic = json_object_get(talk->known, METHODS) == NULL ||
+                 lists(talk->known, METHODS, "client_secret_basic");
+    char *user = escape(talk->settings->client), *password = escape(talk->settings->secret);
+    struct buf form = {0};
+    int status;
+    fetch_field(&form, "grant_type", slice_str("authorization_code"));
+    fetch_field(&form, "code", code);
+    fetch_field(&form, "redirect_uri", slice_str(trip->back));
+    fetch_field(&form, "code_verifier", slice_str(trip->secret));
+    if (!basic) {
+        fetch_field(&form, "client_id", slice_str(talk->settings->client));
+        fetch_field(&form, "client_secret", slice_str(talk->settings->secret));
+    }
+    buf_u8(&form, 0);
+    const struct fetch_request request = {.url = talk_text(talk->known, "token_endpoint"),
+                                          .form = (const char *)form.data,
+                                          .user = basic ? user : NULL,
+                                          .password = password};
+    enum oidc_end end = talk_ask(talk, &request, &status, out);
+    if (end == OIDC_IN && status != 200) {
+        end = refused(talk, *out);
+        json_decref(*out);
+        *out = NULL;
+    }
+    buf_free(&form);
+    free(user);
+    free(password);
+    return end;
+}
+
+static enum oidc_end judge(struct oidc_talk *talk, const json_t *claims, const char *nonce,
+                           struct oidc_person *out)
+{
+    const struct oidc_expected expected = {.issuer = talk_text(talk->known, "issuer"),
+                                           .client = talk->settings->client,
+                                           .nonce = nonce,
+                                           .now_ms = talk->now_ms};
+    return oidc_claims_judge(claims, &expected, out, talk->why);
+}
+
+/* Some say in the token only who it is, and the rest when they are asked with another one. */
+static enum oidc_end profile_ask(struct oidc_talk *talk, const json_t *tokens,
+                                 struct oidc_person *person)
+{
+    const struct fetch_request request = {.url = talk_text(talk->known, "userinfo_endpoint"),
+                                          .bearer = talk_text(tokens, "access_token")};
+    json_t *claims;
+    if (request.url[0] == '\0') return OIDC_IN;
+    enum oidc_end end = talk_ask(talk, &request, NULL, &claims);
+    if (end == OIDC_IN && strcmp(talk_text(claims, "sub"), person->subject) != 0)
+        end = talk_fail(talk, OIDC_ODD, "%.128s: it tells of somebody else", request.url);
+    if (end == OIDC_IN)
+        oidc_claims_profile(claims, talk->settings->admins, talk->settings->guests, person);
+    json_decref(claims);
+    return end;
+}
+
+static enum oidc_end person_read(struct oidc_talk *talk, const struct oidc_trip *trip,
+                                 const json_t *tokens, struct oidc_person *out)
+{
+    const char *admins = talk->settings->admins, *guests = talk->settings->guests;
+    char nonce[SECRET_MARK_BYTES + 1];
+    json_t *claims;
+    derive(trip, "nonce", nonce);
+    enum oidc_end end = talk_verify(talk, slice_str(talk_text(tokens, "id_token")), &claims);
+    if (end == OIDC_IN) end = judge(talk, claims, nonce, out);
+    if (end == OIDC_IN) oidc_claims_profile(claims, admins, guests, out);
+    bool thin = json_object_get(claims, "name") == NULL || (admins != NULL && !out->admin) ||
+                (guests != NULL && !out->guest);
+    if (end == OIDC_IN && thin) end = profile_ask(talk, tokens, out);
+    json_decref(claims);
+    return end;
+}
+
+enum oidc_end oidc_person(struct oidc *oidc, int64_t now_ms, const struct oidc_trip *trip,
+                          struct slice code, struct oidc_person *out, char why[OIDC_WHY_BYTES])
+{
+    struct oidc_talk talk;
+    json_t *tokens = NULL;
+    enum oidc_end end = talk_begin(&talk, oidc, now_ms, why);
+    if (end == OIDC_IN) end = tokens_ask(&talk, trip, code, &tokens);
+    if (end == OIDC_IN) end = person_read(&talk, trip, tokens, out);
+    json_decref(tokens);
+    talk_end(&talk);
+    return end;
+}
+
+enum oidc_end oidc_logout(struct oidc *oidc, int64_t now_ms, struct slice token,
+                          struct oidc_person *out, char why[OIDC_WHY_BYTES])
+{
+    struct oidc_talk talk;
+    json_t *claims = NULL;
+    enum oidc_end end = talk_begin(&talk, oidc, now_ms, why);
+    if (end == OIDC_IN) end = talk_verify(&talk, token, &claims);
+    if (end == OIDC_IN) end = judge(&talk, claims, NULL, out);
+    json_decref(claims);
+    talk_end(&talk);
+    return end;
+}

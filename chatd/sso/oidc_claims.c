@@ -1,0 +1,123 @@
+/* chatd/sso/oidc_claims.c -- see oidc_claims.h. Calls text. */
+#include "chatd/sso/oidc_claims.h"
+
+#include <stdio.h>
+
+#include "chatd/accounts/text.h"
+#include "chatd/proto/out.h"
+
+enum {
+    CLOCK_MS = 10 * 60 * 1000, /* Some say that they signed five minutes ago, for slow clocks. */
+    MINUTE_MS = 60 * 1000,
+};
+
+static const char LOGOUT[] = "http://schemas.openid.net/event/backchannel-logout";
+
+static bool is_text(const json_t *value, const char *text)
+{
+    return json_is_string(value) && strcmp(json_string_value(value), text) == 0;
+}
+
+/* value is text, or an array that has it. */
+static bool names(const json_t *value, const char *text)
+{
+    json_t *item;
+    size_t i;
+    if (is_text(value, text)) return true;
+    json_array_foreach(value, i, item) if (is_text(item, text)) return true;
+    return false;
+}
+
+static int64_t time_of(const json_t *value)
+{
+    double seconds = json_number_value(value);
+    return seconds > 0 && seconds < 1e12 ? (int64_t)(seconds * 1000) : 0;
+}
+
+/* A token comes right after it was signed: what it says of the time is the provider's clock. */
+static bool judge_time(const json_t *claims, int64_t now_ms, char why[OIDC_WHY_BYTES])
+{
+    int64_t signed_ms = time_of(json_object_get(claims, "iat"));
+    int64_t until_ms = time_of(json_object_get(claims, "exp"));
+    int64_t late_ms = now_ms - signed_ms;
+    if (late_ms < CLOCK_MS && late_ms > -CLOCK_MS && until_ms > now_ms - CLOCK_MS) return true;
+    snprintf(why, OIDC_WHY_BYTES,
+             "the clock here is %lld minutes %s that of the provider: set both by NTP",
+             (long long)(late_ms < 0 ? -late_ms : late_ms) / MINUTE_MS,
+             late_ms < 0 ? "behind" : "ahead of");
+    return false;
+}
+
+/* Why it is not for us; NULL: it is. */
+static const char *judge_parties(const json_t *claims, const struct oidc_expected *expected)
+{
+    const json_t *party = json_object_get(claims, "azp");
+    const json_t *events = json_object_get(claims, "events");
+    const json_t *nonce = json_object_get(claims, "nonce");
+    if (!is_text(json_object_get(claims, "iss"), expected->issuer)) return "another issuer made it";
+    if (!names(json_object_get(claims, "aud"), expected->client)) return "it is for another client";
+    if (party != NULL && !is_text(party, expected->client)) return "another client asked for it";
+    if (expected->nonce != NULL && !is_text(nonce, expected->nonce))
+        return "it is not for this browser: its nonce is another";
+    if (expected->nonce == NULL && (nonce != NULL || json_object_get(events, LOGOUT) == NULL))
+        return "it is no logout token";
+    return NULL;
+}
+
+enum oidc_end oidc_claims_judge(const json_t *claims, const struct oidc_expected *expected,
+                                struct oidc_person *out, char why[OIDC_WHY_BYTES])
+{
+    const json_t *subject = json_object_get(claims, "sub"),
+                 *session = json_object_get(claims, "sid");
+    size_t bytes = json_string_length(subject);
+    bool named = subject != NULL || expected->nonce != NULL || !json_is_string(session);
+    const char *wrong = judge_parties(claims, expected);
+    if (wrong == NULL && named && (bytes == 0 || bytes > OIDC_SUBJECT_BYTES_MAX))
+        wrong = "it has no sub of 1 to 255 bytes";
+    if (wrong != NULL) {
+        snprintf(why, OIDC_WHY_BYTES, "a token of the provider is not accepted: %s", wrong);
+        return OIDC_ODD;
+    }
+    if (!judge_time(claims, expected->now_ms, why)) return OIDC_CLOCK;
+    *out = (struct oidc_person){.session_told = json_is_string(session)};
+    if (bytes > 0) memcpy(out->subject, json_string_value(subject), bytes);
+    secret_mark((struct slice){json_string_value(session), json_string_length(session)},
+                out->session);
+    return OIDC_IN;
+}
+
+/* The first of keys that says anything, cut to bytes_max. False: none does. */
+static bool keep(const json_t *claims, const char *const keys[], char *out, size_t bytes_max)
+{
+    for (; *keys != NULL; keys++) {
+        const json_t *value = json_object_get(claims, *keys);
+        struct slice text =
+            text_trim((struct slice){json_string_value(value), json_string_length(value)});
+        if (text.len == 0) continue;
+        if (text.len > bytes_max) text.len = bytes_max;
+        text.len = utf8_valid_bytes(text);
+        memcpy(out, text.data, text.len);
+        out[text.len] = '\0';
+        return true;
+    }
+    return false;
+}
+
+void oidc_claims_profile(const json_t *claims, const char *admins, const char *guests,
+                         struct oidc_person *out)
+{
+    static const char *const NAMES[] = {"name", "preferred_username", "nickname", "email", NULL};
+    static const char *const LOGINS[] = {"email", "preferred_username", "upn", NULL};
+    static const char *const GROUPS[] = {"groups", "roles"};
+    (void)keep(claims, NAMES, out->name, ACCOUNT_NAME_BYTES_MAX);
+    (void)keep(claims, LOGINS, out->login, LOGIN_BYTES_MAX);
+    out->mail_theirs |= json_is_true(json_object_get(claims, "email_verified")) &&
+                        is_text(json_object_get(claims, "email"), out->login);
+    for (size_t i = 0; i < ARRAY_COUNT(GROUPS) && admins != NULL; i++)
+        out->admin |= names(json_object_get(claims, GROUPS[i]), admins);
+    if (guests == NULL) return;
+    for (size_t i = 0; i < ARRAY_COUNT(GROUPS); i++)
+        out->guest |= names(json_object_get(claims, GROUPS[i]), guests);
+    /* Entra ID leaves out a list of groups that is too long. It might have named the guests. */
+    out->guest |= json_object_get(json_object_get(claims, "_claim_names"), "groups") != NULL;
+}

@@ -1,0 +1,184 @@
+/* chatd/sso/oidc_talk.c -- see oidc_talk.h. Calls fetch and the keys. */
+#include "chatd/sso/oidc_talk.h"
+
+#include <pthread.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/sso/oidc_keys.h"
+
+enum {
+    KNOWN_MS = 3600 * 1000,    /* So long we go by what the provider said of itself. */
+    FAILED_MS = 2000,          /* Those who waited for an answer that did not come ask no more. */
+    KEYS_PAUSE_MS = 10 * 1000, /* Strangers may send tokens that name any key. */
+};
+
+struct oidc {
+    const struct front_oidc *settings;
+    pthread_mutex_t mutex; /* Of what follows. Who asks for it keeps it: the others need it, too. */
+    json_t *known;         /* NULL: not read yet. */
+    struct oidc_keys *keys;
+    int64_t known_ms, failed_ms, renewed_ms; /* When they were asked. */
+    enum oidc_end failed;
+    char why[OIDC_WHY_BYTES];
+};
+
+struct oidc *oidc_create(const struct front_oidc *settings)
+{
+    struct oidc *oidc = mem_zero(sizeof(*oidc));
+    oidc->settings = settings;
+    CHECK(pthread_mutex_init(&oidc->mutex, NULL) == 0);
+    return oidc;
+}
+
+void oidc_destroy(struct oidc *oidc)
+{
+    if (oidc == NULL) return;
+    json_decref(oidc->known);
+    oidc_keys_free(oidc->keys);
+    CHECK(pthread_mutex_destroy(&oidc->mutex) == 0);
+    free(oidc);
+}
+
+/* ---- asking ---- */
+
+enum oidc_end talk_fail(struct oidc_talk *talk, enum oidc_end end, const char *format, ...)
+{
+    va_list list;
+    va_start(list, format);
+    vsnprintf(talk->why, OIDC_WHY_BYTES, format, list);
+    va_end(list);
+    return end;
+}
+
+const char *talk_text(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    return text == NULL ? "" : text;
+}
+
+enum oidc_end talk_ask(struct oidc_talk *talk, const struct fetch_request *request, int *status,
+                       json_t **out)
+{
+    char why[FETCH_WHY_BYTES];
+    struct buf body = {0};
+    int got = fetch_ask(talk->fetch, request, &body, why);
+    *out = got < 0 ? NULL : json_loadb((char *)body.data, body.len, JSON_REJECT_DUPLICATES, NULL);
+    buf_free(&body);
+    if (status != NULL) *status = got;
+    if (json_is_object(*out) && (got == 200 || status != NULL)) return OIDC_IN;
+    json_decref(*out);
+    *out = NULL;
+    if (got < 0) return talk_fail(talk, OIDC_AWAY, "%.128s: %.160s", request->url, why);
+    return talk_fail(talk, got >= 500 ? OIDC_AWAY : OIDC_ODD, "%.128s: status %d%s", request->url,
+                     got, got == 200 ? ", but no JSON object" : "");
+}
+
+/* ---- what the provider says of itself ---- */
+
+/* Why the document is of no use; NULL: it is good. What it names is asked as the issuer is. */
+static const char *judge_document(const json_t *known, const char *issuer)
+{
+    static const char *const NEEDED[] = {"authorization_endpoint", "token_endpoint", "jwks_uri"};
+    size_t len = oidc_issuer(issuer).len;
+    if (!slice_equal(oidc_issuer(talk_text(known, "issuer")), (struct slice){issuer, len}))
+        return "it names another issuer: set oidc to that one";
+    for (size_t i = 0; i < ARRAY_COUNT(NEEDED); i++) {
+        const char *url = talk_text(known, NEEDED[i]);
+        if (!fetch_allowed(url) || strncmp(url, issuer, 5) != 0)
+            return "it lacks an address that is needed";
+    }
+    return NULL;
+}
+
+/* The mutex is held by whoever calls these. */
+static enum oidc_end keys_ask(struct oidc_talk *talk, const json_t *known)
+{
+    struct oidc *oidc = talk->oidc;
+    const struct fetch_request request = {.url = talk_text(known, "jwks_uri")};
+    json_t *document;
+    enum oidc_end end = talk_ask(talk, &request, NULL, &document);
+    if (end != OIDC_IN) return end;
+    oidc_keys_free(oidc->keys);
+    oidc->keys = oidc_keys_read(document);
+    json_decref(document);
+    return OIDC_IN;
+}
+
+static enum oidc_end document_ask(struct oidc_talk *talk)
+{
+    static const char PATH[] = "/.well-known/openid-configuration";
+    const char *issuer = talk->settings->issuer;
+    struct buf url = {0};
+    json_t *known;
+    buf_put(&url, issuer, oidc_issuer(issuer).len);
+    buf_put(&url, PATH, sizeof(PATH));
+    const struct fetch_request request = {.url = (const char *)url.data};
+    enum oidc_end end = talk_ask(talk, &request, NULL, &known);
+    const char *wrong = end == OIDC_IN ? judge_document(known, issuer) : NULL;
+    if (wrong != NULL) end = talk_fail(talk, OIDC_ODD, "%.128s: %s", request.url, wrong);
+    if (end == OIDC_IN) end = keys_ask(talk, known);
+    if (end == OIDC_IN) {
+        json_decref(talk->oidc->known);
+        talk->oidc->known = json_incref(known);
+    }
+    json_decref(known);
+    buf_free(&url);
+    return end;
+}
+
+/* What was true an hour ago mostly still is, when the provider does not answer now. */
+static enum oidc_end know(struct oidc_talk *talk)
+{
+    struct oidc *oidc = talk->oidc;
+    bool late = oidc->known == NULL || talk->now_ms - oidc->known_ms > KNOWN_MS;
+    if (late && talk->now_ms - oidc->failed_ms > FAILED_MS) {
+        oidc->failed = document_ask(talk);
+        if (oidc->failed == OIDC_IN) oidc->known_ms = talk->now_ms;
+        if (oidc->failed != OIDC_IN) oidc->failed_ms = talk->now_ms;
+        snprintf(oidc->why, sizeof(oidc->why), "%s", talk->why);
+    }
+    return oidc->known != NULL ? OIDC_IN : talk_fail(talk, oidc->failed, "%s", oidc->why);
+}
+
+enum oidc_end talk_begin(struct oidc_talk *talk, struct oidc *oidc, int64_t now_ms, char *why)
+{
+    *talk = (struct oidc_talk){.oidc = oidc,
+                               .settings = oidc->settings,
+                               .now_ms = now_ms,
+                               .fetch = fetch_open(),
+                               .why = why};
+    why[0] = '\0';
+    pthread_mutex_lock(&oidc->mutex);
+    enum oidc_end end = know(talk);
+    if (end == OIDC_IN) talk->known = json_incref(oidc->known);
+    pthread_mutex_unlock(&oidc->mutex);
+    return end;
+}
+
+void talk_end(struct oidc_talk *talk)
+{
+    json_decref(talk->known);
+    fetch_close(talk->fetch);
+}
+
+/* ---- what it signed ---- */
+
+enum oidc_end talk_verify(struct oidc_talk *talk, struct slice token, json_t **out)
+{
+    struct oidc *oidc = talk->oidc;
+    enum oidc_end end = OIDC_IN;
+    const char *wrong;
+    bool unknown;
+    pthread_mutex_lock(&oidc->mutex);
+    *out = oidc_keys_verify(oidc->keys, token, &unknown, &wrong);
+    if (unknown && talk->now_ms - oidc->renewed_ms > KEYS_PAUSE_MS) {
+        oidc->renewed_ms = talk->now_ms;
+        end = keys_ask(talk, talk->known);
+        if (end == OIDC_IN) *out = oidc_keys_verify(oidc->keys, token, &unknown, &wrong);
+    }
+    pthread_mutex_unlock(&oidc->mutex);
+    if (end != OIDC_IN || *out != NULL) return end;
+    return talk_fail(talk, OIDC_ODD, "a token of the provider is not accepted: %s", wrong);
+}

@@ -1,0 +1,7 @@
+target_sources(parley_chat PRIVATE
+  op_follow.c
+  op_hello.c
+  op_inbox.c
+  op_mine.c
+  op_note.c
+  op_presence.c)

@@ -1,0 +1,312 @@
+/* chatd/sync/op_follow.c -- open, close and mark: reading along in a chat. */
+#include <stdlib.h>
+
+#include "chatd/proto/out.h"
+#include "chatd/rpc/reading.h"
+#include "chatd/rpc/rights.h"
+#include "chatd/worker.h"
+
+static void out_marks(struct buf *out, struct room *room)
+{
+    out_key(out, "marks");
+    out_array(out);
+    if (room->members_count <= ROOM_MARKS_MEMBERS_MAX) {
+        for (struct room_member *m = room->members; m != NULL; m = m->hh.next) {
+            if (!m->member) continue;
+            out_object(out);
+            room_mark_write(room, m, out);
+            out_object_end(out);
+        }
+    }
+    out_array_end(out);
+}
+
+static void out_mine(struct buf *out, const struct room_member *me)
+{
+    out_key(out, "mine");
+    out_object(out);
+    out_key_uint(out, "recv", me == NULL ? 0 : me->recv);
+    out_key_uint(out, "read", me == NULL ? 0 : me->read);
+    out_object_end(out);
+}
+
+/* ---- open ---- */
+
+struct opening {
+    struct reading reading;
+    char producer[PRODUCER_BYTES_MAX];
+    uint8_t producer_len;
+    bool from_now; /* From the chat's head on. */
+    seq_t from;
+    uint8_t what; /* Of enum follow_what. */
+    bool resumed; /* By hello's pos: there is no request to answer. */
+};
+
+/* A resumed chat has no request to answer: it is closed instead. */
+static void open_err(struct opening *opening, int err)
+{
+    struct reading *reading = &opening->reading;
+    struct seat *seat = reading_seat(reading);
+    if (!opening->resumed || seat == NULL) {
+        reading_err(reading, err);
+        return;
+    }
+    follow_refuse(seat, opening->from,
+                  err == ERR_REJECTED || err == ERR_NO_STREAM ? "gone" : "lag");
+    reading_close(reading);
+}
+
+/* The reply comes before its events. */
+static void open_answer(struct room_waiter *waiter, int err)
+{
+    struct opening *opening = CONTAINER_OF(waiter, struct opening, reading.waiter);
+    struct reading *reading = &opening->reading;
+    struct client_query *request = &reading->request;
+    struct seat *seat = reading_seat(reading);
+    if (err != 0 || seat == NULL) {
+        open_err(opening, err != 0 ? err : ERR_CANCELED);
+        return;
+    }
+    struct room *room = seat->room;
+    if (room_role(room, reading_user(reading)) == ROLE_NONE) {
+        open_err(opening, ERR_REJECTED); /* Removed since the read. */
+        return;
+    }
+    const struct stream_head *head = &request->query.head;
+    struct room_member *me = room_member_find(room, reading_user(reading));
+    seq_t visible = room_first_visible(room, reading_user(reading));
+    seq_t position = opening->from_now ? head->last : opening->from;
+    if (position + 1 < visible) position = visible - 1;
+    if (position > head->last) position = head->last;
+    sends_used(&seat->sends, request->query.number);
+
+    struct buf ok = {0};
+    out_object(&ok);
+    out_key_uint(&ok, "head", head->last);
+    out_key_uint(&ok, "first", head->first > visible ? head->first : visible);
+    out_key_uint(&ok, "n", request->query.number);
+    out_marks(&ok, room);
+    out_mine(&ok, me);
+    out_object_end(&ok);
+    call_ok(&reading->call, &ok);
+    follow_begin(seat, position, opening->what);
+    if (opening->resumed) follow_marks(seat);
+    reading_close(reading);
+}
+
+/* The room's tail may be behind this read: wait for it, so that a new member is known. */
+static void open_producer_done(struct client_query *request, int err)
+{
+    struct opening *opening = CONTAINER_OF(request, struct opening, reading.request);
+    struct seat *seat = reading_seat(&opening->reading);
+    if (err != 0 || seat == NULL) {
+        open_err(opening, err != 0 ? err : ERR_CANCELED);
+        return;
+    }
+    opening->reading.waiter.ready = open_answer;
+    room_when_changed(seat->room, request->query.head.version, &opening->reading.waiter);
+}
+
+static void open_loaded(struct room_waiter *waiter, int err)
+{
+    struct opening *opening = CONTAINER_OF(waiter, struct opening, reading.waiter);
+    struct reading *reading = &opening->reading;
+    if (err != 0 || reading_seat(reading) == NULL) {
+        open_err(opening, err != 0 ? err : ERR_CANCELED);
+        return;
+    }
+    reading->request = (struct client_query){
+        .query = {.kind = STORE_PRODUCER,
+                  .stream = reading_chat(reading),
+                  .prefix = {opening->producer, opening->producer_len},
+                  .checks = &reading->check,
+                  .checks_count = 1,
+                  .limit_count = 1},
+        .done = open_producer_done,
+    };
+    client_query(reading->call.worker->client, &reading->request);
+}
+
+static void open_begin(struct opening *opening, struct session *session)
+{
+    opening->producer_len = (uint8_t)session_producer(session, opening->producer).len;
+    reading_wait(&opening->reading, open_loaded);
+}
+
+void op_open(struct session *session, struct op *op, struct args *args)
+{
+    static const char *const WHAT[] = {"ev", "mark", "note"};
+    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
+    int64_t from = arg_int_or(args, "from", -1, INT_MAX_53 - 1, -1);
+    uint32_t what =
+        arg_words(args, "what", WHAT, ARRAY_COUNT(WHAT), FOLLOW_EV | FOLLOW_MARK | FOLLOW_NOTE);
+    if (!args_failed(args) && session->following_count >= SESSION_FOLLOW_MAX) {
+        (void)fault_set(&args->fault, FAULT_QUOTA, "%d chats are followed already",
+                        SESSION_FOLLOW_MAX);
+        args->failed = true;
+    }
+    struct opening *opening = mem_zero(sizeof(*opening));
+    opening->from_now = from < 0;
+    opening->from = from < 0 ? 0 : (seq_t)from;
+    opening->what = (uint8_t)what;
+    if (reading_begin(&opening->reading, session, op, args, chat)) open_begin(opening, session);
+}
+
+void open_resume(struct session *session, struct slice chat, seq_t from)
+{
+    struct opening *opening = mem_zero(sizeof(*opening));
+    opening->resumed = true;
+    opening->from = from;
+    opening->what = FOLLOW_EV | FOLLOW_MARK | FOLLOW_NOTE;
+    reading_init(&opening->reading, session, (struct op_id){0}, chat);
+    if (call_seat(&opening->reading.call, chat) == NULL)
+        reading_close(&opening->reading);
+    else
+        open_begin(opening, session);
+}
+
+void op_close(struct session *session, struct op *op, struct args *args)
+{
+    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
+    struct call call;
+    struct buf ok = {0};
+    call_begin(&call, session, op->id);
+    if (args_failed(args)) {
+        call_fault(&call, &args->fault);
+        return;
+    }
+    struct seat *seat = seat_find(session, chat);
+    if (seat != NULL) follow_end(seat, "");
+    out_object(&ok);
+    out_object_end(&ok);
+    call_ok(&call, &ok);
+}
+
+/* ---- mark ---- */
+
+struct marking {
+    struct reading reading;
+    struct client_txn txn;
+    seq_t recv, read;      /* 0: this one stays. */
+    uint64_t read_ordinal; /* Of the event read. */
+};
+
+static void mark_done(struct client_txn *request, int err, const struct outcome *outcome,
+                      uint32_t after_ms)
+{
+    struct marking *marking = CONTAINER_OF(request, struct marking, txn);
+    struct reading *reading = &marking->reading;
+    struct fault fault = {.kind = FAULT_NOCHAT};
+    struct buf ok = {0};
+    (void)after_ms;
+    if (err == 0 && outcome->status == 0) {
+        out_object(&ok);
+        out_object_end(&ok);
+        call_ok(&reading->call, &ok);
+        reading_close(reading);
+        return;
+    }
+    if (err != 0)
+        fault = fault_from_err(err);
+    else if (outcome->status == ERR_REJECTED && outcome->failed > 0)
+        (void)fault_set(&fault, FAULT_FIELD, "recv and read are at most the chat's head");
+    if (reading->call.id.given) call_fault(&reading->call, &fault);
+    reading_close(reading);
+}
+
+static void mark_go(struct marking *marking)
+{
+    const struct reading *reading = &marking->reading;
+    char recv[CHAT_KEY_BYTES], read[CHAT_KEY_BYTES];
+    struct txn_advance advances[2];
+    unsigned count = 0;
+    if (marking->recv > 0)
+        advances[count++] = (struct txn_advance){.key = chat_key(recv, 'd', reading_user(reading)),
+                                                 .seq = marking->recv};
+    if (marking->read > 0)
+        advances[count++] = (struct txn_advance){.key = chat_key(read, 'r', reading_user(reading)),
+                                                 .seq = marking->read,
+                                                 .ordinal = marking->read_ordinal};
+    struct txn txn = {.stream = reading_chat(reading),
+                      .checks = &reading->check,
+                      .checks_count = 1,
+                      .advances = advances,
+                      .advances_count = count};
+    marking->txn = (struct client_txn){.txn = &txn, .done = mark_done};
+    client_txn(reading->call.worker->client, &marking->txn);
+}
+
+static void mark_ordinal_ask(struct marking *marking, seq_t from);
+
+/* The ordinal of the event that was read, when it is not one of the latest. Retention took it: that
+ * before the first there is. */
+static void mark_ordinal_done(struct client_query *request, int err)
+{
+    struct marking *marking = CONTAINER_OF(request, struct marking, reading.request);
+    const struct stream_head *head = &request->query.head;
+    struct reader r = reader_of(buf_bytes(&request->query.rows));
+    struct record_view record;
+    if (err == ERR_RESET) {
+        mark_ordinal_ask(marking, head->first);
+        return;
+    }
+    if (err != 0) {
+        reading_err(&marking->reading, err);
+        return;
+    }
+    record_decode(&r, &record);
+    bool trimmed = marking->read < head->first;
+    if (!r.failed && (trimmed || record.seq == marking->read))
+        marking->read_ordinal = record.ordinal - (trimmed && (record.flags & RECORD_COUNTED));
+    else if (trimmed)
+        marking->read_ordinal = head->ordinal;
+    mark_go(marking); /* Above the head: refused there. */
+}
+
+static void mark_ordinal_ask(struct marking *marking, seq_t from)
+{
+    struct reading *reading = &marking->reading;
+    buf_free(&reading->request.query.rows);
+    reading->request = (struct client_query){
+        .query = {.kind = STORE_RECORDS,
+                  .stream = reading_chat(reading),
+                  .from = from,
+                  .checks = &reading->check,
+                  .checks_count = 1,
+                  .limit_count = 1,
+                  .limit_bytes = PAYLOAD_BYTES_MAX},
+        .done = mark_ordinal_done,
+    };
+    client_query(reading->call.worker->client, &reading->request);
+}
+
+static void mark_loaded(struct room_waiter *waiter, int err)
+{
+    struct marking *marking = CONTAINER_OF(waiter, struct marking, reading.waiter);
+    struct seat *seat = reading_seat(&marking->reading);
+    if (err != 0 || seat == NULL) {
+        reading_err(&marking->reading, err != 0 ? err : ERR_CANCELED);
+        return;
+    }
+    struct room_event *event = room_event_find(seat->room, marking->read);
+    if (event != NULL || marking->read == 0) {
+        marking->read_ordinal = event == NULL ? 0 : event->ordinal;
+        mark_go(marking);
+        return;
+    }
+    mark_ordinal_ask(marking, marking->read);
+}
+
+void op_mark(struct session *session, struct op *op, struct args *args)
+{
+    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
+    int64_t recv = arg_int_or(args, "recv", 0, INT_MAX_53 - 1, 0);
+    int64_t read = arg_int_or(args, "read", 0, INT_MAX_53 - 1, 0);
+    if (!args_failed(args) && recv == 0 && read == 0)
+        args_refuse(args, "recv", "or read: a seq of the chat");
+    struct marking *marking = mem_zero(sizeof(*marking));
+    marking->read = (seq_t)read;
+    marking->recv = (seq_t)(read > recv ? read : recv); /* What was read was received. */
+    if (reading_begin(&marking->reading, session, op, args, chat))
+        reading_wait(&marking->reading, mark_loaded);
+}

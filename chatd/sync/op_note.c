@@ -1,0 +1,218 @@
+/* chatd/sync/op_note.c -- note: what members tell each other and nobody stores: typing, and how a
+ * call is set up.
+ *
+ * A note without `to` goes to those who follow the chat now. One to a member goes to their devices,
+ * whatever those follow (chatd/live/note.h): that both are members is asked at the store, and the
+ * notes of one connection in a chat keep their order meanwhile, so that no candidate comes before
+ * its offer. An offer names the event of its call, which is there: so no phone rings of which the
+ * chat knows nothing. */
+#include <stdlib.h>
+
+#include "chatd/proto/out.h"
+#include "chatd/rpc/reading.h"
+#include "chatd/rpc/rights.h"
+#include "chatd/worker.h"
+
+enum { FOLLOWERS_BYTES_MAX = CLIENT_SIGNAL_BYTES_MAX / 2 }; /* Of b, without `to`. */
+
+static const char *const KINDS[] = {"typing", "offer", "answer", "ice", "busy", "end"};
+enum { KIND_TYPING, KIND_OFFER };
+
+static void note_ok(struct call *call)
+{
+    struct buf ok = {0};
+    out_object(&ok);
+    out_object_end(&ok);
+    call_ok(call, &ok);
+}
+
+/* ---- to one member ---- */
+
+struct telling {
+    struct reading reading;
+    struct sending sending;
+    struct txn_check checks[2]; /* That they are members: who tells, and who is told. */
+    char to[ID_BYTES_MAX], to_key[CHAT_KEY_BYTES];
+    uint8_t to_len;
+    bool rings;  /* An offer. */
+    bool listed; /* The chat is in the sender's list: see person_shares. */
+    bool refused;
+    struct fault fault;
+    struct buf packed;
+};
+
+/* The event that an offer names is that of a call. */
+static bool is_call(const struct store_query *query)
+{
+    struct reader r = reader_of(buf_bytes(&query->rows));
+    struct record_view record;
+    if (query->rows_count == 0) return false;
+    record_decode(&r, &record);
+    return !r.failed && record.seq == query->from && record.kind == EVENT_CALL;
+}
+
+/* Its turn: also when the connection is gone since, as after a last "end". */
+static void telling_tell(struct sending *sending)
+{
+    struct telling *telling = CONTAINER_OF(sending, struct telling, sending);
+    struct reading *reading = &telling->reading;
+    if (!telling->refused) {
+        note_post(reading->call.worker, (struct slice){telling->to, telling->to_len},
+                  buf_bytes(&telling->packed));
+        note_ok(&reading->call);
+    } else if (reading->call.id.given) {
+        call_fault(&reading->call, &telling->fault);
+    }
+    buf_free(&telling->packed);
+    reading_close(reading);
+}
+
+static void telling_asked(struct client_query *request, int err)
+{
+    struct telling *telling = CONTAINER_OF(request, struct telling, reading.request);
+    struct seat *seat = reading_seat(&telling->reading);
+    if (err == 0 && request->query.head.last == 0 && !telling->listed) err = ERR_NO_STREAM;
+    telling->refused = err != 0;
+    if (err == ERR_REJECTED && request->query.failed == 1)
+        (void)fault_set(&telling->fault, FAULT_FIELD, "to.u must be a member of the chat");
+    else if (err == ERR_REJECTED || err == ERR_NO_STREAM)
+        telling->fault.kind = FAULT_NOCHAT;
+    else if (err != 0 && err != ERR_RESET)
+        telling->fault = fault_from_err(err);
+    else if (err != 0 || (telling->rings && !is_call(&request->query))) {
+        telling->refused = true;
+        (void)fault_set(&telling->fault, FAULT_FIELD, "re must be the event of the call");
+    }
+    sends_decided(seat == NULL ? NULL : &seat->notes, &telling->sending);
+}
+
+/* The room knows the sender's role. Someone who is no member there may just have become one, which
+ * the store decides; a newcomer is no admin. */
+static void telling_loaded(struct room_waiter *waiter, int err)
+{
+    struct telling *telling = CONTAINER_OF(waiter, struct telling, reading.waiter);
+    struct reading *reading = &telling->reading;
+    struct seat *seat = reading_seat(reading);
+    struct slice user = reading_user(reading);
+    if (err != 0 || seat == NULL) {
+        telling_asked(&reading->request, err != 0 ? err : ERR_CANCELED);
+        return;
+    }
+    bool newcomer =
+        room_role(seat->room, user) == ROLE_NONE && !seat->room->about.rules.admins_write;
+    telling->refused = !newcomer && !right_held(RIGHT_NOTE, seat->room, user, &telling->fault);
+    if (telling->refused)
+        sends_decided(&seat->notes, &telling->sending);
+    else
+        client_query(reading->call.worker->client, &reading->request);
+}
+
+/* Neither is used: what there is to do is done when it is told. */
+static void telling_go(struct sending *sending)
+{
+    (void)sending;
+}
+
+static void tell_member(struct session *session, struct op *op, struct args *args,
+                        const struct note *note, struct slice to, bool rings)
+{
+    struct telling *telling = mem_zero(sizeof(*telling));
+    struct reading *reading = &telling->reading;
+    uint32_t wait_ms = args_failed(args) ? 0 : note_spend(session, note->body.len);
+    if (wait_ms > 0) {
+        (void)fault_set(&args->fault, FAULT_RATE, "too many notes, wait a little");
+        args->fault.after_ms = wait_ms;
+        args->failed = true;
+    }
+    if (!reading_begin(reading, session, op, args, note->chat)) return;
+    memcpy(telling->to, to.data, to.len);
+    telling->to_len = (uint8_t)to.len;
+    note_pack(note, &telling->packed);
+    telling->rings = rings;
+    telling->checks[0] = reading->check;
+    telling->checks[1] =
+        (struct txn_check){.kind = TXN_IF_PRESENT, .key = chat_key(telling->to_key, 'm', to)};
+    telling->sending.go = telling_go;
+    telling->sending.tell = telling_tell;
+    sends_add(&reading_seat(reading)->notes, &telling->sending);
+    reading->request = (struct client_query){.query = {.kind = rings ? STORE_RECORDS : STORE_HEAD,
+                                                       .stream = reading_chat(reading),
+                                                       .from = note->re,
+                                                       .checks = telling->checks,
+                                                       .checks_count = 2,
+                                                       .limit_count = 1,
+                                                       .limit_bytes = PAYLOAD_BYTES_MAX},
+                                             .done = telling_asked};
+    telling->listed = person_shares(session->person, note->chat, 0);
+    reading_wait(reading, telling_loaded);
+}
+
+/* ---- to those who follow ---- */
+
+struct typing {
+    struct reading reading;
+    struct buf signal;
+};
+
+static void typing_loaded(struct room_waiter *waiter, int err)
+{
+    struct typing *typing = CONTAINER_OF(waiter, struct typing, reading.waiter);
+    struct reading *reading = &typing->reading;
+    struct seat *seat = reading_seat(reading);
+    struct slice chat = reading_chat(reading);
+    struct fault fault = err == 0 ? (struct fault){.kind = FAULT_NOCHAT} : fault_from_err(err);
+    bool allowed = err == 0 && seat != NULL &&
+                   person_shares(seat->session->person, chat, seat->room->head.last) &&
+                   right_held(RIGHT_NOTE, seat->room, reading_user(reading), &fault);
+    if (allowed && follow_typing(seat))
+        client_signal(reading->call.worker->client, chat, buf_bytes(&typing->signal));
+    if (allowed)
+        note_ok(&reading->call);
+    else if (reading->call.id.given)
+        call_fault(&reading->call, &fault);
+    buf_free(&typing->signal);
+    reading_close(reading);
+}
+
+static void tell_followers(struct session *session, struct op *op, struct args *args,
+                           const struct note *note)
+{
+    struct typing *typing = mem_zero(sizeof(*typing));
+    if (!reading_begin(&typing->reading, session, op, args, note->chat)) return;
+    note_encode(&typing->signal, note->user, note->device, note->kind, note->body);
+    reading_wait(&typing->reading, typing_loaded);
+}
+
+/* ---- both ---- */
+
+static struct slice id_in(const struct value *object, const char *name)
+{
+    const struct value *value = value_member(object, name);
+    struct slice id = value_string(value);
+    return id_valid(id) ? id : (struct slice){"", 0};
+}
+
+void op_note(struct session *session, struct op *op, struct args *args)
+{
+    struct note note = {.user = session_user(session), .device = session_device(session)};
+    note.chat = arg_chat(args, "c", ARG_REQUIRED);
+    size_t kind = arg_word(args, "k", ARG_REQUIRED, KINDS, ARRAY_COUNT(KINDS));
+    const struct value *to = value_member(op->args, "to");
+    bool given = arg_given(args, "to");
+    struct slice user = id_in(to, "u");
+    (void)arg_raw(args, "to", kind == KIND_TYPING ? ARG_OPTIONAL : ARG_REQUIRED, BODY_BYTES_MAX);
+    const struct value *device = value_member(to, "dev");
+    note.to = id_in(to, "dev");
+    if (given && (user.len == 0 || (note.to.len == 0 && value_given(device))))
+        args_refuse(args, "to",
+                    "must name a member in u, and may name one of their devices in dev");
+    note.kind = slice_str(KINDS[kind]);
+    note.re = (seq_t)arg_int_or(args, "re", 1, INT_MAX_53 - 1, 0);
+    if (kind == KIND_OFFER && note.re == 0)
+        args_refuse(args, "re", "must be the event of the call: send that first");
+    note.body = arg_raw(args, "b", ARG_OPTIONAL, given ? NOTE_BODY_BYTES_MAX : FOLLOWERS_BYTES_MAX);
+    if (given)
+        tell_member(session, op, args, &note, user, kind == KIND_OFFER);
+    else
+        tell_followers(session, op, args, &note);
+}

@@ -1,0 +1,194 @@
+/* chatd/worker.h -- one thread of a front-end: a loop, a transport, a client of the log
+ * store.
+ *
+ * Workers share nothing but the port and what is constant (struct front).
+ *
+ *     create (main thread, one after another) -> run (own thread) -> stop asked -> drained -> end
+ *
+ * Owns:   everything it points to. Borrows: front, for its whole life.
+ * Thread: worker_create, _start, _ask_stop, _renew, _join, _destroy: main's. The rest: its own. */
+#ifndef CHATD_WORKER_H_
+#define CHATD_WORKER_H_
+
+#include <stdatomic.h>
+
+#include "chatd/client/auth.h"
+#include "chatd/config/config.h"
+#include "chatd/files/upload.h"
+#include "chatd/limits/load.h"
+#include "chatd/limits/memory.h"
+#include "chatd/limits/quotas.h"
+#include "chatd/limits/rates.h"
+#include "chatd/live/journal.h"
+#include "chatd/live/org.h"
+#include "chatd/live/session.h"
+#include "chatd/net/bucket_request.h"
+#include "chatd/notify/notices_stats.h"
+#include "log/base/histogram.h"
+#include "log/base/sha.h"
+#include "log/env/diag.h"
+#include "log/env/env_uv.h"
+
+struct ledger;  /* chatd/limits/ledger.h */
+struct lookers; /* chatd/search/lookers.h */
+struct oidc;    /* chatd/sso/oidc.h */
+
+/* What all workers read and nobody changes: new settings are another one, see worker_renew. */
+struct front {
+    const struct front_config *config;
+    const struct auth *auth;
+    const struct webroot *files; /* NULL: no web client. */
+    struct https *https;         /* NULL: clients speak HTTP. */
+    const char *alt;             /* JSON text of hello's alt: the other front-ends. */
+    unsigned conns_max;          /* Clients of one worker. */
+    uv_sem_t *hashing;           /* How many passwords may be hashed at the same time. */
+    struct oidc *oidc;           /* The company's identity provider; NULL: none. Shared. */
+    struct tls_keys *keys;       /* For the nodes; NULL: plain connections. Shared. */
+    struct lookers *index;       /* Messages by their words; NULL: there is none. Shared. */
+    struct ledger *ledger;       /* Users' budgets; NULL: they have none. Shared. */
+    struct lockstep *lockstep;   /* Runs the loop of the worker; NULL: a thread does. */
+};
+
+/* Numbers since the start, except sessions; copied for metrics once a second. */
+struct worker_stats {
+    uint64_t hellos, refusals, frames, sends, pushes, lagged, sessions;
+    uint64_t rooms, people, s3_failures;
+    uint64_t put_off;             /* News told late, or typing not at all. load.c writes it. */
+    uint64_t limited;             /* Refused for a rate. rates.c writes it. */
+    uint64_t work_ns, throttled;  /* Charged to users; times that one waited. budget.c's. */
+    uint64_t evicted;             /* Connections closed for memory. memory.c writes it. */
+    uint64_t quotas[QUOTA_KINDS]; /* Requests refused, by limit. */
+    uint64_t faults[FAULT_KINDS]; /* Requests refused, by why; */
+    uint64_t logins_refused[FAULT_KINDS]; /* and log-ins, by any way. */
+    struct histogram requests;            /* Those that waited for the log store. */
+    struct histogram events;              /* As struct rooms. */
+    struct notices_stats notices;
+    struct transport_stats transport;
+    uint64_t tick_ms; /* When they were copied. */
+    bool ready;       /* What /readyz says. */
+    bool reachable;   /* It reaches the leader of every partition. */
+};
+
+#define WORKER_UNREADY "this front-end reaches no leader for most partitions, or is stopping\n"
+
+struct worker;
+/* Answers a request under /v1/. */
+typedef void (*worker_request_cb)(struct worker *worker, struct request *request,
+                                  const struct asked *asked);
+
+/* What is told to others. */
+struct worker_told {
+    struct env_timer tick; /* Once a second. */
+    struct journal journal;
+    uint64_t unled_ms;       /* When to say next that partitions have no leader. */
+    uint64_t ready_until_ms; /* It counts as ready until then, even without leaders. */
+    uv_mutex_t mutex;        /* Guards stats: of the last tick. */
+    struct worker_stats stats;
+};
+
+struct worker_stop {
+    uv_async_t asked;
+    bool under_way;
+    atomic_bool late; /* Any thread: what has yet to ask another server does not. */
+    uint64_t at_ms;
+    struct env_timer timer;
+    unsigned searching; /* Searches that run elsewhere are waited for. op_search.c writes it. */
+};
+
+/* Requests over HTTP. visit.c writes them. */
+struct worker_visits {
+    struct visit *first;
+    uint64_t asked;
+    struct sha sha;
+    struct uploads uploads;
+    struct putting *puttings; /* op_file_put.c writes them. */
+    unsigned transfers;       /* Files that come or go. chatd/files/http.c writes it. */
+};
+
+/* What one worker of a process does beside what its clients ask for, by feeds of all that happens
+ * (raft/client/client.h). */
+struct job {
+    void *(*begin)(struct worker *worker);
+    void (*stop)(void *state); /* Nothing new is begun. What is open at the client ends later. */
+    void (*end)(void *state);  /* The client is gone. */
+};
+enum { JOBS_MAX = 8 };
+struct worker_jobs {
+    struct outgoing *outgoing; /* Asks servers that users name. */
+    struct s3 s3;
+    unsigned links;                /* Previews under way. op_link.c writes it. */
+    unsigned index_next;           /* Which front-end is asked to search, */
+    uint64_t index_quiet_ms;       /* and until when the log says no more of them: find_remote.c. */
+    const struct job *const *list; /* NULL: another worker has them. */
+    unsigned count;
+    void *states[JOBS_MAX];
+};
+
+enum { SIGNINS_ASKING_MAX = 64 }; /* The provider answers some tens a second. */
+
+/* Who signs in. */
+struct worker_signins {
+    unsigned open;          /* Requests without an answer: form.c and oidc_signin.c write it. */
+    unsigned hashing;       /* Passwords that wait for their hash. */
+    unsigned mailing;       /* Mails on their way, or being prepared. */
+    struct env_lane *mails; /* Where they are sent; NULL: none was. */
+    /* Who waits for an answer of the identity provider: whence. oidc_signin.c writes them. */
+    uint64_t asking[SIGNINS_ASKING_MAX];
+    unsigned asking_count;
+    uint64_t quiet_ms; /* Until then the log says no more of them. */
+};
+
+/* Only worker.c uses it. */
+struct worker_thread {
+    uv_thread_t id;
+    uv_loop_t loop;
+    const struct front *origins_of; /* Whose origins the transport has. */
+};
+
+struct worker {
+    void (*line)(struct session *session, struct slice line); /* Does what it asks for. */
+    worker_request_cb request;                                /* Likewise, over HTTP. */
+    const struct front *_Atomic front; /* Set by worker_renew on main's thread. */
+    struct worker_thread thread;
+    struct env_uv *uv;
+    struct tls *tls; /* NULL: plain connections to the nodes. */
+    struct env *env;
+    struct diag diag;
+    struct client *client;
+    struct transport *transport;
+    struct rooms rooms;
+    struct person *people;    /* By user. */
+    struct table bells;       /* Chats of their lists. bell.c writes them. */
+    struct session *sessions; /* All connections. */
+    struct rate *rates;       /* rates.c writes them. */
+    struct budgets budgets;
+    struct memory memory;
+    struct direct *directs; /* Direct chats known to exist (chatd/live/direct.h). */
+    struct worker_jobs jobs;
+    struct worker_visits visits;
+    struct worker_signins signins;
+    struct load load;
+    struct org org;
+    struct worker_stats stats;
+    struct worker_told told;
+    struct worker_stop stop;
+};
+
+/* Listen and connect. line, request: what a line of a client's frame or a request asks for is done
+ * by them (ops_line, ops_request). jobs: for one worker of a process; borrowed.
+ * Errors as transport_create's and client_create's. */
+MUST_CHECK int worker_create(const struct front *front,
+                             void (*line)(struct session *session, struct slice line),
+                             worker_request_cb request, const struct job *const jobs[],
+                             unsigned jobs_count, struct worker **out);
+void worker_start(struct worker *worker);
+/* Drain: connections are closed over STOP_MS, then the thread ends. */
+void worker_ask_stop(struct worker *worker);
+/* Go by front from now on, for what can change: auth, alt, and within a second its config's
+ * origins. The old one is borrowed as long as the worker lives, too. */
+void worker_renew(struct worker *worker, const struct front *front);
+void worker_join(struct worker *worker);
+void worker_destroy(struct worker *worker);
+struct worker_stats worker_published(struct worker *worker); /* Any thread. */
+
+#endif /* CHATD_WORKER_H_ */

@@ -1,0 +1,217 @@
+/* tests/chatd/accounts/device_test.c -- who is signed out is out, on every front-end and from then
+ * on.
+ *
+ * Method: one node, two front-ends; what people say and hear is text, as on the wire. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/live/access.h"
+#include "tests/chatd/lib/people.h"
+
+static struct cluster cluster;
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+}
+static void tear_down(void)
+{
+    cluster_tear_down(&cluster);
+}
+TestSuite(device, .init = set_up, .fini = tear_down, .timeout = 120);
+
+/* Say hello; the code of the close frame, 0 when it was accepted. */
+static int come(struct talker *p, const char *token, const char *device, unsigned front)
+{
+    p->user = "alice";
+    ws_open(&p->ws, cluster_front(&cluster, front));
+    say(p, "{\"i\":1,\"hello\":{\"v\":[1,1],\"tok\":\"%s\",\"dev\":\"%s\",\"ua\":\"test/1\"}}",
+        token, device);
+    json_t *tree = answer(p, 1);
+    bool accepted = json_object_get(tree, "ok") != NULL;
+    json_decref(tree);
+    return accepted ? 0 : ws_close_code(&p->ws);
+}
+
+static int come_and_go(const char *token, const char *device, unsigned front)
+{
+    struct talker p;
+    int code = come(&p, token, device, front);
+    ws_close(&p.ws);
+    return code;
+}
+
+/* The ids of the user's devices, with a space behind each. */
+static void devices(struct talker *p, char out[1024])
+{
+    size_t i, len = 0;
+    json_t *device;
+    say(p, "{\"i\":5,\"me.devices\":{}}");
+    json_t *tree = answer(p, 5);
+    out[0] = '\0';
+    json_array_foreach(json_object_get(json_object_get(tree, "ok"), "devices"), i, device)
+    {
+        cr_expect_str_eq(json_string_value(json_object_get(device, "ua")), "test/1");
+        len += (size_t)snprintf(out + len, 1024 - len, "%s ",
+                                json_string_value(json_object_get(device, "dev")));
+    }
+    json_decref(tree);
+}
+
+Test(device, who_is_dropped_is_closed_and_never_comes_again)
+{
+    struct talker phone, desk;
+    char list[1024], *mine = cluster_token(&cluster, "alice");
+    char *lost = cluster_token(&cluster, "alice"), *later = cluster_token(&cluster, "alice");
+    cr_assert_eq(come(&phone, mine, "phone", 1), 0);
+    cr_assert_eq(come(&desk, lost, "desk", 2), 0);
+    devices(&phone, list);
+    cr_expect_str_eq(list, "desk phone ");
+
+    say(&phone, "{\"i\":2,\"me.device.drop\":{\"dev\":\"desk\"}}");
+    expect_ok(&phone, 2);
+    cr_expect_eq(ws_close_code(&desk.ws), 4501);
+    for (unsigned front = 1; front <= 2; front++) {
+        cr_expect_eq(come_and_go(lost, "desk", front), 4501);
+        cr_expect_eq(come_and_go(later, "desk", front), 4501, "its name is refused");
+        cr_expect_eq(come_and_go(lost, "another", front), 4501, "its token is refused");
+    }
+    devices(&phone, list);
+    cr_expect_str_eq(list, "phone ");
+    cr_expect_eq(come_and_go(later, "another", 2), 0);
+    devices(&phone, list);
+    cr_expect_str_eq(list, "another phone ");
+    free(mine);
+    free(lost);
+    free(later);
+    ws_close(&phone.ws);
+}
+
+Test(device, all_tokens_of_before_end_at_once)
+{
+    struct talker phone, desk;
+    char *mine = cluster_token(&cluster, "alice"), *other = cluster_token(&cluster, "alice");
+    char *bob = cluster_token(&cluster, "bob");
+    cr_assert_eq(come(&phone, mine, "phone", 1), 0);
+    cr_assert_eq(come(&desk, other, "desk", 2), 0);
+    say(&phone, "{\"i\":2,\"me.device.drop\":{\"all\":true}}");
+    cr_expect_eq(ws_close_code(&phone.ws), 4501);
+    cr_expect_eq(ws_close_code(&desk.ws), 4501);
+    cr_expect_eq(come_and_go(mine, "phone", 2), 4501);
+    cr_expect_eq(come_and_go(bob, "phone", 2), 0, "that is somebody else");
+    int code = 4501;
+    while (code == 4501) { /* Until the second has passed. */
+        char *fresh = cluster_token(&cluster, "alice");
+        code = come_and_go(fresh, "phone", 2);
+        free(fresh);
+    }
+    cr_expect_eq(code, 0);
+    free(mine);
+    free(other);
+    free(bob);
+}
+
+/* A token that is renewed counts as the device's last one. */
+Test(device, a_renewed_token_is_refused_with_its_device)
+{
+    struct talker phone, desk;
+    char *mine = cluster_token(&cluster, "alice"), *first = cluster_token(&cluster, "alice");
+    char *second = cluster_token(&cluster, "alice");
+    cr_assert_eq(come(&phone, mine, "phone", 1), 0);
+    cr_assert_eq(come(&desk, first, "desk", 2), 0);
+    say(&desk, "{\"i\":2,\"auth\":{\"tok\":\"%s\"}}", second);
+    expect_ok(&desk, 2);
+    say(&phone, "{\"i\":2,\"me.device.drop\":{\"dev\":\"desk\"}}");
+    expect_ok(&phone, 2);
+    cr_expect_eq(ws_close_code(&desk.ws), 4501);
+    cr_expect_eq(come_and_go(second, "another", 1), 4501);
+    free(mine);
+    free(first);
+    free(second);
+    ws_close(&phone.ws);
+}
+
+/* What stands behind hello in one frame is done when that is answered, in order. */
+/* Her tokens are another application's. */
+Test(device, who_is_deactivated_is_out_with_every_token_until_that_is_taken_back)
+{
+    char *token = cluster_token(&cluster, "alice"), *out = NULL;
+    struct talker phones[2];
+    for (unsigned i = 0; i < 2; i++)
+        cr_assert_eq(come(&phones[i], token, i == 0 ? "one" : "two", 1 + i), 0);
+    cr_assert_eq(cluster_parley(&cluster, &out, "user deactivate alice"), 0, "%s", out);
+    free(out);
+    for (unsigned i = 0; i < 2; i++) {
+        cr_expect_eq(ws_close_code(&phones[i].ws), 4501);
+        cr_expect_eq(come_and_go(token, "three", 1 + i), 4501);
+    }
+    cr_assert_eq(cluster_parley(&cluster, &out, "user activate alice"), 0, "%s", out);
+    cr_expect_eq(come_and_go(token, "one", 2), 0);
+    free(out);
+    free(token);
+}
+
+Test(device, what_is_asked_for_behind_hello_waits_for_it)
+{
+    struct talker p = {.user = "alice"};
+    char *token = cluster_token(&cluster, "alice");
+    ws_open(&p.ws, cluster_front(&cluster, 1));
+    say(&p,
+        "{\"i\":1,\"hello\":{\"v\":[1,1],\"tok\":\"%s\",\"dev\":\"d\"}}\n"
+        "{\"i\":2,\"send\":{\"c\":\"d/alice/bob\",\"n\":1,\"k\":\"msg\",\"b\":{}}}\n"
+        "{\"i\":3,\"send\":{\"c\":\"d/alice/bob\",\"n\":2,\"k\":\"msg\",\"b\":{}}}",
+        token);
+    for (int i = 1; i <= 3; i++) {
+        json_t *tree = hear(&p, "i");
+        cr_expect_eq(json_integer_value(json_object_get(tree, "i")), i);
+        cr_expect_not_null(json_object_get(tree, "ok"));
+        json_decref(tree);
+    }
+    free(token);
+    ws_close(&p.ws);
+}
+
+Test(device, the_list_keeps_the_latest_fifty)
+{
+    struct talker phone;
+    char name[16], *token = cluster_token(&cluster, "alice");
+    for (int i = 0; i < 60; i++) {
+        snprintf(name, sizeof(name), "tab%02d", i);
+        cr_assert_eq(come_and_go(token, name, 1 + (unsigned)i % 2), 0);
+    }
+    cr_assert_eq(come(&phone, token, "phone", 1), 0);
+    say(&phone, "{\"i\":5,\"me.devices\":{}}");
+    json_t *tree = answer(&phone, 5);
+    json_t *list = json_object_get(json_object_get(tree, "ok"), "devices");
+    cr_expect_eq(json_array_size(list), 50);
+    json_t *first = json_object_get(json_array_get(list, 0), "dev");
+    cr_expect_str_eq(json_string_value(first), "phone", "in byte order, and there");
+    json_decref(tree);
+    free(token);
+    ws_close(&phone.ws);
+}
+
+/* Method: as many rows as are remembered, the latest first, and fifty browsers that are signed out
+ * at once. */
+Test(refused, however_many_are_signed_out_at_once_the_latest_hundred_are_remembered)
+{
+    struct txn_set sets[ACCESS_FORGET_MAX];
+    struct buf rows = {0};
+    for (uint8_t i = 0; i < ACCESS_REFUSED_MAX; i++) {
+        const char name[] = {(char)('a' + i / 10), (char)('0' + i % 10)};
+        uint8_t ms[8];
+        char key[ACCESS_KEY_BYTES];
+        put_u64(ms, (uint64_t)(ACCESS_REFUSED_MAX - i));
+        item_encode(
+            &(struct item_view){.key = access_key(key, 't', (struct slice){name, sizeof(name)}),
+                                .value = {ms, sizeof(ms)},
+                                .version = 1},
+            &rows);
+    }
+    cr_assert_eq(
+        access_forget(buf_bytes(&rows), 't', ACCESS_BROWSERS_MAX, ACCESS_REFUSED_MAX, sets),
+        ACCESS_BROWSERS_MAX);
+    cr_expect(slice_equal(sets[0].key, slice_str("a/t/j9")), "the oldest");
+    cr_expect(slice_equal(sets[ACCESS_BROWSERS_MAX - 1].key, slice_str("a/t/f0")));
+    buf_free(&rows);
+}

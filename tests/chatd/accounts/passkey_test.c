@@ -1,0 +1,287 @@
+/* tests/chatd/accounts/passkey_test.c -- a passkey signs its person in, once for each challenge;
+ * nothing else does.
+ *
+ * Method: one node, two front-ends; the phone is tests/chatd/lib/authenticator.h. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/accounts/passkey.h"
+#include "tests/chatd/lib/authenticator.h"
+#include "tests/chatd/lib/browser.h"
+
+static struct cluster cluster;
+static struct browser b = {.cluster = &cluster};
+static struct authenticator phone;
+static char zoe[256], origins[3][64]; /* Her cookie; the front-ends' pages. */
+
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+    for (unsigned j = 1; j <= 2; j++)
+        snprintf(origins[j], sizeof(origins[j]), "http://127.0.0.1:%u", cluster_front(&cluster, j));
+    char *code = invite(&b, "");
+    cr_assert_eq(join(&b, code, "Zoë", ""), 200);
+    snprintf(zoe, sizeof(zoe), "%s", b.cookie);
+    authenticator_open(&phone, "phone");
+    free(code);
+}
+static void tear_down(void)
+{
+    authenticator_close(&phone);
+    browser_close(&b);
+    cluster_tear_down(&cluster);
+}
+TestSuite(passkey, .init = set_up, .fini = tear_down, .timeout = 120);
+
+/* As an honest browser does it, on the page of front-end j. */
+static struct ceremony ceremony_of(const char *type, unsigned front)
+{
+    static char challenge[128];
+    cr_assert_eq(post(&b, 3 - front, "challenge", ""), 200, "of the other front-end");
+    snprintf(challenge, sizeof(challenge), "%s", said(&b, "challenge"));
+    return (struct ceremony){.type = type,
+                             .origin = origins[front],
+                             .host = "127.0.0.1",
+                             .challenge = challenge,
+                             .flags = PERSON_VERIFIED};
+}
+
+/* more: other fields. */
+static int add_with(const struct ceremony *ceremony, const char *more)
+{
+    struct spoken spoken;
+    char fields[2048];
+    authenticator_speak(&phone, ceremony, &spoken);
+    snprintf(fields, sizeof(fields), "{\"name\":\"Phone\",\"client\":\"%s\",\"data\":\"%s\"%s}",
+             spoken.client, spoken.data, more);
+    return post_as(&b, zoe, 1, "me.passkey.new", fields);
+}
+
+static int add(const struct ceremony *ceremony)
+{
+    return add_with(ceremony, "");
+}
+
+static void add_phone(void)
+{
+    struct ceremony new = ceremony_of("webauthn.create", 1);
+    cr_assert_eq(add(&new), 200);
+}
+
+/* The request that signs user in; on the page of front-end j. */
+static void put_signing(struct buf *out, const char *user, const struct ceremony *ceremony,
+                        unsigned front)
+{
+    struct spoken spoken;
+    char fields[128], body[3072];
+    authenticator_speak(&phone, ceremony, &spoken);
+    snprintf(fields, sizeof(fields), "Origin: %s\r\n", origins[front]);
+    snprintf(body, sizeof(body),
+             "{\"user\":\"%.*s\",\"id\":\"%s\",\"client\":\"%s\",\"data\":\"%s\","
+             "\"signature\":\"%s\"}",
+             (int)strcspn(user, "."), user, phone.id, spoken.client, spoken.data, spoken.signature);
+    put_post(out, "passkey", fields, body);
+}
+
+static int sign_in(const char *user, const struct ceremony *ceremony, unsigned front)
+{
+    struct buf request = {0}, answer = {0};
+    put_signing(&request, user, ceremony, front);
+    int status = http_exchange(cluster_front(&cluster, front), buf_bytes(&request), &answer);
+    browser_read(&b, &answer);
+    buf_free(&request);
+    return status;
+}
+
+Test(passkey, a_person_signs_in_by_it_at_every_front_end_until_it_is_removed)
+{
+    char fields[64], *out = NULL;
+    add_phone();
+    for (unsigned front = 1; front <= 2; front++) {
+        struct ceremony get = ceremony_of("webauthn.get", front);
+        cr_expect_eq(sign_in(zoe, &get, front), 200);
+        cr_expect_eq(strncmp(said(&b, "user"), zoe, 16), 0);
+        cr_expect_eq(post_as(&b, b.cookie, 3 - front, "me.get", "{}"), 200);
+        cr_expect_str_eq(said(&b, "name"), "Zoë");
+    }
+    cr_expect_eq(post_as(&b, zoe, 2, "me.passkeys", "{}"), 200);
+    cr_expect_eq(json_array_size(json_object_get(b.body, "passkeys")), 1);
+    snprintf(fields, sizeof(fields), "{\"id\":\"%s\"}", phone.id);
+    cr_expect_eq(post_as(&b, zoe, 2, "me.passkey.drop", fields), 200);
+    struct ceremony late = ceremony_of("webauthn.get", 1);
+    cr_expect_eq(sign_in(zoe, &late, 1), 401);
+    authenticator_close(&phone);
+    authenticator_open_rsa(&phone, "computer");
+    add_phone();
+    late = ceremony_of("webauthn.get", 1);
+    cr_expect_eq(sign_in(zoe, &late, 1), 200);
+    cr_assert_eq(cluster_parley(&cluster, &out, "user deactivate %.16s", zoe), 0, "%s", out);
+    late = ceremony_of("webauthn.get", 1);
+    cr_expect_eq(sign_in(zoe, &late, 1), 401, "nobody comes in who is deactivated");
+    free(out);
+}
+
+/* Whoever joined under a mail address that is not theirs may have one. */
+Test(passkey, a_password_set_by_a_link_ends_it)
+{
+    char *out = NULL, fields[512];
+    add_phone();
+    cr_assert_eq(cluster_parley(&cluster, &out, "user reset %.16s", zoe), 0, "%s", out);
+    char *code = strstr(out, "#reset=");
+    cr_assert_not_null(code, "%s", out);
+    code += strlen("#reset=");
+    snprintf(fields, sizeof(fields),
+             "{\"code\":\"%.*s\",\"login\":\"zoe\",\"password\":\"correct horse\"}",
+             (int)strcspn(code, " \n"), code);
+    cr_assert_eq(post(&b, 2, "reset", fields), 200);
+    struct ceremony get = ceremony_of("webauthn.get", 1);
+    cr_expect_eq(sign_in(zoe, &get, 1), 401);
+    free(out);
+}
+
+/* A challenge that is good still is remembered, so there is an end to them. */
+static void expect_end(void)
+{
+    int status = 200;
+    unsigned in = 1;
+    while (status == 200 && in < 100) {
+        struct ceremony get = ceremony_of("webauthn.get", 1);
+        status = sign_in(zoe, &get, 1);
+        in += status == 200;
+    }
+    cr_expect_eq(in, 32);
+    cr_expect_eq(status, 429);
+}
+
+/* Method: the same signature is sent to both front-ends before the first answer is read. */
+Test(passkey, a_signature_opens_the_account_once)
+{
+    struct buf request = {0};
+    struct ws ws[4];
+    unsigned in = 0;
+    add_phone();
+    struct ceremony get = ceremony_of("webauthn.get", 1);
+    put_signing(&request, zoe, &get, 1);
+    for (unsigned i = 0; i < ARRAY_COUNT(ws); i++) {
+        ws_connect(&ws[i], cluster_front(&cluster, 1));
+        ws_write(&ws[i], buf_bytes(&request));
+    }
+    for (unsigned i = 0; i < ARRAY_COUNT(ws); i++) {
+        in += http_answer(&ws[i], NULL) == 200;
+        ws_close(&ws[i]);
+    }
+    cr_expect_eq(in, 1);
+    cr_expect_eq(http_exchange(cluster_front(&cluster, 1), buf_bytes(&request), NULL), 401);
+    buf_free(&request);
+    expect_end();
+}
+
+/* Each is right but for one thing. */
+Test(passkey, whatever_is_wrong_with_an_answer_it_opens_nothing)
+{
+    char *code = invite(&b, ""), ann[256];
+    cr_assert_eq(join(&b, code, "Ann", ""), 200);
+    snprintf(ann, sizeof(ann), "%s", b.cookie);
+    add_phone();
+    struct ceremony right = ceremony_of("webauthn.get", 1), wrong = right;
+    wrong.origin = "https://evil.example";
+    cr_expect_eq(sign_in(zoe, &wrong, 1), 422, "another page's");
+    wrong = right;
+    wrong.type = "webauthn.create";
+    cr_expect_eq(sign_in(zoe, &wrong, 1), 422);
+    wrong = right;
+    wrong.host = "evil.example";
+    cr_expect_eq(sign_in(zoe, &wrong, 1), 401, "another host's");
+    wrong = right;
+    wrong.flags = PERSON_PRESENT;
+    cr_expect_eq(sign_in(zoe, &wrong, 1), 401, "whoever held the phone");
+    wrong = right;
+    wrong.cut = 3;
+    cr_expect_eq(sign_in(zoe, &wrong, 1), 401);
+    wrong = right;
+    wrong.challenge = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+    cr_expect_eq(sign_in(zoe, &wrong, 1), 401, "a challenge that nobody made");
+    cr_expect_eq(sign_in(ann, &right, 1), 401, "another person's");
+    struct authenticator own = phone;
+    authenticator_open(&phone, "phone");
+    cr_expect_eq(sign_in(zoe, &right, 1), 401, "another key's");
+    authenticator_close(&phone);
+    phone = own;
+    cr_expect_eq(sign_in(zoe, &right, 1), 200);
+    free(code);
+}
+
+/* Browsers let it, and whoever has that page can say here that it is ours. */
+Test(passkey_page, one_of_a_name_below_its_host_cannot_use_it)
+{
+    struct ceremony deed = {.type = "webauthn.create",
+                            .origin = "https://example.org",
+                            .host = "example.org",
+                            .challenge = "",
+                            .flags = PERSON_VERIFIED};
+    static const char *const PAGES[] = {"https://blog.example.org", "https://example.org"};
+    struct passkey passkey = {0};
+    struct buf memory = {0};
+    struct spoken said;
+    authenticator_open(&phone, "phone");
+    authenticator_speak(&phone, &deed, &said);
+    cr_assert_null(passkey_take(slice_str(said.data), slice_str(deed.origin), &passkey, &memory));
+    deed.type = "webauthn.get";
+    for (size_t i = 0; i < ARRAY_COUNT(PAGES); i++) {
+        deed.origin = PAGES[i];
+        authenticator_speak(&phone, &deed, &said);
+        cr_expect_eq(passkey_signed(&passkey, slice_str(said.client), slice_str(said.data),
+                                    slice_str(said.signature)),
+                     i == 1, "%s", PAGES[i]);
+    }
+    authenticator_close(&phone);
+    buf_free(&memory);
+}
+
+/* There is one. */
+static void expect_full(void)
+{
+    char id[16];
+    for (unsigned i = 1; i <= 20; i++) {
+        authenticator_close(&phone);
+        snprintf(id, sizeof(id), "phone %u", i);
+        authenticator_open(&phone, id);
+        struct ceremony new = ceremony_of("webauthn.create", 1);
+        cr_expect_eq(add(&new), i < 20 ? 200 : 429);
+    }
+    cr_expect_eq(post_as(&b, zoe, 1, "me.passkeys", "{}"), 200);
+    cr_expect_eq(json_array_size(json_object_get(b.body, "passkeys")), 20);
+}
+
+/* Else whoever finds her browser open could come back for ever. */
+Test(passkey, who_has_a_password_adds_one_with_it)
+{
+    struct ceremony new = ceremony_of("webauthn.create", 1);
+    cr_assert_eq(
+        post_as(&b, zoe, 1, "me.password", "{\"login\":\"zoe\",\"new\":\"correct horse\"}"), 200);
+    cr_expect_eq(add(&new), 422);
+    cr_expect_eq(add_with(&new, ",\"old\":\"wrong horse\""), 403);
+    cr_expect_eq(add_with(&new, ",\"old\":\"correct horse\""), 200);
+}
+
+Test(passkey, only_what_a_browser_made_for_this_page_is_added)
+{
+    struct ceremony right = ceremony_of("webauthn.create", 1), wrong = right;
+    wrong.origin = "https://evil.example";
+    cr_expect_eq(add(&wrong), 422);
+    wrong = right;
+    wrong.host = "evil.example";
+    cr_expect_eq(add(&wrong), 422);
+    wrong = right;
+    wrong.flags = PERSON_PRESENT;
+    cr_expect_eq(add(&wrong), 422);
+    wrong = right;
+    wrong.challenge = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+    cr_expect_eq(add(&wrong), 422);
+    for (wrong = right, wrong.cut = 1; wrong.cut <= 120; wrong.cut++)
+        cr_expect_eq(add(&wrong), 422, "%zu bytes are missing", wrong.cut);
+    cr_expect_eq(add(&right), 200);
+    cr_expect_eq(add(&right), 409, "it is there");
+    expect_full();
+}

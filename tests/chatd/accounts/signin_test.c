@@ -1,0 +1,362 @@
+/* tests/chatd/accounts/signin_test.c -- people come in by an invitation and by a password, and
+ * browsers by their cookie; nobody comes in otherwise.
+ *
+ * Method: one node, two front-ends; requests are written by hand, as a browser or a page of another
+ * site would send them. */
+#include <criterion/criterion.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "chatd/accounts/tries.h"
+#include "chatd/proto/user.h"
+#include "tests/chatd/lib/browser.h"
+
+static struct cluster cluster;
+static struct browser b = {.cluster = &cluster};
+
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+}
+static void tear_down(void)
+{
+    browser_close(&b);
+    cluster_tear_down(&cluster);
+}
+TestSuite(signin, .init = set_up, .fini = tear_down, .timeout = 120);
+
+#define NOBODYS "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"
+
+Test(signin, a_stranger_gets_nowhere)
+{
+    static const char *const COOKIES[] = {
+        "", "x", "alice." NOBODYS, "." NOBODYS, "a b." NOBODYS, "alice/" NOBODYS};
+    struct talker p = {.user = "nobody"};
+    for (size_t i = 0; i < ARRAY_COUNT(COOKIES); i++)
+        cr_expect_eq(come(&b, &p, COOKIES[i], 1), 4501, "%s", COOKIES[i]);
+    cr_expect_eq(post_as(&b, "alice." NOBODYS, 1, "me.get", "{}"), 401);
+    cr_expect_eq(post(&b, 1, "invitation", "{\"code\":\"x\"}"), 410);
+    cr_expect_eq(join(&b, NOBODYS, "Eve", ""), 410);
+    cr_expect_eq(login(&b, 1, "eve", "correct horse"), 401);
+    cr_expect_eq(post(&b, 1, "logout", ""), 200);
+    cr_expect_eq(post(&b, 1, "join", "{\"name\":\"Eve\"}"), 422);
+}
+
+Test(signin, a_page_learns_how_one_may_sign_in)
+{
+    cr_assert_eq(post(&b, 1, "ways", ""), 200);
+    json_t *first = json_array_get(json_object_get(b.body, "ways"), 0);
+    cr_expect_str_eq(json_string_value(json_object_get(first, "way")), "password");
+}
+
+Test(signin, who_has_a_link_types_a_name_and_is_in_on_every_front_end)
+{
+    struct talker zoe = {.user = "zoe"}, again = {.user = "zoe"};
+    char *code = invite(&b, "--admin"), body[256];
+    snprintf(body, sizeof(body), "{\"code\":\"%s\"}", code);
+    cr_expect_eq(post(&b, 2, "invitation", body), 200);
+    cr_expect_eq(join(&b, code, "  ", ""), 422, "a blank is no name");
+    cr_expect_eq(join(&b, code, " Zoë ", ""), 200);
+    cr_expect_eq(strlen(said(&b, "user")), 16);
+    char *cookie = mem_string(slice_str(b.cookie));
+    cr_expect_eq(post(&b, 1, "invitation", body), 410, "it was good for one");
+    cr_expect_eq(join(&b, code, "Eve", ""), 410);
+
+    cr_expect_eq(come(&b, &zoe, cookie, 1), 0);
+    cr_expect_eq(come(&b, &again, cookie, 2), 0);
+    cr_expect_eq(post_as(&b, cookie, 2, "me.get", "{}"), 200);
+    cr_expect_str_eq(said(&b, "name"), "Zoë");
+    cr_expect_eq(post_as(&b, cookie, 2, "user.find", "{\"q\":\"zoe\"}"), 200);
+    cr_expect_eq(json_array_size(json_object_get(b.body, "users")), 1);
+    snprintf(body, sizeof(body), "alice%s", strchr(cookie, '.'));
+    cr_expect_eq(post_as(&b, body, 1, "me.get", "{}"), 401, "it is good for one user");
+    ws_close(&zoe.ws);
+    ws_close(&again.ws);
+    free(cookie);
+    free(code);
+}
+
+/* A cookie comes along whoever asks: what counts is whose page did. */
+Test(signin, a_page_of_another_site_gets_nothing_by_the_cookie)
+{
+    char *code = invite(&b, ""), fields[512], request[1024];
+    cr_assert_eq(join(&b, code, "Zoë", ""), 200);
+    char *cookie = mem_string(slice_str(b.cookie));
+    snprintf(fields, sizeof(fields), "Cookie: parley=%s\r\n", cookie);
+    cr_expect_eq(post_with(&b, 1, "me.get", fields, "{}"), 401, "a POST has an Origin");
+    snprintf(fields, sizeof(fields), "Cookie: parley=%s\r\nOrigin: http://evil.example\r\n",
+             cookie);
+    struct buf line = {0};
+    put_post(&line, "me.get", fields, "{}");
+    cr_expect_eq(http_exchange(cluster_front(&cluster, 1), buf_bytes(&line), NULL), 403);
+    for (int foreign = 0; foreign < 2; foreign++) {
+        snprintf(request, sizeof(request),
+                 "GET /v1/me HTTP/1.1\r\nHost: x\r\nConnection: close\r\nCookie: parley=%s\r\n"
+                 "Sec-Fetch-Site: %s\r\n\r\n",
+                 cookie, foreign ? "cross-site" : "same-origin");
+        cr_expect_eq(http_exchange(cluster_front(&cluster, 1), slice_str(request), NULL),
+                     foreign ? 401 : 200);
+    }
+    buf_free(&line);
+    free(cookie);
+    free(code);
+}
+
+/* Method: all requests are out before the first answer is read. */
+Test(signin, an_invitation_lets_in_as_many_as_it_says)
+{
+    enum { USES = 3, PEOPLE = 8 };
+    struct ws ws[PEOPLE];
+    char *code = invite(&b, "--uses 3"), body[256];
+    unsigned in = 0, out = 0;
+    for (unsigned i = 0; i < PEOPLE; i++) {
+        struct buf request = {0};
+        snprintf(body, sizeof(body), "{\"code\":\"%s\",\"name\":\"Guest %u\"}", code, i);
+        put_post(&request, "join", "", body);
+        ws_connect(&ws[i], cluster_front(&cluster, 1 + i % 2));
+        ws_write(&ws[i], buf_bytes(&request));
+        buf_free(&request);
+    }
+    for (unsigned i = 0; i < PEOPLE; i++) {
+        int status = http_answer(&ws[i], NULL);
+        in += status == 200;
+        out += status == 410;
+    }
+    cr_expect_eq(in, USES);
+    cr_expect_eq(out, PEOPLE - USES);
+    free(code);
+}
+
+/* A front-end that dies in the middle costs one use at most, and leaves no half account. */
+Test(signin, a_front_end_that_dies_while_somebody_joins_costs_one_use)
+{
+    char *code = invite(&b, "--uses 2"), body[256];
+    struct buf request = {0};
+    struct ws ws;
+    snprintf(body, sizeof(body), "{\"code\":\"%s\",\"name\":\"Zoë\"}", code);
+    put_post(&request, "join", "", body);
+    ws_connect(&ws, cluster_front(&cluster, 1));
+    ws_write(&ws, buf_bytes(&request));
+    cluster_kill(&cluster, "chatd", 1, SIGKILL);
+    ws_close(&ws);
+    cr_expect_eq(post(&b, 2, "join", body), 200);
+    cr_expect_eq(post_as(&b, b.cookie, 2, "me.get", "{}"), 200);
+    buf_free(&request);
+    free(code);
+}
+
+/* The answer was lost, or somebody clicked twice. */
+Test(signin, who_asks_again_with_the_same_key_is_the_same_account)
+{
+    char *code = invite(&b, ""), user[64] = "", cookies[3][256];
+    for (int i = 0; i < 3; i++) {
+        cr_expect_eq(join(&b, code, "Zoë", ",\"key\":\"0123456789abcdef\""), 200);
+        snprintf(cookies[i], sizeof(cookies[i]), "%s", b.cookie);
+        if (i == 0) snprintf(user, sizeof(user), "%s", said(&b, "user"));
+        cr_expect_str_eq(said(&b, "user"), user);
+    }
+    for (int i = 0; i < 3; i++)
+        cr_expect_eq(post_as(&b, cookies[i], 2, "me.get", "{}"), 200);
+    cr_expect_eq(join(&b, code, "Eve", ",\"key\":\"0123456789abcdeg\""), 410);
+    free(code);
+}
+
+/* Method: pairs of requests with one key, all out before the first answer is read, and as many uses
+ * as pairs: some of them find the invitation used up, by their other half. */
+Test(signin, who_clicks_twice_is_in_by_both_and_keeps_the_log_in_name)
+{
+    enum { PAIRS = 3, REQUESTS = 2 * PAIRS };
+    struct ws ws[REQUESTS];
+    char *code = invite(&b, "--uses 3"), body[512], name[16];
+    for (unsigned i = 0; i < REQUESTS; i++) {
+        struct buf request = {0};
+        snprintf(body, sizeof(body),
+                 "{\"code\":\"%s\",\"name\":\"Zoë\",\"login\":\"zoe%u\","
+                 "\"password\":\"correct horse\",\"key\":\"0123456789abcde%u\"}",
+                 code, i % PAIRS, i % PAIRS);
+        put_post(&request, "join", "", body);
+        ws_connect(&ws[i], cluster_front(&cluster, 1 + i % 2));
+        ws_write(&ws[i], buf_bytes(&request));
+        buf_free(&request);
+    }
+    for (unsigned i = 0; i < REQUESTS; i++) {
+        cr_expect_eq(http_answer(&ws[i], NULL), 200);
+        ws_close(&ws[i]);
+    }
+    for (unsigned i = 0; i < PAIRS; i++) {
+        snprintf(name, sizeof(name), "zoe%u", i);
+        cr_expect_eq(login(&b, 1, name, "correct horse"), 200, "%s", name);
+    }
+    free(code);
+}
+
+#define ZOE ",\"login\":\" Zoë@Example.ORG \",\"password\":\"correct horse\""
+
+Test(signin, a_name_is_one_name_however_it_is_typed)
+{
+    char *code = invite(&b, "--uses 9");
+    cr_expect_eq(join(&b, code, "Zoë", ",\"login\":\"zoe\",\"password\":\"12345678\""), 422);
+    cr_expect_eq(join(&b, code, "Zoë", ",\"login\":\"zoe\",\"password\":\"Password1!\""), 422);
+    cr_expect_eq(join(&b, code, "Zoë", ",\"password\":\"correct horse\""), 422);
+    cr_expect_eq(join(&b, code, "Zoë", ZOE), 200);
+    cr_expect_eq(join(&b, code, "Eve", ZOE), 409);
+    cr_expect_str_eq(said(&b, "t"), "TAKEN");
+    cr_expect_eq(join(&b, code, "Eve", ",\"login\":\"ZOE\",\"password\":\"correct horse\""), 409,
+                 "somebody else is called so");
+    cr_expect_eq(join(&b, code, "Eve", ",\"login\":\"z\u043ee\",\"password\":\"correct horse\""),
+                 422, "a Cyrillic o looks the same");
+    cr_expect_eq(join(&b, code, "Ева", ",\"login\":\"ева\",\"password\":\"correct horse\""), 200);
+    cr_expect_eq(login(&b, 2, "zoë@example.org", "correct horse"), 200);
+    cr_expect_eq(login(&b, 1, "ZOE\\u0308@example.org", "correct horse"), 200,
+                 "an accent of its own");
+    cr_expect_eq(post_as(&b, b.cookie, 2, "me.get", "{}"), 200);
+    cr_expect_str_eq(said(&b, "name"), "Zoë");
+    cr_expect_eq(login(&b, 1, "zoë@example.org", "Correct horse"), 401);
+    char *wrong = json_dumps(b.body, JSON_SORT_KEYS);
+    cr_expect_eq(login(&b, 1, "nobody@example.org", "Correct horse"), 401);
+    char *unknown = json_dumps(b.body, JSON_SORT_KEYS);
+    cr_expect_str_eq(wrong, unknown, "nobody learns who has an account");
+    free(wrong);
+    free(unknown);
+    free(code);
+}
+
+/* Log in as Zoë with a password, from an address, as a proxy tells it, with the cookie that the
+ * browser has: the status. */
+static int try_from(const char *address, const char *cookie, const char *password)
+{
+    char fields[512], body[256];
+    snprintf(fields, sizeof(fields),
+             "X-Forwarded-For: %s\r\nCookie: parley=%s\r\nOrigin: http://x\r\n", address, cookie);
+    snprintf(body, sizeof(body), "{\"login\":\"zoë@example.org\",\"password\":\"%s\"}", password);
+    return post_with(&b, 1, "login", fields, body);
+}
+
+/* Method: a front-end of one worker, since each counts addresses for itself. */
+Test(signin, whoever_guesses_passwords_waits_and_the_owner_does_not)
+{
+    char *code = invite(&b, ""), cookie[256];
+    cr_assert_eq(join(&b, code, "Zoë", ZOE), 200);
+    snprintf(cookie, sizeof(cookie), "%s", b.cookie);
+    cr_assert_eq(post_as(&b, cookie, 1, "logout", "{}"), 200);
+    restart_front(&cluster, 1, "--workers 1 --proxy 127.0.0.1");
+    for (int i = 0; i < 10; i++)
+        cr_expect_eq(try_from("192.0.2.1", "", "wrong horse"), 401);
+    cr_expect_eq(try_from("192.0.2.1", "", "correct horse"), 429);
+    cr_expect_gt(json_integer_value(json_object_get(b.body, "after_ms")), 1000);
+    cr_expect_eq(try_from("192.0.2.1", "alice." NOBODYS, "correct horse"), 429);
+    cr_expect_eq(try_from("192.0.2.2", "", "correct horse"), 200, "from elsewhere");
+    cr_expect_eq(try_from("192.0.2.1", cookie, "correct horse"), 200, "a browser she had before");
+    free(code);
+}
+
+/* Method: the account has as many tries of strangers behind it as there may be an hour from now. */
+Test(signin, nobody_learns_by_guessing_who_exists)
+{
+    char *code = invite(&b, ""), cookie[256], stream[64];
+    struct buf counts = {0}, next = {0};
+    const int64_t then_ms = ((int64_t)time(NULL) + 3600) * 1000;
+    cr_assert_eq(join(&b, code, "Zoë", ZOE), 200);
+    snprintf(cookie, sizeof(cookie), "%s", b.cookie);
+    snprintf(stream, sizeof(stream), "u/%s", said(&b, "user"));
+    cr_assert_eq(post_as(&b, cookie, 1, "logout", "{}"), 200);
+    while (tries_add(buf_bytes(&counts), 0, then_ms, &next) == 0) {
+        buf_free(&counts);
+        counts = next;
+        next = (struct buf){0};
+    }
+    put_attribute(&cluster, stream,
+                  (struct txn_set){.key = slice_str(USER_TRIES), .value = buf_bytes(&counts)});
+    cr_expect_eq(login(&b, 1, "nobody@example.org", "wrong horse"), 401);
+    char *unknown = json_dumps(b.body, JSON_SORT_KEYS);
+    cr_expect_eq(login(&b, 1, "zoë@example.org", "correct horse"), 401);
+    char *known = json_dumps(b.body, JSON_SORT_KEYS);
+    cr_expect_str_eq(unknown, known);
+    cr_expect_eq(post_as(&b, cookie, 1, "login",
+                         "{\"login\":\"zoë@example.org\",\"password\":\"correct horse\"}"),
+                 200, "a browser she had before");
+    free(unknown);
+    free(known);
+    buf_free(&counts);
+    free(code);
+}
+
+/* Method: several log-ins, so that the refusal of one or the other is still due when no password is
+ * verified any more. What is lost in memory fails the cluster's tear down. */
+Test(signin, who_tries_while_a_front_end_stops_has_an_answer)
+{
+    enum { REQUESTS = 6 };
+    struct ws ws[REQUESTS];
+    for (unsigned i = 0; i < REQUESTS; i++) {
+        struct buf request = {0};
+        put_post(&request, "login", "", "{\"login\":\"eve\",\"password\":\"correct horse\"}");
+        ws_connect(&ws[i], cluster_front(&cluster, 1));
+        ws_write(&ws[i], buf_bytes(&request));
+        buf_free(&request);
+    }
+    cluster_kill(&cluster, "chatd", 1, SIGTERM);
+    for (unsigned i = 0; i < REQUESTS; i++) {
+        int status = http_answer(&ws[i], NULL);
+        cr_expect(status == 401 || status == 429 || status == 503, "%d", status);
+        ws_close(&ws[i]);
+    }
+}
+
+/* Others, however many addresses they have, try half a million passwords a year. */
+Test(tries, strangers_count_together_and_each_browser_for_itself)
+{
+    const int64_t begin_ms = 1790000000000;
+    struct buf counts = {0}, next = {0};
+    uint32_t wait_ms = 0;
+    int strangers = 0, own = 0;
+    for (uint64_t who = 0; who < 2; who++) {
+        while ((wait_ms = tries_add(buf_bytes(&counts), who, begin_ms, &next)) == 0) {
+            *(who == 0 ? &strangers : &own) += 1;
+            buf_free(&counts);
+            counts = next;
+            next = (struct buf){0};
+        }
+        cr_expect_eq(wait_ms, TRIES_PAUSE_MS);
+    }
+    cr_expect_eq(strangers, TRIES_ALL);
+    cr_expect_eq(own, TRIES_OWN);
+    cr_expect_eq(tries_add(buf_bytes(&counts), 0, begin_ms + TRIES_PAUSE_MS, &next), 0);
+    cr_expect_eq(tries_add(buf_bytes(&counts), 2, begin_ms, &next), 0);
+    buf_free(&counts);
+    buf_free(&next);
+}
+
+/* Method: both requests are out before the first answer is read. */
+Test(signin, two_tabs_log_in_at_once_and_one_signs_out)
+{
+    char *code = invite(&b, ""), cookies[2][256];
+    struct ws ws[2];
+    struct talker tab[2];
+    cr_assert_eq(join(&b, code, "Zoë", ZOE), 200);
+    for (unsigned i = 0; i < 2; i++) {
+        struct buf request = {0};
+        put_post(&request, "login", "",
+                 "{\"login\":\"zoë@example.org\",\"password\":\"correct horse\"}");
+        ws_connect(&ws[i], cluster_front(&cluster, 1 + i));
+        ws_write(&ws[i], buf_bytes(&request));
+        buf_free(&request);
+    }
+    for (unsigned i = 0; i < 2; i++) {
+        struct buf answer = {0};
+        cr_expect_eq(http_answer(&ws[i], &answer), 200);
+        browser_read(&b, &answer);
+        snprintf(cookies[i], sizeof(cookies[i]), "%s", b.cookie);
+        cr_expect_eq(come(&b, &tab[i], cookies[i], 1 + i), 0);
+    }
+    cr_expect_eq(post_as(&b, cookies[0], 2, "logout", "{}"), 200);
+    cr_expect_eq(ws_close_code(&tab[0].ws), 4501, "at once, on the other front-end");
+    for (unsigned front = 1; front <= 2; front++) {
+        cr_expect_eq(come(&b, &tab[0], cookies[0], front), 4501);
+        cr_expect_eq(post_as(&b, cookies[0], front, "me.get", "{}"), 401);
+    }
+    cr_expect_eq(post_as(&b, cookies[1], 1, "me.get", "{}"), 200);
+    ws_close(&tab[1].ws);
+    free(code);
+}

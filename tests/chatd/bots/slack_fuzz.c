@@ -1,0 +1,32 @@
+/* tests/chatd/bots/slack_fuzz.c -- any bytes as what a tool posts: no crash, and what is read is
+ * text that a message may have. The first byte says whether they are the text of a message, or all.
+ */
+#include "chatd/bots/slack.h"
+#include "chatd/proto/out.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
+{
+    struct slack_message message;
+    struct buf body = {0};
+    if (bytes == 0) return 0;
+    const struct slice rest = {data + 1, bytes - 1};
+    if (data[0] & 1) {
+        out_object(&body);
+        out_key_string(&body, "text", rest);
+        out_object_end(&body);
+    } else {
+        buf_put(&body, rest.data, rest.len);
+    }
+    if (slack_read(buf_bytes(&body), &message) == 0) {
+        CHECK(message.text.len > 0 && message.text.len <= SLACK_TEXT_BYTES_MAX);
+        CHECK(message.name.len <= SLACK_NAME_BYTES_MAX);
+        CHECK(utf8_valid_bytes(buf_bytes(&message.text)) == message.text.len);
+        CHECK(utf8_valid_bytes(buf_bytes(&message.name)) == message.name.len);
+        buf_free(&message.text);
+        buf_free(&message.name);
+    }
+    buf_free(&body);
+    return 0;
+}

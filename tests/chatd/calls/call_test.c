@@ -1,0 +1,263 @@
+/* tests/chatd/calls/call_test.c -- calls of groups: who is in one, and that everybody sees the
+ * same.
+ *
+ * Method: one node and two front-ends for all of it, and a group for each fact. Two members look
+ * on, one at each front-end, and wait for what is so in the end: changes that come at once may be
+ * told together. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "tests/chatd/lib/people.h"
+
+/* One more than a call has places, and three who lose their connections. */
+enum { PLACES = 6, HAL = PLACES + 1, IVY, JON, PEOPLE };
+static const char *const USERS[PEOPLE] = {"ann", "ben", "cat", "dan", "eve",
+                                          "fay", "gus", "hal", "ivy", "jon"};
+
+/* Asks for nothing after hello, so that nothing it hears is missed. */
+struct onlooker {
+    struct talker talker;
+    char group[64];
+    json_int_t version;
+    char in[256]; /* Who is in the call, as last heard: "ann/phone ben/phone ". */
+};
+
+static struct cluster cluster;
+static struct talker people[PEOPLE], owner, laptop = {.ws.fd = -1}; /* Jon's. */
+static struct onlooker lookers[2],
+    patient[2];        /* Of the group that is asked about, and of one more. */
+static char group[64]; /* In which people do something. */
+
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+    connect_as(&owner, &cluster, "owner", "phone", 1);
+    for (unsigned i = 0; i < PEOPLE; i++)
+        connect_as(&people[i], &cluster, USERS[i], "phone", 1 + i % 2);
+    for (unsigned i = 0; i < 2; i++) {
+        connect_as(&lookers[i].talker, &cluster, "look", i == 0 ? "laptop" : "phone", i + 1);
+        connect_as(&patient[i].talker, &cluster, "wait", i == 0 ? "laptop" : "phone", i + 1);
+    }
+}
+static void tear_down(void)
+{
+    for (unsigned i = 0; i < PEOPLE; i++)
+        ws_close(&people[i].ws);
+    for (unsigned i = 0; i < 2; i++) {
+        ws_close(&lookers[i].talker.ws);
+        ws_close(&patient[i].talker.ws);
+    }
+    ws_close(&owner.ws);
+    ws_close(&laptop.ws);
+    cluster_tear_down(&cluster);
+}
+TestSuite(call, .init = set_up, .fini = tear_down, .timeout = 300);
+
+/* A connection of which nothing is heard leaves its call: they say that they are there. */
+static void stay(void)
+{
+    for (unsigned i = 0; i < PEOPLE; i++)
+        if (people[i].ws.fd >= 0) say(&people[i], "{}");
+    if (laptop.ws.fd >= 0) say(&laptop, "{}");
+}
+
+/* ---- who is in it ---- */
+
+static void look_at(struct onlooker *looker, json_t *call)
+{
+    size_t at, len = 0;
+    json_t *one;
+    const char *c = json_string_value(json_object_get(call, "c"));
+    if (c == NULL || strcmp(c, looker->group) != 0) return;
+    if (json_integer_value(json_object_get(call, "ver")) < looker->version) return;
+    looker->version = json_integer_value(json_object_get(call, "ver"));
+    looker->in[0] = '\0';
+    json_array_foreach(json_object_get(call, "in"), at, one)
+    {
+        len += (size_t)snprintf(looker->in + len, sizeof(looker->in) - len, "%s/%s ",
+                                json_string_value(json_object_get(one, "u")),
+                                json_string_value(json_object_get(one, "d")));
+    }
+}
+
+/* The next object that it hears may tell of the call in two ways. */
+static void look(struct onlooker *looker)
+{
+    size_t at;
+    json_t *chat;
+    for (int i = 0; i < WS_WAIT_MS / 1000 && !ws_waits(&looker->talker.ws, 1000); i++)
+        stay();
+    struct slice text = ws_text(&looker->talker.ws);
+    cr_assert_not_null(text.data, "%s hears no more; last: %s", looker->talker.user, looker->in);
+    json_t *tree = json_loadb(text.data, text.len, 0, NULL);
+    look_at(looker, json_object_get(tree, "call"));
+    json_array_foreach(json_object_get(json_object_get(tree, "inbox"), "chats"), at, chat)
+        look_at(looker, json_object_get(chat, "call"));
+    json_decref(tree);
+}
+
+/* Sooner or later both see exactly that. */
+static void expect_seen(struct onlooker pair[2], const char *in)
+{
+    for (unsigned i = 0; i < 2; i++)
+        while (strcmp(pair[i].in, in) != 0)
+            look(&pair[i]);
+}
+
+static void expect_in(const char *in)
+{
+    expect_seen(lookers, in);
+}
+
+/* ---- what people do ---- */
+
+static void ask(struct talker *who, const char *op)
+{
+    stay();
+    say(who, "{\"i\":5,\"%s\":{\"c\":\"%s\"}}", op, group);
+}
+
+/* The code of the refusal; 0: it was done. What is to be tried again is. */
+static int done(struct talker *who, const char *op)
+{
+    for (;;) {
+        json_t *tree = answer(who, 5), *err = json_object_get(tree, "err");
+        int code = (int)json_integer_value(json_object_get(err, "code"));
+        bool again = json_is_true(json_object_get(err, "retry"));
+        json_decref(tree);
+        if (!again) return code;
+        ask(who, op);
+    }
+}
+
+static int join(struct talker *who)
+{
+    ask(who, "call.join");
+    return done(who, "call.join");
+}
+
+static int leave(struct talker *who)
+{
+    ask(who, "call.leave");
+    return done(who, "call.leave");
+}
+
+static void change(const char *op, const char *user)
+{
+    say(&owner, "{\"i\":6,\"%s\":{\"c\":\"%s\",\"users\":[\"%s\"]}}", op, group, user);
+    expect_ok(&owner, 6);
+}
+
+static void make_group(const char *key, struct onlooker pair[2])
+{
+    say(&owner,
+        "{\"i\":2,\"chat.new\":{\"key\":\"%s\",\"users\":[\"%s\",\"ann\",\"ben\",\"cat\",\"dan\","
+        "\"eve\",\"fay\",\"gus\",\"hal\",\"ivy\",\"jon\"]}}",
+        key, pair[0].talker.user);
+    json_t *tree = answer(&owner, 2), *ok = json_object_get(tree, "ok");
+    cr_assert_not_null(ok);
+    snprintf(group, sizeof(group), "%s", json_string_value(json_object_get(ok, "c")));
+    json_decref(tree);
+    for (unsigned i = 0; i < 2; i++) {
+        memcpy(pair[i].group, group, sizeof(group));
+        pair[i].version = 0;
+        pair[i].in[0] = '\0';
+    }
+}
+
+/* ---- the facts ---- */
+
+static void of_two_who_come_for_the_last_place_one_gets_it(void)
+{
+    for (unsigned i = 0; i < 5; i++)
+        cr_assert_eq(join(&people[i]), 0);
+    expect_in("ann/phone ben/phone cat/phone dan/phone eve/phone ");
+    ask(&people[5], "call.join");
+    ask(&people[6], "call.join");
+    int fay = done(&people[5], "call.join"), gus = done(&people[6], "call.join");
+    cr_expect((fay == 0 && gus == 409) || (fay == 409 && gus == 0), "%d, %d", fay, gus);
+    char in[256];
+    snprintf(in, sizeof(in), "ann/phone ben/phone cat/phone dan/phone eve/phone %s/phone ",
+             fay == 0 ? "fay" : "gus");
+    expect_in(in);
+    cr_expect_eq(leave(&people[0]), 0);
+    cr_expect_eq(join(&people[fay == 0 ? 6 : 5]), 0, "there is a place again");
+}
+
+/* Also when they are a member again: they are not in it until they come anew. */
+static void who_is_removed_is_out_and_comes_in_no_more(void)
+{
+    cr_assert_eq(join(&people[0]), 0);
+    cr_assert_eq(join(&people[1]), 0);
+    cr_assert_eq(join(&people[2]), 0);
+    change("chat.kick", "ann");
+    change("chat.ban", "ben");
+    expect_in("cat/phone ");
+    cr_expect_eq(join(&people[0]), 404);
+    cr_expect_eq(join(&people[1]), 404);
+    change("chat.add", "ann");
+    cr_expect_eq(leave(&people[2]), 0);
+    expect_in("");
+    cr_expect_eq(join(&people[0]), 0);
+    expect_in("ann/phone ");
+}
+
+/* An offer can name the event with which it began; one more tells how long it was. */
+static void the_chat_tells_that_there_was_a_call(void)
+{
+    cr_assert_eq(join(&people[0]), 0);
+    cr_assert_eq(join(&people[1]), 0);
+    ask(&people[0], "call.join");
+    json_t *tree = answer(&people[0], 5);
+    json_int_t seq = member(tree, "ok", "seq");
+    json_decref(tree);
+    say(&people[0],
+        "{\"i\":7,\"note\":{\"c\":\"%s\",\"k\":\"offer\",\"re\":%lld,\"to\":{\"u\":\"ben\"}}}",
+        group, (long long)seq);
+    expect_ok(&people[0], 7);
+    cr_expect_eq(leave(&people[0]), 0);
+    cr_expect_eq(leave(&people[1]), 0);
+    say(&owner, "{\"i\":7,\"hist\":{\"c\":\"%s\",\"from\":%lld}}", group, (long long)seq);
+    tree = answer(&owner, 7);
+    json_t *events = json_object_get(json_object_get(tree, "ok"), "ev");
+    json_t *first = json_array_get(events, 0), *last = json_array_get(events, 1);
+    cr_expect_eq(json_array_size(events), 2);
+    cr_expect_str_eq(json_string_value(json_object_get(first, "k")), "call");
+    cr_expect_eq(json_integer_value(json_object_get(last, "re")), seq);
+    cr_expect_gt(member(last, "b", "ms"), 0);
+    json_decref(tree);
+}
+
+/* Ivy comes back soon, on the same device; Hal does not, and Jon takes another one. */
+static void some_are_gone_without_a_word(void)
+{
+    for (unsigned i = HAL; i <= JON; i++)
+        cr_assert_eq(join(&people[i]), 0);
+    ws_close(&people[HAL].ws);
+    ws_close(&people[IVY].ws);
+    connect_as(&people[IVY], &cluster, "ivy", "phone", 1);
+    cr_assert_eq(join(&people[IVY]), 0);
+    connect_as(&laptop, &cluster, "jon", "laptop", 1);
+    cr_assert_eq(join(&laptop), 0);
+    cr_expect_eq(leave(&people[JON]), 0, "the phone is out already");
+}
+
+static void who_did_not_come_back_is_out(void)
+{
+    expect_seen(patient, "ivy/phone jon/laptop ");
+}
+
+/* What takes a while goes on meanwhile. */
+Test(call, everybody_sees_the_same_of_a_group_s_call)
+{
+    make_group("losses", patient);
+    some_are_gone_without_a_word();
+    make_group("places", lookers);
+    of_two_who_come_for_the_last_place_one_gets_it();
+    make_group("removals", lookers);
+    who_is_removed_is_out_and_comes_in_no_more();
+    make_group("events", lookers);
+    the_chat_tells_that_there_was_a_call();
+    who_did_not_come_back_is_out();
+}

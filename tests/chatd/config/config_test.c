@@ -1,0 +1,147 @@
+/* tests/chatd/config/config_test.c -- a front-end's settings, as operators write them. */
+#include "chatd/config/config.h"
+
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "tests/lib/dir.h"
+
+static struct dir dir;
+static struct front_config config;
+static char why[OPTIONS_WHY_BYTES];
+static char *path;
+
+static void set_up(void)
+{
+    dir_set_up(&dir);
+    dir_put(&dir, "secret", 0, slice_str("0123456789abcdef0123456789abcdef\n"));
+    path = dir_path(&dir, "chatd.ini");
+}
+static void tear_down(void)
+{
+    front_config_free(&config);
+    free(path);
+    dir_tear_down(&dir);
+}
+TestSuite(front_config, .init = set_up, .fini = tear_down, .timeout = 20);
+
+/* The settings that must be there, and more. */
+static int read_more(const char *more)
+{
+    char text[2048];
+    char *argv[] = {"chatd", "--config", path};
+    snprintf(
+        text, sizeof(text),
+        "[chatd]\nlisten = [::1]:8001\nnodes = a:1,\n    b:2\nkey = HS256::%s/secret # ours\n%s",
+        dir.path, more);
+    (void)unlink(path);
+    dir_put(&dir, "chatd.ini", 0, slice_str(text));
+    front_config_free(&config);
+    return front_config_read(3, argv, &config, why);
+}
+
+/* `parley dev` tells each of 16 front-ends three names of each. */
+Test(front_config, forty_eight_origins_are_taken_and_sixty_five_are_not)
+{
+    struct buf lines = {.data = NULL};
+    for (int i = 1; i <= 65; i++) {
+        char line[40];
+        int bytes = snprintf(line, sizeof(line), "origin = http://h:%d\n", i);
+        buf_put(&lines, line, (size_t)bytes);
+        if (i != 48 && i != 65) continue;
+        buf_u8(&lines, 0);
+        int rv = read_more((const char *)lines.data);
+        cr_expect_eq(rv == 0, i == 48, "%s", why);
+        lines.len--;
+    }
+    cr_expect_not_null(strstr(why, "at most 64"));
+    buf_free(&lines);
+}
+
+Test(front_config, limits_have_defaults_and_ranges)
+{
+    cr_assert_eq(read_more("limit-members = 0\nlimit-message-bytes = 5000000000\n"), 0, "%s", why);
+    cr_expect_eq(config.limits.members, 0);
+    cr_expect_eq(config.limits.daily_bytes, 5000000000);
+    cr_expect_eq(config.limits.memory_bytes, 1 << 30);
+    cr_expect_neq(read_more("memory = 134217727\n"), 0);
+    cr_expect_not_null(strstr(why, "at least 134217728"));
+    cr_expect_neq(read_more("limit-blocks = 0\n"), 0);
+}
+
+Test(front_config, a_file_is_read_as_it_is_meant)
+{
+    cr_assert_eq(read_more("issuer = \"corp\" # the log-in service\n"
+                           "origin = https://a.example.org:443, http://localhost:80\n"
+                           "    http://b.example.org:8080\norigin = https://c.example.org # page\n"
+                           "alt = wss://a/ws, wss://b/ws\n"),
+                 0, "%s", why);
+    cr_expect_str_eq(config.listen.host, "::1");
+    cr_expect_eq(config.nodes_count, 2);
+    cr_expect_eq(config.keys_count, 1);
+    cr_expect_eq(config.keys[0].key.len, 32);
+    cr_expect_str_eq(config.issuer, "corp");
+    cr_assert_eq(config.origins_count, 4);
+    cr_expect_str_eq(config.origins[0], "https://a.example.org", "as a browser says it");
+    cr_expect_str_eq(config.origins[1], "http://localhost");
+    cr_expect_str_eq(config.origins[2], "http://b.example.org:8080");
+    cr_expect_str_eq(config.origins[3], "https://c.example.org");
+    cr_expect_eq(config.alts_count, 2);
+}
+
+Test(front_config, what_is_wrong_is_named_with_its_line)
+{
+    static const char *const wrong[][2] = {
+        {"issuer =\n", ":6: issuer = : a text"},
+        {"origin = https://a/\n", ":6: origin = https://a/: an origin is"},
+        {"origin = https://a, b\n", "an origin is"},
+        {"frame = b.example.org\n", "an origin is"},
+        {"frame = https://a;script-src\n", "a host has letters"},
+        {"alt = https://a/ws\n", "ws://HOST:PORT/ws"},
+        {"workers = 0\n", "1 to 64"},
+        {"key = HS256::/dev/null\n", ":6: key = HS256::/dev/null: a secret needs"},
+        {"key = RS256::/no/where\n", "cannot be read"},
+        {"ops = [::1]:8001\n", "an address each"},
+        {"mail = https://mail.example.org\n", "smtp://HOST:PORT"},
+        {"mail = smtp://mail.example.org\norigin = https://a\n", "needs mail-from"},
+        {"mail = smtp://mail.example.org\nmail-from = a@b\n", "needs origin"},
+        {"mail-from = A <a@b>\n", "an address like"},
+        {"mail-login = /dev/null\n", "USER:PASSWORD"},
+        {"listen = a:1\n", ":6: listen has another value in line 2"},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(wrong); i++) {
+        cr_expect_eq(read_more(wrong[i][0]), -1, "%s", wrong[i][0]);
+        cr_expect(strstr(why, wrong[i][1]) != NULL, "%s: %s", wrong[i][0], why);
+    }
+}
+
+Test(front_config, an_identity_provider_takes_three_lines)
+{
+    char lines[512];
+    snprintf(lines, sizeof(lines),
+             "oidc = https://idp.example.org/\noidc-client = parley\noidc-secret = %s/secret\n",
+             dir.path);
+    cr_expect_eq(read_more(lines), 0, "%s", why);
+    cr_expect_str_eq(config.oidc.secret, "0123456789abcdef0123456789abcdef");
+    cr_expect_eq(config.oidc.days, 7);
+    cr_expect_neq(read_more("oidc = https://idp.example.org\n"), 0);
+    cr_expect_not_null(strstr(why, "needed together"), "%s", why);
+    static const char *const WRONG[] = {"http://idp.example.org", "http://127.0.0.1.example.org",
+                                        "http://127.0.0.1@idp.example.org", "ftp://idp.example.org",
+                                        "idp.example.org"};
+    for (size_t i = 0; i < ARRAY_COUNT(WRONG); i++) {
+        snprintf(lines, sizeof(lines), "oidc = %s\n", WRONG[i]);
+        cr_expect_neq(read_more(lines), 0, "%s", WRONG[i]);
+        cr_expect_not_null(strstr(why, "issuer"), "%s", why);
+    }
+}
+
+Test(front_config, networks_are_named_by_their_first_bits)
+{
+    cr_assert_eq(read_more("reach = 10.0.0.0/8, fd00::/8\nreach = 127.0.0.1\n"), 0, "%s", why);
+    cr_expect_eq(config.reach.networks_count, 3);
+    cr_expect_neq(read_more("reach = 10.0.0.1/8\n"), 0);
+    cr_expect_not_null(strstr(why, "a network is like 10.0.0.0/8"), "%s", why);
+}

@@ -1,0 +1,97 @@
+/* tests/chatd/db/audit_test.c -- an act is recorded before it is done, or not done.
+ *
+ * Method: the test plays the client library. acts_test has a real cluster. */
+#include <criterion/criterion.h>
+
+#include "chatd/db/audit.h"
+
+TestSuite(audit);
+
+/* What was asked for last, and what came of it. */
+static struct client_txn *asked;
+static unsigned records_count, erases_count;
+static char payload[256];
+static int told_err = 1;
+static bool over;
+
+void client_txn(struct client *client, struct client_txn *req)
+{
+    (void)client;
+    cr_assert_null(asked);
+    asked = req;
+    records_count = req->txn->records_count;
+    erases_count = req->txn->erases_count;
+    if (records_count == 0) return;
+    struct slice text = req->txn->records[0].payload;
+    memcpy(payload, text.data, text.len);
+    payload[text.len] = '\0';
+}
+
+static void answer(int err, int status, seq_t last)
+{
+    struct client_txn *req = asked;
+    const struct outcome outcome = {.status = status, .last = last};
+    asked = NULL;
+    req->done(req, err, &outcome, 0);
+}
+
+static void begun(void *arg, int err)
+{
+    (void)arg;
+    told_err = err;
+}
+
+static void ended(void *arg)
+{
+    (void)arg;
+    over = true;
+}
+
+static struct audit *begin(void)
+{
+    const struct audit_act act = {
+        .by = slice_str("alice"), .what = slice_str("user.silence"), .on = slice_str("bob")};
+    struct audit *audit = audit_make(&act);
+    audit_begin(audit, NULL, begun, NULL);
+    answer(0, ERR_REJECTED, 0); /* Whether there is a stream. */
+    return audit;
+}
+
+Test(audit, an_act_is_done_once_it_is_recorded_and_its_end_takes_that_place)
+{
+    struct audit *audit = begin();
+    cr_expect_str_eq(payload, "{\"by\":\"alice\",\"what\":\"user.silence\",\"on\":\"bob\"}");
+    cr_expect_eq(told_err, 1, "not yet");
+    answer(0, 0, 7);
+    cr_expect_eq(told_err, 0);
+    audit_end(audit, ERR_REJECTED, ended, NULL);
+    answer(ERR_UNKNOWN, 0, 0);
+    cr_expect_not(over, "it is written again");
+    cr_expect_eq(erases_count, 1);
+    cr_expect_eq(asked->txn->erases[0], 7);
+    cr_expect_str_eq(payload,
+                     "{\"by\":\"alice\",\"what\":\"user.silence\",\"on\":\"bob\",\"end\":"
+                     "\"refused\"}");
+    answer(0, 0, 8);
+    cr_expect(over);
+}
+
+Test(audit, what_cannot_be_recorded_is_not_done)
+{
+    struct audit *audit = begin();
+    answer(ERR_UNKNOWN, 0, 0);
+    cr_expect_eq(told_err, ERR_NO_LEADER, "nothing was done, whatever is recorded");
+    audit_end(audit, told_err, ended, NULL);
+    cr_expect(over);
+    cr_expect_null(asked);
+}
+
+/* Who reads that nobody knows looks; who reads "failed" does not. */
+Test(audit, an_act_whose_end_nobody_knows_is_recorded_without_one)
+{
+    struct audit *audit = begin();
+    answer(0, 0, 7);
+    audit_end(audit, ERR_UNKNOWN, ended, NULL);
+    cr_expect(over);
+    cr_expect_null(asked);
+}

@@ -1,0 +1,190 @@
+/* tests/chatd/db/directory_test.c -- the directory of open groups says what their chats say, in the
+ * end: whatever order it is updated in, and whoever died before it was.
+ *
+ * Method: the real directory and finisher over a simulated cluster, from a seed (GRID_SEED). */
+#include "chatd/db/directory.h"
+
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/groups/finish.h"
+#include "jepsen/sim/grid.h"
+
+enum { SECOND_US = 1000000, GROUPS = 5, CHANGES = 80 };
+
+static struct grid grid;
+static struct finish *finisher; /* Gone when its client is. */
+static void set_up(void)
+{
+    const char *seed = getenv("GRID_SEED");
+    grid_set_up(&grid, seed == NULL ? 7 : strtoull(seed, NULL, 10), 3, 1024 * 1024);
+}
+static void tear_down(void)
+{
+    grid_tear_down(&grid);
+    finish_destroy(finisher);
+}
+TestSuite(directory, .init = set_up, .fini = tear_down, .timeout = 120);
+
+static bool is_zero(void *arg)
+{
+    return *(unsigned *)arg == 0;
+}
+
+/* ---- what the chats say ---- */
+
+static const char *const TITLES[] = {"Tea", "Tea and cake", "Cake, cake, cake", "Caf\u00e9", ""};
+static const char *titles[GROUPS]; /* NULL: it was not made yet. */
+static bool opens[GROUPS];
+
+struct change {
+    struct client_txn request;
+    unsigned *open;
+};
+
+static void change_done(struct client_txn *request, int err, const struct outcome *outcome,
+                        uint32_t after_ms)
+{
+    struct change *change = CONTAINER_OF(request, struct change, request);
+    (void)after_ms;
+    cr_assert_eq(err, 0, "%s", err_name(err));
+    cr_assert_eq(outcome->status, 0);
+    *change->open = 0;
+}
+
+static struct slice chat_of(char out[8], unsigned group)
+{
+    return (struct slice){out, (size_t)snprintf(out, 8, "c/g%u", group)};
+}
+
+/* A group gets another title, and is open now or not. */
+static void change_one(void)
+{
+    static uint64_t numbers[GROUPS];
+    char chat[8];
+    unsigned group = (unsigned)(world_random(grid.world) % GROUPS), open = 1;
+    titles[group] = TITLES[world_random(grid.world) % ARRAY_COUNT(TITLES)];
+    opens[group] = world_random(grid.world) % 3 > 0;
+    struct txn_set sets[] = {
+        {.key = slice_str("kind"), .value = slice_str("group")},
+        {.key = slice_str("settings"),
+         .value = slice_str(opens[group] ? "{\"join\":\"open\"}" : "{}")},
+        {.key = slice_str("title"), .value = slice_str(titles[group])},
+    };
+    if (titles[group][0] == '\0') sets[2].flags = TXN_SET_DROP;
+    struct txn_record record = {.kind = EVENT_SETTINGS, .payload = slice_str("{}")};
+    struct txn txn = {.stream = chat_of(chat, group),
+                      .producer = slice_str("alice/d"),
+                      .n = ++numbers[group],
+                      .sets = sets,
+                      .sets_count = ARRAY_COUNT(sets),
+                      .records = &record,
+                      .records_count = 1};
+    struct change change = {.request = {.txn = &txn, .deadline_ms = 60000, .done = change_done},
+                            .open = &open};
+    client_txn(grid.client, &change.request);
+    cr_assert(world_run_until(grid.world, is_zero, &open, 60 * SECOND_US));
+}
+
+/* ---- what the directory says ---- */
+
+struct look {
+    struct client_query query;
+    unsigned open;
+};
+
+static void look_done(struct client_query *query, int err)
+{
+    struct look *look = CONTAINER_OF(query, struct look, query);
+    cr_assert(err == 0 || err == ERR_NO_STREAM, "%s", err_name(err));
+    look->open = 0;
+}
+
+/* How many words a title has, each once, and the empty one. */
+static unsigned places_of(const char *title)
+{
+    struct words words;
+    unsigned count = 1, first = 0;
+    words_of(slice_str(title), &words);
+    for (unsigned i = 0; i < words.count; i++)
+        count += words_begin(&words, words.at[i], &first) && first == i;
+    words_free(&words);
+    return count;
+}
+
+/* Every open group with a title stands under each of its words, and nothing else is there. */
+static bool is_right(void)
+{
+    struct look look = {.open = 1};
+    unsigned places[GROUPS] = {0};
+    bool right = true;
+    look.query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
+                                                 .stream = slice_str(DIRECTORY_GROUPS),
+                                                 .prefix = slice_str("w/"),
+                                                 .limit_count = 1000,
+                                                 .limit_bytes = 1 << 18},
+                                       .done = look_done};
+    client_query(grid.client, &look.query);
+    cr_assert(world_run_until(grid.world, is_zero, &look.open, 60 * SECOND_US));
+    struct reader r = reader_of(buf_bytes(&look.query.query.rows));
+    while (reader_left(&r) > 0) {
+        struct item_view item;
+        struct directory_entry found;
+        item_decode(&r, &item);
+        cr_assert_eq(directory_decode(&item, &found), 0);
+        unsigned group = (unsigned)(((const char *)found.subject.data)[3] - '0');
+        right &= opens[group] && slice_equal(found.title, slice_str(titles[group]));
+        places[group]++;
+    }
+    buf_free(&look.query.query.rows);
+    for (unsigned i = 0; i < GROUPS; i++) {
+        bool there = titles[i] != NULL && titles[i][0] != '\0' && opens[i];
+        right &= places[i] == (there ? places_of(titles[i]) : 0);
+    }
+    return right;
+}
+
+/* ---- updates ---- */
+
+static void update_done(void *arg, int err)
+{
+    cr_assert_eq(err, 0, "%s", err_name(err));
+    --*(unsigned *)arg;
+}
+
+/* Each change is followed by updates, while earlier ones wait for nodes that crashed. */
+Test(directory, the_latest_title_wins_in_any_order)
+{
+    char chat[8];
+    unsigned open = 0;
+    for (unsigned i = 0; i < CHANGES; i++) {
+        change_one();
+        for (unsigned group = 0; group < GROUPS; group++) {
+            open++;
+            directory_update(grid.client, chat_of(chat, group), update_done, &open);
+        }
+        if (i % 10 == 4) grid_crash(&grid, i / 10 % 3, SIM_KILL);
+        if (i % 10 == 9) grid_start(&grid, i / 10 % 3);
+    }
+    cr_assert(world_run_until(grid.world, is_zero, &open, 60 * SECOND_US));
+    cr_expect(is_right());
+}
+
+/* No one updates it but the finisher. */
+Test(directory, what_was_left_half_done_is_finished)
+{
+    bool right = false;
+    finisher = finish_create(grid.env, grid.client);
+    for (unsigned i = 0; i < CHANGES; i++) {
+        change_one();
+        if (i % 40 == 20) grid_crash(&grid, i / 40, SIM_KILL);
+        if (i % 40 == 39) grid_start(&grid, i / 40);
+    }
+    for (unsigned waits = 0; waits < 60 && !right; waits++) {
+        world_run_for(grid.world, SECOND_US);
+        right = is_right();
+    }
+    cr_expect(right);
+    finish_stop(finisher);
+}

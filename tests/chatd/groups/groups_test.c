@@ -1,0 +1,508 @@
+/* tests/chatd/groups/groups_test.c -- bans, open groups, owners who are gone, and what a chat is
+ * for oneself.
+ *
+ * Method: one node, two front-ends; what people say and hear is text, as on the wire. */
+#include <criterion/criterion.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/proto/user.h"
+#include "tests/chatd/lib/people.h"
+
+static struct cluster cluster;
+static struct talker alice, bob, carol;
+static char group[64]; /* Alice's. */
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+    connect_as(&alice, &cluster, "alice", "phone", 1);
+    connect_as(&bob, &cluster, "bob", "phone", 2);
+    connect_as(&carol, &cluster, "carol", "phone", 1);
+}
+static void tear_down(void)
+{
+    ws_close(&alice.ws);
+    ws_close(&bob.ws);
+    ws_close(&carol.ws);
+    cluster_tear_down(&cluster);
+}
+TestSuite(groups, .init = set_up, .fini = tear_down, .timeout = 120);
+
+/* The ok of op with these fields; the caller decrefs the tree. */
+static json_t *ask(struct talker *p, const char *op, const char *fields)
+{
+    static int i = 10;
+    say(p, "{\"i\":%d,\"%s\":{%s}}", ++i, op, fields);
+    json_t *tree = answer(p, i);
+    char *text = json_dumps(tree, 0);
+    cr_assert_not_null(json_object_get(tree, "ok"), "%s: %s", op, text);
+    free(text);
+    return tree;
+}
+
+static void refuse(struct talker *p, const char *op, const char *fields, int code, const char *name)
+{
+    say(p, "{\"i\":9,\"%s\":{%s}}", op, fields);
+    expect_err(p, 9, code, name);
+}
+
+/* The same about the group; returns seq of the answer. */
+static json_int_t change(struct talker *p, const char *op, const char *fields)
+{
+    char text[400];
+    snprintf(text, sizeof(text), "\"c\":\"%s\"%s%s", group, fields[0] == '\0' ? "" : ",", fields);
+    json_t *tree = ask(p, op, text);
+    json_int_t seq = member(tree, "ok", "seq");
+    json_decref(tree);
+    return seq;
+}
+
+static void cannot(struct talker *p, const char *op, const char *fields, int code, const char *name)
+{
+    char text[400];
+    snprintf(text, sizeof(text), "\"c\":\"%s\"%s%s", group, fields[0] == '\0' ? "" : ",", fields);
+    refuse(p, op, text, code, name);
+}
+
+static void make_group(const char *fields)
+{
+    char text[300];
+    static int made = 0;
+    snprintf(text, sizeof(text), "\"key\":\"%d\"%s%s", ++made, fields[0] == '\0' ? "" : ",",
+             fields);
+    json_t *tree = ask(&alice, "chat.new", text);
+    snprintf(group, sizeof(group), "%s",
+             json_string_value(json_object_get(json_object_get(tree, "ok"), "c")));
+    json_decref(tree);
+}
+
+static void expect_kind(struct talker *p, const char *kind, const char *user)
+{
+    json_t *tree = hear(p, "ev"), *ev = json_object_get(tree, "ev");
+    json_t *users = json_object_get(json_object_get(ev, "b"), "users");
+    cr_expect_str_eq(json_string_value(json_object_get(ev, "k")), kind);
+    cr_expect_eq(json_array_size(users), 1);
+    cr_expect_str_eq(json_string_value(json_array_get(users, 0)), user);
+    json_decref(tree);
+}
+
+/* How many names a list in an answer about the group has, and whether name is one of them. */
+static size_t count_of(struct talker *p, const char *op, const char *list, const char *name,
+                       bool *there)
+{
+    char text[100];
+    size_t at;
+    json_t *one;
+    snprintf(text, sizeof(text), "\"c\":\"%s\"", group);
+    json_t *tree = ask(p, op, text), *all = json_object_get(json_object_get(tree, "ok"), list);
+    size_t count = json_array_size(all);
+    *there = false;
+    json_array_foreach(all, at, one)
+    {
+        const char *user = json_string_value(json_is_string(one) ? one : json_object_get(one, "u"));
+        *there |= strcmp(user, name) == 0;
+    }
+    json_decref(tree);
+    return count;
+}
+
+/* ---- bans ---- */
+
+Test(groups, who_is_banned_stays_out_until_that_ends)
+{
+    bool there;
+    make_group("\"users\":[\"bob\",\"carol\"]");
+    (void)change(&bob, "open", "");
+    (void)change(&carol, "open", "");
+    json_int_t seq = change(&alice, "chat.ban", "\"users\":[\"bob\"]");
+    cr_expect_eq(change(&alice, "chat.ban", "\"users\":[\"bob\"]"), seq, "twice is once");
+    expect_kind(&bob, "kick", "bob");
+    json_t *closed = hear(&bob, "closed");
+    cr_expect_str_eq(json_string_value(json_object_get(json_object_get(closed, "closed"), "why")),
+                     "gone");
+    json_decref(closed);
+    cannot(&bob, "hist", "", 404, "NOCHAT");
+    cannot(&alice, "chat.add", "\"users\":[\"dave\",\"bob\"]", 403, "DENIED");
+    cr_expect_eq(count_of(&alice, "chat.members", "members", "dave", &there), 2);
+    cr_expect_eq(count_of(&alice, "chat.bans", "users", "bob", &there), 1);
+    cr_expect(there);
+
+    (void)change(&alice, "chat.unban", "\"users\":[\"bob\"]");
+    (void)change(&alice, "chat.add", "\"users\":[\"bob\"]");
+    (void)change(&bob, "hist", "");
+    expect_kind(&carol, "kick", "bob");
+    expect_kind(&carol, "ban", "bob");
+    expect_kind(&carol, "unban", "bob");
+    expect_kind(&carol, "join", "bob");
+}
+
+/* A ban of somebody who never was a member tells them nothing, and lets nobody in by a side door.
+ */
+Test(groups, a_stranger_who_is_banned_does_not_learn_of_it)
+{
+    json_t *before = ask(&carol, "inbox", "\"iv\":\"2.0\"");
+    char iv[1024], text[1100];
+    snprintf(iv, sizeof(iv), "%s",
+             json_string_value(json_object_get(json_object_get(before, "ok"), "iv")));
+    json_decref(before);
+    make_group("\"title\":\"Open\",\"settings\":{\"join\":\"open\"}");
+    (void)change(&alice, "chat.ban", "\"users\":[\"carol\"]");
+    (void)change(&alice, "chat.kick", "\"users\":[\"carol\"]");
+    cannot(&carol, "chat.join", "", 404, "NOCHAT");
+    cannot(&carol, "chat.leave", "", 404, "NOCHAT");
+    snprintf(text, sizeof(text), "\"iv\":\"%s\"", iv);
+    json_t *after = ask(&carol, "inbox", text);
+    cr_expect_eq(json_array_size(json_object_get(json_object_get(after, "ok"), "gone")), 0);
+    json_decref(after);
+}
+
+/* The first release gave these names no meaning: a program may have its own. */
+Test(groups, what_programs_kept_in_settings_before_works_and_means_nothing)
+{
+    static const char OWN[] = "{\"join\":\"by mail\",\"send\":[\"email\"],\"pace\":-1}";
+    char fields[200];
+    snprintf(fields, sizeof(fields), "\"title\":\"Mail\",\"users\":[\"bob\"],\"settings\":%s", OWN);
+    make_group(fields);
+    snprintf(fields, sizeof(fields), "\"title\":\"Post\",\"settings\":%s", OWN);
+    (void)change(&alice, "chat.set", fields);
+    for (int n = 1; n <= 2; n++) {
+        snprintf(fields, sizeof(fields), "\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",\"b\":{}", group, n);
+        json_t *sent = ask(&bob, "send", fields);
+        cr_expect_gt(member(sent, "ok", "s"), 0);
+        json_decref(sent);
+    }
+    snprintf(fields, sizeof(fields), "\"c\":\"%s\"", group);
+    json_t *got = ask(&alice, "chat.get", fields), *own = json_loads(OWN, 0, NULL);
+    cr_expect(json_equal(json_object_get(json_object_get(got, "ok"), "settings"), own));
+    json_decref(got);
+    json_decref(own);
+    cannot(&carol, "chat.join", "", 404, "NOCHAT");
+}
+
+/* Two front-ends, one adding while the other bans: whoever is first, nobody is both. */
+Test(groups, a_ban_holds_against_whoever_adds_at_the_same_moment)
+{
+    enum { ROUNDS = 60 };
+    struct talker other;
+    connect_as(&other, &cluster, "alice", "laptop", 2);
+    make_group("");
+    for (int round = 0; round < ROUNDS; round++) {
+        bool member, banned;
+        say(&other, "{\"i\":5,\"chat.add\":{\"c\":\"%s\",\"users\":[\"bob\"]}}", group);
+        say(&alice, "{\"i\":5,\"chat.ban\":{\"c\":\"%s\",\"users\":[\"bob\"]}}", group);
+        json_decref(answer(&other, 5));
+        expect_ok(&alice, 5);
+        (void)count_of(&alice, "chat.members", "members", "bob", &member);
+        (void)count_of(&alice, "chat.bans", "users", "bob", &banned);
+        cr_assert(banned && !member, "round %d", round);
+        (void)change(&alice, "chat.unban", "\"users\":[\"bob\"]");
+    }
+    ws_close(&other.ws);
+}
+
+/* ---- an owner who is gone ---- */
+
+/* An erased account is no member any more, and no event tells it. */
+static void erase_owner(void)
+{
+    put_attribute(&cluster, group,
+                  (struct txn_set){.key = slice_str("m/alice"), .flags = TXN_SET_DROP});
+}
+
+static void deactivate_owner(void)
+{
+    static const uint8_t NOW[8] = {1};
+    put_attribute(&cluster, "u/alice",
+                  (struct txn_set){.key = slice_str(USER_OFF), .value = {NOW, sizeof(NOW)}});
+}
+
+/* Bob and Carol both want the group, on two front-ends: one gets it. */
+static void take_over_at_once(void)
+{
+    say(&bob, "{\"i\":5,\"chat.owner\":{\"c\":\"%s\",\"user\":\"bob\"}}", group);
+    say(&carol, "{\"i\":5,\"chat.owner\":{\"c\":\"%s\",\"user\":\"carol\"}}", group);
+    json_t *one = answer(&bob, 5), *two = answer(&carol, 5);
+    cr_expect_neq(json_object_get(one, "ok") == NULL, json_object_get(two, "ok") == NULL);
+    json_decref(one);
+    json_decref(two);
+}
+
+Test(groups, an_admin_takes_over_when_the_owner_is_gone)
+{
+    static void (*const GOES[])(void) = {erase_owner, deactivate_owner};
+    for (size_t i = 0; i < ARRAY_COUNT(GOES); i++) {
+        make_group("\"users\":[\"bob\",\"carol\"]");
+        (void)change(&alice, "chat.role", "\"users\":[\"bob\",\"carol\"],\"role\":\"admin\"");
+        cannot(&bob, "chat.owner", "\"user\":\"bob\"", 403, "DENIED");
+        GOES[i]();
+        take_over_at_once();
+    }
+}
+
+/* Nobody is left in the group who may: but only then, and only a member becomes the owner. */
+Test(groups, an_administrator_of_the_organisation_names_an_owner_for_one_that_is_gone)
+{
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "user role carol admin"), 0, "%s", out);
+    free(out);
+    make_group("\"users\":[\"bob\"]");
+    cannot(&carol, "chat.owner", "\"user\":\"bob\"", 403, "DENIED");
+    deactivate_owner();
+    cannot(&bob, "chat.owner", "\"user\":\"bob\"", 403, "DENIED");
+    cannot(&carol, "chat.owner", "\"user\":\"carol\"", 422, "FIELD");
+    json_int_t seq = change(&carol, "chat.owner", "\"user\":\"bob\"");
+    cr_expect_eq(change(&carol, "chat.owner", "\"user\":\"bob\""), seq, "twice is once");
+    (void)change(&bob, "chat.kick", "\"users\":[\"alice\"]");
+    cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --what chat.owner"), 0, "%s", out);
+    json_t *act = json_loads(out, 0, NULL); /* The only one: what was refused is none. */
+    cr_expect_str_eq(json_string_value(json_object_get(act, "by")), "carol");
+    cr_expect_str_eq(json_string_value(json_object_get(act, "on")), group);
+    cr_expect_str_eq(json_string_value(json_object_get(act, "how")), "to bob");
+    json_decref(act);
+    free(out);
+    refuse(&carol, "chat.owner", "\"c\":\"d/alice/bob\",\"user\":\"bob\"", 404, "NOCHAT");
+}
+
+/* ---- who writes ---- */
+
+/* Bob's front-end stands still while he is told to be silent, and finds his words before the news.
+ */
+static void say_too_late(const char *op, const char *fields, int n)
+{
+    char begun[160], rest[32];
+    pid_t front = cluster_pid(&cluster, "chatd", 2);
+    cr_assert_eq(kill(front, SIGSTOP), 0);
+    snprintf(begun, sizeof(begun), "{\"i\":5,\"send\":{\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",", group,
+             n);
+    ws_send_frame(&bob.ws, WS_TEXT, false, slice_str(begun));
+    (void)change(&alice, op, fields);
+    snprintf(rest, sizeof(rest), "\"b\":{}}}");
+    ws_send_frame(&bob.ws, 0, true, slice_str(rest));
+    cr_assert_eq(kill(front, SIGCONT), 0);
+    json_t *tree = answer(&bob, 5), *err = json_object_get(tree, "err");
+    cr_expect_eq(json_integer_value(json_object_get(err, "code")), 403, "%s", fields);
+    cr_expect(json_is_true(json_object_get(err, "used")));
+    json_decref(tree);
+}
+
+Test(groups, who_may_not_write_any_more_does_not)
+{
+    enum { TURNS = 5 };
+    make_group("\"users\":[\"bob\"]");
+    for (int n = 1; n <= 4 * TURNS; n += 4) {
+        char text[100];
+        snprintf(text, sizeof(text), "\"n\":%d,\"k\":\"msg\",\"b\":{}", n);
+        (void)change(&bob, "send", text);
+        say_too_late("chat.role", "\"users\":[\"bob\"],\"role\":\"reader\"", n + 1);
+        (void)change(&alice, "chat.role", "\"users\":[\"bob\"],\"role\":\"member\"");
+        say_too_late("chat.set", "\"settings\":{\"send\":\"admins\"}", n + 2);
+        (void)change(&alice, "chat.role", "\"users\":[\"bob\"],\"role\":\"admin\"");
+        snprintf(text, sizeof(text), "\"n\":%d,\"k\":\"msg\",\"b\":{}", n + 3);
+        (void)change(&bob, "send", text);
+        (void)change(&alice, "chat.role", "\"users\":[\"bob\"],\"role\":\"member\"");
+        (void)change(&alice, "chat.set", "\"settings\":{}");
+    }
+}
+
+/* ---- open groups ---- */
+
+/* How many open groups are found, and the title of the first. */
+static size_t find(struct talker *p, const char *q, char title[64])
+{
+    char text[300];
+    snprintf(text, sizeof(text), "\"q\":\"%s\"", q);
+    json_t *tree = ask(p, "chat.find", text);
+    json_t *groups = json_object_get(json_object_get(tree, "ok"), "groups");
+    const char *first = json_string_value(json_object_get(json_array_get(groups, 0), "title"));
+    size_t count = json_array_size(groups);
+    snprintf(title, 64, "%s", first == NULL ? "" : first);
+    json_decref(tree);
+    return count;
+}
+
+/* The attributes are set as by a front-end that died before it updated the directory. */
+Test(groups, a_retried_closing_takes_the_group_out_of_the_directory)
+{
+    char title[64];
+    make_group("\"title\":\"Picnic\",\"settings\":{\"join\":\"open\"}");
+    put_attribute(&cluster, group,
+                  (struct txn_set){.key = slice_str("settings"), .value = slice_str("{}")});
+    put_attribute(&cluster, group,
+                  (struct txn_set){.key = slice_str("kind"), .value = slice_str("group")});
+    (void)change(&alice, "chat.set", "\"settings\":{}");
+    cr_expect_eq(find(&bob, "picnic", title), 0);
+}
+
+Test(groups, an_open_group_is_found_by_its_title_and_joined)
+{
+    char title[64];
+    make_group("\"title\":\"Secret picnic\"");
+    make_group(
+        "\"title\":\"Caf\u00e9 Z\u00fcrich, caf\u00e9 "
+        "cr\u00e8me\",\"settings\":{\"join\":\"open\"}");
+    cr_expect_eq(find(&bob, "picnic", title), 0, "it is not open");
+    cr_expect_eq(find(&bob, "ZUR cafe", title), 1);
+    cr_expect_str_eq(title, "Caf\u00e9 Z\u00fcrich, caf\u00e9 cr\u00e8me");
+    cr_expect_eq(find(&bob, "cafe bern", title), 0);
+    cr_expect_eq(find(&bob, "...", title), 0);
+    cr_expect_eq(find(&bob, "", title), 1, "all of them");
+    cannot(&bob, "hist", "", 404, "NOCHAT");
+    json_int_t seq = change(&bob, "chat.join", "");
+    cr_expect_eq(change(&bob, "chat.join", ""), seq, "twice is once");
+    (void)change(&bob, "hist", "");
+
+    (void)change(&alice, "chat.set", "\"title\":\"Tea\"");
+    cr_expect_eq(find(&bob, "cafe", title), 0);
+    cr_expect_eq(find(&bob, "te", title), 1);
+    (void)change(&alice, "chat.set", "\"settings\":{\"join\":\"added\"}");
+    cr_expect_eq(find(&bob, "te", title), 0);
+    cannot(&carol, "chat.join", "", 404, "NOCHAT");
+    (void)change(&alice, "chat.set", "\"settings\":{\"join\":\"open\"}");
+    (void)change(&carol, "chat.join", "");
+}
+
+/* All of them, by title, in pages; each once, though some have the word twice. */
+Test(groups, what_is_found_comes_in_pages)
+{
+    enum { GROUPS = 25, PAGE = 4 };
+    char text[300], next[300] = "", last[64] = "";
+    size_t found = 0, at;
+    for (int i = 0; i < GROUPS; i++) {
+        snprintf(text, sizeof(text),
+                 "\"title\":\"%c team of team %d\",\"settings\":{\"join\":\"open\"}", 'a' + i, i);
+        make_group(text);
+    }
+    for (bool more = true; more;) {
+        snprintf(text, sizeof(text), "\"q\":\"team\",\"limit\":%d%s%s%s", PAGE,
+                 next[0] == '\0' ? "" : ",\"from\":\"", next, next[0] == '\0' ? "" : "\"");
+        json_t *tree = ask(&bob, "chat.find", text), *ok = json_object_get(tree, "ok"), *row;
+        json_array_foreach(json_object_get(ok, "groups"), at, row)
+        {
+            const char *title = json_string_value(json_object_get(row, "title"));
+            cr_expect_gt(strcmp(title, last), 0, "%s comes behind %s", title, last);
+            snprintf(last, sizeof(last), "%s", title);
+            found++;
+        }
+        cr_assert_leq(json_array_size(json_object_get(ok, "groups")), PAGE);
+        more = json_is_true(json_object_get(ok, "more"));
+        snprintf(next, sizeof(next), "%s",
+                 more ? json_string_value(json_object_get(ok, "next")) : "");
+        json_decref(tree);
+    }
+    cr_expect_eq(found, GROUPS);
+}
+
+/* Over a thousand groups have the first word, and one the second: it is found at once. */
+Test(groups, a_rare_word_finds_its_group_among_many)
+{
+    enum { GROUPS = 1050, TOGETHER = 15 };
+    char title[64];
+    for (int i = 0; i < GROUPS; i += TOGETHER) {
+        for (int k = i; k < i + TOGETHER; k++)
+            say(&alice,
+                "{\"i\":%d,\"chat.new\":{\"key\":\"%d\",\"title\":\"Planning %04d\","
+                "\"settings\":{\"join\":\"open\"}}}",
+                1000 + k, 1000 + k, k);
+        for (int k = i; k < i + TOGETHER; k++)
+            json_decref(hear(&alice, "ok"));
+    }
+    make_group("\"title\":\"Planning zoo\",\"settings\":{\"join\":\"open\"}");
+    cr_expect_eq(find(&bob, "planning zoo", title), 1);
+    cr_expect_str_eq(title, "Planning zoo");
+    cr_expect_eq(find(&bob, "planning", title), 20, "a page");
+}
+
+/* ---- what a chat is for oneself ---- */
+
+/* The next push about the group to p: name has this value there. */
+static void expect_row(struct talker *p, const char *name, json_t *want)
+{
+    for (bool found = false; !found;) {
+        json_t *tree = hear(p, "inbox"), *row;
+        size_t at;
+        json_array_foreach(json_object_get(json_object_get(tree, "inbox"), "chats"), at, row)
+        {
+            bool same = strcmp(json_string_value(json_object_get(row, "c")), group) == 0;
+            found |= same && json_equal(json_object_get(row, name), want);
+        }
+        json_decref(tree);
+    }
+    json_decref(want);
+}
+
+Test(groups, what_a_chat_is_for_oneself_is_so_on_all_devices)
+{
+    struct talker laptop;
+    char text[100];
+    make_group("\"users\":[\"bob\"]");
+    connect_as(&laptop, &cluster, "bob", "laptop", 1);
+    (void)change(&bob, "chat.mine", "\"mute\":true,\"pin\":true");
+    expect_row(&laptop, "mute", json_true());
+    json_int_t until = (json_int_t)4102444800000; /* In 2100. */
+    snprintf(text, sizeof(text), "\"mute\":%lld", (long long)until);
+    (void)change(&laptop, "chat.mine", text);
+    expect_row(&bob, "until", json_integer(until));
+    (void)change(&bob, "chat.mine", "\"mute\":1000");
+    expect_row(&laptop, "mute", json_false());
+
+    (void)change(&bob, "chat.mine", "\"hide\":true");
+    expect_row(&laptop, "hide", json_true());
+    snprintf(text, sizeof(text), "\"c\":\"%s\",\"n\":1,\"k\":\"msg\",\"b\":{}", group);
+    json_decref(ask(&alice, "send", text));
+    expect_row(&laptop, "hide", json_false());
+
+    (void)change(&bob, "mark", "\"read\":1");
+    (void)change(&bob, "chat.mine", "\"unseen\":true");
+    expect_row(&laptop, "unseen", json_true());
+    (void)change(&bob, "mark", "\"read\":2");
+    expect_row(&laptop, "unseen", json_false());
+
+    json_t *tree = ask(&alice, "inbox", "");
+    json_t *row = json_array_get(json_object_get(json_object_get(tree, "ok"), "chats"), 0);
+    cr_expect(json_is_false(json_object_get(row, "pin")), "it is Bob's alone");
+    json_decref(tree);
+    cannot(&carol, "chat.mine", "\"mute\":true", 404, "NOCHAT");
+    cannot(&bob, "chat.mine", "\"mute\":\"soon\"", 422, "FIELD");
+    cannot(&bob, "chat.mine", "", 422, "FIELD");
+    ws_close(&laptop.ws);
+}
+
+/* However long ago something happened there, and whatever the size of a page. */
+Test(groups, pinned_chats_come_first)
+{
+    enum { CHATS = 9, PAGE = 2 };
+    char text[200], first[64] = "";
+    json_int_t before = 0;
+    size_t seen = 0;
+    for (int i = 0; i < CHATS; i++) {
+        make_group("");
+        if (i > 2) continue;
+        (void)change(&alice, "chat.mine", "\"pin\":true");
+        if (i == 0) snprintf(first, sizeof(first), "%s", group);
+    }
+    for (bool more = true; more;) {
+        snprintf(text, sizeof(text), "\"limit\":%d,\"before\":%lld", PAGE, (long long)before);
+        json_t *tree = ask(&alice, "inbox", text), *ok = json_object_get(tree, "ok"), *row;
+        size_t at, pinned = 0;
+        json_array_foreach(json_object_get(ok, "chats"), at, row)
+        {
+            pinned += json_is_true(json_object_get(row, "pin"));
+            seen++;
+        }
+        cr_expect_eq(pinned, before == 0 ? 3 : 0);
+        cr_assert_leq(json_array_size(json_object_get(ok, "chats")), pinned + PAGE);
+        before = json_integer_value(json_object_get(ok, "before"));
+        more = json_is_true(json_object_get(ok, "more"));
+        json_decref(tree);
+    }
+    cr_expect_eq(seen, CHATS);
+
+    /* What was set goes with the membership. */
+    snprintf(group, sizeof(group), "%s", first);
+    (void)change(&alice, "chat.add", "\"users\":[\"bob\"]");
+    (void)change(&alice, "chat.owner", "\"user\":\"bob\"");
+    (void)change(&alice, "chat.leave", "");
+    (void)change(&bob, "chat.add", "\"users\":[\"alice\"]");
+    expect_row(&alice, "pin", json_false());
+}

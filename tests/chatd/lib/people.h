@@ -1,0 +1,53 @@
+/* tests/chatd/lib/people.h -- people with a connection to a front-end, for tests that speak the
+ * protocol.
+ *
+ * What they say and hear is text, as on the wire. Owns: nothing but sockets. What a test cannot go
+ * on without fails it. */
+#ifndef TESTS_CHATD_LIB_PEOPLE_H_
+#define TESTS_CHATD_LIB_PEOPLE_H_
+
+#include <jansson.h>
+
+#include "chatd/proto/args.h"
+#include "log/store/store.h"
+#include "tests/lib/cluster.h"
+#include "tests/lib/ws.h"
+
+struct talker {
+    struct ws ws;
+    const char *user;
+};
+
+/* Connect to front-end j and say hello; what answers is awaited. */
+void connect_as(struct talker *p, const struct cluster *cluster, const char *user,
+                const char *device, unsigned front);
+void say(struct talker *p, const char *format, ...) PRINTF_LIKE(2, 3);
+
+/* The next object that has member key; others are skipped. The caller decrefs. All that is heard is
+ * compared with the tables of PROTOCOL.md. */
+json_t *hear(struct talker *p, const char *key);
+/* The answer to request i: its ok or err; the caller decrefs the tree. */
+json_t *answer(struct talker *p, int i);
+void expect_ok(struct talker *p, int i);
+void expect_err(struct talker *p, int i, int code, const char *name);
+
+/* The object has nothing but these fields, each of its type, and all that are always there. where:
+ * for the message when it has not. */
+void expect_fields(json_t *object, const struct field fields[], const char *where);
+bool field_heard(const struct field *field); /* Some object had it, in this test. */
+
+/* Kill front-end j, and start it with more options: it answers when this returns. */
+void restart_front(const struct cluster *cluster, unsigned j, const char *options);
+void start_front(const struct cluster *cluster, unsigned j, const char *options); /* It is dead. */
+
+/* What operators do behind the front-ends' backs: one attribute of a stream is put, or dropped. */
+void put_attribute(const struct cluster *cluster, const char *stream, struct txn_set set);
+/* A message as `parley import` writes it, which user wrote at_ms. */
+void put_imported(const struct cluster *cluster, const char *chat, const char *user,
+                  const char *text, int64_t at_ms);
+struct buf read_rows(const struct cluster *cluster, struct store_query query); /* Yours to free. */
+
+/* Member inner of member outer, as an integer. */
+json_int_t member(json_t *tree, const char *outer, const char *inner);
+
+#endif /* TESTS_CHATD_LIB_PEOPLE_H_ */

@@ -1,0 +1,159 @@
+/* tests/chatd/live/counts_model.c -- see counts_model.h. */
+#include "tests/chatd/live/counts_model.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "log/base/base.h"
+
+static json_int_t number(const json_t *event, const char *key)
+{
+    return json_integer_value(json_object_get(event, key));
+}
+
+static uint32_t bit(int user)
+{
+    return 1U << user;
+}
+
+/* The users of a list of names; everybody: whom `@all` and `@here` mean. */
+static uint32_t users_of(const json_t *names, uint32_t everybody)
+{
+    uint32_t users = 0;
+    const json_t *name;
+    size_t i;
+    json_array_foreach(names, i, name)
+    {
+        const char *text = json_string_value(name);
+        users |= text[0] == '@' ? everybody : bit(model_user(text));
+    }
+    return users;
+}
+
+static uint32_t members_of(const struct model_chat *chat)
+{
+    uint32_t members = 0;
+    for (int user = 0; user < MODEL_USERS; user++)
+        if (chat->users[user].member) members |= bit(user);
+    return members;
+}
+
+static struct model_event *event_at(struct model_chat *chat, json_int_t seq)
+{
+    CHECK(seq >= 1 && seq <= chat->head);
+    return &chat->events[seq - 1];
+}
+
+/* Whoever wrote the message, says something in its thread or is mentioned there follows it from now
+ * on, unless they said otherwise. */
+static void said_in_thread(struct model_chat *chat, struct model_event *event)
+{
+    struct model_event *root = event_at(chat, event->thread);
+    uint32_t part = (event->told | bit(root->user) | bit(event->user)) & members_of(chat);
+    root->following |= part & ~root->asked;
+    root->asked |= part;
+    event->told |= root->following;
+}
+
+static void joined(struct model_chat *chat, int user)
+{
+    struct model_user *who = &chat->users[user];
+    if (who->member) return;
+    *who = (struct model_user){.member = true, .joined = chat->head, .recv = who->recv};
+    who->recv = who->read = chat->head;
+}
+
+static void moved(struct model_chat *chat, const json_t *event, bool join)
+{
+    uint32_t users = users_of(json_object_get(json_object_get(event, "b"), "users"), 0);
+    for (int user = 0; user < MODEL_USERS; user++) {
+        if ((users & bit(user)) == 0) continue;
+        if (join)
+            joined(chat, user);
+        else
+            chat->users[user].member = false;
+    }
+}
+
+/* Its first message makes a direct chat. */
+static void direct_begins(struct model_chat *chat)
+{
+    chat->users[model_user(chat->id + 2)].member = true;
+    chat->users[model_user(strchr(chat->id + 2, '/') + 1)].member = true;
+}
+
+void model_event(struct model_chat *chat, json_t *event)
+{
+    const char *kind = json_string_value(json_object_get(event, "k"));
+    CHECK(number(event, "s") == chat->head + 1);
+    if (chat->head == 0 && chat->id[0] == 'd') direct_begins(chat);
+    if (chat->head == chat->capacity) {
+        chat->capacity = chat->capacity * 2 + 256;
+        chat->events = mem_resize(chat->events, (size_t)chat->capacity * sizeof(*chat->events));
+    }
+    chat->head++;
+    struct model_event *last = event_at(chat, chat->head);
+    *last = (struct model_event){
+        .user = model_user(json_string_value(json_object_get(event, "u"))),
+        .thread = number(event, "th"),
+    };
+    last->message = strcmp(kind, "msg") == 0;
+    last->counted = last->message && last->thread == 0;
+    if (strcmp(kind, "call") == 0) last->counted = number(event, "re") == 0;
+    if (last->message) {
+        last->told = users_of(json_object_get(event, "ment"), last->thread == 0 ? ~0U : 0) |
+                     users_of(json_object_get(json_object_get(event, "b"), "mentions"), 0);
+        if (last->thread != 0) said_in_thread(chat, last);
+    }
+    if (last->counted) model_mark(chat, last->user, chat->head, chat->head);
+    if (strcmp(kind, "join") == 0) moved(chat, event, true);
+    if (strcmp(kind, "leave") == 0 || strcmp(kind, "kick") == 0) moved(chat, event, false);
+}
+
+void model_mark(struct model_chat *chat, int user, json_int_t recv, json_int_t read)
+{
+    struct model_user *who = &chat->users[user];
+    if (read > who->read) who->read = read;
+    if (recv > who->recv) who->recv = recv;
+    if (read > who->recv) who->recv = read;
+}
+
+void model_follow(struct model_chat *chat, int user, json_int_t root, bool follow)
+{
+    struct model_event *event = event_at(chat, root);
+    event->asked |= bit(user);
+    event->following = follow ? event->following | bit(user) : event->following & ~bit(user);
+}
+
+struct model_row model_row(const struct model_chat *chat, int user)
+{
+    const struct model_user *who = &chat->users[user];
+    struct model_row row = {
+        .listed = who->member,
+        .head = chat->head,
+        .recv = who->recv,
+        .read = who->read,
+        .mute = who->mute,
+        .pin = who->pin,
+        .hide = who->hide,
+        .unseen = who->unseen && who->read <= who->unseen_at,
+    };
+    if (!who->member) return (struct model_row){.listed = false};
+    for (json_int_t seq = 1; seq <= chat->head; seq++) {
+        const struct model_event *event = &chat->events[seq - 1];
+        if (event->counted && seq > who->hidden_at) row.hide = false;
+        if (seq <= who->read || seq < chat->first || event->user == user) continue;
+        row.unread += event->counted;
+        row.ment += (event->told & bit(user)) != 0;
+        if ((event->told & bit(user)) != 0 && seq > who->hidden_at) row.hide = false;
+    }
+    if (row.ment > MODEL_MENTIONS_MAX) row.ment = MODEL_MENTIONS_MAX;
+    if (row.unread < row.ment) row.unread = row.ment;
+    return row;
+}
+
+void model_free(struct model_chat *chat)
+{
+    free(chat->events);
+    *chat = (struct model_chat){.head = 0};
+}

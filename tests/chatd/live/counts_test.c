@@ -1,0 +1,581 @@
+/* tests/chatd/live/counts_test.c -- what is unread, and how much of it mentions somebody, is exact.
+ *
+ * Method: eight people with one to three devices each, over both front-ends, do thousands of things
+ * from a seed: some at the same time, then all answers are awaited. counts_model.c counts naively
+ * from the chats' events; once all is quiet each device's list, as it added it up, has to be that,
+ * and so have new pages of `inbox`, `chat.get` and the list of a device that comes back.
+ * A failure prints the seed, and what was said about that chat. COUNTS_SEED is another seed to
+ * begin with, COUNTS_SEEDS how many to try. */
+#include <criterion/criterion.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "chatd/proto/ids.h"
+#include "jepsen/sim/splitmix.h"
+#include "tests/chatd/live/counts_device.h"
+
+enum {
+    GROUPS = 4,
+    DEVICES_MAX = 3 * MODEL_USERS,
+    BURSTS = 30,
+    BURST_DEEDS_MAX = 40,
+    QUIET_MS = 20000, /* A list that is not right by then never will be. */
+    LINES_MAX = 150,  /* Of the log, printed with a failure. */
+};
+
+static struct cluster cluster; /* Each test runs in its own process. */
+static struct splitmix random_state;
+static uint64_t seed;
+static struct model_chat chats[DEVICE_CHATS];
+static struct device devices[DEVICES_MAX];
+static unsigned devices_count;
+static struct buf said;  /* The log. */
+static uint32_t touched; /* Chats in which something may have happened since the model knows it, */
+static uint32_t moving;  /* and those whose members or threads change at this moment. */
+static unsigned deeds_done, deeds_refused;
+
+static uint64_t chance(uint64_t below)
+{
+    return splitmix_below(&random_state, below);
+}
+
+static bool one_in(uint64_t n)
+{
+    return chance(n) == 0;
+}
+
+/* ---- what happened, for the model ---- */
+
+static struct device *device_of(int user)
+{
+    for (unsigned i = 0; i < devices_count; i++)
+        if (model_user(devices[i].user) == user) return &devices[i];
+    cr_assert(false);
+    return NULL;
+}
+
+/* The next events of the chat, read over HTTP by somebody who has always been a member. False:
+ * there are no more. */
+static bool chat_read(struct model_chat *chat)
+{
+    char request[4000];
+    struct buf answer = {0};
+    int user = chat->id[0] == 'd' ? model_user(chat->id + 2) : 0;
+    snprintf(request, sizeof(request),
+             "GET /v1/events?c=%s&from=%lld&limit=500 HTTP/1.1\r\nHost: localhost\r\n"
+             "Connection: close\r\nAuthorization: Bearer %s\r\n\r\n",
+             chat->id, (long long)chat->head + 1, device_of(user)->token);
+    int status = http_exchange(cluster_front(&cluster, 1), slice_str(request), &answer);
+    if (status == 404) {
+        buf_free(&answer);
+        return false; /* A direct chat without a message. */
+    }
+    const char *body = memmem(answer.data, answer.len, "\r\n\r\n", 4);
+    cr_assert(status == 200 && body != NULL, "%.*s", (int)answer.len, (char *)answer.data);
+    size_t len = answer.len - (size_t)(body - (char *)answer.data);
+    json_t *page = json_loadb(body, len, 0, NULL), *event;
+    size_t i;
+    cr_assert_not_null(page, "%s", body);
+    chat->first = json_integer_value(json_object_get(page, "first"));
+    json_array_foreach(json_object_get(page, "ev"), i, event) model_event(chat, event);
+    bool more = json_is_true(json_object_get(page, "more"));
+    json_decref(page);
+    buf_free(&answer);
+    return more;
+}
+
+/* All answers are there, and the model knows all that happened. */
+static void settle(void)
+{
+    for (unsigned i = 0; i < devices_count; i++)
+        if (device_online(&devices[i])) device_settle(&devices[i]);
+    for (int i = 0; i < DEVICE_CHATS; i++)
+        while ((touched & 1U << i) && chat_read(&chats[i]))
+            continue;
+    touched = moving = 0;
+}
+
+/* ---- what people do ---- */
+
+static struct device *some_device(void)
+{
+    for (;;) {
+        struct device *device = &devices[chance(devices_count)];
+        if (device_online(device)) return device;
+    }
+}
+
+/* Mostly one that the user is in, or 0. */
+static int some_chat(const struct device *device)
+{
+    for (int tries = 0; tries < 20; tries++) {
+        int chat = (int)chance(DEVICE_CHATS);
+        if (chats[chat].users[model_user(device->user)].member) return chat;
+        bool theirs = chats[chat].id[0] == 'd' && strstr(chats[chat].id, device->user) != NULL;
+        if (theirs || (chat < GROUPS && one_in(10))) return chat;
+    }
+    return 0;
+}
+
+static const char *some_user(void)
+{
+    return device_of((int)chance(MODEL_USERS))->user;
+}
+
+/* A message that is not in a thread; 0: there is none among those looked at. */
+static json_int_t some_message(const struct model_chat *chat)
+{
+    for (int tries = 0; tries < 10 && chat->head > 0; tries++) {
+        json_int_t seq =
+            chat->head - (json_int_t)chance((uint64_t)(chat->head < 60 ? chat->head : 60));
+        const struct model_event *event = &chat->events[seq - 1];
+        if (event->message && event->thread == 0) return seq;
+    }
+    return 0;
+}
+
+static void done(struct device *device, const struct device_asked *asked, const json_t *ok)
+{
+    (void)device, (void)asked;
+    deeds_done++;
+    deeds_refused += ok == NULL;
+}
+
+static void marked(struct device *device, const struct device_asked *asked, const json_t *ok)
+{
+    if (ok != NULL)
+        model_mark(&chats[asked->chat], model_user(device->user), asked->seq, asked->value);
+    done(device, asked, ok);
+}
+
+static void followed(struct device *device, const struct device_asked *asked, const json_t *ok)
+{
+    if (ok != NULL)
+        model_follow(&chats[asked->chat], model_user(device->user), asked->seq, asked->value != 0);
+    done(device, asked, ok);
+}
+
+static void some_mentions(char out[200])
+{
+    static const char *const FORMS[] = {",\"ment\":[\"%s\",\"%s\"]", ",\"ment\":[\"@all\",\"%s\"]",
+                                        ",\"ment\":[\"@here\"]", ",\"ment\":[\"%s\"]"};
+    snprintf(out, 200, FORMS[chance(ARRAY_COUNT(FORMS))], some_user(), some_user());
+}
+
+static void do_send(struct device *device, int chat, json_int_t thread)
+{
+    static long long keys;
+    char mentions[200] = "", body[100] = "", th[40] = "";
+    if (one_in(4)) some_mentions(mentions);
+    if (one_in(8)) snprintf(body, sizeof(body), "\"mentions\":[\"%s\"]", some_user());
+    if (thread != 0) snprintf(th, sizeof(th), ",\"th\":%lld", (long long)thread);
+    device_ask(device, (struct device_asked){.done = done},
+               "\"send\":{\"c\":\"%s\",\"key\":\"%lld\",\"k\":\"%s\",\"b\":{%s}%s%s}}",
+               chats[chat].id, ++keys, thread == 0 && one_in(12) ? "call" : "msg", body, mentions,
+               th);
+}
+
+/* Edits, with other mentions, deletions, reactions and pins count for nothing. */
+static void do_change(struct device *device, int chat)
+{
+    static const char *const FORMS[] = {"edit\",\"b\":{\"mentions\":[\"%s\"]}", "del\"",
+                                        "react\",\"b\":{\"e\":\"+\",\"on\":true}", "pin\""};
+    static long long keys;
+    char form[100];
+    json_int_t seq = some_message(&chats[chat]);
+    if (seq == 0) return;
+    snprintf(form, sizeof(form), FORMS[chance(ARRAY_COUNT(FORMS))], some_user());
+    device_ask(device, (struct device_asked){.done = done},
+               "\"send\":{\"c\":\"%s\",\"key\":\"c%lld\",\"re\":%lld,\"k\":\"%s}}", chats[chat].id,
+               ++keys, (long long)seq, form);
+}
+
+static void do_mark(struct device *device, int chat)
+{
+    json_int_t head = chats[chat].head;
+    json_int_t seq = head - (one_in(3) ? (json_int_t)chance((uint64_t)head + 1) : 0);
+    bool read = !one_in(4);
+    if (seq == 0) return;
+    device_ask(
+        device,
+        (struct device_asked){.done = marked, .chat = chat, .seq = seq, .value = read ? seq : 0},
+        "\"mark\":{\"c\":\"%s\",\"%s\":%lld}}", chats[chat].id, read ? "read" : "recv",
+        (long long)seq);
+}
+
+static void do_follow(struct device *device, int chat)
+{
+    settle();
+    json_int_t seq = some_message(&chats[chat]);
+    bool follow = one_in(2);
+    if (seq == 0) return;
+    device_ask(device,
+               (struct device_asked){.done = followed, .chat = chat, .seq = seq, .value = follow},
+               "\"chat.thread\":{\"c\":\"%s\",\"th\":%lld,\"follow\":%s}}", chats[chat].id,
+               (long long)seq, follow ? "true" : "false");
+    settle();
+}
+
+static void was_set(struct device *device, const struct device_asked *asked, const json_t *ok)
+{
+    struct model_user *who = &chats[asked->chat].users[model_user(device->user)];
+    bool *const fields[] = {&who->mute, &who->pin, &who->hide, &who->unseen};
+    done(device, asked, ok);
+    if (ok == NULL) return;
+    *fields[asked->seq] = asked->value != 0;
+    if (asked->seq == 2) who->hidden_at = chats[asked->chat].head;
+    if (asked->seq == 3) who->unseen_at = who->read;
+}
+
+static void do_mine(struct device *device, int chat)
+{
+    static const char *const FIELDS[] = {"mute", "pin", "hide", "unseen"};
+    settle();
+    json_int_t field = (json_int_t)chance(ARRAY_COUNT(FIELDS));
+    bool on = !one_in(3);
+    device_ask(device,
+               (struct device_asked){.done = was_set, .chat = chat, .seq = field, .value = on},
+               "\"chat.mine\":{\"c\":\"%s\",\"%s\":%s}}", chats[chat].id, FIELDS[field],
+               on ? "true" : "false");
+    settle();
+}
+
+/* The first user made the groups: they add and remove others, who leave and join. */
+static void do_move(struct device *device, int chat)
+{
+    const char *const id = chats[chat].id;
+    struct device_asked asked = {.done = done};
+    if (chat >= GROUPS) return;
+    if (model_user(device->user) == 0)
+        device_ask(device, asked, "\"chat.%s\":{\"c\":\"%s\",\"users\":[\"%s\"]}}",
+                   one_in(2) ? "kick" : "add", id,
+                   device_of(1 + (int)chance(MODEL_USERS - 1))->user);
+    else
+        device_ask(device, asked, "\"chat.%s\":{\"c\":\"%s\"}}", one_in(2) ? "leave" : "join", id);
+}
+
+/* A device loses its connection, or comes back: as it was, or with nothing. */
+static void do_come_or_go(void)
+{
+    struct device *device = &devices[chance(devices_count)];
+    settle();
+    if (device_online(device)) {
+        device_leave(device);
+        return;
+    }
+    device->front = 1 + (unsigned)chance(cluster.fronts);
+    if (one_in(3)) device_forget(device);
+    device_connect(device);
+    device_settle(device);
+    if (device->iv != NULL || one_in(2)) device_list(device, 1 + (int)chance(6));
+}
+
+static void do_something(void)
+{
+    struct device *device = some_device();
+    int chat = some_chat(device);
+    uint64_t what = chance(100);
+    bool calm = (moving & 1U << chat) == 0;
+    if (device->asked_count == DEVICE_ASKED_MAX) return;
+    touched |= 1U << chat;
+    if (what < 45) {
+        do_send(device, chat, 0);
+    } else if (what < 60) {
+        do_mark(device, chat);
+    } else if (what < 70) {
+        do_change(device, chat);
+    } else if (what < 88 && calm) {
+        json_int_t thread = some_message(&chats[chat]);
+        moving |= 1U << chat;
+        if (thread != 0) do_send(device, chat, thread);
+    } else if (what < 92 && calm) {
+        moving |= 1U << chat;
+        do_move(device, chat);
+    } else if (what < 94) {
+        do_follow(device, chat);
+    } else if (what < 97) {
+        do_mine(device, chat);
+    } else if (what >= 97) {
+        do_come_or_go();
+    }
+}
+
+/* ---- what they see ---- */
+
+static void row_text(const struct model_row *row, char out[200])
+{
+    snprintf(out, 200, "listed %d head %lld unread %lld ment %lld recv %lld read %lld %d%d%d%d",
+             row->listed, (long long)row->head, (long long)row->unread, (long long)row->ment,
+             (long long)row->recv, (long long)row->read, row->mute, row->pin, row->hide,
+             row->unseen);
+}
+
+/* The last lines of the log that name the chat: what was asked, and what the device heard. */
+static void log_print(const struct device *device, const char *chat)
+{
+    const char *lines[LINES_MAX], *at = (char *)said.data, *end = at + said.len;
+    size_t count = 0, name_len;
+    char name[40];
+    name_len = (size_t)snprintf(name, sizeof(name), "%s/%s@", device->user, device->name);
+    while (at < end) {
+        const char *newline = memchr(at, '\n', (size_t)(end - at));
+        size_t len = (size_t)(newline - at);
+        bool own = memcmp(at, name, name_len) == 0;
+        bool about = memmem(at, len, chat, strlen(chat)) != NULL;
+        if ((about && (own || memmem(at, len, " lists ", 7) == NULL)) ||
+            (own && memmem(at, len, " connects", 9) != NULL))
+            lines[count++ % LINES_MAX] = at;
+        at = newline + 1;
+    }
+    for (size_t i = count < LINES_MAX ? 0 : count - LINES_MAX; i < count; i++) {
+        const char *line = lines[i % LINES_MAX];
+        fprintf(stderr, "%.*s\n", (int)strcspn(line, "\n"), line);
+    }
+}
+
+/* The chat's events as the model has them: sets of users are numbers, a is 1, b 2, c 4 ... */
+static void events_print(const struct model_chat *chat)
+{
+    for (json_int_t seq = 1; seq <= chat->head; seq++) {
+        const struct model_event *event = &chat->events[seq - 1];
+        fprintf(stderr, "%lld by %c%s th %lld told %x, its thread: %x of %x\n", (long long)seq,
+                'a' + event->user, event->counted ? " counts" : "", (long long)event->thread,
+                event->told, event->following, event->asked);
+    }
+}
+
+/* The first chat of which the device's list is wrong; DEVICE_CHATS: there is none. */
+static int wrong_chat(const struct device *device)
+{
+    int chat = 0;
+    for (; chat < DEVICE_CHATS; chat++) {
+        struct model_row want = model_row(&chats[chat], model_user(device->user));
+        char a[200], b[200];
+        row_text(&want, a);
+        row_text(&device->rows[chat], b);
+        if (want.listed != device->rows[chat].listed) break;
+        if (want.listed && strcmp(a, b) != 0) break;
+    }
+    return chat;
+}
+
+static void expect_right(const struct device *device, const char *how)
+{
+    int chat = wrong_chat(device);
+    char got[200], want[200];
+    if (chat == DEVICE_CHATS) return;
+    struct model_row row = model_row(&chats[chat], model_user(device->user));
+    row_text(&row, want);
+    row_text(&device->rows[chat], got);
+    log_print(device, chats[chat].id);
+    events_print(&chats[chat]);
+    cr_assert(false, "COUNTS_SEED=%llu: %s/%s in %s, %s:\n got %s\nwant %s",
+              (unsigned long long)seed, device->user, device->name, chats[chat].id, how, got, want);
+}
+
+static int64_t now_ms(void)
+{
+    struct timespec now;
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static void got(struct device *device, const struct device_asked *asked, const json_t *ok)
+{
+    struct model_row row = model_row(&chats[asked->chat], model_user(device->user));
+    cr_assert_eq(ok != NULL, row.listed);
+    if (ok == NULL) return;
+    const char *const names[] = {"head", "recv", "read"};
+    const json_int_t want[] = {row.head, row.recv, row.read};
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++)
+        cr_assert_eq(json_integer_value(json_object_get(ok, names[i])), want[i],
+                     "COUNTS_SEED=%llu: chat.get of %s by %s: %s", (unsigned long long)seed,
+                     chats[asked->chat].id, device->user, names[i]);
+}
+
+/* All is quiet: sooner or later each list is right, and what is asked for is right at once. */
+static void look(void)
+{
+    settle();
+    int64_t until = now_ms() + QUIET_MS;
+    for (unsigned i = 0; i < devices_count; i++) {
+        struct device *device = &devices[i];
+        if (!device_online(device)) continue;
+        while (device_hear(device, 0))
+            continue;
+        device_settle(device); /* Its front-end may have died. */
+        while (wrong_chat(device) != DEVICE_CHATS && now_ms() < until)
+            (void)device_hear(device, 100);
+        expect_right(device, "by what was pushed");
+    }
+    struct device *device = some_device();
+    int chat = some_chat(device);
+    device_ask(device, (struct device_asked){.done = got, .chat = chat},
+               "\"chat.get\":{\"c\":\"%s\"}}", chats[chat].id);
+    device_settle(device);
+    device_list(device, 1 + (int)chance(6));
+    expect_right(device, "by what changed");
+    device_forget(device);
+    device_list(device, 1 + (int)chance(6));
+    expect_right(device, "by the whole list");
+}
+
+/* ---- a seed ---- */
+
+static void made(struct device *device, const struct device_asked *asked, const json_t *ok)
+{
+    (void)device;
+    cr_assert_not_null(ok);
+    cr_assert_str_eq(json_string_value(json_object_get(ok, "c")), chats[asked->chat].id);
+}
+
+/* Others may hear of it before whoever makes it has the answer. */
+static void group_name(int i)
+{
+    char key[12], id[GROUP_BYTES];
+    snprintf(key, sizeof(key), "%d", i);
+    struct slice chat = chat_group(slice_str(devices[0].user), slice_str(key), id);
+    snprintf(chats[i].id, sizeof(chats[0].id), "%.*s", (int)chat.len, (const char *)chat.data);
+}
+
+static void people_come(void)
+{
+    devices_count = 0;
+    for (int user = 0; user < MODEL_USERS; user++) {
+        unsigned count = 1 + (unsigned)chance(3);
+        char name[24];
+        snprintf(name, sizeof(name), "%c%llu", 'a' + user, (unsigned long long)seed);
+        char *token = cluster_token(&cluster, name);
+        for (unsigned i = 0; i < count; i++) {
+            struct device *device = &devices[devices_count++];
+            *device = (struct device){.cluster = &cluster,
+                                      .chats = chats,
+                                      .log = &said,
+                                      .token = mem_string(slice_str(token)),
+                                      .front = 1 + (unsigned)chance(cluster.fronts)};
+            snprintf(device->user, sizeof(device->user), "%s", name);
+            snprintf(device->name, sizeof(device->name), "d%u", i);
+        }
+        free(token);
+    }
+}
+
+static void chats_begin(void)
+{
+    static const int PAIRS[DEVICE_CHATS - GROUPS][2] = {{0, 1}, {1, 2}, {2, 2},
+                                                        {3, 4}, {5, 6}, {0, 7}};
+    static const char *const SETTINGS[GROUPS] = {"{}", "{\"join\":\"open\"}",
+                                                 "{\"history\":\"all\"}",
+                                                 "{\"history\":\"all\",\"join\":\"open\"}"};
+    for (int i = 0; i < DEVICE_CHATS - GROUPS; i++)
+        snprintf(chats[GROUPS + i].id, sizeof(chats[0].id), "d/%s/%s", device_of(PAIRS[i][0])->user,
+                 device_of(PAIRS[i][1])->user);
+    for (int i = 0; i < GROUPS; i++)
+        group_name(i);
+    for (unsigned i = 0; i < devices_count; i++)
+        device_connect(&devices[i]);
+    for (int i = 0; i < GROUPS; i++)
+        device_ask(&devices[0], (struct device_asked){.done = made, .chat = i},
+                   "\"chat.new\":{\"key\":\"%d\",\"title\":\"%d\",\"users\":[\"%s\",\"%s\"],"
+                   "\"settings\":%s}}",
+                   i, i, some_user(), some_user(), SETTINGS[i]);
+    touched = ~0U;
+    settle();
+}
+
+static void all_leave(void)
+{
+    for (unsigned i = 0; i < devices_count; i++) {
+        device_leave(&devices[i]);
+        device_forget(&devices[i]);
+        free(devices[i].token);
+    }
+    for (int i = 0; i < DEVICE_CHATS; i++)
+        model_free(&chats[i]);
+    buf_free(&said);
+}
+
+static uint64_t number_of(const char *name, uint64_t otherwise)
+{
+    const char *text = getenv(name);
+    return text == NULL ? otherwise : strtoull(text, NULL, 10);
+}
+
+/* ---- what happens to them ---- */
+
+static void front_dies(void)
+{
+    cluster_kill(&cluster, "chatd", 2, SIGKILL);
+    settle(); /* At the other one. */
+    do_something();
+    cluster_restart_chatd(&cluster, 2);
+}
+
+/* Retention takes the beginning of a chat, and no more later. */
+static void some_are_trimmed(void)
+{
+    char *text;
+    settle();
+    struct model_chat *chat = &chats[0];
+    for (int i = 1; i < DEVICE_CHATS; i++)
+        if (chats[i].head > chat->head) chat = &chats[i];
+    cr_assert_eq(cluster_parley(&cluster, &text, "keep %s --bytes 1500", chat->id), 0, "%s", text);
+    free(text);
+    for (int64_t until = now_ms() + QUIET_MS; chat->first <= 1 && now_ms() < until;)
+        (void)chat_read(chat);
+    cr_assert_gt(chat->first, 1);
+    cr_assert_eq(cluster_parley(&cluster, &text, "keep %s --forever", chat->id), 0, "%s", text);
+    free(text);
+    (void)chat_read(chat);
+    look();
+}
+
+/* midway: happens to each seed, while answers are awaited; NULL: nothing does. */
+static void run_seeds(uint64_t count, void (*midway)(void))
+{
+    uint64_t first = number_of("COUNTS_SEED", 1);
+    count = number_of("COUNTS_SEEDS", count);
+    for (seed = first; seed < first + count; seed++) {
+        random_state = splitmix_stream(seed, 0, 0);
+        people_come();
+        chats_begin();
+        for (int i = 1; i <= BURSTS; i++) {
+            for (uint64_t deeds = 1 + chance(BURST_DEEDS_MAX); deeds > 0; deeds--)
+                do_something();
+            if (midway != NULL && i == BURSTS / 2) midway();
+            settle();
+            if (i % 10 == 0) look();
+        }
+        all_leave();
+        fprintf(stderr, "seed %llu: %u done, %u refused\n", (unsigned long long)seed, deeds_done,
+                deeds_refused);
+    }
+}
+
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+}
+static void tear_down(void)
+{
+    cluster_tear_down(&cluster);
+}
+TestSuite(counts, .init = set_up, .fini = tear_down, .timeout = 36000);
+
+Test(counts, each_list_says_what_is_unread)
+{
+    run_seeds(2, NULL);
+}
+
+Test(counts, also_when_a_front_end_dies)
+{
+    run_seeds(1, front_dies);
+}
+
+Test(counts, also_when_retention_took_messages)
+{
+    run_seeds(1, some_are_trimmed);
+}

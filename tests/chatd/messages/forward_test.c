@@ -1,0 +1,173 @@
+/* tests/chatd/messages/forward_test.c -- a forwarded message says what the original says, once, and
+ * whose it is.
+ *
+ * Method: one node, two front-ends; what people say and hear is text, as on the wire. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "tests/chatd/lib/people.h"
+
+#define SOURCE "d/alice/bob"
+#define TARGET "d/bob/carol"
+#define FORWARD(seq) "\"k\":\"msg\",\"fwd\":{\"c\":\"" SOURCE "\",\"s\":" #seq "}"
+
+static struct cluster cluster;
+static struct talker alice, bob, carol;
+
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+    connect_as(&alice, &cluster, "alice", "phone", 1);
+    connect_as(&bob, &cluster, "bob", "phone", 1);
+    connect_as(&carol, &cluster, "carol", "phone", 2);
+}
+static void tear_down(void)
+{
+    ws_close(&alice.ws);
+    ws_close(&bob.ws);
+    ws_close(&carol.ws);
+    cluster_tear_down(&cluster);
+}
+TestSuite(forward, .init = set_up, .fini = tear_down, .timeout = 120);
+
+static json_t *sent(struct talker *p, const char *chat, int n, const char *fields)
+{
+    say(p, "{\"i\":2,\"send\":{\"c\":\"%s\",\"n\":%d,%s}}", chat, n, fields);
+    return answer(p, 2);
+}
+
+/* Its seq. */
+static int sends(struct talker *p, const char *chat, int n, const char *fields)
+{
+    json_t *tree = sent(p, chat, n, fields);
+    int seq = (int)member(tree, "ok", "s");
+    char *text = json_dumps(tree, 0);
+    cr_assert_gt(seq, 0, "%s: %s", fields, text);
+    free(text);
+    json_decref(tree);
+    return seq;
+}
+
+/* The code of the refusal, and whether the number is used up. */
+static void refused(struct talker *p, int n, const char *fields, int code, bool used)
+{
+    json_t *tree = sent(p, TARGET, n, fields), *err = json_object_get(tree, "err");
+    char *text = json_dumps(tree, 0);
+    cr_expect_eq(json_integer_value(json_object_get(err, "code")), code, "%s: %s", fields, text);
+    cr_expect_eq(json_is_true(json_object_get(err, "used")), used, "%s: %s", fields, text);
+    cr_expect_eq(json_integer_value(json_object_get(err, "n")), used ? n : n - 1, "%s", text);
+    free(text);
+    json_decref(tree);
+}
+
+/* The last event of a chat, as p reads it with fold; the caller frees the text. */
+static char *last_event(struct talker *p, const char *chat)
+{
+    say(p, "{\"i\":3,\"hist\":{\"c\":\"%s\",\"fold\":true,\"back\":true,\"limit\":1}}", chat);
+    json_t *tree = answer(p, 3);
+    json_t *events = json_object_get(json_object_get(tree, "ok"), "ev");
+    char *text = json_dumps(json_array_get(events, 0), JSON_COMPACT);
+    cr_assert_not_null(text);
+    json_decref(tree);
+    return text;
+}
+
+static void expect_part(const char *text, const char *part, bool there)
+{
+    cr_expect_eq(strstr(text, part) != NULL, there, "%s: %s", part, text);
+}
+
+Test(forward, it_has_the_latest_text_and_the_first_author)
+{
+    json_t *tree = sent(&alice, SOURCE, 1,
+                        "\"k\":\"msg\",\"b\":{\"text\":\"old\"},\"ment\":[\"carol\"],"
+                        "\"media\":[{\"id\":\"picture\"}]");
+    char origin[96];
+    snprintf(origin, sizeof(origin), "\"fwd\":{\"u\":\"alice\",\"ts\":%lld}",
+             (long long)member(tree, "ok", "ts"));
+    json_decref(tree);
+    (void)sends(&alice, SOURCE, 2, "\"k\":\"edit\",\"re\":1,\"b\":{\"text\":\"new\"}");
+    int seq = sends(&bob, TARGET, 1, FORWARD(1));
+    char *event = last_event(&carol, TARGET), again[96];
+    expect_part(event, "\"b\":{\"text\":\"new\"},\"media\":[{\"id\":\"picture\"}]", true);
+    expect_part(event, origin, true);
+    expect_part(event, "\"u\":\"bob\"", true);
+    expect_part(event, "ment", false);
+    expect_part(event, SOURCE, false);
+    free(event);
+
+    snprintf(again, sizeof(again), "\"k\":\"msg\",\"fwd\":{\"c\":\"" TARGET "\",\"s\":%d}", seq);
+    (void)sends(&carol, "d/alice/carol", 1, again);
+    event = last_event(&alice, "d/alice/carol");
+    expect_part(event, "\"b\":{\"text\":\"new\"},\"media\"", true);
+    expect_part(event, origin, true);
+    free(event);
+
+    (void)sends(&bob, TARGET, 2, FORWARD(1) ",\"th\":1,\"re\":1,\"ment\":[\"carol\"]");
+    say(&carol, "{\"i\":3,\"hist\":{\"c\":\"" TARGET "\",\"from\":2}}");
+    tree = answer(&carol, 3);
+    event = json_dumps(json_object_get(json_object_get(tree, "ok"), "ev"), JSON_COMPACT);
+    expect_part(event, "\"ment\":[\"carol\"]", true);
+    expect_part(event, "\"th\":1", true);
+    expect_part(event, origin, true);
+    free(event);
+    json_decref(tree);
+}
+
+Test(forward, an_edited_copy_is_the_editor_s_own)
+{
+    static const char AGAIN[] = "\"k\":\"msg\",\"fwd\":{\"c\":\"d/bob/bob\",\"s\":1}";
+    (void)sends(&alice, SOURCE, 1, "\"k\":\"msg\",\"b\":{\"text\":\"hers\"}");
+    (void)sends(&bob, "d/bob/bob", 1, FORWARD(1));
+    int before = sends(&bob, TARGET, 1, AGAIN);
+    (void)sends(&bob, "d/bob/bob", 2, "\"k\":\"edit\",\"re\":1,\"b\":{\"text\":\"his\"}");
+    cr_expect_eq(sends(&bob, TARGET, 1, AGAIN), before, "sent again, it is still a duplicate");
+    char *event = last_event(&bob, "d/bob/bob");
+    expect_part(event, "\"fwd\"", false);
+    expect_part(event, "\"orig\":{\"u\":\"alice\"", true);
+    free(event);
+    (void)sends(&bob, TARGET, 2, AGAIN);
+    event = last_event(&carol, TARGET);
+    expect_part(event, "\"b\":{\"text\":\"his\"},\"fwd\":{\"u\":\"bob\"", true);
+    expect_part(event, "alice", false);
+    free(event);
+}
+
+/* Whatever became of the original before the answer was heard. */
+Test(forward, a_number_has_one_outcome)
+{
+    (void)sends(&alice, SOURCE, 1, "\"k\":\"msg\",\"b\":{\"text\":\"old\"}");
+    int seq = sends(&bob, TARGET, 1, FORWARD(1));
+    (void)sends(&alice, SOURCE, 2, "\"k\":\"edit\",\"re\":1,\"b\":{\"text\":\"new\"}");
+    cr_expect_eq(sends(&bob, TARGET, 1, FORWARD(1)), seq);
+    (void)sends(&alice, SOURCE, 3, "\"k\":\"del\",\"re\":1");
+    cr_expect_eq(sends(&bob, TARGET, 1, FORWARD(1)), seq);
+    refused(&bob, 2, FORWARD(1), 409, true);
+    refused(&bob, 2, FORWARD(1), 409, true);
+    cr_expect_eq(sends(&bob, TARGET, 3, "\"k\":\"msg\",\"b\":{}"), seq + 1);
+
+    /* Another message under a used number, either way round. */
+    (void)sends(&alice, SOURCE, 4, "\"k\":\"msg\",\"b\":{}");
+    json_decref(sent(&bob, TARGET, 4, "\"k\":\"void\""));
+    for (int n = 1; n <= 4; n++) {
+        json_t *tree = sent(&bob, TARGET, n, n == 1 ? "\"k\":\"msg\",\"b\":{}" : FORWARD(4));
+        const char *name = json_string_value(json_object_get(json_object_get(tree, "err"), "t"));
+        cr_assert_not_null(name, "%d", n);
+        cr_expect_str_eq(name, n == 2 ? "GONE" : "REUSED", "%d", n);
+        json_decref(tree);
+    }
+}
+
+Test(forward, what_the_sender_cannot_read_is_not_copied)
+{
+    (void)sends(&alice, SOURCE, 1, "\"k\":\"msg\",\"b\":{}");
+    refused(&carol, 1, FORWARD(1), 404, true);
+    say(&bob, "{\"i\":4,\"chat.get\":{\"c\":\"" TARGET "\"}}"); /* No chat was made for it. */
+    expect_err(&bob, 4, 404, "NOCHAT");
+    refused(&bob, 1, FORWARD(9), 422, false);
+    refused(&bob, 1, FORWARD(1) ",\"b\":{}", 422, false);
+    refused(&bob, 1, "\"k\":\"msg\",\"fwd\":{\"c\":\"" SOURCE "\"}", 422, false);
+    refused(&bob, 1, "\"k\":\"edit\",\"re\":1,\"b\":{},\"fwd\":{\"c\":\"x\",\"s\":1}", 422, false);
+    (void)sends(&bob, TARGET, 1, FORWARD(1));
+}

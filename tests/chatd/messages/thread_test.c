@@ -1,0 +1,779 @@
+/* tests/chatd/messages/thread_test.c -- threads: what is said under a message, and who can read it
+ * how. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/chat/thread_reads.h"
+#include "chatd/proto/chat.h"
+#include "tests/chatd/lib/people.h"
+
+static struct cluster cluster; /* Each test runs in its own process. */
+static struct talker alice, bob;
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 1);
+    connect_as(&alice, &cluster, "alice", "d", 1);
+    connect_as(&bob, &cluster, "bob", "d", 1);
+}
+static void tear_down(void)
+{
+    ws_close(&alice.ws);
+    ws_close(&bob.ws);
+    cluster_tear_down(&cluster);
+}
+TestSuite(thread, .init = set_up, .fini = tear_down, .timeout = 300);
+
+#define CHAT "d/alice/bob"
+
+/* The answer to the next event of who's device in CHAT. */
+static json_t *try_send(struct talker *who, const char *format, ...) PRINTF_LIKE(2, 3);
+static json_t *try_send(struct talker *who, const char *format, ...)
+{
+    static int numbers[2];
+    char rest[1000];
+    va_list list;
+    va_start(list, format);
+    vsnprintf(rest, sizeof(rest), format, list);
+    va_end(list);
+    say(who, "{\"i\":9,\"send\":{\"c\":\"" CHAT "\",\"n\":%d,%s}}", ++numbers[who == &bob], rest);
+    return answer(who, 9);
+}
+
+static json_int_t send(struct talker *who, const char *kind, json_int_t thread, json_int_t re)
+{
+    char th[40] = "", answers[40] = "";
+    if (thread != 0) snprintf(th, sizeof(th), "\"th\":%d,", (int)thread);
+    if (re != 0) snprintf(answers, sizeof(answers), "\"re\":%d,", (int)re);
+    json_t *tree = try_send(who, "%s%s\"k\":\"%s\",\"b\":{\"text\":\"yes\"}", th, answers, kind);
+    json_int_t seq = member(tree, "ok", "s");
+    cr_assert_gt(seq, 0);
+    json_decref(tree);
+    return seq;
+}
+
+static json_t *hist(struct talker *who, const char *fields)
+{
+    say(who, "{\"i\":5,\"hist\":{\"c\":\"" CHAT "\"%s}}", fields);
+    json_t *tree = answer(who, 5), *ok = json_object_get(tree, "ok");
+    char *text = json_dumps(tree, 0);
+    cr_assert_not_null(ok, "%s", text);
+    free(text);
+    json_incref(ok);
+    json_decref(tree);
+    return ok;
+}
+
+static json_int_t number(json_t *ok, size_t i, const char *key)
+{
+    return json_integer_value(json_object_get(json_array_get(json_object_get(ok, "ev"), i), key));
+}
+
+/* The refusal of what was sent: its number is used. */
+static void expect_refused(json_t *tree, const char *name)
+{
+    json_t *err = json_object_get(tree, "err");
+    char *text = json_dumps(tree, 0);
+    cr_expect_str_eq(json_string_value(json_object_get(err, "t")), name, "%s", text);
+    cr_expect(json_is_true(json_object_get(err, "used")), "%s", text);
+    free(text);
+    json_decref(tree);
+}
+
+Test(thread, what_is_said_there_is_read_with_its_message_and_in_pages)
+{
+    enum { SAID = 9 };
+    json_int_t root = send(&alice, "msg", 0, 0), other = send(&bob, "msg", 0, 0), said[SAID];
+    for (int i = 0; i < SAID; i++)
+        said[i] = send(i % 2 ? &alice : &bob, "msg", root, i == 1 ? said[0] : 0);
+    (void)send(&bob, "edit", 0, said[2]);
+    char fields[100];
+
+    json_t *ok = hist(&bob, ",\"fold\":true,\"back\":true,\"limit\":2");
+    cr_expect_eq(number(ok, 0, "s"), root, "the chat without its threads");
+    cr_expect_eq(number(ok, 1, "s"), other);
+    json_t *thread = json_object_get(json_array_get(json_object_get(ok, "ev"), 0), "t");
+    cr_expect_eq(json_integer_value(json_array_get(thread, 0)), SAID);
+    cr_expect_eq(json_integer_value(json_array_get(thread, 2)), said[SAID - 1]);
+    json_decref(ok);
+
+    snprintf(fields, sizeof(fields), ",\"th\":%d,\"limit\":4,\"fold\":true", (int)root);
+    ok = hist(&bob, fields);
+    cr_expect_eq(json_array_size(json_object_get(ok, "ev")), 5, "the message, and four");
+    cr_expect_eq(number(ok, 0, "s"), root);
+    cr_expect_eq(number(ok, 1, "s"), said[0]);
+    cr_expect_eq(number(ok, 2, "re"), said[0]);
+    cr_expect_eq(number(ok, 2, "th"), root);
+    cr_expect_not_null(json_object_get(json_array_get(json_object_get(ok, "ev"), 3), "e"));
+    cr_expect_eq(json_integer_value(json_object_get(ok, "next")), 5);
+    cr_expect_eq(json_integer_value(json_object_get(ok, "count")), SAID);
+    cr_expect(json_is_true(json_object_get(ok, "more")));
+    json_decref(ok);
+
+    snprintf(fields, sizeof(fields), ",\"th\":%d,\"limit\":4,\"from\":5", (int)root);
+    ok = hist(&bob, fields);
+    cr_expect_eq(number(ok, 0, "s"), said[4]);
+    cr_expect_eq(number(ok, 3, "s"), said[7]);
+    json_decref(ok);
+
+    snprintf(fields, sizeof(fields), ",\"th\":%d,\"limit\":6,\"back\":true", (int)root);
+    ok = hist(&bob, fields);
+    cr_expect_eq(number(ok, 0, "s"), said[3]);
+    cr_expect_eq(number(ok, 5, "s"), said[8]);
+    cr_expect_eq(json_integer_value(json_object_get(ok, "prev")), 3);
+    json_decref(ok);
+    snprintf(fields, sizeof(fields), ",\"th\":%d,\"limit\":6,\"back\":true,\"from\":3", (int)root);
+    ok = hist(&bob, fields);
+    cr_expect_eq(json_array_size(json_object_get(ok, "ev")), 4);
+    cr_expect_eq(number(ok, 0, "s"), root);
+    cr_expect_not(json_is_true(json_object_get(ok, "more")));
+    json_decref(ok);
+}
+
+Test(thread, it_hangs_on_a_message_that_is_there_and_in_no_thread)
+{
+    json_int_t root = send(&alice, "msg", 0, 0), said = send(&bob, "msg", root, 0);
+    json_int_t gone = send(&alice, "msg", 0, 0);
+    (void)send(&alice, "del", 0, gone);
+    const char *text = "\"k\":\"msg\",\"b\":{}";
+    expect_refused(try_send(&bob, "\"th\":%d,%s", (int)said, text), "FIELD");
+    expect_refused(try_send(&bob, "\"th\":%d,%s", (int)gone, text), "GONE");
+    say(&bob, "{\"i\":3,\"chat.thread\":{\"c\":\"" CHAT "\",\"th\":%d}}", (int)gone);
+    json_t *state = answer(&bob, 3);
+    cr_expect(json_is_false(json_object_get(json_object_get(state, "ok"), "follow")));
+    json_decref(state);
+    expect_refused(try_send(&bob, "\"th\":%d,%s", 1000, text), "FIELD"); /* It is yet to come. */
+    json_t *tree = try_send(&bob, "\"th\":%d,\"re\":1000,%s", (int)send(&alice, "msg", 0, 0), text);
+    cr_expect_eq(member(tree, "err", "code"), 422, "so is what it answers");
+    json_decref(tree);
+}
+
+/* ---- who is told ---- */
+
+static char group[64];
+
+/* What who's list says of the group under name; the caller decrefs. */
+static json_t *listed(struct talker *who, const char *name)
+{
+    say(who, "{\"i\":7,\"inbox\":{}}");
+    json_t *tree = answer(who, 7), *row, *value = NULL;
+    size_t i;
+    json_array_foreach(json_object_get(json_object_get(tree, "ok"), "chats"), i, row)
+    {
+        if (strcmp(json_string_value(json_object_get(row, "c")), group) == 0)
+            value = json_incref(json_object_get(row, name));
+    }
+    json_decref(tree);
+    return value;
+}
+
+static json_int_t count(struct talker *who, const char *name)
+{
+    json_t *value = listed(who, name);
+    json_int_t number = json_integer_value(value);
+    json_decref(value);
+    return number;
+}
+
+/* What counts as unread for who, and how much of it mentions them. */
+static void expect_unread(struct talker *who, json_int_t unread, json_int_t ment)
+{
+    cr_expect_eq(count(who, "unread"), unread, "%s", who->user);
+    cr_expect_eq(count(who, "ment"), ment, "%s", who->user);
+}
+
+static bool hidden(struct talker *who)
+{
+    json_t *value = listed(who, "hide");
+    bool hide = json_is_true(value);
+    json_decref(value);
+    return hide;
+}
+
+/* who's message n of the group; fields begin with a comma. Its seq. */
+static json_int_t send_group(struct talker *who, int n, const char *fields)
+{
+    say(who, "{\"i\":8,\"send\":{\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",\"b\":{}%s}}", group, n,
+        fields);
+    json_t *tree = answer(who, 8);
+    json_int_t seq = member(tree, "ok", "s");
+    cr_assert_gt(seq, 0);
+    json_decref(tree);
+    return seq;
+}
+
+static void make_group(const char *users)
+{
+    say(&alice, "{\"i\":2,\"chat.new\":{\"key\":\"k\",\"users\":[%s]}}", users);
+    json_t *made = answer(&alice, 2);
+    snprintf(group, sizeof(group), "%s",
+             json_string_value(json_object_get(json_object_get(made, "ok"), "c")));
+    json_decref(made);
+}
+
+Test(thread, what_is_said_there_is_unread_for_those_who_follow_it)
+{
+    struct talker carol;
+    connect_as(&carol, &cluster, "carol", "d", 1);
+    make_group("\"bob\",\"carol\"");
+    char th[40];
+    json_int_t root = send_group(&alice, 1, "");
+    snprintf(th, sizeof(th), ",\"th\":%d", (int)root);
+    expect_unread(&bob, 1, 0);
+    (void)send_group(&bob, 1, th); /* Alice wrote the message: she follows, and so does Bob. */
+    expect_unread(&alice, 1, 1);
+    expect_unread(&bob, 1, 0);
+    expect_unread(&carol, 1, 0);
+    (void)send_group(&alice, 2, th);
+    expect_unread(&bob, 1, 1);
+
+    say(&carol, "{\"i\":3,\"chat.thread\":{\"c\":\"%s\",\"th\":%d,\"follow\":true}}", group,
+        (int)root);
+    expect_ok(&carol, 3);
+    say(&bob, "{\"i\":3,\"chat.thread\":{\"c\":\"%s\",\"th\":%d,\"follow\":false}}", group,
+        (int)root);
+    expect_ok(&bob, 3);
+    (void)send_group(&alice, 3, th);
+    expect_unread(&bob, 1, 1);
+    expect_unread(&carol, 1, 1);
+
+    (void)send_group(&alice, 4, ",\"ment\":[\"@all\",\"bob\"]");
+    expect_unread(&bob, 2, 2);
+    expect_unread(&carol, 2, 2);
+    ws_close(&carol.ws);
+}
+
+/* An outsider names Alice in a thread of Bob's, which is refused. */
+Test(thread, nobody_follows_it_for_what_was_refused_or_tells_themselves)
+{
+    struct talker carol;
+    char th[60];
+    connect_as(&carol, &cluster, "carol", "d", 1);
+    make_group("\"bob\"");
+    json_int_t root = send_group(&bob, 1, "");
+    expect_unread(&alice, 1, 0);
+    say(&carol,
+        "{\"i\":3,\"send\":{\"c\":\"%s\",\"n\":1,\"k\":\"msg\",\"b\":{},\"th\":%d,\"ment\":["
+        "\"alice\"]}}",
+        group, (int)root);
+    expect_err(&carol, 3, 404, "NOCHAT");
+    snprintf(th, sizeof(th), ",\"th\":%d,\"ment\":[\"bob\"]", (int)root);
+    (void)send_group(&bob, 2, th);
+    expect_unread(&alice, 1, 0);
+    expect_unread(&bob, 0, 0);
+    ws_close(&carol.ws);
+}
+
+/* In a group of 101 the owner may, Bob may not; a thread is for those who follow it. */
+Test(thread, in_a_large_group_not_everybody_mentions_all)
+{
+    char users[2000] = "\"bob\"";
+    for (int i = 1; i < 100; i++)
+        snprintf(users + strlen(users), 20, ",\"user%d\"", i);
+    say(&alice, "{\"i\":2,\"chat.new\":{\"key\":\"large\",\"users\":[%s]}}", users);
+    json_t *made = answer(&alice, 2);
+    snprintf(group, sizeof(group), "%s",
+             json_string_value(json_object_get(json_object_get(made, "ok"), "c")));
+    json_decref(made);
+    json_int_t root = send_group(&alice, 1, ",\"ment\":[\"@here\"]");
+    expect_unread(&bob, 1, 1);
+    say(&bob,
+        "{\"i\":3,\"send\":{\"c\":\"%s\",\"n\":1,\"k\":\"msg\",\"b\":{},\"ment\":[\"@all\"]}}",
+        group);
+    expect_err(&bob, 3, 403, "DENIED");
+    char fields[80];
+    snprintf(fields, sizeof(fields), ",\"th\":%d,\"ment\":[\"@all\"]", (int)root);
+    (void)send_group(&bob, 1, fields);
+    expect_unread(&alice, 1, 1);
+}
+
+/* Servers know what stands beside the body, and give it back as it was sent. */
+Test(thread, mentions_and_media_stand_beside_the_body)
+{
+    json_decref(try_send(&alice,
+                         "\"k\":\"msg\",\"b\":{\"text\":\"look\"},\"ment\":[\"bob\"],"
+                         "\"media\":[{\"name\":\"a.png\", \"w\":3}]"));
+    json_t *ok = hist(&bob, ",\"back\":true,\"limit\":1");
+    json_t *event = json_array_get(json_object_get(ok, "ev"), 0);
+    char *text = json_dumps(event, JSON_COMPACT);
+    cr_expect_not_null(strstr(text, "\"media\":[{\"name\":\"a.png\",\"w\":3}]"), "%s", text);
+    cr_expect_not_null(strstr(text, "\"ment\":[\"bob\"]"), "%s", text);
+    free(text);
+    json_decref(ok);
+    say(&bob, "{\"i\":3,\"inbox\":{}}");
+    json_t *tree = answer(&bob, 3);
+    json_t *row = json_array_get(json_object_get(json_object_get(tree, "ok"), "chats"), 0);
+    cr_expect_eq(json_integer_value(json_object_get(row, "ment")), 1);
+    json_decref(tree);
+}
+
+Test(thread, a_hidden_chat_is_back_while_something_there_is_unread)
+{
+    char th[40], text[100];
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, 1, "");
+    snprintf(th, sizeof(th), ",\"th\":%d", (int)root);
+    (void)send_group(&bob, 1, th);
+    snprintf(text, sizeof(text), "{\"i\":3,\"chat.mine\":{\"c\":\"%s\",\"hide\":true}}", group);
+    say(&alice, "%s", text);
+    expect_ok(&alice, 3);
+    cr_expect(hidden(&alice), "what was said before does not count");
+    json_int_t said = send_group(&bob, 2, th);
+    cr_expect_not(hidden(&alice));
+    struct talker laptop; /* It did not hear of the event. */
+    connect_as(&laptop, &cluster, "alice", "laptop", 1);
+    cr_expect_not(hidden(&laptop));
+    ws_close(&laptop.ws);
+    say(&alice, "{\"i\":4,\"mark\":{\"c\":\"%s\",\"read\":%d}}", group, (int)said);
+    expect_ok(&alice, 4);
+    cr_expect(hidden(&alice));
+}
+
+/* They cannot read the message that the thread hangs on, which tells others of the thread. */
+Test(thread, who_joined_later_finds_what_is_said_there_in_the_chat)
+{
+    struct talker carol;
+    char th[40];
+    make_group("\"bob\"");
+    snprintf(th, sizeof(th), ",\"th\":%d", (int)send_group(&alice, 1, ""));
+    (void)send_group(&bob, 1, th);
+    say(&alice, "{\"i\":3,\"chat.add\":{\"c\":\"%s\",\"users\":[\"carol\"]}}", group);
+    expect_ok(&alice, 3);
+    json_int_t said = send_group(&bob, 2, th);
+    connect_as(&carol, &cluster, "carol", "d", 1);
+    say(&carol, "{\"i\":2,\"hist\":{\"c\":\"%s\",\"fold\":true}}", group);
+    json_t *page = answer(&carol, 2), *ok = json_object_get(page, "ok");
+    cr_expect_eq(json_array_size(json_object_get(ok, "ev")), 2, "that they joined, and Bob's");
+    cr_expect_eq(number(ok, 1, "s"), said);
+    json_decref(page);
+    ws_close(&carol.ws);
+}
+
+/* The message is older than Carol's joining; she was mentioned there since. */
+Test(thread, who_joined_later_answers_there_and_reads_what_was_said_since)
+{
+    struct talker carol;
+    char th[40];
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, 1, "");
+    snprintf(th, sizeof(th), ",\"th\":%d", (int)root);
+    (void)send_group(&bob, 1, th);
+    say(&alice, "{\"i\":3,\"chat.add\":{\"c\":\"%s\",\"users\":[\"carol\"]}}", group);
+    expect_ok(&alice, 3);
+    json_int_t said = send_group(&bob, 2, th);
+    connect_as(&carol, &cluster, "carol", "d", 1);
+    json_int_t mine = send_group(&carol, 1, th);
+    expect_unread(&bob, 1, 1); /* He follows it. */
+    (void)send_group(&bob, 3, th);
+    expect_unread(&carol, 1, 1); /* So does she, */
+    say(&carol, "{\"i\":3,\"chat.thread\":{\"c\":\"%s\"%s,\"follow\":false}}", group, th);
+    expect_ok(&carol, 3); /* until she says otherwise. */
+
+    say(&carol, "{\"i\":2,\"hist\":{\"c\":\"%s\"%s,\"limit\":3}}", group, th);
+    json_t *page = answer(&carol, 2), *ok = json_object_get(page, "ok");
+    cr_expect_eq(json_array_size(json_object_get(ok, "ev")), 2, "without the message, and one");
+    cr_expect_eq(number(ok, 0, "s"), said);
+    cr_expect_eq(number(ok, 1, "s"), mine);
+    json_decref(page);
+
+    say(&alice, "{\"i\":4,\"send\":{\"c\":\"%s\",\"n\":2,\"k\":\"del\",\"re\":%d}}", group,
+        (int)root);
+    expect_ok(&alice, 4);
+    say(&carol, "{\"i\":4,\"send\":{\"c\":\"%s\",\"n\":2,\"k\":\"msg\",\"b\":{}%s}}", group, th);
+    expect_err(&carol, 4, 409, "GONE");
+    ws_close(&carol.ws);
+}
+
+/* Alice's second answer waits for what she forwards before it: those who follow were looked for by
+ * then, and mostly Bob was none yet. */
+Test(thread, who_begins_to_follow_while_something_is_on_its_way_is_told_of_it)
+{
+    enum { ROUNDS = 10 };
+    json_int_t notes = send(&alice, "msg", 0, 0);
+    make_group("\"bob\"");
+    for (int i = 0; i < ROUNDS; i++) {
+        char th[40];
+        int n = 4 * i + 1;
+        snprintf(th, sizeof(th), ",\"th\":%d", (int)send_group(&alice, n, ""));
+        (void)send_group(&alice, n + 1, th);
+        say(&alice,
+            "{\"i\":4,\"send\":{\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",\"fwd\":{\"c\":\"" CHAT
+            "\","
+            "\"s\":%d}}}\n{\"i\":5,\"send\":{\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",\"b\":{}%s}}",
+            group, n + 2, (int)notes, group, n + 3, th);
+        say(&bob, "{\"i\":6,\"chat.thread\":{\"c\":\"%s\"%s,\"follow\":true}}", group, th);
+        expect_ok(&bob, 6);
+        expect_ok(&alice, 4);
+        expect_ok(&alice, 5);
+    }
+    json_int_t told = count(&bob, "ment");
+    cr_expect_gt(told, ROUNDS / 2, "%d of %d", (int)told, ROUNDS);
+}
+
+/* ---- the threads that one follows ---- */
+
+/* Those that who follows, as "th th ... ", with a star behind what is new; fields of the request.
+ */
+static void threads_of(struct talker *who, const char *fields, char out[1000])
+{
+    size_t i;
+    json_t *row;
+    say(who, "{\"i\":6,\"threads\":{%s}}", fields);
+    json_t *tree = answer(who, 6);
+    out[0] = '\0';
+    json_array_foreach(json_object_get(json_object_get(tree, "ok"), "threads"), i, row)
+    {
+        size_t at = strlen(out);
+        snprintf(out + at, 1000 - at, "%d%s ", (int)json_integer_value(json_object_get(row, "th")),
+                 json_is_true(json_object_get(row, "new")) ? "*" : "");
+    }
+    json_decref(tree);
+}
+
+/* The lists follow what is said: until this one has come to that. */
+static void await_threads(struct talker *who, const char *fields, const char *want)
+{
+    char got[1000] = "";
+    for (int i = 0; i < 1000 && strcmp(got, want) != 0; i++)
+        threads_of(who, fields, got);
+    cr_expect_str_eq(got, want, "%s: %s, not %s", who->user, got, want);
+}
+
+static void follow(struct talker *who, json_int_t thread, const char *how)
+{
+    say(who, "{\"i\":3,\"chat.thread\":{\"c\":\"%s\",\"th\":%d,\"follow\":%s}}", group, (int)thread,
+        how);
+    expect_ok(who, 3);
+}
+
+Test(thread, those_that_one_follows_are_listed_the_latest_first)
+{
+    char th[3][40], want[200];
+    int root[3], n = 0;
+    make_group("\"bob\"");
+    for (int i = 0; i < 3; i++) {
+        root[i] = (int)send_group(&alice, ++n, "");
+        snprintf(th[i], sizeof(th[i]), ",\"th\":%d", root[i]);
+        (void)send_group(&bob, i + 1, th[i]);
+    }
+    /* She has read what came before her own messages. */
+    snprintf(want, sizeof(want), "%d* %d %d ", root[2], root[1], root[0]);
+    await_threads(&alice, "", want);
+    json_int_t said = send_group(&alice, ++n, th[0]);
+    snprintf(want, sizeof(want), "%d %d* %d ", root[0], root[2], root[1]);
+    await_threads(&alice, "", want);
+    snprintf(want, sizeof(want), "%d* %d %d ", root[0], root[2], root[1]);
+    await_threads(&bob, "", want);
+    say(&bob, "{\"i\":4,\"mark\":{\"c\":\"%s\",\"read\":%d}}", group, (int)said);
+    expect_ok(&bob, 4);
+    follow(&bob, root[2], "false");
+    snprintf(want, sizeof(want), "%d %d ", root[0], root[1]);
+    await_threads(&bob, "", want);
+    await_threads(&bob, "\"c\":\"" CHAT "\"", "");
+
+    say(&alice, "{\"i\":4,\"chat.kick\":{\"c\":\"%s\",\"users\":[\"bob\"]}}", group);
+    expect_ok(&alice, 4);
+    await_threads(&bob, "", "");
+}
+
+/* More than are kept, in pages: each once, and all of the latest. */
+Test(thread, the_latest_two_hundred_are_kept)
+{
+    enum { THREADS = 256, KEPT = 200, PAGE = 50 };
+    int root[THREADS], found = 0;
+    char next[300] = "";
+    make_group("\"bob\"");
+    for (int i = 0; i < THREADS; i++) {
+        root[i] = (int)send_group(&alice, i + 1, "");
+        follow(&bob, root[i], "true");
+    }
+    for (bool more = true; more;) {
+        json_t *row;
+        size_t i;
+        say(&bob, "{\"i\":6,\"threads\":{\"limit\":%d%s}}", PAGE, next);
+        json_t *tree = answer(&bob, 6), *ok = json_object_get(tree, "ok");
+        json_array_foreach(json_object_get(ok, "threads"), i, row)
+        {
+            cr_assert_lt(found, KEPT);
+            cr_expect_eq(json_integer_value(json_object_get(row, "th")),
+                         root[THREADS - 1 - found++]);
+        }
+        more = json_is_true(json_object_get(ok, "more"));
+        snprintf(next, sizeof(next), ",\"from\":\"%s\"",
+                 more ? json_string_value(json_object_get(ok, "next")) : "");
+        json_decref(tree);
+    }
+    cr_expect_eq(found, KEPT);
+    say(&bob, "{\"i\":6,\"threads\":{\"from\":\"soon\"}}");
+    expect_err(&bob, 6, 422, "FIELD");
+}
+
+/* ---- read positions ---- */
+
+static json_int_t reply(struct talker *who, int n, json_int_t thread, const char *mentioned)
+{
+    char fields[800];
+    snprintf(fields, sizeof(fields), ",\"th\":%d,\"ment\":[%s]", (int)thread, mentioned);
+    return send_group(who, n, fields);
+}
+
+static void mark_channel(struct talker *who, json_int_t read)
+{
+    say(who, "{\"i\":4,\"mark\":{\"c\":\"%s\",\"read\":%d}}", group, (int)read);
+    expect_ok(who, 4);
+}
+
+static void ask_thread_mark(struct talker *who, json_int_t thread, json_int_t read)
+{
+    say(who, "{\"i\":4,\"thread.mark\":{\"c\":\"%s\",\"th\":%d,\"read\":%d}}", group, (int)thread,
+        (int)read);
+}
+
+static void mark_thread(struct talker *who, json_int_t thread, json_int_t read)
+{
+    ask_thread_mark(who, thread, read);
+    expect_ok(who, 4);
+}
+
+/* The counts of who's connection, and of a new one, which has to load them. */
+static void expect_counts(struct talker *who, json_int_t mentions, json_int_t threads)
+{
+    struct talker fresh;
+    connect_as(&fresh, &cluster, who->user, "fresh", 1);
+    for (struct talker *p = who; p != NULL; p = p == who ? &fresh : NULL) {
+        json_int_t got[2] = {count(p, "mentions"), count(p, "threads")};
+        cr_expect(got[0] == mentions && got[1] == threads, "%s, %s: %d and %d, not %d and %d",
+                  p->user, p == who ? "connected" : "new", (int)got[0], (int)got[1], (int)mentions,
+                  (int)threads);
+    }
+    ws_close(&fresh.ws);
+}
+
+/* Wait until the first entry of who's `threads` is about this reply, and check it. */
+static void expect_entry(struct talker *who, json_int_t last, bool unread, json_int_t mentions)
+{
+    json_t *tree = NULL, *row = NULL;
+    for (int i = 0; i < 1000 && json_integer_value(json_object_get(row, "s")) != last; i++) {
+        json_decref(tree);
+        say(who, "{\"i\":6,\"threads\":{}}");
+        tree = answer(who, 6);
+        row = json_array_get(json_object_get(json_object_get(tree, "ok"), "threads"), 0);
+    }
+    cr_expect_eq(json_integer_value(json_object_get(row, "s")), last);
+    cr_expect_eq(json_is_true(json_object_get(row, "unread")), unread);
+    cr_expect_eq(json_integer_value(json_object_get(row, "read")) < last, unread);
+    cr_expect_eq(json_integer_value(json_object_get(row, "mentions")), mentions);
+    json_decref(tree);
+}
+
+/* Alice sends more than a front-end keeps of a chat in memory. Returns the last seq. */
+static json_int_t outrun_memory(int *n)
+{
+    static char text[30000];
+    json_int_t seq = 0;
+    memset(text, 'x', sizeof(text) - 1);
+    for (int i = 0; i < 10; i++) {
+        say(&alice,
+            "{\"i\":8,\"send\":{\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",\"b\":{\"text\":\"%s\"}}}",
+            group, ++*n, text);
+        json_t *tree = answer(&alice, 8);
+        seq = member(tree, "ok", "s");
+        json_decref(tree);
+    }
+    return seq;
+}
+
+Test(thread, a_mention_stays_unread_until_its_thread_is_read)
+{
+    int n = 0;
+    make_group("\"bob\"");
+    json_int_t plain = send_group(&bob, 1, ""), root = send_group(&alice, ++n, "");
+    json_int_t said = reply(&alice, ++n, plain, "");
+    (void)send_group(&alice, ++n, ",\"ment\":[\"bob\"]");
+    json_int_t first = reply(&alice, ++n, root, "\"bob\""),
+               last = reply(&alice, ++n, root, "\"bob\"");
+    json_int_t head = outrun_memory(&n);
+    cr_expect_eq(count(&bob, "ment"), 4, "the older count includes plain replies");
+    expect_counts(&bob, 3, 2);
+    mark_channel(&bob, head);
+    expect_unread(&bob, 0, 0);
+    expect_counts(&bob, 2, 2);
+    expect_entry(&bob, last, true, 2);
+    mark_thread(&bob, root, first);
+    expect_counts(&bob, 1, 2);
+    mark_thread(&bob, root, last);
+    mark_thread(&bob, root, first); /* It does not move back. */
+    expect_counts(&bob, 0, 1);
+    expect_entry(&bob, last, false, 0);
+    mark_thread(&bob, plain, said);
+    expect_counts(&bob, 0, 0);
+
+    ask_thread_mark(&bob, root, head + 1);
+    expect_err(&bob, 4, 422, "FIELD");
+    ask_thread_mark(&bob, said, last);
+    expect_err(&bob, 4, 422, "FIELD");
+}
+
+Test(thread, other_devices_hear_that_it_was_read)
+{
+    struct talker laptop;
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, 1, ""), said = reply(&alice, 2, root, "\"bob\"");
+    connect_as(&laptop, &cluster, "bob", "laptop", 1);
+    cr_expect_eq(count(&laptop, "mentions"), 1);
+    mark_thread(&bob, root, said);
+    for (json_int_t mentions = 1; mentions > 0;) {
+        json_t *push = hear(&laptop, "inbox");
+        json_t *row = json_array_get(json_object_get(json_object_get(push, "inbox"), "chats"), 0);
+        mentions = json_integer_value(json_object_get(row, "mentions"));
+        json_decref(push);
+    }
+    ws_close(&laptop.ws);
+}
+
+Test(thread, replying_unfollowing_and_rejoining_mark_it_as_read)
+{
+    int n = 0;
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, ++n, "");
+    (void)reply(&alice, ++n, root, "\"bob\"");
+    expect_entry(&bob, reply(&bob, 1, root, ""), false, 0);
+    json_int_t said = reply(&alice, ++n, root, "");
+    (void)outrun_memory(&n);
+    expect_counts(&bob, 0, 1);
+    follow(&bob, root, "true");
+    expect_entry(&bob, said, true, 0);
+    follow(&bob, root, "false");
+    (void)reply(&alice, ++n, root, "");
+    expect_counts(&bob, 0, 0);
+    expect_entry(&bob, reply(&alice, ++n, root, "\"bob\""), true, 1); /* He can find a mention. */
+    expect_counts(&bob, 1, 1);
+    say(&bob, "{\"i\":3,\"chat.leave\":{\"c\":\"%s\"}}", group);
+    expect_ok(&bob, 3);
+    say(&alice, "{\"i\":3,\"chat.add\":{\"c\":\"%s\",\"users\":[\"bob\"]}}", group);
+    expect_ok(&alice, 3);
+    expect_counts(&bob, 0, 0);
+}
+
+/* A front-end that dies right after a reply leaves the follower's entry at the reply before it. */
+Test(thread, a_reply_is_unread_even_if_the_entry_names_ones_own)
+{
+    char key[100];
+    struct buf stale = {0};
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, 1, ""), own = reply(&bob, 1, root, "");
+    expect_entry(&bob, own, false, 0);
+    expect_entry(&bob, reply(&alice, 2, root, "\"bob\""), true, 1);
+
+    snprintf(key, sizeof(key), "%s/%d", group, (int)root);
+    buf_varint(&stale, 1); /* Time, seq and author, as in chatd/db/followed.h. */
+    buf_varint(&stale, (uint64_t)own);
+    buf_slice(&stale, slice_str("bob"));
+    put_attribute(&cluster, "ut/bob",
+                  (struct txn_set){.key = slice_str(key), .value = buf_bytes(&stale)});
+    buf_free(&stale);
+    say(&bob, "{\"i\":6,\"threads\":{}}");
+    json_t *tree = answer(&bob, 6);
+    json_t *row = json_array_get(json_object_get(json_object_get(tree, "ok"), "threads"), 0);
+    cr_expect_eq(json_integer_value(json_object_get(row, "s")), own);
+    cr_expect(json_is_true(json_object_get(row, "unread")));
+    cr_expect_eq(json_integer_value(json_object_get(row, "mentions")), 1);
+    json_decref(tree);
+}
+
+/* Dropping the positions leaves the chat as a front-end does that dies right after a reply. */
+Test(thread, a_retried_reply_stores_the_read_position)
+{
+    char key[CHAT_KEY_BYTES];
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, 1, "");
+    (void)reply(&alice, 2, root, "\"bob\"");
+    json_int_t own = reply(&bob, 1, root, "");
+    put_attribute(&cluster, group,
+                  (struct txn_set){.key = chat_key(key, THREAD_READS_LETTER, slice_str("bob")),
+                                   .flags = TXN_SET_DROP});
+    cr_expect_eq(reply(&bob, 1, root, ""), own);
+    json_int_t last = reply(&alice, 3, root, "");
+    expect_entry(&bob, last, true, 0);
+}
+
+/* Dropping the attribute leaves the chat as a cluster below level 6 wrote it. */
+Test(thread, replies_from_before_the_upgrade_are_read_with_the_channel)
+{
+    int n = 0;
+    make_group("\"bob\"");
+    json_int_t root[] = {send_group(&bob, 1, ""), send_group(&bob, 2, ""), send_group(&bob, 3, "")};
+    mark_channel(&bob, reply(&alice, ++n, root[0], ""));
+    (void)reply(&alice, ++n, root[1], "");
+    (void)outrun_memory(&n);
+    put_attribute(&cluster, group,
+                  (struct txn_set){.key = slice_str("replies"), .flags = TXN_SET_DROP});
+    ws_close(&alice.ws);
+    ws_close(&bob.ws);
+    restart_front(&cluster, 1, "");
+    connect_as(&alice, &cluster, "alice", "d", 1);
+    connect_as(&bob, &cluster, "bob", "d", 1);
+    expect_counts(&bob, 0, 1);
+    mark_channel(&bob, reply(&alice, ++n, root[2], ""));
+    expect_counts(&bob, 0, 1);
+}
+
+/* All marks are sent at once, from two devices, so that their writes meet. */
+Test(thread, the_positions_of_two_hundred_threads_are_kept)
+{
+    enum { THREADS = 203, AT_ONCE = 20 };
+    json_int_t root[THREADS], said[THREADS];
+    struct talker laptop, *devices[] = {&bob, &laptop};
+    int n = 0;
+    make_group("\"bob\"");
+    connect_as(&laptop, &cluster, "bob", "laptop", 1);
+    for (int i = 0; i < THREADS; i++) {
+        root[i] = send_group(&alice, ++n, "");
+        said[i] = reply(&alice, ++n, root[i], "\"bob\"");
+    }
+    for (int from = 0; from < THREADS - 1; from += AT_ONCE) {
+        for (int i = from; i < from + AT_ONCE && i < THREADS - 1; i++)
+            ask_thread_mark(devices[i % 2], root[i], said[i]);
+        for (int i = from; i < from + AT_ONCE && i < THREADS - 1; i++)
+            expect_ok(devices[i % 2], 4);
+    }
+    expect_counts(&bob, 1, 1);
+    struct buf rows = read_rows(&cluster, (struct store_query){.kind = STORE_ATTRIBUTES,
+                                                               .stream = slice_str(group),
+                                                               .prefix = slice_str("p/bob"),
+                                                               .limit_count = 1});
+    struct reader r = reader_of(chat_item(buf_bytes(&rows), slice_str("p/bob")).value);
+    cr_expect_eq(read_varint(&r), (seq_t)said[1], "the two oldest became the floor");
+    buf_free(&rows);
+    ws_close(&laptop.ws);
+}
+
+/* 32 mentions take all 64 tags of a record. */
+Test(thread, followers_hear_of_a_reply_that_mentions_many)
+{
+    char users[600] = "\"user0\"", all[700];
+    for (int i = 1; i < 32; i++)
+        snprintf(users + strlen(users), 20, ",\"user%d\"", i);
+    snprintf(all, sizeof(all), "%s,\"bob\"", users);
+    make_group(all);
+    (void)reply(&alice, 1, send_group(&bob, 1, ""), users);
+    expect_unread(&bob, 1, 1);
+    expect_counts(&bob, 0, 1);
+}
+
+/* Only the first 500 followers are read, and Alice's id comes after all of theirs. */
+Test(thread, a_thread_with_over_five_hundred_followers_takes_replies)
+{
+    enum { ROUNDS = 9, EACH = 60 };
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, 1, "");
+    for (int round = 0; round < ROUNDS; round++) {
+        char users[600] = "";
+        for (int i = 0; i < EACH; i++)
+            snprintf(users + strlen(users), 10, "%s\"a%d\"", i == 0 ? "" : ",", round * EACH + i);
+        say(&alice, "{\"i\":3,\"chat.add\":{\"c\":\"%s\",\"users\":[%s]}}", group, users);
+        expect_ok(&alice, 3);
+        (void)reply(&alice, round + 2, root, users);
+    }
+    (void)reply(&bob, 1, root, "");
+}

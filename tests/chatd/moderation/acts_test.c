@@ -1,0 +1,185 @@
+/* tests/chatd/moderation/acts_test.c -- `parley audit` tells what administrators and operators did.
+ *
+ * Method: one node, two front-ends, and an administrator with a browser. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "tests/chatd/lib/browser.h"
+
+static struct cluster cluster;
+static struct browser b = {.cluster = &cluster};
+
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+}
+static void tear_down(void)
+{
+    browser_close(&b);
+    cluster_tear_down(&cluster);
+}
+TestSuite(acts, .init = set_up, .fini = tear_down, .timeout = 120);
+
+static void parley(const char *args)
+{
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "%s", args), 0, "%s: %s", args, out);
+    free(out);
+}
+
+/* The acts that `parley audit OPTIONS` tells, one a line, without users of this machine. */
+static void expect_acts(const char *options, const char *expected)
+{
+    char *out = NULL, *save, told[2048] = "";
+    cr_assert_eq(cluster_parley(&cluster, &out, "audit --json %s", options), 0, "%s", out);
+    for (char *line = strtok_r(out, "\n", &save); line; line = strtok_r(NULL, "\n", &save)) {
+        static const char *const KEYS[] = {"by", "what", "on", "how", "end"};
+        json_t *act = json_loads(line, 0, NULL);
+        for (size_t i = 0; i < ARRAY_COUNT(KEYS); i++) {
+            const char *text = json_string_value(json_object_get(act, KEYS[i]));
+            size_t len = strlen(told);
+            snprintf(told + len, sizeof(told) - len, "%s%c", text == NULL ? "-" : text,
+                     i + 1 < ARRAY_COUNT(KEYS) ? ' ' : '\n');
+        }
+        json_decref(act);
+    }
+    cr_expect_str_eq(told, expected);
+    free(out);
+}
+
+Test(acts, of_operators_are_told_by_person_and_kind)
+{
+    char *out = NULL;
+    parley("user role mallory admin");
+    parley("user silence mallory --hours 2");
+    expect_acts("--what user",
+                "- user.role mallory admin done\n- user.silence mallory for 2 hours done\n");
+    expect_acts("--who Mallory --what user.silence", "- user.silence mallory for 2 hours done\n");
+    expect_acts("--who zoe", "");
+    expect_acts("--what user.role", "- user.role mallory admin done\n");
+    expect_acts("--what use", "");
+    expect_acts("--since 2099-01-01", "");
+    cr_expect_eq(cluster_parley(&cluster, &out, "audit --since yesterday"), 2);
+    free(out);
+}
+
+static int ask(const char *user, const char *operation, const char *fields)
+{
+    char *token = cluster_token(&cluster, user), head[1024];
+    snprintf(head, sizeof(head), "Authorization: Bearer %s\r\nX-Forwarded-For: 192.0.2.9\r\n",
+             token);
+    free(token);
+    return post_with(&b, 1, operation, head, fields);
+}
+
+/* Reading what others write is one. */
+Test(acts, with_data_are_told_too)
+{
+    char *out = NULL;
+    cr_assert_eq(ask("alice", "send", "{\"c\":\"d/alice/bob\",\"n\":1,\"k\":\"msg\",\"b\":{}}"),
+                 200);
+    parley("keep d/alice/bob --days 3 --bytes 1000000");
+    parley("keep d/alice/bob --forever");
+    parley("keep d/alice/bob"); /* It only asks. */
+    cr_expect_eq(cluster_parley(&cluster, &out, "chat post c/2 hello"), 1);
+    free(out);
+    parley("chat tail d/alice/bob");
+    expect_acts("--who d/alice/bob",
+                "- keep d/alice/bob 3 days 1000000 bytes done\n- keep d/alice/bob forever done\n"
+                "- chat.tail d/alice/bob - done\n");
+    expect_acts("--what chat.post", "- chat.post c/2 - refused\n");
+}
+
+/* What others are refused is no act: nobody fills the list from outside. */
+Test(acts, of_administrators_are_told_with_their_address)
+{
+    parley("user role alice admin");
+    restart_front(&cluster, 1, "--proxy 127.0.0.1");
+    cr_expect_eq(ask("alice", "invite.new", "{\"uses\":3,\"c\":\"c/1\"}"), 404);
+    cr_expect_eq(ask("alice", "invite.end", "{\"id\":\"5feceb66ffc86f38d952786c6d696c79\"}"), 200);
+    cr_expect_eq(ask("alice", "user.silence", "{\"user\":\"bob\",\"until\":0}"), 200);
+    cr_expect_eq(ask("alice", "user.silence", "{\"user\":\"alice\",\"until\":0}"), 403);
+    cr_expect_eq(ask("alice", "user.reset", "{\"user\":\"bob\"}"), 403); /* He has no account. */
+    cr_expect_eq(ask("alice", "report.close", "{\"id\":7}"), 409);
+    cr_expect_eq(ask("bob", "user.silence", "{\"user\":\"alice\",\"until\":0}"), 403);
+    expect_acts("--who alice --what user",
+                "- user.role alice admin done\nalice user.silence bob no longer done\n"
+                "alice user.silence alice no longer refused\nalice user.reset bob - not found\n");
+    expect_acts("--what report", "alice report.close report 7 - refused\n");
+    expect_acts("--what invite.end", "alice invite.end 5feceb66ffc86f38d952786c6d696c79 - done\n");
+    cr_expect_eq(ask("alice", "audit", "{\"limit\":2}"), 200);
+    json_t *acts = json_object_get(b.body, "acts"), *last = json_array_get(acts, 0);
+    cr_expect_eq(json_array_size(acts), 2);
+    cr_expect(json_is_true(json_object_get(b.body, "more")));
+    cr_expect_str_eq(json_string_value(json_object_get(last, "what")), "report.close");
+    cr_expect_str_eq(json_string_value(json_object_get(last, "from")), "192.0.2.9");
+}
+
+Test(acts, log_ins_of_administrators_are_told)
+{
+    static const char *const NAMES[] = {"zoe", "max"};
+    char *codes[] = {invite(&b, "--admin"), invite(&b, "")}, login_name[128], expected[256];
+    restart_front(&cluster, 1, "--proxy 127.0.0.1");
+    for (int i = 1; i >= 0; i--) {
+        snprintf(login_name, sizeof(login_name), ",\"login\":\"%s\",\"password\":\"correct horse\"",
+                 NAMES[i]);
+        cr_assert_eq(join(&b, codes[i], NAMES[i], login_name), 200);
+        cr_expect_eq(login(&b, 1, NAMES[i], "wrong horse"), 401);
+        snprintf(login_name, sizeof(login_name),
+                 "{\"login\":\"%s\",\"password\":\"correct horse\"}", NAMES[i]);
+        cr_expect_eq(post_with(&b, 1, "login", "X-Forwarded-For: 192.0.2.9\r\n", login_name), 200);
+        free(codes[i]);
+    }
+    const char *zoe = said(&b, "user");
+    snprintf(expected, sizeof(expected),
+             "%s login - by an invitation done\n%s login - by a password done\n", zoe, zoe);
+    expect_acts("--what login", expected);
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --what login"), 0);
+    cr_expect_not_null(strstr(out, "192.0.2.9"), "%s", out);
+    free(out);
+}
+
+/* Each line has a date, who, and what they did. */
+Test(acts, are_told_in_words)
+{
+    char *out = NULL, *save, *code = invite(&b, "--uses 2");
+    static const char *const WORDS[] = {"invited people: 2 uses until ", "made Ben (u",
+                                        "silenced Ben (u"};
+    size_t i = 0;
+    cr_assert_eq(join(&b, code, "Ben", ""), 200);
+    cr_assert_eq(cluster_parley(&cluster, &out, "user role %s admin", said(&b, "user")), 0);
+    free(out);
+    cr_assert_eq(cluster_parley(&cluster, &out, "user silence ben --hours 2"), 0);
+    free(out);
+    cr_assert_eq(cluster_parley(&cluster, &out, "audit"), 0);
+    for (char *line = strtok_r(out, "\n", &save); line; line = strtok_r(NULL, "\n", &save)) {
+        if (strstr(line, "invited people: 1 use") != NULL) continue; /* `parley dev` did. */
+        cr_assert_lt(i, ARRAY_COUNT(WORDS));
+        cr_assert_not_null(strstr(line, WORDS[i]), "%s: %s", WORDS[i], line);
+        cr_expect_not_null(strstr(line, "  operator"), "%s", line);
+        cr_expect_not_null(strstr(line, ", from "), "%s", line);
+        i++;
+    }
+    cr_expect_eq(i, ARRAY_COUNT(WORDS));
+    free(out);
+    free(code);
+}
+
+/* Names are the people's: they do not steer the terminal of whoever reads. */
+Test(acts, are_told_in_plain_text)
+{
+    char *out = NULL, *code = invite(&b, "");
+    cr_assert_eq(join(&b, code, "Zo\\u00eb \\u001b[2J\\u202eeve", ""), 200);
+    cr_assert_eq(cluster_parley(&cluster, &out, "user role %s admin", said(&b, "user")), 0);
+    free(out);
+    cr_assert_eq(cluster_parley(&cluster, &out, "audit"), 0);
+    cr_expect_not_null(strstr(out, "Zoë \\u001b[2J\\u202eeve (u"), "%s", out);
+    cr_expect_null(strchr(out, '\x1b'));
+    free(out);
+    cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --what user.role"), 0);
+    cr_expect_not_null(strstr(out, "\"on_name\":\"Zo\u00eb"), "%s", out);
+    free(out);
+    free(code);
+}

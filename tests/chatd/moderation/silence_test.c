@@ -1,0 +1,140 @@
+/* tests/chatd/moderation/silence_test.c -- who is silenced says nothing anywhere, and goes on with
+ * the rest.
+ *
+ * Method: one node, two front-ends; what people say and hear is text, as on the wire. */
+#include <criterion/criterion.h>
+#include <stdlib.h>
+
+#include "tests/chatd/lib/people.h"
+
+#define LATE "4000000000000" /* Milliseconds: the year 2096. */
+#define DIRECT "d/alice/mallory"
+
+static struct cluster cluster;
+static struct talker alice, phone, desk; /* Mallory has two, at two front-ends. */
+
+static void parley(int code, const char *args, const char *says)
+{
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "%s", args), code, "%s: %s", args, out);
+    cr_expect_not_null(strstr(out, says), "%s: %s", args, out);
+    free(out);
+}
+
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 2);
+    parley(0, "user role alice admin", "");
+    connect_as(&alice, &cluster, "alice", "phone", 1);
+    connect_as(&phone, &cluster, "mallory", "phone", 1);
+    connect_as(&desk, &cluster, "mallory", "desk", 2);
+}
+static void tear_down(void)
+{
+    ws_close(&alice.ws);
+    ws_close(&phone.ws);
+    ws_close(&desk.ws);
+    cluster_tear_down(&cluster);
+}
+TestSuite(silence, .init = set_up, .fini = tear_down, .timeout = 120);
+
+static void silence(const char *until)
+{
+    say(&alice, "{\"i\":2,\"user.silence\":{\"user\":\"mallory\",\"until\":%s}}", until);
+    expect_ok(&alice, 2);
+}
+
+/* The code of the refusal; 0: there was none. What a front-end knows of a user comes by a tail, so
+ * the change is awaited: by asking for what changes nothing. */
+static int code_of(struct talker *p, const char *op, const char *fields)
+{
+    say(p, "{\"i\":3,\"%s\":{%s}}", op, fields);
+    json_t *tree = answer(p, 3);
+    int code = (int)member(tree, "err", "code");
+    if (code == 423) cr_expect_gt(member(tree, "err", "until"), 0);
+    json_decref(tree);
+    return code;
+}
+
+static void await(struct talker *p, int code)
+{
+    while (code_of(p, "chat.new", "\"key\":\"the same\"") != code)
+        ;
+}
+
+Test(silence, nothing_is_said_at_any_front_end_and_the_rest_goes_on)
+{
+    static const char *const SAYING[][2] = {
+        {"send", "\"c\":\"" DIRECT "\",\"n\":2,\"k\":\"msg\",\"b\":{}"},
+        {"send", "\"c\":\"" DIRECT "\",\"n\":3,\"k\":\"edit\",\"re\":1,\"b\":{}"},
+        {"send", "\"c\":\"" DIRECT "\",\"n\":4,\"k\":\"react\",\"re\":1,\"b\":{\"e\":\"+1\"}"},
+        {"send", "\"c\":\"" DIRECT "\",\"n\":5,\"k\":\"pin\",\"re\":1"},
+        {"send", "\"c\":\"" DIRECT "\",\"n\":6,\"k\":\"call\""},
+        {"send", "\"c\":\"" DIRECT "\",\"n\":7,\"k\":\"msg\",\"th\":1,\"b\":{}"},
+        {"send", "\"c\":\"d/bob/mallory\",\"n\":1,\"k\":\"msg\",\"b\":{}"},
+        {"note", "\"c\":\"" DIRECT "\",\"k\":\"typing\""},
+        {"chat.new", "\"key\":\"k\",\"title\":\"Rude\",\"users\":[\"alice\"]"},
+        {"chat.set", "\"c\":\"c/1\",\"title\":\"Rude\""},
+        {"chat.add", "\"c\":\"c/1\",\"users\":[\"alice\"]"},
+    };
+    static const char *const GOES_ON[][2] = {
+        {"hist", "\"c\":\"" DIRECT "\""},
+        {"mark", "\"c\":\"" DIRECT "\",\"read\":1"},
+        {"me.block", "\"user\":\"alice\""},
+        {"me.unblock", "\"user\":\"alice\""},
+        {"send", "\"c\":\"" DIRECT "\",\"n\":8,\"k\":\"del\",\"re\":1"},
+    };
+    cr_assert_eq(code_of(&phone, "send", "\"c\":\"" DIRECT "\",\"n\":1,\"k\":\"msg\",\"b\":{}"), 0);
+    silence(LATE);
+    await(&phone, 423);
+    await(&desk, 423);
+    for (size_t i = 0; i < ARRAY_COUNT(SAYING); i++)
+        cr_expect_eq(code_of(&phone, SAYING[i][0], SAYING[i][1]), 423, "%s", SAYING[i][1]);
+    cr_expect_eq(code_of(&desk, "send", "\"c\":\"" DIRECT "\",\"n\":1,\"k\":\"msg\",\"b\":{}"),
+                 423);
+    for (size_t i = 0; i < ARRAY_COUNT(GOES_ON); i++)
+        cr_expect_eq(code_of(&phone, GOES_ON[i][0], GOES_ON[i][1]), 0, "%s", GOES_ON[i][1]);
+    cr_expect_eq(code_of(&alice, "chat.get", "\"c\":\"d/bob/mallory\""), 404);
+
+    struct talker fresh; /* It is known with the answer to hello. */
+    connect_as(&fresh, &cluster, "mallory", "new", 2);
+    cr_expect_eq(code_of(&fresh, "chat.new", "\"key\":\"k\""), 423);
+    ws_close(&fresh.ws);
+}
+
+/* A number has one outcome, also when its sender is silenced before they heard of it. */
+Test(silence, what_was_said_before_stays_said_and_what_was_refused_stays_refused)
+{
+    static const char FIRST[] = "\"c\":\"" DIRECT "\",\"n\":1,\"k\":\"msg\",\"b\":{}";
+    static const char SECOND[] = "\"c\":\"" DIRECT "\",\"n\":2,\"k\":\"msg\",\"b\":{}";
+    static const char FORWARDED[] =
+        "\"c\":\"d/mallory/mallory\",\"n\":1,\"k\":\"msg\","
+        "\"fwd\":{\"c\":\"" DIRECT "\",\"s\":1}";
+    cr_assert_eq(code_of(&phone, "send", FIRST), 0);
+    cr_assert_eq(code_of(&phone, "send", FORWARDED), 0);
+    silence(LATE);
+    await(&phone, 423);
+    cr_expect_eq(code_of(&phone, "send", FIRST), 0);
+    cr_expect_eq(code_of(&phone, "send", FORWARDED), 0);
+    say(&phone, "{\"i\":4,\"send\":{%s}}", SECOND);
+    json_t *tree = answer(&phone, 4);
+    cr_expect(json_is_true(json_object_get(json_object_get(tree, "err"), "used")));
+    cr_expect_eq(member(tree, "err", "n"), 2);
+    json_decref(tree);
+    silence("0");
+    await(&phone, 0);
+    say(&phone, "{\"i\":4,\"send\":{%s}}", SECOND);
+    expect_err(&phone, 4, 423, "MUTED");
+    cr_expect_eq(code_of(&phone, "send", "\"c\":\"" DIRECT "\",\"n\":3,\"k\":\"msg\",\"b\":{}"), 0);
+}
+
+Test(silence, administrators_are_silenced_by_operators_alone)
+{
+    say(&alice, "{\"i\":2,\"user.silence\":{\"user\":\"alice\",\"until\":" LATE "}}");
+    expect_err(&alice, 2, 403, "DENIED");
+    parley(0, "user silence alice --hours 2", "alice is silenced");
+    await(&alice, 423);
+    parley(0, "user silence alice --hours 0", "alice may write");
+    await(&alice, 0);
+    parley(2, "user silence alice", "--hours");
+}

@@ -1,0 +1,325 @@
+/* tests/chatd/net/https_test.c -- TLS for clients as people and their programs meet it: the
+ * certificate, another one while people are connected, and the plain port beside it.
+ *
+ * Method: the real program, without a log store; curl, and a client of OpenSSL. */
+#include <arpa/inet.h>
+#include <criterion/criterion.h>
+#include <fcntl.h>
+#include <openssl/ssl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "admin/authority.h"
+#include "tests/lib/dir.h"
+#include "tests/lib/ports.h"
+#include "tests/lib/ws.h"
+
+enum { LISTEN, HTTP }; /* Our ports, written {0} and {1} in commands and settings. */
+enum { DAY_MS = 86400000 };
+
+static struct dir dir; /* Each test runs in its own process. */
+static pid_t chatd;
+static char said[16384];
+
+/* A certificate for localhost in NAME.pem, made days ago and good for one day more than that. */
+static void make(const char *name, int64_t days_ago)
+{
+    struct authority authority;
+    struct certificate wanted = {name, "DNS:localhost,DNS:chat.test", 1};
+    int64_t now_ms = (int64_t)time(NULL) * 1000;
+    cr_assert_eq(authority_open(dir.path, now_ms, &authority), 0);
+    cr_assert_eq(authority_sign(&authority, dir.path, &wanted, now_ms - days_ago * DAY_MS), 0);
+    authority_close(&authority);
+}
+
+static void set_up(void)
+{
+    dir_set_up(&dir);
+    cr_assert_eq(authority_create(dir.path, 100, (int64_t)time(NULL) * 1000), 0);
+    make("first", 0);
+    dir_put(&dir, "secret", 0, slice_str("a secret of 32 bytes............"));
+}
+static void tear_down(void)
+{
+    if (chatd > 0) kill(chatd, SIGKILL);
+    dir_tear_down(&dir);
+}
+TestSuite(https, .init = set_up, .fini = tear_down, .timeout = 120);
+
+/* The output of a shell command in the test's folder; its exit code. */
+static int run(const char *command)
+{
+    char expanded[900], line[1024];
+    ports_expand(command, expanded, sizeof(expanded));
+    snprintf(line, sizeof(line), "cd '%s' && %s 2>&1", dir.path, expanded);
+    FILE *pipe = popen(line, "re");
+    cr_assert(pipe != NULL);
+    said[fread(said, 1, sizeof(said) - 1, pipe)] = '\0';
+    int status = pclose(pipe);
+    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+}
+
+static void want(const char *words, const char *command)
+{
+    char expanded[256];
+    ports_expand(words, expanded, sizeof(expanded));
+    run(command);
+    cr_expect(strstr(said, expanded) != NULL, "'%s' in %s: %s", expanded, command, said);
+}
+
+static void settings(const char *more)
+{
+    char text[2048], expanded[1024];
+    ports_expand(more, expanded, sizeof(expanded));
+    snprintf(text, sizeof(text),
+             "[chatd]\nlisten = localhost:%d\nnodes = 127.0.0.1:1\nkey = HS256::%s/secret\n"
+             "tls-cert = %s/%s",
+             ports_get(LISTEN), dir.path, dir.path, expanded);
+    if (dir_has(&dir, "chatd.ini")) dir_remove(&dir, "chatd.ini");
+    dir_put(&dir, "chatd.ini", 0, slice_str(text));
+}
+
+static void start(void)
+{
+    chatd = fork();
+    cr_assert_geq(chatd, 0);
+    if (chatd > 0) return;
+    int fd = openat(dir.fd, "log", O_WRONLY | O_CREAT | O_APPEND, 0600);
+    char *ini = dir_path(&dir, "chatd.ini");
+    if (dup2(fd, 2) == 2) execl(PARLEY_PROGRAMS "/chatd", "chatd", "--config", ini, (char *)NULL);
+    _exit(127);
+}
+
+static int end(void)
+{
+    int status;
+    cr_assert_eq(waitpid(chatd, &status, 0), chatd);
+    chatd = 0;
+    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+}
+
+static void wait_log(const char *words)
+{
+    char command[256];
+    snprintf(command, sizeof(command), "grep -q '%s' log", words);
+    while (run(command) != 0) /* The test has a time limit. */
+        (void)nanosleep(&(struct timespec){.tv_nsec = 10000000}, NULL);
+}
+
+#define CURL "curl -sS --cacert ca.pem --resolve chat.test:{0}:127.0.0.1 "
+#define UPGRADE                                                                        \
+    "-H 'Connection: Upgrade' -H 'Upgrade: websocket' -H 'Sec-WebSocket-Version: 13' " \
+    "-H 'Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==' -H 'Sec-WebSocket-Protocol: parley.v1' "
+
+Test(https, clients_that_trust_the_authority_are_served)
+{
+    settings("first.pem\n");
+    start();
+    wait_log("serving");
+    want("ok", CURL "https://localhost:{0}/healthz");
+    want("ok", CURL "--tls-max 1.2 https://chat.test:{0}/healthz");
+    want("ok", CURL "--tlsv1.3 https://chat.test:{0}/healthz");
+    want("HTTP/1.1 101 ", CURL "-i -m 1 " UPGRADE "https://chat.test:{0}/ws");
+    want("HTTP/1.1 403 ",
+         CURL "-i -m 1 " UPGRADE "-H 'Origin: http://chat.test:{0}' https://chat.test:{0}/ws");
+    want("SSL certificate problem", "curl -sS https://localhost:{0}/healthz");
+    want("Server Temp Key: X25519",
+         "openssl s_client -groups P-384:X25519 -connect localhost:{0} </dev/null");
+    want("alert protocol version",
+         "openssl s_client -connect localhost:{0} -tls1_1 "
+         "-cipher ALL:@SECLEVEL=0 </dev/null");
+    want("location: https://chat.test:{0}/\r\n",
+         CURL "-i 'http://chat.test:{0}/x?a=b'"); /* The s was forgotten. */
+    kill(chatd, SIGTERM);
+    cr_expect_eq(end(), 0);
+}
+
+/* ---- another certificate ---- */
+
+static SSL_CTX *context;
+
+/* Connect, and open a WebSocket; name gets whom the certificate is for. */
+static SSL *open_ws(char name[CERT_TEXT_BYTES])
+{
+    static const char ASK[] =
+        "GET /ws HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\n"
+        "Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
+        "Sec-WebSocket-Protocol: parley.v1\r\n"
+        "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
+    struct ws ws;
+    if (context == NULL) context = SSL_CTX_new(TLS_client_method());
+    SSL *ssl = SSL_new(context);
+    ws_connect(&ws, ports_get(LISTEN));
+    SSL_set_fd(ssl, ws.fd);
+    cr_assert_eq(SSL_connect(ssl), 1);
+    X509 *x509 = SSL_get1_peer_certificate(ssl);
+    cert_text(x509, name);
+    X509_free(x509);
+    cr_assert_eq(SSL_write(ssl, ASK, sizeof(ASK) - 1), (int)sizeof(ASK) - 1);
+    cr_assert_gt(SSL_read(ssl, said, sizeof(said)), 0);
+    cr_expect_eq(memcmp(said, "HTTP/1.1 101 ", 13), 0);
+    return ssl;
+}
+
+static void close_ws(SSL *ssl)
+{
+    close(SSL_get_fd(ssl));
+    SSL_free(ssl);
+}
+
+enum { PING_BYTES = 7 };
+static const char PING[] = "\x89\x81\0\0\0\0x";
+
+static bool ponged(SSL *ssl)
+{
+    return SSL_read(ssl, said, sizeof(said)) == 3 && memcmp(said, "\x8a\x01x", 3) == 0;
+}
+
+static bool lives(SSL *ssl)
+{
+    return SSL_write(ssl, PING, PING_BYTES) == PING_BYTES && ponged(ssl);
+}
+
+static void want_name(const char *wanted)
+{
+    char name[CERT_TEXT_BYTES];
+    close_ws(open_ws(name));
+    cr_expect_str_eq(name, wanted);
+}
+
+Test(https, another_certificate_counts_for_who_comes_next)
+{
+    char name[CERT_TEXT_BYTES];
+    settings("first.pem\n");
+    start();
+    wait_log("serving");
+    SSL *ssl = open_ws(name);
+    cr_expect_str_eq(name, "first");
+
+    make("second", 0);
+    make("ended", 3);
+    settings("second.pem\n");
+    kill(chatd, SIGHUP);
+    wait_log("file=.*/second.pem");
+    cr_expect(lives(ssl), "nobody is cut off");
+    want_name("second");
+
+    settings("ended.pem\n");
+    kill(chatd, SIGHUP);
+    wait_log("the certificate stays as it was: .*ended.pem: this certificate ended on ");
+    want_name("second");
+    cr_expect(lives(ssl));
+    close_ws(ssl);
+    SSL_CTX_free(context);
+    kill(chatd, SIGTERM);
+    cr_expect_eq(end(), 0);
+}
+
+/* ---- a token that nobody signed ---- */
+
+static void answered(SSL *ssl, const char *head, const char *status)
+{
+    cr_assert_gt(SSL_write(ssl, head, (int)strlen(head)), 0);
+    int got = SSL_read(ssl, said, sizeof(said) - 1);
+    said[got > 0 ? got : 0] = '\0';
+    cr_expect(strncmp(said, status, strlen(status)) == 0, "%s: %s", status, said);
+}
+
+/* OpenSSL keeps the error of a bad signature, and tells it for a connection that only has to wait.
+ * Method: one with a bad token stays, so nobody tidies up; another sends the beginning of a record,
+ * which was looked at when the first is answered again. */
+Test(https, a_bad_token_ends_nobody_elses_connection)
+{
+    char name[CERT_TEXT_BYTES], head[1024], zeroes[343];
+    run("openssl genrsa -out rsa.pem 2048 && openssl rsa -in rsa.pem -pubout -out public.pem");
+    snprintf(head, sizeof(head), "first.pem\nworkers = 1\nkey = RS256::%s/public.pem\n", dir.path);
+    settings(head);
+    start();
+    wait_log("serving");
+    SSL *innocent = open_ws(name), *stranger = SSL_new(context);
+    struct ws ws;
+    ws_connect(&ws, ports_get(LISTEN));
+    SSL_set_fd(stranger, ws.fd);
+    cr_assert_eq(SSL_connect(stranger), 1);
+
+    memset(zeroes, 'A', sizeof(zeroes) - 1);
+    zeroes[sizeof(zeroes) - 1] = '\0';
+    snprintf(head, sizeof(head),
+             "POST /v1/me.get HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n"
+             "Content-Type: application/json\r\nAuthorization: Bearer %s.%s.%s\r\n\r\n{}",
+             "eyJhbGciOiJSUzI1NiIsInR5cCI6IkpXVCJ9",        /* {"alg":"RS256","typ":"JWT"} */
+             "eyJzdWIiOiJhbGljZSIsImV4cCI6NDAwMDAwMDAwMH0", /* {"sub":"alice","exp":4000000000} */
+             zeroes);
+    cr_expect(lives(innocent));
+    answered(stranger, head, "HTTP/1.1 401 ");
+    SSL_set0_wbio(innocent, BIO_new(BIO_s_mem()));
+    cr_assert_eq(SSL_write(innocent, PING, PING_BYTES), PING_BYTES);
+    char *record;
+    long bytes = BIO_get_mem_data(SSL_get_wbio(innocent), &record);
+    cr_assert_eq(write(SSL_get_fd(innocent), record, 5), 5);
+    answered(stranger, "GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n", "HTTP/1.1 200 ");
+    cr_assert_eq(write(SSL_get_fd(innocent), record + 5, (size_t)bytes - 5), bytes - 5);
+    cr_expect(ponged(innocent));
+    close_ws(innocent);
+    close_ws(stranger);
+    SSL_CTX_free(context);
+}
+
+/* Nobody would get in: it does not start, and one line says why. */
+Test(https, what_is_wrong_with_it_is_told_at_the_start)
+{
+    static const char *const WRONG[][2] = {
+        {"nowhere.pem\n", "nowhere.pem: "},
+        {"ca.pem\n", "ca.pem: there is no private key in it"},
+        {"first.pem\ntls-key = %s/ca.key\n", "first.pem: this certificate and the key do not"},
+        {"ended.pem\n", "ended.pem: this certificate ended on "},
+        {"first.pem\nacme = /tmp\n", "acme needs http = HOST:80"},
+        {"first.pem\nhttp = localhost:{0}\n", "http needs an address of its own"},
+    };
+    make("ended", 3);
+    for (size_t i = 0; i < ARRAY_COUNT(WRONG); i++) {
+        char more[512];
+        const char *key = strstr(WRONG[i][0], "%s");
+        snprintf(more, sizeof(more), "%.*s%s%s", key == NULL ? 500 : (int)(key - WRONG[i][0]),
+                 WRONG[i][0], key == NULL ? "" : dir.path, key == NULL ? "" : key + 2);
+        settings(more);
+        start();
+        cr_expect_eq(end(), 2, "%s", more);
+        want(WRONG[i][1], "tail -n 1 log");
+    }
+}
+
+/* ---- the plain port ---- */
+
+Test(https, the_plain_port_sends_people_on_and_answers_challenges)
+{
+    char more[1024];
+    snprintf(more, sizeof(more), "later.pem\nhttp = localhost:{1}\nacme = %s/web\n", dir.path);
+    settings(more);
+    start();
+    wait_log("nobody can log in until there is a certificate");
+    wait_log("serving");
+    run("mkdir -p web/.well-known/acme-challenge && echo proof "
+        ">web/.well-known/acme-challenge/a-_1");
+    want("proof", "curl -sS http://localhost:{1}/.well-known/acme-challenge/a-_1");
+    want("HTTP/1.1 404", "curl -sSi http://localhost:{1}/.well-known/acme-challenge/b");
+    want("HTTP/1.1 404",
+         "curl -sSi --path-as-is "
+         "http://localhost:{1}/.well-known/acme-challenge/../../../secret");
+    want("HTTP/1.1 404", "curl -sSi http://localhost:{1}/.well-known/acme-challenge/%2e%2e%2fa");
+    make("later", 0);
+    kill(chatd, SIGHUP); /* As certbot's hook does. */
+    wait_log("a certificate is in use");
+    want("HTTP/1.1 308 ", "curl -sSi http://localhost:{1}/");
+    want("Location: https://localhost:{0}/a%20b?c=%64\r\n",
+         "curl -sSi 'http://localhost:{1}/a%20b?c=%64'");
+    want("ok", "curl -sSL --cacert ca.pem http://localhost:{1}/healthz");
+    want("Location: https://[::1]:{0}/\r\n", "curl -sSi -H 'Host: [::1]' http://localhost:{1}/");
+    want("HTTP/1.1 400 ", "curl -sSi -H 'Host: a/b' http://localhost:{1}/");
+    kill(chatd, SIGTERM);
+    cr_expect_eq(end(), 0);
+}

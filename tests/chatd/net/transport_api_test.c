@@ -1,0 +1,248 @@
+/* tests/chatd/net/transport_api_test.c -- what the transport does under /v1/: requests with a body,
+ * more than one on a socket, pages of other origins, event streams. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <sys/socket.h>
+
+#include "tests/chatd/net/transport_fixture.h"
+#include "tests/lib/ws.h"
+
+static struct fixture f; /* Each test runs in its own process. */
+static struct ws ws;
+static struct buf heard; /* All that the socket said and expect() did not take. */
+
+static void set_up(void)
+{
+    fixture_init(&f);
+}
+static void tear_down(void)
+{
+    ws_close(&ws);
+    fixture_stop(&f);
+    buf_free(&heard);
+}
+TestSuite(transport_api, .init = set_up, .fini = tear_down, .timeout = 120);
+
+/* Read until text comes, and forget all up to its end. */
+static void expect(const char *text)
+{
+    char bytes[4096];
+    for (;;) {
+        uint8_t *at = heard.len == 0 ? NULL : memmem(heard.data, heard.len, text, strlen(text));
+        if (at != NULL) {
+            size_t end = (size_t)(at - heard.data) + strlen(text);
+            memmove(heard.data, heard.data + end, heard.len - end);
+            heard.len -= end;
+            return;
+        }
+        ssize_t got = ws_waits(&ws, WS_WAIT_MS) ? recv(ws.fd, bytes, sizeof(bytes), 0) : 0;
+        cr_assert_gt(got, 0, "%s does not come after %.*s", text, (int)heard.len,
+                     (const char *)heard.data);
+        buf_put(&heard, bytes, (size_t)got);
+    }
+}
+
+static void ask(const char *text)
+{
+    ws_write(&ws, slice_str(text));
+}
+
+static int exchange(const char *text, struct buf *answer)
+{
+    return http_exchange(f.port, slice_str(text), answer);
+}
+
+#define POST(fields, body) "POST /v1/echo HTTP/1.1\r\nHost: x\r\n" fields "\r\n" body
+
+Test(transport_api, requests_follow_each_other_on_one_socket)
+{
+    fixture_start(&f);
+    ws_connect(&ws, f.port);
+    ask(POST("Content-Length: 5\r\nParley-Device: d1\r\n", "hello"));
+    expect("\r\n\r\npost d1||hello");
+    ask("GET /v1/echo?a=b%20c HTTP/1.1\r\nHost: x\r\n\r\n"); /* And three at once. */
+    ask(POST("Content-Length: 2\r\n", "{}") POST("Content-Length: 0\r\n", ""));
+    expect("\r\n\r\nget |a=b%20c|");
+    expect("\r\n\r\npost ||{}");
+    expect("\r\n\r\npost ||");
+    ask(POST("Connection: close\r\nContent-Length: 3\r\n", "end"));
+    expect("\r\nconnection: close\r\n");
+    expect("\r\n\r\npost ||end");
+    cr_expect(ws_ended(&ws));
+    cr_expect_eq(fixture_stats(&f).accepted, 1);
+}
+
+Test(transport_api, a_body_may_come_in_pieces)
+{
+    const char *request = POST("Content-Length: 9\r\n", "in pieces");
+    fixture_start(&f);
+    for (size_t cut = strlen(request) - 10; cut < strlen(request); cut++) {
+        ws_connect(&ws, f.port);
+        ws_write(&ws, (struct slice){request, cut});
+        fixture_stats(&f);
+        ask(request + cut);
+        expect("\r\n\r\npost ||in pieces");
+        ws_close(&ws);
+    }
+}
+
+Test(transport_api, a_client_that_waits_for_100_is_told_to_go_on)
+{
+    fixture_start(&f);
+    ws_connect(&ws, f.port);
+    ask("POST /v1/echo HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n");
+    expect("HTTP/1.1 100 Continue\r\n\r\n");
+    ask("hi");
+    expect("\r\n\r\npost ||hi");
+}
+
+Test(transport_api, what_is_no_good_is_refused_before_its_body_comes)
+{
+    static const struct {
+        const char *request;
+        int status;
+    } cases[] = {
+        {POST("", ""), 200}, /* None is none. */
+        {POST("Content-Length: 65537\r\n", ""), 413},
+        {POST("Content-Length: 99999999999999999999999\r\n", ""), 413},
+        {POST("Content-Length: 5\r\n", "hell"), 400},
+        {POST("Transfer-Encoding: chunked\r\n", "0\r\n\r\n"), 501},
+        {POST("Origin: https://evil.example\r\nContent-Length: 0\r\n", ""), 403},
+        {"OPTIONS /v1/echo HTTP/1.1\r\nHost: x\r\nOrigin: https://evil.example\r\n\r\n", 403},
+        {"POST /v2/echo HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n", 405},
+        {"PUT /v1/echo HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n", 405},
+        {"GET /v1/echo HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx", 413},
+    };
+    fixture_start(&f);
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        ws_connect(&ws, f.port);
+        ask(cases[i].request);
+        shutdown(ws.fd, SHUT_WR);
+        cr_expect_eq(http_answer(&ws, NULL), cases[i].status, "%s", cases[i].request);
+    }
+}
+
+Test(transport_api, a_body_that_never_ends_is_cut)
+{
+    f.config.limits.body_ms = 300;
+    f.config.limits.walk_ms = 50;
+    fixture_start(&f);
+    ws_connect(&ws, f.port);
+    ask(POST("Content-Length: 60000\r\n", ""));
+    while (!ws_waits(&ws, 20)) /* It never pauses. */
+        ask("x");
+    expect("HTTP/1.1 408 ");
+    expect("the request took too long");
+}
+
+Test(transport_api, a_socket_that_brings_nothing_more_is_closed)
+{
+    f.config.limits.idle_ms = 100;
+    f.config.limits.walk_ms = 50;
+    fixture_start(&f);
+    ws_connect(&ws, f.port);
+    ask(POST("Content-Length: 0\r\n", ""));
+    expect("post ||");
+    cr_expect(ws_ended(&ws));
+}
+
+Test(transport_api, pages_of_allowed_origins_may_read_answers)
+{
+    static const char *const ORIGINS[] = {"https://chat.example"};
+    struct buf answer = {.data = NULL};
+    f.config.origins = ORIGINS;
+    f.config.origins_count = 1;
+    fixture_start(&f);
+    cr_expect_eq(exchange("OPTIONS /v1/send HTTP/1.1\r\nHost: x\r\nConnection: close\r\nOrigin: "
+                          "https://chat.example\r\nAccess-Control-Request-Method: POST\r\n\r\n",
+                          &answer),
+                 204);
+    buf_u8(&answer, 0);
+    const char *text = (const char *)answer.data;
+    cr_expect_not_null(strstr(text, "\r\naccess-control-allow-origin: https://chat.example\r\n"));
+    cr_expect_not_null(strstr(text, "access-control-allow-headers: authorization,"));
+    cr_expect_not_null(strstr(text, "\r\nvary: origin\r\n"));
+    buf_free(&answer);
+}
+
+/* ---- event streams ---- */
+
+#define STREAM(says) "GET /v1/stream?" says " HTTP/1.1\r\nHost: x\r\n\r\n"
+
+Test(transport_api, a_stream_says_what_a_connection_is_sent)
+{
+    fixture_start(&f);
+    ws_connect(&ws, f.port);
+    ask(STREAM("hello"));
+    expect("\r\ncontent-type: text/event-stream\r\n");
+    expect("\r\n\r\ndata: hello\n\nid: 1.2\n\n");
+    cr_expect_eq(fixture_conns(&f), 1);
+    ask("whatever it sends is thrown away");
+    fixture_stats(&f);
+    ws_close(&ws);
+    cr_expect(fixture_closed(&f, 1));
+}
+
+Test(transport_api, the_end_of_a_stream_is_told)
+{
+    fixture_start(&f);
+    ws_connect(&ws, f.port);
+    ask(STREAM("close"));
+    expect("event: close\ndata: {\"code\":4510,\"reason\":\"as asked\"}\n\n");
+    cr_expect(ws_ended(&ws));
+    cr_expect(fixture_closed(&f, 1));
+}
+
+Test(transport_api, a_quiet_stream_says_that_it_is_alive)
+{
+    f.config.limits.ping_ms = 50;
+    f.config.limits.silent_ms = 150;
+    f.config.limits.walk_ms = 10;
+    fixture_start(&f);
+    ws_connect(&ws, f.port);
+    ask(STREAM("hello"));
+    for (int i = 0; i < 8; i++) /* Longer than a WebSocket may be silent. */
+        expect("data: {}\n\n");
+    cr_expect_eq(fixture_stats(&f).silent, 0);
+}
+
+/* All that could be queued comes, and then the connection is not blocked any more. */
+Test(transport_api, a_slow_reader_of_a_stream_gets_all_of_it)
+{
+    char text[32];
+    fixture_start(&f);
+    ws_connect_small(&ws, f.port);
+    ask(STREAM("flood"));
+    fixture_stats(&f);
+    while (fixture_conns(&f) == 0)
+        fixture_pause(5);
+    cr_expect(f.blocked);
+    for (unsigned i = 0; i < f.flooded; i++) {
+        snprintf(text, sizeof(text), "data: %u", i);
+        expect(text);
+    }
+    expect("id: 1.2\n\n");
+    fixture_stats(&f);
+    cr_expect_eq(f.unblocked, 1);
+}
+
+Test(transport_api, a_stream_that_takes_nothing_is_killed)
+{
+    f.config.limits.stall_ms = 300;
+    f.config.limits.walk_ms = 50;
+    fixture_start(&f);
+    ws_connect_small(&ws, f.port);
+    ask(STREAM("flood"));
+    cr_expect(fixture_closed(&f, 1));
+    cr_expect_eq(fixture_stats(&f).stalled, 1);
+}
+
+Test(transport_api, streams_end_with_the_transport)
+{
+    fixture_start(&f);
+    ws_connect(&ws, f.port);
+    ask(STREAM("hello"));
+    expect("data: hello");
+    fixture_stop(&f);
+    cr_expect_eq(f.closed, 1);
+}

@@ -1,0 +1,76 @@
+/* tests/chatd/proto/value_test.c -- our reader of JSON takes what jansson takes, and finds the
+ * same. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+
+#include "log/base/codec.h"
+#include "tests/chatd/proto/value_same.h"
+
+static struct buf text;
+static unsigned counts[THEY_DIFFER + 1];
+static void tear_down(void)
+{
+    buf_free(&text);
+}
+TestSuite(value, .fini = tear_down, .timeout = 60);
+
+static enum likeness judge(struct slice what)
+{
+    enum likeness likeness = value_same(what);
+    counts[likeness]++;
+    if (likeness == THEY_DIFFER) cr_assert_fail("%.*s", (int)what.len, (const char *)what.data);
+    return likeness;
+}
+
+/* Each is one byte away from many edges of the grammar. */
+static const char *const SOUND[] = {
+    "{\"i\":7,\"send\":{\"k\":\"\",\"b\":{\"k\":[]}}}",
+    " [ null , true,false , {\t} ,\r\n[ 1 ] ] ",
+    "[0,-0,10,-1.5,2e3,0.1E-2,1e+308,1e-999]",
+    "[9223372036854775807,-9223372036854775808]",
+    "[\"\\\"\\\\\\/\\b\\f\\n\\r\\t \x7f\"]",
+    "[\"\\u0000\\u007f\\u0080\\u07FF\\u0800\\uffff\"]",
+    "[\"\\ud7ff\\ud800\\udc00\\uDBFF\\uDFFF\\ue000\"]",
+    "[\"\xc2\x80\xe0\xa0\x80\\n\xed\x9f\xbf\xf0\x90\x80\x80\xf4\x8f\xbf\xbf\"]",
+    "{\"a\":1,\"\\u0062\":2,\"\\u0001\":3,\"ab\":4,\"\":5}",
+};
+
+/* At each place, each byte is put in, and in place of what is there; that is left out; and the text
+ * ends there. */
+Test(value, every_change_of_one_byte_is_judged_as_jansson_judges_it)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(SOUND); i++) {
+        struct slice sound = slice_str(SOUND[i]);
+        cr_assert_eq(judge(sound), BOTH_READ, "%s", SOUND[i]);
+        for (size_t at = 0; at < sound.len; at++) {
+            judge((struct slice){sound.data, at});
+            for (unsigned change = 0; change <= 2 * 256; change++) {
+                size_t rest = at + (change >= 256);
+                text.len = 0;
+                buf_put(&text, sound.data, at);
+                if (change < 2 * 256) buf_u8(&text, (uint8_t)change);
+                buf_put(&text, SOUND[i] + rest, sound.len - rest);
+                judge(buf_bytes(&text));
+            }
+        }
+    }
+    cr_expect_gt(counts[BOTH_READ], 5000);
+    cr_expect_gt(counts[BOTH_REFUSE], 5000);
+}
+
+/* Few keys are compared, many are sorted. The last key is new, or that of each other member. */
+Test(value, a_key_that_comes_twice_is_found_among_few_and_many)
+{
+    for (int count = 1; count < 40; count++)
+        for (int last = 0; last <= count; last++) {
+            char member[32];
+            text.len = 0;
+            for (int i = 0; i <= count; i++) {
+                snprintf(member, sizeof(member), "%c\"%d\":{}", i == 0 ? '{' : ',',
+                         i < count ? i : last);
+                buf_put(&text, member, strlen(member));
+            }
+            buf_u8(&text, '}');
+            cr_assert_eq(judge(buf_bytes(&text)), last == count ? BOTH_READ : BOTH_REFUSE);
+        }
+}

@@ -1,0 +1,74 @@
+/* tests/chatd/proto/words_test.c -- what text is found by. */
+#include <criterion/criterion.h>
+#include <stdlib.h>
+
+#include "chatd/proto/words.h"
+
+static void expect_words(const char *text, const char *folded)
+{
+    struct words words;
+    words_of(slice_str(text), &words);
+    cr_expect(slice_equal(buf_bytes(&words.text), slice_str(folded)), "%s: %.*s", text,
+              (int)words.text.len, (char *)words.text.data);
+    words_free(&words);
+}
+
+Test(words, case_accents_and_punctuation_do_not_count)
+{
+    expect_words("The Caf\u00e9, Z\u00fcrich!", "the cafe zurich");
+    expect_words("Cafe\u0301", "cafe");
+    expect_words("  C++ / C#  2026 ", "c c 2026");
+    expect_words("\u041f\u0418\u041a\u041d\u0418\u041a \u0435\u0449\u0451",
+                 "\u043f\u0438\u043a\u043d\u0438\u043a \u0435\u0449\u0435");
+    expect_words("\U0001f389 Party \u2014 now", "party now");
+    expect_words("Stra\u00dfe STRASSE", "strasse strasse");
+    expect_words(
+        "\u03a3\u03af\u03c3\u03c5\u03c6\u03bf\u03c2 \u03a3\u038a\u03a3\u03a5\u03a6\u039f\u03a3",
+        "\u03c3\u03b9\u03c3\u03c5\u03c6\u03bf\u03c3 \u03c3\u03b9\u03c3\u03c5\u03c6\u03bf\u03c3");
+    expect_words("", "");
+    expect_words("...", "");
+}
+
+Test(words, each_chinese_character_is_a_word)
+{
+    expect_words("\u6771\u4eac\u65c5\u884c 2026", "\u6771 \u4eac \u65c5 \u884c 2026");
+}
+
+Test(words, bad_utf_8_parts_words)
+{
+    expect_words(
+        "a\xff"
+        "b\xc3",
+        "a b");
+    expect_words("a\xf0\x9f", "a");
+}
+
+Test(words, there_is_a_limit_to_their_number_and_length)
+{
+    struct words words;
+    char text[600];
+    memset(text, 'x', sizeof(text));
+    for (size_t i = 1; i < sizeof(text) / 2; i += 2)
+        text[i] = ' ';
+    words_of((struct slice){text, sizeof(text)}, &words);
+    cr_expect_eq(words.count, WORDS_MAX);
+    words_free(&words);
+    memset(text, 'x', sizeof(text));
+    words_of((struct slice){text, sizeof(text)}, &words);
+    cr_expect_eq(words.count, 1);
+    cr_expect_eq(words.at[0].len, WORD_BYTES_MAX);
+    words_free(&words);
+}
+
+Test(words, a_word_is_found_by_how_it_begins)
+{
+    struct words words;
+    unsigned first = 0;
+    words_of(slice_str("Sunday picnic"), &words);
+    cr_expect(words_begin(&words, slice_str("pic"), &first));
+    cr_expect_eq(first, 1);
+    cr_expect(words_begin(&words, slice_str(""), &first));
+    cr_expect_eq(first, 0);
+    cr_expect_not(words_begin(&words, slice_str("nic"), &first));
+    words_free(&words);
+}

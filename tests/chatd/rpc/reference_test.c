@@ -1,0 +1,637 @@
+/* tests/chatd/rpc/reference_test.c -- PROTOCOL.md says what the operation table says, and the table
+ * says what a real cluster takes, answers and pushes. */
+#include <criterion/criterion.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/rpc/ops.h"
+#include "tests/chatd/lib/authenticator.h"
+#include "tests/chatd/lib/browser.h"
+#include "tests/chatd/lib/receiver.h"
+
+TestSuite(reference, .timeout = 120);
+
+static char *page_read(void)
+{
+    FILE *file = fopen(PARLEY_SOURCE "/chatd/PROTOCOL.md", "re");
+    cr_assert_not_null(file);
+    char *text = mem_zero(1 << 17);
+    cr_assert_lt(fread(text, 1, (1 << 17) - 1, file), (1 << 17) - 1);
+    fclose(file);
+    return text;
+}
+
+Test(reference, the_page_ends_with_what_the_table_says)
+{
+    char *page = page_read();
+    struct buf text = {0};
+    ops_reference(&text);
+    const char *chapter = strstr(page, "## Operations\n\n");
+    cr_assert_not_null(chapter);
+    chapter += strlen("## Operations\n\n");
+    cr_expect_eq(strlen(chapter), text.len, "chatd --protocol prints the chapters anew");
+    cr_expect(strncmp(chapter, (const char *)text.data, text.len) == 0);
+    buf_free(&text);
+    free(page);
+}
+
+Test(reference, the_page_tells_each_error_and_whether_to_retry)
+{
+    char *page = page_read(), row[64];
+    for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++) {
+        snprintf(row, sizeof(row), "\n| %d `%s` | %s |", fault_code(kind), fault_name(kind),
+                 fault_retry(kind) ? "yes" : "no");
+        cr_expect_not_null(strstr(page, row), "%s", row);
+    }
+    free(page);
+}
+
+Test(reference, the_answers_in_the_page_have_the_fields_below_them)
+{
+    size_t count;
+    const struct op_row *rows = op_rows(&count);
+    for (size_t i = 0; i < count; i++) {
+        json_t *told = json_loads(rows[i].answer, 0, NULL);
+        cr_assert_not_null(told, "%s", rows[i].answer);
+        expect_fields(told, rows[i].answers, rows[i].name);
+        json_decref(told);
+    }
+}
+
+/* ---- on a cluster ---- */
+
+static struct cluster cluster = {.search = true}; /* Each test runs in its own process. */
+static struct talker alice, bob, zoe; /* Zoe has an account; the others come by tokens. */
+static char *token, group[64], file[64], account[64]; /* Zoe's. */
+static char bot[64] = "bot:abcdefghijklmno", suspended[64] = "bot:abcdefghijklmno", site[64];
+static int asked = 100;
+
+static struct receiver receiver; /* Asked by a slash command. */
+
+static struct receiver pages, pictures; /* Asked for a preview. */
+
+static void serve_site(void)
+{
+    static char page[512];
+    receiver_open(&pictures);
+    receiver_serve(&pictures, "GIF89a");
+    snprintf(page, sizeof(page),
+             "<title>a</title><meta name=description content=b><meta property=og:site_name "
+             "content=c><meta property=og:image content='http://127.0.0.1:%u/'>",
+             pictures.port);
+    receiver_open(&pages);
+    receiver_serve(&pages, page);
+    snprintf(site, sizeof(site), "http://127.0.0.1:%u/", pages.port);
+}
+
+static void set_up(void)
+{
+    char *out = NULL;
+    serve_site();
+    cluster_set_up(&cluster, 1, 1);
+    receiver_open(&receiver);
+    receiver_serve(&receiver, "{\"text\":\"web is on its way\"}");
+    cr_assert_eq(cluster_parley(&cluster, &out, "user role alice admin"), 0, "%s", out);
+    free(out);
+    token = cluster_token(&cluster, "alice");
+    alice.user = "alice";
+    ws_open(&alice.ws, cluster_front(&cluster, 1));
+    connect_as(&bob, &cluster, "bob", "d1", 1);
+    struct browser browser = {.cluster = &cluster};
+    char *code = invite(&browser, "");
+    cr_assert_eq(join(&browser, code, "Zoe", ""), 200);
+    snprintf(account, sizeof(account), "%s", said(&browser, "user"));
+    cr_assert_eq(come(&browser, &zoe, browser.cookie, 1), 0);
+    browser_close(&browser);
+    free(code);
+}
+static void tear_down(void)
+{
+    free(token);
+    ws_close(&alice.ws);
+    ws_close(&bob.ws);
+    ws_close(&zoe.ws);
+    cluster_tear_down(&cluster);
+}
+TestSuite(examples, .init = set_up, .fini = tear_down, .timeout = 120);
+
+/* What the examples leave open. */
+static json_t *fill(const char *example)
+{
+    static const char *const NAMES[] = {"<JWT>",   "<CHAT>",      "<USER>",
+                                        "<GROUP>", "<FILE>",      "<ACCOUNT>",
+                                        "<BOT>",   "<SUSPENDED>", "https://example.org/ferry"};
+    const char *values[] = {token,   "d/alice/bob", "bob",     group, file,
+                            account, bot,           suspended, site};
+    struct buf out = {0};
+    while (*example != '\0') {
+        size_t i = 0;
+        while (i < ARRAY_COUNT(NAMES) && strncmp(example, NAMES[i], strlen(NAMES[i])) != 0)
+            i++;
+        if (i < ARRAY_COUNT(NAMES)) {
+            buf_put(&out, values[i], strlen(values[i]));
+            example += strlen(NAMES[i]);
+        } else {
+            buf_u8(&out, (uint8_t)*example++);
+        }
+    }
+    json_t *args = json_loadb((const char *)out.data, out.len, 0, NULL);
+    cr_assert_not_null(args);
+    buf_free(&out);
+    return args;
+}
+
+/* The answer to name with args, which are decrefed. */
+static json_t *ask(struct talker *who, const char *name, json_t *args)
+{
+    json_t *request = json_pack("{s:i, s:o}", "i", ++asked, name, args);
+    char *text = json_dumps(request, JSON_COMPACT);
+    ws_send(&who->ws, text);
+    free(text);
+    json_decref(request);
+    return answer(who, asked);
+}
+
+/* Its ok, compared with the table. */
+static json_t *ask_ok(struct talker *who, const char *name, json_t *args)
+{
+    json_t *tree = ask(who, name, args), *ok = json_object_get(tree, "ok");
+    char *text = json_dumps(tree, 0);
+    cr_assert_not_null(ok, "%s: %s", name, text);
+    expect_fields(ok, op_row_find(name)->answers, name);
+    json_incref(ok);
+    json_decref(tree);
+    free(text);
+    return ok;
+}
+
+/* The answer in the page has the same members as the real one. */
+static void expect_alike(const struct op_row *row, json_t *ok)
+{
+    const char *key;
+    json_t *value, *told = json_loads(row->answer, 0, NULL);
+    cr_expect_eq(json_object_size(told), json_object_size(ok), "%s", row->name);
+    json_object_foreach(ok, key, value)
+        cr_expect_not_null(json_object_get(told, key), "%s.%s", row->name, key);
+    json_decref(told);
+}
+
+/* What a browser would say, on the page that Zoe's connection comes from. */
+static void make_passkey(json_t *args)
+{
+    struct browser browser = {.cluster = &cluster};
+    struct authenticator phone;
+    struct spoken spoken;
+    char origin[64];
+    cr_assert_eq(post(&browser, 1, "challenge", ""), 200);
+    snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", cluster_front(&cluster, 1));
+    const struct ceremony new = {.type = "webauthn.create",
+                                 .origin = origin,
+                                 .host = "127.0.0.1",
+                                 .challenge = said(&browser, "challenge"),
+                                 .flags = PERSON_VERIFIED};
+    authenticator_open(&phone, "phone");
+    authenticator_speak(&phone, &new, &spoken);
+    json_object_set_new(args, "client", json_string(spoken.client));
+    json_object_set_new(args, "data", json_string(spoken.data));
+    authenticator_close(&phone);
+    browser_close(&browser);
+}
+
+/* The index is a moment behind. */
+static void await_found(void)
+{
+    json_t *ok = NULL;
+    for (int tries = 0; json_array_size(json_object_get(ok, "hits")) == 0; tries++) {
+        cr_assert_lt(tries, 1000);
+        json_decref(ok);
+        poll(NULL, 0, 20);
+        ok = ask_ok(&alice, "find", fill(op_row_find("find")->example));
+    }
+    json_decref(ok);
+}
+
+static void add_command(void)
+{
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out,
+                                "command add deploy SERVICE --to http://127.0.0.1:%u/ --chat %s",
+                                receiver.port, group),
+                 0, "%s", out);
+    free(out);
+}
+
+/* Bob makes a bot while he is an administrator, and then stops being one. */
+static void suspend_bot(void)
+{
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "user role bob admin"), 0, "%s", out);
+    free(out);
+    json_t *ok = ask_ok(&bob, "bot.add", json_pack("{s:s}", "name", "Orphan"));
+    snprintf(suspended, sizeof(suspended), "%s", json_string_value(json_object_get(ok, "u")));
+    json_decref(ok);
+    cr_assert_eq(cluster_parley(&cluster, &out, "user role bob member"), 0, "%s", out);
+    free(out);
+    ok = ask_ok(&alice, "user.get", json_pack("{s:s}", "user", suspended));
+    cr_expect(json_is_true(json_object_get(ok, "suspended")));
+    json_decref(ok);
+}
+
+/* Bob makes a webhook in a group that he then leaves to Alice. */
+static void adopt_webhook(void)
+{
+    json_t *made =
+        ask_ok(&bob, "chat.new", json_pack("{s:s, s:[s]}", "key", "k", "users", "alice"));
+    json_t *chat = json_object_get(made, "c");
+    json_t *hook = ask_ok(&bob, "hook.new", json_pack("{s:O, s:s}", "c", chat, "name", "Orphan"));
+    json_decref(ask_ok(&bob, "chat.owner", json_pack("{s:O, s:s}", "c", chat, "user", "alice")));
+    json_decref(ask_ok(&bob, "chat.leave", json_pack("{s:O}", "c", chat)));
+    json_decref(ask_ok(&alice, "bot.adopt",
+                       json_pack("{s:O, s:O}", "c", chat, "user", json_object_get(hook, "u"))));
+    json_decref(hook);
+    json_decref(made);
+}
+
+/* Alice runs all of them, in the table's order, but for those that are about an account. */
+static void run_examples(void)
+{
+    size_t count;
+    const struct op_row *rows = op_rows(&count);
+    for (size_t i = 0; i < count; i++) {
+        bool own =
+            strncmp(rows[i].name, "me.pass", 7) == 0 || strcmp(rows[i].name, "me.sessions") == 0;
+        if (strcmp(rows[i].name, "bot.adopt") == 0) suspend_bot();
+        json_t *args = fill(rows[i].example);
+        if (strcmp(rows[i].name, "me.passkey.new") == 0) make_passkey(args);
+        if (strcmp(rows[i].name, "find") == 0) await_found();
+        if (strcmp(rows[i].name, "command") == 0) add_command();
+        json_t *ok = ask_ok(own ? &zoe : &alice, rows[i].name, args);
+        expect_alike(&rows[i], ok);
+        if (strcmp(rows[i].name, "chat.new") == 0)
+            snprintf(group, sizeof(group), "%s", json_string_value(json_object_get(ok, "c")));
+        if (strcmp(rows[i].name, "bot.add") == 0)
+            snprintf(bot, sizeof(bot), "%s", json_string_value(json_object_get(ok, "u")));
+        if (strcmp(rows[i].name, "file.new") == 0)
+            snprintf(file, sizeof(file), "%s", json_string_value(json_object_get(ok, "id")));
+        json_decref(ok);
+    }
+    adopt_webhook();
+}
+
+/* A value of another type than the field's, or larger than its limit. */
+static json_t *wrong_for(const struct field *field)
+{
+    static char text[BODY_BYTES_MAX + 1];
+    static const char *const STRINGS[] = {"string", "chat", "user", "device"};
+    for (size_t i = 0; i < ARRAY_COUNT(STRINGS); i++)
+        if (strcmp(field->type, STRINGS[i]) == 0) return json_integer(7);
+    if (strcmp(field->type, "object") != 0) return json_string("x");
+    memset(text, 'x', field->max);
+    text[field->max] = '\0';
+    return json_pack("{s:s}", "x", text);
+}
+
+/* Why a request is refused, and a space; "" when it is not. Each hello has a connection of its own.
+ */
+static void refusal(const struct op_row *row, json_t *args, char msg[FAULT_MSG_BYTES])
+{
+    struct talker visitor = {.user = "visitor"};
+    bool hello = strcmp(row->name, "hello") == 0;
+    if (hello) ws_open(&visitor.ws, cluster_front(&cluster, 1));
+    json_t *tree = ask(hello ? &visitor : &alice, row->name, args);
+    json_t *text = json_object_get(json_object_get(tree, "err"), "msg");
+    msg[0] = '\0';
+    if (text != NULL) snprintf(msg, FAULT_MSG_BYTES, "%s ", json_string_value(text));
+    json_decref(tree);
+    if (hello) ws_close(&visitor.ws);
+}
+
+static void check_field(const struct op_row *row, const struct field *field)
+{
+    char msg[FAULT_MSG_BYTES], limit[24], where[64];
+    snprintf(where, sizeof(where), "%s.%s", row->name, field->name);
+    json_t *args = fill(row->example);
+    json_object_set_new(args, field->name, wrong_for(field));
+    refusal(row, args, msg);
+    snprintf(limit, sizeof(limit), " %llu ", (unsigned long long)field->max);
+    cr_expect_eq(strncmp(msg, field->name, strlen(field->name)), 0, "%s: %s", where, msg);
+    if (field->max > 0) cr_expect_not_null(strstr(msg, limit), "%s: %s", where, msg);
+
+    args = fill(row->example);
+    json_object_del(args, field->name);
+    refusal(row, args, msg);
+    bool missing = strstr(msg, " is missing") != NULL;
+    cr_expect_eq(missing, field->presence == ARG_REQUIRED, "%s: %s", where, msg);
+}
+
+/* Not so: v is judged as a whole, and one field is there for old clients' sake. */
+static bool peculiar(const struct field *field)
+{
+    return strcmp(field->name, "v") == 0 || strcmp(field->means, "ignored") == 0;
+}
+
+Test(examples, fields_have_the_type_and_the_limit_that_the_page_tells)
+{
+    size_t count;
+    const struct op_row *rows = op_rows(&count);
+    run_examples();
+    for (size_t i = count; i-- > 0;) /* hello last: it takes the place of Alice's connection. */
+        for (const struct field *field = rows[i].fields; field->name != NULL; field++)
+            if (!peculiar(field)) check_field(&rows[i], field);
+}
+
+/* ---- all that is told is heard ---- */
+
+static const struct field *field_of(const char *object, const char *name)
+{
+    size_t count;
+    const struct op_object *at = op_objects(&count);
+    while (strcmp(at->name, object) != 0)
+        at++;
+    const struct field *field = at->fields;
+    while (strcmp(field->name, name) != 0)
+        field++;
+    return field;
+}
+
+/* Pushes come in no certain order: it may have been heard meanwhile. */
+static void hear_push(struct talker *who, const char *name)
+{
+    if (!field_heard(field_of("push", name))) json_decref(hear(who, name));
+}
+
+/* Carol's token expires within a minute, and she asks for a chat of others. */
+static void hear_carol(void)
+{
+    struct talker carol = {.user = "carol"};
+    char *brief = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &brief, "token carol --ttl 50"), 0);
+    brief[strcspn(brief, "\n")] = '\0';
+    ws_open(&carol.ws, cluster_front(&cluster, 1));
+    say(&carol,
+        "{\"i\":1,\"hello\":{\"v\":[1,1],\"tok\":\"%s\",\"dev\":\"d1\","
+        "\"pos\":{\"d/alice/bob\":0}}}",
+        brief);
+    free(brief);
+    hear_push(&carol, "exp");
+    hear_push(&carol, "closed");
+    ws_close(&carol.ws);
+}
+
+#define INBOX "{\"i\":1,\"inbox\":{}}\n"
+
+/* A gap, a version that is not the latest, and one request more than may wait. */
+static void hear_refusals(void)
+{
+    json_decref(
+        ask(&alice, "send",
+            json_pack("{s:s, s:i, s:s, s:{}}", "c", "d/alice/bob", "n", 9, "k", "msg", "b")));
+    json_decref(ask(&bob, "chat.set", /* Alice left it to him. */
+                    json_pack("{s:s, s:s, s:i}", "c", group, "title", "x", "if_ver", 1)));
+    say(&alice, INBOX INBOX INBOX INBOX INBOX INBOX INBOX INBOX INBOX);
+    json_decref(hear(&alice, "err"));
+}
+
+/* Two open groups, and room for one in the answer; a chat that is muted until 2100. */
+static void hear_groups(void)
+{
+    json_decref(ask_ok(&alice, "chat.new",
+                       json_pack("{s:s, s:s, s:{s:s}}", "key", "second", "title", "Picnic, too",
+                                 "settings", "join", "open")));
+    json_decref(ask_ok(&alice, "chat.find", json_pack("{s:s, s:i}", "q", "picnic", "limit", 1)));
+    json_decref(ask_ok(&alice, "chat.mine",
+                       json_pack("{s:s, s:I, s:s}", "c", "d/alice/bob", "mute",
+                                 (json_int_t)4102444800000, "rule", "all")));
+    json_decref(ask_ok(&alice, "inbox", json_object()));
+}
+
+/* Two who have names, and room for one in the answer. */
+static void hear_people(void)
+{
+    json_decref(ask_ok(&alice, "me.set", json_pack("{s:s}", "name", "Alice")));
+    json_decref(ask_ok(&bob, "me.set", json_pack("{s:s}", "name", "Bob")));
+    json_decref(ask_ok(&alice, "user.find", json_pack("{s:i}", "limit", 1)));
+}
+
+/* She was silenced by the example. */
+static void hear_mallory(void)
+{
+    struct talker mallory;
+    connect_as(&mallory, &cluster, "mallory", "d1", 1);
+    say(&mallory, "{\"i\":2,\"chat.new\":{\"key\":\"k\"}}");
+    expect_err(&mallory, 2, 423, "MUTED");
+    ws_close(&mallory.ws);
+}
+
+/* One that the chat has already. */
+static void hear_files(void)
+{
+    static const char SHA[] = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+    for (int i = 0; i < 2; i++)
+        json_decref(
+            ask_ok(&alice, "file.new",
+                   json_pack("{s:s, s:i, s:s}", "c", "d/alice/bob", "size", 0, "sha256", SHA)));
+}
+
+static void hear_imported(void)
+{
+    json_decref(
+        ask_ok(&alice, "send",
+               json_pack("{s:s, s:i, s:s, s:{}}", "c", "d/alice/erin", "n", 1, "k", "msg", "b")));
+    put_imported(&cluster, "d/alice/erin", "alice", "long ago", 1000);
+    json_decref(ask_ok(&alice, "hist", json_pack("{s:s}", "c", "d/alice/erin")));
+}
+
+/* One that was closed, and more than one page. */
+static void hear_reports(void)
+{
+    json_decref(ask_ok(&alice, "reports", json_pack("{s:i}", "limit", 1)));
+    json_decref(ask_ok(&alice, "audit", json_pack("{s:i}", "limit", 1)));
+}
+
+static void hear_invites(void)
+{
+    json_t *made = ask_ok(&alice, "chat.new", json_pack("{s:s}", "key", "team"));
+    const char *team = json_string_value(json_object_get(made, "c"));
+    json_decref(ask_ok(&alice, "invite.new",
+                       json_pack("{s:s, s:s, s:s}", "c", team, "rank", "admin", "note", "x")));
+    json_decref(ask_ok(&alice, "invites", json_object()));
+    json_decref(made);
+}
+
+/* A message that is edited, pinned, answered in its thread, and has more reactions than are
+ * counted; and one that is deleted. */
+static void hear_fold(void)
+{
+    enum { REACTIONS = 30 };
+    static char filler[30000];
+    static const char *const sends[] = {
+        "\"k\":\"msg\",\"b\":{},\"ment\":[\"dave\"],\"media\":[{}]",
+        "\"k\":\"msg\",\"b\":{},\"th\":1",
+        "\"k\":\"edit\",\"b\":{},\"re\":1",
+        "\"k\":\"pin\",\"re\":1",
+        "\"k\":\"msg\",\"b\":{}",
+        "\"k\":\"del\",\"re\":5",
+        "\"k\":\"msg\",\"fwd\":{\"c\":\"d/alice/dave\",\"s\":1}",
+        "\"k\":\"msg\",\"fwd\":{\"c\":\"d/alice/dave\",\"s\":1}",
+        "\"k\":\"edit\",\"b\":{},\"re\":8",
+    };
+    int n = 0;
+    memset(filler, 'x', sizeof(filler) - 1);
+    for (size_t i = 0; i < ARRAY_COUNT(sends) + REACTIONS; i++) {
+        if (i < ARRAY_COUNT(sends))
+            say(&alice, "{\"i\":90,\"send\":{\"c\":\"d/alice/dave\",\"n\":%d,%s}}", ++n, sends[i]);
+        else
+            say(&alice,
+                "{\"i\":90,\"send\":{\"c\":\"d/alice/dave\",\"n\":%d,\"k\":\"react\",\"re\":1,"
+                "\"b\":{\"e\":\"%d\",\"more\":\"%s\"}}}",
+                ++n, (int)i, filler);
+        expect_ok(&alice, 90);
+    }
+    json_t *ask_fold = json_pack("{s:s, s:b, s:i}", "c", "d/alice/dave", "fold", 1, "from", 5);
+    json_decref(ask_ok(&alice, "hist", ask_fold));
+    ask_fold = json_pack("{s:s, s:b}", "c", "d/alice/dave", "fold", 1);
+    json_decref(ask_ok(&alice, "hist", ask_fold));
+    json_decref(ask_ok(&alice, "hist", json_pack("{s:s, s:i}", "c", "d/alice/dave", "th", 1)));
+}
+
+/* What was pinned there; two threads that she follows, and room for one in the answer. */
+static void hear_threads(void)
+{
+    json_decref(ask_ok(&alice, "pins", json_pack("{s:s}", "c", "d/alice/dave")));
+    for (int thread = 1; thread <= 7; thread += 6)
+        json_decref(
+            ask_ok(&alice, "chat.thread",
+                   json_pack("{s:s, s:i, s:b}", "c", "d/alice/dave", "th", thread, "follow", 1)));
+    json_decref(ask_ok(&alice, "threads", json_pack("{s:i}", "limit", 1)));
+}
+
+/* The mark of a member who cannot read the beginning of a group. */
+static void hear_late_member(void)
+{
+    json_t *made = ask_ok(&alice, "chat.new", json_pack("{s:s}", "key", "late"));
+    json_t *chat = json_object_get(made, "c");
+    json_decref(ask_ok(&alice, "chat.add", json_pack("{s:O, s:[s]}", "c", chat, "users", "dave")));
+    json_decref(ask_ok(&alice, "open", json_pack("{s:O}", "c", chat)));
+    json_decref(made);
+}
+
+/* She begins a group's call, and stays in it. */
+static void hear_call(void)
+{
+    json_t *made = ask_ok(&alice, "chat.new", json_pack("{s:s}", "key", "standup"));
+    json_decref(ask_ok(&alice, "call.join", json_pack("{s:O}", "c", json_object_get(made, "c"))));
+    hear_push(&alice, "call");
+    while (!field_heard(field_of("caller", "u")))
+        json_decref(hear(&alice, "call"));
+    json_decref(ask_ok(&alice, "inbox", json_object()));
+    json_decref(made);
+}
+
+/* What was said in a thread there, once the index has it; and room for one in the answer. */
+static void hear_hits(void)
+{
+    for (int tries = 0; !field_heard(field_of("hit", "th")); tries++) {
+        cr_assert_lt(tries, 1000);
+        if (tries > 0) poll(NULL, 0, 20);
+        json_decref(
+            ask_ok(&alice, "find", json_pack("{s:s, s:s}", "c", "d/alice/dave", "u", "alice")));
+    }
+    json_decref(
+        ask_ok(&alice, "find",
+               json_pack("{s:s, s:s, s:i}", "c", "d/alice/dave", "u", "alice", "limit", 1)));
+}
+
+/* Watch Bob anew until this is told of him: at once, or by the push that comes else. */
+static void hear_presence(const char *name)
+{
+    const char *example = op_row_find("pres.watch")->example;
+    while (!field_heard(field_of("presence", name))) {
+        json_decref(ask_ok(&alice, "pres.unwatch", fill(example)));
+        json_t *ok = ask_ok(&alice, "pres.watch", fill(example));
+        if (json_array_size(json_object_get(ok, "states")) == 0) json_decref(hear(&alice, "pres"));
+        json_decref(ok);
+    }
+}
+
+/* Bob writes, reads and types, while Alice looks on. */
+static void hear_bob(void)
+{
+    json_decref(ask_ok(&alice, "open", json_pack("{s:s, s:i}", "c", "d/alice/bob", "from", 0)));
+    json_decref(ask_ok(&bob, "send", fill(op_row_find("send")->example)));
+    json_decref(
+        ask_ok(&bob, "send",
+               json_pack("{s:s, s:i, s:s, s:i}", "c", "d/alice/bob", "n", 2, "k", "pin", "re", 1)));
+    json_decref(ask_ok(&bob, "mark", json_pack("{s:s, s:i}", "c", "d/alice/bob", "read", 1)));
+    say(&bob, "{\"note\":{\"c\":\"d/alice/bob\",\"k\":\"typing\",\"b\":{\"for\":\"you\"}}}");
+    say(&bob, "{\"note\":{\"c\":\"d/alice/bob\",\"k\":\"end\",\"re\":1,\"to\":{\"u\":\"alice\"}}}");
+    while (!field_heard(field_of("note", "d")))
+        json_decref(hear(&alice, "note"));
+    hear_push(&alice, "note");
+    hear_push(&alice, "mark");
+    hear_push(&alice, "ev");
+    hear_push(&alice, "inbox");
+    json_decref(ask_ok(&bob, "pres.set", json_pack("{s:b}", "active", 0)));
+    json_decref(ask_ok(&bob, "me.set", json_pack("{s:I}", "dnd", 4000000000000)));
+    json_decref(ask_ok(&alice, "pres.watch", fill(op_row_find("pres.watch")->example)));
+    hear_presence("devs");
+    hear_presence("away");
+    hear_presence("dnd");
+    hear_presence("ver");
+}
+
+static void hear_bob_go(void)
+{
+    ws_close(&bob.ws);
+    hear_push(&alice, "pres");
+    hear_presence("last");
+}
+
+static void expect_heard(const char *name, const struct field *field)
+{
+    for (; field->name != NULL; field++)
+        cr_expect(field_heard(field), "%s.%s is in the page, but in no answer or push", name,
+                  field->name);
+}
+
+Test(examples, all_fields_that_the_page_tells_are_heard)
+{
+    size_t count;
+    run_examples();
+    while (!field_heard(field_of("me", "unblock")))
+        json_decref(hear(&alice, "me"));
+    json_decref(ask_ok(&alice, "seen",
+                       json_pack("{s:s, s:i, s:i}", "c", "d/alice/bob", "s", 1, "limit", 1)));
+    json_decref(ask_ok(&alice, "send", fill(op_row_find("send")->example))); /* Sent twice. */
+    json_decref(
+        ask_ok(&alice, "send",
+               json_pack("{s:s, s:i, s:s, s:{}}", "c", "d/alice/alice", "n", 1, "k", "msg", "b")));
+    json_decref(ask_ok(&alice, "inbox", json_pack("{s:i}", "limit", 1)));
+    hear_bob();
+    hear_groups();
+    hear_people();
+    hear_invites();
+    hear_reports();
+    hear_files();
+    hear_imported();
+    hear_mallory();
+    hear_fold();
+    hear_threads();
+    hear_late_member();
+    hear_call();
+    hear_hits();
+    hear_refusals(); /* Later: an inbox that is asked for saves its push. */
+    hear_bob_go();
+    hear_carol();
+    cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 1), SIGTERM), 0);
+    hear_push(&alice, "drain");
+
+    const struct op_row *rows = op_rows(&count);
+    for (size_t i = 0; i < count; i++)
+        expect_heard(rows[i].name, rows[i].answers);
+    const struct op_object *objects = op_objects(&count);
+    for (size_t i = 0; i < count; i++)
+        expect_heard(objects[i].name, objects[i].fields);
+}

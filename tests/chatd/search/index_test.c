@@ -1,0 +1,418 @@
+/* tests/chatd/search/index_test.c -- what a search asks for, and what the index keeps on disk.
+ *
+ * Method: the parts that need no cluster; records are made as a partition gives them. */
+#include <criterion/criterion.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "chatd/proto/chat.h"
+#include "chatd/search/look.h"
+#include "chatd/search/remains.h"
+#include "chatd/search/shelf.h"
+#include "chatd/search/sql.h"
+#include "jepsen/sim/splitmix.h"
+#include "tests/lib/dir.h"
+#include "tests/lib/soak.h"
+
+static struct dir dir; /* Each test runs in its own process. */
+static char folder[300];
+static void set_up(void)
+{
+    dir_set_up(&dir);
+    snprintf(folder, sizeof(folder), "%s/index", dir.path);
+}
+static void tear_down(void)
+{
+    dir_tear_down(&dir);
+}
+TestSuite(index, .init = set_up, .fini = tear_down, .timeout = 60);
+
+/* ---- words ---- */
+
+Test(index, text_is_parted_into_words_in_any_script)
+{
+    static const char *const TEXTS[][2] = {
+        {"The Caf\u00e9, Z\u00fcrich", "the cafe zurich "},
+        {"Cafe\u0301 STRASSE stra\u00dfe \u0141\u00f3d\u017a", "cafe strasse strasse lodz "},
+        {"\u0397 \u039f\u0394\u039f\u03a3 \u03bf\u03b4\u03cc\u03c2",
+         "\u03b7 \u03bf\u03b4\u03bf\u03c3 \u03bf\u03b4\u03bf\u03c3 "},
+        {"\u0401\u043b\u043a\u0430 \u043c\u043e\u0439",
+         "\u0435\u043b\u043a\u0430 \u043c\u043e\u0439 "},
+        {"\u0643\u0650\u062a\u064e\u0627\u0628", "\u0643\u062a\u0627\u0628 "},
+        {"\u4e2d\u6587", "\u4e2d \u6587 \u4e2d\u6587 "},
+        {"\ud559\uad50\uc5d0\uc11c", "\ud559\uad50\uc5d0\uc11c "},
+        {"\u0939\u093f\u0928\u094d\u0926\u0940", "\u0939\u093f\u0928\u094d\u0926\u0940 "},
+        {"\uff28\uff49 \u2460", "hi 1 "},
+        {"\xff\xfe a\xc3", "a "},
+        {"... !", ""},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(TEXTS); i++) {
+        struct buf out = {0};
+        terms_write(slice_str(TEXTS[i][0]), &out);
+        buf_u8(&out, 0);
+        cr_expect_str_eq((const char *)out.data, TEXTS[i][1], "%s", TEXTS[i][0]);
+        buf_free(&out);
+    }
+}
+
+Test(index, a_day_is_that_of_who_asks)
+{
+    struct sift sift;
+    cr_assert_eq(sift_parse(slice_str("on:2024-02-29"), 60, &sift), 0);
+    cr_expect_eq(sift.from_ms, 1709161200000); /* 23:00 UTC of the day before. */
+    cr_expect_eq(sift.to_ms - sift.from_ms, 86400000);
+    const int64_t leap_ms = sift.from_ms;
+    cr_assert_eq(sift_parse(slice_str("on:29.2.2024"), 60, &sift), 0);
+    cr_expect_eq(sift.from_ms, leap_ms);
+    cr_assert_eq(sift_parse(slice_str("on:2024-2-29"), 60, &sift), 0);
+    cr_expect_eq(sift.from_ms, leap_ms);
+    cr_assert_eq(sift_parse(slice_str("on:2023-02-29"), 60, &sift), 0);
+    cr_expect_eq(sift.from_ms, INT64_MIN, "there is no such day");
+    cr_assert_eq(sift_parse(slice_str("after:2025-12 before:2027"), 0, &sift), 0);
+    cr_expect_eq(sift.from_ms, 1767225600000);
+    cr_expect_eq(sift.to_ms, 1798761600000);
+    cr_assert_eq(sift_parse(slice_str("on:2024-13"), 0, &sift), 0);
+    cr_expect(sift_has_words(&sift), "it is text");
+}
+
+/* The place is shown, however long the message and wherever it has the word. */
+Test(index, an_excerpt_shows_the_place)
+{
+    struct sift sift;
+    struct sift_found found;
+    struct buf text = {0}, out = {0};
+    for (int i = 0; i < 1000; i++)
+        buf_put(&text, "\u00e9t\u00e9 ", 6);
+    buf_put(&text, "needle", 6);
+    for (int i = 0; i < 1000; i++)
+        buf_put(&text, " \u00e9t\u00e9", 6);
+    cr_assert_eq(sift_parse(slice_str("needle"), 0, &sift), 0);
+    cr_assert(sift_text(&sift, buf_bytes(&text), &found));
+    sift_excerpt(buf_bytes(&text), &found, &out);
+    buf_u8(&out, 0);
+    cr_expect_not_null(strstr((const char *)out.data, "\",\"needle\",\" "));
+    cr_expect_eq(strncmp((const char *)out.data, "[\"\u2026", 5), 0);
+    cr_expect_null(strstr((const char *)out.data, "\ufffd"), "no character is cut");
+    cr_expect_lt(out.len, 500);
+    buf_free(&text);
+    buf_free(&out);
+}
+
+/* ---- the disk ---- */
+
+static void record(struct buf *out, seq_t seq, uint16_t kind, seq_t ref, const char *payload)
+{
+    struct record_view made = {.seq = seq,
+                               .time_ms = 1790000000000 + (int64_t)seq,
+                               .producer = slice_str("alice/phone"),
+                               .n = seq,
+                               .kind = kind,
+                               .ref = ref,
+                               .payload = slice_str(payload),
+                               .tags = {"\0", 1}};
+    record_encode(&made, out);
+}
+
+static void keep(struct shelf *shelf, const char *chat, seq_t first, struct buf *records)
+{
+    struct shelf_batch batch = {.chats_count = 0};
+    shelf_batch_chat(&batch, slice_str(chat), first);
+    shelf_batch_records(&batch, buf_bytes(records));
+    cr_assert_eq(shelf_write(shelf, &batch, 0, 7), 0);
+    buf_free(&batch.bytes);
+    buf_free(records);
+}
+
+/* How many messages of chat have it. */
+static unsigned look_for(const char *chat, const char *query)
+{
+    struct looker *looker;
+    struct look look = {.limit = LOOK_HITS_MAX};
+    char path[SHELF_PATH_BYTES], key[CHAT_KEY_BYTES];
+    uint8_t value[LISTING_BYTES];
+    struct item_view item = {.key = chat_key(key, 'c', slice_str(chat)),
+                             .value = listing_encode((struct listing){true, 1}, value)};
+    item_encode(&item, &look.chats);
+    cr_assert_eq(sift_parse(slice_str(query), 0, &look.sift), 0);
+    cr_assert_eq(shelf_path(folder, path), 0);
+    cr_assert_eq(looker_open(path, &looker), 0);
+    cr_assert_eq(look_run(looker, &look), 0);
+    unsigned count = look.hits_count;
+    looker_close(looker);
+    look_free(&look);
+    return count;
+}
+
+static bool on_disk(const char *word)
+{
+    static const char *const NAMES[] = {"search.db", "search.db-wal"};
+    char path[400];
+    bool found = false;
+    for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++) {
+        static char bytes[4 << 20];
+        snprintf(path, sizeof(path), "%s/%s", folder, NAMES[i]);
+        int fd = open(path, O_RDONLY | O_CLOEXEC);
+        if (fd < 0) continue;
+        ssize_t len = read(fd, bytes, sizeof(bytes));
+        cr_assert(len >= 0 && (size_t)len < sizeof(bytes));
+        found |= memmem(bytes, (size_t)len, word, strlen(word)) != NULL;
+        close(fd);
+    }
+    return found;
+}
+
+/* By an edit, by a deletion, and by retention; in the same batch and in a later one. */
+Test(index, words_that_are_gone_leave_the_disk)
+{
+    struct shelf *shelf;
+    struct buf records = {0};
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    record(&records, 1, EVENT_MSG, 0, "{\"text\":\"zebra one\"}");
+    record(&records, 2, EVENT_MSG, 0, "{\"text\":\"yakking two\"}");
+    record(&records, 3, EVENT_MSG, 0, "{\"text\":\"xenon three\"}");
+    record(&records, 4, EVENT_MSG, 0, "{\"text\":\"walrus four\"}");
+    record(&records, 5, EVENT_EDIT, 4, "{\"text\":\"violin four\"}");
+    record(&records, 6, EVENT_MSG, 0, "{\"text\":\"stays\"},\"media\":[{\"name\":\"plan.pdf\"}]");
+    keep(shelf, "c/a", 1, &records);
+    cr_expect(on_disk("zebra"));
+    cr_expect_eq(look_for("c/a", "walrus"), 0);
+    cr_expect_eq(look_for("c/a", "violin"), 1);
+    record(&records, 7, EVENT_EDIT, 2, "{\"text\":\"unicorn two\"}");
+    record(&records, 8, EVENT_DEL, 3, "");
+    record(&records, 9, EVENT_EDIT, 6, "{\"text\":\"remains\"}");
+    keep(shelf, "c/a", 2, &records);
+    cr_expect_eq(look_for("c/a", "zebra"), 0);
+    cr_expect_eq(look_for("c/a", "yakking"), 0);
+    cr_expect_eq(look_for("c/a", "unicorn"), 1);
+    cr_expect_eq(look_for("c/a", "xenon"), 0);
+    cr_expect_eq(look_for("c/a", "remains plan has:file"), 1);
+    while (shelf_forget(shelf)) {
+    }
+    cr_expect(!on_disk("zebra"));
+    cr_expect(!on_disk("yakking"));
+    cr_expect(!on_disk("xenon"));
+    cr_expect(!on_disk("walrus"));
+    cr_expect(on_disk("unicorn"));
+    cr_expect_eq(look_for("c/a", "unicorn"), 1);
+    shelf_close(shelf);
+}
+
+/* A long search keeps SQLite from truncating its log, which has the old pages. */
+Test(index, words_leave_the_disk_after_a_reader_got_in_the_way)
+{
+    struct shelf *shelf;
+    struct buf records = {0};
+    char path[SHELF_PATH_BYTES];
+    sqlite3 *reader;
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    record(&records, 1, EVENT_MSG, 0, "{\"text\":\"zebra\"}");
+    keep(shelf, "c/a", 1, &records);
+    cr_assert_eq(shelf_path(folder, path), 0);
+    cr_assert_eq(sql_open(path, false, &reader), 0);
+    cr_assert_eq(sql_run(reader, "BEGIN; SELECT * FROM message"), 0);
+    record(&records, 2, EVENT_DEL, 1, "");
+    keep(shelf, "c/a", 1, &records);
+    while (shelf_forget(shelf)) {
+    }
+    sql_close(reader);
+    while (shelf_forget(shelf)) {
+    }
+    cr_expect(!on_disk("zebra"));
+    shelf_close(shelf);
+}
+
+enum { CHATS = 5, WORDS_MAX = 6000 };
+
+/* Each version of a message has a word of its own: "qz" and its number. */
+struct history {
+    struct splitmix dice;
+    unsigned words[CHATS][WORDS_MAX]; /* The word in each message, by seq; 0: no message. */
+    seq_t first[CHATS], last[CHATS];
+    bool gone[WORDS_MAX];
+    unsigned words_count;
+};
+
+static void history_step(struct history *h, unsigned chat, struct buf *records)
+{
+    char body[6000];
+    seq_t seq = ++h->last[chat], ref = 1 + splitmix_below(&h->dice, seq);
+    unsigned *old = &h->words[chat][ref], kind = EVENT_MSG;
+    if (*old != 0) kind = splitmix_below(&h->dice, 3) == 0 ? EVENT_EDIT : EVENT_DEL;
+    if (*old != 0) h->gone[*old] = true;
+    *(kind == EVENT_MSG ? &h->words[chat][seq] : old) = kind == EVENT_DEL ? 0 : ++h->words_count;
+    int padding = (int)splitmix_below(&h->dice, splitmix_below(&h->dice, 30) == 0 ? 5000 : 300);
+    snprintf(body, sizeof(body), "{\"text\":\"%*sqz%05u\"}", padding, "", h->words_count);
+    record(records, seq, (uint16_t)kind, kind == EVENT_MSG ? 0 : ref,
+           kind == EVENT_DEL ? "" : body);
+}
+
+static void history_batch(struct history *h, struct shelf *shelf)
+{
+    struct buf records = {0};
+    unsigned chat = (unsigned)splitmix_below(&h->dice, CHATS);
+    char name[] = {'c', '/', (char)('a' + chat), '\0'};
+    for (unsigned expired = 0; expired < 2 && h->first[chat] < h->last[chat] / 4; expired++) {
+        unsigned *word = &h->words[chat][++h->first[chat]];
+        h->gone[*word] = true;
+        *word = 0;
+    }
+    for (uint64_t i = splitmix_below(&h->dice, 20); i < 20; i++)
+        history_step(h, chat, &records);
+    keep(shelf, name, h->first[chat] + 1, &records);
+}
+
+static unsigned gone_words_in(const struct history *h, const char *name)
+{
+    static char bytes[16 << 20];
+    char path[400];
+    unsigned count = 0;
+    snprintf(path, sizeof(path), "%s/%s", folder, name);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    ssize_t len = read(fd, bytes, sizeof(bytes) - 1);
+    cr_assert(len >= 0 && (size_t)len < sizeof(bytes) - 1);
+    close(fd);
+    for (char *at = bytes; at + 7 <= bytes + len; at++) {
+        if (at[0] != 'q' || at[1] != 'z') continue;
+        char digits[6] = {0}, *end;
+        unsigned long word = strtoul(memcpy(digits, at + 2, 5), &end, 10);
+        count += end == digits + 5 && word < WORDS_MAX && h->gone[word];
+    }
+    return count;
+}
+
+/* Messages, edits, deletions and retention in random order, so that SQLite moves rows between
+ * pages. Merges are interrupted by writes and restarts. Then the files are searched. */
+Test(index, no_history_leaves_a_deleted_word_on_the_disk)
+{
+    static struct history h;
+    struct shelf *shelf;
+    h.dice = (struct splitmix){soaking() ? strtoull(getenv("PARLEY_SEED"), NULL, 10) : 1};
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    for (unsigned round = 0; round < 4; round++) {
+        for (unsigned i = 0; i < 70; i++) {
+            history_batch(&h, shelf);
+            if (splitmix_below(&h.dice, 20) == 0) (void)shelf_forget(shelf);
+            if (splitmix_below(&h.dice, 50) != 0) continue;
+            shelf_close(shelf);
+            cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+        }
+        for (unsigned hour = 0; hour < 2; hour++)
+            while (shelf_forget(shelf)) {
+            }
+        cr_expect_eq(gone_words_in(&h, "search.db") + gone_words_in(&h, "search.db-wal"), 0,
+                     "round %u", round);
+    }
+    shelf_close(shelf);
+}
+
+Test(index, an_edit_replaces_every_line_and_keeps_the_file_names)
+{
+    struct shelf *shelf;
+    struct buf records = {0};
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    record(&records, 1, EVENT_MSG, 0,
+           "{\"text\":\"one\\nsecret\"},\"media\":[{\"name\":\"plan\"}]");
+    record(&records, 2, EVENT_MSG, 0, "{},\"media\":[{\"name\":\"map\"},{\"name\":\"key\"}]");
+    keep(shelf, "c/a", 1, &records);
+    record(&records, 3, EVENT_EDIT, 1, "{\"text\":\"two\\ndraft\"}");
+    record(&records, 4, EVENT_EDIT, 1, "{\"text\":\"three\"}");
+    record(&records, 5, EVENT_EDIT, 2, "{\"text\":\"caption\"}");
+    keep(shelf, "c/a", 1, &records);
+    cr_expect_eq(look_for("c/a", "secret"), 0);
+    cr_expect_eq(look_for("c/a", "draft"), 0);
+    cr_expect_eq(look_for("c/a", "three plan has:file"), 1);
+    cr_expect_eq(look_for("c/a", "caption map key"), 1);
+    shelf_close(shelf);
+}
+
+/* Version 1 may hold text that was edited away. */
+Test(index, an_index_of_version_1_is_rebuilt)
+{
+    struct shelf *shelf;
+    struct buf records = {0};
+    char path[SHELF_PATH_BYTES];
+    sqlite3 *db;
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    record(&records, 1, EVENT_MSG, 0, "{\"text\":\"stale\"}");
+    keep(shelf, "c/a", 1, &records);
+    shelf_close(shelf);
+    cr_assert_eq(shelf_path(folder, path), 0);
+    cr_assert_eq(sql_open(path, true, &db), 0);
+    cr_assert_eq(sql_run(db, "UPDATE form SET text='1 0000000000000001 1'"), 0);
+    sql_close(db);
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_expect_eq(shelf_part(shelf, 0), 0);
+    cr_expect_not(on_disk("stale"));
+    shelf_close(shelf);
+}
+
+static void expect_remains(const char *text, uint64_t messages_count, uint64_t words_count)
+{
+    struct remains remains;
+    cr_assert_eq(remains_find(folder, slice_str(text), &remains), 0);
+    cr_expect_eq(remains.messages_count, messages_count, "%s", text);
+    cr_expect_eq(remains.words_count, words_count, "%s", text);
+}
+
+/* On its page the word shares its beginning with the one before it. */
+Test(index, a_word_of_a_deleted_message_is_found_until_it_has_left_the_disk)
+{
+    struct shelf *shelf;
+    struct buf records = {0};
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    record(&records, 1, EVENT_MSG, 0, "{\"text\":\"xylophones xylophonics\"}");
+    record(&records, 2, EVENT_MSG, 0, "{\"text\":\"xylophones\"}");
+    keep(shelf, "c/a", 1, &records);
+    expect_remains("Xylophonics", 1, 0);
+    record(&records, 3, EVENT_DEL, 1, "");
+    keep(shelf, "c/a", 1, &records);
+    expect_remains("Xylophonics", 0, 1);
+    expect_remains("xylophones xylo", 0, 0);
+    while (shelf_forget(shelf)) {
+    }
+    expect_remains("Xylophonics", 0, 0);
+    shelf_close(shelf);
+}
+
+/* More messages than are looked up at once; most chats are others'. */
+Test(index, a_common_word_is_found_in_the_chats_asked_for)
+{
+    enum { MESSAGES = 3000 };
+    struct shelf *shelf;
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    for (int chat = 0; chat < 3; chat++) {
+        struct buf records = {0};
+        char name[8];
+        snprintf(name, sizeof(name), "c/%d", chat);
+        for (int i = 1; i <= MESSAGES; i++)
+            record(&records, (seq_t)i, EVENT_MSG, 0,
+                   i == 7 ? "{\"text\":\"common but rarely so\"}" : "{\"text\":\"common\"}");
+        keep(shelf, name, 1, &records);
+    }
+    cr_expect_eq(look_for("c/1", "common"), LOOK_HITS_MAX);
+    cr_expect_eq(look_for("c/1", "common rare*"), 1);
+    cr_expect_eq(look_for("c/1", "comm* -common"), 0);
+    cr_expect_eq(look_for("c/4", "common"), 0);
+    shelf_close(shelf);
+}
+
+Test(index, a_folder_is_one_process_s_and_one_cluster_s)
+{
+    struct shelf *shelf, *other;
+    struct buf records = {0};
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    record(&records, 1, EVENT_MSG, 0, "{\"text\":\"here\"}");
+    keep(shelf, "c/a", 1, &records);
+    cr_expect_eq(shelf_open(folder, 1, 1, &other), ERR_LOCKED);
+    shelf_close(shelf);
+    cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
+    cr_expect_eq(shelf_part(shelf, 0), 7);
+    cr_expect_eq(look_for("c/a", "here"), 1);
+    shelf_close(shelf);
+    cr_assert_eq(shelf_open(folder, 1, 2, &shelf), 0); /* It was restored from a backup. */
+    cr_expect_eq(shelf_part(shelf, 0), 0);
+    cr_expect_eq(look_for("c/a", "here"), 0);
+    shelf_close(shelf);
+}

@@ -1,0 +1,34 @@
+/* tests/chatd/sso/oidc_fuzz.c -- any bytes as a token, which strangers may send, or as what a
+ * provider says of its keys: no crash, and nothing is believed. */
+#include <stdlib.h>
+
+#include "chatd/sso/oidc_claims.h"
+#include "chatd/sso/oidc_keys.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
+
+/* Its private half is nowhere. */
+static const char KEYS[] =
+    "{\"keys\":[{\"kty\":\"EC\",\"crv\":\"P-256\",\"kid\":\"1\","
+    "\"x\":\"MKBCTNIcKUSDii11ySs3526iDZ8AiTo7Tu6KPAqv7D4\","
+    "\"y\":\"4Etl6SRW2YiLUrN5vfvVHuhp7x8PxltmWWlbbM4IFyM\"}]}";
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
+{
+    json_t *document = json_loads(KEYS, 0, NULL);
+    json_t *any = json_loadb((const char *)data, bytes, 0, NULL);
+    struct oidc_keys *keys = oidc_keys_read(document), *others = oidc_keys_read(any);
+    const struct oidc_expected expected = {.issuer = "i", .client = "c", .nonce = "n"};
+    struct oidc_person person = {.admin = false};
+    char reason[OIDC_WHY_BYTES];
+    const char *why;
+    bool unknown;
+    CHECK(oidc_keys_verify(keys, (struct slice){data, bytes}, &unknown, &why) == NULL);
+    CHECK(oidc_claims_judge(any, &expected, &person, reason) != OIDC_IN);
+    oidc_claims_profile(any, "admins", "guests", &person);
+    oidc_keys_free(others);
+    oidc_keys_free(keys);
+    json_decref(any);
+    json_decref(document);
+    return 0;
+}

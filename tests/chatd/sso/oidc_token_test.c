@@ -1,0 +1,213 @@
+/* tests/chatd/sso/oidc_token_test.c -- which tokens of an identity provider are believed, and what
+ * they say of somebody.
+ *
+ * Method: keys and tokens are made here, as a provider makes them. */
+#include <cjose/cjose.h>
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/sso/oidc_claims.h"
+#include "chatd/sso/oidc_keys.h"
+
+#define NOW_S 1790000000
+#define NOBODY "\"iss\":\"https://idp.example.org\",\"aud\":\"parley\",\"exp\":1790003600"
+#define GOOD NOBODY ",\"sub\":\"zoe\""
+#define NONCE ",\"nonce\":\"n\",\"iat\":1790000000"
+#define LEFT ",\"events\":{\"http://schemas.openid.net/event/backchannel-logout\":{}}"
+
+static cjose_err err;
+static cjose_jwk_t *rsa, *ec, *weak, *secret;
+static struct oidc_keys *keys;
+static struct oidc_person person;
+static char why[OIDC_WHY_BYTES];
+
+/* The public half as the provider tells it; private: all of it. */
+static json_t *told(const cjose_jwk_t *key, bool private)
+{
+    char *text = cjose_jwk_to_json(key, private, &err);
+    json_t *value = json_loads(text, 0, NULL);
+    free(text);
+    return value;
+}
+
+static void set_up(void)
+{
+    rsa = cjose_jwk_create_RSA_random(2048, (const uint8_t *)"\x01\x00\x01", 3, &err);
+    weak = cjose_jwk_create_RSA_random(1024, (const uint8_t *)"\x01\x00\x01", 3, &err);
+    ec = cjose_jwk_create_EC_random(CJOSE_JWK_EC_P_256, &err);
+    secret = cjose_jwk_create_oct_random(256, &err);
+    cr_assert(cjose_jwk_set_kid(rsa, "one", 3, &err));
+    cr_assert(cjose_jwk_set_kid(ec, "two", 3, &err));
+    json_t *document = json_pack("{s:[o,o,o,o,s]}", "keys", told(weak, false), told(secret, true),
+                                 told(rsa, false), told(ec, false), "no key");
+    keys = oidc_keys_read(document);
+    json_decref(document);
+}
+static void tear_down(void)
+{
+    cjose_jwk_release(rsa);
+    cjose_jwk_release(weak);
+    cjose_jwk_release(ec);
+    cjose_jwk_release(secret);
+    oidc_keys_free(keys);
+}
+TestSuite(oidc_token, .init = set_up, .fini = tear_down, .timeout = 60);
+
+/* Whether it is believed; header: an object. */
+static bool believed(const cjose_jwk_t *key, const char *header, const char *claims, bool *unknown)
+{
+    const char *token, *reason;
+    json_t *tree = json_loads(header, 0, NULL);
+    cjose_jws_t *jws =
+        cjose_jws_sign(key, (cjose_header_t *)tree, (const uint8_t *)claims, strlen(claims), &err);
+    cr_assert_not_null(jws, "%s: %s", header, err.message);
+    cr_assert(cjose_jws_export(jws, &token, &err));
+    json_t *read = oidc_keys_verify(keys, slice_str(token), unknown, &reason);
+    bool good = read != NULL;
+    json_decref(read);
+    json_decref(tree);
+    cjose_jws_release(jws);
+    return good;
+}
+
+Test(oidc_token, a_token_counts_when_a_key_of_the_provider_signed_it)
+{
+    bool unknown;
+    cr_expect(believed(rsa, "{\"alg\":\"RS256\",\"kid\":\"one\"}", "{}", &unknown));
+    cr_expect(believed(rsa, "{\"alg\":\"PS256\"}", "{}", &unknown), "it may name no key");
+    cr_expect(believed(ec, "{\"alg\":\"ES256\",\"kid\":\"two\"}", "{}", &unknown));
+    cr_expect_not(unknown);
+    cr_expect_not(believed(rsa, "{\"alg\":\"RS256\",\"kid\":\"two\"}", "{}", &unknown));
+    cr_expect_not(unknown, "asking for the keys again would not help");
+    cr_expect_not(believed(rsa, "{\"alg\":\"RS256\",\"kid\":\"three\"}", "{}", &unknown));
+    cr_expect(unknown, "there may be a new one");
+    cr_expect_not(believed(weak, "{\"alg\":\"RS256\"}", "{}", &unknown));
+    cr_expect_not(believed(secret, "{\"alg\":\"HS256\"}", "{}", &unknown));
+    cr_expect_not(believed(rsa, "{\"alg\":\"RS256\",\"crit\":[\"b64\"]}", "{}", &unknown));
+    cr_expect_not(believed(rsa, "{\"alg\":\"RS256\"}", "[]", &unknown));
+    cr_expect_not(believed(rsa, "{\"alg\":\"RS256\"}", "{\"sub\":1,\"sub\":2}", &unknown));
+}
+
+Test(oidc_token, what_is_no_token_is_refused)
+{
+    static const char *const TEXTS[] = {"",
+                                        ".",
+                                        "..",
+                                        "a.b.c",
+                                        "eyJhbGciOiJub25lIn0.e30.",
+                                        "eyJhbGciOiJSUzI1NiJ9.e30.AAAA",
+                                        "eyJhbGciOjd9.e30.AAAA"};
+    for (size_t i = 0; i < ARRAY_COUNT(TEXTS); i++) {
+        const char *reason = NULL;
+        bool unknown;
+        cr_expect_null(oidc_keys_verify(keys, slice_str(TEXTS[i]), &unknown, &reason));
+        cr_expect_not_null(reason, "%s", TEXTS[i]);
+    }
+}
+
+/* more: claims behind others of the same name, which they replace. */
+static enum oidc_end judge(const char *claims, const char *more, const char *nonce)
+{
+    const struct oidc_expected expected = {.issuer = "https://idp.example.org",
+                                           .client = "parley",
+                                           .nonce = nonce,
+                                           .now_ms = NOW_S * 1000LL};
+    char text[1024];
+    snprintf(text, sizeof(text), "{%s%s}", claims, more);
+    json_t *tree = json_loads(text, 0, NULL);
+    cr_assert_not_null(tree, "%s", text);
+    why[0] = '\0';
+    enum oidc_end end = oidc_claims_judge(tree, &expected, &person, why);
+    json_decref(tree);
+    cr_expect_eq(end == OIDC_IN, why[0] == '\0', "%s: %s", text, why);
+    return end;
+}
+
+Test(oidc_token, it_must_be_for_us_and_for_this_browser)
+{
+    static const char *const OTHERS[] = {",\"iss\":\"https://idp.example.org.evil.example\"",
+                                         ",\"iss\":null",
+                                         ",\"aud\":\"other\"",
+                                         ",\"aud\":[\"other\"]",
+                                         ",\"azp\":\"other\"",
+                                         ",\"nonce\":\"m\"",
+                                         ",\"nonce\":null",
+                                         ",\"sub\":\"\"",
+                                         ",\"sub\":7"};
+    cr_expect_eq(judge(GOOD, NONCE, "n"), OIDC_IN);
+    cr_expect_str_eq(person.subject, "zoe");
+    cr_expect_eq(judge(GOOD, NONCE ",\"aud\":[\"other\",\"parley\"],\"azp\":\"parley\"", "n"),
+                 OIDC_IN);
+    for (size_t i = 0; i < ARRAY_COUNT(OTHERS); i++) {
+        char more[256];
+        snprintf(more, sizeof(more), "%s%s", NONCE, OTHERS[i]);
+        cr_expect_eq(judge(GOOD, more, "n"), OIDC_ODD, "%s", OTHERS[i]);
+    }
+}
+
+Test(oidc_token, a_clock_that_is_wrong_by_an_hour_is_told)
+{
+    cr_expect_eq(judge(GOOD, NONCE ",\"iat\":1789996400", "n"), OIDC_CLOCK);
+    cr_expect_not_null(strstr(why, "60 minutes ahead"), "%s", why);
+    cr_expect_eq(judge(GOOD, NONCE ",\"iat\":1790003600", "n"), OIDC_CLOCK);
+    cr_expect_not_null(strstr(why, "60 minutes behind"), "%s", why);
+    cr_expect_eq(judge(GOOD, NONCE ",\"iat\":1789999700", "n"), OIDC_IN, "five minutes are fine");
+    cr_expect_eq(judge(GOOD, NONCE ",\"iat\":\"now\"", "n"), OIDC_CLOCK);
+}
+
+Test(oidc_token, a_token_of_one_kind_does_not_pass_for_the_other)
+{
+    const char *iat = ",\"iat\":1790000000";
+    char left[256];
+    snprintf(left, sizeof(left), "%s%s,\"sid\":\"s\"", iat, LEFT);
+    cr_expect_eq(judge(GOOD, left, NULL), OIDC_IN);
+    cr_expect(person.session_told);
+    cr_expect_eq(judge(GOOD, left, "n"), OIDC_ODD);
+    cr_expect_eq(judge(NOBODY, left, NULL), OIDC_IN, "the session is enough");
+    cr_expect_str_eq(person.subject, "");
+    cr_expect_eq(judge(NOBODY, NONCE ",\"sid\":\"s\"", "n"), OIDC_ODD);
+    left[strlen(left) - strlen(",\"sid\":\"s\"")] = '\0';
+    cr_expect_eq(judge(NOBODY, left, NULL), OIDC_ODD);
+    cr_expect_eq(judge(GOOD, iat, NULL), OIDC_ODD);
+    cr_expect_eq(judge(GOOD, NONCE LEFT, NULL), OIDC_ODD);
+}
+
+static void profile(const char *claims, const char *admins)
+{
+    json_t *tree = json_loads(claims, 0, NULL);
+    person = (struct oidc_person){.subject = "zoe"};
+    oidc_claims_profile(tree, admins, "guests", &person);
+    json_decref(tree);
+}
+
+Test(oidc_token, a_profile_is_what_there_is_of_it)
+{
+    profile("{\"name\":\" \",\"preferred_username\":\" Zoë \",\"email\":\"z@example.org\"}", NULL);
+    cr_expect_str_eq(person.name, "Zoë");
+    cr_expect_str_eq(person.login, "z@example.org");
+    cr_expect_not(person.mail_theirs);
+    profile("{\"email\":\"z@example.org\",\"email_verified\":true}", NULL);
+    cr_expect(person.mail_theirs);
+    profile("{\"preferred_username\":\"z@example.org\",\"email_verified\":true}", NULL);
+    cr_expect_not(person.mail_theirs);
+    profile("{\"groups\":[7,\"admins\"]}", "admins");
+    cr_expect(person.admin);
+    profile("{\"groups\":[\"admins2\",\"Admins\"],\"roles\":\"admin\"}", "admins");
+    cr_expect_not(person.admin);
+    profile("{\"roles\":[\"admins\"]}", "admins");
+    cr_expect(person.admin);
+    cr_expect_not(person.guest);
+    profile("{\"groups\":[\"guests\"]}", NULL);
+    cr_expect(person.guest);
+    profile("{\"_claim_names\":{\"groups\":\"src1\"}}", NULL);
+    cr_expect(person.guest, "a list of groups that was left out may have named the guests");
+    struct buf text = {0}; /* An accent is not cut in two. */
+    buf_put(&text, "{\"name\":\"a", 10);
+    for (int i = 0; i < ACCOUNT_NAME_BYTES_MAX; i++)
+        buf_put(&text, "é", 2);
+    buf_put(&text, "\"}", 3);
+    profile((const char *)text.data, NULL);
+    cr_expect_eq(strlen(person.name), ACCOUNT_NAME_BYTES_MAX - 1);
+    buf_free(&text);
+}
