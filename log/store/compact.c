@@ -601,3 +601,10 @@ enum store_compaction store_compaction(const struct store *store)
     if (compaction == NULL) return erasure_waits(store) ? STORE_ERASURE_DUE : STORE_IDLE;
     return compaction->search != NULL || compaction->without ? STORE_ERASING : STORE_MERGING;
 }
+
+unsigned store_compact_need(const struct store *store)
+{
+    enum store_compaction state = store_compaction(store);
+    if (state == STORE_IDLE) return store_runs_count(store);
+    return state == STORE_ERASURE_DUE ? RUNS_MAX : RUNS_MAX + 1;
+}

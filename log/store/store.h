@@ -253,6 +253,9 @@ enum store_compaction {
 };
 enum store_compaction store_compaction(const struct store *store);
 enum { STORE_RUNS_MANY = 32 }; /* With this many runs, merging goes before erasure. */
+/* How urgently the store needs store_compact: its number of runs, RUNS_MAX if erasure is due, and
+ * more than that while a compaction is under way. */
+unsigned store_compact_need(const struct store *store);
 
 enum { STORE_SCRUB_BYTES = 1024 * 1024 };
 /* One step of a slow walk that reads all runs from the disk and checks every block: that many

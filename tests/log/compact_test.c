@@ -285,6 +285,18 @@ Test(compact, erasure_that_is_nearly_late_goes_before_merges)
     cr_expect_eq(first_choice((int64_t)19 * HOUR_MS), STORE_ERASING);
 }
 
+Test(compact, need_grows_with_runs_then_erasure_then_work_under_way)
+{
+    append_runs(&rig, 2, 100);
+    cr_expect_eq(store_compact_need(rig.store), 2);
+    erase(&rig, 1);
+    checkpoint(&rig);
+    sim_node_wall_shift(rig.node, (int64_t)13 * HOUR_MS);
+    cr_expect_eq(store_compact_need(rig.store), RUNS_MAX);
+    cr_assert_eq(store_compact(rig.store, UINT64_MAX), 1);
+    cr_expect_gt(store_compact_need(rig.store), RUNS_MAX);
+}
+
 /* Told once, and by the numbers for as long as it is so. */
 Test(compact, an_erased_payload_without_room_is_told)
 {
