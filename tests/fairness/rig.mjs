@@ -9,7 +9,7 @@ import http from 'node:http';
 import net from 'node:net';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { Cluster, PARLEY } from '../web/cluster.mjs';
+import { Cluster, PARLEY } from '../web/lib/cluster.mjs';
 import { User } from './client.mjs';
 
 export const MIB = 1024 * 1024;

@@ -6,8 +6,8 @@ import { rename, writeFile } from 'node:fs/promises';
 import http from 'node:http';
 import path from 'node:path';
 
-import { IdentityProvider } from '../web/provider.mjs';
-import { Site } from '../web/push_site.mjs';
+import { IdentityProvider } from '../web/lib/provider.mjs';
+import { Site } from '../web/lib/push_site.mjs';
 import { Receivers } from './receivers.mjs';
 
 export const FRONTS = [1, 2];

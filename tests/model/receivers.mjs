@@ -7,8 +7,8 @@
 import { once } from 'node:events';
 import http from 'node:http';
 
-import { Mailbox } from '../web/mailbox.mjs';
-import { Subscription } from '../web/push_service.mjs';
+import { Mailbox } from '../web/lib/mailbox.mjs';
+import { Subscription } from '../web/lib/push_service.mjs';
 import { FACT } from './rules.mjs';
 
 const MAX_OUTAGE_MS = 3000; // After 10 s the server would give up and retry by itself.

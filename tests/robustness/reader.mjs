@@ -1,7 +1,7 @@
 /* tests/robustness/reader.mjs -- the web client of the user who receives everything. */
 import assert from 'node:assert/strict';
 
-import { PATIENCE_MS, until } from '../web/pages.mjs';
+import { PATIENCE_MS, until } from '../web/lib/pages.mjs';
 
 export const UNSHOWABLE = 'This message cannot be shown';
 

@@ -7,8 +7,8 @@ import { spawn } from 'node:child_process';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 
-import { PARLEY } from '../web/cluster.mjs';
-import { eventually, run, Site } from '../web/push_site.mjs';
+import { PARLEY } from '../web/lib/cluster.mjs';
+import { eventually, run, Site } from '../web/lib/push_site.mjs';
 import { attempt } from './corpus.mjs';
 import { CONTROLS, RAW_CONTROL } from './values.mjs';
 

@@ -68,7 +68,7 @@ soak(ops_chaos "PARLEY_CHAOS_SEED=$seed PARLEY_CHAOS_REQUESTS=20000 ./ops_chaos_
   ops_chaos_test sanitized)
 soak(transport_chaos "PARLEY_CHAOS_SEED=$seed PARLEY_CHAOS_CLIENTS=10000 ./transport_chaos_test -j1"
   transport_chaos_test)
-soak(web_losses "SEED=$seed SEEDS=$((seed + 499)) ${NODE} --test ${tests}/web/losses.test.mjs" web)
+soak(web_losses "SEED=$seed SEEDS=$((seed + 499)) ${NODE} --test ${tests}/web/sdk/losses.test.mjs" web)
 set_tests_properties(web_losses_soak PROPERTIES FIXTURES_REQUIRED web_browser)
 
 get_property(fuzz_targets GLOBAL PROPERTY PARLEY_FUZZ_TARGETS)

@@ -8,31 +8,31 @@ find_program(HEADLESS chromium-headless-shell REQUIRED)
 # The seed is for Math.random, which the client uses for jitter.
 add_test(NAME web_logic_test
   COMMAND ${NODE} --random-seed=1 --test
-    build.test.mjs
-    cache.test.mjs
-    calls.test.mjs
-    chat.test.mjs
-    client.test.mjs
-    commands.test.mjs
-    fold.test.mjs
-    i18n.test.mjs
-    inbox.test.mjs
-    links.test.mjs
-    losses.test.mjs
-    markdown.test.mjs
-    media.test.mjs
-    meeting.test.mjs
-    notices.test.mjs
-    outbox.test.mjs
-    parley.test.mjs
-    past.test.mjs
-    people.test.mjs
-    session.test.mjs
-    tabs.test.mjs
-    words.test.mjs
+    app/build.test.mjs
+    app/links.test.mjs
+    calls/calls.test.mjs
+    calls/meeting.test.mjs
+    composer/commands.test.mjs
+    files/media.test.mjs
+    i18n/i18n.test.mjs
+    markdown/markdown.test.mjs
+    notifications/notices.test.mjs
+    sdk/cache.test.mjs
+    sdk/chat.test.mjs
+    sdk/client.test.mjs
+    sdk/fold.test.mjs
+    sdk/history.test.mjs
+    sdk/inbox.test.mjs
+    sdk/losses.test.mjs
+    sdk/outbox.test.mjs
+    sdk/parley.test.mjs
+    sdk/people.test.mjs
+    sdk/session.test.mjs
+    sdk/tabs.test.mjs
+    sdk/words.test.mjs
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME translations_test
-  COMMAND ${NODE} --test translations.test.mjs
+  COMMAND ${NODE} --test i18n/translations.test.mjs
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 
 # The browser's driver, the linters and other packages, as package-lock.json pins them.
@@ -73,14 +73,17 @@ function(web_test name file programs)
   parley_needs(${name} ${programs})
 endfunction()
 
-web_test(web_browser_test two_people release)
-foreach(name access account call day files https join library messages modules restore roles shell
-    status talk team)
-  web_test(web_${name}_test ${name} release)
+web_test(web_browser_test e2e/two_people release)
+foreach(file admin/roles app/https app/modules app/shell auth/account auth/join calls/call calls/talk
+    e2e/access e2e/day e2e/status e2e/team files/files messages/messages sdk/library server/restore)
+  get_filename_component(name ${file} NAME)
+  web_test(web_${name}_test ${file} release)
 endforeach()
 # No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.
-foreach(name oidc permit push push_apps push_mail waiting)
-  web_test(web_${name}_test ${name} sanitized)
+foreach(file auth/oidc notifications/push notifications/push_apps notifications/push_mail
+    server/permit server/waiting)
+  get_filename_component(name ${file} NAME)
+  web_test(web_${name}_test ${file} sanitized)
 endforeach()
 # Only the whole browser installs pages.
 set_property(TEST web_shell_test APPEND PROPERTY ENVIRONMENT CHROMIUM=${CHROMIUM})

@@ -5,7 +5,7 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 
-import { SCENES, Stage } from './scenes.mjs';
+import { SCENES, Stage } from './lib/scenes.mjs';
 
 const [folder = '/tmp/parley-screenshots', pattern = ''] = process.argv.slice(2);
 const WIDTHS = [1280, 390];

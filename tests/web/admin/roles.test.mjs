@@ -1,0 +1,97 @@
+/* tests/web/admin/roles.test.mjs -- what the web client offers guests, and those who manage bots. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { Reader } from '../../robustness/reader.mjs';
+import { startBrowser } from '../lib/pages.mjs';
+import { program, Site } from '../lib/push_site.mjs';
+
+let site, browser, admin;
+
+before(async () => {
+    [site, browser] = await Promise.all([Site.open(), startBrowser()]);
+    await site.startFront(1, ['--web', program('web')]);
+    await site.parley('user', 'role', 'admin', 'admin');
+    ({ page: admin } = await Reader.open(browser, site, 'admin'));
+});
+
+after(async () => {
+    await browser?.close();
+    await site?.close();
+});
+
+test('an administrator invites a guest, who is not offered groups', async () => {
+    await admin.getByRole('button', { name: 'Invite others' }).click();
+    await admin.getByRole('switch', { name: 'Invite as guests' }).check();
+    await admin.getByRole('button', { name: 'Create link' }).click();
+    await admin.locator('dialog .member', { hasText: 'as guests' }).waitFor();
+    const link = await admin.locator('.made-link input').inputValue();
+    await admin.keyboard.press('Escape');
+
+    const guest = await browser.newPage();
+    await guest.goto(link);
+    await guest.locator('input[name=name]').fill('Gwen');
+    await guest.getByRole('button', { name: 'Come in' }).click();
+    await guest.locator('.dot.online').waitFor();
+    for (const [page, offered] of [
+        [guest, 0],
+        [admin, 1],
+    ]) {
+        await page.getByRole('button', { name: 'New chat' }).click();
+        await page.getByRole('button', { name: 'Start chat' }).waitFor();
+        assert.equal(
+            await page.locator('dialog').getByText('Group', { exact: true }).count(),
+            offered,
+        );
+        await page.getByRole('button', { name: 'Close' }).click();
+    }
+});
+
+/* Confirms the takeover, and returns the new secret. */
+async function takeOver() {
+    await admin.locator('dialog').getByRole('button', { name: 'Take over' }).click();
+    await admin.locator('.made-link input').waitFor();
+    const secret = await admin.locator('.made-link input').inputValue();
+    await admin.keyboard.press('Escape');
+    return secret;
+}
+
+test('an administrator takes over the webhook and the bots of a deactivated user', async () => {
+    const maker = site.person('maker');
+    await site.parley('user', 'role', 'maker', 'admin');
+    const { c } = await site
+        .person('admin')
+        .ask('chat.new', { key: 'g', title: 'G', users: ['maker'] });
+    await site.person('admin').ask('chat.role', { c, users: ['maker'], role: 'admin' });
+    await maker.ask('hook.new', { c, name: 'Monitor' });
+    const member = await maker.ask('bot.add', { name: 'Builder' });
+    const loner = await maker.ask('bot.add', { name: 'Loner' });
+    await maker.ask('chat.add', { c, users: [member.u] });
+    await site.parley('user', 'deactivate', 'maker');
+    await site.person('admin').say(`d/admin/${loner.u}`, 'Hello');
+    await admin.reload();
+    const userOf = async (token) => {
+        const headers = { Authorization: `Bearer ${token}` };
+        return (await (await fetch(`${site.origin()}/v1/me`, { headers })).json()).u;
+    };
+
+    await admin.locator(`[data-chat="${c}"]`).click();
+    await admin.getByRole('button', { name: 'Members' }).click();
+    const takeOverMember = async (name) => {
+        const line = admin.locator('.details .member', { hasText: name });
+        await line.getByText('suspended').waitFor();
+        await line.getByRole('button').click();
+        await admin.getByRole('menuitem', { name: 'Take over' }).click();
+        const secret = await takeOver();
+        await line.getByText('suspended').waitFor({ state: 'hidden' });
+        return secret;
+    };
+    const url = await takeOverMember('Monitor');
+    assert.equal((await fetch(url, { method: 'POST', body: '{"text":"Back"}' })).status, 200);
+    assert.equal(await userOf(await takeOverMember('Builder')), member.u);
+
+    await admin.locator(`[data-chat="d/admin/${loner.u}"]`).click();
+    await admin.getByRole('button', { name: 'About this person' }).click();
+    await admin.getByRole('button', { name: 'Take over' }).click();
+    assert.equal(await userOf(await takeOver()), loner.u);
+});

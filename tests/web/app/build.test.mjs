@@ -1,0 +1,95 @@
+/* build.test.mjs -- the folder that chatd/web/build.mjs writes, as front-ends read it. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { after, before, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { brotliDecompressSync, gunzipSync } from 'node:zlib';
+
+import { findEmoji, readEmoji, withTone } from '../../../chatd/web/emoji.js';
+
+const BUILD = fileURLToPath(new URL('../../../chatd/web/build.mjs', import.meta.url));
+let work, folder;
+
+before(async () => {
+    work = await mkdtemp(path.join(tmpdir(), 'parley-build-'));
+    folder = path.join(work, 'web');
+    await promisify(execFile)(process.execPath, [BUILD, folder]);
+});
+after(() => rm(work, { recursive: true, force: true }));
+
+test('the page names one script and one style sheet, which are there', async () => {
+    const page = await readFile(path.join(folder, 'index.html'), 'utf8');
+    const names = [...page.matchAll(/(?:src|href)="\/([^"]+)"/g)].map(([, name]) => name);
+    for (const name of names) assert.ok(await stat(path.join(folder, name)), name);
+    assert.deepEqual(names.filter((name) => /^main-[A-Z2-7]{8}\.(js|css)$/.test(name)).length, 2);
+});
+
+/* Front-ends of the release read files with these endings, and refuse a folder with too many. */
+test('front-ends of the release take the folder', async () => {
+    const entries = await readdir(folder, { withFileTypes: true });
+    assert.ok(entries.every((entry) => entry.isFile()));
+    const known = /\.(html|js|css|svg|png|ico|webmanifest|json|woff2)$/;
+    const names = entries.map(({ name }) => name).filter((name) => known.test(name));
+    assert.ok(names.length <= 128);
+    const sizes = await Promise.all(names.map((name) => stat(path.join(folder, name))));
+    assert.ok(sizes.reduce((sum, { size }) => sum + size, 0) <= 8 * 1024 * 1024);
+});
+
+test('the sources are no page: a front-end that is given them says so, and does not start', async () => {
+    await assert.rejects(stat(path.join(path.dirname(BUILD), 'index.html')), { code: 'ENOENT' });
+});
+
+test('only files are named as what it is made of, so that a build without a change has no work', async () => {
+    const [, names] = (await readFile(`${folder}.d`, 'utf8')).split(': ');
+    for (const name of names.trim().split(/(?<!\\) /)) await stat(name.replaceAll('\\ ', ' '));
+});
+
+test('the script is there packed, too, and is the same', async () => {
+    const name = (await readdir(folder)).find((one) => /^main-\w+\.js$/.test(one));
+    const read = (ending) => readFile(path.join(folder, name + ending));
+    const plain = await read('');
+    assert.deepEqual(brotliDecompressSync(await read('.br')), plain);
+    assert.deepEqual(gunzipSync(await read('.gz')), plain);
+    assert.ok((await read('.br')).length < plain.length / 3);
+});
+
+test('the script of the first view needs no other file', async () => {
+    const name = (await readdir(folder)).find((one) => /^main-\w+\.js$/.test(one));
+    const script = await readFile(path.join(folder, name), 'utf8');
+    assert.equal(script.match(/(?:\bfrom|\bimport)\s*"\.*\/[^"]*"/g), null);
+    assert.match(script, /import\("\.\/lang_de-\w+\.js"\)/);
+    const worker = await readFile(path.join(folder, 'sw.js'), 'utf8');
+    assert.match(worker, /lang_de/);
+    assert.doesNotMatch(worker, /emoji_/); // They come when they are wanted.
+});
+
+test('emoji are there by their short names, and by words of the language', async () => {
+    const names = await readdir(folder);
+    const find = async (language, text) => {
+        const name = names.find((one) => new RegExp(`^emoji_${language}-\\w+\\.json$`).test(one));
+        const groups = readEmoji(JSON.parse(await readFile(path.join(folder, name), 'utf8')));
+        return findEmoji(groups, text, 3);
+    };
+    const first = async (language, text) => (await find(language, text))[0]?.emoji;
+    assert.equal(await first('en', '+1'), '\u{1f44d}'); // As the page offers it, without another mark.
+    assert.equal(await first('en', 'heart'), '\u2764\ufe0f');
+    assert.equal(await first('en', 'Party pop'), '\u{1f389}');
+    assert.equal(await first('de', 'tada'), '\u{1f389}');
+    assert.equal(await first('de', 'k\u00fcrbis'), '\u{1f383}');
+    assert.deepEqual(await find('en', 'no such thing'), []);
+    const [wave] = await find('en', 'wave');
+    assert.equal(withTone(wave, 5), '\u{1f44b}\u{1f3ff}');
+    const [couple] = await find('en', 'couple_with_heart_woman_woman');
+    assert.equal(withTone(couple, 5), couple.emoji); // They would need a tone each.
+});
+
+test('building again writes the same names, and leaves nothing of another version', async () => {
+    const names = await readdir(folder);
+    await writeFile(path.join(folder, 'main-OLDOLDOL.js'), '');
+    await promisify(execFile)(process.execPath, [BUILD, folder]);
+    assert.deepEqual(await readdir(folder), names);
+});

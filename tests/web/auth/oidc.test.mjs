@@ -1,0 +1,327 @@
+/* tests/web/auth/oidc.test.mjs -- people log in by their company's identity provider, and nobody does by
+ * a fault of it; those who are in stay in while it is away.
+ *
+ * The provider is a certified one, on this machine. Front-end 1 is where people are; front-end 2
+ * hears from the provider that somebody left. */
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { after, before, test } from 'node:test';
+
+import { Pages } from '../lib/pages.mjs';
+import { IdentityProvider } from '../lib/provider.mjs';
+
+const WIDTH = 1100;
+
+let pages;
+let provider;
+
+/* Start front-end j anew, with the settings that a company adds. */
+async function connect(j, secret = provider.secret, ...more) {
+    const file = path.join(pages.cluster.dir, 'oidc.secret');
+    await writeFile(file, `${secret}\n`);
+    await pages.cluster.stopFront(j);
+    const settings = ['--oidc', provider.issuer, '--oidc-client', provider.client];
+    await pages.cluster.startFront(
+        j,
+        ...settings,
+        '--oidc-secret',
+        file,
+        '--oidc-admins',
+        'admins',
+        '--oidc-guests',
+        'guests',
+        ...more,
+    );
+}
+
+before(async () => {
+    pages = await Pages.open(['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1']);
+    provider = await IdentityProvider.start([pages.cluster.url(1), pages.cluster.url(2)]);
+    await connect(1);
+    await connect(2);
+});
+
+after(async () => {
+    await provider?.goAway();
+    await pages?.close();
+});
+
+const companyButton = (page) => page.getByRole('button', { name: 'Use your company account' });
+
+/* A new browser at front-end j, whose person says to the provider who they are. */
+async function arrive(name, j = 1) {
+    const page = await pages.newcomer(pages.cluster.url(j), WIDTH);
+    await companyButton(page).click();
+    await logIn(page, name);
+    return page;
+}
+
+async function logIn(page, name) {
+    await page.locator('input[name=login]').fill(name);
+    await page.getByRole('button', { name: 'Sign in' }).click();
+}
+
+const online = (page) => page.locator('.dot.online').waitFor();
+
+const profile = (page) =>
+    page.evaluate(async () => (await fetch('/v1/me.get', { method: 'POST', body: '{}' })).json());
+
+test('a person has one account, wherever they log in, and the name they have at work', async () => {
+    const [zoe, phone] = await Promise.all([arrive('zoe', 1), arrive('zoe', 2)]);
+    await online(zoe);
+    const { u, name, rank } = await profile(zoe);
+    assert.match(u, /^u[a-z2-7]{15}$/);
+    assert.equal(name, 'Zoe at work');
+    assert.equal(rank, undefined);
+    await online(phone);
+    assert.equal((await profile(phone)).u, u);
+
+    await zoe.getByRole('button', { name: 'Settings' }).click();
+    await zoe.getByRole('button', { name: 'Sign out' }).click();
+    await companyButton(zoe).click(); // Nobody asks who they are: the provider knows them.
+    await online(zoe);
+    assert.equal((await profile(zoe)).u, u);
+    await zoe.context().close();
+    await phone.context().close();
+});
+
+test('the group of guests makes a guest, even of an administrator', async (t) => {
+    const usual = provider.claimsOf.bind(provider);
+    let groups;
+    t.mock.method(provider, 'claimsOf', (id) => ({ ...usual(id), groups }));
+    const rankOf = async (name, theirs) => {
+        groups = theirs;
+        const page = await arrive(name);
+        await online(page);
+        const { rank } = await profile(page);
+        await page.context().close();
+        return rank;
+    };
+    assert.equal(await rankOf('gil', ['guests', 'admins']), 'guest');
+    assert.equal(await rankOf('gil', []), undefined);
+});
+
+test('who is in the group of administrators is one', async () => {
+    const boss = await arrive('boss');
+    await online(boss);
+    const { u, rank } = await profile(boss);
+    assert.equal(rank, 'admin');
+    await boss.context().close();
+
+    provider.admins = [];
+    const member = await arrive('boss');
+    await online(member);
+    assert.equal((await profile(member)).rank, undefined);
+    await member.context().close();
+    provider.admins = ['boss'];
+    const told = await pages.cluster.parley('audit', '--json', '--who', u);
+    const acts = told.trim().split('\n').map((line) => JSON.parse(line));
+    assert.deepEqual(
+        acts.map(({ what, how }) => `${what}: ${how}`),
+        [
+            'user.role: admin, by the identity provider',
+            'user.role: member, by the identity provider',
+        ],
+    );
+});
+
+/* A new browser of somebody who came by an invitation, and has a password. */
+async function invited(name) {
+    const code = (await pages.cluster.parley('invite')).match(/#join=(\S+)/)[1];
+    const page = await pages.newcomer(pages.cluster.url(1), WIDTH);
+    const { origin } = new URL(page.url());
+    const data = { code, name, login: name, password: 'correct horse' };
+    const answer = await page.request.post(`${origin}/v1/join`, { headers: { origin }, data });
+    assert.equal(answer.status(), 200);
+    await page.reload();
+    await online(page);
+    return page;
+}
+
+/* The settings of the company's account. */
+async function companyAccount(page) {
+    await page.getByRole('button', { name: 'Your profile' }).click();
+    await page.getByRole('button', { name: 'Company account' }).click();
+    return page.locator('dialog');
+}
+
+async function link(page, name) {
+    const dialog = await companyAccount(page);
+    await dialog.getByLabel('Your password').fill('correct horse');
+    await dialog.getByRole('button', { name: 'Link my company account' }).click();
+    await logIn(page, name);
+}
+
+test('who has an account links that of the company, unless it is another person’s', async () => {
+    const zoe = await arrive('zoe');
+    await online(zoe);
+    await zoe.context().close();
+    const max = await invited('max');
+    const { u } = await profile(max);
+    const { origin } = new URL(max.url());
+    const request = { headers: { origin }, data: {} };
+    const answer = await max.request.post(`${origin}/v1/oidc/link`, request);
+    assert.equal(answer.status(), 422, 'the password is needed');
+    await link(max, 'zoe');
+    await max.getByText('Somebody else logs in here').waitFor();
+    assert.equal((await profile(max)).u, u);
+    await max.context().close();
+
+    const moritz = await invited('moritz');
+    const own = (await profile(moritz)).u;
+    await link(moritz, 'moritz');
+    await moritz.getByText('logs you in from now on').waitFor();
+    const phone = await arrive('moritz');
+    await online(phone);
+    assert.equal((await profile(phone)).u, own);
+    const dialog = await companyAccount(phone);
+    await dialog.getByRole('button', { name: 'Unlink it' }).click();
+    await phone.getByText('does not log you in any more').waitFor();
+    await phone.context().close();
+    const other = await arrive('moritz');
+    await online(other);
+    assert.notEqual((await profile(other)).u, own);
+    await other.context().close();
+    await moritz.context().close();
+    const told = await pages.cluster.parley('audit', '--json', '--who', own);
+    const acts = told.trim().split('\n').map((line) => JSON.parse(line));
+    assert.deepEqual(
+        acts.map(({ what, end }) => `${what}: ${end}`),
+        ['oidc.link: done', 'oidc.unlink: done'],
+    );
+});
+
+/* Else whoever leaves the company could still come back, as the administrator that they were. */
+test('who comes by the provider can make no other way in', async () => {
+    const boss = await arrive('boss');
+    await online(boss);
+    const { origin } = new URL(boss.url());
+    const answer = await boss.request.post(`${origin}/v1/me.password`, {
+        headers: { origin },
+        data: { login: 'boss', new: 'correct horse' },
+    });
+    assert.deepEqual([answer.status(), (await answer.json()).t], [403, 'DENIED']);
+    await boss.context().close();
+});
+
+test('whom the provider refuses is told so', async () => {
+    const eve = await arrive('eve');
+    await eve.getByText('did not let you in').waitFor();
+    await eve.context().close();
+});
+
+test('what brings somebody back is good once, and in their browser alone', async () => {
+    const zoe = await pages.newcomer(pages.cluster.url(1), WIDTH);
+    let back;
+    zoe.on('request', (request) => {
+        if (request.url().includes('/v1/oidc/back')) back = request.url();
+    });
+    await companyButton(zoe).click();
+    await logIn(zoe, 'zoe');
+    await online(zoe);
+    const other = await pages.newcomer(back, WIDTH);
+    await other.getByText('was used already').waitFor();
+    await companyButton(other).click();
+    await other.locator('input[name=login]').waitFor();
+    await other.goto(back); // It is on a way of its own, and this is not its end.
+    await other.getByText('was used already').waitFor();
+    await other.context().close();
+    await zoe.goto(back);
+    await online(zoe);
+    await zoe.context().close();
+});
+
+test('who left a page of this server comes back to it, and to no other server', async () => {
+    const front = pages.cluster.url(1);
+    const zoe = await arrive('zoe');
+    await online(zoe);
+    for (const [left, found] of [
+        ['/?a=1', '?a=1'],
+        ['//evil.example/', ''],
+        ['/\\evil.example/', ''],
+        ['https://evil.example/', ''],
+        [`/${'x'.repeat(600)}`, ''],
+    ]) {
+        await zoe.goto(`${front}v1/oidc/login?page=${encodeURIComponent(left)}`);
+        assert.equal(zoe.url().replace(/#.*/, ''), front + found);
+    }
+    await zoe.context().close();
+});
+
+test('the provider may sign by a new key', async () => {
+    provider.renew('second');
+    const zoe = await arrive('zoe');
+    await online(zoe);
+    await zoe.context().close();
+});
+
+test('who signs out at the provider is signed out here, at once, and there alone', async () => {
+    const phone = await arrive('zoe');
+    await online(phone);
+    const desk = await arrive('zoe');
+    await online(desk);
+    const leave = async (page) => {
+        const there = await page.context().newPage();
+        await there.goto(`${provider.issuer}/session/end`);
+        await there.getByRole('button', { name: 'Sign out' }).click();
+        await page.getByText('You are signed out here').waitFor();
+        await page.context().close();
+    };
+    await leave(desk);
+    await phone.reload();
+    await online(phone);
+    provider.names = false;
+    await leave(phone);
+});
+
+/* Method: a front-end has 64 places for each of its two workers; the provider is slow. */
+test('strangers at one address keep nobody else out', async () => {
+    await connect(1, provider.secret, '--proxy', '127.0.0.1');
+    const go = (path, address, cookie = '') =>
+        fetch(`${pages.cluster.url(1)}v1/oidc/${path}`, {
+            redirect: 'manual',
+            headers: { 'x-forwarded-for': address, cookie },
+        });
+    const sent = await go('login', '192.0.2.1');
+    const state = new URL(sent.headers.get('location')).searchParams.get('state');
+    const [trip] = sent.headers.get('set-cookie').split(';');
+    let release;
+    provider.held = new Promise((resolve) => (release = resolve));
+    let answered = 0;
+    const full = new Promise((resolve) => {
+        const stranger = async () => {
+            await go(`back?state=${state}&code=x`, '192.0.2.1', trip);
+            if (++answered === 200 - 2 * 64) resolve();
+        };
+        for (let i = 0; i < 200; i++) stranger();
+    });
+    await full;
+    const people = ['198.51.100.1', '198.51.100.2', '198.51.100.3', '198.51.100.4'];
+    const tries = people.map((address) => go('login', address));
+    release();
+    for (const answer of await Promise.all(tries))
+        assert.ok(answer.headers.get('location').startsWith(provider.issuer));
+});
+
+test('while the provider is away people stay in, and newcomers are told', async () => {
+    const zoe = await arrive('zoe');
+    await online(zoe);
+    await provider.goAway();
+    await connect(1);
+    await zoe.reload();
+    await online(zoe);
+    const ben = await pages.newcomer(pages.cluster.url(1), WIDTH);
+    await companyButton(ben).click();
+    await ben.getByText('does not answer').waitFor();
+    await provider.comeBack();
+    await ben.context().close();
+    await zoe.context().close();
+});
+
+test('a wrong secret is told apart from all else', async () => {
+    await connect(1, 'another one');
+    const zoe = await arrive('zoe');
+    await zoe.getByText('does not accept this server').waitFor();
+    assert.deepEqual(pages.complaints, []);
+});

@@ -1,0 +1,179 @@
+/* tests/web/calls/calls.test.mjs -- two people, several devices, and notes that get lost: who rings, who
+ * talks, and what the chat says after.
+ *
+ * Method: real Calls on a table that passes notes on as the server does; connections are made of
+ * descriptions that match. */
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, mock, test } from 'node:test';
+
+import { Calls } from '../../../chatd/web/calls.js';
+import { pass, takeClock } from '../lib/browser.mjs';
+
+const C = 'd/alice/bob';
+
+let devices;
+let events;
+let lose; // Whether a note is lost.
+let open;
+let attempts;
+
+beforeEach(() => {
+    takeClock();
+    devices = [];
+    events = [];
+    lose = () => false;
+    attempts = 0;
+});
+afterEach(() => {
+    for (const { calls } of devices) clearTimeout(calls.timer);
+    mock.reset();
+});
+
+/* A connection: it is there once both have each other's latest description. */
+class Peer {
+    constructor(on) {
+        this.on = on;
+        open.push(this);
+    }
+    async offer() {
+        return { type: 'offer', sdp: `a=ice-ufrag:${(this.attempt = `o${++attempts}`)}\n` };
+    }
+    async answer({ sdp }) {
+        this.attempt = /:(.*)/.exec(sdp)[1];
+        this.on.state('connected');
+        return { type: 'answer', sdp };
+    }
+    async accept({ sdp }) {
+        if (sdp.includes(`:${this.attempt}\n`)) this.on.state('connected');
+    }
+    close() {
+        this.closed = true;
+    }
+}
+
+function device(me, dev) {
+    open ??= [];
+    const session = {
+        request: async (op, { k, re, b, key }) => {
+            if (op === 'turn') return { servers: [] };
+            const first = events.find((ev) => ev.key === key && ev.u === me);
+            if (!first) events.push({ s: events.length + 1, u: me, k, re, b, key });
+            return { s: (first ?? events.at(-1)).s };
+        },
+        tell(op, { c, k, re, to, b }) {
+            if (lose({ k, from: dev })) return;
+            const note = { c, u: me, d: dev, k, re, b };
+            for (const one of devices)
+                if (one.me === to.u && (to.dev ?? one.dev) === one.dev)
+                    setTimeout(() => one.calls.heard(note), 5);
+        },
+    };
+    const client = { me, dev, session, feat: new Set(['turn']), emit() {} };
+    const calls = new Calls(client, {
+        open: async () => ({ getTracks: () => [] }),
+        peer: (servers, stream, on) => new Peer(on),
+    });
+    devices.push({ me, dev, calls });
+    return calls;
+}
+
+const phases = (...all) => all.map(({ call }) => call && (call.why || call.phase));
+
+test('all devices ring; on one it is taken, the others stop; the chat knows how long it was', async () => {
+    const [laptop, phone, tablet] = ['laptop', 'phone', 'tablet'].map((dev) =>
+        device(dev === 'laptop' ? 'alice' : 'bob', dev),
+    );
+    laptop.start(C, 'bob', false);
+    await pass(100);
+    assert.deepEqual(phases(laptop, phone, tablet), ['ringing', 'called', 'called']);
+    phone.take(false);
+    await pass(100);
+    assert.deepEqual(phases(laptop, phone, tablet), ['on', 'on', 'elsewhere']);
+    assert.ok(tablet.lives(C, 1));
+    await pass(10_000);
+    laptop.hangUp();
+    await pass(100);
+    assert.deepEqual(phases(laptop, phone), ['ended', 'ended']);
+    assert.deepEqual([events.length, events[1].re, Math.round(events[1].b.ms / 1000)], [2, 1, 10]);
+    await pass(6000);
+    assert.deepEqual(phases(laptop, phone, tablet), [null, null, null]);
+});
+
+test('of every three notes of a device two are lost: it is taken all the same', async () => {
+    const [alice, bob] = [device('alice', 'laptop'), device('bob', 'phone')];
+    const count = { laptop: 0, phone: 0 };
+    lose = ({ from }) => ++count[from] % 3 > 0;
+    alice.start(C, 'bob', false);
+    await pass(12_000);
+    assert.deepEqual(phases(alice, bob), ['ringing', 'called']);
+    bob.take(false);
+    await pass(30_000);
+    assert.deepEqual(phases(alice, bob), ['on', 'on']);
+});
+
+test('who declines, or talks already, is left alone; nobody who answers is a missed call', async () => {
+    const [alice, bob, carol] = ['alice', 'bob', 'carol'].map((me) => device(me, `${me}'s`));
+    alice.start(C, 'bob', false);
+    await pass(100);
+    lose = ({ k }) => k === 'end'; // Once more, when it rings again.
+    bob.hangUp();
+    await pass(100);
+    assert.deepEqual(phases(alice, bob), ['ringing', 'declined']);
+    lose = () => false;
+    await pass(5000);
+    assert.equal(alice.call.why, 'refused');
+    assert.deepEqual(events.at(-1).b, { why: 'refused' });
+    await pass(5000);
+
+    alice.start(C, 'bob', false);
+    await pass(100);
+    bob.take(false);
+    await pass(100);
+    carol.start('d/bob/carol', 'bob', false);
+    await pass(100);
+    assert.deepEqual(phases(alice, bob, carol), ['on', 'on', 'busy']);
+    alice.hangUp();
+    await pass(6000);
+
+    const before = events.length;
+    alice.start(C, 'bob', false);
+    await pass(46_500);
+    assert.deepEqual(phases(alice, bob), ['unanswered', 'missed']);
+    assert.equal(events.length, before + 1);
+});
+
+test('two who call each other at the same moment talk, in one call', async () => {
+    const [alice, bob] = [device('alice', 'laptop'), device('bob', 'phone')];
+    alice.start(C, 'bob', false);
+    bob.start(C, 'alice', false);
+    await pass(1000);
+    assert.deepEqual(phases(alice, bob), ['on', 'on']);
+    assert.deepEqual([alice.call.re, bob.call.re], [1, 1]);
+});
+
+test('who lost the other connects anew, and gives up after half a minute', async () => {
+    const [alice, bob] = [device('alice', 'laptop'), device('bob', 'phone')];
+    alice.start(C, 'bob', false);
+    await pass(100);
+    bob.take(false);
+    await pass(100);
+    const cut = () => open.slice(-2).forEach(({ on }) => on.state('disconnected'));
+    cut();
+    assert.deepEqual(phases(alice, bob), ['lost', 'lost']);
+    await pass(6000);
+    assert.deepEqual(phases(alice, bob), ['on', 'on']);
+    lose = () => true;
+    cut();
+    await pass(32_000);
+    assert.deepEqual(phases(alice, bob), ['lost', 'lost']);
+    assert.ok(alice.call.phase === 'over' && events.some(({ b }) => b.ms > 6000));
+});
+
+test('the caller who is gone rings no more', async () => {
+    const [alice, bob] = [device('alice', 'laptop'), device('bob', 'phone')];
+    alice.start(C, 'bob', false);
+    await pass(100);
+    lose = ({ from }) => from === 'laptop';
+    await pass(15_000);
+    assert.equal(bob.call.why, 'missed');
+});

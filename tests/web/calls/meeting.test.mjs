@@ -1,0 +1,157 @@
+/* tests/web/calls/meeting.test.mjs -- several people in a group's call: each is connected with each, also
+ * when notes get lost, and when a page is loaded again.
+ *
+ * Method: real Meetings on a table that tells who is in the call, and passes notes on as the server
+ * does; connections are made of descriptions that match. */
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, mock, test } from 'node:test';
+
+import { Meeting } from '../../../chatd/web/meeting.js';
+import { pass, takeClock } from '../lib/browser.mjs';
+
+const C = 'c/team';
+
+let devices; // Pages that are open.
+let call; // As the server tells it.
+let lose; // Whether a note is lost.
+let ids;
+
+beforeEach(() => {
+    takeClock();
+    devices = [];
+    call = { c: C, ver: 1, s: 7, in: [] };
+    lose = () => false;
+    ids = 0;
+});
+afterEach(() => {
+    for (const { meeting } of devices) clearInterval(meeting.timer);
+    mock.reset();
+});
+
+const attemptOf = ({ sdp }) => sdp;
+
+/* One end: it is connected once both have the same attempt, and while the other end is there. */
+class Peer {
+    constructor(on) {
+        this.on = on;
+    }
+    async offer() {
+        return { type: 'offer', sdp: (this.attempt = `o${++ids}`) };
+    }
+    async answer({ sdp }) {
+        this.attempt = sdp;
+        this.on.state('connected');
+        return { type: 'answer', sdp };
+    }
+    async accept({ sdp }) {
+        if (sdp === this.attempt) this.on.state('connected');
+    }
+    close() {
+        this.closed = true;
+    }
+}
+
+function tellAll(change) {
+    call = { ...call, ver: call.ver + 1, in: change(call.in) };
+    const told = call;
+    for (const { meeting } of devices) setTimeout(() => meeting.told(told), 5);
+    return { seq: call.s, ver: call.ver };
+}
+
+function request(me, op) {
+    const others = call.in.filter(({ u }) => u !== me.u);
+    const here = call.in.some(({ u, d }) => u === me.u && d === me.d);
+    if (op === 'call.leave') return tellAll(() => others);
+    if (op !== 'call.join' || here) return { seq: call.s, ver: call.ver };
+    if (others.length === 6) throw Object.assign(new Error('full'), { code: 409, t: 'CROWDED' });
+    return tellAll(() => [...others, me]);
+}
+
+/* Somebody opens a page and joins. */
+async function join(u, d = 'phone') {
+    const tell = (op, { k, re, to, b }) => {
+        if (lose(u)) return;
+        for (const one of devices.filter((other) => other.u === to.u && other.d === to.dev))
+            setTimeout(() => one.meeting.heard({ c: C, u, d, k, re, b }), 5);
+    };
+    const session = { request: async (op) => request({ u, d }, op), tell };
+    const stream = { getTracks: () => [], getAudioTracks: () => [] };
+    const kit = {
+        attemptOf,
+        openMedia: async () => stream,
+        makePeer: (servers, mine, on) => new Peer(on),
+        randomId: () => `p${++ids}`,
+        whyNot: (refusal) => refusal.t,
+    };
+    const client = { me: u, dev: d, session, feat: new Set() };
+    const meeting = new Meeting(client, kit, C, () => {});
+    devices.push({ u, d, meeting });
+    meeting.told(call); // The list has it.
+    await meeting.join(false);
+    return meeting;
+}
+
+const sees = ({ links }) => [...links.values()].map(({ user, phase }) => `${user} ${phase}`).sort();
+
+test('each is connected with each; who leaves is gone for all', async () => {
+    const [ann, ben, cat] = [await join('ann'), await join('ben'), await join('cat')];
+    await pass(100);
+    assert.deepEqual(sees(ann), ['ben on', 'cat on']);
+    assert.deepEqual(sees(ben), ['ann on', 'cat on']);
+    assert.deepEqual(sees(cat), ['ann on', 'ben on']);
+    const [{ peer }] = ann.links.values();
+    ben.leave();
+    await pass(100);
+    assert.deepEqual([sees(ann), sees(cat)], [['cat on'], ['ann on']]);
+    assert.ok(peer.closed);
+    assert.equal(ben.why, 'ended');
+});
+
+test('of every three notes of a device two are lost: they are connected all the same', async () => {
+    const count = {};
+    lose = (u) => (count[u] = (count[u] ?? 0) + 1) % 3 > 0;
+    const all = [await join('ann'), await join('ben'), await join('cat')];
+    await pass(60_000);
+    for (const one of all) assert.ok(sees(one).every((text) => text.endsWith(' on')));
+});
+
+/* The server still counts them in: their place in the call is the same. */
+test('a page that is loaded again is connected anew, whoever offered before', async () => {
+    for (const again of ['ann', 'ben']) {
+        const [ann, ben] = [await join('ann'), await join('ben')];
+        await pass(100);
+        const gone = again === 'ann' ? ann : ben;
+        const left = again === 'ann' ? ben : ann;
+        clearInterval(gone.timer);
+        devices = devices.filter(({ meeting }) => meeting !== gone);
+        for (const { peer } of left.links.values()) peer.on.state('disconnected');
+        const back = await join(again);
+        await pass(30_000);
+        const other = again === 'ann' ? 'ben' : 'ann';
+        assert.deepEqual([sees(left), sees(back)], [[`${again} on`], [`${other} on`]]);
+        left.leave();
+        back.leave();
+        await pass(100);
+        devices = [];
+    }
+});
+
+test('who takes the call on another device, or finds it full, is told so', async () => {
+    const phone = await join('ann');
+    await pass(100);
+    const laptop = await join('ann', 'laptop');
+    await pass(100);
+    assert.deepEqual([phone.why, laptop.phase], ['elsewhere', 'on']);
+    for (const user of ['ben', 'cat', 'dan', 'eve', 'fay']) await join(user);
+    const gus = await join('gus');
+    assert.deepEqual([gus.phase, gus.why], ['over', 'CROWDED']);
+});
+
+/* It lost the connection for a while, and does not know it yet. */
+test('whom the server took out comes in again', async () => {
+    const ann = await join('ann');
+    await pass(100);
+    tellAll(() => []);
+    await pass(100);
+    assert.deepEqual([ann.phase, call.in], ['on', [{ u: 'ann', d: 'phone' }]]);
+});

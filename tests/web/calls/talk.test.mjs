@@ -1,0 +1,192 @@
+/* tests/web/calls/talk.test.mjs -- people call each other by the page, with sound and picture.
+ *
+ * The browsers make up what microphone and camera give. All of it goes by a relay on loopback, which
+ * stands still for a while: so a network is lost, and comes back. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { makeGroup, Pages, PATIENCE_MS, say, until, writeTo } from '../lib/pages.mjs';
+import { CALL_FLAGS, startRelay } from '../lib/relay.mjs';
+
+const PLAIN = 'parley.test'; // A name of this machine that browsers do not take for it.
+
+let pages;
+let relay;
+let alice;
+let laptop;
+let phone;
+
+/* In the page, before all else: connections by relays alone. */
+function byRelay() {
+    const Connection = window.RTCPeerConnection;
+    window.RTCPeerConnection = class extends Connection {
+        constructor(options) {
+            super({ ...options, iceTransportPolicy: 'relay' });
+        }
+    };
+}
+
+async function visit(user, viewport) {
+    const context = await pages.browser.newContext({ viewport });
+    context.setDefaultTimeout(PATIENCE_MS);
+    await context.addInitScript(byRelay);
+    const page = await pages.tab(context, user);
+    await page.goto(await pages.cluster.link(1, user));
+    await page.locator('.dot.online').waitFor();
+    return page;
+}
+
+before(async () => {
+    pages = await Pages.open([...CALL_FLAGS, `--host-resolver-rules=MAP ${PLAIN} 127.0.0.1`]);
+    const plain = new URL(pages.cluster.url(1).replace('127.0.0.1', PLAIN));
+    relay = await startRelay(pages.cluster, '--origin', plain.origin);
+    alice = await visit('alice', { width: 1100, height: 700 });
+    laptop = await visit('bob', { width: 1100, height: 700 });
+    phone = await visit('bob', { width: 390, height: 800 });
+    await writeTo(alice, 'bob');
+    await say(alice, 'may I call you?');
+});
+
+after(async () => {
+    relay?.kill('SIGCONT');
+    relay?.kill();
+    await pages?.close();
+});
+
+const call = (page) => page.getByRole('region', { name: 'Call', exact: true });
+
+async function ring(page, label) {
+    await page.getByRole('button', { name: 'Call', exact: true }).click();
+    await page.getByRole('menuitem', { name: label, exact: true }).click();
+}
+
+/* What comes of the other one: sound, and how wide the picture is. */
+const comes = (page) =>
+    page
+        .locator('.call video')
+        .first()
+        .evaluate((video) => {
+            const [sound] = video.srcObject?.getAudioTracks() ?? [];
+            return { sound: sound?.muted === false, width: video.videoWidth, paused: video.paused };
+        });
+
+test('a call rings on all devices; where it is taken they see and hear each other', async () => {
+    await ring(alice, 'Call with camera');
+    await call(laptop).getByText('calls you').waitFor();
+    await call(phone).getByText('calls you').waitFor();
+    await call(phone).getByRole('button', { name: 'Answer', exact: true }).waitFor();
+    await phone.keyboard.press('F6');
+    await phone.keyboard.press('Tab');
+    await phone.keyboard.press('Tab');
+    await phone.keyboard.press('Enter'); // With camera.
+    await call(laptop).getByText('Taken on another device').waitFor();
+    for (const page of [alice, phone]) {
+        await call(page).getByRole('timer').filter({ hasText: ':' }).waitFor();
+        await until('sound and picture come', async () => {
+            const now = await comes(page);
+            return (now.sound && now.width > 0 && !now.paused) || now;
+        });
+    }
+});
+
+test('the camera goes off and on; the chat is there meanwhile', async () => {
+    await call(phone).getByRole('button', { name: 'Camera' }).click();
+    await call(alice).getByRole('button', { name: 'Camera' }).click();
+    await alice.locator('.call-picture.is-shown').waitFor({ state: 'detached' });
+    await say(alice, 'I hear you well');
+    await laptop.locator('.chat', { hasText: 'I hear you well' }).waitFor();
+    await call(phone).getByRole('button', { name: 'Camera' }).click();
+    await alice.locator('.call-picture.is-shown').waitFor();
+});
+
+test('the network is lost and comes back; the call goes on, and the chat tells how long it was', async () => {
+    relay.kill('SIGSTOP');
+    await call(alice).getByText('Connection lost').waitFor();
+    relay.kill('SIGCONT');
+    await call(alice).getByRole('timer').filter({ hasText: ':' }).waitFor();
+    await call(phone).getByRole('timer').filter({ hasText: ':' }).waitFor();
+    await call(phone).getByRole('button', { name: 'Hang up' }).click();
+    await call(alice).getByText('Call ended').waitFor();
+    await alice.locator('.call-row', { hasText: /^Video call, \d+:\d\d$/ }).waitFor();
+    await call(alice).waitFor({ state: 'hidden' });
+});
+
+test('who declines is left alone; who did not answer finds a missed call', async () => {
+    await ring(alice, 'Call');
+    await call(laptop).getByRole('button', { name: 'Decline' }).click();
+    await call(alice).getByText('They cannot talk now').waitFor();
+    await call(phone).waitFor({ state: 'hidden' });
+    await alice.locator('.call-row', { hasText: 'Call, declined' }).waitFor();
+    await ring(alice, 'Call');
+    await call(laptop).getByText('calls you').waitFor();
+    await call(alice).getByRole('button', { name: 'Hang up' }).click();
+    await laptop.locator('.chat').first().click();
+    await laptop.locator('.call-row.missed', { hasText: 'Missed call' }).waitFor();
+});
+
+test('a page that gets no microphone says why', async () => {
+    const context = await pages.browser.newContext();
+    const plain = await pages.tab(context, 'bob');
+    const link = await pages.cluster.link(1, 'bob');
+    await plain.goto(link.replace('127.0.0.1', PLAIN));
+    await plain.locator('.chat').first().click();
+    await plain.getByRole('button', { name: 'Call', exact: true }).click();
+    await plain.locator('.toast', { hasText: 'open this one by https' }).waitFor();
+    await ring(alice, 'Call');
+    await call(plain).getByText('open this one by https').waitFor();
+    assert.equal(await call(plain).getByRole('button', { name: 'Answer' }).count(), 0);
+    await call(plain).getByRole('button', { name: 'Decline' }).click();
+    await context.close();
+});
+
+/* Of each of the others who are seen, whether sound comes, and a picture. */
+const others = (page) =>
+    page.locator('.tile').evaluateAll((tiles) =>
+        tiles.slice(1).map((tile) => {
+            const video = tile.querySelector('video');
+            const [sound] = video.srcObject?.getAudioTracks() ?? [];
+            const shown = tile.classList.contains('has-picture') && video.videoWidth > 0;
+            return {
+                name: tile.querySelector('.tile-name').textContent,
+                sound: sound?.muted === false,
+                shown,
+            };
+        }),
+    );
+
+const see = (page, who) =>
+    until(`${JSON.stringify(who)} are seen`, async () => {
+        const now = await others(page);
+        const all = now.every(({ sound }) => sound);
+        const names = now.map(({ name, shown }) => (shown ? `${name}, filmed` : name)).sort();
+        return (all && JSON.stringify(names) === JSON.stringify(who)) || now;
+    });
+
+test('three people talk in a group, each with each; who calls somebody leaves it', async () => {
+    const carol = await visit('carol', { width: 390, height: 800 });
+    await makeGroup(alice, 'Team', ['bob', 'carol']);
+    await ring(alice, 'Call with camera');
+    for (const page of [laptop, carol]) {
+        await page.locator('.chat', { hasText: 'Team' }).click();
+        await page.getByRole('button', { name: 'in a call' }).press('Enter');
+    }
+    await see(alice, ['bob', 'carol']);
+    await see(laptop, ['alice, filmed', 'carol']);
+    await see(carol, ['alice, filmed', 'bob']);
+    await carol.locator('.tile.is-speaking').first().waitFor();
+    await carol.getByRole('button', { name: 'Camera' }).click();
+    await see(alice, ['bob', 'carol, filmed']);
+    await laptop.locator('.chat[data-chat="d/alice/bob"]').click();
+    await ring(laptop, 'Call');
+    await see(alice, ['carol, filmed']);
+    await call(alice).getByRole('button', { name: 'Decline' }).click();
+    await carol.getByRole('button', { name: 'Leave the call' }).click();
+    await see(alice, []);
+    await alice.getByRole('button', { name: 'Leave the call' }).click();
+    await alice.locator('.call-row', { hasText: /^Group call, \d+:\d\d$/ }).waitFor();
+    await carol.context().close();
+});
+
+test('the pages had nothing to complain about', () => {
+    assert.deepEqual(pages.complaints, []);
+});

@@ -1,0 +1,141 @@
+/* tests/web/e2e/access.test.mjs -- everybody can use every screen: by ear, by keyboard, by a thumb, with
+ * weak eyes. WCAG 2.2 AA, as far as axe-core can tell, and what it cannot. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import axe from 'axe-core';
+
+import { SCENES, Stage } from '../lib/scenes.mjs';
+
+const RULES = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
+const COMPUTER_PX = 1280;
+const PHONE_PX = 390;
+const THUMB_PX = 44;
+
+let stage;
+
+before(async () => {
+    stage = await Stage.open();
+});
+
+after(() => stage?.close());
+
+/* What axe finds, a line each: in the dialog, if one covers the rest. */
+async function faults(page, runOnly) {
+    const options = { runOnly, preload: false, resultTypes: ['violations'] };
+    const look = (asked) =>
+        window.axe.run(document.querySelector('dialog[open]') ?? document, asked);
+    await page.evaluate(axe.source);
+    const { violations } = await page.evaluate(look, options);
+    return violations.flatMap(({ id, nodes }) =>
+        nodes.map(({ target, failureSummary }) => `${id}: ${target} ${failureSummary}`),
+    );
+}
+
+for (const scene of SCENES.filter(({ alike }) => !alike))
+    test(`axe finds nothing: ${scene.name}`, async () => {
+        const page = await stage.play(COMPUTER_PX, scene);
+        assert.deepEqual(await faults(page, RULES), []);
+        await page.context().close();
+    });
+
+const sceneOf = (wanted) => SCENES.find(({ name }) => name === wanted);
+
+test('text is as easy to read in the dark', async () => {
+    const page = await stage.play(COMPUTER_PX, sceneOf('chat'), { colorScheme: 'dark' });
+    assert.deepEqual(await faults(page, ['color-contrast']), []);
+    await page.context().close();
+});
+
+/* Links in a text are as high as its lines. */
+const small = (elements, least) =>
+    elements
+        .filter((element) => element.checkVisibility({ opacityProperty: true }))
+        .map((element) => [element.outerHTML.slice(0, 120), element.getBoundingClientRect()])
+        .filter(([, { width, height }]) => Math.min(width, height) < least)
+        .map(([html, { width, height }]) => `${width} x ${height}: ${html}`);
+
+for (const name of ['list', 'message-tools', 'settings-profile'])
+    test(`on a phone a thumb meets what it wants: ${name}`, async () => {
+        const page = await stage.play(PHONE_PX, sceneOf(name));
+        const pressed = page.locator('button, select, textarea, input:not([type=checkbox])');
+        assert.deepEqual(await pressed.evaluateAll(small, THUMB_PX), []);
+        await page.context().close();
+    });
+
+test('on a phone the chosen message stands above its tools, and its text can be copied', async () => {
+    const page = await stage.play(PHONE_PX, sceneOf('chat'));
+    const last = page.locator('.thread .msg').last();
+    const tools = last.getByRole('toolbar');
+    await last.locator('.text').tap();
+    await tools.getByText('Copy', { exact: true }).waitFor();
+    const edges = await last.evaluate((message) => [
+        message.querySelector('.bubble').getBoundingClientRect().bottom,
+        message.querySelector('.tools').getBoundingClientRect().top,
+    ]);
+    assert.ok(
+        edges[0] < edges[1],
+        `the message ends at ${edges[0]}, its tools begin at ${edges[1]}`,
+    );
+    await tools.getByRole('button', { name: 'Copy text' }).tap();
+    await page.getByText('Copied').waitFor();
+    await tools.waitFor({ state: 'hidden' });
+    await page.context().close();
+});
+
+test('a double click on Mute asks for how long, and chooses nothing', async () => {
+    const page = await stage.play(COMPUTER_PX, sceneOf('chat-menu'));
+    await page.getByRole('menuitem', { name: 'Mute' }).dblclick();
+    await page.getByRole('menuitem', { name: 'For an hour' }).click();
+    await page.locator('.chat[aria-current=true]').getByTitle('Muted').waitFor();
+    await page.context().close();
+});
+
+test('a dialog gives the focus back, and a menu that led to it, too', async () => {
+    const page = await stage.play(COMPUTER_PX, sceneOf('chat'));
+    const focused = () => page.locator(':focus').getAttribute('aria-label');
+    await page.getByRole('button', { name: 'Settings' }).focus();
+    await page.keyboard.press('Enter');
+    await page.getByRole('dialog').waitFor();
+    await page.keyboard.press('Escape');
+    assert.equal(await focused(), 'Settings');
+    await page.locator('.thread header').getByRole('button', { name: 'More' }).focus();
+    await page.keyboard.press('Enter');
+    await page.getByRole('menuitem', { name: 'Pinned messages' }).click();
+    await page.getByRole('dialog', { name: 'Pinned messages' }).waitFor();
+    await page.keyboard.press('Escape');
+    assert.equal(await focused(), 'More');
+    await page.context().close();
+});
+
+test('a new message is said once, with who wrote it', async () => {
+    const page = await stage.play(COMPUTER_PX, sceneOf('chat-direct'));
+    for (let time = 1; time <= 2; time++) {
+        await page.evaluate(() => {
+            const live = document.querySelector('.unseen[aria-live]');
+            window.said = new Promise((resolve) => {
+                const tell = (changes) => resolve(changes.map(({ target }) => target.textContent));
+                new MutationObserver(tell).observe(live, { childList: true });
+            });
+        });
+        await stage.say('ben', stage.chats.ben, 'Watered it.');
+        assert.deepEqual(await page.evaluate(() => window.said), ['Ben Okafor: Watered it.']);
+    }
+    await page.context().close();
+});
+
+test('where a row goes, the focus goes to the next', async () => {
+    const page = await stage.play(COMPUTER_PX, sceneOf('settings-invite'));
+    const rows = page.getByRole('dialog').getByRole('listitem');
+    await page.getByRole('button', { name: 'Create link' }).click();
+    await rows.nth(1).waitFor();
+    await rows.first().getByRole('button', { name: 'End' }).focus();
+    await page.keyboard.press('Enter');
+    await rows.nth(1).waitFor({ state: 'detached' });
+    assert.equal(await page.locator(':focus').textContent(), 'End');
+    await page.context().close();
+});
+
+test('the pages had nothing to complain about', () => {
+    assert.deepEqual(stage.pages.complaints, []);
+});

@@ -1,0 +1,202 @@
+/* tests/web/e2e/day.test.mjs -- five people have a day at work, each in a browser of their own; one has
+ * only a phone.
+ *
+ * With PICTURES=FOLDER each stage leaves pictures of the pages there: look at them after a change of
+ * what people see. */
+import assert from 'node:assert/strict';
+import { mkdir } from 'node:fs/promises';
+import path from 'node:path';
+import { after, before, test } from 'node:test';
+
+import {
+    has,
+    makeGroup,
+    Pages,
+    say,
+    showsLine,
+    texts,
+    until,
+    writeMany,
+    writeTo,
+} from '../lib/pages.mjs';
+import { CALL_FLAGS } from '../lib/relay.mjs';
+
+const { PICTURES } = process.env;
+const NIGHT = 300; // Messages of a program that works while people sleep.
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+const NAMES = {
+    ada: 'Ada Lindqvist',
+    ben: 'Ben Okafor',
+    chiara: 'Chiara',
+    dmitri: 'Dmitri',
+    emeka: 'Emeka',
+};
+
+let pages;
+let cluster;
+/** @type {Record<string, import('playwright-core').Page>} By user. */
+const at = {};
+
+before(async () => {
+    pages = await Pages.open(CALL_FLAGS);
+    ({ cluster } = pages);
+    for (const [place, user] of Object.keys(NAMES).entries()) {
+        at[user] = await pages.visit(1 + (place % 2), user, user === 'emeka' ? PHONE : {});
+        await rename(user);
+    }
+    if (PICTURES) await mkdir(PICTURES, { recursive: true });
+});
+
+after(() => pages?.close());
+
+async function rename(user) {
+    const tok = (await cluster.parley('token', user)).trim();
+    const reply = await fetch(`${cluster.url(1)}v1/me.set`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${tok}`, 'parley-device': 'names' },
+        body: JSON.stringify({ name: NAMES[user] }),
+    });
+    assert.ok(reply.ok);
+}
+
+let stages = 0;
+
+/* The pages as they are now. */
+async function picture(stage, users = Object.keys(at)) {
+    stages++;
+    for (const user of PICTURES ? users : [])
+        await at[user].screenshot({
+            path: path.join(PICTURES, `${String(stages).padStart(2, '0')}-${stage}-${user}.png`),
+        });
+}
+
+const chat = (page, title) => page.locator('.chat', { hasText: title }).first().click();
+const everybody = (check) => Promise.all(Object.values(at).map(check));
+
+test('in the morning they meet in a group', async () => {
+    const { ada, ben, emeka } = at;
+    await makeGroup(ada, 'Launch', ['ben', 'chiara', 'dmitri', 'emeka']);
+    await say(ada, 'Good morning! Today is the day.');
+    await Promise.all(Object.values(at).map((page) => page !== ada && chat(page, 'Launch')));
+    await everybody((page) => has(page, 'Today is the day'));
+    await say(ben, 'I have *tested* the `old` phones.\n- all four\n- and the tablet');
+    await say(emeka, 'On the train, back at ten');
+    await emeka.locator('.thread .composer .send').tap(); // Enter breaks lines there.
+    await everybody((page) => has(page, 'On the train'));
+    await picture('morning');
+});
+
+test('somebody is asked by name, answers in a thread, and gets a reaction', async () => {
+    const { ada, ben, chiara } = at;
+    const area = ada.locator('.thread .composer textarea');
+    await area.pressSequentially('@chi');
+    await ada.getByRole('option', { name: 'Chiara', selected: true }).waitFor();
+    await picture('mention', ['ada']);
+    await area.press('Enter');
+    await area.pressSequentially('is the note ready? :pray:');
+    await until('the word is an emoji', async () => !(await area.inputValue()).includes('pray'));
+    await area.press('Enter');
+    const question = chiara.locator('.thread .msg', { hasText: 'is the note ready?' });
+    await question.hover();
+    await question.getByRole('button', { name: 'Reply in a thread' }).click();
+    await chiara.getByRole('textbox', { name: 'Reply' }).fill('In five minutes.');
+    await chiara.keyboard.press('Enter');
+    await ada.getByRole('button', { name: '1 reply' }).click();
+    const reply = ada.locator('.replies .msg', { hasText: 'In five minutes.' });
+    await reply.hover();
+    await picture('thread', ['ada', 'chiara']);
+    await reply.locator('.offered').first().click();
+    await chiara.locator('.replies .reaction').waitFor();
+    await ada.getByRole('button', { name: 'Close' }).click();
+    await ben.getByRole('button', { name: '1 reply' }).waitFor();
+});
+
+test('two tabs of one person, and somebody who is offline for a while, miss nothing', async () => {
+    const { ada, ben, chiara, dmitri } = at;
+    const second = await pages.tab(ben.context(), 'ben');
+    await second.goto(cluster.url(2));
+    await chat(second, 'Launch');
+    await has(second, 'is the note ready?');
+    await dmitri.context().setOffline(true);
+    await dmitri.locator('.bar-sub', { hasText: 'You are offline' }).waitFor();
+    await say(dmitri, 'written in the lift');
+    await say(ben, 'from the first tab');
+    await say(second, 'from the second tab');
+    await has(chiara, 'from the second tab');
+    await picture('offline', ['dmitri']);
+    await dmitri.context().setOffline(false);
+    await everybody((page) => has(page, 'written in the lift'));
+    await has(dmitri, 'from the first tab');
+    await second.close();
+    await has(ada, 'from the second tab');
+});
+
+test('two of them call each other, with the chat beside it', async () => {
+    const { ada, ben } = at;
+    const call = (page) => page.getByRole('region', { name: 'Call' });
+    await writeTo(ada, 'ben');
+    await ada.getByRole('button', { name: 'Call', exact: true }).click();
+    await ada.getByRole('menuitem', { name: 'Call with camera' }).click();
+    await call(ben).getByText('calls you').waitFor();
+    await picture('ringing', ['ada', 'ben']);
+    await call(ben).getByRole('button', { name: 'Answer', exact: true }).click();
+    for (const page of [ada, ben])
+        await call(page).getByRole('timer').filter({ hasText: ':' }).waitFor();
+    await say(ada, 'here is the list');
+    await chat(ben, 'Ada');
+    await has(ben, 'here is the list');
+    await picture('call', ['ada', 'ben']);
+    await call(ben).getByRole('button', { name: 'Hang up' }).click();
+    await ada.locator('.call-row').waitFor();
+    await Promise.all([ada, ben].map((page) => chat(page, 'Launch')));
+});
+
+test('a front-end dies while all of them write', async () => {
+    const write = async ([user, page]) => {
+        for (let n = 1; n <= 5; n++) {
+            await say(page, `${user} ${n}`);
+            if (page === at.emeka) await page.locator('.thread .composer .send').tap();
+            if (user === 'ada' && n === 2) await cluster.killFront(1);
+        }
+    };
+    await Promise.all(Object.entries(at).map(write));
+    const said = Object.keys(at).flatMap((user) => [1, 2, 3, 4, 5].map((n) => `${user} ${n}`));
+    const order = async (page) => (await texts(page)).filter((text) => /^\w+ \d$/.test(text));
+    await until('everybody has every line once, in one order', async () => {
+        const orders = await everybody(order);
+        const whole = JSON.stringify([...orders[0]].sort()) === JSON.stringify([...said].sort());
+        return (whole && new Set(orders.map((one) => one.join())).size === 1) || orders;
+    });
+    await cluster.startFront(1);
+    await picture('killed');
+});
+
+test('in the evening hundreds of messages are new; a link leads to one of them', async () => {
+    const { ada, chiara, emeka } = at;
+    const c = await ada.locator('.chat', { hasText: 'Launch' }).getAttribute('data-chat');
+    await emeka.getByRole('button', { name: 'Back to the chats' }).click();
+    const lines = Array.from({ length: NIGHT }, (_, n) => `Build ${n + 1} has passed.`);
+    await writeMany(pages, ada, 'dmitri', c, lines);
+    await emeka.getByRole('button', { name: new RegExp(`^Launch .*${NIGHT} unread`) }).waitFor();
+    await picture('evening', ['emeka']);
+    await chat(emeka, 'Launch');
+    await showsLine(emeka, lines[0]);
+    await emeka.locator('.thread .unread-line').waitFor();
+    const text = emeka.locator('.text', { hasText: lines[0] });
+    const first = emeka.locator('.thread .msg', { has: text });
+    await first.locator('.bubble').click();
+    await picture('tools', ['emeka']);
+    await first.getByRole('button', { name: 'More' }).click();
+    await emeka.getByRole('menuitem', { name: 'Copy the link' }).click();
+    await emeka.locator('.thread .composer textarea').focus();
+    await emeka.keyboard.press('Control+v');
+    await emeka.locator('.thread .composer .send').tap();
+    await showsLine(chiara, lines.at(-1));
+    await chiara.locator('.thread .msg a').last().click();
+    await showsLine(chiara, lines[0]);
+    await picture('linked');
+});
+
+test('the pages had nothing to complain about', () => {
+    assert.deepEqual(pages.complaints, []);
+});

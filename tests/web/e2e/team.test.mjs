@@ -1,0 +1,477 @@
+/* tests/web/e2e/team.test.mjs -- what a team does all day besides writing: names, lists, groups, devices.
+ *
+ * Real browsers on a real cluster, each person on a front-end of their own where it matters. */
+import assert from 'node:assert/strict';
+import net from 'node:net';
+import { after, before, test } from 'node:test';
+
+import { has, makeGroup, Pages, say, until, writeTo } from '../lib/pages.mjs';
+
+let pages;
+let alice;
+let bob;
+
+before(async () => {
+    pages = await Pages.open();
+    alice = await pages.visit(1, 'alice');
+    bob = await pages.visit(2, 'bob');
+});
+
+after(() => pages?.close());
+
+test('a name stands where the id stood; the id stays where it matters', async () => {
+    await alice.getByRole('button', { name: 'Your profile' }).click();
+    await alice.getByLabel('Name', { exact: true }).fill('Alice <b>Liddell</b>');
+    await alice.getByLabel('Status').fill('on holiday');
+    await alice.getByRole('button', { name: 'Save' }).click();
+    await alice.locator('.list .bar-title', { hasText: 'Alice <b>Liddell</b>' }).waitFor();
+    await makeGroup(alice, 'Tea', ['bob']);
+    await say(alice, 'who pours?');
+    await writeTo(alice, 'bob');
+    await say(alice, 'hello bob');
+
+    await bob.locator('.chat', { hasText: 'Tea' }).click();
+    await bob.locator('.author', { hasText: 'Alice <b>Liddell</b>' }).waitFor();
+    await bob.locator('.chat', { hasText: 'hello bob' }).click();
+    await bob.locator('.thread .bar-title', { hasText: 'Alice <b>Liddell</b>' }).waitFor();
+    await bob.locator('.thread .bar-sub', { hasText: 'on holiday' }).waitFor();
+    await bob.getByRole('button', { name: 'About this person' }).click();
+    assert.equal(await bob.locator('.facts dd').first().textContent(), 'alice');
+});
+
+test('a picture is asked for where its address says', async () => {
+    const asked = new Promise((resolve) => {
+        const server = net.createServer((socket) => {
+            socket.destroy();
+            server.close(resolve);
+        });
+        server.listen(0, '127.0.0.1', async () => {
+            const address = `https://127.0.0.1:${server.address().port}/alice.png`;
+            await alice.getByRole('button', { name: 'Your profile' }).click();
+            await alice.getByLabel('Address of a picture').fill(address);
+            await alice.getByRole('button', { name: 'Save' }).click();
+        });
+    });
+    await asked;
+    await alice.getByRole('button', { name: 'Your profile' }).click();
+    await alice.getByLabel('Address of a picture').fill('');
+    await alice.getByRole('button', { name: 'Save' }).click();
+    await alice.locator('dialog').waitFor({ state: 'detached' });
+});
+
+test('my name changes on my other devices, too', async () => {
+    const phone = await pages.visit(2, 'alice', { viewport: { width: 380, height: 700 } });
+    await phone.locator('.list .bar-title', { hasText: 'Liddell' }).waitFor();
+    await alice.getByRole('button', { name: 'Your profile' }).click();
+    await alice.getByLabel('Name', { exact: true }).fill('Alice L.');
+    await alice.keyboard.press('Enter');
+    await phone.locator('.list .bar-title', { hasText: 'Alice L.' }).waitFor();
+    await phone.context().close();
+});
+
+test('the list tells what one began to write', async () => {
+    const area = alice.locator('.thread .composer textarea');
+    await area.fill('half a thought');
+    await alice.locator('.chat', { hasText: 'Tea' }).click();
+    await alice.locator('.chat', { hasText: 'Draft: half a thought' }).click();
+    await area.fill('');
+});
+
+const titles = (page) => page.locator('.chat-title').allTextContents();
+
+const chat = (page, title) =>
+    page.locator('.chat', { has: page.locator('.chat-title', { hasText: title }) });
+
+/* Choose what from the menu of a chat in the list, by the mouse's other button. */
+async function choose(page, title, ...labels) {
+    await chat(page, title).click({ button: 'right' });
+    for (const label of labels) await page.getByRole('menuitem', { name: label }).click();
+}
+
+test('a chat is pinned, muted, marked as unread and hidden, on all devices', async () => {
+    const phone = await pages.visit(2, 'bob', { viewport: { width: 380, height: 700 } });
+    await bob.getByRole('button', { name: 'Close' }).click();
+    await phone.locator('.chat', { hasText: 'Tea' }).waitFor();
+    assert.deepEqual(await titles(phone), ['Alice L.', 'Tea']);
+    await choose(bob, 'Tea', 'Pin to the top');
+    await until('it is on top', async () => (await titles(phone))[0] === 'Tea' || titles(phone));
+
+    await choose(bob, 'Tea', 'Mute', 'Until I unmute it');
+    await phone.getByRole('button', { name: /Tea.*muted/ }).waitFor();
+    await alice.locator('.chat', { hasText: 'Tea' }).click();
+    await say(alice, 'no noise, please');
+    await phone.locator('.badge.quiet', { hasText: '1' }).waitFor();
+    assert.equal(await phone.title(), 'Parley');
+
+    await say(alice, 'not even you, @bob');
+    await phone.getByRole('button', { name: /Tea.*mentions you/ }).waitFor();
+    await until('that counts', async () => (await phone.title()) === '(1) Parley');
+
+    await choose(bob, 'Tea', 'Mark as read');
+    await phone.locator('.badge.quiet').waitFor({ state: 'hidden' });
+    await choose(bob, 'Alice', 'Mark as unread'); // The one that is open: it closes.
+    await bob.getByText('Choose a chat').waitFor();
+    await phone.getByRole('button', { name: /Alice L..*marked as unread/ }).waitFor();
+    await until('one waits', async () => (await phone.title()) === '(1) Parley');
+    await chat(bob, 'Alice').click();
+    await until('none waits', async () => (await phone.title()) === 'Parley');
+
+    await choose(bob, 'Tea', 'Hide');
+    await phone.locator('.chat', { hasText: 'Tea' }).waitFor({ state: 'detached' });
+    await say(alice, 'more tea?');
+    await phone.locator('.chat', { hasText: 'Tea' }).waitFor();
+    await phone.context().close();
+});
+
+test('the menu of a chat opens by keyboard, and by a finger that stays', async () => {
+    await bob.getByLabel('Search chats').fill('té');
+    await bob.keyboard.press('ArrowDown');
+    await bob.keyboard.press('Shift+F10');
+    await bob.keyboard.press('ArrowDown');
+    assert.match(await bob.locator(':focus').textContent(), /mute/i);
+    await bob.keyboard.press('Escape');
+    assert.match(await bob.locator(':focus').textContent(), /Tea/);
+
+    const size = { width: 380, height: 700 };
+    const phone = await pages.visit(2, 'bob', { viewport: size, hasTouch: true, isMobile: true });
+    const { x, y } = await phone.locator('.chat', { hasText: 'Tea' }).boundingBox();
+    const touch = await phone.context().newCDPSession(phone);
+    const touchPoints = [{ x: x + 20, y: y + 20 }];
+    await touch.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints });
+    await phone.getByRole('menuitem', { name: 'Unpin' }).waitFor();
+    await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+    await phone.getByRole('menuitem', { name: 'Unpin' }).tap();
+    await bob.getByRole('button', { name: /Tea.*pinned/ }).waitFor({ state: 'hidden' });
+    await phone.context().close();
+});
+
+/* Choose what from the menu of a member in the details, and say yes if it asks. */
+async function member(page, name, label, asks = false) {
+    await page.getByRole('button', { name: `More about ${name}` }).click();
+    await page.getByRole('menuitem', { name: label }).click();
+    if (asks) await page.locator('dialog').getByRole('button', { name: label }).click();
+}
+
+test('an open group is found and joined; only admins write, until one becomes an admin', async () => {
+    await makeGroup(alice, 'Chess club', []);
+    await alice.getByRole('button', { name: 'Members' }).click();
+    await alice.getByLabel('Everybody may find and join it').check();
+    await alice.getByLabel('Only admins write').check();
+    await alice.locator('.details', { hasText: 'open to everybody' }).waitFor();
+
+    await bob.getByLabel('Search chats').fill('chess');
+    await bob.getByRole('button', { name: 'Join Chess club' }).click();
+    await bob.getByText('Only admins write here.').waitFor();
+    await member(alice, 'bob', 'Make admin');
+    await say(bob, 'white begins');
+    await has(alice, 'white begins');
+    await bob.locator('.system', { hasText: 'gave the rights of an admin to you' }).waitFor();
+});
+
+test('a group is handed over; who is banned stays out until that is lifted', async () => {
+    await member(alice, 'bob', 'Make owner', true);
+    await bob.getByRole('button', { name: 'Members' }).click();
+    await bob.locator('.member', { hasText: 'you' }).getByText('owner').waitFor();
+    await member(bob, 'Alice', 'Ban', true);
+    await alice.getByText('You are no longer a member of this chat.').waitFor();
+    await alice.getByLabel('Search chats').fill('chess');
+    await alice.getByRole('button', { name: 'Join Chess club' }).click();
+    await alice.locator('.toast', { hasText: 'Could not join' }).waitFor();
+
+    await bob.getByRole('button', { name: 'Banned users' }).click();
+    await bob.locator('dialog li', { hasText: 'alice' }).getByText('Lift the ban').click();
+    await bob.locator('dialog li').waitFor({ state: 'detached' });
+    await bob.keyboard.press('Escape');
+    await alice.getByRole('button', { name: 'Join Chess club' }).click();
+    await has(alice, 'white begins');
+});
+
+test('a tool writes into a group by a link; a command that is not there is no message', async () => {
+    const zoe = await pages.visit(1, 'zoe');
+    await makeGroup(zoe, 'Alerts', ['bob']);
+    await zoe.getByRole('button', { name: 'Members' }).click();
+    await zoe.getByRole('button', { name: 'Add a webhook' }).click();
+    await zoe.getByLabel('Webhook name').fill('Monitoring');
+    await zoe.getByRole('button', { name: 'Create link' }).click();
+    await zoe.locator('dialog').getByRole('button', { name: 'Copy' }).waitFor();
+    const link = await zoe.getByLabel('Link', { exact: true }).inputValue();
+    const posted = await fetch(link, {
+        method: 'POST',
+        body: JSON.stringify({ username: 'Grafana', text: '*db1* is <b>full</b>' }),
+    });
+    assert.equal(await posted.text(), 'ok');
+    await zoe.keyboard.press('Escape');
+    await has(zoe, 'db1 is <b>full</b>');
+    await zoe.locator('.thread .author', { hasText: 'Grafana bot' }).waitFor();
+    await zoe
+        .locator('.member', { hasText: 'Monitoring' })
+        .getByText('bot', { exact: true })
+        .waitFor();
+    await say(zoe, '/deploy web');
+    await zoe.getByText('There is no command /deploy here.').waitFor();
+    await say(zoe, '/etc/hosts is a message');
+    await has(zoe, '/etc/hosts is a message');
+    await zoe.context().close();
+});
+
+test('a reply goes into a thread, which is counted, told of, and read beside the chat', async () => {
+    await alice.locator('.chat', { hasText: 'Tea' }).click();
+    await bob.locator('.chat', { hasText: 'Tea' }).click();
+    await say(alice, 'who has the board?');
+    await has(bob, 'who has the board?');
+    const root = bob.locator('.thread .msg', { hasText: 'who has the board?' });
+    await root.hover();
+    await root.getByRole('button', { name: 'Reply in a thread' }).click();
+    await bob.getByLabel('Reply', { exact: true }).fill('not me');
+    await bob.keyboard.press('Enter');
+    await alice.getByRole('button', { name: '1 reply' }).click();
+    const pane = alice.getByRole('complementary', { name: 'Thread' });
+    await pane.locator('.msg .text', { hasText: 'not me' }).waitFor();
+    assert.equal(await alice.locator('.thread .msg .text', { hasText: 'not me' }).count(), 0);
+
+    await say(alice, 'let us begin');
+    await has(bob, 'let us begin');
+    await alice.getByLabel('Reply', { exact: true }).fill('then I bring one');
+    await alice.keyboard.press('Enter');
+    await bob.getByRole('button', { name: '2 replies' }).waitFor();
+    await bob.getByText('replied to \u201cwho has the board?').click();
+    await bob.locator('.replies .text', { hasText: 'then I bring one' }).waitFor();
+    await bob.keyboard.press('Escape');
+    await bob.locator('.replies').waitFor({ state: 'hidden' });
+    await has(bob, 'let us begin');
+});
+
+test('a thread is whole, though its message is further up than what is loaded', async () => {
+    for (let at = 1; at <= 50; at++) await say(alice, `move ${at}`); // More than a page.
+    await alice.getByLabel('Reply', { exact: true }).fill('found it');
+    await alice.keyboard.press('Enter');
+    await has(bob, 'move 50');
+    await bob.reload();
+    await has(bob, 'move 50');
+    await bob.getByText('replied to').last().click(); // An earlier message, or one that came since.
+    const said = bob.locator('.replies .msg .text');
+    await said.filter({ hasText: 'found it' }).waitFor();
+    const whole = ['who has the board?', 'not me', 'then I bring one', 'found it'];
+    await until('all of it is there', async () => {
+        const texts = await said.allTextContents();
+        return JSON.stringify(texts) === JSON.stringify(whole) || texts;
+    });
+    await bob.getByLabel('Reply', { exact: true }).fill('good');
+    await bob.keyboard.press('Enter');
+    await alice.locator('.replies .msg .text', { hasText: 'good' }).waitFor();
+});
+
+test('the threads that one follows are listed, and lead there', async () => {
+    await chat(alice, 'bob').click();
+    await alice.getByRole('button', { name: 'Threads' }).click();
+    const dialog = alice.getByRole('dialog', { name: 'Threads that you follow' });
+    await dialog.getByRole('button', { name: 'who has the board?' }).click();
+    await alice.locator('.thread .bar-title', { hasText: 'Tea' }).waitFor();
+    await alice.locator('.replies .msg .text', { hasText: 'good' }).waitFor();
+    await alice.keyboard.press('Escape');
+    await alice.locator('.replies').waitFor({ state: 'hidden' });
+});
+
+test('what is pinned is found in the menu of the chat', async () => {
+    const first = { hasText: /^move 1$/ };
+    const message = alice.locator('.thread .msg', { has: alice.locator('.text', first) });
+    await message.hover();
+    await message.getByRole('button', { name: 'Pin', exact: true }).click();
+    await alice.locator('.thread .msg', { hasText: 'pinned' }).waitFor();
+    await choose(bob, 'Tea', 'Pinned messages');
+    const dialog = bob.getByRole('dialog', { name: 'Pinned messages' });
+    await dialog.getByRole('button', { name: 'move 1 pinned by Alice L.' }).click();
+    await bob.locator('.thread .text', first).waitFor();
+    await bob.getByRole('button', { name: 'Jump to latest' }).click();
+    await has(bob, 'move 50');
+    await bob.locator('.pin-bar button').first().click();
+    await bob.locator('.thread .text', first).waitFor();
+});
+
+test('a message is found by its words, in all chats or in one, and leads to where it was said', async () => {
+    await chat(bob, 'Alice').click();
+    await bob.keyboard.press('Control+k');
+    await bob.keyboard.type('who has the boa');
+    const found = bob.locator('.list .found');
+    await found.locator('mark', { hasText: 'board' }).waitFor();
+    await found.getByText('1 message found').waitFor();
+    await bob.keyboard.press('Enter');
+    await bob.locator('.thread .bar-title', { hasText: 'Tea' }).waitFor();
+    await bob.locator('.thread .msg .text', { hasText: 'who has the board?' }).waitFor();
+    await found.waitFor({ state: 'hidden' });
+
+    await choose(bob, 'Tea', 'Search in this chat');
+    const dialog = bob.getByRole('dialog', { name: 'Search in this chat' });
+    await bob.keyboard.type('"not me"');
+    await dialog.getByRole('button', { name: /^not me You/ }).click();
+    await bob.locator('.replies .msg .text', { hasText: 'not me' }).waitFor(); // It was said there.
+    await bob.keyboard.press('Escape');
+    await bob.locator('.replies').waitFor({ state: 'hidden' });
+});
+
+test('who is blocked cannot write, until that is taken back', async () => {
+    const carol = await pages.visit(2, 'carol');
+    await writeTo(carol, 'bob');
+    await say(carol, 'buy this!');
+    await bob.locator('.chat', { hasText: 'buy this!' }).click();
+    await bob.getByRole('button', { name: 'About this person' }).click();
+    await bob.getByRole('button', { name: 'Block' }).click();
+    await bob.locator('dialog').getByRole('button', { name: 'Block' }).click();
+    await bob.getByText('You have blocked this person.').waitFor();
+    await say(carol, 'and this!');
+    await carol.getByText('Not sent').waitFor();
+    await bob.getByRole('button', { name: 'Unblock' }).click();
+    await carol.getByRole('button', { name: 'Try again' }).click();
+    await has(bob, 'and this!');
+    await carol.context().close();
+});
+
+test('a message is forwarded to another chat, with the name of its author', async () => {
+    await chat(alice, 'bob').click();
+    await say(alice, 'the kettle is new');
+    await chat(bob, 'Alice').click();
+    const message = bob.locator('.thread .msg', { hasText: 'the kettle is new' });
+    await message.getByRole('button', { name: 'More' }).press('Enter');
+    await bob.getByRole('menuitem', { name: 'Forward' }).press('Enter');
+    const dialog = bob.getByRole('dialog', { name: 'Forward to' });
+    await dialog.getByLabel('Search chats').fill('tÉa');
+    await dialog.getByRole('button', { name: 'Tea' }).click();
+    await bob.locator('.toast', { hasText: 'Forwarded to Tea' }).waitFor();
+    await chat(alice, 'Tea').click();
+    const copy = alice.locator('.thread .msg.theirs', { hasText: 'the kettle is new' });
+    await copy.getByText('Forwarded from Alice L.').waitFor();
+});
+
+test('a message is reported; an administrator of the organisation reads it, and closes the report', async () => {
+    const carol = await pages.visit(2, 'carol');
+    await chat(carol, 'bob').click();
+    await say(carol, 'buy <b>this</b>!');
+    await chat(bob, 'carol').click();
+    const message = bob.locator('.thread .msg', { hasText: 'buy <b>this</b>!' });
+    await message.getByRole('button', { name: 'More' }).press('Enter');
+    await bob.getByRole('menuitem', { name: 'Report' }).press('Enter');
+    await bob.getByLabel('What is wrong with it?').fill('an advertisement');
+    await bob.getByRole('button', { name: 'Report' }).click();
+    await bob.locator('.toast', { hasText: 'administrators' }).waitFor();
+
+    await pages.cluster.parley('user', 'role', 'dave', 'admin');
+    await pages.cluster.parley('user', 'role', 'alice', 'member');
+    const dave = await pages.visit(1, 'dave');
+    await dave.getByRole('button', { name: '1 reported message' }).click();
+    const report = dave.getByRole('dialog').getByRole('listitem');
+    await report.filter({ hasText: 'an advertisement' }).getByText('buy <b>this</b>!').waitFor();
+    await dave.getByRole('button', { name: 'Close the report about carol' }).click();
+    await report.waitFor({ state: 'detached' });
+    await dave.keyboard.press('Escape');
+    await dave.getByText('1 reported message').waitFor({ state: 'hidden' });
+    await dave.getByRole('button', { name: 'Your profile' }).click();
+    await dave.getByRole('button', { name: 'Who did what' }).click();
+    const acts = dave.getByRole('dialog').getByRole('listitem');
+    await acts.filter({ hasText: 'Closed report 1' }).getByText('dave').waitFor();
+    await acts.filter({ hasText: 'Made dave an administrator' }).getByText('operator').waitFor();
+    await acts.filter({ hasText: '(alice)' }).waitFor(); // Whom this browser never met.
+    await dave.keyboard.press('Escape');
+
+    await writeTo(dave, 'carol');
+    await dave.getByRole('button', { name: 'About this person' }).click();
+    await dave.getByRole('button', { name: 'Silence' }).click();
+    await dave.getByRole('menuitem', { name: 'Silence them for an hour' }).click();
+    await dave.locator('.toast', { hasText: 'They cannot write now' }).waitFor();
+    await say(carol, 'and this!');
+    await carol.getByText(/Not sent: an administrator has silenced you until .*\d/).waitFor();
+    await dave.context().close();
+    await carol.context().close();
+});
+
+test('a device is signed out from another one, and comes back with a new link', async () => {
+    const phone = await pages.visit(2, 'alice', { viewport: { width: 380, height: 700 } });
+    await phone.locator('.chat', { hasText: 'Tea' }).click();
+    await alice.getByRole('button', { name: 'Your profile' }).click();
+    await alice.getByRole('button', { name: 'Devices' }).click();
+    await alice.locator('dialog li', { hasText: 'This browser' }).waitFor();
+    const others = alice.locator('dialog li', { hasText: 'Chrome, Linux' });
+    await others.filter({ hasText: 'connected' }).getByText('Sign out').click();
+    await phone.getByText('Your log-in has ended').waitFor();
+    await alice.keyboard.press('Escape');
+
+    await phone.getByLabel('Link').fill(await pages.cluster.link(2, 'alice'));
+    await phone.getByRole('button', { name: 'Go on' }).click();
+    await phone.locator('.cover').waitFor({ state: 'detached' });
+    await phone.locator('.thread .bar-title', { hasText: 'Tea' }).waitFor();
+    await say(phone, 'back again');
+    await has(alice, 'back again');
+    await phone.context().close();
+});
+
+test('keys do what their list says, and what one writes stays as written', async () => {
+    const area = alice.locator('.thread .composer textarea');
+    const title = (text) => alice.locator('.thread .bar-title', { hasText: text }).waitFor();
+    await alice.keyboard.press('Control+k');
+    await alice.keyboard.type('tea');
+    await alice.keyboard.press('Enter');
+    await title('Tea');
+    assert.equal(await area.inputValue(), ''); // Enter broke no line there,
+    assert.equal(await alice.locator('.list input[type=search]').inputValue(), ''); // and all are listed.
+    const titles = await alice.locator('.list .chat .chat-title').allTextContents();
+    const at = titles.indexOf('Tea');
+    const [there, back] =
+        at > 0 ? ['Alt+ArrowUp', 'Alt+ArrowDown'] : ['Alt+ArrowDown', 'Alt+ArrowUp'];
+    await alice.keyboard.press(there);
+    await title(titles[at > 0 ? at - 1 : at + 1]);
+    await alice.keyboard.press(back);
+    await title('Tea');
+
+    await area.fill('\n\n    if (tea)\n        pour();\n');
+    await alice.keyboard.press('Enter');
+    await until('the code keeps its indentation', async () => {
+        const text = await alice.locator('.thread .msg .text').last().textContent();
+        return text === '    if (tea)\n        pour();' || text;
+    });
+    await until('it is edited', async () => {
+        await alice.keyboard.press('ArrowUp'); // Does nothing before the message is stored.
+        return (await area.inputValue()).includes('pour();');
+    });
+    await area.fill('poured');
+    await alice.keyboard.press('Enter');
+    await has(alice, 'poured');
+
+    await area.evaluate((field) => {
+        const key = { key: 'Enter', keyCode: 229, bubbles: true, cancelable: true }; // Safari's.
+        field.value = 'お茶';
+        field.dispatchEvent(new KeyboardEvent('keydown', key));
+    });
+    assert.equal(await area.inputValue(), 'お茶');
+    await area.fill('');
+    await alice.locator('.thread .messages').focus();
+    await alice.keyboard.press('?');
+    await alice.getByRole('dialog', { name: 'Keys' }).getByText('New line').waitFor();
+    await alice.keyboard.press('Escape');
+
+    await alice.locator('.thread .messages').focus();
+    await alice.keyboard.type('Two cups'); // No field has the focus: it is meant for the chat.
+    assert.equal(await area.inputValue(), 'Two cups');
+    await alice.keyboard.press('Escape'); // Closes nothing in which one writes.
+    assert.equal(await area.inputValue(), 'Two cups');
+    assert.ok(await area.isVisible());
+    await alice.getByRole('button', { name: 'Send', exact: true }).click();
+    await has(alice, 'Two cups');
+    await alice.keyboard.type('Or three'); // The button did not take the focus away.
+    assert.equal(await area.inputValue(), 'Or three');
+    await area.fill('');
+});
+
+test('the page speaks the language of the browser, or the one that was chosen', async () => {
+    const page = await pages.visit(1, 'salma', { locale: 'ar-EG' });
+    await page.locator('html[lang=ar][dir=rtl]').waitFor();
+    await page.getByRole('button', { name: 'الإعدادات' }).click();
+    await page.getByRole('button', { name: 'Language' }).click(); // For who cannot read the page.
+    await page.locator('dialog select').selectOption('English');
+    await page.getByRole('button', { name: 'حفظ' }).click();
+    await page.locator('html[lang=en][dir=ltr]').waitFor();
+    await page.getByRole('button', { name: 'Settings' }).waitFor();
+    await page.context().close();
+});
+
+test('the pages had nothing to complain about', () => {
+    assert.deepEqual(pages.complaints, []);
+});

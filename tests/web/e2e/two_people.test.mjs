@@ -1,0 +1,427 @@
+/* tests/web/e2e/two_people.test.mjs -- two people chat in two browsers while processes are killed.
+ *
+ * Each is on a front-end of their own. Both write at once; in the middle alice's front-end dies by
+ * SIGKILL, later the node that leads their chat. Both must see every line exactly once and in the
+ * same order, and go on as before. */
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { after, before, test } from 'node:test';
+
+import {
+    has,
+    makeGroup,
+    onScreen,
+    Pages,
+    say,
+    showsLine,
+    texts,
+    until,
+    writeMany,
+    writeTo,
+} from '../lib/pages.mjs';
+
+const LINES = 40; // Each; together more than one page of history.
+
+let pages;
+let cluster;
+let alice;
+let bob;
+
+before(async () => {
+    pages = await Pages.open(['--disable-features=LocalNetworkAccessChecks'], { nodes: 3 });
+    ({ cluster } = pages);
+    alice = await pages.visit(1, 'alice');
+    bob = await pages.visit(2, 'bob');
+});
+
+after(() => pages?.close());
+
+const tab = (context, user) => pages.tab(context, user);
+
+/* Goes on until the other sees it: what tells of typing may get lost. */
+const types = (writer, reader) =>
+    until('typing shows', async () => {
+        await writer.locator('.thread .composer textarea').pressSequentially('hm');
+        return reader.locator('.typing-line', { hasText: 'typing' }).isVisible();
+    });
+
+test('the token leaves the address at once', () => {
+    assert.equal(alice.url(), cluster.url(1));
+    assert.equal(bob.url(), cluster.url(2));
+});
+
+test('a first message arrives, counts as unread, and is read', async () => {
+    await writeTo(alice, 'bob');
+    await say(alice, 'hello bob');
+    await bob.locator('.chat .badge', { hasText: '1' }).waitFor();
+    await alice.locator('.msg .tick.recv').waitFor();
+    await bob.locator('.chat').first().click();
+    await has(bob, 'hello bob');
+    await alice.locator('.msg .tick.read').waitFor();
+    await bob.locator('.chat .badge').waitFor({ state: 'hidden' });
+});
+
+test('typing and being online show', async () => {
+    await alice.locator('.thread .bar-sub', { hasText: 'online' }).waitFor();
+    await types(bob, alice);
+    await say(bob, 'hello alice');
+    await has(alice, 'hello alice');
+    await until(
+        'typing ends',
+        async () => (await alice.locator('.typing-line').textContent()) === '',
+    );
+});
+
+test('a message is reacted to, edited and deleted, and both see it', async () => {
+    const mine = alice.locator('.msg.mine').last();
+    const theirs = bob.locator('.msg.theirs').last();
+    await theirs.hover();
+    await theirs.locator('.offered').first().click();
+    await alice.locator('.mine .reaction', { hasText: '1' }).click(); // Me too.
+    await bob.locator('.theirs .reaction', { hasText: '2' }).waitFor();
+
+    await mine.hover();
+    await mine.getByRole('button', { name: 'Edit' }).click();
+    assert.equal(await alice.locator('.thread .composer textarea').inputValue(), 'hello bob');
+    await alice.keyboard.press('Escape'); // It gives up the edit, not the chat.
+    assert.equal(await alice.locator('.thread .composer textarea').inputValue(), '');
+    await mine.hover();
+    await mine.getByRole('button', { name: 'Edit' }).click();
+    await say(alice, 'hello, Bob');
+    await has(bob, 'hello, Bob');
+    await theirs.locator('.meta', { hasText: 'edited' }).waitFor();
+
+    await mine.hover();
+    await mine.getByRole('button', { name: 'Delete' }).click();
+    await alice.locator('dialog').getByRole('button', { name: 'Delete' }).click();
+    await has(bob, 'This message was deleted');
+    assert.equal(await bob.locator('.reaction').count(), 0);
+});
+
+/* Both write LINES lines at once; trouble comes when alice is half through. Then both must show
+ * all there was before and every new line once, in one order, each writer's own in theirs. */
+async function writeThrough(mark, trouble) {
+    const lines = (user) => Array.from({ length: LINES }, (_, at) => `${user} ${mark} ${at + 1}`);
+    const before = await texts(alice);
+    const write = async (page, user) => {
+        for (const [at, line] of lines(user).entries()) {
+            await say(page, line);
+            if (user === 'alice' && at === LINES / 2) await trouble();
+        }
+    };
+    await Promise.all([write(alice, 'alice'), write(bob, 'bob')]);
+    for (const [page, user] of [
+        [alice, 'alice'],
+        [bob, 'bob'],
+    ]) {
+        await until(`${user} has sent everything`, async () => {
+            const waiting = await page.locator('.tick.sending, .tick.failed').count();
+            return waiting === 0 || `${waiting} waiting`;
+        });
+    }
+    const expected = [...before, ...lines('alice'), ...lines('bob')].sort();
+    const same = (one) => JSON.stringify([...one].sort()) === JSON.stringify(expected);
+    await until('both show every line once', async () => {
+        const [a, b] = [await texts(alice), await texts(bob)];
+        return (same(a) && same(b)) || [a, b];
+    });
+    const order = await texts(alice);
+    assert.deepEqual(await texts(bob), order);
+    for (const user of ['alice', 'bob']) {
+        const own = order.filter((text) => text.startsWith(`${user} ${mark} `));
+        assert.deepEqual(own, lines(user));
+    }
+}
+
+test('a front-end dies in the middle; nothing is lost, doubled or swapped', async () => {
+    await writeThrough('front', () => cluster.killFront(1));
+});
+
+test('after the move ticks, typing and presence go on', async () => {
+    await until('all of alice is read', async () => {
+        const states = await alice
+            .locator('.msg .tick')
+            .evaluateAll((ticks) => ticks.map((one) => one.classList[1]));
+        return states.every((state) => state === 'read') || states;
+    });
+    await alice.locator('.dot.online').waitFor();
+    await alice.locator('.thread .bar-sub', { hasText: 'online' }).waitFor();
+    await types(alice, bob);
+});
+
+test('the leading node dies in the middle; nothing is lost, doubled or swapped', async () => {
+    await writeThrough('leader', () => cluster.killLeader());
+});
+
+test('one person writes in two tabs, one of them closed at once; every line comes once', async () => {
+    await cluster.startFront(1); // A tab is loaded from the origin whose storage it shares.
+    const first = alice;
+    alice = await tab(first.context(), 'alice');
+    await alice.goto(cluster.url(1));
+    await alice.locator('.chat').first().click();
+    const before = await texts(bob);
+    await has(alice, before.at(-1));
+    const count = 30; // In each: with both, more than a page that is all alice's.
+    const lines = (name) => Array.from({ length: count }, (_, at) => `${name} tab ${at + 1}`);
+    const write = async (page, name) => {
+        for (const line of lines(name)) await say(page, line);
+    };
+    await Promise.all([write(first, 'first'), write(alice, 'second')]);
+    await first.close();
+    const expected = [...before, ...lines('first'), ...lines('second')].sort();
+    await until('bob shows every line once', async () => {
+        const now = await texts(bob);
+        return JSON.stringify([...now].sort()) === JSON.stringify(expected) || now;
+    });
+    const order = (await texts(bob)).slice(-LINES);
+    await until('so does the other tab', async () => {
+        const now = (await texts(alice)).slice(-LINES);
+        return JSON.stringify(now) === JSON.stringify(order) || now;
+    });
+});
+
+/* Whether the page's browser would know a message without a network. */
+function knows(text) {
+    return new Promise((resolve) => {
+        const open = indexedDB.open('parley/alice');
+        open.onsuccess = () => {
+            const chats = open.result.transaction('chats').objectStore('chats').getAll();
+            chats.onsuccess = () => resolve(JSON.stringify(chats.result).includes(text));
+            open.result.close();
+        };
+    });
+}
+
+test('offline the chats and their messages are there; what is written arrives once, later', async () => {
+    const order = await texts(alice);
+    const context = alice.context();
+    await until('it is kept', () => alice.evaluate(knows, order.at(-1)));
+    // The page itself comes, as from a service worker.
+    const serve = async (route) => route.fulfill({ response: await route.fetch() });
+    await context.route('**/*', serve);
+    await context.setOffline(true);
+    await alice.locator('.bar-sub', { hasText: 'You are offline' }).waitFor();
+    await alice.reload();
+    await has(alice, order.at(-1));
+    await alice.locator('.chat-title', { hasText: 'bob' }).waitFor();
+    await say(alice, 'written offline');
+    await alice.locator('.thread .composer textarea').fill('not finished');
+    await alice.reload();
+    await alice.locator('.tick.sending').waitFor();
+    await context.setOffline(false);
+    await context.unroute('**/*', serve);
+    await has(bob, 'written offline');
+    await alice.locator('.dot.online').waitFor();
+    await until('it is sent', async () => (await alice.locator('.tick.sending').count()) === 0);
+    assert.equal(await alice.locator('.thread .composer textarea').inputValue(), 'not finished');
+    await alice.locator('.thread .composer textarea').fill('');
+    for (const page of [alice, bob]) {
+        const now = (await texts(page)).filter((text) => text === 'written offline');
+        assert.equal(now.length, 1);
+    }
+});
+
+/* How far down the screen a line is, after scrolling to scrollTop if that is given. */
+function placeOf(page, text, scrollTop = null) {
+    return page.locator('.thread .messages').evaluate(
+        (box, [line, to]) => {
+            if (to !== null) box.scrollTop = to;
+            const found = [...box.querySelectorAll('.text')].find(
+                (one) => one.textContent === line,
+            );
+            return found.getBoundingClientRect().top;
+        },
+        [text, scrollTop],
+    );
+}
+
+test('a reload shows the end, and scrolling back the beginning', async () => {
+    const order = await texts(bob);
+    await bob.reload();
+    await has(bob, order.at(-1));
+    const [top] = await texts(bob);
+    const before = await placeOf(bob, top, 0);
+    await until('older lines come', async () => (await texts(bob))[0] !== top);
+    const moved = (await placeOf(bob, top)) - before;
+    assert.ok(Math.abs(moved) <= 5, `what one reads moves by ${moved} px`);
+    await until('the first line is back', async () => {
+        await bob.locator('.thread .messages').evaluate((box) => (box.scrollTop = 0));
+        return (await texts(bob))[0] === order[0];
+    });
+    assert.deepEqual(await texts(bob), order);
+});
+
+const rowsIn = (page) => page.locator('.thread .row').count();
+
+test('a long chat begins at what is new; the latest, and any message, is one step away', async () => {
+    const count = 600;
+    const lines = Array.from({ length: count }, (_, at) => `line ${at + 1}`);
+    await writeMany(pages, bob, 'carol', 'd/bob/carol', lines);
+    await bob.locator('.chat', { hasText: `line ${count}` }).click();
+    await showsLine(bob, 'line 1');
+    await bob.locator('.thread .unread-line').waitFor();
+    await bob.getByRole('button', { name: 'Jump to latest' }).click();
+    await showsLine(bob, `line ${count}`);
+    await bob.getByRole('button', { name: 'Jump to latest' }).waitFor({ state: 'hidden' });
+    await until('one scrolls up to the first line', async () => {
+        await bob.locator('.thread .messages').evaluate((box) => (box.scrollTop = 0));
+        assert.ok((await rowsIn(bob)) <= 300);
+        return (await onScreen(bob)).includes('line 1');
+    });
+    await until('and down to the last', async () => {
+        await bob
+            .locator('.thread .messages')
+            .evaluate((box) => (box.scrollTop = box.scrollHeight));
+        assert.ok((await rowsIn(bob)) <= 300);
+        return (await onScreen(bob)).includes(`line ${count}`);
+    });
+});
+
+test('what one has selected, and the place where one reads, stay when others write', async () => {
+    const line = bob.locator('.text', { hasText: /^line 600$/ });
+    await line.evaluate((text) => getSelection().selectAllChildren(text));
+    await writeMany(pages, bob, 'carol', 'd/bob/carol', ['one more']);
+    await has(bob, 'one more');
+    assert.equal(await bob.evaluate(() => getSelection().toString()), 'line 600');
+    await bob.locator('.thread .messages').focus(); // By keyboard alone, to what one can do there.
+    for (const key of ['ArrowUp', 'ArrowUp', 'Tab']) await bob.keyboard.press(key);
+    const tools = bob.locator('.thread .msg', { has: line }).getByRole('toolbar');
+    assert.equal(await tools.evaluate((bar) => bar.contains(document.activeElement)), true);
+
+    await bob.locator('.thread .messages').evaluate((box) => (box.scrollTop -= 3000));
+    await bob.getByRole('button', { name: 'Jump to latest' }).waitFor();
+    const before = await onScreen(bob);
+    await bob.locator('.chat', { hasText: 'alice' }).click();
+    await bob.locator('.thread .bar-title', { hasText: 'alice' }).waitFor();
+    await bob.locator('.chat', { hasText: 'one more' }).click();
+    await until('it stands as it was left', async () => {
+        const now = await onScreen(bob);
+        return JSON.stringify(now) === JSON.stringify(before) || now;
+    });
+    await bob.locator('.chat', { hasText: 'alice' }).click();
+});
+
+test('a group is made, members are added and leave', async () => {
+    await makeGroup(alice, 'Hikers', ['bob']);
+    await say(alice, 'who comes along?');
+    await bob.locator('.chat', { hasText: 'Hikers' }).click();
+    await has(bob, 'who comes along?');
+    await say(bob, 'nobody');
+    await has(alice, 'nobody');
+    await alice.reload();
+    const theirs = alice.locator('.msg.theirs').last();
+    await theirs.hover();
+    await theirs.getByRole('button', { name: 'Delete' }).waitFor(); // An owner may.
+    await alice.getByRole('button', { name: 'Members' }).click();
+    await alice.getByLabel('Add someone by name or id').fill('carol');
+    await alice.keyboard.press('Enter');
+    await bob.locator('.system', { hasText: 'alice added carol' }).waitFor();
+    await alice.getByRole('button', { name: 'Rename the group' }).click();
+    await alice.locator('dialog input').fill('Climbers');
+    await alice.keyboard.press('Enter');
+    await bob.locator('.thread .bar-title', { hasText: 'Climbers' }).waitFor();
+    await bob.locator('.system', { hasText: 'Climbers' }).waitFor();
+    await bob.getByRole('button', { name: 'Members' }).click();
+    await bob.getByRole('button', { name: 'Leave the group' }).click();
+    await bob.locator('dialog').getByRole('button', { name: 'Leave' }).click();
+    await alice.locator('.system', { hasText: 'bob left' }).waitFor();
+    await until(
+        'the group left the list',
+        async () => (await bob.locator('.chat', { hasText: 'Climbers' }).count()) === 0,
+    );
+});
+
+test('who looks elsewhere is told of news by the system, once a message', async () => {
+    const context = await pages.browser.newContext();
+    await context.addInitScript(() => {
+        delete window.PushManager; // The page itself tells: push.test.mjs has the other way.
+        window.told = [];
+        window.Notification = class {
+            static permission = 'granted';
+            constructor(title, { body }) {
+                window.told.push(`${title}: ${body}`);
+            }
+        };
+        document.hasFocus = () => false;
+    });
+    const dave = await tab(context, 'dave');
+    await dave.goto(await cluster.link(1, 'dave'));
+    await dave.locator('.list-note', { hasText: 'No chats yet' }).waitFor();
+    await writeTo(bob, 'dave');
+    for (const text of ['one', 'two']) {
+        await say(bob, text);
+        await until(text, () =>
+            dave.evaluate((line) => window.told.includes(line), `bob: ${text}`),
+        );
+    }
+    assert.deepEqual(await dave.evaluate(() => window.told), ['bob: one', 'bob: two']);
+    await until('he has chosen not to be told', async () => {
+        await dave.locator('.chat').click({ button: 'right' });
+        await dave.getByRole('menuitem', { name: 'Notify me of' }).press('Enter');
+        const item = dave.getByRole('menuitem', { name: 'Nothing' });
+        const label = await item.textContent();
+        await item.press('Enter');
+        return label === '\u2713 Nothing' || label;
+    });
+    await say(bob, 'three');
+    await dave.locator('.chat', { hasText: 'three' }).waitFor();
+    assert.equal(await dave.evaluate(() => window.told.length), 2);
+    await context.close();
+});
+
+test("README's client says hello, and once when it runs twice", async () => {
+    const readme = await readFile(new URL('../../../README.md', import.meta.url), 'utf8');
+    const code = readme
+        .match(/(\n {4}socket = new[^]*?\n {4}};)\n/)[1]
+        .replace('ws://127.0.0.1:8001/', cluster.url(1).replace('http', 'ws'))
+        .replace('TOKEN', (await cluster.parley('token', 'carol')).trim());
+    for (const dup of [false, true]) {
+        const said = bob.waitForEvent('console', (message) => /"i":2/.test(message.text()));
+        await bob.evaluate(code);
+        const reply = (await said).text();
+        assert.ok(reply.includes('"ok"') && reply.includes('"dup"') === dup, reply);
+    }
+    await alice.locator('.chat', { hasText: 'Hello, Alice!' }).locator('.badge').waitFor();
+});
+
+test("PROTOCOL.md's client sends, and hears what it sent", async () => {
+    const page = await readFile(new URL('../../../chatd/PROTOCOL.md', import.meta.url), 'utf8');
+    const code = page
+        .match(/\n( {4}const tok = [^]*?\n {4}connect\(\);)\n/)[1]
+        .replace('ws://127.0.0.1:8001/', cluster.url(1).replace('http', 'ws'))
+        .replace('TOKEN', (await cluster.parley('token', 'carol')).trim());
+    const heard = bob.waitForEvent('console', (message) => /msg By the book/.test(message.text()));
+    await bob.evaluate(code);
+    await bob.evaluate("send('d/alice/carol', 'By the book')");
+    await heard;
+});
+
+test('no node answers: the page says that it waits, and no message is lost', async () => {
+    const closing = await tab(alice.context(), 'alice');
+    await closing.goto(cluster.url(1));
+    await closing.locator('.chat-title', { hasText: 'bob' }).click();
+    await has(closing, 'second tab');
+    await cluster.signalNodes('SIGSTOP');
+    try {
+        await alice.locator('.dot.busy').waitFor(); // Though nobody did anything.
+        await say(alice, 'is anybody there?');
+        await alice.locator('.tick.sending').waitFor();
+        await say(closing, 'left by a closed tab');
+        await closing.locator('.tick.sending').waitFor();
+        await closing.close();
+    } finally {
+        await cluster.signalNodes('SIGCONT');
+    }
+    await alice.locator('.dot.online').waitFor();
+    await until('it is sent', async () => (await alice.locator('.tick.sending').count()) === 0);
+    await bob.getByLabel('Search chats').fill('alic'); // By keyboard alone.
+    await bob.keyboard.press('ArrowDown');
+    await bob.keyboard.press('Enter');
+    await has(bob, 'left by a closed tab');
+    const order = await texts(bob);
+    assert.equal(order.filter((text) => text === 'left by a closed tab').length, 1);
+});
+
+test('the pages had nothing to complain about', () => {
+    assert.deepEqual(pages.complaints, []);
+});

@@ -1,0 +1,187 @@
+/* tests/web/lib/pages.mjs -- people in browsers, each with a page of the client, on a cluster of their
+ * own; and what they do there. */
+import assert from 'node:assert/strict';
+
+import { chromium } from 'playwright-core';
+
+import { Cluster } from './cluster.mjs';
+
+export const PATIENCE_MS = 60000;
+export const FLAGS = [
+    '--no-sandbox',
+    '--disable-gpu',
+    '--disable-quic',
+    '--no-first-run',
+    '--disable-background-networking',
+    '--disable-component-update',
+    '--disable-sync',
+];
+
+/** @param {string[]} flags - more of the browser's */
+export const startBrowser = (flags = []) =>
+    chromium.launch({
+        executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+        args: [...FLAGS, ...flags],
+        timeout: 2 * PATIENCE_MS,
+    });
+
+/* Also that a browser is not signed in yet, that an invitation has ended, and what one may type. */
+const EXPECTED = /ERR_CONNECTION|WebSocket|status of 4(01|10|22)/;
+
+/* Without a GPU, every frame of an animation is drawn by the CPU. */
+const STILL = { reducedMotion: 'reduce' };
+
+export class Pages {
+    /** @type {string[]} Errors of all pages. */
+    complaints = [];
+
+    /* flags: more of the browser's. options: for Cluster.start. */
+    static async open(flags = [], options = {}) {
+        const pages = new Pages();
+        pages.cluster = await Cluster.start(options);
+        pages.browser = await startBrowser(flags);
+        return pages;
+    }
+
+    async close() {
+        await this.browser?.close();
+        await this.cluster.stop();
+    }
+
+    /**
+     * A browser of their own, logged in at front-end j.
+     * @param {number} j
+     * @param {string} user
+     * @param {import('playwright-core').BrowserContextOptions} options
+     */
+    async visit(j, user, options = {}) {
+        const viewport = { width: 1100, height: 700 };
+        const context = await this.browser.newContext({ viewport, ...STILL, ...options });
+        context.setDefaultTimeout(PATIENCE_MS);
+        const page = await this.tab(context, user);
+        await page.goto(await this.cluster.link(j, user));
+        await page.locator('.dot.online').waitFor();
+        return page;
+    }
+
+    /* A new browser that opens a link. */
+    async newcomer(link, width) {
+        const viewport = { width, height: 700 };
+        const context = await this.browser.newContext({ viewport, ...STILL });
+        context.setDefaultTimeout(PATIENCE_MS);
+        const page = await this.tab(context, 'newcomer');
+        await page.goto(link);
+        return page;
+    }
+
+    /* The invitation that `parley dev` prints: for one, who becomes an administrator. */
+    get invitation() {
+        return this.cluster.output.match(/http\S+#join=\S+/)[0];
+    }
+
+    /* A page whose errors count. */
+    async tab(context, user) {
+        const page = await context.newPage();
+        page.on('pageerror', (error) => this.complaints.push(`${user}: ${error.stack}`));
+        page.on('console', (message) => {
+            if (message.type() === 'error' && !EXPECTED.test(message.text())) {
+                this.complaints.push(`${user}: ${message.text()}`);
+            }
+        });
+        return page;
+    }
+}
+
+/* Type a name into the page that an invitation opens. */
+export async function comeIn(page, name) {
+    await page.locator('input[name=name]').fill(name);
+    await page.getByRole('button', { name: 'Come in' }).click();
+    await page.locator('.dot.online').waitFor();
+}
+
+export async function say(page, text) {
+    await page.locator('.thread .composer textarea').fill(text);
+    await page.keyboard.press('Enter');
+}
+
+/* What the page shows, top to bottom. */
+export function texts(page) {
+    return page
+        .locator('.thread .msg')
+        .evaluateAll((all) => all.map((one) => one.querySelector('.text').textContent));
+}
+
+export const has = (page, text) =>
+    page.locator('.thread .msg .text', { hasText: text }).last().waitFor();
+
+/* check() gives true, or what is there instead. */
+export async function until(what, check) {
+    for (const end = Date.now() + PATIENCE_MS; ;) {
+        const found = await check();
+        if (found === true) return;
+        if (Date.now() > end) assert.fail(`${what}: ${JSON.stringify(found)}`);
+        await new Promise((resolve) => setTimeout(resolve, 50));
+    }
+}
+
+/* Which messages are on the screen: their texts. */
+export const onScreen = (page) =>
+    page.locator('.thread .messages').evaluate((box) => {
+        const { top, bottom } = box.getBoundingClientRect();
+        const isThere = (one) => {
+            const place = one.getBoundingClientRect();
+            return place.top >= top && place.bottom <= bottom;
+        };
+        return [...box.querySelectorAll('.msg .text')]
+            .filter(isThere)
+            .map((one) => one.textContent);
+    });
+
+export const showsLine = (page, line) =>
+    until(`${line} is on the screen`, async () => {
+        const lines = await onScreen(page);
+        return lines.includes(line) || lines;
+    });
+
+/* Have a user write lines to a chat, by a program of their own; page: anybody's. */
+export async function writeMany(pages, page, user, c, texts) {
+    const tok = (await pages.cluster.parley('token', user)).trim();
+    const write = ({ url, tok, c, texts }) =>
+        new Promise((resolve, reject) => {
+            const socket = new WebSocket(url, 'parley.v1');
+            const say = (i, fields) => socket.send(JSON.stringify({ i, ...fields }));
+            const next = (n) =>
+                n <= texts.length &&
+                say(n, { send: { c, n, k: 'msg', b: { text: texts[n - 1] } } });
+            socket.onopen = () =>
+                say(0, { hello: { v: [1, 1], tok, dev: `writer-${Date.now()}` } });
+            socket.onclose = reject;
+            socket.onmessage = ({ data }) => {
+                for (const { i, ok, err } of data.split('\n').map(JSON.parse)) {
+                    if (err) reject(new Error(err.msg));
+                    if (ok && i === 0)
+                        for (let n = 1; n <= 32; n++) next(n); // So many at once.
+                    else if (ok) next(i + 32);
+                    if (i === texts.length) resolve();
+                }
+            };
+        });
+    await page.evaluate(write, { url: page.url().replace('http', 'ws') + 'ws', tok, c, texts });
+}
+
+/* Open a direct chat with somebody, by their id. */
+export async function writeTo(page, user) {
+    await page.getByRole('button', { name: 'New chat' }).click();
+    await page.locator('input[name=people]').fill(user);
+    await page.getByRole('button', { name: 'Start chat' }).click();
+}
+
+/* Make a group of oneself and others, and open it. */
+export async function makeGroup(page, title, users) {
+    await page.getByRole('button', { name: 'New chat' }).click();
+    await page.getByText('Group', { exact: true }).click();
+    await page.locator('input[name=title]').fill(title);
+    await page.locator('input[name=people]').fill(users.join(' '));
+    await page.getByRole('button', { name: 'Make group' }).click();
+    await page.locator('.thread .bar-title', { hasText: title }).waitFor();
+}

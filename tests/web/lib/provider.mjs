@@ -1,0 +1,134 @@
+/* tests/web/lib/provider.mjs -- a company's identity provider: a certified one, on this machine.
+ *
+ * Whatever name one types is an account there; "boss" is in the group "admins" at first, and "eve"
+ * may not use Parley. */
+import { generateKeyPairSync } from 'node:crypto';
+import http from 'node:http';
+
+import Provider from 'oidc-provider';
+
+const CLIENT = 'parley';
+const SECRET = 'a secret of 32 letters or more: +/&=%';
+
+const newKey = (kid) => ({
+    ...generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ format: 'jwk' }),
+    kid,
+    use: 'sig',
+});
+
+/* Nobody is asked whether Parley may know them. */
+async function grantOf(ctx) {
+    const { provider, client, session } = ctx.oidc;
+    const grant = new provider.Grant({
+        clientId: client.clientId,
+        accountId: session.accountId,
+    });
+    grant.addOIDCScope('openid email profile');
+    await grant.save();
+    return grant;
+}
+
+/* Its own pages load fonts from elsewhere. */
+const page = (body) => `<!doctype html><link rel="icon" href="data:," />${body}`;
+const LOGIN = page('<form method="post"><input name="login" /><button>Sign in</button></form>');
+const LEAVE = '<button form="op.logoutForm" name="logout" value="yes">Sign out</button>';
+
+const FEATURES = {
+    backchannelLogout: { enabled: true },
+    devInteractions: { enabled: false },
+    rpInitiatedLogout: {
+        enabled: true,
+        logoutSource: (ctx, form) => (ctx.body = page(form + LEAVE)),
+        postLogoutSuccessSource: (ctx) => (ctx.body = page('Signed out')),
+    },
+};
+
+export class IdentityProvider {
+    secret = SECRET;
+    client = CLIENT;
+    admins = ['boss'];
+    names = true; // Says who left, not only which session.
+    held = Promise.resolve(); // Until it is kept, nobody hears who came.
+
+    /** @param {string[]} fronts Addresses of the front-ends. */
+    static async start(fronts) {
+        const provider = new IdentityProvider();
+        provider.server = http.createServer(async (request, response) => {
+            if (request.url.startsWith('/interaction/')) return provider.ask(request, response);
+            if (request.url.startsWith('/token')) await provider.held;
+            return provider.answer(request, response);
+        });
+        await provider.listen(0);
+        provider.port = provider.server.address().port;
+        provider.issuer = `http://127.0.0.1:${provider.port}`;
+        provider.fronts = fronts;
+        provider.renew('first');
+        return provider;
+    }
+
+    /* It forgets everybody, and signs by another key from now on. */
+    renew(kid) {
+        const client = {
+            client_id: CLIENT,
+            client_secret: SECRET,
+            redirect_uris: this.fronts.map((front) => `${front}v1/oidc/back`),
+            backchannel_logout_uri: `${this.fronts[1]}v1/oidc/logout`,
+            backchannel_logout_session_required: true,
+        };
+        this.oidc = new Provider(this.issuer, {
+            clients: [client],
+            jwks: { keys: [newKey(kid)] },
+            cookies: { keys: ['signs cookies'] },
+            claims: { openid: ['sub'], email: ['email'], profile: ['name', 'groups'] },
+            features: FEATURES,
+            findAccount: (_, id) => ({ accountId: id, claims: () => this.claimsOf(id) }),
+            loadExistingGrant: grantOf,
+            renderError: (ctx, { error }) => (ctx.body = page(error)),
+        });
+        const { prototype } = this.oidc.Client;
+        const tell = prototype.backchannelLogout;
+        const namesThem = () => this.names;
+        prototype.backchannelLogout = function (who, session) {
+            return tell.call(this, namesThem() ? who : undefined, session);
+        };
+        this.answer = this.oidc.callback();
+    }
+
+    claimsOf(id) {
+        return {
+            sub: id,
+            name: `${id[0].toUpperCase()}${id.slice(1)} at work`,
+            email: `${id}@example.org`,
+            groups: this.admins.includes(id) ? ['staff', 'admins'] : ['staff'],
+        };
+    }
+
+    listen(port) {
+        return new Promise((resolve) => this.server.listen(port, '127.0.0.1', resolve));
+    }
+
+    /* It does not answer until it comes back. */
+    async goAway() {
+        const gone = new Promise((resolve) => this.server.close(resolve));
+        this.server.closeAllConnections();
+        await gone;
+    }
+
+    comeBack() {
+        return this.listen(this.port);
+    }
+
+    /* Its page: who are you? */
+    async ask(request, response) {
+        if (request.method !== 'POST') {
+            response.setHeader('content-type', 'text/html').end(LOGIN);
+            return;
+        }
+        let body = '';
+        for await (const part of request) body += part;
+        const accountId = new URLSearchParams(body).get('login');
+        const answer =
+            accountId === 'eve' ? { error: 'access_denied' } : { login: { accountId } };
+        await this.oidc.interactionFinished(request, response, answer);
+    }
+}

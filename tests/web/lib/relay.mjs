@@ -1,0 +1,37 @@
+/* tests/web/lib/relay.mjs -- a relay for calls on loopback, which front-end 1 knows; and browsers with a
+ * microphone and a camera that make up what they hear and see. */
+import { spawn } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
+
+const SECRET = 'between the front-ends and the relay';
+
+export const CALL_FLAGS = [
+    '--allow-loopback-in-peer-connection',
+    '--disable-features=WebRtcHideLocalIpsWithMdns',
+    '--use-fake-device-for-media-stream',
+    '--use-fake-ui-for-media-stream',
+];
+
+/**
+ * @param {import('./cluster.mjs').Cluster} cluster
+ * @param {...string} options - more of front-end 1
+ */
+export async function startRelay(cluster, ...options) {
+    const port = cluster.port + 7; // The cluster has no node 7.
+    const relay = spawn(
+        'turnserver',
+        ['-n', '--listening-ip', '127.0.0.1', '--listening-port', port, '--relay-ip', '127.0.0.1']
+            .concat('--use-auth-secret', `--static-auth-secret=${SECRET}`, '--realm', 'parley')
+            .concat('--allow-loopback-peers', '--no-cli', '--no-tls', '--no-dtls')
+            .concat('--log-file', 'stdout', '--pidfile', path.join(cluster.dir, 'relay'))
+            .map(String),
+        { stdio: 'ignore' },
+    );
+    const secret = path.join(cluster.dir, 'turn.secret');
+    await writeFile(secret, SECRET);
+    await cluster.killFront(1);
+    cluster.command.push('--turn', `${secret} turn:127.0.0.1:${port}`, ...options);
+    await cluster.startFront(1);
+    return relay;
+}

@@ -1,0 +1,330 @@
+/* tests/web/lib/scenes.mjs -- every screen of the page and its states, each with the way there, in a
+ * place full of talk. */
+import { comeIn, PATIENCE_MS, Pages } from './pages.mjs';
+import { fill } from './town.mjs';
+
+const NAME = 'Ada Lindqvist'; // Whoever comes in first administers: the page has everything then.
+const PHONE_PX = 600; // Narrower windows are phones.
+const FLAGS = ['--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream'];
+
+export class Stage {
+    patience = PATIENCE_MS;
+
+    static async open() {
+        const stage = new Stage();
+        stage.pages = await Pages.open(FLAGS);
+        const { cluster } = stage.pages;
+        const named = (url) => url.replace('127.0.0.1', 'localhost'); // Passkeys want a name.
+        stage.home = named(cluster.url(1));
+        const page = await stage.pages.newcomer(named(stage.pages.invitation), 1280);
+        await comeIn(page, NAME);
+        stage.me = await page.evaluate(async () => {
+            const reply = await fetch('/v1/me.get', { method: 'POST', body: '{}' });
+            return (await reply.json()).u;
+        });
+        stage.signedIn = await page.context().storageState();
+        await page.context().close();
+        const token = (await cluster.parley('token', stage.me)).trim();
+        Object.assign(stage, await fill(cluster, stage.me, token, NAME));
+        stage.newcomer = (await cluster.parley('token', 'newcomer')).trim();
+        const invited = await cluster.parley('invite');
+        stage.invitation = named(invited.match(/http\S+#join=\S+/)[0]);
+        return stage;
+    }
+
+    async close() {
+        await this.pages?.close();
+    }
+
+    /**
+     * A browser in which I am signed in, on a computer or on a phone.
+     * @param {number} width
+     * @param {import('playwright-core').BrowserContextOptions} options
+     */
+    async window(width, options = {}) {
+        const phone = width < PHONE_PX;
+        const context = await this.pages.browser.newContext({
+            viewport: { width, height: phone ? 844 : 800 },
+            hasTouch: phone,
+            isMobile: phone,
+            reducedMotion: 'reduce',
+            locale: 'en-GB',
+            storageState: this.signedIn,
+            bypassCSP: true, // axe looks at the page by styles of its own.
+            ...options,
+        });
+        context.setDefaultTimeout(this.patience);
+        return context;
+    }
+
+    /** Show a scene in a window; ends with its page. @param {Scene} scene */
+    async play(width, scene, options = {}) {
+        const signedOut = scene.out ? { storageState: undefined } : {};
+        const context = await this.window(width, { ...signedOut, ...options });
+        const page = await this.pages.tab(context, scene.name);
+        await page.goto(scene.at?.(this) ?? this.home);
+        if (!scene.out) await page.locator('.dot.online').waitFor();
+        await scene.go?.(page, this);
+        return page;
+    }
+}
+
+const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+
+/* Open a chat of the list by its key in town.mjs, and go on there. */
+const inChat =
+    (key, then = async () => {}) =>
+    async (page, stage) => {
+        await page.locator(`.chat[data-chat="${stage.chats[key]}"]`).click();
+        await page.locator('.thread :is(.row, .thread-note.alone)').first().waitFor();
+        await then(page, stage);
+    };
+
+/* From the menu of the open chat. */
+const ofChat =
+    (...labels) =>
+    async (page) => {
+        await page.locator('.thread header').getByRole('button', { name: 'More' }).click();
+        for (const label of labels) await page.getByRole('menuitem', { name: label }).click();
+    };
+
+/* The tools of a message, and what its menu offers. */
+const ofMessage =
+    (text, ...labels) =>
+    async (page) => {
+        const message = page.locator('.thread .msg', { hasText: text }).last();
+        await message.locator('.bubble').click({ position: { x: 8, y: 8 } });
+        if (labels.length === 0) return;
+        await message.getByRole('button', { name: 'More' }).click();
+        for (const label of labels.filter(Boolean))
+            await page.getByRole('menuitem', { name: label }).click();
+    };
+
+/* A part of what is mine. */
+const inSettings = (part) => async (page) => {
+    await press(page, 'Settings');
+    if (part) await press(page.locator('dialog'), part);
+    await page.getByText('Loading').waitFor({ state: 'hidden' });
+};
+
+/**
+ * @typedef {object} Scene
+ * @property {string} name
+ * @property {boolean} [out] - nobody is signed in
+ * @property {boolean} [alike] - made of the same parts as another one: only to be looked at
+ * @property {(stage: Stage) => string} [at] - the address that is opened
+ * @property {(page: import('playwright-core').Page, stage: Stage) => Promise<any>} [go]
+ */
+
+/** @type {Scene[]} */
+export const SCENES = [
+    {
+        name: 'join',
+        out: true,
+        at: (stage) => stage.invitation,
+        go: (page) => page.getByLabel('Your name').waitFor(),
+    },
+    {
+        name: 'join-refused',
+        alike: true,
+        out: true,
+        at: (stage) => `${stage.home}#join=0123456789abcdef`,
+        go: (page) => page.locator('.card').waitFor(),
+    },
+    { name: 'log-in', out: true, go: (page) => page.locator('.card').waitFor() },
+    {
+        name: 'log-in-refused',
+        alike: true,
+        out: true,
+        async go(page) {
+            await page.getByLabel('Name or mail address').fill('ada');
+            await page.getByLabel('Password').fill('not this one');
+            await press(page, 'Log in');
+            await page.getByText('is wrong').waitFor();
+        },
+    },
+    {
+        name: 'list-empty',
+        out: true,
+        at: (stage) => `${stage.home}#token=${stage.newcomer}`,
+        go: (page) => page.getByText('No chats yet').waitFor(),
+    },
+    { name: 'list', alike: true, go: (page) => page.locator('.chat').nth(8).waitFor() },
+    {
+        name: 'list-search',
+        alike: true,
+        async go(page) {
+            await page.getByLabel('Search chats').fill('be');
+        },
+    },
+    {
+        name: 'list-found-nothing',
+        alike: true,
+        async go(page) {
+            await page.getByLabel('Search chats').fill('submarine');
+        },
+    },
+    {
+        name: 'list-messages',
+        async go(page) {
+            await page.getByLabel('Search chats').fill('ship');
+            await page.locator('.found mark').first().waitFor();
+        },
+    },
+    {
+        name: 'chat',
+        go: inChat('harbour', (page) =>
+            page.locator('.called mark', { hasText: `@${NAME}` }).waitFor(),
+        ),
+    },
+    { name: 'chat-direct', alike: true, go: inChat('ben') },
+    {
+        name: 'files',
+        go: inChat('ben', async (page) => {
+            await page.locator('.media-cell img').nth(1).waitFor();
+            await page.locator('.thread input[type=file]').setInputFiles({
+                name: 'notes.txt',
+                mimeType: 'text/plain',
+                buffer: Buffer.from('notes'),
+            });
+            await page.locator('.tray-file').waitFor();
+        }),
+    },
+    {
+        name: 'files-picture',
+        go: inChat('ben', async (page) => {
+            await page.locator('.media-cell').first().click();
+            await page.locator('.viewer img[src]').waitFor();
+        }),
+    },
+    {
+        name: 'files-all',
+        go: inChat('ben', async (page) => {
+            await ofChat('Pictures and files')(page);
+            await page.getByText('3 files').waitFor();
+        }),
+    },
+    { name: 'chat-long-name', alike: true, go: inChat('greta') },
+    { name: 'chat-long-title', alike: true, go: inChat('long') },
+    { name: 'chat-right-to-left', alike: true, go: inChat('fatima') },
+    { name: 'chat-empty', alike: true, go: inChat('quiet') },
+    { name: 'chat-unread', alike: true, go: inChat('alarms') },
+    { name: 'message-tools', alike: true, go: inChat('harbour', ofMessage('Shall we ship')) },
+    { name: 'message-menu', go: inChat('harbour', ofMessage('Nice catch', '')) },
+    { name: 'message-seen', go: inChat('harbour', ofMessage('Nice catch', 'Who has read it')) },
+    {
+        name: 'message-forward',
+        alike: true,
+        go: inChat('harbour', ofMessage('Nice catch', 'Forward')),
+    },
+    {
+        name: 'message-report',
+        alike: true,
+        go: inChat('harbour', ofMessage('I can test', 'Report')),
+    },
+    {
+        name: 'message-edit',
+        alike: true,
+        go: inChat('harbour', async (page) => {
+            await ofMessage('Nice catch')(page);
+            await page
+                .locator('.msg', { hasText: 'Nice catch' })
+                .getByRole('button', { name: 'Edit' })
+                .click();
+        }),
+    },
+    {
+        name: 'message-delete',
+        alike: true,
+        go: inChat('harbour', async (page) => {
+            await ofMessage('Nice catch')(page);
+            await page
+                .locator('.msg', { hasText: 'Nice catch' })
+                .getByRole('button', { name: 'Delete' })
+                .click();
+        }),
+    },
+    {
+        name: 'emoji',
+        go: inChat('harbour', async (page) => {
+            await press(page.locator('.thread .composer'), 'Emoji');
+            await page.getByRole('option', { name: 'grinning face', exact: true }).waitFor();
+        }),
+    },
+    {
+        name: 'emoji-proposed',
+        go: inChat('harbour', async (page) => {
+            await page.getByRole('textbox', { name: 'Message' }).pressSequentially(':smi');
+            await page.getByRole('option', { name: ':smile:' }).waitFor();
+        }),
+    },
+    {
+        name: 'thread',
+        go: inChat('harbour', async (page) => {
+            await press(page, '4 replies');
+            await page.locator('.replies .msg').nth(4).waitFor();
+        }),
+    },
+    { name: 'details-group', go: inChat('harbour', (page) => press(page, 'Members')) },
+    {
+        name: 'details-person',
+        alike: true,
+        go: inChat('ben', (page) => press(page, 'About this person')),
+    },
+    { name: 'chat-menu', alike: true, go: inChat('harbour', ofChat()) },
+    { name: 'chat-mute', alike: true, go: inChat('harbour', ofChat('Mute')) },
+    { name: 'chat-pins', alike: true, go: inChat('harbour', ofChat('Pinned messages')) },
+    { name: 'threads', alike: true, go: (page) => press(page, 'Threads') },
+    { name: 'new-chat', alike: true, go: (page) => press(page, 'New chat') },
+    {
+        name: 'new-group',
+        async go(page) {
+            await press(page, 'New chat');
+            await page.getByText('Group', { exact: true }).click();
+            await page.locator('input[name=people]').fill('an');
+        },
+    },
+    { name: 'settings', alike: true, go: inSettings('') },
+    { name: 'settings-profile', go: inSettings('Profile') },
+    { name: 'settings-notifications', alike: true, go: inSettings('Notifications') },
+    { name: 'settings-appearance', alike: true, go: inSettings('Appearance') },
+    { name: 'settings-devices', go: inSettings('Devices') },
+    { name: 'settings-password', alike: true, go: inSettings('Log-in and password') },
+    { name: 'settings-passkeys', alike: true, go: inSettings('Passkeys') },
+    { name: 'settings-invite', go: inSettings('Invite people') },
+    { name: 'settings-reports', alike: true, go: inSettings('Reports') },
+    { name: 'settings-audit', alike: true, go: inSettings('Who did what') },
+    {
+        name: 'notifications',
+        alike: true,
+        go: (page) => page.getByRole('button', { name: /^Notifications/ }).click(),
+    },
+    {
+        name: 'offline',
+        alike: true,
+        go: inChat('ben', async (page) => {
+            await page.context().setOffline(true);
+            await page.locator('.dot:not(.online)').waitFor({ state: 'attached' });
+            await page.getByRole('textbox', { name: 'Message' }).fill('Does this arrive?');
+            await page.keyboard.press('Enter');
+            await page.locator('.tick.sending').waitFor();
+        }),
+    },
+    {
+        name: 'call',
+        go: inChat('ben', async (page) => {
+            await press(page, 'Call');
+            await page.getByRole('menuitem', { name: 'Call', exact: true }).click();
+            await page.getByText('Ringing').waitFor();
+        }),
+    },
+    {
+        name: 'call-group',
+        go: inChat('harbour', async (page) => {
+            await press(page, 'Call');
+            await page.getByRole('menuitem', { name: 'Call with camera' }).click();
+            await page.getByText('Nobody else is here yet.').waitFor();
+        }),
+    },
+    { name: 'sign-out', alike: true, go: inSettings('Sign out') },
+];

@@ -1,0 +1,80 @@
+/* tests/web/markdown/markdown.test.mjs -- what people mark is found; everything else stays as it was typed. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { read, unmarked } from '../../../chatd/web/markdown.js';
+
+/* Pieces as text: <b>bold</b>. */
+const show = (pieces) =>
+    pieces
+        .map((piece) => {
+            if (typeof piece === 'string') return piece;
+            const { tag, href, value, pieces: inner } = piece;
+            return `<${[tag, href, value].filter(Boolean).join(' ')}>${show(inner)}</${tag}>`;
+        })
+        .join('');
+
+const link = (href, text = href) => `<a ${href}>${text}</a>`;
+
+const MARKED = {
+    'bold, italics, strike': [
+        '**a** *b* _c_ ~~d~~ ***e***',
+        '<b>a</b> <i>b</i> <i>c</i> <s>d</s> <i><b>e</b></i>',
+    ],
+    'marks in marks': ['**a *b* c**', '<b>a <i>b</i> c</b>'],
+    'code, in which nothing is marked': ['`*a* https://b.c`', '<code>*a* https://b.c</code>'],
+    'fenced code keeps its indentation': ['a\n```js\n  b\n\n c\n```\nd', 'a<pre>  b\n\n c</pre>d'],
+    'a quote ends with its lines': ['> a\n> b\nc', '<blockquote>a\nb</blockquote>c'],
+    'lists, in lists': [
+        '- a\n- b\n  - c\n- d',
+        '<ul><li>a</li><li>b<ul><li>c</li></ul></li><li>d</li></ul>',
+    ],
+    'numbers stay as typed': ['3. a\n7) b', '<ol><li 3>a</li><li 7>b</li></ol>'],
+    'a link with a text': ['[a *b*](https://c.d)', '<a https://c.d>a <i>b</i></a>'],
+};
+
+for (const [name, [text, expected]] of Object.entries(MARKED))
+    test(name, () => assert.equal(show(read(text)), expected));
+
+test('what uses no marks looks as it was typed', () => {
+    for (const text of [
+        '  two  blanks \n\n\n  and lines  ',
+        '2*3*4 a_b_c __init__ f(*args, **more) * a * ~5 ~6~',
+        '\u00af\\_(\u30c4)_/\u00af C:\\_a\\_b',
+        '# a\n---\n===\n| a | b |\n    four',
+        '<b>a</b> &amp; &#65; <!-- -->',
+        '- alone',
+        '>:( no',
+        '```\nnever closed',
+        '[a](javascript:alert(1)) [b](data:x) [c] [d][e]',
+    ])
+        assert.deepEqual(read(text), [text]);
+});
+
+test('links end where people mean them to', () => {
+    for (const [text, expected] of [
+        ['(see https://a.b/c).', `(see ${link('https://a.b/c')}).`],
+        ['https://a.b/c_(d)_e, or', `${link('https://a.b/c_(d)_e')}, or`],
+        ['https://a.b/\u65e5\u672c\u3002\u6b21', `${link('https://a.b/\u65e5\u672c')}\u3002\u6b21`],
+        ['\u300chttps://a.b/c\u300d', `\u300c${link('https://a.b/c')}\u300d`],
+        ['"https://a.b/?c=d&e=f#g"!', `"${link('https://a.b/?c=d&e=f#g')}"!`],
+        ['**https://a.b/**', `<b>${link('https://a.b/')}</b>`],
+        ['https://a.b/_c_/*d*', link('https://a.b/_c_/*d')  + '*'],
+        ['www.a.b.', `${link('https://www.a.b', 'www.a.b')}.`],
+        ['awww.cute https:// https:///', 'awww.cute https:// https:///'],
+    ])
+        assert.equal(show(read(text)), expected);
+});
+
+test('a message is named by its words alone', () => {
+    const text = '**Ferry** at ~~six~~ [seven](https://a.b)\n- coat\n- `2*3*4`\nbye';
+    assert.equal(unmarked(text, 100), 'Ferry at six seven coat 2*3*4 bye');
+    assert.equal(unmarked(text, 7), 'Ferry a');
+});
+
+/* A browser that reads for minutes would be lost: a message of 32 KiB may hold anything. */
+test('no text takes long to read', () => {
+    const parts = ['*', '_a ', '*a**b', ' ~~a', '`a', '[a](', '![', 'https://(', '> > >\n', '- a\n'];
+    for (const part of [...parts, '```a\n', 'https://a.b/)))', '\n', '(*', '*_'])
+        assert.ok(read(part.repeat(32768 / part.length)).length > 0);
+});

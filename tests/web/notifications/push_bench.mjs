@@ -1,0 +1,94 @@
+/* tests/web/notifications/push_bench.mjs -- how long it takes from a message's commit until a provider has its
+ * notice, at 100 messages a second. Two minutes; needs the release build.
+ *
+ *     node tests/web/notifications/push_bench.mjs
+ *
+ * Three nodes, two front-ends and the stand-ins for WebPush, APNs and FCM run on this machine. Each
+ * message is for one person, who has one device. Exit code 1: a target was missed. */
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { Apns, Fcm } from '../lib/push_providers.mjs';
+import { PushService } from '../lib/push_service.mjs';
+import { Site } from '../lib/push_site.mjs';
+
+const PER_SECOND = 100;
+const PEOPLE = 300;
+const P99_MS_MAX = 3000;
+const DRAIN_MS = 30000; // Then what has not come is missing.
+
+const site = await Site.open({ nodes: 3, partitions: 16 });
+const [apns, fcm, web] = [await Apns.open(site), await Fcm.open(site), await PushService.open()];
+
+const arrivals = new Map(); // By chat and seq: the requests for that message.
+function arrived({ c, s }, at, identity) {
+    const key = `${c} ${s}`;
+    arrivals.set(key, [...(arrivals.get(key) ?? []), { at, identity }]);
+}
+apns.on('told', ({ data, at, id, topic }) => arrived(data, at, `${id} ${topic}`));
+fcm.on('told', ({ data, at, topic }) => arrived(data, at, topic));
+web.tell = ({ notice, headers }) => arrived(notice, Date.now(), headers.topic);
+
+/* People of whom no front-end knows anything yet; they ask the one that is not killed. */
+async function crowd(prefix) {
+    const chats = [];
+    for (let i = 0; i < PEOPLE; i++) {
+        const [to, from] = [site.person(`${prefix}${i}`), site.person(`writer${i % 30}`)];
+        const provider = [apns, fcm, web][i % 3];
+        to.front = from.front = 2;
+        if (provider === web) await to.ask('push.add', web.subscribe(`/${to.name}`).toJSON());
+        else await provider.register(to);
+        chats.push({ c: `d/${to.name}/${from.name}`, from, provider });
+    }
+    return chats;
+}
+
+/* The messages that were sent, each {key, ts, provider}. */
+async function load(chats, seconds) {
+    const begun = performance.now();
+    const sends = [];
+    for (let i = 0; i < seconds * PER_SECOND; i++) {
+        await sleep(begun + (i * 1000) / PER_SECOND - performance.now());
+        const { c, from, provider } = chats[i % chats.length];
+        sends.push(from.say(c, 'Hello').then(({ s, ts }) => ({ key: `${c} ${s}`, ts, provider })));
+    }
+    return Promise.all(sends);
+}
+
+/* timed: the target for p99 holds. */
+async function report(what, messages, timed) {
+    const end = Date.now() + DRAIN_MS;
+    while (Date.now() < end && !messages.every(({ key }) => arrivals.has(key))) await sleep(100);
+    await sleep(1000); // For what comes twice.
+    const came = messages.filter(({ key }) => arrivals.has(key));
+    const delays = came.map(({ key, ts }) => arrivals.get(key)[0].at - ts).sort((a, b) => a - b);
+    const at = (part) => delays[Math.ceil(part * delays.length) - 1];
+    const twice = came.map(({ key }) => arrivals.get(key)).filter((all) => all.length > 1);
+    const unlike = twice.filter((all) => all.some(({ identity }) => identity !== all[0].identity));
+    const missing = messages.length - came.length;
+    console.log(
+        `${what}: ${messages.length} messages, p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, ` +
+            `most ${at(1)} ms; ${missing} missing, ${twice.length} twice, ` +
+            `${unlike.length} of those with another id`,
+    );
+    if (missing > 0 || unlike.length > 0 || (timed && at(0.99) >= P99_MS_MAX)) process.exitCode = 1;
+}
+
+try {
+    for (const j of [1, 2]) await site.startFront(j, [...apns.options, ...fcm.options], apns.env);
+    await site.person('first').ask('push.get'); // It makes the key for WebPush.
+    await report('the leaders are new', await load(await crowd('early'), 15), true);
+    const chats = await crowd('user');
+    await report('steady', await load(chats, 30), true);
+
+    /* The first front-end has all feeds. It dies while it waits for an answer. */
+    const killed = sleep(5000).then(() =>
+        apns.prependOnceListener('told', () => site.killFront(1)),
+    );
+    await report('a front-end is killed', (await Promise.all([load(chats, 20), killed]))[0], false);
+
+    apns.hangs = true;
+    const others = (await load(chats, 25)).filter(({ provider }) => provider !== apns);
+    await report('APNs hangs, of the others', others, true);
+} finally {
+    await site.close().finally(() => [apns, fcm, web].map((provider) => provider.close()));
+}

@@ -1,0 +1,220 @@
+/* tests/web/notifications/push_mail.test.mjs -- who has been away for a while, and wants it, gets one summary by
+ * mail.
+ *
+ * Front-end 1 waits the usual hour, and so sends none here; it tells of messages. Front-end 2 waits
+ * a second, and is started when all has been said. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { Mailbox } from '../lib/mailbox.mjs';
+import { startBrowser } from '../lib/pages.mjs';
+import { Fcm } from '../lib/push_providers.mjs';
+import { eventually, Person, program, Site } from '../lib/push_site.mjs';
+
+const LIMIT = { timeout: 180000 };
+
+let site;
+let fcm;
+let mailbox;
+let server; // Its options.
+let refuse = null; // (done) => void: the mail server's answer to the next mail, if not 250.
+let anna;
+let zoe;
+let yara;
+
+const startSender = () => site.startFront(2, [...server, '--mail-after', '1']);
+const direct = (a, b) => `d/${[a.name, b.name].sort().join('/')}`;
+const sent = () => site.metric('chatd_notices_sent_total{provider="mail"}', 2);
+
+/* The next mail to person: its headers, and its text as a mail program shows it. */
+async function mailTo(person) {
+    const find = async () => mailbox.mails.find(({ to }) => to === person.address);
+    const mail = await eventually(`a mail to ${person.address}`, find);
+    mailbox.mails.splice(mailbox.mails.indexOf(mail), 1);
+    assert.match(mail.text, /^([ -~]{0,998}\r\n)+$/, 'every server passes it on');
+    const cut = mail.text.indexOf('\r\n\r\n');
+    const lines = mail.text.slice(0, cut).split('\r\n');
+    const headers = Object.fromEntries(lines.map((line) => line.split(/: (.*)/, 2)));
+    let text = mail.text.slice(cut + 4);
+    if (headers['Content-Transfer-Encoding'] === 'quoted-printable') {
+        assert.doesNotMatch(text, /[^\r\n]{77}| \r\n/);
+        const escaped = text.replaceAll('=\r\n', '').replaceAll('%', '%25').replaceAll('=', '%');
+        text = decodeURIComponent(escaped);
+    }
+    return { headers, text: text.replaceAll('\r\n', '\n') };
+}
+
+/* Somebody who logs in by a mail address. */
+async function account(name) {
+    const [, code] = /#join=(\S+)/.exec(await site.parley('invite', '--url', site.origin()));
+    const person = new Person(site, '', { Origin: site.origin() });
+    person.address = `${name}@example.org`;
+    const fields = { code, name, login: person.address, password: 'correct horse' };
+    const reply = await person.post('join', fields);
+    person.name = (await reply.json()).user;
+    person.headers.Cookie = reply.headers.get('set-cookie').split(';')[0];
+    return person;
+}
+
+/* Their app shows when a message was dealt with. */
+async function subscribe(person) {
+    await person.ask('confirm');
+    const [, code] = /#confirm=(\S+)/.exec((await mailTo(person)).text);
+    await person.ask('confirm', { code });
+    await person.ask('push.set', { mail: true });
+    person.phone = await fcm.register(person);
+}
+
+async function tell(person, c, text, from = anna) {
+    const { s } = await from.say(c, text);
+    while ((await fcm.next(person.phone)).data.s !== `${s}`);
+    return s;
+}
+
+/* Until their app hears that it was read. */
+async function read(person, c, s) {
+    await person.ask('mark', { c, read: s });
+    while ((await fcm.next(person.phone)).data.read !== `${s}`);
+}
+
+before(async () => {
+    site = await Site.open();
+    fcm = await Fcm.open(site);
+    const onData = (stream, { envelope }, done) => {
+        const answer = refuse;
+        refuse = null;
+        mailbox.take(stream, envelope, answer ? () => answer(done) : done);
+    };
+    mailbox = await Mailbox.open({ onData });
+    server = ['--mail', `smtp://127.0.0.1:${mailbox.port}`, '--mail-from', 'chat@example.org'];
+    server.push(...fcm.options);
+    await site.startFront(1, [...server, '--web', program('web')]);
+    anna = site.person('anna');
+    await anna.ask('me.set', { name: 'Аня\r\nBcc: x@example.org' });
+    [zoe, yara] = [await account('zoe'), await account('yara')];
+});
+
+after(async () => {
+    await site?.close().finally(() => [fcm?.close(), mailbox?.close()]);
+});
+
+test('summaries go to a confirmed address alone', LIMIT, async () => {
+    assert.match(await anna.refusal('push.set', { mail: true }), /confirmed address/);
+    assert.match(await zoe.refusal('push.set', { mail: true }), /confirmed address/);
+    await subscribe(zoe);
+    await zoe.ask('push.set', { rule: 'all' });
+    const { mail, to } = await zoe.ask('push.get');
+    assert.deepEqual([mail, to], [true, 'zoe@example.org']);
+    await subscribe(yara);
+});
+
+let link;
+let mailed; // Chats that were in zoe's first mail.
+
+test('one mail tells what is unread, as it is now, to who is away', LIMIT, async () => {
+    const group = async (title) =>
+        (await anna.ask('chat.new', { key: title, title, users: [zoe.name] })).c;
+    const change = (c, k, re, b) => anna.ask('send', { c, key: `${k}${re}`, k, re, b });
+    const [c, picnic, lunch] = [direct(anna, zoe), await group('野餐'), await group('Lunch')];
+    await change(c, 'del', await tell(zoe, c, 'Deleted'));
+    const long = `${'茶 = tea. '.repeat(20)}\n.\n-- \nThe end`;
+    const s = await tell(zoe, c, long);
+    const edited = await tell(zoe, picnic, 'Before the edit');
+    await change(picnic, 'edit', edited, { text: 'Bread?' });
+    const cheese = await tell(zoe, picnic, 'And cheese?');
+    const plans = await group('Plans');
+    const { s: th } = await zoe.say(plans, 'Who comes?');
+    const { s: reply } = await anna.say(plans, 'You?', { th, ment: [zoe.name] });
+    await zoe.ask('mark', { c: plans, read: await tell(zoe, plans, 'Read, unlike the thread') });
+    await read(zoe, lunch, await tell(zoe, lunch, 'Read'));
+    const hers = await tell(yara, direct(anna, yara), 'Hello');
+    const headers = { ...yara.headers, 'Parley-Device': 'desk' };
+    const looking = (await fetch(`${site.origin()}/v1/stream`, { headers })).body.getReader();
+    await looking.read();
+
+    mailed = { c, s, picnic, cheese, plans };
+    await startSender();
+    const mail = await mailTo(zoe);
+    [, link] = /^<(.*)>$/.exec(mail.headers['List-Unsubscribe']);
+    assert.equal(mail.headers['List-Unsubscribe-Post'], 'List-Unsubscribe=One-Click');
+    assert.equal(mail.headers.Bcc, undefined);
+    assert.deepEqual(mail.text.split('\n\n').slice(0, 4), [
+        `While you were away, there were messages for you in 3 chats at\n${site.origin()}`,
+        `From Аня  Bcc: x@example.org, unread messages: 2\n${long.replace(/^/gm, '> ')}\n` +
+            `${site.origin()}/#chat=${c}&s=${s}`,
+        'From Аня  Bcc: x@example.org in 野餐, unread messages: 2\n> Bread?\n' +
+            `${site.origin()}/#chat=${picnic}&s=${edited}`,
+        'From Аня  Bcc: x@example.org in Plans\n> You?\n' +
+            `${site.origin()}/#chat=${plans}&s=${reply}`,
+    ]);
+    assert.ok(mail.text.endsWith(`\n${link}\n`));
+    await eventually('it is counted', sent);
+
+    assert.deepEqual(mailbox.mails, [], 'none to who looks at a device');
+    await looking.cancel();
+    assert.match((await mailTo(yara)).text, /> Hello/);
+    await read(yara, direct(anna, yara), hers);
+});
+
+/* zoe is never online, so the next digest waits until no chat of the first is left as it was. */
+test('a chat is in a digest again once the user has read what was sent', LIMIT, async () => {
+    const { c, s, picnic, cheese, plans } = mailed;
+    await read(zoe, picnic, cheese);
+    await tell(zoe, c, 'Overtakes the read mark');
+    await zoe.ask('mark', { c, read: s });
+    await tell(zoe, plans, 'The mention in the thread is still unread');
+    const { text } = await mailTo(zoe);
+    assert.match(text, /> Overtakes/);
+    assert.match(text, /in Plans/);
+});
+
+test('who asks for the link stays; who posts to it gets no more', LIMIT, async () => {
+    const wanted = async () => (await zoe.ask('push.get')).mail;
+    const post = (to) => fetch(to, { method: 'POST', body: 'List-Unsubscribe=One-Click' });
+    assert.match(await (await fetch(link)).text(), /<form method=post>/);
+    assert.equal((await post(link.slice(0, -1))).status, 404);
+    assert.equal((await post(`${link.slice(0, -8)}AAAAAAAA`)).status, 404);
+    assert.equal(await wanted(), true);
+    for (let i = 0; i < 2; i++) assert.equal((await post(link)).status, 200);
+    assert.equal(await wanted(), false);
+});
+
+/* The mail server has each of them whole: the worst moment for a refusal, and for a death. */
+test(
+    'a mail that failed comes again with its id; it shows no more than notices',
+    LIMIT,
+    async () => {
+        await site.parley('org', 'notices', 'none');
+        await site.stopFront(2);
+        await tell(yara, direct(anna, yara), 'Secret');
+        refuse = (done) => {
+            refuse = () => {};
+            done(Object.assign(new Error('later'), { responseCode: 451 }));
+        };
+        await startSender();
+        const mails = [await mailTo(yara), await mailTo(yara)];
+        await site.killFront(2);
+        await startSender();
+        mails.push(await mailTo(yara));
+        assert.equal(new Set(mails.map(({ headers }) => headers['Message-ID'])).size, 1);
+        assert.match(mails[2].text, /in 1 chat at/);
+        assert.doesNotMatch(mails[2].text, /Secret|Аня|anna/);
+        await eventually('it is counted', sent);
+        assert.deepEqual(mailbox.mails, [], 'no more');
+    },
+);
+
+test('the settings of the web client have a switch for it', LIMIT, async (t) => {
+    const browser = await startBrowser();
+    t.after(() => browser.close());
+    const page = await browser.newPage();
+    page.setDefaultTimeout(LIMIT.timeout);
+    const [name, value] = zoe.headers.Cookie.split('=');
+    await page.context().addCookies([{ name, value, url: site.origin() }]);
+    await page.goto(site.origin());
+    await page.locator('.dot.online').waitFor();
+    await page.getByRole('button', { name: 'Your profile' }).click();
+    await page.locator('dialog').getByRole('button', { name: 'Notifications' }).click();
+    await page.getByLabel('mail a summary to zoe@example.org').check();
+    await eventually('it is on', async () => (await zoe.ask('push.get')).mail);
+});

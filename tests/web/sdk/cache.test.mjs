@@ -1,0 +1,226 @@
+/* tests/web/sdk/cache.test.mjs -- what a browser knows when its page is loaded again, also offline.
+ *
+ * Method: the model server, and IndexedDB in memory. */
+import 'fake-indexeddb/auto';
+
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, mock, test } from 'node:test';
+
+import { fetchAhead } from '../../../chatd/web/ahead.js';
+import { Cache } from '../../../chatd/web/cache.js';
+import { Client } from '../../../chatd/web/client.js';
+import { Drafts } from '../../../chatd/web/drafts.js';
+import { Login } from '../../../chatd/web/login.js';
+import { Store } from '../../../chatd/web/store.js';
+import { Memory, pass, takeClock } from '../lib/browser.mjs';
+import { Model } from '../lib/model.mjs';
+
+const CHAT = 'd/alice/bob';
+
+let model;
+let store;
+let client;
+
+beforeEach(() => {
+    takeClock();
+    model = new Model(1);
+    model.c = CHAT;
+    model.kind = true;
+    globalThis.WebSocket = model.socketClass();
+    store = new Store(new Memory());
+    client = null;
+});
+afterEach(async () => {
+    client?.session.stop();
+    await client?.cache.erase();
+    mock.reset();
+});
+
+class NoNetwork {
+    close() {}
+}
+
+/* Let the database do what it was asked, and time go on. */
+async function settle(ms) {
+    for (let at = 0; at < ms; at += 100) {
+        for (let turn = 0; turn < 20; turn++) await new Promise(setImmediate);
+        await pass(100);
+    }
+}
+
+const bob = (dev = '1') => [{ user: 'bob', tok: 'bob', dev }, 'ws://x/ws', store];
+
+/* The page is loaded, or loaded again. */
+async function load(dev) {
+    client?.session.stop();
+    client?.cache.close();
+    client = new Client(...bob(dev), new Cache('bob'));
+    client.start();
+    client.open(CHAT);
+    await settle(100);
+}
+
+const texts = () => client.conversation(CHAT).chat.events.map((ev) => ev.b?.text);
+
+function say(text, more) {
+    const s = model.events.length + 1;
+    model.events.push({ c: CHAT, s, ts: s, u: 'alice', k: 'msg', b: { text }, ...more });
+}
+
+test('without a network there are the list and its messages; what came since is asked for', async () => {
+    for (const text of ['one', 'two']) say(text);
+    await load();
+    await settle(3000);
+    globalThis.WebSocket = NoNetwork;
+    await load('2');
+    assert.deepEqual([client.session.online, texts()], [false, ['one', 'two']]);
+    assert.deepEqual([...client.inbox.rows.keys()], [CHAT]);
+
+    say('three');
+    const asked = [];
+    model.open = (link, fields) => {
+        asked.push(fields.from);
+        return Model.prototype.open.call(model, link, fields);
+    };
+    model.hist = () => assert.fail('nothing else is asked for');
+    globalThis.WebSocket = model.socketClass();
+    await load('3');
+    await settle(1000);
+    assert.deepEqual([texts(), asked], [['one', 'two', 'three'], [2]]);
+});
+
+test('the latest messages of chats that nobody opened are fetched, and later what is new', async () => {
+    for (let s = 1; s <= 300; s++) say(`${s}`);
+    const asked = [];
+    model.hist = (link, fields) => {
+        asked.push(fields.back ?? fields.from);
+        return Model.prototype.hist.call(model, link, fields);
+    };
+    const kept = async () => {
+        client = new Client(...bob(), new Cache('bob'));
+        fetchAhead(client);
+        client.start();
+        await settle(25000);
+        client.session.stop();
+        const { events, lo, last } = await client.cache.chat(CHAT);
+        client.cache.close();
+        return [events.length, lo, last];
+    };
+    assert.deepEqual(await kept(), [200, 101, 300]);
+    say('301');
+    assert.deepEqual(await kept(), [200, 102, 301]);
+    assert.deepEqual(asked, [true, 301]);
+    client = null;
+});
+
+test('a restored cluster: what was known is dropped, what was to be said is kept', async () => {
+    say('lost with the cluster');
+    await load();
+    await settle(3000);
+    globalThis.WebSocket = NoNetwork;
+    await load();
+    client.conversation(CHAT).send({ text: 'unsent' }, 'a');
+    model.events = [];
+    model.hello = (...args) => ({ ...Model.prototype.hello.apply(model, args), epoch: 2 });
+    globalThis.WebSocket = model.socketClass();
+    await load();
+    await settle(3000);
+    assert.deepEqual(texts(), ['unsent']);
+    globalThis.WebSocket = NoNetwork;
+    await load('2');
+    assert.deepEqual(texts(), ['unsent']);
+});
+
+test('what was deleted is not kept; nor is anything of who logged out', async () => {
+    say('secret');
+    say(undefined, { k: 'del', re: 1 });
+    await load();
+    await settle(3000);
+    const { events } = await client.cache.chat(CHAT);
+    assert.deepEqual([events.length, events[0].b], [2, undefined]);
+    await client.cache.erase();
+    assert.deepEqual(await indexedDB.databases(), []);
+    assert.deepEqual([await client.cache.list(), await client.cache.chat(CHAT)], [null, null]);
+});
+
+test('of very many chats the latest are kept, and of each the latest messages', async () => {
+    say('the first of all');
+    await load();
+    const chats = Array.from({ length: 230 }, (_, at) => `c/${at}`);
+    client.inbox.take({ chats: chats.map((c) => ({ c, head: 300, last: { ts: 1 } })) });
+    for (const c of chats) {
+        const one = client.conversation(c);
+        await one.recalling;
+        one.fresh = false;
+        const events = Array.from({ length: 300 }, (_, at) => ({ c, s: at + 1, k: 'msg' }));
+        one.chat.restore({ events, lo: 1, last: 300, first: 1, marks: [] });
+        client.changed(c);
+        if (c === 'c/100') await settle(3000);
+    }
+    await settle(3000);
+    const kept = await Promise.all([CHAT, ...chats].map((c) => client.cache.chat(c)));
+    assert.deepEqual([kept.filter(Boolean).length, kept[1], kept.at(-1).lo], [200, null, 101]);
+});
+
+test('a page goes on without what is damaged, forbidden, or of a newer version', async () => {
+    const begins = async () => {
+        await load();
+        await settle(1000);
+        assert.deepEqual([client.session.online, texts()], [true, ['one']]);
+    };
+    say('one');
+    await load();
+    await settle(3000);
+    const db = await client.cache.db;
+    await db.put('list', '{"epoch":1,', 'list');
+    await db.put('chats', { epoch: 1, events: 7 }, CHAT);
+    await begins();
+
+    client.cache.close();
+    const newer = await opened(indexedDB.open(client.cache.name, 99));
+    newer.close();
+    await begins();
+
+    const { open } = indexedDB;
+    mock.method(indexedDB, 'open', () => {
+        throw new DOMException('forbidden', 'SecurityError');
+    });
+    await begins();
+
+    indexedDB.open = open;
+    const stuck = await opened(indexedDB.open(client.cache.name));
+    indexedDB.deleteDatabase(client.cache.name); // All who come later wait for that.
+    await load();
+    assert.deepEqual([client.session.online, texts()], [false, []]);
+    await settle(2000);
+    assert.deepEqual([client.session.online, texts()], [true, ['one']]);
+    stuck.close();
+});
+
+const opened = (request) =>
+    new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+
+test('a draft outlives the page, in each of its tabs; the oldest make room', () => {
+    const memory = new Memory();
+    const login = new Login(memory, new Memory());
+    const drafts = () => new Drafts(login.storeOf('bob'));
+    login.enter('bob', 'token');
+    drafts().set(CHAT, 0, 'hello');
+    drafts().set(CHAT, 7, 'in a thread');
+    login.leave('bob'); // The log-in ended.
+    assert.deepEqual([drafts().get(CHAT), drafts().get(CHAT, 7)], ['hello', 'in a thread']);
+    drafts().set(CHAT, 0, '');
+    assert.equal(drafts().get(CHAT), '');
+    for (let at = 0; at < 150; at++) {
+        mock.timers.tick(1);
+        drafts().set(`c/${at}`, 0, 'x');
+    }
+    assert.deepEqual([memory.size, drafts().get('c/149'), drafts().get('c/1')], [100, 'x', '']);
+
+    const full = drafts();
+    memory.setItem = () => {
+        throw new DOMException('full', 'QuotaExceededError');
+    };
+    full.set(CHAT, 0, 'as long as the page lives');
+    assert.equal(full.get(CHAT), 'as long as the page lives');
+});

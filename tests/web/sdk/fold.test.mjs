@@ -1,0 +1,121 @@
+/* tests/web/sdk/fold.test.mjs -- what later events say about a message. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { Chat } from '../../../chatd/web/chat.js';
+import { foldOf } from '../../../chatd/web/fold.js';
+import { Outbox } from '../../../chatd/web/outbox.js';
+import { Replies } from '../../../chatd/web/replies.js';
+import { previewOf, rowsOf } from '../../../chatd/web/ui_rows.js';
+
+const about = (k, u, b, re = 1) => ({ k, u, b, re });
+
+test('the latest edit counts, and each emoji has its users once', () => {
+    const folded = foldOf([
+        { k: 'msg', u: 'ann', b: { text: 'a' } },
+        about('edit', 'ann', { text: 'b' }),
+        about('react', 'bob', { e: '+1' }),
+        about('react', 'bob', { e: '+1', on: true }),
+        about('react', 'eve', { e: '+1' }),
+        about('react', 'eve', { e: '+1', on: false }),
+        about('react', 'eve', { e: 'x', on: false }),
+        about('edit', 'ann', { text: 'c' }),
+        about('pin', 'bob', {}, 2),
+    ]);
+    assert.deepEqual(folded.get(1).b, { text: 'c' });
+    assert.deepEqual([...folded.get(1).reactions], [['+1', { count: 1, users: new Set(['bob']) }]]);
+    assert.equal(folded.get(1).pinned, false);
+    assert.equal(folded.get(2).pinned, true);
+});
+
+test('a deletion is known, and what it emptied says nothing', () => {
+    const folded = foldOf([
+        about('edit', 'ann', undefined),
+        about('react', 'bob', undefined),
+        about('del', 'ann', undefined),
+    ]);
+    assert.equal(folded.get(1).deleted, true);
+    assert.equal(folded.get(1).b, undefined);
+    assert.equal(folded.get(1).reactions.size, 0);
+});
+
+test('what the server folded into a message goes on from there', () => {
+    const message = { s: 1, k: 'msg', u: 'ann', b: { text: 'a' }, asOf: 9 };
+    const r = [
+        ['+1', 3, true],
+        ['x', 1, false],
+    ];
+    const folded = foldOf(
+        [
+            { ...message, e: { b: { text: 'b' } }, pin: true, t: [2, 8, 8], r },
+            { ...about('react', 'bob', { e: '+1' }), s: 9 }, // One of the three.
+            { ...about('react', 'eve', { e: '+1' }), s: 10 },
+            { ...about('react', 'ann', { e: '+1', on: false }), s: 11 },
+            { ...about('react', 'bob', { e: 'x', on: false }), s: 12 },
+            { s: 13, k: 'msg', th: 1, u: 'bob', b: { text: 'c' } },
+        ],
+        'ann',
+    );
+    const { b, pinned, replies, reactions } = folded.get(1);
+    assert.deepEqual({ b, pinned, replies }, { b: { text: 'b' }, pinned: true, replies: 3 });
+    assert.deepEqual([...reactions], [['+1', { count: 3, users: new Set(['eve']) }]]);
+});
+
+test('a list of chats says in a line what happened last', () => {
+    assert.equal(previewOf(about('react', 'bob', { e: '+1' }), 'ann', true), 'bob reacted +1');
+    assert.equal(previewOf(about('del', 'ann', undefined), 'ann', true), 'You deleted a message');
+    assert.equal(previewOf(about('edit', 'bob', { text: 'x' }), 'ann', true), 'x');
+    assert.equal(previewOf(about('told', 'bob', {}), 'ann', true), 'bob wrote in a thread');
+    const off = { e: '+1', on: false };
+    assert.equal(previewOf(about('react', 'bob', off), 'ann', true), 'bob took back +1');
+    assert.equal(previewOf(about('pin', 'ann', off), 'ann', true), 'You unpinned a message');
+});
+
+test('a thread is counted at its message, and told of where it was said', () => {
+    const message = (s, u, th) => ({ s, u, k: 'msg', ts: s, th, b: { text: `${s}` } });
+    const events = [message(2, 'ann'), message(3, 'bob', 2), message(4, 'ann', 2)];
+    events.push(message(5, 'ann'), message(6, 'bob', 2), message(7, 'cy', 2), message(8, 'bob', 1));
+    events.push({ s: 9, u: 'bob', k: 'del', re: 6, ts: 9 });
+    const chat = new Chat('c/1');
+    chat.begin({ head: 1 });
+    for (const ev of events) chat.push(ev);
+    const outbox = new Outbox();
+    outbox.add({ key: 'a', k: 'msg', th: 2, b: { text: 'soon' }, at: 10 });
+    const one = { c: 'c/1', chat, outbox, others: () => ['bob', 'cy'], direct: false };
+    const rows = rowsOf(one, { me: 'ann', dev: '1' }).filter(({ kind }) => kind !== 'day');
+    assert.deepEqual(
+        rows.map(({ text, replies }) => [text, replies]),
+        [
+            ['2', 3],
+            ['5', undefined],
+            ['cy replied to \u201c2\u201d', undefined],
+            ['bob replied to an earlier message', undefined],
+        ],
+    );
+    const { view } = new Replies(one, 2);
+    const thread = rowsOf(view, { me: 'ann', dev: '1', th: 2 }).filter(
+        ({ kind }) => kind === 'msg',
+    );
+    assert.deepEqual(
+        thread.map(({ text }) => text),
+        ['2', '3', '4', 'This message was deleted', '7', 'soon'],
+    );
+});
+
+test('what is still to be sent shows as if it were done', () => {
+    const message = (s) => ({ s, u: 'ann', k: 'msg', ts: s, b: { text: `${s}` } });
+    const chat = new Chat('d/ann/bob');
+    for (const s of [1, 2, 3]) chat.push(message(s));
+    const outbox = new Outbox();
+    const add = (k, re, b) => outbox.add({ key: `${k} ${re}`, k, re, b, at: 9 });
+    add('edit', 1, { text: 'one' });
+    add('react', 2, { e: '+1', on: true });
+    add('del', 3);
+    const one = { chat, outbox, others: () => ['bob'], direct: true };
+    const rows = rowsOf(one, { me: 'ann', dev: '1' }).filter(({ kind }) => kind === 'msg');
+    assert.deepEqual(
+        rows.map(({ text }) => text),
+        ['one', '2', 'This message was deleted'],
+    );
+    assert.deepEqual(rows[1].reactions, [{ emoji: '+1', count: 1, mine: true, names: ['ann'] }]);
+});

@@ -1,0 +1,244 @@
+/* tests/web/sdk/parley.test.mjs -- what the client library makes of a server's answers, good and bad.
+ *
+ * Method: a WebSocket of our own that the test answers for, and node's own clock. */
+import assert from 'node:assert/strict';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, mock, test } from 'node:test';
+
+import { file } from '../../../chatd/js/file.js';
+import { Parley } from '../../../chatd/js/parley.js';
+import { Memory, pass, takeClock } from '../lib/browser.mjs';
+
+const C = 'd/alice/bot';
+const UNKNOWN = { code: 504, t: 'UNKNOWN', retry: true };
+
+let sockets;
+let answers; // By operation: a function of its fields, whose result is the answer, or thrown.
+let asked;
+
+class Socket {
+    static OPEN = 1;
+
+    constructor() {
+        this.readyState = 0;
+        sockets.push(this);
+        setTimeout(() => {
+            this.readyState = 1;
+            this.onopen?.();
+        }, 1);
+    }
+
+    send(text) {
+        const { i, ...request } = JSON.parse(text);
+        const [[op, fields]] = Object.entries(request);
+        asked.push([op, fields]);
+        if (i === undefined) return;
+        try {
+            this.say({ i, ok: answers[op]?.(fields) ?? {} });
+        } catch (err) {
+            this.say({ i, err });
+        }
+    }
+
+    say(object) {
+        setTimeout(() => this.onmessage?.({ data: JSON.stringify(object) }), 1);
+    }
+
+    close() {
+        this.readyState = 3;
+    }
+
+    drop(code = 1006) {
+        this.close();
+        this.onclose?.({ code, reason: '' });
+    }
+}
+
+const event = (s, u = 'alice') => ({ c: C, s, u, k: 'msg', b: { text: `${s}` } });
+const all = (op) => asked.filter(([name]) => name === op).map(([, fields]) => fields);
+const tell = (...heads) =>
+    sockets.at(-1).say({ inbox: { chats: heads.map((head) => ({ c: C, head, read: 0 })) } });
+
+/* A chat with this many messages of Alice. */
+function chat(head) {
+    answers.hist = ({ from }) => {
+        const ev = Array.from({ length: Math.max(0, head + 1 - from) }, (_, at) =>
+            event(from + at),
+        );
+        return { ev, next: Math.max(from, head + 1), head, first: 1, more: false };
+    };
+}
+
+/* What is heard from now on. */
+function listen(parley) {
+    const heard = [];
+    (async () => {
+        for await (const { text } of parley.messages()) heard.push(text);
+    })().catch((error) => heard.push(error.message));
+    return heard;
+}
+
+beforeEach(() => {
+    takeClock();
+    globalThis.WebSocket = Socket;
+    sockets = [];
+    asked = [];
+    answers = { hello: () => ({ user: 'bot', epoch: 1, alt: [], back_ms: 100 }) };
+});
+afterEach(() => mock.reset());
+
+test('a message whose outcome is unknown is asked again under its key, and what follows it waits', async () => {
+    const outcomes = [UNKNOWN, UNKNOWN];
+    answers.send = () => {
+        if (outcomes.length > 0) throw outcomes.pop();
+        return { s: 1 };
+    };
+    const parley = new Parley('http://own', 't');
+    const sent = Promise.all([parley.send('alice', 'one'), parley.send('alice', 'two')]);
+    await pass(2000);
+    assert.deepEqual(await sent, [{ s: 1 }, { s: 1 }]);
+    const sends = all('send');
+    assert.deepEqual(
+        sends.map(({ c, b }) => [c, b.text]),
+        [C, C, C, C].map((c, at) => [c, at < 3 ? 'one' : 'two']),
+    );
+    assert.equal(new Set(sends.map(({ key }) => key)).size, 2);
+});
+
+test('who is refused is told, and says the next thing', async () => {
+    answers.send = ({ b }) => {
+        if (b.text === 'bad') throw { code: 413, t: 'BIG', msg: 'too long', retry: false };
+        return { s: 1 };
+    };
+    const parley = new Parley('http://own', 't');
+    const bad = assert.rejects(parley.send('alice', 'bad'), { code: 413, message: 'too long' });
+    const good = parley.send('alice', 'good');
+    await pass(500);
+    await bad;
+    assert.deepEqual(await good, { s: 1 });
+});
+
+test('each message is heard once, pushed, read or both', async () => {
+    const heard = listen(new Parley('http://own', 't'));
+    await pass(50);
+    chat(3);
+    tell(3);
+    await pass(100);
+    sockets[0].say({ ev: event(3) }); // Read before.
+    sockets[0].say({ ev: event(4) });
+    await pass(100);
+    chat(7);
+    sockets[0].say({ ev: event(7) }); // 5 and 6 are missing.
+    tell(7, 7);
+    await pass(100);
+    assert.deepEqual(heard, ['1', '2', '3', '4', '5', '6', '7']);
+});
+
+test('what a program did not come to the end of comes again, under the same answer', async () => {
+    const store = new Memory();
+    chat(2);
+    for (let start = 0; start < 2; start++) {
+        const parley = new Parley('http://own', 't', { store });
+        await pass(50);
+        tell(2);
+        const first = parley.messages().next();
+        await pass(100);
+        const { value } = await first;
+        value.answer('yes');
+        await pass(50);
+        parley.close();
+    }
+    const [one, two] = all('send');
+    assert.deepEqual(one, two);
+    assert.equal(one.re, 1);
+});
+
+test('what had no answer when the program ended goes out at the next start', async () => {
+    const store = new Memory();
+    answers.send = () => {
+        throw UNKNOWN;
+    };
+    const before = new Parley('http://own', 't', { store });
+    const lost = assert.rejects(before.send('alice', 'late'), /closed here/);
+    await pass(100);
+    before.close();
+    await pass(10000);
+    await lost;
+    asked = [];
+    answers.send = () => ({ s: 1 });
+    new Parley('http://own', 't', { store });
+    await pass(100);
+    assert.deepEqual(
+        all('send').map(({ b }) => b.text),
+        ['late'],
+    );
+    asked = [];
+    new Parley('http://own', 't', { store });
+    await pass(100);
+    assert.deepEqual(all('send'), []);
+});
+
+test('a restored cluster is read from what it knows to be read', async () => {
+    const store = new Memory();
+    chat(5);
+    for (const epoch of [1, 2]) {
+        answers.hello = () => ({ user: 'bot', epoch, alt: [], back_ms: 100 });
+        const parley = new Parley('http://own', 't', { store });
+        const heard = listen(parley);
+        await pass(50);
+        tell(5);
+        await pass(200);
+        parley.close();
+        assert.equal(heard.length, 5);
+    }
+});
+
+test('a new token is asked for when one ends, and once when one is refused', async () => {
+    let tokens = 0;
+    const parley = new Parley('http://own', () => `t${++tokens}`);
+    const heard = listen(parley);
+    await pass(50);
+    sockets[0].say({ exp: { msg: 'soon' } });
+    await pass(50);
+    assert.deepEqual(all('auth'), [{ tok: 't2' }]);
+    answers.hello = () => {
+        throw { code: 401, t: 'AUTH' };
+    };
+    sockets[0].drop();
+    await pass(2000);
+    assert.deepEqual(
+        all('hello').map(({ tok }) => tok),
+        ['t1', 't2', 't3'],
+    );
+    assert.match(heard[0], /the token is not valid/);
+});
+
+test('more than a thousand messages without an answer are refused', async () => {
+    const parley = new Parley('http://own', 't');
+    for (let at = 0; at < 1000; at++) parley.send('alice', 'hey').catch(() => {});
+    await assert.rejects(parley.send('alice', 'hey'), /1000 messages wait/);
+    parley.close();
+});
+
+test('a file remembers what was set, but for a line that was cut off', () => {
+    const folder = mkdtempSync(path.join(tmpdir(), 'parley-file-'));
+    const name = path.join(folder, 'store');
+    const store = file(name);
+    for (let at = 0; at < 5000; at++) store.setItem('a', `${at}`);
+    store.setItem('b', 'x\n"');
+    store.setItem('c', 'y');
+    store.removeItem('c');
+    assert.ok(readFileSync(name, 'utf8').length < 50000); // It was written anew meanwhile.
+    appendFileSync(name, '["a","1');
+    assert.deepEqual([...file(name)], [...store]);
+    assert.deepEqual(
+        [...store],
+        [
+            ['a', '4999'],
+            ['b', 'x\n"'],
+        ],
+    );
+    rmSync(folder, { recursive: true });
+});

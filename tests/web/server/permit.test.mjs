@@ -1,0 +1,399 @@
+/* tests/web/server/permit.test.mjs -- access that has ended stays ended, on every way in and out: devices,
+ * reset links, webhooks, bots, notifications. Guests are confined to their groups.
+ *
+ * Method: one node and two front-ends; each test has users of its own. */
+import assert from 'node:assert/strict';
+import { createHmac, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdir } from 'node:fs/promises';
+import http from 'node:http';
+import { after, before, test } from 'node:test';
+
+import WebSocket from 'ws';
+
+import { PushService } from '../lib/push_service.mjs';
+import { eventually, Person, Site } from '../lib/push_site.mjs';
+
+const LIMIT = { timeout: 120000 };
+const PASSWORD = 'correct horse';
+
+let site;
+let service;
+
+before(async () => {
+    site = await Site.open();
+    service = await PushService.open();
+    await Promise.all([1, 2].map((j) => site.startFront(j, [])));
+});
+
+after(() => site?.close().finally(() => service?.close()));
+
+const status = async (person, op, fields, device) => (await person.post(op, fields, device)).status;
+const tokenOf = (person) => person.headers.Authorization.slice('Bearer '.length);
+const bearer = (token) => new Person(site, '', { Authorization: `Bearer ${token}` });
+const direct = (a, b) => `d/${[a.name, b.name].sort().join('/')}`;
+
+/* A token unlike any other, issued in the coming second. */
+function freshToken(sub) {
+    const part = (object) => Buffer.from(JSON.stringify(object)).toString('base64url');
+    const iat = Math.ceil(Date.now() / 1000);
+    const claims = { sub, iat, exp: iat + 3600, jti: randomUUID() };
+    const text = `${part({ alg: 'HS256' })}.${part(claims)}`;
+    return `${text}.${createHmac('sha256', site.secret).update(text).digest('base64url')}`;
+}
+
+/* A WebSocket after its hello. `hello` is the answer; `closed` resolves to the close code. */
+async function connect(token, dev, front = 1) {
+    const socket = new WebSocket(`ws://${site.address(1000 + front)}/ws`, 'parley.v1');
+    const waiting = new Map();
+    const pushes = [];
+    const closed = once(socket, 'close').then(([code]) => code);
+    socket.on('message', (data) => {
+        for (const line of `${data}`.split('\n').map((text) => JSON.parse(text))) {
+            if (line.i) waiting.get(line.i)(line);
+            else pushes.push(line);
+        }
+    });
+    const ask = (op, fields) =>
+        new Promise((resolve) => {
+            waiting.set(waiting.size + 1, resolve);
+            socket.send(JSON.stringify({ i: waiting.size, [op]: fields }));
+            closed.then(() => resolve({}));
+        });
+    await once(socket, 'open');
+    const hello = await ask('hello', { v: [1, 1], tok: token, dev, ua: 'x'.repeat(128) });
+    return { hello, ask, pushes, closed, close: () => socket.terminate() };
+}
+
+/* The answer to one hello. */
+async function visit(token, dev, front) {
+    const socket = await connect(token, dev, front);
+    socket.close();
+    return socket.hello;
+}
+
+async function account(name, ...invitation) {
+    const link = await site.parley('invite', '--url', site.origin(), ...invitation);
+    const person = new Person(site, '', { Origin: site.origin() });
+    const code = /#join=(\S+)/.exec(link)[1];
+    const reply = await person.post('join', { code, name, login: name, password: PASSWORD });
+    person.name = (await reply.json()).user;
+    person.headers.Cookie = reply.headers.get('set-cookie').split(';')[0];
+    return person;
+}
+
+async function group(owner, users, settings = {}) {
+    const fields = { key: randomUUID(), title: 'Team', settings };
+    return (await owner.ask('chat.new', { ...fields, users: users.map(({ name }) => name) })).c;
+}
+
+test('hundreds of devices at once leave 50, and hide no deactivation', LIMIT, async () => {
+    const eve = site.person('eve');
+    for (let round = 0; round < 6; round++) {
+        const names = Array.from({ length: 150 }, (_, i) => `${round}-${i}`.padEnd(64, 'x'));
+        await Promise.all(names.map((dev, i) => visit(tokenOf(eve), dev, 1 + (i % 2))));
+    }
+    assert.equal((await eve.ask('me.devices')).devices.length, 50);
+    await site.parley('user', 'deactivate', 'eve');
+    assert.equal((await visit(tokenOf(eve), 'late')).err?.code, 401);
+});
+
+test('a dropped device stays out, however many are dropped after it', LIMIT, async () => {
+    const lost = tokenOf(site.person('dora'));
+    await visit(lost, 'lost');
+    const dora = bearer(freshToken('dora'));
+    await dora.ask('me.device.drop', { dev: 'lost' });
+    const drop = (i) => dora.ask('me.device.drop', { dev: `${i}`.padEnd(64, 'x') });
+    for (let i = 0; i < 101; i++) {
+        await visit(freshToken('dora'), `${i}`.padEnd(64, 'x'));
+        await drop(i);
+    }
+    assert.equal((await visit(lost, 'lost')).err?.code, 401);
+    assert.equal((await visit(lost, 'renamed')).err?.code, 401);
+
+    /* The rows now fill more than one page of a read; then the oldest give way to a floor. */
+    for (let i = 101; i < 999; i++) await drop(i);
+    assert.equal((await visit(freshToken('dora'), '998'.padEnd(64, 'x'))).err?.code, 401);
+    await drop(999);
+    assert.equal((await visit(lost, 'lost')).err?.code, 401);
+    assert.ok((await visit(freshToken('dora'), 'new')).ok);
+});
+
+test('a name that fits two users is refused, and u/ means the id', LIMIT, async () => {
+    const zoe = await account('zoe');
+    await site.person('bob').say('d/bob/zoe', 'Hello');
+    for (const command of ['deactivate', 'erase']) {
+        await assert.rejects(site.parley('user', command, 'zoe'), ({ stderr }) => {
+            assert.match(stderr, new RegExp(`u/zoe.*${zoe.name}`));
+            return true;
+        });
+    }
+    await site.parley('user', 'deactivate', 'u/zoe');
+    assert.equal(await status(site.person('zoe'), 'me.get'), 401);
+    assert.equal(await status(zoe, 'me.get'), 200);
+});
+
+test('reset links end when the account is secured', LIMIT, async () => {
+    const anybody = new Person(site, '', {});
+    const usable = async (code) => (await status(anybody, 'reset', { code })) === 200;
+    const rita = await account('rita');
+    const change = (fields) => rita.ask('me.password', { old: PASSWORD, new: PASSWORD, ...fields });
+    const steps = {
+        'a new password': () => change({}),
+        'a new address': () => change({ login: 'rita@example.org' }),
+        'other browsers are signed out': () => rita.ask('me.session.end', { all: true }),
+        'all devices are signed out': () => rita.ask('me.device.drop', { all: true }),
+        deactivation: async () => {
+            await site.parley('user', 'deactivate', rita.name);
+            await site.parley('user', 'activate', rita.name);
+        },
+    };
+    for (const [what, step] of Object.entries(steps)) {
+        const link = await site.parley('user', 'reset', rita.name, '--url', site.origin());
+        const code = /#reset=(\S+)/.exec(link)[1];
+        assert.ok(await usable(code), `before ${what}`);
+        await step();
+        assert.ok(!(await usable(code)), `after ${what}`);
+    }
+    await site.parley('user', 'role', 'ruler', 'admin');
+    const { code } = await site.person('ruler').ask('user.reset', { user: rita.name });
+    await site.parley('user', 'deactivate', 'ruler');
+    assert.ok(!(await usable(code)), 'after its maker was deactivated');
+});
+
+test('a token cannot take over an account, nor a restricted key name one', LIMIT, async () => {
+    const tina = await account('tina');
+    const forged = site.person(tina.name);
+    const change = { old: PASSWORD, new: 'battery staple' };
+    assert.equal(await status(forged, 'me.password', change), 403);
+    assert.equal(await status(forged, 'me.get'), 200);
+
+    const { user: bot } = JSON.parse(await site.parley('bot', 'add', 'Helper', '--json'));
+    await site.end('chatd-2', 'SIGTERM');
+    await site.startFront(2, ['--restrict-key', '*']);
+    const refusal = async (id) => (await visit(tokenOf(site.person(id)), 'd', 2)).err?.code;
+    assert.deepEqual([await refusal(tina.name), await refusal(bot)], [401, 401]);
+    assert.equal(await refusal('outsider'), undefined);
+});
+
+test('a webhook follows the rights of its owner until an admin adopts it', LIMIT, async () => {
+    const boss = site.person('boss');
+    const post = async (path) => {
+        const reply = await fetch(site.origin(2) + path, { method: 'POST', body: '{"text":"x"}' });
+        return reply.status;
+    };
+    const losses = {
+        banned: (c, user) => boss.ask('chat.ban', { c, users: [user] }),
+        demoted: (c, user) => boss.ask('chat.role', { c, users: [user], role: 'member' }),
+        silenced: (c, user) => site.parley('user', 'silence', user, '--hours', '1'),
+        deactivated: (c, user) => site.parley('user', 'deactivate', user),
+        erased: (c, user) => site.parley('user', 'erase', user),
+    };
+    for (const [user, lose] of Object.entries(losses)) {
+        const owner = site.person(user);
+        const c = await group(boss, [owner]);
+        await boss.ask('chat.role', { c, users: [user], role: 'admin' });
+        const hook = await owner.ask('hook.new', { c, name: 'Alerts' });
+        assert.equal(await post(hook.path), 200);
+        await lose(c, user);
+        assert.equal(await post(hook.path), 403, user);
+        const elsewhere = await group(boss, []);
+        assert.equal(await status(boss, 'bot.adopt', { user: hook.u, c: elsewhere }), 422);
+        const { path } = await boss.ask('bot.adopt', { user: hook.u, c });
+        assert.deepEqual([await post(hook.path), await post(path)], [404, 200]);
+        assert.equal(await status(boss, 'bot.adopt', { user: hook.u, c }), 403, 'not suspended');
+    }
+});
+
+test('a bot is disconnected when its owner loses access', LIMIT, async () => {
+    const [maker, heir] = [site.person('maker'), site.person('heir')];
+    for (const { name } of [maker, heir]) await site.parley('user', 'role', name, 'admin');
+    const bot = await maker.ask('bot.add', { name: 'Reader' });
+    const socket = await connect(bot.token, 'd', 2);
+    await site.parley('user', 'deactivate', 'maker');
+    assert.equal((await visit(bot.token, 'e')).err?.code, 401);
+    assert.equal(await socket.closed, 4501);
+
+    const { token } = await heir.ask('bot.adopt', { user: bot.u });
+    assert.equal((await visit(bot.token, 'd')).err?.code, 401);
+    const adopted = await connect(token, 'd');
+    await site.parley('user', 'role', 'heir', 'member');
+    assert.equal(await adopted.closed, 4501);
+    const renewed = await site.parley('bot', 'token', bot.u);
+    assert.ok((await visit(renewed.trim(), 'd')).ok, 'the operator owns it now');
+});
+
+test('a ban takes the bots of the banned user out of the group', LIMIT, async () => {
+    const [chief, spy] = [site.person('chief'), site.person('spy')];
+    for (const { name } of [chief, spy]) await site.parley('user', 'role', name, 'admin');
+    const [own, theirs] = await Promise.all(
+        [chief, spy].map((person) => person.ask('bot.add', { name: 'Reader' })),
+    );
+    const c = await group(chief, [spy, { name: own.u }, { name: theirs.u }]);
+    await chief.ask('chat.ban', { c, users: ['spy'] });
+    assert.equal(await status(bearer(theirs.token), 'hist', { c }), 404);
+    assert.equal(await status(bearer(own.token), 'hist', { c }), 200);
+});
+
+test('an outgoing webhook gets no edit of a message from before it joined', LIMIT, async (t) => {
+    const events = [];
+    const server = http.createServer(async (request, reply) => {
+        events.push(JSON.parse(Buffer.concat(await request.toArray())).data);
+        reply.end();
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close().closeAllConnections());
+    const olga = site.person('olga');
+    const c = await group(olga, []);
+    const { s } = await olga.say(c, 'old');
+    const to = `http://127.0.0.1:${server.address().port}/`;
+    await site.parley('hook', 'add', 'Archive', '--chat', c, '--to', to);
+    await olga.say(c, 'secret', { k: 'edit', re: s });
+    await olga.say(c, 'new');
+    await eventually('two events', async () => events.length === 2);
+    assert.deepEqual(events.map(({ b }) => b?.text), [undefined, 'new']);
+});
+
+test('blocking a stranger grants neither presence nor notes', LIMIT, async () => {
+    const stranger = await connect(tokenOf(site.person('stranger')), 'd');
+    const snoop = await connect(tokenOf(site.person('snoop')), 'd', 2);
+    const c = 'd/snoop/stranger';
+    await snoop.ask('me.block', { user: 'stranger' });
+    await snoop.ask('me.unblock', { user: 'stranger' });
+    const watch = () => snoop.ask('pres.watch', { c, users: ['stranger'] });
+    const note = () => snoop.ask('note', { c, k: 'ice', to: { u: 'stranger' }, b: {} });
+    assert.deepEqual([(await watch()).err?.code, (await note()).err?.code], [404, 404]);
+    assert.equal((await snoop.ask('note', { c, k: 'typing' })).err?.code, 404);
+    await snoop.ask('send', { c, n: 1, k: 'msg', b: { text: 'Hello' } });
+    await eventually('presence in a real chat', async () => (await watch()).ok);
+    assert.ok((await note()).ok);
+    for (const socket of [stranger, snoop]) socket.close();
+});
+
+test('a note waits for a chat that the front-end has not loaded', LIMIT, async () => {
+    const typist = site.person('typist');
+    const c = await group(typist, []);
+    typist.front = 2;
+    assert.equal(await status(typist, 'note', { c, k: 'typing' }), 200);
+});
+
+test('someone who may no longer write is out of the call', LIMIT, async () => {
+    const host = site.person('host');
+    const c = await group(host, [site.person('muted'), site.person('reader')]);
+    const sockets = [];
+    for (const name of ['host', 'muted', 'reader']) {
+        sockets.push(await connect(tokenOf(site.person(name)), 'd'));
+        assert.ok((await sockets.at(-1).ask('call.join', { c })).ok);
+    }
+    await host.ask('chat.role', { c, users: ['reader'], role: 'reader' });
+    await site.parley('user', 'silence', 'muted', '--hours', '1');
+    const callers = () => sockets[0].pushes.findLast(({ call }) => call).call.in.map(({ u }) => u);
+    await eventually('only the host is left', async () => `${callers()}` === 'host');
+    for (const socket of sockets) socket.close();
+});
+
+test('a retried notification is not sent once access has ended', LIMIT, async () => {
+    const sender = site.person('sender');
+    await sender.ask('push.get');
+    const losses = {
+        kicked: (person, c) => sender.ask('chat.kick', { c, users: [person.name] }),
+        deleted: (person, c, s) => sender.ask('send', { c, key: 'del', k: 'del', re: s }),
+        unsubscribed: (person) => person.ask('push.drop', {}, 'phone'),
+        dropped: (person) => person.ask('me.device.drop', { dev: 'phone' }),
+        disabled: (person) => site.parley('user', 'deactivate', person.name),
+        control: async () => {},
+    };
+    /* The control fails last and waits longest, so the other retries are over when it arrives. */
+    for (const [name, lose] of Object.entries(losses)) {
+        const person = site.person(name);
+        await person.ask('push.add', service.subscribe(`/${name}`).toJSON(), 'phone');
+        const c = await group(sender, [person]);
+        service.faults.set(`/${name}`, [503, { 'Retry-After': name === 'control' ? 6 : 5 }]);
+        const { s } = await sender.say(c, 'Hello');
+        await service.next(({ path }) => path === `/${name}`);
+        await lose(person, c, s);
+    }
+    await service.next(({ path }) => path === '/control');
+    assert.deepEqual(service.told.map(({ path }) => path), []);
+});
+
+test('a guest sees only their groups and the people in them', LIMIT, async () => {
+    const [lead, other] = [site.person('lead'), site.person('other')];
+    for (const person of [lead, other]) await person.ask('me.set', { name: person.name });
+    const own = await group(lead, []);
+    const open = await group(other, [], { join: 'open' });
+    const guest = await account('gil', '--guest', '--group', own);
+    const found = async (op, list) => (await guest.ask(op))[list].map(({ u, c }) => u ?? c).sort();
+    assert.equal((await guest.ask('me.get')).rank, 'guest');
+    assert.deepEqual(await found('user.find', 'users'), ['lead', guest.name]);
+    assert.deepEqual(await found('chat.find', 'groups'), []);
+    assert.equal((await guest.ask('user.get', { user: 'other' })).ver, 0);
+    assert.equal(await status(guest, 'chat.join', { c: open }), 404);
+    assert.equal(await status(guest, 'chat.new', { key: 'k' }), 403);
+    const hello = { key: 'k', k: 'msg', b: {} };
+    assert.equal(await status(guest, 'send', { c: direct(guest, other), ...hello }), 403);
+    assert.equal(await status(guest, 'send', { c: direct(guest, lead), ...hello }), 200);
+    await lead.ask('chat.role', { c: own, users: [guest.name], role: 'admin' });
+    await guest.ask('chat.add', { c: own, users: ['other'] });
+    assert.equal((await guest.ask('chat.get', { c: own })).count, 2, 'a stranger is not added');
+
+    await lead.ask('me.set', { name: 'Lena Berg' });
+    await assert.rejects(site.parley('user', 'role', 'Lena', 'guest'), /Lena Berg/);
+    await site.parley('user', 'role', 'newcomer', 'guest');
+    assert.equal((await site.person('newcomer').ask('me.get')).rank, 'guest');
+
+    await site.parley('user', 'role', guest.name, 'member');
+    await eventually('a member joins', async () => guest.ask('chat.join', { c: open }));
+    await site.parley('user', 'role', 'other', 'guest');
+    await eventually('it applies at once', async () => !(await other.ask('chat.find')).groups[0]);
+});
+
+test('the pages of user.find reveal nobody whom a guest cannot see', LIMIT, async () => {
+    const hidden = Array.from({ length: 200 }, (_, i) => site.person(`hidden${i}`));
+    await Promise.all(hidden.map((person) => person.ask('me.set', { name: 'Quentin Adams' })));
+    await site.parley('user', 'role', 'u/visitor', 'guest');
+    const guest = site.person('visitor');
+    await guest.ask('me.set', { name: 'Quentin Zed' });
+    const first = await guest.ask('user.find', { q: 'quentin' });
+    assert.deepEqual(first.users, []);
+    assert.doesNotMatch(first.next, /hidden|adams/);
+    const second = await guest.ask('user.find', { q: 'quentin', from: first.next });
+    assert.deepEqual([second.users, second.more], [[{ u: 'visitor', name: 'Quentin Zed' }], false]);
+
+    /* Neither a cursor of the guest's choice nor `more` tests for a name. */
+    const { next } = await hidden[0].ask('user.find', { q: 'quentin' });
+    for (const from of [next, '~', '~'.padEnd(640, 'z'), first.next.slice(0, -2)]) {
+        assert.equal(await status(guest, 'user.find', { q: 'quentin', from }), 422);
+    }
+    const more = async (name) => {
+        await guest.ask('me.set', { name });
+        return (await guest.ask('user.find', { q: name, limit: 1 })).more;
+    };
+    assert.equal(await more('Quen'), await more('Quex'));
+});
+
+test('guests of Slack and Mattermost are imported as guests', LIMIT, async () => {
+    const slack = [
+        { id: 'U1', name: 'Imported member' },
+        { id: 'U2', name: 'Imported guest', is_restricted: true },
+        { id: 'U3', name: 'Imported guest', is_ultra_restricted: true },
+    ];
+    await mkdir(`${site.dir}/slack`);
+    await site.file('slack/users.json', JSON.stringify(slack));
+    await site.file('slack/channels.json', '[]');
+    await site.parley('import', `${site.dir}/slack`);
+    const user = (name, roles) => ({
+        type: 'user',
+        user: { username: name, first_name: 'Imported', last_name: name, roles },
+    });
+    const lines = [
+        { type: 'version', version: 1 },
+        user('member', 'system_user'),
+        user('guest', 'system_guest'),
+    ];
+    const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+    await site.parley('import', await site.file('import.jsonl', text));
+    const imported = JSON.parse(await site.parley('user', 'list', 'Imported', '--json'));
+    assert.equal(imported.length, 5);
+    for (const { name, rank } of imported) assert.equal(name, `Imported ${rank ?? 'member'}`);
+});
