@@ -52,7 +52,7 @@ add_executable(chatd
 target_link_libraries(chatd PRIVATE
   parley_chat)
 
+add_subdirectory(js)
 # What it serves: `parley dev` finds it beside the programs.
 add_subdirectory(web)
 add_dependencies(chatd web)
-add_subdirectory(js)

@@ -1,15 +1,22 @@
-# The client library for other people's programs, packed for npm: cmake --build build --target parley-client
-set(PACKAGES ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.package-lock.json)
+# The SDK. The web client bundles it, and `cmake --build build --target parley-client` packs it for npm.
+find_program(NODE node REQUIRED)
+find_program(NPM npm REQUIRED)
 
-add_custom_command(OUTPUT ${PACKAGES}
-  COMMAND ${NPM} ci --silent --prefer-offline
-  DEPENDS package-lock.json
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
-  COMMENT "Fetching what packs the client library")
+# npm_packages(TARGET): install the packages of the current folder whenever its lock file changes.
+# All build trees share them, and installing them again would outdate the other trees.
+function(npm_packages target)
+  set(installed ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.package-lock.json)
+  add_custom_command(OUTPUT ${installed}
+    COMMAND test ${installed} -nt package-lock.json || ${NPM} ci --silent --prefer-offline
+    DEPENDS package-lock.json
+    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
+    COMMENT "Installing the npm packages of ${CMAKE_CURRENT_SOURCE_DIR}")
+  add_custom_target(${target} DEPENDS ${installed})
+endfunction()
+
+npm_packages(sdk_packages)
 add_custom_target(parley-client
   COMMAND ${NODE} build.mjs ${CMAKE_BINARY_DIR}/parley-client
-  DEPENDS ${PACKAGES}
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
   COMMENT "Packing the client library")
-# It bundles modules of the web client, which need that folder's packages.
-add_dependencies(parley-client web)
+add_dependencies(parley-client sdk_packages)

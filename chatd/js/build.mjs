@@ -58,7 +58,7 @@ await bundle('index.js', 'browser.js', { target: ['chrome110', 'firefox115', 'sa
 await bundle('node.js', 'node.js', {
     platform: 'node',
     target: 'node18',
-    inject: ['socket.js'],
+    inject: ['connection/socket.js'],
     // ws is CommonJS: it asks for parts of Node by require().
     banner: {
         js: "import { createRequire } from 'node:module';\nconst require = createRequire(import.meta.url);",

@@ -1,20 +1,20 @@
 /* index.js -- the client library: a bot in a few lines, and the modules under the web client. */
 import { Parley } from './parley.js';
 
-export { Cache } from '../web/cache.js';
-export { Chat } from '../web/chat.js';
-export { Client } from '../web/client.js';
-export { inherit, replaceDropped, takeDevice } from '../web/device.js';
-export { foldOf } from '../web/fold.js';
-export { directId, isDirect, isUser, peerOf, randomId, userOfToken } from '../web/ids.js';
-export { Inbox } from '../web/inbox.js';
-export { watchNetwork } from '../web/network.js';
-export { Outbox } from '../web/outbox.js';
-export { Session } from '../web/session.js';
-export { Memory, Store, storageOf } from '../web/store.js';
-export { Refusal, Wire } from '../web/wire.js';
-export { indexedDb } from './indexed.js';
+export { directId, isDirect, isUser, peerOf, randomId, userOfToken } from './base/ids.js';
+export { Chat } from './chats/chat.js';
+export { foldOf } from './chats/fold.js';
+export { Inbox } from './chats/inbox.js';
+export { Outbox } from './chats/outbox.js';
+export { Client } from './client.js';
+export { watchNetwork } from './connection/network.js';
+export { Session } from './connection/session.js';
+export { Refusal, Wire } from './connection/wire.js';
+export { inherit, replaceDropped, takeDevice } from './device.js';
 export { Message, Parley } from './parley.js';
+export { Cache } from './storage/cache.js';
+export { indexedDb } from './storage/indexed.js';
+export { Memory, Store, storageOf } from './storage/store.js';
 
 /**
  * Connect to a chat server as the user of a token.

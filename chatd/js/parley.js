@@ -9,10 +9,10 @@
  * What is pushed only wakes us up and saves questions: the inbox tells of every chat that changed,
  * so nothing depends on a push that did not come. */
 
-import { directId, randomId } from '../web/ids.js';
-import { Session } from '../web/session.js';
-import { Memory, Store } from '../web/store.js';
-import { Refusal } from '../web/wire.js';
+import { directId, randomId } from './base/ids.js';
+import { Session } from './connection/session.js';
+import { Refusal } from './connection/wire.js';
+import { Memory, Store } from './storage/store.js';
 
 const FOLLOWED_MAX = 500; // Chats that hello follows again; of others the inbox tells, 200 ms later.
 const QUEUE_MAX = 100; // Events of a chat at hand; what is beyond is read when they are handled.

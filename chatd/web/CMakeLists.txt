@@ -1,20 +1,12 @@
-# The web client as browsers load it, in the build folder's web/. npm is asked only after the lock
-# file has changed.
-find_program(NODE node REQUIRED)
-find_program(NPM npm REQUIRED)
-set(PACKAGES ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.package-lock.json)
+# The web client as browsers load it, in web/ of the build folder.
 set(PAGE ${CMAKE_BINARY_DIR}/web/index.html)
 
-# All build trees share the packages, and installing them again would outdate the other trees.
-add_custom_command(OUTPUT ${PACKAGES}
-  COMMAND test ${PACKAGES} -nt package-lock.json || ${NPM} ci --silent --prefer-offline
-  DEPENDS package-lock.json
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
-  COMMENT "Fetching the packages of the web client")
+npm_packages(web_packages)
 add_custom_command(OUTPUT ${PAGE}
   COMMAND ${NODE} build.mjs ${CMAKE_BINARY_DIR}/web
-  DEPENDS ${PACKAGES} build.mjs build_modules.mjs
+  DEPENDS build.mjs build_emoji.mjs build_modules.mjs package-lock.json ../js/package-lock.json
   DEPFILE ${CMAKE_BINARY_DIR}/web.d
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
   COMMENT "Building the web client")
 add_custom_target(web ALL DEPENDS ${PAGE})
+add_dependencies(web sdk_packages web_packages)

@@ -3,14 +3,14 @@
  *
  * One chat after the other, a while after anything changed: who waits for an answer comes first. */
 
-import { Chat } from './chat.js';
+import { Chat } from '../js/chats/chat.js';
 
 const CHATS_MAX = 50; // The first of the list.
 const PAGE = 200;
 const WAIT_MS = 10000; // And up to twice as long, so that not all clients ask at once.
 const PAUSE_MS = 250;
 
-/** @param {import('./client.js').Client} client - with a cache */
+/** @param {import('../js/client.js').Client} client - with a cache */
 export function fetchAhead(client) {
     /** @type {Map<string, number>} The head that was asked for; it may not be there to be had. */
     const asked = new Map();

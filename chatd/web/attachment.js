@@ -6,8 +6,8 @@
 
 import { rgbaToThumbHash } from 'thumbhash';
 
+import { randomId } from '../js/base/ids.js';
 import { filmWithoutPlace, withoutPlace } from './gps.js';
-import { randomId } from './ids.js';
 import { PICTURES } from './media.js';
 
 const EDGE_PX = 2560; // It fills any screen; of a longer one a smaller copy is made.

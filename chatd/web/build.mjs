@@ -133,10 +133,10 @@ async function pack(name) {
 const apart = {
     name: 'apart',
     setup({ onResolve }) {
-        onResolve({ filter: /^\.\/(lang_|(ui_meeting|uploader|uploader_parts)\.js$)/ }, async ({ path: from }) => {
+        onResolve({ filter: /^\.\/(lang_|(ui_meeting|\w+_uploader)\.js$)/ }, async ({ path: from, resolveDir }) => {
             const entryNames = '[name]-[hash]';
             const options = { entryNames, format: 'esm', target: TARGET };
-            const names = await bundle({ entryPoints: [from], ...options });
+            const names = await bundle({ entryPoints: [path.join(resolveDir, from)], ...options });
             return { path: `./${Object.values(names)[0]}`, external: true };
         });
     },

@@ -32,6 +32,20 @@ const EXPORTS = {
     ui_time: 'clockTime exactTime sameDay listTime dayName lastSeen',
 };
 
+/** Source files by module, where they differ from the public name. @type {Record<string, string>} */
+const SOURCES = {
+    chat: '../js/chats/chat',
+    client: '../js/client',
+    conversation: '../js/chats/conversation',
+    device: '../js/device',
+    ids: '../js/base/ids',
+    inbox: '../js/chats/inbox',
+    outbox: '../js/chats/outbox',
+    session: '../js/connection/session',
+    store: '../js/storage/store',
+    wire: '../js/connection/wire',
+};
+
 /* These come from ui_public.js, because the page's own code has other signatures. */
 const ADAPTED = new Set(
     'avatar hueOf messageElement bell notify confirmDialog showSignIn'.split(' '),
@@ -48,7 +62,7 @@ function sourceOf(bundle) {
             .split(' ')
             .map(
                 (name) =>
-                    `export { ${name} } from './${ADAPTED.has(name) ? 'ui_public' : module}.js';`,
+                    `export { ${name} } from './${ADAPTED.has(name) ? 'ui_public' : (SOURCES[module] ?? module)}.js';`,
             ),
     );
     return lines.join('\n');

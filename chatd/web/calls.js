@@ -9,7 +9,7 @@
  *   called                       'called' -> 'joining' -> 'on' <-> 'lost'
  *   and 'over', which is shown for a moment. */
 
-import { randomId } from './ids.js';
+import { randomId } from '../js/base/ids.js';
 import { attemptOf } from './peer.js';
 
 const BEAT_MS = 1000;
@@ -43,7 +43,7 @@ const ENDED_MAX = 20;
 
 export class Calls {
     /**
-     * @param {import('./client.js').Client} client
+     * @param {import('../js/client.js').Client} client
      * @param {{open(video: boolean): Promise<MediaStream>, peer(...args: any[]): any}} media
      */
     constructor(client, media) {

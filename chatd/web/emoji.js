@@ -3,9 +3,9 @@
  * They come in the page's language when they are first wanted; a language without names of its own
  * has the English ones. The short names, `:smile:`, are the same in all. */
 
+import { plain } from '../js/base/words.js';
 import { EMOJI_FILES } from './emoji_files.js';
 import { language } from './i18n.js';
-import { plain } from './words.js';
 
 const RECENT_MAX = 24; // Three lines of the picker.
 const TONES = ['', '\u{1f3fb}', '\u{1f3fc}', '\u{1f3fd}', '\u{1f3fe}', '\u{1f3ff}'];
@@ -91,7 +91,7 @@ export function withTone({ emoji, toned }, tone) {
 
 /** Which emoji a person uses in this browser. */
 export class EmojiUse {
-    /** @param {import('./store.js').Store} store - the user's */
+    /** @param {import('../js/storage/store.js').Store} store - the user's */
     constructor(store) {
         this.store = store;
     }

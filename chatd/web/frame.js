@@ -5,13 +5,13 @@
  * {parley: 'token'}, when we need one, and {parley: 'unread', count}; chatd's `frame` says which pages
  * may be around us, so it need not be judged here. */
 
+import { isChat, userOfToken } from '../js/base/ids.js';
+import { Client } from '../js/client.js';
+import { watchNetwork } from '../js/connection/network.js';
+import { inherit, takeDevice } from '../js/device.js';
+import { Store, storageOf } from '../js/storage/store.js';
 import { agentOf } from './agent.js';
-import { Client } from './client.js';
-import { inherit, takeDevice } from './device.js';
 import { loadLanguage } from './i18n.js';
-import { isChat, userOfToken } from './ids.js';
-import { watchNetwork } from './network.js';
-import { Store, storageOf } from './store.js';
 import { App } from './ui_app.js';
 import { applyTheme } from './ui_theme.js';
 import { validate } from './validate.js';

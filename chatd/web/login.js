@@ -5,8 +5,8 @@
  * link of another user than the tab's (or this browser's last) replaces it only after the person
  * agreed: otherwise anybody's link could make them write under a foreign name. */
 
-import { randomId, readFragment } from './ids.js';
-import { Store } from './store.js';
+import { randomId, readFragment } from '../js/base/ids.js';
+import { Store } from '../js/storage/store.js';
 
 export class Login {
     constructor(local, session) {

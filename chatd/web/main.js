@@ -1,15 +1,15 @@
 /* main.js -- the page: who logs in, the client, the views. */
 
+import { Client } from '../js/client.js';
+import { watchNetwork } from '../js/connection/network.js';
+import { inherit, replaceDropped, takeDevice } from '../js/device.js';
+import { Cache } from '../js/storage/cache.js';
+import { storageOf } from '../js/storage/store.js';
 import { agentOf } from './agent.js';
 import { fetchAhead } from './ahead.js';
-import { Cache } from './cache.js';
-import { Client } from './client.js';
-import { inherit, replaceDropped, takeDevice } from './device.js';
 import { showFramed } from './frame.js';
 import { loadLanguage } from './i18n.js';
 import { Login } from './login.js';
-import { watchNetwork } from './network.js';
-import { storageOf } from './store.js';
 import { App } from './ui_app.js';
 import { confirmAddress } from './ui_confirm.js';
 import { toast } from './ui_dialogs.js';

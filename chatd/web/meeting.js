@@ -37,7 +37,7 @@ const keyOf = (user, dev) => `${user}/${dev}`;
 
 export class Meeting {
     /**
-     * @param {import('./client.js').Client} client
+     * @param {import('../js/client.js').Client} client
      * @param {import('./ui_meet.js').Kit} kit
      * @param {string} c
      * @param {() => void} changed

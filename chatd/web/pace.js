@@ -4,7 +4,7 @@ const PACE_MAX = 86400; // Seconds. Beyond that, and where it is no whole number
 
 /**
  * How long members wait between two messages, in seconds; 0: they do not.
- * @param {import('./groups.js').Settings} [settings]
+ * @param {import('../js/chats/groups.js').Settings} [settings]
  */
 export function paceOf({ pace = 0 } = {}) {
     return Number.isInteger(pace) && pace > 0 && pace <= PACE_MAX ? pace : 0;
@@ -12,7 +12,7 @@ export function paceOf({ pace = 0 } = {}) {
 
 /**
  * When I may write the next message, by the server's clock; 0: whenever I like.
- * @param {import('./conversation.js').Conversation} one
+ * @param {import('../js/chats/conversation.js').Conversation} one
  */
 export function freeAt({ manages, info, outbox, chat, client, heldTo }) {
     const pace = manages ? 0 : paceOf(info?.settings) * 1000;

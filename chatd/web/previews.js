@@ -2,7 +2,7 @@
  * link leads to, and adds that to the message by an edit. So the site is asked once, readers ask it
  * nothing, and the preview goes with its message. */
 
-import { bytesOf, randomId } from './ids.js';
+import { bytesOf, randomId } from '../js/base/ids.js';
 import { read } from './markdown.js';
 
 const FRESH_MS = 5 * 60000; // Older messages are left as they are.
@@ -53,7 +53,7 @@ async function thumbnail(image) {
 
 /**
  * For each event that comes.
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {any} ev
  */
 export async function addPreview(client, { c, s, ts, u, d, k, re, b, fwd }) {

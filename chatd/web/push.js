@@ -22,7 +22,7 @@ export class Push {
     asked = false;
     unread = -1;
 
-    /** @param {import('./client.js').Client} client */
+    /** @param {import('../js/client.js').Client} client */
     constructor(client) {
         this.client = client;
         const clicked = ({ data }) => data?.place && client.emit('place', data.place);

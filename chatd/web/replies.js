@@ -8,7 +8,7 @@ const AGAIN_MS = 1000;
 
 export class Replies {
     /**
-     * @param {import('./conversation.js').Conversation} one
+     * @param {import('../js/chats/conversation.js').Conversation} one
      * @param {number} root - its seq
      */
     constructor(one, root) {

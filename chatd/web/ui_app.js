@@ -3,23 +3,23 @@
  * Views draw themselves from the client when told to; changes are gathered and drawn once a frame.
  * The open chat is in the browser's history, so that Back on a phone leads to the list. */
 
+import { isDirect, peerOf } from '../js/base/ids.js';
 import { Calls } from './calls.js';
 import { t } from './i18n.js';
-import { isDirect, peerOf } from './ids.js';
 import { openMedia, Peer } from './peer.js';
 import { addPreview } from './previews.js';
 import { Attention } from './ui_away.js';
 import { CallView } from './ui_call.js';
-import { newChatDialog, toast } from './ui_dialogs.js';
 import { DetailsView } from './ui_details.js';
+import { newChatDialog, toast } from './ui_dialogs.js';
 import { arrange, h } from './ui_dom.js';
 import { composes, pressed } from './ui_keys.js';
 import { ListView } from './ui_list.js';
 import { Meet } from './ui_meet.js';
 import { isLookedAt, isSeen, notify, shareLooks } from './ui_notify.js';
+import { PersonView } from './ui_person.js';
 import { RepliesView } from './ui_replies.js';
 import { previewOf, textOf } from './ui_rows.js';
-import { PersonView } from './ui_person.js';
 import { overView } from './ui_signin.js';
 import { ThreadView } from './ui_thread.js';
 import { whyNot } from './ui_why.js';
@@ -288,7 +288,7 @@ export class App {
     /**
      * What stands for a chat: the other one's face, or the group's; its name is as title() gives it.
      * @param {string} c
-     * @returns {import('./people.js').Face}
+     * @returns {import('../js/users/people.js').Face}
      */
     face(c) {
         const name = this.client.title(c) ?? '\u2026';

@@ -23,10 +23,10 @@ const PAGE = 50;
  * @property {string} [end]
  */
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export const mayAudit = ({ rank, feat }) => rank === 'admin' && feat.has('audit');
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export async function auditDialog(client, show = sheet) {
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
     const list = h('ul.members', { 'aria-label': t('Acts') });
@@ -56,7 +56,7 @@ const userOn = ({ what, on }) => (what.startsWith('user.') ? on : undefined);
 const operatorText = (name = 'operator') =>
     name === 'operator' ? t('an operator') : t('operator {who}', { who: name });
 
-/** @param {import('./client.js').Client} client @param {Act} act */
+/** @param {import('../js/client.js').Client} client @param {Act} act */
 function line(client, act) {
     const { ts, by, operator, from, what, on = '', how = '', end } = act;
     const who = by ? nameAndId(client, by) : operatorText(operator);

@@ -1,17 +1,17 @@
 /* ui_bell.js -- the bell: whether I am told of news, and not being disturbed for a while. */
 
 import { t } from './i18n.js';
+import { Push } from './push.js';
 import { toast } from './ui_dialogs.js';
 import { h, icon, iconButton } from './ui_dom.js';
 import { showMenu } from './ui_menu.js';
-import { Push } from './push.js';
 import { askPermission, permission } from './ui_notify.js';
 import { pushRules } from './ui_push.js';
 import { pauses, untilTime } from './ui_time.js';
 import { whyNot } from './ui_why.js';
 
 export class Bell {
-    /** @param {import('./client.js').Client} client */
+    /** @param {import('../js/client.js').Client} client */
     constructor(client) {
         this.client = client;
         this.push = new Push(client);

@@ -1,7 +1,7 @@
 /* ui_bots.js -- administrators make a bot, and copy its token; end one, or take one over. */
 
+import { isBot } from '../js/base/ids.js';
 import { t } from './i18n.js';
-import { isBot } from './ids.js';
 import { chooseDialog, confirmDialog, sheet, toast } from './ui_dialogs.js';
 import { h } from './ui_dom.js';
 import { field, form } from './ui_form.js';
@@ -9,13 +9,13 @@ import { madeLink } from './ui_invite.js';
 import { limited, NAME_BYTES_MAX } from './ui_limit.js';
 import { whyNot } from './ui_why.js';
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export const mayAddBot = ({ rank, feat }) => rank === 'admin' && feat.has('bot.add');
 
-/** @param {import('./client.js').Client} client @param {string} user */
+/** @param {import('../js/client.js').Client} client @param {string} user */
 export const mayRemoveBot = (client, user) => mayAddBot(client) && isBot(user);
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export function botsDialog(client, show = sheet) {
     const made = madeLink(t('Token'));
     const input = field(t('Name'), { name: 'name', required: true });
@@ -31,7 +31,7 @@ export function botsDialog(client, show = sheet) {
     show(t('Bots'), h('p.quiet-text', {}, about), body, made.root);
 }
 
-/** @param {import('./client.js').Client} client @param {string} user */
+/** @param {import('../js/client.js').Client} client @param {string} user */
 export async function removeBot(client, user) {
     const who = client.people.name(user);
     const asked = t('Remove {who}? Its token ends, and it leaves its groups.', { who });
@@ -45,9 +45,9 @@ export async function removeBot(client, user) {
 /**
  * Whether I may take a suspended bot over: as an administrator, or as an owner or admin of a group
  * that it is in.
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {string} user
- * @param {import('./conversation.js').Conversation} [group]
+ * @param {import('../js/chats/conversation.js').Conversation} [group]
  */
 export const mayAdoptBot = (client, user, group) =>
     client.feat.has('bot.adopt') &&
@@ -56,7 +56,7 @@ export const mayAdoptBot = (client, user, group) =>
 
 /**
  * Takes over a suspended bot or webhook, and shows its new secret.
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {string} user
  * @param {string} [c] - the group, if it may be a webhook
  */

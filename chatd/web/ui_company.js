@@ -7,10 +7,10 @@ import { form } from './ui_form.js';
 import { post } from './ui_join.js';
 import { passwordField, withOld } from './ui_password.js';
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export const mayLink = ({ account, feat }) => account.chooses && feat.has('oidc.link');
 
-/** @param {import('./client.js').Client} client @param {import('./ui_preferences.js').Show} show */
+/** @param {import('../js/client.js').Client} client @param {import('./ui_preferences.js').Show} show */
 export function companyDialog({ account }, show) {
     const text = account.provided
         ? t('Your company account logs you in here.')

@@ -4,9 +4,9 @@
  * What is asked for may come late, and in parts: only what fits to the word that stands there now is
  * shown. The focus stays where one writes. */
 
-import { randomId } from './ids.js';
-import { replace } from './ui_edit.js';
+import { randomId } from '../js/base/ids.js';
 import { h } from './ui_dom.js';
+import { replace } from './ui_edit.js';
 import { composes } from './ui_keys.js';
 
 const BEFORE_MAX = 80; // Letters before the cursor that may belong to the word.

@@ -1,11 +1,11 @@
 /* ui_composer.js -- where one writes: grows with the text, Enter sends, Shift+Enter breaks a line;
  * on a phone Enter breaks it, and the button sends.
  *
- * What is written but not sent is a draft (drafts.js). A message that is edited takes its place
+ * What is written but not sent is a draft (chatd/js/storage/drafts.js). A message that is edited takes its place
  * meanwhile; Escape gives that up. */
 
+import { bytesOf, cleanText, isVisible, peerOf, randomId } from '../js/base/ids.js';
 import { t } from './i18n.js';
-import { bytesOf, cleanText, isVisible, peerOf, randomId } from './ids.js';
 import { freeAt } from './pace.js';
 import { Commands } from './ui_commands.js';
 import { Completion } from './ui_completion.js';

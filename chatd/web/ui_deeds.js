@@ -1,7 +1,7 @@
 /* ui_deeds.js -- what I may do with a message: the table in PROTOCOL.md, Groups. */
 
+import { randomId } from '../js/base/ids.js';
 import { t } from './i18n.js';
-import { randomId } from './ids.js';
 import { notTaken } from './ui_composer.js';
 import { confirmDialog, toast } from './ui_dialogs.js';
 import { pickEmoji } from './ui_emoji.js';
@@ -22,7 +22,7 @@ import { copySaid, messageMenu } from './ui_message_menu.js';
 
 /**
  * @param {import('./ui_app.js').App} app
- * @param {import('./conversation.js').Conversation} one
+ * @param {import('../js/chats/conversation.js').Conversation} one
  * @param {any} row - as ui_rows.js makes it
  * @param {import('./ui_composer.js').Composer} composer - where it is edited
  * @returns {Deeds | null} null when it is not stored or deleted, or I am gone

@@ -1,7 +1,7 @@
 /* ui_details.js -- the right pane of a group: its name, members and settings, and leaving it. */
 
+import { isDirect } from '../js/base/ids.js';
 import { t, tn } from './i18n.js';
-import { isDirect } from './ids.js';
 import { confirmDialog, textDialog, toast } from './ui_dialogs.js';
 import { h, iconButton, setText } from './ui_dom.js';
 import { avatar } from './ui_face.js';

@@ -19,7 +19,7 @@ import { whyNot } from './ui_why.js';
  * @property {() => Promise<any>} end
  */
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export async function devicesDialog(client, show = sheet) {
     const own = client.account.able;
     const list = h('ul.members', { 'aria-label': t('Devices') });
@@ -52,7 +52,7 @@ export async function devicesDialog(client, show = sheet) {
     await load();
 }
 
-/** @param {import('./client.js').Client} client @returns {Promise<Place[]>} */
+/** @param {import('../js/client.js').Client} client @returns {Promise<Place[]>} */
 async function browsers({ session }) {
     const { sessions } = await session.request('me.sessions', {});
     return sessions.map(({ id, ua = '', last, this: here = false }) => ({
@@ -66,7 +66,7 @@ async function browsers({ session }) {
 }
 
 /* Every tab is a device of its own: those of this browser are one to its user. */
-/** @param {import('./client.js').Client} client @returns {Promise<Place[]>} */
+/** @param {import('../js/client.js').Client} client @returns {Promise<Place[]>} */
 async function devices({ session, store, dev: own }) {
     const tabs = new Set(store.under('out').keys().map(deviceOfKey));
     const all = (await session.request('me.devices', {})).devices;
@@ -83,7 +83,7 @@ async function devices({ session, store, dev: own }) {
 
 const deviceOfKey = (key) => key.slice(0, key.indexOf('/'));
 
-/** @param {import('./client.js').Client} client @param {Place} place @param {() => void} gone */
+/** @param {import('../js/client.js').Client} client @param {Place} place @param {() => void} gone */
 function line(client, { id, name, last, on, here, end }, gone) {
     const drop = async () => {
         await end();

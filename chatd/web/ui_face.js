@@ -4,7 +4,7 @@ import { h } from './ui_dom.js';
 
 /**
  * The colour is always the same for the same id, whatever the name becomes.
- * @param {import('./people.js').Face} face
+ * @param {import('../js/users/people.js').Face} face
  * @returns {HTMLElement}
  */
 export function avatar({ name, id = name, picture = '', group = false }) {

@@ -1,7 +1,7 @@
 /* ui_filters.js -- a long list shows only what is unread, only people or only groups. */
 
+import { isDirect } from '../js/base/ids.js';
 import { t } from './i18n.js';
-import { isDirect } from './ids.js';
 import { h } from './ui_dom.js';
 
 const CHATS_MIN = 8; // A shorter list is seen whole.

@@ -1,12 +1,12 @@
 /* ui_forward.js -- sending a message on to another chat: a dialog that asks which. */
 
+import { isDirect, peerOf, randomId } from '../js/base/ids.js';
+import { plain } from '../js/base/words.js';
 import { t } from './i18n.js';
-import { isDirect, peerOf, randomId } from './ids.js';
 import { sheet, toast } from './ui_dialogs.js';
 import { arrange, h } from './ui_dom.js';
 import { avatar } from './ui_face.js';
 import { whyNot } from './ui_why.js';
-import { plain } from './words.js';
 
 const SHOWN_MAX = 50; // The latest; typing finds the others.
 

@@ -8,7 +8,7 @@ import { madeLink } from './ui_invite.js';
 
 const NAME_MAX = 64;
 
-/** @param {import('./client.js').Client} client @param {string} c */
+/** @param {import('../js/client.js').Client} client @param {string} c */
 export function hookDialog(client, c) {
     const made = madeLink();
     const input = h('input', { type: 'text', name: 'name', required: true, maxlength: NAME_MAX });

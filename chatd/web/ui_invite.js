@@ -10,7 +10,7 @@ import { whyNot } from './ui_why.js';
 const PEOPLE_MAX = 1000; // As the server takes them.
 const DAYS_MAX = 365;
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export const mayInvite = ({ rank, feat }) => rank === 'admin' && feat.has('invite.new');
 
 /**
@@ -25,7 +25,7 @@ export const mayInvite = ({ rank, feat }) => rank === 'admin' && feat.has('invit
  * @property {number} until
  */
 
-/** @param {import('./client.js').Client} client @param {string | null} c - a group that they enter */
+/** @param {import('../js/client.js').Client} client @param {string | null} c - a group that they enter */
 export async function inviteDialog(client, c = null, show = sheet) {
     const made = madeLink();
     const list = h('ul.members', { 'aria-label': t('Open invitations') });
@@ -98,7 +98,7 @@ function copyFrom(input, button) {
     button.textContent = document.execCommand('copy') ? t('Copied') : t('Copy it manually');
 }
 
-/** @param {import('./client.js').Client} client @param {Invite} invite @param {string | null} here */
+/** @param {import('../js/client.js').Client} client @param {Invite} invite @param {string | null} here */
 function line(client, invite, here) {
     const { id, by, c, rank, note, left, until } = invite;
     const end = async () => {

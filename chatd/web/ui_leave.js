@@ -2,7 +2,7 @@
  *
  * A log-in that ended by itself leaves drafts, and what was not sent, for the next one. */
 
-import { isUnsent } from './device.js';
+import { isUnsent } from '../js/device.js';
 import { t } from './i18n.js';
 import { endPush } from './push.js';
 import { confirmDialog } from './ui_dialogs.js';
@@ -10,9 +10,9 @@ import { signOut, userOfCookie } from './ui_join.js';
 
 /**
  * What the button does.
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {import('./login.js').Login} login
- * @param {import('./store.js').Store} tab - the user's, of this tab
+ * @param {import('../js/storage/store.js').Store} tab - the user's, of this tab
  */
 export function leaving(client, login, tab) {
     const { me, session, store, cache, uploads } = client;

@@ -1,20 +1,21 @@
 /* ui_list.js -- the left pane: who I am and whether connected, the search, the list of chats. */
 
+import { isDirect, listNames, peerOf } from '../js/base/ids.js';
+import { plain } from '../js/base/words.js';
+import { mentionsOf } from '../js/chats/inbox.js';
 import { t, tn } from './i18n.js';
-import { isDirect, listNames, peerOf } from './ids.js';
-import { mentionsOf } from './inbox.js';
+import { Bell } from './ui_bell.js';
+import { chatMenu } from './ui_chat_menu.js';
 import { arrange, h, icon, iconButton, setText } from './ui_dom.js';
 import { avatar } from './ui_face.js';
-import { chatMenu } from './ui_chat_menu.js';
-import { Bell } from './ui_bell.js';
 import { Filters } from './ui_filters.js';
 import { FindView } from './ui_find.js';
 import { inviteDialog, mayInvite } from './ui_invite.js';
 import { composes } from './ui_keys.js';
 import { onMenuAsked } from './ui_menu.js';
 import { passwordReminder } from './ui_password.js';
-import { drawDot, presenceOf } from './ui_presence.js';
 import { preferencesDialog } from './ui_preferences.js';
+import { drawDot, presenceOf } from './ui_presence.js';
 import { PushOffer } from './ui_push.js';
 import { reportsDialog } from './ui_reports.js';
 import { previewOf } from './ui_rows.js';
@@ -22,7 +23,6 @@ import { SearchView } from './ui_search.js';
 import { threadsDialog } from './ui_threads.js';
 import { listTime } from './ui_time.js';
 import { TroubleLine } from './ui_trouble.js';
-import { plain } from './words.js';
 
 const SHOWN_MAX = 500; // Lines drawn; the search reaches all.
 

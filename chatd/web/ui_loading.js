@@ -14,7 +14,7 @@ const WHY = {
 /**
  * @param {string} key - the message's, in the outbox
  * @param {boolean} paused
- * @param {import('./conversation.js').Conversation} one
+ * @param {import('../js/chats/conversation.js').Conversation} one
  */
 export function loadingNode(key, paused, one) {
     const { uploads } = one.client;

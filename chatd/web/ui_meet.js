@@ -4,8 +4,8 @@
  * The call itself, meeting.js and ui_meeting.js, is loaded when somebody first joins one. That script
  * must share no other with the page's, which is one: it gets what it needs as KIT. */
 
+import { listNames, randomId } from '../js/base/ids.js';
 import { t, tn } from './i18n.js';
-import { listNames, randomId } from './ids.js';
 import { attemptOf, canCall, canShare, changePicture, openMedia, Peer, shownOf } from './peer.js';
 import { ends, secure } from './ui_call.js';
 import { whyClosed } from './ui_composer.js';

@@ -1,7 +1,7 @@
 /* ui_members.js -- the members of a group, and what I may do with each. */
 
+import { isBot } from '../js/base/ids.js';
 import { t } from './i18n.js';
-import { isBot } from './ids.js';
 import { adoptBot, mayAdoptBot } from './ui_bots.js';
 import { confirmDialog, toast } from './ui_dialogs.js';
 import { arrange, h, iconButton, setText } from './ui_dom.js';
@@ -25,7 +25,7 @@ export class MembersView {
         this.root = h('ul.members', { 'aria-label': t('Members') });
     }
 
-    /** @param {import('./conversation.js').Conversation} one */
+    /** @param {import('../js/chats/conversation.js').Conversation} one */
     draw(one) {
         if (this.c !== one.c) this.lines.clear();
         this.c = one.c;
@@ -164,7 +164,7 @@ function deeds(client, one, { user, role }) {
 
 /**
  * For questions: two people may have the same name.
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {string} user
  */
 export function nameAndId(client, user) {

@@ -3,12 +3,12 @@
  * Members whose names are known are found here. For others the server is asked, when somebody has
  * stopped typing for a moment. */
 
+import { isAccount } from '../js/base/ids.js';
+import { mentionsAll, mentionsIn, namedLike } from '../js/base/mentions.js';
+import { plain } from '../js/base/words.js';
 import { t } from './i18n.js';
-import { isAccount } from './ids.js';
-import { mentionsAll, mentionsIn, namedLike } from './mentions.js';
 import { h, icon } from './ui_dom.js';
 import { avatar } from './ui_face.js';
-import { plain } from './words.js';
 
 const PAUSE_MS = 200; // After the last key.
 const PROPOSED_MAX = 8;
@@ -16,7 +16,7 @@ const LOADED_MAX = 200; // Members of a larger group are not all asked for their
 const ALL_MAX = 100; // The server's: in larger groups only those who run them mention all.
 const FOUND_MAX = 20; // Some may be no members.
 
-/** @typedef {import('./conversation.js').Conversation} Conversation */
+/** @typedef {import('../js/chats/conversation.js').Conversation} Conversation */
 
 export class Mentions {
     /** @param {import('./ui_composer.js').Composer} composer */

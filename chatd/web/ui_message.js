@@ -4,8 +4,8 @@
 import { html, nothing } from 'lit-html';
 import { guard } from 'lit-html/directives/guard.js';
 
+import { isBot } from '../js/base/ids.js';
 import { t, tn } from './i18n.js';
-import { isBot } from './ids.js';
 import { previewOf } from './previews.js';
 import { icon } from './ui_dom.js';
 import { avatar, hueOf } from './ui_face.js';
@@ -48,7 +48,7 @@ const REASONS = {
  * @property {() => void} unfold - show all of it
  * @property {(root: number) => void} openThread - show what was said about a message
  * @property {(() => void) | null} showReaders
- * @property {import('./conversation.js').Conversation} one
+ * @property {import('../js/chats/conversation.js').Conversation} one
  * @property {import('./ui_media.js').Files} files
  */
 

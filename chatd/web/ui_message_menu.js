@@ -1,7 +1,7 @@
 /* ui_message_menu.js -- what else there is to do with a message, beside what its toolbar offers. */
 
+import { linkTo } from '../js/base/ids.js';
 import { t } from './i18n.js';
-import { linkTo } from './ids.js';
 import { toast } from './ui_dialogs.js';
 import { copyText } from './ui_edit.js';
 import { forwardDialog } from './ui_forward.js';
@@ -17,7 +17,7 @@ export function copySaid(text) {
 
 /**
  * @param {import('./ui_app.js').App} app
- * @param {import('./conversation.js').Conversation} one
+ * @param {import('../js/chats/conversation.js').Conversation} one
  * @param {any} row - as ui_rows.js makes it
  * @returns {(event: Event) => void}
  */

@@ -1,10 +1,10 @@
 /* ui_messages.js -- messages that one scrolls through: a few hundred rows in the page, of any number.
  *
- * Rows come from a reader (past.js, replies.js), which holds more of them, and gets others at both
+ * Rows come from a reader (chatd/js/chats/history.js, replies.js), which holds more of them, and gets others at both
  * ends. An element lives as long as its row's key. Whoever reads the end stays at the end; whoever
  * reads further up stays at the message that is there, whatever is added above or below. */
 
-import { isDirect } from './ids.js';
+import { isDirect } from '../js/base/ids.js';
 import { kindOf } from './media.js';
 import { deedsOf } from './ui_deeds.js';
 import { arrange, h } from './ui_dom.js';
@@ -27,7 +27,7 @@ const AHEAD_PX = 1500; // Nearer to where the reader's rows end others are asked
 
 /**
  * @typedef {object} Reader - what is read of a chat or of a thread
- * @property {import('./conversation.js').Conversation} one
+ * @property {import('../js/chats/conversation.js').Conversation} one
  * @property {boolean} joined - it goes on to the present
  * @property {(s: number) => boolean} covers - whether a message is in reach
  * @property {(s: number) => boolean} around - read there instead; false: that cannot be had now

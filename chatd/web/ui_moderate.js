@@ -1,7 +1,7 @@
 /* ui_moderate.js -- reporting and deleting events other than messages: calls, reactions and pins. */
 
+import { randomId } from '../js/base/ids.js';
 import { t } from './i18n.js';
-import { randomId } from './ids.js';
 import { notTaken } from './ui_composer.js';
 import { confirmDialog, sheet, toast } from './ui_dialogs.js';
 import { h } from './ui_dom.js';
@@ -13,7 +13,7 @@ import { whyNot } from './ui_why.js';
 const PAGE = 500;
 const PAGES_MAX = 10; // Read for one click.
 
-/** @typedef {import('./conversation.js').Conversation} Conversation */
+/** @typedef {import('../js/chats/conversation.js').Conversation} Conversation */
 
 /** Whether the server deletes and reports events of these kinds. @param {Conversation} one */
 export const mayModerate = (one) => one.client.feat.has('del.any') && one.phase !== 'gone';

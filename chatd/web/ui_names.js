@@ -4,13 +4,13 @@
  * Several are parted by commas; ids by spaces, too. Who came by a token may name ids that were never
  * here, since others come so as well; who has an account only people that the server knows. */
 
+import { isAccount, isDirect, isUser, peerOf } from '../js/base/ids.js';
+import { namedLike } from '../js/base/mentions.js';
+import { plain } from '../js/base/words.js';
 import { t } from './i18n.js';
-import { isAccount, isDirect, isUser, peerOf } from './ids.js';
-import { namedLike } from './mentions.js';
 import { h } from './ui_dom.js';
 import { avatar } from './ui_face.js';
 import { composes } from './ui_keys.js';
-import { plain } from './words.js';
 
 const PAUSE_MS = 200; // After the last key.
 const SHOWN = 6;
@@ -27,7 +27,7 @@ const partsOf = (text) =>
 const nobody = (name) => t('Nobody here is called \u201c{name}\u201d.', { name });
 
 /* Whom I write with: in direct chats, the latest first, then in the groups that are at hand.
- * @param {import('./client.js').Client} client @returns {string[]} */
+ * @param {import('../js/client.js').Client} client @returns {string[]} */
 function knownTo({ me, inbox, conversations, blocks }) {
     const rows = inbox.list().filter(({ c }) => isDirect(c));
     const peers = rows.map(({ c }) => peerOf(c, me));
@@ -38,7 +38,7 @@ function knownTo({ me, inbox, conversations, blocks }) {
 
 export class NamesField {
     /**
-     * @param {{client: import('./client.js').Client}} owner
+     * @param {{client: import('../js/client.js').Client}} owner
      * @param {string} id - of the list, in the page
      * @param {Record<string, any>} attributes - of the input
      */

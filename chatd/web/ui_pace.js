@@ -17,7 +17,7 @@ export class PaceView {
         this.root = h('label.check', {}, h('span', {}, t('Slow mode')), this.select);
     }
 
-    /** @param {import('./conversation.js').Conversation} one */
+    /** @param {import('../js/chats/conversation.js').Conversation} one */
     draw(one) {
         this.root.hidden = !this.app.client.feat.has('settings.pace');
         if (this.select.disabled || document.activeElement === this.select) return;

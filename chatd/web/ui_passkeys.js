@@ -28,12 +28,12 @@ export function passkeyForm(enter) {
     return form([], t('Use a passkey'), logIn, '');
 }
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export function mayAddPasskey(client) {
     return client.account.chooses && client.feat.has('me.passkeys') && passkeysWork();
 }
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export async function passkeysDialog(client, show = sheet) {
     const list = h('ul.members', { 'aria-label': t('Passkeys') });
     const text = t(
@@ -63,7 +63,7 @@ export async function passkeysDialog(client, show = sheet) {
     await load().catch((refusal) => toast(whyNot(refusal)));
 }
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 function line(client, { id, name, made, last }) {
     const drop = async () => {
         await client.account.dropPasskey(id);

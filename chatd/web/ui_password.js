@@ -1,5 +1,6 @@
 /* ui_password.js -- choosing the name and the password that one logs in with. */
 
+import { plain } from '../js/base/words.js';
 import { t } from './i18n.js';
 import { passkeysWork } from './passkeys.js';
 import { confirmAddress } from './ui_confirm.js';
@@ -7,7 +8,6 @@ import { sheet, toast } from './ui_dialogs.js';
 import { h } from './ui_dom.js';
 import { field, form } from './ui_form.js';
 import { limited, LOGIN_BYTES_MAX } from './ui_limit.js';
-import { plain } from './words.js';
 
 const LETTERS_MIN = 8; // As the server takes them.
 const SAME_MAX = 100; // People looked through for those who are called as I am.
@@ -52,7 +52,7 @@ export async function withOld(request) {
     }
 }
 
-/** @param {import('./client.js').Client} client @param {Record<string, string>} fields */
+/** @param {import('../js/client.js').Client} client @param {Record<string, string>} fields */
 async function save(client, { login, old, password }) {
     checkLength(password);
     const fields = { login, new: password, ...(old ? { old } : {}) };
@@ -60,7 +60,7 @@ async function save(client, { login, old, password }) {
 }
 
 /* My name, to log in with; '' when I have none, or somebody else is called so.
- * @param {import('./client.js').Client} client */
+ * @param {import('../js/client.js').Client} client */
 async function freeName({ me, feat, people }) {
     await people.load([me]);
     const name = people.name(me);
@@ -103,7 +103,7 @@ async function known(client) {
     return login;
 }
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export async function passwordDialog(client, show = sheet) {
     if ((await known(client)) === null) return;
     const texts = [t('With these you log in on another phone or computer.')];
@@ -131,7 +131,7 @@ export async function canReturn(client) {
     return ask(client, { title: t('Sign out'), texts: [text], yes: t('Sign out') });
 }
 
-/** For the list of chats, while there is no way back. @param {import('./client.js').Client} client */
+/** For the list of chats, while there is no way back. @param {import('../js/client.js').Client} client */
 export function passwordReminder(client) {
     const attributes = { type: 'button', hidden: true, onclick: () => passwordDialog(client) };
     return h('button.notice', attributes, t('Choose a password to log in elsewhere'));

@@ -1,7 +1,7 @@
 /* ui_person.js -- the right pane of a direct chat: who the other one is. */
 
+import { isBot, isDirect, peerOf } from '../js/base/ids.js';
 import { t } from './i18n.js';
-import { isBot, isDirect, peerOf } from './ids.js';
 import { adoptBot, mayAdoptBot, mayRemoveBot, removeBot } from './ui_bots.js';
 import { confirmDialog, toast } from './ui_dialogs.js';
 import { h, iconButton, setText } from './ui_dom.js';

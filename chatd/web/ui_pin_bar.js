@@ -11,7 +11,7 @@ export class PinBar {
     /** @param {import('./ui_app.js').App} app */
     constructor(app) {
         this.app = app;
-        /** @type {import('./conversation.js').Conversation | null} */
+        /** @type {import('../js/chats/conversation.js').Conversation | null} */
         this.one = null;
         this.asOf = -1; // The event that may have changed the pins last; -1: they were not asked for.
         this.text = h('span.pin-text', { dir: 'auto' });
@@ -23,7 +23,7 @@ export class PinBar {
         this.root.append(this.all);
     }
 
-    /** @param {import('./conversation.js').Conversation | null} one */
+    /** @param {import('../js/chats/conversation.js').Conversation | null} one */
     show(one) {
         this.one = one;
         this.asOf = -1;

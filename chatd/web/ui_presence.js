@@ -4,7 +4,7 @@ import { t } from './i18n.js';
 import { lastSeen, untilTime } from './ui_time.js';
 
 /**
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {string} user
  * @returns {{state: '' | 'online' | 'away' | 'quiet', text: string}} state: '' when they are not
  *     connected; text: '' when nothing is known
@@ -24,7 +24,7 @@ export function presenceOf(client, user) {
     return { state: '', text: last ? lastSeen(last, now) : t('offline') };
 }
 
-/** The words alone. @param {import('./client.js').Client} client @param {string} user */
+/** The words alone. @param {import('../js/client.js').Client} client @param {string} user */
 export function presenceText(client, user) {
     return presenceOf(client, user).text;
 }

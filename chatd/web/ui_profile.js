@@ -9,7 +9,7 @@ const STATUS_BYTES_MAX = 256; // As the server takes them.
 const AVATAR_BYTES_MAX = 2048;
 
 /**
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {import('./ui_preferences.js').Show} show
  */
 export function profile(client, show) {

@@ -45,7 +45,7 @@ export function bell() {
 /**
  * @param {any} ev
  * @param {string} name - of its chat
- * @param {import('./store.js').Store} store
+ * @param {import('../js/storage/store.js').Store} store
  * @param {() => void} go - opens the chat
  */
 export function notify(ev, name, store, go) {

@@ -8,7 +8,7 @@ import { askPermission, permission } from './ui_notify.js';
 
 const NIGHT = '22:00-07:00';
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export function pushRules(client) {
     const { session } = client;
     const rules = [
@@ -67,7 +67,7 @@ export function pushRules(client) {
 
 /**
  * Offered above the chats when I have said something and may wait for the answer; once.
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {import('./push.js').Push} push
  */
 export class PushOffer {

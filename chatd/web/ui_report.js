@@ -1,14 +1,14 @@
 /* ui_report.js -- telling the organisation's administrators of a message: a dialog. */
 
+import { cleanText } from '../js/base/ids.js';
 import { t } from './i18n.js';
-import { cleanText } from './ids.js';
 import { busy, openDialog, toast } from './ui_dialogs.js';
 import { h } from './ui_dom.js';
 
 const WHY_BYTES_MAX = 1000; // As the server takes it.
 
 /**
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {string} c
  * @param {number} s - the message
  */

@@ -19,7 +19,7 @@ import { whyNot } from './ui_why.js';
  * @property {number} [closes] - it only says that another one was closed
  */
 
-/** @param {import('./client.js').Client} client */
+/** @param {import('../js/client.js').Client} client */
 export async function reportsDialog(client, show = sheet) {
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
     const list = h('ul.members.reports', { 'aria-label': t('Reports') });
@@ -42,7 +42,7 @@ export async function reportsDialog(client, show = sheet) {
     await load();
 }
 
-/** @param {import('./client.js').Client} client @param {Report} report */
+/** @param {import('../js/client.js').Client} client @param {Report} report */
 function line(client, { id, ts, by, u, why, ev }) {
     const close = async () => {
         await client.session.request('report.close', { id });

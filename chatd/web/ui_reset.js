@@ -1,8 +1,8 @@
 /* ui_reset.js -- links by which somebody sets a new password: opening one, asking for one by mail,
  * and making one for somebody else. */
 
+import { isAccount } from '../js/base/ids.js';
 import { t } from './i18n.js';
-import { isAccount } from './ids.js';
 import { sheet } from './ui_dialogs.js';
 import { h } from './ui_dom.js';
 import { field, form } from './ui_form.js';
@@ -79,11 +79,11 @@ export function forgotForm() {
     return h('div', {}, link);
 }
 
-/** @param {import('./client.js').Client} client @param {string} user @returns {boolean} */
+/** @param {import('../js/client.js').Client} client @param {string} user @returns {boolean} */
 export const mayReset = ({ rank, feat }, user) =>
     rank === 'admin' && feat.has('user.reset') && isAccount(user);
 
-/** @param {import('./client.js').Client} client @param {string} user */
+/** @param {import('../js/client.js').Client} client @param {string} user */
 export function resetDialog(client, user) {
     const name = client.people.name(user);
     const made = madeLink();

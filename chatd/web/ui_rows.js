@@ -6,14 +6,14 @@
  * called: it mentions me, by one of these names, media: its files, loading: they are on their way}. first and last say where a run of one person's messages begins and ends. The key of a message of this device
  * is its number, so that it stays the same element from the moment it is typed. */
 
+import { isBot, isVisible, listNames } from '../js/base/ids.js';
+import { mentions } from '../js/base/mentions.js';
+import { foldOf } from '../js/chats/fold.js';
+import { isLoading } from '../js/chats/outbox.js';
 import { contained, unshowableText } from './contain.js';
-import { foldOf } from './fold.js';
 import { fill, t } from './i18n.js';
-import { isBot, isVisible, listNames } from './ids.js';
 import { unmarked } from './markdown.js';
 import { mediaOf, mediaText } from './media.js';
-import { mentions } from './mentions.js';
-import { isLoading } from './outbox.js';
 import { callText, endsOf } from './ui_call_rows.js';
 import { sameDay } from './ui_time.js';
 
@@ -25,9 +25,9 @@ const byId = (user) => ({ id: user, name: user });
 
 /**
  * @param {{chat: {events: any[], lo: number, ticks: Function}, outbox: any, others: () => string[],
- *     direct: boolean, apart?: boolean}} one - a conversation, or what somebody reads of it (past.js)
+ *     direct: boolean, apart?: boolean}} one - a conversation, or what somebody reads of it (chatd/js/chats/history.js)
  * @param {{me: string, dev: string, unreadFrom?: number, calls?: (s: number) => boolean,
- *     faceOf?: (user: string) => import('./people.js').Face, th?: number}} options - unreadFrom: the
+ *     faceOf?: (user: string) => import('../js/users/people.js').Face, th?: number}} options - unreadFrom: the
  *     first seq to be marked as new, or 0; th: the message whose thread it is, if it is one; calls: whether
  *     the call that began with an event goes on
  */
@@ -132,8 +132,8 @@ class Threads {
 
 /**
  * @param {any} row
- * @param {import('./fold.js').State} state
- * @param {{me: string, faceOf: (user: string) => import('./people.js').Face}} told
+ * @param {import('../js/chats/fold.js').State} state
+ * @param {{me: string, faceOf: (user: string) => import('../js/users/people.js').Face}} told
  */
 function fold(row, { b, deleted, pinned, replies, reactions }, { me, faceOf }) {
     if (replies > 0) row.replies = replies;

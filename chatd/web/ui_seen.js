@@ -13,7 +13,7 @@ const MEMBERS_MAX = 1000; // As in the details of a group.
 /** @typedef {{u: string, recv: boolean, read: boolean}} Receipt - as `seen` tells it */
 
 /**
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {string} c
  * @param {{s: number, user: string}} row - the message
  */

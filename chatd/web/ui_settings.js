@@ -60,7 +60,7 @@ export class SettingsView {
         );
     }
 
-    /** @param {import('./conversation.js').Conversation} one */
+    /** @param {import('../js/chats/conversation.js').Conversation} one */
     draw(one) {
         const { feat } = this.app.client;
         this.root.hidden = !one.manages || one.phase === 'gone';
@@ -88,7 +88,7 @@ export class SettingsView {
 
 /**
  * Who may not come back, with a way to let them.
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {string} c
  */
 async function bansDialog(client, c) {

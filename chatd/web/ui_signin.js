@@ -1,7 +1,7 @@
 /* ui_signin.js -- before and after a session: asking for a link, replacing a user, the end. */
 
+import { readFragment } from '../js/base/ids.js';
 import { t } from './i18n.js';
-import { readFragment } from './ids.js';
 import { chooseDialog } from './ui_dialogs.js';
 import { h, icon } from './ui_dom.js';
 

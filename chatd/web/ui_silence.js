@@ -6,11 +6,11 @@ import { showMenu } from './ui_menu.js';
 import { pauses } from './ui_time.js';
 import { whyNot } from './ui_why.js';
 
-/** @param {import('./client.js').Client} client @returns {boolean} */
+/** @param {import('../js/client.js').Client} client @returns {boolean} */
 export const maySilence = ({ rank, feat }) => rank === 'admin' && feat.has('user.silence');
 
 /**
- * @param {import('./client.js').Client} client
+ * @param {import('../js/client.js').Client} client
  * @param {string} user
  * @param {Event} event
  */

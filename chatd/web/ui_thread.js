@@ -1,9 +1,9 @@
 /* ui_thread.js -- the open chat: its head, its messages, the way back to the latest, the composer. */
 
+import { isDirect, listNames, peerOf } from '../js/base/ids.js';
 import { t, tn } from './i18n.js';
-import { isDirect, listNames, peerOf } from './ids.js';
-import { chatMenu } from './ui_chat_menu.js';
 import { callMenu } from './ui_call.js';
+import { chatMenu } from './ui_chat_menu.js';
 import { Composer, whyClosed } from './ui_composer.js';
 import { h, icon, iconButton, setText } from './ui_dom.js';
 import { avatar } from './ui_face.js';

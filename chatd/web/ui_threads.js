@@ -34,7 +34,7 @@ export async function threadsDialog(app) {
 
 /**
  * @param {import('./ui_app.js').App} app
- * @param {import('./threads.js').Followed} thread
+ * @param {import('../js/chats/threads.js').Followed} thread
  * @param {HTMLDialogElement} dialog
  */
 function threadLine(app, { c, th, ts, u, isNew, mentions = 0, root }, dialog) {

@@ -3,15 +3,15 @@
 
 import { attach } from './attachment.js';
 import { t } from './i18n.js';
-import { blurOf } from './ui_media.js';
 import { endingOf, FILES_MAX, kindOf, sizeText } from './media.js';
 import { toast } from './ui_dialogs.js';
 import { arrange, h, iconButton } from './ui_dom.js';
+import { blurOf } from './ui_media.js';
 
 /** @typedef {import('./attachment.js').Attachment} Attachment */
 
 export class Tray {
-    /** @param {import('./client.js').Client} client @param {() => void} changed */
+    /** @param {import('../js/client.js').Client} client @param {() => void} changed */
     constructor(client, changed) {
         this.client = client;
         this.changed = changed;

@@ -3,7 +3,7 @@
 import { t } from './i18n.js';
 import { h, setText } from './ui_dom.js';
 
-/** '' when nothing is wrong. @param {import('./session.js').Session} session */
+/** '' when nothing is wrong. @param {import('../js/connection/session.js').Session} session */
 export function troubleText({ trouble }) {
     if (trouble === 'offline') return t('You are offline.');
     if (trouble === 'busy') return t('The server is busy.');
@@ -12,7 +12,7 @@ export function troubleText({ trouble }) {
 
 /* Above the list, where the state alone tells that this computer is offline. */
 export class TroubleLine {
-    /** @param {import('./session.js').Session} session */
+    /** @param {import('../js/connection/session.js').Session} session */
     constructor(session) {
         this.session = session;
         this.text = h('span', { role: 'status' });

@@ -9,10 +9,10 @@ import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import WebSocket from 'ws';
 
+import { foldOf } from '../../chatd/js/chats/fold.js';
+import { Client } from '../../chatd/js/client.js';
 import { Parley } from '../../chatd/js/parley.js';
-import { Client } from '../../chatd/web/client.js';
-import { foldOf } from '../../chatd/web/fold.js';
-import { Memory, Store } from '../../chatd/web/store.js';
+import { Memory, Store } from '../../chatd/js/storage/store.js';
 import { PARLEY } from '../web/lib/cluster.mjs';
 import { PATIENCE_MS, startBrowser, until } from '../web/lib/pages.mjs';
 import { PushService } from '../web/lib/push_service.mjs';

@@ -28,6 +28,7 @@ const versions = []; // Which front-ends answer now, in turn.
 /* Another version of the page: what people see is the same. */
 async function buildNext(folder) {
     const sources = path.join(work, 'sources');
+    await symlink(path.join(SOURCES, '../js'), path.join(work, 'js'));
     const ours = (file) => !file.startsWith(path.join(SOURCES, 'node_modules'));
     await cp(SOURCES, sources, { recursive: true, filter: ours });
     await symlink(path.join(SOURCES, 'node_modules'), path.join(sources, 'node_modules'));

@@ -27,7 +27,8 @@ function textsOf(file) {
 }
 
 const files = readdirSync(WEB).filter((file) => /^(?!i18n|lang_|build).*\.js$/.test(file));
-const texts = new Map(files.flatMap(textsOf));
+const SDK_FILES = ['../js/base/ids.js', '../js/chats/titles.js', '../js/client.js'];
+const texts = new Map([...files, ...SDK_FILES].flatMap(textsOf));
 
 const namesIn = (text) => [...new Set(text.match(/\{\w+\}/g))].sort().join(' ');
 

@@ -2,9 +2,9 @@
  * that end with their tab, and time that the test passes. */
 import { mock } from 'node:test';
 
-export { Memory } from '../../../chatd/web/store.js';
+export { Memory } from '../../../chatd/js/storage/store.js';
 
-/* A tab: its window, as far as device.js knows it. held: the locks of the whole browser. */
+/* A tab: its window, as far as chatd/js/device.js knows it. held: the locks of the whole browser. */
 export class Tab {
     constructor(held) {
         this.held = held;

@@ -6,12 +6,12 @@ import 'fake-indexeddb/auto';
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
+import { Client } from '../../../chatd/js/client.js';
+import { Cache } from '../../../chatd/js/storage/cache.js';
+import { Drafts } from '../../../chatd/js/storage/drafts.js';
+import { Store } from '../../../chatd/js/storage/store.js';
 import { fetchAhead } from '../../../chatd/web/ahead.js';
-import { Cache } from '../../../chatd/web/cache.js';
-import { Client } from '../../../chatd/web/client.js';
-import { Drafts } from '../../../chatd/web/drafts.js';
 import { Login } from '../../../chatd/web/login.js';
-import { Store } from '../../../chatd/web/store.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 import { Model } from '../lib/model.mjs';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Chat, HELD_MAX } from '../../../chatd/web/chat.js';
+import { Chat, HELD_MAX } from '../../../chatd/js/chats/chat.js';
 
 const ev = (s, u = 'bob') => ({ c: 'c/1', s, u, k: 'msg', ts: s, b: { text: `m${s}` } });
 const seqs = (chat) => chat.events.map((one) => one.s);

@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
-import { Client } from '../../../chatd/web/client.js';
+import { Client } from '../../../chatd/js/client.js';
+import { Store } from '../../../chatd/js/storage/store.js';
 import { freeAt } from '../../../chatd/web/pace.js';
-import { Store } from '../../../chatd/web/store.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 import { Model } from '../lib/model.mjs';
 

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Chat } from '../../../chatd/web/chat.js';
-import { foldOf } from '../../../chatd/web/fold.js';
-import { Outbox } from '../../../chatd/web/outbox.js';
+import { Chat } from '../../../chatd/js/chats/chat.js';
+import { foldOf } from '../../../chatd/js/chats/fold.js';
+import { Outbox } from '../../../chatd/js/chats/outbox.js';
 import { Replies } from '../../../chatd/web/replies.js';
 import { previewOf, rowsOf } from '../../../chatd/web/ui_rows.js';
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 
-import { Chat } from '../../../chatd/web/chat.js';
-import { KEPT_MAX, Past } from '../../../chatd/web/past.js';
+import { Chat } from '../../../chatd/js/chats/chat.js';
+import { KEPT_MAX, Past } from '../../../chatd/js/chats/history.js';
 
 const HEAD = 3000;
 const ev = (s) => ({ c: 'c/1', s, u: 'bob', k: 'msg', ts: s, b: { text: `m${s}` } });

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Client } from '../../../chatd/web/client.js';
 import {
     directId,
     isChat,
@@ -11,11 +10,12 @@ import {
     listNames,
     peerOf,
     readFragment,
-} from '../../../chatd/web/ids.js';
-import { Inbox } from '../../../chatd/web/inbox.js';
+} from '../../../chatd/js/base/ids.js';
+import { Inbox } from '../../../chatd/js/chats/inbox.js';
+import { Outbox } from '../../../chatd/js/chats/outbox.js';
+import { Client } from '../../../chatd/js/client.js';
+import { Store } from '../../../chatd/js/storage/store.js';
 import { Login } from '../../../chatd/web/login.js';
-import { Outbox } from '../../../chatd/web/outbox.js';
-import { Store } from '../../../chatd/web/store.js';
 import { App } from '../../../chatd/web/ui_app.js';
 import { previewOf, rowsOf, systemText, textOf } from '../../../chatd/web/ui_rows.js';
 import { Memory } from '../lib/browser.mjs';

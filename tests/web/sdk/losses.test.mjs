@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
-import { Client } from '../../../chatd/web/client.js';
-import { Store } from '../../../chatd/web/store.js';
+import { Client } from '../../../chatd/js/client.js';
+import { Store } from '../../../chatd/js/storage/store.js';
 import { rowsOf } from '../../../chatd/web/ui_rows.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 import { Model } from '../lib/model.mjs';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { INFLIGHT_MAX, Outbox, QUEUE_MAX } from '../../../chatd/web/outbox.js';
+import { INFLIGHT_MAX, Outbox, QUEUE_MAX } from '../../../chatd/js/chats/outbox.js';
 
 const GAP = (n) => ({ code: 409, t: 'GAP', used: false, n, retry: true });
 

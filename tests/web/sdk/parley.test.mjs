@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
-import { file } from '../../../chatd/js/file.js';
 import { Parley } from '../../../chatd/js/parley.js';
+import { file } from '../../../chatd/js/storage/file.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 
 const C = 'd/alice/bot';

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
-import { idBefore, isUser } from '../../../chatd/web/ids.js';
-import { mentionsAll, mentionsIn, namedLike } from '../../../chatd/web/mentions.js';
-import { oneLine, People } from '../../../chatd/web/people.js';
-import { Store } from '../../../chatd/web/store.js';
+import { idBefore, isUser } from '../../../chatd/js/base/ids.js';
+import { mentionsAll, mentionsIn, namedLike } from '../../../chatd/js/base/mentions.js';
+import { Store } from '../../../chatd/js/storage/store.js';
+import { oneLine, People } from '../../../chatd/js/users/people.js';
 import { previewOf, systemText } from '../../../chatd/web/ui_rows.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 

@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
-import { Session } from '../../../chatd/web/session.js';
-import { Store } from '../../../chatd/web/store.js';
+import { Session } from '../../../chatd/js/connection/session.js';
+import { Store } from '../../../chatd/js/storage/store.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 
 const OWN = 'ws://own/ws';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { plain } from '../../../chatd/web/words.js';
+import { plain } from '../../../chatd/js/base/words.js';
 
 test('case, accents and normal forms make no difference', () => {
     const same = [

@@ -1,4 +1,4 @@
-/* kept.js -- the bytes of files that are not sent yet: they are still there after the page was loaded
+/* pending_uploads.js -- the bytes of files that are not sent yet: they are still there after the page was loaded
  * again. IndexedDB has them, a database for each user.
  *
  * A browser gives a page as much room as it likes: what found none lives as long as the page. */

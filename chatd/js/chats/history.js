@@ -1,4 +1,4 @@
-/* past.js -- what somebody reads of a chat further up: a range of its messages, as they are now.
+/* history.js -- what somebody reads of a chat further up: a range of its messages, as they are now.
  *
  * The chat's window (chat.js) always ends at the present. Whoever scrolls up from it, or goes to a
  * message, reads pages here: the range grows at one end and is forgotten at the other. Where it

@@ -1,7 +1,7 @@
 /* blocks.js -- whom I have blocked: asked for once a connection, kept up by pushes. */
 
 export class Blocks {
-    /** @param {import('./client.js').Client} client */
+    /** @param {import('../client.js').Client} client */
     constructor(client) {
         this.client = client;
         /** @type {Set<string>} */

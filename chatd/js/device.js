@@ -5,8 +5,8 @@
  * tab, however that ends. Browsers have locks on secure pages only (https, localhost): elsewhere a
  * reload goes on as the same device, and what a closed tab had not sent stays unsent. */
 
+import { randomId } from './base/ids.js';
 import { Client } from './client.js';
-import { randomId } from './ids.js';
 
 const RELOAD_MS = 3000; // The page before a reload lets go within this time.
 const LOOK_MS = 5000;
@@ -82,7 +82,7 @@ export async function takeDevice(store, tab, window) {
  * A device that was signed out never comes in again, whatever its token. So when a new token is
  * refused, the tab tries it as another device, once: that tells whether device or token is the cause.
  * @param {Client} client
- * @param {import('./store.js').Store} tab - its own part of the session's storage
+ * @param {import('./storage/store.js').Store} tab - its own part of the session's storage
  * @param {() => void} reload
  */
 export function replaceDropped(client, tab, reload) {

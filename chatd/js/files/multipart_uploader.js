@@ -1,12 +1,12 @@
-/* uploader_parts.js -- brings one file straight to the bucket where the server keeps files: part by
+/* multipart_uploader.js -- brings one file straight to the bucket where the server keeps files: part by
  * part, by the links that `file.put` tells. The page loads it with the first file. */
 
 const AT_ONCE = 3; // Parts.
 
 /**
- * As upload() of uploader.js.
+ * As upload() of tus_uploader.js.
  * @param {Blob} blob
- * @param {import('./uploader.js').Way} way
+ * @param {import('./tus_uploader.js').Way} way
  */
 export async function upload(blob, { c, id, metadata, session, signal, began, progress }) {
     const { filename: name, filetype: mime, sha256 } = metadata;

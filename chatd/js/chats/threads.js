@@ -20,7 +20,7 @@ const PAGE_MAX = 50; // The server's limit.
  */
 
 export class Threads {
-    /** @param {import('./client.js').Client} client */
+    /** @param {import('../client.js').Client} client */
     constructor(client) {
         this.client = client;
         /** @type {Map<string, {follow: boolean, until: number}>} In order of asking. */

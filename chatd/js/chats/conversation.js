@@ -5,10 +5,10 @@
  *   'open'     followed: events, marks, typing come   'absent'   nobody has written here yet
  *   'gone'     I am no member (any more), or it never was */
 
+import { idBefore, isDirect, peerOf } from '../base/ids.js';
 import { Chat, PAGE } from './chat.js';
-import { idBefore, isDirect, peerOf } from './ids.js';
+import { Past } from './history.js';
 import { isLoading, Outbox } from './outbox.js';
-import { Past } from './past.js';
 
 const FOLLOWED = ['ev', 'mark', 'note'];
 const CATCH_UP_MAX = 1000; // Further behind than this, start again at the present.
@@ -303,7 +303,7 @@ export class Conversation {
      * @param {object} b
      * @param {string} key
      * @param {{k?: string, re?: number, th?: number, ment?: string[],
-     *     media?: import('./media.js').Media[]}} [about]
+     *     media?: import('../../web/media.js').Media[]}} [about]
      */
     send(b, key, { k = 'msg', re, th, ment, media } = {}) {
         const item = this.outbox.add({ key, k, re, th, ment, b, media, at: this.client.now() });

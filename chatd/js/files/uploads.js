@@ -4,7 +4,7 @@
  * A message names its files in `media`. Each has a `key` here, `up` once its upload began, and `id` when
  * the server has all of it. Their bytes stay in this browser until the message is sent. */
 
-import { Kept } from './kept.js';
+import { Kept } from './pending_uploads.js';
 
 const AT_ONCE = 2;
 const PAUSE_FIRST_MS = 500;
@@ -14,9 +14,9 @@ const AGAIN = new Set([undefined, 0, 401, 408, 409, 423, 429, 460]); // And from
 
 /**
  * @typedef {object} Job - one file
- * @property {import('./conversation.js').Conversation} one
+ * @property {import('../chats/conversation.js').Conversation} one
  * @property {any} item - the message, as the outbox has it
- * @property {import('./media.js').Media} media
+ * @property {import('../../web/media.js').Media} media
  * @property {number} sent - bytes
  * @property {number} most - that it ever was
  * @property {number} tries - in a row that brought nothing
@@ -26,7 +26,7 @@ const AGAIN = new Set([undefined, 0, 401, 408, 409, 423, 429, 460]); // And from
  */
 
 export class Uploads {
-    /** @param {import('./client.js').Client} client */
+    /** @param {import('../client.js').Client} client */
     constructor(client) {
         this.client = client;
         this.kept = new Kept(client.me);
@@ -52,7 +52,7 @@ export class Uploads {
 
     /**
      * Hold files until their message is sent. False: some are gone when the page is.
-     * @param {import('./attachment.js').Attachment[]} files
+     * @param {import('../../web/attachment.js').Attachment[]} files
      */
     async keep(files) {
         const kept = await Promise.all(
@@ -70,7 +70,7 @@ export class Uploads {
         await this.kept.sweep(new Set(keys));
     }
 
-    /** A message waits for its files. @param {import('./conversation.js').Conversation} one */
+    /** A message waits for its files. @param {import('../chats/conversation.js').Conversation} one */
     add(one, item) {
         for (const media of item.media) {
             if (media.id) continue;
@@ -151,8 +151,8 @@ export class Uploads {
             const metadata = await metadataOf(media, blob);
             const { feat, session } = this.client;
             const { upload } = await (feat.has('file.put')
-                ? import('./uploader_parts.js')
-                : import('./uploader.js'));
+                ? import('./multipart_uploader.js')
+                : import('./tus_uploader.js'));
             if (signal.aborted) return;
             await upload(blob, {
                 c: one.c,
@@ -227,7 +227,7 @@ export class Uploads {
 
 /**
  * What the server is told of a file.
- * @param {import('./media.js').Media} media
+ * @param {import('../../web/media.js').Media} media
  * @param {Blob} blob
  */
 async function metadataOf({ name, mime }, blob) {

@@ -4,7 +4,7 @@
  * server tells when they change theirs; of others it is asked for again after OLD_MS. A server without profiles is asked nothing, and
  * everybody goes by their id. What was known is kept in the store, so that a reload begins with it. */
 
-import { isVisible } from './ids.js';
+import { isVisible } from '../base/ids.js';
 
 const OP = 'user.get';
 const AT_ONCE = 8; // Questions without an answer.
@@ -50,8 +50,8 @@ export function oneLine(text) {
 
 export class People {
     /**
-     * @param {{me: string, session: import('./session.js').Session, feat: Set<string>,
-     *     store: import('./store.js').Store, emit(what: string): void}} client
+     * @param {{me: string, session: import('../connection/session.js').Session, feat: Set<string>,
+     *     store: import('../storage/store.js').Store, emit(what: string): void}} client
      */
     constructor(client) {
         this.client = client;

@@ -1,11 +1,11 @@
 /* titles.js -- the names of groups, also of those that are not open: asked for when they are shown. */
 
-import { t } from './i18n.js';
+import { t } from '../../web/i18n.js';
 
 const AT_ONCE = 16; // Questions without an answer.
 
 export class Titles {
-    /** @param {import('./client.js').Client} client */
+    /** @param {import('../client.js').Client} client */
     constructor(client) {
         this.client = client;
         /** @type {Map<string, string>} */

@@ -8,8 +8,8 @@
 
 import { deleteDB, openDB } from 'idb';
 
-import { foldOf } from './fold.js';
-import { bytesOf, isDirect } from './ids.js';
+import { bytesOf, isDirect } from '../base/ids.js';
+import { foldOf } from '../chats/fold.js';
 
 const FORM = 1; // Of the records; those of another one are dropped.
 const LIST_MAX = 2000;
@@ -87,7 +87,7 @@ export class Cache {
 
     // ---- Writing ---------------------------------------------------------------------------
 
-    /** Keep what a client learns. @param {import('./client.js').Client} client */
+    /** Keep what a client learns. @param {import('../client.js').Client} client */
     follow(client) {
         client.subscribe((what, detail) => {
             const { state, why } = client.session;

@@ -12,7 +12,7 @@ const BANS_MAX = 1000; // Shown; a longer list ends there.
  */
 
 export class Groups {
-    /** @param {import('./client.js').Client} client */
+    /** @param {import('../client.js').Client} client */
     constructor(client) {
         this.client = client;
     }

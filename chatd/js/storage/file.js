@@ -5,7 +5,7 @@
  * full disk or a power cut left incomplete is dropped. One program at a time. */
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 
-import { Memory } from '../web/store.js';
+import { Memory } from './store.js';
 
 const LINES_MIN = 1000; // Shorter files are left as they are.
 

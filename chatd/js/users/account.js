@@ -4,7 +4,7 @@
  * Who comes by a token of another application has none here. */
 
 export class Account {
-    /** @param {import('./client.js').Client} client */
+    /** @param {import('../client.js').Client} client */
     constructor(client) {
         this.client = client;
         /** @type {string | null} What I log in with; '': there is no password yet; null: not known. */

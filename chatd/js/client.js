@@ -3,22 +3,22 @@
  * Owns the protocol side of the page; the views (ui_*) read it and are told by subscribe() that
  * something changed. Nothing here touches the page. */
 
-import { Account } from './account.js';
-import { Addresses } from './addresses.js';
-import { Blocks } from './blocks.js';
-import { Conversation, asList } from './conversation.js';
-import { Drafts } from './drafts.js';
-import { Groups } from './groups.js';
-import { t } from './i18n.js';
-import { directId, isDirect, peerOf, randomId } from './ids.js';
-import { Inbox } from './inbox.js';
-import { mentions } from './mentions.js';
-import { People } from './people.js';
-import { Reports } from './reports.js';
-import { Session } from './session.js';
-import { Threads } from './threads.js';
-import { Titles } from './titles.js';
-import { Uploads } from './uploads.js';
+import { t } from '../web/i18n.js';
+import { directId, isDirect, peerOf, randomId } from './base/ids.js';
+import { mentions } from './base/mentions.js';
+import { Conversation, asList } from './chats/conversation.js';
+import { Groups } from './chats/groups.js';
+import { Inbox } from './chats/inbox.js';
+import { Threads } from './chats/threads.js';
+import { Titles } from './chats/titles.js';
+import { Session } from './connection/session.js';
+import { Addresses } from './files/file_urls.js';
+import { Uploads } from './files/uploads.js';
+import { Drafts } from './storage/drafts.js';
+import { Account } from './users/account.js';
+import { Blocks } from './users/blocks.js';
+import { People } from './users/people.js';
+import { Reports } from './users/reports.js';
 
 const FOLLOWED_MAX = 30; // Chats kept open; the inbox tells of all others.
 const INBOX_PAGE = 100;

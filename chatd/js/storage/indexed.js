@@ -4,7 +4,7 @@
  * was before. What is sent again then is recognised by its key. */
 import { openDB } from 'idb';
 
-import { Memory } from '../web/store.js';
+import { Memory } from './store.js';
 
 class Indexed extends Memory {
     /** @param {import('idb').IDBPDatabase} db @param {[string, string][]} items */

@@ -4,7 +4,7 @@
 const PAGE = 50;
 
 export class Reports {
-    /** @param {import('./client.js').Client} client */
+    /** @param {import('../client.js').Client} client */
     constructor(client) {
         this.client = client;
         this.open = 0; // Of the latest ones.

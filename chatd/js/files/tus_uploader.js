@@ -1,4 +1,4 @@
-/* uploader.js -- brings one file to the server, by tus 1.0. The page loads it with the first file. */
+/* tus_uploader.js -- brings one file to the server, by tus 1.0. The page loads it with the first file. */
 
 import { Upload } from 'tus-js-client';
 
@@ -10,7 +10,7 @@ const HERE = 'the server has some of it';
  * @property {string} [id] - of one that began before: it goes on where it stopped
  * @property {Record<string, string>} metadata
  * @property {Record<string, string>} headers - of requests over HTTP
- * @property {import('./session.js').Session} session
+ * @property {import('../connection/session.js').Session} session
  * @property {AbortSignal} signal
  * @property {(id: string) => void} began
  * @property {(sent: number) => void} progress
