@@ -1,8 +1,9 @@
 /* chatd/bots/slack.h -- what tools write for Slack's incoming webhooks, as a message of ours.
  *
  * Text, attachments and blocks become one text, with its links, marks and colours (as a coloured
- * dot): what people read in chatd/web/markdown.js. Whom it mentions is text, and tells nobody.
- * Format: a JSON object, or a form with that in its field `payload`. What a tool calls itself there
+ * dot): what people read in chatd/web/markdown/markdown.js. Whom it mentions is text, and tells
+ * nobody. Format: a JSON object, or a form with that in its field `payload`. What a tool calls
+ * itself there
  *         (`username`) is the name.
  * Thread: any; no state. Bounds: longer texts are cut behind SLACK_TEXT_BYTES_MAX.
  * Tests:  slack_test, slack_fuzz. */

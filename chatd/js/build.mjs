@@ -17,7 +17,7 @@ process.chdir(fileURLToPath(new URL('.', import.meta.url)));
 const english = {
     name: 'english',
     setup({ onResolve, onLoad }) {
-        onResolve({ filter: /^\.\/lang_/ }, ({ path: from }) => ({
+        onResolve({ filter: /^\.\/[a-z]{2}\.js$/ }, ({ path: from }) => ({
             path: from,
             namespace: 'none',
         }));
@@ -44,10 +44,11 @@ const bundle = (entry, name, options) =>
 /** The package has no dependencies: types of others are left out. @param {string} types */
 async function writeTypes(types) {
     await run('node_modules/.bin/tsc', ['--project', '.', '--outDir', types]);
-    for (const name of await readdir(path.join(types, 'web'))) {
-        const file = path.join(types, 'web', name);
+    for (const name of await readdir(types, { recursive: true })) {
+        if (!name.endsWith('.d.ts')) continue;
+        const file = path.join(types, name);
         const text = await readFile(file, 'utf8');
-        if (name.startsWith('lang_')) await rm(file);
+        if (/i18n\/[a-z]{2}\./.test(name)) await rm(file);
         else await writeFile(file, text.replace(/import\(['"]idb['"]\)\.\w+(<\w+>)?/g, 'any'));
     }
 }

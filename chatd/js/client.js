@@ -1,9 +1,9 @@
 /* client.js -- one user's client: the session, the inbox, the conversations, who is online.
  *
- * Owns the protocol side of the page; the views (ui_*) read it and are told by subscribe() that
+ * Owns the protocol side of the page; the views read it and are told by subscribe() that
  * something changed. Nothing here touches the page. */
 
-import { t } from '../web/i18n.js';
+import { t } from '../web/i18n/i18n.js';
 import { directId, isDirect, peerOf, randomId } from './base/ids.js';
 import { mentions } from './base/mentions.js';
 import { Conversation, asList } from './chats/conversation.js';
@@ -31,7 +31,7 @@ const WATCHED_MAX = 400; // Of the server's 500 a connection.
 
 export class Client {
     /* identity: {user, tok, dev}; own: this page's front-end; store: this user's Store; cache:
-     * their Cache, if there is one; validate: as in validate.js, without which events stay as they
+     * their Cache, if there is one; validate: as in chatd/web/messages/validate.js, without which events stay as they
      * were sent. */
     constructor(identity, own, store, cache = null, validate = (source, data) => data) {
         this.validate = validate;

@@ -17,7 +17,7 @@ import { emojiOf } from './build_emoji.mjs';
 import { writeModules } from './build_modules.mjs';
 
 const PACKERS = { br: promisify(brotliCompress), gz: promisify(gzip) };
-const TARGET = ['chrome110', 'edge110', 'firefox115', 'safari16.4']; // boot.js says so.
+const TARGET = ['chrome110', 'edge110', 'firefox115', 'safari16.4']; // app/boot.js says so.
 const BASE32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
 const folder = path.resolve(process.argv[2]);
@@ -55,10 +55,10 @@ async function bundle(options) {
     return Object.fromEntries(outputs.filter(([entryPoint]) => entryPoint));
 }
 
-/** What boot.js says, in every language: it runs before a catalogue can come. */
+/** What app/boot.js says, in every language: it runs before a catalogue can come. */
 async function textsOfBoot() {
-    const { LANGUAGES } = await import('./i18n.js');
-    const calls = (await source('boot.js')).matchAll(/\bt\(\s*'([^']+)'/g);
+    const { LANGUAGES } = await import('./i18n/i18n.js');
+    const calls = (await source('app/boot.js')).matchAll(/\bt\(\s*'([^']+)'/g);
     const texts = [...calls].map(([, text]) => text);
     const translated = Object.entries(LANGUAGES).map(async ([code, { load }]) => {
         const { default: catalogue } = await load();
@@ -77,7 +77,7 @@ function hashed(name, body) {
 
 /** @returns {Promise<Record<string, string>>} addresses, by language */
 async function writeEmoji() {
-    const { LANGUAGES } = await import('./i18n.js');
+    const { LANGUAGES } = await import('./i18n/i18n.js');
     const files = {};
     for (const [code, groups] of await emojiOf(Object.keys(LANGUAGES), source)) {
         const body = JSON.stringify(groups);
@@ -89,7 +89,7 @@ async function writeEmoji() {
 
 /**
  * Returns the name of the page that the service worker keeps: it has all files at hand, and needs
- * no boot.js.
+ * no app/boot.js.
  */
 async function writePages(names) {
     let page = await source('page.html');
@@ -133,8 +133,9 @@ async function pack(name) {
 const apart = {
     name: 'apart',
     setup({ onResolve }) {
-        onResolve({ filter: /^\.\/(lang_|(ui_meeting|\w+_uploader)\.js$)/ }, async ({ path: from, resolveDir }) => {
-            const entryNames = '[name]-[hash]';
+        const filter = /^\.\/([a-z]{2}|meeting_view|\w+_uploader)\.js$/;
+        onResolve({ filter }, async ({ path: from, resolveDir }) => {
+            const entryNames = resolveDir.endsWith('i18n') ? 'lang_[name]-[hash]' : '[name]-[hash]';
             const options = { entryNames, format: 'esm', target: TARGET };
             const names = await bundle({ entryPoints: [path.join(resolveDir, from)], ...options });
             return { path: `./${Object.values(names)[0]}`, external: true };
@@ -172,20 +173,20 @@ await writeModules(names, write, (options) =>
     bundle({ ...options, plugins: [...options.plugins, apart, emoji], target: TARGET }),
 );
 await bundle({
-    entryPoints: ['boot.js'],
+    entryPoints: ['app/boot.js'],
     define: { TEXTS: JSON.stringify(await textsOfBoot()) },
     format: 'iife',
     target: 'es5',
 });
 await bundle({
-    entryPoints: { 'parley-chat': 'element.js' },
+    entryPoints: { 'parley-chat': 'app/element.js' },
     format: 'iife',
     target: TARGET,
 });
 const page = await writePages(names);
 const files = [page, ...kept].map((name) => `/${name}`);
 await bundle({
-    entryPoints: ['sw.js'],
+    entryPoints: ['app/sw.js'],
     define: { FILES: JSON.stringify(files) },
     format: 'iife',
     target: TARGET,

@@ -1,10 +1,10 @@
-/* build_emoji.mjs -- the emoji as emoji.js reads them, from the tables of a package. */
+/* build_emoji.mjs -- the emoji as emoji/emoji.js reads them, from the tables of a package. */
 import { existsSync } from 'node:fs';
 
-import { withTone } from './emoji.js';
+import { withTone } from './emoji/emoji.js';
 
 const DATA = 'node_modules/emoji-picker-element-data';
-const GROUPS = [0, 1, 3, 4, 5, 6, 7, 8, 9]; // 2 are parts of others. ui_emoji.js names the rest.
+const GROUPS = [0, 1, 3, 4, 5, 6, 7, 8, 9]; // 2 are parts of others. emoji/picker.js names the rest.
 const VERSION_MAX = 15.1; // Of 2023: many devices have no pictures of later ones.
 
 /* As phones write it: only what is a plain sign otherwise is marked as a picture. */
@@ -13,7 +13,7 @@ const asTyped = (emoji) => emoji.replace(/(\p{Emoji_Presentation})\ufe0f/gu, '$1
 /**
  * @param {string[]} languages - those without names for emoji are left out
  * @param {(file: string) => Promise<string>} read
- * @returns {Promise<[string, import('./emoji.js').Line[][]][]>} a language and its emoji by group
+ * @returns {Promise<[string, import('./emoji/emoji.js').Line[][]][]>} a language and its emoji by group
  */
 export async function emojiOf(languages, read) {
     const table = async (code, names) =>

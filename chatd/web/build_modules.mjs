@@ -32,7 +32,7 @@ const EXPORTS = {
     ui_time: 'clockTime exactTime sameDay listTime dayName lastSeen',
 };
 
-/** Source files by module, where they differ from the public name. @type {Record<string, string>} */
+/** Source files by module. @type {Record<string, string>} */
 const SOURCES = {
     chat: '../js/chats/chat',
     client: '../js/client',
@@ -40,13 +40,25 @@ const SOURCES = {
     device: '../js/device',
     ids: '../js/base/ids',
     inbox: '../js/chats/inbox',
+    login: 'auth/login',
     outbox: '../js/chats/outbox',
     session: '../js/connection/session',
     store: '../js/storage/store',
     wire: '../js/connection/wire',
+    ui_app: 'app/app',
+    ui_composer: 'composer/composer',
+    ui_details: 'details/details',
+    ui_dialogs: 'ui/dialogs',
+    ui_dom: 'ui/dom',
+    ui_list: 'sidebar/chat_list',
+    ui_notify: 'notifications/desktop',
+    ui_rows: 'messages/rows',
+    ui_signin: 'auth/signin',
+    ui_thread: 'chat/chat_view',
+    ui_time: 'ui/time',
 };
 
-/* These come from ui_public.js, because the page's own code has other signatures. */
+/* These come from app/public.js, because the page's own code has other signatures. */
 const ADAPTED = new Set(
     'avatar hueOf messageElement bell notify confirmDialog showSignIn'.split(' '),
 );
@@ -62,7 +74,7 @@ function sourceOf(bundle) {
             .split(' ')
             .map(
                 (name) =>
-                    `export { ${name} } from './${ADAPTED.has(name) ? 'ui_public' : (SOURCES[module] ?? module)}.js';`,
+                    `export { ${name} } from './${ADAPTED.has(name) ? 'app/public' : SOURCES[module]}.js';`,
             ),
     );
     return lines.join('\n');

@@ -2,7 +2,8 @@
  *
  * A range has the layout of `parley dev`: ten ports each from BASE, BASE + 100, BASE + 200,
  * BASE + 1000 and BASE + 1100. A process owns a range while it holds the flock on
- * /tmp/parley-test-port-BASE.lock. tests/admin/steps.sh and tests/web/lib/ports.mjs use the same locks.
+ * /tmp/parley-test-port-BASE.lock. tests/admin/steps.sh and tests/web/lib/ports.mjs use the same
+ * locks.
  *
  * Errors: the test aborts (CHECK) if all ranges are taken. */
 #ifndef TESTS_LIB_PORTS_H_

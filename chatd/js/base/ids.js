@@ -1,6 +1,6 @@
 /* ids.js -- names of users and chats, and how to say them to people. */
 
-import { list, tn } from '../../web/i18n.js';
+import { list, tn } from '../../web/i18n/i18n.js';
 
 const USER = /^[A-Za-z0-9][A-Za-z0-9._@+=|:~-]{0,63}$/;
 

@@ -16,7 +16,7 @@ const AGAIN = new Set([undefined, 0, 401, 408, 409, 423, 429, 460]); // And from
  * @typedef {object} Job - one file
  * @property {import('../chats/conversation.js').Conversation} one
  * @property {any} item - the message, as the outbox has it
- * @property {import('../../web/media.js').Media} media
+ * @property {import('../../web/files/media.js').Media} media
  * @property {number} sent - bytes
  * @property {number} most - that it ever was
  * @property {number} tries - in a row that brought nothing
@@ -52,7 +52,7 @@ export class Uploads {
 
     /**
      * Hold files until their message is sent. False: some are gone when the page is.
-     * @param {import('../../web/attachment.js').Attachment[]} files
+     * @param {import('../../web/files/attachment.js').Attachment[]} files
      */
     async keep(files) {
         const kept = await Promise.all(
@@ -227,7 +227,7 @@ export class Uploads {
 
 /**
  * What the server is told of a file.
- * @param {import('../../web/media.js').Media} media
+ * @param {import('../../web/files/media.js').Media} media
  * @param {Blob} blob
  */
 async function metadataOf({ name, mime }, blob) {

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 
-import { findEmoji, readEmoji, withTone } from '../../../chatd/web/emoji.js';
+import { findEmoji, readEmoji, withTone } from '../../../chatd/web/emoji/emoji.js';
 
 const BUILD = fileURLToPath(new URL('../../../chatd/web/build.mjs', import.meta.url));
 let work, folder;

@@ -3,15 +3,14 @@
  *
  * Method: node links them as a browser does. What they do afterwards needs a page, and fails here. */
 import assert from 'node:assert/strict';
-import { readdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 
-const PAGE = new URL('../../../chatd/web/', import.meta.url);
+import { sourceFiles } from '../lib/sources.mjs';
 
 test('each module is there, with the names that others import', async () => {
-    for (const file of await readdir(PAGE)) {
-        if (!file.endsWith('.js')) continue;
-        const error = await import(new URL(file, PAGE)).then(
+    for (const file of sourceFiles('.js')) {
+        const error = await import(file).then(
             () => null,
             (why) => why,
         );
@@ -21,11 +20,7 @@ test('each module is there, with the names that others import', async () => {
 });
 
 test('the style sheets name no class and no size that nothing uses', async () => {
-    const files = await readdir(PAGE);
-    const read = async (ending) => {
-        const named = files.filter((file) => file.endsWith(ending));
-        return Promise.all(named.map((file) => readFile(new URL(file, PAGE), 'utf8')));
-    };
+    const read = (ending) => Promise.all(sourceFiles(ending).map((file) => readFile(file, 'utf8')));
     const code = (await read('.js')).join('\n');
     const styles = (await read('.css')).join('\n').replace(/\/\*.*?\*\//gs, '');
     const selectors = styles.replace(/\{[^{}]*\}/g, '\n').replace(/@import .*/g, '');

@@ -33,7 +33,7 @@ async function buildNext(folder) {
     await cp(SOURCES, sources, { recursive: true, filter: ours });
     await symlink(path.join(SOURCES, 'node_modules'), path.join(sources, 'node_modules'));
     await appendFile(path.join(sources, 'main.js'), "document.documentElement.id = 'next';\n");
-    await appendFile(path.join(sources, 'start.css'), '#next { color: red; }\n');
+    await appendFile(path.join(sources, 'app/boot.css'), '#next { color: red; }\n');
     await promisify(execFile)(process.execPath, [path.join(sources, 'build.mjs'), folder]);
 }
 

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
-import { Calls } from '../../../chatd/web/calls.js';
+import { Calls } from '../../../chatd/web/calls/calls.js';
 import { pass, takeClock } from '../lib/browser.mjs';
 
 const C = 'd/alice/bob';

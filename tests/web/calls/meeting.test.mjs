@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
-import { Meeting } from '../../../chatd/web/meeting.js';
+import { Meeting } from '../../../chatd/web/calls/meeting.js';
 import { pass, takeClock } from '../lib/browser.mjs';
 
 const C = 'c/team';

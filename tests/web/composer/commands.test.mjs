@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { commandOf } from '../../../chatd/web/ui_commands.js';
+import { commandOf } from '../../../chatd/web/composer/commands.js';
 
 test('a slash and a name ask for a command; paths and double slashes are text', () => {
     assert.deepEqual(commandOf('/deploy'), { name: 'deploy', text: '' });

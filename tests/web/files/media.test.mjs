@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { filmWithoutPlace, withoutPlace } from '../../../chatd/web/gps.js';
-import { endingOf, kindOf, mediaOf, mediaText, sizeText } from '../../../chatd/web/media.js';
-import { textOf } from '../../../chatd/web/ui_rows.js';
+import { filmWithoutPlace, withoutPlace } from '../../../chatd/web/files/gps.js';
+import { endingOf, kindOf, mediaOf, mediaText, sizeText } from '../../../chatd/web/files/media.js';
+import { textOf } from '../../../chatd/web/messages/rows.js';
 
 const PLACE = 'N 53 33 02'; // Stands where cameras write the latitude.
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, test } from 'node:test';
 
-import { choose, list, speak, t, tn } from '../../../chatd/web/i18n.js';
+import { choose, list, speak, t, tn } from '../../../chatd/web/i18n/i18n.js';
 
 afterEach(() => speak({ code: 'en', locale: 'en' }, {}));
 

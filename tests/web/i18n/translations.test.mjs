@@ -2,12 +2,12 @@
  *
  * When texts have no translation yet, the test prints them as lines for the catalogue. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
-import { LANGUAGES } from '../../../chatd/web/i18n.js';
+import { LANGUAGES } from '../../../chatd/web/i18n/i18n.js';
+import { sourceFiles } from '../lib/sources.mjs';
 
-const WEB = new URL('../../../chatd/web/', import.meta.url);
 const LITERAL = String.raw`('(?:[^'\\\n]|\\.)*')`;
 const CALL = new RegExp(String.raw`(?<![\w.])(tn?)\(\s*${LITERAL}?(?:,\s*${LITERAL})?`, 'g');
 const COUNTS = Array.from({ length: 1000 }, (_, n) => n);
@@ -18,7 +18,7 @@ const read = (literal) =>
 
 /** What t() and tn() are called with: the text, and whether it counts. */
 function textsOf(file) {
-    const source = readFileSync(new URL(file, WEB), 'utf8');
+    const source = readFileSync(file, 'utf8');
     return [...source.matchAll(CALL)].map(([call, name, first, second]) => {
         const text = name === 'tn' ? second : first;
         assert.ok(text, `${file}: write the text where it is translated: ${call}`);
@@ -26,9 +26,8 @@ function textsOf(file) {
     });
 }
 
-const files = readdirSync(WEB).filter((file) => /^(?!i18n|lang_|build).*\.js$/.test(file));
-const SDK_FILES = ['../js/base/ids.js', '../js/chats/titles.js', '../js/client.js'];
-const texts = new Map([...files, ...SDK_FILES].flatMap(textsOf));
+const files = sourceFiles('.js').filter((file) => !/\/i18n\/\w+\.js$/.test(file));
+const texts = new Map(files.flatMap(textsOf));
 
 const namesIn = (text) => [...new Set(text.match(/\{\w+\}/g))].sort().join(' ');
 
@@ -51,7 +50,7 @@ for (const [code, { name, load }] of Object.entries(LANGUAGES)) {
             counts ? `{ ${forms.map((form) => `${form}: ''`).join(', ')} }` : "''";
         const missing = [...texts].filter(([text]) => !Object.hasOwn(catalogue, text));
         const lines = missing.map(([text, counts]) => `    '${text}': ${empty(counts)},`);
-        assert.ok(lines.length === 0, `lang_${code}.js lacks\n${lines.join('\n')}`);
+        assert.ok(lines.length === 0, `chatd/web/i18n/${code}.js lacks\n${lines.join('\n')}`);
         const unused = Object.keys(catalogue).filter((text) => !texts.has(text));
         assert.deepEqual(unused, [], 'no source says this');
         for (const [text, counts] of texts)

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { read, unmarked } from '../../../chatd/web/markdown.js';
+import { read, unmarked } from '../../../chatd/web/markdown/markdown.js';
 
 /* Pieces as text: <b>bold</b>. */
 const show = (pieces) =>

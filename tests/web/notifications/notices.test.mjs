@@ -29,7 +29,7 @@ globalThis.self = {
     clients,
     registration,
 };
-await import('../../../chatd/web/sw.js');
+await import('../../../chatd/web/app/sw.js');
 
 beforeEach(() => {
     shown = new Map();

@@ -10,8 +10,8 @@ import { Client } from '../../../chatd/js/client.js';
 import { Cache } from '../../../chatd/js/storage/cache.js';
 import { Drafts } from '../../../chatd/js/storage/drafts.js';
 import { Store } from '../../../chatd/js/storage/store.js';
-import { fetchAhead } from '../../../chatd/web/ahead.js';
-import { Login } from '../../../chatd/web/login.js';
+import { fetchAhead } from '../../../chatd/web/app/prefetch.js';
+import { Login } from '../../../chatd/web/auth/login.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 import { Model } from '../lib/model.mjs';
 

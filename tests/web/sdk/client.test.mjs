@@ -6,7 +6,7 @@ import { afterEach, beforeEach, mock, test } from 'node:test';
 
 import { Client } from '../../../chatd/js/client.js';
 import { Store } from '../../../chatd/js/storage/store.js';
-import { freeAt } from '../../../chatd/web/pace.js';
+import { freeAt } from '../../../chatd/web/composer/slow_mode.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 import { Model } from '../lib/model.mjs';
 

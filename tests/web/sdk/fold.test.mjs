@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import { Chat } from '../../../chatd/js/chats/chat.js';
 import { foldOf } from '../../../chatd/js/chats/fold.js';
 import { Outbox } from '../../../chatd/js/chats/outbox.js';
-import { Replies } from '../../../chatd/web/replies.js';
-import { previewOf, rowsOf } from '../../../chatd/web/ui_rows.js';
+import { previewOf, rowsOf } from '../../../chatd/web/messages/rows.js';
+import { Replies } from '../../../chatd/web/threads/replies.js';
 
 const about = (k, u, b, re = 1) => ({ k, u, b, re });
 

@@ -15,9 +15,9 @@ import { Inbox } from '../../../chatd/js/chats/inbox.js';
 import { Outbox } from '../../../chatd/js/chats/outbox.js';
 import { Client } from '../../../chatd/js/client.js';
 import { Store } from '../../../chatd/js/storage/store.js';
-import { Login } from '../../../chatd/web/login.js';
-import { App } from '../../../chatd/web/ui_app.js';
-import { previewOf, rowsOf, systemText, textOf } from '../../../chatd/web/ui_rows.js';
+import { App } from '../../../chatd/web/app/app.js';
+import { Login } from '../../../chatd/web/auth/login.js';
+import { previewOf, rowsOf, systemText, textOf } from '../../../chatd/web/messages/rows.js';
 import { Memory } from '../lib/browser.mjs';
 
 const row = (c, head, more = {}) => ({

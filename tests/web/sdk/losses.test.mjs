@@ -8,7 +8,7 @@ import { afterEach, beforeEach, mock, test } from 'node:test';
 
 import { Client } from '../../../chatd/js/client.js';
 import { Store } from '../../../chatd/js/storage/store.js';
-import { rowsOf } from '../../../chatd/web/ui_rows.js';
+import { rowsOf } from '../../../chatd/web/messages/rows.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 import { Model } from '../lib/model.mjs';
 

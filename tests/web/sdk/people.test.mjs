@@ -6,7 +6,7 @@ import { idBefore, isUser } from '../../../chatd/js/base/ids.js';
 import { mentionsAll, mentionsIn, namedLike } from '../../../chatd/js/base/mentions.js';
 import { Store } from '../../../chatd/js/storage/store.js';
 import { oneLine, People } from '../../../chatd/js/users/people.js';
-import { previewOf, systemText } from '../../../chatd/web/ui_rows.js';
+import { previewOf, systemText } from '../../../chatd/web/messages/rows.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 
 let client;

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, mock, test } from 'node:test';
 import { Client } from '../../../chatd/js/client.js';
 import { inherit, replaceDropped, takeDevice } from '../../../chatd/js/device.js';
 import { Store } from '../../../chatd/js/storage/store.js';
-import { notify, shareLooks } from '../../../chatd/web/ui_notify.js';
+import { notify, shareLooks } from '../../../chatd/web/notifications/desktop.js';
 import { Memory, pass, Tab, takeClock } from '../lib/browser.mjs';
 import { Model } from '../lib/model.mjs';
 

@@ -1,0 +1,298 @@
+/* app.js -- the layout: list of chats, the open chat, its details; which chat is shown.
+ *
+ * Views draw themselves from the client when told to; changes are gathered and drawn once a frame.
+ * The open chat is in the browser's history, so that Back on a phone leads to the list. */
+
+import { isDirect, peerOf } from '../../js/base/ids.js';
+import { overView } from '../auth/signin.js';
+import { CallView } from '../calls/call_view.js';
+import { Calls } from '../calls/calls.js';
+import { Meet } from '../calls/meeting_bar.js';
+import { openMedia, Peer } from '../calls/peer.js';
+import { ThreadView } from '../chat/chat_view.js';
+import { DetailsView } from '../details/details.js';
+import { PersonView } from '../details/person.js';
+import { t } from '../i18n/i18n.js';
+import { addPreview } from '../messages/link_previews.js';
+import { previewOf, textOf } from '../messages/rows.js';
+import { isLookedAt, isSeen, notify, shareLooks } from '../notifications/desktop.js';
+import { Attention } from '../notifications/idle.js';
+import { composes, pressed } from '../settings/shortcuts.js';
+import { ListView } from '../sidebar/chat_list.js';
+import { RepliesView } from '../threads/replies_view.js';
+import { newChatDialog, toast } from '../ui/dialogs.js';
+import { arrange, h } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+
+const TICK_MS = 1000; // Countdowns, typing that ends, relative times.
+
+/* A letter that no field takes: whoever types means to say something. */
+function writesNowhere({ key, target, altKey, ctrlKey, metaKey }) {
+    const letter = [...key].length === 1 && key !== ' ';
+    return (
+        letter && !altKey && !ctrlKey && !metaKey && !target.matches?.('input, textarea, select')
+    );
+}
+
+/* A file that is dropped beside a chat would take the place of the page. */
+function stay(event) {
+    if (event.dataTransfer?.types.includes('Files')) event.preventDefault();
+}
+
+export class App {
+    /* options: {chat: to show first, login, signOut()}; in a frame, where the page around decides who
+     * is here, there is neither login nor signOut. */
+    constructor(client, { chat, login, signOut }) {
+        this.client = client;
+        this.login = login;
+        this.signOut = signOut;
+        this.active = null; // The conversation shown.
+        this.detailsShown = false;
+        this.scheduled = false;
+        this.attention = new Attention();
+        this.calls = new Calls(client, {
+            open: (video) => {
+                this.meet.leave(); // One talks in one call.
+                return openMedia(video);
+            },
+            peer: (servers, stream, on) => new Peer(servers, stream, on),
+        });
+        this.call = new CallView(this);
+        this.meet = new Meet(this);
+        this.list = new ListView(this);
+        this.thread = new ThreadView(this);
+        this.details = new DetailsView(this);
+        this.person = new PersonView(this);
+        this.replies = new RepliesView(this);
+        this.live = h('div.unseen', { 'aria-live': 'polite' });
+        this.over = h('div');
+        const panes = [this.list, this.thread, this.details, this.person, this.replies];
+        this.root = h('div.app', {}, ...panes.map(({ root }) => root));
+        document.body.append(this.call.root, this.root, this.live, this.over);
+
+        client.subscribe((what, detail) => this.told(what, detail));
+        document.addEventListener('visibilitychange', () => {
+            this.client.setAway(this.attention.away);
+            this.draw();
+        });
+        window.addEventListener('focus', () => this.draw());
+        window.addEventListener('popstate', (event) => this.show(event.state?.chat ?? null));
+        document.addEventListener('keydown', (event) => this.key(event));
+        for (const what of ['dragover', 'drop']) window.addEventListener(what, stay);
+        setInterval(() => this.tick(), TICK_MS);
+        shareLooks(client.store);
+
+        if (chat) this.go(chat);
+        else this.show(history.state?.chat ?? null); // The page was loaded again.
+    }
+
+    tick() {
+        if (document.visibilityState === 'visible') this.client.look();
+        const talks = this.calls.busy && this.calls.call.phase === 'on';
+        if (talks || this.meet.meeting?.phase === 'on') this.attention.stay();
+        this.client.setAway(this.attention.away);
+        this.schedule();
+    }
+
+    told(what, detail) {
+        if (what === 'event') this.announce(detail);
+        if (what === 'event') addPreview(this.client, detail);
+        if (what === 'chat' && detail === this.active?.c)
+            this.thread.changed = this.replies.changed = true;
+        if (what === 'people') this.thread.changed = this.replies.changed = true;
+        if (what === 'show') this.go(detail);
+        if (what === 'place') this.goTo(detail);
+        if (what === 'note' && isDirect(detail.c)) this.calls.heard(detail);
+        else if (what === 'note') this.meet.meeting?.heard(detail);
+        this.meet.told(what, detail);
+        if (what === 'call') this.thread.changed = true;
+        if (what === 'news') this.notify(detail);
+        if (what === 'inbox') this.pushed();
+        if (what === 'refused') toast(whyNot(detail));
+        if (what === 'expiring') toast(t('Your log-in ends soon. Open a new link to stay.'));
+        this.schedule();
+    }
+
+    /* Say a new message of somebody else to those who listen to the page. */
+    announce(ev) {
+        if (ev.u === this.client.me || ev.k !== 'msg' || ev.c !== this.active?.c) return;
+        this.say(`${this.client.people.name(ev.u)}: ${textOf(ev.b, ev.media)}`);
+    }
+
+    /* Tell those who listen to the page. */
+    say(text) {
+        this.live.replaceChildren(h('p', {}, text)); // The same text twice is said twice.
+    }
+
+    /* Whether I want to hear nothing of chat c now. */
+    quiet(c) {
+        const { inbox } = this.client;
+        const row = inbox.rows.get(c);
+        const muted = row !== undefined && inbox.muted(row, this.client.now());
+        return this.list.bell.quiet !== '' || muted;
+    }
+
+    notify(ev) {
+        const { people, store } = this.client;
+        const rule = this.client.inbox.rows.get(ev.c)?.rule;
+        const quiet = this.quiet(ev.c) || rule === 'mentions';
+        if (this.list.bell.quiet || rule === 'nothing' || (quiet && !this.client.mentioned(ev))) return;
+        const name = this.client.title(ev.c) ?? people.name(ev.u);
+        const text = previewOf(ev, '', isDirect(ev.c), (user) => people.name(user));
+        const { push } = this.list.bell;
+        if (push.registration) {
+            if (!isSeen(store)) push.show(ev, name, text);
+            return;
+        }
+        notify(ev.c, name, text, store, () => this.go(ev.c));
+    }
+
+    /* The list is there, or changed. */
+    pushed() {
+        const { push } = this.list.bell;
+        push.begin();
+        push.tidy();
+    }
+
+    schedule() {
+        if (this.scheduled) return;
+        this.scheduled = true;
+        const draw = () => {
+            this.scheduled = false;
+            this.draw();
+        };
+        if (document.visibilityState === 'visible') requestAnimationFrame(draw);
+        else setTimeout(draw, 100); // A hidden page gets no frames, but has a title.
+    }
+
+    draw() {
+        const { session } = this.client;
+        this.root.classList.toggle('has-chat', this.active !== null);
+        const { replies } = this.replies;
+        const beside = this.detailsShown || replies !== null;
+        this.root.classList.toggle('has-details', beside && this.active !== null);
+        this.root.classList.toggle('has-replies', replies !== null);
+        this.call.draw();
+        this.meet.draw();
+        this.thread.draw();
+        this.readWhatIsSeen();
+        this.list.draw();
+        this.details.draw();
+        this.person.draw();
+        this.replies.draw();
+        const unread = this.client.inbox.unread(this.client.now());
+        document.title = unread > 0 ? `(${unread > 99 ? '99+' : unread}) Parley` : 'Parley';
+        this.root.inert = session.state === 'over';
+        arrange(this.over, session.state === 'over' ? [this.overNow(session.why)] : []);
+    }
+
+    overNow(why) {
+        if (this.overWhy !== why) {
+            this.overWhy = why;
+            this.overElement = overView(why, this.signOut);
+        }
+        return this.overElement;
+    }
+
+    readWhatIsSeen() {
+        if (this.active) this.active.reading = !this.thread.atEnd;
+        if (this.active && isLookedAt() && this.thread.settled)
+            this.client.read(this.active.c, this.thread.seen);
+    }
+
+    /* Open chat c, with a place in the history. */
+    go(c) {
+        if (this.client.inbox.rows.get(c)?.unseen) this.client.readAll(c);
+        if (this.active?.c === c) {
+            this.thread.focus();
+            return;
+        }
+        this.remember(c);
+        this.show(c);
+    }
+
+    remember(c) {
+        if (history.state?.chat) history.replaceState({ chat: c }, '');
+        else history.pushState({ chat: c }, '');
+    }
+
+    /** Open a message. @param {{c: string, s: number, th?: number}} place - th: in whose thread it is */
+    goTo({ c, s, th }) {
+        if (isDirect(c) && !c.split('/').includes(this.client.me, 1)) {
+            toast(t('You are not a member of this chat.'));
+            return;
+        }
+        this.go(c);
+        if (th) this.openThread(th);
+        if (s > 0) (th ? this.replies.messages : this.thread).goTo(s);
+    }
+
+    back() {
+        if (this.replies.replies) this.openThread(0);
+        else if (this.detailsShown) this.toggleDetails();
+        else this.close();
+    }
+
+    /* No chat is shown any more. */
+    close() {
+        if (history.state?.chat) history.back();
+        else this.show(null);
+    }
+
+    show(c) {
+        const before = this.active;
+        this.detailsShown = false;
+        if (before) before.reading = false;
+        this.active = c === null ? null : this.client.open(c);
+        this.thread.show(this.active);
+        this.replies.show(0);
+        this.draw();
+        if (this.active) this.thread.focus();
+        else if (before) this.list.focus(before.c);
+    }
+
+    toggleDetails() {
+        this.detailsShown = !this.detailsShown;
+        this.replies.show(0);
+        this.active?.refreshInfo();
+        this.draw();
+        const pane = isDirect(this.active.c) ? this.person : this.details;
+        if (this.detailsShown) pane.focus();
+        else this.thread.focus();
+    }
+
+    /** Show the thread of a message of the open chat, beside it. @param {number} root - 0: none */
+    openThread(root) {
+        this.detailsShown = false;
+        this.replies.show(root);
+        this.draw();
+        if (root > 0) this.replies.focus();
+        else this.thread.focus();
+    }
+
+    newChat() {
+        newChatDialog(this.client, (c) => this.go(c));
+    }
+
+    key(event) {
+        if (pressed(this, event)) return;
+        const { key, target, defaultPrevented } = event;
+        if (defaultPrevented || composes(event) || document.querySelector('dialog[open]')) return;
+        const pane = this.replies.root.contains(target) ? this.replies : this.thread;
+        if (writesNowhere(event) && this.active) pane.focus(); // The letter arrives there.
+        if (key !== 'Escape' || target.value) return; // What one writes stays open.
+        event.preventDefault();
+        this.back();
+    }
+
+    /**
+     * What stands for a chat: the other one's face, or the group's; its name is as title() gives it.
+     * @param {string} c
+     * @returns {import('../../js/users/people.js').Face}
+     */
+    face(c) {
+        const name = this.client.title(c) ?? '\u2026';
+        if (!isDirect(c)) return { name, group: true };
+        return { ...this.client.people.face(peerOf(c, this.client.me)), name };
+    }
+}

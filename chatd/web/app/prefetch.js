@@ -1,0 +1,49 @@
+/* prefetch.js -- fetches the latest messages of chats that nobody opened here: they can be read
+ * offline, and stand at once when they are opened.
+ *
+ * One chat after the other, a while after anything changed: who waits for an answer comes first. */
+
+import { Chat } from '../../js/chats/chat.js';
+
+const CHATS_MAX = 50; // The first of the list.
+const PAGE = 200;
+const WAIT_MS = 10000; // And up to twice as long, so that not all clients ask at once.
+const PAUSE_MS = 250;
+
+/** @param {import('../../js/client.js').Client} client - with a cache */
+export function fetchAhead(client) {
+    /** @type {Map<string, number>} The head that was asked for; it may not be there to be had. */
+    const asked = new Map();
+    let timer = 0;
+    const next = () =>
+        client.inbox
+            .list()
+            .slice(0, CHATS_MAX)
+            .find(({ c, head }) => head > (asked.get(c) ?? 0) && !client.conversations.has(c));
+    const fetch = async () => {
+        const able = client.session.online && client.inboxLoaded && (await client.cache.db);
+        const row = able ? next() : undefined;
+        if (row) {
+            asked.set(row.c, row.head);
+            await fetchOne(client, row).catch(() => {}); // With its next message, then.
+        }
+        timer = row ? setTimeout(fetch, PAUSE_MS) : 0;
+    };
+    client.subscribe((what) => {
+        if (what === 'inbox') timer ||= setTimeout(fetch, WAIT_MS * (1 + Math.random()));
+    });
+}
+
+async function fetchOne(client, { c, head }) {
+    const chat = new Chat(c);
+    const end = await client.endOf(c);
+    if (end) chat.restore(end);
+    if (head <= chat.last) return;
+    const near = head - chat.last <= PAGE;
+    const page = near ? { from: chat.last + 1 } : { back: true };
+    const { ev, next, first } = await client.session.request('hist', { c, limit: PAGE, ...page });
+    if (!near) chat.begin({ head: ev[0].s - 1, first });
+    chat.fill(chat.last + 1, ev, next);
+    chat.forget(first);
+    if (!client.conversations.has(c)) await client.cache.keep({ c, client, chat });
+}

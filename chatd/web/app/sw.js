@@ -1,0 +1,70 @@
+/* sw.js -- keeps the page in the browser: it opens without a network, and is always of one version.
+ *
+ * The build puts in FILES: the files of this version, the page first. Their names have their
+ * hashes, so none can be of another version: a front-end of another one lacks them, and the browser
+ * tries again when the page is opened next. What is not in FILES, emoji, is kept once it was wanted.
+ * All else is the network's, /v1 above all.
+ *
+ * Of messages it tells while nobody looks at a page of ours: notifications/push.js says so to the server. */
+
+import { showNotice } from '../notifications/push_display.js';
+
+const PREFIX = 'page ';
+const NAME = PREFIX + FILES[0];
+
+async function keep() {
+    const cache = await caches.open(NAME);
+    await cache.addAll(FILES);
+    await self.skipWaiting();
+}
+
+/* The version before stays: tabs that are open may want more of it. */
+async function drop() {
+    const others = (await caches.keys()).filter((name) => name.startsWith(PREFIX) && name !== NAME);
+    await Promise.all(others.slice(0, -1).map((name) => caches.delete(name)));
+}
+
+/** @param {Request} request @param {string} path */
+async function answer(request, path) {
+    const kept = await caches.match(path);
+    if (kept) return kept;
+    const reply = await fetch(request);
+    if (reply.ok && path.endsWith('.json')) {
+        const cache = await caches.open(NAME);
+        await cache.put(path, reply.clone()).catch(() => {}); // There is no room: it comes again.
+    }
+    return reply;
+}
+
+self.addEventListener('install', (event) => event.waitUntil(keep()));
+self.addEventListener('activate', (event) => event.waitUntil(drop()));
+self.addEventListener('fetch', (event) => {
+    const { origin, pathname } = new URL(event.request.url);
+    const path = pathname === '/' || pathname === '/index.html' ? FILES[0] : pathname;
+    if (origin === location.origin && /^\/[^/]+-[A-Z2-7]{8}\.\w+$/.test(path))
+        event.respondWith(answer(event.request, path));
+});
+
+const pages = () => self.clients.matchAll({ type: 'window', includeUncontrolled: true });
+
+/** @param {any} told - as notifications/push_display.js has it */
+async function tell(told) {
+    if ((await pages()).some(({ focused }) => focused)) return;
+    await showNotice(self.registration, told);
+    const notices = await self.registration.getNotifications();
+    await self.navigator.setAppBadge?.(notices.length).catch(() => {}); // There is no icon to have one.
+}
+
+/** In a page that is there, or a new one. @param {{c: string, s: number}} place */
+async function open({ c, s }) {
+    const page = (await pages()).find(({ url }) => new URL(url).pathname !== '/frame.html');
+    if (!page) return self.clients.openWindow(`/#chat=${c}&s=${s}`);
+    page.postMessage({ place: { c, s } });
+    return page.focus();
+}
+
+self.addEventListener('push', (event) => event.waitUntil(tell(event.data.json())));
+self.addEventListener('notificationclick', (event) => {
+    event.notification.close();
+    event.waitUntil(open(event.notification.data));
+});

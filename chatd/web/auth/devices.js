@@ -1,0 +1,135 @@
+/* devices.js -- where I am signed in, and signing out there: a dialog.
+ *
+ * With an account of one's own these are browsers; by the tokens of another application, devices. */
+
+import { t } from '../i18n/i18n.js';
+import { busy, confirmDialog, sheet, toast } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+import { lastUsed } from '../ui/time.js';
+import { browserOf } from './user_agent.js';
+
+/**
+ * @typedef {object} Place - where I am signed in
+ * @property {string} id
+ * @property {string} name - for people
+ * @property {number} last
+ * @property {boolean} on - it is connected
+ * @property {boolean} here - it is this browser
+ * @property {() => Promise<any>} end
+ */
+
+/** @param {import('../../js/client.js').Client} client */
+export async function devicesDialog(client, show = sheet) {
+    const own = client.account.able;
+    const list = h('ul.members', { 'aria-label': t('Devices') });
+    const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
+    const tell = () => {
+        const alone = list.children.length < 2;
+        if (alone) note.textContent = t('You are signed in nowhere else.');
+        else if (own)
+            note.textContent = t('If you sign out a device here, you have to log in there again.');
+        else note.textContent = t('If you sign out a device here, it needs a new link.');
+        const focused = document.activeElement === all;
+        all.hidden = own && alone;
+        if (focused && all.hidden) all.closest('dialog')?.querySelector('button')?.focus();
+    };
+    const load = async () => {
+        try {
+            const places = await (own ? browsers(client) : devices(client));
+            const rank = ({ here, on }) => (here ? 2 : Number(on));
+            places.sort((a, b) => rank(b) - rank(a) || b.last - a.last);
+            list.replaceChildren(...places.map((place) => line(client, place, tell)));
+            tell();
+        } catch (refusal) {
+            note.textContent = whyNot(refusal);
+        }
+    };
+    const end = own ? () => endOthers(client).then(load) : () => dropAll(client);
+    const everywhere = own ? t('Sign out everywhere else') : t('Sign out everywhere');
+    const all = h('button.danger', { type: 'button', hidden: own, onclick: end }, everywhere);
+    show(t('Where you are signed in'), note, list, all);
+    await load();
+}
+
+/** @param {import('../../js/client.js').Client} client @returns {Promise<Place[]>} */
+async function browsers({ session }) {
+    const { sessions } = await session.request('me.sessions', {});
+    return sessions.map(({ id, ua = '', last, this: here = false }) => ({
+        id,
+        name: browserOf(ua) || t('Another browser'),
+        last,
+        on: false, // Not told.
+        here,
+        end: () => session.request('me.session.end', { id }),
+    }));
+}
+
+/* Every tab is a device of its own: those of this browser are one to its user. */
+/** @param {import('../../js/client.js').Client} client @returns {Promise<Place[]>} */
+async function devices({ session, store, dev: own }) {
+    const tabs = new Set(store.under('out').keys().map(deviceOfKey));
+    const all = (await session.request('me.devices', {})).devices;
+    const shown = all.filter(({ dev }) => dev === own || !tabs.has(dev));
+    return shown.map(({ dev, ua, last, on }) => ({
+        id: dev,
+        name: agentName(ua) || dev,
+        last,
+        on,
+        here: dev === own,
+        end: () => session.request('me.device.drop', { dev }),
+    }));
+}
+
+const deviceOfKey = (key) => key.slice(0, key.indexOf('/'));
+
+/** @param {import('../../js/client.js').Client} client @param {Place} place @param {() => void} gone */
+function line(client, { id, name, last, on, here, end }, gone) {
+    const drop = async () => {
+        await end();
+        root.remove();
+        gone();
+    };
+    const attributes = {
+        type: 'button',
+        'aria-label': t('Sign out {name}', { name }),
+        onclick: () => busy(button, drop),
+    };
+    const button = h('button.link', { ...attributes, hidden: here }, t('Sign out'));
+    const seen = here ? t('now') : on ? t('connected') : lastUsed(last, client.now());
+    const root = h(
+        'li.member',
+        {},
+        h(
+            'span.member-text',
+            { title: id },
+            h('span', { dir: 'auto' }, here ? t('This browser') : name),
+            h('span.quiet-text', {}, seen),
+        ),
+        button,
+    );
+    return root;
+}
+
+async function endOthers(client) {
+    try {
+        await client.session.request('me.session.end', { all: true });
+    } catch (refusal) {
+        toast(whyNot(refusal));
+    }
+}
+
+async function dropAll(client) {
+    const asked = t('Sign out on all devices, this one too?');
+    if (!(await confirmDialog(asked, t('Sign out everywhere')))) return;
+    try {
+        await client.session.request('me.device.drop', { all: true });
+    } catch (refusal) {
+        if (!refusal.lost) toast(whyNot(refusal));
+    }
+}
+
+/** `ua` of this client for people: what stands in its brackets. @param {string} ua */
+function agentName(ua = '') {
+    return /\((.+)\)$/.exec(ua)?.[1] ?? ua;
+}

@@ -1,0 +1,121 @@
+/* join.js -- coming in without a token: by an invitation, or by a password; and going. */
+
+import { t } from '../i18n/i18n.js';
+import { chooseDialog } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+import { field, form } from '../ui/form.js';
+import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
+import { canReturn, loginField, passwordField } from './password.js';
+import { card } from './signin.js';
+
+/* Its answer; throws the server's refusal, or says that there is none. */
+export async function post(path, fields) {
+    const request = { method: 'POST', body: JSON.stringify(fields) };
+    const reply = await fetch(`/v1/${path}`, request).catch(() => null);
+    const body = await reply?.json().catch(() => null);
+    if (!reply?.ok) throw body ?? { msg: t('The server does not answer. Try again in a moment.') };
+    return body;
+}
+
+/* Who is signed in and opens an invitation has mostly opened an old link again. */
+export function askAnother() {
+    return chooseDialog(
+        t('You are signed in here already. Make another account with this invitation?'),
+        t('Make another account'),
+        t('Go on as before'),
+    );
+}
+
+/* Ask for a name and make an account; the browser has a cookie then. The user's id, or null for who
+ * has an account already. */
+export async function join(invitation) {
+    const found = await post('invitation', { code: invitation.code }).catch((why) => why);
+    let cover;
+    const user = await new Promise((enter) => {
+        const leave = { type: 'button', onclick: () => enter(null) };
+        const back = h('button', leave, t('I have an account'));
+        cover = found.msg ? refusedCard(found, back) : nameCard(found, invitation, enter, back);
+        document.body.append(cover);
+        cover.querySelector('input, button').focus();
+    });
+    cover.remove();
+    return user;
+}
+
+function refusedCard(refusal, back) {
+    const { code } = refusal;
+    if (code === 410 || code === 422) {
+        const text = t(
+            'It was used, or is too old. If you used it yourself, log in; else ask for a new link.',
+        );
+        return card(t('This invitation does not work any more'), text, back);
+    }
+    const reload = { type: 'button', onclick: () => location.reload() };
+    return card(
+        t('Welcome to Parley'),
+        whyNot(refusal),
+        h('button.primary', reload, t('Try again')),
+        back,
+    );
+}
+
+/* by, title: who invites, and to which group, where that is known. */
+function greeting(by, title) {
+    const said = { who: by ?? '', group: title ?? '' };
+    if (by && title) return t('{who} invites you to \u201c{group}\u201d. What is your name?', said);
+    if (by) return t('{who} invites you. What is your name?', said);
+    if (title) return t('You are invited to \u201c{group}\u201d. What is your name?', said);
+    return t('You are invited. What is your name?');
+}
+
+function nameCard({ by, title }, invitation, enter, back) {
+    const name = field(t('Your name'), { name: 'name', autocomplete: 'name', required: true });
+    limited(name, NAME_BYTES_MAX);
+    const names = form([name], t('Come in'), async (fields) => {
+        const { user } = await post('join', { ...invitation, ...fields });
+        enter(user);
+    });
+    return card(t('Welcome to Parley'), greeting(by, title), names, back);
+}
+
+/* Whom the browser's cookie signs in, or null. It counts at every front-end of this name; what a
+ * page keeps is there only at its own. */
+export async function userOfCookie(login) {
+    if (login.leaving && !(await endCookie(login))) return null;
+    const profile = await post('me.get', {}).catch(() => null);
+    return profile?.u ?? null;
+}
+
+/* For who has an account: enter(user) once they are in. */
+export function passwordForm(enter) {
+    const inputs = [
+        loginField(),
+        passwordField(t('Password'), { autocomplete: 'current-password' }),
+    ];
+    return form(inputs, t('Log in'), async (fields) => {
+        const { user } = await post('login', fields);
+        enter(user);
+    });
+}
+
+/* The browser's cookie is good for nothing any more; false: the server does not hear of it now. */
+async function endCookie(login) {
+    login.leaving = true;
+    const heard = await post('logout', {}).then(
+        () => true,
+        ({ code }) => code !== undefined,
+    );
+    if (heard) login.leaving = false;
+    return heard;
+}
+
+/* This browser is not signed in any more; false: the person stays. A cookie that is another
+ * person's stays theirs. */
+export async function signOut(client, login) {
+    if (client.session.state === 'over' && client.session.why === 'signin') return true;
+    if (client.session.online && !(await canReturn(client))) return false;
+    client.session.stop();
+    await endCookie(login);
+    return true;
+}

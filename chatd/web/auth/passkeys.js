@@ -1,0 +1,87 @@
+/* passkeys.js -- logging in by a passkey; and those that I have: a dialog. */
+
+import { t } from '../i18n/i18n.js';
+import { busy, sheet, toast } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+import { field, form } from '../ui/form.js';
+import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
+import { exactTime } from '../ui/time.js';
+import { post } from './join.js';
+import { passwordField, withOld } from './password.js';
+import { browserOf } from './user_agent.js';
+import { makePasskey, passkeysWork, usePasskey } from './webauthn.js';
+
+/* For the log-in page; null where the browser has none for it. */
+export function passkeyForm(enter) {
+    if (!passkeysWork()) return null;
+    const logIn = async () => {
+        const { challenge } = await post('challenge', {});
+        const said = await usePasskey(challenge);
+        const { user } = await post('passkey', said).catch((refusal) => {
+            if (refusal.t !== 'AUTH') throw refusal;
+            const msg = t('This passkey opens no account here, or it took too long. Try again.');
+            throw { msg };
+        });
+        enter(user);
+    };
+    return form([], t('Use a passkey'), logIn, '');
+}
+
+/** @param {import('../../js/client.js').Client} client */
+export function mayAddPasskey(client) {
+    return client.account.chooses && client.feat.has('me.passkeys') && passkeysWork();
+}
+
+/** @param {import('../../js/client.js').Client} client */
+export async function passkeysDialog(client, show = sheet) {
+    const list = h('ul.members', { 'aria-label': t('Passkeys') });
+    const text = t(
+        'With a passkey you log in by your finger, your face or the code of your device.',
+    );
+    /** @type {string[]} */
+    let known = [];
+    const load = async () => {
+        const passkeys = await client.account.passkeys();
+        known = passkeys.map(({ id }) => id);
+        list.replaceChildren(...passkeys.map((passkey) => line(client, passkey)));
+    };
+    const name = field(t('Name'), { name: 'name', required: true });
+    limited(name, NAME_BYTES_MAX);
+    name.value = browserOf(navigator.userAgent) || t('My device');
+    const { login } = client.account;
+    const old = { name: 'old', autocomplete: 'current-password' };
+    const inputs = login ? [name, passwordField(t('Your password'), old)] : [name];
+    const add = form(inputs, t('Add a passkey'), async (fields) => {
+        const { challenge } = await post('challenge', {});
+        const user = { id: client.me, name: login || client.people.of(client.me).name };
+        const made = await makePasskey(challenge, user, known);
+        await withOld(client.account.addPasskey({ ...fields, ...made }));
+        await load();
+    });
+    show(t('Passkeys'), h('p.quiet-text', {}, text), list, add);
+    await load().catch((refusal) => toast(whyNot(refusal)));
+}
+
+/** @param {import('../../js/client.js').Client} client */
+function line(client, { id, name, made, last }) {
+    const drop = async () => {
+        await client.account.dropPasskey(id);
+        root.remove();
+    };
+    const attributes = {
+        type: 'button',
+        'aria-label': t('Remove {name}', { name }),
+        onclick: () => busy(button, drop),
+    };
+    const button = h('button.link', attributes, t('Remove'));
+    const time = exactTime(last);
+    const seen = last > made ? t('Last used {time}', { time }) : t('Added {time}', { time });
+    const root = h(
+        'li.member',
+        {},
+        h('span.member-text', {}, h('span', { dir: 'auto' }, name), h('span.quiet-text', {}, seen)),
+        button,
+    );
+    return root;
+}

@@ -1,0 +1,138 @@
+/* password.js -- choosing the name and the password that one logs in with. */
+
+import { plain } from '../../js/base/words.js';
+import { t } from '../i18n/i18n.js';
+import { sheet, toast } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
+import { field, form } from '../ui/form.js';
+import { limited, LOGIN_BYTES_MAX } from '../ui/length_limit.js';
+import { confirmAddress } from './confirm_email.js';
+import { passkeysWork } from './webauthn.js';
+
+const LETTERS_MIN = 8; // As the server takes them.
+const SAME_MAX = 100; // People looked through for those who are called as I am.
+
+export function loginField(attributes = {}) {
+    const input = field(t('Name or mail address'), {
+        name: 'login',
+        autocomplete: 'username',
+        autocapitalize: 'off',
+        spellcheck: 'false',
+        required: true,
+        ...attributes,
+    });
+    limited(input, LOGIN_BYTES_MAX);
+    return input;
+}
+
+export const passwordField = (label, attributes) =>
+    field(label, { type: 'password', name: 'password', required: true, ...attributes });
+
+/* For one that is chosen now. */
+export const newPasswordField = () =>
+    passwordField(t('New password, at least {n} characters', { n: LETTERS_MIN }), {
+        autocomplete: 'new-password',
+    });
+
+/** @param {string} password */
+export function checkLength(password) {
+    if ([...password].length < LETTERS_MIN)
+        throw {
+            msg: t('This password is too short: it needs {n} characters.', { n: LETTERS_MIN }),
+        };
+}
+
+/* What was asked with the old password. */
+export async function withOld(request) {
+    try {
+        await request;
+    } catch (refusal) {
+        const wrong = refusal.t === 'DENIED';
+        throw wrong ? { msg: t('The old password is not right.') } : refusal;
+    }
+}
+
+/** @param {import('../../js/client.js').Client} client @param {Record<string, string>} fields */
+async function save(client, { login, old, password }) {
+    checkLength(password);
+    const fields = { login, new: password, ...(old ? { old } : {}) };
+    await withOld(client.account.setPassword(fields));
+}
+
+/* My name, to log in with; '' when I have none, or somebody else is called so.
+ * @param {import('../../js/client.js').Client} client */
+async function freeName({ me, feat, people }) {
+    await people.load([me]);
+    const name = people.name(me);
+    if (name === me || !feat.has('user.find')) return '';
+    const found = await people.find(name, SAME_MAX).catch(() => null);
+    const others = found?.filter((one) => one.user !== me && plain(one.name) === plain(name));
+    return others?.length === 0 ? name : '';
+}
+
+/* Resolves to whether it was saved. */
+async function ask(client, { title, texts, yes, more = [] }, show = sheet) {
+    const { login } = client.account;
+    const value = login || (await freeName(client));
+    return new Promise((resolve) => {
+        let saved = false;
+        const old = { name: 'old', autocomplete: 'current-password' };
+        const label = t('What you log in with: a name, or your mail address');
+        const name = loginField({ value, 'aria-label': label });
+        const passwords = [
+            ...(login ? [passwordField(t('Old password'), old)] : []),
+            newPasswordField(),
+        ];
+        const inputs = [h('label.field', {}, h('span', {}, label), name), ...passwords];
+        const body = form(inputs, yes, async (fields) => {
+            await save(client, fields);
+            saved = true;
+            dialog.close();
+        });
+        const told = texts.map((text) => h('p.quiet-text', {}, text));
+        const dialog = show(title, ...told, body, ...more);
+        dialog.addEventListener('close', () => resolve(saved));
+        (value ? passwords[0] : name).focus();
+    });
+}
+
+/* What I log in with, or null, told to the person, when the server does not say. */
+async function known(client) {
+    const login = await client.account.ask();
+    if (login === null) toast(t('The server does not answer. Try again in a moment.'));
+    return login;
+}
+
+/** @param {import('../../js/client.js').Client} client */
+export async function passwordDialog(client, show = sheet) {
+    if ((await known(client)) === null) return;
+    const texts = [t('With these you log in on another phone or computer.')];
+    if (await client.account.isElsewhere())
+        texts.push(t('Other browsers are signed out when you save.'));
+    const confirm = { type: 'button', onclick: () => confirmAddress() };
+    const more = client.account.unconfirmed
+        ? [h('button.link', confirm, t('Confirm your mail address'))]
+        : [];
+    const asked = { title: t('Log-in and password'), texts, yes: t('Save'), more };
+    const saved = await ask(client, asked, show);
+    if (saved && client.account.unconfirmed) await confirmAddress();
+    else if (saved) toast(t('Saved.'));
+}
+
+/* Whether the user can come back: who cannot is asked for a password. */
+export async function canReturn(client) {
+    const login = await known(client);
+    if (!client.account.stranded) return login !== null;
+    const text = passkeysWork()
+        ? t(
+              'Choose what you log in with next time: without it you could not come back. Or close this, and add a passkey in your profile.',
+          )
+        : t('Choose what you log in with next time: without it you could not come back.');
+    return ask(client, { title: t('Sign out'), texts: [text], yes: t('Sign out') });
+}
+
+/** For the list of chats, while there is no way back. @param {import('../../js/client.js').Client} client */
+export function passwordReminder(client) {
+    const attributes = { type: 'button', hidden: true, onclick: () => passwordDialog(client) };
+    return h('button.notice', attributes, t('Choose a password to log in elsewhere'));
+}

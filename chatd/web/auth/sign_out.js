@@ -1,0 +1,44 @@
+/* sign_out.js -- signing out: what is the user's leaves this browser, in all of its tabs.
+ *
+ * A log-in that ended by itself leaves drafts, and what was not sent, for the next one. */
+
+import { isUnsent } from '../../js/device.js';
+import { t } from '../i18n/i18n.js';
+import { endPush } from '../notifications/push.js';
+import { confirmDialog } from '../ui/dialogs.js';
+import { signOut, userOfCookie } from './join.js';
+
+/**
+ * What the button does.
+ * @param {import('../../js/client.js').Client} client
+ * @param {import('./login.js').Login} login
+ * @param {import('../../js/storage/store.js').Store} tab - the user's, of this tab
+ */
+export function leaving(client, login, tab) {
+    const { me, session, store, cache, uploads } = client;
+    const go = async () => {
+        session.stop();
+        await endPush();
+        login.leave(me);
+        store.erase();
+        tab.erase();
+        await cache.erase();
+        await uploads.kept.erase();
+        location.reload();
+    };
+    const tabs = new BroadcastChannel(`parley ${me}`);
+    tabs.onmessage = go;
+    return async () => {
+        if (session.state === 'over' && session.why === 'signin') {
+            // They may have logged in again in another tab.
+            if ((await userOfCookie(login)) !== me) login.leave(me);
+            location.reload();
+            return;
+        }
+        const asked = t('What you wrote but did not send is deleted when you sign out.');
+        if (isUnsent(store) && !(await confirmDialog(asked, t('Sign out')))) return;
+        if (login.token(me) === '' && !(await signOut(client, login))) return;
+        tabs.postMessage('left');
+        go();
+    };
+}

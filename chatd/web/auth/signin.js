@@ -1,0 +1,149 @@
+/* signin.js -- before and after a session: asking for a link, replacing a user, the end. */
+
+import { readFragment } from '../../js/base/ids.js';
+import { t } from '../i18n/i18n.js';
+import { chooseDialog } from '../ui/dialogs.js';
+import { h, icon } from '../ui/dom.js';
+
+/* May the link's user replace this tab's? */
+export function askSwitch(user, other) {
+    return chooseDialog(
+        t('You are {user} here, and this link is for {other}. Go on as {other} in this tab?', {
+            user,
+            other,
+        }),
+        t('Go on as {who}', { who: other }),
+        t('Stay {who}', { who: user }),
+    );
+}
+
+/* How it went at the company's identity provider. @returns {Record<string, string>} */
+const answers = () => ({
+    away: t('The log-in of your company does not answer. Try again in a moment.'),
+    busy: t('Too many people log in at the moment. Try again.'),
+    clock: t(
+        'The clock of this server or that of your company\u2019s log-in is wrong. Tell whoever runs this server.',
+    ),
+    client: t(
+        'The log-in of your company does not accept this server. Tell whoever runs this server.',
+    ),
+    denied: t('The log-in of your company did not let you in.'),
+    linked: t('Your company account logs you in from now on, too.'),
+    taken: t('Somebody else logs in here with that company account.'),
+    late: t('That log-in was used already, or took too long. Log in again.'),
+    off: t('Your account is deactivated. Ask whoever runs this server.'),
+});
+
+/** @param {{tok?: string, confirm?: string, signin?: string} | null} link */
+export function signInText(link) {
+    if (link?.tok) return t('The link you opened is damaged. Ask for a new one.');
+    if (link?.confirm) return t('Log in to confirm your mail address.');
+    if (!link?.signin) return t('Log in.');
+    const why = new Map(Object.entries(answers())).get(link.signin);
+    return why ?? t('The log-in of your company failed. Tell whoever runs this server.');
+}
+
+/* Nobody is logged in. link: what the page was opened with, which lets nobody in; null: nothing.
+ * ways: to log in by (login_methods.js). */
+export function showSignIn(link, ways) {
+    const text = signInText(link);
+    const other = h('p', {}, t('Or open the link you were given, or paste it here.'));
+    const cover = card(t('Welcome to Parley'), text, ...ways, other, linkForm());
+    document.body.append(cover);
+    (cover.querySelector('input[name=login]') ?? cover.querySelector('button')).focus();
+}
+
+/* Why a session is over: in short, and what that means. @returns {Record<string, [string, string]>} */
+const ends = () => ({
+    token: [
+        t('Your log-in has ended'),
+        t(
+            'Open a new link to go on, or paste it here. What you had not sent is still in this browser.',
+        ),
+    ],
+    signin: [
+        t('You are signed out here'),
+        t(
+            'Your log-in has ended, or was ended from another device. What you had not sent is still in this browser.',
+        ),
+    ],
+    banned: [
+        t('This device was shut out'),
+        t('It may not connect any more. Ask whoever runs this server.'),
+    ],
+    version: [
+        t('Parley is out of date'),
+        t('The server speaks a newer version. Load the page again.'),
+    ],
+    replaced: [
+        t('Parley went on elsewhere'),
+        t(
+            'Another browser has connected as this very device. What you had not sent is still in this browser.',
+        ),
+    ],
+});
+
+/* The session is over: why, and what can be done. signOut: null in a frame. */
+export function overView(why, signOut) {
+    const known = ends();
+    const [title, text] = known[why === 'token' && !signOut ? 'signin' : why] ?? known.banned;
+    const again = { replaced: t('Use Parley here'), version: t('Load again') }[why];
+    const buttons = [];
+    if (why === 'token' && signOut) buttons.push(linkForm());
+    if (again)
+        buttons.push(
+            h('button.primary', { type: 'button', onclick: () => location.reload() }, again),
+        );
+    if (!signOut) return card(title, text, ...buttons);
+    if (why === 'signin')
+        buttons.push(h('button.primary', { type: 'button', onclick: signOut }, t('Log in')));
+    else if (why !== 'replaced')
+        buttons.push(h('button', { type: 'button', onclick: signOut }, t('Sign out')));
+    return card(title, text, ...buttons);
+}
+
+export function card(title, text, ...rest) {
+    return h(
+        'div.cover',
+        {},
+        h(
+            'section.card',
+            { 'aria-label': title },
+            h('span.logo', {}, icon('bubble')),
+            h('h1', {}, title),
+            h('p', {}, text),
+            ...rest,
+        ),
+    );
+}
+
+function linkForm() {
+    const input = h('input', {
+        type: 'text',
+        'aria-label': t('Link'),
+        placeholder: 'https://\u2026',
+        dir: 'ltr',
+        autocomplete: 'off',
+        spellcheck: 'false',
+    });
+    const why = h('p.why', { role: 'alert' });
+    const submit = (event) => {
+        event.preventDefault();
+        const text = input.value.trim();
+        const hash = text.includes('#') ? text.slice(text.indexOf('#')) : `#token=${text}`;
+        const link = readFragment(hash);
+        if (!link?.user && !link?.join && !link?.reset) {
+            why.textContent = t('That is not a Parley link.');
+            return;
+        }
+        history.replaceState(history.state, '', hash); // The open chat stays open.
+        location.reload();
+    };
+    return h(
+        'form.link-form',
+        { onsubmit: submit },
+        input,
+        h('button.primary', { type: 'submit' }, t('Go on')),
+        why,
+    );
+}

@@ -1,0 +1,41 @@
+/* sso.js -- the account at my company's identity provider: whether it lets me in, too. */
+
+import { t } from '../i18n/i18n.js';
+import { toast } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
+import { form } from '../ui/form.js';
+import { post } from './join.js';
+import { passwordField, withOld } from './password.js';
+
+/** @param {import('../../js/client.js').Client} client */
+export const mayLink = ({ account, feat }) => account.chooses && feat.has('oidc.link');
+
+/** @param {import('../../js/client.js').Client} client @param {import('../settings/preferences.js').Show} show */
+export function companyDialog({ account }, show) {
+    const text = account.provided
+        ? t('Your company account logs you in here.')
+        : t(
+              'Your company account can log you in here, too. You choose it on a page of your company.',
+          );
+    const body = account.provided ? unlinkForm(account, () => dialog.close()) : linkForm(account);
+    const dialog = show(t('Company account'), h('p.quiet-text', {}, text), body);
+}
+
+/** The browser goes to the company, and comes back to this page. */
+function linkForm({ login }) {
+    const old = { name: 'old', autocomplete: 'current-password' };
+    const inputs = login ? [passwordField(t('Your password'), old)] : [];
+    return form(inputs, t('Link my company account'), async (fields) => {
+        await withOld(post('oidc/link', fields));
+        location.assign('/v1/oidc/login?link=1');
+    });
+}
+
+function unlinkForm(account, close) {
+    return form([], t('Unlink it'), async () => {
+        await post('oidc/unlink', {});
+        account.provided = false;
+        close();
+        toast(t('Your company account does not log you in any more.'));
+    });
+}

@@ -1,0 +1,389 @@
+/* calls.js -- calls with one other person: ringing, taking, ending, on all devices of both.
+ *
+ * A call begins with an event in the chat; its seq names the call in every note (PROTOCOL.md,
+ * Calls). Notes may be lost, so the caller repeats the offer until it is answered, and whoever
+ * rings stops when it is not repeated. The caller tells the chat how a call ended that was not
+ * taken; of one that was, whoever ended it or lost the other. Two of those say the same.
+ *
+ *   caller    'asking' for the microphone -> 'ringing' -> 'joining' -> 'on' <-> 'lost'
+ *   called                       'called' -> 'joining' -> 'on' <-> 'lost'
+ *   and 'over', which is shown for a moment. */
+
+import { randomId } from '../../js/base/ids.js';
+import { attemptOf } from './peer.js';
+
+const BEAT_MS = 1000;
+const REPEAT_MS = 4000; // The offer, until it is answered.
+const RING_MS = 45000; // Before the caller gives up.
+const SILENT_MS = 3 * REPEAT_MS + BEAT_MS; // Who calls says nothing any more: they are gone.
+const JOIN_MS = 20000; // To connect, once it is taken.
+const LOST_MS = 30000; // To find each other again.
+const BYE_MS = 1000; // The note that ends a call may come after its connection closed.
+const OVER_MS = 4000; // To read how it ended.
+const ENDED_MAX = 20;
+
+/**
+ * @typedef {object} Call
+ * @property {string} c
+ * @property {string} user - the other one
+ * @property {string} dev - their device; '' until it is known
+ * @property {number} re - the event that it began with; 0 until it is stored
+ * @property {boolean} mine - I called
+ * @property {boolean} video - it began with a picture
+ * @property {'asking' | 'ringing' | 'called' | 'joining' | 'on' | 'lost' | 'over'} phase
+ * @property {number} at - when the phase began
+ * @property {number} onAt - when we first heard each other; 0: never
+ * @property {string} why - once it is over, see ends in call_view.js
+ * @property {number} heardAt - when the offer last came or went
+ * @property {any} offer
+ * @property {any} answer
+ * @property {object[]} candidates - that came before it was taken
+ * @property {import('./peer.js').Peer | null} peer
+ */
+
+export class Calls {
+    /**
+     * @param {import('../../js/client.js').Client} client
+     * @param {{open(video: boolean): Promise<MediaStream>, peer(...args: any[]): any}} media
+     */
+    constructor(client, media) {
+        this.client = client;
+        this.media = media;
+        /** @type {Call | null} */
+        this.call = null;
+        /** @type {Map<string, string>} Calls that ended here, and why. */
+        this.ended = new Map();
+        this.timer = 0;
+    }
+
+    get able() {
+        return ['call', 'note.to', 'key'].every((name) => this.client.feat.has(name));
+    }
+
+    /** Whether somebody talks, or is about to. */
+    get busy() {
+        return this.call !== null && this.call.phase !== 'over';
+    }
+
+    /** Whether a call goes on, here or on another device of mine. */
+    lives(c, s) {
+        const { call } = this;
+        if (this.busy && call.c === c && call.re === s) return true;
+        return this.ended.get(`${c} ${s}`) === 'elsewhere';
+    }
+
+    // ---- What I do -------------------------------------------------------------------------
+
+    /** Call somebody. @param {string} c @param {string} user @param {boolean} video */
+    async start(c, user, video) {
+        if (this.busy) return;
+        const call = this.begin({ c, user, mine: true, video, phase: 'asking' });
+        try {
+            if (!(await this.connect(call))) return;
+            const event = { c, key: randomId(), k: 'call', b: { video } };
+            const { s } = await this.client.session.request('send', event);
+            call.re = s;
+            if (this.call !== call) return; // Given up meanwhile: it was missed.
+            call.offer = { ...(await call.peer.offer()), video };
+            this.enter(call, 'ringing');
+            this.ring(call);
+        } catch (error) {
+            this.over(call, whyOf(error));
+        }
+    }
+
+    /** Take the call that rings. @param {boolean} video */
+    async take(video) {
+        const { call } = this;
+        if (call?.phase !== 'called') return;
+        this.enter(call, 'joining');
+        this.tellMine(call);
+        try {
+            if (!(await this.connect(call, video))) return;
+            for (const candidate of call.candidates.splice(0)) await call.peer.add(candidate);
+            await this.reply(call);
+        } catch (error) {
+            this.tell(call, 'end');
+            this.over(call, whyOf(error));
+        }
+    }
+
+    /** End it, or do not take it. */
+    hangUp() {
+        const { call } = this;
+        if (!this.busy) return;
+        this.tell(call, 'end');
+        if (call.phase === 'called') this.tellMine(call);
+        if (call.onAt > 0) this.record(call, { ms: lengthOf(call) });
+        this.over(call, call.phase === 'called' ? 'declined' : 'ended');
+    }
+
+    /** The page goes. Who has not taken a call yet leaves it to their other devices. */
+    leave() {
+        if (this.busy && this.call.phase !== 'called') this.hangUp();
+    }
+
+    // ---- What others say -------------------------------------------------------------------
+
+    /** A note of the kinds that calls have. @param {any} note */
+    heard(note) {
+        const { c, u, d, k, re, b } = note;
+        const { call } = this;
+        const same = this.busy && call.c === c && call.re === re;
+        if (u === this.client.me) {
+            if (d !== this.client.dev && k === 'end' && same && call.phase === 'called')
+                this.over(call, 'elsewhere');
+        } else if (k === 'offer') {
+            if (same) this.offeredAgain(call, d, b);
+            else this.offered(note);
+        } else if (same && u === call.user) {
+            const theirs = call.dev === '' || call.dev === d;
+            if (k === 'answer') this.answered(call, d, b);
+            else if (k === 'ice' && theirs) this.found(call, b);
+            else if ((k === 'busy' || k === 'end') && theirs) this.refused(call, k, b);
+        }
+    }
+
+    offered(note) {
+        const { c, u: user, d: dev, re, b: offer } = note;
+        const key = `${c} ${re}`;
+        const { call } = this;
+        const to = { c, user, dev, re };
+        if (this.ended.has(key)) {
+            if (this.ended.get(key) === 'declined') this.tell(to, 'end'); // Again.
+            return;
+        }
+        const crossed = this.busy && call.mine && call.user === user && call.c === c;
+        if (crossed && call.re > 0 && call.re < re) return; // They take ours.
+        if (this.busy && !crossed) {
+            this.tell(to, 'busy');
+            return;
+        }
+        const fields = { c, user, dev, re, offer, video: Boolean(offer?.video) };
+        if (!crossed) {
+            this.begin({ ...fields, mine: false, phase: 'called' });
+            return;
+        }
+        const video = call.video; // Both want to talk: nobody needs to take it.
+        if (call.re > 0) this.record(call, { why: 'crossed' });
+        this.drop(call);
+        this.begin({ ...fields, mine: false, phase: 'called' });
+        this.take(video);
+    }
+
+    /* Nobody heard our answer, or the network changed and we connect anew. */
+    async offeredAgain(call, dev, offer) {
+        if (call.mine || dev !== call.dev) return;
+        const known = attemptOf(call.offer) === attemptOf(offer);
+        call.offer = offer;
+        call.heardAt = performance.now();
+        if (call.phase === 'called') return;
+        if (known && call.answer) this.tell(call, 'answer', call.answer);
+        else if (!known && call.peer) await this.reply(call).catch(() => {}); // It comes again.
+    }
+
+    async answered(call, dev, answer) {
+        if (!call.mine || call.phase === 'asking') return;
+        if (call.dev !== '' && call.dev !== dev) {
+            this.tell({ ...call, dev }, 'end', { why: 'elsewhere' }); // Another one was faster.
+            return;
+        }
+        if (answer?.to && answer.to !== attemptOf(call.offer)) return; // To an offer before.
+        call.dev = dev;
+        if (call.phase === 'ringing') this.enter(call, 'joining');
+        try {
+            await call.peer.accept(answer);
+        } catch (error) {
+            this.tell(call, 'end');
+            this.over(call, whyOf(error));
+        }
+    }
+
+    found(call, candidate) {
+        if (call.peer) call.peer.add(candidate);
+        else if (call.candidates.length < 64) call.candidates.push(candidate);
+    }
+
+    refused(call, k, b) {
+        if (call.mine && call.phase === 'ringing') {
+            const why = k === 'busy' ? 'busy' : 'refused';
+            this.tell(call, 'end'); // Their other devices stop.
+            this.record(call, { why });
+            this.over(call, why);
+        } else {
+            const why = b?.why === 'elsewhere' ? b.why : 'ended';
+            this.over(call, call.phase === 'called' ? 'missed' : why);
+        }
+    }
+
+    // ---- The connection --------------------------------------------------------------------
+
+    /* Microphone, camera and relays. False: the call is over meanwhile. */
+    async connect(call, video = call.video) {
+        const { session, feat } = this.client;
+        const stream = await this.media.open(video);
+        const relays = feat.has('turn') ? session.request('turn', {}) : { servers: [] };
+        const { servers } = await Promise.resolve(relays).catch(() => ({ servers: [] }));
+        if (this.call !== call || call.phase === 'over') {
+            for (const track of stream.getTracks()) track.stop();
+            return false;
+        }
+        call.peer = this.media.peer(servers, stream, {
+            candidate: (candidate) => call.dev && this.tell(call, 'ice', candidate),
+            state: (state) => this.changed(call, state),
+            picture: () => this.client.emit('call'),
+            closed: () => setTimeout(() => this.left(call), BYE_MS),
+        });
+        return true;
+    }
+
+    async reply(call) {
+        const { offer } = call;
+        const answer = await call.peer.answer(offer);
+        call.answer = { ...answer, to: attemptOf(offer) };
+        this.tell(call, 'answer', call.answer);
+    }
+
+    /* They closed the page, perhaps without another word. */
+    left(call) {
+        if (this.call !== call || call.phase === 'over') return;
+        if (call.onAt > 0) this.record(call, { ms: lengthOf(call) });
+        this.over(call, 'ended');
+    }
+
+    changed(call, state) {
+        if (this.call !== call || call.phase === 'over') return;
+        if (state === 'connected' && call.phase !== 'on') {
+            call.onAt ||= performance.now();
+            this.enter(call, 'on');
+        } else if (call.phase === 'on' && (state === 'disconnected' || state === 'failed')) {
+            this.enter(call, 'lost');
+        }
+    }
+
+    // ---- Time ------------------------------------------------------------------------------
+
+    wait() {
+        this.timer = setTimeout(() => {
+            this.beat();
+            if (this.call) this.wait();
+        }, BEAT_MS);
+    }
+
+    beat() {
+        const { call } = this;
+        const now = performance.now();
+        const lasts = now - call.at;
+        const silent = now - call.heardAt;
+        if (call.phase === 'ringing' && lasts > RING_MS) {
+            this.tell(call, 'end');
+            this.over(call, 'unanswered');
+        } else if (call.phase === 'ringing' && silent >= REPEAT_MS) {
+            this.ring(call);
+        } else if (call.phase === 'called' && silent > SILENT_MS) {
+            this.over(call, 'missed');
+        } else if (call.phase === 'joining' && lasts > JOIN_MS) {
+            this.tell(call, 'end');
+            this.record(call, { why: 'lost' });
+            this.over(call, 'unconnected');
+        } else if (call.phase === 'lost' && lasts > LOST_MS) {
+            this.tell(call, 'end');
+            this.record(call, { ms: lengthOf(call, call.at) });
+            this.over(call, 'lost');
+        } else if (call.phase === 'lost' && call.mine && silent >= REPEAT_MS) {
+            this.again(call);
+        } else if (call.phase === 'over' && lasts > OVER_MS) {
+            this.drop(call);
+        }
+    }
+
+    ring(call) {
+        call.heardAt = performance.now();
+        this.tell(call, 'offer', call.offer);
+    }
+
+    async again(call) {
+        call.heardAt = performance.now();
+        try {
+            call.offer = await call.peer.offer(true);
+            if (call.phase === 'lost') this.ring(call);
+        } catch {
+            // It was closed: the call is over.
+        }
+    }
+
+    // ---- Parts -----------------------------------------------------------------------------
+
+    /** @param {Partial<Call>} fields @returns {Call} */
+    begin(fields) {
+        if (this.call) this.drop(this.call); // The last one, over.
+        const now = performance.now();
+        const empty = { dev: '', re: 0, onAt: 0, why: '', offer: null, answer: null, peer: null };
+        this.call = /** @type {Call} */ ({ ...empty, candidates: [], ...fields });
+        this.call.at = this.call.heardAt = now;
+        this.wait();
+        this.client.emit('call');
+        return this.call;
+    }
+
+    /** @param {Call} call @param {Call['phase']} phase */
+    enter(call, phase) {
+        call.phase = phase;
+        call.at = performance.now();
+        this.client.emit('call');
+    }
+
+    /** @param {Call} call @param {string} why */
+    over(call, why) {
+        if (this.call !== call || call.phase === 'over') return;
+        call.peer?.close();
+        call.why = why;
+        if (!call.mine && why !== 'missed') {
+            this.ended.set(`${call.c} ${call.re}`, why);
+            if (this.ended.size > ENDED_MAX) this.ended.delete(this.ended.keys().next().value);
+        }
+        this.enter(call, 'over');
+    }
+
+    drop(call) {
+        clearTimeout(this.timer);
+        call.peer?.close();
+        this.call = null;
+        this.client.emit('call');
+    }
+
+    /** A note to their device, or to all of them while it is not known. */
+    tell({ c, user, dev, re }, k, b = {}) {
+        if (re === 0) return; // Nobody was called yet.
+        const to = dev ? { u: user, dev } : { u: user };
+        this.client.session.tell('note', { c, k, re, to, b });
+    }
+
+    /** My other devices stop ringing. */
+    tellMine({ c, re }) {
+        const to = { u: this.client.me };
+        this.client.session.tell('note', { c, k: 'end', re, to, b: {} });
+    }
+
+    /** How it ended, for the chat. */
+    async record({ c, re }, b) {
+        const event = { c, key: `call ${re}`, k: 'call', re, b };
+        for (let tries = 0; tries < 5; tries++) {
+            try {
+                await this.client.session.request('send', event);
+                return;
+            } catch (refusal) {
+                if (!refusal.lost && !refusal.retry) return; // Nobody may write here any more.
+                await new Promise((resolve) => setTimeout(resolve, refusal.after_ms ?? REPEAT_MS));
+            }
+        }
+    }
+}
+
+/* For how long they talked, in whole milliseconds. */
+const lengthOf = ({ onAt }, end = performance.now()) => Math.round(end - onAt);
+
+/* Why it did not begin: what the browser calls it, or what the server said. */
+function whyOf(error) {
+    return error.name === 'Error' ? error.message : error.name;
+}

@@ -1,0 +1,349 @@
+/* meeting.js -- a group's call, as one device in it: who is there, and a connection to each.
+ *
+ * Who is in it the server tells, each time all of it (PROTOCOL.md, Calls). Whoever came later offers
+ * to those before them, and offers again until they are connected: notes may be lost, and a page may
+ * have been loaded again meanwhile. So each connection has a name of its own, by which both notice
+ * that the other one began anew.
+ *
+ *   'asking' for the microphone -> 'joining' -> 'on' -> 'over'
+ *
+ * It is loaded when somebody joins a call, and shares no code with the page: what it needs of that
+ * comes as kit. Pure but for that. */
+
+const BEAT_MS = 1000;
+const REPEAT_MS = 4000; // An offer, until it is answered.
+const ANEW_MS = 20000; // Without a connection for so long: with a new one.
+const GONE_MS = 12000; // Lost for so long: they are not shown until they are back.
+const EARLY_MAX = 16; // Offers of people of whom the server has not told yet.
+const TRIES_MAX = 6;
+
+/**
+ * @typedef {object} Link - to one of the others
+ * @property {string} user
+ * @property {string} dev
+ * @property {boolean} mine - I offer
+ * @property {'joining' | 'on' | 'lost'} phase
+ * @property {number} at - when the phase began, or the last attempt in it
+ * @property {number} lostAt - 0: it is there, or never was
+ * @property {number} saidAt - when an offer last went
+ * @property {import('./peer.js').Peer | null} peer
+ * @property {string} id - of my end
+ * @property {string} theirs - of their end; '' until it is known
+ * @property {any} offer
+ * @property {any} answer
+ */
+
+const keyOf = (user, dev) => `${user}/${dev}`;
+
+export class Meeting {
+    /**
+     * @param {import('../../js/client.js').Client} client
+     * @param {import('./meeting_bar.js').Kit} kit
+     * @param {string} c
+     * @param {() => void} changed
+     */
+    constructor(client, kit, c, changed) {
+        this.client = client;
+        this.kit = kit;
+        this.c = c;
+        this.changed = changed;
+        /** @type {'asking' | 'joining' | 'on' | 'over'} */
+        this.phase = 'asking';
+        this.why = '';
+        this.re = 0; // The event with which it began.
+        this.ver = 0; // What was last told of it,
+        this.inSince = 0; // and from which on I am in it.
+        this.entering = false;
+        this.onAt = 0;
+        /** @type {MediaStream | null} */
+        this.stream = null;
+        this.servers = [];
+        /** @type {Map<string, Link>} In the order in which they came. */
+        this.links = new Map();
+        /** @type {Map<string, any>} */
+        this.early = new Map();
+        this.timer = 0;
+    }
+
+    /** Come in. @param {boolean} video */
+    async join(video) {
+        const { session, feat } = this.client;
+        try {
+            const stream = await this.kit.openMedia(video);
+            const relays = feat.has('turn') ? session.request('turn', {}) : { servers: [] };
+            const { servers } = await Promise.resolve(relays).catch(() => ({ servers: [] }));
+            if (this.over) {
+                for (const track of stream.getTracks()) track.stop();
+                return;
+            }
+            this.stream = stream;
+            this.servers = servers;
+            this.phase = 'joining';
+            this.changed();
+            this.timer = setInterval(() => this.beat(), BEAT_MS);
+            await this.enter();
+        } catch (error) {
+            this.end(this.whyOf(error));
+        }
+    }
+
+    get over() {
+        return this.phase === 'over';
+    }
+
+    /** Say that I am here: also after each connection to the server. */
+    async enter() {
+        if (this.entering || this.over || this.phase === 'asking') return;
+        this.entering = true;
+        try {
+            const { seq, ver } = await this.ask('call.join');
+            if (this.over) return;
+            this.re = seq;
+            this.inSince = ver;
+            this.told(this.latest);
+        } finally {
+            this.entering = false;
+        }
+    }
+
+    async ask(op) {
+        for (let tries = 1; ; tries++) {
+            try {
+                return await this.client.session.request(op, { c: this.c });
+            } catch (refusal) {
+                const again = refusal.lost || refusal.retry;
+                if (!again || tries === TRIES_MAX || this.over) throw refusal;
+                await new Promise((resolve) => setTimeout(resolve, refusal.after_ms ?? BEAT_MS));
+            }
+        }
+    }
+
+    /** Connected to the server again: for it I may have gone. */
+    back() {
+        this.enter().catch((refusal) => this.refused(refusal));
+    }
+
+    /* A server that does not answer ends no call: we hear each other without it. */
+    refused(refusal) {
+        if (!refusal.lost && !refusal.retry) this.end(this.whyOf(refusal));
+    }
+
+    /* The browser's errors have names, see ends in call_view.js; the server's refusals a text. */
+    whyOf(error) {
+        return error.code > 0 && error.t
+            ? this.kit.whyNot(error)
+            : error.lost
+              ? 'lost'
+              : error.name;
+    }
+
+    leave() {
+        if (this.over) return;
+        if (this.phase !== 'asking')
+            this.client.session.request('call.leave', { c: this.c }).catch(() => {});
+        this.end('ended');
+    }
+
+    end(why) {
+        if (this.over) return;
+        clearInterval(this.timer);
+        for (const link of this.links.values()) link.peer?.close();
+        this.links.clear();
+        for (const track of this.stream?.getTracks() ?? []) track.stop();
+        this.phase = 'over';
+        this.why = why;
+        this.changed();
+    }
+
+    // ---- Who is there ----------------------------------------------------------------------
+
+    /** Who is in the call now. @param {{ver: number, s: number, in: {u: string, d: string}[]}} call */
+    told(call) {
+        this.latest = call ?? this.latest;
+        if (!call || this.over || this.inSince === 0 || call.ver < this.inSince) return;
+        const { me, dev } = this.client;
+        const there = call.in;
+        const at = there.findIndex(({ u }) => u === me);
+        if (at < 0 || there[at].d !== dev) {
+            this.missing(at >= 0);
+            return;
+        }
+        if (this.phase === 'joining') {
+            this.phase = 'on';
+            this.onAt = performance.now();
+        }
+        this.re = call.s;
+        const keys = new Set(there.map(({ u, d }) => keyOf(u, d)));
+        for (const [key, link] of this.links) {
+            if (keys.has(key)) continue;
+            link.peer?.close();
+            this.links.delete(key);
+        }
+        there.forEach(({ u, d }, i) => {
+            if (i !== at && !this.links.has(keyOf(u, d))) this.link(u, d, i < at);
+        });
+        this.changed();
+    }
+
+    /* I am not in it any more: another device of mine took my place, or the server lost me; or I am
+     * no member any more, and it says so. */
+    missing(elsewhere) {
+        if (elsewhere) this.end('elsewhere');
+        else if (!this.entering) this.back();
+    }
+
+    link(user, dev, mine) {
+        const now = performance.now();
+        /** @type {Link} */
+        const link = { user, dev, mine, phase: 'joining', at: now, lostAt: 0, saidAt: now, peer: null, id: '', theirs: '', offer: null, answer: null }; // prettier-ignore
+        const key = keyOf(user, dev);
+        this.links.set(key, link);
+        const offer = this.early.get(key);
+        this.early.delete(key);
+        if (mine) this.attempt(link, () => this.offer(link));
+        else if (offer) this.attempt(link, () => this.offered(link, offer));
+    }
+
+    /** Those who are to be seen. */
+    get others() {
+        const now = performance.now();
+        const here = ({ lostAt }) => lostAt === 0 || now - lostAt < GONE_MS;
+        return [...this.links.values()].filter(here);
+    }
+
+    // ---- Connections -----------------------------------------------------------------------
+
+    /* What fails is begun anew by the next offer. */
+    attempt(link, act) {
+        act().catch(() => {
+            link.peer?.close();
+            Object.assign(link, { peer: null, id: '', offer: null, answer: null, at: -Infinity });
+        });
+    }
+
+    begin(link) {
+        link.peer?.close();
+        const id = this.kit.randomId();
+        link.id = id;
+        link.theirs = '';
+        const mine = () => !this.over && link.id === id;
+        link.peer = this.kit.makePeer(this.servers, this.stream, {
+            candidate: (candidate) => mine() && this.say(link, 'ice', candidate),
+            state: (state) => mine() && this.connected(link, state),
+            picture: () => this.changed(),
+            closed: () => mine() && this.lost(link),
+        });
+    }
+
+    connected(link, state) {
+        if (state === 'connected') {
+            link.phase = 'on';
+            link.lostAt = 0;
+            this.changed();
+        } else if (state === 'disconnected' || state === 'failed') {
+            this.lost(link);
+        }
+    }
+
+    lost(link) {
+        if (link.phase !== 'on') return;
+        link.phase = 'lost';
+        link.at = link.lostAt = performance.now();
+        this.changed();
+    }
+
+    async offer(link, again = false) {
+        if (!again) this.begin(link);
+        link.saidAt = performance.now();
+        const { id, peer } = link;
+        const offer = await peer.offer(again);
+        if (link.id !== id) return;
+        link.offer = { ...offer, end: id };
+        this.say(link, 'offer', link.offer);
+    }
+
+    async offered(link, offer) {
+        const { attemptOf } = this.kit;
+        if (link.offer && attemptOf(link.offer) === attemptOf(offer)) {
+            if (link.answer) this.say(link, 'answer', link.answer); // It was lost.
+            return;
+        }
+        link.offer = offer;
+        link.answer = null;
+        if (!link.peer || link.theirs !== offer.end) this.begin(link);
+        link.theirs = offer.end;
+        const { id, peer } = link;
+        const answer = await peer.answer(offer);
+        if (link.id !== id || link.offer !== offer) return;
+        link.answer = { ...answer, to: attemptOf(offer), end: id };
+        this.say(link, 'answer', link.answer);
+    }
+
+    async answered(link, answer) {
+        if (!link.offer || answer.to !== this.kit.attemptOf(link.offer)) return;
+        if (link.theirs !== '' && link.theirs !== answer.end) {
+            await this.offer(link); // Their page was loaded again.
+            return;
+        }
+        link.theirs = answer.end;
+        await link.peer.accept(answer);
+    }
+
+    /** A note of this call. @param {any} note */
+    heard({ c, u, d, k, re, b }) {
+        if (this.over || c !== this.c || re !== this.re || !b) return;
+        const key = keyOf(u, d);
+        const link = this.links.get(key);
+        if (!link && k === 'offer' && this.early.size < EARLY_MAX) this.early.set(key, b);
+        if (!link) return;
+        if (k === 'offer' && !link.mine) this.attempt(link, () => this.offered(link, b));
+        else if (k === 'answer' && link.mine) this.attempt(link, () => this.answered(link, b));
+        else if (k === 'ice') link.peer?.add(b);
+    }
+
+    say({ user, dev }, k, b) {
+        const to = { u: user, dev };
+        this.client.session.tell('note', { c: this.c, k, re: this.re, to, b });
+    }
+
+    beat() {
+        const now = performance.now();
+        for (const link of this.links.values()) {
+            if (link.phase === 'on' || !link.mine || now - link.saidAt < REPEAT_MS) continue;
+            link.saidAt = now;
+            if (now - link.at >= ANEW_MS) {
+                link.at = now;
+                this.attempt(link, () => this.offer(link));
+            } else if (link.phase === 'lost') {
+                this.attempt(link, () => this.offer(link, true));
+            } else if (link.offer) {
+                this.say(link, 'offer', link.offer);
+            }
+        }
+        this.changed();
+    }
+
+    // ---- Microphone and picture ------------------------------------------------------------
+
+    get muted() {
+        return !this.stream?.getAudioTracks()[0]?.enabled;
+    }
+
+    mute(muted) {
+        for (const track of this.stream.getAudioTracks()) track.enabled = !muted;
+        this.changed();
+    }
+
+    /** What I show: '' for nothing, 'camera' or 'screen'. */
+    get shows() {
+        return this.kit.shownOf(this.stream);
+    }
+
+    /** @param {'' | 'camera' | 'screen'} what */
+    async show(what) {
+        await this.kit.changePicture(this.stream, what, () => this.show(''));
+        if (this.over) for (const track of this.stream.getTracks()) track.stop();
+        await Promise.all([...this.links.values()].map(({ peer }) => peer?.showPicture()));
+        this.changed();
+    }
+}

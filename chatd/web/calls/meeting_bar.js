@@ -1,0 +1,142 @@
+/* meeting_bar.js -- calls of groups, as far as every page has to do with them: that one is on, and the
+ * way into it.
+ *
+ * The call itself, meeting.js and meeting_view.js, is loaded when somebody first joins one. That script
+ * must share no other with the page's, which is one: it gets what it needs as KIT. */
+
+import { listNames, randomId } from '../../js/base/ids.js';
+import { whyClosed } from '../composer/composer.js';
+import { t, tn } from '../i18n/i18n.js';
+import { notify } from '../notifications/desktop.js';
+import { avatar } from '../ui/avatar.js';
+import { toast } from '../ui/dialogs.js';
+import { arrange, h, icon, iconButton, setText } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+import { duration } from '../ui/time.js';
+import { ends, secure } from './call_view.js';
+import { attemptOf, canCall, canShare, changePicture, openMedia, Peer, shownOf } from './peer.js';
+
+/** @type {(...args: [RTCIceServer[], MediaStream, any]) => Peer} */
+const makePeer = (servers, stream, on) => new Peer(servers, stream, on, true);
+
+const KIT = {
+    ...{ t, tn, arrange, h, icon, iconButton, setText, avatar, duration, toast, ends },
+    ...{ randomId, attemptOf, canShare, changePicture, openMedia, makePeer, shownOf, whyNot },
+};
+/** @typedef {typeof KIT} Kit */
+
+const ASKED_MAX = 20; // Calls of which we ask whether they are still on.
+
+export class Meet {
+    /** @param {import('../app/app.js').App} app */
+    constructor(app) {
+        this.app = app;
+        /** @type {import('./meeting_view.js').MeetingView | null} */
+        this.view = null;
+        this.online = false;
+        /** @type {Map<string, number>} With which event the last call of a chat began. */
+        this.begun = new Map();
+        this.text = h('span.pin-text', { dir: 'auto' });
+        this.way = h('span.call-join', {}, t('Join'));
+        this.bar = h(
+            'button.call-on',
+            { type: 'button', hidden: true, onclick: () => this.join(app.active.c, false) },
+            icon('phone'),
+            this.text,
+            this.way,
+        );
+    }
+
+    get able() {
+        return this.app.client.feat.has('call.join');
+    }
+
+    /** The call that I am in, or null. */
+    get meeting() {
+        return this.view?.meeting ?? null;
+    }
+
+    /** Who is in the call of chat c. @param {string} c @returns {{u: string, d: string}[]} */
+    there(c) {
+        return this.app.client.inbox.rows.get(c)?.call?.in ?? [];
+    }
+
+    /** @param {string} c @param {boolean} video */
+    async join(c, video) {
+        const { app } = this;
+        if (!canCall()) {
+            toast(secure());
+            return;
+        }
+        app.calls.hangUp();
+        try {
+            const { openView } = await import('./meeting_view.js');
+            this.view ??= openView(app, KIT);
+        } catch {
+            toast(t('The connection was lost.'));
+            return;
+        }
+        this.view.join(c, video);
+    }
+
+    leave() {
+        this.meeting?.leave();
+    }
+
+    /** @param {string} what @param {any} detail - as client.subscribe() tells them */
+    told(what, detail) {
+        const { client } = this.app;
+        const { meeting } = this;
+        if (what === 'meeting' && detail.c === meeting?.c) meeting.told(detail);
+        else if (what === 'meeting') this.announce(detail);
+        if (what === 'inbox' && meeting && client.inboxLoaded) this.look(meeting);
+        if (what !== 'state' || client.session.online === this.online) return;
+        this.online = client.session.online;
+        if (!this.online) return;
+        meeting?.back();
+        this.ask();
+    }
+
+    /* Who is no member any more is in no call; and what the list tells counts as what is pushed. */
+    look(meeting) {
+        const row = this.app.client.inbox.rows.get(meeting.c);
+        if (row) meeting.told(row.call);
+        else meeting.end(whyNot({ code: 404, t: 'NOCHAT' }));
+    }
+
+    /* Somebody began a call: it rings nowhere, but who wants to hear of messages hears of it. */
+    announce({ c, s, in: there }) {
+        const { app } = this;
+        const { client } = app;
+        const [{ u } = { u: client.me }] = there;
+        const known = this.begun.get(c) === s || there.length > 1;
+        this.begun.set(c, s);
+        if (known || u === client.me) return;
+        const text = t('{who} called', { who: client.people.name(u) });
+        if (c === app.active?.c) app.say(text);
+        if (!app.quiet(c)) notify(c, client.title(c) ?? '', text, client.store, () => app.go(c));
+    }
+
+    /* Nobody may have seen how a call ended: that is noticed when the chat is looked at. One in which
+     * this device was is over for it, since the page was loaded again. */
+    ask() {
+        const { client } = this.app;
+        const on = [...client.inbox.rows.keys()].filter((c) => this.there(c).length > 0);
+        for (const c of on.slice(0, ASKED_MAX)) {
+            const here = this.there(c).some(({ u, d }) => u === client.me && d === client.dev);
+            const op = here && this.meeting?.c !== c ? 'call.leave' : 'chat.get';
+            client.session.request(op, { c }).catch(() => {});
+        }
+    }
+
+    /* The way in, above the messages of a chat whose call is on. */
+    draw() {
+        const { client, active } = this.app;
+        const there = active ? this.there(active.c) : [];
+        this.bar.hidden = there.length === 0 || this.meeting?.c === active.c || !this.able;
+        if (this.bar.hidden) return;
+        this.bar.disabled = this.way.hidden = whyClosed(active) !== '';
+        const names = listNames(there.map(({ u }) => client.people.name(u)));
+        setText(this.text, tn('{names} is in a call', '{names} are in a call', there.length, { names })); // prettier-ignore
+    }
+}

@@ -1,0 +1,63 @@
+/* ringtone.js -- the sound of a call: loud for who is called, in one tab alone; faint for who calls. */
+
+const EVERY_MS = 3000;
+const TONES_HZ = [660, 880];
+const TONE_S = 0.35;
+
+export class Ring {
+    constructor() {
+        this.timer = 0;
+        /** @type {AudioContext | undefined} */
+        this.sound = undefined;
+        this.stop = () => {}; // Lets another tab ring.
+    }
+
+    /** @param {boolean} on @param {boolean} loud */
+    set(on, loud) {
+        clearInterval(this.timer);
+        this.stop();
+        this.stop = () => {};
+        if (!on) return;
+        if (loud && navigator.locks) this.alone(() => this.begin(loud));
+        else this.begin(loud);
+    }
+
+    /* Whoever has the lock rings; it ends with the ringing. */
+    alone(begin) {
+        let stopped = false;
+        let end = () => {};
+        this.stop = () => {
+            stopped = true;
+            end();
+        };
+        navigator.locks.request('parley ring', { ifAvailable: true }, (lock) => {
+            if (!lock || stopped) return null;
+            begin();
+            return new Promise((resolve) => (end = () => resolve(null)));
+        });
+    }
+
+    begin(loud) {
+        this.sound ??= new AudioContext(); // It stays silent until the person touched the page.
+        this.play(loud);
+        this.timer = setInterval(() => this.play(loud), EVERY_MS);
+    }
+
+    play(loud) {
+        const { sound } = this;
+        if (sound.state === 'suspended') sound.resume().catch(() => {});
+        if (sound.state !== 'running') return; // Or all of it would come at once later.
+        TONES_HZ.forEach((frequency, at) => {
+            const start = sound.currentTime + at * TONE_S;
+            const tone = new OscillatorNode(sound, { frequency });
+            const volume = new GainNode(sound, { gain: 0 });
+            const most = loud ? 0.25 : 0.03;
+            volume.gain.setValueAtTime(0, start);
+            volume.gain.linearRampToValueAtTime(most, start + 0.02);
+            volume.gain.linearRampToValueAtTime(0, start + TONE_S);
+            tone.connect(volume).connect(sound.destination);
+            tone.start(start);
+            tone.stop(start + TONE_S);
+        });
+    }
+}

@@ -1,0 +1,87 @@
+/* chat_menu.js -- what one can do with a chat for oneself alone: pin, mute, hide, mark; and the
+ * way to what is pinned there. */
+
+import { filesDialog } from '../files/files_dialog.js';
+import { t } from '../i18n/i18n.js';
+import { searchDialog } from '../search/search.js';
+import { toast } from '../ui/dialogs.js';
+import { whyNot } from '../ui/errors.js';
+import { showMenu } from '../ui/menu.js';
+import { pauses } from '../ui/time.js';
+import { pinsDialog } from './pins.js';
+
+/**
+ * @param {import('../app/app.js').App} app
+ * @param {string} c
+ * @param {Event} event
+ */
+export function chatMenu(app, c, event) {
+    const { client } = app;
+    const row = client.inbox.rows.get(c);
+    if (!row || !client.feat.has('chat.mine')) return;
+    const set = (fields) => () => change(client, c, fields);
+    const away = (fields) => () => {
+        if (app.active?.c === c) app.close();
+        change(client, c, fields);
+    };
+    const muted = client.inbox.muted(row, client.now());
+    const unread = row.unread > 0 || row.unseen || row.threads > 0;
+    const readAll = () => {
+        client.readAll(c);
+        client.threads.readAll(c).catch((refusal) => toast(whyNot(refusal)));
+    };
+    showMenu(client.title(c) ?? t('Chat'), event, [
+        { label: row.pin ? t('Unpin') : t('Pin to the top'), act: set({ pin: !row.pin }) },
+        muted
+            ? { label: t('Unmute'), act: set({ mute: false }) }
+            : { label: t('Mute\u2026'), act: (chosen) => muteMenu(client, c, chosen) },
+        ...(client.feat.has('push')
+            ? [{ label: t('Notify me of\u2026'), act: (chosen) => ruleMenu(client, row, chosen) }]
+            : []),
+        unread
+            ? { label: t('Mark as read'), act: readAll }
+            : { label: t('Mark as unread'), act: away({ unseen: true }) },
+        ...(client.feat.has('find')
+            ? [{ label: t('Search in this chat'), act: () => searchDialog(app, c) }]
+            : []),
+        ...(client.feat.has('pins')
+            ? [{ label: t('Pinned messages'), act: () => pinsDialog(app, c) }]
+            : []),
+        ...(client.uploads.able
+            ? [{ label: t('Pictures and files'), act: () => filesDialog(app, c) }]
+            : []),
+        { label: t('Hide until the next message'), act: away({ hide: true }) },
+    ]);
+}
+
+function muteMenu(client, c, event) {
+    const mute = (value) => () => change(client, c, { mute: value });
+    const labels = [t('For an hour'), t('For 8 hours'), t('Until tomorrow morning')];
+    const items = pauses(client.now(), labels).map(({ label, until }) => ({
+        label,
+        act: mute(until),
+    }));
+    showMenu(t('Mute'), event, [...items, { label: t('Until I unmute it'), act: mute(true) }]);
+}
+
+function ruleMenu(client, { c, rule: now = 'default' }, event) {
+    const rules = [
+        ['default', t('As in my settings')],
+        ['all', t('All messages')],
+        ['mentions', t('Mentions')],
+        ['nothing', t('Nothing')],
+    ];
+    const items = rules.map(([rule, label]) => ({
+        label: rule === now ? `\u2713 ${label}` : label,
+        act: () => change(client, c, { rule }),
+    }));
+    showMenu(t('Notifications'), event, items);
+}
+
+async function change(client, c, fields) {
+    try {
+        await client.setMine(c, fields);
+    } catch (refusal) {
+        toast(whyNot(refusal));
+    }
+}

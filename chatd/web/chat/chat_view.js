@@ -1,0 +1,308 @@
+/* chat_view.js -- the open chat: its head, its messages, the way back to the latest, the composer. */
+
+import { isDirect, listNames, peerOf } from '../../js/base/ids.js';
+import { callMenu } from '../calls/call_view.js';
+import { Composer, whyClosed } from '../composer/composer.js';
+import { t, tn } from '../i18n/i18n.js';
+import { MessagesView } from '../messages/message_list.js';
+import { rowsOf } from '../messages/rows.js';
+import { avatar } from '../ui/avatar.js';
+import { h, icon, iconButton, setText } from '../ui/dom.js';
+import { dayName } from '../ui/time.js';
+import { presenceOf, presenceText } from '../users/presence.js';
+import { chatMenu } from './chat_menu.js';
+import { troubleText } from './connection_status.js';
+import { PinBar } from './pin_bar.js';
+
+const DAY_PX = 40; // Of the screen's top, where the day stands.
+const DAY_MS = 1500; // It is shown while one scrolls, and so much longer.
+const MOVED_MS = 200;
+
+export class ThreadView {
+    constructor(app) {
+        this.app = app;
+        this.one = null;
+        this.changed = true; // The rows are to be drawn again.
+        this.today = ''; // The day they were drawn on.
+        this.unreadFrom = 0; // First seq under the line "New messages".
+        this.seenTo = 0; // Last seq that was on the screen's end.
+        /** @type {WeakMap<object, import('../messages/message_list.js').Place | null>} */
+        this.places = new WeakMap(); // Where conversations were left.
+        this.makeHead();
+        this.pins = new PinBar(app);
+        this.note = h('div.thread-note');
+        this.composer = new Composer(app);
+        const { composer } = this;
+        const moved = () => this.moved();
+        this.messages = new MessagesView(app, { label: t('Messages'), composer, moved }, this.note);
+        this.day = h('div.floating-day', { 'aria-hidden': 'true' }, h('span'));
+        this.dayTimer = this.movedTimer = 0;
+        this.messages.root.addEventListener('scroll', () => this.showDay());
+        this.count = h('span.badge');
+        this.jump = h(
+            'button.jump',
+            {
+                type: 'button',
+                title: t('Jump to latest'),
+                hidden: true,
+                onclick: () => this.toEnd(),
+            },
+            icon('down'),
+            h('span.unseen', {}, t('Jump to latest')),
+            this.count,
+        );
+        this.typing = h('div.typing-line', { 'aria-live': 'polite' });
+        this.pane = h(
+            'div.thread-pane',
+            { hidden: true },
+            this.head,
+            app.meet.bar,
+            this.pins.root,
+            h('div.messages-box', {}, this.messages.root, this.day, this.jump),
+            this.typing,
+            this.composer.root,
+        );
+        this.empty = h(
+            'div.nothing',
+            {},
+            icon('bubble'),
+            h('p', {}, t('Choose a chat, or start a new one.')),
+        );
+        this.root = h('main.thread', {}, this.pane, this.empty);
+        composer.tray.listen(this.pane, () => composer.takesFiles);
+        new ResizeObserver(() => this.composer.grow()).observe(this.messages.root);
+    }
+
+    makeHead() {
+        const { app } = this;
+        this.face = h('span.face');
+        this.title = h('h1.bar-title', { dir: 'auto' });
+        this.sub = h('div.bar-sub');
+        this.infoButton = iconButton('people', t('Members'), () => app.toggleDetails());
+        this.aboutButton = iconButton('info', t('About this person'), () => app.toggleDetails());
+        this.callButton = iconButton('phone', t('Call'), (event) =>
+            callMenu(event, (video) => this.call(video)),
+        );
+        this.more = iconButton('more', t('More'), (event) => chatMenu(app, this.one.c, event));
+        this.head = h(
+            'header.bar',
+            {},
+            iconButton('back', t('Back to the chats'), () => app.back(), 'back'),
+            this.face,
+            h('div.bar-text', {}, this.title, this.sub),
+            this.callButton,
+            this.infoButton,
+            this.aboutButton,
+            this.more,
+        );
+    }
+
+    /** @param {boolean} video */
+    call(video) {
+        const { calls, client, meet } = this.app;
+        const { c } = this.one;
+        if (isDirect(c)) calls.start(c, peerOf(c, client.me), video);
+        else meet.join(c, video);
+    }
+
+    show(one) {
+        if (this.one) this.places.set(this.one, this.messages.place);
+        this.one = one;
+        const place = one ? (this.places.get(one) ?? null) : null;
+        this.messages.show(one?.past ?? null, place);
+        this.drawn = ''; // The face in the head.
+        this.changed = true;
+        this.seenTo = 0;
+        const row = one ? this.app.client.inbox.rows.get(one.c) : null;
+        this.unreadFrom = row?.unread > 0 ? (row.read ?? 0) + 1 : 0;
+        this.toUnread = this.unreadFrom > 0 && place === null;
+        this.composer.show(one);
+        this.pins.show(one);
+    }
+
+    focus() {
+        this.composer.focus();
+    }
+
+    draw() {
+        this.pane.hidden = this.one === null;
+        this.empty.hidden = this.one !== null;
+        if (!this.one) return;
+        this.drawHead();
+        if (this.changed || this.today !== this.dayNow()) this.drawRows();
+        this.drawEnd();
+        this.drawTyping();
+        this.composer.draw();
+    }
+
+    get atEnd() {
+        return this.messages.atEnd;
+    }
+
+    /* The last seq on the screen: what may be marked as read. */
+    get seen() {
+        return this.atEnd ? this.one.chat.last : this.messages.seen;
+    }
+
+    drawHead() {
+        const { c } = this.one;
+        const face = this.app.face(c);
+        if (this.drawn !== JSON.stringify(face)) {
+            this.drawn = JSON.stringify(face);
+            this.face.replaceChildren(avatar(face));
+            setText(this.title, face.name);
+        }
+        this.infoButton.hidden = !face.group;
+        const { client } = this.app;
+        this.more.hidden = !client.feat.has('chat.mine') || !client.inbox.rows.has(c);
+        this.aboutButton.hidden = face.group || face.id === client.me;
+        const { calls, meet } = this.app;
+        const sure = client.session.trouble === '';
+        const able = face.group ? meet.able && meet.there(c).length === 0 : calls.able;
+        const callable = sure && able && !calls.busy && whyClosed(this.one) === '';
+        this.callButton.hidden = !callable || (!face.group && this.aboutButton.hidden);
+        const peer = isDirect(c) ? peerOf(c, client.me) : client.me;
+        const there = presenceOf(client, peer).state === 'online';
+        setText(this.sub, this.subtitle());
+        this.sub.classList.toggle('is-online', sure && there);
+    }
+
+    subtitle() {
+        const { client } = this.app;
+        const trouble = troubleText(client.session);
+        if (trouble) return trouble;
+        if (isDirect(this.one.c)) {
+            const peer = peerOf(this.one.c, client.me);
+            if (peer === client.me) return '';
+            client.people.look(peer);
+            const { status } = client.people.of(peer);
+            return [presenceText(client, peer), status].filter(Boolean).join(' \u00b7 ');
+        }
+        const { members } = this.one;
+        if (!members) return '';
+        const online = members.filter(({ u }) => client.presence.get(u)?.on && u !== client.me);
+        const count = tn('{n} member', '{n} members', members.length);
+        return online.length > 0 ? `${count}, ${t('{n} online', { n: online.length })}` : count;
+    }
+
+    /* The rows name days by what today is. */
+    dayNow() {
+        return new Date(this.app.client.now()).toDateString();
+    }
+
+    drawRows() {
+        this.changed = false;
+        const waiting = this.one.outbox.items.filter(({ k, th }) => k === 'msg' && !th);
+        const [mine] = waiting.sort((a, b) => b.at - a.at); // The last may be one with files.
+        if (mine && mine.key !== this.lastMine) {
+            this.lastMine = mine.key;
+            this.unreadFrom = 0; // Whoever writes wants to see it, and has seen the rest.
+            this.toEnd();
+        }
+        this.today = this.dayNow();
+        const { client } = this.app;
+        const rows = rowsOf(this.one.past.view, {
+            me: client.me,
+            dev: client.dev,
+            unreadFrom: this.unreadFrom,
+            faceOf: (user) => client.people.face(user),
+            calls: (s) => this.app.calls.lives(this.one.c, s),
+        });
+        this.drawNote(rows.length);
+        this.pins.draw();
+        this.messages.draw(rows);
+        if (!this.toUnread || !this.loaded) return;
+        this.toUnread = false;
+        this.messages.go(this.unreadFrom); // An opened chat with news begins at the first of it.
+    }
+
+    drawNote(count) {
+        const { phase, loading, chat } = this.one;
+        let text = '';
+        if (loading) text = t('Loading\u2026');
+        else if (phase === 'gone' && count === 0) text = t('You are not a member of this chat.');
+        else if (count === 0 && (phase === 'absent' || (phase === 'open' && chat.whole)))
+            text = t('No messages yet. Say hello.');
+        else if (count === 0) text = t('Loading\u2026');
+        setText(this.note, text);
+        this.note.classList.toggle('alone', count === 0);
+    }
+
+    get loaded() {
+        const { phase, loading, chat } = this.one;
+        return phase === 'open' && !loading && chat.events.length > 0;
+    }
+
+    /* Whether what is on the screen is what one came for, and may count as read. */
+    get settled() {
+        return this.loaded && !this.toUnread && !this.messages.going;
+    }
+
+    drawEnd() {
+        if (this.settled) this.seenTo = Math.max(this.seenTo, this.seen);
+        this.jump.hidden = this.atEnd;
+        const below = this.below();
+        setText(this.count, below > 99 ? '99+' : String(below));
+        this.count.hidden = below === 0;
+    }
+
+    /* How many messages of others came behind what was seen. */
+    below() {
+        const { chat, c } = this.one;
+        const { client } = this.app;
+        if (this.atEnd) return 0;
+        if (this.seenTo + 1 < chat.lo) return client.inbox.rows.get(c)?.unread ?? 0;
+        const isNews = ({ s, k, th, u }) =>
+            s > this.seenTo && k === 'msg' && !th && u !== client.me;
+        return chat.events.filter(isNews).length;
+    }
+
+    drawTyping() {
+        const { people } = this.app.client;
+        const typists = this.one.chat.typists(performance.now()).map((user) => people.name(user));
+        const names = listNames(typists);
+        let text = '';
+        if (typists.length > 0 && isDirect(this.one.c)) text = t('typing');
+        else if (typists.length > 0)
+            text = tn('{names} is typing', '{names} are typing', typists.length, { names });
+        if (this.typingText === text) return;
+        this.typingText = text;
+        const dots = text
+            ? h('span.dots', { 'aria-hidden': 'true' }, h('i'), h('i'), h('i'))
+            : null;
+        this.typing.replaceChildren(...(text ? [dots, h('span', {}, text)] : []));
+    }
+
+    /* Somebody scrolled: tell what was read now and then, not each time. */
+    moved() {
+        this.drawEnd();
+        this.movedTimer ||= setTimeout(() => {
+            this.movedTimer = 0;
+            this.app.schedule();
+        }, MOVED_MS);
+    }
+
+    /* The day of what stands on top, unless its own line is there. */
+    showDay() {
+        const row = this.messages.below(DAY_PX);
+        const shown = row !== undefined && row.kind !== 'day' && row.ts !== undefined;
+        if (shown) setText(this.day.firstChild, dayName(row.ts, this.app.client.now()));
+        this.day.classList.toggle('is-shown', shown);
+        clearTimeout(this.dayTimer);
+        this.dayTimer = setTimeout(() => this.day.classList.remove('is-shown'), DAY_MS);
+    }
+
+    /** Go to a message of this chat, wherever it is. @param {number} s */
+    goTo(s) {
+        this.toUnread = false;
+        this.messages.goTo(s);
+    }
+
+    toEnd() {
+        this.toUnread = false;
+        this.one.past.clear();
+        this.messages.place = null;
+        this.changed = true;
+        this.app.schedule();
+    }
+}

@@ -1,0 +1,60 @@
+/* pin_bar.js -- above the messages: what was pinned last, and the way to it. */
+
+import { t } from '../i18n/i18n.js';
+import { excerptOf, textOf } from '../messages/rows.js';
+import { h, icon, iconButton, setText } from '../ui/dom.js';
+import { pinsDialog } from './pins.js';
+
+const TEXT_MAX = 200;
+
+export class PinBar {
+    /** @param {import('../app/app.js').App} app */
+    constructor(app) {
+        this.app = app;
+        /** @type {import('../../js/chats/conversation.js').Conversation | null} */
+        this.one = null;
+        this.asOf = -1; // The event that may have changed the pins last; -1: they were not asked for.
+        this.text = h('span.pin-text', { dir: 'auto' });
+        const go = () => this.app.thread.goTo(this.s);
+        const label = { type: 'button', title: t('Go to the pinned message'), onclick: go };
+        const all = () => pinsDialog(app, this.one.c);
+        this.all = iconButton('more', t('Pinned messages'), all);
+        this.root = h('div.pin-bar', { hidden: true }, h('button', label, icon('pin'), this.text));
+        this.root.append(this.all);
+    }
+
+    /** @param {import('../../js/chats/conversation.js').Conversation | null} one */
+    show(one) {
+        this.one = one;
+        this.asOf = -1;
+        this.root.hidden = true;
+    }
+
+    /* Ask again when a message was pinned, edited or deleted. */
+    draw() {
+        const { one, app } = this;
+        if (one.phase !== 'open' || !app.client.session.online || !app.client.feat.has('pins'))
+            return;
+        const changes = ({ k }) => k === 'pin' || k === 'del' || k === 'edit';
+        const asOf = one.chat.events.findLast(changes)?.s ?? 0;
+        if (asOf !== this.asOf) this.load(one, asOf);
+        this.asOf = asOf;
+    }
+
+    async load(one, asOf) {
+        const { client } = this.app;
+        try {
+            const { pins } = await client.session.request('pins', { c: one.c });
+            const [pin] = pins;
+            const message = pin ? await client.threads.message(one.c, pin.s) : null;
+            if (this.one !== one || this.asOf !== asOf) return;
+            this.s = pin?.s;
+            const text = message ? textOf(message.b, message.media) : '';
+            setText(this.text, excerptOf(text, TEXT_MAX));
+            this.all.hidden = pins.length < 2;
+            this.root.hidden = message === null;
+        } catch {
+            if (this.asOf === asOf) this.asOf = -1; // The next drawing asks again.
+        }
+    }
+}

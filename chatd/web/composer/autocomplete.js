@@ -1,0 +1,146 @@
+/* autocomplete.js -- proposals for the word at the cursor, while one writes: people after an @, emoji
+ * after a colon.
+ *
+ * What is asked for may come late, and in parts: only what fits to the word that stands there now is
+ * shown. The focus stays where one writes. */
+
+import { randomId } from '../../js/base/ids.js';
+import { composes } from '../settings/shortcuts.js';
+import { h } from '../ui/dom.js';
+import { replace } from './text_editing.js';
+
+const BEFORE_MAX = 80; // Letters before the cursor that may belong to the word.
+
+/**
+ * @typedef {object} Proposal
+ * @property {string} text - what stands there when it is chosen
+ * @property {(Node | string)[]} label
+ * @property {() => void} [chosen]
+ *
+ * @typedef {object} Source
+ * @property {RegExp} pattern - of the word up to the cursor; its first group is what one looks for
+ * @property {(wanted: string, show: Show) => void} find
+ *
+ * @typedef {(found: Proposal[], certain?: boolean) => void} Show - as often as there is more; certain:
+ *     the first one is what was typed, and takes its place
+ */
+
+export class Completion {
+    /**
+     * @param {HTMLTextAreaElement} area
+     * @param {string} label
+     * @param {Source[]} sources
+     */
+    constructor(area, label, sources) {
+        this.area = area;
+        this.sources = sources;
+        /** @type {{from: number, to: number} | null} The word for which something was asked. */
+        this.word = null;
+        /** @type {Proposal[]} */
+        this.found = [];
+        this.at = 0; // Of them.
+        const id = `completion-${randomId(4)}`;
+        this.root = h('ul.names.completion', {
+            id,
+            role: 'listbox',
+            'aria-label': label,
+            hidden: true,
+            onpointerdown: (event) => event.preventDefault(), // The focus stays.
+        });
+        area.setAttribute('aria-autocomplete', 'list');
+        area.setAttribute('aria-controls', id);
+        area.addEventListener('blur', () => this.close());
+        for (const what of ['keyup', 'pointerup'])
+            area.addEventListener(what, () => this.word && this.moved() && this.update());
+    }
+
+    /* The cursor went away from the word. */
+    moved() {
+        const { selectionStart, selectionEnd } = this.area;
+        return selectionStart !== this.word.to || selectionEnd !== this.word.to;
+    }
+
+    /** The text has changed, or the cursor has moved. */
+    update() {
+        const { value, selectionStart: to, selectionEnd } = this.area;
+        const before = value.slice(Math.max(0, to - BEFORE_MAX), to);
+        const matches = this.sources.map(({ pattern, find }) => ({
+            find,
+            match: pattern.exec(before),
+        }));
+        const code = value.slice(0, to).split('`').length % 2 === 0; // An @ is something else there.
+        // Of '@Bob is here :smi' the emoji: it is nearer.
+        const [near] = matches
+            .filter(({ match }) => match && to === selectionEnd && !code)
+            .sort((a, b) => b.match.index - a.match.index);
+        if (!near) {
+            this.close();
+            return;
+        }
+        const word = { from: to - near.match[0].length, to };
+        if (this.word?.from !== word.from) this.close();
+        this.word = word;
+        near.find(near.match[1], (found, certain) => {
+            if (this.word === word) this.show(found, certain);
+        });
+    }
+
+    close() {
+        this.word = null;
+        this.show([]);
+    }
+
+    /** @param {Proposal[]} found */
+    show(found, certain = false) {
+        const before = this.found[this.at]?.text;
+        this.found = found;
+        if (certain && found.length > 0) {
+            this.choose(found[0], '');
+            return;
+        }
+        const line = (one, at) =>
+            h(
+                'li',
+                { role: 'option', id: `${this.root.id}-${at}`, onclick: () => this.choose(one) },
+                ...one.label,
+            );
+        this.root.replaceChildren(...found.map(line));
+        this.root.hidden = found.length === 0;
+        const same = this.at > 0 ? found.findIndex(({ text }) => text === before) : 0;
+        this.mark(Math.max(0, same));
+    }
+
+    /** @param {number} at */
+    mark(at) {
+        this.at = at;
+        const lines = [...this.root.children];
+        lines.forEach((line, i) => line.setAttribute('aria-selected', String(i === at)));
+        lines[at]?.scrollIntoView({ block: 'nearest' });
+        if (lines[at]) this.area.setAttribute('aria-activedescendant', lines[at].id);
+        else this.area.removeAttribute('aria-activedescendant');
+    }
+
+    /** @param {KeyboardEvent} event @returns {boolean} whether it was for the proposals */
+    key(event) {
+        const { at, found } = this;
+        const { key, shiftKey, altKey, ctrlKey, metaKey } = event;
+        if (found.length === 0 || composes(event) || shiftKey || altKey || ctrlKey || metaKey)
+            return false;
+        if (key === 'ArrowDown') this.mark((at + 1) % found.length);
+        else if (key === 'ArrowUp') this.mark((at + found.length - 1) % found.length);
+        else if (key === 'Enter' || key === 'Tab') this.choose(found[at]);
+        else if (key === 'Escape') this.close();
+        else return false;
+        event.preventDefault();
+        return true;
+    }
+
+    /** @param {Proposal} one @param {string} behind - it, unless a space is there */
+    choose({ text, chosen }, behind = ' ') {
+        const { from, to } = this.word;
+        const apart = /^\s/.test(this.area.value.slice(to));
+        this.close();
+        chosen?.();
+        replace(this.area, from, to, apart ? text : text + behind);
+    }
+}

@@ -1,0 +1,88 @@
+/* commands.js -- slash commands where one writes: `/deploy web` asks a server, and its answer stands
+ * above the field, for whoever asked alone. `//deploy` and `/a/path` are text. */
+
+import { t } from '../i18n/i18n.js';
+import { textNodes } from '../markdown/render.js';
+import { toast } from '../ui/dialogs.js';
+import { h, iconButton } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+
+const COMMAND = /^\/([a-z][a-z0-9_-]{0,31})(?:\s+([^]*))?$/;
+
+/**
+ * What a text asks for: {name, text} of a command; null when it is a message.
+ * @param {string} typed
+ */
+export function commandOf(typed) {
+    const [whole, name, text = ''] = COMMAND.exec(typed) ?? [];
+    return whole === undefined ? null : { name, text };
+}
+
+export class Commands {
+    /** @param {import('./composer.js').Composer} composer */
+    constructor(composer) {
+        this.composer = composer;
+        this.text = h('div.answer-text', { dir: 'auto' });
+        this.root = h(
+            'div.editing.answer',
+            { role: 'status', hidden: true },
+            this.text,
+            iconButton('close', t('Close'), () => this.show('')),
+        );
+        /** @type {import('./autocomplete.js').Source} */
+        this.source = {
+            pattern: /^\/([a-z0-9_-]*)$/,
+            find: (wanted, show) => this.find(wanted, show),
+        };
+    }
+
+    get groups() {
+        return this.composer.app.client.groups;
+    }
+
+    /** Whether there are any where one writes. */
+    get able() {
+        const { app, one, edited } = this.composer;
+        return one !== null && !one.direct && !edited && app.client.feat.has('command');
+    }
+
+    /** @param {string} wanted @param {import('./autocomplete.js').Show} show */
+    async find(wanted, show) {
+        if (!this.able) return;
+        const found = await this.groups.commands(this.composer.one.c).catch(() => []);
+        const line = ({ name, help }) => ({
+            text: `/${name}`,
+            label: [h('strong', {}, `/${name}`), h('span.quiet-text', { dir: 'auto' }, help)],
+        });
+        show(found.filter(({ name }) => name.startsWith(wanted)).map(line));
+    }
+
+    /** @param {string} said - '': nothing */
+    show(said) {
+        this.text.replaceChildren(textNodes(said));
+        this.root.hidden = said === '';
+    }
+
+    /**
+     * Ask what a text asks for; false: it is a message.
+     * @param {string} typed
+     */
+    take(typed) {
+        const command = this.able ? commandOf(typed) : null;
+        if (command) this.ask(typed, command);
+        return command !== null;
+    }
+
+    async ask(typed, { name, text }) {
+        const { one } = this.composer;
+        this.show('');
+        try {
+            const { text: said = '' } = await this.groups.command(one.c, name, text);
+            if (this.composer.one === one) this.show(said);
+        } catch (refusal) {
+            const unknown = refusal.t === 'FIELD';
+            toast(unknown ? t('There is no command /{name} here.', { name }) : whyNot(refusal));
+            this.composer.giveBack(one, typed);
+        }
+    }
+}

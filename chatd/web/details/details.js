@@ -1,0 +1,148 @@
+/* details.js -- the right pane of a group: its name, members and settings, and leaving it. */
+
+import { isDirect } from '../../js/base/ids.js';
+import { hookDialog } from '../admin/webhook.js';
+import { filesButton } from '../files/files_dialog.js';
+import { t, tn } from '../i18n/i18n.js';
+import { avatar } from '../ui/avatar.js';
+import { confirmDialog, textDialog, toast } from '../ui/dialogs.js';
+import { h, iconButton, setText } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+import { NamesField } from '../users/user_picker.js';
+import { SettingsView } from './group_settings.js';
+import { MembersView } from './members.js';
+
+export class DetailsView {
+    /** @param {import('../app/app.js').App} app */
+    constructor(app) {
+        this.app = app;
+        this.members = new MembersView(app);
+        this.settings = new SettingsView(app);
+        this.face = h('span.face.large');
+        this.title = h('h2', { dir: 'auto' });
+        this.count = h('p.quiet-text');
+        this.names = new NamesField(app, 'add-names', {
+            placeholder: t('Add someone by name or id'),
+            'aria-label': t('Add someone by name or id'),
+        });
+        this.form = h(
+            'form.add',
+            { onsubmit: (event) => this.add(event) },
+            this.names.input,
+            iconButton('plus', t('Add'), null, 'accent'),
+        );
+        this.renameButton = iconButton('pen', t('Rename the group'), () => this.rename());
+        this.closeButton = iconButton('close', t('Close'), () => app.toggleDetails());
+        this.leaveButton = h(
+            'button.danger',
+            { type: 'button', onclick: () => this.leave() },
+            t('Leave the group'),
+        );
+        const addHook = () => hookDialog(app.client, app.active.c);
+        this.hook = h('button.link', { type: 'button', onclick: addHook }, t('Add a webhook'));
+        this.files = filesButton(app);
+        this.root = h(
+            'aside.details',
+            { 'aria-label': t('Members') },
+            h(
+                'header.bar',
+                {},
+                h('div.bar-text', {}, h('div.bar-title', {}, t('Members'))),
+                this.closeButton,
+            ),
+            h(
+                'div.scroll',
+                {},
+                h(
+                    'div.details-head',
+                    {},
+                    this.face,
+                    h('div.details-title', {}, this.title, this.renameButton),
+                    this.count,
+                ),
+                this.files,
+                this.form,
+                this.names.note,
+                this.names.list,
+                this.hook,
+                this.members.root,
+                this.settings.root,
+                this.leaveButton,
+            ),
+        );
+    }
+
+    focus() {
+        this.closeButton.focus();
+    }
+
+    draw() {
+        const { app } = this;
+        const one = app.active;
+        this.root.hidden = !app.detailsShown || !one || isDirect(one.c);
+        if (this.root.hidden) return;
+        const face = app.face(one.c);
+        if (this.drawn !== face.name) {
+            this.drawn = face.name;
+            this.face.replaceChildren(avatar(face));
+            setText(this.title, face.name);
+        }
+        setText(this.count, this.countText(one));
+        this.form.hidden = this.renameButton.hidden = !one.manages || one.phase === 'gone';
+        const { feat, isGuest } = app.client;
+        this.hook.hidden = this.form.hidden || !feat.has('hook.new') || isGuest;
+        this.files.hidden = !app.client.uploads.able;
+        // An owner may not leave.
+        this.leaveButton.hidden = one.phase === 'gone' || one.info?.role === 'owner';
+        this.members.draw(one);
+        this.settings.draw(one);
+    }
+
+    countText({ members, info }) {
+        if (!members) return t('Loading\u2026');
+        const count = tn('{n} member', '{n} members', members.length);
+        const open = info?.settings.join === 'open';
+        return open ? `${count} \u00b7 ${t('open to everybody')}` : count;
+    }
+
+    async add(event) {
+        event.preventDefault();
+        const { c } = this.app.active;
+        const typed = this.names.input.value.trim();
+        try {
+            for (const user of await this.names.users()) await this.app.client.groups.add(c, user);
+            this.names.clear();
+        } catch (refusal) {
+            toast(t('Could not add {who}: {why}', { who: typed, why: whyNot(refusal) }));
+        }
+    }
+
+    async rename() {
+        const { client, active } = this.app;
+        const before = client.title(active.c) ?? '';
+        const title = await textDialog(t('Name of the group'), before, t('Rename'));
+        if (title === null || title === before) return;
+        try {
+            await client.groups.rename(active.c, title);
+        } catch (refusal) {
+            toast(whyNot(refusal));
+        }
+    }
+
+    async leave() {
+        const one = this.app.active;
+        if (
+            !(await confirmDialog(
+                t('Leave this group? You will get no more of its messages.'),
+                t('Leave'),
+            ))
+        )
+            return;
+        try {
+            await this.app.client.groups.leave(one.c);
+            this.app.close();
+        } catch (refusal) {
+            toast(whyNot(refusal));
+        }
+    }
+}

@@ -1,0 +1,173 @@
+/* members.js -- the members of a group, and what I may do with each. */
+
+import { isBot } from '../../js/base/ids.js';
+import { adoptBot, mayAdoptBot } from '../admin/bots.js';
+import { t } from '../i18n/i18n.js';
+import { avatar } from '../ui/avatar.js';
+import { confirmDialog, toast } from '../ui/dialogs.js';
+import { arrange, h, iconButton, setText } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+import { onMenuAsked, showMenu } from '../ui/menu.js';
+import { drawDot, presenceOf } from '../users/presence.js';
+
+const RANK = { owner: 0, admin: 1, member: 2, reader: 3 };
+
+/** @returns {Record<string, string>} */
+const roles = () => ({ owner: t('owner'), admin: t('admin'), reader: t('reads only') });
+
+export class MembersView {
+    /** @param {import('../app/app.js').App} app */
+    constructor(app) {
+        this.app = app;
+        this.c = ''; // Whose members the lines are.
+        /** @type {Map<string, any>} user -> {root, ...parts} */
+        this.lines = new Map();
+        this.root = h('ul.members', { 'aria-label': t('Members') });
+    }
+
+    /** @param {import('../../js/chats/conversation.js').Conversation} one */
+    draw(one) {
+        if (this.c !== one.c) this.lines.clear();
+        this.c = one.c;
+        const name = ({ u }) => this.app.client.people.name(u);
+        const sorted = [...(one.members ?? [])].sort(
+            (a, b) =>
+                rankOf(a) - rankOf(b) || name(a).localeCompare(name(b)) || (a.u < b.u ? -1 : 1),
+        );
+        arrange(
+            this.root,
+            sorted.map((member) => this.line(member)),
+        );
+    }
+
+    line({ u, role }) {
+        const { client } = this.app;
+        const part = this.lines.get(u) ?? this.makeLine(u);
+        this.lines.set(u, part);
+        const face = client.people.face(u);
+        if (part.drawn !== JSON.stringify(face)) {
+            part.drawn = JSON.stringify(face);
+            part.face.replaceChildren(avatar(face), part.online);
+            setText(part.name, face.name);
+            part.more.setAttribute('aria-label', t('More about {who}', { who: face.name }));
+        }
+        const presence = presenceOf(client, u);
+        const about = u === client.me ? t('You') : presence.text;
+        const id = face.name === u ? '' : u;
+        setText(part.sub, [id, about].filter(Boolean).join(' \u00b7 '));
+        drawDot(part.online, presence);
+        if (isBot(u)) client.people.look(u); // No push reports that a bot was suspended.
+        const suspended = client.people.of(u).suspended && t('suspended');
+        const labels = [isBot(u) && t('bot'), suspended, roles()[role]];
+        setText(part.role, labels.filter(Boolean).join(' \u00b7 '));
+        part.more.hidden = u === client.me;
+        return part.root;
+    }
+
+    makeLine(u) {
+        const menu = (event) => u !== this.app.client.me && this.menu(u, event);
+        const part = {
+            face: h('span.face'),
+            name: h('span', { dir: 'auto' }),
+            sub: h('span.quiet-text'),
+            online: h('span.presence', { hidden: true }),
+            role: h('span.role'),
+            more: iconButton('more', t('More'), menu),
+            root: null,
+        };
+        const text = h('span.member-text', {}, part.name, part.sub);
+        part.root = h('li.member', {}, part.face, text, part.role, part.more);
+        onMenuAsked(part.root, menu);
+        return part;
+    }
+
+    menu(user, event) {
+        const { app } = this;
+        const { client } = app;
+        const one = app.active;
+        const role = one.members.find(({ u }) => u === user)?.role;
+        const items = [{ label: t('Write to them'), act: () => app.go(client.direct(user)) }];
+        for (const { label, may, ask, act, danger } of deeds(client, one, { user, role })) {
+            if (!may) continue;
+            const doIt = async () => {
+                if (ask && !(await confirmDialog(ask, label))) return;
+                act().catch((refusal) => toast(whyNot(refusal)));
+            };
+            items.push({ label, act: doIt, danger });
+        }
+        showMenu(client.people.name(user), event, items);
+    }
+}
+
+const rankOf = ({ role }) => RANK[role] ?? RANK.reader;
+
+/* What there is to do with a member, and whether I may: the table in PROTOCOL.md, Groups. */
+function deeds(client, one, { user, role }) {
+    const { groups, feat } = client;
+    const mine = one.info?.role;
+    const owner = mine === 'owner';
+    const below = ['owner', 'admin'].includes(mine) && RANK[mine] < rankOf({ role });
+    const orphaned = mine === 'admin' && !one.members.some((member) => member.role === 'owner');
+    const who = nameAndId(client, user);
+    const setRole = (wanted) => () => groups.setRole(one.c, user, wanted);
+    return [
+        {
+            label: t('Make admin'),
+            may: owner && role !== 'admin' && feat.has('chat.role'),
+            act: setRole('admin'),
+        },
+        {
+            label: role === 'admin' ? t('No longer admin') : t('Let them write'),
+            may: below && role !== 'member' && feat.has('chat.role'),
+            act: setRole('member'),
+        },
+        {
+            label: t('Let them only read'),
+            may: below && role === 'member' && feat.has('reader'),
+            act: setRole('reader'),
+        },
+        {
+            label: t('Make owner'),
+            may: (owner || orphaned) && feat.has('chat.owner'),
+            ask: owner
+                ? t('Hand the group over to {who}? You will be an admin.', { who })
+                : t('Hand the group over to {who}?', { who }),
+            act: () => groups.handOver(one.c, user),
+        },
+        {
+            label: t('Take the group over'),
+            may: mine === 'admin' && role === 'owner' && feat.has('chat.owner'),
+            ask: t('Become the owner? You can when the account of {who} is deactivated.', { who }),
+            act: () => groups.handOver(one.c, client.me),
+        },
+        {
+            label: t('Take over'),
+            may: mayAdoptBot(client, user, one),
+            act: () => adoptBot(client, user, one.c),
+        },
+        {
+            label: t('Remove'),
+            may: below,
+            ask: t('Remove {who} from the group?', { who }),
+            act: () => groups.remove(one.c, user),
+            danger: true,
+        },
+        {
+            label: t('Ban'),
+            may: below && feat.has('chat.ban'),
+            ask: t('Remove {who} from the group, and keep them out?', { who }),
+            act: () => groups.ban(one.c, user),
+            danger: true,
+        },
+    ];
+}
+
+/**
+ * For questions: two people may have the same name.
+ * @param {import('../../js/client.js').Client} client
+ * @param {string} user
+ */
+export function nameAndId(client, user) {
+    const name = client.people.name(user);
+    return name === user ? user : `${name} (${user})`;
+}

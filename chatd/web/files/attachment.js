@@ -1,0 +1,123 @@
+/* attachment.js -- a file that somebody chose, made ready to be sent: a picture without the place
+ * where it was taken, and smaller when it is huge; its size on the screen, and a blurred preview, so
+ * that others see where it will be before it has come.
+ *
+ * What this browser cannot read is sent as it is. */
+
+import { rgbaToThumbHash } from 'thumbhash';
+
+import { randomId } from '../../js/base/ids.js';
+import { filmWithoutPlace, withoutPlace } from './gps.js';
+import { PICTURES } from './media.js';
+
+const EDGE_PX = 2560; // It fills any screen; of a longer one a smaller copy is made.
+const QUALITY = 0.85;
+const BLUR_PX = 100; // Of what a ThumbHash is made.
+const CLEANED_BYTES_MAX = 200_000_000; // No camera's picture is larger.
+const FILM_MS = 5000; // A browser knows a film by then, or does not know its format.
+
+/**
+ * @typedef {import('./media.js').Media} Media
+ *
+ * @typedef {object} Attachment
+ * @property {File} file
+ * @property {Media} media
+ * @property {Attachment | null} original - when this is a smaller copy
+ */
+
+/** @param {File} file @returns {Promise<Attachment>} */
+export async function attach(file) {
+    const [kind] = file.type.split('/');
+    if (kind === 'image' && file.type !== 'image/svg+xml') return picture(file);
+    if (kind !== 'video' && kind !== 'audio') return attachment(file, {});
+    const parts = kind === 'video' ? await filmWithoutPlace(file) : [file];
+    return attachment(new File(parts, file.name, { type: file.type }), await film(file));
+}
+
+/** @param {File} file @param {Partial<Media>} about @param {Attachment | null} original */
+export function attachment(file, about, original = null) {
+    const { name, type: mime, size } = file;
+    return { file, media: { key: randomId(8), name, mime, size, ...about }, original };
+}
+
+/** @param {File} file */
+async function picture(file) {
+    const bitmap = await createImageBitmap(file).catch(() => null); // Turned as it is to be seen.
+    const original = attachment(await cleaned(file), bitmap ? aboutOf(bitmap) : {});
+    if (!bitmap) return original;
+    const copy = await copyOf(bitmap, file);
+    bitmap.close();
+    const { blur } = original.media;
+    return copy ? attachment(copy.file, { ...copy.size, blur }, original) : original;
+}
+
+/** @param {File} file */
+async function cleaned(file) {
+    if (file.size > CLEANED_BYTES_MAX) return file;
+    const parts = withoutPlace(new Uint8Array(await file.arrayBuffer()));
+    return new File(/** @type {BlobPart[]} */ (parts), file.name, { type: file.type });
+}
+
+/** @param {CanvasImageSource} source @param {number} w @param {number} h */
+function draw(source, w, h) {
+    const canvas = document.createElement('canvas');
+    Object.assign(canvas, { width: w, height: h });
+    const context = canvas.getContext('2d');
+    context.imageSmoothingQuality = 'high';
+    context.drawImage(source, 0, 0, w, h);
+    return canvas;
+}
+
+/** @param {number} edge - as long as the longer one may be @param {number} width @param {number} height */
+function within(edge, width, height) {
+    const scale = Math.min(1, edge / Math.max(width, height));
+    const px = (length) => Math.max(1, Math.round(length * scale));
+    return { w: px(width), h: px(height) };
+}
+
+/** A copy that all browsers show, and that is no larger than a screen; null: it is so itself. */
+async function copyOf(bitmap, { name, type, size: bytes }) {
+    const size = within(EDGE_PX, bitmap.width, bitmap.height);
+    const known = PICTURES.test(type);
+    if (type === 'image/gif' || (known && size.w === bitmap.width && size.h === bitmap.height))
+        return null;
+    const wanted = type === 'image/png' ? 'image/webp' : 'image/jpeg'; // A screenshot may be seen through.
+    const canvas = draw(bitmap, size.w, size.h);
+    const blob = await new Promise((resolve) => canvas.toBlob(resolve, wanted, QUALITY));
+    if (!blob || (known && blob.size >= bytes)) return null;
+    const ending = blob.type.replace('image/', '.').replace('jpeg', 'jpg');
+    return {
+        size,
+        file: new File([blob], name.replace(/\.\w+$/, '') + ending, { type: blob.type }),
+    };
+}
+
+/** @param {ImageBitmap | HTMLVideoElement} source */
+function aboutOf(source) {
+    const [width, height] =
+        source instanceof HTMLVideoElement
+            ? [source.videoWidth, source.videoHeight]
+            : [source.width, source.height];
+    const { w, h } = within(BLUR_PX, width, height);
+    const { data } = draw(source, w, h).getContext('2d').getImageData(0, 0, w, h);
+    return { w: width, h: height, blur: btoa(String.fromCharCode(...rgbaToThumbHash(w, h, data))) };
+}
+
+/** Of a film or a sound. @param {File} file @returns {Promise<Partial<Media>>} */
+async function film(file) {
+    const video = document.createElement('video');
+    const url = URL.createObjectURL(file);
+    const known = new Promise((resolve) => {
+        video.onloadeddata = resolve;
+        video.onerror = resolve;
+        setTimeout(resolve, FILM_MS);
+    });
+    Object.assign(video, { muted: true, preload: 'auto', src: url });
+    await known;
+    const { duration, videoWidth } = video;
+    const dur = Number.isFinite(duration) ? { dur: Math.round(duration * 10) / 10 } : {};
+    const about = videoWidth > 0 ? { ...aboutOf(video), ...dur } : dur;
+    video.removeAttribute('src');
+    URL.revokeObjectURL(url);
+    return about;
+}

@@ -1,0 +1,136 @@
+/* viewer.js -- a picture as large as the window, and the way to those before and behind it.
+ *
+ * The wheel, two fingers or a double click make it larger, then it can be moved; while it is whole, a
+ * finger's stroke to the side leads on, and one down closes. */
+
+import { t } from '../i18n/i18n.js';
+import { openDialog } from '../ui/dialogs.js';
+import { h, iconButton, setText } from '../ui/dom.js';
+import { blurOf, save } from './media_view.js';
+
+const LARGEST = 8; // Times as large.
+const DOUBLE = 2.5;
+const STROKE_PX = 60;
+
+/**
+ * @param {import('./media.js').Media[]} pictures
+ * @param {import('./media.js').Media} first
+ * @param {import('./media_view.js').Files} files
+ */
+export function viewer(pictures, first, files) {
+    const { c, addresses } = files;
+    const isFirst = (media) => (media.id ?? media.key) === (first.id ?? first.key);
+    let at = Math.max(0, pictures.findIndex(isFirst));
+    const view = { scale: 1, x: 0, y: 0 };
+    const image = h('img', { draggable: 'false' });
+    const title = h('span.viewer-title', { dir: 'auto' });
+    const count = h('span', { role: 'status' });
+    const move = (change) => {
+        Object.assign(view, change);
+        view.scale = Math.max(1, Math.min(LARGEST, view.scale));
+        if (view.scale === 1) view.x = view.y = 0;
+        image.style.transform = `translate(${view.x}px, ${view.y}px) scale(${view.scale})`;
+        stage.classList.toggle('is-large', view.scale > 1);
+    };
+    /* Larger or smaller, with what is at a point of the window staying there. */
+    const zoom = (factor, x = innerWidth / 2, y = innerHeight / 2) => {
+        const scale = Math.max(1, Math.min(LARGEST, view.scale * factor));
+        const grown = scale / view.scale;
+        const box = stage.getBoundingClientRect();
+        const [dx, dy] = [x - box.left - box.width / 2, y - box.top - box.height / 2];
+        move({ scale, x: dx - (dx - view.x) * grown, y: dy - (dy - view.y) * grown });
+    };
+    const show = async (next) => {
+        if (next < 0 || next >= pictures.length) return;
+        at = next;
+        const media = pictures[at];
+        move({ scale: 1 });
+        image.alt = media.name;
+        image.style.backgroundImage = blurOf(media) && `url(${blurOf(media)})`;
+        image.removeAttribute('src');
+        if (media.w > 0 && media.h > 0) Object.assign(image, { width: media.w, height: media.h });
+        setText(title, media.name);
+        setText(count, pictures.length > 1 ? `${at + 1} / ${pictures.length}` : '');
+        before.disabled = at === 0;
+        after.disabled = at === pictures.length - 1;
+        const url = await addresses.of(c, media);
+        if (pictures[at] === media) image.src = url;
+    };
+    const before = iconButton('back', t('Previous picture'), () => show(at - 1), 'viewer-before');
+    const after = iconButton('back', t('Next picture'), () => show(at + 1), 'viewer-after');
+    const keep = iconButton('save', t('Download'), () => save(pictures[at], files));
+    const close = iconButton('close', t('Close'), () => dialog.close());
+    const stage = h('div.viewer-stage', {}, image);
+    const head = h('div.viewer-head', {}, title, count, keep, close);
+    const dialog = h('dialog.viewer', { 'aria-label': t('Pictures') }, head, stage, before, after);
+    stage.addEventListener('wheel', (event) => {
+        event.preventDefault();
+        zoom(Math.exp(-event.deltaY / 400), event.clientX, event.clientY);
+    });
+    stage.addEventListener('dblclick', ({ clientX, clientY }) =>
+        zoom(view.scale > 1 ? 0 : DOUBLE, clientX, clientY),
+    );
+    dialog.addEventListener('keydown', (event) => {
+        const start = document.documentElement.dir === 'rtl' ? -1 : 1;
+        const step = { ArrowLeft: -start, ArrowRight: start }[event.key];
+        const factor = { '+': 1.5, '-': 1 / 1.5, 0: 0 }[event.key];
+        if (step) show(at + step);
+        else if (factor !== undefined) zoom(factor);
+        else return;
+        event.preventDefault();
+    });
+    byFingers(stage, {
+        view,
+        move,
+        zoom,
+        step: (way) => show(at + way),
+        end: () => dialog.close(),
+    });
+    openDialog(dialog);
+    close.focus();
+    show(at);
+}
+
+/* One finger, or the mouse, moves it; two make it larger. */
+function byFingers(stage, { view, move, zoom, step, end }) {
+    /** @type {Map<number, PointerEvent>} */
+    const fingers = new Map();
+    let start = null;
+    const apart = () => {
+        const [a, b] = [...fingers.values()];
+        return Math.hypot(a.clientX - b.clientX, a.clientY - b.clientY);
+    };
+    stage.addEventListener('pointerdown', (event) => {
+        if (event.button !== 0) return;
+        stage.setPointerCapture(event.pointerId);
+        fingers.set(event.pointerId, event);
+        start = fingers.size === 1 ? event : null;
+    });
+    stage.addEventListener('pointermove', (event) => {
+        const last = fingers.get(event.pointerId);
+        if (!last) return;
+        const before = fingers.size === 2 ? apart() : 0;
+        fingers.set(event.pointerId, event);
+        if (fingers.size === 2) {
+            const [a, b] = [...fingers.values()];
+            zoom(apart() / before, (a.clientX + b.clientX) / 2, (a.clientY + b.clientY) / 2);
+        } else if (view.scale > 1) {
+            const { x, y } = view;
+            move({ x: x + event.clientX - last.clientX, y: y + event.clientY - last.clientY });
+        }
+    });
+    const up = (event) => {
+        if (!fingers.delete(event.pointerId) || !start || view.scale > 1) return;
+        const [x, y] = [event.clientX - start.clientX, event.clientY - start.clientY];
+        start = null;
+        if (event.type === 'pointercancel') return;
+        if (Math.abs(x) > STROKE_PX && Math.abs(x) > Math.abs(y)) {
+            const forward = document.documentElement.dir === 'rtl' ? x > 0 : x < 0;
+            step(forward ? 1 : -1);
+        } else if (y > STROKE_PX && event.pointerType === 'touch') {
+            end();
+        }
+    };
+    stage.addEventListener('pointerup', up);
+    stage.addEventListener('pointercancel', up);
+}

@@ -1,0 +1,58 @@
+/* actions.js -- what I may do with a message: the table in PROTOCOL.md, Groups. */
+
+import { randomId } from '../../js/base/ids.js';
+import { notTaken } from '../composer/composer.js';
+import { pickEmoji } from '../emoji/picker.js';
+import { t } from '../i18n/i18n.js';
+import { confirmDialog, toast } from '../ui/dialogs.js';
+import { copySaid, messageMenu } from './message_menu.js';
+
+/**
+ * @typedef {object} Deeds - null: I may not
+ * @property {((emoji: string, on: boolean) => void) | null} react
+ * @property {((event: Event) => void) | null} reactOther - one chooses the emoji
+ * @property {((on: boolean) => void) | null} pin
+ * @property {(() => void) | null} reply
+ * @property {(() => void) | null} copy - its text
+ * @property {(() => void) | null} edit
+ * @property {(() => void) | null} plain - take its preview away
+ * @property {(() => void) | null} remove
+ * @property {((event: Event) => void) | null} more - a menu
+ */
+
+/**
+ * @param {import('../app/app.js').App} app
+ * @param {import('../../js/chats/conversation.js').Conversation} one
+ * @param {any} row - as rows.js makes it
+ * @param {import('../composer/composer.js').Composer} composer - where it is edited
+ * @returns {Deeds | null} null when it is not stored or deleted, or I am gone
+ */
+export function deedsOf(app, one, row, composer) {
+    const { feat } = app.client;
+    if (!row.s || row.erased || !feat.has('react') || one.phase === 'gone') return null;
+    const send = (k, b) => {
+        const why = one.send(b, randomId(8), { k, re: row.s });
+        if (why !== null) toast(notTaken(why));
+        return why === null;
+    };
+    const reacted = (e) => Boolean(row.reactions?.some(({ emoji, mine }) => mine && emoji === e));
+    const react = (e, on) => reacted(e) !== on && send('react', { e, on });
+    const bare = row.b?.link === false ? { link: false } : {}; // A preview that was removed stays so.
+    const edit = () => composer.edit(row, (b) => send('edit', { ...b, ...bare }));
+    const remove = async () => {
+        if (await confirmDialog(t('Delete this message for everybody?'), t('Delete'))) send('del');
+    };
+    const threads = feat.has('th') && row.th === undefined;
+    const reads = one.info?.role === 'reader';
+    return {
+        react: reads ? null : react,
+        reactOther: reads ? null : (event) => pickEmoji(app, event, (emoji) => react(emoji, true)),
+        pin: one.writes ? (on) => send('pin', { on }) : null,
+        reply: one.writes && threads ? () => app.openThread(row.s) : null,
+        copy: row.written ? () => copySaid(row.text) : null,
+        edit: one.writes && row.mine && row.written ? edit : null,
+        plain: one.writes && row.mine ? () => send('edit', { ...row.b, link: false }) : null,
+        remove: row.mine || one.manages ? remove : null,
+        more: messageMenu(app, one, row),
+    };
+}

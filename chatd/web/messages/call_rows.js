@@ -1,0 +1,36 @@
+/* call_rows.js -- what a chat says of its calls: whether one was taken, and how long it was. Pure. */
+
+import { t } from '../i18n/i18n.js';
+import { duration } from '../ui/time.js';
+
+/** @returns {Record<string, string>} */
+const hows = () => ({ refused: t('declined'), busy: t('busy'), lost: t('no connection') });
+
+/**
+ * How calls ended, by the event that they began with. Both sides may tell it: the length counts.
+ * @param {any[]} events
+ * @returns {Map<number, {ms?: number, why?: string}>}
+ */
+export function endsOf(events) {
+    const ends = new Map();
+    for (const { k, re, b } of events)
+        if (k === 'call' && re && !(ends.get(re)?.ms > 0)) ends.set(re, b ?? {});
+    return ends;
+}
+
+/**
+ * @param {{u: string, b?: {video?: boolean, group?: boolean}}} event - with which it began
+ * @param {{ms?: number, why?: string} | undefined} end
+ * @param {{me: string, live: boolean}} options - live: it goes on, here or on another device of mine
+ * @returns {{text: string, missed: boolean}}
+ */
+export function callText({ u, b }, end, { me, live }) {
+    const film = b?.video === true;
+    const group = b?.group === true;
+    const lasted = end?.ms > 0;
+    const missed = !group && u !== me && !lasted && !live && end?.why !== 'refused';
+    if (missed) return { text: film ? t('Missed video call') : t('Missed call'), missed };
+    const call = group ? t('Group call') : film ? t('Video call') : t('Call');
+    const how = lasted ? duration(Number(end.ms)) : hows()[end?.why];
+    return { text: how ? t('{call}, {how}', { call, how }) : call, missed };
+}

@@ -1,0 +1,328 @@
+/* message_list.js -- messages that one scrolls through: a few hundred rows in the page, of any number.
+ *
+ * Rows come from a reader (chatd/js/chats/history.js, threads/replies.js), which holds more of them, and gets others at both
+ * ends. An element lives as long as its row's key. Whoever reads the end stays at the end; whoever
+ * reads further up stays at the message that is there, whatever is added above or below. */
+
+import { isDirect } from '../../js/base/ids.js';
+import { kindOf } from '../files/media.js';
+import { viewer } from '../files/viewer.js';
+import { arrange, h } from '../ui/dom.js';
+import { deedsOf } from './actions.js';
+import { callRowMenu } from './moderate.js';
+import { seenDialog } from './read_receipts.js';
+import { drawRow } from './row.js';
+
+const SHOWN = 300; // Rows in the page.
+const AROUND = 80; // At least so many of them are before and behind the one that is read.
+const STEP = 25; // They move on by so many in a frame.
+const NEAR_END_PX = 60;
+const ABOVE_PX = 90; // Seen of what stands above a message to which one goes.
+const POINTED_OUT_MS = 2000;
+const POINTED_OUT = [
+    { boxShadow: '0 0 0 6px var(--accent)', borderRadius: '14px', zIndex: 1 },
+    { boxShadow: '0 0 0 6px transparent', borderRadius: '14px', zIndex: 1 },
+];
+const AHEAD_PX = 1500; // Nearer to where the reader's rows end others are asked for.
+
+/**
+ * @typedef {object} Reader - what is read of a chat or of a thread
+ * @property {import('../../js/chats/conversation.js').Conversation} one
+ * @property {boolean} joined - it goes on to the present
+ * @property {(s: number) => boolean} covers - whether a message is in reach
+ * @property {(s: number) => boolean} around - read there instead; false: that cannot be had now
+ * @property {() => void} before - read more, further up
+ * @property {() => void} after
+ *
+ * @typedef {{s: number, top: number}} Place - message s is that many pixels below the top
+ */
+
+export class MessagesView {
+    /**
+     * @param {import('../app/app.js').App} app
+     * @param {object} options
+     * @param {string} options.label
+     * @param {import('../composer/composer.js').Composer} options.composer - where messages are edited
+     * @param {() => void} [options.moved] - somebody scrolled, or it was drawn
+     * @param {...Node} above - what stands above the messages
+     */
+    constructor(app, { label, composer, moved = () => {} }, ...above) {
+        this.app = app;
+        this.composer = composer;
+        this.moved = moved;
+        /** @type {Reader | null} */
+        this.reader = null;
+        /** @type {Place | null} */
+        this.place = null; // Where one reads; null: at the end.
+        /** @type {any[]} */
+        this.all = []; // The reader's rows.
+        this.from = 0; // The first of them that is in the page.
+        /** @type {any[]} */
+        this.shown = []; // Those in the page, as the children of this.rows.
+        this.frame = 0; // In which more rows are drawn.
+        this.going = false; // To a place that the reader has not got yet.
+        this.called = 0; // The message to which one goes: it is pointed out.
+        /** @type {Map<string, {element: HTMLElement, text: string}>} Those in the page, by key. */
+        this.elements = new Map();
+        /** @type {Set<string>} Long messages of which all is shown, by key. */
+        this.unfolded = new Set();
+        this.pointed = this.focused = ''; // Keys of the rows where pointer and focus are.
+        this.rows = h('div.rows');
+        const attributes = { role: 'log', 'aria-live': 'off', 'aria-label': label, tabindex: '0' };
+        this.root = h('div.messages', attributes, ...above, this.rows);
+        this.root.addEventListener('scroll', () => this.scrolled());
+        const { rows } = this;
+        rows.addEventListener('pointerover', ({ target }) => this.came('pointed', target));
+        rows.addEventListener('pointerleave', () => this.came('pointed', null));
+        rows.addEventListener('focusin', ({ target }) => this.came('focused', target));
+        rows.addEventListener('focusout', ({ relatedTarget }) =>
+            // Perhaps a row that is being drawn has lost what had the focus.
+            queueMicrotask(() => this.came('focused', relatedTarget)),
+        );
+        this.root.addEventListener('keydown', (event) => this.key(event));
+        composer.editLast = () => this.editLast();
+        new ResizeObserver(() => this.restore()).observe(this.root);
+    }
+
+    /** @param {Reader | null} reader @param {Place | null} place */
+    show(reader, place = null) {
+        this.reader = reader;
+        this.place = place;
+        this.all = this.shown = [];
+        this.from = 0;
+        this.elements.clear();
+        this.unfolded.clear();
+        this.pointed = this.focused = '';
+        this.called = 0;
+        this.rows.replaceChildren();
+    }
+
+    get atEnd() {
+        return this.place === null;
+    }
+
+    /** @param {any[]} rows - all that the reader has */
+    draw(rows = this.all) {
+        const { place, reader } = this;
+        cancelAnimationFrame(this.frame);
+        this.frame = 0;
+        if (!reader) return;
+        this.newest = this.all.findLast(({ ts }) => ts !== undefined)?.ts;
+        this.all = rows;
+        this.going = place !== null && !reader.covers(place.s) && reader.around(place.s);
+        if (this.going) return;
+        this.from = this.fromNow();
+        this.shown = rows.slice(this.from, this.from + SHOWN);
+        const { shown } = this;
+        const focused = this.rows.contains(document.activeElement);
+        arrange(
+            this.rows,
+            shown.map((row) => this.element(row)),
+        );
+        const keys = new Set(shown.map(({ key }) => key));
+        for (const key of this.elements.keys()) if (!keys.has(key)) this.elements.delete(key);
+        if (focused && !this.rows.contains(document.activeElement))
+            this.root.focus({ preventScroll: true });
+        this.restore();
+        this.pointOut();
+        this.located();
+        this.move();
+    }
+
+    /* Where the rows in the page are to begin. They move in small steps, a frame each, so that scrolling
+     * never waits for many. */
+    fromNow() {
+        const { all, place, shown } = this;
+        const indexOf = (event) => (event ? all.findIndex(({ s }) => s >= event.s) : -1);
+        const read = indexOf(place);
+        const at = read < 0 ? all.length - 1 : read;
+        const from = indexOf(shown.find(({ s }) => s !== undefined));
+        if (from < 0 || at < from || at > from + SHOWN) return Math.max(0, at - AROUND);
+        // Whoever has come to the last of them wants more at once.
+        const step = at === from || at > from + SHOWN - STEP ? AROUND : STEP;
+        if (at < from + AROUND) return Math.max(0, from - step);
+        const ends = from + SHOWN >= all.length;
+        return ends || at <= from + SHOWN - AROUND ? from : from + step;
+    }
+
+    /* The next step, if there is one. */
+    move() {
+        if (this.frame || this.fromNow() === this.from) return;
+        this.frame = requestAnimationFrame(() => this.draw());
+    }
+
+    /* The row's element, drawn again if anything about it changed. */
+    element(row) {
+        const { one } = this.reader;
+        const { manages, writes, phase, info } = one;
+        const now = this.app.client.now();
+        const active = row.key === this.pointed || row.key === this.focused;
+        const whole = this.unfolded.has(row.key);
+        const day = row.kind === 'day' && new Date(now).toDateString();
+        const about = [row, manages, writes, phase === 'gone', info?.role, active, whole, day];
+        const text = JSON.stringify(about);
+        const had = this.elements.get(row.key);
+        if (had?.text === text) return had.element;
+        const element = had?.element ?? h('div', row.kind === 'msg' ? { tabindex: '-1' } : {});
+        drawRow(element, row, { ...this.context(row), now, active, whole });
+        if (!had && this.atEnd && row.ts > this.newest) element.classList.add('fresh');
+        this.elements.set(row.key, { element, text });
+        return element;
+    }
+
+    /* What can be done in a row. */
+    context(row) {
+        const { app, composer } = this;
+        const { one } = this.reader;
+        const seen = row.mine && !one.direct && app.client.feat.has('seen');
+        const context = {
+            group: !isDirect(one.c),
+            deeds: row.kind === 'msg' ? deedsOf(app, one, row, composer) : null,
+            callMenu: row.kind === 'call' ? callRowMenu(one, row) : null,
+            retry: () => one.retry(row.id),
+            forget: () => one.forget(row.id),
+            unfold: () => {
+                this.unfolded.add(row.key);
+                this.draw();
+            },
+            openThread: (root) => app.openThread(root),
+            showReaders: seen ? () => seenDialog(app.client, one.c, row) : null,
+            one,
+            files: {
+                c: one.c,
+                addresses: app.client.addresses,
+                look: (picture) => viewer(this.pictures, picture, context.files),
+            },
+        };
+        return context;
+    }
+
+    /* All that one comes by when one scrolls. */
+    get pictures() {
+        const all = this.all.flatMap(({ media = [], erased }) => (erased ? [] : media));
+        return all.filter((media) => kindOf(media) === 'picture');
+    }
+
+    /**
+     * Pointer or focus came to an element: its row shows what one can do there.
+     * @param {'pointed' | 'focused'} which
+     * @param {any} target
+     */
+    came(which, target) {
+        const before = this[which];
+        const child = [...this.rows.children].findIndex((row) => row.contains(target));
+        this[which] = this.shown[child]?.key ?? '';
+        if (this[which] === before) return;
+        for (const row of this.shown)
+            if (row.key === before || row.key === this[which]) this.element(row);
+    }
+
+    /* The arrows go from message to message, and Tab to what one can do there. */
+    key(event) {
+        const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
+        if (!step || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return;
+        const { root, shown } = this;
+        const edge = step < 0 ? root.clientHeight : 0; // Whoever comes begins on the screen.
+        let at = shown.findIndex(({ key }) => key === this.focused);
+        if (at < 0) at = this.rowAt(root.scrollTop + edge) - (step > 0 ? 1 : 0);
+        do at += step;
+        while (shown[at] && shown[at].kind !== 'msg');
+        if (!shown[at]) return;
+        event.preventDefault();
+        /** @type {HTMLElement} */ (this.rows.children[at]).focus();
+    }
+
+    /* Edit my last message; false: there is none that I may edit. */
+    editLast() {
+        const row = this.atEnd && this.shown.findLast(({ kind, mine }) => kind === 'msg' && mine);
+        const edit = row ? this.context(row).deeds?.edit : null;
+        edit?.();
+        return Boolean(edit);
+    }
+
+    /* Scroll to where one reads. */
+    restore() {
+        const { root, place } = this;
+        if (place === null) {
+            root.scrollTop = root.scrollHeight;
+            return;
+        }
+        const at = this.shown.findIndex(({ s }) => s >= place.s);
+        const row = /** @type {HTMLElement} */ (this.rows.children[at]);
+        if (row) root.scrollTop = row.offsetTop - place.top;
+    }
+
+    scrolled() {
+        if (!this.reader || this.going) return;
+        this.located();
+        this.move();
+    }
+
+    /* Note where one reads, and get more when little is left there. */
+    located() {
+        const { root, reader, from, all } = this;
+        const above = root.scrollTop;
+        const below = root.scrollHeight - above - root.clientHeight;
+        const ends = from + SHOWN >= all.length;
+        this.place = ends && reader.joined && below < NEAR_END_PX ? null : this.placeAt(above);
+        if (from === 0 && above < AHEAD_PX) reader.before();
+        if (ends && below < AHEAD_PX) reader.after();
+        this.moved();
+    }
+
+    /** @param {number} top @returns {Place | null} */
+    placeAt(top) {
+        const { shown } = this;
+        const first = this.rowAt(top);
+        const isStored = ({ s }) => s !== undefined;
+        let at = shown.findIndex((row, i) => i >= first && isStored(row));
+        if (at < 0) at = shown.findLastIndex(isStored);
+        if (at < 0) return null;
+        const row = /** @type {HTMLElement} */ (this.rows.children[at]);
+        return { s: shown[at].s, top: row.offsetTop - top };
+    }
+
+    /* The first row that reaches below height top, as an index into those shown. */
+    rowAt(top) {
+        const rows = /** @type {HTMLCollectionOf<HTMLElement>} */ (this.rows.children);
+        let low = 0;
+        for (let high = rows.length; low < high;) {
+            const middle = (low + high) >> 1;
+            const { offsetTop, offsetHeight } = rows[middle];
+            if (offsetTop + offsetHeight <= top) low = middle + 1;
+            else high = middle;
+        }
+        return low;
+    }
+
+    /** Go to a message, or to the latest. @param {number} s - 0: to that */
+    go(s) {
+        this.place = s > 0 ? { s, top: ABOVE_PX } : null;
+        this.draw();
+    }
+
+    /** Go to a message that one asked for. @param {number} s */
+    goTo(s) {
+        this.called = s;
+        this.go(s);
+    }
+
+    pointOut() {
+        const at = this.called > 0 ? this.shown.findIndex(({ s }) => s >= this.called) : -1;
+        if (at < 0) return; // It has not come yet.
+        this.called = 0;
+        this.rows.children[at].animate(POINTED_OUT, POINTED_OUT_MS);
+    }
+
+    /** The row that stands so far below the top. @param {number} px */
+    below(px) {
+        return this.shown[this.rowAt(this.root.scrollTop + px)];
+    }
+
+    /* The last message that was on the screen. */
+    get seen() {
+        const { root, shown } = this;
+        const below = this.rowAt(root.scrollTop + root.clientHeight);
+        return shown.slice(0, below).findLast(({ s }) => s !== undefined)?.s ?? 0;
+    }
+}

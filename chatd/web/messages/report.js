@@ -1,0 +1,60 @@
+/* report.js -- telling the organisation's administrators of a message: a dialog. */
+
+import { cleanText } from '../../js/base/ids.js';
+import { t } from '../i18n/i18n.js';
+import { busy, openDialog, toast } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
+
+const WHY_BYTES_MAX = 1000; // As the server takes it.
+
+/**
+ * @param {import('../../js/client.js').Client} client
+ * @param {string} c
+ * @param {number} s - the message
+ */
+export function reportDialog(client, c, s) {
+    const title = t('Report this message');
+    const input = h('textarea', { rows: '3' });
+    const why = h('p.why', { role: 'alert' });
+    const submit = (event) => {
+        event.preventDefault();
+        const text = cleanText(input.value.trim());
+        if (new TextEncoder().encode(text).length > WHY_BYTES_MAX) {
+            why.textContent = t('This is too long.');
+            return;
+        }
+        const report = async () => {
+            await client.session.request('report', { c, s, ...(text ? { why: text } : {}) });
+            dialog.close();
+            toast(t('The administrators see it now.'));
+        };
+        busy(button, report, (text) => (why.textContent = text));
+    };
+    const button = h('button.primary', { type: 'submit' }, t('Report'));
+    const dialog = h(
+        'dialog',
+        { 'aria-label': title },
+        h(
+            'form.dialog-body',
+            { onsubmit: submit },
+            h('h2', {}, title),
+            h(
+                'p.quiet-text',
+                {},
+                t(
+                    'Administrators of the organisation can read this message then. Others are not told.',
+                ),
+            ),
+            h('label.field', {}, h('span', {}, t('What is wrong with it?')), input),
+            why,
+            h(
+                'div.buttons',
+                {},
+                h('button', { type: 'button', onclick: () => dialog.close() }, t('Cancel')),
+                button,
+            ),
+        ),
+    );
+    openDialog(dialog);
+    input.focus();
+}

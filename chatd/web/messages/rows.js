@@ -1,0 +1,383 @@
+/* rows.js -- what a chat's window and outbox look like as lines on the screen. Pure.
+ *
+ * A row is {key, kind, ...}: 'day' {ts}, 'unread', 'system' {text}, 'thread' {root, text}: somebody
+ * replied to a message further up, 'msg' {user, face, mine,
+ * text, ts, state, th, replies, first, last, why, edited, pinned, reactions: [{emoji, count, mine, names}],
+ * called: it mentions me, by one of these names, media: its files, loading: they are on their way}. first and last say where a run of one person's messages begins and ends. The key of a message of this device
+ * is its number, so that it stays the same element from the moment it is typed. */
+
+import { isBot, isVisible, listNames } from '../../js/base/ids.js';
+import { mentions } from '../../js/base/mentions.js';
+import { foldOf } from '../../js/chats/fold.js';
+import { isLoading } from '../../js/chats/outbox.js';
+import { mediaOf, mediaText } from '../files/media.js';
+import { fill, t } from '../i18n/i18n.js';
+import { unmarked } from '../markdown/markdown.js';
+import { sameDay } from '../ui/time.js';
+import { callText, endsOf } from './call_rows.js';
+import { contained, unshowableText } from './error_boundary.js';
+
+const RUN_MS = 5 * 60000; // Messages further apart are not one run.
+
+const QUOTED_MAX = 60;
+const NAMED_MAX = 20; // Of those who reacted, or have read it.
+const byId = (user) => ({ id: user, name: user });
+
+/**
+ * @param {{chat: {events: any[], lo: number, ticks: Function}, outbox: any, others: () => string[],
+ *     direct: boolean, apart?: boolean}} one - a conversation, or what somebody reads of it (chatd/js/chats/history.js)
+ * @param {{me: string, dev: string, unreadFrom?: number, calls?: (s: number) => boolean,
+ *     faceOf?: (user: string) => import('../../js/users/people.js').Face, th?: number}} options - unreadFrom: the
+ *     first seq to be marked as new, or 0; th: the message whose thread it is, if it is one; calls: whether
+ *     the call that began with an event goes on
+ */
+export function rowsOf(one, { me, dev, unreadFrom = 0, faceOf = byId, th, calls = () => false }) {
+    const threads = new Threads(me, faceOf);
+    const rows = [];
+    const others = one.others();
+    let marked = unreadFrom === 0 || unreadFrom < one.chat.lo; // Not where the window begins.
+    const shown = new Set();
+    const { sent, items, refused } = one.outbox;
+    const own = [...sent, ...items].filter(({ k }) => k !== 'msg'); // Shown as if done.
+    const ends = endsOf(one.chat.events);
+    const folded = foldOf([...one.chat.events, ...own.map((item) => ({ ...item, u: me }))], me);
+    for (const ev of one.chat.events) {
+        if (ev.k === 'msg' && ev.th !== th && ev.th !== undefined) {
+            threads.reply(rows, ev, folded.get(ev.s)?.deleted);
+            continue;
+        }
+        const state = folded.get(ev.s);
+        const build = () => {
+            if (ev.k === 'call' && state?.deleted) return null;
+            if (ev.k === 'call') return rowOfCall(ev, ends.get(ev.s), { me, live: calls(ev.s) });
+            const built = rowOfEvent(one.chat, ev, { me, dev, others, faceOf });
+            if (built?.kind === 'msg' && state) fold(built, state, { me, faceOf });
+            return built;
+        };
+        const row = contained(build, () => {
+            const { s, u: user, ts, th: root } = ev;
+            const known = { key: `s:${s}`, s, ts, user, th: root, mine: user === me };
+            return state?.deleted ? null : unshowable({ ...known, face: faceOf(user) });
+        });
+        if (!row || (one.direct && row.kind === 'system')) continue; // Two people need no joining.
+        if (!marked && ev.s >= unreadFrom && !row.mine && row.kind === 'msg') {
+            rows.push({ key: 'unread', kind: 'unread' });
+            marked = true;
+        }
+        if (th !== undefined) delete row.replies; // They stand below it.
+        rows.push(row);
+        shown.add(row.key);
+    }
+    threads.end(rows);
+    if (one.apart) return withRuns(withDays(rows)); // The latest stands elsewhere.
+    for (const item of sent) pend(rows, shown, item, { me, dev, state: 'sent', faceOf, th });
+    for (const item of refused) pend(rows, shown, item, { me, dev, state: 'failed', faceOf, th });
+    for (const item of items) pend(rows, shown, item, { me, dev, state: 'sending', faceOf, th });
+    return withRuns(withDays(rows));
+}
+
+/**
+ * The row that stands in for one that failed to render. It keeps only what the server wrote, which
+ * is enough to report and delete the event.
+ * @param {any} row
+ */
+export function unshowable({ key, s, ts, user = '', face = byId(user), mine, th, replies }) {
+    const state = mine ? 'sent' : '';
+    const known = { key, s, ts, user, face, mine, th, replies, state, first: true, last: true };
+    return { ...known, kind: 'msg', text: unshowableText() };
+}
+
+/**
+ * The beginning of a message's text as one line.
+ * @param {string} text
+ * @param {number} most - characters
+ */
+export function excerptOf(text, most) {
+    return contained(() => unmarked(text, most), unshowableText);
+}
+
+/* What was said in threads: told where it was said, unless the message stands right above. */
+class Threads {
+    constructor(me, faceOf) {
+        this.me = me;
+        this.faceOf = faceOf;
+    }
+
+    reply(rows, { s, ts: stored, at: ts = stored, u, th }, deleted = false) {
+        if (deleted) return;
+        const before = rows.at(-1);
+        if (before?.s === th) return;
+        if (before?.root === th) before.users.add(u);
+        else rows.push({ key: `t:${s}`, kind: 'thread', root: th, users: new Set([u]), ts, s });
+    }
+
+    end(rows) {
+        const roots = new Map();
+        for (const row of rows) {
+            if (row.kind === 'msg' && row.replies > 0) {
+                roots.set(row.s, row.text);
+            } else if (row.kind === 'thread') {
+                const others = [...row.users].filter((user) => user !== this.me);
+                const names = others.map((user) => this.faceOf(user).name);
+                if (row.users.has(this.me)) names.unshift(t('You'));
+                const text = excerptOf(roots.get(row.root) ?? '', QUOTED_MAX);
+                const said = { names: listNames(names), text };
+                row.text = roots.has(row.root)
+                    ? t('{names} replied to \u201c{text}\u201d', said)
+                    : t('{names} replied to an earlier message', said);
+            }
+        }
+    }
+}
+
+/**
+ * @param {any} row
+ * @param {import('../../js/chats/fold.js').State} state
+ * @param {{me: string, faceOf: (user: string) => import('../../js/users/people.js').Face}} told
+ */
+function fold(row, { b, deleted, pinned, replies, reactions }, { me, faceOf }) {
+    if (replies > 0) row.replies = replies;
+    if (deleted || row.erased) {
+        Object.assign(row, { text: textOf(undefined), erased: true });
+        return;
+    }
+    if (b !== undefined) {
+        const text = textOf(b, row.media);
+        const edited = b?.link === undefined || text !== row.text; // Not by its preview alone.
+        Object.assign(row, { text, written: isWritten(b), edited, b });
+        delete row.from; // An edited copy no longer says what the first author wrote.
+    }
+    row.pinned = pinned;
+    row.reactions = [...reactions].map(([emoji, { count, users }]) => {
+        const names = [...users].slice(0, NAMED_MAX).map((user) => faceOf(user).name);
+        return { emoji, count, mine: users.has(me), names };
+    });
+}
+
+function pend(rows, shown, item, { me, dev, state, faceOf, th }) {
+    const loading = state === 'sending' && isLoading(item); // Its number may change.
+    const key = state === 'failed' || loading ? `f:${item.key}` : `m:${dev}:${item.n}`;
+    if (item.k !== 'msg' || item.th !== th || shown.has(key)) return;
+    shown.add(key);
+    const { b, n, at } = item;
+    const ts = item.ts ?? at;
+    const media = mediaOf(item.media);
+    rows.push({
+        key,
+        kind: 'msg',
+        mine: true,
+        user: me,
+        face: faceOf(me),
+        text: textOf(b, media),
+        written: isWritten(b),
+        media,
+        loading,
+        paused: item.paused,
+        n,
+        ts,
+        state,
+        id: item.key,
+        why: item.why,
+    });
+}
+
+function rowOfCall(ev, end, { me, live }) {
+    if (ev.re || end?.why === 'crossed') return null; // How one ended; two were one.
+    const { s, ts, u: user } = ev;
+    const { text, missed } = callText(ev, end, { me, live });
+    return { key: `s:${s}`, kind: 'call', text, missed, ts, s, user, mine: user === me };
+}
+
+function rowOfEvent(chat, ev, { me, dev, others, faceOf }) {
+    const { s, u, k, b, at: ts = ev.ts } = ev; // What was imported has a time of its own.
+    if (k === 'msg') {
+        const mine = u === me;
+        const key = mine && ev.d === dev ? `m:${dev}:${ev.n}` : `s:${s}`;
+        const ticks = mine ? chat.ticks(s, others) : null;
+        const state = ticks?.state ?? '';
+        const media = mediaOf(ev.media);
+        const row = {
+            key,
+            kind: 'msg',
+            mine,
+            user: u,
+            face: faceIn(ev, faceOf),
+            text: textOf(b, media),
+            media,
+            ts,
+            s,
+            b,
+            state,
+        };
+        if (ev.th !== undefined) row.th = ev.th;
+        if (ev.fwd?.u) row.from = faceOf(ev.fwd.u).name;
+        if (!mine && mentions(ev, me)) row.called = [me, faceOf(me).name, 'all', 'here'];
+        if (b === undefined) row.erased = true;
+        row.written = isWritten(b);
+        if (mine && others.length > 1) {
+            const names = ticks.read.slice(0, NAMED_MAX).map((user) => faceOf(user).name);
+            row.readBy = { n: ticks.read.length, all: ticks.all, names };
+        }
+        return row;
+    }
+    const text = systemText(ev, me, (user) => faceOf(user).name);
+    return text ? { key: `s:${s}`, kind: 'system', text, ts, s } : null;
+}
+
+/* A webhook says for whom it speaks. */
+function faceIn({ u, b }, faceOf) {
+    const named = isBot(u) && typeof b?.as === 'string' && isVisible(b.as);
+    return named ? { ...faceOf(u), name: b.as } : faceOf(u);
+}
+
+/* Whether there is text that can be edited: other clients send polls, places and what not. */
+function isWritten(b) {
+    return typeof b?.text === 'string' && isVisible(b.text);
+}
+
+/**
+ * What a message says. Its body is whatever its sender made it: only strings are shown.
+ * @param {any} b
+ * @param {any} [media] - what else it carries: its files are named when it says nothing
+ */
+export function textOf(b, media) {
+    if (b === undefined) return t('This message was deleted');
+    const says = (text) => typeof text === 'string' && isVisible(text);
+    if (says(b?.text)) return b.text;
+    const files = mediaOf(media);
+    if (files.length > 0) return mediaText(files);
+    return says(b?.type) ? `[${b.type}]` : t('[no text]');
+}
+
+/* What one did to others: when I did it, when it was done to me alone, and else. */
+const DEEDS = {
+    join: () => [t('You added {names}'), t('{who} added you'), t('{who} added {names}')],
+    kick: () => [t('You removed {names}'), t('{who} removed you'), t('{who} removed {names}')],
+    ban: () => [t('You banned {names}'), t('{who} banned you'), t('{who} banned {names}')],
+    unban: () => [
+        t('You lifted the ban of {names}'),
+        t('{who} lifted your ban'),
+        t('{who} lifted the ban of {names}'),
+    ],
+    admin: () => [
+        t('You gave the rights of an admin to {names}'),
+        t('{who} gave the rights of an admin to you'),
+        t('{who} gave the rights of an admin to {names}'),
+    ],
+    reader: () => [
+        t('You took the right to write from {names}'),
+        t('{who} took the right to write from you'),
+        t('{who} took the right to write from {names}'),
+    ],
+    role: () => [
+        t('You changed the role of {names}'),
+        t('{who} changed your role'),
+        t('{who} changed the role of {names}'),
+    ],
+    owner: () => [
+        t('You handed the group over to {names}'),
+        t('{who} handed the group over to you'),
+        t('{who} handed the group over to {names}'),
+    ],
+};
+
+/* What happened to the group, in a sentence; null for what is no news to people. */
+export function systemText({ u, k, b }, me, nameOf = (user) => user) {
+    const mine = u === me;
+    const who = nameOf(u);
+    const did = (deed, users) => {
+        const [byMe, toMe, other] = DEEDS[deed]();
+        if (!mine && users.length === 1 && users[0] === me) return fill(toMe, { who });
+        const names = users.map((user) => (user === me ? t('you') : nameOf(user)));
+        return fill(mine ? byMe : other, { who, names: listNames(names, 4) || t('someone') });
+    };
+    const users = b?.users ?? [];
+    const others = users.filter((user) => user !== u);
+    switch (k) {
+        case 'join':
+            if (others.length > 0) return did('join', others);
+            return mine ? t('You joined') : t('{who} joined', { who });
+        case 'leave':
+            return mine ? t('You left') : t('{who} left', { who });
+        case 'kick':
+        case 'ban':
+        case 'unban':
+            return did(k, users);
+        case 'settings':
+            return mine
+                ? t('You changed the settings of the group')
+                : t('{who} changed the settings of the group', { who });
+        case 'title': {
+            const title = b?.title ?? '';
+            return mine
+                ? t('You named the group \u201c{title}\u201d', { title })
+                : t('{who} named the group \u201c{title}\u201d', { who, title });
+        }
+        case 'role':
+            return did(['admin', 'reader'].includes(b?.role) ? b.role : 'role', users);
+        case 'owner':
+            if (b?.user !== u) return did('owner', b?.user ? [b.user] : []);
+            return mine ? t('You took the group over') : t('{who} took the group over', { who });
+        default:
+            return null;
+    }
+}
+
+/* One line for a list of chats. In a long list the server leaves out the bodies of many. */
+export function previewOf(ev, me, isDirect, nameOf = (user) => user) {
+    return ev ? contained(() => lineOf(ev, me, isDirect, nameOf), unshowableText) : '';
+}
+
+function lineOf(ev, me, isDirect, nameOf) {
+    const { u, k = 'msg', b, re } = ev;
+    const mine = u === me;
+    const who = nameOf(u);
+    const off = b?.on === false;
+    const by = (byMe, other) => fill(mine ? byMe : other, { who, emoji: b?.e });
+    if (k === 'del') return by(t('You deleted a message'), t('{who} deleted a message'));
+    if (k === 'pin' && off) return by(t('You unpinned a message'), t('{who} unpinned a message'));
+    if (k === 'pin') return by(t('You pinned a message'), t('{who} pinned a message'));
+    if (k === 'told') return by(t('You wrote in a thread'), t('{who} wrote in a thread'));
+    if (b === undefined) return '\u2026';
+    if (k === 'react' && off) return by(t('You took back {emoji}'), t('{who} took back {emoji}'));
+    if (k === 'react') return by(t('You reacted {emoji}'), t('{who} reacted {emoji}'));
+    if (k === 'call' && !re) return by(t('You called'), t('{who} called'));
+    if (k === 'call') return callText(ev, b, { me, live: true }).text;
+    if (k !== 'msg' && k !== 'edit') return systemText(ev, me, nameOf) ?? '';
+    const text = excerptOf(textOf(b, ev.media), 200);
+    if (mine) return t('You: {text}', { text });
+    return isDirect ? text : t('{who}: {text}', { who, text });
+}
+
+function withDays(rows) {
+    const out = [];
+    let day = null;
+    for (const row of rows) {
+        if (row.ts !== undefined && (day === null || !sameDay(row.ts, day))) {
+            const unread = out.at(-1)?.kind === 'unread' ? out.pop() : null;
+            out.push({
+                key: `d:${new Date(row.ts).toDateString()}:${row.key}`,
+                kind: 'day',
+                ts: row.ts,
+            });
+            if (unread) out.push(unread);
+            day = row.ts;
+        }
+        out.push(row);
+    }
+    return out;
+}
+
+function withRuns(rows) {
+    const joined = (a, b) =>
+        a?.kind === 'msg' &&
+        b?.kind === 'msg' &&
+        a.user === b.user &&
+        a.mine === b.mine &&
+        b.ts - a.ts < RUN_MS;
+    rows.forEach((row, at) => {
+        row.first = !joined(rows[at - 1], row);
+        row.last = !joined(row, rows[at + 1]);
+    });
+    return rows;
+}

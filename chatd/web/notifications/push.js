@@ -1,0 +1,85 @@
+/* push.js -- messages that the system tells while no page of ours is open: this browser's
+ * subscription, and its notices, which app/sw.js shows.
+ *
+ * Who lets the browser tell them of messages has a subscription from then on, until they sign out.
+ * The server forgets one that ended. */
+
+import { permission } from './desktop.js';
+import { showNotice } from './push_display.js';
+
+/** Of a subscription, as the server tells it. @param {ArrayBuffer | null} key */
+function textOf(key) {
+    const text = btoa(String.fromCharCode(...new Uint8Array(key ?? new ArrayBuffer(0))));
+    return text.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+}
+
+/** What the page registered; undefined where there is none. */
+const worker = () => navigator.serviceWorker?.getRegistration();
+
+export class Push {
+    /** @type {ServiceWorkerRegistration | null} Once this browser has a subscription. */
+    registration = null;
+    asked = false;
+    unread = -1;
+
+    /** @param {import('../../js/client.js').Client} client */
+    constructor(client) {
+        this.client = client;
+        const clicked = ({ data }) => data?.place && client.emit('place', data.place);
+        navigator.serviceWorker?.addEventListener('message', clicked);
+    }
+
+    get possible() {
+        return this.client.feat.has('push') && 'PushManager' in window;
+    }
+
+    /** Once the server is there, and when the person has just allowed it. */
+    async begin() {
+        if (this.asked || !this.possible || permission() !== 'granted') return;
+        this.asked = true;
+        await this.subscribe().catch(() => {}); // The next page tries again.
+    }
+
+    async subscribe() {
+        const { session } = this.client;
+        const registration = await worker();
+        if (!registration) return;
+        const { pushManager } = registration;
+        const { key } = await session.request('push.get', {});
+        let subscription = await pushManager.getSubscription();
+        if (subscription && textOf(subscription.options.applicationServerKey) !== key) {
+            await subscription.unsubscribe(); // Of another server at this address.
+            subscription = null;
+        }
+        const wanted = { userVisibleOnly: true, applicationServerKey: key };
+        subscription ??= await pushManager.subscribe(wanted);
+        const { endpoint, keys } = subscription.toJSON();
+        await session.request('push.add', { endpoint, keys, site: location.origin });
+        this.registration = registration;
+    }
+
+    /** What was read needs no notice any more, wherever that was. */
+    async tidy() {
+        const { inbox } = this.client;
+        const unread = inbox.unread(this.client.now());
+        if (this.unread === unread) return;
+        this.unread = unread;
+        if (unread > 0) navigator.setAppBadge?.(unread).catch(() => {});
+        else navigator.clearAppBadge?.().catch(() => {});
+        for (const notice of (await this.registration?.getNotifications()) ?? [])
+            if (inbox.rows.get(notice.data?.c)?.read >= notice.data?.s) notice.close();
+    }
+
+    /** Tell of a message as app/sw.js would. @param {any} ev @param {string} title @param {string} text */
+    show({ c, s, ts }, title, text) {
+        return showNotice(this.registration, { c, s, ts, title, text });
+    }
+}
+
+/** The person signs out: this browser tells them nothing any more. */
+export async function endPush() {
+    const registration = await worker();
+    const subscription = await registration?.pushManager?.getSubscription();
+    await subscription?.unsubscribe().catch(() => {}); // The server forgets it with the log-in.
+    for (const notice of (await registration?.getNotifications()) ?? []) notice.close();
+}

@@ -1,0 +1,163 @@
+/* search.js -- messages found by their words: below the chats that a search found, and of one chat
+ * in a dialog. Each leads to where it was said. */
+
+import { t, tn } from '../i18n/i18n.js';
+import { composes } from '../settings/shortcuts.js';
+import { sheet } from '../ui/dialogs.js';
+import { arrange, h } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+import { exactTime, listTime } from '../ui/time.js';
+
+/**
+ * @typedef {object} Hit - a message, as the operation `find` tells it
+ * @property {string} c
+ * @property {number} s
+ * @property {number} ts
+ * @property {string} u
+ * @property {number} [th] - the thread that it was said in
+ * @property {string[]} text - every second piece is what was looked for
+ */
+
+const PAUSE_MS = 250; // After the last key.
+const PIECES = /[^\s"]*"[^"]*"?|\S+/g; // Words, and what stands in quotes.
+const WORD = /^[\p{L}\p{M}\p{N}]{2,}$/u;
+
+/** Who types "picnic" wants picnics, too. @param {string} text */
+const begun = (text) =>
+    text.replaceAll(PIECES, (piece) => (WORD.test(piece) ? `${piece}*` : piece));
+
+export class SearchView {
+    /**
+     * @param {import('../app/app.js').App} app
+     * @param {string} [c] - only in this chat
+     */
+    constructor(app, c) {
+        this.app = app;
+        this.c = c;
+        this.wanted = '';
+        this.timer = 0;
+        this.next = '';
+        this.opened = () => {}; // Called when one was chosen.
+        const label = t('Messages');
+        this.title = h('h2.list-title', { 'aria-hidden': 'true' }, label);
+        this.items = h('ul.members.messages-list', { 'aria-label': label });
+        this.more = h(
+            'button.link',
+            { type: 'button', onclick: () => this.ask(this.wanted, this.next) },
+            t('Show older ones'),
+        );
+        this.note = h('p.list-note', { role: 'status' });
+        this.root = h('section.found', {}, this.title, this.items, this.more, this.note);
+        this.clear();
+    }
+
+    /** Any message was found. */
+    get any() {
+        return this.items.children.length > 0;
+    }
+
+    /** @param {string} wanted - the text of the search; '' for none */
+    search(wanted) {
+        if (wanted === this.wanted || !this.app.client.feat.has('find')) return;
+        this.wanted = wanted;
+        clearTimeout(this.timer);
+        if (wanted === '') this.clear();
+        else this.timer = setTimeout(() => this.ask(wanted), PAUSE_MS);
+    }
+
+    /** Open the first one, as soon as it is known. False: there is none. */
+    async enter() {
+        const { wanted } = this;
+        if (wanted === '') return false;
+        clearTimeout(this.timer);
+        await this.ask(wanted);
+        const first = wanted === this.wanted ? this.items.querySelector('button') : null;
+        first?.click();
+        return first !== null;
+    }
+
+    /** @param {string} wanted @param {string} [next] - of the page before */
+    async ask(wanted, next) {
+        const { session } = this.app.client;
+        const zone = -new Date().getTimezoneOffset();
+        const { c } = this;
+        try {
+            const page = await session.request('find', { q: begun(wanted), c, zone, next });
+            if (wanted === this.wanted) this.show(page, next !== undefined);
+        } catch (refusal) {
+            if (wanted !== this.wanted) return;
+            this.clear();
+            // Nothing to look for yet, as in a quote that begins, is no mistake.
+            if (refusal.t !== 'FIELD') this.tell(whyNot(refusal));
+        }
+    }
+
+    clear() {
+        this.show({ hits: [], more: false, whole: true }, false);
+        this.tell('');
+    }
+
+    /** @param {{hits: Hit[], next?: string, more: boolean, whole: boolean}} page @param {boolean} older */
+    show({ hits, next, more, whole }, older) {
+        const lines = hits.map((hit) => this.line(hit));
+        const before = older ? /** @type {HTMLElement[]} */ ([...this.items.children]) : [];
+        arrange(this.items, [...before, ...lines]);
+        this.next = next ?? '';
+        this.more.hidden = !more;
+        const count = this.items.children.length;
+        const found = tn('{n} message found', '{n} messages found', count);
+        this.tell(
+            whole ? found : t('Some messages may be missing: the search is not complete yet.'),
+        );
+        if (older) lines[0]?.querySelector('button')?.focus();
+        this.app.schedule();
+    }
+
+    /** @param {string} text */
+    tell(text) {
+        this.note.textContent = text;
+        this.root.hidden = text === '';
+        this.title.hidden = !this.any;
+    }
+
+    /** @param {Hit} hit */
+    line({ c, s, ts, u, th, text }) {
+        const { app } = this;
+        const { client } = app;
+        const pieces = text.map((piece, at) => (at % 2 === 1 ? h('mark', {}, piece) : piece));
+        const who = u === client.me ? t('You') : client.people.name(u);
+        const where = this.c ? '' : `${client.title(c) ?? ''} \u00b7 `;
+        const about = `${where}${who}, ${listTime(ts, client.now())}`;
+        const open = () => {
+            this.opened();
+            app.go(c);
+            if (th) app.openThread(th);
+            else app.thread.goTo(s);
+        };
+        const says = h('span.text', { dir: 'auto' }, ...pieces);
+        const below = h('span.quiet-text', { dir: 'auto', title: exactTime(ts) }, about);
+        const parts = h('span.member-text', {}, says, below);
+        return h('li', {}, h('button.member', { type: 'button', onclick: open }, parts));
+    }
+}
+
+/** @param {import('../app/app.js').App} app @param {string} c */
+export function searchDialog(app, c) {
+    const view = new SearchView(app, c);
+    const label = t('Search in this chat');
+    const input = h('input', {
+        type: 'search',
+        'aria-label': label,
+        autocomplete: 'off',
+        spellcheck: 'false',
+        oninput: () => view.search(input.value.trim()),
+        onkeydown: (event) => {
+            if (event.key !== 'Enter' || composes(event)) return;
+            event.preventDefault();
+            view.enter();
+        },
+    });
+    const dialog = sheet(label, input, view.root);
+    view.opened = () => dialog.close();
+    input.focus();
+}

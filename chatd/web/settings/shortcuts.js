@@ -1,0 +1,75 @@
+/* shortcuts.js -- what keys do anywhere on the page, and the sheet that tells all of them.
+ *
+ * Keys of one place (the list, the messages, the composer) are handled there; told here. */
+
+import { t } from '../i18n/i18n.js';
+import { sheet } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
+
+/** Whether a key belongs to a word that an input method makes. @param {KeyboardEvent} event */
+export const composes = (event) => event.isComposing || event.keyCode === 229; // Safari ends the word before its last key.
+
+const MAC = /Mac|iPhone|iPad/.test(globalThis.navigator?.platform ?? '');
+
+/**
+ * The letter that is pressed with Ctrl, on a Mac with Command; a capital: with Shift, too.
+ * @param {KeyboardEvent} event
+ * @returns {string} '' when it is none
+ */
+export function command({ key, code, ctrlKey, metaKey, altKey, shiftKey }) {
+    const held = MAC ? metaKey && !ctrlKey : ctrlKey && !metaKey;
+    if (!held || altKey) return '';
+    // Where letters are not Latin the place of the key counts.
+    const letter = /^[a-z]$/i.test(key) ? key : (/^Key([A-Z])$/.exec(code)?.[1] ?? '');
+    return shiftKey ? letter.toUpperCase() : letter.toLowerCase();
+}
+
+const told = () => [
+    [MAC ? '\u2318 K' : 'Ctrl K', t('Search chats, people and groups')],
+    [MAC ? '\u2325 \u2191 \u2193' : 'Alt \u2191 \u2193', t('Previous or next chat')],
+    [
+        MAC ? '\u2325 \u21e7 \u2191 \u2193' : 'Alt Shift \u2191 \u2193',
+        t('Previous or next unread chat'),
+    ],
+    ['\u2191', t('Edit your last message, while you write nothing')],
+    ['Enter', t('Send')],
+    ['Shift Enter', t('New line')],
+    [MAC ? '\u2318 B' : 'Ctrl B', t('Bold')],
+    [MAC ? '\u2318 I' : 'Ctrl I', t('Italics')],
+    [MAC ? '\u21e7 \u2318 X' : 'Ctrl Shift X', t('Crossed out')],
+    [MAC ? '\u2318 E' : 'Ctrl E', t('Code')],
+    ['@', t('Mention somebody')],
+    [':', t('Emoji by its name')],
+    ['F6', t('To a call that rings')],
+    ['Esc', t('Close what is on top')],
+    ['?', t('Show these keys')],
+];
+
+/** @param {import('./preferences.js').Show} show */
+export function keysDialog(show = sheet) {
+    const rows = told().map(([keys, text]) =>
+        h('div', {}, h('dt', {}, h('kbd', {}, keys)), h('dd', {}, text)),
+    );
+    return show(t('Keys'), h('dl.keys', {}, ...rows));
+}
+
+/** @param {any} element */
+const writes = (element) => element.matches?.('input, textarea, select') ?? false;
+
+/**
+ * Do what a key asks for anywhere; true: it was one of these.
+ * @param {import('../app/app.js').App} app
+ * @param {KeyboardEvent} event
+ */
+export function pressed(app, event) {
+    const { key, altKey, shiftKey, target } = event;
+    if (event.defaultPrevented || composes(event) || document.querySelector('dialog[open]'))
+        return false;
+    if (command(event) === 'k') app.list.searchBegin();
+    else if (altKey && key === 'ArrowUp') app.list.step(-1, shiftKey);
+    else if (altKey && key === 'ArrowDown') app.list.step(1, shiftKey);
+    else if (key === '?' && !writes(target)) keysDialog();
+    else return false;
+    event.preventDefault();
+    return true;
+}

@@ -1,0 +1,55 @@
+/* follow.js -- the bell of a thread: whether I hear of what is said there. */
+
+import { t } from '../i18n/i18n.js';
+import { toast } from '../ui/dialogs.js';
+import { icon, iconButton } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+
+export class FollowButton {
+    /** @param {import('../app/app.js').App} app */
+    constructor(app) {
+        this.app = app;
+        this.follow = null; // Not known yet.
+        this.root = iconButton('bell', t('Follow this thread'), () => this.toggle());
+        this.root.hidden = true;
+    }
+
+    /** Look again, for the thread that is shown. @param {import('./replies.js').Replies} replies */
+    async draw(replies) {
+        const { threads } = this.app.client;
+        if (this.replies !== replies) this.show(null);
+        this.replies = replies;
+        if (!threads.able) return;
+        try {
+            const follow = await threads.follows(replies.one.c, replies.root);
+            if (this.replies === replies) this.show(follow);
+        } catch {
+            // Not connected, or the message is gone: the next drawing asks again.
+        }
+    }
+
+    /** @param {boolean | null} follow */
+    show(follow) {
+        if (this.follow === follow) return;
+        this.follow = follow;
+        this.root.hidden = follow === null;
+        this.root.setAttribute('aria-pressed', String(follow));
+        this.root.replaceChildren(icon(follow ? 'bell' : 'mute'));
+    }
+
+    async toggle() {
+        const { replies } = this;
+        const follow = !this.follow;
+        try {
+            await this.app.client.threads.set(replies.one.c, replies.root, follow);
+            if (this.replies === replies) this.show(follow);
+            toast(
+                follow
+                    ? t('You hear of what is said here.')
+                    : t('You hear no more of this thread.'),
+            );
+        } catch (refusal) {
+            toast(whyNot(refusal));
+        }
+    }
+}

@@ -1,0 +1,24 @@
+/* form.js -- a form of a few fields; why it was refused stands below it. */
+
+import { busy } from './dialogs.js';
+import { h } from './dom.js';
+
+export function field(label, attributes) {
+    return h('input', { type: 'text', 'aria-label': label, placeholder: label, ...attributes });
+}
+
+/* act() is told the fields by name; it throws a refusal. look: the button's class. */
+export function form(inputs, yes, act, look = '.primary') {
+    const button = h(`button${look}`, { type: 'submit' }, yes);
+    const why = h('p.why', { role: 'alert' });
+    const submit = (event) => {
+        event.preventDefault();
+        const fields = Object.fromEntries(new FormData(event.target));
+        busy(
+            button,
+            async () => act(fields),
+            (text) => (why.textContent = text),
+        );
+    };
+    return h('form.link-form', { onsubmit: submit }, ...inputs, button, why);
+}

@@ -1,0 +1,22 @@
+/* length_limit.js -- how long a text may be: who goes beyond is told so, and nothing is cut. */
+
+import { t } from '../i18n/i18n.js';
+
+export const NAME_BYTES_MAX = 128; // As the server takes them, as the next.
+export const LOGIN_BYTES_MAX = 256;
+export const TITLE_BYTES_MAX = 256;
+
+/**
+ * The form it stands in is not sent while it is too long.
+ * @param {HTMLInputElement} input @param {number} bytes
+ */
+export function limited(input, bytes) {
+    const judge = () => {
+        const { value } = input;
+        const { read } = new TextEncoder().encodeInto(value, new Uint8Array(bytes));
+        const n = [...value.slice(0, read)].length; // Letters of some scripts take more bytes.
+        const long = read < value.length;
+        input.setCustomValidity(long ? t('This is too long: at most {n} characters.', { n }) : '');
+    };
+    input.addEventListener('input', judge);
+}

@@ -1,0 +1,102 @@
+/* menu.js -- a menu at a place on the page, by mouse, finger and keyboard. */
+
+import { openDialog } from './dialogs.js';
+import { h } from './dom.js';
+
+const EDGE_PX = 8; // From the edges of the window.
+const PRESS_MS = 500; // As long as phones take for it.
+
+/**
+ * @typedef {object} Item
+ * @property {string} label
+ * @property {(event?: any) => void} act - its event opens a next menu under the chosen item, where a
+ *     double click does not meet it
+ * @property {boolean} [danger]
+ */
+
+/**
+ * Show items at the pointer, or below the element when the event came from the keyboard.
+ * @param {string} label
+ * @param {Event} event
+ * @param {Item[]} items
+ */
+export function showMenu(label, event, items) {
+    if (items.length === 0 || document.querySelector('dialog[open]')) return;
+    const choose =
+        (act) =>
+        ({ currentTarget }) => {
+            const under = currentTarget.getBoundingClientRect();
+            dialog.close();
+            act({ under });
+        };
+    const buttons = items.map(({ label: text, act, danger = false }) => {
+        const attributes = { type: 'button', role: 'menuitem', onclick: choose(act) };
+        return h(danger ? 'button.bad' : 'button', attributes, text);
+    });
+    const walk = (key) => {
+        const at = buttons.indexOf(document.activeElement);
+        const next = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: -1 }[key.key];
+        if (next === undefined) return;
+        key.preventDefault();
+        buttons.at(next % buttons.length).focus();
+    };
+    const body = h('div.menu-body', { role: 'menu', 'aria-label': label, onkeydown: walk });
+    body.append(...buttons);
+    const dialog = h('dialog.menu', { 'aria-label': label }, body);
+    // The second half of a double click on what opened the menu chooses nothing, nor ends it.
+    dialog.addEventListener('click', (click) => click.detail > 1 && click.stopPropagation(), true);
+    openAt(dialog, event);
+}
+
+/**
+ * Open a dialog where it was asked for, within the window.
+ * @param {HTMLDialogElement} dialog - of class menu
+ * @param {Event} event
+ */
+export function openAt(dialog, event) {
+    const { x, y: below, above = 0 } = placeOf(event);
+    openDialog(dialog);
+    const { width, height } = dialog.getBoundingClientRect();
+    const y = above > height && below + height > innerHeight - EDGE_PX ? above - height : below;
+    const fit = (want, size, room) => Math.max(EDGE_PX, Math.min(want, room - size - EDGE_PX));
+    dialog.style.setProperty('--x', `${fit(x, width, innerWidth)}px`);
+    dialog.style.setProperty('--y', `${fit(y, height, innerHeight)}px`);
+}
+
+/** @param {any} event */
+function placeOf({ clientX = 0, clientY = 0, currentTarget, under }) {
+    if (under) return { x: under.left, y: under.bottom, above: under.top };
+    if (clientX > 0 || clientY > 0) return { x: clientX, y: clientY };
+    const { left, bottom } = currentTarget.getBoundingClientRect();
+    return { x: left, y: bottom };
+}
+
+/**
+ * Call open(event) for a right click, the menu key, or a finger that stays. Some phones know no
+ * `contextmenu`, so the finger is timed here; showMenu() takes the first of the two.
+ * @param {HTMLElement} element
+ * @param {(event: Event) => void} open
+ */
+export function onMenuAsked(element, open) {
+    let timer = 0;
+    let opened = false;
+    const begin = (event) => {
+        opened = false;
+        if (event.pointerType !== 'touch') return;
+        const { clientX, clientY } = event;
+        timer = setTimeout(() => {
+            opened = true;
+            open(/** @type {any} */ ({ clientX, clientY, currentTarget: element }));
+        }, PRESS_MS);
+    };
+    const end = () => clearTimeout(timer);
+    element.addEventListener('pointerdown', begin);
+    element.addEventListener('pointerup', end);
+    element.addEventListener('pointercancel', end); // The finger scrolls.
+    // Lifting the finger would be a click, outside of the menu.
+    element.addEventListener('touchend', (event) => opened && event.preventDefault());
+    element.addEventListener('contextmenu', (event) => {
+        event.preventDefault();
+        open(event);
+    });
+}

@@ -1,0 +1,37 @@
+/* presence.js -- whether people are there, in words and as the dot at their face. */
+
+import { t } from '../i18n/i18n.js';
+import { lastSeen, untilTime } from '../ui/time.js';
+
+/**
+ * @param {import('../../js/client.js').Client} client
+ * @param {string} user
+ * @returns {{state: '' | 'online' | 'away' | 'quiet', text: string}} state: '' when they are not
+ *     connected; text: '' when nothing is known
+ */
+export function presenceOf(client, user) {
+    const presence = client.presence.get(user);
+    if (!presence || user === client.me) return { state: '', text: '' };
+    const { on, away, quiet, last } = presence;
+    const now = client.now();
+    if (quiet > now)
+        return {
+            state: on ? 'quiet' : '',
+            text: t('do not disturb until {time}', { time: untilTime(quiet, now) }),
+        };
+    if (on)
+        return away ? { state: 'away', text: t('away') } : { state: 'online', text: t('online') };
+    return { state: '', text: last ? lastSeen(last, now) : t('offline') };
+}
+
+/** The words alone. @param {import('../../js/client.js').Client} client @param {string} user */
+export function presenceText(client, user) {
+    return presenceOf(client, user).text;
+}
+
+/** @param {HTMLElement} dot - of class `presence` @param {ReturnType<typeof presenceOf>} presence */
+export function drawDot(dot, { state }) {
+    dot.hidden = state === '';
+    const name = `presence ${state}`;
+    if (dot.className !== name) dot.className = name;
+}
