@@ -128,7 +128,8 @@ test('bots of a few lines survive the end of their front-end, and their own', LI
 test('packing the library first fetches the packages that it bundles', async () => {
     const built = path.dirname(PARLEY);
     const { stdout } = await run('ninja', ['-C', built, '-t', 'commands', 'parley-client']);
-    assert.match(stdout, /chatd\/web && .*npm ci/);
+    assert.match(stdout, /chatd\/js && .*npm ci/);
+    assert.doesNotMatch(stdout, /chatd\/web/);
 });
 
 test('every documented call works in Python', LIMIT, async () => {
