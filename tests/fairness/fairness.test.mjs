@@ -34,13 +34,11 @@ const subjectOf = (name) => name.split(':')[0];
 async function routes() {
     const folder = new URL('../../chatd/', import.meta.url);
     const found = new Set(['/', '/ws', '/healthz', '/readyz', '/hooks/']);
-    for (const room of ['.', 'accounts', 'hooks', 'ops', 'people', 'push', 'socket']) {
-        for (const name of await readdir(new URL(`${room}/`, folder))) {
-            if (!/\.[ch]$|^PROTOCOL/.test(name)) continue;
-            const text = await readFile(new URL(`${room}/${name}`, folder), 'utf8');
-            for (const [, route] of text.matchAll(/["` ](\/v1\/[a-z/]*[a-z])["`? ]/g))
-                found.add(route);
-        }
+    for (const name of await readdir(folder, { recursive: true })) {
+        if (!/\.[ch]$|^PROTOCOL/.test(name) || name.includes('node_modules')) continue;
+        const text = await readFile(new URL(name, folder), 'utf8');
+        for (const [, route] of text.matchAll(/["` ](\/v1\/[a-z/]*[a-z])["`? ]/g))
+            found.add(route);
     }
     return [...found].filter((route) => !operations.includes(route.slice('/v1/'.length)));
 }
