@@ -13,31 +13,17 @@ const folder = path.resolve(process.argv[2]);
 const packed = path.join(folder, 'package');
 process.chdir(fileURLToPath(new URL('.', import.meta.url)));
 
-/** Texts are in English here: a program has its own. */
-const english = {
-    name: 'english',
-    setup({ onResolve, onLoad }) {
-        onResolve({ filter: /^\.\/[a-z]{2}\.js$/ }, ({ path: from }) => ({
-            path: from,
-            namespace: 'none',
-        }));
-        onLoad({ filter: /./, namespace: 'none' }, () => ({ contents: 'export default {}' }));
-    },
-};
-
 /** @param {string} entry @param {string} name @param {import('esbuild').BuildOptions} options */
 const bundle = (entry, name, options) =>
     build({
         absWorkingDir: process.cwd(),
         entryPoints: [entry],
         outfile: path.join(packed, name),
-        nodePaths: [path.resolve('node_modules')], // For ../web, too.
         bundle: true,
         charset: 'utf8',
         format: 'esm',
         legalComments: 'inline',
         logLevel: 'warning',
-        plugins: [english],
         ...options,
     });
 
@@ -48,8 +34,7 @@ async function writeTypes(types) {
         if (!name.endsWith('.d.ts')) continue;
         const file = path.join(types, name);
         const text = await readFile(file, 'utf8');
-        if (/i18n\/[a-z]{2}\./.test(name)) await rm(file);
-        else await writeFile(file, text.replace(/import\(['"]idb['"]\)\.\w+(<\w+>)?/g, 'any'));
+        await writeFile(file, text.replace(/import\(['"]idb['"]\)\.\w+(<\w+>)?/g, 'any'));
     }
 }
 

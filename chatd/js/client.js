@@ -3,9 +3,9 @@
  * Owns the protocol side of the page; the views read it and are told by subscribe() that
  * something changed. Nothing here touches the page. */
 
-import { t } from '../web/i18n/i18n.js';
 import { directId, isDirect, peerOf, randomId } from './base/ids.js';
 import { mentions } from './base/mentions.js';
+import { t } from './base/translate.js';
 import { Conversation, asList } from './chats/conversation.js';
 import { Groups } from './chats/groups.js';
 import { Inbox } from './chats/inbox.js';
@@ -31,8 +31,8 @@ const WATCHED_MAX = 400; // Of the server's 500 a connection.
 
 export class Client {
     /* identity: {user, tok, dev}; own: this page's front-end; store: this user's Store; cache:
-     * their Cache, if there is one; validate: as in chatd/web/messages/validate.js, without which events stay as they
-     * were sent. */
+     * their Cache, if there is one; validate: (source, data) returns data without its invalid
+     * fields; by default events stay as they were sent. */
     constructor(identity, own, store, cache = null, validate = (source, data) => data) {
         this.validate = validate;
         this.me = identity.user;

@@ -3,65 +3,47 @@
  * Their addresses and exports are public. Each one re-exports from one of two shared bundles, so
  * that a class is the same in all of them, and the protocol modules load without a DOM. */
 
-/** Exports by module. @type {Record<string, string>} */
+/* Adapters for exports whose signatures differ in the page's own code. */
+const ADAPTED = 'app/public';
+
+/** The exports of each module, by source file. @type {Record<string, Record<string, string>>} */
 const EXPORTS = {
-    chat: 'HELD_MAX PAGE Chat',
-    client: 'Client',
-    conversation: 'Conversation asList',
-    device: 'takeDevice inherit',
-    ids:
-        'isUser isChat directId isDirect peerOf randomId userOfToken readFragment cleanText ' +
-        'isVisible bytesOf listNames',
-    inbox: 'Inbox',
-    login: 'Login',
-    outbox: 'INFLIGHT_MAX QUEUE_MAX Outbox',
-    session: 'Session',
-    store: 'Store',
-    wire: 'Refusal Wire',
-    ui_app: 'App',
-    ui_composer: 'Composer',
-    ui_details: 'DetailsView',
-    ui_dialogs: 'toast confirmDialog textDialog newChatDialog',
-    ui_dom: 'h setText icon iconButton avatar hueOf arrange',
-    ui_list: 'ListView',
-    ui_message: 'messageElement',
-    ui_notify: 'bell isLookedAt shareLooks notify',
-    ui_rows: 'rowsOf textOf systemText previewOf',
-    ui_signin: 'askSwitch showSignIn overView',
-    ui_thread: 'ThreadView',
-    ui_time: 'clockTime exactTime sameDay listTime dayName lastSeen',
+    chat: { '../js/chats/chat': 'HELD_MAX PAGE Chat' },
+    client: { '../js/client': 'Client' },
+    conversation: { '../js/chats/conversation': 'Conversation asList' },
+    device: { '../js/device': 'takeDevice inherit' },
+    ids: {
+        '../js/base/ids':
+            'isUser isChat directId isDirect peerOf randomId userOfToken readFragment cleanText ' +
+            'isVisible bytesOf',
+        'users/names': 'listNames',
+    },
+    inbox: { '../js/chats/inbox': 'Inbox' },
+    login: { 'auth/login': 'Login' },
+    outbox: { '../js/chats/outbox': 'INFLIGHT_MAX QUEUE_MAX Outbox' },
+    session: { '../js/connection/session': 'Session' },
+    store: { '../js/storage/store': 'Store' },
+    wire: { '../js/connection/wire': 'Refusal Wire' },
+    ui_app: { 'app/app': 'App' },
+    ui_composer: { 'composer/composer': 'Composer' },
+    ui_details: { 'details/details': 'DetailsView' },
+    ui_dialogs: {
+        'ui/dialogs': 'toast textDialog',
+        'sidebar/new_chat': 'newChatDialog',
+        [ADAPTED]: 'confirmDialog',
+    },
+    ui_dom: { 'ui/dom': 'h setText icon iconButton arrange', [ADAPTED]: 'avatar hueOf' },
+    ui_list: { 'sidebar/chat_list': 'ListView' },
+    ui_message: { [ADAPTED]: 'messageElement' },
+    ui_notify: { 'notifications/desktop': 'isLookedAt shareLooks', [ADAPTED]: 'bell notify' },
+    ui_rows: { 'messages/rows': 'rowsOf textOf systemText previewOf' },
+    ui_signin: { 'auth/signin': 'askSwitch overView', [ADAPTED]: 'showSignIn' },
+    ui_thread: { 'chat/chat_view': 'ThreadView' },
+    ui_time: { 'ui/time': 'clockTime exactTime sameDay listTime dayName lastSeen' },
 };
 
-/** Source files by module. @type {Record<string, string>} */
-const SOURCES = {
-    chat: '../js/chats/chat',
-    client: '../js/client',
-    conversation: '../js/chats/conversation',
-    device: '../js/device',
-    ids: '../js/base/ids',
-    inbox: '../js/chats/inbox',
-    login: 'auth/login',
-    outbox: '../js/chats/outbox',
-    session: '../js/connection/session',
-    store: '../js/storage/store',
-    wire: '../js/connection/wire',
-    ui_app: 'app/app',
-    ui_composer: 'composer/composer',
-    ui_details: 'details/details',
-    ui_dialogs: 'ui/dialogs',
-    ui_dom: 'ui/dom',
-    ui_list: 'sidebar/chat_list',
-    ui_notify: 'notifications/desktop',
-    ui_rows: 'messages/rows',
-    ui_signin: 'auth/signin',
-    ui_thread: 'chat/chat_view',
-    ui_time: 'ui/time',
-};
-
-/* These come from app/public.js, because the page's own code has other signatures. */
-const ADAPTED = new Set(
-    'avatar hueOf messageElement bell notify confirmDialog showSignIn'.split(' '),
-);
+/** @param {string} names - separated by spaces @param {string} file */
+const reexport = (names, file) => `export { ${names.replaceAll(' ', ', ')} } from './${file}';\n`;
 
 /** @param {string} module */
 const bundleOf = (module) => (module.startsWith('ui_') ? 'views' : 'protocol');
@@ -69,15 +51,8 @@ const bundleOf = (module) => (module.startsWith('ui_') ? 'views' : 'protocol');
 /** @param {string} bundle @returns {string} its source */
 function sourceOf(bundle) {
     const modules = Object.entries(EXPORTS).filter(([module]) => bundleOf(module) === bundle);
-    const lines = modules.flatMap(([module, names]) =>
-        names
-            .split(' ')
-            .map(
-                (name) =>
-                    `export { ${name} } from './${ADAPTED.has(name) ? 'app/public' : SOURCES[module]}.js';`,
-            ),
-    );
-    return lines.join('\n');
+    const files = modules.flatMap(([, exports]) => Object.entries(exports));
+    return files.map(([file, names]) => reexport(names, `${file}.js`)).join('');
 }
 
 /** @type {import('esbuild').Plugin} */
@@ -106,12 +81,9 @@ export async function writeModules(page, write, bundle) {
         splitting: true,
         plugins: [sources],
     });
-    for (const [module, names] of Object.entries(EXPORTS)) {
-        const from = built[`modules:${bundleOf(module)}`];
-        await write(
-            `${module}.js`,
-            `export { ${names.replaceAll(' ', ', ')} } from './${from}';\n`,
-        );
+    for (const [module, exports] of Object.entries(EXPORTS)) {
+        const names = Object.values(exports).join(' ');
+        await write(`${module}.js`, reexport(names, built[`modules:${bundleOf(module)}`]));
     }
     await write('main.js', `import './${page['main.js']}';\n`);
     await write('style.css', `@import './${page['main.css']}';\n`);

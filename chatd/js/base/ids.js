@@ -1,6 +1,4 @@
-/* ids.js -- names of users and chats, and how to say them to people. */
-
-import { list, tn } from '../../web/i18n/i18n.js';
+/* ids.js -- ids of users and chats, and the links and tokens that carry them. */
 
 const USER = /^[A-Za-z0-9][A-Za-z0-9._@+=|:~-]{0,63}$/;
 
@@ -54,10 +52,14 @@ export function peerOf(c, me) {
     return a === me ? b : a;
 }
 
+/** @param {Uint8Array} bytes */
+export function toHex(bytes) {
+    return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+}
+
 /* Random text of the given bytes' strength; works on pages that are not a secure context. */
 export function randomId(bytes = 16) {
-    const raw = crypto.getRandomValues(new Uint8Array(bytes));
-    return Array.from(raw, (byte) => byte.toString(16).padStart(2, '0')).join('');
+    return toHex(crypto.getRandomValues(new Uint8Array(bytes)));
 }
 
 /* The user a token names; null when it is no token. The server verifies it, we only read it. */
@@ -124,11 +126,4 @@ export function isVisible(text) {
 
 export function bytesOf(value) {
     return new TextEncoder().encode(JSON.stringify(value)).length;
-}
-
-/* "alice", "alice and bob", "alice, bob and 3 others". */
-export function listNames(users, most = 3) {
-    if (users.length <= most) return list(users);
-    const rest = users.length - (most - 1);
-    return list([...users.slice(0, most - 1), tn('{n} other', '{n} others', rest)]);
 }

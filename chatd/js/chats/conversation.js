@@ -303,7 +303,7 @@ export class Conversation {
      * @param {object} b
      * @param {string} key
      * @param {{k?: string, re?: number, th?: number, ment?: string[],
-     *     media?: import('../../web/files/media.js').Media[]}} [about]
+     *     media?: import('../files/uploads.js').Media[]}} [about]
      */
     send(b, key, { k = 'msg', re, th, ment, media } = {}) {
         const item = this.outbox.add({ key, k, re, th, ment, b, media, at: this.client.now() });

@@ -1,6 +1,6 @@
 /* titles.js -- the names of groups, also of those that are not open: asked for when they are shown. */
 
-import { t } from '../../web/i18n/i18n.js';
+import { t } from '../base/translate.js';
 
 const AT_ONCE = 16; // Questions without an answer.
 

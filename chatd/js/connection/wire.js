@@ -4,7 +4,7 @@
  * request() resolves with the `ok` of the reply, or rejects with a Refusal: the `err` of the reply,
  * or code 0 when the connection was lost before the reply came. */
 
-import { duration } from '../../web/ui/time.js';
+import { duration } from '../base/duration.js';
 
 const SILENT_MS = 60000; // A server says something every 25 s.
 const ANSWER_MS = 15000; // It answers within 10 s; one that was asked and says nothing is gone.

@@ -33,7 +33,7 @@ export class Addresses {
         return url;
     }
 
-    /** Whether a page may show a file without being asked. @param {import('../../web/files/media.js').Media} media */
+    /** Whether a page may show a file without being asked. @param {import('./uploads.js').Media} media */
     shows({ size }) {
         return !this.client.session.identity.tok || size <= WHOLE_BYTES_MAX;
     }
@@ -46,7 +46,7 @@ export class Addresses {
     /**
      * For an element that shows it; '' when it cannot be had.
      * @param {string} c
-     * @param {import('../../web/files/media.js').Media} media
+     * @param {import('./uploads.js').Media} media
      * @returns {Promise<string>}
      */
     async of(c, { id, key }) {
@@ -62,7 +62,7 @@ export class Addresses {
         return reply?.ok ? this.hold(id, await reply.blob()) : '';
     }
 
-    /** Save it on this computer; false: it cannot be had. @param {string} c @param {import('../../web/files/media.js').Media} media */
+    /** Save it on this computer; false: it cannot be had. @param {string} c @param {import('./uploads.js').Media} media */
     async save(c, media) {
         const streamed = media.id && !this.client.session.identity.tok;
         const href = streamed ? this.at(c, media.id, true) : await this.of(c, media);

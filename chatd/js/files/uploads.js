@@ -4,6 +4,7 @@
  * A message names its files in `media`. Each has a `key` here, `up` once its upload began, and `id` when
  * the server has all of it. Their bytes stay in this browser until the message is sent. */
 
+import { toHex } from '../base/ids.js';
 import { Kept } from './pending_uploads.js';
 
 const AT_ONCE = 2;
@@ -13,10 +14,23 @@ const HASHED_BYTES_MAX = 64 * 1024 * 1024; // Browsers hash nothing piece by pie
 const AGAIN = new Set([undefined, 0, 401, 408, 409, 423, 429, 460]); // And from 500 on.
 
 /**
+ * @typedef {object} Media - a file of a message
+ * @property {string} [id] - the server's; without one it is still on its way
+ * @property {string} [key] - in this browser, until then
+ * @property {string} [up] - of the upload that began
+ * @property {string} name
+ * @property {string} mime
+ * @property {number} size
+ * @property {number} [w]
+ * @property {number} [h]
+ * @property {string} [blur] - a picture of 25 bytes (ThumbHash), in base64
+ * @property {number} [dur] - in seconds
+ * @property {boolean} [voice] - it was spoken into the page
+ *
  * @typedef {object} Job - one file
  * @property {import('../chats/conversation.js').Conversation} one
  * @property {any} item - the message, as the outbox has it
- * @property {import('../../web/files/media.js').Media} media
+ * @property {Media} media
  * @property {number} sent - bytes
  * @property {number} most - that it ever was
  * @property {number} tries - in a row that brought nothing
@@ -52,7 +66,7 @@ export class Uploads {
 
     /**
      * Hold files until their message is sent. False: some are gone when the page is.
-     * @param {import('../../web/files/attachment.js').Attachment[]} files
+     * @param {{file: File, media: Media}[]} files
      */
     async keep(files) {
         const kept = await Promise.all(
@@ -227,13 +241,12 @@ export class Uploads {
 
 /**
  * What the server is told of a file.
- * @param {import('../../web/files/media.js').Media} media
+ * @param {Media} media
  * @param {Blob} blob
  */
 async function metadataOf({ name, mime }, blob) {
     const metadata = { filename: name, filetype: mime };
     if (blob.size > HASHED_BYTES_MAX || !crypto.subtle) return metadata; // By https and on localhost.
     const hash = await crypto.subtle.digest('SHA-256', await blob.arrayBuffer());
-    const digits = Array.from(new Uint8Array(hash), (byte) => byte.toString(16).padStart(2, '0'));
-    return { ...metadata, sha256: digits.join('') };
+    return { ...metadata, sha256: toHex(new Uint8Array(hash)) };
 }

@@ -1,12 +1,12 @@
 /* audit.js -- who did what: the acts of administrators and operators, for administrators of the
  * organisation. */
 
-import { nameAndId } from '../details/members.js';
 import { t } from '../i18n/i18n.js';
 import { sheet } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { exactTime } from '../ui/time.js';
+import { nameAndId } from '../users/names.js';
 import { actText } from './audit_text.js';
 
 const PAGE = 50;

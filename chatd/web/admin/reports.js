@@ -1,12 +1,12 @@
 /* reports.js -- what members reported: a dialog for administrators of the organisation. */
 
-import { nameAndId } from '../details/members.js';
 import { t } from '../i18n/i18n.js';
 import { textOf } from '../messages/rows.js';
 import { busy, sheet } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { exactTime } from '../ui/time.js';
+import { nameAndId } from '../users/names.js';
 
 /**
  * @typedef {object} Report - as `reports` tells it

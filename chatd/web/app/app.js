@@ -17,12 +17,14 @@ import { addPreview } from '../messages/link_previews.js';
 import { previewOf, textOf } from '../messages/rows.js';
 import { isLookedAt, isSeen, notify, shareLooks } from '../notifications/desktop.js';
 import { Attention } from '../notifications/idle.js';
-import { composes, pressed } from '../settings/shortcuts.js';
+import { pressed } from '../settings/shortcuts.js';
 import { ListView } from '../sidebar/chat_list.js';
+import { newChatDialog } from '../sidebar/new_chat.js';
 import { RepliesView } from '../threads/replies_view.js';
-import { newChatDialog, toast } from '../ui/dialogs.js';
+import { toast } from '../ui/dialogs.js';
 import { arrange, h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
+import { composes } from '../ui/keyboard.js';
 
 const TICK_MS = 1000; // Countdowns, typing that ends, relative times.
 

@@ -3,7 +3,7 @@
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
-import { post } from './join.js';
+import { post } from './api.js';
 
 /** Have a link mailed there, or come with its code. @param {{code?: string}} fields */
 export async function confirmAddress(fields = {}) {

@@ -6,17 +6,9 @@ import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { field, form } from '../ui/form.js';
 import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
+import { post } from './api.js';
 import { canReturn, loginField, passwordField } from './password.js';
 import { card } from './signin.js';
-
-/* Its answer; throws the server's refusal, or says that there is none. */
-export async function post(path, fields) {
-    const request = { method: 'POST', body: JSON.stringify(fields) };
-    const reply = await fetch(`/v1/${path}`, request).catch(() => null);
-    const body = await reply?.json().catch(() => null);
-    if (!reply?.ok) throw body ?? { msg: t('The server does not answer. Try again in a moment.') };
-    return body;
-}
 
 /* Who is signed in and opens an invitation has mostly opened an old link again. */
 export function askAnother() {

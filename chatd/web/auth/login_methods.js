@@ -3,7 +3,8 @@
 
 import { t } from '../i18n/i18n.js';
 import { h } from '../ui/dom.js';
-import { passwordForm, post } from './join.js';
+import { post } from './api.js';
+import { passwordForm } from './join.js';
 import { passkeyForm } from './passkeys.js';
 import { forgotForm } from './password_reset.js';
 

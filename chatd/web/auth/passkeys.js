@@ -7,7 +7,7 @@ import { whyNot } from '../ui/errors.js';
 import { field, form } from '../ui/form.js';
 import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
 import { exactTime } from '../ui/time.js';
-import { post } from './join.js';
+import { post } from './api.js';
 import { passwordField, withOld } from './password.js';
 import { browserOf } from './user_agent.js';
 import { makePasskey, passkeysWork, usePasskey } from './webauthn.js';

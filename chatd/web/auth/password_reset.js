@@ -8,8 +8,8 @@ import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { field, form } from '../ui/form.js';
 import { untilTime } from '../ui/time.js';
+import { post } from './api.js';
 import { madeLink } from './invite.js';
-import { post } from './join.js';
 import { checkLength, loginField, newPasswordField } from './password.js';
 import { card } from './signin.js';
 

@@ -4,7 +4,7 @@ import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { form } from '../ui/form.js';
-import { post } from './join.js';
+import { post } from './api.js';
 import { passwordField, withOld } from './password.js';
 
 /** @param {import('../../js/client.js').Client} client */

@@ -2,20 +2,16 @@
  *
  * It takes no focus from whoever is writing; F6 leads to it, as it is said aloud. */
 
+import { duration } from '../../js/base/duration.js';
 import { t } from '../i18n/i18n.js';
 import { notify } from '../notifications/desktop.js';
 import { avatar } from '../ui/avatar.js';
 import { toast } from '../ui/dialogs.js';
 import { h, icon, iconButton, setText } from '../ui/dom.js';
+import { insecurePageText, microphoneErrors } from '../ui/errors.js';
 import { showMenu } from '../ui/menu.js';
-import { duration } from '../ui/time.js';
 import { canCall, canShare } from './peer.js';
 import { Ring } from './ringtone.js';
-
-export const secure = () =>
-    t(
-        'Browsers give microphone and camera only to secure pages: open this one by https, or on this machine as localhost.',
-    );
 
 /** How far a call is. @returns {Record<string, string>} */
 const phases = () => ({
@@ -38,9 +34,7 @@ export const ends = () => ({
     unconnected: t(
         'No connection came about. The network may need a relay: ask whoever runs this server.',
     ),
-    NotAllowedError: t('The browser does not let this page use the microphone.'),
-    NotFoundError: t('No microphone was found.'),
-    NotReadableError: t('Another program uses the microphone.'),
+    ...microphoneErrors(),
 });
 
 export class CallView {
@@ -137,7 +131,7 @@ export class CallView {
     textOf(call) {
         if (call.phase === 'over') return ends()[call.why] ?? call.why;
         if (call.phase !== 'called') return phases()[call.phase] ?? '';
-        if (!canCall()) return t('calls you. {why}', { why: secure() });
+        if (!canCall()) return t('calls you. {why}', { why: insecurePageText() });
         return call.video ? t('calls you, with picture') : t('calls you');
     }
 
@@ -209,7 +203,7 @@ export class CallView {
  */
 export function callMenu(event, start) {
     if (!canCall()) {
-        toast(secure());
+        toast(insecurePageText());
         return;
     }
     showMenu(t('Call'), event, [

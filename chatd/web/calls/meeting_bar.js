@@ -4,16 +4,17 @@
  * The call itself, meeting.js and meeting_view.js, is loaded when somebody first joins one. That script
  * must share no other with the page's, which is one: it gets what it needs as KIT. */
 
-import { listNames, randomId } from '../../js/base/ids.js';
+import { duration } from '../../js/base/duration.js';
+import { randomId } from '../../js/base/ids.js';
 import { whyClosed } from '../composer/composer.js';
 import { t, tn } from '../i18n/i18n.js';
 import { notify } from '../notifications/desktop.js';
 import { avatar } from '../ui/avatar.js';
 import { toast } from '../ui/dialogs.js';
 import { arrange, h, icon, iconButton, setText } from '../ui/dom.js';
-import { whyNot } from '../ui/errors.js';
-import { duration } from '../ui/time.js';
-import { ends, secure } from './call_view.js';
+import { insecurePageText, whyNot } from '../ui/errors.js';
+import { listNames } from '../users/names.js';
+import { ends } from './call_view.js';
 import { attemptOf, canCall, canShare, changePicture, openMedia, Peer, shownOf } from './peer.js';
 
 /** @type {(...args: [RTCIceServer[], MediaStream, any]) => Peer} */
@@ -65,7 +66,7 @@ export class Meet {
     async join(c, video) {
         const { app } = this;
         if (!canCall()) {
-            toast(secure());
+            toast(insecurePageText());
             return;
         }
         app.calls.hangUp();

@@ -1,6 +1,6 @@
 /* chat_view.js -- the open chat: its head, its messages, the way back to the latest, the composer. */
 
-import { isDirect, listNames, peerOf } from '../../js/base/ids.js';
+import { isDirect, peerOf } from '../../js/base/ids.js';
 import { callMenu } from '../calls/call_view.js';
 import { Composer, whyClosed } from '../composer/composer.js';
 import { t, tn } from '../i18n/i18n.js';
@@ -9,6 +9,7 @@ import { rowsOf } from '../messages/rows.js';
 import { avatar } from '../ui/avatar.js';
 import { h, icon, iconButton, setText } from '../ui/dom.js';
 import { dayName } from '../ui/time.js';
+import { listNames } from '../users/names.js';
 import { presenceOf, presenceText } from '../users/presence.js';
 import { chatMenu } from './chat_menu.js';
 import { troubleText } from './connection_status.js';

@@ -5,8 +5,8 @@
  * shown. The focus stays where one writes. */
 
 import { randomId } from '../../js/base/ids.js';
-import { composes } from '../settings/shortcuts.js';
 import { h } from '../ui/dom.js';
+import { composes } from '../ui/keyboard.js';
 import { replace } from './text_editing.js';
 
 const BEFORE_MAX = 80; // Letters before the cursor that may belong to the word.

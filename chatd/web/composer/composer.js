@@ -4,13 +4,13 @@
  * What is written but not sent is a draft (chatd/js/storage/drafts.js). A message that is edited takes its place
  * meanwhile; Escape gives that up. */
 
+import { duration } from '../../js/base/duration.js';
 import { bytesOf, cleanText, isVisible, peerOf, randomId } from '../../js/base/ids.js';
 import { emojiSource, pickEmoji } from '../emoji/picker.js';
 import { t } from '../i18n/i18n.js';
-import { composes } from '../settings/shortcuts.js';
 import { toast } from '../ui/dialogs.js';
 import { h, iconButton, setText } from '../ui/dom.js';
-import { duration } from '../ui/time.js';
+import { composes } from '../ui/keyboard.js';
 import { Tray } from './attachment_tray.js';
 import { Completion } from './autocomplete.js';
 import { Commands } from './commands.js';

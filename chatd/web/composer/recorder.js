@@ -2,12 +2,12 @@
  *
  * Whoever holds the button speaks, and sends by letting go; whoever clicks it finds another to send. */
 
-import { ends, secure } from '../calls/call_view.js';
+import { duration } from '../../js/base/duration.js';
 import { attachment } from '../files/attachment.js';
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
 import { h, iconButton, setText } from '../ui/dom.js';
-import { duration } from '../ui/time.js';
+import { insecurePageText, microphoneErrors } from '../ui/errors.js';
 
 const HELD_MS = 500; // A shorter press is a click.
 const LONGEST_MS = 60 * 60000; // Some 30 MB.
@@ -59,10 +59,10 @@ export class Recorder {
         if (this.asking || this.active) return;
         this.asking = true;
         try {
-            if (!navigator.mediaDevices) throw new Error(secure());
+            if (!navigator.mediaDevices) throw new Error(insecurePageText());
             this.record(await navigator.mediaDevices.getUserMedia({ audio: true }));
         } catch (error) {
-            toast(ends()[error.name] ?? error.message);
+            toast(microphoneErrors()[error.name] ?? error.message);
         }
         this.asking = false;
     }

@@ -1,7 +1,7 @@
 /* text_editing.js -- changes to what one writes that Ctrl+Z takes back, as if they had been typed. */
 
-import { command } from '../settings/shortcuts.js';
 import { h } from '../ui/dom.js';
+import { command } from '../ui/keyboard.js';
 
 /** What stands around marked text, by key; capitals: with Shift. As markdown/markdown.js reads it.
  * @type {Record<string, string>} */

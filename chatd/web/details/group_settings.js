@@ -6,7 +6,7 @@ import { avatar } from '../ui/avatar.js';
 import { busy, sheet } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
-import { nameAndId } from './members.js';
+import { nameAndId } from '../users/names.js';
 import { PaceView } from './slow_mode_setting.js';
 
 /* feat: what the server must know; on, off: the two values. */

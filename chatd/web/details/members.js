@@ -8,6 +8,7 @@ import { confirmDialog, toast } from '../ui/dialogs.js';
 import { arrange, h, iconButton, setText } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { onMenuAsked, showMenu } from '../ui/menu.js';
+import { nameAndId } from '../users/names.js';
 import { drawDot, presenceOf } from '../users/presence.js';
 
 const RANK = { owner: 0, admin: 1, member: 2, reader: 3 };
@@ -160,14 +161,4 @@ function deeds(client, one, { user, role }) {
             danger: true,
         },
     ];
-}
-
-/**
- * For questions: two people may have the same name.
- * @param {import('../../js/client.js').Client} client
- * @param {string} user
- */
-export function nameAndId(client, user) {
-    const name = client.people.name(user);
-    return name === user ? user : `${name} (${user})`;
 }

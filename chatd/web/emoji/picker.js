@@ -3,8 +3,8 @@
  * The focus stays in the search, and the arrows go through the emoji below it. */
 
 import { t } from '../i18n/i18n.js';
-import { composes } from '../settings/shortcuts.js';
 import { h, setText } from '../ui/dom.js';
+import { composes } from '../ui/keyboard.js';
 import { openAt } from '../ui/menu.js';
 import { EmojiUse, findEmoji, loadEmoji, TONES_COUNT, withTone } from './emoji.js';
 

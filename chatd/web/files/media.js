@@ -12,19 +12,7 @@ const FILE_ID = /^f[0-9a-f]{32}$/;
 const UNITS = ['kilobyte', 'megabyte', 'gigabyte'];
 
 /**
- * @typedef {object} Media - a file of a message
- * @property {string} [id] - the server's; without one it is still on its way
- * @property {string} [key] - in this browser, until then
- * @property {string} [up] - of the upload that began
- * @property {string} name
- * @property {string} mime
- * @property {number} size
- * @property {number} [w]
- * @property {number} [h]
- * @property {string} [blur] - a picture of 25 bytes (ThumbHash), in base64
- * @property {number} [dur] - in seconds
- * @property {boolean} [voice] - it was spoken into the page
- *
+ * @typedef {import('../../js/files/uploads.js').Media} Media
  * @typedef {'picture' | 'video' | 'voice' | 'audio' | 'file'} Kind
  */
 

@@ -1,9 +1,9 @@
 /* player.js -- plays a sound where it stands: a voice message, or music. One at a time. */
 
+import { duration } from '../../js/base/duration.js';
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
 import { h, icon, iconButton } from '../ui/dom.js';
-import { duration } from '../ui/time.js';
 
 const SPEEDS = [1, 1.5, 2];
 /** @type {HTMLAudioElement | null} */

@@ -4,6 +4,8 @@
  * translation in de.js and so on. The catalogue is loaded before the first drawing, after the modules: so
  * t() is called while drawing, never while a module loads. What has no translation is English. */
 
+import { setTranslator } from '../../js/base/translate.js';
+
 /** @typedef {Record<string, string | Record<string, string>>} Catalogue - plurals: by category */
 /** @typedef {Record<string, string | number>} Values */
 
@@ -58,6 +60,7 @@ export function choose(chosen, browser) {
  */
 export function speak({ code, locale }, catalogue) {
     page = inLanguage(code, locale, catalogue);
+    setTranslator(t);
 }
 
 /**

@@ -1,7 +1,7 @@
 /* call_rows.js -- what a chat says of its calls: whether one was taken, and how long it was. Pure. */
 
+import { duration } from '../../js/base/duration.js';
 import { t } from '../i18n/i18n.js';
-import { duration } from '../ui/time.js';
 
 /** @returns {Record<string, string>} */
 const hows = () => ({ refused: t('declined'), busy: t('busy'), lost: t('no connection') });

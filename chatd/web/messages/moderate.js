@@ -2,12 +2,12 @@
 
 import { randomId } from '../../js/base/ids.js';
 import { notTaken } from '../composer/composer.js';
-import { nameAndId } from '../details/members.js';
 import { t } from '../i18n/i18n.js';
 import { confirmDialog, sheet, toast } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { showMenu } from '../ui/menu.js';
+import { nameAndId } from '../users/names.js';
 import { reportDialog } from './report.js';
 
 const PAGE = 500;

@@ -1,11 +1,11 @@
 /* read_receipts.js -- who has received and read a message of a group: a dialog. */
 
-import { nameAndId } from '../details/members.js';
 import { t } from '../i18n/i18n.js';
 import { avatar } from '../ui/avatar.js';
 import { sheet } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
+import { nameAndId } from '../users/names.js';
 
 const PAGE = 500; // The most that the server looks at.
 const MEMBERS_MAX = 1000; // As in the details of a group.

@@ -6,7 +6,7 @@
  * called: it mentions me, by one of these names, media: its files, loading: they are on their way}. first and last say where a run of one person's messages begins and ends. The key of a message of this device
  * is its number, so that it stays the same element from the moment it is typed. */
 
-import { isBot, isVisible, listNames } from '../../js/base/ids.js';
+import { isBot, isVisible } from '../../js/base/ids.js';
 import { mentions } from '../../js/base/mentions.js';
 import { foldOf } from '../../js/chats/fold.js';
 import { isLoading } from '../../js/chats/outbox.js';
@@ -14,6 +14,7 @@ import { mediaOf, mediaText } from '../files/media.js';
 import { fill, t } from '../i18n/i18n.js';
 import { unmarked } from '../markdown/markdown.js';
 import { sameDay } from '../ui/time.js';
+import { listNames } from '../users/names.js';
 import { callText, endsOf } from './call_rows.js';
 import { contained, unshowableText } from './error_boundary.js';
 

@@ -2,10 +2,10 @@
  * in a dialog. Each leads to where it was said. */
 
 import { t, tn } from '../i18n/i18n.js';
-import { composes } from '../settings/shortcuts.js';
 import { sheet } from '../ui/dialogs.js';
 import { arrange, h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
+import { composes } from '../ui/keyboard.js';
 import { exactTime, listTime } from '../ui/time.js';
 
 /**

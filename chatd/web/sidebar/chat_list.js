@@ -1,6 +1,6 @@
 /* chat_list.js -- the left pane: who I am and whether connected, the search, the list of chats. */
 
-import { isDirect, listNames, peerOf } from '../../js/base/ids.js';
+import { isDirect, peerOf } from '../../js/base/ids.js';
 import { plain } from '../../js/base/words.js';
 import { mentionsOf } from '../../js/chats/inbox.js';
 import { reportsDialog } from '../admin/reports.js';
@@ -15,12 +15,13 @@ import { PushOffer } from '../notifications/push_settings.js';
 import { FindView } from '../search/open_groups.js';
 import { SearchView } from '../search/search.js';
 import { preferencesDialog } from '../settings/preferences.js';
-import { composes } from '../settings/shortcuts.js';
 import { threadsDialog } from '../threads/threads_dialog.js';
 import { avatar } from '../ui/avatar.js';
 import { arrange, h, icon, iconButton, setText } from '../ui/dom.js';
+import { composes } from '../ui/keyboard.js';
 import { onMenuAsked } from '../ui/menu.js';
 import { listTime } from '../ui/time.js';
+import { listNames } from '../users/names.js';
 import { drawDot, presenceOf } from '../users/presence.js';
 import { Filters } from './filters.js';
 

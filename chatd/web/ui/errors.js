@@ -1,4 +1,4 @@
-/* errors.js -- why the server refused something, in words for people. */
+/* errors.js -- user-facing text for errors from the server and the browser. */
 
 import { t, tn } from '../i18n/i18n.js';
 
@@ -64,3 +64,16 @@ export function whyNot({ code, t: kind = '', msg, message, after_ms = 0 }) {
     const known = kind === 'FIELD' ? fields()[text.split(/\W/)[0]] : kinds()[kind];
     return known ?? t('That did not work: {why}', { why: text });
 }
+
+/** Explains why the browser offers no microphone on a page served over plain HTTP. */
+export const insecurePageText = () =>
+    t(
+        'Browsers give microphone and camera only to secure pages: open this one by https, or on this machine as localhost.',
+    );
+
+/** Messages by the name of a getUserMedia() error. @returns {Record<string, string>} */
+export const microphoneErrors = () => ({
+    NotAllowedError: t('The browser does not let this page use the microphone.'),
+    NotFoundError: t('No microphone was found.'),
+    NotReadableError: t('Another program uses the microphone.'),
+});

@@ -39,16 +39,6 @@ function daysAgo(ts, now) {
     return Math.round((midnight(now) - midnight(ts)) / (24 * HOUR));
 }
 
-/* How long something takes: "0:42", "1:02:05". */
-export function duration(ms) {
-    const seconds = Math.max(0, Math.ceil(ms / 1000));
-    const two = (number) => String(number).padStart(2, '0');
-    const minutes = Math.floor(seconds / 60);
-    const rest = two(seconds % 60);
-    if (minutes < 60) return `${minutes}:${rest}`;
-    return `${Math.floor(minutes / 60)}:${two(minutes % 60)}:${rest}`;
-}
-
 /**
  * How long one may want to hear nothing.
  * @param {number} now

@@ -8,9 +8,9 @@ import { isAccount, isDirect, isUser, peerOf } from '../../js/base/ids.js';
 import { namedLike } from '../../js/base/mentions.js';
 import { plain } from '../../js/base/words.js';
 import { t } from '../i18n/i18n.js';
-import { composes } from '../settings/shortcuts.js';
 import { avatar } from '../ui/avatar.js';
 import { h } from '../ui/dom.js';
+import { composes } from '../ui/keyboard.js';
 
 const PAUSE_MS = 200; // After the last key.
 const SHOWN = 6;

@@ -7,7 +7,6 @@ import {
     isChat,
     isUser,
     isVisible,
-    listNames,
     peerOf,
     readFragment,
 } from '../../../chatd/js/base/ids.js';
@@ -18,6 +17,7 @@ import { Store } from '../../../chatd/js/storage/store.js';
 import { App } from '../../../chatd/web/app/app.js';
 import { Login } from '../../../chatd/web/auth/login.js';
 import { previewOf, rowsOf, systemText, textOf } from '../../../chatd/web/messages/rows.js';
+import { listNames } from '../../../chatd/web/users/names.js';
 import { Memory } from '../lib/browser.mjs';
 
 const row = (c, head, more = {}) => ({

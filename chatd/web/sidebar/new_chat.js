@@ -1,0 +1,119 @@
+/* new_chat.js -- the dialog that starts a direct chat or creates a group. */
+
+import { t } from '../i18n/i18n.js';
+import { busy, openDialog } from '../ui/dialogs.js';
+import { h, iconButton } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+import { limited, TITLE_BYTES_MAX } from '../ui/length_limit.js';
+import { NamesField } from '../users/user_picker.js';
+
+/**
+ * @param {import('../../js/client.js').Client} client
+ * @param {(c: string) => void} go - opens the new chat
+ */
+export function newChatDialog(client, go) {
+    const key = client.newKey(); // Trying again makes no second group.
+    const people = new NamesField({ client }, 'new-chat-names', { required: true, name: 'people' });
+    const title = h('input', {
+        type: 'text',
+        name: 'title',
+        placeholder: t('Weekend plans'),
+        autocomplete: 'off',
+    });
+    limited(title, TITLE_BYTES_MAX);
+    const why = h('p.why', { role: 'alert' });
+    const label = h('span');
+    const titleLine = h(
+        'label.field',
+        { hidden: true },
+        h('span', {}, t('Name of the group')),
+        title,
+    );
+    const button = h('button.primary', { type: 'submit' }, t('Start chat'));
+    const choose = (group) => {
+        titleLine.hidden = !group;
+        label.textContent = group
+            ? t('Names of the members, with commas between')
+            : t('Their name or id');
+        people.input.required = !group;
+        people.take(group);
+        button.textContent = group ? t('Make group') : t('Start chat');
+        (group ? title : people.input).focus();
+    };
+    const kind = (group, text) =>
+        h(
+            'label.choice',
+            {},
+            h('input', {
+                type: 'radio',
+                name: 'kind',
+                checked: !group,
+                onchange: () => choose(group),
+            }),
+            h('span', {}, text),
+        );
+    const refuse = (text) => (why.textContent = text);
+    const submit = (event) => {
+        event.preventDefault();
+        refuse('');
+        busy(button, async () => start(await people.users()), refuse);
+    };
+    const start = async (users) => {
+        if (titleLine.hidden) {
+            if (users.length !== 1) why.textContent = t('A direct chat is with one person.');
+            else finish(client.direct(users[0]));
+        } else if (title.value.trim() === '') {
+            why.textContent = t('The group needs a name.');
+        } else {
+            await makeGroup(users);
+        }
+    };
+    const makeGroup = async (users) => {
+        try {
+            finish(
+                await client.groups.make(
+                    key,
+                    title.value.trim(),
+                    users.filter((user) => user !== client.me),
+                ),
+            );
+        } catch (refusal) {
+            why.textContent = whyNot(refusal);
+        }
+    };
+    const finish = (c) => {
+        dialog.close();
+        go(c);
+    };
+    const dialog = h(
+        'dialog',
+        { 'aria-label': t('New chat') },
+        h(
+            'form.dialog-body',
+            { onsubmit: submit, oninput: () => refuse('') },
+            h(
+                'div.dialog-head',
+                {},
+                h('h2', {}, t('New chat')),
+                iconButton('close', t('Close'), () => dialog.close()),
+            ),
+            client.isGuest
+                ? null
+                : h(
+                      'div.choices',
+                      { role: 'radiogroup', 'aria-label': t('Kind') },
+                      kind(false, t('Direct')),
+                      kind(true, t('Group')),
+                  ),
+            titleLine,
+            h('label.field', {}, label, people.input),
+            people.note,
+            people.list,
+            why,
+            h('div.buttons', {}, button),
+        ),
+    );
+    openDialog(dialog);
+    choose(false);
+    people.proposeKnown();
+}

@@ -1,0 +1,24 @@
+/* names.js -- formats the names of users. */
+
+import { list, tn } from '../i18n/i18n.js';
+
+/**
+ * Returns "alice", "alice and bob", or "alice, bob and 3 others".
+ * @param {string[]} users
+ * @param {number} most - the longest list that is shown in full
+ */
+export function listNames(users, most = 3) {
+    if (users.length <= most) return list(users);
+    const rest = users.length - (most - 1);
+    return list([...users.slice(0, most - 1), tn('{n} other', '{n} others', rest)]);
+}
+
+/**
+ * Returns "Anna (anna7)". Names are not unique, so use this where it matters who is meant.
+ * @param {import('../../js/client.js').Client} client
+ * @param {string} user
+ */
+export function nameAndId(client, user) {
+    const name = client.people.name(user);
+    return name === user ? user : `${name} (${user})`;
+}
