@@ -4,10 +4,10 @@
 import { t } from '../i18n/i18n.js';
 import { sheet } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
-import { whyNot } from '../ui/errors.js';
 import { exactTime } from '../ui/time.js';
 import { nameAndId } from '../users/names.js';
 import { actText } from './audit_text.js';
+import { showPagedList } from './paged_list.js';
 
 const PAGE = 50;
 
@@ -27,26 +27,14 @@ const PAGE = 50;
 export const mayAudit = ({ rank, feat }) => rank === 'admin' && feat.has('audit');
 
 /** @param {import('../../js/client.js').Client} client */
-export async function auditDialog(client, show = sheet) {
-    const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
+export function auditDialog(client, show = sheet) {
     const list = h('ul.members', { 'aria-label': t('Acts') });
-    const more = h('button.link', { type: 'button', hidden: true }, t('Show older ones'));
-    show(t('Who did what'), note, list, more);
-    let before;
-    const load = async () => {
-        try {
-            const reply = await client.session.request('audit', { limit: PAGE, before });
-            await client.people.load(reply.acts.flatMap((act) => [act.by, userOn(act)]));
-            list.append(...reply.acts.map((act) => line(client, act)));
-            before = reply.before;
-            more.hidden = !reply.more;
-            note.textContent = list.children.length > 0 ? '' : t('Nobody did anything yet.');
-        } catch (refusal) {
-            note.textContent = whyNot(refusal);
-        }
-    };
-    more.addEventListener('click', load);
-    await load();
+    return showPagedList(show, t('Who did what'), list, async (before) => {
+        const reply = await client.session.request('audit', { limit: PAGE, before });
+        await client.people.load(reply.acts.flatMap((act) => [act.by, userOn(act)]));
+        const rows = reply.acts.map((act) => line(client, act));
+        return { ...reply, rows, emptyText: t('Nobody did anything yet.') };
+    });
 }
 
 /** Whom it was done to. @param {Act} act */

@@ -4,9 +4,9 @@ import { t } from '../i18n/i18n.js';
 import { textOf } from '../messages/rows.js';
 import { busy, sheet } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
-import { whyNot } from '../ui/errors.js';
 import { exactTime } from '../ui/time.js';
 import { nameAndId } from '../users/names.js';
+import { showPagedList } from './paged_list.js';
 
 /**
  * @typedef {object} Report - as `reports` tells it
@@ -20,26 +20,14 @@ import { nameAndId } from '../users/names.js';
  */
 
 /** @param {import('../../js/client.js').Client} client */
-export async function reportsDialog(client, show = sheet) {
-    const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
+export function reportsDialog(client, show = sheet) {
     const list = h('ul.members.reports', { 'aria-label': t('Reports') });
-    const more = h('button.link', { type: 'button', hidden: true }, t('Show older ones'));
-    show(t('Reported messages'), note, list, more);
-    let before;
-    const load = async () => {
-        try {
-            const reply = await client.reports.page(before);
-            await client.people.load(reply.reports.flatMap(({ by, u }) => [by, u]));
-            list.append(...reply.reports.map((report) => line(client, report)));
-            before = reply.before;
-            more.hidden = !reply.more;
-            note.textContent = list.children.length > 0 || reply.more ? '' : t('Nothing is open.');
-        } catch (refusal) {
-            note.textContent = whyNot(refusal);
-        }
-    };
-    more.addEventListener('click', load);
-    await load();
+    return showPagedList(show, t('Reported messages'), list, async (before) => {
+        const reply = await client.reports.page(before);
+        await client.people.load(reply.reports.flatMap(({ by, u }) => [by, u]));
+        const rows = reply.reports.map((report) => line(client, report));
+        return { ...reply, rows, emptyText: reply.more ? '' : t('Nothing is open.') };
+    });
 }
 
 /** @param {import('../../js/client.js').Client} client @param {Report} report */

@@ -3,12 +3,11 @@
 import { t } from '../i18n/i18n.js';
 import { chooseDialog } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
-import { whyNot } from '../ui/errors.js';
 import { field, form } from '../ui/form.js';
 import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
 import { post } from './api.js';
 import { canReturn, loginField, passwordField } from './password.js';
-import { card } from './signin.js';
+import { askWithCard, card, refusedLinkCard } from './signin.js';
 
 /* Who is signed in and opens an invitation has mostly opened an old link again. */
 export function askAnother() {
@@ -23,33 +22,15 @@ export function askAnother() {
  * has an account already. */
 export async function join(invitation) {
     const found = await post('invitation', { code: invitation.code }).catch((why) => why);
-    let cover;
-    const user = await new Promise((enter) => {
+    return askWithCard((enter) => {
         const leave = { type: 'button', onclick: () => enter(null) };
         const back = h('button', leave, t('I have an account'));
-        cover = found.msg ? refusedCard(found, back) : nameCard(found, invitation, enter, back);
-        document.body.append(cover);
-        cover.querySelector('input, button').focus();
-    });
-    cover.remove();
-    return user;
-}
-
-function refusedCard(refusal, back) {
-    const { code } = refusal;
-    if (code === 410 || code === 422) {
+        if (!found.msg) return nameCard(found, invitation, enter, back);
         const text = t(
             'It was used, or is too old. If you used it yourself, log in; else ask for a new link.',
         );
-        return card(t('This invitation does not work any more'), text, back);
-    }
-    const reload = { type: 'button', onclick: () => location.reload() };
-    return card(
-        t('Welcome to Parley'),
-        whyNot(refusal),
-        h('button.primary', reload, t('Try again')),
-        back,
-    );
+        return refusedLinkCard(found, t('This invitation does not work any more'), text, back);
+    });
 }
 
 /* by, title: who invites, and to which group, where that is known. */

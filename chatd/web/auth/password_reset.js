@@ -5,45 +5,26 @@ import { isAccount } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { sheet } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
-import { whyNot } from '../ui/errors.js';
 import { field, form } from '../ui/form.js';
 import { untilTime } from '../ui/time.js';
 import { post } from './api.js';
 import { madeLink } from './invite.js';
 import { checkLength, loginField, newPasswordField } from './password.js';
-import { card } from './signin.js';
+import { askWithCard, card, refusedLinkCard } from './signin.js';
 
 /* Ask for a password; the browser has a cookie then. The user's id, or null when the link is not
  * good or allowed(user, name) says no. */
 export async function setPassword(code, allowed) {
     const found = await post('reset', { code }).catch((why) => why);
     if (found.user && !(await allowed(found.user, found.login ?? t('somebody else')))) return null;
-    let cover;
-    const user = await new Promise((enter) => {
-        const leave = { type: 'button', onclick: () => enter(null) };
-        cover = found.user
-            ? passwordCard(code, found.login, enter)
-            : refusedCard(found, h('button', leave, t('Go on')));
-        document.body.append(cover);
-        cover.querySelector('input:not([readonly]), button').focus();
+    return askWithCard((enter) => {
+        if (found.user) return passwordCard(code, found.login, enter);
+        const back = h('button', { type: 'button', onclick: () => enter(null) }, t('Go on'));
+        const text = t(
+            'It was used, or is too old. Log in with the password that you chose, or ask for a new link.',
+        );
+        return refusedLinkCard(found, t('This link is not good any more'), text, back);
     });
-    cover.remove();
-    return user;
-}
-
-function refusedCard(refusal, back) {
-    const { code } = refusal;
-    const text = t(
-        'It was used, or is too old. Log in with the password that you chose, or ask for a new link.',
-    );
-    if (code === 410 || code === 422) return card(t('This link is not good any more'), text, back);
-    const reload = { type: 'button', onclick: () => location.reload() };
-    return card(
-        t('Welcome to Parley'),
-        whyNot(refusal),
-        h('button.primary', reload, t('Try again')),
-        back,
-    );
 }
 
 function passwordCard(code, login, enter) {

@@ -4,6 +4,7 @@ import { readFragment } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { chooseDialog } from '../ui/dialogs.js';
 import { h, icon } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
 
 /* May the link's user replace this tab's? */
 export function askSwitch(user, other) {
@@ -115,6 +116,37 @@ export function card(title, text, ...rest) {
             ...rest,
         ),
     );
+}
+
+/**
+ * Covers the page with a card until it is answered.
+ * @param {(answer: (user: string | null) => void) => HTMLElement} makeCard
+ * @returns {Promise<string | null>} the user who logged in, or null if nobody did
+ */
+export function askWithCard(makeCard) {
+    return new Promise((resolve) => {
+        const cover = makeCard((user) => {
+            cover.remove();
+            resolve(user);
+        });
+        document.body.append(cover);
+        /** @type {HTMLElement} */ (cover.querySelector('input:not([readonly]), button')).focus();
+    });
+}
+
+/**
+ * Returns the card for a link that the server refused. Unless the link is used up or invalid, which
+ * title and text explain, the card shows the error and offers to try again.
+ * @param {{code?: number}} refusal
+ * @param {string} title
+ * @param {string} text
+ * @param {HTMLElement} back - the button that dismisses the card
+ */
+export function refusedLinkCard(refusal, title, text, back) {
+    if (refusal.code === 410 || refusal.code === 422) return card(title, text, back);
+    const reload = { type: 'button', onclick: () => location.reload() };
+    const retry = h('button.primary', reload, t('Try again'));
+    return card(t('Welcome to Parley'), whyNot(refusal), retry, back);
 }
 
 function linkForm() {

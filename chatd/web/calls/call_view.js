@@ -10,6 +10,7 @@ import { toast } from '../ui/dialogs.js';
 import { h, icon, iconButton, setText } from '../ui/dom.js';
 import { insecurePageText, microphoneErrors } from '../ui/errors.js';
 import { showMenu } from '../ui/menu.js';
+import { CallControls } from './controls.js';
 import { canCall, canShare } from './peer.js';
 import { Ring } from './ringtone.js';
 
@@ -55,10 +56,7 @@ export class CallView {
             h('span', {}, t('Answer')), // Phones have no room for it.
         );
         this.film = iconButton('video', t('Answer with camera'), () => calls.take(true));
-        this.mute = iconButton('mic', t('Microphone'), () => this.toggleMute());
-        this.camera = iconButton('video', t('Camera'), () => this.toggle('camera'));
-        this.screen = iconButton('screen', t('Show your screen'), () => this.toggle('screen'));
-        this.large = iconButton('large', t('Larger'), () => this.toggleLarge());
+        this.controls = new CallControls(this, () => calls.call?.peer);
         this.end = iconButton('hangup', t('Hang up'), () => calls.hangUp(), 'call-end');
         this.remote = h('video', { autoplay: true, playsinline: true });
         this.own = h('video.call-own', {
@@ -79,10 +77,7 @@ export class CallView {
                 h('div.bar-text', {}, this.name, h('div.call-state', {}, this.text, this.time)),
                 this.take,
                 this.film,
-                this.mute,
-                this.camera,
-                this.screen,
-                this.large,
+                ...this.controls.buttons,
                 this.end,
             ),
         );
@@ -145,15 +140,14 @@ export class CallView {
     drawButtons({ phase, peer }) {
         const called = phase === 'called';
         this.take.hidden = this.film.hidden = !called || !canCall();
-        this.mute.hidden = this.camera.hidden = called || phase === 'over' || !peer;
-        this.screen.hidden = this.camera.hidden || !canShare();
+        const { mute, camera, screen } = this.controls;
+        mute.hidden = camera.hidden = called || phase === 'over' || !peer;
+        screen.hidden = camera.hidden || !canShare();
         this.end.hidden = phase === 'over';
         const label = called ? t('Decline') : t('Hang up');
         this.end.title = label;
         this.end.setAttribute('aria-label', label);
-        this.mute.setAttribute('aria-pressed', String(!peer?.muted));
-        this.camera.setAttribute('aria-pressed', String(peer?.shows === 'camera'));
-        this.screen.setAttribute('aria-pressed', String(peer?.shows === 'screen'));
+        this.controls.draw();
     }
 
     drawPicture({ phase, peer }) {
@@ -163,36 +157,11 @@ export class CallView {
         this.picture.classList.toggle('is-own', Boolean(live && !peer.picture));
         this.own.hidden = !live || !peer.shows;
         this.own.classList.toggle('is-camera', Boolean(live) && peer.shows === 'camera');
-        this.large.hidden = !shown;
+        this.controls.large.hidden = !shown;
         const remote = live ? peer.remote : null;
         const own = live ? peer.stream : null;
         if (this.remote.srcObject !== remote) this.remote.srcObject = remote;
         if (this.own.srcObject !== own) this.own.srcObject = own;
-    }
-
-    toggleMute() {
-        const { peer } = this.app.calls.call;
-        peer.mute(!peer.muted);
-        this.draw();
-    }
-
-    /** @param {'camera' | 'screen'} what */
-    async toggle(what) {
-        const { peer } = this.app.calls.call;
-        this.camera.disabled = this.screen.disabled = true;
-        try {
-            await peer.show(peer.shows === what ? '' : what);
-        } catch {
-            // Of the screen the person chose nothing.
-            if (what === 'camera') toast(t('The browser gives this page no camera.'));
-        }
-        this.camera.disabled = this.screen.disabled = false;
-        this.app.schedule();
-    }
-
-    toggleLarge() {
-        const large = this.root.classList.toggle('is-large');
-        this.large.setAttribute('aria-pressed', String(large));
     }
 }
 

@@ -15,13 +15,14 @@ import { arrange, h, icon, iconButton, setText } from '../ui/dom.js';
 import { insecurePageText, whyNot } from '../ui/errors.js';
 import { listNames } from '../users/names.js';
 import { ends } from './call_view.js';
+import { CallControls } from './controls.js';
 import { attemptOf, canCall, canShare, changePicture, openMedia, Peer, shownOf } from './peer.js';
 
 /** @type {(...args: [RTCIceServer[], MediaStream, any]) => Peer} */
 const makePeer = (servers, stream, on) => new Peer(servers, stream, on, true);
 
 const KIT = {
-    ...{ t, tn, arrange, h, icon, iconButton, setText, avatar, duration, toast, ends },
+    ...{ t, tn, arrange, h, icon, iconButton, setText, avatar, duration, ends, CallControls },
     ...{ randomId, attemptOf, canShare, changePicture, openMedia, makePeer, shownOf, whyNot },
 };
 /** @typedef {typeof KIT} Kit */

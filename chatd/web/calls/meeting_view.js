@@ -35,28 +35,15 @@ export class MeetingView {
         this.name = h('div.bar-title', { dir: 'auto' });
         this.text = h('span', { role: 'status' });
         this.time = h('span.call-time', { role: 'timer' });
-        this.mute = iconButton('mic', t('Microphone'), () =>
-            this.meeting.mute(!this.meeting.muted),
-        );
-        this.camera = iconButton('video', t('Camera'), () => this.toggle('camera'));
-        this.screen = iconButton('screen', t('Show your screen'), () => this.toggle('screen'));
-        this.large = iconButton('large', t('Larger'), () => this.toggleLarge());
+        this.controls = new kit.CallControls(this, () => this.meeting);
         this.end = iconButton('hangup', t('Leave the call'), () => this.leave(), 'call-end');
         const says = h('div.call-state', {}, this.text, this.time);
+        const buttons = [...this.controls.buttons, this.end];
         this.root = h(
             'section.call.meeting',
             { 'aria-label': t('Group call'), tabindex: '-1', hidden: true },
             this.grid,
-            h(
-                'div.bar',
-                {},
-                h('div.bar-text', {}, this.name, says),
-                this.mute,
-                this.camera,
-                this.screen,
-                this.large,
-                this.end,
-            ),
+            h('div.bar', {}, h('div.bar-text', {}, this.name, says), ...buttons),
         );
         document.addEventListener('keydown', (event) => this.key(event));
         window.addEventListener('pagehide', () => this.meeting?.leave());
@@ -127,13 +114,10 @@ export class MeetingView {
         const time = meeting.phase === 'on' && others.length > 0; // Then there is no text.
         setText(this.time, time ? duration(performance.now() - meeting.onAt) : '');
         const ready = meeting.stream !== null && !meeting.over;
-        for (const button of [this.mute, this.camera, this.screen, this.large])
-            button.hidden = !ready;
-        this.screen.hidden ||= !this.kit.canShare();
+        for (const button of this.controls.buttons) button.hidden = !ready;
+        this.controls.screen.hidden ||= !this.kit.canShare();
         this.end.hidden = meeting.over;
-        this.mute.setAttribute('aria-pressed', String(!meeting.muted));
-        this.camera.setAttribute('aria-pressed', String(meeting.shows === 'camera'));
-        this.screen.setAttribute('aria-pressed', String(meeting.shows === 'screen'));
+        this.controls.draw();
         this.announce(meeting, others);
     }
 
@@ -205,23 +189,5 @@ export class MeetingView {
             this.tiles
                 .get(`${user}/${dev}`)
                 ?.classList.toggle('is-speaking', phase === 'on' && peer?.speaks === true);
-    }
-
-    /** @param {'camera' | 'screen'} what */
-    async toggle(what) {
-        const { meeting } = this;
-        const { t, toast } = this.kit;
-        this.camera.disabled = this.screen.disabled = true;
-        try {
-            await meeting.show(meeting.shows === what ? '' : what);
-        } catch {
-            if (what === 'camera') toast(t('The browser gives this page no camera.')); // Else the person chose nothing.
-        }
-        this.camera.disabled = this.screen.disabled = false;
-    }
-
-    toggleLarge() {
-        const large = this.root.classList.toggle('is-large');
-        this.large.setAttribute('aria-pressed', String(large));
     }
 }

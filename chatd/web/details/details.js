@@ -6,7 +6,7 @@ import { filesButton } from '../files/files_dialog.js';
 import { t, tn } from '../i18n/i18n.js';
 import { avatar } from '../ui/avatar.js';
 import { confirmDialog, textDialog, toast } from '../ui/dialogs.js';
-import { h, iconButton, setText } from '../ui/dom.js';
+import { h, iconButton, paneHeader, setText } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { NamesField } from '../users/user_picker.js';
 import { SettingsView } from './group_settings.js';
@@ -44,12 +44,7 @@ export class DetailsView {
         this.root = h(
             'aside.details',
             { 'aria-label': t('Members') },
-            h(
-                'header.bar',
-                {},
-                h('div.bar-text', {}, h('div.bar-title', {}, t('Members'))),
-                this.closeButton,
-            ),
+            paneHeader(t('Members'), this.closeButton),
             h(
                 'div.scroll',
                 {},

@@ -8,7 +8,7 @@ import { filesButton } from '../files/files_dialog.js';
 import { t } from '../i18n/i18n.js';
 import { avatar } from '../ui/avatar.js';
 import { confirmDialog, toast } from '../ui/dialogs.js';
-import { h, iconButton, setText } from '../ui/dom.js';
+import { h, iconButton, paneHeader, setText } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { timeThere } from '../ui/time.js';
 import { presenceText } from '../users/presence.js';
@@ -49,12 +49,7 @@ export class PersonView {
         this.root = h(
             'aside.details',
             { 'aria-label': t('About this person') },
-            h(
-                'header.bar',
-                {},
-                h('div.bar-text', {}, h('div.bar-title', {}, t('About'))),
-                this.closeButton,
-            ),
+            paneHeader(t('About'), this.closeButton),
             h(
                 'div.scroll',
                 {},

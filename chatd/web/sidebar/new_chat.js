@@ -1,8 +1,8 @@
 /* new_chat.js -- the dialog that starts a direct chat or creates a group. */
 
 import { t } from '../i18n/i18n.js';
-import { busy, openDialog } from '../ui/dialogs.js';
-import { h, iconButton } from '../ui/dom.js';
+import { busy, dialogHead, openDialog } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { limited, TITLE_BYTES_MAX } from '../ui/length_limit.js';
 import { NamesField } from '../users/user_picker.js';
@@ -91,12 +91,7 @@ export function newChatDialog(client, go) {
         h(
             'form.dialog-body',
             { onsubmit: submit, oninput: () => refuse('') },
-            h(
-                'div.dialog-head',
-                {},
-                h('h2', {}, t('New chat')),
-                iconButton('close', t('Close'), () => dialog.close()),
-            ),
+            dialogHead(t('New chat'), () => dialog.close()),
             client.isGuest
                 ? null
                 : h(

@@ -5,7 +5,7 @@ import { t } from '../i18n/i18n.js';
 import { MessagesView } from '../messages/message_list.js';
 import { rowsOf } from '../messages/rows.js';
 import { isLookedAt } from '../notifications/desktop.js';
-import { h, iconButton, setText } from '../ui/dom.js';
+import { h, iconButton, paneHeader, setText } from '../ui/dom.js';
 import { FollowButton } from './follow.js';
 import { Replies } from './replies.js';
 
@@ -29,13 +29,7 @@ export class RepliesView {
         this.root = h(
             'aside.details.replies',
             { 'aria-label': t('Thread') },
-            h(
-                'header.bar',
-                {},
-                h('div.bar-text', {}, h('div.bar-title', {}, t('Thread'))),
-                this.follow.root,
-                this.closeButton,
-            ),
+            paneHeader(t('Thread'), this.follow.root, this.closeButton),
             h('div.messages-box', {}, this.messages.root),
             this.composer.root,
         );

@@ -50,14 +50,18 @@ export function openDialog(dialog, closed = () => {}) {
     return dialog;
 }
 
+/** Returns the title bar of a dialog. @param {string} title @param {() => void} close */
+export function dialogHead(title, close) {
+    return h('div.dialog-head', {}, h('h2', {}, title), iconButton('close', t('Close'), close));
+}
+
 /**
  * Show a dialog with a title, and a way to close it.
  * @param {string} title
  * @param {...Node} children
  */
 export function sheet(title, ...children) {
-    const close = iconButton('close', t('Close'), () => dialog.close());
-    const head = h('div.dialog-head', {}, h('h2', {}, title), close);
+    const head = dialogHead(title, () => dialog.close());
     const dialog = h('dialog', { 'aria-label': title });
     dialog.append(h('div.dialog-body', {}, head, ...children));
     return openDialog(dialog);
