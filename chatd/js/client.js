@@ -12,7 +12,7 @@ import { Inbox } from './chats/inbox.js';
 import { Threads } from './chats/threads.js';
 import { Titles } from './chats/titles.js';
 import { Session } from './connection/session.js';
-import { Addresses } from './files/file_urls.js';
+import { FileUrls } from './files/file_urls.js';
 import { Uploads } from './files/uploads.js';
 import { Drafts } from './storage/drafts.js';
 import { Account } from './users/account.js';
@@ -71,7 +71,7 @@ export class Client {
         this.threads = new Threads(this);
         this.titles = new Titles(this);
         this.uploads = new Uploads(this);
-        this.addresses = new Addresses(this);
+        this.addresses = new FileUrls(this);
         this.cache = cache;
         this.remembers = true; // The cache answers in time.
         this.recalled = cache

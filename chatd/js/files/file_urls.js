@@ -13,7 +13,7 @@ async function answers(url) {
     return reply?.ok === true;
 }
 
-export class Addresses {
+export class FileUrls {
     /** @param {import('../client.js').Client} client */
     constructor(client) {
         this.client = client;

@@ -7,7 +7,7 @@ import { deleteDB, openDB } from 'idb';
 
 const DAY_MS = 24 * 3600 * 1000;
 
-export class Kept {
+export class PendingUploads {
     /** @param {string} user */
     constructor(user) {
         this.name = `parley files/${user}`;

@@ -5,7 +5,7 @@
  * the server has all of it. Their bytes stay in this browser until the message is sent. */
 
 import { toHex } from '../base/ids.js';
-import { Kept } from './pending_uploads.js';
+import { PendingUploads } from './pending_uploads.js';
 
 const AT_ONCE = 2;
 const PAUSE_FIRST_MS = 500;
@@ -43,7 +43,7 @@ export class Uploads {
     /** @param {import('../client.js').Client} client */
     constructor(client) {
         this.client = client;
-        this.kept = new Kept(client.me);
+        this.kept = new PendingUploads(client.me);
         /** @type {Map<string, Job>} By the file's key, in order. */
         this.jobs = new Map();
         /** @type {Map<string, () => void>} What shows how far a message is, by its key. */

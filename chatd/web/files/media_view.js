@@ -17,7 +17,7 @@ const BLUR_MAX = 60; // Characters; a ThumbHash has 25 bytes.
  *
  * @typedef {object} Files - where they are
  * @property {string} c - the chat
- * @property {import('../../js/files/file_urls.js').Addresses} addresses
+ * @property {import('../../js/files/file_urls.js').FileUrls} addresses
  * @property {(media: Media) => void} look - at a picture, as large as the window
  */
 

@@ -8,7 +8,7 @@ import { confirmDialog, toast } from '../ui/dialogs.js';
 import { copySaid, messageMenu } from './message_menu.js';
 
 /**
- * @typedef {object} Deeds - null: I may not
+ * @typedef {object} Actions - null: I may not
  * @property {((emoji: string, on: boolean) => void) | null} react
  * @property {((event: Event) => void) | null} reactOther - one chooses the emoji
  * @property {((on: boolean) => void) | null} pin
@@ -25,9 +25,9 @@ import { copySaid, messageMenu } from './message_menu.js';
  * @param {import('../../js/chats/conversation.js').Conversation} one
  * @param {any} row - as rows.js makes it
  * @param {import('../composer/composer.js').Composer} composer - where it is edited
- * @returns {Deeds | null} null when it is not stored or deleted, or I am gone
+ * @returns {Actions | null} null when it is not stored or deleted, or I am gone
  */
-export function deedsOf(app, one, row, composer) {
+export function actionsOf(app, one, row, composer) {
     const { feat } = app.client;
     if (!row.s || row.erased || !feat.has('react') || one.phase === 'gone') return null;
     const send = (k, b) => {

@@ -1,8 +1,4 @@
-/* message.js -- one message: bubble, author, text, time and tick, reactions, and what one can do
- * with it. Templates of `lit-html`: drawn again, they change only what is another. */
-
-import { html, nothing } from 'lit-html';
-import { guard } from 'lit-html/directives/guard.js';
+/* message.js -- draws one message: author, text, files, time, delivery state, reactions and toolbar. */
 
 import { isBot } from '../../js/base/ids.js';
 import { mediaNode } from '../files/media_view.js';
@@ -10,7 +6,7 @@ import { loadingNode } from '../files/upload_progress.js';
 import { t, tn } from '../i18n/i18n.js';
 import { isEmoji, markNames, textNodes } from '../markdown/render.js';
 import { avatar, hueOf } from '../ui/avatar.js';
-import { icon } from '../ui/dom.js';
+import { h } from '../ui/dom.js';
 import { clockTime, exactTime, untilTime } from '../ui/time.js';
 import { previewCard } from './link_preview_card.js';
 import { previewOf } from './link_previews.js';
@@ -38,11 +34,13 @@ const REASONS = {
 };
 
 /**
+ * @typedef {import('../ui/keyed.js').Keyed} Keyed
+ *
  * @typedef {object} Context - in which a message stands
  * @property {boolean} group - show who wrote it
  * @property {boolean} active - somebody is at it: offer what one can do
  * @property {boolean} whole - all of a long text
- * @property {import('./actions.js').Deeds | null} deeds
+ * @property {import('./actions.js').Actions | null} actions
  * @property {() => void} retry - for failed ones
  * @property {() => void} forget
  * @property {() => void} unfold - show all of it
@@ -63,55 +61,67 @@ export function messageClass(row) {
     return classes.join(' ');
 }
 
-const iconOf = (name) => guard([name], () => icon(name));
-
-/** @param {any} row @param {Context} context */
-export function messageBody(row, context) {
-    const { group, active, deeds } = context;
-    const face = () => avatar(row.face);
-    const beside = row.last
-        ? guard([JSON.stringify(row.face)], face)
-        : html`<span class="avatar-room"></span>`;
-    return html`${group && !row.mine ? beside : nothing}${bubble(row, context)}${
-        deeds ? tools(row, deeds, active) : nothing
-    }${row.state === 'failed' ? failure(row, context) : nothing}`;
+/** Returns the children of a message's row. @param {Keyed} ui @param {any} row @param {Context} context */
+export function messageBody(ui, row, context) {
+    const { group, actions } = context;
+    return [
+        group && !row.mine && avatarOrGap(ui, row),
+        bubble(ui, row, context),
+        actions && toolbar(ui, row, context),
+        row.state === 'failed' && failure(ui, row, context),
+    ];
 }
 
-function bubble(row, context) {
-    const { group, deeds, whole, unfold, openThread } = context;
-    const named = group && !row.mine && row.first;
+/** Only the last message of a run shows the avatar. @param {Keyed} ui @param {any} row */
+function avatarOrGap(ui, { last, face }) {
+    if (!last) return ui.h('span.avatar-room', {});
+    return ui.once(`avatar ${JSON.stringify(face)}`, () => avatar(face));
+}
+
+/** @param {Keyed} ui @param {any} row @param {Context} context */
+function bubble(ui, row, context) {
+    const { group, actions, whole, unfold, openThread } = context;
     const cut = !whole && isTall(row.text);
-    const called = row.erased ? undefined : row.called;
-    const preview = row.erased || !row.b?.link ? undefined : previewOf(row.b);
-    const text = guard([row.text, String(called)], () =>
-        called ? markNames(textNodes(row.text), called) : textNodes(row.text),
+    const hasFiles = row.media?.length > 0 && !row.erased;
+    const preview = !row.erased && row.b?.link && previewOf(row.b);
+    const forwarded = row.from && !row.erased && t('Forwarded from {who}', { who: row.from });
+    const replies = row.replies > 0 && tn('{n} reply', '{n} replies', row.replies);
+    return ui.h(
+        'div.bubble',
+        {},
+        group && !row.mine && row.first && author(ui, row),
+        forwarded && ui.h('span.forwarded', { dir: 'auto' }, forwarded),
+        ...(hasFiles ? attachments(ui, row, context) : []),
+        (row.written || !hasFiles) && body(ui, row, cut),
+        cut && link(ui, 'unfold', t('Show all'), unfold),
+        preview && previewCard(ui, preview, actions?.plain),
+        meta(ui, row, context),
+        row.reactions?.length > 0 && reactions(ui, row, context),
+        replies && link(ui, 'replies-count', replies, () => openThread(row.s)),
     );
-    return html`<div class="bubble">${named ? author(row) : nothing}${
-        row.from && !row.erased
-            ? html`<span class="forwarded" dir="auto">${t('Forwarded from {who}', { who: row.from })}</span>`
-            : nothing
-    }${row.media?.length > 0 && !row.erased ? media(row, context) : nothing}${
-        row.media?.length > 0 && !row.written && !row.erased
-            ? nothing
-            : html`<span class=${cut ? 'text cut' : 'text'} dir="auto">${text}</span>`
-    }${
-        cut ? link('unfold', t('Show all'), unfold) : nothing
-    }${preview ? previewCard(preview, deeds?.plain) : nothing}${meta(row, context)}${row.reactions?.length > 0 ? reactions(row, deeds) : nothing}${
-        row.replies > 0
-            ? link('replies-count', tn('{n} reply', '{n} replies', row.replies), () =>
-                  openThread(row.s),
-              )
-            : nothing
-    }</div>`;
 }
 
-/* Drawn once: a film goes on, whatever else changes about the message. */
-function media({ id, media: all, loading, paused = false }, { one, files }) {
-    const drawn = guard([all.map(({ id: file, key }) => key ?? file).join()], () =>
-        mediaNode(all, files),
-    );
-    const way = () => loadingNode(id, paused, one);
-    return html`${drawn}${loading ? guard([id, paused], way) : nothing}`;
+/** @param {Keyed} ui @param {any} row @param {boolean} cut - show only the start of the text */
+function body(ui, { text, erased, called }, cut) {
+    const mentioned = erased ? undefined : called;
+    const element = ui.once(`text ${mentioned} ${text}`, () => {
+        const nodes = textNodes(text);
+        return h('span.text', { dir: 'auto' }, mentioned ? markNames(nodes, mentioned) : nodes);
+    });
+    element.classList.toggle('cut', cut);
+    return element;
+}
+
+/**
+ * The files are built only once, so a video keeps playing whatever else changes in the message.
+ * @param {Keyed} ui @param {any} row @param {Context} context
+ */
+function attachments(ui, { id, media, loading, paused = false }, { one, files }) {
+    const names = media.map((file) => file.key ?? file.id);
+    return [
+        ui.once(`files ${names}`, () => mediaNode(media, files)),
+        loading && ui.once(`progress ${id} ${paused}`, () => loadingNode(id, paused, one)),
+    ];
 }
 
 /** @param {string} text */
@@ -119,95 +129,132 @@ function isTall(text) {
     return text.length > TALL_LETTERS || text.split('\n', TALL_LINES + 1).length > TALL_LINES;
 }
 
-/* Two may have the same name: the title tells the id. */
-function author({ user, face }) {
-    const style = `--hue: ${hueOf(user)}`;
-    return html`<span class="author" dir="auto" title=${user} .style=${style}
-        >${face.name}${isBot(user) ? html` <span class="role">${t('bot')}</span>` : nothing}</span
-    >`;
+/** Names are not unique, so the tooltip shows the id. @param {Keyed} ui @param {any} row */
+function author(ui, { user, face }) {
+    const badge = isBot(user) ? [' ', ui.h('span.role', {}, t('bot'))] : [];
+    const element = ui.h('span.author', { dir: 'auto', title: user }, face.name, ...badge);
+    element.style.setProperty('--hue', String(hueOf(user)));
+    return element;
 }
 
-function link(classes, text, act) {
-    return html`<button type="button" class="link ${classes}" @click=${act}>${text}</button>`;
+/** @param {Keyed} ui @param {string} name - a class @param {string} text @param {() => void} onclick */
+function link(ui, name, text, onclick) {
+    return ui.h(`button.link.${name}`, { type: 'button', onclick }, text);
 }
 
-function meta(row, context) {
-    return html`<span class="meta">${
-        row.called && !row.erased ? html`<span class="unseen">${t('Mentions you')}</span>` : nothing
-    }${row.pinned ? html`<span>${t('pinned')}</span>` : nothing}${
-        row.edited ? html`<span>${t('edited')}</span>` : nothing
-    }<time datetime=${new Date(row.ts).toISOString()} title=${exactTime(row.ts)}
-            >${clockTime(row.ts)}</time>${row.mine ? tick(row, context) : nothing}</span>`;
-}
-
-/* In a group it tells who has read the message: some by their names, all when it is pressed. */
-function tick({ state, readBy }, { showReaders, active }) {
-    const [name, label] = TICKS[state]();
-    const classes = `tick ${state}`;
-    if (!readBy || state === 'sending' || state === 'failed')
-        return html`<span class=${classes} title=${label} role="img" aria-label=${label}>${iconOf(name)}</span>`;
-    const count = `${label} \u00b7 ${t('read by {n} of {all}', readBy)}`;
-    const title = readBy.names.length > 0 ? `${count}: ${readBy.names.join(', ')}` : count;
-    return html`<button type="button" class=${classes} title=${title} aria-label=${count}
-        tabindex=${active ? 0 : -1} ?disabled=${!showReaders} @click=${showReaders}
-        >${iconOf(name)}</button>`;
-}
-
-/* One button for each emoji; pressed: mine is among them. */
-function reactions(row, deeds) {
-    const buttons = row.reactions.map(
-        ({ emoji, count, mine, names }) =>
-            html`<button type="button" class="reaction" title=${names.join(', ')}
-                aria-pressed=${mine} aria-label="${emoji}, ${count}" ?disabled=${!deeds?.react}
-                @click=${() => deeds.react(emoji, !mine)}><span>${emoji} ${count}</span></button>`,
+/** @param {Keyed} ui @param {any} row @param {Context} context */
+function meta(ui, row, context) {
+    const time = { datetime: new Date(row.ts).toISOString(), title: exactTime(row.ts) };
+    return ui.h(
+        'span.meta',
+        {},
+        row.called && !row.erased && ui.h('span.unseen', {}, t('Mentions you')),
+        row.pinned && ui.h('span', { key: 'pinned' }, t('pinned')),
+        row.edited && ui.h('span', { key: 'edited' }, t('edited')),
+        ui.h('time', time, clockTime(row.ts)),
+        row.mine && tick(ui, row, context),
     );
-    return html`<span class="reactions">${buttons}</span>`;
 }
 
-/* The short word is seen where nothing hovers. */
-function button(name, label, act, short = label) {
-    const classes = name === 'copy' ? 'round tool-copy' : 'round';
-    return html`<button type="button" class=${classes} aria-label=${label} title=${label}
-        @click=${act}>${iconOf(name)}<span class="short">${short}</span></button>`;
+/**
+ * Shows the delivery state. In a group it is a button: its tooltip names some of the readers, and a
+ * click lists all of them.
+ * @param {Keyed} ui @param {any} row @param {Context} context
+ */
+function tick(ui, { state, readBy }, { showReaders, active }) {
+    const [name, label] = TICKS[state]();
+    const common = { key: 'tick', class: `tick ${state}` };
+    if (!readBy || state === 'sending' || state === 'failed') {
+        const image = { ...common, title: label, role: 'img', 'aria-label': label };
+        return ui.h('span', image, ui.icon(name));
+    }
+    const count = `${label} \u00b7 ${t('read by {n} of {all}', readBy)}`;
+    const button = {
+        ...common,
+        type: 'button',
+        title: readBy.names.length > 0 ? `${count}: ${readBy.names.join(', ')}` : count,
+        'aria-label': count,
+        tabindex: active ? 0 : -1,
+        disabled: !showReaders,
+        onclick: showReaders,
+    };
+    return ui.h('button', button, ui.icon(name));
 }
 
-/* Where nothing hovers the tools go when a finger has used one of them. */
-function putAway({ currentTarget, detail }) {
+/**
+ * One button for each emoji, which is pressed if the user has reacted with it.
+ * @param {Keyed} ui @param {any} row @param {Context} context
+ */
+function reactions(ui, row, { actions }) {
+    const buttons = row.reactions.map(({ emoji, count, mine, names }) => {
+        const key = `reaction ${emoji}`;
+        const button = {
+            key,
+            type: 'button',
+            title: names.join(', '),
+            'aria-pressed': String(mine),
+            'aria-label': `${emoji}, ${count}`,
+            disabled: !actions?.react,
+            onclick: () => actions.react(emoji, !mine),
+        };
+        return ui.h('button.reaction', button, ui.h('span', { key }, `${emoji} ${count}`));
+    });
+    return ui.h('span.reactions', {}, ...buttons);
+}
+
+/* On a touch screen, the toolbar closes after a tap on one of its buttons. */
+function closeAfterTap({ currentTarget, detail }) {
     const focused = /** @type {HTMLElement} */ (document.activeElement);
     const byFinger = detail > 0 && matchMedia('(hover: none)').matches;
     if (byFinger && currentTarget.parentElement.contains(focused)) focused.blur();
 }
 
-/* Seen while the pointer or the focus is on the message. The last button is always there, for those who
- * look for it by ear. */
-function tools(row, { react, reactOther, pin, reply, copy, edit, remove, more }, active) {
-    const offered = (emoji) =>
-        html`<button type="button" class="offered" aria-label=${t('React {emoji}', { emoji })}
-            @click=${() => react(emoji, true)}>${emoji}</button>`;
-    const pinned = row.pinned ? t('Unpin') : t('Pin');
-    const offers = () => [
-        react ? EMOJI_OFFERED.map(offered) : nothing,
-        reactOther
-            ? button('smile', t('React with another emoji'), reactOther, t('Emoji'))
-            : nothing,
-        reply ? button('bubble', t('Reply in a thread'), reply, t('Reply')) : nothing,
-        pin ? button('pin', pinned, () => pin(!row.pinned)) : nothing,
-        copy ? button('copy', t('Copy text'), copy, t('Copy')) : nothing,
-        edit ? button('pen', t('Edit'), edit) : nothing,
-        remove ? button('bin', t('Delete'), remove) : nothing,
+/**
+ * The toolbar is filled while the message has the pointer or the focus. Its last button is always
+ * there, so that screen readers find it.
+ * @param {Keyed} ui @param {any} row @param {Context} context
+ */
+function toolbar(ui, row, { actions, active }) {
+    const { react, reactOther, pin, reply, copy, edit, remove, more } = actions;
+    const quickReaction = (emoji) => {
+        const label = t('React {emoji}', { emoji });
+        const button = { key: emoji, type: 'button', 'aria-label': label };
+        return ui.h('button.offered', { ...button, onclick: () => react(emoji, true) }, emoji);
+    };
+    // Touch screens have no tooltips, and show the short label instead.
+    const tool = (key, label, onclick, short = label) =>
+        ui.h(
+            key === 'copy' ? 'button.round.tool-copy' : 'button.round',
+            { key, type: 'button', 'aria-label': label, title: label, onclick },
+            ui.icon(key),
+            ui.h('span.short', { key }, short),
+        );
+    const tools = () => [
+        ...(react ? EMOJI_OFFERED.map(quickReaction) : []),
+        reactOther && tool('smile', t('React with another emoji'), reactOther, t('Emoji')),
+        reply && tool('bubble', t('Reply in a thread'), reply, t('Reply')),
+        pin && tool('pin', row.pinned ? t('Unpin') : t('Pin'), () => pin(!row.pinned)),
+        copy && tool('copy', t('Copy text'), copy, t('Copy')),
+        edit && tool('pen', t('Edit'), edit),
+        remove && tool('bin', t('Delete'), remove),
     ];
-    return html`<span class="tools" role="toolbar" aria-label=${t('Message')}
-        @click=${putAway}>${
-            active ? offers() : nothing
-        }${more ? button('more', t('More'), more) : nothing}</span>`;
+    return ui.h(
+        'span.tools',
+        { role: 'toolbar', 'aria-label': t('Message'), onclick: closeAfterTap },
+        ...(active ? tools() : []),
+        more && tool('more', t('More'), more),
+    );
 }
 
-function failure({ why = {}, media }, { retry, forget }) {
-    return html`<div class="failure" role="alert"><span>${whyNotSent(why, media)}</span>${link(
-        'again',
-        t('Try again'),
-        retry,
-    )}${link('forget', t('Delete'), forget)}</div>`;
+/** @param {Keyed} ui @param {any} row @param {Context} context */
+function failure(ui, { why = {}, media }, { retry, forget }) {
+    return ui.h(
+        'div.failure',
+        { role: 'alert' },
+        ui.h('span', { key: 'failure' }, whyNotSent(why, media)),
+        link(ui, 'again', t('Try again'), retry),
+        link(ui, 'forget', t('Delete'), forget),
+    );
 }
 
 /** @param {{t?: string, msg?: string, until?: number}} why @param {object[]} [media] */

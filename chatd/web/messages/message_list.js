@@ -8,7 +8,7 @@ import { isDirect } from '../../js/base/ids.js';
 import { kindOf } from '../files/media.js';
 import { viewer } from '../files/viewer.js';
 import { arrange, h } from '../ui/dom.js';
-import { deedsOf } from './actions.js';
+import { actionsOf } from './actions.js';
 import { callRowMenu } from './moderate.js';
 import { seenDialog } from './read_receipts.js';
 import { drawRow } from './row.js';
@@ -177,7 +177,7 @@ export class MessagesView {
         const seen = row.mine && !one.direct && app.client.feat.has('seen');
         const context = {
             group: !isDirect(one.c),
-            deeds: row.kind === 'msg' ? deedsOf(app, one, row, composer) : null,
+            actions: row.kind === 'msg' ? actionsOf(app, one, row, composer) : null,
             callMenu: row.kind === 'call' ? callRowMenu(one, row) : null,
             retry: () => one.retry(row.id),
             forget: () => one.forget(row.id),
@@ -235,7 +235,7 @@ export class MessagesView {
     /* Edit my last message; false: there is none that I may edit. */
     editLast() {
         const row = this.atEnd && this.shown.findLast(({ kind, mine }) => kind === 'msg' && mine);
-        const edit = row ? this.context(row).deeds?.edit : null;
+        const edit = row ? this.context(row).actions?.edit : null;
         edit?.();
         return Boolean(edit);
     }

@@ -1,38 +1,38 @@
 /* row.js -- a line among messages: a message, a day, news of the group, a call. */
 
-import { html, nothing, render } from 'lit-html';
-import { guard } from 'lit-html/directives/guard.js';
-
 import { t } from '../i18n/i18n.js';
-import { icon } from '../ui/dom.js';
+import { Keyed } from '../ui/keyed.js';
 import { dayName, exactTime } from '../ui/time.js';
 import { contained } from './error_boundary.js';
 import { messageBody, messageClass } from './message.js';
 import { unshowable } from './rows.js';
 
-/** What each kind is drawn as: its classes and what is in it.
- * @type {Record<string, (row: any, context: any) => [string, unknown]>} */
+/** @typedef {import('../ui/keyed.js').Child} Child */
+
+/** The classes and the content of each kind of row.
+ * @type {Record<string, (ui: Keyed, row: any, context: any) => [string, ...Child[]]>} */
 const KINDS = {
-    msg: (row, context) => [messageClass(row), messageBody(row, context)],
-    day: ({ ts }, { now }) => ['row day', html`<span>${dayName(ts, now)}</span>`],
-    unread: () => ['row unread-line', html`<span role="separator">${t('New messages')}</span>`],
-    system: ({ text }) => ['row system', html`<span dir="auto">${text}</span>`],
-    call: ({ text, missed, ts }, { callMenu }) => [
-        missed ? 'row system call-row missed' : 'row system call-row',
-        html`${guard([], () => icon('phone'))}<span title=${exactTime(ts)}>${text}</span>${
-            callMenu
-                ? html`<button type="button" class="round" aria-label=${t('More')}
-                      title=${t('More')} @click=${callMenu}
-                      >${guard([], () => icon('more'))}</button>`
-                : nothing
-        }`,
-    ],
-    thread: ({ text, root }, { openThread }) => [
+    msg: (ui, row, context) => [messageClass(row), ...messageBody(ui, row, context)],
+    day: (ui, { ts }, { now }) => ['row day', ui.h('span', {}, dayName(ts, now))],
+    unread: (ui) => ['row unread-line', ui.h('span', { role: 'separator' }, t('New messages'))],
+    system: (ui, { text }) => ['row system', ui.h('span', { dir: 'auto' }, text)],
+    call: (ui, { text, missed, ts }, { callMenu }) => {
+        const more = { type: 'button', 'aria-label': t('More'), title: t('More'), onclick: callMenu };
+        return [
+            missed ? 'row system call-row missed' : 'row system call-row',
+            ui.icon('phone'),
+            ui.h('span', { title: exactTime(ts) }, text),
+            callMenu && ui.h('button.round', more, ui.icon('more')),
+        ];
+    },
+    thread: (ui, { text, root }, { openThread }) => [
         'row system',
-        html`<button type="button" class="link" dir="auto" @click=${() => openThread(root)}
-            >${text}</button>`,
+        ui.h('button.link', { type: 'button', dir: 'auto', onclick: () => openThread(root) }, text),
     ],
 };
+
+/** @type {WeakMap<HTMLElement, {kind: string, ui: Keyed}>} What each row was last drawn with. */
+const drawn = new WeakMap();
 
 /* Where nothing hovers, the tools of the chosen message lie over the last ones: it comes out from
  * under them. */
@@ -49,10 +49,16 @@ function comeInSight({ currentTarget }) {
  */
 export function drawRow(element, row, context) {
     const draw = (shown) => {
-        const [classes, body] = KINDS[shown.kind](shown, context);
-        if (element.className !== classes) element.className = classes;
-        element.onfocus = shown.kind === 'msg' ? comeInSight : null;
-        render(body, element);
+        const { kind } = shown;
+        const last = drawn.get(element);
+        const ui = last?.kind === kind ? last.ui : new Keyed();
+        ui.draw(element, () => {
+            const [classes, ...children] = KINDS[kind](ui, shown, context);
+            if (element.className !== classes) element.className = classes;
+            return children;
+        });
+        element.onfocus = kind === 'msg' ? comeInSight : null;
+        drawn.set(element, { kind, ui });
     };
     contained(
         () => draw(row),
