@@ -4,7 +4,7 @@
 #include <strings.h>
 #include <time.h>
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 #include "admin/cluster/rows.h"
 #include "chatd/accounts/invite.h"
 #include "raft/program/cert.h"

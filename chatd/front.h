@@ -1,6 +1,6 @@
 /* chatd/front.h -- what makes a worker a front-end's: its operations and its jobs.
  *
- * For chatd itself, and for a program that counts what a front-end does (admin/bench_count.c). */
+ * For chatd itself, and for a program that counts what a front-end does (admin/bench/count.c). */
 #ifndef CHATD_FRONT_H_
 #define CHATD_FRONT_H_
 

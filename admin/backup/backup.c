@@ -16,9 +16,9 @@
 #include "admin/backup/revocations.h"
 #include "admin/backup/rollback.h"
 #include "admin/backup/verified.h"
+#include "admin/cli/audit.h"
+#include "admin/cli/survey.h"
 #include "admin/cluster/advice.h"
-#include "admin/record.h"
-#include "admin/survey.h"
 
 enum {
     ASK_MS = 10000,

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "admin/data/sync.h"
+#include "admin/cli/sync.h"
 
 static int feed_rewind(void *arg, struct slice stream, const struct stream_head *head)
 {

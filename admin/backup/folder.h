@@ -5,7 +5,7 @@
 #ifndef ADMIN_BACKUP_FOLDER_H_
 #define ADMIN_BACKUP_FOLDER_H_
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 #include "log/store/backup.h"
 
 struct backup_folder {

@@ -1,7 +1,7 @@
 /* admin/backup/hush.c -- see hush.h. */
 #include "admin/backup/hush.h"
 
-#include "admin/data/sync.h"
+#include "admin/cli/sync.h"
 #include "chatd/bots/relay.h"
 #include "chatd/notify/unread.h"
 #include "chatd/notify/waiters.h"

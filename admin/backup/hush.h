@@ -5,7 +5,7 @@
 #ifndef ADMIN_BACKUP_HUSH_H_
 #define ADMIN_BACKUP_HUSH_H_
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 
 /* They go on behind all that the cluster has now. While no front-end works on it. 0, or an ERR_*.
  */

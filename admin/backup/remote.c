@@ -8,8 +8,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "admin/cli/sync.h"
 #include "admin/data/in_bucket.h"
-#include "admin/data/sync.h"
 #include "chatd/net/bucket_request.h"
 #include "log/base/pack.h"
 

@@ -12,7 +12,7 @@
 #ifndef ADMIN_BACKUP_REMOTE_H_
 #define ADMIN_BACKUP_REMOTE_H_
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 
 #define REMOTE_SCHEME "s3://"
 

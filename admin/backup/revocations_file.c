@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "admin/backup/revocations.h"
-#include "admin/survey.h"
+#include "admin/cli/survey.h"
 
 enum {
     FILE_BYTES_MAX = 1 << 30, /* Millions of users. */

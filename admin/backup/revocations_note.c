@@ -7,8 +7,8 @@
 #include <jansson.h>
 
 #include "admin/backup/revocations.h"
-#include "admin/data/progress.h"
-#include "admin/data/sync.h"
+#include "admin/cli/progress.h"
+#include "admin/cli/sync.h"
 #include "log/base/level.h"
 
 enum { PAGE_ROWS = 1000, PAGE_BYTES = 512 * 1024 };

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 
 #include "admin/backup/revocations.h"
+#include "admin/cli/sync.h"
 #include "admin/data/erase.h"
-#include "admin/data/sync.h"
 #include "chatd/db/directory.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/user.h"

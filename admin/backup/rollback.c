@@ -1,7 +1,7 @@
 /* admin/backup/rollback.c -- see rollback.h. */
 #include "admin/backup/rollback.h"
 
-#include "admin/data/sync.h"
+#include "admin/cli/sync.h"
 #include "log/base/pack.h"
 
 #define BACKUPS_STREAM "sys/backups"

@@ -9,7 +9,7 @@
 #ifndef ADMIN_BACKUP_SURVIVOR_H_
 #define ADMIN_BACKUP_SURVIVOR_H_
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 #include "raft/node/offline.h"
 
 struct survivor_copy {

@@ -3,7 +3,7 @@
 
 #include <inttypes.h>
 
-#include "admin/data/sync.h"
+#include "admin/cli/sync.h"
 
 int verified_record(struct cli_link *link, const struct backup *backup)
 {

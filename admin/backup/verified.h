@@ -5,7 +5,7 @@
 #ifndef ADMIN_BACKUP_VERIFIED_H_
 #define ADMIN_BACKUP_VERIFIED_H_
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 #include "log/store/backup.h"
 
 /* Record the backup's time, unless a later backup is recorded. Returns 0, or an exit code after its

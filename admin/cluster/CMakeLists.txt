@@ -1,5 +1,6 @@
-# admin/cluster/: the commands of `parley` that look at a cluster's nodes, and change them.
+# admin/cluster/: the commands that create a cluster, show its state, and change its nodes.
 target_sources(parley PRIVATE
+  bootstrap.c
   commands.c
   map.c
   move.c
@@ -8,6 +9,7 @@ target_sources(parley PRIVATE
   resize.c
   senders.c
   senders_since.c
+  setup.c
   slow.c
   top.c
   upgrade.c

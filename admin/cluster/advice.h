@@ -6,7 +6,7 @@
 #ifndef ADMIN_CLUSTER_ADVICE_H_
 #define ADMIN_CLUSTER_ADVICE_H_
 
-#include "admin/survey.h"
+#include "admin/cli/survey.h"
 
 #define ADVICE_RESTORE                                                                       \
     "a restore is unfinished, so front-ends serve nothing. If `parley restore` (or `parley " \

@@ -5,7 +5,7 @@
 #ifndef ADMIN_CLUSTER_CHANGE_H_
 #define ADMIN_CLUSTER_CHANGE_H_
 
-#include "admin/survey.h"
+#include "admin/cli/survey.h"
 
 enum { CHANGE_WORDS_BYTES = 200 };
 

@@ -1,5 +1,5 @@
 /* admin/cluster/commands.c -- the option setters of commands.h. */
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 
 int cluster_set_at(void *cli, const char *value, const char **why)
 {

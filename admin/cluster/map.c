@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "admin/record.h"
+#include "admin/cli/audit.h"
 #include "log/base/level.h"
 
 enum { DEADLINE_MS = 5000, MAP_BYTES_MAX = 64 * 1024 };

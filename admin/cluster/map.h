@@ -6,12 +6,12 @@
 #ifndef ADMIN_CLUSTER_MAP_H_
 #define ADMIN_CLUSTER_MAP_H_
 
-#include "admin/survey.h"
+#include "admin/cli/survey.h"
 
 /* As it is now, in *out, which the caller frees. An ERR_*: partition 0 has no leader. */
 MUST_CHECK int map_read(struct cli_link *link, const struct survey *survey, json_t **out);
 /* Write map, as it was read and then changed, under the next version, unless somebody else did;
- * what is recorded (admin/record.h). 0, or an exit code after its message. */
+ * what is recorded (admin/cli/audit.h). 0, or an exit code after its message. */
 MUST_CHECK int map_write(const struct cli *cli, struct cli_link *link, json_t *map,
                          const char *what);
 

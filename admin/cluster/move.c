@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "admin/cluster/bootstrap.h"
 #include "admin/cluster/map.h"
-#include "admin/form.h"
 
 enum { DEADLINE_MS = 5000, TAKEN_MS = 30000, LOOK_MS = 100 };
 

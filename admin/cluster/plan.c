@@ -4,7 +4,7 @@
 #include <jansson.h>
 #include <stdio.h>
 
-#include "admin/table.h"
+#include "admin/cli/table.h"
 
 /* What one node has afterwards. */
 struct share {

@@ -4,8 +4,8 @@
  * until the node votes in every partition. Whoever runs it again goes on where it was. */
 #include <stdio.h>
 
+#include "admin/cli/audit.h"
 #include "admin/cluster/advice.h"
-#include "admin/record.h"
 
 enum {
     STEP_MS = 3000,

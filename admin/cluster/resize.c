@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "admin/cli/audit.h"
 #include "admin/cluster/plan.h"
-#include "admin/record.h"
 
 enum {
     STEP_MS = 2000,

@@ -3,7 +3,7 @@
 #ifndef ADMIN_CLUSTER_ROWS_H_
 #define ADMIN_CLUSTER_ROWS_H_
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 
 static const struct option NAMED[] = {CLI_CLUSTER_OPTIONS};
 /* admin/parley.c defines these, for several commands. */

@@ -7,8 +7,8 @@
 #ifndef ADMIN_CLUSTER_SENDERS_H_
 #define ADMIN_CLUSTER_SENDERS_H_
 
-#include "admin/people.h"
-#include "admin/survey.h"
+#include "admin/cli/survey.h"
+#include "admin/users/people.h"
 
 enum { SENDERS_MAX = 5, SENDERS_CHATS_MAX = 2048 };
 

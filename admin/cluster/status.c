@@ -1,5 +1,5 @@
-/* admin/cluster/status.c -- parley status, parley partitions: what all nodes say (admin/survey.h),
- * put together.
+/* admin/cluster/status.c -- parley status, parley partitions: what all nodes say
+ * (admin/cli/survey.h), put together.
  *
  * Healthy: all nodes but drained ones answer, every partition has one leader that a majority
  * follows, nothing stopped, no disk is nearly full. */

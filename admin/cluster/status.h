@@ -2,7 +2,7 @@
 #ifndef ADMIN_CLUSTER_STATUS_H_
 #define ADMIN_CLUSTER_STATUS_H_
 
-#include "admin/survey.h"
+#include "admin/cli/survey.h"
 
 enum { STATUS_WHY_BYTES = 256 };
 

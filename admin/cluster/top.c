@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "admin/cli/survey.h"
+#include "admin/cli/table.h"
+#include "admin/cli/terminal.h"
 #include "admin/cluster/senders.h"
 #include "admin/cluster/slow.h"
-#include "admin/survey.h"
-#include "admin/table.h"
-#include "admin/terminal.h"
 
 enum { WATCH_MS = 2000, CELL_BYTES = 32 };
 

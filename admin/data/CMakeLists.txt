@@ -1,7 +1,7 @@
-# admin/data/: the commands of `parley` that export and erase what people wrote, and what they
-# share with admin/import/.
+# admin/data/: the commands that list, export, expire and erase what people wrote.
 target_sources(parley PRIVATE
   bytes.c
+  chat.c
   chat_list.c
   erase.c
   erase_chat.c
@@ -9,11 +9,9 @@ target_sources(parley PRIVATE
   export_chat.c
   forget.c
   in_bucket.c
+  keep.c
   names.c
   org_keep.c
   outdir.c
   page.c
-  progress.c
-  search.c
-  sync.c
   user_export.c)

@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#include "admin/data/sync.h"
+#include "admin/cli/sync.h"
 #include "chatd/files/download.h"
 #include "chatd/files/look.h"
 #include "chatd/files/quota.h"

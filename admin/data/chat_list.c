@@ -7,12 +7,12 @@
 #include <stdlib.h>
 
 #include "admin/backup/folder.h"
+#include "admin/cli/progress.h"
+#include "admin/cli/sync.h"
+#include "admin/cli/table.h"
+#include "admin/cli/terminal.h"
 #include "admin/data/names.h"
-#include "admin/data/progress.h"
-#include "admin/data/sync.h"
-#include "admin/people.h"
-#include "admin/table.h"
-#include "admin/terminal.h"
+#include "admin/users/people.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/user.h"
 

@@ -5,10 +5,10 @@
 #include <stdlib.h>
 
 #include "admin/backup/folder.h"
+#include "admin/cli/audit.h"
+#include "admin/cli/sync.h"
 #include "admin/data/forget.h"
-#include "admin/data/sync.h"
-#include "admin/people.h"
-#include "admin/record.h"
+#include "admin/users/people.h"
 #include "chatd/accounts/login.h"
 #include "chatd/files/look.h"
 #include "chatd/proto/reports.h"

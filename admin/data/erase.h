@@ -8,7 +8,7 @@
 #ifndef ADMIN_DATA_ERASE_H_
 #define ADMIN_DATA_ERASE_H_
 
-#include "admin/data/progress.h"
+#include "admin/cli/progress.h"
 
 struct erasure {
     struct cli_link *link;

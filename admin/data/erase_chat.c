@@ -4,8 +4,8 @@
  * forget their copies. */
 #include <inttypes.h>
 
+#include "admin/cli/sync.h"
 #include "admin/data/erase.h"
-#include "admin/data/sync.h"
 #include "chatd/proto/chat.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"

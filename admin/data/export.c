@@ -4,9 +4,9 @@
 #include <inttypes.h>
 
 #include "admin/backup/folder.h"
+#include "admin/cli/audit.h"
+#include "admin/cli/sync.h"
 #include "admin/data/page.h"
-#include "admin/data/sync.h"
-#include "admin/record.h"
 
 static void range_tell(struct export *export)
 {

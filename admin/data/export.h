@@ -5,10 +5,10 @@
 #ifndef ADMIN_DATA_EXPORT_H_
 #define ADMIN_DATA_EXPORT_H_
 
+#include "admin/cli/progress.h"
 #include "admin/data/in_bucket.h"
 #include "admin/data/names.h"
 #include "admin/data/outdir.h"
-#include "admin/data/progress.h"
 
 struct export
 {

@@ -2,11 +2,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "admin/cli/sync.h"
 #include "admin/data/bytes.h"
 #include "admin/data/export.h"
 #include "admin/data/imported.h"
 #include "admin/data/page.h"
-#include "admin/data/sync.h"
 #include "chatd/proto/out.h"
 
 enum { PAST_UNTIL = 1, HAD_BEFORE = 2 }; /* They end a walk, and are no errors. */

@@ -5,7 +5,7 @@
  * newer, and the others of its transaction are left for another walk. */
 #include "admin/data/forget.h"
 
-#include "admin/data/sync.h"
+#include "admin/cli/sync.h"
 
 enum {
     BATCH_MAX = 200, /* Attributes of a transaction; each has a check and a set. */

@@ -6,7 +6,7 @@
 #ifndef ADMIN_DATA_FORGET_H_
 #define ADMIN_DATA_FORGET_H_
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 
 /* Each attribute is set anew to its value, while others write, and the store forgets all that is
  * older (struct txn). So their versions rise. Not for streams whose attributes have stamps. */

@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "admin/data/sync.h"
+#include "admin/cli/sync.h"
 #include "chatd/net/outgoing.h"
 
 enum {

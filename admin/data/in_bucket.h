@@ -5,7 +5,7 @@
 #ifndef ADMIN_DATA_IN_BUCKET_H_
 #define ADMIN_DATA_IN_BUCKET_H_
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 #include "chatd/files/file.h"
 #include "chatd/net/bucket.h"
 

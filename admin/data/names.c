@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <uthash.h>
 
-#include "admin/data/sync.h"
-#include "admin/people.h"
+#include "admin/cli/sync.h"
+#include "admin/users/people.h"
 #include "chatd/proto/out.h"
 
 struct named {

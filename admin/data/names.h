@@ -6,7 +6,7 @@
 #ifndef ADMIN_DATA_NAMES_H_
 #define ADMIN_DATA_NAMES_H_
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 
 struct names {
     struct cli_link *link;

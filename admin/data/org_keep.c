@@ -4,8 +4,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "admin/data/sync.h"
-#include "admin/record.h"
+#include "admin/cli/audit.h"
+#include "admin/cli/sync.h"
 #include "chatd/proto/ids.h"
 #include "log/base/level.h"
 #include "raft/part/keep.h"

@@ -5,7 +5,7 @@
 #ifndef ADMIN_DATA_ORG_KEEP_H_
 #define ADMIN_DATA_ORG_KEEP_H_
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 
 /* What holds for this chat unless it says otherwise; 0: it keeps all, or is no chat. 0, or an
  * ERR_*. */

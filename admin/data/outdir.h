@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-#include "admin/cli.h"
+#include "admin/cli/cli.h"
 
 struct outdir {
     const char *path;

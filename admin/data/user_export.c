@@ -1,8 +1,8 @@
 /* admin/data/user_export.c -- parley user export: what is known of one person, and all that they
  * said. Their secrets are left out: hashes of passwords and cookies, keys. */
+#include "admin/cli/sync.h"
 #include "admin/data/export.h"
-#include "admin/data/sync.h"
-#include "admin/people.h"
+#include "admin/users/people.h"
 #include "chatd/accounts/login.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/user.h"

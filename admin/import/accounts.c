@@ -4,7 +4,7 @@
  * password, which logs in by their address; bots get a name alone. */
 #include <inttypes.h>
 
-#include "admin/data/sync.h"
+#include "admin/cli/sync.h"
 #include "admin/import/import.h"
 #include "chatd/accounts/account.h"
 #include "chatd/proto/user.h"

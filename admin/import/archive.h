@@ -11,7 +11,7 @@
 
 #include <stdio.h>
 
-#include "admin/data/progress.h"
+#include "admin/cli/progress.h"
 #include "admin/import/stage.h"
 
 struct archive {

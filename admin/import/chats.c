@@ -6,7 +6,7 @@
  * id its two users know, has no members. So nobody sees half of it or writes in between. */
 #include <inttypes.h>
 
-#include "admin/data/sync.h"
+#include "admin/cli/sync.h"
 #include "admin/import/import.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/lists.h"

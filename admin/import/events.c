@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "admin/cli/sync.h"
 #include "admin/data/bytes.h"
 #include "admin/data/imported.h"
-#include "admin/data/sync.h"
 #include "admin/import/import.h"
 #include "chatd/proto/out.h"
 

@@ -3,8 +3,8 @@
 
 #include <inttypes.h>
 
-#include "admin/record.h"
-#include "admin/terminal.h"
+#include "admin/cli/audit.h"
+#include "admin/cli/terminal.h"
 #include "chatd/proto/out.h"
 #include "log/base/escape.h"
 #include "log/base/level.h"

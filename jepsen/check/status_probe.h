@@ -5,7 +5,7 @@
 #ifndef JEPSEN_CHECK_STATUS_PROBE_H_
 #define JEPSEN_CHECK_STATUS_PROBE_H_
 
-#include "admin/survey.h"
+#include "admin/cli/survey.h"
 
 struct status_probe;
 /* why: what status complains about, borrowed until return; NULL: it says healthy. */

@@ -3,7 +3,7 @@
  * Sockets and files stay real. Clocks, chance and workers do not: time passes by rounds, and jumps
  * to the next timer when no loop has anything to do; work runs between two turns. So the same
  * programs do the same in the same batches, however slow the machine is, and what they do can be
- * counted (admin/bench_count.c).
+ * counted (admin/bench/count.c).
  *
  * Owns:   the timers' heaps. It lives until the process ends, and so do its envs.
  * Thread: one. Tests: count_test. */

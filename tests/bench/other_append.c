@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "admin/measure.h"
+#include "admin/bench/measure.h"
 
 enum {
     SERVERS = 3,

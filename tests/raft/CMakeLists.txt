@@ -16,29 +16,29 @@ parley_fuzz(settings_fuzz parley_raft 60000
   settings_fuzz.c)
 # The operators' command makes certificates.
 parley_test(cert_test parley_raft
-  ${CMAKE_SOURCE_DIR}/admin/authority.c
-  ${CMAKE_SOURCE_DIR}/admin/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
   cert_test.c)
 parley_test(cert_watch_test parley_sim
   cert_watch_test.c)
 target_link_libraries(cert_watch_test PRIVATE parley_raft)
 # What env_uv_conn_test asks of plain connections, asked of encrypted ones.
 parley_test(tls_conn_test parley_raft
-  ${CMAKE_SOURCE_DIR}/admin/authority.c
-  ${CMAKE_SOURCE_DIR}/admin/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
   ../log/env_uv_conn_test.c
   tls_rig.c)
 target_compile_definitions(tls_conn_test PRIVATE OVER_TLS)
 parley_test(serve_rights_test parley_raft
   serve_rights_test.c)
 parley_test(links_cert_test parley_raft
-  ${CMAKE_SOURCE_DIR}/admin/authority.c
-  ${CMAKE_SOURCE_DIR}/admin/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
   links_cert_test.c
   tls_rig.c)
 parley_test(tls_test parley_raft
-  ${CMAKE_SOURCE_DIR}/admin/authority.c
-  ${CMAKE_SOURCE_DIR}/admin/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
   tls_rig.c
   tls_test.c)
 parley_test(identity_test parley_raft

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "admin/authority.h"
+#include "admin/certs/authority.h"
 #include "log/base/codec.h"
 #include "tests/lib/dir.h"
 

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "admin/authority.h"
+#include "admin/certs/authority.h"
 #include "tests/lib/dir.h"
 
 enum { ENVS_MAX = 8, AUTHORITY_DAYS_AGO = 200 };

@@ -55,7 +55,7 @@ soak(race "${tests}/jepsen/harness_test ${PROJECT_SOURCE_DIR}/build-race 3 $seed
 set_tests_properties(availability_soak harness_soak harness_gray_soak race_soak
   PROPERTIES RUN_SERIAL ON)
 soak(check_search "PARLEY_SEARCH_RUNS=1000000 ./check_search_test -j1" check_search_test)
-soak(backup_damage "BACKUP_SEED=$seed ${tests}/admin/data/run backup_damage_test $PWD/parley"
+soak(backup_damage "BACKUP_SEED=$seed ${tests}/admin/run backup/backup_damage_test $PWD/parley"
   release parley)
 
 # The chat layer and the web client.

@@ -10,7 +10,16 @@ foreach(name init_test status_test)
   target_compile_definitions(${name} PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 endforeach()
 
-# On the release build, which tests/run makes first.
-add_test(NAME resize_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/resize_test)
-set_tests_properties(resize_test PROPERTIES TIMEOUT 900)
-parley_needs(resize_test release)
+foreach(name advice_test copy_test levels_test move_test resize_test)
+  script_test(${name} release)
+endforeach()
+add_test(NAME advice_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/advice_test soak)
+parley_needs(advice_soak release)
+parley_soak(advice_soak)
+
+# An earlier release beside today's: built once from the history; skipped where that is missing.
+add_test(NAME levels_build COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/levels_test build)
+set_tests_properties(levels_build PROPERTIES
+  TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_SETUP release)
+parley_needs(levels_build)
+set_tests_properties(levels_test PROPERTIES SKIP_RETURN_CODE 77 FIXTURES_REQUIRED release)

@@ -6,7 +6,7 @@
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
-#include "admin/authority.h"
+#include "admin/certs/authority.h"
 #include "jepsen/sim/world.h"
 #include "tests/lib/dir.h"
 

@@ -13,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "admin/authority.h"
+#include "admin/certs/authority.h"
 #include "tests/lib/dir.h"
 #include "tests/lib/ports.h"
 #include "tests/lib/ws.h"

@@ -1,0 +1,17 @@
+# admin/bench/: the benchmarks (admin/BENCH.md).
+target_sources(parley PRIVATE
+  age.c
+  append.c
+  chat.c
+  company.c
+  count.c
+  count_paths.c
+  failover.c
+  fan.c
+  files.c
+  kill_target.c
+  load_clients.c
+  login.c
+  measure.c
+  raw_sockets.c
+  search.c)

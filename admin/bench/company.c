@@ -1,0 +1,576 @@
+/* admin/bench/company.c -- parley bench company: people who do at work what people do in a chat.
+ *
+ * Everybody has a team of 10, a department of 100, and two colleagues to whom they write directly.
+ * They log in one after the other; then each of them, at random moments and about as often as the
+ * table DEEDS says, writes, turns to another chat, reacts, looks who is there, loses the
+ * connection. Each deed is timed from when it was due until its answer: a slow cluster is not
+ * spared. In the chat that is open every event must come once, in order. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "admin/bench/load_clients.h"
+#include "admin/bench/measure.h"
+#include "chatd/proto/ids.h"
+#include "chatd/proto/out.h"
+
+enum {
+    USERS_DEFAULT = 1000,
+    SECONDS_DEFAULT = 30,
+    SIZE_DEFAULT = 100,
+    TEAM = 10,
+    DEPARTMENT = 100,
+    JOINING_MAX = 100, /* Of those who prepare the chats, at once. */
+    RATE_DEFAULT = 500,
+    TYPING_MS = 2 * 1000,
+    AWAY_MS = 2 * 1000,
+    READY_MS = 120 * 1000,
+    END_MS = 15 * 1000,
+    HOUR_MS = 3600 * 1000,
+    PAGE = 50, /* Events of a chat, and chats of the list. */
+};
+
+/* X(name, how often each does it in an hour; 0: it follows from other deeds) */
+#define DEED_TABLE(X) \
+    X(login, 0)       \
+    X(write, 120)     \
+    X(read, 0)        \
+    X(turn, 60)       \
+    X(look, 30)       \
+    X(react, 20)      \
+    X(return, 3)
+
+enum deed {
+#define X(name, hourly) DEED_##name,
+    DEED_TABLE(X)
+#undef X
+        DEEDS
+};
+static const struct {
+    const char *name;
+    unsigned hourly;
+} DEED_FACTS[DEEDS] = {
+#define X(name, hourly) {#name, hourly},
+    DEED_TABLE(X)
+#undef X
+};
+
+enum request { /* Numbers of requests, from the first free one on. */
+               REQUEST_TEAM = CROWD_HELLO + 1,
+               REQUEST_DEPARTMENT,
+               REQUEST_GREET,
+               REQUEST_LEAVE,
+               REQUEST_FOLLOW,
+               REQUEST_DEED /* + deed */
+};
+
+enum place_kind { PLACE_TEAM, PLACE_DEPARTMENT, PLACE_NEXT, PLACE_ACROSS, PLACES };
+struct place {
+    char chat[CHAT_BYTES_MAX + 1];
+    uint64_t n; /* Last number sent. */
+};
+
+struct company;
+
+struct person {
+    struct crowd_user as;
+    struct company *company;
+    unsigned number;
+    unsigned making; /* Chats that it prepares and has no answer for. */
+    struct env_timer next, typed;
+    uint64_t next_us;         /* When its next deed is due. */
+    uint64_t there_us;        /* Since when it is connected. */
+    uint64_t begun_us[DEEDS]; /* 0: not under way. */
+    struct place places[PLACES], *here;
+    uint64_t seen, message; /* Of the chat that is open: the last event, the last message. */
+    bool in, follows;       /* Its chats are on the screen; one of them is open. */
+};
+
+struct company {
+    struct crowd crowd;
+    struct cli *cli;
+    struct cli_link link;
+    struct person *people;
+    unsigned joined_count, made_count; /* Who prepare the chats, and are done. */
+    struct env_timer end;
+    uint64_t until_us, deeds, deliveries;
+    unsigned open_count; /* Deeds under way. */
+    bool ready, done;
+    char *padding;
+    struct latency *took; /* DEEDS, and deliveries. */
+};
+
+static uint64_t now_us(const struct company *company)
+{
+    return env_now_us(company->link.env);
+}
+
+/* How long it takes until all are there. */
+static uint64_t login_us(const struct cli *cli)
+{
+    return cli->users * 1000000 / cli->rate;
+}
+
+static void failed(struct company *company, const struct person *person, const char *what)
+{
+    if (company->crowd.errors++ == 0) (void)cli_fail(EXIT_FAILED, "%s: %s", person->as.name, what);
+}
+
+/* ---- deeds and their answers ---- */
+
+static void deed_begin(struct person *person, enum deed deed, uint64_t due_us)
+{
+    person->begun_us[deed] = due_us;
+    person->company->open_count++;
+}
+
+static void done_look(struct company *company)
+{
+    company->done = company->open_count == 0 && now_us(company) >= company->until_us;
+}
+
+static void end_fired(struct env_timer *timer)
+{
+    done_look(CONTAINER_OF(timer, struct company, end));
+}
+
+static void deed_end(struct person *person, enum deed deed)
+{
+    struct company *company = person->company;
+    if (person->begun_us[deed] == 0) return;
+    latency_add(&company->took[deed], now_us(company) - person->begun_us[deed]);
+    person->begun_us[deed] = 0;
+    company->deeds++;
+    company->open_count--;
+    done_look(company);
+}
+
+static void ask_about(struct buf *out, const struct person *person, uint64_t id, const char *op)
+{
+    crowd_ask(out, id, op);
+    out_key_string(out, "c", slice_str(person->here->chat));
+}
+
+static void send_begin(struct buf *out, struct person *person, uint64_t id, const char *kind)
+{
+    ask_about(out, person, id, "send");
+    out_key_uint(out, "n", ++person->here->n);
+    out_key_string(out, "k", slice_str(kind));
+}
+
+static void read_all(struct person *person)
+{
+    struct buf out = {0};
+    if (person->begun_us[DEED_read] != 0) return; /* The next event does it. */
+    deed_begin(person, DEED_read, now_us(person->company));
+    ask_about(&out, person, REQUEST_DEED + DEED_read, "mark");
+    out_key_uint(&out, "read", person->seen);
+    crowd_send(&person->as, &out);
+}
+
+static void turn_to(struct person *person, struct place *place, uint64_t due_us)
+{
+    struct buf out = {0};
+    if (person->here != NULL) {
+        ask_about(&out, person, REQUEST_LEAVE, "close");
+        crowd_send(&person->as, &out);
+    }
+    deed_begin(person, DEED_turn, due_us);
+    person->here = place;
+    person->follows = false;
+    person->message = 0;
+    ask_about(&out, person, REQUEST_FOLLOW, "open");
+    crowd_send(&person->as, &out);
+    ask_about(&out, person, REQUEST_DEED + DEED_turn, "hist");
+    out_key_uint(&out, "limit", PAGE);
+    out_key_bool(&out, "back", true);
+    crowd_send(&person->as, &out);
+}
+
+static void begin_typing(struct person *person, uint64_t due_us)
+{
+    struct buf out = {0};
+    out_object(&out);
+    out_key(&out, "note");
+    out_object(&out);
+    out_key_string(&out, "c", slice_str(person->here->chat));
+    out_key_string(&out, "k", slice_str("typing"));
+    crowd_send(&person->as, &out);
+    deed_begin(person, DEED_write, due_us + TYPING_MS * 1000);
+    env_timer_start(person->company->link.env, &person->typed, TYPING_MS);
+}
+
+static void typed(struct env_timer *timer)
+{
+    struct person *person = CONTAINER_OF(timer, struct person, typed);
+    struct buf out = {0};
+    send_begin(&out, person, REQUEST_DEED + DEED_write, "msg");
+    out_key(&out, "b");
+    out_object(&out);
+    out_key_string(&out, "text", slice_str(person->company->padding));
+    out_key_uint(&out, "due", person->begun_us[DEED_write]);
+    out_object_end(&out);
+    crowd_send(&person->as, &out);
+}
+
+static void react(struct person *person, uint64_t due_us)
+{
+    struct buf out = {0};
+    if (person->message == 0) return;
+    deed_begin(person, DEED_react, due_us);
+    send_begin(&out, person, REQUEST_DEED + DEED_react, "react");
+    out_key_uint(&out, "re", person->message);
+    out_key_raw(&out, "b", slice_str("{\"e\":\"\xf0\x9f\x91\x8d\",\"on\":true}"));
+    crowd_send(&person->as, &out);
+}
+
+/* Who of the team is there? */
+static void look(struct person *person, uint64_t due_us)
+{
+    struct company *company = person->company;
+    struct buf out = {0};
+    unsigned first = person->number - person->number % TEAM;
+    deed_begin(person, DEED_look, due_us);
+    crowd_ask(&out, REQUEST_DEED + DEED_look, "pres.watch");
+    out_key_string(&out, "c", slice_str(person->places[PLACE_TEAM].chat));
+    out_key(&out, "users");
+    out_array(&out);
+    for (unsigned i = first; i < first + TEAM; i++)
+        out_string(&out, slice_str(company->people[i].as.name));
+    out_array_end(&out);
+    crowd_send(&person->as, &out);
+}
+
+static void lose(struct person *person)
+{
+    for (enum deed deed = 0; deed < DEEDS; deed++)
+        if (person->begun_us[deed] != 0) return; /* Not in the middle of something. */
+    if (!person->follows) return;
+    person->in = false;
+    ws_client_close(person->as.ws);
+}
+
+/* ---- a day ---- */
+
+static struct place *place_draw(struct person *person)
+{
+    static const enum place_kind OFTEN[] = {PLACE_TEAM,   PLACE_TEAM,   PLACE_TEAM,      PLACE_NEXT,
+                                            PLACE_ACROSS, PLACE_ACROSS, PLACE_DEPARTMENT};
+    return &person->places[OFTEN[env_random_below(person->company->link.env, ARRAY_COUNT(OFTEN))]];
+}
+
+static void next_later(struct person *person)
+{
+    struct env *env = person->company->link.env;
+    uint64_t hourly = 0, time_us = now_us(person->company);
+    for (enum deed deed = 0; deed < DEEDS; deed++)
+        hourly += DEED_FACTS[deed].hourly;
+    person->next_us += env_random_below(env, 2 * HOUR_MS / hourly) * 1000;
+    if (person->next_us >= person->company->until_us) return;
+    env_timer_start_us(env, &person->next,
+                       person->next_us > time_us ? person->next_us - time_us : 0);
+}
+
+static enum deed deed_draw(struct person *person)
+{
+    uint64_t hourly = 0;
+    for (enum deed deed = 0; deed < DEEDS; deed++)
+        hourly += DEED_FACTS[deed].hourly;
+    uint64_t chance = env_random_below(person->company->link.env, hourly);
+    enum deed deed = 0;
+    while (chance >= DEED_FACTS[deed].hourly)
+        chance -= DEED_FACTS[deed++].hourly;
+    return deed;
+}
+
+static void deed_do(struct person *person, enum deed deed, uint64_t due_us)
+{
+    if (person->begun_us[deed] != 0) return; /* People do one thing at a time. */
+    if (deed == DEED_write && person->follows) begin_typing(person, due_us);
+    if (deed == DEED_turn && person->begun_us[DEED_write] == 0)
+        turn_to(person, place_draw(person), due_us);
+    if (deed == DEED_look) look(person, due_us);
+    if (deed == DEED_react && person->begun_us[DEED_write] == 0) react(person, due_us);
+    if (deed == DEED_return) lose(person);
+}
+
+/* It comes in the morning, or after its connection was lost; or the next deed is due. */
+static void next_fired(struct env_timer *timer)
+{
+    struct person *person = CONTAINER_OF(timer, struct person, next);
+    struct company *company = person->company;
+    if (!person->in) {
+        deed_begin(person, person->here == NULL ? DEED_login : DEED_return, person->next_us);
+        crowd_join(&company->crowd, &person->as, person->number);
+        return;
+    }
+    uint64_t due_us = person->next_us;
+    deed_do(person, deed_draw(person), due_us);
+    if (person->in) next_later(person);
+}
+
+static void event(struct person *person, const struct value *ev)
+{
+    struct company *company = person->company;
+    const char *chat = value_string(value_member(ev, "c")).data;
+    const char *kind = value_string(value_member(ev, "k")).data;
+    uint64_t seq = (uint64_t)value_integer(value_member(ev, "s"));
+    const struct value *due = value_member(value_member(ev, "b"), "due");
+    if (!person->follows || strcmp(chat, person->here->chat) != 0) return;
+    if (seq != person->seen + 1) failed(company, person, "an event came twice, or never");
+    person->seen = seq;
+    if (strcmp(kind, "msg") == 0) person->message = seq;
+    if (value_member(ev, "d") != NULL) return; /* Its own. */
+    uint64_t due_us = (uint64_t)value_integer(due);
+    if (due_us > 0) company->deliveries++;
+    if (due_us > person->there_us) /* Otherwise it waited for its reader. */
+        latency_add(&company->took[DEEDS], now_us(company) - due_us);
+    read_all(person);
+}
+
+static void followed(struct person *person, const struct value *ok)
+{
+    person->seen = (uint64_t)value_integer(value_member(ok, "head"));
+    person->follows = true;
+    read_all(person);
+}
+
+/* What it needs is on its screen. */
+static void answered(struct person *person, uint64_t id, const struct value *ok)
+{
+    struct buf out = {0};
+    enum deed coming = person->begun_us[DEED_return] != 0 ? DEED_return : DEED_login;
+    if (id == CROWD_HELLO) {
+        person->there_us = now_us(person->company);
+        crowd_ask(&out, REQUEST_DEED + coming, "inbox");
+        out_key_uint(&out, "limit", PAGE);
+        crowd_send(&person->as, &out);
+    } else if (id == REQUEST_FOLLOW) {
+        followed(person, ok);
+    } else if (id >= REQUEST_DEED) {
+        enum deed deed = (enum deed)(id - REQUEST_DEED);
+        deed_end(person, deed);
+        if (deed != DEED_login && deed != DEED_return) return;
+        person->in = true;
+        person->next_us = now_us(person->company);
+        if (deed == DEED_login) turn_to(person, &person->places[PLACE_TEAM], person->next_us);
+        next_later(person);
+    }
+}
+
+/* ---- before: chats are made ---- */
+
+static void make_group(struct person *person, const char *key, unsigned size)
+{
+    struct buf out = {0};
+    if (person->number % size != 0) return;
+    person->making++;
+    crowd_ask(&out, size == TEAM ? REQUEST_TEAM : REQUEST_DEPARTMENT, "chat.new");
+    out_key_string(&out, "key", slice_str(key));
+    out_key_string(&out, "title", slice_str(key));
+    out_key(&out, "users");
+    out_array(&out);
+    for (unsigned i = 1; i < size && person->number + i < person->company->cli->users; i++)
+        out_string(&out, slice_str(person[i].as.name));
+    out_array_end(&out);
+    crowd_send(&person->as, &out);
+}
+
+static void make_direct(struct person *person, enum place_kind kind, unsigned with)
+{
+    struct place *place = &person->places[kind];
+    struct buf out = {0};
+    struct slice chat = chat_direct(slice_str(person->as.name),
+                                    slice_str(person->company->people[with].as.name), place->chat);
+    place->chat[chat.len] = '\0';
+    if (with < person->number) return;
+    person->making++;
+    person->here = place;
+    send_begin(&out, person, REQUEST_GREET, "msg");
+    out_key_raw(&out, "b", slice_str("{\"text\":\"hello\"}"));
+    crowd_send(&person->as, &out);
+    person->here = NULL;
+}
+
+static void make_begin(struct person *person)
+{
+    unsigned first = person->number - person->number % TEAM;
+    make_group(person, "team", TEAM);
+    make_group(person, "department", DEPARTMENT);
+    make_direct(person, PLACE_NEXT, person->number ^ 1);
+    make_direct(person, PLACE_ACROSS, first + (person->number + TEAM / 2) % TEAM);
+}
+
+static void make_next(struct company *company)
+{
+    if (company->joined_count == company->cli->users) return;
+    struct person *person = &company->people[company->joined_count++];
+    crowd_join(&company->crowd, &person->as, person->number);
+}
+
+static void made(struct person *person, uint64_t id, const struct value *ok)
+{
+    struct company *company = person->company;
+    const char *chat = value_string(value_member(ok, "c")).data;
+    if (id == CROWD_HELLO) {
+        make_begin(person);
+    } else {
+        enum place_kind kind = id == REQUEST_TEAM ? PLACE_TEAM : PLACE_DEPARTMENT;
+        unsigned size = kind == PLACE_TEAM ? TEAM : DEPARTMENT;
+        uint64_t left = company->cli->users - person->number;
+        person->making--;
+        for (unsigned i = 0; id != REQUEST_GREET && i < size && i < left; i++)
+            snprintf(person[i].places[kind].chat, sizeof(person->places[kind].chat), "%s", chat);
+    }
+    if (person->making == 0) ws_client_close(person->as.ws);
+}
+
+/* ---- what comes ---- */
+
+static void told(struct crowd_user *as, struct slice line)
+{
+    struct person *person = CONTAINER_OF(as, struct person, as);
+    struct company *company = person->company;
+    if (!crowd_line_is(line, "i") && !crowd_line_is(line, "ev") && !crowd_line_is(line, "closed"))
+        return;
+    struct values values;
+    const struct value *said = crowd_read(as->crowd, line, &values);
+    const struct value *ok = value_member(said, "ok"), *ev = value_member(said, "ev");
+    uint64_t id = (uint64_t)value_integer(value_member(said, "i"));
+    if (ev != NULL) {
+        event(person, ev);
+    } else if (ok == NULL) {
+        char why[256];
+        snprintf(why, sizeof(why), "%.*s", (int)(line.len < 255 ? line.len : 255),
+                 (const char *)line.data);
+        failed(company, person, why);
+    } else if (company->ready) {
+        answered(person, id, ok);
+    } else {
+        made(person, id, ok);
+    }
+    values_free(&values);
+}
+
+static void lost(struct crowd_user *as, int err, int code)
+{
+    struct person *person = CONTAINER_OF(as, struct person, as);
+    struct company *company = person->company;
+    if (company->ready && !person->in && person->here != NULL &&
+        person->begun_us[DEED_return] == 0) {
+        snprintf(person->as.pos, sizeof(person->as.pos), "{\"%s\":%llu}", person->here->chat,
+                 (unsigned long long)person->seen);
+        person->next_us = now_us(company) + AWAY_MS * 1000;
+        env_timer_start(company->link.env, &person->next, AWAY_MS);
+    } else if (!company->ready && person->making == 0) {
+        company->ready = ++company->made_count == company->cli->users;
+        make_next(company);
+    } else {
+        char why[64];
+        snprintf(why, sizeof(why), "closed: %s %d", err_text(err), code);
+        failed(company, person, why);
+    }
+}
+
+/* ---- the command ---- */
+
+static void print(struct company *company, const struct cpu *cpu)
+{
+    struct latency_named others[DEEDS];
+    struct cli *cli = company->cli;
+    char what[128];
+    others[0] = (struct latency_named){"deliver", &company->took[DEEDS]};
+    for (unsigned i = 0, count = 1; i < DEEDS; i++)
+        if (i != DEED_write)
+            others[count++] = (struct latency_named){DEED_FACTS[i].name, &company->took[i]};
+    snprintf(what, sizeof(what), "company: %llu people, %llu s of work",
+             (unsigned long long)cli->users, (unsigned long long)cli->seconds);
+    struct result result = {.what = what,
+                            .rate_per_s = (double)company->deeds * 1e6 /
+                                          (double)(login_us(cli) + cli->seconds * 1000000),
+                            .latency = {"write", &company->took[DEED_write]},
+                            .others = others,
+                            .others_count = DEEDS,
+                            .done = company->deeds,
+                            .errors = company->crowd.errors,
+                            .verified = company->deliveries};
+    result_print(cli, &result, cpu);
+}
+
+static int company_run(struct company *company)
+{
+    struct cli *cli = company->cli;
+    struct env *env = company->link.env;
+    struct cpu cpu;
+    for (unsigned i = 0; i < cli->users; i++) {
+        struct person *person = &company->people[i];
+        person->company = company;
+        person->number = i;
+        crowd_name(&company->crowd, &person->as, i);
+        env_timer_init(&person->next, next_fired);
+        env_timer_init(&person->typed, typed);
+    }
+    for (unsigned i = 0; i < JOINING_MAX; i++)
+        make_next(company);
+    if (!cli_run(&company->link, &company->ready, READY_MS))
+        return cli_fail(EXIT_FAILED, "%u of %llu people could prepare their chats",
+                        company->made_count, (unsigned long long)cli->users);
+    cpu_begin(cli, &cpu);
+    uint64_t begin_us = now_us(company);
+    company->until_us = begin_us + login_us(cli) + cli->seconds * 1000000;
+    env_timer_init(&company->end, end_fired);
+    env_timer_start_us(env, &company->end, company->until_us - begin_us + 1);
+    for (unsigned i = 0; i < cli->users; i++) {
+        struct person *person = &company->people[i];
+        uint64_t after_us = (uint64_t)i * 1000000 / cli->rate;
+        person->next_us = begin_us + after_us;
+        env_timer_start_us(env, &person->next, after_us);
+    }
+    if (!cli_run(&company->link, &company->done, (company->until_us - begin_us) / 1000 + END_MS))
+        company->crowd.errors += company->open_count;
+    cpu_end(&cpu);
+    print(company, &cpu);
+    if (company->crowd.errors == 0) return EXIT_FINE;
+    return cli_fail(EXIT_FAILED, "%u deeds had no answer", company->open_count);
+}
+
+static void company_stop(struct company *company)
+{
+    company->crowd.closing = true;
+    env_timer_stop(company->link.env, &company->end);
+    for (unsigned i = 0; i < company->cli->users; i++) {
+        env_timer_stop(company->link.env, &company->people[i].next);
+        env_timer_stop(company->link.env, &company->people[i].typed);
+    }
+    cli_close(&company->link);
+}
+
+int command_bench_company(struct cli *cli)
+{
+    if (cli->users == 0) cli->users = USERS_DEFAULT;
+    if (cli->rate == 0) cli->rate = RATE_DEFAULT;
+    if (cli->seconds == 0) cli->seconds = SECONDS_DEFAULT;
+    if (cli->size == 0) cli->size = SIZE_DEFAULT;
+    if (cli->users % TEAM != 0) return cli_fail(EXIT_USAGE, "people come in teams of %d", TEAM);
+    struct company *company = mem_zero(sizeof(*company));
+    company->cli = cli;
+    company->crowd.told = told;
+    company->crowd.lost = lost;
+    int rv = crowd_open(&company->crowd, cli);
+    if (rv == 0) rv = cli_open(cli, &company->link, true);
+    if (rv == 0) {
+        crowd_begin(&company->crowd, &company->link);
+        company->people = mem_zero(cli->users * sizeof(company->people[0]));
+        company->took = mem_zero((DEEDS + 1) * sizeof(company->took[0]));
+        company->padding = mem_alloc(cli->size + 1);
+        memset(company->padding, 'x', cli->size);
+        company->padding[cli->size] = '\0';
+        rv = company_run(company);
+        company_stop(company);
+    }
+    free(company->padding);
+    free(company->took);
+    free(company->people);
+    crowd_close(&company->crowd);
+    free(company);
+    return rv;
+}

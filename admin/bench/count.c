@@ -1,0 +1,197 @@
+/* admin/bench/count.c -- parley bench count: what an operation costs, in counts that do not depend
+ * on how busy the machine is.
+ *
+ * This program runs itself below valgrind's callgrind, where it takes each path once
+ * (admin/bench/count_paths.h). Callgrind writes a profile for each; instructions, system calls and
+ * allocations are read from those. Instructions are those of the processes, not the kernel's. Those
+ * in libcrypto stand apart: callgrind's processor has none for SHA-256, which would be half of all.
+ */
+#include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <jansson.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "admin/bench/count_paths.h"
+#include "admin/bench/measure.h"
+
+#define BELOW "PARLEY_BELOW_CALLGRIND" /* In the environment of the process that is counted. */
+
+enum { PATH_BYTES = CLI_PATH_BYTES + 64 };
+
+enum column {
+    INSTRUCTIONS,
+    HASHING,
+    SYSTEM_CALLS,
+    BYTES_WRITTEN,
+    ALLOCATIONS,
+    HAND_OVERS,
+    COLUMNS
+};
+static const char *const COLUMN_NAMES[COLUMNS] = {"instructions",  "in_libcrypto", "system_calls",
+                                                  "bytes_written", "allocations",  "hand_overs"};
+
+static const char *const ALLOCATING[] = {"malloc", "calloc", "realloc", "aligned_alloc", NULL};
+/* No system calls in the product: lockstep's own, and those that are some below valgrind alone. */
+static const char *const NOT_OURS[] = {"poll", "clock_gettime", "gettimeofday", "time", NULL};
+
+/* Whether a function as callgrind names it, "clock_gettime@@GLIBC_2.17", is one of names. */
+static bool is_among(const char *function, const char *const *names)
+{
+    struct slice name = {function, strcspn(function, "@'\n")};
+    while (*names != NULL && !slice_equal(name, slice_str(*names)))
+        names++;
+    return *names != NULL;
+}
+
+/* Where in a profile a line stands. */
+struct place {
+    bool crypto, allocating, foreign; /* The function. */
+    bool allocates;                   /* The one that it calls. */
+    bool call;                        /* The next costs are those of a call: they come again. */
+};
+
+/* Costs are "LINE INSTRUCTIONS SYSTEM-CALLS"; zeroes at the end are left out. */
+static void line_read(const char *line, struct place *at, double sums[COLUMNS])
+{
+    char *end;
+    if (strncmp(line, "ob=", 3) == 0) {
+        at->crypto = strstr(line, "/libcrypto.") != NULL;
+    } else if (strncmp(line, "fn=", 3) == 0) {
+        at->allocating = is_among(line + 3, ALLOCATING); /* realloc calls malloc. */
+        at->foreign = is_among(line + 3, NOT_OURS);
+    } else if (strncmp(line, "cfn=", 4) == 0) {
+        at->allocates = !at->allocating && is_among(line + 4, ALLOCATING);
+    } else if (strncmp(line, "calls=", 6) == 0) {
+        if (at->allocates) sums[ALLOCATIONS] += strtod(line + 6, NULL);
+        at->call = true;
+    } else if (at->call) {
+        at->call = false;
+    } else if (isdigit((unsigned char)line[0]) && !at->foreign) {
+        sums[at->crypto ? HASHING : INSTRUCTIONS] += strtod(line + strcspn(line, " "), &end);
+        sums[SYSTEM_CALLS] += strtod(end, NULL);
+    }
+}
+
+/* Add what a profile says to sums. False: there is none. */
+static bool profile_read(const char *path, double sums[COLUMNS])
+{
+    FILE *file = fopen(path, "re");
+    struct place at = {0};
+    char *line = NULL;
+    size_t room = 0;
+    if (file == NULL) return false;
+    while (getline(&line, &room, file) > 0)
+        line_read(line, &at, sums);
+    free(line);
+    fclose(file);
+    return sums[INSTRUCTIONS] > 0;
+}
+
+/* Run the paths, with their lines in dir/paths. 0, or an exit code after its message. */
+static int callgrind_run(char *dir)
+{
+    char self[PATH_BYTES] = "", profile[PATH_BYTES], lines[PATH_BYTES];
+    char *argv[] = {"valgrind",
+                    "--tool=callgrind",
+                    "--quiet",
+                    "--vgdb=no",
+                    "--collect-systime=yes",
+                    "--compress-strings=no",
+                    "--compress-pos=no",
+                    "--dump-before=lockstep_count_begin", /* --zero-before leaves system calls. */
+                    "--dump-before=lockstep_count_end",
+                    profile,
+                    self,
+                    "bench",
+                    "count",
+                    "--dir",
+                    dir,
+                    NULL};
+    posix_spawn_file_actions_t actions;
+    pid_t pid;
+    int status;
+    snprintf(profile, sizeof(profile), "--callgrind-out-file=%s/profile", dir);
+    snprintf(lines, sizeof(lines), "%s/paths", dir);
+    CHECK(readlink("/proc/self/exe", self, sizeof(self) - 1) > 0);
+    CHECK(setenv(BELOW, "1", 1) == 0);
+    CHECK(posix_spawn_file_actions_init(&actions) == 0);
+    CHECK(posix_spawn_file_actions_addopen(&actions, 1, lines, O_WRONLY | O_CREAT, 0600) == 0);
+    int rv = posix_spawnp(&pid, argv[0], &actions, NULL, argv, environ);
+    posix_spawn_file_actions_destroy(&actions);
+    if (rv != 0)
+        return cli_fail(EXIT_FAILED, "valgrind: %s; `apt install valgrind` brings it",
+                        strerror(rv));
+    if (waitpid(pid, &status, 0) == pid && status == 0) return 0;
+    return cli_fail(EXIT_FAILED, "nothing was counted");
+}
+
+/* One line of the paths, and its profile, into report; the profile goes to keep, unless empty. */
+static int path_read(const char *line, const char *dir, const char *keep, json_t *report)
+{
+    char name[32], profile[PATH_BYTES], kept[PATH_BYTES];
+    double sums[COLUMNS] = {0}, operations;
+    CHECK(sscanf(line, "%31s %lf %lf %lf", name, &operations, &sums[BYTES_WRITTEN],
+                 &sums[HAND_OVERS]) == 4);
+    snprintf(profile, sizeof(profile), "%s/profile.%zu", dir, 2 * json_object_size(report) + 2);
+    snprintf(kept, sizeof(kept), "%s/callgrind.out.%s", keep, name);
+    if (!profile_read(profile, sums))
+        return cli_fail(EXIT_FAILED, "no profile was written: this program's symbols are stripped");
+    if (keep[0] != '\0' && rename(profile, kept) != 0)
+        return cli_fail(EXIT_FAILED, "%s: %s", kept, strerror(errno));
+    json_t *row = json_object();
+    for (unsigned i = 0; i < COLUMNS; i++)
+        json_object_set_new(row, COLUMN_NAMES[i], json_real(sums[i] / operations));
+    json_object_set_new(report, name, row);
+    return 0;
+}
+
+static int paths_read(const char *dir, const char *keep, json_t *report)
+{
+    char path[PATH_BYTES], line[128];
+    int rv = 0;
+    snprintf(path, sizeof(path), "%s/paths", dir);
+    FILE *file = fopen(path, "re");
+    if (file == NULL) return cli_fail(EXIT_FAILED, "%s: %s", path, strerror(errno));
+    while (rv == 0 && fgets(line, sizeof(line), file) != NULL)
+        rv = path_read(line, dir, keep, report);
+    fclose(file);
+    return rv;
+}
+
+static void report_print(json_t *report)
+{
+    const char *name;
+    json_t *row;
+    printf("%-12s", "each");
+    for (unsigned i = 0; i < COLUMNS; i++)
+        printf(" %14s", COLUMN_NAMES[i]);
+    json_object_foreach(report, name, row)
+    {
+        printf("\n%-12s", name);
+        for (unsigned i = 0; i < COLUMNS; i++)
+            printf(" %14.*f", i <= HASHING || i == BYTES_WRITTEN ? 0 : 3,
+                   json_real_value(json_object_get(row, COLUMN_NAMES[i])));
+    }
+}
+
+int command_bench_count(struct cli *cli)
+{
+    char dir[CLI_PATH_BYTES + 32];
+    if (getenv(BELOW) != NULL) return count_paths(cli);
+    snprintf(dir, sizeof(dir), "%s/parley-count-XXXXXX", cli->dir[0] ? cli->dir : "/dev/shm");
+    if (mkdtemp(dir) == NULL) return cli_fail(EXIT_FAILED, "%s: %s", dir, strerror(errno));
+    json_t *report = json_object();
+    int rv = callgrind_run(dir);
+    if (rv == 0) rv = paths_read(dir, cli->dir, report);
+    data_remove(dir);
+    if (rv == 0 && cli->json) json_dumpf(report, stdout, JSON_REAL_PRECISION(7));
+    if (rv == 0 && !cli->json) report_print(report);
+    if (rv == 0) printf("\n");
+    json_decref(report);
+    return rv;
+}

@@ -1,0 +1,444 @@
+/* admin/bench/count_paths.c -- see count_paths.h.
+ *
+ * What a path needs is prepared uncounted: streams, chats, groups. It is counted until the cluster
+ * is at rest again, with the heartbeats of that time, by which followers apply the last entries. */
+#include "admin/bench/count_paths.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "admin/bench/load_clients.h"
+#include "chatd/front.h"
+#include "chatd/proto/out.h"
+#include "chatd/proto/scan.h"
+#include "log/base/level.h"
+#include "log/env/lockstep.h"
+#include "raft/node/node.h"
+
+enum {
+    NODES = 3,
+    STREAMS = 1024,
+    PAYLOAD_BYTES = 256,
+    TEXT_BYTES = 100,
+    USERS = 100,
+    GROUPS = 20, /* Of each of as many users who log in. */
+    CHAT_ROUNDS = 3,
+    FAN_MESSAGES = 20,
+    FILE_BYTES = 8 * 1024 * 1024, /* Of the log: all paths fit into one. */
+    REST_MS = 2 * NODE_HEARTBEAT_MS,
+    CALM_MS = 2000,  /* Feeds have seen what was prepared. */
+    WAIT_MS = 60000, /* Of lockstep's clock: what takes longer has failed. */
+    REQUEST = CROWD_HELLO + 1,
+};
+
+struct writer {
+    struct client_txn request;
+    struct count *count;
+    unsigned stream;
+};
+
+struct user {
+    struct crowd_user as;
+    uint64_t n; /* In its direct chat. */
+};
+
+struct count {
+    struct cli *cli;
+    struct lockstep *lockstep;
+    struct diag diag;
+    struct node *nodes[NODES];
+    struct cli_link link;
+    unsigned awaited; /* Answers and events. */
+    bool done, failed;
+
+    struct writer writers[STREAMS];
+    uint64_t numbers[STREAMS];
+    unsigned inflight, appends_left;
+
+    struct crowd crowd;
+    struct user users[USERS];
+    char group[CHAT_BYTES_MAX + 1]; /* Made last. */
+    bool events;                    /* They are awaited, too. */
+};
+
+static void came(struct count *count)
+{
+    count->done = --count->awaited == 0;
+}
+
+static void await(struct count *count, unsigned how_many)
+{
+    count->awaited = how_many;
+    count->done = count->failed;
+    if (!lockstep_run(count->lockstep, &count->done, WAIT_MS)) count->failed = true;
+}
+
+static void rest(struct count *count, uint64_t ms)
+{
+    (void)lockstep_run(count->lockstep, NULL, ms);
+}
+
+static void path_end(struct count *count, const char *name, unsigned operations)
+{
+    rest(count, REST_MS);
+    struct lockstep_counts counts = lockstep_count_end(count->lockstep);
+    printf("%s %u %llu %llu\n", name, operations, (unsigned long long)counts.written_bytes,
+           (unsigned long long)counts.works);
+}
+
+/* ---- the log store ---- */
+
+static void writer_go(struct writer *writer);
+
+static void append_done(struct client_txn *request, int err, const struct outcome *outcome,
+                        uint32_t after_ms)
+{
+    struct writer *writer = CONTAINER_OF(request, struct writer, request);
+    struct count *count = writer->count;
+    (void)after_ms;
+    if (err != 0 || outcome->status != 0) count->failed = true;
+    came(count);
+    writer->stream = (writer->stream + count->inflight) % STREAMS;
+    writer_go(writer);
+}
+
+static void writer_go(struct writer *writer)
+{
+    struct count *count = writer->count;
+    char name[] = "bench/0123456789abcdef/....";
+    uint64_t payload[PAYLOAD_BYTES / 8];
+    if (count->appends_left == 0) return;
+    count->appends_left--;
+    snprintf(strchr(name, '.'), 5, "%u", writer->stream % STREAMS);
+    payload[0] = env_random(count->link.env);
+    for (size_t i = 1; i < ARRAY_COUNT(payload); i++)
+        payload[i] = payload[i - 1] * 6364136223846793005u + 1;
+    struct txn_record record = {.flags = RECORD_COUNTED, .payload = {payload, sizeof(payload)}};
+    struct txn txn = {.stream = slice_str(name),
+                      .producer = slice_str("bench/append"),
+                      .n = ++count->numbers[writer->stream],
+                      .records = &record,
+                      .records_count = 1};
+    writer->request = (struct client_txn){.txn = &txn, .done = append_done};
+    client_txn(count->link.client, &writer->request);
+}
+
+static void appends(struct count *count, unsigned inflight, unsigned how_many)
+{
+    count->inflight = inflight;
+    count->appends_left = how_many;
+    for (unsigned i = 0; i < inflight; i++) {
+        count->writers[i] = (struct writer){.count = count, .stream = i};
+        writer_go(&count->writers[i]);
+    }
+    await(count, how_many);
+}
+
+static void checkpoints(struct count *count)
+{
+    struct node_view view;
+    for (unsigned i = 0; i < NODES; i++) {
+        node_view(count->nodes[i], &view);
+        for (unsigned part = 0; part < PARTITIONS_DEFAULT; part++)
+            part_checkpoint(view.parts[part]);
+    }
+}
+
+static void paths_of_store(struct count *count)
+{
+    static const struct {
+        const char *name;
+        unsigned inflight, how_many;
+    } PATHS[] = {{"append_1", 1, 128}, {"append_64", 64, 640}, {"append_1024", 1024, 2048}};
+    unsigned all = STREAMS;
+    appends(count, STREAMS, STREAMS);
+    rest(count, REST_MS);
+    for (size_t i = 0; i < ARRAY_COUNT(PATHS); i++) {
+        lockstep_count_begin(count->lockstep);
+        appends(count, PATHS[i].inflight, PATHS[i].how_many);
+        path_end(count, PATHS[i].name, PATHS[i].how_many);
+        all += PATHS[i].how_many;
+    }
+    lockstep_count_begin(count->lockstep);
+    checkpoints(count);
+    path_end(count, "checkpoint", all);
+}
+
+/* ---- people ---- */
+
+static void told(struct crowd_user *user, struct slice line)
+{
+    struct count *count = CONTAINER_OF(user->crowd, struct count, crowd);
+    struct slice id, ok, value;
+    if (!scan_member(line, "i", &id)) {
+        if (count->events && scan_member(line, "ev", &value)) came(count);
+        return;
+    }
+    if (!scan_member(line, "ok", &ok)) {
+        count->failed = true;
+        (void)cli_fail(EXIT_FAILED, "refused: %.*s", (int)line.len, (const char *)line.data);
+    } else if (count->group[0] == '\0' && scan_member(ok, "c", &value)) {
+        snprintf(count->group, sizeof(count->group), "%.*s", (int)value.len - 2,
+                 (const char *)value.data + 1);
+    }
+    came(count);
+}
+
+static void lost(struct crowd_user *user, int err, int code)
+{
+    (void)err, (void)code;
+    came(CONTAINER_OF(user->crowd, struct count, crowd));
+}
+
+static void say_message(struct user *user, struct slice chat, uint64_t n)
+{
+    char text[TEXT_BYTES];
+    struct buf out = {0};
+    memset(text, 'x', sizeof(text));
+    crowd_ask(&out, REQUEST, "send");
+    out_key_string(&out, "c", chat);
+    out_key_uint(&out, "n", n);
+    out_key_string(&out, "k", slice_str("msg"));
+    out_key(&out, "b");
+    out_object(&out);
+    out_key_string(&out, "text", (struct slice){text, sizeof(text)});
+    out_object_end(&out);
+    crowd_send(&user->as, &out);
+}
+
+static void say_open(struct user *user, struct slice chat)
+{
+    struct buf out = {0};
+    crowd_ask(&out, REQUEST, "open");
+    out_key_string(&out, "c", chat);
+    out_key_raw(&out, "from", slice_str("-1"));
+    out_key_raw(&out, "what", slice_str("[\"ev\"]"));
+    crowd_send(&user->as, &out);
+}
+
+/* Of users 2k and 2k + 1. */
+static struct slice direct_of(const struct count *count, unsigned i, char out[CHAT_BYTES_MAX + 1])
+{
+    return chat_direct(slice_str(count->users[i].as.name), slice_str(count->users[i ^ 1].as.name),
+                       out);
+}
+
+/* Everybody writes to their partner at once. */
+static void all_write(struct count *count)
+{
+    char chat[CHAT_BYTES_MAX + 1];
+    for (unsigned i = 0; i < USERS; i++)
+        say_message(&count->users[i], direct_of(count, i, chat), ++count->users[i].n);
+}
+
+static void path_chat(struct count *count)
+{
+    char chat[CHAT_BYTES_MAX + 1];
+    all_write(count);
+    await(count, USERS);
+    for (unsigned i = 0; i < USERS; i++)
+        say_open(&count->users[i], direct_of(count, i, chat));
+    await(count, USERS);
+    rest(count, CALM_MS);
+    count->events = true;
+    lockstep_count_begin(count->lockstep);
+    for (unsigned round = 0; round < CHAT_ROUNDS; round++) {
+        all_write(count);
+        await(count, 3 * USERS); /* An answer, and the event for both. */
+    }
+    path_end(count, "chat", CHAT_ROUNDS * USERS);
+    count->events = false;
+}
+
+/* Of the first so many users; maker is one of them. */
+static void group_make(struct count *count, unsigned maker, unsigned members)
+{
+    struct buf out = {0};
+    crowd_ask(&out, REQUEST, "chat.new");
+    out_key_string(&out, "key", slice_str("count"));
+    out_key_string(&out, "title", slice_str("bench count"));
+    out_key(&out, "users");
+    out_array(&out);
+    for (unsigned i = 0; i < members; i++)
+        if (i != maker) out_string(&out, slice_str(count->users[i].as.name));
+    out_array_end(&out);
+    count->group[0] = '\0';
+    crowd_send(&count->users[maker].as, &out);
+    await(count, 1);
+}
+
+static void path_fan(struct count *count)
+{
+    group_make(count, 0, USERS);
+    for (unsigned i = 0; i < USERS; i++)
+        say_open(&count->users[i], slice_str(count->group));
+    await(count, USERS);
+    rest(count, CALM_MS);
+    count->events = true;
+    lockstep_count_begin(count->lockstep);
+    for (unsigned n = 1; n <= FAN_MESSAGES; n++) {
+        say_message(&count->users[0], slice_str(count->group), n);
+        await(count, 1 + USERS);
+    }
+    path_end(count, "fan", FAN_MESSAGES * USERS);
+    count->events = false;
+}
+
+static void users_connect(struct count *count, unsigned how_many)
+{
+    for (unsigned i = 0; i < how_many; i++)
+        crowd_connect(&count->users[i].as, 0);
+    await(count, how_many);
+}
+
+/* With the list of their chats: a direct one, and groups. */
+static void path_login(struct count *count)
+{
+    for (unsigned i = 2; i < GROUPS; i++)
+        group_make(count, i, GROUPS);
+    for (unsigned i = 0; i < USERS; i++)
+        ws_client_close(count->users[i].as.ws);
+    await(count, USERS);
+    rest(count, CALM_MS);
+    count->crowd.expires_ms += 1000; /* New tokens: each log-in writes its device's row. */
+    lockstep_count_begin(count->lockstep);
+    users_connect(count, GROUPS);
+    for (unsigned i = 0; i < GROUPS; i++) {
+        struct buf out = {0};
+        crowd_ask(&out, REQUEST, "inbox");
+        crowd_send(&count->users[i].as, &out);
+    }
+    await(count, GROUPS);
+    path_end(count, "login", GROUPS);
+}
+
+static void paths_of_people(struct count *count)
+{
+    for (unsigned i = 0; i < USERS; i++)
+        crowd_name(&count->crowd, &count->users[i].as, i);
+    rest(count, CALM_MS);
+    users_connect(count, USERS);
+    if (!count->failed) path_chat(count);
+    if (!count->failed) path_fan(count);
+    if (!count->failed) path_login(count);
+}
+
+/* ---- the cluster ---- */
+
+static struct env_uv *loop_add(struct count *count)
+{
+    struct env_uv *uv;
+    CHECK(env_uv_create(NULL, &uv) == 0);
+    lockstep_add(count->lockstep, uv);
+    return uv;
+}
+
+/* Of loopback, which nobody has. They are taken at the same time, so that they differ. */
+static int ports_find(struct env *env, struct env_address *const *addresses, unsigned how_many)
+{
+    struct env_listener *listener;
+    if (how_many == 0) return 0;
+    *addresses[0] = (struct env_address){"127.0.0.1", 0};
+    int err = env_listen(env, addresses[0], NULL, NULL, &listener);
+    if (err != 0) return err;
+    addresses[0]->port = env_listener_port(env, listener);
+    err = ports_find(env, addresses + 1, how_many - 1);
+    env_listener_close(env, listener);
+    return err;
+}
+
+static int node_begin(struct count *count, struct identity *map, unsigned i)
+{
+    char dir[CLI_PATH_BYTES + 16], why[512];
+    struct env *env = env_uv_env(loop_add(count));
+    struct node_config config = {.dir = dir,
+                                 .client = map->nodes[i].client,
+                                 .peer = map->nodes[i].peer,
+                                 .memory_bytes = NODE_MEMORY_BYTES,
+                                 .wal_file_bytes = FILE_BYTES};
+    snprintf(dir, sizeof(dir), "%s/node-%u", count->cli->dir, i + 1);
+    config.node = map->node = map->nodes[i].number;
+    int err = env_dir_make(env, dir);
+    if (err == 0) err = identity_save(env, dir, map);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", dir, err_text(err));
+    err = node_create(env, &config, &count->diag, &count->nodes[i], why, sizeof(why));
+    return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s", why);
+}
+
+/* Each partition is led where it will stay. */
+static bool leaders_settled(struct count *count)
+{
+    struct node_view view;
+    for (unsigned part = 0; part < PARTITIONS_DEFAULT; part++) {
+        node_view(count->nodes[part % NODES], &view);
+        if (view.parts == NULL || !part_leads(view.parts[part])) return false;
+    }
+    return true;
+}
+
+static int cluster_begin(struct count *count)
+{
+    struct cli *cli = count->cli;
+    struct identity map = {.cluster = 1,
+                           .version = 1,
+                           .level = LEVEL_MAX,
+                           .parts_count = PARTITIONS_DEFAULT,
+                           .nodes_count = NODES,
+                           .incarnation = 1};
+    struct env_address *addresses[1 + 2 * NODES] = {&cli->fronts[0]};
+    for (unsigned i = 0; i < NODES; i++) {
+        map.nodes[i] = (struct identity_node){.number = (uint8_t)(i + 1), .incarnation = 1};
+        addresses[1 + 2 * i] = &map.nodes[i].client;
+        addresses[2 + 2 * i] = &map.nodes[i].peer;
+    }
+    int rv = ports_find(count->link.env, addresses, ARRAY_COUNT(addresses));
+    if (rv != 0) return cli_fail(EXIT_FAILED, "no port of 127.0.0.1: %s", err_text(rv));
+    for (unsigned i = 0; i < NODES && rv == 0; i++) {
+        rv = node_begin(count, &map, i);
+        cli->nodes[cli->nodes_count++] = map.nodes[i].client;
+    }
+    for (unsigned ms = 0; rv == 0 && !leaders_settled(count); ms += REST_MS) {
+        rest(count, REST_MS);
+        if (ms > WAIT_MS) rv = cli_fail(EXIT_FAILED, "the nodes find no leaders");
+    }
+    if (rv != 0) return rv;
+    struct client_config nodes = {cli->nodes, cli->nodes_count};
+    CHECK(client_create(count->link.env, &nodes, &count->link.client) == 0);
+    return 0;
+}
+
+static int front_begin(struct count *count)
+{
+    static char secret[] = "nobody but this process knows of its front-end";
+    const struct cli *cli = count->cli;
+    char key[CLI_PATH_BYTES + 32], listen[32], node[32];
+    const char *path = key + strlen("HS256::");
+    snprintf(key, sizeof(key), "HS256::%s/secret", cli->dir);
+    snprintf(listen, sizeof(listen), "127.0.0.1:%u", cli->fronts[0].port);
+    snprintf(node, sizeof(node), "127.0.0.1:%u", cli->nodes[0].port);
+    FILE *file = fopen(path, "we");
+    if (file == NULL || fputs(secret, file) < 0 || fclose(file) != 0)
+        return cli_fail(EXIT_FAILED, "%s: cannot be written", path);
+    char *argv[] = {"chatd", "--listen", listen,        "--nodes", node,
+                    "--key", key,        "--log-level", "error"};
+    int err = front_in_lockstep(count->lockstep, ARRAY_COUNT(argv), argv);
+    if (err != 0) return cli_fail(EXIT_FAILED, "no front-end: %s", err_text(err));
+    count->crowd = (struct crowd){.cli = count->cli, .secret = secret, .told = told, .lost = lost};
+    crowd_begin(&count->crowd, &count->link);
+    return 0;
+}
+
+int count_paths(struct cli *cli)
+{
+    struct count *count = mem_zero(sizeof(*count));
+    count->cli = cli;
+    count->lockstep = lockstep_create();
+    count->link.uv = loop_add(count);
+    count->link.env = env_uv_env(count->link.uv);
+    diag_init(&count->diag, DIAG_ERROR, count->link.env, NULL, NULL);
+    int rv = cluster_begin(count);
+    if (rv == 0) paths_of_store(count);
+    if (rv == 0) rv = front_begin(count);
+    if (rv == 0) paths_of_people(count);
+    return rv == 0 && count->failed ? cli_fail(EXIT_FAILED, "an operation failed") : rv;
+}

@@ -1,0 +1,62 @@
+/* admin/bench/load_clients.h -- users of a benchmark: each logs in through a WebSocket of its own,
+ * asks and is told.
+ *
+ * Owns:   the users' connections, until crowd_close. Borrows: cli and env.
+ * Thread: one. Units: us. */
+#ifndef ADMIN_BENCH_LOAD_CLIENTS_H_
+#define ADMIN_BENCH_LOAD_CLIENTS_H_
+
+#include "admin/cli/cli.h"
+#include "chatd/client/ws_client.h"
+#include "chatd/proto/ids.h"
+#include "chatd/proto/value.h"
+
+enum { CROWD_HELLO = 1 }; /* The number of each user's first request. */
+
+struct crowd_user {
+    struct crowd *crowd;
+    struct ws_client *ws; /* NULL: not connected. */
+    char name[32];
+    char pos[CHAT_BYTES_MAX + 32]; /* `pos` of its next hello, as JSON; empty: none. */
+    struct buf iv;                 /* Likewise `iv`. Whoever sets it frees it. */
+};
+
+struct crowd {
+    struct cli *cli;
+    struct env *env;
+    char *secret;          /* Owned: signs the tokens. */
+    struct tls_keys *keys; /* Owned, as the next. NULL: the front-ends do not speak TLS. */
+    struct tls *tls;
+    struct diag diag;                                         /* Says why one is not trusted. */
+    void (*told)(struct crowd_user *user, struct slice line); /* One JSON text; borrowed. */
+    void (*lost)(struct crowd_user *user, int err, int code); /* Its connection closed. */
+    int64_t expires_ms; /* Of all tokens: a user who comes again has the same one. */
+    uint64_t errors;
+    unsigned run; /* Tells the users of this run from others. */
+    bool closing;
+};
+
+/* Find the front-ends and the secret that cli names. 0, or an exit code after its message. */
+MUST_CHECK int crowd_open(struct crowd *crowd, struct cli *cli);
+/* Users live on this link's loop from now on. */
+void crowd_begin(struct crowd *crowd, const struct cli_link *link);
+void crowd_close(struct crowd *crowd); /* After cli_close. */
+
+/* The user's name follows from its number. */
+void crowd_name(struct crowd *crowd, struct crowd_user *user, unsigned number);
+/* Name the user, and connect it to one of the front-ends; told hears the answer to request
+ * CROWD_HELLO. */
+void crowd_join(struct crowd *crowd, struct crowd_user *user, unsigned number);
+/* Connect a user with a name to this one of the front-ends. */
+void crowd_connect(struct crowd_user *user, unsigned front);
+
+/* Whether the first key of a line that was told is this one: "i" of an answer, or a push's name. */
+bool crowd_line_is(struct slice line, const char *key);
+/* The line's values, as values_read gives them. NULL counts as an error. */
+const struct value *crowd_read(struct crowd *crowd, struct slice line, struct values *values);
+
+/* Begin {"i":id,"op":{ in out, for the op's fields; then end it and send. */
+void crowd_ask(struct buf *out, uint64_t id, const char *op);
+void crowd_send(struct crowd_user *user, struct buf *out); /* Frees out. */
+
+#endif /* ADMIN_BENCH_LOAD_CLIENTS_H_ */

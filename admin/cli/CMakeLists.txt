@@ -1,0 +1,18 @@
+# admin/cli/: what all commands share: options, output, and the connection to the cluster.
+target_sources(parley PRIVATE
+  audit.c
+  confirm.c
+  installed.c
+  progress.c
+  sync.c
+  table.c
+  terminal.c)
+target_sources(parley_status PRIVATE
+  cli.c
+  survey.c)
+
+include(GNUInstallDirs)
+file(RELATIVE_PATH web_from_bin
+  ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_DATADIR}/parley/web)
+set_source_files_properties(installed.c TARGET_DIRECTORY parley PROPERTIES
+  COMPILE_DEFINITIONS WEB_FROM_BIN="${web_from_bin}")

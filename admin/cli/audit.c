@@ -1,0 +1,85 @@
+/* admin/cli/audit.c -- see audit.h. */
+#include "admin/cli/audit.h"
+
+#include <pwd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum {
+    WAIT_MS = 60000, /* What audit.h does ends sooner. */
+    FROM_BYTES = 256,
+};
+
+/* Who sits there: with sudo, who called it. */
+static void find_from(char out[FROM_BYTES])
+{
+    char machine[128] = "";
+    const struct passwd *user = getpwuid(getuid());
+    const char *caller = getenv("SUDO_USER");
+    if (caller == NULL) caller = user == NULL ? "?" : user->pw_name;
+    (void)gethostname(machine, sizeof(machine) - 1);
+    snprintf(out, FROM_BYTES, "%.100s@%s", caller, machine);
+}
+
+/* The certificate that cli_open read a moment ago: "operator NAME" is told as NAME. */
+static void find_name(const struct cli *cli, char out[CERT_TEXT_BYTES])
+{
+    static const char ROLE[] = "operator ";
+    STACK_OF(X509) *found;
+    char why[CERT_WHY_BYTES];
+    snprintf(out, CERT_TEXT_BYTES, "operator");
+    if (cli->tls.mode == TLS_OFF || cert_read(cli->tls.cert, &found, why) != 0) return;
+    cert_text(sk_X509_value(found, 0), out);
+    if (strncmp(out, ROLE, strlen(ROLE)) == 0)
+        memmove(out, out + strlen(ROLE), strlen(out + strlen(ROLE)) + 1);
+    sk_X509_pop_free(found, X509_free);
+}
+
+struct waiting {
+    bool done;
+    int err;
+};
+
+static void begun(void *arg, int err)
+{
+    *(struct waiting *)arg = (struct waiting){.done = true, .err = err};
+}
+
+static void ended(void *arg)
+{
+    ((struct waiting *)arg)->done = true;
+}
+
+int record_begin(const struct cli *cli, struct cli_link *link, const char *what, const char *on,
+                 const char *how, struct audit **out)
+{
+    char by[CERT_TEXT_BYTES], from[FROM_BYTES];
+    struct waiting waiting = {.done = false};
+    find_name(cli, by);
+    find_from(from);
+    const struct audit_act act = {.by_operator = true,
+                                  .by = slice_str(by),
+                                  .from = slice_str(from),
+                                  .what = slice_str(what),
+                                  .on = slice_str(on),
+                                  .how = slice_str(how)};
+    struct audit *audit = audit_make(&act);
+    audit_begin(audit, link->client, begun, &waiting);
+    CHECK(cli_run(link, &waiting.done, WAIT_MS));
+    if (waiting.err == 0) {
+        *out = audit;
+        return 0;
+    }
+    audit_end(audit, waiting.err, NULL, NULL);
+    return cli_fail(EXIT_FAILED, "nothing was done, for it cannot be recorded: %s%s",
+                    err_text(waiting.err),
+                    waiting.err == ERR_NO_LEADER ? "; `parley status` says what to do" : "");
+}
+
+void record_end(struct cli_link *link, struct audit *audit, int err)
+{
+    struct waiting waiting = {.done = false};
+    audit_end(audit, err, ended, &waiting);
+    CHECK(cli_run(link, &waiting.done, WAIT_MS));
+}

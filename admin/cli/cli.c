@@ -1,0 +1,370 @@
+/* admin/cli/cli.c -- see cli.h. */
+#include "admin/cli/cli.h"
+
+#include <jansson.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "raft/client/restored.h"
+
+enum { READY_MS = 5000, ASK_MS = 60000, SECRET_BYTES_MAX = 8192, DEV_NODES_SEEDS = 3 };
+
+static bool says_json; /* --json was given. */
+
+int cli_fail(int exit_code, const char *format, ...)
+{
+    char text[4096];
+    va_list args;
+    va_start(args, format);
+    vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    commands_fail("parley", says_json, exit_code, text);
+    return exit_code;
+}
+
+/* ---- options ---- */
+
+int cli_set_dir(void *arg, const char *value, const char **why)
+{
+    struct cli *cli = arg;
+    char here[CLI_PATH_BYTES / 2] = "";
+    *why = "this path is too long";
+    bool absolute = value[0] == '/';
+    if (!absolute && getcwd(here, sizeof(here)) == NULL) return -1;
+    int length = snprintf(cli->dir, sizeof(cli->dir), "%s%s%s", here, absolute ? "" : "/", value);
+    while (length > 1 && length < CLI_PATH_BYTES && cli->dir[length - 1] == '/')
+        cli->dir[--length] = '\0';
+    return length < CLI_PATH_BYTES - 64 ? 0 : -1; /* Names of files follow it. */
+}
+
+int cli_set_port(void *arg, const char *value, const char **why)
+{
+    int rv = option_number(value, 1, UINT16_MAX - CLI_FRONT_OPS_OFFSET - CLI_FRONTS_MAX,
+                           &((struct cli *)arg)->port, why);
+    *why = "a port from 1 to 64400: those up to P+1100 are used";
+    return rv;
+}
+
+int cli_set_nodes(void *arg, const char *value, const char **why)
+{
+    struct cli *cli = arg;
+    *why = "this option is given twice: one list names all, with commas between";
+    if (cli->nodes_count > 0) return -1;
+    return option_addresses(value, cli->nodes, NODES_MAX, &cli->nodes_count, why);
+}
+
+int cli_set_json(void *arg, const char *value, const char **why)
+{
+    (void)value;
+    (void)why;
+    ((struct cli *)arg)->json = says_json = true;
+    return 0;
+}
+
+int cli_set_cluster_cert(void *arg, const char *value, const char **why)
+{
+    return tls_set_path(((struct cli *)arg)->tls.cert, value, why);
+}
+
+int cli_set_cluster_ca(void *arg, const char *value, const char **why)
+{
+    return tls_set_path(((struct cli *)arg)->tls.ca, value, why);
+}
+
+int cli_set_cluster_tls(void *arg, const char *value, const char **why)
+{
+    return tls_set_mode(&((struct cli *)arg)->tls.mode, value, why);
+}
+
+/* ---- finding the cluster ---- */
+
+static bool json_uint(const json_t *tree, const char *key, uint64_t max, uint64_t *out)
+{
+    json_int_t value = json_integer_value(json_object_get(tree, key));
+    if (value < 1 || (uint64_t)value > max) return false;
+    *out = (uint64_t)value;
+    return true;
+}
+
+/* Browsers make passkeys for pages of https, and for those of localhost, but for none of 127.0.0.1.
+ */
+static void page_local(struct cli_cluster *cluster)
+{
+    snprintf(cluster->page, sizeof(cluster->page), "http://localhost:%llu",
+             (unsigned long long)cluster->port + CLI_FRONT_OFFSET + 1);
+}
+
+/* An older `parley` did not say it. */
+static void page_take(const json_t *tree, struct cli_cluster *cluster)
+{
+    const char *page = json_string_value(json_object_get(tree, "page"));
+    if (page == NULL)
+        page_local(cluster);
+    else
+        snprintf(cluster->page, sizeof(cluster->page), "%s", page);
+}
+
+int cli_cluster_read(const char *dir, struct cli_cluster *out)
+{
+    char path[CLI_PATH_BYTES + 16];
+    struct cli_cluster found = {0};
+    snprintf(path, sizeof(path), "%s/dev.json", dir);
+    if (access(path, F_OK) != 0) return ERR_NOT_FOUND;
+    json_t *tree = json_load_file(path, 0, NULL);
+    bool good = json_uint(tree, "port", UINT16_MAX, &found.port) &&
+                json_uint(tree, "nodes", NODES_MAX, &found.nodes_count) &&
+                json_uint(tree, "fronts", CLI_FRONTS_MAX, &found.fronts_count);
+    (void)json_uint(tree, "partitions", PARTITIONS_MAX, &found.partitions_count);
+    page_take(tree, &found);
+    json_decref(tree);
+    if (!good) return ERR_CORRUPT;
+    *out = found;
+    return 0;
+}
+
+static void address_local(struct env_address *address, uint64_t port)
+{
+    *address = (struct env_address){.host = "127.0.0.1", .port = (uint16_t)port};
+}
+
+int cli_cluster_find(const struct cli *cli, struct cli_cluster *cluster)
+{
+    *cluster = (struct cli_cluster){.port = cli->port == 0 ? CLI_PORT_DEFAULT : cli->port,
+                                    .nodes_count = DEV_NODES_SEEDS,
+                                    .fronts_count = 1};
+    page_local(cluster);
+    if (cli->dir[0] == '\0') return 0;
+    int err = cli_cluster_read(cli->dir, cluster);
+    if (err == 0 && cli->port != 0 && cli->port != cluster->port)
+        return cli_fail(EXIT_USAGE, "%s holds a cluster at port %llu, not at %llu", cli->dir,
+                        (unsigned long long)cluster->port, (unsigned long long)cli->port);
+    if (err == 0) return 0;
+    return cli_fail(
+        EXIT_USAGE, "%s: %s", cli->dir,
+        err == ERR_NOT_FOUND ? "no cluster of `parley dev` is here" : "dev.json is damaged");
+}
+
+/* What the file says, where no option does. */
+static int read_file(struct cli *cli, const char *path)
+{
+    static const struct option OPTIONS[] = {
+        {"nodes", "HOST:PORT,...", "client addresses of the cluster", cli_set_nodes},
+        CLI_TLS_OPTIONS};
+    struct cli said = {0};
+    char why[OPTIONS_WHY_BYTES];
+    if (options_file(path, "parley", OPTIONS_OF(OPTIONS), &said, why) != 0)
+        return cli_fail(EXIT_USAGE, "%s", why);
+    if (cli->nodes_count == 0) {
+        memcpy(cli->nodes, said.nodes, sizeof(said.nodes));
+        cli->nodes_count = said.nodes_count;
+    }
+    if (cli->tls.cert[0] == '\0') memcpy(cli->tls.cert, said.tls.cert, sizeof(said.tls.cert));
+    if (cli->tls.ca[0] == '\0') memcpy(cli->tls.ca, said.tls.ca, sizeof(said.tls.ca));
+    if (cli->tls.mode == TLS_BY_CERT) cli->tls.mode = said.tls.mode;
+    return 0;
+}
+
+/* What no option names: from the environment, or from the file. */
+static int find_named(struct cli *cli)
+{
+    const char *nodes = getenv("PARLEY_NODES"), *path = getenv("PARLEY_CONFIG"), *allowed;
+    if (cli->nodes_count == 0 && nodes != NULL && nodes[0] != '\0' &&
+        cli_set_nodes(cli, nodes, &allowed) != 0)
+        return cli_fail(EXIT_USAGE, "PARLEY_NODES=%s: %s", nodes, allowed);
+    /* Without the nodes it is not needed, and may be somebody else's. */
+    bool needed = cli->nodes_count == 0 && path != NULL;
+    if (path == NULL) path = CLI_FILE;
+    return needed || access(path, R_OK) == 0 ? read_file(cli, path) : 0;
+}
+
+/* The operator's certificate that `parley dev` made, unless options name others. An older `parley`
+ * made none. */
+static void find_certs(struct cli *cli)
+{
+    char cert[CLI_PATH_BYTES + 32], authorities[CLI_PATH_BYTES + 32];
+    const char *why;
+    snprintf(cert, sizeof(cert), "%s/certs/operator.pem", cli->dir);
+    snprintf(authorities, sizeof(authorities), "%s/certs/ca.pem", cli->dir);
+    if (cli->tls.cert[0] != '\0' || access(cert, R_OK) != 0) return;
+    if (tls_set_path(cli->tls.cert, cert, &why) != 0 ||
+        tls_set_path(cli->tls.ca, authorities, &why) != 0)
+        cli->tls.cert[0] = '\0';
+    else if (cli->tls.mode == TLS_BY_CERT)
+        cli->tls.mode = TLS_ACCEPT; /* An older `parley` may run it. */
+}
+
+int cli_find_nodes(struct cli *cli)
+{
+    struct cli_cluster cluster;
+    char why[OPTIONS_WHY_BYTES];
+    bool dev = cli->dir[0] != '\0' || cli->port != 0;
+    int rv = dev ? 0 : find_named(cli);
+    if (cli->dir[0] != '\0') find_certs(cli);
+    if (rv == 0 && tls_settings_whole(&cli->tls, why) != 0) rv = cli_fail(EXIT_USAGE, "%s", why);
+    if (cli->nodes_count > 0 || rv != 0) return rv;
+    cli->guessed = !dev;
+    rv = cli_cluster_find(cli, &cluster);
+    if (rv != 0) return rv;
+    for (uint64_t i = 1; i <= cluster.nodes_count; i++)
+        address_local(&cli->nodes[cli->nodes_count++], cluster.port + i);
+    return 0;
+}
+
+int cli_find_fronts(struct cli *cli)
+{
+    struct cli_cluster cluster;
+    if (cli->fronts_count > 0) return 0;
+    int rv = cli_find_nodes(cli);
+    if (rv == 0 && cli->dir[0] == '\0' && cli->port == 0 && !cli->guessed)
+        return cli_fail(EXIT_USAGE, "--fronts HOST:PORT,... is needed: where its front-ends are");
+    if (rv == 0) rv = cli_cluster_find(cli, &cluster);
+    if (rv != 0) return rv;
+    for (uint64_t j = 1; j <= cluster.fronts_count; j++)
+        address_local(&cli->fronts[cli->fronts_count++], cluster.port + CLI_FRONT_OFFSET + j);
+    if (strncmp(cluster.page, "https:", 6) != 0) return 0;
+    cli->https = true;
+    if (cli->ca[0] == '\0') snprintf(cli->ca, sizeof(cli->ca), "%s/https/ca.pem", cli->dir);
+    return 0;
+}
+
+int cli_find_secret(struct cli *cli, char **secret)
+{
+    char path[CLI_PATH_BYTES + 16];
+    char text[SECRET_BYTES_MAX];
+    if (cli->secret[0] == '\0' && cli->dir[0] == '\0')
+        return cli_fail(EXIT_USAGE, "--secret FILE or --dir D is needed to sign a token");
+    if (cli->secret[0] != '\0')
+        snprintf(path, sizeof(path), "%s", cli->secret);
+    else
+        snprintf(path, sizeof(path), "%s/secret", cli->dir);
+    FILE *file = fopen(path, "re");
+    if (file == NULL)
+        return cli_fail(EXIT_FAILED, "%s: cannot be read%s", path,
+                        cli->secret[0] == '\0' ? "; --secret FILE names another" : "");
+    size_t got = fread(text, 1, sizeof(text), file);
+    fclose(file);
+    while (got > 0 && (text[got - 1] == '\n' || text[got - 1] == '\r'))
+        got--;
+    *secret = mem_string((struct slice){text, got});
+    return 0;
+}
+
+/* ---- the loop ---- */
+
+struct wait {
+    struct env_timer timer;
+    struct cli_link *link;
+    const bool *done;
+    struct env_task look;
+    bool late;
+};
+
+static void wait_late(struct env_timer *timer)
+{
+    struct wait *wait = CONTAINER_OF(timer, struct wait, timer);
+    wait->late = true;
+    env_uv_stop(wait->link->uv);
+}
+
+bool cli_run(struct cli_link *link, const bool *done, uint64_t ms)
+{
+    struct wait wait = {.link = link, .done = done};
+    env_timer_init(&wait.timer, wait_late);
+    env_timer_start(link->env, &wait.timer, ms);
+    while (!*done && !wait.late)
+        uv_run(env_uv_loop(link->uv), UV_RUN_ONCE);
+    env_timer_stop(link->env, &wait.timer);
+    return *done;
+}
+
+struct ready {
+    bool done;
+    int err;
+};
+
+static void link_ready(void *arg, int err)
+{
+    struct ready *ready = arg;
+    ready->done = true;
+    ready->err = err;
+}
+
+int cli_no_node(const struct cli *cli, int err)
+{
+    return cli_fail(EXIT_NO_NODE, "no node of a cluster answers at %s:%u%s: %s%s",
+                    cli->nodes[0].host, cli->nodes[0].port,
+                    cli->nodes_count > 1 ? " and the others" : "", err_text(err),
+                    cli->guessed ? "; --nodes, PARLEY_NODES or " CLI_FILE " names another" : "");
+}
+
+static void link_free(struct cli_link *link)
+{
+    env_uv_destroy(link->uv);
+    tls_destroy(link->tls);
+    tls_keys_close(link->keys);
+}
+
+int cli_open(struct cli *cli, struct cli_link *link, bool wait)
+{
+    char why[CERT_WHY_BYTES];
+    struct ready ready = {0};
+    *link = (struct cli_link){0};
+    int rv = cli_find_nodes(cli);
+    if (rv != 0) return rv;
+    if (env_uv_create(NULL, &link->uv) != 0)
+        return cli_fail(EXIT_FAILED, "the system gives no event loop");
+    link->env = env_uv_env(link->uv);
+    if (tls_keys_open(&cli->tls, CERT_NONE, 0, env_wall_ms(link->env), &link->keys, why) != 0) {
+        env_uv_destroy(link->uv);
+        return cli_fail(EXIT_USAGE, "%s", why);
+    }
+    link->tls = tls_create(link->uv, link->keys, NULL);
+    struct client_config config = {cli->nodes, cli->nodes_count};
+    int err = client_create(tls_env(link->tls, link->uv), &config, &link->client);
+    if (err != 0) {
+        link_free(link);
+        return cli_fail(EXIT_FAILED, "client: %s", err_text(err));
+    }
+    client_pin_cluster(link->client, cli->pinned);
+    if (!wait) return 0;
+    client_when_ready(link->client, READY_MS, link_ready, &ready);
+    if (cli_run(link, &ready.done, 2 * READY_MS) && ready.err == 0) return 0;
+    cli_close(link);
+    return cli_no_node(cli, ready.done ? ready.err : ERR_TIMEOUT);
+}
+
+struct asking {
+    struct client_query query;
+    bool done;
+    int err;
+};
+
+static void answered(struct client_query *query, int err)
+{
+    struct asking *asking = CONTAINER_OF(query, struct asking, query);
+    asking->err = err;
+    asking->done = true;
+}
+
+int cli_ask(struct cli_link *link, const struct store_query *query, struct client_query *out)
+{
+    struct asking asking = {.query = {.query = *query, .done = answered}};
+    client_query(link->client, &asking.query);
+    CHECK(cli_run(link, &asking.done, ASK_MS));
+    *out = asking.query;
+    return asking.err;
+}
+
+static void link_closed(void *arg)
+{
+    ((struct cli_link *)arg)->closed = true;
+}
+
+void cli_close(struct cli_link *link)
+{
+    client_destroy(link->client, link_closed, link);
+    (void)cli_run(link, &link->closed, READY_MS);
+    link_free(link);
+}

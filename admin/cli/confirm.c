@@ -1,0 +1,60 @@
+/* admin/cli/confirm.c -- cli_acts: before a command changes a cluster, say which one that is. */
+#include <stdio.h>
+
+#include "admin/cli/survey.h"
+
+/* The nodes as any of them knows them; NULL: none belongs to a cluster, or answers. */
+static const json_t *nodes_known(const struct survey *survey, const char **cluster)
+{
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        const json_t *nodes = json_object_get(survey->nodes[i].tree, "nodes");
+        *cluster = json_string_value(json_object_get(survey->nodes[i].tree, "cluster"));
+        if (json_array_size(nodes) > 0 && *cluster != NULL) return nodes;
+    }
+    return NULL;
+}
+
+/* Those of `parley dev` are on this machine, all of them. */
+static bool all_local(const json_t *nodes)
+{
+    size_t i;
+    json_t *node;
+    json_array_foreach(nodes, i, node)
+    {
+        const char *client = json_string_value(json_object_get(node, "client"));
+        if (client == NULL || strncmp(client, "127.0.0.1:", 10) != 0) return false;
+    }
+    return true;
+}
+
+static void say(const json_t *nodes, const char *cluster)
+{
+    size_t i;
+    json_t *node;
+    fprintf(stderr, "parley: acts on cluster %s of", cluster);
+    json_array_foreach(nodes, i, node)
+    {
+        fprintf(stderr, "%s %s", i == 0 ? "" : ",",
+                json_string_value(json_object_get(node, "client")));
+    }
+    fputc('\n', stderr);
+}
+
+int cli_acts(struct cli *cli)
+{
+    struct survey survey;
+    const char *cluster;
+    int rv = survey_one_cluster(cli, &survey);
+    if (rv != 0) return rv;
+    const json_t *nodes = nodes_known(&survey, &cluster);
+    if (nodes != NULL && cli->guessed && !all_local(nodes))
+        rv =
+            cli_fail(EXIT_USAGE,
+                     "no cluster is named, and the one at %s:%u is not of `parley dev`: name it by "
+                     "--nodes, PARLEY_NODES or " CLI_FILE,
+                     cli->nodes[0].host, cli->nodes[0].port);
+    else if (nodes != NULL && !cli->json)
+        say(nodes, cluster);
+    survey_free(&survey);
+    return rv;
+}

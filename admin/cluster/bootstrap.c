@@ -1,0 +1,383 @@
+/* admin/cluster/bootstrap.c -- see bootstrap.h. */
+#include "admin/cluster/bootstrap.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "admin/cluster/advice.h"
+#include "log/base/level.h"
+
+enum {
+    ASK_MS = 3000,
+    FORM_MS = 30000,
+    LEADERS_MS = 60000, /* Each node writes 64 MiB first: 20 s on a disk that others keep busy. */
+    LOOK_MS = 20,
+};
+
+struct ask {
+    struct client_status status;
+    struct client_form form;
+    bool done;
+    int err;
+    char *text; /* Owned. */
+};
+
+static void ask_end(struct ask *ask, int err, struct slice text)
+{
+    free(ask->text);
+    ask->text = mem_string(text);
+    ask->err = err;
+    ask->done = true;
+}
+
+static void status_done(struct client_status *request, int err, struct slice text)
+{
+    ask_end(CONTAINER_OF(request, struct ask, status), err, text);
+}
+
+static void form_done(struct client_form *request, int err, struct slice text)
+{
+    ask_end(CONTAINER_OF(request, struct ask, form), err, text);
+}
+
+/* The node's own words about itself, or NULL after a message. */
+static json_t *node_ask(struct cli *cli, struct cli_link *link, unsigned node)
+{
+    struct ask ask = {.status = {.node = node, .deadline_ms = ASK_MS, .done = status_done}};
+    client_status(link->client, &ask.status);
+    CHECK(cli_run(link, &ask.done, 4 * ASK_MS));
+    json_t *tree = ask.err == 0 ? json_loads(ask.text, 0, NULL) : NULL;
+    free(ask.text);
+    if (tree == NULL)
+        (void)cli_fail(EXIT_NO_NODE, "node at %s:%u does not answer: %s", cli->nodes[node].host,
+                       cli->nodes[node].port, err_text(ask.err));
+    return tree;
+}
+
+/* What each node says, in the order of cli->nodes. */
+struct fresh {
+    json_t *said[NODES_MAX]; /* Owned. */
+    unsigned formed_count;   /* Of a cluster already. */
+    const json_t *member;    /* One of those; NULL: none. */
+};
+
+static void fresh_free(struct fresh *fresh)
+{
+    for (unsigned i = 0; i < NODES_MAX; i++)
+        json_decref(fresh->said[i]);
+}
+
+static int fresh_ask(struct cli *cli, struct cli_link *link, struct fresh *fresh)
+{
+    *fresh = (struct fresh){0};
+    for (unsigned i = 0; i < cli->nodes_count; i++) {
+        fresh->said[i] = node_ask(cli, link, i);
+        if (fresh->said[i] == NULL) return EXIT_NO_NODE;
+        if (!json_is_string(json_object_get(fresh->said[i], "cluster"))) continue;
+        fresh->formed_count++;
+        fresh->member = fresh->said[i];
+    }
+    return 0;
+}
+
+static int number_of(const json_t *said)
+{
+    return (int)json_integer_value(json_object_get(said, "node"));
+}
+
+/* Settings are copied from machine to machine, and the number with them. */
+static int numbers_check(const struct cli *cli, const struct fresh *fresh)
+{
+    for (unsigned i = 1; i < cli->nodes_count; i++) {
+        for (unsigned k = 0; k < i; k++) {
+            if (number_of(fresh->said[i]) != number_of(fresh->said[k])) continue;
+            return cli_fail(EXIT_FAILED,
+                            "%s:%u and %s:%u are both node %d: each needs a number of its own",
+                            cli->nodes[k].host, cli->nodes[k].port, cli->nodes[i].host,
+                            cli->nodes[i].port, number_of(fresh->said[i]));
+        }
+    }
+    return 0;
+}
+
+/* The newest level that every node knows; builds from before levels say nothing of it. */
+static json_int_t level_common(const struct cli *cli, const struct fresh *fresh)
+{
+    json_int_t level = LEVEL_MAX;
+    for (unsigned i = 0; i < cli->nodes_count; i++) {
+        json_int_t knows = json_integer_value(json_object_get(fresh->said[i], "level_max"));
+        if (knows < level) level = knows == 0 ? LEVEL_FIRST : knows;
+    }
+    return level;
+}
+
+/* The map has them in the order of their numbers. */
+static void node_put(json_t *nodes, const json_t *said)
+{
+    size_t place = 0;
+    while (place < json_array_size(nodes) &&
+           number_of(json_array_get(nodes, place)) < number_of(said))
+        place++;
+    json_array_insert_new(
+        nodes, place,
+        json_pack("{s:O, s:O, s:O}", "node", json_object_get(said, "node"), "client",
+                  json_object_get(said, "client"), "peer", json_object_get(said, "peer")));
+}
+
+static json_t *map_make(const struct cli *cli, const struct cli_link *link,
+                        const struct fresh *fresh)
+{
+    char cluster[17];
+    json_t *nodes = json_array();
+    for (unsigned i = 0; i < cli->nodes_count; i++)
+        node_put(nodes, fresh->said[i]);
+    snprintf(cluster, 17, "%016llx", (unsigned long long)(env_random(link->env) | 1));
+    uint64_t partitions = cli->partitions == 0 ? PARTITIONS_DEFAULT : cli->partitions;
+    return json_pack("{s:s, s:I, s:I, s:o}", "cluster", cluster, "level", level_common(cli, fresh),
+                     "partitions", (json_int_t)partitions, "nodes", nodes);
+}
+
+static bool same(const json_t *a, const json_t *b, const char *key)
+{
+    return json_equal(json_object_get(a, key), json_object_get(b, key)) != 0;
+}
+
+/* Whether the member's cluster is the one that is to be made: of these nodes, and no others. */
+static bool is_ours(const struct cli *cli, const struct fresh *fresh)
+{
+    const json_t *map = json_object_get(fresh->member, "map"), *node;
+    unsigned found = 0;
+    size_t k;
+    json_array_foreach(json_object_get(map, "nodes"), k, node)
+    {
+        for (unsigned i = 0; i < cli->nodes_count; i++)
+            found += same(node, fresh->said[i], "node") && same(node, fresh->said[i], "client") &&
+                     same(node, fresh->said[i], "peer");
+    }
+    for (unsigned i = 0; i < cli->nodes_count; i++)
+        if (json_is_string(json_object_get(fresh->said[i], "cluster")) &&
+            !same(fresh->said[i], fresh->member, "cluster"))
+            return false;
+    return found == cli->nodes_count && k == cli->nodes_count;
+}
+
+/* Whether a member may have taken part in a vote or an entry: its log has more than what forming
+ * wrote. Then a node without data may have done so too, and has forgotten it. */
+static bool has_worked(const struct cli *cli, const struct fresh *fresh)
+{
+    for (unsigned i = 0; i < cli->nodes_count; i++) {
+        const json_t *part;
+        size_t k;
+        json_array_foreach(json_object_get(fresh->said[i], "partitions"), k, part)
+        {
+            if (json_integer_value(json_object_get(part, "last")) > 1) return true;
+        }
+    }
+    return false;
+}
+
+static int form_node(struct cli *cli, struct cli_link *link, unsigned node, const char *map)
+{
+    struct ask ask = {
+        .form = {.node = node, .map = slice_str(map), .deadline_ms = FORM_MS, .done = form_done}};
+    client_form(link->client, &ask.form);
+    CHECK(cli_run(link, &ask.done, 2 * FORM_MS));
+    int rv = 0;
+    if (ask.err != 0)
+        rv = cli_fail(EXIT_FAILED, "node at %s:%u refused: %s%s%s", cli->nodes[node].host,
+                      cli->nodes[node].port, err_text(ask.err), ask.text[0] == '\0' ? "" : ": ",
+                      ask.text);
+    free(ask.text);
+    return rv;
+}
+
+/* Some belong to a cluster, and some to none: 0 when forming was interrupted, and can go on. */
+static int form_check(const struct cli *cli, const struct fresh *fresh)
+{
+    const char *cluster = json_string_value(json_object_get(fresh->member, "cluster"));
+    int rv = fresh->formed_count < cli->nodes_count ? advice_refuse(cli) : 0;
+    if (rv != 0) return rv;
+    if (!is_ours(cli, fresh))
+        return cli_fail(
+            EXIT_FAILED,
+            "node %d belongs to cluster %s already, of other nodes; if that is a mistake, "
+            "stop it, empty its folder, start it",
+            number_of(fresh->member), cluster);
+    if (fresh->formed_count == cli->nodes_count || !has_worked(cli, fresh)) return 0;
+    unsigned i = 0; /* The first that has no data. */
+    while (json_is_string(json_object_get(fresh->said[i], "cluster")))
+        i++;
+    return cli_fail(
+        EXIT_FAILED,
+        "%u of %u nodes belong to cluster %s already, which has worked: with a majority "
+        "of them, `parley cluster replace %d` gives node %d its place",
+        fresh->formed_count, cli->nodes_count, cluster,
+        (int)json_integer_value(json_object_get(fresh->said[i], "node")),
+        (int)json_integer_value(json_object_get(fresh->said[i], "node")));
+}
+
+int form_cluster(struct cli *cli, struct cli_link *link, bool *already, char cluster[17])
+{
+    struct fresh fresh;
+    json_t *map = NULL;
+    int rv = fresh_ask(cli, link, &fresh);
+    if (rv == 0) rv = numbers_check(cli, &fresh);
+    bool all = rv == 0 && fresh.formed_count == cli->nodes_count;
+    if (already != NULL) *already = all;
+    if (rv == 0 && fresh.member != NULL && !(all && already != NULL)) rv = form_check(cli, &fresh);
+    if (rv == 0)
+        map = fresh.member == NULL ? map_make(cli, link, &fresh)
+                                   : json_incref(json_object_get(fresh.member, "map"));
+    char *text = json_dumps(map, JSON_COMPACT);
+    if (rv == 0) snprintf(cluster, 17, "%s", json_string_value(json_object_get(map, "cluster")));
+    for (unsigned i = 0; i < cli->nodes_count && rv == 0; i++)
+        if (!json_is_string(json_object_get(fresh.said[i], "cluster")))
+            rv = form_node(cli, link, i, text);
+    free(text);
+    json_decref(map);
+    fresh_free(&fresh);
+    return rv;
+}
+
+/* ---- with the data of a backup ---- */
+
+static int filled_check(const struct cli *cli, const struct fresh *fresh, unsigned level)
+{
+    if (fresh->member != NULL)
+        return cli_fail(
+            EXIT_FAILED,
+            "node %d belongs to cluster %s already. A restore needs empty folders: name other "
+            "nodes, or stop that cluster's nodes and move their folders aside",
+            number_of(fresh->member), json_string_value(json_object_get(fresh->member, "cluster")));
+    if (!json_is_integer(json_object_get(fresh->said[0], "backup")) ||
+        level_common(cli, fresh) < (json_int_t)level)
+        return cli_fail(EXIT_FAILED,
+                        "the backup is of a newer build than some of these nodes run: install it");
+    return 0;
+}
+
+/* The first node alone has data. The others come as those that lost theirs. */
+static void map_fill(json_t *map, const struct fresh *fresh, uint64_t cluster)
+{
+    json_t *node;
+    size_t k;
+    json_object_set_new(map, "cluster", json_sprintf("%016llx", (unsigned long long)cluster));
+    json_array_foreach(json_object_get(map, "nodes"), k, node)
+    {
+        const json_t *said = NULL;
+        for (unsigned i = 1; i < NODES_MAX; i++)
+            if (fresh->said[i] != NULL && number_of(fresh->said[i]) == number_of(node))
+                said = fresh->said[i];
+        if (said == NULL) continue;
+        json_object_set_new(node, "incarnation", json_integer(2));
+        json_object_set(node, "folder", json_object_get(said, "folder"));
+    }
+}
+
+int form_filled(struct cli *cli, struct cli_link *link, unsigned level, unsigned partitions,
+                int (*fill)(void *arg, uint64_t cluster, unsigned level), void *arg,
+                char cluster[17])
+{
+    struct fresh fresh;
+    json_t *map = NULL;
+    /* Even: clients learn from it that it is another one (raft/client/client.h, client_epoch). */
+    const uint64_t number = (env_random(link->env) | 1ull << 63) & ~1ull;
+    cli->partitions = partitions;
+    int rv = fresh_ask(cli, link, &fresh);
+    if (rv == 0) rv = numbers_check(cli, &fresh);
+    if (rv == 0) rv = filled_check(cli, &fresh, level);
+    if (rv == 0) {
+        map = map_make(cli, link, &fresh);
+        map_fill(map, &fresh, number);
+        snprintf(cluster, 17, "%016llx", (unsigned long long)number);
+        rv = fill(arg, number, (unsigned)level_common(cli, &fresh));
+    }
+    char *text = json_dumps(map, JSON_COMPACT);
+    for (unsigned i = 0; i < cli->nodes_count && rv == 0; i++)
+        rv = form_node(cli, link, i, text);
+    free(text);
+    json_decref(map);
+    fresh_free(&fresh);
+    return rv;
+}
+
+int form_wait_leaders(struct cli_link *link, int (*failed)(const void *arg), const void *arg)
+{
+    const bool never = false;
+    uint64_t until = env_now_ms(link->env) + LEADERS_MS;
+    for (;;) {
+        unsigned partitions = client_partitions(link->client);
+        unsigned led = client_leaders_known(link->client);
+        if (partitions > 0 && led == partitions) return 0;
+        int rv = failed == NULL ? 0 : failed(arg);
+        if (rv != 0) return rv;
+        if (env_now_ms(link->env) > until)
+            return cli_fail(EXIT_FAILED, "%u of %u partitions have a leader", led, partitions);
+        (void)cli_run(link, &never, LOOK_MS);
+    }
+}
+
+/* Whether the settings of this machine name the node as one of several. */
+static bool named_with_others(const struct env_address *node)
+{
+    struct cli named = {0};
+    bool among = false;
+    if (cli_find_nodes(&named) != 0 || named.guessed) return false;
+    for (unsigned i = 0; i < named.nodes_count; i++)
+        among |=
+            named.nodes[i].port == node->port && strcasecmp(named.nodes[i].host, node->host) == 0;
+    return among && named.nodes_count > 1;
+}
+
+/* Other commands need only one address of a cluster, so people give one here, too. Scripts that
+ * make a cluster of one without --alone go on working. */
+static int lone_check(const struct cli *cli)
+{
+    static const char HOW[] = "--nodes names every node of the cluster; --alone makes one of one";
+    const struct env_address *node = &cli->nodes[0];
+    char answer[16] = "";
+    if (named_with_others(node))
+        return cli_fail(EXIT_USAGE,
+                        "%s:%u is one of several nodes, says PARLEY_NODES or " CLI_FILE ": %s",
+                        node->host, node->port, HOW);
+    if (cli->json) return 0;
+    fprintf(stderr, "parley: one node alone keeps no copy: all is lost with its disk. ");
+    if (!isatty(STDIN_FILENO) || !isatty(STDERR_FILENO) || tcgetpgrp(STDIN_FILENO) != getpgrp()) {
+        fprintf(stderr, "`parley cluster add` brings others in.\n");
+        return 0;
+    }
+    fprintf(stderr, "Go on? [y/N] ");
+    if (fgets(answer, sizeof(answer), stdin) != NULL &&
+        strncasecmp(answer + strspn(answer, " "), "y", 1) == 0)
+        return 0;
+    return cli_fail(EXIT_USAGE, "no cluster was made: %s", HOW);
+}
+
+int command_init(struct cli *cli)
+{
+    struct cli_link link;
+    char cluster[17];
+    if (cli->nodes_count == 0)
+        return cli_fail(EXIT_USAGE, "--nodes HOST:PORT,... must name every node of the cluster");
+    if (cli->nodes_count % 2 == 0)
+        return cli_fail(EXIT_USAGE, "--nodes names %u nodes: a cluster has an odd number",
+                        cli->nodes_count);
+    if (cli->nodes_count > 1 && cli->cluster.alone)
+        return cli_fail(EXIT_USAGE, "--alone is for one node, and --nodes names %u",
+                        cli->nodes_count);
+    int rv = cli->nodes_count == 1 && !cli->cluster.alone ? lone_check(cli) : 0;
+    if (rv == 0) rv = cli_open(cli, &link, false);
+    if (rv != 0) return rv;
+    rv = form_cluster(cli, &link, NULL, cluster);
+    if (rv == 0) rv = form_wait_leaders(&link, NULL, NULL);
+    cli_close(&link);
+    if (rv != 0) return rv;
+    if (cli->json)
+        printf("{\"cluster\":\"%s\",\"nodes\":%u}\n", cluster, cli->nodes_count);
+    else
+        printf("cluster %s of %" PRIu64 " node%s\n", cluster, PLURAL(cli->nodes_count));
+    return EXIT_FINE;
+}

@@ -1,0 +1,246 @@
+/* admin/cluster/setup.c -- parley setup: the settings and certificates of a new cluster's machines,
+ * from their addresses alone.
+ *
+ * In the folder: ca.pem and ca.key, and for machine i a folder i that becomes its /etc/parley.
+ * Each has a logd, a chatd and an operator's certificate. The folder is made here, so that nothing
+ * is mixed with what was there. After a failure it stays, and the next try needs another one. */
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "admin/certs/authority.h"
+#include "admin/cli/cli.h"
+#include "admin/cli/installed.h"
+
+enum {
+    MACHINES_MAX = 5, /* As nodes of a cluster that all have everything. */
+    PATH_BYTES = CLI_PATH_BYTES + 64,
+    CLIENT_PORT = 7001,
+    PEER_PORT = 7101,
+    LOGD_OPS_PORT = 7201,
+    CHATD_PORT = 8001,
+    CHATD_OPS_PORT = 8101,
+};
+
+static const char FOLDER[] = "parley-setup";
+static const char ETC[] = "/etc/parley"; /* Where the machines have it. */
+static const char ALONE[] = "name or address alone, without https://, a port or commas";
+
+struct setup {
+    const struct cli *cli;
+    const char *dir;
+    struct env_address machines[MACHINES_MAX];
+    unsigned count;
+    char nodes[MACHINES_MAX * 80]; /* "HOST:PORT,...": for whoever is a client. */
+    int64_t now_ms;
+};
+
+/* HOST:PORT as settings have it, IPv6 in brackets. */
+static void address(const char *host, unsigned port, char out[80])
+{
+    bool ipv6 = strchr(host, ':') != NULL;
+    snprintf(out, 80, "%s%s%s:%u", ipv6 ? "[" : "", host, ipv6 ? "]" : "", port);
+}
+
+/* A machine is named alone; its ports are always the same. */
+static int take_machine(struct setup *setup, const char *word)
+{
+    char text[80];
+    const char *why;
+    struct env_address *machine = &setup->machines[setup->count];
+    bool bare = strchr(word, ':') != strrchr(word, ':') && word[0] != '['; /* fe80::1 */
+    int bytes = snprintf(text, sizeof(text), bare ? "[%s]:%u" : "%s:%u", word, CLIENT_PORT);
+    if ((strchr(word, ':') != NULL && !bare) || strpbrk(word, "/, ") != NULL)
+        return cli_fail(EXIT_USAGE, "%.80s: a machine's %s", word, ALONE);
+    if (bytes >= (int)sizeof(text) || option_address(text, machine, &why) != 0)
+        return cli_fail(EXIT_USAGE, "%.80s: %s", word,
+                        bytes >= (int)sizeof(text) ? "too long" : why);
+    for (unsigned i = 0; i < setup->count; i++)
+        if (strcasecmp(setup->machines[i].host, machine->host) == 0)
+            return cli_fail(EXIT_USAGE, "%s is named twice: each machine has one node", word);
+    setup->count++;
+    return 0;
+}
+
+/* Where browsers find it: one name. */
+static int check_host(const char *host)
+{
+    char text[CLI_PATH_BYTES + 8];
+    struct env_address unused;
+    const char *why;
+    if (strpbrk(host, "/, ") != NULL || (host[0] != '[' && strchr(host, ':') != NULL))
+        return cli_fail(EXIT_USAGE, "--host %s: one %s", host, ALONE);
+    snprintf(text, sizeof(text), "%s:443", host);
+    if (host[0] == '\0' || option_address(text, &unused, &why) == 0) return 0;
+    return cli_fail(EXIT_USAGE, "--host %s: %s", host, why);
+}
+
+static int take_machines(struct setup *setup)
+{
+    char one[80];
+    for (unsigned i = 0; i < COMMAND_WORDS_MAX && setup->cli->words[i] != NULL; i++) {
+        int rv = setup->count == MACHINES_MAX
+                     ? cli_fail(EXIT_USAGE, "a cluster has five machines at most")
+                     : take_machine(setup, setup->cli->words[i]);
+        if (rv != 0) return rv;
+    }
+    if (setup->count % 2 == 0)
+        return cli_fail(EXIT_USAGE,
+                        "%u machines: a cluster has one, three or five, so that there "
+                        "is always a majority",
+                        setup->count);
+    for (unsigned i = 0; i < setup->count; i++) {
+        size_t len = strlen(setup->nodes);
+        address(setup->machines[i].host, CLIENT_PORT, one);
+        snprintf(setup->nodes + len, sizeof(setup->nodes) - len, "%s%s", i == 0 ? "" : ",", one);
+    }
+    return 0;
+}
+
+/* A new file in machine's folder. */
+PRINTF_LIKE(4, 5)
+static int write_file(const struct setup *setup, unsigned machine, const char *name,
+                      const char *format, ...)
+{
+    char path[PATH_BYTES];
+    snprintf(path, sizeof(path), "%s/%u/%s", setup->dir, machine, name);
+    FILE *file = fopen(path, "wx");
+    if (file == NULL) return cli_fail(EXIT_FAILED, "%s: %s", path, strerror(errno));
+    va_list args;
+    va_start(args, format);
+    bool written = vfprintf(file, format, args) >= 0;
+    va_end(args);
+    written = fclose(file) == 0 && written;
+    return written ? 0 : cli_fail(EXIT_FAILED, "%s: %s", path, strerror(errno));
+}
+
+static int write_settings(const struct setup *setup, unsigned i)
+{
+    char client[80], peer[80], web[CLI_PATH_BYTES];
+    /* The machines are assumed to install Parley as this one did, or else from the packages. */
+    if (!installed_web(web)) snprintf(web, sizeof(web), "/usr/share/parley/web");
+    const char *host = setup->machines[i - 1].host, *people = setup->cli->host;
+    address(host, CLIENT_PORT, client);
+    address(host, PEER_PORT, peer);
+    int rv =
+        write_file(setup, i, "logd.ini",
+                   "[logd]\nnode = %u\ndir = /var/lib/parley\nclient = %s\npeer = %s\n"
+                   "ops = 127.0.0.1:%u\ncluster-cert = %s/node%u.pem\ncluster-ca = %s/ca.pem\n",
+                   i, client, peer, LOGD_OPS_PORT, ETC, i, ETC);
+    if (rv == 0)
+        rv = write_file(setup, i, "chatd.ini",
+                        "[chatd]\nlisten = 0.0.0.0:%u\nops = 127.0.0.1:%u\nnodes = %s\n"
+                        "cluster-cert = %s/chat%u.pem\ncluster-ca = %s/ca.pem\n"
+                        "web = %s\nindex = /var/cache/parley/search\n"
+                        "restrict-key = *\n%s%s%s",
+                        CHATD_PORT, CHATD_OPS_PORT, setup->nodes, ETC, i, ETC, web,
+                        people[0] == '\0' ? "" : "origin = https://", people,
+                        people[0] == '\0' ? "" : "\n");
+    if (rv == 0)
+        rv = write_file(setup, i, "parley.ini",
+                        "[parley]\nnodes = %s\ncluster-cert = %s/operator.pem\n"
+                        "cluster-ca = %s/ca.pem\n",
+                        setup->nodes, ETC, ETC);
+    return rv;
+}
+
+/* Sign DIR/i/NAME.pem. */
+static int sign(const struct setup *setup, const struct authority *authority, unsigned i,
+                const char *name, const char *alt)
+{
+    char folder[PATH_BYTES];
+    snprintf(folder, sizeof(folder), "%s/%u", setup->dir, i);
+    struct certificate wanted = {name, alt, CERTIFICATE_DAYS};
+    return authority_sign(authority, folder, &wanted, setup->now_ms);
+}
+
+/* The authority's certificate, not its key. */
+static int link_authority(const struct setup *setup, unsigned i)
+{
+    char from[PATH_BYTES], to[PATH_BYTES];
+    snprintf(from, sizeof(from), "%s/ca.pem", setup->dir);
+    snprintf(to, sizeof(to), "%s/%u/ca.pem", setup->dir, i);
+    return link(from, to) == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", to, strerror(errno));
+}
+
+static int write_certificates(const struct setup *setup, const struct authority *authority,
+                              unsigned i)
+{
+    char name[16], alt[32];
+    snprintf(name, sizeof(name), "node%u", i);
+    snprintf(alt, sizeof(alt), "URI:parley:node/%u", i);
+    int rv = sign(setup, authority, i, name, alt);
+    snprintf(name, sizeof(name), "chat%u", i);
+    if (rv == 0) rv = sign(setup, authority, i, name, "URI:parley:front-end");
+    if (rv == 0) rv = sign(setup, authority, i, "operator", "URI:parley:operator");
+    return rv == 0 ? link_authority(setup, i) : rv;
+}
+
+static int make_folder(const char *dir, unsigned machine)
+{
+    char path[PATH_BYTES];
+    snprintf(path, sizeof(path), machine == 0 ? "%s" : "%s/%u", dir, machine);
+    if (mkdir(path, 0700) == 0) return 0;
+    return cli_fail(EXIT_FAILED, "%s: %s%s", path, strerror(errno),
+                    errno == EEXIST ? "; --dir names another folder" : "");
+}
+
+static int write_all(const struct setup *setup)
+{
+    struct authority authority;
+    int rv = make_folder(setup->dir, 0);
+    if (rv == 0) rv = authority_create(setup->dir, AUTHORITY_DAYS, setup->now_ms);
+    if (rv == 0) rv = authority_open(setup->dir, setup->now_ms, &authority);
+    if (rv != 0) return rv;
+    for (unsigned i = 1; i <= setup->count && rv == 0; i++) {
+        rv = make_folder(setup->dir, i);
+        if (rv == 0) rv = write_settings(setup, i);
+        if (rv == 0) rv = write_certificates(setup, &authority, i);
+    }
+    authority_close(&authority);
+    return rv;
+}
+
+/* What is left to do, as commands to paste. */
+static void tell(const struct setup *setup)
+{
+    const char *host = setup->cli->host;
+    const char *quote = strpbrk(setup->dir, " ()&;$") != NULL ? "'" : "";
+    char page[80];
+    printf("Bring each machine its folder, and start it:\n");
+    for (unsigned i = 1; i <= setup->count; i++) {
+        const char *machine = setup->machines[i - 1].host;
+        bool ipv6 = strchr(machine, ':') != NULL;
+        printf("  scp %s%s%s/%u/* root@%s%s%s:%s/\n", quote, setup->dir, quote, i, ipv6 ? "[" : "",
+               machine, ipv6 ? "]" : "", ETC);
+        /* The daemons' user must not have the operator's rights. */
+        printf(
+            "  ssh root@%s 'cd %s && chown -R parley: . && chown root . operator.pem parley.ini && "
+            "systemctl enable --now logd chatd'\n",
+            machine, ETC);
+    }
+    printf("Then once, on any of them:\n  parley cluster init --nodes %s%s\n", setup->nodes,
+           setup->count == 1 ? " --alone" : "");
+    address(setup->machines[0].host, CHATD_PORT, page);
+    printf("  parley invite --admin --url %s%s\n", host[0] == '\0' ? "http://" : "https://",
+           host[0] == '\0' ? page : host);
+    if (host[0] != '\0')
+        printf("Browsers reach https://%s once a proxy or `tls-cert` speaks TLS for it.\n", host);
+    printf("%s/ca.key makes certificates of this cluster: keep it, and a copy, on none of them.\n",
+           setup->dir);
+}
+
+int command_setup(struct cli *cli)
+{
+    struct setup setup = {.cli = cli,
+                          .dir = cli->dir[0] == '\0' ? FOLDER : cli->dir,
+                          .now_ms = (int64_t)time(NULL) * 1000};
+    int rv = check_host(cli->host);
+    if (rv == 0) rv = take_machines(&setup);
+    if (rv == 0) rv = write_all(&setup);
+    if (rv == 0) tell(&setup);
+    return rv;
+}

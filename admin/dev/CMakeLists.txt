@@ -1,0 +1,5 @@
+# admin/dev/: `parley dev`, which runs a whole cluster on this machine.
+target_sources(parley PRIVATE
+  cluster_certs.c
+  dev.c
+  https.c)

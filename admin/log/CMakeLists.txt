@@ -1,0 +1,5 @@
+# admin/log/: the commands that read the data folder of a stopped node.
+target_sources(parley PRIVATE
+  dump.c
+  inspect.c
+  search.c)

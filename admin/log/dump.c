@@ -1,0 +1,300 @@
+/* admin/log/dump.c -- parley log dump: what a node's data folder holds, a line for each thing.
+ *
+ * First what a partition has stored, then the transactions that are in the write-ahead log alone.
+ * Those are not applied here: a folder does not tell which of them were committed.
+ * Given a node's file `overwritten` instead of a folder, it prints the transactions in there.
+ * Text is `what key=value ...`; JSON has an object in each line, with the same keys. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/stat.h>
+
+#include "admin/cli/cli.h"
+#include "admin/cli/terminal.h"
+#include "chatd/proto/out.h"
+#include "log/base/pack.h"
+#include "raft/node/offline.h"
+
+enum { WHY_BYTES = 1600 };
+
+struct dump {
+    bool json;
+    struct slice only; /* The stream that is wanted; empty: all. */
+    uint64_t found_count;
+    struct buf line;
+};
+
+/* ---- lines ---- */
+
+static void text_put(struct dump *dump, const char *text)
+{
+    buf_put(&dump->line, text, strlen(text));
+}
+
+static void key_put(struct dump *dump, const char *key)
+{
+    if (dump->json) {
+        out_key(&dump->line, key);
+        return;
+    }
+    text_put(dump, " ");
+    text_put(dump, key);
+    text_put(dump, "=");
+}
+
+static void number_put(struct dump *dump, const char *key, uint64_t value)
+{
+    char text[NUMBER_BYTES_MAX];
+    key_put(dump, key);
+    struct slice digits = number_text(value, 10, text);
+    buf_put(&dump->line, digits.data, digits.len);
+}
+
+static void flag_put(struct dump *dump, const char *key, bool set)
+{
+    if (!set) return;
+    key_put(dump, key);
+    text_put(dump, "true");
+}
+
+/* No control characters, also from U+0080 on, but for line ends and tabs: a terminal would act on
+ * them. */
+static bool is_text(struct slice bytes)
+{
+    const uint8_t *at = bytes.data;
+    if (utf8_valid_bytes(bytes) < bytes.len) return false;
+    for (size_t i = 0; i < bytes.len; i++) {
+        if (at[i] < ' ' && at[i] != '\n' && at[i] != '\r' && at[i] != '\t') return false;
+        if (at[i] == 0x7f || (at[i] == 0xc2 && at[i + 1] < 0xa0)) return false;
+    }
+    return true;
+}
+
+static void quoted_put(struct dump *dump, struct slice bytes, bool text)
+{
+    static const char DIGITS[] = "0123456789abcdef";
+    const uint8_t *at = bytes.data;
+    text_put(dump, "\"");
+    for (size_t i = 0; i < bytes.len; i++) {
+        bool mark = at[i] == '"' || at[i] == '\\';
+        bool plain = at[i] >= ' ' && (text || at[i] <= '~');
+        if (plain && !dump->json) {
+            if (mark) text_put(dump, "\\");
+            buf_u8(&dump->line, at[i]);
+            continue;
+        }
+        const char escape[] = {'\\', 'x', DIGITS[at[i] >> 4], DIGITS[at[i] & 15]};
+        size_t from = dump->json ? 2 : 0;
+        buf_put(&dump->line, escape + from, sizeof(escape) - from);
+    }
+    text_put(dump, "\"");
+}
+
+/* In JSON, bytes that are no text are KEY_hex. */
+static void bytes_put(struct dump *dump, const char *key, struct slice bytes)
+{
+    char name[32];
+    bool text = is_text(bytes);
+    snprintf(name, sizeof(name), "%s%s", key, dump->json && !text ? "_hex" : "");
+    key_put(dump, name);
+    if (dump->json && text)
+        out_string(&dump->line, bytes);
+    else
+        quoted_put(dump, bytes, text);
+}
+
+/* stream: empty for a line that is about none. */
+static void line_begin(struct dump *dump, const char *what, struct slice stream)
+{
+    dump->line.len = 0;
+    if (dump->json) {
+        out_object(&dump->line);
+        out_key_string(&dump->line, "what", slice_str(what));
+    } else {
+        text_put(dump, what);
+    }
+    if (stream.len > 0) bytes_put(dump, "stream", stream);
+}
+
+/* False: nobody takes the output any more. */
+static bool line_end(struct dump *dump)
+{
+    if (dump->json) out_object_end(&dump->line);
+    terminal_text(buf_bytes(&dump->line));
+    return putchar('\n') != EOF && !ferror(stdout);
+}
+
+/* ---- what is stored ---- */
+
+static bool head_print(void *arg, struct slice stream, const struct stream_head *head)
+{
+    struct dump *dump = arg;
+    dump->found_count++;
+    line_begin(dump, "stream", stream);
+    number_put(dump, "first", head->first);
+    number_put(dump, "last", head->last);
+    number_put(dump, "ordinal", head->ordinal);
+    number_put(dump, "version", head->version);
+    number_put(dump, "index", head->index);
+    return line_end(dump);
+}
+
+static bool item_print(void *arg, struct slice stream, const struct item_view *item)
+{
+    struct dump *dump = arg;
+    line_begin(dump, item->cursor ? "cursor" : "attribute", stream);
+    bytes_put(dump, "key", item->key);
+    number_put(dump, "version", item->version);
+    if (item->cursor) {
+        number_put(dump, "seq", item->seq);
+        number_put(dump, "ordinal", item->ordinal);
+    } else {
+        bytes_put(dump, "value", item->value);
+    }
+    return line_end(dump);
+}
+
+static void producer_put(struct dump *dump, struct slice producer, uint64_t n)
+{
+    if (producer.len == 0) return;
+    bytes_put(dump, "producer", producer);
+    number_put(dump, "n", n);
+}
+
+static bool record_print(void *arg, struct slice stream, const struct record_view *record)
+{
+    struct dump *dump = arg;
+    line_begin(dump, "record", stream);
+    number_put(dump, "seq", record->seq);
+    number_put(dump, "time_ms", (uint64_t)record->time_ms);
+    number_put(dump, "kind", record->kind);
+    if (record->ref != 0) number_put(dump, "ref", record->ref);
+    producer_put(dump, record->producer, record->n);
+    flag_put(dump, "erased", (record->flags & RECORD_ERASED) != 0);
+    bytes_put(dump, "payload", record->payload);
+    return line_end(dump);
+}
+
+/* ---- what is in the write-ahead log ---- */
+
+static bool txn_attributes_print(struct dump *dump, const struct txn *txn)
+{
+    bool taken = true;
+    for (unsigned i = 0; i < txn->sets_count && taken; i++) {
+        bool drop = (txn->sets[i].flags & TXN_SET_DROP) != 0;
+        line_begin(dump, drop ? "txn.drop" : "txn.set", txn->stream);
+        bytes_put(dump, "key", txn->sets[i].key);
+        if (!drop) bytes_put(dump, "value", txn->sets[i].value);
+        taken = line_end(dump);
+    }
+    for (unsigned i = 0; i < txn->advances_count && taken; i++) {
+        bool written = (txn->advances[i].flags & TXN_ADVANCE_WRITTEN) != 0;
+        line_begin(dump, "txn.advance", txn->stream);
+        bytes_put(dump, "key", txn->advances[i].key);
+        flag_put(dump, "to_last", written);
+        if (!written) number_put(dump, "seq", txn->advances[i].seq);
+        taken = line_end(dump);
+    }
+    return taken;
+}
+
+static bool txn_records_print(struct dump *dump, const struct txn *txn)
+{
+    bool taken = true;
+    for (unsigned i = 0; i < txn->erases_count && taken; i++) {
+        line_begin(dump, "txn.erase", txn->stream);
+        number_put(dump, "seq", txn->erases[i]);
+        taken = line_end(dump);
+    }
+    for (unsigned i = 0; i < txn->records_count && taken; i++) {
+        line_begin(dump, "txn.record", txn->stream);
+        number_put(dump, "kind", txn->records[i].kind);
+        if (txn->records[i].ref != 0) number_put(dump, "ref", txn->records[i].ref);
+        bytes_put(dump, "payload", txn->records[i].payload);
+        taken = line_end(dump);
+    }
+    return taken;
+}
+
+static bool txn_print(void *arg, index_t index, int64_t time_ms, const struct txn *txn)
+{
+    struct dump *dump = arg;
+    if (dump->only.len > 0 && !slice_equal(txn->stream, dump->only)) return true;
+    dump->found_count++;
+    line_begin(dump, "txn", txn->stream);
+    number_put(dump, "index", index);
+    number_put(dump, "time_ms", (uint64_t)time_ms);
+    producer_put(dump, txn->producer, txn->n);
+    number_put(dump, "checks", txn->checks_count);
+    if (txn->trim != 0) number_put(dump, "trim", txn->trim);
+    if (txn->forget != 0) number_put(dump, "forget", txn->forget);
+    return line_end(dump) && txn_attributes_print(dump, txn) && txn_records_print(dump, txn);
+}
+
+/* ---- all of it ---- */
+
+static int part_dump(struct dump *dump, struct offline *offline, unsigned part, char why[WHY_BYTES])
+{
+    const struct store_rows rows = {head_print, item_print, record_print, dump};
+    struct store_look look;
+    int err = offline_part(offline, part, false, &look, why, WHY_BYTES);
+    if (err != 0) return err;
+    line_begin(dump, "partition", slice_str(""));
+    number_put(dump, "part", part);
+    number_put(dump, "index", look.index);
+    if (!line_end(dump)) return ERR_CANCELED;
+    err = offline_rows(offline, part, dump->only, &rows, why, WHY_BYTES);
+    return err != 0 ? err : offline_txns(offline, part, txn_print, dump, why, WHY_BYTES);
+}
+
+static int folder_dump(struct dump *dump, struct env *env, const char *dir)
+{
+    char why[WHY_BYTES];
+    struct offline offline;
+    int rv = EXIT_FINE, err = offline_open(env, dir, &offline, why, sizeof(why));
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s", why);
+    unsigned count = offline.identity.parts_count;
+    for (unsigned i = 0; i < count && err != ERR_CANCELED; i++) {
+        if (dump->only.len > 0 && partition_of(dump->only, count) != i) continue;
+        err = part_dump(dump, &offline, i, why);
+        /* The others may be whole. */
+        if (err != 0 && err != ERR_CANCELED) rv = cli_fail(EXIT_FAILED, "%s", why);
+    }
+    offline_close(&offline);
+    if (rv != 0 || err != 0 || dump->only.len == 0 || dump->found_count > 0) return rv;
+    return cli_fail(EXIT_FAILED, "%s has nothing of the stream %s", dir,
+                    (const char *)dump->only.data);
+}
+
+static int overwritten_print(void *arg, const struct overwritten_entry *entry)
+{
+    return offline_entry_txns(entry->data, entry->index, txn_print, arg);
+}
+
+static int file_dump(struct dump *dump, struct env *env, const char *path)
+{
+    int err = overwritten_read(env, path, overwritten_print, dump);
+    if (err == 0 || err == ERR_CANCELED) return EXIT_FINE;
+    return cli_fail(EXIT_FAILED, "%s: %s (expected a data folder, or its file `%s`)", path,
+                    err_text(err), OVERWRITTEN_FILE);
+}
+
+int command_log_dump(struct cli *cli)
+{
+    struct dump dump = {.json = cli->json,
+                        .only = slice_str(cli->words[1] == NULL ? "" : cli->words[1])};
+    struct cli named = {0};
+    struct env_uv *uv;
+    const char *why;
+    if (dump.only.len > STREAM_NAME_BYTES_MAX)
+        return cli_fail(EXIT_USAGE, "a stream's name has %d bytes at most", STREAM_NAME_BYTES_MAX);
+    if (cli_set_dir(&named, cli->words[0], &why) != 0)
+        return cli_fail(EXIT_USAGE, "%s: %s", cli->words[0], why);
+    if (env_uv_create(NULL, &uv) != 0)
+        return cli_fail(EXIT_FAILED, "the system gives no event loop");
+    struct stat st;
+    bool file = stat(named.dir, &st) == 0 && S_ISREG(st.st_mode);
+    int rv = (file ? file_dump : folder_dump)(&dump, env_uv_env(uv), named.dir);
+    env_uv_destroy(uv);
+    buf_free(&dump.line);
+    return rv;
+}

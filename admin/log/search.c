@@ -1,0 +1,295 @@
+/* admin/log/search.c -- parley log search: whether texts are still in any file below a folder.
+ *
+ * Every file is searched as it is, and what it holds packed is searched unpacked; a search index is
+ * asked as well. A text is looked for without regard to the case of ASCII letters, in three forms:
+ * as it is, with the escapes that some clients write in JSON, and as the directory has names.
+ * Failure: what cannot be searched is told, and is never taken for clean. While a daemon works on
+ * its folder rows move from file to file, so its lock is taken. */
+#include <errno.h>
+#include <fcntl.h>
+#include <fts.h>
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "admin/cli/progress.h"
+#include "admin/cli/table.h"
+#include "admin/cli/terminal.h"
+#include "chatd/db/directory.h"
+#include "chatd/proto/out.h"
+#include "chatd/search/remains.h"
+#include "log/store/contents.h"
+
+enum {
+    TEXTS_MAX = COMMAND_WORDS_MAX - 1,
+    TEXT_BYTES_MIN = 4, /* Shorter ones are in every checksum. */
+    TEXT_BYTES_MAX = 1024,
+    FORMS = 3,
+    PIECE_BYTES = 1024 * 1024,          /* Searched at once. */
+    OVERLAP_BYTES = 6 * TEXT_BYTES_MAX, /* Of two pieces: no form is longer. */
+    WHERE_BYTES = 96,
+};
+
+struct text {
+    const char *given;
+    struct buf forms[FORMS]; /* In small letters. One that is empty is left out. */
+    uint64_t count;          /* Of rows and transactions in this file that have it; */
+    char where[WHERE_BYTES]; /* the first of them. */
+};
+
+struct search {
+    const struct cli *cli;
+    struct env *env;
+    struct text texts[TEXTS_MAX];
+    unsigned texts_count;
+    struct buf lower, json;
+    struct table table;
+    struct progress progress;
+    uint64_t files_count, bytes, found_count, failed_count;
+    unsigned folders_count; /* Of nodes and of indexes. */
+};
+
+/* ---- texts ---- */
+
+static void lower_keep(struct buf *out, struct slice bytes)
+{
+    const uint8_t *from = bytes.data;
+    out->len = 0;
+    uint8_t *to = buf_grow(out, bytes.len + 1);
+    for (size_t i = 0; i < bytes.len; i++)
+        to[i] = from[i] >= 'A' && from[i] <= 'Z' ? from[i] | ('a' - 'A') : from[i];
+    out->len = bytes.len;
+}
+
+static void text_init(struct text *text, const char *given)
+{
+    struct words words;
+    json_t *string = json_string(given);
+    char *escaped = json_dumps(string, JSON_ENCODE_ANY | JSON_ENSURE_ASCII);
+    text->given = given;
+    words_of(slice_str(given), &words);
+    lower_keep(&text->forms[0], slice_str(given));
+    lower_keep(&text->forms[1], (struct slice){escaped + 1, strlen(escaped) - 2});
+    if (words.text.len >= TEXT_BYTES_MIN) lower_keep(&text->forms[2], buf_bytes(&words.text));
+    for (unsigned i = 1; i < FORMS; i++)
+        if (slice_equal(buf_bytes(&text->forms[i]), buf_bytes(&text->forms[0])))
+            text->forms[i].len = 0;
+    words_free(&words);
+    free(escaped);
+    json_decref(string);
+}
+
+static const uint8_t *text_find(const struct text *text, const struct buf *lower)
+{
+    const uint8_t *at = NULL;
+    for (unsigned i = 0; i < FORMS && at == NULL; i++)
+        if (text->forms[i].len > 0)
+            at = memmem(lower->data, lower->len, text->forms[i].data, text->forms[i].len);
+    return at;
+}
+
+/* ---- what is told ---- */
+
+static void found_tell(struct search *search, const char *path, const char *text, uint64_t count,
+                       const char *where)
+{
+    static const char *const HEADS[] = {"text", "file", "times", "first in"};
+    char times[24];
+    if (count == 0) return;
+    snprintf(times, sizeof(times), "%" PRIu64, count);
+    const char *const cells[] = {text, path, times, where};
+    search->table.columns = ARRAY_COUNT(cells);
+    if (search->cli->json) {
+        out_object(&search->json);
+        out_key_string(&search->json, "text", slice_str(text));
+        out_key_string(&search->json, "file", slice_str(path));
+        out_key_uint(&search->json, "times", count);
+        out_key_string(&search->json, "in", slice_str(where));
+        out_object_end(&search->json);
+    } else {
+        for (size_t i = 0; i < ARRAY_COUNT(cells) && search->found_count == 0; i++)
+            table_put(&search->table, HEADS[i]);
+        for (size_t i = 0; i < ARRAY_COUNT(cells); i++)
+            table_put(&search->table, cells[i]);
+    }
+    search->found_count++;
+}
+
+static void failed_tell(struct search *search, const char *path, const char *why)
+{
+    (void)cli_fail(EXIT_FAILED, "%s cannot be searched: %s", path, why);
+    search->failed_count++;
+}
+
+/* ---- a file ---- */
+
+static void content_take(void *arg, struct slice stream, struct slice bytes)
+{
+    struct search *search = arg;
+    lower_keep(&search->lower, bytes);
+    for (struct text *text = search->texts; text < search->texts + search->texts_count; text++)
+        if (text_find(text, &search->lower) != NULL && text->count++ == 0)
+            snprintf(text->where, WHERE_BYTES, "%.*s", (int)stream.len, (const char *)stream.data);
+}
+
+/* For the texts that nothing unpacked has. */
+static void bytes_search(struct search *search, struct slice file)
+{
+    for (size_t from = 0; from < file.len; from += PIECE_BYTES) {
+        size_t left = file.len - from, most = PIECE_BYTES + OVERLAP_BYTES;
+        lower_keep(&search->lower,
+                   (struct slice){(const char *)file.data + from, left < most ? left : most});
+        for (struct text *text = search->texts; text < search->texts + search->texts_count;
+             text++) {
+            const uint8_t *at = text->count == 0 ? text_find(text, &search->lower) : NULL;
+            if (at == NULL) continue;
+            text->count = 1;
+            snprintf(text->where, WHERE_BYTES, "byte %zu",
+                     from + (size_t)(at - search->lower.data));
+        }
+    }
+}
+
+static void mapped_search(struct search *search, const char *path, struct slice file)
+{
+    int err = contents_unpack(search->env, path, file, content_take, search);
+    if (err != 0) failed_tell(search, path, err_text(err));
+    if (file.len >= 8 && memcmp(file.data, "parlseal", 8) == 0)
+        failed_tell(search, path, "it is of a backup, which keeps what it has");
+    bytes_search(search, file);
+    for (struct text *text = search->texts; text < search->texts + search->texts_count; text++) {
+        found_tell(search, path, text->given, text->count, text->where);
+        text->count = 0;
+    }
+}
+
+static void file_search(struct search *search, const char *path, size_t bytes)
+{
+    search->files_count++;
+    search->bytes += bytes;
+    progress_tell(&search->progress, "searching: %.0f MB so far", (double)search->bytes / 1e6);
+    if (bytes == 0) return;
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    void *data = fd < 0 ? MAP_FAILED : mmap(NULL, bytes, PROT_READ, MAP_PRIVATE, fd, 0);
+    if (data == MAP_FAILED) {
+        failed_tell(search, path, strerror(errno));
+    } else {
+        mapped_search(search, path, (struct slice){data, bytes});
+        munmap(data, bytes);
+    }
+    if (fd >= 0) close(fd);
+}
+
+/* ---- a folder ---- */
+
+/* Of a node, or of an index. Its descriptor stays in the entry until folder_leave. */
+static void folder_enter(struct search *search, FTS *tree, FTSENT *folder)
+{
+    static const char *const LOCKS[] = {"LOCK", "lock"};
+    char path[PATH_MAX];
+    int fd = -1;
+    for (size_t i = 0; i < ARRAY_COUNT(LOCKS) && fd < 0; i++) {
+        snprintf(path, sizeof(path), "%s/%s", folder->fts_path, LOCKS[i]);
+        fd = open(path, O_RDONLY | O_CLOEXEC);
+    }
+    search->folders_count += fd >= 0;
+    if (fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) != 0) {
+        failed_tell(search, folder->fts_path, "its logd or chatd runs: stop it first");
+        (void)fts_set(tree, folder, FTS_SKIP);
+        close(fd);
+        fd = -1;
+    }
+    folder->fts_number = fd;
+}
+
+/* After its files were searched: SQLite may tidy them up when it has opened them. */
+static void folder_leave(struct search *search, const FTSENT *folder)
+{
+    int err = 0;
+    if (folder->fts_number < 0) return;
+    for (unsigned i = 0; i < search->texts_count && err == 0; i++) {
+        const char *text = search->texts[i].given;
+        struct remains remains;
+        err = remains_find(folder->fts_path, slice_str(text), &remains);
+        if (err != 0) break;
+        found_tell(search, folder->fts_path, text, remains.messages_count, "messages");
+        found_tell(search, folder->fts_path, text, remains.words_count,
+                   "words of deleted messages");
+    }
+    if (err != 0 && err != ERR_NOT_FOUND) failed_tell(search, folder->fts_path, err_text(err));
+    close((int)folder->fts_number);
+}
+
+/* Links are followed: a part of a folder may lie on another disk. */
+static void tree_search(struct search *search, const char *dir)
+{
+    char *roots[] = {mem_string(slice_str(dir)), NULL};
+    FTS *tree = fts_open(roots, FTS_LOGICAL, NULL);
+    for (FTSENT *entry; tree != NULL && (entry = fts_read(tree)) != NULL;) {
+        int kind = entry->fts_info;
+        if (kind == FTS_D) folder_enter(search, tree, entry);
+        if (kind == FTS_DP) folder_leave(search, entry);
+        if (kind == FTS_F) file_search(search, entry->fts_path, (size_t)entry->fts_statp->st_size);
+        if (kind == FTS_DNR || kind == FTS_NS || kind == FTS_ERR)
+            failed_tell(search, entry->fts_path, strerror(entry->fts_errno));
+    }
+    if (tree == NULL || errno != 0) failed_tell(search, dir, strerror(errno));
+    if (tree != NULL) fts_close(tree);
+    free(roots[0]);
+}
+
+/* ---- the command ---- */
+
+static int end_tell(struct search *search)
+{
+    const struct cli *cli = search->cli;
+    if (search->failed_count == 0 && search->folders_count == 0)
+        failed_tell(search, cli->words[0], "no folder of a node or of a search index is there");
+    bool clean = search->found_count == 0 && search->failed_count == 0;
+    out_array_end(&search->json);
+    if (cli->json) {
+        printf("{\"clean\":%s,\"files\":%" PRIu64 ",\"bytes\":%" PRIu64 ",\"found\":",
+               clean ? "true" : "false", search->files_count, search->bytes);
+        terminal_json_text(buf_bytes(&search->json));
+        puts("}");
+    } else if (clean) {
+        printf("nothing is found in %" PRIu64 " file%s, %.1f MB\n", PLURAL(search->files_count),
+               (double)search->bytes / 1e6);
+    } else if (search->found_count > 0) {
+        table_print(&search->table);
+    }
+    return clean ? EXIT_FINE : EXIT_FAILED;
+}
+
+int command_log_search(struct cli *cli)
+{
+    struct search search = {.cli = cli, .progress.quiet = cli->json};
+    const char *const *given = cli->words + 1;
+    struct env_uv *uv;
+    for (; search.texts_count < TEXTS_MAX && given[search.texts_count] != NULL;
+         search.texts_count++) {
+        struct slice text = slice_str(given[search.texts_count]);
+        if (text.len < TEXT_BYTES_MIN || text.len > TEXT_BYTES_MAX ||
+            utf8_valid_bytes(text) != text.len)
+            return cli_fail(EXIT_USAGE, "%.80s: a text has %d to %d bytes of UTF-8",
+                            given[search.texts_count], TEXT_BYTES_MIN, TEXT_BYTES_MAX);
+    }
+    if (env_uv_create(NULL, &uv) != 0)
+        return cli_fail(EXIT_FAILED, "the system gives no event loop");
+    search.env = env_uv_env(uv);
+    for (unsigned i = 0; i < search.texts_count; i++)
+        text_init(&search.texts[i], given[i]);
+    out_array(&search.json);
+    tree_search(&search, cli->words[0]);
+    int rv = end_tell(&search);
+    for (unsigned i = 0; i < search.texts_count * FORMS; i++)
+        buf_free(&search.texts[i / FORMS].forms[i % FORMS]);
+    buf_free(&search.lower);
+    buf_free(&search.json);
+    env_uv_destroy(uv);
+    return rv;
+}

@@ -1,0 +1,168 @@
+/* tests/admin/certs/authority_test.c -- `parley ca` and `parley cert`: files that are there stay,
+ * and each mistake is told.
+ *
+ * Method: the real commands; clocks that are wrong are given to the functions below them. */
+#include <criterion/criterion.h>
+#include <criterion/redirect.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include "admin/certs/authority.h"
+#include "tests/lib/dir.h"
+
+static const int64_t NOW_MS = 1800000000000, DAY_MS = 86400000;
+
+static struct dir dir;
+
+static void set_up(void)
+{
+    dir_set_up(&dir);
+}
+static void tear_down(void)
+{
+    dir_tear_down(&dir);
+}
+TestSuite(authority, .init = set_up, .fini = tear_down, .timeout = 60);
+
+/* Run `parley ARGS` in dir: its exit code must be this, and its output have these words. */
+static void want(int code, const char *words, const char *args)
+{
+    char command[512], said[2048];
+    snprintf(command, sizeof(command), "cd '%s' && '%s/parley' %s 2>&1", dir.path, PARLEY_PROGRAMS,
+             args);
+    FILE *pipe = popen(command, "re");
+    cr_assert(pipe != NULL);
+    said[fread(said, 1, sizeof(said) - 1, pipe)] = '\0';
+    int status = pclose(pipe);
+    cr_expect_eq(WEXITSTATUS(status), code, "%s: %s", args, said);
+    cr_expect(strstr(said, words) != NULL, "%s: '%s' in '%s'", args, words, said);
+}
+
+static unsigned mode_of(const char *name)
+{
+    struct stat found;
+    cr_assert_eq(fstatat(dir.fd, name, &found, 0), 0);
+    return found.st_mode & 0777;
+}
+
+Test(authority, makes_what_a_cluster_needs)
+{
+    want(0, "ca.pem: Parley authority ", "ca init");
+    want(0, "m3.pem: node 3, until ", "cert new m3 --role node --node 3");
+    want(0, "(397 days), signed by Parley authority ", "cert new chat1 --role front-end");
+    want(0, "(30 days)", "cert new anna --role Operator --days 30");
+    want(0, "Jürgen B.pem: viewer Jürgen B, until ", "cert new 'Jürgen B' --role viewer");
+    want(0, "web.pem: web, until ", "cert new web --host chat.example.org,192.0.2.1,::1");
+    want(0, "ca.pem: Parley authority ", "cert show ca.pem");
+    want(0, "m3.pem: node 3, until ", "cert show m3.pem");
+    cr_expect_eq(mode_of("ca.key"), 0600);
+    cr_expect_eq(mode_of("m3.pem"), 0600);
+    cr_expect_eq(dir_count(&dir), 7);
+}
+
+Test(authority, files_that_are_there_stay)
+{
+    uint8_t *before, *after;
+    size_t bytes, again;
+    want(0, "", "ca init");
+    dir_get(&dir, "ca.key", &before, &bytes);
+    want(1, "ca.key: this file is there already", "ca init");
+    want(1, "ca.pem: this file is there already", "cert new ca --role viewer");
+    dir_get(&dir, "ca.key", &after, &again);
+    cr_expect(bytes == again && memcmp(before, after, bytes) == 0);
+    dir_remove(&dir, "ca.key");
+    want(1, "ca.pem: this file is there already", "ca init");
+    cr_expect(!dir_has(&dir, "ca.key"), "half an authority is none");
+    free(before);
+    free(after);
+}
+
+/* A disk that is full, as the shell's limit on a file's size plays it. */
+Test(authority, what_cannot_be_written_whole_is_removed)
+{
+    char command[512];
+    want(0, "", "ca init");
+    snprintf(command, sizeof(command),
+             "cd '%s' && trap '' XFSZ && ulimit -f 0 && '%s/parley' cert new a --role viewer 2>&1 "
+             "| grep -q 'a.pem: File too large'",
+             dir.path, PARLEY_PROGRAMS);
+    cr_expect_eq(system(command), 0);
+    cr_expect(!dir_has(&dir, "a.pem"));
+}
+
+Test(authority, mistakes_are_told)
+{
+    want(2, "ca.pem: not there: --dir names the folder", "cert new a --role viewer");
+    want(0, "", "ca init");
+    want(2, "--role is needed", "cert new a");
+    want(2, "a role is node, front-end, operator or viewer", "cert new a --role boss");
+    want(2, "--node NUMBER is needed", "cert new a --role node");
+    want(2, "a node's number is 1 to 255", "cert new a --role node --node 0");
+    want(2, "--node belongs to --role node", "cert new a --role viewer --node 1");
+    want(2, "a/b: no name or address of a server", "cert new a --host a.example,a/b");
+    want(2, "one of them", "cert new a --host a.example --role viewer");
+    want(2, "a/b: a name has 1 to 64 characters, no /", "cert new a/b --role viewer");
+    want(2, "a name has 1 to 64 characters", "cert new '' --role viewer");
+    want(
+        2, "a name has 1 to 64 characters",
+        "cert new 12345678901234567890123456789012345678901234567890123456789012345 --role viewer");
+    want(1, "ca.key: there is no certificate in it", "cert show ca.key");
+}
+
+Test(authority, a_key_of_another_one_signs_nothing)
+{
+    want(0, "", "ca init");
+    dir_copy(&dir, "ca.key", "old");
+    dir_remove(&dir, "ca.key");
+    dir_remove(&dir, "ca.pem");
+    want(0, "", "ca init");
+    dir_copy(&dir, "old", "ca.key");
+    want(1, "ca.key: this key is of another authority than those in ca.pem",
+         "cert new a --role viewer");
+}
+
+/* What was said on stderr must have these words. */
+static void want_said(const char *words)
+{
+    char said[512] = "";
+    fflush(stderr);
+    cr_assert(fgets(said, sizeof(said), cr_get_redirected_stderr()) != NULL);
+    cr_expect(strstr(said, words) != NULL, "'%s' in '%s'", words, said);
+}
+
+Test(authority, signs_nothing_while_a_clock_says_that_it_cannot)
+{
+    struct authority authority;
+    cr_redirect_stderr();
+    cr_expect_eq(authority_create(dir.path, 10, 3600000), 1);
+    want_said("this machine's clock says 1970-01-01 01:00 UTC: set it first");
+    cr_assert_eq(authority_create(dir.path, 10, NOW_MS), 0);
+    cr_expect_eq(authority_open(dir.path, 3600000, &authority), 1);
+    want_said("this machine's clock says 1970-01-01 01:00 UTC: set it first");
+    cr_expect_eq(authority_open(dir.path, NOW_MS - DAY_MS, &authority), 1);
+    want_said(
+        "this authority begins on 2027-01-15 07:00 UTC, and this machine's clock says "
+        "2027-01-14 08:00 UTC");
+    cr_expect_eq(authority_open(dir.path, NOW_MS + 11 * DAY_MS, &authority), 1);
+    want_said("this authority ended on 2027-01-25 08:00 UTC: make another one");
+}
+
+/* Whoever warns a month before the end looks at the certificate alone. */
+Test(authority, nothing_it_signs_outlives_it)
+{
+    char why[CERT_WHY_BYTES];
+    struct authority authority;
+    struct certificate wanted = {"a", "URI:parley:viewer", 397};
+    STACK_OF(X509) *all;
+    cr_assert_eq(authority_create(dir.path, 100, NOW_MS), 0);
+    cr_assert_eq(authority_open(dir.path, NOW_MS + 90 * DAY_MS, &authority), 0);
+    cr_assert_eq(authority_sign(&authority, dir.path, &wanted, NOW_MS + 90 * DAY_MS), 0);
+    char *path = dir_path(&dir, "a.pem");
+    cr_assert_eq(cert_read(path, &all, why), 0);
+    cr_expect_eq(cert_until_ms(sk_X509_value(all, 0)), NOW_MS + 100 * DAY_MS);
+    sk_X509_pop_free(all, X509_free);
+    authority_close(&authority);
+    free(path);
+}

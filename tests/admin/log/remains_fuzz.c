@@ -1,0 +1,56 @@
+/* tests/admin/log/remains_fuzz.c -- any bytes as a leaf of a search index, which `parley log
+ * search` reads for the words of deleted messages: the word is told as there, or not.
+ *
+ * Method: a real index without messages, with one page that SQLite itself does not know of. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "chatd/search/remains.h"
+#include "chatd/search/shelf.h"
+#include "chatd/search/sql.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
+
+static char folder[] = "/tmp/parley-remains-XXXXXX", path[SHELF_PATH_BYTES];
+static sqlite3 *db;
+
+static void index_remove(void)
+{
+    sql_close(db);
+    CHECK(unlink(path) == 0 && rmdir(folder) == 0);
+}
+
+/* Of the leaf: whether the word "zoe" is found in it. */
+static bool is_found(struct slice leaf)
+{
+    struct remains remains;
+    sqlite3_stmt *put = sql_prepare(db, "REPLACE INTO word_data VALUES(11, ?)");
+    CHECK(sqlite3_bind_blob(put, 1, leaf.data, (int)leaf.len, SQLITE_STATIC) == SQLITE_OK);
+    CHECK(sqlite3_step(put) == SQLITE_DONE);
+    (void)sqlite3_finalize(put);
+    CHECK(remains_find(folder, slice_str("zoe"), &remains) == 0);
+    CHECK(remains.messages_count == 0 && remains.words_count <= 1);
+    return remains.words_count == 1;
+}
+
+static void index_make(void)
+{
+    CHECK(mkdtemp(folder) != NULL && shelf_path(folder, path) == 0);
+    CHECK(sql_open(path, true, &db) == 0);
+    CHECK(sql_run(db,
+                  "PRAGMA synchronous=OFF; CREATE TABLE message(text TEXT);"
+                  "CREATE VIRTUAL TABLE word USING fts5(text)") == 0);
+    CHECK(atexit(index_remove) == 0);
+    CHECK(
+        is_found((struct slice){"\0\0\0\11\4"
+                                "0zoe\4",
+                                10})); /* Our page is read. */
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
+{
+    if (db == NULL) index_make();
+    (void)is_found((struct slice){data, bytes});
+    return 0;
+}
