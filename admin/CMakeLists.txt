@@ -1,5 +1,6 @@
 # admin/: the operators' command. Sees raft/client/client.h and what chatd/ says of chats and tokens.
 add_executable(parley
+  legacy.c
   parley.c)
 target_link_libraries(parley PRIVATE
   parley_chat
@@ -10,6 +11,6 @@ add_library(parley_status STATIC)
 target_link_libraries(parley_status PUBLIC
   parley_raft)
 
-foreach(folder cli certs cluster users data import backup log dev bench)
+foreach(folder cli certs users cluster data import backup log dev bench)
   add_subdirectory(${folder})
 endforeach()

@@ -188,41 +188,46 @@ static int set_minio(void *arg, const char *value, const char **why)
     "more "                                                                                    \
     "often (1)"
 
-static const struct option RUN[] = {
-    {"workload", "W,...", "what clients do (all)", set_workloads},
-    {"faults", "F,...", "what is done to the cluster; none: nothing (all)", set_faults},
+static const struct command_option RUN[] = {
+    {"workload", "W,...", "what clients do (all)", .set = set_workloads},
+    {"faults", "F,...", "what is done to the cluster; none: nothing (all)", .set = set_faults},
     {"schedule", "FILE", "inject the faults that FILE lists, such as a run's schedule.edn",
-     set_schedule},
-    {"nodes", "3|5", "how many logd (3)", set_nodes},
-    {"minutes", "M", "how long faults last, fractions too (1)", set_minutes},
+     .set = set_schedule},
+    {"nodes", "3|5", "how many logd (3)", .set = set_nodes},
+    {"minutes", "M", "how long faults last, fractions too (1)", .set = set_minutes},
     {"seed", "S", "the same seed means the same run, as far as real processes can (a new one)",
-     set_seed},
-    {"out", "DIR", "where history, report and the nodes' logs go (jepsen-SEED)", set_out},
-    {"rate", "R", "messages a second (600)", set_rate},
-    {"floor", "R", "as many must be acknowledged a second, over the whole run", set_floor},
-    {"patience", "N", PATIENCE_HELP, set_patience},
-    {"alerts", "FILE", "run Prometheus with these alerts, and check that outages page", set_alerts},
+     .set = set_seed},
+    {"out", "DIR", "where history, report and the nodes' logs go (jepsen-SEED)", .set = set_out},
+    {"rate", "R", "messages a second (600)", .set = set_rate},
+    {"floor", "R", "as many must be acknowledged a second, over the whole run", .set = set_floor},
+    {"patience", "N", PATIENCE_HELP, .set = set_patience},
+    {"alerts", "FILE", "run Prometheus with these alerts, and check that outages page",
+     .set = set_alerts},
     {"cluster", "HOST:PORT,...", "the nodes of a cluster that runs already; no faults",
-     set_cluster},
-    {"fronts", "HOST:PORT,...", "with --cluster: its front-ends", set_fronts},
-    {"secret", "FILE", "with --cluster: what its tokens are signed with (HS256)", set_secret},
+     .set = set_cluster},
+    {"fronts", "HOST:PORT,...", "with --cluster: its front-ends", .set = set_fronts},
+    {"secret", "FILE", "with --cluster: what its tokens are signed with (HS256)",
+     .set = set_secret},
     {"hurt", "FILE",
      "with --cluster: do what FILE tells; without it no fault is made there. Lines are "
      "NAME: COMMAND => COMMAND THAT UNDOES IT; \"(no majority)\" behind NAME: clients must wait",
-     set_orders},
+     .set = set_orders},
+    {0},
 };
 
-static const struct option YEAR[] = {
+static const struct command_option YEAR[] = {
     {"minutes", "M", "the steps are spread over this time, or follow each other at once (60)",
-     set_minutes},
+     .set = set_minutes},
     {"earlier", "DIR", "begin with the programs of an earlier build in DIR, and upgrade",
-     set_earlier},
+     .set = set_earlier},
     {"minio", "PROGRAM", "start this S3 store, and back up there instead of into a folder",
-     set_minio},
-    {"seed", "S", "of what clients do (a new one)", set_seed},
-    {"out", "DIR", "where history, report and the machines' folders go (jepsen-SEED)", set_out},
-    {"rate", "R", "messages a second (600)", set_rate},
-    {"patience", "N", PATIENCE_HELP, set_patience},
+     .set = set_minio},
+    {"seed", "S", "of what clients do (a new one)", .set = set_seed},
+    {"out", "DIR", "where history, report and the machines' folders go (jepsen-SEED)",
+     .set = set_out},
+    {"rate", "R", "messages a second (600)", .set = set_rate},
+    {"patience", "N", PATIENCE_HELP, .set = set_patience},
+    {0},
 };
 
 /* ---- commands ---- */
@@ -332,33 +337,42 @@ static int command_selftest(struct cli *cli)
     return rv != 0 ? rv : selftest(cli->words[0], cli->run.dir, cli->run.seed);
 }
 
-static const struct option SELFTEST[] = {
-    {"seed", "S", "of the first run (a new one)", set_seed},
-    {"out", "DIR", "where the runs are written (jepsen-SEED)", set_out},
+static const struct command_option SELFTEST[] = {
+    {"seed", "S", "of the first run (a new one)", .set = set_seed},
+    {"out", "DIR", "where the runs are written (jepsen-SEED)", .set = set_out},
+    {0},
 };
 
 static const struct command COMMANDS[] = {
-    {"run", "", 0, 0, command_run, "drive a cluster through faults and judge it", OPTIONS_OF(RUN)},
-    {"year", "", 0, 0, command_year, "do an operator's year to a cluster under load, and judge it",
-     OPTIONS_OF(YEAR)},
-    {"list", "", 0, 0, command_list, "what clients can do, and faults", NULL, 0},
-    {"check", "HISTORY", 1, 1, command_check, "judge a history.edn", NULL, 0},
-    {"selftest", "[MUTANT]", 0, 1, command_selftest, "plant bugs in the cluster: are they found?",
-     OPTIONS_OF(SELFTEST)},
-    {"report", "DIR", 1, 1, command_report, "judge a run again, and write its page", NULL, 0},
+    {"run", .summary = "Drive a cluster through faults and check the history", .shared = RUN,
+     .run = command_run},
+    {"year", .summary = "Run a year of operator tasks on a cluster under load, and check it",
+     .shared = YEAR, .run = command_year},
+    {"list", .summary = "List the workloads and faults", .run = command_list},
+    {"check", "HISTORY", .summary = "Check a history.edn", .run = command_check},
+    {"selftest", "[MUTANT]", .summary = "Plant bugs in the cluster, and check that they are found",
+     .shared = SELFTEST, .run = command_selftest},
+    {"report", "DIR", .summary = "Check a run again, and write its page", .run = command_report},
 };
 
 int main(int argc, char **argv)
 {
-    static const struct commands JEPSEN = {"parley-jepsen", COMMANDS, ARRAY_COUNT(COMMANDS),
-                                           "0 all held, 1 it could not be done, 2 not understood, "
-                                           "11 too little happened, 12 a promise was broken"};
     struct cli cli = {0};
+    struct command_section sections[2] = {{.title = "commands"}};
+    for (size_t i = 0; i < ARRAY_COUNT(COMMANDS); i++)
+        sections[0].commands[i] = &COMMANDS[i];
+    const struct commands jepsen = {.program = "parley-jepsen",
+                                    .sections = sections,
+                                    .exits =
+                                        "0 all held, 1 it could not be done, 2 not understood, 11 "
+                                        "too little happened, 12 a promise was broken",
+                                    .cli = &cli,
+                                    .words = cli.words};
     size_t used = 0;
     for (int i = 0; i < argc && used < sizeof(cli.run.command); i++)
         used += (size_t)snprintf(cli.run.command + used, sizeof(cli.run.command) - used, "%s%s",
                                  i == 0 ? "" : " ", argv[i]);
-    int rv = commands_run(&JEPSEN, argc, argv, cli.words, &cli);
+    int rv = commands_run(&jepsen, argc, argv);
     schedule_free(&cli.schedule);
     return rv;
 }

@@ -2,6 +2,7 @@
 add_library(parley_raft STATIC
   program/cert.c
   program/cert_watch.c
+  program/command_options.c
   program/commands.c
   program/device.c
   program/logging.c

@@ -17,6 +17,7 @@
 #include "admin/backup/rollback.h"
 #include "admin/backup/verified.h"
 #include "admin/cli/audit.h"
+#include "admin/cli/dates.h"
 #include "admin/cli/survey.h"
 #include "admin/cluster/advice.h"
 
@@ -362,9 +363,9 @@ static int backup_make(struct backing *backing)
 
 static void backup_print(const struct backing *backing)
 {
-    char time[FOLDER_TIME_BYTES];
+    char time[DATE_TEXT_BYTES];
     const struct backup *backup = &backing->backup;
-    folder_time(backup->time_ms, time);
+    date_text(backup->time_ms, time);
     if (backing->cli->json)
         printf("{\"backup\":%" PRIu64 ",\"cluster\":\"%016" PRIx64 "\",\"time_ms\":%" PRId64
                ",\"partitions\":%u,\"files\":%u,\"bytes\":%" PRIu64 "}\n",

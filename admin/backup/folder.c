@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "admin/backup/remote.h"
+#include "admin/cli/dates.h"
 #include "log/base/mutant.h"
 
 #define SALVAGE_HINT "restore with --salvage to get what is readable"
@@ -139,7 +140,7 @@ int folder_readable(const struct backup_folder *folder, int64_t until_ms, struct
 
 int folder_backup(const struct cli *cli, const struct backup_folder *folder, struct backup *out)
 {
-    char path[BACKUP_PATH_BYTES], time[FOLDER_TIME_BYTES];
+    char path[BACKUP_PATH_BYTES], time[DATE_TEXT_BYTES];
     uint64_t damaged;
     int rv = folder_readable(folder, cli->until_ms, out, &damaged);
     if (rv != 0) return rv;
@@ -149,7 +150,7 @@ int folder_backup(const struct cli *cli, const struct backup_folder *folder, str
     } else if (damaged != 0 && out->number == 0) {
         return folder_fail_salvage(folder, path, ERR_CORRUPT);
     } else if (damaged != 0) {
-        folder_time(out->time_ms, time);
+        date_text(out->time_ms, time);
         backup_free(out);
         return cli_fail(EXIT_FAILED,
                         "%s: %s; --until '%s' selects the newest readable backup, or " SALVAGE_HINT,
@@ -158,14 +159,6 @@ int folder_backup(const struct cli *cli, const struct backup_folder *folder, str
     if (out->number != 0 || (cli->salvage && cli->until_ms == 0)) return 0;
     return cli_fail(EXIT_FAILED, "%s: no complete backup %s", folder->path,
                     cli->until_ms == 0 ? "is here" : "here is that old");
-}
-
-void folder_time(int64_t time_ms, char out[FOLDER_TIME_BYTES])
-{
-    struct tm parts;
-    time_t seconds = (time_t)(time_ms / 1000);
-    (void)gmtime_r(&seconds, &parts);
-    strftime(out, FOLDER_TIME_BYTES, "%Y-%m-%d %H:%M:%S UTC", &parts);
 }
 
 void folder_progress(const struct cli *cli, struct env *env, struct folder_progress *progress,

@@ -42,9 +42,6 @@ int folder_fail(const struct backup_folder *folder, const char *path, int err);
 int folder_fail_salvage(const struct backup_folder *folder, const char *path, int err);
 /* The message that the folder belongs to this cluster, which is another one. */
 int folder_foreign(const struct backup_folder *folder, uint64_t cluster);
-/* "2026-12-24 18:30:00 UTC". */
-enum { FOLDER_TIME_BYTES = 32 };
-void folder_time(int64_t time_ms, char out[FOLDER_TIME_BYTES]);
 
 /* Told on stderr now and then, so that people see that long work goes on. All zeroes at first. */
 struct folder_progress {

@@ -7,6 +7,7 @@
 #include "admin/backup/chain.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/verified.h"
+#include "admin/cli/dates.h"
 
 /* ---- verify ---- */
 
@@ -42,14 +43,14 @@ static int backup_verify(const struct cli *cli, const struct backup_folder *fold
                          const struct backup *backup, int64_t revocations_ms)
 {
     struct chain_reader reader = {.cli = cli, .folder = folder, .backup = backup};
-    char time[FOLDER_TIME_BYTES], revoked[FOLDER_TIME_BYTES];
+    char time[DATE_TEXT_BYTES], revoked[DATE_TEXT_BYTES];
     unsigned files_count = 0;
     uint64_t bytes = 0;
     int rv = files_verify(&reader, &files_count, &bytes);
     if (rv == 0 && cli->record) rv = verified_record(folder->link, backup);
     if (rv != 0) return rv;
-    folder_time(backup->time_ms, time);
-    folder_time(revocations_ms, revoked);
+    date_text(backup->time_ms, time);
+    date_text(revocations_ms, revoked);
     if (cli->json)
         printf("{\"backup\":%" PRIu64 ",\"cluster\":\"%016" PRIx64 "\",\"time_ms\":%" PRId64
                ",\"partitions\":%u,\"files\":%u,\"bytes\":%" PRIu64 ",\"revocations_ms\":%" PRId64
@@ -83,13 +84,13 @@ static int newest_verify(const struct cli *cli, const struct backup_folder *fold
 /* What it wrote itself; the rest it has from earlier ones. */
 static void list_print(const struct cli *cli, const struct backup *backup, bool first)
 {
-    char time[FOLDER_TIME_BYTES];
+    char time[DATE_TEXT_BYTES];
     uint64_t bytes = 0;
     for (unsigned i = 0; i < backup->parts_count; i++)
         for (unsigned k = 0; k < backup->parts[i].links_count; k++)
             if (backup->parts[i].links[k].number == backup->number)
                 bytes += backup->parts[i].links[k].file_bytes;
-    folder_time(backup->time_ms, time);
+    date_text(backup->time_ms, time);
     if (cli->json)
         printf("%s{\"backup\":%" PRIu64 ",\"time_ms\":%" PRId64 ",\"bytes\":%" PRIu64 "}",
                first ? "" : ",", backup->number, backup->time_ms, bytes);

@@ -509,7 +509,7 @@ static int bucket_find(struct remote *remote, const struct cli *cli, const char 
                         path);
     remote->bucket.path[name_len + 2] = '\0'; /* "/BUCKET/" */
     remote->root_len = strlen(REMOTE_SCHEME) + name_len;
-    return in_bucket_login(&remote->bucket, cli);
+    return in_bucket_login(&remote->bucket, cli->s3_region, cli->s3_login);
 }
 
 int remote_open(const struct cli *cli, struct cli_link *link, const char *path, struct remote **out)

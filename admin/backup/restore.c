@@ -17,6 +17,7 @@
 #include "admin/backup/feeds.h"
 #include "admin/backup/hush.h"
 #include "admin/cli/audit.h"
+#include "admin/cli/dates.h"
 #include "admin/cli/survey.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/bootstrap.h"
@@ -235,11 +236,11 @@ static int revocations_apply(struct restoring *restoring)
 
 static int restore_finish(struct restoring *restoring)
 {
-    char time[FOLDER_TIME_BYTES], how[FOLDER_TIME_BYTES + 64];
+    char time[DATE_TEXT_BYTES], how[DATE_TEXT_BYTES + 64];
     uint8_t cluster[8];
     struct cli_link *link = &restoring->link;
     struct audit *audit;
-    folder_time(restoring->backup.time_ms, time);
+    date_text(restoring->backup.time_ms, time);
     snprintf(how, sizeof(how), "%s%s%s", time,
              restoring->nodes_count > 0 ? ", recovered from surviving nodes"
              : restoring->mixed         ? ", salvaged"
@@ -291,11 +292,11 @@ static void result_json(const struct restoring *restoring)
 
 static void sources_print(const struct restoring *restoring)
 {
-    char source[32], time[FOLDER_TIME_BYTES];
+    char source[32], time[DATE_TEXT_BYTES];
     printf("%-10s %-12s %s\n", "PARTITION", "SOURCE", "COMPLETE UP TO");
     for (unsigned i = 0; i < restoring->backup.parts_count; i++) {
         const char *complete = time;
-        folder_time(restoring->sources[i].complete_ms, time);
+        date_text(restoring->sources[i].complete_ms, time);
         if (restoring->sources[i].complete_ms == 0) complete = "- (the source has no writes)";
         if (restoring->backup.parts[i].links_count == 0) complete = "- (LOST: it starts empty)";
         printf("%-10u %-12s %s\n", i, source_text(restoring, i, source), complete);
@@ -304,10 +305,10 @@ static void sources_print(const struct restoring *restoring)
 
 static void result_print(const struct restoring *restoring)
 {
-    char time[FOLDER_TIME_BYTES], revoked[FOLDER_TIME_BYTES];
+    char time[DATE_TEXT_BYTES], revoked[DATE_TEXT_BYTES];
     const struct redone *redone = &restoring->redone;
-    folder_time(restoring->backup.time_ms, time);
-    folder_time(restoring->revocations.time_ms, revoked);
+    date_text(restoring->backup.time_ms, time);
+    date_text(restoring->revocations.time_ms, revoked);
     if (restoring->mixed) sources_print(restoring);
     printf("cluster %016" PRIx64 " of %" PRIu64 " node%s", client_cluster(restoring->link.client),
            PLURAL(restoring->cli->nodes_count));

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "admin/backup/revocations.h"
+#include "admin/cli/dates.h"
 #include "admin/cli/survey.h"
 
 enum {
@@ -136,7 +137,7 @@ int revocations_update(const struct cli *cli, struct cli_link *link,
 
 int command_backup_revocations(struct cli *cli)
 {
-    char time[FOLDER_TIME_BYTES];
+    char time[DATE_TEXT_BYTES];
     struct cli_link link;
     struct backup_folder folder;
     int64_t time_ms = 0;
@@ -150,7 +151,7 @@ int command_backup_revocations(struct cli *cli)
     if (rv == 0) rv = revocations_update(cli, &link, &folder, REVOCATIONS_TRY, &time_ms);
     folder_close(&folder);
     cli_close(&link);
-    folder_time(time_ms, time);
+    date_text(time_ms, time);
     if (rv == 0 && cli->json)
         printf("{\"revocations_ms\":%" PRId64 "}\n", time_ms);
     else if (rv == 0)

@@ -14,7 +14,7 @@ int crowd_open(struct crowd *crowd, struct cli *cli)
     char why[CERT_WHY_BYTES];
     crowd->cli = cli;
     int rv = cli_find_fronts(cli);
-    if (rv == 0) rv = cli_find_secret(cli, &crowd->secret);
+    if (rv == 0) rv = cli_read_secret(cli->secret, cli->dir, &crowd->secret);
     if (rv == 0 && (cli->https || cli->ca[0] != '\0') &&
         tls_keys_open_web(cli->ca, &crowd->keys, why) != 0)
         rv = cli_fail(EXIT_USAGE, "%s", why);

@@ -2,13 +2,17 @@
 target_sources(parley PRIVATE
   audit.c
   confirm.c
+  dates.c
   installed.c
+  output_table.c
   progress.c
   sync.c
   table.c
   terminal.c)
 target_sources(parley_status PRIVATE
   cli.c
+  link.c
+  output.c
   survey.c)
 
 include(GNUInstallDirs)

@@ -1,41 +1,22 @@
-/* admin/cli/cli.c -- see cli.h. */
+/* admin/cli/cli.c -- the shared options, and finding the cluster that they name; see cli.h. */
 #include "admin/cli/cli.h"
 
-#include <jansson.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "raft/client/restored.h"
-
-enum { READY_MS = 5000, ASK_MS = 60000, SECRET_BYTES_MAX = 8192, DEV_NODES_SEEDS = 3 };
-
-static bool says_json; /* --json was given. */
-
-int cli_fail(int exit_code, const char *format, ...)
-{
-    char text[4096];
-    va_list args;
-    va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
-    va_end(args);
-    commands_fail("parley", says_json, exit_code, text);
-    return exit_code;
-}
+enum { SECRET_BYTES_MAX = 8192, DEV_NODES_SEEDS = 3 };
 
 /* ---- options ---- */
 
-int cli_set_dir(void *arg, const char *value, const char **why)
+int cli_set_dir(void *field, const char *value, const char **why)
 {
-    struct cli *cli = arg;
-    char here[CLI_PATH_BYTES / 2] = "";
+    char *dir = field, here[CLI_PATH_BYTES / 2] = "";
     *why = "this path is too long";
     bool absolute = value[0] == '/';
     if (!absolute && getcwd(here, sizeof(here)) == NULL) return -1;
-    int length = snprintf(cli->dir, sizeof(cli->dir), "%s%s%s", here, absolute ? "" : "/", value);
-    while (length > 1 && length < CLI_PATH_BYTES && cli->dir[length - 1] == '/')
-        cli->dir[--length] = '\0';
+    int length = snprintf(dir, CLI_PATH_BYTES, "%s%s%s", here, absolute ? "" : "/", value);
+    while (length > 1 && length < CLI_PATH_BYTES && dir[length - 1] == '/')
+        dir[--length] = '\0';
     return length < CLI_PATH_BYTES - 64 ? 0 : -1; /* Names of files follow it. */
 }
 
@@ -55,28 +36,59 @@ int cli_set_nodes(void *arg, const char *value, const char **why)
     return option_addresses(value, cli->nodes, NODES_MAX, &cli->nodes_count, why);
 }
 
-int cli_set_json(void *arg, const char *value, const char **why)
+static int set_json(void *arg, const char *value, const char **why)
 {
     (void)value;
     (void)why;
-    ((struct cli *)arg)->json = says_json = true;
+    ((struct cli *)arg)->json = true;
+    output_use_json();
     return 0;
 }
 
-int cli_set_cluster_cert(void *arg, const char *value, const char **why)
+static int set_cert(void *arg, const char *value, const char **why)
 {
     return tls_set_path(((struct cli *)arg)->tls.cert, value, why);
 }
 
-int cli_set_cluster_ca(void *arg, const char *value, const char **why)
+static int set_ca(void *arg, const char *value, const char **why)
 {
     return tls_set_path(((struct cli *)arg)->tls.ca, value, why);
 }
 
-int cli_set_cluster_tls(void *arg, const char *value, const char **why)
+static int set_tls(void *arg, const char *value, const char **why)
 {
     return tls_set_mode(&((struct cli *)arg)->tls.mode, value, why);
 }
+
+const struct command_option CLI_JSON[] = {
+    {"json", NULL, "Print JSON, for scripts", .set = set_json},
+    {0},
+};
+static const struct command_option TLS[] = {
+    {"cluster-cert", "FILE", "Connect to the nodes with the certificate and key in FILE",
+     .set = set_cert},
+    {"cluster-ca", "FILE", "Trust the certificate authorities in FILE", .set = set_ca},
+    {"cluster-tls", "MODE",
+     "Set the TLS mode: off, accept, own or require (default: require with a certificate)",
+     .set = set_tls},
+    {0},
+};
+const struct command_option CLI_NODES[] = {
+    {"nodes", "HOST:PORT,...", "Use the nodes at these client addresses", .set = cli_set_nodes},
+    {"", .kind = OPTION_IS_GROUP, .group = TLS},
+    {"", .kind = OPTION_IS_GROUP, .group = CLI_JSON},
+    {0},
+};
+const struct command_option CLI_CLUSTER[] = {
+    {"dir", "D", "Use the cluster of `parley dev --dir D`", OPTION_DIR(cli, dir)},
+    {"port", "P", "Use the cluster of `parley dev --port P` (default: 7000)", .set = cli_set_port},
+    {"nodes", "HOST:PORT,...",
+     "Use the cluster at these client addresses (default: PARLEY_NODES, or " CLI_FILE ")",
+     .set = cli_set_nodes},
+    {"", .kind = OPTION_IS_GROUP, .group = TLS},
+    {"", .kind = OPTION_IS_GROUP, .group = CLI_JSON},
+    {0},
+};
 
 /* ---- finding the cluster ---- */
 
@@ -151,10 +163,10 @@ static int read_file(struct cli *cli, const char *path)
 {
     static const struct option OPTIONS[] = {
         {"nodes", "HOST:PORT,...", "client addresses of the cluster", cli_set_nodes},
-        CLI_TLS_OPTIONS};
+        TLS_OPTIONS(set_cert, set_ca, set_tls)};
     struct cli said = {0};
     char why[OPTIONS_WHY_BYTES];
-    if (options_file(path, "parley", OPTIONS_OF(OPTIONS), &said, why) != 0)
+    if (options_file(path, "parley", OPTIONS, ARRAY_COUNT(OPTIONS), &said, why) != 0)
         return cli_fail(EXIT_USAGE, "%s", why);
     if (cli->nodes_count == 0) {
         memcpy(cli->nodes, said.nodes, sizeof(said.nodes));
@@ -229,142 +241,21 @@ int cli_find_fronts(struct cli *cli)
     return 0;
 }
 
-int cli_find_secret(struct cli *cli, char **secret)
+int cli_read_secret(const char *path, const char *dir, char **secret)
 {
-    char path[CLI_PATH_BYTES + 16];
-    char text[SECRET_BYTES_MAX];
-    if (cli->secret[0] == '\0' && cli->dir[0] == '\0')
+    char of_dev[CLI_PATH_BYTES + 16], text[SECRET_BYTES_MAX];
+    if (path[0] == '\0' && dir[0] == '\0')
         return cli_fail(EXIT_USAGE, "--secret FILE or --dir D is needed to sign a token");
-    if (cli->secret[0] != '\0')
-        snprintf(path, sizeof(path), "%s", cli->secret);
-    else
-        snprintf(path, sizeof(path), "%s/secret", cli->dir);
+    snprintf(of_dev, sizeof(of_dev), "%s/secret", dir);
+    if (path[0] == '\0') path = of_dev;
     FILE *file = fopen(path, "re");
     if (file == NULL)
         return cli_fail(EXIT_FAILED, "%s: cannot be read%s", path,
-                        cli->secret[0] == '\0' ? "; --secret FILE names another" : "");
+                        path == of_dev ? "; --secret FILE names another" : "");
     size_t got = fread(text, 1, sizeof(text), file);
     fclose(file);
     while (got > 0 && (text[got - 1] == '\n' || text[got - 1] == '\r'))
         got--;
     *secret = mem_string((struct slice){text, got});
     return 0;
-}
-
-/* ---- the loop ---- */
-
-struct wait {
-    struct env_timer timer;
-    struct cli_link *link;
-    const bool *done;
-    struct env_task look;
-    bool late;
-};
-
-static void wait_late(struct env_timer *timer)
-{
-    struct wait *wait = CONTAINER_OF(timer, struct wait, timer);
-    wait->late = true;
-    env_uv_stop(wait->link->uv);
-}
-
-bool cli_run(struct cli_link *link, const bool *done, uint64_t ms)
-{
-    struct wait wait = {.link = link, .done = done};
-    env_timer_init(&wait.timer, wait_late);
-    env_timer_start(link->env, &wait.timer, ms);
-    while (!*done && !wait.late)
-        uv_run(env_uv_loop(link->uv), UV_RUN_ONCE);
-    env_timer_stop(link->env, &wait.timer);
-    return *done;
-}
-
-struct ready {
-    bool done;
-    int err;
-};
-
-static void link_ready(void *arg, int err)
-{
-    struct ready *ready = arg;
-    ready->done = true;
-    ready->err = err;
-}
-
-int cli_no_node(const struct cli *cli, int err)
-{
-    return cli_fail(EXIT_NO_NODE, "no node of a cluster answers at %s:%u%s: %s%s",
-                    cli->nodes[0].host, cli->nodes[0].port,
-                    cli->nodes_count > 1 ? " and the others" : "", err_text(err),
-                    cli->guessed ? "; --nodes, PARLEY_NODES or " CLI_FILE " names another" : "");
-}
-
-static void link_free(struct cli_link *link)
-{
-    env_uv_destroy(link->uv);
-    tls_destroy(link->tls);
-    tls_keys_close(link->keys);
-}
-
-int cli_open(struct cli *cli, struct cli_link *link, bool wait)
-{
-    char why[CERT_WHY_BYTES];
-    struct ready ready = {0};
-    *link = (struct cli_link){0};
-    int rv = cli_find_nodes(cli);
-    if (rv != 0) return rv;
-    if (env_uv_create(NULL, &link->uv) != 0)
-        return cli_fail(EXIT_FAILED, "the system gives no event loop");
-    link->env = env_uv_env(link->uv);
-    if (tls_keys_open(&cli->tls, CERT_NONE, 0, env_wall_ms(link->env), &link->keys, why) != 0) {
-        env_uv_destroy(link->uv);
-        return cli_fail(EXIT_USAGE, "%s", why);
-    }
-    link->tls = tls_create(link->uv, link->keys, NULL);
-    struct client_config config = {cli->nodes, cli->nodes_count};
-    int err = client_create(tls_env(link->tls, link->uv), &config, &link->client);
-    if (err != 0) {
-        link_free(link);
-        return cli_fail(EXIT_FAILED, "client: %s", err_text(err));
-    }
-    client_pin_cluster(link->client, cli->pinned);
-    if (!wait) return 0;
-    client_when_ready(link->client, READY_MS, link_ready, &ready);
-    if (cli_run(link, &ready.done, 2 * READY_MS) && ready.err == 0) return 0;
-    cli_close(link);
-    return cli_no_node(cli, ready.done ? ready.err : ERR_TIMEOUT);
-}
-
-struct asking {
-    struct client_query query;
-    bool done;
-    int err;
-};
-
-static void answered(struct client_query *query, int err)
-{
-    struct asking *asking = CONTAINER_OF(query, struct asking, query);
-    asking->err = err;
-    asking->done = true;
-}
-
-int cli_ask(struct cli_link *link, const struct store_query *query, struct client_query *out)
-{
-    struct asking asking = {.query = {.query = *query, .done = answered}};
-    client_query(link->client, &asking.query);
-    CHECK(cli_run(link, &asking.done, ASK_MS));
-    *out = asking.query;
-    return asking.err;
-}
-
-static void link_closed(void *arg)
-{
-    ((struct cli_link *)arg)->closed = true;
-}
-
-void cli_close(struct cli_link *link)
-{
-    client_destroy(link->client, link_closed, link);
-    (void)cli_run(link, &link->closed, READY_MS);
-    link_free(link);
 }

@@ -5,13 +5,11 @@
 #ifndef ADMIN_CLI_CLI_H_
 #define ADMIN_CLI_CLI_H_
 
+#include "admin/cli/output.h"
 #include "admin/cluster/commands.h"
 #include "log/env/env_uv.h"
 #include "raft/client/client.h"
-#include "raft/program/commands.h"
 #include "raft/tls/tls.h"
-
-enum { EXIT_NO_NODE = 3, EXIT_UNHEALTHY = 10 };
 
 enum {
     CLI_FRONTS_MAX = 16,
@@ -26,18 +24,20 @@ enum {
 };
 
 struct cli {
-    int argc;
-    char **argv;
-    const char *words[COMMAND_WORDS_MAX]; /* What is no option, the command's name left out. */
+    const char *words[COMMAND_WORDS_MAX]; /* The command's arguments; NULL after the last. */
+    const void *options; /* The command's own options: the struct of its COMMAND_OPTIONS. */
 
-    /* Options; each command's table sets those it knows. */
-    char dir[CLI_PATH_BYTES]; /* Absolute; empty: not given. */
+    /* The cluster, as the shared options name it. */
+    char dir[CLI_PATH_BYTES]; /* The folder of `parley dev`. Absolute; empty: not given. */
     uint64_t port;            /* 0: not given. */
     struct env_address nodes[NODES_MAX];
     unsigned nodes_count;
     struct tls_settings tls;
-    bool guessed;    /* Nobody named nodes: they are where `parley dev` puts them. */
-    uint64_t pinned; /* The cluster that a survey chose; cli_open uses no other. 0: any. */
+    bool guessed;          /* Nobody named nodes: they are where `parley dev` puts them. */
+    uint64_t pinned;       /* The cluster that a survey chose; cli_open uses no other. 0: any. */
+    struct cli_link *link; /* Set by cli_connect. */
+
+    /* The options of the commands in admin/legacy.c. */
     struct cluster_options cluster;
     bool json;
     uint64_t nodes_wanted, fronts_wanted, partitions;
@@ -72,35 +72,21 @@ struct cli {
     unsigned fronts_count;
 };
 
-/* Option setters shared by tables (arg is the struct cli). */
-int cli_set_dir(void *cli, const char *value, const char **why);
+/* The tables of shared options, for a command's `shared`. */
+extern const struct command_option CLI_JSON[];    /* Only --json. */
+extern const struct command_option CLI_CLUSTER[]; /* Finds a cluster; includes --json. */
+extern const struct command_option CLI_NODES[];   /* The same without --dir and --port. */
+
+/* Make a path absolute, in a char[CLI_PATH_BYTES]. It stays empty if the option is absent. */
+int cli_set_dir(void *field, const char *value, const char **why);
+#define OPTION_DIR(tag, field) .set = cli_set_dir, OPTION_AT(tag, field, char *)
+/* The setters of --port and --nodes. */
 int cli_set_port(void *cli, const char *value, const char **why);
 int cli_set_nodes(void *cli, const char *value, const char **why);
-int cli_set_json(void *cli, const char *value, const char **why);
-int cli_set_cluster_cert(void *cli, const char *value, const char **why);
-int cli_set_cluster_ca(void *cli, const char *value, const char **why);
-int cli_set_cluster_tls(void *cli, const char *value, const char **why);
-#define CLI_TLS_OPTIONS TLS_OPTIONS(cli_set_cluster_cert, cli_set_cluster_ca, cli_set_cluster_tls)
 
 /* `nodes = HOST:PORT,...` in its section [parley] names the cluster of this machine; cluster-cert,
  * cluster-ca and cluster-tls may stand beside it. */
 #define CLI_FILE "/etc/parley/parley.ini"
-
-#define CLI_CLUSTER_OPTIONS                                                                       \
-    {"dir", "D", "the cluster that `parley dev --dir D` made", cli_set_dir},                      \
-        {"port", "P", "the cluster that `parley dev --port P` made (7000)", cli_set_port},        \
-        {"nodes", "HOST:PORT,...",                                                                \
-         "client addresses of any other cluster (PARLEY_NODES, or " CLI_FILE ")", cli_set_nodes}, \
-        CLI_TLS_OPTIONS,                                                                          \
-    {                                                                                             \
-        "json", NULL, "print JSON, for programs", cli_set_json                                    \
-    }
-
-/* Both values of "%" PRIu64 " chat%s": 1 chat, 2 chats. */
-#define PLURAL(count) (uint64_t)(count), (count) == 1 ? "" : "s"
-
-/* Say why on stderr, in one line; with --json as {"error": "...", "exit": 1}. Returns exit_code. */
-PRINTF_LIKE(2, 3) int cli_fail(int exit_code, const char *format, ...);
 
 /* The message that none of cli's nodes answered, err the reason. Returns EXIT_NO_NODE. */
 int cli_no_node(const struct cli *cli, int err);
@@ -127,8 +113,9 @@ MUST_CHECK int cli_acts(struct cli *cli);
 /* The front-ends' WebSocket addresses: from --dir or --port; and from --dir whether they speak TLS,
  * and by which authority. */
 MUST_CHECK int cli_find_fronts(struct cli *cli);
-/* The secret of dev's tokens, from --secret or --dir; end mark included, caller frees. */
-MUST_CHECK int cli_find_secret(struct cli *cli, char **secret);
+/* Read the secret that signs tokens from the file at path or, if that is empty, from the folder of
+ * `parley dev`. The caller frees it. Returns 0, or an exit code after its message. */
+MUST_CHECK int cli_read_secret(const char *path, const char *dir, char **secret);
 
 /* A loop and a client of the cluster that cli names. */
 struct cli_link {
@@ -139,10 +126,19 @@ struct cli_link {
     struct client *client;
     bool closed;
 };
-/* 0, or an exit code after its message. With wait: until the map is known, or EXIT_NO_NODE. */
+/* Set cli->link, which stays open until the command has returned. Closing it cancels the pending
+ * requests, so none may be left in memory that is gone by then. Returns 0, or an exit code after
+ * its message. */
+MUST_CHECK int cli_connect(struct cli *cli);
+MUST_CHECK int cli_connect_to_change(struct cli *cli); /* Calls cli_acts first. */
+void cli_disconnect(struct cli *cli);                  /* Closes cli->link early, if it is open. */
+
+/* A link that the caller closes. 0, or an exit code after its message. With wait: until the map is
+ * known, or EXIT_NO_NODE. */
 MUST_CHECK int cli_open(struct cli *cli, struct cli_link *link, bool wait);
 /* Run the loop until *done is true, at most ms. False: it took longer. */
 bool cli_run(struct cli_link *link, const bool *done, uint64_t ms);
+void cli_sleep(struct cli_link *link, uint64_t ms); /* Runs the loop for ms. */
 /* Ask, and wait for the answer: its rows are the caller's to free. 0, or an ERR_*. */
 MUST_CHECK int cli_ask(struct cli_link *link, const struct store_query *query,
                        struct client_query *out);

@@ -58,3 +58,9 @@ int cli_acts(struct cli *cli)
     survey_free(&survey);
     return rv;
 }
+
+int cli_connect_to_change(struct cli *cli)
+{
+    int rv = cli_acts(cli);
+    return rv == 0 ? cli_connect(cli) : rv;
+}

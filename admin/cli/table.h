@@ -5,9 +5,7 @@
 #ifndef ADMIN_CLI_TABLE_H_
 #define ADMIN_CLI_TABLE_H_
 
-#include "log/base/codec.h"
-
-enum { TABLE_COLUMNS_MAX = 8 };
+#include "admin/cli/output.h"
 
 /* All zeroes but for columns: how many a row has. */
 struct table {

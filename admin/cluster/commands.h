@@ -1,5 +1,5 @@
 /* admin/cluster/commands.h -- the commands that look at a cluster's nodes and change them, and
- * their own options. admin/cluster/rows.h has their rows. */
+ * their own options. admin/legacy.c has their rows. */
 #ifndef ADMIN_CLUSTER_COMMANDS_H_
 #define ADMIN_CLUSTER_COMMANDS_H_
 

@@ -2,7 +2,6 @@
  *
  * Asks the cluster again and again for what raft/client/client.h's client_replace can do next,
  * until the node votes in every partition. Whoever runs it again goes on where it was. */
-#include <stdio.h>
 
 #include "admin/cli/audit.h"
 #include "admin/cluster/advice.h"
@@ -13,6 +12,21 @@ enum {
     REFUSED_MS = 30000,    /* What may pass is waited for this long. */
     STUCK_MS = 10 * 60000, /* A partition takes this long at most: 35 GB at full speed. */
     WORDS_BYTES = 256,
+};
+
+struct replace_options {
+    struct env_address at; /* Port 0: not given. */
+};
+
+static int set_at(void *field, const char *value, const char **why)
+{
+    return option_address(value, field, why);
+}
+
+static const struct command_option OPTIONS[] = {
+    {"at", "HOST:PORT", "Look for the new logd at this client address (default: the old one's)",
+     OPTION_CUSTOM(replace_options, at, set_at)},
+    {0},
 };
 
 struct replacing {
@@ -38,78 +52,75 @@ static int refused(const struct replacing *r)
     return cli_fail(code, "node %u: %s", (unsigned)r->request.node, r->why);
 }
 
-static void tell(const struct cli *cli, const struct client_replace *now)
+/* Repeat the request until the node votes everywhere, or makes no more progress. */
+static int replace(struct cli_link *link, struct replacing *r)
 {
-    if (cli->json) return;
-    printf("node %u, incarnation %u: votes in %u of %u partitions\n", (unsigned)now->node,
-           (unsigned)now->incarnation, now->voting_count, now->partitions_count);
-    fflush(stdout);
-}
-
-/* What keeps it, once. */
-static void tell_why(const struct cli *cli, const struct replacing *r, char told[WORDS_BYTES])
-{
-    if (r->err == 0 || cli->json || strcmp(r->why, told) == 0) return;
-    printf("node %u: waiting: %s\n", (unsigned)r->request.node, r->why);
-    fflush(stdout);
-    snprintf(told, WORDS_BYTES, "%s", r->why);
-}
-
-/* Until it is done, or does not go on. */
-static int replace(const struct cli *cli, struct cli_link *link, struct replacing *r)
-{
-    const bool never = false;
+    const struct client_replace *now = &r->request;
     uint64_t moved_ms = env_now_ms(link->env);
-    unsigned voting_count = UINT32_MAX;
-    char told[WORDS_BYTES] = "";
-    for (;;) {
+    unsigned node = now->node, voting_count = UINT32_MAX;
+    char printed[WORDS_BYTES] = ""; /* Each reason for waiting is printed once. */
+    for (;; cli_sleep(link, LOOK_MS)) {
         r->done = false;
         client_replace(link->client, &r->request);
         CHECK(cli_run(link, &r->done, 10 * STEP_MS));
         uint64_t now_ms = env_now_ms(link->env);
         if (r->err == ERR_NOT_FOUND || r->err == ERR_EXISTS || r->err == ERR_VERSION)
             return refused(r);
-        tell_why(cli, r, told);
-        if (r->err != 0 && now_ms - moved_ms > REFUSED_MS) return refused(r);
-        if (r->err == 0 && r->request.voting_count != voting_count) {
-            voting_count = r->request.voting_count;
+        if (r->err != 0 && strcmp(r->why, printed) != 0) {
+            output_text("node %u: waiting: %s\n", node, r->why);
+            memcpy(printed, r->why, WORDS_BYTES);
+        } else if (r->err == 0 && now->voting_count != voting_count) {
+            voting_count = now->voting_count;
             moved_ms = now_ms;
-            tell(cli, &r->request);
+            output_text("node %u, incarnation %u: votes in %u of %u partitions\n", node,
+                        (unsigned)now->incarnation, voting_count, now->partitions_count);
         }
-        if (r->err == 0 && voting_count == r->request.partitions_count) return EXIT_FINE;
+        fflush(stdout);
+        if (r->err != 0 && now_ms - moved_ms > REFUSED_MS) return refused(r);
+        if (r->err == 0 && voting_count == now->partitions_count) return EXIT_FINE;
         if (now_ms - moved_ms > STUCK_MS)
             return cli_fail(EXIT_UNHEALTHY,
                             "node %u gets no further: see `parley status`, then run this again",
-                            (unsigned)r->request.node);
-        (void)cli_run(link, &never, LOOK_MS);
+                            node);
     }
 }
 
-int command_replace(struct cli *cli)
+static int run(struct cli *cli)
 {
-    struct cli_link link;
-    struct replacing r = {0};
+    const struct replace_options *options = cli->options;
     struct audit *audit;
     uint64_t node;
     char on[16];
     const char *allowed;
     if (option_number(cli->words[0], 1, UINT8_MAX, &node, &allowed) != 0)
         return cli_fail(EXIT_USAGE, "%s is no node: a number from 1 to 255", cli->words[0]);
-    int rv = cli_acts(cli);
-    if (rv == 0) rv = cli_open(cli, &link, true);
-    if (rv != 0) return rv;
     snprintf(on, sizeof(on), "node %u", (unsigned)node);
-    r.request = (struct client_replace){
-        .node = (uint8_t)node, .at = cli->cluster.at, .deadline_ms = STEP_MS, .done = replace_done};
-    rv = advice_await_majority(cli, &link);
-    if (rv == 0) rv = record_begin(cli, &link, "cluster.replace", on, "", &audit);
-    if (rv == 0) {
-        rv = replace(cli, &link, &r);
-        record_end(&link, audit, rv == EXIT_FINE ? 0 : r.err == 0 ? ERR_TIMEOUT : r.err);
-    }
-    cli_close(&link);
-    if (rv == EXIT_FINE && cli->json)
-        printf("{\"node\":%u,\"incarnation\":%u,\"partitions\":%u}\n", (unsigned)r.request.node,
-               (unsigned)r.request.incarnation, r.request.partitions_count);
+    int rv = cli_connect_to_change(cli);
+    if (rv == 0) rv = advice_await_majority(cli, cli->link);
+    if (rv == 0) rv = record_begin(cli, cli->link, "cluster.replace", on, "", &audit);
+    if (rv != 0) return rv;
+    struct replacing r = {.request = {.node = (uint8_t)node,
+                                      .at = options->at,
+                                      .deadline_ms = STEP_MS,
+                                      .done = replace_done}};
+    rv = replace(cli->link, &r);
+    record_end(cli->link, audit, rv == EXIT_FINE ? 0 : r.err == 0 ? ERR_TIMEOUT : r.err);
+    if (rv == EXIT_FINE)
+        output_json(json_pack("{s:i, s:i, s:i}", "node", r.request.node, "incarnation",
+                              r.request.incarnation, "partitions", r.request.partitions_count));
     return rv;
 }
+
+const struct command COMMAND_CLUSTER_REPLACE = {
+    .name = "cluster replace",
+    .arguments = "NODE",
+    .summary = "Bring back a node that lost its disk",
+    .details =
+        "Start logd with the same node number on an empty folder first. The command waits until "
+        "the node has copied its data and votes in every partition. If it is interrupted, run it "
+        "again.",
+    .example = "parley cluster replace 2",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(replace_options, OPTIONS),
+    .run = run,
+};

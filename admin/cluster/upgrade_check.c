@@ -3,7 +3,6 @@
  * A cluster is healthy as soon as a restarted node answers. This asks for more: that node is
  * connected, has caught up, and leads its partitions again, so that the next one finds a majority
  * without it and a node to hand its leaderships to. One look; the caller repeats it. */
-#include <stdio.h>
 
 #include "admin/cluster/change.h"
 #include "admin/cluster/status.h"
@@ -74,7 +73,7 @@ static bool must_wait(const struct survey *survey, char why[STATUS_WHY_BYTES])
     return change_moves(survey, why);
 }
 
-int command_upgrade_check(struct cli *cli)
+static int run(struct cli *cli)
 {
     struct survey survey;
     char why[STATUS_WHY_BYTES];
@@ -85,6 +84,16 @@ int command_upgrade_check(struct cli *cli)
     if (waits) return cli_fail(EXIT_UNHEALTHY, "not yet: %s", why);
     if (cli->nodes_count < 3)
         return cli_fail(EXIT_FAILED, "no node can be spared: people wait while one is stopped");
-    puts(cli->json ? "{\"ready\":true}" : "any one node may be stopped now");
-    return EXIT_FINE;
+    return output_result(json_pack("{s:b}", "ready", true), "any one node may be stopped now\n");
 }
+
+const struct command COMMAND_UPGRADE_CHECK = {
+    .name = "upgrade-check",
+    .summary = "Check whether the next node can be stopped safely",
+    .details =
+        "Use it between the nodes of a rolling upgrade. It succeeds when every node is connected, "
+        "has caught up and leads its partitions again, and exits with 10 until then.",
+    .example = "until parley upgrade-check; do sleep 1; done",
+    .shared = CLI_CLUSTER,
+    .run = run,
+};

@@ -25,7 +25,7 @@ int command_token(struct cli *cli)
     const char *why;
     if (cli->dir[0] == '\0' && cli->secret[0] == '\0' && cli_set_dir(cli, here, &why) != 0)
         return cli_fail(EXIT_USAGE, "%s", why);
-    int rv = cli_find_secret(cli, &secret);
+    int rv = cli_read_secret(cli->secret, cli->dir, &secret);
     if (rv != 0) return rv;
     struct env_uv *uv;
     if (env_uv_create(NULL, &uv) != 0) {

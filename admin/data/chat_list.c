@@ -6,7 +6,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "admin/backup/folder.h"
+#include "admin/cli/dates.h"
 #include "admin/cli/progress.h"
 #include "admin/cli/sync.h"
 #include "admin/cli/table.h"
@@ -45,9 +45,9 @@ static bool title_wanted(const struct chat_list *list)
 static void row_put(struct chat_list *list, const struct stream_head *head)
 {
     static const char *const HEADS[] = {"chat", "events", "last one", "title"};
-    char events[24], time[FOLDER_TIME_BYTES], *title = mem_string(buf_bytes(&list->title));
+    char events[24], time[DATE_TEXT_BYTES], *title = mem_string(buf_bytes(&list->title));
     snprintf(events, sizeof(events), "%" PRIu64, head->last + 1 - head->first);
-    folder_time(head->time_ms, time);
+    date_text(head->time_ms, time);
     const char *const cells[] = {list->last, events, time, title};
     list->table.columns = ARRAY_COUNT(cells);
     for (size_t i = 0; i < ARRAY_COUNT(cells) && list->count == 0; i++)

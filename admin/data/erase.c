@@ -4,8 +4,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "admin/backup/folder.h"
 #include "admin/cli/audit.h"
+#include "admin/cli/dates.h"
 #include "admin/cli/sync.h"
 #include "admin/data/forget.h"
 #include "admin/users/people.h"
@@ -215,9 +215,9 @@ int erase_all(struct erasure *erasure)
 static void tell(const struct cli *cli, const struct erasure *erasure,
                  const struct person_view *person)
 {
-    char until[FOLDER_TIME_BYTES], *who = person_text(person);
+    char until[DATE_TEXT_BYTES], *who = person_text(person);
     int64_t until_ms = env_wall_ms(erasure->link->env) + GONE_MS;
-    folder_time(until_ms, until);
+    date_text(until_ms, until);
     if (cli->json)
         printf("{\"user\":\"%s\",\"messages\":%" PRIu64 ",\"reactions\":%" PRIu64
                ",\"files\":%" PRIu64 ",\"until\":%" PRId64 "}\n",

@@ -3,17 +3,17 @@
 
 #include <inttypes.h>
 
-#include "admin/backup/folder.h"
 #include "admin/cli/audit.h"
+#include "admin/cli/dates.h"
 #include "admin/cli/sync.h"
 #include "admin/data/page.h"
 
 static void range_tell(struct export *export)
 {
     const struct cli *cli = export->cli;
-    char since[FOLDER_TIME_BYTES] = "the beginning", until[FOLDER_TIME_BYTES];
-    if (cli->since_ms != 0) folder_time(cli->since_ms, since);
-    folder_time(cli->until_ms != 0 ? cli->until_ms : env_wall_ms(export->link->env), until);
+    char since[DATE_TEXT_BYTES] = "the beginning", until[DATE_TEXT_BYTES];
+    if (cli->since_ms != 0) date_text(cli->since_ms, since);
+    date_text(cli->until_ms != 0 ? cli->until_ms : env_wall_ms(export->link->env), until);
     snprintf(export->range, sizeof(export->range), "from %s until %s", since, until);
 }
 

@@ -14,11 +14,11 @@ enum {
     TRIES_MAX = 3,
 };
 
-int in_bucket_login(struct bucket *bucket, const struct cli *cli)
+int in_bucket_login(struct bucket *bucket, const char *region, const char *login)
 {
     char text[1024];
-    if (cli->s3_region[0] != '\0') bucket->region = mem_string(slice_str(cli->s3_region));
-    FILE *file = fopen(cli->s3_login, "re");
+    if (region[0] != '\0') bucket->region = mem_string(slice_str(region));
+    FILE *file = fopen(login, "re");
     size_t bytes = file == NULL ? 0 : fread(text, 1, sizeof(text), file);
     if (file != NULL) fclose(file);
     if (bucket_set_login(bucket, (struct slice){text, bytes}) == 0) return 0;
@@ -33,7 +33,7 @@ int in_bucket_open(struct in_bucket *in, const struct cli *cli, struct cli_link 
     if (bucket_set_url(&in->bucket, cli->s3) != 0)
         return cli_fail(EXIT_USAGE, "--s3: a bucket is https://HOST/BUCKET or https://BUCKET.HOST");
     in->outgoing = outgoing_create(link->env);
-    return in_bucket_login(&in->bucket, cli);
+    return in_bucket_login(&in->bucket, cli->s3_region, cli->s3_login);
 }
 
 void in_bucket_close(struct in_bucket *in)

@@ -20,8 +20,8 @@ struct in_bucket {
  * cases, before the link. */
 MUST_CHECK int in_bucket_open(struct in_bucket *in, const struct cli *cli, struct cli_link *link);
 void in_bucket_close(struct in_bucket *in);
-/* Give a bucket cli's --s3-region and --s3-login. 0, or an exit code after its message. */
-MUST_CHECK int in_bucket_login(struct bucket *bucket, const struct cli *cli);
+/* Apply --s3-region and --s3-login. 0, or an exit code after its message. */
+MUST_CHECK int in_bucket_login(struct bucket *bucket, const char *region, const char *login);
 
 /* Some of the file's bytes from `from` on, in place of what out holds. */
 MUST_CHECK int in_bucket_read(struct in_bucket *in, const struct file *file, uint64_t from,

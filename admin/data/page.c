@@ -6,7 +6,7 @@
 #include <jansson.h>
 #include <stdio.h>
 
-#include "admin/backup/folder.h"
+#include "admin/cli/dates.h"
 
 static const char HEAD[] =
     "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"
@@ -166,7 +166,7 @@ static void put_said(struct buf *out, const struct record_view *record, const js
 
 void page_event(struct names *names, const struct page_event *event, struct buf *out)
 {
-    char html[160], time[FOLDER_TIME_BYTES];
+    char html[160], time[DATE_TEXT_BYTES];
     const struct record_view *record = event->record;
     struct slice text = event_body(record);
     if (record->kind == EVENT_TOLD) return;
@@ -176,7 +176,7 @@ void page_event(struct names *names, const struct page_event *event, struct buf 
     put_name(out, names_of(names, event_user(record)));
     put(out, "</b>");
     put_deed(out, names, event, body);
-    folder_time(event->time_ms, time);
+    date_text(event->time_ms, time);
     snprintf(html, sizeof(html), " <small>%s, #%llu</small></p>\n", time,
              (unsigned long long)record->seq);
     put(out, html);

@@ -808,7 +808,7 @@ int command_dev(struct cli *cli)
 {
     struct dev dev = {.cli = cli};
     const char *why;
-    if (cli->dir[0] == '\0' && cli_set_dir(cli, "data", &why) != 0)
+    if (cli->dir[0] == '\0' && cli_set_dir(cli->dir, "data", &why) != 0)
         return cli_fail(EXIT_USAGE, "this folder's path is too long");
     if (strpbrk(cli->host, ",: ") != NULL)
         return cli_fail(EXIT_USAGE, "--host %s: one name or IPv4 address of this machine",

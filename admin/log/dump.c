@@ -287,7 +287,7 @@ int command_log_dump(struct cli *cli)
     const char *why;
     if (dump.only.len > STREAM_NAME_BYTES_MAX)
         return cli_fail(EXIT_USAGE, "a stream's name has %d bytes at most", STREAM_NAME_BYTES_MAX);
-    if (cli_set_dir(&named, cli->words[0], &why) != 0)
+    if (cli_set_dir(named.dir, cli->words[0], &why) != 0)
         return cli_fail(EXIT_USAGE, "%s: %s", cli->words[0], why);
     if (env_uv_create(NULL, &uv) != 0)
         return cli_fail(EXIT_FAILED, "the system gives no event loop");

@@ -5,6 +5,7 @@
 
 #include "admin/backup/folder.h"
 #include "admin/cli/cli.h"
+#include "admin/cli/dates.h"
 #include "raft/node/offline.h"
 
 enum { WHY_BYTES = 1600 };
@@ -17,8 +18,8 @@ struct sum {
 
 static void part_print(const struct cli *cli, unsigned part, const struct store_look *look)
 {
-    char time[FOLDER_TIME_BYTES] = "never";
-    if (look->time_ms > 0) folder_time(look->time_ms, time);
+    char time[DATE_TEXT_BYTES] = "never";
+    if (look->time_ms > 0) date_text(look->time_ms, time);
     if (cli->json)
         printf("%s{\"part\":%u,\"index\":%" PRIu64 ",\"time_ms\":%" PRId64
                ",\"runs\":%u,\"bytes\":%" PRIu64 "}",
@@ -97,7 +98,7 @@ static int look(const struct cli *cli, bool verify)
     struct cli named = {0};
     struct env_uv *uv;
     const char *why;
-    if (cli_set_dir(&named, cli->words[0], &why) != 0)
+    if (cli_set_dir(named.dir, cli->words[0], &why) != 0)
         return cli_fail(EXIT_USAGE, "%s: %s", cli->words[0], why);
     if (env_uv_create(NULL, &uv) != 0)
         return cli_fail(EXIT_FAILED, "the system gives no event loop");

@@ -8,17 +8,13 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
-#include <inttypes.h>
-#include <jansson.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "admin/cli/progress.h"
-#include "admin/cli/table.h"
-#include "admin/cli/terminal.h"
+#include "admin/cli/cli.h"
 #include "chatd/db/directory.h"
 #include "chatd/proto/out.h"
 #include "chatd/search/remains.h"
@@ -42,13 +38,11 @@ struct text {
 };
 
 struct search {
-    const struct cli *cli;
     struct env *env;
     struct text texts[TEXTS_MAX];
     unsigned texts_count;
-    struct buf lower, json;
-    struct table table;
-    struct progress progress;
+    struct buf lower;
+    struct output_table table;
     uint64_t files_count, bytes, found_count, failed_count;
     unsigned folders_count; /* Of nodes and of indexes. */
 };
@@ -97,26 +91,13 @@ static const uint8_t *text_find(const struct text *text, const struct buf *lower
 static void found_tell(struct search *search, const char *path, const char *text, uint64_t count,
                        const char *where)
 {
-    static const char *const HEADS[] = {"text", "file", "times", "first in"};
-    char times[24];
     if (count == 0) return;
-    snprintf(times, sizeof(times), "%" PRIu64, count);
-    const char *const cells[] = {text, path, times, where};
-    search->table.columns = ARRAY_COUNT(cells);
-    if (search->cli->json) {
-        out_object(&search->json);
-        out_key_string(&search->json, "text", slice_str(text));
-        out_key_string(&search->json, "file", slice_str(path));
-        out_key_uint(&search->json, "times", count);
-        out_key_string(&search->json, "in", slice_str(where));
-        out_object_end(&search->json);
-    } else {
-        for (size_t i = 0; i < ARRAY_COUNT(cells) && search->found_count == 0; i++)
-            table_put(&search->table, HEADS[i]);
-        for (size_t i = 0; i < ARRAY_COUNT(cells); i++)
-            table_put(&search->table, cells[i]);
-    }
-    search->found_count++;
+    if (search->found_count++ == 0) output_row(&search->table, NULL, "text\tfile\ttimes\tfirst in");
+    output_row(
+        &search->table,
+        json_pack("{s:s, s:o, s:o, s:o}", "text", text, "file", json_of_text(slice_str(path)),
+                  "times", json_of_uint(count), "in", json_of_text(slice_str(where))),
+        "%s\t%s\t%" PRIu64 "\t%s", text, path, count, where);
 }
 
 static void failed_tell(struct search *search, const char *path, const char *why)
@@ -171,7 +152,7 @@ static void file_search(struct search *search, const char *path, size_t bytes)
 {
     search->files_count++;
     search->bytes += bytes;
-    progress_tell(&search->progress, "searching: %.0f MB so far", (double)search->bytes / 1e6);
+    output_progress("searching: %.0f MB so far", (double)search->bytes / 1e6);
     if (bytes == 0) return;
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     void *data = fd < 0 ? MAP_FAILED : mmap(NULL, bytes, PROT_READ, MAP_PRIVATE, fd, 0);
@@ -244,30 +225,24 @@ static void tree_search(struct search *search, const char *dir)
 
 /* ---- the command ---- */
 
-static int end_tell(struct search *search)
+static int print_result(struct search *search, const char *dir)
 {
-    const struct cli *cli = search->cli;
     if (search->failed_count == 0 && search->folders_count == 0)
-        failed_tell(search, cli->words[0], "no folder of a node or of a search index is there");
+        failed_tell(search, dir, "no folder of a node or of a search index is there");
     bool clean = search->found_count == 0 && search->failed_count == 0;
-    out_array_end(&search->json);
-    if (cli->json) {
-        printf("{\"clean\":%s,\"files\":%" PRIu64 ",\"bytes\":%" PRIu64 ",\"found\":",
-               clean ? "true" : "false", search->files_count, search->bytes);
-        terminal_json_text(buf_bytes(&search->json));
-        puts("}");
-    } else if (clean) {
-        printf("nothing is found in %" PRIu64 " file%s, %.1f MB\n", PLURAL(search->files_count),
-               (double)search->bytes / 1e6);
-    } else if (search->found_count > 0) {
-        table_print(&search->table);
-    }
-    return clean ? EXIT_FINE : EXIT_FAILED;
+    json_t *found = output_table_finish(&search->table);
+    output_json(json_pack("{s:b, s:o, s:o, s:o}", "clean", clean, "files",
+                          json_of_uint(search->files_count), "bytes", json_of_uint(search->bytes),
+                          "found", found));
+    if (!clean) return EXIT_FAILED;
+    output_text("nothing is found in %" PRIu64 " file%s, %.1f MB\n", PLURAL(search->files_count),
+                (double)search->bytes / 1e6);
+    return EXIT_FINE;
 }
 
-int command_log_search(struct cli *cli)
+static int run(struct cli *cli)
 {
-    struct search search = {.cli = cli, .progress.quiet = cli->json};
+    struct search search = {0};
     const char *const *given = cli->words + 1;
     struct env_uv *uv;
     for (; search.texts_count < TEXTS_MAX && given[search.texts_count] != NULL;
@@ -283,13 +258,24 @@ int command_log_search(struct cli *cli)
     search.env = env_uv_env(uv);
     for (unsigned i = 0; i < search.texts_count; i++)
         text_init(&search.texts[i], given[i]);
-    out_array(&search.json);
     tree_search(&search, cli->words[0]);
-    int rv = end_tell(&search);
+    int rv = print_result(&search, cli->words[0]);
     for (unsigned i = 0; i < search.texts_count * FORMS; i++)
         buf_free(&search.texts[i / FORMS].forms[i % FORMS]);
     buf_free(&search.lower);
-    buf_free(&search.json);
     env_uv_destroy(uv);
     return rv;
 }
+
+const struct command COMMAND_LOG_SEARCH = {
+    .name = "log search",
+    .arguments = "DIR TEXT ...",
+    .summary = "Search the files of stopped nodes and search indexes for texts",
+    .details =
+        "Use it to confirm that erased messages have left the disks. It ignores the case of ASCII "
+        "letters, and also looks inside compressed data. It exits with 1 if a text is found or a "
+        "file cannot be searched.",
+    .example = "parley log search /var/lib/parley 'my old address'",
+    .shared = CLI_JSON,
+    .run = run,
+};

@@ -9,6 +9,8 @@
 
 #include "log/base/escape.h"
 
+enum { HELP_COLUMNS = 80 };
+
 /* A program and what it was asked. */
 struct asked {
     const struct commands *commands;
@@ -67,31 +69,48 @@ PRINTF_LIKE(2, 3) static int refuse(const struct asked *asked, const char *forma
     return EXIT_USAGE;
 }
 
-/* Whether the command's first word is this one. */
-static bool begins(const struct command *command, const char *word)
+/* Whether the command's name has several words, and begins with this one. */
+static bool in_group(const struct command *command, const char *group)
 {
-    size_t bytes = strlen(word);
-    return strncmp(command->words, word, bytes) == 0 && command->words[bytes] == ' ';
+    size_t bytes = strlen(group);
+    return strncmp(command->name, group, bytes) == 0 && command->name[bytes] == ' ';
+}
+
+/* The program's nth command, or NULL after the last one. */
+static const struct command *command_at(const struct commands *commands, size_t n)
+{
+    for (const struct command_section *at = commands->sections; at->title != NULL; at++)
+        for (size_t i = 0; at->commands[i] != NULL; i++)
+            if (n-- == 0) return at->commands[i];
+    return NULL;
 }
 
 static bool is_group(const struct commands *commands, const char *word)
 {
-    for (size_t i = 0; i < commands->count; i++)
-        if (begins(&commands->table[i], word)) return true;
+    const struct command *command;
+    for (size_t i = 0; (command = command_at(commands, i)) != NULL; i++)
+        if (in_group(command, word)) return true;
     return false;
 }
 
-/* All commands, or those of a group: "cluster" has init, move ... */
+static const char *arguments_of(const struct command *command)
+{
+    return command->arguments == NULL ? "" : command->arguments;
+}
+
+/* List all commands under their headings, or those of one group, such as "cluster". */
 static void commands_list(const struct commands *commands, const char *group, FILE *out)
 {
-    for (size_t i = 0; i < commands->count; i++) {
-        const struct command *command = &commands->table[i];
-        char left[64];
-        if (group != NULL && !begins(command, group)) continue;
-        snprintf(left, sizeof(left), "%s %s", command->words, command->takes);
-        fprintf(out, "  %-24s  %s\n", left, command->help);
+    for (const struct command_section *at = commands->sections; at->title != NULL; at++) {
+        if (group == NULL) fprintf(out, "\n%s:\n", at->title);
+        for (const struct command *const *command = at->commands; *command != NULL; command++) {
+            char left[64];
+            if (group != NULL && !in_group(*command, group)) continue;
+            snprintf(left, sizeof(left), "%s %s", (*command)->name, arguments_of(*command));
+            fprintf(out, "  %-26s  %s\n", left, (*command)->summary);
+        }
     }
-    if (group == NULL) fprintf(out, "  %-24s  %s\n", "version", "print the version");
+    if (group == NULL) fprintf(out, "\n  %-26s  %s\n", "version", "Print the version");
 }
 
 static void usage(const struct commands *commands, const char *group, FILE *out)
@@ -99,13 +118,13 @@ static void usage(const struct commands *commands, const char *group, FILE *out)
     fprintf(out, "usage: %s COMMAND [options]; %s COMMAND --help\n", commands->program,
             commands->program);
     commands_list(commands, group, out);
-    fprintf(out, "exit codes: %s\n", commands->exits);
+    fprintf(out, "\nexit codes: %s\n", commands->exits);
 }
 
 /* How many of argv's words name this command; 0: they do not. */
 static int command_match(const struct command *command, int argc, char **argv)
 {
-    const char *words = command->words;
+    const char *words = command->name;
     int used = 0;
     while (*words != '\0') {
         size_t bytes = strcspn(words, " ");
@@ -123,17 +142,41 @@ static bool asks_help(const char *word)
     return strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0;
 }
 
+/* Print text in lines of at most width characters, broken at spaces and at its own line ends. */
+static void print_wrapped(const char *indent, const char *text, size_t width)
+{
+    while (*text != '\0') {
+        size_t bytes = strcspn(text, "\n");
+        const char *space = bytes > width ? memrchr(text, ' ', width + 1) : NULL;
+        if (space != NULL) bytes = (size_t)(space - text);
+        printf("%s%.*s\n", indent, (int)bytes, text);
+        text += bytes + (text[bytes] != '\0');
+    }
+}
+
+/* admin/package/manual and admin/package/completion parse this layout. */
 static int command_usage(const struct commands *commands, const struct command *command)
 {
-    printf("usage: %s %s%s%s%s -- %s\n", commands->program, command->words,
-           command->takes[0] == '\0' ? "" : " ", command->takes,
-           command->options_count == 0 ? "" : " [options]", command->help);
-    options_usage(command->options, command->options_count);
-    if (is_group(commands, command->words)) {
-        printf("see also:\n");
-        commands_list(commands, command->words, stdout);
+    bool has_options = command->options != NULL || command->shared != NULL;
+    printf("usage: %s %s%s%s%s\n\n%s.\n", commands->program, command->name,
+           command->arguments == NULL ? "" : " ", arguments_of(command),
+           has_options ? " [options]" : "", command->summary);
+    if (command->details != NULL) {
+        putchar('\n');
+        print_wrapped("", command->details, HELP_COLUMNS);
     }
-    printf("exit codes: %s\n", commands->exits);
+    if (has_options) printf("\noptions:\n");
+    command_options_print(command->options);
+    command_options_print(command->shared);
+    if (command->example != NULL) {
+        printf("\nexample:\n");
+        print_wrapped("    ", command->example, SIZE_MAX);
+    }
+    if (is_group(commands, command->name)) {
+        printf("\nsee also:\n");
+        commands_list(commands, command->name, stdout);
+    }
+    printf("\nexit codes: %s\n", commands->exits);
     return EXIT_FINE;
 }
 
@@ -145,40 +188,71 @@ static bool is_option(const char *word)
            (behind_name == '=' || behind_name == '\0');
 }
 
-/* Sort what follows the command's name into words and options. */
-static int command_run(const struct asked *asked, const struct command *command, int used,
-                       const char *words[], struct cli *cli)
+/* "DIR [STREAM]" takes 1 to 2 arguments, and "NODE ..." 1 or more. */
+static void arguments_count(const struct command *command, unsigned *min, unsigned *max)
 {
+    *min = *max = 0;
+    for (const char *at = arguments_of(command); *at != '\0'; at += strspn(at, " ")) {
+        *min += *at != '[' && *at != '.';
+        *max += 1;
+        if (*at == '.')
+            *max = command->arguments_max == 0 ? COMMAND_WORDS_MAX : command->arguments_max;
+        at += strcspn(at, " ");
+    }
+}
+
+/* Store the option at argv[*at], and advance *at if the next word is its value. */
+static int option_read(const struct asked *asked, const struct command *command, void *options,
+                       int *at, char why[OPTIONS_WHY_BYTES])
+{
+    void *field;
+    const char *flag = asked->argv[*at], *equals = strchr(flag, '=');
+    const char *value = equals == NULL ? NULL : equals + 1;
+    const struct command_option *option =
+        command_options_find(command->options, options, flag, &field);
+    if (option == NULL)
+        option = command_options_find(command->shared, asked->commands->cli, flag, &field);
+    if (option == NULL || (option->value == NULL && value != NULL)) {
+        snprintf(why, OPTIONS_WHY_BYTES, "%.80s is no option (see --help)", flag);
+        return -1;
+    }
+    if (option->value != NULL && value == NULL) {
+        snprintf(why, OPTIONS_WHY_BYTES, "--%s needs %s", option->name, option->value);
+        if (*at + 1 == asked->argc) return -1;
+        value = asked->argv[++*at];
+    }
+    return command_option_set(option, field, value, why);
+}
+
+/* Sort what follows the command's name into arguments and options, then run the command. */
+static int command_run(const struct asked *asked, const struct command *command, int used,
+                       void *options)
+{
+    const struct commands *commands = asked->commands;
     char why[OPTIONS_WHY_BYTES], **argv = asked->argv;
-    unsigned words_count = 0;
+    unsigned count = 0, min, max;
     bool options_ended = false;
+    arguments_count(command, &min, &max);
+    command_options_init(command->options, options);
+    command_options_init(command->shared, commands->cli);
     for (int i = used + 1; i < asked->argc; i++) {
         if (!options_ended && strcmp(argv[i], "--") == 0) {
             options_ended = true;
-            continue;
+        } else if (!options_ended && asks_help(argv[i])) {
+            return command_usage(commands, command);
+        } else if (options_ended || !is_option(argv[i])) {
+            if (count == max)
+                return refuse(asked, "%s takes %s: what is %s?", command->name,
+                              max == 0 ? "options alone" : command->arguments, argv[i]);
+            commands->words[count++] = argv[i];
+        } else if (option_read(asked, command, options, &i, why) != 0) {
+            bool is_text = count < min && strstr(command->arguments, "TEXT") != NULL;
+            return refuse(asked, "%s%s", why, is_text ? "; a text may follow `--`" : "");
         }
-        if (!options_ended && asks_help(argv[i])) return command_usage(asked->commands, command);
-        if (options_ended || !is_option(argv[i])) {
-            if (words_count == command->words_max)
-                return refuse(asked, "%s takes %s: what is %s?", command->words,
-                              command->takes[0] == '\0' ? "options alone" : command->takes,
-                              argv[i]);
-            words[words_count++] = argv[i];
-            continue;
-        }
-        bool takes_next = options_takes_next(command->options, command->options_count, argv[i]);
-        int count = takes_next && i + 1 < asked->argc ? 2 : 1;
-        if (options_flags(count + 1, argv + i - 1, command->options, command->options_count, cli,
-                          why) != 0)
-            return refuse(asked, "%s%s", why,
-                          strstr(command->takes, "TEXT") != NULL && words_count < command->words_min
-                              ? "; a text may follow `--`"
-                              : "");
-        i += count - 1;
     }
-    if (words_count < command->words_min)
-        return refuse(asked, "%s needs %s", command->words, command->takes);
-    return command->run(cli);
+    if (count < min) return refuse(asked, "%s needs %s", command->name, command->arguments);
+    if (commands->options != NULL) *commands->options = options;
+    return command->run(commands->cli);
 }
 
 /* The words name no command; they may name a group. People get the list, programs one line.
@@ -200,7 +274,7 @@ static int none_matches(const struct asked *asked, bool help)
                   is_option(argv[next]) ? ": options come after the command" : "");
 }
 
-static int run(struct asked asked, const char *words[COMMAND_WORDS_MAX], struct cli *cli)
+static int run(struct asked asked)
 {
     const struct commands *commands = asked.commands;
     const char *first = asked.argc > 1 ? asked.argv[1] : "";
@@ -210,23 +284,29 @@ static int run(struct asked asked, const char *words[COMMAND_WORDS_MAX], struct 
         return EXIT_FINE;
     }
     if (help) asked = (struct asked){commands, asked.argc - 1, asked.argv + 1};
-    for (size_t i = 0; i < commands->count; i++) {
-        const struct command *command = &commands->table[i];
-        int used = command_match(command, asked.argc, asked.argv);
-        if (used > 0)
-            return help ? command_usage(commands, command)
-                        : command_run(&asked, command, used, words, cli);
+    const struct command *command,
+        *best = NULL; /* The longest match: "backup list", not "backup". */
+    int used = 0;
+    for (size_t i = 0; (command = command_at(commands, i)) != NULL; i++) {
+        int words = command_match(command, asked.argc, asked.argv);
+        if (words <= used) continue;
+        best = command;
+        used = words;
     }
-    return none_matches(&asked, help);
+    if (best == NULL) return none_matches(&asked, help);
+    if (help) return command_usage(commands, best);
+    void *options = mem_zero(best->options_bytes + 1);
+    int rv = command_run(&asked, best, used, options);
+    free(options);
+    return rv;
 }
 
 /* A full disk, or a reader that is gone, shows when the last bytes are written. */
-int commands_run(const struct commands *commands, int argc, char **argv,
-                 const char *words[COMMAND_WORDS_MAX], struct cli *cli)
+int commands_run(const struct commands *commands, int argc, char **argv)
 {
     const struct asked asked = {commands, argc, argv};
     char text[128];
-    int rv = run(asked, words, cli);
+    int rv = run(asked);
     errno = 0;
     if (fflush(stdout) == 0 && ferror(stdout) == 0) return rv;
     int error = errno;

@@ -1,45 +1,57 @@
-/* raft/program/commands.h -- a program that does one of several things: a table of its commands,
- * and picking one by its words.
+/* raft/program/commands.h -- a program with subcommands: their declarations, their help, and
+ * running the one that the command line names.
  *
- * `PROGRAM help [COMMAND]`, `PROGRAM COMMAND --help` and `PROGRAM version` are there for every
- * program. What follows `--` is no option, nor is what cannot be one, such as "--- failed ---".
- * Exit codes: a command's own, or EXIT_USAGE after one line on stderr; EXIT_FAILED when its output
- * did not get where it goes. Thread: any; no state. */
+ * Every such program has `PROGRAM help [COMMAND]`, `PROGRAM COMMAND --help` and `PROGRAM version`.
+ * What follows `--` is not an option, nor is what cannot be one, such as "--- failed ---".
+ * Exit codes: the command's own; EXIT_USAGE after one line on stderr; EXIT_FAILED when the output
+ * could not be written. Thread: any; no state. */
 #ifndef RAFT_PROGRAM_COMMANDS_H_
 #define RAFT_PROGRAM_COMMANDS_H_
 
-#include "raft/program/options.h"
+#include "raft/program/command_options.h"
 
 enum { EXIT_FINE = 0, EXIT_FAILED = 1, EXIT_USAGE = 2 };
 enum { COMMAND_WORDS_MAX = 8 };
 
-struct cli; /* What options fill and commands read: each program defines its own. */
+struct cli; /* What all commands of a program share. Each program defines its own. */
 
 struct command {
-    const char *words;             /* "chat tail": what it is called by. */
-    const char *takes;             /* "CHAT": what follows, for the usage. */
-    unsigned words_min, words_max; /* Of what follows; at most COMMAND_WORDS_MAX. */
-    int (*run)(struct cli *cli);
-    const char *help;
-    const struct option *options;
-    size_t options_count;
+    const char *name; /* "chat tail" */
+    /* "CHAT [TEXT]" or "NODE ...", from which their number is checked; NULL: none. */
+    const char *arguments;
+    unsigned arguments_max; /* With "...": the limit, if it is below COMMAND_WORDS_MAX. */
+    const char *summary;    /* One line that starts with a verb, without a period. */
+    const char *details;    /* Whole sentences, wrapped when printed; may be NULL. */
+    const char *example;    /* Shell commands, one a line; may be NULL. */
+    const struct command_option *shared;  /* The options that fill struct cli; may be NULL. */
+    const struct command_option *options; /* The command's own; may be NULL. */
+    size_t options_bytes;                 /* The size of the struct that those fill. */
+    int (*run)(struct cli *cli);          /* Returns the exit code. */
 };
-#define OPTIONS_OF(table) table, ARRAY_COUNT(table)
+#define COMMAND_OPTIONS(tag, table) .options = table, .options_bytes = sizeof(struct tag)
+
+/* A heading in the program's help, and its commands. */
+enum { SECTION_COMMANDS_MAX = 16 };
+struct command_section {
+    const char *title;
+    const struct command *commands[SECTION_COMMANDS_MAX + 1];
+};
 
 struct commands {
     const char *program;
-    const struct command *table;
-    size_t count;
-    const char *exits; /* "0 done, 1 failed": its exit codes, for the usage. */
+    const struct command_section *sections; /* Ends with {0}. */
+    const char *exits;                      /* "0 done, 1 failed": its exit codes, for the help. */
+    /* Filled before the command runs: the shared options, COMMAND_WORDS_MAX arguments, and (unless
+     * NULL) a pointer to the command's own options, which is valid until it returns. */
+    struct cli *cli;
+    const char **words;
+    const void **options;
 };
 
-/* Run what argv asks for. words: gets what is neither option nor the command's name. The options'
- * setters and the command get cli. */
-int commands_run(const struct commands *commands, int argc, char **argv,
-                 const char *words[COMMAND_WORDS_MAX], struct cli *cli);
+/* Run the command that argv names, and return the program's exit code. */
+int commands_run(const struct commands *commands, int argc, char **argv);
 
-/* Say why in one line on stderr: "PROGRAM: text", or with json {"error": text, "exit": exit_code}.
- */
+/* Print one line to stderr: "PROGRAM: text", or with json {"error": text, "exit": exit_code}. */
 void commands_fail(const char *program, bool json, int exit_code, const char *text);
 
 #endif /* RAFT_PROGRAM_COMMANDS_H_ */

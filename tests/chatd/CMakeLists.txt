@@ -13,14 +13,14 @@ add_dependencies(chatd_test chatd)
 target_compile_definitions(chatd_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 parley_test(https_test parley_raft
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
-  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   net/https_test.c)
 add_dependencies(https_test chatd)
 target_link_libraries(https_test PRIVATE PkgConfig::SSL)
 target_compile_definitions(https_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
 parley_test(cert_keeper_test parley_chat
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
-  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   config/cert_keeper_test.c)
 target_link_libraries(cert_keeper_test PRIVATE parley_sim)
 parley_test(args_test parley_chat

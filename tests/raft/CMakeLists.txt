@@ -17,7 +17,7 @@ parley_fuzz(settings_fuzz parley_raft 60000
 # The operators' command makes certificates.
 parley_test(cert_test parley_raft
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
-  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   cert_test.c)
 parley_test(cert_watch_test parley_sim
   cert_watch_test.c)
@@ -25,7 +25,7 @@ target_link_libraries(cert_watch_test PRIVATE parley_raft)
 # What env_uv_conn_test asks of plain connections, asked of encrypted ones.
 parley_test(tls_conn_test parley_raft
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
-  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   ../log/env_uv_conn_test.c
   tls_rig.c)
 target_compile_definitions(tls_conn_test PRIVATE OVER_TLS)
@@ -33,12 +33,12 @@ parley_test(serve_rights_test parley_raft
   serve_rights_test.c)
 parley_test(links_cert_test parley_raft
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
-  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   links_cert_test.c
   tls_rig.c)
 parley_test(tls_test parley_raft
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
-  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   tls_rig.c
   tls_test.c)
 parley_test(identity_test parley_raft

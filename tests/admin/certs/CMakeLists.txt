@@ -1,6 +1,6 @@
 parley_test(authority_test parley_raft
   ${CMAKE_SOURCE_DIR}/admin/certs/authority.c
-  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   authority_test.c)
 add_dependencies(authority_test parley)
 target_compile_definitions(authority_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")

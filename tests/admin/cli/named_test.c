@@ -81,7 +81,7 @@ Test(named, a_folder_and_a_port_name_one_cluster)
     const char *why;
     dir_put(&dir, "dev.json", 0, slice_str("{\"port\":21000,\"nodes\":3,\"fronts\":2}"));
     cli.port = 21000;
-    cr_assert_eq(cli_set_dir(&cli, dir.path, &why), 0);
+    cr_assert_eq(cli_set_dir(cli.dir, dir.path, &why), 0);
     cr_assert_eq(cli_find_nodes(&cli), 0);
     cli.nodes_count = 0;
     cli.port = 21010;

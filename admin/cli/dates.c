@@ -1,0 +1,87 @@
+/* admin/cli/dates.c -- see dates.h. */
+#include "admin/cli/dates.h"
+
+#include <stdlib.h>
+#include <strings.h>
+#include <time.h>
+
+/* The length of a unit of time in seconds; 0: unknown. Case matters, because M may mean months. */
+static int64_t unit_seconds(const char *name, size_t len)
+{
+    static const struct {
+        const char *names[5];
+        int64_t seconds;
+    } UNITS[] = {{{"s", "sec", "secs", "second", "seconds"}, 1},
+                 {{"m", "min", "mins", "minute", "minutes"}, 60},
+                 {{"h", "hr", "hrs", "hour", "hours"}, 3600},
+                 {{"d", "day", "days"}, 86400},
+                 {{"w", "week", "weeks"}, 7 * 86400}};
+    for (size_t i = 0; i < ARRAY_COUNT(UNITS); i++)
+        for (size_t k = 0; k < ARRAY_COUNT(UNITS[i].names); k++) {
+            const char *known = UNITS[i].names[k];
+            if (known != NULL && strlen(known) == len && memcmp(known, name, len) == 0)
+                return UNITS[i].seconds;
+        }
+    return 0;
+}
+
+/* "12h", "1h30m" or "2 days ago": that long before now. */
+static bool ago_parse(const char *value, int64_t *ms)
+{
+    int64_t at_s = (int64_t)time(NULL);
+    do {
+        size_t digits = strspn(value, "0123456789");
+        const char *unit = value + digits + strspn(value + digits, " ");
+        size_t len = strspn(unit, "abcdefghijklmnopqrstuvwxyz");
+        int64_t seconds = unit_seconds(unit, len);
+        if (digits == 0 || digits > 9 || seconds == 0) return false;
+        if (at_s > 0) at_s -= strtoll(value, NULL, 10) * seconds;
+        value = unit + len + strspn(unit + len, " ");
+    } while (*value != '\0' && strcmp(value, "ago") != 0);
+    *ms = at_s > 0 ? at_s * 1000 : 1; /* 0 means that no time was given. */
+    return true;
+}
+
+/* What may follow a date: nothing, " UTC" or "Z", or after a time of day an offset such as +02:00.
+ */
+static bool zone_parse(const char *text, bool has_time, long *offset_s)
+{
+    struct tm zone = {0};
+    *offset_s = 0;
+    if (*text == '\0' || strcasecmp(text, " UTC") == 0 || strcasecmp(text, "Z") == 0) return true;
+    const char *end = has_time ? strptime(text, "%z", &zone) : NULL;
+    *offset_s = zone.tm_gmtoff;
+    return end != NULL && *end == '\0' && labs(*offset_s) <= 14 * 3600;
+}
+
+int date_parse(void *field, const char *value, const char **why)
+{
+    int64_t *ms = field;
+    static const char *const FORMS[] = {"%Y-%m-%d", "%Y-%m-%d %H:%M", "%Y-%m-%d %H:%M:%S",
+                                        "%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"};
+    if (ago_parse(value, ms)) return 0;
+    *why =
+        "expected a duration before now (30m, 12h, 1h30m, 7d) or a date in UTC (2026-12-24, "
+        "'2026-12-24 18:30')";
+    for (size_t i = 0; i < ARRAY_COUNT(FORMS); i++) {
+        struct tm parts = {0};
+        const char *end = strptime(value, FORMS[i], &parts);
+        long offset_s;
+        if (end == NULL || !zone_parse(end, i > 0, &offset_s)) continue;
+        int day = parts.tm_mday;
+        *ms = ((int64_t)timegm(&parts) - offset_s) * 1000; /* It makes 2 March of 30 February. */
+        *why =
+            *ms > 0 ? "that month has no such day" : "a date is after 1970-01-01, the year first";
+        return *ms > 0 && parts.tm_mday == day ? 0 : -1;
+    }
+    return -1;
+}
+
+const char *date_text(int64_t time_ms, char out[DATE_TEXT_BYTES])
+{
+    struct tm parts;
+    time_t seconds = (time_t)(time_ms / 1000);
+    (void)gmtime_r(&seconds, &parts);
+    strftime(out, DATE_TEXT_BYTES, "%Y-%m-%d %H:%M:%S UTC", &parts);
+    return out;
+}
