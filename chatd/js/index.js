@@ -2,6 +2,7 @@
 import { Parley } from './parley.js';
 
 export { directId, isDirect, isUser, peerOf, randomId, userOfToken } from './base/ids.js';
+export { Cache } from './chats/cache.js';
 export { Chat } from './chats/chat.js';
 export { foldOf } from './chats/fold.js';
 export { Inbox } from './chats/inbox.js';
@@ -12,7 +13,6 @@ export { Session } from './connection/session.js';
 export { Refusal, Wire } from './connection/wire.js';
 export { inherit, replaceDropped, takeDevice } from './device.js';
 export { Message, Parley } from './parley.js';
-export { Cache } from './storage/cache.js';
 export { indexedDb } from './storage/indexed.js';
 export { Memory, Store, storageOf } from './storage/store.js';
 

@@ -1,9 +1,9 @@
 /* main.js -- the page: who logs in, the client, the views. */
 
+import { Cache } from '../js/chats/cache.js';
 import { Client } from '../js/client.js';
 import { watchNetwork } from '../js/connection/network.js';
 import { inherit, replaceDropped, takeDevice } from '../js/device.js';
-import { Cache } from '../js/storage/cache.js';
 import { storageOf } from '../js/storage/store.js';
 import { App } from './app/app.js';
 import { showFramed } from './app/frame.js';

@@ -73,7 +73,7 @@ const inbox = object({ chats: listOf(object({ last: event })) });
 const person = object({ dnd: time });
 const note = object({ b: object({ sdp: string, video: boolean }) });
 
-/** By operation; `push` is any push, and `cache` a record of chatd/js/storage/cache.js. @type {Record<string, Rule>} */
+/** By operation; `push` is any push, and `cache` a record of chatd/js/chats/cache.js. @type {Record<string, Rule>} */
 const RULES = {
     push: object({ ev: event, inbox, note, pres: person }),
     cache: object({ chats: listOf(object({ last: event })), events: listOf(event) }),

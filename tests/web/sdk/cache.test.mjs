@@ -6,8 +6,8 @@ import 'fake-indexeddb/auto';
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
+import { Cache } from '../../../chatd/js/chats/cache.js';
 import { Client } from '../../../chatd/js/client.js';
-import { Cache } from '../../../chatd/js/storage/cache.js';
 import { Drafts } from '../../../chatd/js/storage/drafts.js';
 import { Store } from '../../../chatd/js/storage/store.js';
 import { fetchAhead } from '../../../chatd/web/app/prefetch.js';

@@ -9,7 +9,7 @@
 import { deleteDB, openDB } from 'idb';
 
 import { bytesOf, isDirect } from '../base/ids.js';
-import { foldOf } from '../chats/fold.js';
+import { foldOf } from './fold.js';
 
 const FORM = 1; // Of the records; those of another one are dropped.
 const LIST_MAX = 2000;
