@@ -34,6 +34,9 @@ add_test(NAME web_logic_test
 add_test(NAME translations_test
   COMMAND ${NODE} --test i18n/translations.test.mjs
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+add_test(NAME web_layers_test
+  COMMAND ${NODE} --test layers.test.mjs
+  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 
 # The browser's driver, the linters and other packages, as package-lock.json pins them.
 add_test(NAME web_browser_driver
@@ -55,7 +58,7 @@ set_tests_properties(web_lint_test web_types_test PROPERTIES FIXTURES_REQUIRED w
 foreach(name web_browser_driver web_lint_test)
   parley_needs(${name})
 endforeach()
-foreach(name translations_test web_logic_test web_types_test)
+foreach(name translations_test web_layers_test web_logic_test web_types_test)
   parley_needs(${name} web) # That target installs the packages that the client imports.
 endforeach()
 

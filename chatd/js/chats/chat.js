@@ -35,7 +35,7 @@ export class Chat {
         this.release();
     }
 
-    /* Begin with what was known of it: see storage/cache.js. */
+    /* Begin with what was known of it: see cache.js. */
     restore({ events, lo, last, first, marks }) {
         Object.assign(this, { events, lo, last, first, head: Math.max(this.head, last) });
         this.news.push(...events);
