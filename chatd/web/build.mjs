@@ -1,9 +1,12 @@
-/* build.mjs FOLDER -- writes the web client as browsers load it: one script and one style sheet for
+/* build.mjs FOLDER [--dev] -- writes the web client as browsers load it: one script and one style sheet for
  * the first view, what is loaded when it is wanted, and what keeps all of it without a network.
  *
  * The names of built files hold a hash of what is in them. Beside each stand the same bytes packed,
  * for front-ends to send. FOLDER.d tells ninja which files were read. Old files of FOLDER go last,
- * so that a page always finds its own. */
+ * so that a page always finds its own.
+ *
+ * --dev is for watch.mjs: it skips compression, and the service worker leaves the page to the
+ * network, so that a single reload shows a change. */
 import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -21,6 +24,7 @@ const TARGET = ['chrome110', 'edge110', 'firefox115', 'safari16.4']; // app/boot
 const BASE32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
 const folder = path.resolve(process.argv[2]);
+const dev = process.argv[3] === '--dev';
 process.chdir(fileURLToPath(new URL('.', import.meta.url)));
 const read = new Set();
 const written = new Set();
@@ -184,7 +188,7 @@ await bundle({
     target: TARGET,
 });
 const page = await writePages(names);
-const files = [page, ...kept].map((name) => `/${name}`);
+const files = (dev ? ['index.html'] : [page, ...kept]).map((name) => `/${name}`);
 await bundle({
     entryPoints: ['app/sw.js'],
     define: { FILES: JSON.stringify(files) },
@@ -193,7 +197,7 @@ await bundle({
 });
 await write('manifest.webmanifest', await source('manifest.webmanifest'));
 await writeIcons();
-await Promise.all([...written].map(pack));
+if (!dev) await Promise.all([...written].map(pack));
 for (const name of await readdir(folder)) {
     if (!written.has(name)) await rm(path.join(folder, name));
 }
