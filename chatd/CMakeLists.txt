@@ -16,7 +16,6 @@ add_library(parley_chat STATIC
   routes.c
   worker.c
   proto/args.c
-  proto/chat.c
   proto/error.c
   proto/frame.c
   proto/out.c
@@ -24,8 +23,7 @@ add_library(parley_chat STATIC
   proto/scan.c
   proto/secret.c
   proto/value.c
-  proto/words.c
-  proto/user.c)
+  proto/words.c)
 # The other folders list their own files.
 foreach(folder
     net db config limits chat live rpc

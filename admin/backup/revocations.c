@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "chatd/accounts/invite.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/notify/wish.h"
-#include "chatd/proto/user.h"
 
 static const uint8_t magic[8] = "parlrevo";
 

@@ -16,7 +16,7 @@
 #include <uthash.h>
 
 #include "admin/backup/folder.h"
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 
 /* In the order in which they are done again: a trim would take events that were appended before.
  * Numbers are on disk: never change them. */

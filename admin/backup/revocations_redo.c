@@ -11,8 +11,8 @@
 #include "admin/cli/sync.h"
 #include "admin/data/erase.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/user.h"
 
 enum {
     PAGE_ROWS = 1000,
@@ -199,7 +199,7 @@ static bool pair_find(const struct buf *pairs, struct slice key, struct txn_set 
     return false;
 }
 
-/* Whom somebody blocks is a record, too (chatd/proto/user.h). */
+/* Whom somebody blocks is a record, too (chatd/db/user_codec.h). */
 static int attribute_write(struct redoing *redoing, struct slice stream, const struct txn_set *set)
 {
     struct txn_record record = {.kind = set->flags & TXN_SET_DROP ? USER_UNBLOCKED : USER_BLOCKED};

@@ -10,7 +10,7 @@
 
 #include "admin/bench/load_clients.h"
 #include "admin/bench/measure.h"
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/proto/out.h"
 
 enum {

@@ -7,7 +7,7 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/terminal.h"
 #include "chatd/client/auth.h"
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/proto/out.h"
 
 enum {

@@ -13,8 +13,8 @@
 #include "admin/cli/terminal.h"
 #include "admin/data/names.h"
 #include "admin/users/people.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/user.h"
 
 enum { LIMIT_DEFAULT = 1000, PAGE_FULL = 1 /* It ends a walk, and is no error. */ };
 

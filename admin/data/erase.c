@@ -10,10 +10,10 @@
 #include "admin/data/forget.h"
 #include "admin/users/people.h"
 #include "chatd/accounts/login.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/files/look.h"
 #include "chatd/proto/reports.h"
 #include "chatd/proto/scan.h"
-#include "chatd/proto/user.h"
 #include "log/base/level.h"
 
 enum {

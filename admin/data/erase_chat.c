@@ -6,7 +6,7 @@
 
 #include "admin/cli/sync.h"
 #include "admin/data/erase.h"
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
 #include "log/base/level.h"

@@ -4,7 +4,7 @@
 #ifndef ADMIN_DATA_IMPORTED_H_
 #define ADMIN_DATA_IMPORTED_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 
 #define IMPORTED_AT "at"          /* Behind its body: when it was first written, ms since 1970. */
 #define IMPORTED_DEVICE "~import" /* What its device begins with, and no client's. */

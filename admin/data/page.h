@@ -6,7 +6,7 @@
 #define ADMIN_DATA_PAGE_H_
 
 #include "admin/data/names.h"
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 
 /* Event seq of a chat stands on its page of this number, PAGE_FILE. */
 #define PAGE_FILE "page-%llu.html"

@@ -4,8 +4,8 @@
 #include "admin/data/export.h"
 #include "admin/users/people.h"
 #include "chatd/accounts/login.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/user.h"
 
 static struct slice behind(struct slice key, const char *prefix)
 {

@@ -7,7 +7,7 @@
 #include "admin/cli/sync.h"
 #include "admin/import/import.h"
 #include "chatd/accounts/account.h"
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 #include "log/base/escape.h"
 #include "log/base/level.h"
 

@@ -10,7 +10,7 @@
 #define ADMIN_IMPORT_IMPORT_H_
 
 #include "admin/import/source.h"
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 
 struct import {
     struct cli *cli;

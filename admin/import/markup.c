@@ -7,7 +7,7 @@
 
 #include "admin/import/emoji.h"
 #include "chatd/bots/slack.h"
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 
 struct markup {
     struct stage *stage;

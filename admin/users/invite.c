@@ -4,7 +4,7 @@
 #include "admin/cli/audit.h"
 #include "admin/users/invite.h"
 #include "chatd/accounts/invite.h"
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 #include "log/base/level.h"
 
 enum { DAY_MS = 24 * 3600 * 1000, WAIT_MS = 15000 };

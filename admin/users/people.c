@@ -6,8 +6,8 @@
 
 #include "chatd/accounts/login.h"
 #include "chatd/accounts/text.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/user.h"
 #include "log/base/escape.h"
 
 enum {

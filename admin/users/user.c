@@ -7,9 +7,9 @@
 #include "admin/cli/audit.h"
 #include "admin/users/people.h"
 #include "chatd/accounts/reset.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/db/directory.h"
-#include "chatd/proto/chat.h"
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 #include "log/base/level.h"
 
 enum { WAIT_MS = 15000, HOUR_MS = 3600 * 1000 };

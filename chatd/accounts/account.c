@@ -4,8 +4,8 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "chatd/db/user_codec.h"
 #include "chatd/net/sock.h"
-#include "chatd/proto/user.h"
 
 void account_id(struct slice seed, char out[ACCOUNT_ID_BYTES + 1])
 {

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 #include "raft/program/cert.h"
 
 enum {

@@ -19,9 +19,9 @@
 #include "chatd/accounts/signin.h"
 #include "chatd/accounts/text.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/live/visit.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/user.h"
 #include "chatd/worker.h"
 
 enum {

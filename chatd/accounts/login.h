@@ -2,7 +2,7 @@
  *
  * Each has a stream of its own, login/<kind>/<hash>, whose attribute "user" is the account; "at" is
  * when it was claimed. The account has the stream's name as an attribute, with the name as it was
- * given (chatd/proto/user.h). A name is claimed before its account is written. When that never
+ * given (chatd/db/user_codec.h). A name is claimed before its account is written. When that never
  * happened, since a front-end died in between, it is free again after LOGIN_CLAIM_MS.
  * Kinds: "name" is a name or mail address as people type it. Others: whoever adds them.
  * Nobody claims what somebody else is called, whatever its case, accents and signs, nor a name of
@@ -11,10 +11,10 @@
 #ifndef CHATD_ACCOUNTS_LOGIN_H_
 #define CHATD_ACCOUNTS_LOGIN_H_
 
+#include "chatd/db/chat_codec.h"
 #include "chatd/db/directory.h"
-#include "chatd/proto/chat.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/secret.h"
-#include "chatd/proto/user.h"
 #include "raft/client/client.h"
 
 #define LOGIN_STREAMS "login/"

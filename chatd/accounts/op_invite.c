@@ -6,8 +6,8 @@
 #include <stdlib.h>
 
 #include "chatd/accounts/invite.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/user.h"
 #include "chatd/rpc/admin_call.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/worker.h"

@@ -10,8 +10,8 @@
 #include "chatd/accounts/proof.h"
 #include "chatd/accounts/reset.h"
 #include "chatd/accounts/text.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/user.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/worker.h"
 

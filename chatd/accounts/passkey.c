@@ -12,7 +12,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 
 enum {
     FLAGS_AT = 32, /* In the authenticator data, section 6.1. */

@@ -4,7 +4,7 @@
  *     none was, or there is none: there is none -> no identity provider lets them in -> fine */
 #include "chatd/accounts/proof.h"
 
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/worker.h"
 
 static void proof_end(struct proof *proof, const struct fault *fault)

@@ -11,8 +11,8 @@
 #include "chatd/accounts/reset.h"
 #include "chatd/accounts/signin.h"
 #include "chatd/accounts/text.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/user.h"
 #include "chatd/worker.h"
 
 struct renewal {

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "chatd/accounts/login.h"
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 
 enum {
     HOUR_MS = 3600 * 1000,

@@ -10,8 +10,8 @@
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/passkey.h"
 #include "chatd/accounts/signin.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/user.h"
 #include "chatd/worker.h"
 
 /* ---- what is to be signed ---- */

@@ -1,7 +1,7 @@
 /* chatd/accounts/tries.c -- see tries.h. Calls the log client. */
 #include "chatd/accounts/tries.h"
 
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 #include "log/base/pack.h"
 
 enum {

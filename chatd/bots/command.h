@@ -11,10 +11,10 @@
 
 #include "chatd/bots/signed.h"
 #include "chatd/bots/slack.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/live/permit.h"
 #include "chatd/live/visit.h"
 #include "chatd/net/outgoing.h"
-#include "chatd/proto/chat.h"
 #include "raft/client/client.h"
 
 enum {

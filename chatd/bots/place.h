@@ -6,7 +6,7 @@
 #ifndef CHATD_BOTS_PLACE_H_
 #define CHATD_BOTS_PLACE_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "raft/client/client.h"
 
 struct place {

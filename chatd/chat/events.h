@@ -8,7 +8,7 @@
 #ifndef CHATD_CHAT_EVENTS_H_
 #define CHATD_CHAT_EVENTS_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 
 enum {
     EVENTS_MAX = 256, /* A reconnecting client finds its gap here. */

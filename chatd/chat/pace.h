@@ -6,7 +6,7 @@
 #ifndef CHATD_CHAT_PACE_H_
 #define CHATD_CHAT_PACE_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 
 struct room;
 struct said;

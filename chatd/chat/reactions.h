@@ -7,7 +7,7 @@
 #ifndef CHATD_CHAT_REACTIONS_H_
 #define CHATD_CHAT_REACTIONS_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 
 enum {
     REACTION_BYTES_MAX = 64,   /* An emoji of a family of four with skin colours has 41. */

@@ -15,10 +15,10 @@
 #include "chatd/chat/pace.h"
 #include "chatd/chat/reactions.h"
 #include "chatd/chat/thread_reads.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/db/table.h"
 #include "chatd/limits/budget.h"
 #include "chatd/net/transport.h"
-#include "chatd/proto/chat.h"
 #include "log/base/histogram.h"
 #include "raft/client/client.h"
 

@@ -11,7 +11,7 @@
 #ifndef CHATD_CHAT_THREAD_READS_H_
 #define CHATD_CHAT_THREAD_READS_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "raft/client/client.h"
 
 enum { THREAD_READS_MAX = 200 }; /* As many as `threads` lists; about 1 KB. */

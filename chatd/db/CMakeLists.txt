@@ -1,8 +1,10 @@
 target_sources(parley_chat PRIVATE
   access_rows.c
   audit.c
+  chat_codec.c
   directory.c
   followed.c
   lists.c
   picks.c
-  rank.c)
+  rank.c
+  user_codec.c)

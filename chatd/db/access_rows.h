@@ -1,12 +1,12 @@
 /* chatd/db/access_rows.h -- reading and pruning the attributes of a user's stream that say who
- * may sign in: those under USER_ACCESS (chatd/proto/user.h).
+ * may sign in: those under USER_ACCESS (chatd/db/user_codec.h).
  *
  * Thread: the loop's of the client. */
 #ifndef CHATD_DB_ACCESS_ROWS_H_
 #define CHATD_DB_ACCESS_ROWS_H_
 
-#include "chatd/proto/chat.h"
-#include "chatd/proto/user.h"
+#include "chatd/db/chat_codec.h"
+#include "chatd/db/user_codec.h"
 #include "raft/client/client.h"
 
 enum {

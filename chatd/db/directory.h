@@ -18,7 +18,7 @@
 #ifndef CHATD_DB_DIRECTORY_H_
 #define CHATD_DB_DIRECTORY_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/proto/words.h"
 
 struct client;

@@ -11,7 +11,7 @@
 #ifndef CHATD_DB_FOLLOWED_H_
 #define CHATD_DB_FOLLOWED_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "raft/client/client.h"
 
 enum {

@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 #include "raft/client/client.h"
 
 /* Of one entry: its outcome was not known, or somebody else wrote it in between. */

@@ -8,7 +8,7 @@
 #ifndef CHATD_DB_LISTS_H_
 #define CHATD_DB_LISTS_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 
 struct client;
 

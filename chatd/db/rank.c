@@ -1,7 +1,7 @@
 /* chatd/db/rank.c -- see rank.h. */
 #include "chatd/db/rank.h"
 
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 
 /* Of a user who was never here there is no stream. */
 static void ask_done(struct client_query *query, int err)

@@ -1,14 +1,14 @@
 /* chatd/db/rank.h -- who is an administrator of the organisation, and whose account is
  * deactivated.
  *
- * Each is an attribute of the user's own stream (USER_RANK and USER_OFF of chatd/proto/user.h),
+ * Each is an attribute of the user's own stream (USER_RANK and USER_OFF of chatd/db/user_codec.h),
  * which operators write. It is read anew for each question: whoever was an administrator a moment
  * ago is refused by every front-end.
  * Thread: the worker's. */
 #ifndef CHATD_DB_RANK_H_
 #define CHATD_DB_RANK_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "raft/client/client.h"
 
 /* One question; embedded in the request, which outlives it. */

@@ -15,7 +15,7 @@
 #ifndef CHATD_FILES_FILE_H_
 #define CHATD_FILES_FILE_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "log/base/sha.h"
 #include "raft/client/client.h"
 

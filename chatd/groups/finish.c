@@ -11,9 +11,9 @@
 
 #include "chatd/db/directory.h"
 #include "chatd/db/lists.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/files/dropped.h"
 #include "chatd/live/block.h"
-#include "chatd/proto/user.h"
 #include "log/base/pack.h"
 
 enum {
@@ -45,7 +45,8 @@ struct finish {
 
 /* ---- what there is to do ---- */
 
-/* A user's own stream has records of whom they blocked, and others have none (chatd/proto/user.h).
+/* A user's own stream has records of whom they blocked, and others have none
+ * (chatd/db/user_codec.h).
  */
 static bool is_user(struct slice stream)
 {

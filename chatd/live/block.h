@@ -1,18 +1,17 @@
 /* chatd/live/block.h -- whom a user does not want to hear from.
  *
- * The user's own list (chatd/proto/user.h) decides who is heard, may watch them and add them. The
- * direct chat of the two has it too, so that the log store itself refuses what either writes there:
- * attribute "block" says for each of them whether they are blocked, and as of which record of the
- * other's list; "x" is there while one of them is. That follows the list, as the lists of a group's
- * members follow the group, and never takes the place of a later one. So it may be done twice,
- * late, in any order, by whomever: who changed the list does it at once, chatd/groups/finish.c for
- * who died in between.
- * Thread: the worker's. */
+ * The user's own list (chatd/db/user_codec.h) decides who is heard, may watch them and add them.
+ * The direct chat of the two has it too, so that the log store itself refuses what either writes
+ * there: attribute "block" says for each of them whether they are blocked, and as of which record
+ * of the other's list; "x" is there while one of them is. That follows the list, as the lists of a
+ * group's members follow the group, and never takes the place of a later one. So it may be done
+ * twice, late, in any order, by whomever: who changed the list does it at once,
+ * chatd/groups/finish.c for who died in between. Thread: the worker's. */
 #ifndef CHATD_LIVE_BLOCK_H_
 #define CHATD_LIVE_BLOCK_H_
 
+#include "chatd/db/chat_codec.h"
 #include "chatd/db/table.h"
-#include "chatd/proto/chat.h"
 #include "raft/client/client.h"
 
 struct person;

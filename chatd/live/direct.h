@@ -7,8 +7,8 @@
 #ifndef CHATD_LIVE_DIRECT_H_
 #define CHATD_LIVE_DIRECT_H_
 
+#include "chatd/db/chat_codec.h"
 #include "chatd/db/table.h"
-#include "chatd/proto/chat.h"
 
 struct worker;
 

@@ -3,7 +3,7 @@
  * Every way in and out asks here at the moment it takes effect: hello and auth, requests that the
  * server makes in a user's name, each attempt to deliver a notification or a digest, webhooks and
  * slash commands. The answer comes from linearizable reads of the user's stream
- * (chatd/proto/user.h), so all front-ends agree. A read that fails grants nothing. What a member
+ * (chatd/db/user_codec.h), so all front-ends agree. A read that fails grants nothing. What a member
  * may do inside a chat is the table in chatd/rpc/rights.h.
  *
  *     the user's access rows -> a bot's owner, by the same rules -> membership of the chat
@@ -13,8 +13,8 @@
 #define CHATD_LIVE_PERMIT_H_
 
 #include "chatd/client/auth.h"
-#include "chatd/proto/chat.h"
-#include "chatd/proto/user.h"
+#include "chatd/db/chat_codec.h"
+#include "chatd/db/user_codec.h"
 #include "raft/client/client.h"
 
 struct worker;

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/user.h"
 #include "chatd/worker.h"
 #include "log/base/pack.h"
 

@@ -9,13 +9,13 @@
 #define CHATD_LIVE_PERSON_H_
 
 #include "chatd/chat/mine.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/db/table.h"
 #include "chatd/live/alert.h"
 #include "chatd/live/bell.h"
 #include "chatd/live/block.h"
 #include "chatd/live/note.h"
 #include "chatd/live/silence.h"
-#include "chatd/proto/chat.h"
 #include "raft/client/client.h"
 
 struct worker;

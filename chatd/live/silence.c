@@ -1,8 +1,8 @@
 /* chatd/live/silence.c -- see silence.h. */
 #include "chatd/live/silence.h"
 
+#include "chatd/db/user_codec.h"
 #include "chatd/live/attend.h"
-#include "chatd/proto/user.h"
 #include "chatd/worker.h"
 
 void silence_item(struct silence *silence, const struct item_view *item)

@@ -8,8 +8,8 @@
 #ifndef CHATD_MESSAGES_ABOUT_H_
 #define CHATD_MESSAGES_ABOUT_H_
 
+#include "chatd/db/chat_codec.h"
 #include "chatd/proto/args.h"
-#include "chatd/proto/chat.h"
 #include "chatd/proto/error.h"
 
 /* What is known of the message, and of the sender. */

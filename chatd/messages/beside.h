@@ -5,8 +5,8 @@
 #ifndef CHATD_MESSAGES_BESIDE_H_
 #define CHATD_MESSAGES_BESIDE_H_
 
+#include "chatd/db/chat_codec.h"
 #include "chatd/proto/args.h"
-#include "chatd/proto/chat.h"
 
 enum {
     MEDIA_MAX = 10,

@@ -7,8 +7,8 @@
 #ifndef CHATD_MESSAGES_THREADS_H_
 #define CHATD_MESSAGES_THREADS_H_
 
+#include "chatd/db/chat_codec.h"
 #include "chatd/messages/beside.h"
-#include "chatd/proto/chat.h"
 #include "raft/client/client.h"
 
 enum {

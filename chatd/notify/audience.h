@@ -10,8 +10,8 @@
 
 #include <uthash.h>
 
+#include "chatd/db/chat_codec.h"
 #include "chatd/notify/takers.h"
-#include "chatd/proto/chat.h"
 
 enum { AUDIENCES_BYTES_MAX = 32 * 1024 * 1024 };
 

@@ -3,7 +3,7 @@
 
 #include "chatd/accounts/letter.h"
 #include "chatd/accounts/login.h"
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 
 enum { QUIET_AGAIN_MS = 15 * 60000 }; /* In their quiet hours: then it is asked again. */
 

@@ -4,8 +4,8 @@
  */
 #include "chatd/notify/excerpt.h"
 
+#include "chatd/db/user_codec.h"
 #include "chatd/notify/unread.h"
-#include "chatd/proto/user.h"
 
 enum { PAGE_RECORDS = 50, PAGE_BYTES = 256 * 1024 };
 

@@ -6,8 +6,8 @@
 #include <utlist.h>
 
 #include "chatd/chat/mine.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/live/claim.h"
-#include "chatd/proto/user.h"
 #include "chatd/worker.h"
 
 enum {

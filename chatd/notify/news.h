@@ -5,7 +5,7 @@
 #ifndef CHATD_NOTIFY_NEWS_H_
 #define CHATD_NOTIFY_NEWS_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/proto/org.h"
 
 /* In JSON they take twice that at most: with the rest less than the 4 KB of a notice. */

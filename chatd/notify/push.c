@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <utlist.h>
 
+#include "chatd/db/user_codec.h"
 #include "chatd/notify/audience.h"
 #include "chatd/notify/reads.h"
 #include "chatd/notify/summary.h"
-#include "chatd/proto/user.h"
 #include "log/base/pack.h"
 
 enum {

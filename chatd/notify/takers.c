@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
+#include "chatd/db/chat_codec.h"
 #include "chatd/notify/wish.h"
-#include "chatd/proto/chat.h"
 #include "log/base/pack.h"
 
 enum { RETRY_MS = 1000 };

@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/search/shelf.h"
 
 enum {

@@ -16,7 +16,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/proto/scan.h"
 #include "chatd/search/sift.h"
 #include "chatd/search/sql.h"

@@ -7,7 +7,7 @@
 #ifndef CHATD_SSO_OIDC_SESSION_H_
 #define CHATD_SSO_OIDC_SESSION_H_
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/proto/secret.h"
 #include "raft/client/client.h"
 

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 
 #include "chatd/db/directory.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/live/sight.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/user.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/worker.h"
 

@@ -10,7 +10,7 @@
 #include <time.h>
 
 #include "chatd/accounts/tries.h"
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 #include "tests/chatd/lib/browser.h"
 
 static struct cluster cluster;

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/proto/user.h"
+#include "chatd/db/user_codec.h"
 #include "tests/chatd/lib/people.h"
 
 static struct cluster cluster;

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "chatd/chat/thread_reads.h"
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "tests/chatd/lib/people.h"
 
 static struct cluster cluster; /* Each test runs in its own process. */

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "chatd/proto/chat.h"
+#include "chatd/db/chat_codec.h"
 #include "chatd/search/look.h"
 #include "chatd/search/remains.h"
 #include "chatd/search/shelf.h"

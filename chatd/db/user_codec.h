@@ -1,6 +1,6 @@
-/* chatd/proto/user.h -- how a user lies in their own stream, u/<user>: keys of attributes.
+/* chatd/db/user_codec.h -- how a user lies in their own stream, u/<user>: keys of attributes.
  *
- * "c/<chat>" for each chat and "seen": chatd/proto/chat.h.
+ * "c/<chat>" for each chat and "seen": chatd/db/chat_codec.h.
  * "p/<field>" for each field of the profile that is set, as text; "p/ver" is written anew with each
  * change of them: its version is the profile's.
  * "a/..." says who may come in: "a/d/<device>" each device that did lately (struct device_value),
@@ -16,8 +16,8 @@
  * user_event), with the other's name: what follows from it in the direct chat of the two can be
  * finished by anybody (chatd/groups/finish.c).
  * Thread: any; no state. */
-#ifndef CHATD_PROTO_USER_H_
-#define CHATD_PROTO_USER_H_
+#ifndef CHATD_DB_USER_CODEC_H_
+#define CHATD_DB_USER_CODEC_H_
 
 #include "chatd/proto/ids.h"
 #include "log/base/codec.h"
@@ -90,4 +90,4 @@ MUST_CHECK int bot_owner_decode(struct slice value,
 /* The attribute "hook": the mark of its secret and its group, borrowed from value. ERR_CORRUPT. */
 MUST_CHECK int hook_decode(struct slice value, struct slice *mark, struct slice *chat);
 
-#endif /* CHATD_PROTO_USER_H_ */
+#endif /* CHATD_DB_USER_CODEC_H_ */

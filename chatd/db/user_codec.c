@@ -1,5 +1,5 @@
-/* chatd/proto/user.c -- see user.h. */
-#include "chatd/proto/user.h"
+/* chatd/db/user_codec.c -- see user_codec.h. */
+#include "chatd/db/user_codec.h"
 
 #include "chatd/proto/secret.h"
 

@@ -1,4 +1,4 @@
-/* chatd/proto/chat.h -- how a chat lies in its stream: keys of attributes and cursors, kinds of
+/* chatd/db/chat_codec.h -- how a chat lies in its stream: keys of attributes and cursors, kinds of
  * records.
  *
  * A chat's stream has the chat's id as its name. Attributes: "kind" (KIND_GROUP ...), written anew
@@ -12,8 +12,8 @@
  * member of (struct listing), "s/<chat>" for what they set for it (chatd/chat/mine.h), "seen":
  * when they were last online, decimal milliseconds; sessions on it say who is online.
  * Thread: any; no state. */
-#ifndef CHATD_PROTO_CHAT_H_
-#define CHATD_PROTO_CHAT_H_
+#ifndef CHATD_DB_CHAT_CODEC_H_
+#define CHATD_DB_CHAT_CODEC_H_
 
 #include "chatd/proto/ids.h"
 #include "log/store/store.h"
@@ -170,4 +170,4 @@ int64_t event_written_ms(const struct record_view *record);
 enum { CHAIN_TEXT_BYTES = 16 };
 void chain_text(const uint8_t chain[32], char out[CHAIN_TEXT_BYTES]);
 
-#endif /* CHATD_PROTO_CHAT_H_ */
+#endif /* CHATD_DB_CHAT_CODEC_H_ */

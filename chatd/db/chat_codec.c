@@ -1,5 +1,5 @@
-/* chatd/proto/chat.c -- see chat.h. */
-#include "chatd/proto/chat.h"
+/* chatd/db/chat_codec.c -- see chat_codec.h. */
+#include "chatd/db/chat_codec.h"
 
 #include <jansson.h>
 
