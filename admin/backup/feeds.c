@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "admin/cli/sync.h"
+#include "chatd/db/schema.h"
 
 static int feed_rewind(void *arg, struct slice stream, const struct stream_head *head)
 {
@@ -14,17 +15,17 @@ static int feed_rewind(void *arg, struct slice stream, const struct stream_head 
     uint8_t cursor[16];
     (void)head;
     snprintf(name, sizeof(name), "%.*s", (int)stream.len, (const char *)stream.data);
-    if (strncmp(name, "sys/feed/", strlen("sys/feed/")) != 0) return 0;
+    if (strncmp(name, FEED_STREAM, strlen(FEED_STREAM)) != 0) return 0;
     unsigned long part = strtoul(strrchr(name, '/') + 1, NULL, 10);
     if (part >= restoring->backup.parts_count) return 0;
     index_t end = backup_part_end(&restoring->backup.parts[part]);
-    int err = sync_attribute(&restoring->link, stream, slice_str("cursor"), &old);
+    int err = sync_attribute(&restoring->link, stream, slice_str(FEED_CURSOR), &old);
     bool ahead = err == 0 && old.len == sizeof(cursor) && get_u64(old.data) > end;
     buf_free(&old);
     if (!ahead) return err == ERR_NOT_FOUND ? 0 : err;
     put_u64(cursor, end);
     put_u64(cursor + 8, (uint64_t)restoring->sources[part].complete_ms);
-    const struct txn_set set = {.key = slice_str("cursor"), .value = {cursor, sizeof(cursor)}};
+    const struct txn_set set = {.key = slice_str(FEED_CURSOR), .value = {cursor, sizeof(cursor)}};
     return sync_txn(&restoring->link,
                     &(struct txn){.stream = stream, .sets = &set, .sets_count = 1});
 }

@@ -29,7 +29,7 @@ static int push_hush(struct cli_link *link, part_t part)
     struct skipping skipping = {.request.done = skipped};
     int err = sync_changed(link, &now, NULL, NULL);
     if (err != 0) return err;
-    client_feed_skip(link->client, slice_str(WISH_FEED), &now, &skipping.request);
+    client_feed_skip(link->client, slice_str(PUSH_FEED), &now, &skipping.request);
     return sync_wait(link, &skipping.sync);
 }
 
@@ -51,11 +51,10 @@ static int unread_drop(void *arg, const struct item_view *item)
 /* Without chats to tell of, front-ends take them off the list. */
 static int mail_hush(void *link, const struct item_view *item)
 {
-    static const char UNREAD[] = {UNREAD_LETTER, '/', '\0'};
     char name[USER_STREAM_BYTES];
     if (!id_valid(item->key)) return 0;
     struct waiter waiter = {link, user_stream(name, item->key)};
-    return sync_attributes(link, waiter.stream, UNREAD, unread_drop, &waiter);
+    return sync_attributes(link, waiter.stream, USER_UNREAD, unread_drop, &waiter);
 }
 
 /* ---- webhooks ---- */
@@ -67,13 +66,14 @@ static int relay_hush(void *link, const struct item_view *item)
     struct stream_head head;
     struct slice bot;
     struct buf value = {0};
-    if (!chat_key_is(item->key, 'o', &bot) || relay_decode(item->value, &to) != 0) return 0;
+    if (!key_strip(item->key, HOOKS_TARGET, &bot) || relay_decode(item->value, &to) != 0) return 0;
     int err = sync_head(link, to.chat, &head);
     if (err != 0) return err;
     to.from = head.last;
     relay_encode(&to, &value);
-    const struct txn_set sets[] = {{.key = item->key, .value = buf_bytes(&value)},
-                                   {.key = chat_key(key, 'w', bot), .flags = TXN_SET_DROP}};
+    const struct txn_set sets[] = {
+        {.key = item->key, .value = buf_bytes(&value)},
+        {.key = KEY_IN(key, HOOKS_PROGRESS, bot), .flags = TXN_SET_DROP}};
     err = sync_txn(link, &(struct txn){.stream = slice_str(HOOKS_STREAM),
                                        .sets = sets,
                                        .sets_count = ARRAY_COUNT(sets)});
@@ -84,7 +84,8 @@ static int relay_hush(void *link, const struct item_view *item)
 int hush(struct cli_link *link)
 {
     int err = sync_attributes(link, slice_str(WAITERS_STREAM), "", mail_hush, link);
-    if (err == 0) err = sync_attributes(link, slice_str(HOOKS_STREAM), "o/", relay_hush, link);
+    if (err == 0)
+        err = sync_attributes(link, slice_str(HOOKS_STREAM), HOOKS_TARGET, relay_hush, link);
     for (unsigned part = 0; part < client_partitions(link->client) && err == 0; part++)
         err = push_hush(link, (part_t)part);
     return err;

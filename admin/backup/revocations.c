@@ -18,7 +18,7 @@ bool access_stream_is(struct slice stream, struct slice *user)
 {
     *user = (struct slice){"", 0};
     if (slice_equal(stream, slice_str(INVITES_STREAM))) return true;
-    return chat_key_is(stream, 'u', user) && id_valid(*user);
+    return key_strip(stream, USER_STREAM, user) && id_valid(*user);
 }
 
 enum access_rule access_rule_of(struct slice stream, struct slice key)
@@ -27,14 +27,14 @@ enum access_rule access_rule_of(struct slice stream, struct slice key)
         const char *key; /* With a slash at its end: all that begin so. */
         enum access_rule rule;
     } RULES[] = {
-        {USER_ACCESS "d/", ACCESS_GRANT}, {USER_ACCESS "s/", ACCESS_GRANT},
+        {USER_DEVICE, ACCESS_GRANT},      {USER_BROWSER, ACCESS_GRANT},
         {USER_PASSKEY, ACCESS_GRANT},     {USER_RESET, ACCESS_GRANT},
-        {USER_RANK, ACCESS_GRANT},        {WISH_DEVICE, ACCESS_GRANT},
-        {WISH_MAIL, ACCESS_GRANT},        {USER_PASSWORD, ACCESS_SECRET},
-        {USER_HOOK, ACCESS_SECRET},       {USER_ACCESS "x/", ACCESS_BAR},
-        {USER_ACCESS "t/", ACCESS_BAR},   {USER_CUT, ACCESS_BAR},
+        {USER_RANK, ACCESS_GRANT},        {USER_PUSH_DEVICE, ACCESS_GRANT},
+        {USER_DIGEST, ACCESS_GRANT},      {USER_PASSWORD, ACCESS_SECRET},
+        {USER_HOOK, ACCESS_SECRET},       {USER_REVOKED_DEVICE, ACCESS_BAR},
+        {USER_REVOKED_TOKEN, ACCESS_BAR}, {USER_CUT, ACCESS_BAR},
         {USER_OFF, ACCESS_BAR},           {USER_SILENCE, ACCESS_BAR},
-        {USER_ERASED, ACCESS_BAR},        {"b/", ACCESS_BAR},
+        {USER_ERASED, ACCESS_BAR},        {USER_BLOCK, ACCESS_BAR},
         {USER_FLOOR, ACCESS_BAR},         {USER_GUEST, ACCESS_BAR},
         {USER_RESET_CUT, ACCESS_BAR},     {USER_BOT, ACCESS_OWNER},
     };

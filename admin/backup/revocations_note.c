@@ -72,11 +72,11 @@ static int member_note(struct noting *noting, struct slice user, const struct re
     if (record->kind == EVENT_JOIN &&
         revocations_find(noting->revocations, REVOKED_MEMBER, noting->stream, user, false) == NULL)
         return 0;
-    int err = sync_attribute(noting->link, noting->stream, chat_key(key, 'm', user), &value);
+    int err = sync_attribute(noting->link, noting->stream, KEY_IN(key, CHAT_MEMBER, user), &value);
     if (err == 0) err = member_decode(buf_bytes(&value), &member);
     buf_free(&value);
     if (err != 0 && err != ERR_NOT_FOUND) return err;
-    err = sync_attribute(noting->link, noting->stream, chat_key(key, 'b', user), NULL);
+    err = sync_attribute(noting->link, noting->stream, KEY_IN(key, CHAT_BAN, user), NULL);
     if (err != 0 && err != ERR_NOT_FOUND) return err;
     struct revocation *one = entry_touch(noting, REVOKED_MEMBER, user);
     one->role = member.role;

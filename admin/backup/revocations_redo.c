@@ -147,7 +147,7 @@ static int member_lower(struct redoing *redoing, const struct revocation *one)
     char name[CHAT_KEY_BYTES];
     struct buf value = {0};
     struct member_value member = {.role = ROLE_NONE};
-    struct slice key = chat_key(name, 'm', one->user);
+    struct slice key = KEY_IN(name, CHAT_MEMBER, one->user);
     int err = sync_attribute(redoing->link, one->stream, key, &value);
     if (err == 0) err = member_decode(buf_bytes(&value), &member);
     buf_free(&value);
@@ -167,10 +167,10 @@ static int member_lower(struct redoing *redoing, const struct revocation *one)
 static int member_redo(struct redoing *redoing, const struct revocation *one)
 {
     char name[CHAT_KEY_BYTES];
-    struct slice key = chat_key(name, 'b', one->user);
-    const struct txn_check checks[] = {{.kind = TXN_IF_PRESENT, .key = slice_str("kind")},
+    struct slice key = KEY_IN(name, CHAT_BAN, one->user);
+    const struct txn_check checks[] = {{.kind = TXN_IF_PRESENT, .key = slice_str(CHAT_KIND)},
                                        {.kind = TXN_IF_ABSENT, .key = key}};
-    const struct txn_set sets[] = {{.key = key}, {.key = slice_str("bans")}};
+    const struct txn_set sets[] = {{.key = key}, {.key = slice_str(CHAT_BANS)}};
     int err = member_lower(redoing, one);
     if (err != 0 || !one->banned) return err;
     return member_write(redoing, one, EVENT_BAN,
@@ -199,11 +199,11 @@ static bool pair_find(const struct buf *pairs, struct slice key, struct txn_set 
     return false;
 }
 
-/* Whom somebody blocks is a record, too (chatd/db/user_codec.h). */
+/* Whom somebody blocks is a record, too (chatd/db/schema.h). */
 static int attribute_write(struct redoing *redoing, struct slice stream, const struct txn_set *set)
 {
     struct txn_record record = {.kind = set->flags & TXN_SET_DROP ? USER_UNBLOCKED : USER_BLOCKED};
-    bool block = chat_key_is(set->key, 'b', &record.payload);
+    bool block = key_strip(set->key, USER_BLOCK, &record.payload);
     return sync_txn(redoing->link, &(struct txn){.stream = stream,
                                                  .sets = set,
                                                  .sets_count = 1,
@@ -242,7 +242,7 @@ static int attributes_redo(struct redoing *redoing, const struct revocation *one
 static int profile_tell(struct redoing *redoing, struct slice stream)
 {
     const struct txn_set version = {.key = slice_str(USER_PROFILE_VERSION),
-                                    .value = slice_str("1")};
+                                    .value = slice_str(VALUE_SET)};
     struct sync sync = {0};
     int err = attribute_write(redoing, stream, &version);
     if (err != 0) return err;

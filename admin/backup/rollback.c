@@ -2,9 +2,8 @@
 #include "admin/backup/rollback.h"
 
 #include "admin/cli/sync.h"
+#include "chatd/db/schema.h"
 #include "log/base/pack.h"
-
-#define BACKUPS_STREAM "sys/backups"
 
 static struct slice key_of(const struct backup_folder *folder, uint8_t out[8])
 {

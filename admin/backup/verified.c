@@ -4,10 +4,11 @@
 #include <inttypes.h>
 
 #include "admin/cli/sync.h"
+#include "chatd/db/schema.h"
 
 int verified_record(struct cli_link *link, const struct backup *backup)
 {
-    const struct slice stream = slice_str("sys/cluster"), key = slice_str("backup");
+    const struct slice stream = slice_str(CLUSTER_STREAM), key = slice_str(CLUSTER_BACKUP);
     struct buf old = {0};
     uint8_t time[8];
     if (backup->cluster != client_cluster(link->client))

@@ -8,6 +8,7 @@
 
 #include "admin/bench/measure.h"
 #include "admin/cli/cli.h"
+#include "chatd/db/schema.h"
 
 enum {
     SECONDS_DEFAULT = 10, /* Of each half. */
@@ -136,7 +137,8 @@ static void piece_go(struct piece *piece)
     char stream[64];
     if (env_now_us(bench->link.env) >= bench->until_us) return;
     piece->request = (struct client_txn){.done = piece_done};
-    snprintf(stream, sizeof(stream), "f/%016llx/%u", (unsigned long long)bench->run, piece->file);
+    snprintf(stream, sizeof(stream), FILE_DATA_STREAM "%016llx/%u", (unsigned long long)bench->run,
+             piece->file);
     append(bench, &piece->request, stream, (struct slice){bench->payload, bench->cli->size});
 }
 

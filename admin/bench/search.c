@@ -81,7 +81,7 @@ static uint64_t word_draw(struct bench *bench)
 
 static struct slice chat_of(const struct bench *bench, uint64_t chat, char out[CHAT_BYTES_MAX])
 {
-    int len = snprintf(out, CHAT_BYTES_MAX, "c/search%u-%llu", bench->crowd.run,
+    int len = snprintf(out, CHAT_BYTES_MAX, GROUP_STREAM "search%u-%llu", bench->crowd.run,
                        (unsigned long long)chat);
     return (struct slice){out, (size_t)len};
 }
@@ -121,8 +121,8 @@ static void chat_begin(struct bench *bench, uint64_t chat)
     uint8_t value[LISTING_BYTES];
     struct slice user = slice_str(bench->user.name), stream = chat_of(bench, chat, name);
     struct txn_record record = {.kind = EVENT_JOIN, .payload = slice_str("{\"users\":[]}")};
-    struct txn_set sets[] = {{.key = slice_str("kind"), .value = slice_str(KIND_GROUP)},
-                             {.key = chat_key(key, 'm', user),
+    struct txn_set sets[] = {{.key = slice_str(CHAT_KIND), .value = slice_str(KIND_GROUP)},
+                             {.key = KEY_IN(key, CHAT_MEMBER, user),
                               .value = slice_str(role_name(ROLE_MEMBER)),
                               .flags = TXN_SET_STAMP}};
     struct txn txn = {.stream = stream,
@@ -134,7 +134,7 @@ static void chat_begin(struct bench *bench, uint64_t chat)
                       .records_count = 1};
     txn_send(bench, &txn);
     if (!is_mine(bench, chat)) return;
-    struct txn_set entry = {.key = chat_key(listed, 'c', stream),
+    struct txn_set entry = {.key = KEY_IN(listed, USER_CHAT, stream),
                             .value = listing_encode((struct listing){true, 1}, value)};
     struct txn other = {.stream = user_stream(list, user), .sets = &entry, .sets_count = 1};
     txn_send(bench, &other);

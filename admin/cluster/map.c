@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "admin/cli/audit.h"
+#include "chatd/db/schema.h"
 #include "log/base/level.h"
 
 enum { DEADLINE_MS = 5000, MAP_BYTES_MAX = 64 * 1024 };
@@ -28,8 +29,8 @@ static void query_done(struct client_query *query, int err)
 int map_read(struct cli_link *link, const struct survey *survey, json_t **out)
 {
     struct asking asking = {.query = {.query = {.kind = STORE_ATTRIBUTES,
-                                                .stream = slice_str("sys/cluster"),
-                                                .prefix = slice_str("map"),
+                                                .stream = slice_str(CLUSTER_STREAM),
+                                                .prefix = slice_str(CLUSTER_MAP),
                                                 .limit_count = 1,
                                                 .limit_bytes = MAP_BYTES_MAX},
                                       .deadline_ms = DEADLINE_MS,

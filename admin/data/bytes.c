@@ -64,7 +64,7 @@ static int announce(struct cli_link *link, const struct file_ask *ask, struct fi
     const struct txn_set due = {.key = due_key(key, file.until_ms, slice_str(ask->id)),
                                 .value = slice_str(DUE_FILE)};
     const struct txn_set sets[] = {{.key = slice_str(FILE_ABOUT), .value = buf_bytes(&about)},
-                                   {.key = slice_str(owner), .value = slice_str("1")}};
+                                   {.key = slice_str(owner), .value = slice_str(VALUE_SET)}};
     int err = sync_txn(
         link, &(struct txn){.stream = slice_str(DUE_STREAM), .sets = &due, .sets_count = 1});
     if (err == 0) err = file_set(link, ask, sets, ARRAY_COUNT(sets));
@@ -147,7 +147,7 @@ static int carry(struct cli_link *link, const struct file_ask *ask)
     const struct txn_set sets[] = {
         {.key = slice_str(FILE_DONE), .value = {ask->file.sha, SHA_BYTES}},
         {.key = slice_str(FILE_USE), .value = {now, sizeof(now)}},
-        {.key = chat_key(key, 'r', ask->file.chat), .value = slice_str("1")}};
+        {.key = KEY_IN(key, FILE_CHAT, ask->file.chat), .value = slice_str(VALUE_SET)}};
     return file_set(link, ask, sets, ARRAY_COUNT(sets));
 }
 

@@ -242,7 +242,7 @@ int command_chat_post(struct cli *cli)
     out_key_string(&body, "text", slice_str(cli->words[1]));
     out_object_end(&body);
     notice_encode(&payload, slice_str("operator"), buf_bytes(&body));
-    struct txn_check check = {.kind = TXN_IF_PRESENT, .key = slice_str("kind")};
+    struct txn_check check = {.kind = TXN_IF_PRESENT, .key = slice_str(CHAT_KIND)};
     struct txn_record record = {
         .kind = EVENT_MSG, .flags = RECORD_COUNTED, .payload = buf_bytes(&payload)};
     struct txn txn = {.stream = slice_str(cli->words[0]),

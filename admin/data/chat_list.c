@@ -87,7 +87,7 @@ static int listing_take(void *arg, const struct item_view *item)
 {
     const struct chat_list *list = arg;
     struct slice chat;
-    bool wanted = chat_key_is(item->key, 'c', &chat) &&
+    bool wanted = key_strip(item->key, USER_CHAT, &chat) &&
                   chat_parse(chat, NULL, NULL) != CHAT_INVALID &&
                   slice_compare(chat, slice_str(list->cli->after)) > 0;
     return wanted ? chat_take(arg, chat) : 0;
@@ -102,7 +102,7 @@ static int list_print(const struct cli *cli, struct cli_link *link, struct slice
     words_of(slice_str(cli->words[0] == NULL ? "" : cli->words[0]), &list.wanted);
     out_array(&list.json);
     int err = user.len > 0
-                  ? sync_attributes(link, user_stream(own, user), "c/", listing_take, &list)
+                  ? sync_attributes(link, user_stream(own, user), USER_CHAT, listing_take, &list)
                   : sync_chats_after(link, slice_str(cli->after), chat_take, &list);
     out_array_end(&list.json);
     if (cli->json && err >= 0) {

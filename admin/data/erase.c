@@ -10,9 +10,9 @@
 #include "admin/data/forget.h"
 #include "admin/users/people.h"
 #include "chatd/accounts/login.h"
+#include "chatd/db/schema.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/files/look.h"
-#include "chatd/proto/reports.h"
 #include "chatd/proto/scan.h"
 #include "log/base/level.h"
 
@@ -105,8 +105,9 @@ static int drops_write(struct dropping *dropping)
 static int login_give_up(struct erasure *erasure, struct slice login)
 {
     const struct txn_check check = {
-        .kind = TXN_IF_EQUALS, .key = slice_str("user"), .value = erasure->user};
-    const struct txn_set sets[] = {drop_of(slice_str("user")), drop_of(slice_str("at"))};
+        .kind = TXN_IF_EQUALS, .key = slice_str(LOGIN_USER), .value = erasure->user};
+    const struct txn_set sets[] = {drop_of(slice_str(LOGIN_USER)),
+                                   drop_of(slice_str(LOGIN_CLAIMED_AT))};
     int err = sync_txn(erasure->link, &(struct txn){.stream = login,
                                                     .checks = &check,
                                                     .checks_count = 1,
@@ -177,7 +178,7 @@ static int own_record_take(void *arg, const struct record_view *record)
 static int profile_tell(struct erasure *erasure, struct slice stream)
 {
     const struct txn_set version = {.key = slice_str(USER_PROFILE_VERSION),
-                                    .value = slice_str("1")};
+                                    .value = slice_str(VALUE_SET)};
     struct sync sync = {0};
     int err = sets_write(erasure, stream, &version, 1);
     if (err != 0) return err;
@@ -197,14 +198,14 @@ int erase_all(struct erasure *erasure)
     const struct txn_set marks[] = {{.key = slice_str(USER_OFF), .value = {now, sizeof(now)}},
                                     {.key = slice_str(USER_ERASED), .value = {now, sizeof(now)}}};
     put_u64(now, (uint64_t)env_wall_ms(link->env));
-    snprintf(threads, sizeof(threads), "ut/%.*s", (int)erasure->user.len,
+    snprintf(threads, sizeof(threads), FOLLOWED_STREAM "%.*s", (int)erasure->user.len,
              (const char *)erasure->user.data);
     int err = sets_write(erasure, own, marks, ARRAY_COUNT(marks));
     if (err == 0) err = sync_chats(link, erase_chat, erasure);
     if (err == 0) err = sync_records(link, slice_str(REPORTS_STREAM), report_take, erasure);
     if (err == 0)
-        err =
-            sync_attributes(link, file_owner_stream(files, erasure->user), "@", file_take, erasure);
+        err = sync_attributes(link, file_owner_stream(files, erasure->user), FILE_TAG, file_take,
+                              erasure);
     if (err == 0) err = attributes_drop(erasure, slice_str(threads)); /* Those that they follow. */
     if (err == 0) err = sync_records(link, own, own_record_take, erasure);
     if (err == 0) err = logins_give_up(erasure, own);

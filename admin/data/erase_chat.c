@@ -34,7 +34,7 @@ bool erase_names(const struct erasure *erasure, struct slice object, const char 
 
 static int batch_write(struct batch *batch)
 {
-    const struct txn_set erased = {.key = slice_str(REACTIONS_ERASED)};
+    const struct txn_set erased = {.key = slice_str(CHAT_REACTIONS_ERASED)};
     const struct txn txn = {.stream = batch->chat,
                             .sets = &erased,
                             .sets_count = batch->reactions,
@@ -91,7 +91,7 @@ static int leave(struct erasure *erasure, struct slice chat)
 {
     char name[CHAT_KEY_BYTES];
     struct buf body = {0}, payload = {0};
-    struct slice key = chat_key(name, 'm', erasure->user);
+    struct slice key = KEY_IN(name, CHAT_MEMBER, erasure->user);
     int err = sync_attribute(erasure->link, chat, key, NULL);
     if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
     out_object(&body);
@@ -120,7 +120,7 @@ static int leave(struct erasure *erasure, struct slice chat)
 static int positions_drop(struct erasure *erasure, struct slice chat)
 {
     char name[CHAT_KEY_BYTES];
-    const struct txn_set drop = {.key = chat_key(name, THREAD_READS_LETTER, erasure->user),
+    const struct txn_set drop = {.key = KEY_IN(name, CHAT_THREAD_READS, erasure->user),
                                  .flags = TXN_SET_DROP};
     int err = sync_attribute(erasure->link, chat, drop.key, NULL);
     if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;

@@ -192,7 +192,8 @@ static int member_take(void *arg, const struct item_view *item)
     struct chat_out *chat = arg;
     struct member_value member;
     struct slice user;
-    if (!chat_key_is(item->key, 'm', &user) || member_decode(item->value, &member) != 0) return 0;
+    if (!key_strip(item->key, CHAT_MEMBER, &user) || member_decode(item->value, &member) != 0)
+        return 0;
     (void)names_of(&chat->export->names, user);
     out_name(&chat->line, user);
     out_string(&chat->line, slice_str(role_name(member.role)));
@@ -213,7 +214,7 @@ static int chat_end(struct chat_out *chat)
     if (export->user.len == 0) {
         out_key(&chat->line, "members");
         out_object(&chat->line);
-        err = sync_attributes(export->link, chat->id, "m/", member_take, chat);
+        err = sync_attributes(export->link, chat->id, CHAT_MEMBER, member_take, chat);
         out_object_end(&chat->line);
     }
     out_object_end(&chat->line);

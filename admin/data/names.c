@@ -39,7 +39,7 @@ int names_of_chat(struct names *names, struct slice chat, struct buf *title)
             buf_put(title, name.data, name.len);
         }
     } else {
-        err = sync_attribute(names->link, chat, slice_str("title"), title);
+        err = sync_attribute(names->link, chat, slice_str(CHAT_TITLE), title);
     }
     if (title->len == 0) buf_keep(title, chat);
     return err == 0 || err == ERR_NOT_FOUND ? names->err : err;

@@ -6,17 +6,17 @@
 
 #include "admin/cli/audit.h"
 #include "admin/cli/sync.h"
+#include "chatd/db/schema.h"
 #include "chatd/proto/ids.h"
 #include "log/base/level.h"
 #include "raft/part/keep.h"
-
-#define RULE_STREAMS "keep/"
 
 enum { DAY_MS = 24 * 3600 * 1000 };
 
 static const struct kind {
     const char *word, *words, *key;
-} KINDS[] = {{"groups", "groups", KEEP_RULE "c/"}, {"direct", "direct chats", KEEP_RULE "d/"}};
+} KINDS[] = {{"groups", "groups", KEEP_RULE GROUP_STREAM},
+             {"direct", "direct chats", KEEP_RULE DIRECT_STREAM}};
 
 static int rule_read(struct cli_link *link, part_t part, const struct kind *kind, uint64_t *ms)
 {

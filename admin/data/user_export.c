@@ -43,7 +43,7 @@ static int chat_take(void *out, const struct item_view *item)
     struct listing listing;
     if (listing_decode(item->value, &listing) != 0) return 0;
     out_object(out);
-    out_key_string(out, "c", behind(item->key, "c/"));
+    out_key_string(out, "c", behind(item->key, USER_CHAT));
     out_key_bool(out, "member", listing.member);
     out_object_end(out);
     return 0;
@@ -51,19 +51,16 @@ static int chat_take(void *out, const struct item_view *item)
 
 static int block_take(void *out, const struct item_view *item)
 {
-    out_string(out, behind(item->key, "b/"));
+    out_string(out, behind(item->key, USER_BLOCK));
     return 0;
 }
 
 static const struct {
     const char *key, *prefix;
     int (*take)(void *out, const struct item_view *item);
-} LISTS[] = {{"logins", LOGIN_NAMES, login_take},
-             {"provider", LOGIN_OIDC, login_take},
-             {"devices", USER_ACCESS "d/", device_take},
-             {"browsers", USER_ACCESS "s/", device_take},
-             {"chats", "c/", chat_take},
-             {"blocked", "b/", block_take}};
+} LISTS[] = {{"logins", LOGIN_NAMES, login_take},   {"provider", LOGIN_OIDC, login_take},
+             {"devices", USER_DEVICE, device_take}, {"browsers", USER_BROWSER, device_take},
+             {"chats", USER_CHAT, chat_take},       {"blocked", USER_BLOCK, block_take}};
 
 struct user_export {
     struct export export;

@@ -38,7 +38,7 @@ static int owner_find(struct cli_link *link, struct slice mail, char id[ID_BYTES
     struct slice login;
     struct buf user = {0};
     if (!login_typed(mail, name, &login)) return ERR_NOT_FOUND;
-    int err = sync_attribute(link, login, slice_str("user"), &user);
+    int err = sync_attribute(link, login, slice_str(LOGIN_USER), &user);
     if (err == 0 && !id_valid(buf_bytes(&user))) err = ERR_NOT_FOUND;
     if (err == 0) err = sync_attribute(link, user_stream(stream, buf_bytes(&user)), login, NULL);
     if (err == 0) {
@@ -151,8 +151,8 @@ static int account_write(struct import *import, sqlite3_stmt *person)
 static int bot_write(struct import *import, sqlite3_stmt *person, struct slice stream)
 {
     const struct txn_set sets[] = {
-        {.key = slice_str(USER_PROFILE "name"), .value = sql_text(person, NAME)},
-        {.key = slice_str(USER_PROFILE_VERSION), .value = slice_str("1")}};
+        {.key = slice_str(USER_NAME), .value = sql_text(person, NAME)},
+        {.key = slice_str(USER_PROFILE_VERSION), .value = slice_str(VALUE_SET)}};
     return sync_txn(&import->link,
                     &(struct txn){.stream = stream, .sets = sets, .sets_count = ARRAY_COUNT(sets)});
 }

@@ -1,6 +1,7 @@
 /* admin/import/chats.c -- the chats of an archive, one after the other: see import.h.
  *
- *     made, with FROM -> members -> events -> read marks -> WHOLE -> lists, directory -> LISTED
+ *     made, with CHAT_IMPORT -> members -> events -> read marks -> CHAT_IMPORT_WHOLE -> lists,
+ * directory -> CHAT_IMPORT_LISTED
  *
  * Until a chat is whole it is in nobody's list, has no kind and is not open; a direct chat, whose
  * id its two users know, has no members. So nobody sees half of it or writes in between. */
@@ -13,11 +14,6 @@
 #include "chatd/proto/out.h"
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
-
-/* Attributes of the chat. FROM: u64 hash of its key in the source, u64 hash of its events. */
-#define FROM "import"
-#define WHOLE "import/whole"
-#define LISTED "import/listed"
 
 enum {
     MEMBERS_MAX = 500, /* Of one transaction. */
@@ -130,7 +126,7 @@ static int members_join(struct chat *chat, struct members *members)
 {
     struct txn_set sets[MEMBERS_MAX];
     for (unsigned i = 0; i < members->count; i++)
-        sets[i] = (struct txn_set){.key = chat_key(members->keys[i], 'm', members->users[i]),
+        sets[i] = (struct txn_set){.key = KEY_IN(members->keys[i], CHAT_MEMBER, members->users[i]),
                                    .value = slice_str(role_name(members->roles[i])),
                                    .flags = TXN_SET_STAMP};
     int err = chat_txn(chat, (struct txn_check){.kind = TXN_IF_LAST}, sets, members->count);
@@ -141,9 +137,10 @@ static int members_read(struct chat *chat, struct members *members)
 {
     struct txn_advance advances[2 * MEMBERS_MAX];
     for (unsigned i = 0; i < 2 * members->count; i++)
-        advances[i] = (struct txn_advance){
-            .key = chat_key(members->keys[i], "dr"[i % 2], members -> users[i / 2]),
-            .flags = TXN_ADVANCE_WRITTEN};
+        advances[i] =
+            (struct txn_advance){.key = KEY_IN(members->keys[i], i % 2 ? CHAT_READ : CHAT_DELIVERED,
+                                               members->users[i / 2]),
+                                 .flags = TXN_ADVANCE_WRITTEN};
     return sync_txn(&chat->import->link, &(struct txn){.stream = chat->id,
                                                        .advances = advances,
                                                        .advances_count = 2 * members->count});
@@ -188,18 +185,19 @@ static bool direct_name(struct chat *chat)
 /* Make the chat unless it is there, and read whose it is; from stays empty when it is nobody's. */
 static int chat_make(struct chat *chat, struct buf *from)
 {
-    struct txn_set sets[3] = {{.key = slice_str(FROM), .value = {chat->from, sizeof(chat->from)}}};
+    struct txn_set sets[3] = {
+        {.key = slice_str(CHAT_IMPORT), .value = {chat->from, sizeof(chat->from)}}};
     unsigned count = 1;
     if (chat->kind != STAGED_DIRECT && chat->title.len > 0)
         sets[count++] =
-            (struct txn_set){.key = slice_str("title"), .value = buf_bytes(&chat->title)};
+            (struct txn_set){.key = slice_str(CHAT_TITLE), .value = buf_bytes(&chat->title)};
     if (chat->titled)
-        sets[count++] = (struct txn_set){.key = slice_str("settings"),
+        sets[count++] = (struct txn_set){.key = slice_str(CHAT_SETTINGS),
                                          .value = slice_str("{\"history\":\"all\"}")};
     from->len = 0;
     int err = chat_txn(chat, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT}, sets, count);
     if (err == 0 || err == ERR_REJECTED)
-        err = sync_attribute(&chat->import->link, chat->id, slice_str(FROM), from);
+        err = sync_attribute(&chat->import->link, chat->id, slice_str(CHAT_IMPORT), from);
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
@@ -235,10 +233,10 @@ static int chat_open(struct chat *chat)
     struct buf times = {0};
     struct slice users[2];
     bool direct = chat_parse(chat->id, &users[0], &users[1]) == CHAT_DIRECT;
-    const char *kind = direct ? "direct" : chat->archived ? KIND_QUIET : KIND_GROUP;
+    const char *kind = direct ? KIND_DIRECT : chat->archived ? KIND_QUIET : KIND_GROUP;
     times_make(&chat->import->stage, &times);
-    struct txn_set sets[6] = {{.key = slice_str(WHOLE)},
-                              {.key = slice_str("kind"), .value = slice_str(kind)},
+    struct txn_set sets[6] = {{.key = slice_str(CHAT_IMPORT_WHOLE)},
+                              {.key = slice_str(CHAT_KIND), .value = slice_str(kind)},
                               {.key = slice_str(KEEP_TIMES), .value = buf_bytes(&times)}};
     unsigned count = 3;
     snprintf(settings, sizeof(settings), "{\"history\":\"all\"%s%s}",
@@ -246,14 +244,15 @@ static int chat_open(struct chat *chat)
              chat->archived ? ",\"send\":\"admins\"" : "");
     if (chat->titled)
         sets[count++] =
-            (struct txn_set){.key = slice_str("settings"), .value = slice_str(settings)};
+            (struct txn_set){.key = slice_str(CHAT_SETTINGS), .value = slice_str(settings)};
     for (unsigned i = 0; i < 2 && direct; i++)
-        sets[count++] = (struct txn_set){.key = chat_key(keys[i], 'm', users[i]),
+        sets[count++] = (struct txn_set){.key = KEY_IN(keys[i], CHAT_MEMBER, users[i]),
                                          .value = {MEMBER, sizeof(MEMBER) - 1}};
     int err = chat->import->stage.err;
     if (err == 0)
-        err = chat_txn(chat, (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(WHOLE)},
-                       sets, count);
+        err = chat_txn(
+            chat, (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(CHAT_IMPORT_WHOLE)},
+            sets, count);
     buf_free(&times);
     return err == ERR_REJECTED ? 0 : err;
 }
@@ -268,7 +267,7 @@ static int chat_fill(struct chat *chat)
 
 static int chat_list(struct chat *chat)
 {
-    const struct txn_set listed = {.key = slice_str(LISTED)};
+    const struct txn_set listed = {.key = slice_str(CHAT_IMPORT_LISTED)};
     struct sync sync = {0};
     int err = members_each(chat, members_list);
     if (err == 0 && chat->kind == STAGED_OPEN) {
@@ -276,7 +275,8 @@ static int chat_list(struct chat *chat)
         err = sync_wait(&chat->import->link, &sync);
     }
     if (err != 0) return err;
-    return chat_txn(chat, (struct txn_check){.kind = TXN_IF_PRESENT, .key = slice_str(WHOLE)},
+    return chat_txn(chat,
+                    (struct txn_check){.kind = TXN_IF_PRESENT, .key = slice_str(CHAT_IMPORT_WHOLE)},
                     &listed, 1);
 }
 
@@ -284,10 +284,11 @@ static int chat_write(struct chat *chat)
 {
     struct import *import = chat->import;
     int err = chat_claim(chat);
-    if (err == 0) err = sync_attribute(&import->link, chat->id, slice_str(LISTED), NULL);
+    if (err == 0)
+        err = sync_attribute(&import->link, chat->id, slice_str(CHAT_IMPORT_LISTED), NULL);
     import->count.chats_before += err == 0;
     if (err != ERR_NOT_FOUND) return err;
-    err = sync_attribute(&import->link, chat->id, slice_str(WHOLE), NULL);
+    err = sync_attribute(&import->link, chat->id, slice_str(CHAT_IMPORT_WHOLE), NULL);
     if (err == ERR_NOT_FOUND) err = chat_fill(chat);
     if (err == 0) err = chat_list(chat);
     import->count.chats_new += err == 0;

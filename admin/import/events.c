@@ -245,7 +245,7 @@ static void record_send(struct writer *writer, sqlite3_stmt *event, const struct
     snprintf(producer, sizeof(producer), "%s/%s", stage_text(event, USER), writer->device);
     const struct txn_check check = {.kind = TXN_IF_LAST,
                                     .number = (seq_t)sqlite3_column_int64(event, SEQ) - 1};
-    const struct txn_set alls = {.key = slice_str(MENTION_ALLS)};
+    const struct txn_set alls = {.key = slice_str(CHAT_MENTIONS_ALL)};
     const struct txn txn = {.stream = writer->chat,
                             .producer = slice_str(producer),
                             .n = number_take(&writer->import->stage, stage_text(event, USER)),

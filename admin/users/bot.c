@@ -125,7 +125,8 @@ static int write_relay(const struct cli *cli, struct cli_link *link, struct work
                                 .secret = slice_str(working->key),
                                 .from = working->place.seq};
     relay_encode(&to, &value);
-    return write_hook(link, working, chat_key(key, 'o', slice_str(working->act.user)), &value);
+    return write_hook(link, working, KEY_IN(key, HOOKS_TARGET, slice_str(working->act.user)),
+                      &value);
 }
 
 static int write_command(const struct cli *cli, struct cli_link *link, struct working *working)
@@ -154,7 +155,8 @@ static bool drop_ended(const struct cli *cli, struct cli_link *link, struct work
         struct buf nothing = {0};
         item_decode(&r, &item);
         if (r.failed || command_decode(item.value, &command) != 0) return false;
-        struct txn_check member = {.kind = TXN_IF_PRESENT, .key = chat_key(key, 'm', command.bot)};
+        struct txn_check member = {.kind = TXN_IF_PRESENT,
+                                   .key = KEY_IN(key, CHAT_MEMBER, command.bot)};
         int err = cli_ask(link,
                           &(struct store_query){.kind = STORE_HEAD,
                                                 .stream = slice_str(cli->chats[0]),
@@ -181,7 +183,7 @@ static int hook_fits(const struct cli *cli, struct cli_link *link, struct workin
             .kind = STORE_ATTRIBUTES,
             .stream = slice_str(HOOKS_STREAM),
             .prefix = command ? command_key(key, slice_str(cli->chats[0]), (struct slice){"", 0})
-                              : slice_str("o/"),
+                              : slice_str(HOOKS_TARGET),
             .limit_count = max,
             .limit_bytes = 1024 * 1024},
         &query);
@@ -402,7 +404,7 @@ static void list_one(const struct cli *cli, const struct person_view *bot, struc
 static int list_page(struct cli_link *link, struct slice after, struct person_view bots[],
                      unsigned *count)
 {
-    static const char PREFIX[] = "c/u/" BOT_ID;
+    static const char PREFIX[] = DIRECTORY_SUBJECT USER_STREAM BOT_ID;
     struct client_query query;
     int err = cli_ask(link,
                       &(struct store_query){.kind = STORE_ATTRIBUTES,
@@ -436,7 +438,8 @@ static int list(const struct cli *cli, struct cli_link *link, struct table *tabl
         if (err == 0) err = people_read(link, bots, count);
         for (unsigned i = 0; i < count && err == 0; i++)
             if (!bots[i].off && bots[i].name != NULL) list_one(cli, &bots[i], table, told++ == 0);
-        if (count > 0) snprintf(after, sizeof(after), "c/u/%s", bots[count - 1].id);
+        if (count > 0)
+            snprintf(after, sizeof(after), DIRECTORY_SUBJECT USER_STREAM "%s", bots[count - 1].id);
         people_free(bots, count);
     } while (err == 0 && count == PAGE_BOTS);
     return err;

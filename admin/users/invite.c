@@ -35,7 +35,7 @@ static void members_known(struct client_query *query, int err)
     while (err == 0 && reader_left(&r) > 0) {
         item_decode(&r, &item);
         if (r.failed) break;
-        if (chat_key_is(item.key, 'm', &user) && member_decode(item.value, &member) == 0 &&
+        if (key_strip(item.key, CHAT_MEMBER, &user) && member_decode(item.value, &member) == 0 &&
             member.role == ROLE_OWNER)
             buf_keep(&inviting->owner, user);
     }
@@ -52,7 +52,7 @@ static int find_owner(struct cli *cli, struct cli_link *link, struct inviting *i
     inviting->done = false;
     inviting->members = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                                         .stream = chat,
-                                                        .prefix = slice_str("m/"),
+                                                        .prefix = slice_str(CHAT_MEMBER),
                                                         .limit_count = 10000,
                                                         .limit_bytes = 1024 * 1024},
                                               .done = members_known};

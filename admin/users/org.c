@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "admin/cli/audit.h"
-#include "chatd/proto/org.h"
+#include "chatd/db/schema.h"
 
 enum { WAIT_MS = 15000 };
 

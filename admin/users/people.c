@@ -86,14 +86,10 @@ static const struct {
     const char *key;
     uint32_t count;
     void (*take)(struct person_view *person, struct slice value);
-} PARTS[] = {{USER_PROFILE "name", 1, take_name},
-             {LOGIN_NAMES, 1, take_login},
-             {USER_RANK, 1, take_rank},
-             {USER_GUEST, 1, take_guest},
-             {USER_OFF, 1, take_off},
-             {USER_ACCOUNT, 1, take_joined},
-             {USER_SILENCE, 1, take_silence},
-             {USER_ACCESS "d/", DEVICES_MAX, take_device},
+} PARTS[] = {{USER_NAME, 1, take_name},       {LOGIN_NAMES, 1, take_login},
+             {USER_RANK, 1, take_rank},       {USER_GUEST, 1, take_guest},
+             {USER_OFF, 1, take_off},         {USER_ACCOUNT, 1, take_joined},
+             {USER_SILENCE, 1, take_silence}, {USER_DEVICE, DEVICES_MAX, take_device},
              {"seen", 1, take_seen}};
 
 struct people_reading {
@@ -190,7 +186,7 @@ struct page {
 /* Of those whose name begins with words, or has no others. */
 static void page_begin(struct page *page, struct slice words, bool no_others)
 {
-    static const char SUBJECT[] = " u/"; /* Behind the words of a name. */
+    static const char SUBJECT[] = " " USER_STREAM; /* Behind the words of a name. */
     *page = (struct page){.more = true};
     page->prefix_len = directory_called(page->prefix, words).len;
     if (!no_others) page->prefix_len -= strlen(SUBJECT);
@@ -302,7 +298,8 @@ static int list_part(struct search *search, struct page *page, struct slice pref
 static int list_nameless(struct search *search, struct page *page)
 {
     char prefix[DIRECTORY_KEY_BYTES + 1];
-    int bytes = snprintf(prefix, sizeof(prefix), DIRECTORY_NAMELESS "u/%s", search->wanted->words);
+    int bytes = snprintf(prefix, sizeof(prefix), DIRECTORY_NAMELESS USER_STREAM "%s",
+                         search->wanted->words);
     if ((size_t)bytes >= sizeof(prefix)) return 0; /* No id is that long. */
     return list_part(search, page, (struct slice){prefix, (size_t)bytes});
 }
@@ -339,7 +336,7 @@ static int add_login(struct cli_link *link, const char *typed, struct page *page
     int err = cli_ask(link,
                       &(struct store_query){.kind = STORE_ATTRIBUTES,
                                             .stream = stream,
-                                            .prefix = slice_str("user"),
+                                            .prefix = slice_str(LOGIN_USER),
                                             .limit_count = 1},
                       &query);
     struct reader r = reader_of(buf_bytes(&query.query.rows));
@@ -431,7 +428,7 @@ static int find_rivals(struct cli_link *link, struct page *page, const struct pe
 static int find(struct cli_link *link, const char *typed, enum newcomer newcomer,
                 struct person_view *out)
 {
-    bool exact = strncmp(typed, "u/", 2) == 0 && id_valid(slice_str(typed + 2));
+    bool exact = strncmp(typed, USER_STREAM, 2) == 0 && id_valid(slice_str(typed + 2));
     const char *id = exact ? typed + 2 : typed;
     *out = (struct person_view){.known = false};
     if (id_valid(slice_str(id))) {

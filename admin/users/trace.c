@@ -11,7 +11,7 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/terminal.h"
 #include "admin/users/people.h"
-#include "chatd/proto/org.h"
+#include "chatd/db/schema.h"
 
 enum {
     SECONDS_DEFAULT = 600,

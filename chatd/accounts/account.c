@@ -65,7 +65,8 @@ static void browser_add(struct rows *rows, struct account_entry *entry)
     memcpy(entry->but, claims.mark, sizeof(entry->but));
     put_u64(rows->now, (uint64_t)now_ms);
     device_encode(&value, &rows->browser);
-    rows_add(rows, access_key(rows->key, 's', slice_str(claims.mark)), buf_bytes(&rows->browser));
+    rows_add(rows, KEY_IN(rows->key, USER_BROWSER, slice_str(claims.mark)),
+             buf_bytes(&rows->browser));
 }
 
 static void leave_known(struct client_query *query, int err);
@@ -125,15 +126,16 @@ static void entry_send(struct account_entry *entry, const struct account_with *w
 static void refuse(struct rows *rows, struct slice mark)
 {
     char *key = rows->refused[rows->refused_count++];
-    rows_add(rows, access_key(key, 't', mark), (struct slice){rows->now, sizeof(rows->now)});
+    rows_add(rows, key_join(key, ACCESS_KEY_BYTES, USER_REVOKED_TOKEN, mark),
+             (struct slice){rows->now, sizeof(rows->now)});
 }
 
 /* Those that were refused longest ago make room for those that are now. */
 static void refused_forget(struct rows *rows, struct slice known)
 {
     if (rows->refused_count > 0)
-        rows->count += access_forget(known, 't', rows->refused_count, ACCESS_REFUSED_MAX,
-                                     rows->sets + rows->count);
+        rows->count += access_forget(known, USER_REVOKED_TOKEN, rows->refused_count,
+                                     ACCESS_REFUSED_MAX, rows->sets + rows->count);
 }
 
 /* Whether the browser of a row came by the session of the identity provider that is meant. */
@@ -155,7 +157,7 @@ static void browsers_end(struct rows *rows, struct slice known, struct slice mar
     while (reader_left(&r) > 0 && rows->refused_count < ACCESS_FORGET_MAX) {
         item_decode(&r, &item);
         if (r.failed) break;
-        if (!access_key_is(item.key, 's', &own) || slice_equal(own, but)) continue;
+        if (!key_strip(item.key, USER_BROWSER, &own) || slice_equal(own, but)) continue;
         if ((mark.len > 0 && !slice_equal(own, mark)) || !came_via(&item, via)) continue;
         rows_add(rows, item.key, (struct slice){NULL, 0});
         rows->sets[rows->count - 1].flags = TXN_SET_DROP;
@@ -180,8 +182,8 @@ void account_make(struct account_entry *entry, struct client *client, struct env
     buf_slice(&came, account->by);
     buf_slice(&came, account->chat);
     rows_add(&rows, slice_str(USER_ACCOUNT), buf_bytes(&came));
-    rows_add(&rows, slice_str(USER_PROFILE "name"), account->name);
-    rows_add(&rows, slice_str(USER_PROFILE_VERSION), slice_str("1"));
+    rows_add(&rows, slice_str(USER_NAME), account->name);
+    rows_add(&rows, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
     if (slice_equal(account->rank, slice_str(RANK_GUEST)))
         rows_add(&rows, slice_str(USER_GUEST), (struct slice){came.data, 8}); /* Now. */
     else if (account->rank.len > 0)
@@ -203,12 +205,13 @@ void account_make(struct account_entry *entry, struct client *client, struct env
 /* Of more than ACCESS_BROWSERS_MAX the one used longest ago goes, wherever it is connected. */
 static void push_out(struct rows *rows, struct slice known)
 {
-    unsigned pushed = access_forget(known, 's', 1, ACCESS_BROWSERS_MAX, rows->sets + rows->count);
+    unsigned pushed =
+        access_forget(known, USER_BROWSER, 1, ACCESS_BROWSERS_MAX, rows->sets + rows->count);
     const struct txn_set *first = rows->sets + rows->count;
     rows->count += pushed;
     for (unsigned i = 0; i < pushed; i++) {
         struct slice mark;
-        CHECK(access_key_is(first[i].key, 's', &mark));
+        CHECK(key_strip(first[i].key, USER_BROWSER, &mark));
         refuse(rows, mark);
     }
     refused_forget(rows, known);

@@ -1,7 +1,7 @@
 /* chatd/accounts/account.h -- accounts: users who sign in here, rather than by tokens of another
  * application.
  *
- * An account is a user, u/<id>, with the attribute "account" (chatd/db/user_codec.h). Its id is
+ * An account is a user, u/<id>, with the attribute "account" (chatd/db/schema.h). Its id is
  * chance and no name: names change, are given anew, and come from several places. All that it
  * begins with is written in one transaction, so that there is never half of one. Thread: the loop's
  * of the client. Requests are the caller's until done, which runs once. */

@@ -1,9 +1,9 @@
 /* chatd/accounts/challenge.c -- see challenge.h. Calls the log client. */
 #include "chatd/accounts/challenge.h"
 
-#include <sodium.h>
+#include "chatd/db/schema.h"
 
-static const char STREAM[] = "challenges", SECRET[] = "secret";
+#include <sodium.h>
 
 _Static_assert(CHALLENGE_BYTES * 3 / 4 == CHALLENGE_ID_BYTES + crypto_auth_BYTES, "base64url");
 
@@ -62,9 +62,9 @@ static void seeded(struct client_txn *txn, int err, const struct outcome *outcom
 static void seed(struct challenge *challenge)
 {
     uint8_t secret[crypto_auth_KEYBYTES];
-    const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(SECRET)};
+    const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(CHALLENGES_SECRET)};
     const struct txn_set set = {.key = check.key, .value = {secret, sizeof(secret)}};
-    const struct txn txn = {.stream = slice_str(STREAM),
+    const struct txn txn = {.stream = slice_str(CHALLENGES_STREAM),
                             .checks = &check,
                             .checks_count = 1,
                             .sets = &set,
@@ -99,8 +99,8 @@ static void read_secret(struct challenge *challenge)
 {
     buf_free(&challenge->query.query.rows);
     challenge->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                                       .stream = slice_str(STREAM),
-                                                       .prefix = slice_str(SECRET),
+                                                       .stream = slice_str(CHALLENGES_STREAM),
+                                                       .prefix = slice_str(CHALLENGES_SECRET),
                                                        .limit_count = 1,
                                                        .limit_bytes = VALUE_BYTES_MAX},
                                              .done = secret_known};

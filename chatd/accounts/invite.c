@@ -53,16 +53,14 @@ struct slice invite_key(struct slice code, char out[INVITE_KEY_BYTES])
 {
     char mark[SECRET_MARK_BYTES + 1];
     secret_mark(code, mark);
-    memcpy(out, "i/", 2);
-    memcpy(out + 2, mark, SECRET_MARK_BYTES);
-    return (struct slice){out, INVITE_KEY_BYTES};
+    return key_join(out, INVITE_KEY_BYTES, INVITE_KEY, slice_str(mark));
 }
 
 struct store_query invites_query(void)
 {
     return (struct store_query){.kind = STORE_ATTRIBUTES,
                                 .stream = slice_str(INVITES_STREAM),
-                                .prefix = slice_str("i/"),
+                                .prefix = slice_str(INVITE_KEY),
                                 .limit_count = INVITES_MAX,
                                 .limit_bytes = 512 * 1024};
 }
@@ -141,7 +139,7 @@ static void ask_maker(struct invite_use *use)
         .kind = TXN_IF_EQUALS, .key = slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)};
     use->maker = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                                  .stream = user_stream(use->by, use->invite.by),
-                                                 .prefix = slice_str(USER_PROFILE "name"),
+                                                 .prefix = slice_str(USER_NAME),
                                                  .checks = use->checks,
                                                  .checks_count = use->invite.by_operator ? 1 : 2,
                                                  .limit_count = 1,

@@ -11,8 +11,6 @@
 #include "chatd/proto/secret.h"
 #include "raft/client/client.h"
 
-#define INVITES_STREAM "invites"
-
 enum {
     INVITES_MAX = 200,      /* At a time: making one reads them all. */
     INVITE_USES_MAX = 1000, /* People that one lets in. */

@@ -78,7 +78,7 @@ static void looked(struct invite_use *use, int err)
     }
     look->title = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                                   .stream = use->invite.chat,
-                                                  .prefix = slice_str("title"),
+                                                  .prefix = slice_str(CHAT_TITLE),
                                                   .limit_count = 1,
                                                   .limit_bytes = VALUE_BYTES_MAX},
                                         .done = title_known};

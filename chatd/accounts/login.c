@@ -12,15 +12,11 @@ enum {
     ROWS_MAX = 8,
 };
 
-static const char USER[] = "user", AT[] = "at";
-
-struct slice login_stream(const char *kind, struct slice value, char out[LOGIN_STREAM_BYTES])
+struct slice login_stream(const char *prefix, struct slice value, char out[LOGIN_STREAM_BYTES])
 {
     char mark[SECRET_MARK_BYTES + 1];
     secret_mark(value, mark);
-    int len = snprintf(out, LOGIN_STREAM_BYTES, "login/%s/%s", kind, mark);
-    CHECK(len > 0 && len < LOGIN_STREAM_BYTES);
-    return (struct slice){out, (size_t)len};
+    return key_join(out, LOGIN_STREAM_BYTES, prefix, slice_str(mark));
 }
 
 bool login_typed(struct slice typed, char out[LOGIN_STREAM_BYTES], struct slice *stream)
@@ -28,7 +24,7 @@ bool login_typed(struct slice typed, char out[LOGIN_STREAM_BYTES], struct slice 
     struct buf folded = {0};
     typed = text_trim(typed);
     text_fold(typed, &folded);
-    *stream = login_stream("name", buf_bytes(&folded), out);
+    *stream = login_stream(LOGIN_NAMES, buf_bytes(&folded), out);
     buf_free(&folded);
     return typed.len > 0;
 }
@@ -122,9 +118,9 @@ static void claim_send(struct login_claim *claim)
     put_u64(now, (uint64_t)env_wall_ms(claim->env));
     struct slice user = {claim->user, claim->user_len};
     struct txn_check check = {
-        .kind = TXN_IF_VERSION, .key = slice_str(USER), .number = claim->version};
-    struct txn_set sets[] = {{.key = slice_str(USER), .value = user},
-                             {.key = slice_str(AT), .value = {now, sizeof(now)}}};
+        .kind = TXN_IF_VERSION, .key = slice_str(LOGIN_USER), .number = claim->version};
+    struct txn_set sets[] = {{.key = slice_str(LOGIN_USER), .value = user},
+                             {.key = slice_str(LOGIN_CLAIMED_AT), .value = {now, sizeof(now)}}};
     struct txn txn = {.stream = {claim->stream, claim->stream_len},
                       .producer = {&claim->producer, sizeof(claim->producer)},
                       .n = ++claim->attempts_count,
@@ -152,8 +148,8 @@ static void owner_known(struct client_query *query, int err)
 static void claim_known(struct client_query *query, int err)
 {
     struct login_claim *claim = CONTAINER_OF(query, struct login_claim, query);
-    struct slice user = row_value(&query->query.rows, USER, &claim->version);
-    struct slice at = row_value(&query->query.rows, AT, NULL);
+    struct slice user = row_value(&query->query.rows, LOGIN_USER, &claim->version);
+    struct slice at = row_value(&query->query.rows, LOGIN_CLAIMED_AT, NULL);
     int64_t at_ms = at.len == 8 ? (int64_t)get_u64(at.data) : 0;
     if (err != 0) {
         claim_end(claim, err);
@@ -264,9 +260,9 @@ static void released(struct client_txn *txn, int err, const struct outcome *outc
 void login_release(struct client *client, struct slice stream, struct slice user)
 {
     struct client_txn *request = mem_zero(sizeof(*request));
-    struct txn_check check = {.kind = TXN_IF_EQUALS, .key = slice_str(USER), .value = user};
-    struct txn_set sets[] = {{.key = slice_str(USER), .flags = TXN_SET_DROP},
-                             {.key = slice_str(AT), .flags = TXN_SET_DROP}};
+    struct txn_check check = {.kind = TXN_IF_EQUALS, .key = slice_str(LOGIN_USER), .value = user};
+    struct txn_set sets[] = {{.key = slice_str(LOGIN_USER), .flags = TXN_SET_DROP},
+                             {.key = slice_str(LOGIN_CLAIMED_AT), .flags = TXN_SET_DROP}};
     struct txn txn = {.stream = stream,
                       .checks = &check,
                       .checks_count = 1,
@@ -282,7 +278,7 @@ static void found(struct client_query *query, int err)
 {
     struct login_find *find = CONTAINER_OF(query, struct login_find, query);
     struct buf rows = query->query.rows;
-    struct slice user = row_value(&rows, USER, NULL);
+    struct slice user = row_value(&rows, LOGIN_USER, NULL);
     if (err == ERR_NO_STREAM || (err == 0 && !id_valid(user))) err = ERR_NOT_FOUND;
     find->done(find, err, user);
     buf_free(&rows);
@@ -291,6 +287,6 @@ static void found(struct client_query *query, int err)
 void login_find(struct login_find *find, struct client *client, struct slice stream)
 {
     find->query =
-        (struct client_query){.query = attributes(stream, slice_str(USER)), .done = found};
+        (struct client_query){.query = attributes(stream, slice_str(LOGIN_USER)), .done = found};
     client_query(client, &find->query);
 }

@@ -2,7 +2,7 @@
  *
  * Each has a stream of its own, login/<kind>/<hash>, whose attribute "user" is the account; "at" is
  * when it was claimed. The account has the stream's name as an attribute, with the name as it was
- * given (chatd/db/user_codec.h). A name is claimed before its account is written. When that never
+ * given (chatd/db/schema.h). A name is claimed before its account is written. When that never
  * happened, since a front-end died in between, it is free again after LOGIN_CLAIM_MS.
  * Kinds: "name" is a name or mail address as people type it. Others: whoever adds them.
  * Nobody claims what somebody else is called, whatever its case, accents and signs, nor a name of
@@ -17,11 +17,6 @@
 #include "chatd/proto/secret.h"
 #include "raft/client/client.h"
 
-#define LOGIN_STREAMS "login/"
-#define LOGIN_NAMES LOGIN_STREAMS "name/" /* Of the names that people type, */
-#define LOGIN_OIDC USER_PROVIDER          /* and of those that an identity provider gave them. */
-#define LOGIN_CONFIRM LOGIN_STREAMS "confirm/"
-
 enum {
     LOGIN_BYTES_MAX = 256, /* As typed. */
     LOGIN_STREAM_BYTES = 16 + SECRET_MARK_BYTES,
@@ -29,7 +24,7 @@ enum {
 };
 
 /* The stream of a log-in name; borrowed from out. kind: at most 8 letters. */
-struct slice login_stream(const char *kind, struct slice value, char out[LOGIN_STREAM_BYTES]);
+struct slice login_stream(const char *prefix, struct slice value, char out[LOGIN_STREAM_BYTES]);
 /* Of one that people type: without case, and blanks around it. False: nothing is left. */
 MUST_CHECK bool login_typed(struct slice typed, char out[LOGIN_STREAM_BYTES], struct slice *stream);
 

@@ -83,7 +83,7 @@ static void list_done(struct client_query *query, int err)
         struct device_value value;
         item_decode(&r, &item);
         if (r.failed) break;
-        if (access_key_is(item.key, 'd', &name) && device_decode(item.value, &value) == 0)
+        if (key_strip(item.key, USER_DEVICE, &name) && device_decode(item.value, &value) == 0)
             device_write(session, name, &value, &ok);
     }
     out_array_end(&ok);
@@ -164,7 +164,7 @@ static void drop_all(struct devices *devices, int64_t now_ms)
             if (before_ms > cut_ms) cut_ms = before_ms; /* Another front-end's clock is ahead. */
             drop.checks[0].number = item.version;
         }
-        if ((access_key_is(item.key, 'd', &name) || access_key_is(item.key, 's', &name)) &&
+        if ((key_strip(item.key, USER_DEVICE, &name) || key_strip(item.key, USER_BROWSER, &name)) &&
             drop.sets_count < ARRAY_COUNT(drop.sets) - 2)
             drop.sets[drop.sets_count++] = (struct txn_set){.key = item.key, .flags = TXN_SET_DROP};
     }
@@ -175,17 +175,18 @@ static void drop_all(struct devices *devices, int64_t now_ms)
     drop_send(devices, &drop);
 }
 
-/* Beyond ACCESS_DROPPED_MAX the oldest rows of letter go. The floor rises to their time, so that
+/* Beyond ACCESS_DROPPED_MAX the oldest rows under prefix go. The floor rises to their time, so that
  * the tokens they refused stay refused. */
-static void drop_oldest(struct drop *drop, struct slice rows, char letter, int64_t *floor_ms)
+static void drop_oldest(struct drop *drop, struct slice rows, const char *prefix, int64_t *floor_ms)
 {
     struct reader r = reader_of(rows);
     struct item_view item, oldest[2];
     struct slice name;
     unsigned count = 0;
     while (access_row_next(&r, &item)) {
-        if (!access_key_is(item.key, letter, &name)) continue;
-        if (letter == 't' && item.value.len < DROPPED_TOKEN_BYTES) continue;
+        if (!key_strip(item.key, prefix, &name)) continue;
+        if (strcmp(prefix, USER_REVOKED_TOKEN) == 0 && item.value.len < DROPPED_TOKEN_BYTES)
+            continue;
         if (count < 2 || item.version < oldest[1].version) oldest[count == 0 ? 0 : 1] = item;
         if (++count >= 2 && oldest[1].version < oldest[0].version) {
             oldest[1] = oldest[0];
@@ -208,8 +209,8 @@ static void drop_prune(struct drop *drop, struct slice rows)
     while (access_row_next(&r, &item))
         if (slice_equal(item.key, slice_str(USER_FLOOR))) floor = item;
     int64_t floor_ms = access_row_ms(&floor);
-    drop_oldest(drop, rows, 'x', &floor_ms);
-    drop_oldest(drop, rows, 't', &floor_ms);
+    drop_oldest(drop, rows, USER_REVOKED_DEVICE, &floor_ms);
+    drop_oldest(drop, rows, USER_REVOKED_TOKEN, &floor_ms);
     if (drop->sets_count == before) return;
     put_u64(drop->floor, (uint64_t)floor_ms);
     drop->sets[drop->sets_count++] =
@@ -227,15 +228,16 @@ static void drop_one(struct devices *devices, const struct item_view *there, int
     char key[ACCESS_KEY_BYTES];
     put_u64(drop.now, (uint64_t)now_ms);
     drop.checks[0] = (struct txn_check){
-        .kind = TXN_IF_VERSION, .key = access_key(key, 'd', name), .number = there->version};
+        .kind = TXN_IF_VERSION, .key = KEY_IN(key, USER_DEVICE, name), .number = there->version};
     drop.sets[0] = (struct txn_set){.key = drop.checks[0].key, .flags = TXN_SET_DROP};
-    drop.sets[1] = (struct txn_set){.key = access_key(drop.device, 'x', name),
+    drop.sets[1] = (struct txn_set){.key = KEY_IN(drop.device, USER_REVOKED_DEVICE, name),
                                     .value = {drop.now, sizeof(uint64_t)}};
     if (device_decode(there->value, &value) == 0 && value.token.len == AUTH_MARK_BYTES) {
+        drop.sets[drop.sets_count++] =
+            (struct txn_set){.key = KEY_IN(drop.token, USER_REVOKED_TOKEN, value.token),
+                             .value = {drop.now, sizeof(drop.now)}};
         drop.sets[drop.sets_count++] = (struct txn_set){
-            .key = access_key(drop.token, 't', value.token), .value = {drop.now, sizeof(drop.now)}};
-        drop.sets[drop.sets_count++] = (struct txn_set){
-            .key = access_key(drop.browser, 's', value.token), .flags = TXN_SET_DROP};
+            .key = KEY_IN(drop.browser, USER_BROWSER, value.token), .flags = TXN_SET_DROP};
     }
     drop_prune(&drop, buf_bytes(&devices->query.query.rows));
     drop_send(devices, &drop);
@@ -259,7 +261,7 @@ static void drop_read(struct client_query *query, int err)
     while (reader_left(&r) > 0) {
         item_decode(&r, &item);
         if (r.failed) break;
-        if (access_key_is(item.key, 'd', &name) && slice_equal(name, device)) there = item;
+        if (key_strip(item.key, USER_DEVICE, &name) && slice_equal(name, device)) there = item;
     }
     drop_one(devices, &there, now_ms);
 }

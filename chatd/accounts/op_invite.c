@@ -115,7 +115,7 @@ static void new_go(struct admin_call *asked)
     inviting->query = (struct client_query){
         .query = {.kind = STORE_ATTRIBUTES,
                   .stream = inviting->invite.chat,
-                  .prefix = chat_key(inviting->member, 'm', inviting->invite.by),
+                  .prefix = KEY_IN(inviting->member, CHAT_MEMBER, inviting->invite.by),
                   .limit_count = 1,
                   .limit_bytes = VALUE_BYTES_MAX},
         .done = role_known};
@@ -244,8 +244,7 @@ void op_invite_end(struct session *session, struct op *op, struct args *args)
     if (!args_failed(args) && id.len != SECRET_MARK_BYTES)
         args_refuse(args, "id", "must be that of an invitation");
     struct inviting *inviting = mem_zero(sizeof(*inviting));
-    memcpy(inviting->key, "i/", 2);
-    if (!args_failed(args)) memcpy(inviting->key + 2, id.data, id.len);
+    if (!args_failed(args)) (void)KEY_IN(inviting->key, INVITE_KEY, id);
     inviting->asked.audit = admin_act(session, RIGHT_INVITE_END, id, "");
     admin_call_begin(&inviting->asked, session, op, args, RIGHT_INVITE_END, end_go);
 }

@@ -163,9 +163,9 @@ static void proved(struct proof *proof, const struct fault *fault)
     }
     const struct slice key = {passkeys->key, sizeof(passkeys->key)};
     /* The browser may have been signed out while the password waited to be verified. */
-    passkeys->checks[0] =
-        (struct txn_check){.kind = TXN_IF_PRESENT,
-                           .key = access_key(passkeys->own_key, 's', slice_str(passkeys->own))};
+    passkeys->checks[0] = (struct txn_check){
+        .kind = TXN_IF_PRESENT,
+        .key = KEY_IN(passkeys->own_key, USER_BROWSER, slice_str(passkeys->own))};
     passkeys->checks[1] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = key};
     passkeys->checks[2] = proof->still;
     const struct txn_set sets[] = {{.key = key, .value = buf_bytes(&passkeys->value)},

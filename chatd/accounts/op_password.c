@@ -113,8 +113,9 @@ static void write_all(struct change_password *change)
     struct worker *worker = change->call.worker;
     struct account_with *with = &change->with;
     /* The browser may have been signed out while the hashes waited for their turn. */
-    change->checks[0] = (struct txn_check){
-        .kind = TXN_IF_PRESENT, .key = access_key(change->own_key, 's', slice_str(change->own))};
+    change->checks[0] =
+        (struct txn_check){.kind = TXN_IF_PRESENT,
+                           .key = KEY_IN(change->own_key, USER_BROWSER, slice_str(change->own))};
     change->checks[1] =
         change->name_before.len > 0
             ? (struct txn_check){.kind = TXN_IF_PRESENT, .key = change->name_before}

@@ -62,7 +62,7 @@ static void list_write(const struct session *session, struct slice rows, struct 
     while (reader_left(&r) > 0) {
         item_decode(&r, &item);
         if (r.failed) break;
-        if (access_key_is(item.key, 's', &mark) && device_decode(item.value, &value) == 0)
+        if (key_strip(item.key, USER_BROWSER, &mark) && device_decode(item.value, &value) == 0)
             session_write(session, mark, &value, ok);
     }
     out_array_end(ok);

@@ -4,7 +4,7 @@
 bool owner_open(struct owner *owner, struct slice cookie)
 {
     if (!access_cookie(cookie, &owner->claims)) return false;
-    const struct slice own = access_key(owner->key, 's', slice_str(owner->claims.mark));
+    const struct slice own = KEY_IN(owner->key, USER_BROWSER, slice_str(owner->claims.mark));
     owner->stream = user_stream(owner->name, slice_str(owner->claims.user));
     owner->checks[0] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = own};
     owner->checks[1] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)};

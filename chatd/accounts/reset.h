@@ -1,7 +1,7 @@
 /* chatd/accounts/reset.h -- links by which somebody sets a password, and so comes into their
  * account: who forgot theirs, and who never had one.
  *
- * Each is the attribute reset/<mark> of the account's own stream (chatd/db/user_codec.h). Its code
+ * Each is the attribute reset/<mark> of the account's own stream (chatd/db/schema.h). Its code
  * names the user and has a secret, as a cookie does; the page has it behind #reset=. Setting the
  * password ends all links of the account, and its passkeys: one may be of somebody else, who joined
  * under a mail address that is not theirs. A link that an administrator made ends with their rank,

@@ -167,7 +167,7 @@ static void whose(struct login_find *find, int err, struct slice user)
     login->before = (struct client_query){
         .query = {.kind = STORE_ATTRIBUTES,
                   .stream = user_stream(login->own, slice_str(login->user)),
-                  .prefix = access_key(login->key, 't', slice_str(login->claims.mark)),
+                  .prefix = KEY_IN(login->key, USER_REVOKED_TOKEN, slice_str(login->claims.mark)),
                   .limit_count = 1,
                   .limit_bytes = VALUE_BYTES_MAX},
         .done = before_known};

@@ -35,7 +35,7 @@ static struct txn_set token_make(struct bot_act *act, struct slice chat)
         return (struct txn_set){.key = slice_str(USER_HOOK), .value = buf_bytes(&act->row)};
     }
     device_encode(&value, &act->row);
-    return (struct txn_set){.key = access_key(act->key, 's', slice_str(mark)),
+    return (struct txn_set){.key = KEY_IN(act->key, USER_BROWSER, slice_str(mark)),
                             .value = buf_bytes(&act->row)};
 }
 
@@ -75,7 +75,7 @@ void bot_make(struct bot_act *act, struct client *client, struct env *env, const
     bot_owner_encode(bot->by, env_wall_ms(env), &origin);
     const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_BOT)};
     const struct txn_set sets[] = {{.key = slice_str(USER_BOT), .value = buf_bytes(&origin)},
-                                   {.key = slice_str(USER_PROFILE "name"), .value = bot->name},
+                                   {.key = slice_str(USER_NAME), .value = bot->name},
                                    {.key = slice_str(USER_PROFILE_VERSION), .value = {"1", 1}},
                                    token_make(act, bot->chat)};
     /* Numbered, so that the client library may repeat it. */

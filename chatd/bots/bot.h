@@ -5,7 +5,7 @@
  * a profile sees that it is a bot's. It has no account, and so gets neither password nor passkey: a
  * token that is taken back leaves no other way in.
  * Format:  a token is <id>.<secret>, as the cookie of a browser, and stored as that is, by a mark
- *          (chatd/db/user_codec.h, "a/s/<mark>"). Attribute "bot" names its owner: whoever made
+ *          (chatd/db/schema.h, "a/s/<mark>"). Attribute "bot" names its owner: whoever made
  *          it, until an administrator adopts it. A bot is suspended while its owner lacks the right
  *          to make it (chatd/live/permit.h).
  *          Of a webhook: attribute "hook", the mark of its secret and its group; such a bot has no

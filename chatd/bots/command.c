@@ -45,8 +45,8 @@ bool command_named(struct slice name)
 
 struct slice command_key(char out[CHAT_KEY_BYTES], struct slice chat, struct slice name)
 {
-    int len = snprintf(out, CHAT_KEY_BYTES, "k/%.*s/%.*s", (int)chat.len, (const char *)chat.data,
-                       (int)name.len, (const char *)name.data);
+    int len = snprintf(out, CHAT_KEY_BYTES, HOOKS_COMMAND "%.*s/%.*s", (int)chat.len,
+                       (const char *)chat.data, (int)name.len, (const char *)name.data);
     CHECK(len < CHAT_KEY_BYTES); /* Groups' ids are short. */
     return (struct slice){out, (size_t)len};
 }

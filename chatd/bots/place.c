@@ -53,7 +53,7 @@ void place_bot(struct place *place, struct client *client, struct slice chat, st
 {
     char member[CHAT_KEY_BYTES], ban[CHAT_KEY_BYTES], got[CHAT_KEY_BYTES], read[CHAT_KEY_BYTES];
     struct buf payload = {0};
-    struct slice key = chat_key(member, 'm', user);
+    struct slice key = KEY_IN(member, CHAT_MEMBER, user);
     place->client = client;
     place->in = in;
     place->seq = 0;
@@ -62,8 +62,8 @@ void place_bot(struct place *place, struct client *client, struct slice chat, st
     place->chat_len = (uint8_t)chat.len;
     place->user_len = (uint8_t)user.len;
     const struct txn_check enters[CHECKS] = {
-        [CHECK_GROUP] = {.kind = TXN_IF_PRESENT, .key = slice_str("kind")},
-        [CHECK_BANNED] = {.kind = TXN_IF_ABSENT, .key = chat_key(ban, 'b', user)},
+        [CHECK_GROUP] = {.kind = TXN_IF_PRESENT, .key = slice_str(CHAT_KIND)},
+        [CHECK_BANNED] = {.kind = TXN_IF_ABSENT, .key = KEY_IN(ban, CHAT_BAN, user)},
         [CHECK_ABSENT] = {.kind = TXN_IF_ABSENT, .key = key}};
     const struct txn_check leaves = {
         .kind = TXN_IF_DIFFERS, .key = key, .value = slice_str(role_name(ROLE_OWNER))};
@@ -71,8 +71,8 @@ void place_bot(struct place *place, struct client *client, struct slice chat, st
                                 .value = slice_str(in ? role_name(ROLE_MEMBER) : ""),
                                 .flags = in ? TXN_SET_STAMP : TXN_SET_DROP};
     const struct txn_advance marks[] = {
-        {.key = chat_key(got, 'd', user), .flags = TXN_ADVANCE_WRITTEN},
-        {.key = chat_key(read, 'r', user), .flags = TXN_ADVANCE_WRITTEN}};
+        {.key = KEY_IN(got, CHAT_DELIVERED, user), .flags = TXN_ADVANCE_WRITTEN},
+        {.key = KEY_IN(read, CHAT_READ, user), .flags = TXN_ADVANCE_WRITTEN}};
     event_encode(&payload, user, by);
     const struct txn_record record = {.kind = in ? EVENT_JOIN : EVENT_KICK,
                                       .payload = buf_bytes(&payload)};
@@ -126,7 +126,7 @@ static void left(struct place *place, int err)
     leaving->query =
         (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                         .stream = user_stream(stream, slice_str(leaving->user)),
-                                        .prefix = slice_str("c/c/"),
+                                        .prefix = slice_str(USER_GROUPS),
                                         .after = buf_bytes(&leaving->after),
                                         .limit_count = 1,
                                         .limit_bytes = VALUE_BYTES_MAX},
@@ -142,7 +142,7 @@ static void list_read(struct client_query *query, int err)
     struct listing listing;
     struct slice chat;
     item_decode(&rows, &item);
-    if (err != 0 || rows.failed || !chat_key_is(item.key, 'c', &chat)) {
+    if (err != 0 || rows.failed || !key_strip(item.key, USER_CHAT, &chat)) {
         leaving_end(leaving, err);
         return;
     }

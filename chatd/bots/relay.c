@@ -403,7 +403,7 @@ static void bot_judged(struct permit *permit, int err)
     permit_end(permit);
     relay->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                                    .stream = relay->what.chat,
-                                                   .prefix = slice_str("settings"),
+                                                   .prefix = slice_str(CHAT_SETTINGS),
                                                    .limit_count = 1},
                                          .done = settings_read};
     if (err == 0 && !relay->all->stopped)
@@ -496,8 +496,8 @@ static struct relay *relay_take(struct relays *relays, struct slice bot)
     relay = mem_zero(sizeof(*relay));
     relay->all = relays;
     snprintf(relay->bot, sizeof(relay->bot), "%.*s", (int)bot.len, (const char *)bot.data);
-    snprintf(relay->key, sizeof(relay->key), "w/%s", relay->bot);
-    snprintf(relay->member, sizeof(relay->member), "m/%s", relay->bot);
+    snprintf(relay->key, sizeof(relay->key), HOOKS_PROGRESS "%s", relay->bot);
+    snprintf(relay->member, sizeof(relay->member), CHAT_MEMBER "%s", relay->bot);
     env_timer_init(&relay->timer, relay_timer);
     HASH_ADD_KEYPTR(hh, relays->by_bot, relay->bot, bot.len, relay);
     return relay;
@@ -516,8 +516,8 @@ static void hooks_item(void *arg, const struct item_view *item)
 {
     struct relays *relays = arg;
     struct slice bot;
-    bool to = chat_key_is(item->key, 'o', &bot);
-    if ((!to && !chat_key_is(item->key, 'w', &bot)) || !id_valid(bot)) return;
+    bool to = key_strip(item->key, HOOKS_TARGET, &bot);
+    if ((!to && !key_strip(item->key, HOOKS_PROGRESS, &bot)) || !id_valid(bot)) return;
     struct relay *relay = relay_take(relays, bot);
     if (relay == NULL || relay->gone) return;
     if (!to) {

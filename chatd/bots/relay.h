@@ -13,11 +13,10 @@
 #ifndef CHATD_BOTS_RELAY_H_
 #define CHATD_BOTS_RELAY_H_
 
+#include "chatd/db/schema.h"
 #include "log/base/codec.h"
 
 struct job;
-
-#define HOOKS_STREAM "hooks"
 
 enum {
     RELAYS_MAX = 200,

@@ -34,7 +34,7 @@ struct reactions_of {
     struct slice chat;
     seq_t message, last;
     unsigned count;
-    uint64_t erased; /* The version of the chat's REACTIONS_ERASED. */
+    uint64_t erased; /* The version of the chat's CHAT_REACTIONS_ERASED. */
 };
 /* What a worker remembers. All zeroes: nothing. */
 struct reactions_known {

@@ -135,10 +135,11 @@ static void list_take(struct replies_query *query, struct reader r)
 /* The key that a step reads in the chat; borrowed from out. */
 static struct slice step_key(const struct replies_query *query, char out[CHAT_KEY_BYTES])
 {
-    if (query->step == STEP_CHANNEL) return chat_key(out, 'r', query->user);
-    if (query->step == STEP_SINCE) return slice_str(REPLIES_KEY);
-    if (query->step == STEP_MEMBER) return chat_key(out, 'm', query->user);
-    if (query->step == STEP_POSITIONS) return chat_key(out, THREAD_READS_LETTER, query->user);
+    if (query->step == STEP_CHANNEL) return key_join(out, CHAT_KEY_BYTES, CHAT_READ, query->user);
+    if (query->step == STEP_SINCE) return slice_str(CHAT_REPLIES);
+    if (query->step == STEP_MEMBER) return key_join(out, CHAT_KEY_BYTES, CHAT_MEMBER, query->user);
+    if (query->step == STEP_POSITIONS)
+        return key_join(out, CHAT_KEY_BYTES, CHAT_THREAD_READS, query->user);
     return reply_mention_tag(out, query->user);
 }
 
@@ -198,7 +199,7 @@ static void step_ask(struct replies_query *query)
         return;
     }
     const struct txn_check check = {.kind = TXN_IF_PRESENT,
-                                    .key = chat_key(member, 'm', query->user)};
+                                    .key = KEY_IN(member, CHAT_MEMBER, query->user)};
     struct store_query ask = {
         .kind = query->step == STEP_CHANNEL ? STORE_CURSORS : STORE_ATTRIBUTES,
         .stream = query->chat,

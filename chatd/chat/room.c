@@ -271,33 +271,33 @@ static void room_item(void *arg, const struct item_view *item)
     struct room *room = arg;
     struct slice user;
     room->change.torn = true;
-    if (item->cursor && chat_key_is(item->key, 'r', &user))
+    if (item->cursor && key_strip(item->key, CHAT_READ, &user))
         member_cursor(room, user, item, true);
-    else if (item->cursor && chat_key_is(item->key, 'd', &user))
+    else if (item->cursor && key_strip(item->key, CHAT_DELIVERED, &user))
         member_cursor(room, user, item, false);
-    else if (chat_key_is(item->key, 'm', &user))
+    else if (key_strip(item->key, CHAT_MEMBER, &user))
         member_item(room, user, item);
-    else if (chat_key_is(item->key, 'b', &user))
+    else if (key_strip(item->key, CHAT_BAN, &user))
         member_banned(room, user, !item->dropped);
-    else if (chat_key_is(item->key, THREAD_READS_LETTER, &user))
+    else if (key_strip(item->key, CHAT_THREAD_READS, &user))
         member_positions(room, user, item->value);
-    else if (slice_equal(item->key, slice_str(REPLIES_KEY)) && item->value.len >= TXN_STAMP_BYTES)
+    else if (slice_equal(item->key, slice_str(CHAT_REPLIES)) && item->value.len >= TXN_STAMP_BYTES)
         room->replies_since = get_u64(item->value.data);
-    else if (slice_equal(item->key, slice_str(REACTIONS_ERASED)))
+    else if (slice_equal(item->key, slice_str(CHAT_REACTIONS_ERASED)))
         room->reactions_erased = item->version;
-    else if (slice_equal(item->key, slice_str("bans")))
+    else if (slice_equal(item->key, slice_str(CHAT_BANS)))
         room->bans = item->version;
-    else if (slice_equal(item->key, slice_str(MENTION_ALLS)))
+    else if (slice_equal(item->key, slice_str(CHAT_MENTIONS_ALL)))
         room->alls = true;
-    else if (slice_equal(item->key, slice_str("kind")))
+    else if (slice_equal(item->key, slice_str(CHAT_KIND)))
         room->about.version = item->version;
     else if (slice_equal(item->key, slice_str(TXN_TRIMMED)) && item->value.len >= TXN_STAMP_BYTES)
         room->trimmed_ordinal = get_u64((const uint8_t *)item->value.data + 8);
     else if (slice_equal(item->key, slice_str(MEETING_KEY)))
         meeting_item(room, item);
-    else if (slice_equal(item->key, slice_str("title")))
+    else if (slice_equal(item->key, slice_str(CHAT_TITLE)))
         text_replace(&room->about.title, item);
-    else if (slice_equal(item->key, slice_str("settings")))
+    else if (slice_equal(item->key, slice_str(CHAT_SETTINGS)))
         settings_item(room, item);
 }
 

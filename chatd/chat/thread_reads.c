@@ -155,10 +155,10 @@ static void writer_store(struct thread_writer *writer, const struct positions *p
     char member[CHAT_KEY_BYTES], key[CHAT_KEY_BYTES];
     struct buf value = {0};
     positions_encode(positions, &value);
-    const struct txn_set set = {.key = chat_key(key, THREAD_READS_LETTER, writer->user),
+    const struct txn_set set = {.key = KEY_IN(key, CHAT_THREAD_READS, writer->user),
                                 .value = buf_bytes(&value)};
     const struct txn_check checks[] = {
-        {.kind = TXN_IF_PRESENT, .key = chat_key(member, 'm', writer->user)},
+        {.kind = TXN_IF_PRESENT, .key = KEY_IN(member, CHAT_MEMBER, writer->user)},
         {.kind = TXN_IF_VERSION, .key = set.key, .number = version}};
     const struct txn txn = {.stream = writer->chat,
                             .checks = checks,
@@ -177,7 +177,7 @@ static void value_read(struct client_query *query, int err)
     struct positions positions;
     bool changed = false;
     const struct item_view item =
-        chat_item(buf_bytes(&query->query.rows), chat_key(key, THREAD_READS_LETTER, writer->user));
+        chat_item(buf_bytes(&query->query.rows), KEY_IN(key, CHAT_THREAD_READS, writer->user));
     positions_decode(item.value, &positions);
     buf_free(&query->query.rows);
     for (const struct pending *pending = writer->writing; pending != NULL; pending = pending->next)
@@ -192,14 +192,14 @@ static void writer_read(struct thread_writer *writer)
 {
     char member[CHAT_KEY_BYTES], key[CHAT_KEY_BYTES];
     const struct txn_check check = {.kind = TXN_IF_PRESENT,
-                                    .key = chat_key(member, 'm', writer->user)};
+                                    .key = KEY_IN(member, CHAT_MEMBER, writer->user)};
     LL_CONCAT(writer->writing, writer->waiting);
     writer->waiting = NULL;
     writer->tries_count++;
     writer->query =
         (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                         .stream = writer->chat,
-                                        .prefix = chat_key(key, THREAD_READS_LETTER, writer->user),
+                                        .prefix = KEY_IN(key, CHAT_THREAD_READS, writer->user),
                                         .checks = &check,
                                         .checks_count = 1,
                                         .limit_count = 1},

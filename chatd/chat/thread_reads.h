@@ -21,7 +21,7 @@ struct thread_reads {
     struct slice stored; /* The value of p/<user>; empty: there is none. */
     seq_t joined;        /* Their latest join. */
     seq_t channel;       /* Their read mark in the chat. */
-    seq_t since;         /* The seq in REPLIES_KEY; 0: there is none. */
+    seq_t since;         /* The seq in CHAT_REPLIES; 0: there is none. */
 };
 
 /* The seq up to which every thread counts as read. */

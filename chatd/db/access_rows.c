@@ -17,13 +17,14 @@ bool access_row_next(struct reader *r, struct item_view *item)
     return !r->failed;
 }
 
-bool access_row_find(struct slice rows, char letter, struct slice name, struct item_view *out)
+bool access_row_find(struct slice rows, const char *prefix, struct slice name,
+                     struct item_view *out)
 {
     struct reader r = reader_of(rows);
     struct item_view item;
     struct slice found;
     while (access_row_next(&r, &item)) {
-        if (!access_key_is(item.key, letter, &found) || !slice_equal(found, name)) continue;
+        if (!key_strip(item.key, prefix, &found) || !slice_equal(found, name)) continue;
         *out = item;
         return true;
     }
@@ -109,11 +110,11 @@ void access_read(struct client *client, struct slice stream, uint32_t deadline_m
 
 /* ---- pruning ---- */
 
-static bool prunable(const struct item_view *item, char letter)
+static bool prunable(const struct item_view *item, const char *prefix)
 {
     struct slice name;
-    return access_key_is(item->key, letter, &name) &&
-           (letter != 't' || item->value.len < DROPPED_TOKEN_BYTES);
+    return key_strip(item->key, prefix, &name) &&
+           (strcmp(prefix, USER_REVOKED_TOKEN) != 0 || item->value.len < DROPPED_TOKEN_BYTES);
 }
 
 /* By time, then by key. */
@@ -125,18 +126,18 @@ static int row_order(const void *a, const void *b)
     return slice_compare(one->key, other->key);
 }
 
-unsigned access_forget(struct slice rows, char letter, unsigned more, unsigned max,
+unsigned access_forget(struct slice rows, const char *prefix, unsigned more, unsigned max,
                        struct txn_set sets[ACCESS_FORGET_MAX])
 {
     struct reader r = reader_of(rows);
     struct item_view item;
     unsigned there = 0, count = 0;
     while (access_row_next(&r, &item))
-        there += prunable(&item, letter);
+        there += prunable(&item, prefix);
     if (there + more <= max) return 0;
     struct item_view *sorted = mem_alloc((there + 1) * sizeof(*sorted));
     for (r = reader_of(rows); access_row_next(&r, &item);)
-        if (prunable(&item, letter)) sorted[count++] = item;
+        if (prunable(&item, prefix)) sorted[count++] = item;
     qsort(sorted, there, sizeof(*sorted), row_order);
     for (count = 0; count < there + more - max && count < there && count < ACCESS_FORGET_MAX;
          count++)

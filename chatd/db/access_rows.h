@@ -1,5 +1,5 @@
 /* chatd/db/access_rows.h -- reading and pruning the attributes of a user's stream that say who
- * may sign in: those under USER_ACCESS (chatd/db/user_codec.h).
+ * may sign in: those under USER_ACCESS (chatd/db/schema.h).
  *
  * Thread: the loop's of the client. */
 #ifndef CHATD_DB_ACCESS_ROWS_H_
@@ -25,15 +25,16 @@ void access_rows_read(struct client *client, struct client_query *query);
 void access_read(struct client *client, struct slice stream, uint32_t deadline_ms,
                  struct client_query *query, void (*done)(struct client_query *query, int err));
 
-/* The next row, or the row a/<letter>/<name>; both borrow from the rows. False if there is none. */
+/* The next row, or the row <prefix><name>; both borrow from the rows. False if there is none. */
 bool access_row_next(struct reader *r, struct item_view *item);
-bool access_row_find(struct slice rows, char letter, struct slice name, struct item_view *out);
+bool access_row_find(struct slice rows, const char *prefix, struct slice name,
+                     struct item_view *out);
 int64_t access_row_ms(const struct item_view *item); /* The time that every value begins with. */
 
-/* `more` rows a/<letter>/... are about to be added: fill sets with drops of the oldest ones beyond
+/* `more` rows under prefix are about to be added: fill sets with drops of the oldest ones beyond
  * max, and return their number. The keys borrow from rows. A token of a removed device is never
  * pruned this way. */
-unsigned access_forget(struct slice rows, char letter, unsigned more, unsigned max,
+unsigned access_forget(struct slice rows, const char *prefix, unsigned more, unsigned max,
                        struct txn_set sets[ACCESS_FORGET_MAX]);
 
 #endif /* CHATD_DB_ACCESS_ROWS_H_ */

@@ -6,9 +6,6 @@
 #include "chatd/proto/out.h"
 #include "raft/part/keep.h"
 
-/* Numbers are on disk: never change them. */
-enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
-
 enum { ATTEMPTS_MAX = 3 }; /* To write the end, of CLIENT_DEADLINE_MS each. */
 
 struct audit {

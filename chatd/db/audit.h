@@ -13,9 +13,9 @@
 #ifndef CHATD_DB_AUDIT_H_
 #define CHATD_DB_AUDIT_H_
 
+#include "chatd/db/schema.h"
 #include "raft/client/client.h"
 
-#define AUDIT_STREAM "sys/audit"
 #define AUDIT_KEEP_MS "63072000000"   /* Two years, */
 #define AUDIT_KEEP_BYTES "1073741824" /* and 3,000,000 acts of them. */
 

@@ -94,23 +94,6 @@ struct chat_rules chat_rules_of(const char *settings)
     return rules;
 }
 
-struct slice chat_key(char out[CHAT_KEY_BYTES], char letter, struct slice name)
-{
-    CHECK(name.len + 2 <= CHAT_KEY_BYTES);
-    out[0] = letter;
-    out[1] = '/';
-    memcpy(out + 2, name.data, name.len);
-    return (struct slice){out, name.len + 2};
-}
-
-bool chat_key_is(struct slice key, char letter, struct slice *name)
-{
-    const char *text = key.data;
-    if (key.len <= 2 || text[0] != letter || text[1] != '/') return false;
-    *name = (struct slice){text + 2, key.len - 2};
-    return true;
-}
-
 struct item_view chat_item(struct slice rows, struct slice key)
 {
     struct reader r = reader_of(rows);
@@ -123,15 +106,7 @@ struct item_view chat_item(struct slice rows, struct slice key)
 struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user)
 {
     char digits[NUMBER_BYTES_MAX];
-    return chat_key(out, '@', number_text(hash64(user), 16, digits));
-}
-
-struct slice user_stream(char out[USER_STREAM_BYTES], struct slice user)
-{
-    CHECK(user.len + 2 <= USER_STREAM_BYTES);
-    memcpy(out, "u/", 2);
-    memcpy(out + 2, user.data, user.len);
-    return (struct slice){out, user.len + 2};
+    return key_join(out, CHAT_KEY_BYTES, REPLY_MENTION_TAG, number_text(hash64(user), 16, digits));
 }
 
 /* Where the slash of <user>/<device> is, or NULL. Ids hold no slash. */

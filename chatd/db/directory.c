@@ -26,11 +26,13 @@ struct source {
     const char *directory, *version, *title;
     const char *settings;
 };
-static const struct source GROUPS = {
-    .directory = DIRECTORY_GROUPS, .version = "kind", .title = "title", .settings = "settings"};
+static const struct source GROUPS = {.directory = DIRECTORY_GROUPS,
+                                     .version = CHAT_KIND,
+                                     .title = CHAT_TITLE,
+                                     .settings = CHAT_SETTINGS};
 static const struct source PEOPLE = {.directory = DIRECTORY_PEOPLE,
                                      .version = USER_PROFILE_VERSION,
-                                     .title = USER_PROFILE "name",
+                                     .title = USER_NAME,
                                      .settings = USER_OFF};
 
 static const struct slice NAMELESS = {"", 0}; /* Their title. */
@@ -78,13 +80,13 @@ static void update_end(struct update *update, int err)
 
 static bool is_user(struct slice subject)
 {
-    return subject.len > 2 && memcmp(subject.data, "u/", 2) == 0;
+    return subject.len > 2 && memcmp(subject.data, USER_STREAM, 2) == 0;
 }
 
 struct slice directory_prefix(char out[DIRECTORY_KEY_BYTES], struct slice part)
 {
     CHECK(part.len <= WORD_BYTES_MAX);
-    memcpy(out, "w/", 2);
+    memcpy(out, DIRECTORY_WORD, 2);
     if (part.len > 0) memcpy(out + 2, part.data, part.len);
     if (part.len == 0) out[2] = ' ';
     return (struct slice){out, 2 + (part.len > 0 ? part.len : 1)};
@@ -100,8 +102,8 @@ static struct slice sort_of(struct slice words)
 struct slice directory_called(char out[DIRECTORY_KEY_BYTES], struct slice words)
 {
     struct slice sort = sort_of(words);
-    int len =
-        snprintf(out, DIRECTORY_KEY_BYTES, "w/ %.*s u/", (int)sort.len, (const char *)sort.data);
+    int len = snprintf(out, DIRECTORY_KEY_BYTES, DIRECTORY_WORD " %.*s " USER_STREAM, (int)sort.len,
+                       (const char *)sort.data);
     return (struct slice){out, (size_t)len};
 }
 
@@ -127,7 +129,7 @@ int directory_decode(const struct item_view *item, struct directory_entry *out)
 static void keys_add(struct keys *keys, struct slice word, struct slice sort, struct slice subject)
 {
     struct buf key = {0};
-    buf_put(&key, "w/", 2);
+    buf_put(&key, DIRECTORY_WORD, 2);
     buf_put(&key, word.data, word.len);
     buf_u8(&key, ' ');
     buf_put(&key, sort.data, sort.len);
@@ -216,7 +218,7 @@ static void update_write(struct update *update, const struct slice *old, uint64_
     buf_u8(&value, update->open);
     buf_varint(&value, update->version);
     buf_put(&value, title.data, title.len);
-    struct slice entry = chat_key(name, 'c', update_subject(update));
+    struct slice entry = KEY_IN(name, DIRECTORY_SUBJECT, update_subject(update));
     sets[count++] = (struct txn_set){.key = entry, .value = buf_bytes(&value)};
     struct txn_check check = {.kind = TXN_IF_VERSION, .key = entry, .number = version};
     struct txn txn = {.stream = slice_str(update->source->directory),
@@ -290,7 +292,9 @@ static struct slice step_key(const struct update *update, enum step step, char o
     const char *const names[STEPS] = {[STEP_VERSION] = source->version,
                                       [STEP_SETTINGS] = source->settings,
                                       [STEP_TITLE] = source->title};
-    return step == STEP_ENTRY ? chat_key(out, 'c', update_subject(update)) : slice_str(names[step]);
+    return step == STEP_ENTRY
+               ? key_join(out, CHAT_KEY_BYTES, DIRECTORY_SUBJECT, update_subject(update))
+               : slice_str(names[step]);
 }
 
 static void query_done(struct client_query *query, int err)

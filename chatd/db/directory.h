@@ -23,9 +23,6 @@
 
 struct client;
 
-#define DIRECTORY_GROUPS "open"
-#define DIRECTORY_PEOPLE "people"
-
 /* Make it say of a group or a user what their stream says now. done runs once, on a later turn: 0,
  * or what passes. subject: that stream; copied. */
 void directory_update(struct client *client, struct slice subject, void (*done)(void *arg, int err),
@@ -36,8 +33,6 @@ enum {
     DIRECTORY_KEY_BYTES = 2 + WORD_BYTES_MAX + 1 + DIRECTORY_SORT_BYTES + 1 + 2 + ID_BYTES_MAX,
 };
 _Static_assert((int)DIRECTORY_KEY_BYTES <= (int)KEY_BYTES_MAX, "it is the key of an attribute");
-
-#define DIRECTORY_NAMELESS "n/" /* What the keys of users without a name begin with. */
 
 /* What the keys of all subjects begin with that have a word which begins with part; empty: of all.
  * Borrowed from out. */

@@ -16,10 +16,7 @@ enum {
 
 static struct slice followed_stream(char out[STREAM_BYTES], struct slice user)
 {
-    CHECK(user.len <= ID_BYTES_MAX);
-    memcpy(out, "ut/", 3);
-    memcpy(out + 3, user.data, user.len);
-    return (struct slice){out, 3 + user.len};
+    return key_join(out, STREAM_BYTES, FOLLOWED_STREAM, user);
 }
 
 /* thread: 0, what all keys of the chat begin with. */

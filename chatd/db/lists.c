@@ -82,14 +82,14 @@ static void write_send(struct list_write *write, uint64_t version)
     uint8_t value[LISTING_BYTES];
     char mine[CHAT_KEY_BYTES];
     struct slice chat = {NULL, 0};
-    CHECK(chat_key_is(write->key_name, 'c', &chat));
+    CHECK(key_strip(write->key_name, USER_CHAT, &chat));
     struct txn_check checks[] = {
         [CHECK_ERASED] = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_ERASED)},
         {.kind = TXN_IF_VERSION, .key = write->key_name, .number = version}};
     struct txn_set sets[] = {
         {.key = write->key_name, .value = listing_encode(write->listing, value)},
         /* Whoever left has nothing set for it any more (chatd/chat/mine.h). */
-        {.key = chat_key(mine, 's', chat), .flags = TXN_SET_DROP},
+        {.key = KEY_IN(mine, USER_CHAT_PREFS, chat), .flags = TXN_SET_DROP},
     };
     struct txn txn = {.stream = write->stream_name,
                       .checks = checks,
@@ -145,7 +145,7 @@ void lists_write(struct client *client, struct slice chat, const struct list_ent
         struct list_write *write = &lists->writes[i];
         write->lists = lists;
         write->stream_name = user_stream(write->stream, entries[i].user);
-        write->key_name = chat_key(write->key, 'c', chat);
+        write->key_name = KEY_IN(write->key, USER_CHAT, chat);
         write->listing = entries[i].listing;
     }
     lists->begun_count = lists->pending_count = count < WINDOW ? count : WINDOW;

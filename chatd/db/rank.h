@@ -1,7 +1,7 @@
 /* chatd/db/rank.h -- who is an administrator of the organisation, and whose account is
  * deactivated.
  *
- * Each is an attribute of the user's own stream (USER_RANK and USER_OFF of chatd/db/user_codec.h),
+ * Each is an attribute of the user's own stream (USER_RANK and USER_OFF of chatd/db/schema.h),
  * which operators write. It is read anew for each question: whoever was an administrator a moment
  * ago is refused by every front-end.
  * Thread: the worker's. */

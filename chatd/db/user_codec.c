@@ -5,25 +5,6 @@
 
 #define OPERATOR "operator"
 
-struct slice access_key(char out[ACCESS_KEY_BYTES], char letter, struct slice name)
-{
-    CHECK(name.len <= ID_BYTES_MAX);
-    memcpy(out, USER_ACCESS, 2);
-    out[2] = letter;
-    out[3] = '/';
-    memcpy(out + 4, name.data, name.len);
-    return (struct slice){out, name.len + 4};
-}
-
-bool access_key_is(struct slice key, char letter, struct slice *name)
-{
-    const char *text = key.data;
-    if (key.len <= 4 || memcmp(text, USER_ACCESS, 2) != 0) return false;
-    if (text[2] != letter || text[3] != '/') return false;
-    *name = (struct slice){text + 4, key.len - 4};
-    return true;
-}
-
 void device_encode(const struct device_value *device, struct buf *out)
 {
     buf_u64(out, (uint64_t)device->last_ms);

@@ -35,32 +35,24 @@ void file_id_known(const struct file *file, struct slice scope, char out[FILE_ID
     buf_free(&text);
 }
 
-static struct slice name_of(char out[FILE_STREAM_BYTES], const char *before, struct slice name)
-{
-    int len =
-        snprintf(out, FILE_STREAM_BYTES, "%s%.*s", before, (int)name.len, (const char *)name.data);
-    CHECK(len > 0 && len < FILE_STREAM_BYTES);
-    return (struct slice){out, (size_t)len};
-}
-
 struct slice file_stream(char out[FILE_STREAM_BYTES], struct slice id)
 {
-    return name_of(out, "file/", id);
+    return key_join(out, FILE_STREAM_BYTES, FILE_STREAM, id);
 }
 
 struct slice file_tag(char out[FILE_STREAM_BYTES], struct slice id)
 {
-    return name_of(out, "@", id);
+    return key_join(out, FILE_STREAM_BYTES, FILE_TAG, id);
 }
 
 struct slice file_owner_stream(char out[FILE_STREAM_BYTES], struct slice user)
 {
-    return name_of(out, "file/of/", user);
+    return key_join(out, FILE_STREAM_BYTES, QUOTA_STREAM, user);
 }
 
 struct slice file_part_stream(char out[FILE_STREAM_BYTES], struct slice data, uint64_t part)
 {
-    size_t len = name_of(out, "f/", data).len;
+    size_t len = key_join(out, FILE_STREAM_BYTES, FILE_DATA_STREAM, data).len;
     int more = snprintf(out + len, FILE_STREAM_BYTES - len, "/%llu", (unsigned long long)part);
     CHECK(more > 0 && len + (size_t)more < FILE_STREAM_BYTES);
     return (struct slice){out, len + (size_t)more};
@@ -147,7 +139,7 @@ void file_ask(struct file_ask *ask, struct client *client, struct slice id)
     ask->id[FILE_ID_BYTES] = '\0';
     ask->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                                  .stream = file_stream(ask->stream, id),
-                                                 .prefix = slice_str("a/"),
+                                                 .prefix = slice_str(FILE_STATE),
                                                  .limit_count = FILE_OWNERS_MAX + 10,
                                                  .limit_bytes = VALUE_BYTES_MAX},
                                        .done = asked};

@@ -34,17 +34,7 @@ enum {
 #define FILE_BYTES_DEFAULT ((uint64_t)1 << 31) /* What a phone's video of an hour takes. */
 #define FILE_BYTES_MAX ((uint64_t)1 << 40)     /* Whatever is configured: 16,000 parts. */
 
-#define FILE_ABOUT "a/about"
-#define FILE_DONE "a/done"
-#define FILE_USE "a/carried"
-#define FILE_GONE "a/gone"
-#define FILE_OWNER "a/own/"
-#define FILE_S3 "a/s3"
-
 #define FILE_WHY_WRONG "the file's SHA-256 is not the one that was told: it is dropped"
-
-/* Objects that are to be deleted from the bucket: a file's data, and its FILE_S3 as the value. */
-#define FILE_TRASH_STREAM "file/trash"
 
 /* The first byte of FILE_S3. Numbers are on disk: never change them. */
 enum file_stage {

@@ -90,7 +90,7 @@ static void next_chat(struct look *look)
     look->chats = (struct client_query){
         .query = {.kind = STORE_ATTRIBUTES,
                   .stream = file_stream(look->stream, slice_str(look->ask.id)),
-                  .prefix = slice_str("r/"),
+                  .prefix = slice_str(FILE_CHAT),
                   .after = {look->chat, look->chat_len},
                   .limit_count = 1,
                   .limit_bytes = VALUE_BYTES_MAX},

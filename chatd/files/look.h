@@ -25,9 +25,6 @@ void file_look(struct client *client, int64_t now_ms, struct slice id, look_cb d
 /* What is to be looked at later stands in the stream DUE_STREAM, by time: each file once, with the
  * value DUE_FILE, until it is gone. With DUE_ONCE: besides, since one of its messages was deleted.
  */
-#define DUE_FILE "1"
-#define DUE_ONCE "2"
-#define DUE_STREAM "file/due"
 enum { DUE_KEY_BYTES = 16 + 1 + FILE_ID_BYTES };
 /* Its key there, borrowed from out: 16 hex digits of the time, a slash, the id. */
 struct slice due_key(char out[DUE_KEY_BYTES + 1], int64_t time_ms, struct slice id);

@@ -174,7 +174,7 @@ static void file_make(struct filing *filing)
     sha_256(&filing->reading.call.worker->visits.sha, slice_str(""), sha);
     const struct txn_set sets[] = {
         {.key = slice_str(FILE_ABOUT), .value = buf_bytes(&about)},
-        {.key = owner_key(filing, owner), .value = slice_str("1")},
+        {.key = owner_key(filing, owner), .value = slice_str(VALUE_SET)},
         {.key = slice_str(FILE_DONE), .value = {sha, sizeof(sha)}},
     };
     const struct txn_check checks[] = {{.kind = TXN_IF_ABSENT, .key = slice_str(FILE_ABOUT)},

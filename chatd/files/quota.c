@@ -5,8 +5,6 @@
 
 #include <stdlib.h>
 
-static const char SUM[] = "used";
-
 enum quota_does { QUOTA_ASK, QUOTA_TAKE, QUOTA_GIVE };
 
 struct quota {
@@ -53,9 +51,9 @@ static void sum_write(struct quota *quota, uint64_t version)
     buf_u64(&value, sum);
     const struct txn_check checks[] = {
         {.kind = takes ? TXN_IF_ABSENT : TXN_IF_PRESENT, .key = key},
-        {.kind = TXN_IF_VERSION, .key = slice_str(SUM), .number = version}};
+        {.kind = TXN_IF_VERSION, .key = slice_str(QUOTA_USED), .number = version}};
     const struct txn_set sets[] = {
-        {.key = slice_str(SUM), .value = buf_bytes(&value)},
+        {.key = slice_str(QUOTA_USED), .value = buf_bytes(&value)},
         {.key = key, .value = slice_str(takes ? "1" : ""), .flags = takes ? 0 : TXN_SET_DROP}};
     const struct txn txn = {.stream = slice_str(quota->stream),
                             .checks = checks,
@@ -92,7 +90,7 @@ static void sum_read(struct quota *quota)
     buf_free(&quota->query.query.rows);
     quota->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                                    .stream = slice_str(quota->stream),
-                                                   .prefix = slice_str(SUM),
+                                                   .prefix = slice_str(QUOTA_USED),
                                                    .limit_count = 1,
                                                    .limit_bytes = VALUE_BYTES_MAX},
                                          .done = sum_told};

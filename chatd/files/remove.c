@@ -57,7 +57,7 @@ static void rows_dropped(struct client_txn *txn, int err, const struct outcome *
     if (err != 0 || removal->last_rows)
         removal_end(removal, err);
     else
-        rows_read_from(removal, "r/");
+        rows_read_from(removal, FILE_CHAT);
 }
 
 /* Those of chats first: without the others nobody would go on. */
@@ -79,7 +79,7 @@ static void rows_read(struct client_query *query, int err)
     }
     if (count == 0) {
         removal->last_rows = true;
-        rows_read_from(removal, "a/");
+        rows_read_from(removal, FILE_STATE);
         return;
     }
     /* A dropped attribute's value, here the file's name, stays on disk until some merge happens to
@@ -100,7 +100,7 @@ static void given(void *arg, int err, uint64_t used)
     if (err != 0)
         removal_end(removal, err);
     else
-        rows_read_from(removal, "r/");
+        rows_read_from(removal, FILE_CHAT);
 }
 
 /* ---- its bytes ---- */
@@ -161,7 +161,7 @@ static void mark(struct removal *removal)
          .key = slice_str(FILE_ABOUT),
          .number = removal->ask.file.about_version},
         {.kind = TXN_IF_VERSION, .key = slice_str(FILE_USE), .number = removal->use_version}};
-    const struct txn_set set = {.key = slice_str(FILE_GONE), .value = slice_str("1")};
+    const struct txn_set set = {.key = slice_str(FILE_GONE), .value = slice_str(VALUE_SET)};
     const struct txn txn = {.stream = file_stream(removal->stream, slice_str(removal->ask.id)),
                             .checks = checks,
                             .checks_count = ARRAY_COUNT(checks),

@@ -45,7 +45,7 @@ static void sweep_next(struct sweep *sweep)
 {
     read_one(sweep,
              (struct store_query){.stream = change_chat(sweep->change),
-                                  .prefix = slice_str("m/" BOT_ID),
+                                  .prefix = slice_str(CHAT_MEMBER BOT_ID),
                                   .after = buf_bytes(&sweep->key)},
              member_read);
 }

@@ -46,11 +46,11 @@ struct finish {
 /* ---- what there is to do ---- */
 
 /* A user's own stream has records of whom they blocked, and others have none
- * (chatd/db/user_codec.h).
+ * (chatd/db/schema.h).
  */
 static bool is_user(struct slice stream)
 {
-    return stream.len > 2 && memcmp(stream.data, "u/", 2) == 0;
+    return stream.len > 2 && memcmp(stream.data, USER_STREAM, 2) == 0;
 }
 
 static bool part_wanted(void *arg, struct slice stream, const struct stream_head *head)
@@ -204,7 +204,8 @@ static void finish_ready(void *arg, int err)
         struct finish_part *part = &finish->parts[i];
         part->finish = finish;
         env_timer_init(&part->again, again_fired);
-        part->feed = client_feed_open(finish->client, slice_str("lists"), (part_t)i, &FEED, part);
+        part->feed =
+            client_feed_open(finish->client, slice_str(LISTS_FEED), (part_t)i, &FEED, part);
     }
 }
 

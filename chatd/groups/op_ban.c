@@ -44,12 +44,13 @@ static void ban_write(struct change *change, struct room *room, struct parts *pa
         if (subject->listing.member)
             parts_leave(parts, room, subject->name);
         else
-            parts_check(parts, (struct txn_check){.kind = TXN_IF_ABSENT,
-                                                  .key = parts_key(parts, 'm', subject->name)});
-        parts_put(parts, parts_key(parts, 'b', subject->name), slice_str(""));
+            parts_check(parts,
+                        (struct txn_check){.kind = TXN_IF_ABSENT,
+                                           .key = parts_key(parts, CHAT_MEMBER, subject->name)});
+        parts_put(parts, parts_key(parts, CHAT_BAN, subject->name), slice_str(""));
         removed |= subject->listing.member;
     }
-    parts_put(parts, slice_str("bans"), slice_str(""));
+    parts_put(parts, slice_str(CHAT_BANS), slice_str(""));
     if (removed) parts_users(parts, change, EVENT_KICK, ROLE_NONE);
     parts_users(parts, change, EVENT_BAN, ROLE_NONE);
 }
@@ -90,7 +91,7 @@ static void unban_write(struct change *change, struct room *room, struct parts *
     (void)parts_is(parts, room, change_user(change));
     for (size_t i = 0; i < change->subjects_count; i++) {
         if (!change->subjects[i].concerned) continue;
-        struct slice key = parts_key(parts, 'b', change->subjects[i].name);
+        struct slice key = parts_key(parts, CHAT_BAN, change->subjects[i].name);
         parts_check(parts, (struct txn_check){.kind = TXN_IF_PRESENT, .key = key});
         parts_drop(parts, key);
     }
@@ -120,7 +121,7 @@ static void bans_write(const struct store_query *query, struct buf *ok)
         struct item_view item;
         struct slice user;
         item_decode(&r, &item);
-        if (r.failed || !chat_key_is(item.key, 'b', &user)) break;
+        if (r.failed || !key_strip(item.key, CHAT_BAN, &user)) break;
         out_string(ok, user);
     }
     out_array_end(ok);
@@ -171,13 +172,13 @@ void op_chat_bans(struct session *session, struct op *op, struct args *args)
     reading->request = (struct client_query){
         .query = {.kind = STORE_ATTRIBUTES,
                   .stream = reading_chat(reading),
-                  .prefix = slice_str("b/"),
+                  .prefix = slice_str(CHAT_BAN),
                   .checks = &reading->check,
                   .checks_count = 1,
                   .limit_count = (uint32_t)limit,
                   .limit_bytes = PAGE_BYTES},
         .done = bans_read,
     };
-    if (from.len > 0) reading->request.query.after = chat_key(bans->after, 'b', from);
+    if (from.len > 0) reading->request.query.after = KEY_IN(bans->after, CHAT_BAN, from);
     client_query(session->worker->client, &reading->request);
 }

@@ -89,10 +89,10 @@ static void new_send(struct change *change)
     }
     struct parts *parts = mem_zero(sizeof(*parts));
     parts_check(parts, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT});
-    parts_put(parts, slice_str("kind"), kind_of(chat_rules_of(change->settings)));
-    if (change->title != NULL) parts_put(parts, slice_str("title"), slice_str(change->title));
+    parts_put(parts, slice_str(CHAT_KIND), kind_of(chat_rules_of(change->settings)));
+    if (change->title != NULL) parts_put(parts, slice_str(CHAT_TITLE), slice_str(change->title));
     if (change->settings != NULL)
-        parts_put(parts, slice_str("settings"), slice_str(change->settings));
+        parts_put(parts, slice_str(CHAT_SETTINGS), slice_str(change->settings));
     for (size_t i = 0; i < change->subjects_count; i++)
         (void)parts_join(parts, change->subjects[i].name, i == 0 ? ROLE_OWNER : ROLE_MEMBER);
     parts_users(parts, change, EVENT_JOIN, ROLE_NONE);
@@ -177,19 +177,19 @@ static void set_write(struct change *change, struct room *room, struct parts *pa
     (void)parts_is(parts, room, change_user(change));
     uint64_t version = change->if_version != 0 ? change->if_version : room->about.version;
     parts_check(parts, (struct txn_check){
-                           .kind = TXN_IF_VERSION, .key = slice_str("kind"), .number = version});
+                           .kind = TXN_IF_VERSION, .key = slice_str(CHAT_KIND), .number = version});
     struct chat_rules rules =
         change->settings != NULL ? chat_rules_of(change->settings) : room->about.rules;
-    parts_put(parts, slice_str("kind"), kind_of(rules));
+    parts_put(parts, slice_str(CHAT_KIND), kind_of(rules));
     if (change->title != NULL) {
         struct buf body = {0};
         out_object(&body);
         out_key_string(&body, "title", slice_str(change->title));
         out_object_end(&body);
         if (change->title[0] == '\0')
-            parts_drop(parts, slice_str("title"));
+            parts_drop(parts, slice_str(CHAT_TITLE));
         else
-            parts_put(parts, slice_str("title"), slice_str(change->title));
+            parts_put(parts, slice_str(CHAT_TITLE), slice_str(change->title));
         parts_event(parts, change, EVENT_TITLE, &body);
     }
     if (change->settings != NULL) {
@@ -197,7 +197,7 @@ static void set_write(struct change *change, struct room *room, struct parts *pa
         out_object(&body);
         out_key_raw(&body, "settings", slice_str(change->settings));
         out_object_end(&body);
-        parts_put(parts, slice_str("settings"), slice_str(change->settings));
+        parts_put(parts, slice_str(CHAT_SETTINGS), slice_str(change->settings));
         parts_event(parts, change, EVENT_SETTINGS, &body);
     }
 }

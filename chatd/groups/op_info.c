@@ -111,7 +111,7 @@ static void members_done(struct client_query *request, int err)
         struct slice user;
         struct member_value value;
         item_decode(&r, &item);
-        if (r.failed || !chat_key_is(item.key, 'm', &user)) break;
+        if (r.failed || !key_strip(item.key, CHAT_MEMBER, &user)) break;
         if (member_decode(item.value, &value) != 0) continue;
         out_object(&ok);
         out_key_string(&ok, "u", user);
@@ -135,8 +135,8 @@ void op_chat_members(struct session *session, struct op *op, struct args *args)
     if (look == NULL) return;
     struct client_query *request = &look->reading.request;
     request->query.kind = STORE_ATTRIBUTES;
-    request->query.prefix = slice_str("m/");
-    if (from.len > 0) request->query.after = chat_key(look->after, 'm', from);
+    request->query.prefix = slice_str(CHAT_MEMBER);
+    if (from.len > 0) request->query.after = KEY_IN(look->after, CHAT_MEMBER, from);
     request->query.limit_count = (uint32_t)limit;
     request->query.limit_bytes = PAGE_BYTES;
     request->done = members_done;

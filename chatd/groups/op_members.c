@@ -100,9 +100,9 @@ static void join_write(struct change *change, struct room *room, struct parts *p
     parts_check(parts, (struct txn_check){.kind = TXN_IF_ABSENT,
                                           .key = parts_join(parts, user, ROLE_MEMBER)});
     parts_check(parts,
-                (struct txn_check){.kind = TXN_IF_ABSENT, .key = parts_key(parts, 'b', user)});
+                (struct txn_check){.kind = TXN_IF_ABSENT, .key = parts_key(parts, CHAT_BAN, user)});
     parts_check(parts, (struct txn_check){.kind = TXN_IF_VERSION,
-                                          .key = slice_str("kind"),
+                                          .key = slice_str(CHAT_KIND),
                                           .number = room->about.version});
     if (change->crowded) parts_admission(parts, change, room);
     parts_users(parts, change, EVENT_JOIN, ROLE_NONE);

@@ -3,10 +3,10 @@
 
 #include "chatd/proto/out.h"
 
-struct slice parts_key(struct parts *parts, char letter, struct slice user)
+struct slice parts_key(struct parts *parts, const char *prefix, struct slice user)
 {
     CHECK(parts->keys_count < ARRAY_COUNT(parts->keys));
-    return chat_key(parts->keys[parts->keys_count++], letter, user);
+    return KEY_IN(parts->keys[parts->keys_count++], prefix, user);
 }
 
 void parts_check(struct parts *parts, struct txn_check check)
@@ -33,8 +33,8 @@ void parts_drop(struct parts *parts, struct slice key)
 
 void parts_read(struct parts *parts, struct slice user)
 {
-    static const char MARKS[] = {'d', 'r'};
-    for (size_t i = 0; i < sizeof(MARKS); i++) {
+    static const char *const MARKS[] = {CHAT_DELIVERED, CHAT_READ};
+    for (size_t i = 0; i < ARRAY_COUNT(MARKS); i++) {
         CHECK(parts->advances_count < ARRAY_COUNT(parts->advances));
         parts->advances[parts->advances_count++] = (struct txn_advance){
             .key = parts_key(parts, MARKS[i], user), .flags = TXN_ADVANCE_WRITTEN};
@@ -43,7 +43,7 @@ void parts_read(struct parts *parts, struct slice user)
 
 struct slice parts_join(struct parts *parts, struct slice user, enum role role)
 {
-    struct slice key = parts_key(parts, 'm', user);
+    struct slice key = parts_key(parts, CHAT_MEMBER, user);
     add_set(parts, (struct txn_set){
                        .key = key, .value = slice_str(role_name(role)), .flags = TXN_SET_STAMP});
     parts_read(parts, user);
@@ -52,7 +52,7 @@ struct slice parts_join(struct parts *parts, struct slice user, enum role role)
 
 void parts_admission(struct parts *parts, const struct change *change, const struct room *room)
 {
-    struct slice key = slice_str("bans");
+    struct slice key = slice_str(CHAT_BANS);
     parts_check(parts,
                 (struct txn_check){.kind = TXN_IF_VERSION, .key = key, .number = room->bans});
     if (change->crowded) parts_put(parts, key, slice_str(""));
@@ -60,7 +60,7 @@ void parts_admission(struct parts *parts, const struct change *change, const str
 
 struct slice parts_is(struct parts *parts, struct room *room, struct slice user)
 {
-    struct slice key = parts_key(parts, 'm', user);
+    struct slice key = parts_key(parts, CHAT_MEMBER, user);
     parts_check(parts, (struct txn_check){.kind = TXN_IF_EQUALS,
                                           .key = key,
                                           .value = slice_str(role_name(room_role(room, user)))});

@@ -20,8 +20,8 @@ struct parts {
     unsigned keys_count;
 };
 
-/* The attribute letter/<user>. */
-struct slice parts_key(struct parts *parts, char letter, struct slice user);
+/* The key that consists of prefix and user. */
+struct slice parts_key(struct parts *parts, const char *prefix, struct slice user);
 void parts_check(struct parts *parts, struct txn_check check);
 void parts_put(struct parts *parts, struct slice key, struct slice value);
 void parts_drop(struct parts *parts, struct slice key);

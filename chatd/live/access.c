@@ -94,7 +94,7 @@ static void crowd_known(struct client_query *query, int err)
     struct admission *admission = CONTAINER_OF(query, struct admission, query);
     struct txn_set sets[ACCESS_FORGET_MAX];
     struct slice rows = buf_bytes(&query->query.rows);
-    unsigned count = err == 0 ? access_forget(rows, 'd', 0, ACCESS_DEVICES_MAX, sets) : 0;
+    unsigned count = err == 0 ? access_forget(rows, USER_DEVICE, 0, ACCESS_DEVICES_MAX, sets) : 0;
     const struct txn txn = {
         .stream = admission_stream(admission), .sets = sets, .sets_count = count};
     admission->txn =
@@ -140,7 +140,7 @@ static bool written_before(struct admission *admission, int64_t now_ms)
     access->first_ms = now_ms;
     admission->today = false;
     while (access_row_next(&r, &item)) {
-        if (!access_key_is(item.key, 'd', &name)) continue;
+        if (!key_strip(item.key, USER_DEVICE, &name)) continue;
         if (!slice_equal(name, admission_device(admission))) continue;
         if (device_decode(item.value, &value) != 0) break;
         access->first_ms = value.first_ms;
@@ -158,7 +158,7 @@ static struct slice browser_value(const struct admission *admission, int64_t now
 {
     struct device_value browser = {.first_ms = now_ms};
     struct item_view item;
-    if (access_row_find(admission_rows(admission), 's',
+    if (access_row_find(admission_rows(admission), USER_BROWSER,
                         slice_str(admission->access.credential.mark), &item))
         (void)!device_decode(item.value, &browser);
     browser.last_ms = now_ms;
@@ -201,17 +201,18 @@ void access_enter(struct admission *admission)
         return;
     }
     unsigned count = 1;
-    sets[0] = (struct txn_set){.key = access_key(key, 'd', device),
+    sets[0] = (struct txn_set){.key = KEY_IN(key, USER_DEVICE, device),
                                .value = access_device(&admission->access, now_ms, &value)};
     admission->added = admission->access.written == 0;
     if (admission->added) {
-        count += access_forget(admission_rows(admission), 'd', 1, ACCESS_DEVICES_MAX, sets + 1);
+        count +=
+            access_forget(admission_rows(admission), USER_DEVICE, 1, ACCESS_DEVICES_MAX, sets + 1);
         admission->crowded = count > ACCESS_FORGET_MAX;
         sets[count++] = (struct txn_set){.key = slice_str(USER_DEVICES)};
     }
     struct txn_check checks[2] = {
-        {.kind = TXN_IF_ABSENT, .key = access_key(dropped, 'x', device)},
-        {.kind = TXN_IF_PRESENT, .key = access_key(browser, 's', token)},
+        {.kind = TXN_IF_ABSENT, .key = KEY_IN(dropped, USER_REVOKED_DEVICE, device)},
+        {.kind = TXN_IF_PRESENT, .key = KEY_IN(browser, USER_BROWSER, token)},
     };
     if (access_by_browser(&admission->access))
         sets[count++] = (struct txn_set){.key = checks[1].key,
@@ -292,7 +293,7 @@ bool access_leave(const struct session *session, char key[ACCESS_KEY_BYTES], str
                   struct txn_set *set, struct txn_check *check)
 {
     if (session->access.written == 0) return false;
-    struct slice name = access_key(key, 'd', session_device(session));
+    struct slice name = key_join(key, ACCESS_KEY_BYTES, USER_DEVICE, session_device(session));
     int64_t now_ms = env_wall_ms(session->worker->env);
     *set = (struct txn_set){.key = name, .value = access_device(&session->access, now_ms, value)};
     *check =
@@ -314,7 +315,8 @@ static void session_judge(struct session *session, const struct item_view *item)
 void access_item(struct person *person, const struct item_view *item)
 {
     struct slice name;
-    bool listed = access_key_is(item->key, 'd', &name) || access_key_is(item->key, 's', &name);
+    bool listed =
+        key_strip(item->key, USER_DEVICE, &name) || key_strip(item->key, USER_BROWSER, &name);
     standing_item(person, item);
     if (item->dropped || listed || slice_equal(item->key, slice_str(USER_GUEST))) return;
     if (slice_equal(item->key, slice_str(USER_SILENCE))) {

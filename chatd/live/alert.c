@@ -1,9 +1,9 @@
 /* chatd/live/alert.c -- see alert.h. Calls call and the log client. */
 #include "chatd/live/alert.h"
 
+#include "chatd/db/schema.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/reports.h"
 #include "chatd/worker.h"
 
 /* {"me":{"ver":..,"reports":true}} */

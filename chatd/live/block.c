@@ -117,7 +117,7 @@ static void block_send(struct block *block, const struct sides *sides, bool ther
 {
     char keys[SIDES][CHAT_KEY_BYTES];
     struct slice chat = {block->chat, block->chat_len}, users[SIDES];
-    struct slice role = slice_str(role_name(ROLE_MEMBER)), key = slice_str("block");
+    struct slice role = slice_str(role_name(ROLE_MEMBER)), key = slice_str(CHAT_BLOCKS);
     struct buf value = {0};
     bool any = false;
     CHECK(chat_parse(chat, &users[0], &users[1]) == CHAT_DIRECT);
@@ -130,12 +130,12 @@ static void block_send(struct block *block, const struct sides *sides, bool ther
     if (!there) check = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};
     struct txn_set sets[] = {
         {.key = key, .value = buf_bytes(&value)},
-        {.key = slice_str("x"),
-         .value = slice_str(any ? "1" : ""),
+        {.key = slice_str(CHAT_BLOCKED),
+         .value = slice_str(any ? VALUE_SET : ""),
          .flags = any ? 0 : TXN_SET_DROP},
-        {.key = slice_str("kind"), .value = slice_str("direct")},
-        {.key = chat_key(keys[0], 'm', users[0]), .value = role, .flags = TXN_SET_STAMP},
-        {.key = chat_key(keys[1], 'm', users[1]), .value = role, .flags = TXN_SET_STAMP},
+        {.key = slice_str(CHAT_KIND), .value = slice_str(KIND_DIRECT)},
+        {.key = KEY_IN(keys[0], CHAT_MEMBER, users[0]), .value = role, .flags = TXN_SET_STAMP},
+        {.key = KEY_IN(keys[1], CHAT_MEMBER, users[1]), .value = role, .flags = TXN_SET_STAMP},
     };
     struct txn txn = {.stream = chat,
                       .checks = &check,
@@ -181,7 +181,7 @@ static void block_read(struct block *block)
     buf_free(&block->query.query.rows);
     block->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                                    .stream = {block->chat, block->chat_len},
-                                                   .prefix = slice_str("block"),
+                                                   .prefix = slice_str(CHAT_BLOCKS),
                                                    .limit_count = 1},
                                          .done = query_done};
     client_query(block->client, &block->query);
@@ -242,7 +242,8 @@ void block_ask(struct client *client, struct slice by, const struct slice users[
     asked->done = done;
     asked->arg = arg;
     asked->pending_count = count;
-    asked->check = (struct txn_check){.kind = TXN_IF_PRESENT, .key = chat_key(asked->key, 'b', by)};
+    asked->check =
+        (struct txn_check){.kind = TXN_IF_PRESENT, .key = KEY_IN(asked->key, USER_BLOCK, by)};
     asked->blocked = mem_zero(count * sizeof(bool));
     for (size_t i = 0; i < count; i++) {
         struct block_question *question = &asked->questions[i];

@@ -1,6 +1,6 @@
 /* chatd/live/block.h -- whom a user does not want to hear from.
  *
- * The user's own list (chatd/db/user_codec.h) decides who is heard, may watch them and add them.
+ * The user's own list (chatd/db/schema.h) decides who is heard, may watch them and add them.
  * The direct chat of the two has it too, so that the log store itself refuses what either writes
  * there: attribute "block" says for each of them whether they are blocked, and as of which record
  * of the other's list; "x" is there while one of them is. That follows the list, as the lists of a
@@ -44,6 +44,6 @@ void block_ask(struct client *client, struct slice by, const struct slice users[
                void (*done)(void *arg, int err, const bool blocked[]), void *arg);
 
 /* The check that nobody has blocked anybody in a direct chat. */
-#define BLOCK_CHECK ((struct txn_check){.kind = TXN_IF_ABSENT, .key = {"x", 1}})
+#define BLOCK_CHECK ((struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(CHAT_BLOCKED)})
 
 #endif /* CHATD_LIVE_BLOCK_H_ */

@@ -76,9 +76,9 @@ static void make_send(struct direct_make *make)
     struct slice role = slice_str(role_name(ROLE_MEMBER));
     struct txn_check checks[] = {[CHECK_BLOCK] = BLOCK_CHECK, {.kind = TXN_IF_STREAM_ABSENT}};
     struct txn_set sets[] = {
-        {.key = slice_str("kind"), .value = slice_str("direct")},
-        {.key = chat_key(key_a, 'm', a), .value = role, .flags = TXN_SET_STAMP},
-        {.key = chat_key(key_b, 'm', b), .value = role, .flags = TXN_SET_STAMP},
+        {.key = slice_str(CHAT_KIND), .value = slice_str(KIND_DIRECT)},
+        {.key = KEY_IN(key_a, CHAT_MEMBER, a), .value = role, .flags = TXN_SET_STAMP},
+        {.key = KEY_IN(key_b, CHAT_MEMBER, b), .value = role, .flags = TXN_SET_STAMP},
     };
     struct txn txn = {.stream = chat,
                       .checks = checks,

@@ -171,8 +171,8 @@ static void follow_catch_up(struct seat *seat)
     call_begin(&page->call, seat->session, (struct op_id){0});
     memcpy(page->chat, room->chat, room->chat_len);
     page->chat_len = room->chat_len;
-    page->check = (struct txn_check){.kind = TXN_IF_PRESENT,
-                                     .key = chat_key(page->key, 'm', session_user(seat->session))};
+    page->check = (struct txn_check){
+        .kind = TXN_IF_PRESENT, .key = KEY_IN(page->key, CHAT_MEMBER, session_user(seat->session))};
     page->request = (struct client_query){
         .query = {.kind = STORE_RECORDS,
                   .stream = {page->chat, page->chat_len},

@@ -8,8 +8,8 @@
 #ifndef CHATD_LIVE_ORG_H_
 #define CHATD_LIVE_ORG_H_
 
+#include "chatd/db/schema.h"
 #include "chatd/proto/limits.h"
-#include "chatd/proto/org.h"
 #include "log/env/env.h"
 
 struct client_tail;

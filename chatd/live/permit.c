@@ -45,9 +45,11 @@ enum refusal permit_revokes(const struct item_view *item, const struct credentia
     if (!browser && (cut || slice_equal(item->key, slice_str(USER_FLOOR))) &&
         credential->issued_ms < access_row_ms(item))
         return REFUSAL_CUT;
-    if (access_key_is(item->key, 'x', &name) && slice_equal(name, slice_str(credential->device)))
+    if (key_strip(item->key, USER_REVOKED_DEVICE, &name) &&
+        slice_equal(name, slice_str(credential->device)))
         return REFUSAL_DEVICE;
-    if (access_key_is(item->key, 't', &name) && slice_equal(name, slice_str(credential->mark)))
+    if (key_strip(item->key, USER_REVOKED_TOKEN, &name) &&
+        slice_equal(name, slice_str(credential->mark)))
         return browser ? REFUSAL_ENDED : REFUSAL_TOKEN;
     return REFUSAL_NONE;
 }
@@ -73,7 +75,8 @@ static enum refusal credential_judge(struct permit *permit)
     struct reader r = reader_of(rows);
     struct item_view item, own = {.version = 0};
     bool browser = credential->kind == CREDENTIAL_BROWSER;
-    bool signed_in = browser && access_row_find(rows, 's', slice_str(credential->mark), &own);
+    bool signed_in =
+        browser && access_row_find(rows, USER_BROWSER, slice_str(credential->mark), &own);
     while (access_row_next(&r, &item)) {
         enum refusal refusal = permit_revokes(&item, credential, own.version);
         if (refusal != REFUSAL_NONE) return refusal;
@@ -90,7 +93,7 @@ static bool any_browser_valid(const struct permit *permit)
     struct item_view item;
     struct slice mark;
     while (access_row_next(&r, &item))
-        if (access_key_is(item.key, 's', &mark) &&
+        if (key_strip(item.key, USER_BROWSER, &mark) &&
             !expired(permit, browser_until_ms(permit, &item)))
             return true;
     return false;
@@ -178,7 +181,7 @@ static void member_read(struct client_query *query, int err)
     struct permit *permit = permit_of(query);
     struct item_view item = found(query);
     struct slice user;
-    bool member = err == 0 && chat_key_is(item.key, 'm', &user) &&
+    bool member = err == 0 && key_strip(item.key, CHAT_MEMBER, &user) &&
                   slice_equal(user, permit_user(permit)) &&
                   member_decode(item.value, &permit->member) == 0;
     if (err != 0 && err != ERR_NO_STREAM && err != ERR_REJECTED)
@@ -199,7 +202,7 @@ static void chat_ask(struct permit *permit)
     }
     read_one(permit,
              (struct store_query){.stream = permit->chat,
-                                  .prefix = chat_key(key, 'm', permit_user(permit)),
+                                  .prefix = KEY_IN(key, CHAT_MEMBER, permit_user(permit)),
                                   .checks = &kept,
                                   .checks_count = permit->seq != 0},
              member_read);

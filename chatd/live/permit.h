@@ -3,7 +3,7 @@
  * Every way in and out asks here at the moment it takes effect: hello and auth, requests that the
  * server makes in a user's name, each attempt to deliver a notification or a digest, webhooks and
  * slash commands. The answer comes from linearizable reads of the user's stream
- * (chatd/db/user_codec.h), so all front-ends agree. A read that fails grants nothing. What a member
+ * (chatd/db/schema.h), so all front-ends agree. A read that fails grants nothing. What a member
  * may do inside a chat is the table in chatd/rpc/rights.h.
  *
  *     the user's access rows -> a bot's owner, by the same rules -> membership of the chat

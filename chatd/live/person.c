@@ -131,18 +131,18 @@ static void person_item(void *arg, const struct item_view *item)
     struct person *person = arg;
     struct slice chat, user;
     struct listing listing;
-    if (!item->cursor && chat_key_is(item->key, 'c', &chat)) {
+    if (!item->cursor && key_strip(item->key, USER_CHAT, &chat)) {
         if (listing_decode(item->value, &listing) == 0)
             person_chat_item(person, chat, listing.member, item->version);
-    } else if (!item->cursor && chat_key_is(item->key, 's', &chat)) {
+    } else if (!item->cursor && key_strip(item->key, USER_CHAT_PREFS, &chat)) {
         person_set(person, chat, item);
-    } else if (slice_equal(item->key, slice_str("seen"))) {
+    } else if (slice_equal(item->key, slice_str(USER_SEEN))) {
         person->seen_ms = digits_of(item->value);
     } else if (slice_equal(item->key, slice_str(USER_QUIET))) {
         person->quiet_ms = digits_of(item->value);
     } else if (slice_equal(item->key, slice_str(USER_PROFILE_VERSION))) {
         person_profile(person, item->version);
-    } else if (chat_key_is(item->key, 'b', &user)) {
+    } else if (key_strip(item->key, USER_BLOCK, &user)) {
         person_blocks(person, user, !item->dropped);
     } else if (slice_equal(item->key, slice_str(USER_RANK))) {
         alert_rank(person, item);
@@ -468,7 +468,7 @@ static void seen_write(struct seen *seen, const struct session *session)
     char key[ACCESS_KEY_BYTES];
     struct buf device = {0};
     struct txn_check check;
-    struct txn_set sets[2] = {{.key = slice_str("seen"), .value = slice_str(seen->text)}};
+    struct txn_set sets[2] = {{.key = slice_str(USER_SEEN), .value = slice_str(seen->text)}};
     seen->listed = session != NULL && access_leave(session, key, &device, &sets[1], &check);
     struct txn txn = {.stream = {seen->stream, seen->stream_len},
                       .checks = &check,

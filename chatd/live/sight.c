@@ -96,7 +96,7 @@ static bool groups_common(struct sight_one *one, const struct person *person)
         if (r.failed || item.key.len > sizeof(one->after)) break;
         memcpy(one->after, item.key.data, item.key.len);
         one->after_len = (uint8_t)item.key.len;
-        if (!chat_key_is(item.key, 'c', &chat) || listing_decode(item.value, &listing) != 0)
+        if (!key_strip(item.key, USER_CHAT, &chat) || listing_decode(item.value, &listing) != 0)
             continue;
         bool member = listing.member || one->asked->sight == SIGHT_EVER;
         if (member && person_chat_find(person, chat) != NULL) return true;
@@ -125,7 +125,7 @@ static void groups_read(struct sight_one *one)
 {
     one->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                                  .stream = {one->stream, one->stream_len},
-                                                 .prefix = slice_str("c/c/"),
+                                                 .prefix = slice_str(USER_GROUPS),
                                                  .after = {one->after, one->after_len},
                                                  .limit_count = SIGHT_PAGE,
                                                  .limit_bytes = 64 * 1024},

@@ -1,6 +1,6 @@
 /* chatd/live/silence.h -- who is silenced: until a time they say nothing to others.
  *
- * That is an attribute of the user's own stream (USER_SILENCE of chatd/db/user_codec.h), among
+ * That is an attribute of the user's own stream (USER_SILENCE of chatd/db/schema.h), among
  * those that hello reads, and the person's tail tells each change: so all front-ends know it, and
  * it ends by itself. Thread: the worker's. */
 #ifndef CHATD_LIVE_SILENCE_H_

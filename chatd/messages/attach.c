@@ -128,7 +128,7 @@ static void note(struct attached_file *file)
                                        {.kind = TXN_IF_ABSENT, .key = slice_str(FILE_GONE)}};
     const struct txn_set sets[] = {
         {.key = slice_str(FILE_USE), .value = buf_bytes(&now)},
-        {.key = chat_key(key, 'r', send_chat(send)), .value = slice_str("1")}};
+        {.key = KEY_IN(key, FILE_CHAT, send_chat(send)), .value = slice_str(VALUE_SET)}};
     const struct txn txn = {.stream = file_stream(file->stream, slice_str(file->ask.id)),
                             .checks = checks,
                             .checks_count = ARRAY_COUNT(checks),

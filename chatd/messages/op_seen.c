@@ -30,7 +30,7 @@ static void page_write(const struct seen *seen, struct room *room, struct buf *o
     while (reader_left(&r) > 0) {
         struct item_view item;
         item_decode(&r, &item);
-        if (r.failed || !chat_key_is(item.key, 'm', &user)) break;
+        if (r.failed || !key_strip(item.key, CHAT_MEMBER, &user)) break;
         const struct room_member *member = room_member_find(room, user);
         if (member == NULL || !member->member || room_first_visible(room, user) > seen->seq)
             continue;
@@ -103,13 +103,13 @@ void op_seen(struct session *session, struct op *op, struct args *args)
     reading->request = (struct client_query){
         .query = {.kind = STORE_ATTRIBUTES,
                   .stream = reading_chat(reading),
-                  .prefix = slice_str("m/"),
+                  .prefix = slice_str(CHAT_MEMBER),
                   .checks = &reading->check,
                   .checks_count = 1,
                   .limit_count = (uint32_t)limit,
                   .limit_bytes = PAGE_BYTES},
         .done = seen_read,
     };
-    if (from.len > 0) reading->request.query.after = chat_key(seen->after, 'm', from);
+    if (from.len > 0) reading->request.query.after = KEY_IN(seen->after, CHAT_MEMBER, from);
     client_query(session->worker->client, &reading->request);
 }

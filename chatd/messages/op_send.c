@@ -39,7 +39,7 @@ static void send_tell(struct sending *sending)
  */
 static unsigned refused_checks(enum send_refused refused, struct txn_check checks[SEND_REFUSED_END])
 {
-    struct slice key = slice_str("refused");
+    struct slice key = slice_str(CHAT_REFUSED);
     for (unsigned i = 0; i < refused; i++)
         checks[i] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = key};
     checks[refused] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = key};
@@ -95,7 +95,7 @@ void send_go(struct sending *sending)
     struct send *send = CONTAINER_OF(sending, struct send, sending);
     char member[CHAT_KEY_BYTES], recv[CHAT_KEY_BYTES], read[CHAT_KEY_BYTES];
     struct slice user = {send->producer, send->user_len};
-    struct slice key = chat_key(member, 'm', user);
+    struct slice key = KEY_IN(member, CHAT_MEMBER, user);
     struct txn_check checks[SEND_REFUSED_END] = {{.kind = TXN_IF_PRESENT, .key = key}};
     unsigned checks_count = 1, head = send_about(send) != 0 ? ABOUT_HEAD : SEND_CHECK_HEAD;
     if (send_about(send) != 0) {
@@ -109,8 +109,8 @@ void send_go(struct sending *sending)
     checks_count = send->may.refused != 0 ? refused_checks(send->may.refused, checks)
                                           : send_rights(send, key, checks, checks_count);
     struct txn_advance advances[] = {
-        {.key = chat_key(recv, 'd', user), .flags = TXN_ADVANCE_WRITTEN},
-        {.key = chat_key(read, 'r', user), .flags = TXN_ADVANCE_WRITTEN},
+        {.key = KEY_IN(recv, CHAT_DELIVERED, user), .flags = TXN_ADVANCE_WRITTEN},
+        {.key = KEY_IN(read, CHAT_READ, user), .flags = TXN_ADVANCE_WRITTEN},
     };
     /* A call that begins counts as unread, like a message; how it ended does not. */
     bool call = send->kind == EVENT_CALL, deletion = send->kind == EVENT_DEL;
@@ -136,8 +136,8 @@ void send_go(struct sending *sending)
                       .checks_count = checks_count,
                       .erases = &send->re,
                       .erases_count = deletion};
-    struct txn_set alls = {.key = slice_str(MENTION_ALLS)};
-    struct txn_set erased = {.key = slice_str(REACTIONS_ERASED)};
+    struct txn_set alls = {.key = slice_str(CHAT_MENTIONS_ALL)};
+    struct txn_set erased = {.key = slice_str(CHAT_REACTIONS_ERASED)};
     txn.sets = deletion ? &erased : &alls;
     txn.sets_count = send->mentions.all || send->look.unreacts;
     if (send->kind == EVENT_NONE || send->look.forwards || send->may.refused == SEND_NO_FILE)

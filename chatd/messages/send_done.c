@@ -197,7 +197,7 @@ static void gap_ask(struct send *send)
 {
     char member[CHAT_KEY_BYTES];
     struct txn_check check = {.kind = TXN_IF_PRESENT,
-                              .key = chat_key(member, 'm', send_user(send))};
+                              .key = KEY_IN(member, CHAT_MEMBER, send_user(send))};
     buf_free(&send->again.query.rows);
     send->again = (struct client_query){.query = {.kind = STORE_HEAD,
                                                   .stream = send_chat(send),

@@ -59,7 +59,7 @@ static void replies_stamped(struct client_txn *request, int err, const struct ou
 /* Record once from where on the chat's replies are no longer read with the channel. */
 static void replies_stamp(struct send *send)
 {
-    const struct txn_set set = {.key = slice_str(REPLIES_KEY), .flags = TXN_SET_STAMP};
+    const struct txn_set set = {.key = slice_str(CHAT_REPLIES), .flags = TXN_SET_STAMP};
     const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = set.key};
     const struct txn txn = {.stream = send_chat(send),
                             .checks = &check,

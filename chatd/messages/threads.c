@@ -13,10 +13,7 @@ enum {
 
 struct slice threads_stream(char out[THREADS_STREAM_BYTES], struct slice chat)
 {
-    CHECK(chat.len <= CHAT_BYTES_MAX);
-    memcpy(out, "th/", 3);
-    memcpy(out + 3, chat.data, chat.len);
-    return (struct slice){out, 3 + chat.len};
+    return key_join(out, THREADS_STREAM_BYTES, THREADS_STREAM, chat);
 }
 
 struct slice threads_key(char out[THREADS_KEY_BYTES], seq_t thread, struct slice user)

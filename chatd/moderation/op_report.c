@@ -6,10 +6,10 @@
  * what `reports` tells of it as its payload (chatd/moderation/op_reports.c). */
 #include <stdio.h>
 
+#include "chatd/db/schema.h"
 #include "chatd/messages/media.h"
 #include "chatd/messages/quote.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/reports.h"
 #include "chatd/proto/scan.h"
 #include "chatd/worker.h"
 #include "raft/part/keep.h"

@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/db/schema.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/reports.h"
 #include "chatd/proto/scan.h"
 #include "chatd/rpc/admin_call.h"
 #include "chatd/rpc/ops.h"

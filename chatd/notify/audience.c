@@ -75,7 +75,7 @@ static void title_read(struct client_query *query, int err)
     struct reader r = reader_of(buf_bytes(&query->query.rows));
     struct item_view item = {.key = {NULL, 0}};
     if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
-    if (!r.failed && slice_equal(item.key, slice_str("title")))
+    if (!r.failed && slice_equal(item.key, slice_str(CHAT_TITLE)))
         buf_keep(&audience->title, item.value);
     buf_free(&query->query.rows);
     make_room(audience);
@@ -93,7 +93,7 @@ static void members_read(struct client_query *query, int err)
         struct member_value value;
         struct slice user;
         item_decode(&r, &item);
-        if (r.failed || !chat_key_is(item.key, 'm', &user)) break;
+        if (r.failed || !key_strip(item.key, CHAT_MEMBER, &user)) break;
         if (member_decode(item.value, &value) != 0) continue;
         buf_slice(&audience->members, user);
         buf_varint(&audience->members, value.joined);
@@ -103,9 +103,9 @@ static void members_read(struct client_query *query, int err)
     struct slice last = {after, item.key.len};
     buf_free(&query->query.rows);
     if (more) {
-        audience_read(audience, slice_str("m/"), last, members_read);
+        audience_read(audience, slice_str(CHAT_MEMBER), last, members_read);
     } else if (err == 0) {
-        audience_read(audience, slice_str("title"), (struct slice){NULL, 0}, title_read);
+        audience_read(audience, slice_str(CHAT_TITLE), (struct slice){NULL, 0}, title_read);
     } else {
         make_room(audience);
         answer(audience, err);
@@ -138,7 +138,7 @@ void audience_ask(struct audiences *all, struct slice chat, struct audience_ask 
         memcpy(audience->chat, chat.data, chat.len);
         audience->chat_len = (uint8_t)chat.len;
         HASH_ADD_KEYPTR(hh, all->by_chat, audience->chat, audience->chat_len, audience);
-        audience_read(audience, slice_str("m/"), (struct slice){NULL, 0}, members_read);
+        audience_read(audience, slice_str(CHAT_MEMBER), (struct slice){NULL, 0}, members_read);
     }
     LL_PREPEND(audience->asks, ask);
     if (!known) return;

@@ -27,15 +27,14 @@ static struct mailed mailed_of(struct slice value)
 
 bool away_query(unsigned at, struct slice stream, struct store_query *out)
 {
-    static const char UNREAD[] = {UNREAD_LETTER, '/', '\0'};
     static const struct {
         const char *prefix;
         uint32_t count;
-    } PARTS[] = {{AWAY_MAILED, 1}, /* First: the chats are judged by it. */
-                 {UNREAD, 2 * UNREAD_CHATS_MAX},
-                 {WISH_KEY, 2}, /* And WISH_MAIL, which is the next key. */
+    } PARTS[] = {{USER_DIGEST_SENT, 1}, /* First: the chats are judged by it. */
+                 {USER_UNREAD, 2 * UNREAD_CHATS_MAX},
+                 {USER_PUSH, 2}, /* And USER_DIGEST, which is the next key. */
                  {LOGIN_STREAMS, LETTER_NAMES_MAX},
-                 {"seen", 1},
+                 {USER_SEEN, 1},
                  {USER_OFF, 1},
                  {USER_QUIET, 1}};
     if (at >= ARRAY_COUNT(PARTS)) return false;
@@ -72,16 +71,16 @@ void away_read(struct slice rows, struct away *out)
         struct slice name;
         item_decode(&r, &item);
         if (r.failed) break;
-        if (chat_key_is(item.key, UNREAD_LETTER, &name)) {
+        if (key_strip(item.key, USER_UNREAD, &name)) {
             chat_read(out, name, &item);
-        } else if (slice_equal(item.key, slice_str(AWAY_MAILED))) {
+        } else if (slice_equal(item.key, slice_str(USER_DIGEST_SENT))) {
             out->mailed = mailed_of(item.value);
             out->mailed_version = item.version;
-        } else if (slice_equal(item.key, slice_str(WISH_KEY))) {
+        } else if (slice_equal(item.key, slice_str(USER_PUSH))) {
             (void)!wish_decode(item.value, &out->wish);
-        } else if (slice_equal(item.key, slice_str(WISH_MAIL))) {
+        } else if (slice_equal(item.key, slice_str(USER_DIGEST))) {
             out->secret = item.value;
-        } else if (slice_equal(item.key, slice_str("seen"))) {
+        } else if (slice_equal(item.key, slice_str(USER_SEEN))) {
             out->seen_ms = wish_time(item.value);
         } else if (slice_equal(item.key, slice_str(USER_QUIET))) {
             out->quiet_ms = wish_time(item.value);

@@ -12,8 +12,6 @@
 #include "chatd/notify/unread.h"
 #include "chatd/notify/wish.h"
 
-#define AWAY_MAILED "mailed"
-
 enum { AWAY_NEVER = -1 };
 
 struct mailed {

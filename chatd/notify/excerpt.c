@@ -52,7 +52,7 @@ static void name_read(struct client_query *query, int err)
 {
     struct excerpt *excerpt = answered(query, err == ERR_NO_STREAM ? 0 : err);
     if (excerpt == NULL) return;
-    news_write(excerpt->news, excerpt->shown, value_of(query, USER_PROFILE "name"),
+    news_write(excerpt->news, excerpt->shown, value_of(query, USER_NAME),
                buf_bytes(&excerpt->title));
     excerpt_end(excerpt, 0);
 }
@@ -62,11 +62,11 @@ static void title_read(struct client_query *query, int err)
     struct excerpt *excerpt = answered(query, err);
     char stream[USER_STREAM_BYTES];
     if (excerpt == NULL) return;
-    buf_keep(&excerpt->title, value_of(query, "title"));
+    buf_keep(&excerpt->title, value_of(query, CHAT_TITLE));
     ask(excerpt,
         (struct store_query){.kind = STORE_ATTRIBUTES,
                              .stream = user_stream(stream, news_by(excerpt->news)),
-                             .prefix = slice_str(USER_PROFILE "name"),
+                             .prefix = slice_str(USER_NAME),
                              .limit_count = 1},
         name_read);
 }
@@ -75,7 +75,7 @@ static void title_ask(struct excerpt *excerpt)
 {
     ask(excerpt,
         (struct store_query){
-            .kind = STORE_ATTRIBUTES, .prefix = slice_str("title"), .limit_count = 1},
+            .kind = STORE_ATTRIBUTES, .prefix = slice_str(CHAT_TITLE), .limit_count = 1},
         title_read);
 }
 

@@ -206,13 +206,13 @@ static void hearer_item(void *arg, const struct item_view *item)
     struct slice name;
     if (item->cursor) return;
     unread_item(hearer->unread, item);
-    if (chat_key_is(item->key, 's', &name)) {
+    if (key_strip(item->key, USER_CHAT_PREFS, &name)) {
         mine_item(&hearer->mines, name, item);
-    } else if (key_begins(item->key, WISH_DEVICE, &name)) {
+    } else if (key_begins(item->key, USER_PUSH_DEVICE, &name)) {
         fact_set(&hearer->places, name, item->value, item->version, !item->dropped);
-    } else if (slice_equal(item->key, slice_str(WISH_KEY))) {
+    } else if (slice_equal(item->key, slice_str(USER_PUSH))) {
         if (wish_decode(item->value, &hearer->wish) != 0) hearer->wish = (struct wish){0};
-    } else if (slice_equal(item->key, slice_str(WISH_MAIL))) {
+    } else if (slice_equal(item->key, slice_str(USER_DIGEST))) {
         hearer->mail = !item->dropped;
     } else if (slice_equal(item->key, slice_str(USER_QUIET))) {
         hearer->quiet_ms = wish_time(item->value);

@@ -6,7 +6,7 @@
 #define CHATD_NOTIFY_NEWS_H_
 
 #include "chatd/db/chat_codec.h"
-#include "chatd/proto/org.h"
+#include "chatd/db/schema.h"
 
 /* In JSON they take twice that at most: with the rest less than the 4 KB of a notice. */
 enum {

@@ -90,8 +90,8 @@ static void rows_read(struct client_query *query, int err)
         item_decode(&r, &item);
         if (r.failed) break;
         if (slice_equal(item.key, pushing->key_name)) there.on = true;
-        if (slice_equal(item.key, slice_str(WISH_MAIL))) there.mail = true;
-        if (!slice_equal(item.key, slice_str(WISH_KEY))) continue;
+        if (slice_equal(item.key, slice_str(USER_DIGEST))) there.mail = true;
+        if (!slice_equal(item.key, slice_str(USER_PUSH))) continue;
         there.wish_version = item.version;
         if (wish_decode(item.value, &there.wish) != 0) there.wish = (struct wish){0};
     }
@@ -103,7 +103,7 @@ static void rows_ask(struct pushing *pushing)
     buf_free(&pushing->query.query.rows);
     pushing->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                                      .stream = pushing->stream_name,
-                                                     .prefix = slice_str(WISH_KEY),
+                                                     .prefix = slice_str(USER_PUSH),
                                                      .limit_count = 2 * WISH_DEVICES_MAX,
                                                      .limit_bytes = VALUE_BYTES_MAX},
                                            .done = rows_read};
@@ -158,9 +158,9 @@ static void key_make(struct pushing *pushing)
 {
     struct buf key = {0};
     vapid_make(&key);
-    const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(WISH_VAPID)};
+    const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(PUSH_VAPID)};
     const struct txn_set set = {.key = check.key, .value = buf_bytes(&key)};
-    const struct txn txn = {.stream = slice_str(WISH_STREAM),
+    const struct txn txn = {.stream = slice_str(PUSH_STREAM),
                             .checks = &check,
                             .checks_count = 1,
                             .sets = &set,
@@ -191,8 +191,8 @@ static void key_ask(struct pushing *pushing)
 {
     buf_free(&pushing->query.query.rows);
     pushing->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                                     .stream = slice_str(WISH_STREAM),
-                                                     .prefix = slice_str(WISH_VAPID),
+                                                     .stream = slice_str(PUSH_STREAM),
+                                                     .prefix = slice_str(PUSH_VAPID),
                                                      .limit_count = 1},
                                            .done = key_read};
     client_query(pushing->call.worker->client, &pushing->query);
@@ -257,13 +257,13 @@ static void added(struct client_txn *txn, int err, const struct outcome *outcome
         pushing_end(pushing, err);
         return;
     }
-    CHECK(chat_key_is(pushing->stream_name, 'u', &user));
+    CHECK(key_strip(pushing->stream_name, USER_STREAM, &user));
     const struct slice time =
         number_text((uint64_t)env_wall_ms(pushing->call.worker->env), 10, now);
     const struct txn_set sets[] = {{.key = pushing->stream_name, .value = time},
-                                   {.key = chat_key(key, WISH_COUNTED, user), .value = time}};
+                                   {.key = KEY_IN(key, PUSH_COUNTED, user), .value = time}};
     const struct txn list = {
-        .stream = slice_str(WISH_STREAM), .sets = sets, .sets_count = pushing->counted ? 2 : 1};
+        .stream = slice_str(PUSH_STREAM), .sets = sets, .sets_count = pushing->counted ? 2 : 1};
     pushing->txn = (struct client_txn){.txn = &list, .done = listed};
     client_txn(pushing->call.worker->client, &pushing->txn);
 }
@@ -282,8 +282,9 @@ static unsigned forget_oldest(const struct pushing *pushing, struct txn_set sets
         struct item_view item;
         item_decode(&r, &item);
         if (r.failed) break;
-        if (slice_equal(item.key, slice_str(WISH_KEY)) ||
-            slice_equal(item.key, slice_str(WISH_MAIL)) || slice_equal(item.key, pushing->key_name))
+        if (slice_equal(item.key, slice_str(USER_PUSH)) ||
+            slice_equal(item.key, slice_str(USER_DIGEST)) ||
+            slice_equal(item.key, pushing->key_name))
             continue;
         (void)!subscription_decode(item.value, &subscription);
         there[there_count].key = item.key;
@@ -426,9 +427,9 @@ static void set_write(struct pushing *pushing, const struct there *there)
     pushing->value.len = 0;
     wish_encode(&made, &pushing->value);
     const struct txn_check check = {
-        .kind = TXN_IF_VERSION, .key = slice_str(WISH_KEY), .number = there->wish_version};
+        .kind = TXN_IF_VERSION, .key = slice_str(USER_PUSH), .number = there->wish_version};
     struct txn_set sets[] = {{.key = check.key, .value = buf_bytes(&pushing->value)},
-                             {.key = slice_str(WISH_MAIL), .flags = TXN_SET_DROP}};
+                             {.key = slice_str(USER_DIGEST), .flags = TXN_SET_DROP}};
     secret_make(secret);
     if (pushing->mail) sets[1] = (struct txn_set){.key = sets[1].key, .value = slice_str(secret)};
     const struct txn txn = {.stream = pushing->stream_name,

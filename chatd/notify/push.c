@@ -142,7 +142,7 @@ static void audience_known(struct audience_ask *ask, int err, struct slice taker
     telling->query =
         (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                         .stream = user_stream(stream, news_by(telling->news)),
-                                        .prefix = slice_str(USER_PROFILE "name"),
+                                        .prefix = slice_str(USER_NAME),
                                         .limit_count = 1},
                               .done = name_read};
     client_query(telling->push->worker->client, &telling->query);
@@ -272,7 +272,7 @@ static void push_ready(void *arg, int err)
         part->push = push;
         env_timer_init(&part->hold, hold_over);
         part->feed =
-            client_feed_open(push->worker->client, slice_str(WISH_FEED), (part_t)i, &FEED, part);
+            client_feed_open(push->worker->client, slice_str(PUSH_FEED), (part_t)i, &FEED, part);
     }
 }
 

@@ -43,11 +43,12 @@ static void chat_place(struct reads *reads, struct reads_chat *chat)
 
 static void page_read(struct client_query *query, int err);
 
-/* Ask for the attributes, or the cursors, after <letter>/<user>. */
+/* Ask for the attributes, or the cursors, after those of the user. */
 static void page_ask(struct asking *asking, bool cursors, struct slice user)
 {
     char after[1 + CHAT_KEY_BYTES] = {(char)cursors};
-    size_t len = 1 + chat_key(after + 1, cursors ? 'r' : THREAD_READS_LETTER, user).len;
+    size_t len =
+        1 + key_join(after + 1, CHAT_KEY_BYTES, cursors ? CHAT_READ : CHAT_THREAD_READS, user).len;
     buf_free(&asking->query.query.rows);
     asking->query = (struct client_query){.query = {.kind = STORE_CHANGES,
                                                     .stream = chat_name(asking->chat),
@@ -81,9 +82,9 @@ static void page_read(struct client_query *query, int err)
     while (more && reader_left(&r) > 0) {
         struct item_view item;
         item_decode(&r, &item);
-        more = !r.failed && (!item.cursor || *(const char *)item.key.data <= 'r');
+        more = !r.failed && (!item.cursor || *(const char *)item.key.data <= CHAT_READ[0]);
         bool wanted = more &&
-                      chat_key_is(item.key, item.cursor ? 'r' : THREAD_READS_LETTER, &user) &&
+                      key_strip(item.key, item.cursor ? CHAT_READ : CHAT_THREAD_READS, &user) &&
                       user.len <= ID_BYTES_MAX;
         /* What stands between the positions and the read marks is skipped. */
         cursors = !wanted || item.cursor;

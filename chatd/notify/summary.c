@@ -77,7 +77,7 @@ static void mailed_write(struct summary *summary, bool claim)
     struct buf value = {0};
     mailed_encode(&summary->away.mailed, &value);
     const struct txn_check check = {.kind = TXN_IF_VERSION,
-                                    .key = slice_str(AWAY_MAILED),
+                                    .key = slice_str(USER_DIGEST_SENT),
                                     .number = summary->away.mailed_version};
     const struct txn_set set = {.key = check.key, .value = buf_bytes(&value)};
     const struct txn txn = {.stream = user_stream(summary->stream, slice_str(summary->user)),

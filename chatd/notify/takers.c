@@ -47,13 +47,13 @@ static void takers_item(void *arg, const struct item_view *item)
 {
     struct takers *takers = arg;
     struct slice user;
-    if (slice_equal(item->key, slice_str(WISH_VAPID)) && !item->dropped) {
+    if (slice_equal(item->key, slice_str(PUSH_VAPID)) && !item->dropped) {
         vapid_close(takers->vapid);
         takers->vapid = vapid_open(item->value);
     }
-    if (chat_key_is(item->key, 'u', &user))
+    if (key_strip(item->key, PUSH_SUBSCRIBER, &user))
         takers->news += users_set(&takers->users, user, !item->dropped);
-    if (chat_key_is(item->key, WISH_COUNTED, &user))
+    if (key_strip(item->key, PUSH_COUNTED, &user))
         users_set(&takers->counted, user, !item->dropped);
 }
 
@@ -72,7 +72,7 @@ static void takers_begin(struct takers *takers)
 {
     static const struct tail_handlers TAIL = {.item = takers_item, .ended = takers_ended};
     const struct tail_position from = {0, 0};
-    takers->tail = client_tail_open(takers->client, slice_str(WISH_STREAM), TAIL_ALL, from, false,
+    takers->tail = client_tail_open(takers->client, slice_str(PUSH_STREAM), TAIL_ALL, from, false,
                                     &TAIL, takers);
 }
 

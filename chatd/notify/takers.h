@@ -1,5 +1,5 @@
 /* chatd/notify/takers.h -- who wants to be told while they are away, as this worker knows it: those
- * of the list in WISH_STREAM.
+ * of the list in PUSH_STREAM.
  *
  * Owns:   its tail. Borrows: env and client. Thread: the worker's.
  * Bounds: 48 bytes for each person with a subscription. */

@@ -93,10 +93,10 @@ void unread_item(struct unread *unread, const struct item_view *item)
 {
     struct unread_value first;
     struct slice name;
-    if (chat_key_is(item->key, 'c', &name)) { /* They may have left it. */
+    if (key_strip(item->key, USER_CHAT, &name)) { /* They may have left it. */
         struct unread_chat *chat = chat_find(unread, name);
         if (chat != NULL) chat->checked = false;
-    } else if (chat_key_is(item->key, UNREAD_LETTER, &name) && name.len <= CHAT_BYTES_MAX) {
+    } else if (key_strip(item->key, USER_UNREAD, &name) && name.len <= CHAT_BYTES_MAX) {
         struct unread_chat *chat = chat_find(unread, name);
         if (item->dropped || unread_decode(item->value, &first) != 0) {
             chat_remove(unread, chat);
@@ -145,7 +145,7 @@ static void errand_write(struct errand *errand, struct unread_value first, bool 
     buf_varint(&value, first.seq);
     buf_varint(&value, (uint64_t)first.time_ms);
     const struct txn_check same = {.kind = TXN_IF_EQUALS,
-                                   .key = chat_key(key, UNREAD_LETTER, errand_chat(errand)),
+                                   .key = KEY_IN(key, USER_UNREAD, errand_chat(errand)),
                                    .value = buf_bytes(&value)};
     const struct txn_set set = {.key = same.key, .value = same.value},
                          unset = {.key = same.key, .flags = TXN_SET_DROP};

@@ -16,7 +16,6 @@
 #include "raft/client/client.h"
 
 enum {
-    UNREAD_LETTER = 'n',
     UNREAD_CHATS_MAX = 99,
     /* An older mention in a thread no longer keeps a chat that was read: a client that does not
      * know thread.mark has no other way to clear its badge. */

@@ -65,7 +65,7 @@ static void leave(struct worker *worker, struct request *request, struct slice u
 {
     char stream[USER_STREAM_BYTES];
     struct leaving *leaving = mem_zero(sizeof(*leaving));
-    const struct txn_set set = {.key = slice_str(WISH_MAIL), .flags = TXN_SET_DROP};
+    const struct txn_set set = {.key = slice_str(USER_DIGEST), .flags = TXN_SET_DROP};
     const struct txn_check checks[] = {{.kind = TXN_IF_PRESENT, .key = set.key},
                                        {.kind = TXN_IF_EQUALS, .key = set.key, .value = secret}};
     const struct txn txn = {.stream = user_stream(stream, user),

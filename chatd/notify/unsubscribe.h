@@ -2,7 +2,7 @@
  * which somebody gets no more of them, without signing in.
  *
  * A GET only shows a button: programs that check mail follow links. A POST does it, be it by that
- * button or by a mail program (RFC 8058). The secret is the value of WISH_MAIL.
+ * button or by a mail program (RFC 8058). The secret is the value of USER_DIGEST.
  * Thread: the worker's. */
 #ifndef CHATD_NOTIFY_UNSUBSCRIBE_H_
 #define CHATD_NOTIFY_UNSUBSCRIBE_H_

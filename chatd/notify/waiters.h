@@ -14,8 +14,6 @@
 #include "chatd/notify/news.h"
 #include "log/env/env.h"
 
-#define WAITERS_STREAM "sys/push/mail"
-
 struct worker;
 
 struct waiters_calls {

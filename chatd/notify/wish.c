@@ -11,9 +11,9 @@ const char *const WISH_RULE_NAMES[WISH_RULES] = {"all", "mentions", "nothing"};
 
 struct slice wish_device_key(char out[WISH_KEY_BYTES], struct slice device)
 {
-    memcpy(out, WISH_DEVICE, strlen(WISH_DEVICE));
-    memcpy(out + strlen(WISH_DEVICE), device.data, device.len);
-    return (struct slice){out, strlen(WISH_DEVICE) + device.len};
+    memcpy(out, USER_PUSH_DEVICE, strlen(USER_PUSH_DEVICE));
+    memcpy(out + strlen(USER_PUSH_DEVICE), device.data, device.len);
+    return (struct slice){out, strlen(USER_PUSH_DEVICE) + device.len};
 }
 
 bool wish_way_open(const struct front_apps *apps, enum notice_way way)

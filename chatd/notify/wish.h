@@ -2,7 +2,7 @@
  * where: how that lies in their stream, and what follows from it.
  *
  * "push/<device>" is the subscription of a browser or a native app, "push" what holds for all of
- * them. Who has a subscription stands in the stream WISH_STREAM, too, as u/<user> with the time
+ * them. Who has a subscription stands in the stream PUSH_STREAM, too, as u/<user> with the time
  * when they last said so: a message in a group of thousands looks only at those. Whose unread chats
  * are counted (unread.h) stands there as n/<user> besides. Its "vapid" is the key pair by which
  * push services know this cluster. Thread: any; no state. Format: below; later builds may append to
@@ -12,19 +12,12 @@
 
 #include "chatd/chat/mine.h"
 #include "chatd/config/config_notices.h"
+#include "chatd/db/schema.h"
 #include "chatd/notify/notices_stats.h"
 #include "chatd/notify/webpush.h"
 #include "chatd/proto/ids.h"
 
-#define WISH_STREAM "sys/push"
-#define WISH_FEED "push" /* The feed by which messages are told of. */
-#define WISH_VAPID "vapid"
-#define WISH_DEVICE "push/"
-#define WISH_KEY "push"
-#define WISH_MAIL "push.mail" /* They want summaries by mail: the secret of unsubscribe.h. */
-
 enum {
-    WISH_COUNTED = 'n',
     WISH_ADDRESS_BYTES_MAX = 1024, /* Of a push service: they have some 200. */
     WISH_SITE_BYTES_MAX = 256,
     WISH_KEYS_BYTES_MAX = 512,

@@ -11,8 +11,8 @@ void reading_init(struct reading *reading, struct session *session, struct op_id
     reading->chat_len = (uint8_t)chat.len;
     reading->user_len = session->who.user_len;
     memcpy(reading->user, session->who.user, session->who.user_len);
-    reading->check = (struct txn_check){.kind = TXN_IF_PRESENT,
-                                        .key = chat_key(reading->key, 'm', reading_user(reading))};
+    reading->check = (struct txn_check){
+        .kind = TXN_IF_PRESENT, .key = KEY_IN(reading->key, CHAT_MEMBER, reading_user(reading))};
 }
 
 bool reading_begin(struct reading *reading, struct session *session, struct op *op,

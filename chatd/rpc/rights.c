@@ -63,6 +63,6 @@ unsigned right_checks(enum right right, enum role role, bool quiet, struct slice
         out[count++] = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};
     else
         out[count++] = (struct txn_check){
-            .kind = TXN_IF_EQUALS, .key = slice_str("kind"), .value = slice_str(KIND_GROUP)};
+            .kind = TXN_IF_EQUALS, .key = slice_str(CHAT_KIND), .value = slice_str(KIND_GROUP)};
     return count;
 }

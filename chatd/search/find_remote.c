@@ -12,8 +12,6 @@
 #include "chatd/worker.h"
 
 #define PATH "/v1/index"
-#define KEY_STREAM "sys/index"
-#define KEY_NAME "key"
 
 enum {
     FIELDS_BYTES_MAX = 16 * 1024, /* Those that find knows take 8 KiB at most. */
@@ -28,8 +26,8 @@ static void key_ask(struct client *client, struct client_query *query,
 {
     buf_free(&query->query.rows);
     *query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                             .stream = slice_str(KEY_STREAM),
-                                             .prefix = slice_str(KEY_NAME),
+                                             .stream = slice_str(INDEX_STREAM),
+                                             .prefix = slice_str(INDEX_KEY),
                                              .limit_count = 1,
                                              .limit_bytes = VALUE_BYTES_MAX},
                                    .done = done};
@@ -179,9 +177,9 @@ static void key_make(struct remote *remote)
 {
     char secret[SECRET_BYTES + 1];
     secret_make(secret);
-    const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(KEY_NAME)};
-    const struct txn_set set = {.key = slice_str(KEY_NAME), .value = slice_str(secret)};
-    const struct txn txn = {.stream = slice_str(KEY_STREAM),
+    const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(INDEX_KEY)};
+    const struct txn_set set = {.key = slice_str(INDEX_KEY), .value = slice_str(secret)};
+    const struct txn txn = {.stream = slice_str(INDEX_STREAM),
                             .checks = &check,
                             .checks_count = 1,
                             .sets = &set,

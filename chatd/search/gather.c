@@ -371,7 +371,7 @@ static void part_go(struct part *part, enum step step)
         case STEP_ABOUT:
             query(part,
                   &(struct store_query){.kind = STORE_ATTRIBUTES,
-                                        .after = slice_str("s"), /* Members are before that. */
+                                        .after = slice_str(CHAT_DESCRIPTION_START),
                                         .limit_count = 4,
                                         .limit_bytes = ABOUT_BYTES},
                   about_done);

@@ -295,7 +295,7 @@ static int places_find(struct search *search)
         struct slice name;
         item_decode(&r, &item);
         if (r.failed) return ERR_CORRUPT;
-        if (!chat_key_is(item.key, 'c', &name) || listing_decode(item.value, &listing) != 0 ||
+        if (!key_strip(item.key, USER_CHAT, &name) || listing_decode(item.value, &listing) != 0 ||
             !listing.member || name.len > CHAT_BYTES_MAX)
             continue;
         sql_bind(get, 1, name);

@@ -223,7 +223,7 @@ static void member_read(struct client_query *query, int err)
         err = ERR_REJECTED;
     judged->joined = value.joined;
     if (err == 0 && get_u64((const uint8_t *)judged->picks) < value.joined)
-        judged_read(judged, &judged->settings, slice_str("settings"), settings_read);
+        judged_read(judged, &judged->settings, slice_str(CHAT_SETTINGS), settings_read);
     else
         judged_done(judged, err);
 }
@@ -249,8 +249,8 @@ static void judged_ask(struct judged *judged)
             put_u64((uint8_t *)&judged->picks[count++], look->hits[i].place.seq);
     qsort(judged->picks, count, sizeof(judged->picks[0]), by_seq);
     judged->good = true;
-    judged->check = (struct txn_check){.kind = TXN_IF_PRESENT,
-                                       .key = chat_key(judged->key, 'm', search_user(search))};
+    judged->check = (struct txn_check){
+        .kind = TXN_IF_PRESENT, .key = KEY_IN(judged->key, CHAT_MEMBER, search_user(search))};
     search->pending_count += 2;
     judged_read(judged, &judged->member, judged->check.key, member_read);
     judged->picked =
@@ -352,7 +352,7 @@ static void chats_read(struct search *search)
     search->query =
         (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                         .stream = user_stream(search->stream, search_user(search)),
-                                        .prefix = slice_str("c/"),
+                                        .prefix = slice_str(USER_CHAT),
                                         .after = {search->after, search->after_len},
                                         .limit_count = CHATS_READ,
                                         .limit_bytes = READ_BYTES},
@@ -370,7 +370,7 @@ static void only_done(struct client_query *query, int err)
     struct member_value member;
     if (!goes_on(search, err == ERR_NO_STREAM ? 0 : err)) return;
     if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
-    if (!slice_equal(item.key, chat_key(search->key, 'm', search_user(search))) ||
+    if (!slice_equal(item.key, KEY_IN(search->key, CHAT_MEMBER, search_user(search))) ||
         member_decode(item.value, &member) != 0) {
         struct session *session = search->call.session;
         call_fault(&search->call, &(struct fault){.kind = FAULT_NOCHAT});
@@ -379,9 +379,9 @@ static void only_done(struct client_query *query, int err)
     }
     char key[CHAT_KEY_BYTES];
     uint8_t listing[LISTING_BYTES];
-    item =
-        (struct item_view){.key = chat_key(key, 'c', (struct slice){look->only, look->only_len}),
-                           .value = listing_encode((struct listing){true, member.joined}, listing)};
+    item = (struct item_view){
+        .key = KEY_IN(key, USER_CHAT, (struct slice){look->only, look->only_len}),
+        .value = listing_encode((struct listing){true, member.joined}, listing)};
     item_encode(&item, &look->chats);
     search_look(search);
 }
@@ -390,13 +390,13 @@ static void only_read(struct search *search)
 {
     const struct look *look = &search->look;
     buf_free(&search->query.query.rows);
-    search->query =
-        (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                        .stream = {look->only, look->only_len},
-                                        .prefix = chat_key(search->key, 'm', search_user(search)),
-                                        .limit_count = 1,
-                                        .limit_bytes = BODY_BYTES_MAX},
-                              .done = only_done};
+    search->query = (struct client_query){
+        .query = {.kind = STORE_ATTRIBUTES,
+                  .stream = {look->only, look->only_len},
+                  .prefix = KEY_IN(search->key, CHAT_MEMBER, search_user(search)),
+                  .limit_count = 1,
+                  .limit_bytes = BODY_BYTES_MAX},
+        .done = only_done};
     client_query(search->call.worker->client, &search->query);
 }
 

@@ -463,8 +463,8 @@ static void about_take(struct chat *chat, struct slice items)
         struct item_view item;
         item_decode(&r, &item);
         if (r.failed) break;
-        if (slice_equal(item.key, slice_str("settings"))) settings_take(chat, item.value);
-        if (slice_equal(item.key, slice_str("title"))) title_take(chat, item.value);
+        if (slice_equal(item.key, slice_str(CHAT_SETTINGS))) settings_take(chat, item.value);
+        if (slice_equal(item.key, slice_str(CHAT_TITLE))) title_take(chat, item.value);
     }
 }
 

@@ -17,7 +17,7 @@ struct slice oidc_login(const char *issuer, const char *subject, char out[LOGIN_
     struct buf name = {0};
     buf_slice(&name, oidc_issuer(issuer));
     buf_slice(&name, slice_str(subject));
-    struct slice stream = login_stream("oidc", buf_bytes(&name), out);
+    struct slice stream = login_stream(LOGIN_OIDC, buf_bytes(&name), out);
     buf_free(&name);
     return stream;
 }

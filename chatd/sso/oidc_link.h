@@ -5,7 +5,7 @@
  *         -> to the provider and back, as in oidc_signin.c -> oidc_link: nobody else has that name
  *
  * What brings them back names the user and has a secret; its mark is the attribute "linking" of
- * their own stream meanwhile (chatd/db/user_codec.h). So nobody links to an account that is not
+ * their own stream meanwhile (chatd/db/schema.h). So nobody links to an account that is not
  * theirs. Thread: the worker's. The request is the caller's until done, which runs once. */
 #ifndef CHATD_SSO_OIDC_LINK_H_
 #define CHATD_SSO_OIDC_LINK_H_

@@ -6,9 +6,6 @@
 
 #include "raft/part/keep.h"
 
-static const char STREAM[] = "oidc/sessions";
-
-enum { SESSION_CAME = 1 }; /* The kind of its records; on disk: never change it. */
 enum { DAY_MS = 24 * 3600 * 1000 };
 
 /* ---- they came ---- */
@@ -26,11 +23,11 @@ void oidc_session_note(struct client *client, const char *mark, struct slice use
     struct client_txn *request = mem_zero(sizeof(*request));
     const struct slice tag = slice_str(mark);
     const struct txn_record record = {
-        .kind = SESSION_CAME, .tags = &tag, .tags_count = 1, .payload = user};
+        .kind = OIDC_SESSION_LOGIN, .tags = &tag, .tags_count = 1, .payload = user};
     char keep[24];
     snprintf(keep, sizeof(keep), "%llu", (unsigned long long)(days + 1) * DAY_MS);
     const struct txn_set set = {.key = slice_str(KEEP_MS), .value = slice_str(keep)};
-    const struct txn txn = {.stream = slice_str(STREAM),
+    const struct txn txn = {.stream = slice_str(OIDC_SESSIONS_STREAM),
                             .sets = &set,
                             .sets_count = 1,
                             .records = &record,
@@ -72,7 +69,7 @@ static void tag_known(struct client_query *query, int err)
     }
     buf_free(&query->query.rows);
     session->query = (struct client_query){.query = {.kind = STORE_RECORDS,
-                                                     .stream = slice_str(STREAM),
+                                                     .stream = slice_str(OIDC_SESSIONS_STREAM),
                                                      .from = item.seq,
                                                      .limit_count = 1,
                                                      .limit_bytes = VALUE_BYTES_MAX},
@@ -84,7 +81,7 @@ void oidc_session_find(struct oidc_session *session, struct client *client, cons
 {
     session->client = client;
     session->query = (struct client_query){.query = {.kind = STORE_TAG,
-                                                     .stream = slice_str(STREAM),
+                                                     .stream = slice_str(OIDC_SESSIONS_STREAM),
                                                      .prefix = slice_str(mark),
                                                      .limit_count = 99,
                                                      .limit_bytes = VALUE_BYTES_MAX},

@@ -221,12 +221,13 @@ static void mark_go(struct marking *marking)
     struct txn_advance advances[2];
     unsigned count = 0;
     if (marking->recv > 0)
-        advances[count++] = (struct txn_advance){.key = chat_key(recv, 'd', reading_user(reading)),
-                                                 .seq = marking->recv};
+        advances[count++] = (struct txn_advance){
+            .key = KEY_IN(recv, CHAT_DELIVERED, reading_user(reading)), .seq = marking->recv};
     if (marking->read > 0)
-        advances[count++] = (struct txn_advance){.key = chat_key(read, 'r', reading_user(reading)),
-                                                 .seq = marking->read,
-                                                 .ordinal = marking->read_ordinal};
+        advances[count++] =
+            (struct txn_advance){.key = KEY_IN(read, CHAT_READ, reading_user(reading)),
+                                 .seq = marking->read,
+                                 .ordinal = marking->read_ordinal};
     struct txn txn = {.stream = reading_chat(reading),
                       .checks = &reading->check,
                       .checks_count = 1,

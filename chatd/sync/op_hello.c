@@ -301,9 +301,9 @@ static void hello_chat_done(struct client_query *request, int err)
 
 static void hello_ask(struct hello *hello, struct hello_chat *chat)
 {
-    chat->check =
-        (struct txn_check){.kind = TXN_IF_PRESENT,
-                           .key = chat_key(hello->key, 'm', session_user(hello->call.session))};
+    chat->check = (struct txn_check){
+        .kind = TXN_IF_PRESENT,
+        .key = KEY_IN(hello->key, CHAT_MEMBER, session_user(hello->call.session))};
     chat->request = (struct client_query){
         .query = {.kind = STORE_PRODUCER,
                   .stream = chat->chat,

@@ -259,7 +259,7 @@ static void left_take(struct inbox_call *inbox, struct buf *after)
         after->len = 0;
         buf_u8(after, item.cursor);
         buf_put(after, item.key.data, item.key.len);
-        if (!item.cursor && chat_key_is(item.key, 'c', &chat) &&
+        if (!item.cursor && key_strip(item.key, USER_CHAT, &chat) &&
             listing_decode(item.value, &listing) == 0 && !listing.member)
             buf_slice(&inbox->gone, chat);
     }

@@ -214,7 +214,7 @@ void op_chat_mine(struct session *session, struct op *op, struct args *args)
     if (setting->given == 0) args_refuse(args, "mute", "or rule, pin, hide, unseen must be given");
     if (!reading_begin(reading, session, op, args, chat)) return;
     setting->stream_name = user_stream(setting->stream, reading_user(reading));
-    setting->key_name = chat_key(setting->key, 's', reading_chat(reading));
+    setting->key_name = KEY_IN(setting->key, USER_CHAT_PREFS, reading_chat(reading));
     reading->request = (struct client_query){.query = {.kind = STORE_HEAD,
                                                        .stream = reading_chat(reading),
                                                        .checks = &reading->check,

@@ -131,7 +131,7 @@ static void tell_member(struct session *session, struct op *op, struct args *arg
     telling->rings = rings;
     telling->checks[0] = reading->check;
     telling->checks[1] =
-        (struct txn_check){.kind = TXN_IF_PRESENT, .key = chat_key(telling->to_key, 'm', to)};
+        (struct txn_check){.kind = TXN_IF_PRESENT, .key = KEY_IN(telling->to_key, CHAT_MEMBER, to)};
     telling->sending.go = telling_go;
     telling->sending.tell = telling_tell;
     sends_add(&reading_seat(reading)->notes, &telling->sending);

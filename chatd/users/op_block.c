@@ -52,7 +52,7 @@ static void list_read(struct blocking *blocking, uint32_t rows_max,
     blocking->query =
         (struct client_query){.query = {.kind = rows_max > 0 ? STORE_ATTRIBUTES : STORE_HEAD,
                                         .stream = {blocking->stream, blocking->stream_len},
-                                        .prefix = slice_str("b/"),
+                                        .prefix = slice_str(USER_BLOCK),
                                         .limit_count = rows_max,
                                         .limit_bytes = PAGE_BYTES},
                               .done = done};
@@ -107,7 +107,7 @@ static void list_write(struct blocking *blocking, seq_t last)
     bool block = blocking->block;
     struct txn_check check = {.kind = TXN_IF_LAST, .number = last};
     if (blocking->query.query.head.version == 0) check.kind = TXN_IF_STREAM_ABSENT;
-    struct txn_set set = {.key = chat_key(key, 'b', user),
+    struct txn_set set = {.key = KEY_IN(key, USER_BLOCK, user),
                           .value = slice_str(block ? "1" : ""),
                           .flags = block ? 0 : TXN_SET_DROP};
     struct txn_record record = {.kind = block ? USER_BLOCKED : USER_UNBLOCKED, .payload = user};
@@ -131,7 +131,7 @@ static bool list_has(struct slice rows, struct slice user)
         struct item_view item;
         item_decode(&r, &item);
         if (r.failed) break;
-        if (chat_key_is(item.key, 'b', &name) && slice_equal(name, user)) return true;
+        if (key_strip(item.key, USER_BLOCK, &name) && slice_equal(name, user)) return true;
     }
     return false;
 }
@@ -224,7 +224,7 @@ static void blocks_read(struct client_query *query, int err)
     while (reader_left(&r) > 0) {
         struct item_view item;
         item_decode(&r, &item);
-        if (r.failed || !chat_key_is(item.key, 'b', &user)) break;
+        if (r.failed || !key_strip(item.key, USER_BLOCK, &user)) break;
         out_string(&ok, user);
     }
     out_array_end(&ok);

@@ -18,10 +18,10 @@ struct profile_field {
     size_t bytes_max;
 };
 static const struct profile_field PROFILE[] = {
-    {"name", USER_PROFILE "name", 128},
-    {"avatar", USER_PROFILE "avatar", 2048},
-    {"status", USER_PROFILE "status", 256},
-    {"tz", USER_PROFILE "tz", 64},
+    {"name", USER_NAME, 128},
+    {"avatar", USER_AVATAR, 2048},
+    {"status", USER_STATUS, 256},
+    {"tz", USER_TIME_ZONE, 64},
 };
 
 enum { PROFILE_ROWS_MAX = 64 }; /* More than there are: later builds may add some. */
@@ -229,7 +229,7 @@ void op_me_set(struct session *session, struct op *op, struct args *args)
     struct me *me = me_make(session, op, session_user(session));
     me->named = arg_given(args, "name");
     sets[count++] =
-        (struct txn_set){.key = slice_str(USER_PROFILE_VERSION), .value = slice_str("1")};
+        (struct txn_set){.key = slice_str(USER_PROFILE_VERSION), .value = slice_str(VALUE_SET)};
     struct txn txn = {.stream = me->stream_name, .sets = sets, .sets_count = count};
     me->txn = (struct client_txn){.txn = &txn, .done = set_done};
     client_txn(session->worker->client, &me->txn);

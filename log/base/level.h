@@ -24,7 +24,7 @@ enum {
     LEVEL_RESIZE = 4,       /* Nodes join the map and leave it (raft/wire/identity.h). */
     LEVEL_PLACE = 5,        /* The map tells where replicas are (raft/wire/placement.h). */
     LEVEL_FORGET = 5,       /* Transactions may forget attributes (struct txn). */
-    LEVEL_GUESTS = 6,       /* Users may be guests (chatd/db/user_codec.h). */
+    LEVEL_GUESTS = 6,       /* Users may be guests (chatd/db/schema.h). */
     LEVEL_THREAD_READS = 6, /* Threads have their own read positions. */
     LEVEL_DELETE_ANY = 6,   /* Calls, reactions and pins can be deleted by themselves. */
     LEVEL_RELAY = 7,        /* Nodes relay clients to each other (raft/wire/wire.h). */

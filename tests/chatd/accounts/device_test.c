@@ -202,15 +202,15 @@ Test(refused, however_many_are_signed_out_at_once_the_latest_hundred_are_remembe
         uint8_t ms[8];
         char key[ACCESS_KEY_BYTES];
         put_u64(ms, (uint64_t)(ACCESS_REFUSED_MAX - i));
-        item_encode(
-            &(struct item_view){.key = access_key(key, 't', (struct slice){name, sizeof(name)}),
-                                .value = {ms, sizeof(ms)},
-                                .version = 1},
-            &rows);
+        item_encode(&(struct item_view){.key = KEY_IN(key, USER_REVOKED_TOKEN,
+                                                      (struct slice){name, sizeof(name)}),
+                                        .value = {ms, sizeof(ms)},
+                                        .version = 1},
+                    &rows);
     }
-    cr_assert_eq(
-        access_forget(buf_bytes(&rows), 't', ACCESS_BROWSERS_MAX, ACCESS_REFUSED_MAX, sets),
-        ACCESS_BROWSERS_MAX);
+    cr_assert_eq(access_forget(buf_bytes(&rows), USER_REVOKED_TOKEN, ACCESS_BROWSERS_MAX,
+                               ACCESS_REFUSED_MAX, sets),
+                 ACCESS_BROWSERS_MAX);
     cr_expect(slice_equal(sets[0].key, slice_str("a/t/j9")), "the oldest");
     cr_expect(slice_equal(sets[ACCESS_BROWSERS_MAX - 1].key, slice_str("a/t/f0")));
     buf_free(&rows);

@@ -60,12 +60,12 @@ static bool listed(unsigned group, unsigned user)
 {
     char chat[8], name[8], stream[USER_STREAM_BYTES], key[CHAT_KEY_BYTES];
     struct look look = {.open = 1};
-    look.query =
-        (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                        .stream = user_stream(stream, name_of(name, "u", user)),
-                                        .prefix = chat_key(key, 'c', name_of(chat, "c/g", group)),
-                                        .limit_count = 1},
-                              .done = look_done};
+    look.query = (struct client_query){
+        .query = {.kind = STORE_ATTRIBUTES,
+                  .stream = user_stream(stream, name_of(name, "u", user)),
+                  .prefix = KEY_IN(key, USER_CHAT, name_of(chat, "c/g", group)),
+                  .limit_count = 1},
+        .done = look_done};
     client_query(grid.client, &look.query);
     cr_assert(world_run_until(grid.world, is_zero, &look.open, 20 * SECOND_US));
     struct reader r = reader_of(buf_bytes(&look.query.query.rows));

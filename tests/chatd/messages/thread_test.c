@@ -690,7 +690,7 @@ Test(thread, a_retried_reply_stores_the_read_position)
     (void)reply(&alice, 2, root, "\"bob\"");
     json_int_t own = reply(&bob, 1, root, "");
     put_attribute(&cluster, group,
-                  (struct txn_set){.key = chat_key(key, THREAD_READS_LETTER, slice_str("bob")),
+                  (struct txn_set){.key = KEY_IN(key, CHAT_THREAD_READS, slice_str("bob")),
                                    .flags = TXN_SET_DROP});
     cr_expect_eq(reply(&bob, 1, root, ""), own);
     json_int_t last = reply(&alice, 3, root, "");

@@ -132,7 +132,7 @@ static unsigned look_for(const char *chat, const char *query)
     struct look look = {.limit = LOOK_HITS_MAX};
     char path[SHELF_PATH_BYTES], key[CHAT_KEY_BYTES];
     uint8_t value[LISTING_BYTES];
-    struct item_view item = {.key = chat_key(key, 'c', slice_str(chat)),
+    struct item_view item = {.key = KEY_IN(key, USER_CHAT, slice_str(chat)),
                              .value = listing_encode((struct listing){true, 1}, value)};
     item_encode(&item, &look.chats);
     cr_assert_eq(sift_parse(slice_str(query), 0, &look.sift), 0);

@@ -1,0 +1,347 @@
+/* chatd/db/schema.h -- the name of every stream, key, tag, feed and record kind that chatd and
+ * parley store.
+ *
+ * A stream holds records (an ordered log), attributes (keys with versioned values) and cursors
+ * (positions in the log that only move forward). Each section below describes one kind of stream.
+ * A name that ends in a slash is a prefix; its comment begins with what follows the prefix. Unless
+ * a comment says otherwise, a constant is the key of an attribute, and a time is in milliseconds
+ * since 1970. The log store's own names are in raft/part/keep.h (retention) and
+ * raft/client/restored.h.
+ *
+ * Every name and number here is on disk: never change one. tests/tidy rejects string literals as
+ * streams, keys or prefixes in other files.
+ * Thread: any; no state. */
+#ifndef CHATD_DB_SCHEMA_H_
+#define CHATD_DB_SCHEMA_H_
+
+#include "chatd/proto/ids.h"
+
+/* ---- Building and matching names ---- */
+
+enum {
+    CHAT_KEY_BYTES = 2 + CHAT_BYTES_MAX, /* A one-letter prefix and any user or chat id. */
+    USER_STREAM_BYTES = 2 + ID_BYTES_MAX,
+    ACCESS_KEY_BYTES = 4 + ID_BYTES_MAX,     /* A key under USER_ACCESS. */
+    SCHEMA_NAME_BYTES = 16 + CHAT_BYTES_MAX, /* Any prefix and any id. */
+};
+
+/* Write prefix and name to out, which must be large enough. The result borrows from out. */
+static inline struct slice key_join(char *out, size_t out_bytes, const char *prefix,
+                                    struct slice name)
+{
+    size_t prefix_bytes = strlen(prefix);
+    CHECK(prefix_bytes + name.len <= out_bytes);
+    memcpy(out, prefix, prefix_bytes);
+    if (name.len > 0) memcpy(out + prefix_bytes, name.data, name.len);
+    return (struct slice){out, prefix_bytes + name.len};
+}
+
+/* KEY_IN(array, prefix, name): key_join into an array. Passing a pointer is a compile error. */
+#define KEY_IN(array, ...)                                                                  \
+    key_join(array, sizeof(char[sizeof(array) > sizeof(char *) ? (int)sizeof(array) : -1]), \
+             __VA_ARGS__)
+
+/* KEY(prefix, name): key_join into a temporary that lives until the end of the enclosing block. */
+#define KEY(...) key_join((char[SCHEMA_NAME_BYTES]){0}, SCHEMA_NAME_BYTES, __VA_ARGS__)
+
+/* Return whether key is prefix followed by a name that is not empty. *name borrows from key. */
+static inline bool key_strip(struct slice key, const char *prefix, struct slice *name)
+{
+    size_t prefix_bytes = strlen(prefix);
+    if (key.len <= prefix_bytes || memcmp(key.data, prefix, prefix_bytes) != 0) return false;
+    *name = (struct slice){(const char *)key.data + prefix_bytes, key.len - prefix_bytes};
+    return true;
+}
+
+/* The value of an attribute that matters only by its presence or its version. */
+#define VALUE_SET "1"
+
+/* ---- A chat. Its id is the name of its stream (chatd/proto/ids.h). ----
+ * Each event is one record. Values and records: chatd/db/chat_codec.h. */
+
+#define GROUP_STREAM "c/"  /* <hash>: a group. */
+#define DIRECT_STREAM "d/" /* <user>/<user>: a direct chat. */
+
+/* One of the KIND_ values. It is rewritten with every change of the title or the settings, so its
+ * version covers all three. */
+#define CHAT_KIND "kind"
+#define KIND_DIRECT "direct"
+#define KIND_GROUP "group"
+#define KIND_QUIET "group, admins write" /* A group in which only owners and admins may write. */
+
+#define CHAT_TITLE "title"       /* Text. */
+#define CHAT_SETTINGS "settings" /* JSON text (struct chat_rules). */
+#define CHAT_MEMBER "m/" /* <user>: the role, stamped with the join (struct member_value). */
+#define CHAT_BAN "b/"    /* <user>: empty; the user is banned. */
+#define CHAT_BANS "bans" /* Empty; rewritten with every ban. */
+#define CHAT_MENTIONS_ALL "alls" /* Rewritten with every message that mentions everybody. */
+#define MEETING_KEY "call"       /* The participants of the group's call (chatd/chat/meeting.h). */
+#define CHAT_BLOCKS "block"      /* Direct chats: which side is blocked (chatd/live/block.h). */
+#define CHAT_BLOCKED "x"         /* Direct chats: present while either side is blocked. */
+#define CHAT_REFUSED "refused"   /* Never written: a check for it makes a transaction fail. */
+/* Rewritten when a reaction is deleted without its message. Reaction counts that were cached before
+ * its version are stale. */
+#define CHAT_REACTIONS_ERASED "erased"
+/* The search indexer reads a chat's description from this key on, so the keys of which a chat can
+ * have many must sort before it. */
+#define CHAT_DESCRIPTION_START "s"
+#define CHAT_REPLIES "replies" /* Stamped before the first reply at LEVEL_THREAD_READS. */
+#define CHAT_THREAD_READS                                                  \
+    "p/" /* <user>: read positions in threads (chatd/chat/thread_reads.h). \
+          */
+#define CHAT_IMPORT                                                               \
+    "import" /* u64 hash of the chat's key in the export, u64 hash of its events. \
+              */
+#define CHAT_IMPORT_WHOLE "import/whole"   /* Empty; all events have been imported. */
+#define CHAT_IMPORT_LISTED "import/listed" /* Empty; the chat is in its members' chat lists. */
+
+#define CHAT_DELIVERED "d/" /* Cursor, <user>: the last event that a device received. */
+#define CHAT_READ "r/"      /* Cursor, <user>: the last event that the user read. */
+
+/* Tags of records. A plain user id tags a mention of that user, or a reply in a thread that the
+ * user follows. */
+#define MENTION_ALL "@all"     /* A message that mentions everybody. */
+#define PIN_TAG "@pin"         /* A pin or an unpin. */
+#define REPLY_MENTION_TAG "@/" /* <hash of a user id>: a reply that mentions the user. */
+#define FILE_TAG "@"           /* <file id>: a message that has, or had, the file attached. */
+
+/* Record kinds: X(number, constant, name in the protocol). */
+#define EVENT_TABLE(X)          \
+    X(1, MSG, "msg")            \
+    X(2, EDIT, "edit")          \
+    X(3, DEL, "del")            \
+    X(4, REACT, "react")        \
+    X(5, PIN, "pin")            \
+    X(10, JOIN, "join")         \
+    X(11, LEAVE, "leave")       \
+    X(12, KICK, "kick")         \
+    X(13, TITLE, "title")       \
+    X(14, SETTINGS, "settings") \
+    X(15, ROLE, "role")         \
+    X(16, OWNER, "owner")       \
+    X(17, BAN, "ban")           \
+    X(18, UNBAN, "unban")       \
+    X(20, CALL, "call")         \
+    X(21, TOLD, "told")
+
+enum event_kind {
+    EVENT_NONE,
+#define X(number, name, text) EVENT_##name = number,
+    EVENT_TABLE(X)
+#undef X
+};
+
+/* ---- The followers of a chat's threads (chatd/messages/threads.h) ----
+ * Keys are <seq of the thread's message>/<user>; the value is "1" (follows) or "0". */
+
+#define THREADS_STREAM "th/" /* <chat> */
+
+/* ---- A user. Values: chatd/db/user_codec.h. ----
+ * The stream's sessions are the devices that are online. */
+
+#define USER_STREAM "u/" /* <user> */
+
+static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice user)
+{
+    return key_join(out, USER_STREAM_BYTES, USER_STREAM, user);
+}
+
+#define USER_CHAT "c/" /* <chat>: the user is or was a member (struct listing). */
+#define USER_GROUPS USER_CHAT GROUP_STREAM /* The groups among those chats. */
+#define USER_CHAT_PREFS "s/" /* <chat>: muted, pinned, hidden and so on (chatd/chat/mine.h). */
+#define USER_SEEN "seen"     /* When the user was last online, in decimal. */
+#define USER_BLOCK "b/"      /* <user>: that user is blocked. */
+#define USER_RANK "rank"     /* RANK_ADMIN for an administrator, otherwise absent. */
+#define RANK_ADMIN "admin"
+#define RANK_GUEST                                                                \
+    "guest" /* The name in the protocol and in invitations; stored as USER_GUEST. \
+             */
+#define USER_ERASED \
+    "erased" /* When `parley user erase` began. The chat list takes no more entries. */
+
+/* The profile. Each field is text. */
+#define USER_PROFILE "p/"
+#define USER_NAME "p/name"
+#define USER_AVATAR "p/avatar"
+#define USER_STATUS "p/status"
+#define USER_TIME_ZONE "p/tz"
+#define USER_QUIET "p/dnd" /* Until when notifications are paused, in decimal. */
+#define USER_PROFILE_VERSION \
+    "p/ver" /* Rewritten with every change: its version is the profile's. */
+
+/* Who may sign in, read in one scan (chatd/db/access_rows.h). Each value begins with a u64 time.
+ * Hashes are made by secret_mark (chatd/proto/secret.h). */
+#define USER_ACCESS "a/"
+#define USER_DEVICE "a/d/" /* <device>: it signed in recently (struct device_value). */
+/* <hash of the cookie>: a browser session (struct device_value). Its token is the hash of the
+ * session at the identity provider, or empty. */
+#define USER_BROWSER "a/s/"
+#define USER_REVOKED_DEVICE "a/x/" /* <device>: the device was removed. */
+#define USER_REVOKED_TOKEN "a/t/"  /* <hash>: the token or browser session is refused. */
+#define USER_CUT "a/cut"           /* Credentials that were issued before this time are refused. */
+/* Like USER_CUT, but not for browser sessions. It replaces the oldest revocations when there are
+ * too many. */
+#define USER_FLOOR "a/floor"
+#define USER_OFF "a/off"         /* The account is deactivated. */
+#define USER_GUEST "a/guest"     /* A guest (LEVEL_GUESTS). Never together with USER_RANK. */
+#define USER_SILENCE "a/silence" /* Until when the user may not write to others; 0: they may. */
+
+/* Rewritten with every new device or passkey, so that concurrent writers conflict. */
+#define USER_DEVICES "devices"
+#define USER_PASSKEYS "passkeys"
+
+/* The account. Each of its logins is an attribute too: the key is the name of the login's stream
+ * (LOGIN_STREAMS), and the value is the login as it was typed. */
+#define USER_ACCOUNT "account"   /* When it was created, then text: how, by whom, in which group. */
+#define USER_PASSWORD "password" /* The password hash. */
+#define USER_TRIES "password/tries" /* Recent login attempts (chatd/accounts/tries.h). */
+#define USER_PASSKEY "passkey/"     /* <hash of its id>: a passkey (chatd/accounts/passkey.h). */
+#define USER_RESET "reset/"         /* <hash>: a password reset link (chatd/accounts/reset.h). */
+#define USER_RESET_CUT                                                                          \
+    "reset-cut"                  /* Reset links that were created before this time are invalid. \
+                                  */
+#define USER_PROVIDER LOGIN_OIDC /* <hash>: a login at the identity provider. */
+#define USER_LINKING "linking"   /* Linking to the provider has begun (chatd/sso/oidc_link.h). */
+
+/* A bot has these instead of an account (chatd/bots/bot.h). */
+#define USER_BOT "bot"   /* When the bot was created, and its owner. */
+#define USER_HOOK "hook" /* An incoming webhook: the hash of its secret, and its group. */
+
+/* Notifications (chatd/notify/wish.h). */
+#define USER_PUSH "push"          /* The preferences for all devices. */
+#define USER_PUSH_DEVICE "push/"  /* <device>: its push subscription. */
+#define USER_DIGEST "push.mail"   /* The user wants email digests: the unsubscribe secret. */
+#define USER_DIGEST_SENT "mailed" /* The state of the last digest (chatd/notify/away.h). */
+#define USER_UNREAD "n/"          /* <chat>: its first unread message (chatd/notify/unread.h). */
+
+/* Record kinds. The payload is the other user's id, so that any front-end can finish the change in
+ * the direct chat of the two (chatd/groups/finish.c). */
+enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
+
+/* ---- The threads that a user follows (chatd/db/followed.h) ----
+ * Keys are <chat>/<seq of the thread's message>; the value describes the last reply. */
+
+#define FOLLOWED_STREAM "ut/" /* <user> */
+
+/* ---- A login: one stream for each (chatd/accounts/login.h) ---- */
+
+#define LOGIN_STREAMS "login/"
+#define LOGIN_NAMES "login/name/" /* <hash>: a name or email address that people type. */
+#define LOGIN_OIDC "login/oidc/"  /* <hash>: a subject at the identity provider. */
+/* <hash>: not a stream, but a key in the user's stream: this email address is not confirmed yet. */
+#define LOGIN_CONFIRM "login/confirm/"
+#define LOGIN_USER "user"     /* The id of the user who has the login. */
+#define LOGIN_CLAIMED_AT "at" /* u64: when it was claimed. */
+
+/* ---- Invitations, passkey challenges and single sign-on sessions ---- */
+
+#define INVITES_STREAM "invites"
+#define INVITE_KEY "i/" /* <hash of the code>: struct invite (chatd/accounts/invite.h). */
+
+#define CHALLENGES_STREAM "challenges"
+#define CHALLENGES_SECRET "secret" /* The key with which front-ends seal challenges. */
+
+/* One record for each login: the payload is the user, and the tag is the hash of the session at the
+ * identity provider (chatd/sso/oidc_session.h). */
+#define OIDC_SESSIONS_STREAM "oidc/sessions"
+enum { OIDC_SESSION_LOGIN = 1 };
+
+/* ---- The directories of open groups and of people (chatd/db/directory.h) ---- */
+
+#define DIRECTORY_GROUPS "open"   /* A stream. */
+#define DIRECTORY_PEOPLE "people" /* A stream. */
+#define DIRECTORY_SUBJECT "c/"    /* <group's or user's stream>: whether listed, version, title. */
+#define DIRECTORY_WORD "w/"       /* <word> <words of the title> <subject>: the title. */
+#define DIRECTORY_NAMELESS "n/"   /* <subject>: a user who has no name. */
+
+/* ---- Files (chatd/files/file.h) ---- */
+
+#define FILE_STREAM "file/"  /* <file id>: the metadata of one file. */
+#define FILE_STATE "a/"      /* All of the next six, for reading in one scan. */
+#define FILE_ABOUT "a/about" /* What the uploader declared: name, type, size. */
+#define FILE_DONE "a/done"   /* The SHA-256, once the upload is complete. */
+#define FILE_USE "a/carried" /* Rewritten before each message that attaches the file. */
+#define FILE_GONE "a/gone"   /* The file is being removed. */
+#define FILE_OWNER "a/own/"  /* <user>: that user uploaded it. */
+#define FILE_S3 "a/s3"       /* The bytes are in an S3 bucket, or being moved there. */
+#define FILE_CHAT "r/"       /* <chat>: a message there attached the file. */
+
+#define FILE_DATA_STREAM "f/" /* <data id>/<part number>: the bytes, as records. */
+
+/* <user>: the storage quota. It has the key FILE_TAG <file id> for each file that is counted. */
+#define QUOTA_STREAM "file/of/"
+#define QUOTA_USED "used" /* The bytes of all these files. */
+
+/* The garbage collector's queue. Keys are <time as 16 hex digits>/<file id>. */
+#define DUE_STREAM "file/due"
+#define DUE_FILE "1" /* The value of the entry that each file has until it is removed. */
+#define DUE_ONCE "2" /* The value of an extra entry, made when a message was deleted. */
+
+/* Objects to delete from the bucket. The key is a data id, and the value is its FILE_S3. */
+#define FILE_TRASH_STREAM "file/trash"
+
+/* ---- Outgoing webhooks and slash commands (chatd/bots/relay.h, chatd/bots/command.h) ---- */
+
+#define HOOKS_STREAM "hooks"
+#define HOOKS_TARGET "o/"   /* <bot>: where events are posted (struct relay_to). */
+#define HOOKS_PROGRESS "w/" /* <bot>: the lease, and the last event that was delivered. */
+#define HOOKS_COMMAND "k/"  /* <chat>/<name>: a slash command (struct slash). */
+
+/* ---- Notifications (chatd/notify/) ---- */
+
+#define PUSH_STREAM "sys/push"
+#define PUSH_VAPID "vapid"   /* The key pair by which push services identify the cluster. */
+#define PUSH_SUBSCRIBER "u/" /* <user>: when the user last renewed a subscription. */
+#define PUSH_COUNTED "n/"    /* <user>: the user's unread chats are counted (USER_UNREAD). */
+
+/* The users for whom an email digest may become due. The key is a user, and the value is when the
+ * user was listed, in decimal. */
+#define WAITERS_STREAM "sys/push/mail"
+
+/* ---- The organization ---- */
+
+#define ORG_STREAM "sys/org"
+#define ORG_PEOPLE "people"    /* Which users a user can see: */
+#define PEOPLE_ALL "all"       /* everybody (the default), */
+#define PEOPLE_SHARED "shared" /* or those who share a group with them. */
+#define ORG_NOTICES "notices"  /* What a notification shows: */
+#define NOTICES_TEXT "text"    /* the sender and the text (the default), */
+#define NOTICES_NAME "name"    /* the sender and the chat, */
+#define NOTICES_NONE "none"    /* or only that there is a message. */
+enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE }; /* The same three, in memory. */
+#define ORG_TRACE "trace" /* Whom `parley trace` follows: u64 until when, slice user. */
+
+#define TRACE_STREAM "sys/trace" /* Stores nothing: front-ends send trace lines as signals. */
+
+/* Reported messages. A payload is an object `report` of PROTOCOL.md without `id` and `ts`. Closing
+ * a report erases its record and appends one that says who closed it. */
+#define REPORTS_STREAM "sys/reports"
+enum report_kind { REPORT_MADE = 1, REPORT_CLOSED = 2 };
+
+/* The audit log. A payload is an object `act` of PROTOCOL.md (chatd/db/audit.h). */
+#define AUDIT_STREAM "sys/audit"
+enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
+
+#define INDEX_STREAM "sys/index"
+#define INDEX_KEY "key" /* The secret with which front-ends encrypt searches for each other. */
+
+/* ---- The cluster ---- */
+
+#define CLUSTER_STREAM "sys/cluster" /* Created by logd. */
+#define CLUSTER_MAP "map"            /* The cluster map (raft/wire/). */
+#define CLUSTER_BACKUP "backup"      /* The time of the latest verified backup. */
+
+/* The key identifies a backup folder, and the value its latest backup (admin/backup/rollback.h). */
+#define BACKUPS_STREAM "sys/backups"
+
+/* <suffix>: one stream in each partition, with the default retention of chats (KEEP_RULE). */
+#define RULE_STREAMS "keep/"
+
+/* ---- Feeds: durable readers of all that a partition commits (raft/client/client_feed.c) ---- */
+
+#define FEED_STREAM "sys/feed/" /* <feed>/<partition>; written by the log client. */
+#define FEED_CURSOR "cursor"    /* How far the feed has been processed. */
+#define LISTS_FEED "lists"      /* Repairs chat lists, directories and blocks. */
+#define PUSH_FEED "push"        /* Sends notifications. */
+
+#endif /* CHATD_DB_SCHEMA_H_ */
