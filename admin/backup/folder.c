@@ -100,7 +100,7 @@ int folder_find(const struct cli *cli, struct cli_link *link, const char *name,
     /* Who forgets the scheme would get a folder here, and believe that it is in the bucket. */
     if (strstr(name, ":/") != NULL || (cli->s3[0] != '\0' && cli->revocations[0] == '\0'))
         return cli_fail(EXIT_USAGE, "%.200s: a folder in a bucket is s3://BUCKET/NAME", name);
-    if (cli_set_dir(&named, name, &why) != 0) return cli_fail(EXIT_USAGE, "%s: %s", name, why);
+    if (cli_set_dir(named.dir, name, &why) != 0) return cli_fail(EXIT_USAGE, "%s: %s", name, why);
     snprintf(out->path, sizeof(out->path), "%s", named.dir);
     return 0;
 }

@@ -31,7 +31,7 @@ static int node_open(struct restoring *restoring, const char *name)
     struct cli named = {0};
     const char *problem;
     if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the name of a data folder is empty");
-    if (cli_set_dir(&named, name, &problem) != 0)
+    if (cli_set_dir(named.dir, name, &problem) != 0)
         return cli_fail(EXIT_USAGE, "%s: %s", name, problem);
     for (unsigned i = 0; i < restoring->nodes_count; i++)
         if (is_same_folder(named.dir, restoring->nodes[i].dir))
