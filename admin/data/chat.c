@@ -23,7 +23,7 @@ int command_token(struct cli *cli)
     struct buf token = {0};
     char *secret = NULL, here[] = "data";
     const char *why;
-    if (cli->dir[0] == '\0' && cli->secret[0] == '\0' && cli_set_dir(cli, here, &why) != 0)
+    if (cli->dir[0] == '\0' && cli->secret[0] == '\0' && cli_set_dir(cli->dir, here, &why) != 0)
         return cli_fail(EXIT_USAGE, "%s", why);
     int rv = cli_read_secret(cli->secret, cli->dir, &secret);
     if (rv != 0) return rv;
