@@ -16,6 +16,7 @@ add_library(parley_chat STATIC
   routes.c
   worker.c
   proto/args.c
+  proto/base64.c
   proto/error.c
   proto/frame.c
   proto/out.c

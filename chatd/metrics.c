@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "chatd/search/lookers.h"
+#include "log/base/bytes.h"
 #include "raft/program/ops.h"
 
 enum { STUCK_MS = 5000 }; /* A worker publishes every second. */
@@ -222,7 +223,7 @@ static void metrics_report(void *arg, struct report_texts *texts)
     ops_value(&texts->metrics, "chatd_log_store_reachable", NULL, reachable);
     cert_watch_metric(metrics->tls, "chatd_tls_certificate_seconds", &texts->metrics);
     cert_watch_metric(metrics->cluster, "chatd_cluster_certificate_seconds", &texts->metrics);
-    if (!ready) buf_put(&texts->unready, unready, strlen(unready));
+    if (!ready) buf_str(&texts->unready, unready);
     if (stuck == 0) return;
     int len = snprintf(words, sizeof(words), "the loop of worker %u stands still\n", stuck);
     buf_put(&texts->stuck, words, (size_t)len);

@@ -18,6 +18,7 @@
 #include "chatd/rpc/ops.h"
 #include "chatd/search/find_remote.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 enum { AGENT_BYTES = 128 }; /* Of hello's ua. */
 
@@ -132,12 +133,12 @@ static int put_fields(const struct op_row *row, const struct asked *asked, struc
 
 static bool is_files(const char *path)
 {
-    return strcmp(path, "files") == 0 || strncmp(path, "files/", 6) == 0;
+    return strcmp(path, "files") == 0 || starts_with(path, "files/");
 }
 
 static bool is_anonymous(const char *path, bool post)
 {
-    return strncmp(path, HOOK_PATH, strlen(HOOK_PATH)) == 0 || signin_serves(path, post) ||
+    return starts_with(path, HOOK_PATH) || signin_serves(path, post) ||
            strcmp(path, UNSUBSCRIBE_PATH) == 0;
 }
 

@@ -14,6 +14,7 @@
 #include "chatd/live/stream.h"
 #include "chatd/net/outgoing.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 #include "log/env/lockstep.h"
 #include "raft/client/restored.h"
 #include "raft/tls/tls.h"
@@ -44,7 +45,7 @@ static void worker_request(void *arg, struct request *request, const struct aske
 {
     struct worker *worker = arg;
     const char *path = request_path(request);
-    if (strncmp(path, "/v1/", 4) == 0 || strncmp(path, "/hooks/", 7) == 0)
+    if (starts_with(path, "/v1/") || starts_with(path, "/hooks/"))
         worker->request(worker, request, asked);
     else if (strcmp(path, "/healthz") == 0)
         request_reply(request, 200, "text/plain", slice_str("ok\n"));

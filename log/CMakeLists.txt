@@ -1,6 +1,7 @@
 # log/: one disk. Knows no network and no consensus.
 add_library(parley_log STATIC
   base/base.c
+  base/bytes.c
   base/codec.c
   base/cost.c
   base/err.c

@@ -11,6 +11,7 @@ add_library(parley_raft STATIC
   program/options.c
   program/report.c
   program/settings.c
+  program/small_file.c
   program/start.c
   program/table.c
   tls/tls.c

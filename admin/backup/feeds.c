@@ -6,6 +6,7 @@
 
 #include "admin/cli/sync.h"
 #include "chatd/db/schema.h"
+#include "log/base/bytes.h"
 
 static int feed_rewind(void *arg, struct slice stream, const struct stream_head *head)
 {
@@ -15,7 +16,7 @@ static int feed_rewind(void *arg, struct slice stream, const struct stream_head 
     uint8_t cursor[16];
     (void)head;
     snprintf(name, sizeof(name), "%.*s", (int)stream.len, (const char *)stream.data);
-    if (strncmp(name, FEED_STREAM, strlen(FEED_STREAM)) != 0) return 0;
+    if (!starts_with(name, FEED_STREAM)) return 0;
     unsigned long part = strtoul(strrchr(name, '/') + 1, NULL, 10);
     if (part >= restoring->backup.parts_count) return 0;
     index_t end = backup_part_end(&restoring->backup.parts[part]);

@@ -11,6 +11,7 @@
 #include "admin/backup/remote.h"
 #include "admin/cli/dates.h"
 #include "log/base/mutant.h"
+#include "raft/program/small_file.h"
 
 #define SALVAGE_HINT "restore with --salvage to get what is readable"
 
@@ -61,13 +62,10 @@ void folder_warn(const char *path, int err, const char *consequence)
 static int key_read(const char *path, struct sealed_key *out)
 {
     static char bytes[SECRET_BYTES_MAX];
-    FILE *file = fopen(path, "re");
-    if (file == NULL) return cli_fail(EXIT_USAGE, "%s: the key cannot be read", path);
-    size_t got = fread(bytes, 1, sizeof(bytes), file);
-    fclose(file);
-    while (got > 0 && (bytes[got - 1] == '\n' || bytes[got - 1] == '\r'))
-        got--;
-    int err = sealed_key_make((struct slice){bytes, got}, out);
+    struct slice secret;
+    if (!small_file_secret(path, bytes, sizeof(bytes), &secret))
+        return cli_fail(EXIT_USAGE, "%s: the key cannot be read", path);
+    int err = sealed_key_make(secret, out);
     if (err == 0) return 0;
     return cli_fail(EXIT_USAGE, "%s: a key has at least %d bytes: `openssl rand -hex 32` makes one",
                     path, SEALED_KEY_BYTES);

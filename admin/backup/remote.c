@@ -11,6 +11,7 @@
 #include "admin/cli/sync.h"
 #include "admin/data/in_bucket.h"
 #include "chatd/net/bucket_request.h"
+#include "log/base/bytes.h"
 #include "log/base/pack.h"
 
 #define HALF ".new"
@@ -364,7 +365,7 @@ static int upload_complete(struct remote *remote)
     buf_keep(&completion.body, slice_str(S3_COMPLETE_BEGIN));
     int err = part_send(remote);
     if (err == 0) err = parts_list(remote, &completion);
-    buf_put(&completion.body, S3_COMPLETE_END, strlen(S3_COMPLETE_END));
+    buf_str(&completion.body, S3_COMPLETE_END);
     if (err == 0)
         err = tell(remote,
                    (struct bucket_link){.method = "POST",

@@ -18,6 +18,7 @@
 
 #include "admin/bench/count_paths.h"
 #include "admin/bench/measure.h"
+#include "log/base/bytes.h"
 
 #define BELOW "PARLEY_BELOW_CALLGRIND" /* In the environment of the process that is counted. */
 
@@ -59,14 +60,14 @@ struct place {
 static void line_read(const char *line, struct place *at, double sums[COLUMNS])
 {
     char *end;
-    if (strncmp(line, "ob=", 3) == 0) {
+    if (starts_with(line, "ob=")) {
         at->crypto = strstr(line, "/libcrypto.") != NULL;
-    } else if (strncmp(line, "fn=", 3) == 0) {
+    } else if (starts_with(line, "fn=")) {
         at->allocating = is_among(line + 3, ALLOCATING); /* realloc calls malloc. */
         at->foreign = is_among(line + 3, NOT_OURS);
-    } else if (strncmp(line, "cfn=", 4) == 0) {
+    } else if (starts_with(line, "cfn=")) {
         at->allocates = !at->allocating && is_among(line + 4, ALLOCATING);
-    } else if (strncmp(line, "calls=", 6) == 0) {
+    } else if (starts_with(line, "calls=")) {
         if (at->allocates) sums[ALLOCATIONS] += strtod(line + 6, NULL);
         at->call = true;
     } else if (at->call) {

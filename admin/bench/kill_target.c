@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "raft/program/small_file.h"
+
 bool victim_find(struct victim *victim, const struct cli *cli, const char *program, unsigned number)
 {
     char path[CLI_PATH_BYTES + 64];
@@ -18,12 +20,10 @@ bool victim_find(struct victim *victim, const struct cli *cli, const char *progr
     if (fscanf(file, "%ld", &pid) != 1) pid = 0;
     fclose(file);
     snprintf(path, sizeof(path), "/proc/%ld/cmdline", pid);
-    file = fopen(path, "re");
-    if (file == NULL) return false;
-    size_t bytes = fread(victim->text, 1, sizeof(victim->text) - 1, file);
-    fclose(file);
+    struct slice arguments;
+    if (!small_file_read(path, victim->text, sizeof(victim->text) - 1, &arguments)) return false;
     int count = 0;
-    for (size_t at = 0; at < bytes && count < VICTIM_ARGUMENTS_MAX;
+    for (size_t at = 0; at < arguments.len && count < VICTIM_ARGUMENTS_MAX;
          at += strlen(victim->text + at) + 1)
         victim->argv[count++] = victim->text + at;
     victim->pid = pid;

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "raft/program/small_file.h"
+
 enum { SUB_BITS = 6, SUB = 1 << SUB_BITS, SYNCS = 200, SYNC_BYTES = 4096 };
 
 /* Values below 64 have a bucket each; above, 64 buckets per power of two. */
@@ -47,11 +49,9 @@ static double process_cpu_s(long pid)
     char path[64], text[1024];
     unsigned long long user = 0, kernel = 0;
     snprintf(path, sizeof(path), "/proc/%ld/stat", pid);
-    FILE *file = fopen(path, "re");
-    if (file == NULL) return 0;
-    size_t got = fread(text, 1, sizeof(text) - 1, file);
-    fclose(file);
-    text[got] = '\0';
+    struct slice stat;
+    if (!small_file_read(path, text, sizeof(text) - 1, &stat)) return 0;
+    text[stat.len] = '\0';
     const char *at = strrchr(text, ')');
     if (at == NULL || sscanf(at + 1, " %*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %llu %llu",
                              &user, &kernel) != 2)

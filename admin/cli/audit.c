@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "log/base/bytes.h"
+
 enum {
     WAIT_MS = 60000, /* What audit.h does ends sooner. */
     FROM_BYTES = 256,
@@ -31,8 +33,7 @@ static void find_name(const struct cli *cli, char out[CERT_TEXT_BYTES])
     snprintf(out, CERT_TEXT_BYTES, "operator");
     if (cli->tls.mode == TLS_OFF || cert_read(cli->tls.cert, &found, why) != 0) return;
     cert_text(sk_X509_value(found, 0), out);
-    if (strncmp(out, ROLE, strlen(ROLE)) == 0)
-        memmove(out, out + strlen(ROLE), strlen(out + strlen(ROLE)) + 1);
+    if (starts_with(out, ROLE)) memmove(out, out + strlen(ROLE), strlen(out + strlen(ROLE)) + 1);
     sk_X509_pop_free(found, X509_free);
 }
 

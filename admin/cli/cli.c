@@ -4,6 +4,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "log/base/bytes.h"
+#include "raft/program/small_file.h"
+
 enum { SECRET_BYTES_MAX = 8192, DEV_NODES_SEEDS = 3 };
 
 /* ---- options ---- */
@@ -235,7 +238,7 @@ int cli_find_fronts(struct cli *cli)
     if (rv != 0) return rv;
     for (uint64_t j = 1; j <= cluster.fronts_count; j++)
         address_local(&cli->fronts[cli->fronts_count++], cluster.port + CLI_FRONT_OFFSET + j);
-    if (strncmp(cluster.page, "https:", 6) != 0) return 0;
+    if (!starts_with(cluster.page, "https:")) return 0;
     cli->https = true;
     if (cli->ca[0] == '\0') snprintf(cli->ca, sizeof(cli->ca), "%s/https/ca.pem", cli->dir);
     return 0;
@@ -248,14 +251,10 @@ int cli_read_secret(const char *path, const char *dir, char **secret)
         return cli_fail(EXIT_USAGE, "--secret FILE or --dir D is needed to sign a token");
     snprintf(of_dev, sizeof(of_dev), "%s/secret", dir);
     if (path[0] == '\0') path = of_dev;
-    FILE *file = fopen(path, "re");
-    if (file == NULL)
+    struct slice content;
+    if (!small_file_secret(path, text, sizeof(text), &content))
         return cli_fail(EXIT_FAILED, "%s: cannot be read%s", path,
                         path == of_dev ? "; --secret FILE names another" : "");
-    size_t got = fread(text, 1, sizeof(text), file);
-    fclose(file);
-    while (got > 0 && (text[got - 1] == '\n' || text[got - 1] == '\r'))
-        got--;
-    *secret = mem_string((struct slice){text, got});
+    *secret = mem_string(content);
     return 0;
 }

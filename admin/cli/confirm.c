@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "admin/cli/survey.h"
+#include "log/base/bytes.h"
 
 /* The nodes as any of them knows them; NULL: none belongs to a cluster, or answers. */
 static const json_t *nodes_known(const struct survey *survey, const char **cluster)
@@ -22,7 +23,7 @@ static bool all_local(const json_t *nodes)
     json_array_foreach(nodes, i, node)
     {
         const char *client = json_string_value(json_object_get(node, "client"));
-        if (client == NULL || strncmp(client, "127.0.0.1:", 10) != 0) return false;
+        if (client == NULL || !starts_with(client, "127.0.0.1:")) return false;
     }
     return true;
 }

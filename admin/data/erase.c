@@ -14,6 +14,7 @@
 #include "chatd/db/user_codec.h"
 #include "chatd/files/look.h"
 #include "chatd/proto/scan.h"
+#include "log/base/bytes.h"
 #include "log/base/level.h"
 
 enum {
@@ -123,7 +124,7 @@ static int logins_give_up(struct erasure *erasure, struct slice own)
     struct buf after = {0};
     int err = 0;
     buf_u8(&after, 0); /* Among attributes. */
-    buf_put(&after, LOGIN_STREAMS, strlen(LOGIN_STREAMS));
+    buf_str(&after, LOGIN_STREAMS);
     for (bool more = true; more && err == 0;) {
         struct client_query answer;
         struct item_view item = {.version = 0};

@@ -8,6 +8,7 @@
 #include "admin/data/imported.h"
 #include "admin/data/page.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 enum { PAST_UNTIL = 1, HAD_BEFORE = 2 }; /* They end a walk, and are no errors. */
 
@@ -48,7 +49,7 @@ static int file_begin(void *arg, const struct file *file)
 {
     struct file_out *out = arg;
     struct export *export = out->chat->export;
-    buf_put(&out->path, "files/", strlen("files/"));
+    buf_str(&out->path, "files/");
     buf_put(&out->path, out->id.data, out->id.len);
     buf_u8(&out->path, '/');
     outdir_name(file->name, &out->path);
@@ -141,11 +142,9 @@ static void page_turn(struct chat_out *chat, unsigned long long number)
 static int64_t time_of(const struct record_view *record, int64_t before_ms)
 {
     struct slice at;
-    char digits[24];
     if (!imported_is(record)) return record->time_ms;
     if (!event_beside(record, IMPORTED_AT, &at)) return before_ms;
-    snprintf(digits, sizeof(digits), "%.*s", (int)at.len, (const char *)at.data);
-    return strtoll(digits, NULL, 10);
+    return slice_integer(at);
 }
 
 static int event_write_out(struct chat_out *chat, const struct record_view *record)

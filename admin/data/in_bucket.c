@@ -6,6 +6,7 @@
 
 #include "admin/cli/sync.h"
 #include "chatd/net/outgoing.h"
+#include "raft/program/small_file.h"
 
 enum {
     RANGE_BYTES = 8 * 1024 * 1024,
@@ -18,10 +19,9 @@ int in_bucket_login(struct bucket *bucket, const char *region, const char *login
 {
     char text[1024];
     if (region[0] != '\0') bucket->region = mem_string(slice_str(region));
-    FILE *file = fopen(login, "re");
-    size_t bytes = file == NULL ? 0 : fread(text, 1, sizeof(text), file);
-    if (file != NULL) fclose(file);
-    if (bucket_set_login(bucket, (struct slice){text, bytes}) == 0) return 0;
+    struct slice line;
+    if (small_file_read(login, text, sizeof(text), &line) && bucket_set_login(bucket, line) == 0)
+        return 0;
     return cli_fail(EXIT_USAGE,
                     "--s3-login names a file with one line, KEY-ID:SECRET, that you can read");
 }

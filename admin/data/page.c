@@ -2,11 +2,12 @@
  * an export wants to know what was said when. */
 #include "admin/data/page.h"
 
-#include <ctype.h>
 #include <jansson.h>
 #include <stdio.h>
 
 #include "admin/cli/dates.h"
+#include "chatd/proto/json.h"
+#include "log/base/bytes.h"
 
 static const char HEAD[] =
     "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"
@@ -37,18 +38,13 @@ static const struct deed {
              {EVENT_UNBAN, "ended the ban of", NULL},
              {EVENT_CALL, "called", NULL}};
 
-static void put(struct buf *out, const char *html)
-{
-    buf_put(out, html, strlen(html));
-}
-
 static void put_text(struct buf *out, struct slice text)
 {
     for (size_t i = 0; i < text.len; i++) {
         uint8_t c = ((const uint8_t *)text.data)[i];
         const char *escaped = c == '<' ? "&lt;" : c == '>' ? "&gt;" : c == '&' ? "&amp;" : NULL;
         if (escaped != NULL)
-            put(out, escaped);
+            buf_str(out, escaped);
         else if (c >= ' ' || c == '\n' || c == '\t')
             buf_u8(out, c);
     }
@@ -57,50 +53,35 @@ static void put_text(struct buf *out, struct slice text)
 /* The direction of its letters does not turn what stands around it. */
 static void put_name(struct buf *out, struct slice name)
 {
-    put(out, "<bdi>");
+    buf_str(out, "<bdi>");
     put_text(out, name);
-    put(out, "</bdi>");
-}
-
-static void put_path(struct buf *out, const char *path)
-{
-    char escaped[4];
-    for (; *path != '\0'; path++) {
-        bool plain = isalnum((unsigned char)*path) || strchr("/.-_", *path) != NULL;
-        snprintf(escaped, sizeof(escaped), plain ? "%c" : "%%%02X", (unsigned char)*path);
-        put(out, escaped);
-    }
+    buf_str(out, "</bdi>");
 }
 
 void page_begin(struct slice title, const char *about, struct buf *out)
 {
-    put(out, HEAD);
-    put(out, "<title>");
+    buf_str(out, HEAD);
+    buf_str(out, "<title>");
     put_text(out, title);
-    put(out, "</title>\n<h1>");
+    buf_str(out, "</title>\n<h1>");
     put_name(out, title);
-    put(out, "</h1>\n<small>");
+    buf_str(out, "</h1>\n<small>");
     put_text(out, slice_str(about));
-    put(out, "</small>\n");
+    buf_str(out, "</small>\n");
 }
 
 void page_link(const char *path, struct slice label, const char *note, struct buf *out)
 {
-    put(out, "<p><a href=\"");
-    put_path(out, path);
-    put(out, "\">");
+    buf_str(out, "<p><a href=\"");
+    buf_percent(out, slice_str(path), "/.-_");
+    buf_str(out, "\">");
     put_name(out, label);
-    put(out, "</a> <small>");
+    buf_str(out, "</a> <small>");
     put_text(out, slice_str(note));
-    put(out, "</small></p>\n");
+    buf_str(out, "</small></p>\n");
 }
 
 /* ---- events ---- */
-
-static struct slice text_of(const json_t *value)
-{
-    return (struct slice){json_string_value(value), json_string_length(value)};
-}
 
 static void put_ref(struct buf *out, const struct page_event *event)
 {
@@ -111,15 +92,15 @@ static void put_ref(struct buf *out, const struct page_event *event)
                  ref, ref);
     else
         snprintf(html, sizeof(html), " #%llu", ref);
-    put(out, html);
+    buf_str(out, html);
 }
 
 static void put_users(struct buf *out, struct names *names, const json_t *body)
 {
     const json_t *users = json_object_get(body, "users"), *user = json_object_get(body, "user");
     for (size_t i = 0; i < json_array_size(users) + (user != NULL); i++) {
-        put(out, i == 0 ? " " : ", ");
-        put_name(out, names_of(names, text_of(user != NULL ? user : json_array_get(users, i))));
+        buf_str(out, i == 0 ? " " : ", ");
+        put_name(out, names_of(names, json_slice(user != NULL ? user : json_array_get(users, i))));
     }
 }
 
@@ -140,11 +121,11 @@ static void put_deed(struct buf *out, struct names *names, const struct page_eve
                         : DEEDS[i].words;
     if (record->kind == EVENT_EDIT && json_object_get(body, "link") != NULL)
         words = "set the link preview or the text of";
-    put(out, " <span class=\"deed\">");
-    put(out, record->kind == EVENT_CALL && record->ref != 0 ? "ended the call" : words);
+    buf_str(out, " <span class=\"deed\">");
+    buf_str(out, record->kind == EVENT_CALL && record->ref != 0 ? "ended the call" : words);
     if (record->ref != 0) put_ref(out, event);
     if (record->producer.len == 0 && record->kind != EVENT_LEAVE) put_users(out, names, body);
-    put(out, "</span>");
+    buf_str(out, "</span>");
 }
 
 /* A message without a text, which another program sent, is shown as its JSON. */
@@ -156,11 +137,11 @@ static void put_said(struct buf *out, const struct record_view *record, const js
     for (size_t i = 0; i < (message ? 1 : ARRAY_COUNT(KEYS)) && !json_is_string(text); i++)
         text = json_object_get(body, KEYS[i]);
     if (message && (record->flags & RECORD_ERASED)) {
-        put(out, "<div class=\"deed\">(deleted)</div>\n");
+        buf_str(out, "<div class=\"deed\">(deleted)</div>\n");
     } else if (message || json_is_string(text)) {
-        put(out, "<div dir=\"auto\">");
-        put_text(out, json_is_string(text) ? text_of(text) : event_body(record));
-        put(out, "</div>\n");
+        buf_str(out, "<div dir=\"auto\">");
+        put_text(out, json_is_string(text) ? json_slice(text) : event_body(record));
+        buf_str(out, "</div>\n");
     }
 }
 
@@ -172,14 +153,14 @@ void page_event(struct names *names, const struct page_event *event, struct buf 
     if (record->kind == EVENT_TOLD) return;
     json_t *body = json_loadb(text.data, text.len, JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL, NULL);
     snprintf(html, sizeof(html), "<p id=\"s%llu\"><b>", (unsigned long long)record->seq);
-    put(out, html);
+    buf_str(out, html);
     put_name(out, names_of(names, event_user(record)));
-    put(out, "</b>");
+    buf_str(out, "</b>");
     put_deed(out, names, event, body);
     date_text(event->time_ms, time);
     snprintf(html, sizeof(html), " <small>%s, #%llu</small></p>\n", time,
              (unsigned long long)record->seq);
-    put(out, html);
+    buf_str(out, html);
     put_said(out, record, body);
     json_decref(body);
 }
@@ -188,18 +169,18 @@ void page_file(const char *path, struct slice name, struct slice mime, struct bu
 {
     static const char *const PICTURES[] = {"image/png", "image/jpeg", "image/gif", "image/webp"};
     if (path == NULL) {
-        put(out, "<div class=\"deed\">(a file that is gone)</div>\n");
+        buf_str(out, "<div class=\"deed\">(a file that is gone)</div>\n");
         return;
     }
-    put(out, "<div><a download href=\"../");
-    put_path(out, path);
-    put(out, "\">");
+    buf_str(out, "<div><a download href=\"../");
+    buf_percent(out, slice_str(path), "/.-_");
+    buf_str(out, "\">");
     put_name(out, name.len > 0 ? name : slice_str("file"));
     for (size_t i = 0; i < ARRAY_COUNT(PICTURES); i++) {
         if (!slice_equal(mime, slice_str(PICTURES[i]))) continue;
-        put(out, "<img alt=\"\" loading=\"lazy\" src=\"../");
-        put_path(out, path);
-        put(out, "\">");
+        buf_str(out, "<img alt=\"\" loading=\"lazy\" src=\"../");
+        buf_percent(out, slice_str(path), "/.-_");
+        buf_str(out, "\">");
     }
-    put(out, "</a></div>\n");
+    buf_str(out, "</a></div>\n");
 }

@@ -6,16 +6,12 @@
 #include "chatd/accounts/login.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
-
-static struct slice behind(struct slice key, const char *prefix)
-{
-    return (struct slice){(const char *)key.data + strlen(prefix), key.len - strlen(prefix)};
-}
+#include "log/base/bytes.h"
 
 static int field_take(void *out, const struct item_view *item)
 {
     if (slice_equal(item->key, slice_str(USER_PROFILE_VERSION))) return 0;
-    out_name(out, behind(item->key, USER_PROFILE));
+    out_name(out, slice_from(item->key, strlen(USER_PROFILE)));
     out_string(out, item->value);
     return 0;
 }
@@ -43,7 +39,7 @@ static int chat_take(void *out, const struct item_view *item)
     struct listing listing;
     if (listing_decode(item->value, &listing) != 0) return 0;
     out_object(out);
-    out_key_string(out, "c", behind(item->key, USER_CHAT));
+    out_key_string(out, "c", slice_from(item->key, strlen(USER_CHAT)));
     out_key_bool(out, "member", listing.member);
     out_object_end(out);
     return 0;
@@ -51,7 +47,7 @@ static int chat_take(void *out, const struct item_view *item)
 
 static int block_take(void *out, const struct item_view *item)
 {
-    out_string(out, behind(item->key, USER_BLOCK));
+    out_string(out, slice_from(item->key, strlen(USER_BLOCK)));
     return 0;
 }
 

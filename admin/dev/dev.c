@@ -28,6 +28,7 @@
 #include "admin/dev/https.h"
 #include "admin/users/invite.h"
 #include "chatd/client/auth.h"
+#include "log/base/bytes.h"
 
 enum {
     ARGS_MAX = 32 + 10 * CLI_FRONTS_MAX, /* Each chatd is told of all. */
@@ -379,8 +380,7 @@ static int folder_secret(struct dev *dev)
         if (good) return 0;
     }
     CHECK(getrandom(bytes, sizeof(bytes), 0) == (ssize_t)sizeof(bytes));
-    for (size_t i = 0; i < sizeof(bytes); i++)
-        snprintf(dev->secret + 2 * i, 3, "%02x", bytes[i]);
+    dev->secret[hex_encode(bytes, sizeof(bytes), dev->secret).len] = '\0';
     return file_write(path, dev->secret, 0600);
 }
 

@@ -13,6 +13,7 @@
 
 #include "admin/certs/authority.h"
 #include "admin/cli/cli.h"
+#include "log/base/bytes.h"
 #include "log/base/codec.h"
 
 enum {
@@ -22,7 +23,7 @@ enum {
 
 static void add(struct buf *hosts, const char *host)
 {
-    buf_put(hosts, host, strlen(host));
+    buf_str(hosts, host);
     buf_u8(hosts, ',');
 }
 
@@ -41,7 +42,7 @@ static void add_addresses(struct buf *hosts)
         if (bytes == 0 ||
             getnameinfo(at->ifa_addr, bytes, number, sizeof(number), NULL, 0, NI_NUMERICHOST) != 0)
             continue;
-        if (strncmp(number, "127.", 4) == 0 || strcmp(number, "::1") == 0 ||
+        if (starts_with(number, "127.") || strcmp(number, "::1") == 0 ||
             strchr(number, '%') != NULL)
             continue;
         add(hosts, number);

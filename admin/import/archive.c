@@ -10,11 +10,12 @@
 
 #include "chatd/accounts/text.h"
 #include "chatd/files/file.h"
+#include "log/base/bytes.h"
 
 void archive_path(const char *path, struct buf *out)
 {
     size_t from = out->len;
-    while (strncmp(path, "./", 2) == 0)
+    while (starts_with(path, "./"))
         path += 2;
     text_form(slice_str(path), out);
     for (size_t i = from; i < out->len; i++)

@@ -5,6 +5,8 @@
 
 #include <stdlib.h>
 
+#include "log/base/bytes.h"
+
 static const struct {
     const char *slack, *mattermost, *sign;
 } TONES[] = {{":skin-tone-3:", "_medium_light_skin_tone", "\U0001f3fc"},
@@ -27,10 +29,10 @@ static void put_sign(const char *sign, const char *tone, struct buf *out)
     while ((sign[first] & 0xc0) == 0x80)
         first++;
     buf_put(out, sign, first);
-    buf_put(out, tone, strlen(tone));
+    buf_str(out, tone);
     sign += first;
-    if (tone[0] != '\0' && strncmp(sign, SELECTOR, strlen(SELECTOR)) == 0) sign += strlen(SELECTOR);
-    buf_put(out, sign, strlen(sign));
+    if (tone[0] != '\0' && starts_with(sign, SELECTOR)) sign += strlen(SELECTOR);
+    buf_str(out, sign);
 }
 
 size_t emoji_put(const char *text, struct buf *out)
@@ -42,7 +44,7 @@ size_t emoji_put(const char *text, struct buf *out)
     if (text[name.len + 1] != ':') return 0;
     for (size_t i = 0; i < ARRAY_COUNT(TONES) && tone[0] == '\0'; i++) {
         size_t ending = strlen(TONES[i].mattermost);
-        if (strncmp(text + taken, TONES[i].slack, strlen(TONES[i].slack)) == 0) {
+        if (starts_with(text + taken, TONES[i].slack)) {
             taken += strlen(TONES[i].slack);
             tone = TONES[i].sign;
         } else if (name.len > ending &&
@@ -62,7 +64,7 @@ char *emoji_reaction(const char *name)
 {
     struct buf text = {0}, sign = {0};
     buf_u8(&text, ':');
-    buf_put(&text, name, strlen(name));
+    buf_str(&text, name);
     buf_put(&text, ":", 2);
     bool known = emoji_put((const char *)text.data, &sign) > 0;
     char *reaction = mem_string(buf_bytes(known ? &sign : &text));

@@ -11,7 +11,9 @@
 #include "admin/data/bytes.h"
 #include "admin/data/imported.h"
 #include "admin/import/import.h"
+#include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 enum {
     WINDOW = 128,     /* Transactions under way: 4 MiB at most. */
@@ -72,8 +74,8 @@ static const char *mime_of(const json_t *file)
         {".webm", "video/webm"}, {".mov", "video/quicktime"}, {".mp3", "audio/mpeg"},
         {".ogg", "audio/ogg"},   {".m4a", "audio/mp4"},       {".wav", "audio/wav"},
         {".txt", "text/plain"},  {".pdf", "application/pdf"}};
-    const char *said = member_text(file, "mime"), *slash = said + strspn(said, LETTERS);
-    const char *ending = strrchr(member_text(file, "name"), '.');
+    const char *said = json_member_text(file, "mime"), *slash = said + strspn(said, LETTERS);
+    const char *ending = strrchr(json_member_text(file, "name"), '.');
     if (slash > said && slash[0] == '/' && slash[1] != '\0' &&
         slash[1 + strspn(slash + 1, LETTERS)] == '\0' && strlen(said) <= FILE_MIME_BYTES_MAX)
         return said;
@@ -84,16 +86,14 @@ static const char *mime_of(const json_t *file)
 
 static void media_add(const struct file *file, const char *id, const json_t *said, struct buf *out)
 {
-    char hex[2 * SHA_BYTES + 1];
+    char hex[2 * SHA_BYTES];
     json_int_t w = json_integer_value(json_object_get(said, "w"));
     json_int_t h = json_integer_value(json_object_get(said, "h"));
-    for (size_t i = 0; i < SHA_BYTES; i++)
-        snprintf(hex + 2 * i, 3, "%02x", file->sha[i]);
     out_object(out);
     out_key_string(out, "id", slice_str(id));
     out_key_string(out, "name", file->name);
     out_key_string(out, "mime", file->mime);
-    out_key_string(out, "sha256", slice_str(hex));
+    out_key_string(out, "sha256", hex_encode(file->sha, SHA_BYTES, hex));
     out_key_uint(out, "size", file->size);
     if (w > 0 && h > 0) {
         out_key_uint(out, "w", (uint64_t)w);
@@ -109,7 +109,7 @@ static int file_add(struct writer *writer, struct slice user, const json_t *said
     static const char MISSING[] = "\n\U0001f4ce ", NOTE[] = " (not imported)";
     struct import *import = writer->import;
     char id[FILE_ID_BYTES + 1], tag[FILE_STREAM_BYTES];
-    const char *path = member_text(said, "path"), *name = member_text(said, "name");
+    const char *path = json_member_text(said, "path"), *name = json_member_text(said, "name");
     struct file file = {.chat = writer->chat, .user = user, .mime = slice_str(mime_of(said))};
     struct archived entry;
     file.name = (struct slice){name, strnlen(name, FILE_NAME_BYTES_MAX)};
@@ -120,7 +120,7 @@ static int file_add(struct writer *writer, struct slice user, const json_t *said
         size_t first = making->text.len == 0;
         buf_put(&making->text, &MISSING[first], strlen(MISSING) - first);
         buf_put(&making->text, file.name.data, file.name.len);
-        buf_put(&making->text, NOTE, strlen(NOTE));
+        buf_str(&making->text, NOTE);
         return import->stage.err;
     }
     file.size = (uint64_t)sqlite3_column_int64(row, 0);

@@ -10,6 +10,8 @@
 #include "admin/import/markup.h"
 #include "admin/import/source.h"
 #include "admin/import/values.h"
+#include "chatd/proto/json.h"
+#include "log/base/bytes.h"
 #include "log/base/pack.h"
 
 enum {
@@ -39,7 +41,7 @@ static bool is_deleted(const json_t *object, const char *key)
 
 static int team_take(struct mattermost *from, json_t *team)
 {
-    json_object_set(from->teams, member_text(team, "name"), team);
+    json_object_set(from->teams, json_member_text(team, "name"), team);
     return 0;
 }
 
@@ -54,38 +56,40 @@ static const char *channel_key(char out[KEY_BYTES], const char *team, const char
 static int channel_take(struct mattermost *from, json_t *channel)
 {
     char key[KEY_BYTES], title[KEY_BYTES];
-    const json_t *team = json_object_get(from->teams, member_text(channel, "team"));
+    const json_t *team = json_object_get(from->teams, json_member_text(channel, "team"));
     bool several = json_object_size(from->teams) > 1;
-    bool open = strcmp(member_text(channel, "type"), "O") == 0 &&
+    bool open = strcmp(json_member_text(channel, "type"), "O") == 0 &&
                 (!several || json_is_true(json_object_get(team, "allow_open_invite")));
-    snprintf(title, sizeof(title), "%s%s%s", several ? member_text(team, "display_name") : "",
-             several ? ": " : "", member_text(channel, "display_name"));
-    stage_chat(from->stage,
-               channel_key(key, member_text(channel, "team"), member_text(channel, "name")),
-               open ? STAGED_OPEN : STAGED_PRIVATE, title, is_deleted(channel, "deleted_at"));
+    snprintf(title, sizeof(title), "%s%s%s", several ? json_member_text(team, "display_name") : "",
+             several ? ": " : "", json_member_text(channel, "display_name"));
+    stage_chat(
+        from->stage,
+        channel_key(key, json_member_text(channel, "team"), json_member_text(channel, "name")),
+        open ? STAGED_OPEN : STAGED_PRIVATE, title, is_deleted(channel, "deleted_at"));
     return 0;
 }
 
 static int user_take(struct mattermost *from, json_t *user)
 {
     char name[KEY_BYTES], key[KEY_BYTES];
-    const char *username = member_text(user, "username");
+    const char *username = json_member_text(user, "username");
     size_t i, k;
     const json_t *team, *channel;
     if (username[0] == '\0') return fail(from, "a user without a username");
-    snprintf(name, sizeof(name), "%s %s", member_text(user, "first_name"),
-             member_text(user, "last_name"));
-    bool guest = strstr(member_text(user, "roles"), "system_guest") != NULL;
+    snprintf(name, sizeof(name), "%s %s", json_member_text(user, "first_name"),
+             json_member_text(user, "last_name"));
+    bool guest = strstr(json_member_text(user, "roles"), "system_guest") != NULL;
     stage_person(from->stage, &(struct staged_person){.key = username,
                                                       .name = name,
-                                                      .mail = member_text(user, "email"),
+                                                      .mail = json_member_text(user, "email"),
                                                       .guest = guest,
                                                       .gone = is_deleted(user, "delete_at")});
     json_array_foreach(json_object_get(user, "teams"), i, team)
     {
         json_array_foreach(json_object_get(team, "channels"), k, channel) stage_member(
-            from->stage, channel_key(key, member_text(team, "name"), member_text(channel, "name")),
-            username, strstr(member_text(channel, "roles"), "channel_admin") != NULL);
+            from->stage,
+            channel_key(key, json_member_text(team, "name"), json_member_text(channel, "name")),
+            username, strstr(json_member_text(channel, "roles"), "channel_admin") != NULL);
     }
     return 0;
 }
@@ -93,11 +97,11 @@ static int user_take(struct mattermost *from, json_t *user)
 /* It may have been told as a user before. */
 static int bot_take(struct mattermost *from, json_t *bot)
 {
-    const char *key = member_text(bot, "username");
+    const char *key = json_member_text(bot, "username");
     stage_do(from->stage, "DELETE FROM people WHERE key = ?", "s", key);
-    stage_person(
-        from->stage,
-        &(struct staged_person){.key = key, .name = member_text(bot, "display_name"), .bot = true});
+    stage_person(from->stage,
+                 &(struct staged_person){
+                     .key = key, .name = json_member_text(bot, "display_name"), .bot = true});
     return 0;
 }
 
@@ -117,8 +121,8 @@ static int direct_stage(struct mattermost *from, const json_t *members, char key
         return fail(from, "a direct chat without members, or with more than 8");
     for (size_t i = 0; i < count; i++) {
         const json_t *member = json_array_get(members, i);
-        names[i] =
-            json_is_string(member) ? json_string_value(member) : member_text(member, "username");
+        names[i] = json_is_string(member) ? json_string_value(member)
+                                          : json_member_text(member, "username");
     }
     qsort(names, count, sizeof(names[0]), name_order);
     for (size_t i = 0; i < count; i++)
@@ -145,7 +149,7 @@ static int file_take(struct mattermost *from, const char *said, json_t *files)
     static const char DATA[] = "data/";
     struct buf text = {0};
     const char *slash = strrchr(said, '/');
-    buf_put(&text, DATA, strlen(DATA));
+    buf_str(&text, DATA);
     archive_path(said, &text);
     const char *path = (const char *)text.data;
     if (!archive_has(from->archive, path)) path += strlen(DATA);
@@ -164,8 +168,8 @@ static void changes_take(struct mattermost *from, const json_t *post,
     const json_t *reaction;
     json_array_foreach(json_object_get(post, "reactions"), i, reaction)
     {
-        char *emoji = emoji_reaction(member_text(reaction, "emoji_name"));
-        stage_reaction(from->stage, staged, member_text(reaction, "user"), emoji);
+        char *emoji = emoji_reaction(json_member_text(reaction, "emoji_name"));
+        stage_reaction(from->stage, staged, json_member_text(reaction, "user"), emoji);
         free(emoji);
     }
     if (json_is_true(json_object_get(post, "is_pinned")))
@@ -181,16 +185,16 @@ static int message_take(struct mattermost *from, json_t *post, const char *chat,
     struct staged_message staged = {
         .chat = chat,
         .key = key,
-        .person = member_text(post, "user"),
+        .person = json_member_text(post, "user"),
         .root = root,
         .at_ms = json_integer_value(json_object_get(post, "create_at")),
-        .as = member_text(json_object_get(post, "props"), "override_username")};
+        .as = json_member_text(json_object_get(post, "props"), "override_username")};
     snprintf(key, KEY_BYTES, "%" PRId64 " %s %" PRIx64, staged.at_ms, staged.person,
-             hash64_pair(slice_str(member_text(post, "message")),
-                         slice_str(member_text(json_array_get(files, 0), "path"))));
+             hash64_pair(slice_str(json_member_text(post, "message")),
+                         slice_str(json_member_text(json_array_get(files, 0), "path"))));
     if (staged.at_ms <= 0 || staged.person[0] == '\0')
         return fail(from, "a post without a user or a time (create_at)");
-    if (strncmp(member_text(post, "type"), "system_", strlen("system_")) == 0) {
+    if (starts_with(json_member_text(post, "type"), "system_")) {
         stage_left_out(from->stage, LEFT_NOTICES, "");
         return 0;
     }
@@ -200,7 +204,7 @@ static int message_take(struct mattermost *from, json_t *post, const char *chat,
     markup_mattermost(from->stage, post, &text, staged.mentions);
     staged.text = buf_bytes(&text);
     for (size_t i = 0; i < json_array_size(files) && rv == 0; i++)
-        rv = file_take(from, member_text(json_array_get(files, i), "path"), staged.files);
+        rv = file_take(from, json_member_text(json_array_get(files, i), "path"), staged.files);
     if (rv == 0 && stage_message(from->stage, &staged)) changes_take(from, post, &staged);
     json_decref(staged.mentions);
     json_decref(staged.files);
@@ -221,7 +225,7 @@ static int thread_take(struct mattermost *from, json_t *post, const char *chat)
 static int post_take(struct mattermost *from, json_t *post)
 {
     char chat[KEY_BYTES];
-    (void)channel_key(chat, member_text(post, "team"), member_text(post, "channel"));
+    (void)channel_key(chat, json_member_text(post, "team"), json_member_text(post, "channel"));
     if (stage_row(from->stage,
                   stage_ask(from->stage, "SELECT 1 FROM chats WHERE key = ?", "s", chat)))
         return thread_take(from, post, chat);
@@ -251,7 +255,7 @@ static int line_take(void *arg, json_t *line)
                  {"post", post_take},
                  {"direct_post", direct_post_take}};
     struct mattermost *from = arg;
-    const char *type = member_text(line, "type");
+    const char *type = json_member_text(line, "type");
     if (!from->versioned) {
         from->versioned = json_integer_value(json_object_get(line, "version")) == 1;
         return from->versioned ? 0
@@ -262,7 +266,7 @@ static int line_take(void *arg, json_t *line)
             return TYPES[i].take(from, json_object_get(line, type));
     if (strcmp(type, "emoji") == 0)
         stage_left_out(from->stage, "pictures of custom emoji",
-                       member_text(json_object_get(line, type), "name"));
+                       json_member_text(json_object_get(line, type), "name"));
     return 0;
 }
 

@@ -9,6 +9,8 @@
 #include "admin/import/markup.h"
 #include "admin/import/source.h"
 #include "admin/import/values.h"
+#include "chatd/proto/json.h"
+#include "log/base/bytes.h"
 
 #define DAYS "*/[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].json"
 #define FILE_BY_ID "/file/" /* And its id: one more path of it in `entries`. */
@@ -46,12 +48,13 @@ static int user_take(void *arg, json_t *user)
 {
     struct slack *slack = arg;
     const json_t *profile = json_object_get(user, "profile");
-    const char *name = first_of(member_text(profile, "real_name"), member_text(user, "real_name"));
+    const char *name =
+        first_of(json_member_text(profile, "real_name"), json_member_text(user, "real_name"));
     bool guest = is_true(user, "is_restricted") || is_true(user, "is_ultra_restricted");
     stage_person(slack->stage,
-                 &(struct staged_person){.key = member_text(user, "id"),
-                                         .name = first_of(name, member_text(user, "name")),
-                                         .mail = member_text(profile, "email"),
+                 &(struct staged_person){.key = json_member_text(user, "id"),
+                                         .name = first_of(name, json_member_text(user, "name")),
+                                         .mail = json_member_text(profile, "email"),
                                          .bot = is_true(user, "is_bot"),
                                          .guest = guest,
                                          .gone = is_true(user, "deleted")});
@@ -61,14 +64,14 @@ static int user_take(void *arg, json_t *user)
 static int chat_take(void *arg, json_t *chat)
 {
     struct slack *slack = arg;
-    const char *key = member_text(chat, "id"), *creator = member_text(chat, "creator");
+    const char *key = json_member_text(chat, "id"), *creator = json_member_text(chat, "creator");
     enum staged_kind kind = slack->list->kind;
     size_t i;
     json_t *member;
-    if (key[0] == '\0' || member_text(chat, slack->list->folder)[0] == '\0')
+    if (key[0] == '\0' || json_member_text(chat, slack->list->folder)[0] == '\0')
         return archive_fail(slack->archive, slack->list->path, "a chat without an id or a name");
     if (kind == STAGED_OPEN && is_true(chat, "is_private")) kind = STAGED_PRIVATE;
-    stage_chat(slack->stage, key, kind, slack->list->titled ? member_text(chat, "name") : "",
+    stage_chat(slack->stage, key, kind, slack->list->titled ? json_member_text(chat, "name") : "",
                is_true(chat, "is_archived"));
     json_array_foreach(json_object_get(chat, "members"), i, member)
     {
@@ -102,21 +105,21 @@ static void files_by_id(struct stage *stage)
 static int file_take(struct slack *slack, const json_t *file, json_t *files)
 {
     char path[64];
-    const char *name = first_of(member_text(file, "name"), member_text(file, "id"));
-    if (name[0] == '\0' || strcmp(member_text(file, "mode"), "tombstone") == 0) return 0;
-    snprintf(path, sizeof(path), FILE_BY_ID "%s", member_text(file, "id"));
+    const char *name = first_of(json_member_text(file, "name"), json_member_text(file, "id"));
+    if (name[0] == '\0' || strcmp(json_member_text(file, "mode"), "tombstone") == 0) return 0;
+    snprintf(path, sizeof(path), FILE_BY_ID "%s", json_member_text(file, "id"));
     if (!archive_has(slack->archive, path)) stage_left_out(slack->stage, LEFT_FILES, name);
-    json_array_append_new(
-        files, json_pack("{s:s, s:s, s:s, s:O*, s:O*}", "path", path, "name", name, "mime",
-                         member_text(file, "mimetype"), "w", json_object_get(file, "original_w"),
-                         "h", json_object_get(file, "original_h")));
+    json_array_append_new(files, json_pack("{s:s, s:s, s:s, s:O*, s:O*}", "path", path, "name",
+                                           name, "mime", json_member_text(file, "mimetype"), "w",
+                                           json_object_get(file, "original_w"), "h",
+                                           json_object_get(file, "original_h")));
     return archive_measure(slack->archive, path);
 }
 
 static int files_take(struct slack *slack, const json_t *message, json_t *files)
 {
     const json_t *list = json_object_get(message, "files");
-    bool shared = strcmp(member_text(message, "subtype"), "file_share") == 0; /* Until 2018. */
+    bool shared = strcmp(json_member_text(message, "subtype"), "file_share") == 0; /* Until 2018. */
     int rv = shared && list == NULL ? file_take(slack, json_object_get(message, "file"), files) : 0;
     for (size_t i = 0; i < json_array_size(list) && rv == 0; i++)
         rv = file_take(slack, json_array_get(list, i), files);
@@ -131,7 +134,7 @@ static bool is_notice(const char *subtype)
     static const char *const BEGIN[] = {"channel_",   "group_",  "message_",     "bot_add",
                                         "bot_remove", "pinned_", "unpinned_item"};
     for (size_t i = 0; i < ARRAY_COUNT(BEGIN); i++)
-        if (strncmp(subtype, BEGIN[i], strlen(BEGIN[i])) == 0) return true;
+        if (starts_with(subtype, BEGIN[i])) return true;
     return false;
 }
 
@@ -150,16 +153,17 @@ static int64_t time_of(const char *ts)
 /* Webhooks, and people of other companies, are described by their messages alone. */
 static const char *author_take(struct slack *slack, const json_t *message)
 {
-    const char *user = member_text(message, "user");
-    if (user[0] == '\0') user = member_text(json_object_get(message, "comment"), "user");
-    const char *key = first_of(user, first_of(member_text(message, "bot_id"), "USLACKBOT"));
-    const char *name = first_of(member_text(json_object_get(message, "user_profile"), "real_name"),
-                                member_text(json_object_get(message, "bot_profile"), "name"));
-    stage_person(slack->stage,
-                 &(struct staged_person){.key = key,
-                                         .name = first_of(name, member_text(message, "username")),
-                                         .bot = user[0] == '\0',
-                                         .gone = true});
+    const char *user = json_member_text(message, "user");
+    if (user[0] == '\0') user = json_member_text(json_object_get(message, "comment"), "user");
+    const char *key = first_of(user, first_of(json_member_text(message, "bot_id"), "USLACKBOT"));
+    const char *name =
+        first_of(json_member_text(json_object_get(message, "user_profile"), "real_name"),
+                 json_member_text(json_object_get(message, "bot_profile"), "name"));
+    stage_person(slack->stage, &(struct staged_person){
+                                   .key = key,
+                                   .name = first_of(name, json_member_text(message, "username")),
+                                   .bot = user[0] == '\0',
+                                   .gone = true});
     return key;
 }
 
@@ -170,7 +174,7 @@ static void changes_take(struct slack *slack, const json_t *message,
     const json_t *reaction, *user;
     json_array_foreach(json_object_get(message, "reactions"), i, reaction)
     {
-        char *emoji = emoji_reaction(member_text(reaction, "name"));
+        char *emoji = emoji_reaction(json_member_text(reaction, "name"));
         json_array_foreach(json_object_get(reaction, "users"), k, user)
         {
             if (json_is_string(user))
@@ -180,7 +184,7 @@ static void changes_take(struct slack *slack, const json_t *message,
     }
     if (json_array_size(json_object_get(message, "pinned_to")) > 0)
         stage_pin(slack->stage, staged,
-                  first_of(member_text(json_object_get(message, "pinned_info"), "pinned_by"),
+                  first_of(json_member_text(json_object_get(message, "pinned_info"), "pinned_by"),
                            staged->person));
 }
 
@@ -188,8 +192,9 @@ static int message_take(void *arg, json_t *message)
 {
     struct slack *slack = arg;
     struct buf text = {0};
-    const char *ts = member_text(message, "ts"), *root = member_text(message, "thread_ts");
-    if (is_notice(member_text(message, "subtype"))) {
+    const char *ts = json_member_text(message, "ts"),
+               *root = json_member_text(message, "thread_ts");
+    if (is_notice(json_member_text(message, "subtype"))) {
         stage_left_out(slack->stage, LEFT_NOTICES, "");
         return 0;
     }
@@ -200,7 +205,7 @@ static int message_take(void *arg, json_t *message)
                                     .person = author_take(slack, message),
                                     .root = root[0] == '\0' || strcmp(root, ts) == 0 ? NULL : root,
                                     .at_ms = time_of(ts),
-                                    .as = member_text(message, "username"),
+                                    .as = json_member_text(message, "username"),
                                     .mentions = json_array(),
                                     .files = json_array()};
     markup_slack(slack->stage, message, &text, staged.mentions);
@@ -219,8 +224,8 @@ static int days_take(void *arg, json_t *chat)
     struct slack *slack = arg;
     struct buf folder = {0};
     int rv = 0;
-    slack->chat = member_text(chat, "id");
-    archive_path(member_text(chat, slack->list->folder), &folder);
+    slack->chat = json_member_text(chat, "id");
+    archive_path(json_member_text(chat, slack->list->folder), &folder);
     while (rv == 0) {
         sqlite3_stmt *row =
             stage_ask(slack->stage,

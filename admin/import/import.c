@@ -6,6 +6,7 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/terminal.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 #include "log/base/escape.h"
 #include "log/base/level.h"
 
@@ -55,7 +56,7 @@ static void remarks_write(struct import *import, struct buf *out)
         }
         snprintf(line, sizeof(line), "%s: %s: %s%s", stage_text(row, 0), stage_text(row, 1),
                  stage_text(row, 2), sql_text(row, 3).len > 0 ? ", such as " : "");
-        buf_put(out, line, strlen(line));
+        buf_str(out, line);
         escape_text(slice_str(stage_text(row, 3)), out);
         buf_u8(out, '\n');
     }

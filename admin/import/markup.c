@@ -8,6 +8,8 @@
 #include "admin/import/emoji.h"
 #include "chatd/bots/slack.h"
 #include "chatd/db/chat_codec.h"
+#include "chatd/proto/json.h"
+#include "log/base/bytes.h"
 
 struct markup {
     struct stage *stage;
@@ -20,7 +22,7 @@ typedef size_t (*markup_rule)(struct markup *markup, const char *text);
 
 static size_t put_all(struct markup *markup, size_t taken)
 {
-    buf_put(markup->out, MENTION_ALL, strlen(MENTION_ALL));
+    buf_str(markup->out, MENTION_ALL);
     json_array_append_new(markup->mentions, json_string(MENTION_ALL));
     return taken;
 }
@@ -29,7 +31,7 @@ static size_t put_all(struct markup *markup, size_t taken)
 static size_t code_bytes(const char *text)
 {
     if (text[0] != '`') return 0;
-    bool fenced = strncmp(text, "```", 3) == 0;
+    bool fenced = starts_with(text, "```");
     const char *end = fenced ? strstr(text + 3, "```") : strpbrk(text + 1, "`\n");
     return end == NULL || *end != '`' ? 0 : (size_t)(end - text) + (fenced ? 3 : 1);
 }
@@ -113,7 +115,7 @@ void markup_slack(struct stage *stage, json_t *message, struct buf *out, json_t 
 {
     struct buf named = {0};
     struct markup markup = {.stage = stage, .mentions = mentions, .out = &named};
-    rewrite(&markup, member_text(message, "text"), slack_rule);
+    rewrite(&markup, json_member_text(message, "text"), slack_rule);
     for (struct reader r = reader_of(buf_bytes(&named)); reader_left(&r) > 0;) {
         struct slice piece = read_bytes(&r, stage_piece((struct slice){r.at, reader_left(&r)}));
         put_slack("text", json_stringn(piece.data, piece.len), out);
@@ -148,6 +150,6 @@ static size_t mattermost_rule(struct markup *markup, const char *text)
 void markup_mattermost(struct stage *stage, json_t *post, struct buf *out, json_t *mentions)
 {
     struct markup markup = {.stage = stage, .mentions = mentions, .out = out};
-    rewrite(&markup, member_text(post, "message"), mattermost_rule);
+    rewrite(&markup, json_member_text(post, "message"), mattermost_rule);
     put_attachments(json_object_get(json_object_get(post, "props"), "attachments"), out);
 }

@@ -101,12 +101,6 @@ const char *stage_text(sqlite3_stmt *statement, int column)
     return text == NULL ? "" : text;
 }
 
-const char *member_text(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text == NULL ? "" : text;
-}
-
 /* ---- people and chats ---- */
 
 static struct slice cut(const char *text, size_t bytes_max)

@@ -39,9 +39,6 @@ bool stage_row(struct stage *stage, sqlite3_stmt *statement);
 /* A column of the row, borrowed until the next step; "" for NULL. */
 const char *stage_text(sqlite3_stmt *statement, int column);
 
-/* A string member of a JSON object, borrowed; "" when it has none. */
-const char *member_text(const json_t *object, const char *key);
-
 /* ---- what a source tells; keys are the source's own ---- */
 
 struct staged_person {

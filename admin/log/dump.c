@@ -11,6 +11,7 @@
 #include "admin/cli/cli.h"
 #include "admin/cli/terminal.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 #include "log/base/pack.h"
 #include "raft/node/offline.h"
 
@@ -27,7 +28,7 @@ struct dump {
 
 static void text_put(struct dump *dump, const char *text)
 {
-    buf_put(&dump->line, text, strlen(text));
+    buf_str(&dump->line, text);
 }
 
 static void key_put(struct dump *dump, const char *key)

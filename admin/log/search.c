@@ -18,6 +18,7 @@
 #include "chatd/db/directory.h"
 #include "chatd/proto/out.h"
 #include "chatd/search/remains.h"
+#include "log/base/bytes.h"
 #include "log/store/contents.h"
 
 enum {
@@ -139,7 +140,7 @@ static void mapped_search(struct search *search, const char *path, struct slice 
 {
     int err = contents_unpack(search->env, path, file, content_take, search);
     if (err != 0) failed_tell(search, path, err_text(err));
-    if (file.len >= 8 && memcmp(file.data, "parlseal", 8) == 0)
+    if (slice_starts(file, "parlseal"))
         failed_tell(search, path, "it is of a backup, which keeps what it has");
     bytes_search(search, file);
     for (struct text *text = search->texts; text < search->texts + search->texts_count; text++) {

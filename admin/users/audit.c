@@ -11,6 +11,8 @@
 #include "admin/users/audit_text.h"
 #include "admin/users/people.h"
 #include "chatd/db/audit.h"
+#include "chatd/proto/json.h"
+#include "log/base/bytes.h"
 
 enum {
     PAGE_ACTS = 1000,
@@ -51,12 +53,6 @@ static const char *name_of(struct reading *reading, const char *user)
 
 /* ---- telling ---- */
 
-static const char *text_of(const json_t *act, const char *key)
-{
-    const char *text = json_string_value(json_object_get(act, key));
-    return text == NULL ? "" : text;
-}
-
 /* "Anna (u3kdkqz6vnx2c5ab)"; who is no user, or has no name: as recorded. The caller frees it. */
 static char *who_text(struct reading *reading, const char *who)
 {
@@ -70,9 +66,9 @@ static char *who_text(struct reading *reading, const char *who)
 static void put_who(struct reading *reading, const json_t *act)
 {
     char text[CERT_TEXT_BYTES + 16];
-    const char *name = text_of(act, "operator");
+    const char *name = json_member_text(act, "operator");
     bool named = strcmp(name, "operator") != 0;
-    char *user = who_text(reading, text_of(act, "by"));
+    char *user = who_text(reading, json_member_text(act, "by"));
     snprintf(text, sizeof(text), "operator%s%s", named ? " " : "", named ? name : "");
     table_put(&reading->table, user[0] == '\0' ? text : user);
     free(user);
@@ -82,16 +78,16 @@ static void put_who(struct reading *reading, const json_t *act)
 static void put_deed(struct reading *reading, const json_t *act)
 {
     struct buf text = {0};
-    const char *from = text_of(act, "from"), *end = text_of(act, "end");
-    char *on = who_text(reading, text_of(act, "on"));
-    act_words(text_of(act, "what"), on, text_of(act, "how"), &text);
+    const char *from = json_member_text(act, "from"), *end = json_member_text(act, "end");
+    char *on = who_text(reading, json_member_text(act, "on"));
+    act_words(json_member_text(act, "what"), on, json_member_text(act, "how"), &text);
     free(on);
     if (from[0] != '\0') buf_put(&text, ", from ", 7);
-    buf_put(&text, from, strlen(from));
+    buf_str(&text, from);
     if (end[0] == '\0') end = "no end is known";
     if (strcmp(end, "done") != 0) {
         buf_put(&text, ": ", 2);
-        buf_put(&text, end, strlen(end));
+        buf_str(&text, end);
     }
     buf_u8(&text, 0);
     table_put(&reading->table, (const char *)text.data);
@@ -114,7 +110,7 @@ static void print_json(struct reading *reading, const struct record_view *record
     json_object_set_new(act, "id", json_integer((json_int_t)record->seq));
     json_object_set_new(act, "ts", json_integer(record->time_ms));
     for (size_t i = 0; i < ARRAY_COUNT(USERS); i++) {
-        const char *name = name_of(reading, text_of(act, USERS[i][0]));
+        const char *name = name_of(reading, json_member_text(act, USERS[i][0]));
         if (name != NULL) json_object_set_new(act, USERS[i][1], json_string(name));
     }
     terminal_json(act);
@@ -132,12 +128,13 @@ static bool is_about(struct reading *reading, const char *who)
 static bool is_wanted(struct reading *reading, const json_t *act)
 {
     const struct cli *cli = reading->cli;
-    const char *what = text_of(act, "what");
+    const char *what = json_member_text(act, "what");
     size_t len = strlen(cli->what);
     if (strncmp(what, cli->what, len) != 0) return false;
     if (len > 0 && what[len] != '\0' && what[len] != '.') return false;
-    return cli->who[0] == '\0' || is_about(reading, text_of(act, "by")) ||
-           is_about(reading, text_of(act, "on")) || is_about(reading, text_of(act, "operator"));
+    return cli->who[0] == '\0' || is_about(reading, json_member_text(act, "by")) ||
+           is_about(reading, json_member_text(act, "on")) ||
+           is_about(reading, json_member_text(act, "operator"));
 }
 
 static void tell(struct reading *reading, const struct record_view *record)

@@ -1,6 +1,8 @@
 /* admin/users/audit_text.c -- see audit_text.h. */
 #include "admin/users/audit_text.h"
 
+#include "log/base/bytes.h"
+
 /* The first line that fits counts: of this act, in a way that begins so unless how is NULL, the
  * rest of which is {how}, and with somebody or something it was done to where the words tell that.
  */
@@ -61,11 +63,6 @@ static bool fits(const struct line *line, const char *what, const char *on, cons
            (on[0] != '\0' || strstr(line->words, "{on}") == NULL);
 }
 
-static void put(struct buf *out, const char *text)
-{
-    buf_put(out, text, strlen(text));
-}
-
 static void fill(const char *words, const char *on, const char *how, struct buf *out)
 {
     for (const char *at = words; *at != '\0';) {
@@ -73,7 +70,7 @@ static void fill(const char *words, const char *on, const char *how, struct buf 
         buf_put(out, at, plain);
         at += plain;
         if (*at == '\0') break;
-        put(out, strncmp(at, "{on}", 4) == 0 ? on : how);
+        buf_str(out, starts_with(at, "{on}") ? on : how);
         at = strchr(at, '}') + 1;
     }
 }
@@ -85,9 +82,9 @@ void act_words(const char *what, const char *on, const char *how, struct buf *ou
         fill(LINES[i].words, on, how + (LINES[i].how == NULL ? 0 : strlen(LINES[i].how)), out);
         return;
     }
-    put(out, what);
-    put(out, on[0] == '\0' ? "" : " ");
-    put(out, on);
-    put(out, how[0] == '\0' ? "" : " ");
-    put(out, how);
+    buf_str(out, what);
+    buf_str(out, on[0] == '\0' ? "" : " ");
+    buf_str(out, on);
+    buf_str(out, how[0] == '\0' ? "" : " ");
+    buf_str(out, how);
 }

@@ -14,6 +14,7 @@
 #include "chatd/bots/place.h"
 #include "chatd/bots/relay.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 enum {
     WAIT_MS = 15000,
@@ -247,7 +248,7 @@ int command_bot_add(struct cli *cli)
 static int judge(const struct cli *cli, bool to)
 {
     if (cli->chats_count != 1) return cli_fail(EXIT_USAGE, "--chat CHAT is needed: one group");
-    bool web = strncmp(cli->to, "https://", 8) == 0 || strncmp(cli->to, "http://", 7) == 0;
+    bool web = starts_with(cli->to, "https://") || starts_with(cli->to, "http://");
     if (to && (!web || strlen(cli->to) > RELAY_URL_BYTES_MAX))
         return cli_fail(EXIT_USAGE, "--to https://... is needed: the address of a server");
     return 0;

@@ -8,6 +8,7 @@
 #include "chatd/accounts/text.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 #include "log/base/escape.h"
 
 enum {
@@ -67,9 +68,7 @@ static void take_silence(struct person_view *person, struct slice value)
 
 static void take_seen(struct person_view *person, struct slice value)
 {
-    char digits[24];
-    snprintf(digits, sizeof(digits), "%.*s", (int)value.len, (const char *)value.data);
-    int64_t left_ms = strtoll(digits, NULL, 10);
+    int64_t left_ms = slice_integer(value);
     if (left_ms > person->seen_ms) person->seen_ms = left_ms;
 }
 
@@ -161,7 +160,7 @@ char *person_text(const struct person_view *person)
         escape_text(slice_str(person->name), &text);
         buf_put(&text, " (", 2);
     }
-    buf_put(&text, person->id, strlen(person->id));
+    buf_str(&text, person->id);
     buf_put(&text, ")", person->name == NULL ? 0 : 1);
     char *copy = mem_string(buf_bytes(&text));
     buf_free(&text);
@@ -313,7 +312,7 @@ int people_list(struct cli_link *link, const struct people_wanted *wanted,
     struct page *page = mem_alloc(sizeof(*page));
     int err = 0;
     words_of(slice_str(wanted->words), &search.words);
-    bool named = strncmp(wanted->after, DIRECTORY_NAMELESS, strlen(DIRECTORY_NAMELESS)) != 0;
+    bool named = !starts_with(wanted->after, DIRECTORY_NAMELESS);
     if (named && (search.words.count > 0 || wanted->words[0] == '\0'))
         err = list_part(&search, page, directory_prefix(prefix, search.words.at[0]));
     if (err == 0 && !search.full) err = list_nameless(&search, page);
@@ -359,7 +358,7 @@ static int refuse(const char *typed, const char *why, const struct page *page)
     for (unsigned i = 0; i < page->count && i < NEAR_MAX; i++) {
         char *text = person_text(&page->people[i]);
         buf_put(&list, i == 0 ? ": " : ", ", 2);
-        buf_put(&list, text, strlen(text));
+        buf_str(&list, text);
         free(text);
     }
     if (page->count > NEAR_MAX || page->more) buf_put(&list, " ...", 4);
@@ -428,7 +427,7 @@ static int find_rivals(struct cli_link *link, struct page *page, const struct pe
 static int find(struct cli_link *link, const char *typed, enum newcomer newcomer,
                 struct person_view *out)
 {
-    bool exact = strncmp(typed, USER_STREAM, 2) == 0 && id_valid(slice_str(typed + 2));
+    bool exact = starts_with(typed, USER_STREAM) && id_valid(slice_str(typed + 2));
     const char *id = exact ? typed + 2 : typed;
     *out = (struct person_view){.known = false};
     if (id_valid(slice_str(id))) {

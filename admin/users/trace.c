@@ -12,6 +12,7 @@
 #include "admin/cli/terminal.h"
 #include "admin/users/people.h"
 #include "chatd/db/schema.h"
+#include "chatd/proto/json.h"
 
 enum {
     SECONDS_DEFAULT = 600,
@@ -29,13 +30,6 @@ struct tracing {
     bool done, listens, over;
 };
 
-/* Empty: there is none. */
-static const char *text_of(json_t *tree, const char *key)
-{
-    const char *text = json_string_value(json_object_get(tree, key));
-    return text == NULL ? "" : text;
-}
-
 static double number_of(json_t *tree, const char *key)
 {
     return json_number_value(json_object_get(tree, key));
@@ -48,13 +42,13 @@ static void line_print(json_t *told)
     int64_t ms = json_integer_value(json_object_get(told, "ts"));
     time_t seconds = (time_t)(ms / 1000);
     CHECK(gmtime_r(&seconds, &parts) != NULL && strftime(clock, sizeof(clock), "%T", &parts) > 0);
-    printf("%s.%03d  %-12s %.0f %-8s %8.1f ms  %s  ", clock, (int)(ms % 1000), text_of(told, "op"),
-           number_of(told, "code"), text_of(told, "t"), number_of(told, "us") / 1000,
-           text_of(told, "front"));
-    terminal_text(slice_str(text_of(told, "d")));
+    printf("%s.%03d  %-12s %.0f %-8s %8.1f ms  %s  ", clock, (int)(ms % 1000),
+           json_member_text(told, "op"), number_of(told, "code"), json_member_text(told, "t"),
+           number_of(told, "us") / 1000, json_member_text(told, "front"));
+    terminal_text(slice_str(json_member_text(told, "d")));
     if (json_object_get(told, "c") != NULL) {
         fputs("  ", stdout);
-        terminal_text(slice_str(text_of(told, "c")));
+        terminal_text(slice_str(json_member_text(told, "c")));
         printf(" in partition %.0f", number_of(told, "part"));
     }
     if (json_object_get(told, "commit_us") != NULL)
@@ -65,11 +59,11 @@ static void heard(void *arg, struct slice payload)
 {
     struct tracing *tracing = arg;
     json_t *told = json_loadb(payload.data, payload.len, 0, NULL);
-    const char *chat = text_of(told, "c");
+    const char *chat = json_member_text(told, "c");
     if (chat[0] != '\0')
         json_object_set_new(
             told, "part", json_integer(client_partition_of(tracing->link.client, slice_str(chat))));
-    if (strcmp(text_of(told, "u"), tracing->user) == 0) {
+    if (strcmp(json_member_text(told, "u"), tracing->user) == 0) {
         if (tracing->cli->json)
             terminal_json(told);
         else

@@ -6,6 +6,7 @@
 
 #include "chatd/accounts/text.h"
 #include "chatd/net/mail.h"
+#include "log/base/bytes.h"
 
 enum {
     ATTEMPTS_MAX = 4, /* Each fails only when somebody else wants the same name in that moment. */
@@ -36,17 +37,12 @@ const char *login_judge(struct slice typed)
 
 /* ---- mail addresses ---- */
 
-static bool begins(struct slice key, const char *with)
-{
-    return key.len >= strlen(with) && memcmp(key.data, with, strlen(with)) == 0;
-}
-
 struct txn_set login_confirm(struct slice name, struct slice typed, char key[LOGIN_STREAM_BYTES])
 {
     const char *hash = (const char *)name.data + name.len - SECRET_MARK_BYTES;
     int len = snprintf(key, LOGIN_STREAM_BYTES, LOGIN_CONFIRM "%.*s", SECRET_MARK_BYTES, hash);
     struct txn_set set = {.key = {key, (size_t)len}, .flags = TXN_SET_DROP};
-    if (begins(name, LOGIN_NAMES) && mail_address_good(typed))
+    if (slice_starts(name, LOGIN_NAMES) && mail_address_good(typed))
         set = (struct txn_set){.key = set.key, .value = slice_str("new")};
     return set;
 }
@@ -61,7 +57,7 @@ bool login_unconfirmed(struct slice rows, struct item_view *name, struct item_vi
     while (reader_left(&r) > 0 && name->key.len == 0) {
         item_decode(&r, &item);
         if (r.failed) return false;
-        if (begins(item.key, LOGIN_NAMES)) *name = item;
+        if (slice_starts(item.key, LOGIN_NAMES)) *name = item;
     }
     if (name->key.len == 0) return false;
     const struct slice wanted = login_confirm(name->key, (struct slice){NULL, 0}, key).key;

@@ -8,6 +8,7 @@
 #include "chatd/proto/out.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 enum { NAMES_MAX = 8 }; /* Attributes about log-in names: an account has three at most. */
 
@@ -68,11 +69,6 @@ static void list_write(const struct session *session, struct slice rows, struct 
     out_array_end(ok);
 }
 
-static bool begins(struct slice key, const char *with)
-{
-    return key.len >= strlen(with) && memcmp(key.data, with, strlen(with)) == 0;
-}
-
 /* What the user comes back by, of their log-in names (chatd/accounts/login.h). */
 static void ways_write(struct slice rows, struct buf *ok)
 {
@@ -82,7 +78,7 @@ static void ways_write(struct slice rows, struct buf *ok)
     while (reader_left(&r) > 0) {
         item_decode(&r, &item);
         if (r.failed) break;
-        provider |= begins(item.key, LOGIN_OIDC);
+        provider |= slice_starts(item.key, LOGIN_OIDC);
     }
     if (typed.value.len > 0) out_key_string(ok, "login", typed.value);
     if (unconfirmed) out_key_bool(ok, "unconfirmed", true);

@@ -13,6 +13,9 @@
 #include <stdio.h>
 
 #include "chatd/db/user_codec.h"
+#include "chatd/proto/base64.h"
+#include "chatd/proto/json.h"
+#include "log/base/bytes.h"
 
 enum {
     FLAGS_AT = 32, /* In the authenticator data, section 6.1. */
@@ -66,18 +69,6 @@ struct slice passkey_key(struct slice id, char out[PASSKEY_KEY_BYTES])
 
 /* ---- what a browser says ---- */
 
-/* Append the bytes of text. False: it is no base64url. */
-static bool bytes_of(struct slice text, struct buf *out)
-{
-    size_t len = 0, room = text.len / 4 * 3 + 3;
-    buf_reserve(out, room);
-    if (sodium_base642bin(out->data + out->len, room, text.data, text.len, NULL, &len, NULL,
-                          sodium_base64_VARIANT_URLSAFE_NO_PADDING) != 0)
-        return false;
-    out->len += len;
-    return true;
-}
-
 /* The host of an origin: what browsers make passkeys for. */
 static struct slice host_of(struct slice origin)
 {
@@ -92,9 +83,7 @@ static struct slice host_of(struct slice origin)
 static bool member_is(const json_t *object, const char *key, struct slice value)
 {
     const json_t *member = json_object_get(object, key);
-    return json_is_string(member) &&
-           slice_equal((struct slice){json_string_value(member), json_string_length(member)},
-                       value);
+    return json_is_string(member) && slice_equal(json_slice(member), value);
 }
 
 const char *passkey_client(struct slice client, enum passkey_deed deed, struct slice origin,
@@ -103,8 +92,9 @@ const char *passkey_client(struct slice client, enum passkey_deed deed, struct s
     static const char *const TYPES[] = {"webauthn.create", "webauthn.get"};
     const char *why = NULL;
     struct buf text = {0};
-    json_t *said =
-        bytes_of(client, &text) ? json_loadb((const char *)text.data, text.len, 0, NULL) : NULL;
+    json_t *said = base64_decode(BASE64_URL, client, &text)
+                       ? json_loadb((const char *)text.data, text.len, 0, NULL)
+                       : NULL;
     const char *given = json_string_value(json_object_get(said, "challenge"));
     if (!member_is(said, "type", slice_str(TYPES[deed])) || given == NULL ||
         strlen(given) != CHALLENGE_BYTES)
@@ -142,7 +132,7 @@ static bool lists_fit(struct slice cbor)
 /* Likewise: the authenticator data. */
 static bool data_of(struct slice text, struct buf *out)
 {
-    if (!bytes_of(text, out)) return false;
+    if (!base64_decode(BASE64_URL, text, out)) return false;
     struct reader r = reader_of(buf_bytes(out));
     const uint8_t *head = read_bytes(&r, HEAD_BYTES).data;
     if (!r.failed && (head[FLAGS_AT] & HAS_KEY) != 0) {
@@ -168,15 +158,14 @@ static const char *take(const fido_cred_t *cred, struct slice host, struct passk
         return "data must say that its person was asked for a finger or a code";
     if (id_bytes == 0 || id_bytes > PASSKEY_ID_BYTES_MAX / 4 * 3 || key_bytes > COSE_BYTES_MAX)
         return "data must have an id of 1 to 1023 bytes";
-    size_t id_room = sodium_base64_ENCODED_LEN(id_bytes, sodium_base64_VARIANT_URLSAFE_NO_PADDING);
     memory->len = 0;
-    char *id = (char *)buf_grow(memory, id_room + key_bytes);
-    sodium_bin2base64(id, id_room, fido_cred_id_ptr(cred), id_bytes,
-                      sodium_base64_VARIANT_URLSAFE_NO_PADDING);
-    memcpy(id + id_room, fido_cred_pubkey_ptr(cred), key_bytes);
+    base64_encode(BASE64_URL, (struct slice){fido_cred_id_ptr(cred), id_bytes}, memory);
+    size_t id_len = memory->len;
+    buf_u8(memory, 0);
+    buf_put(memory, fido_cred_pubkey_ptr(cred), key_bytes);
     out->host = host;
-    out->id = slice_str(id);
-    out->key = (struct slice){id + id_room, key_bytes};
+    out->id = slice_range(buf_bytes(memory), 0, id_len);
+    out->key = slice_from(buf_bytes(memory), id_len + 1);
     out->algorithm = (uint32_t)fido_cred_type(cred);
     return NULL;
 }
@@ -241,8 +230,8 @@ bool passkey_signed(const struct passkey *passkey, struct slice client, struct s
     fido_init(0);
     fido_assert_t *said = fido_assert_new();
     CHECK(said != NULL);
-    bool good =
-        bytes_of(client, &bytes[0]) && data_of(data, &bytes[1]) && bytes_of(signature, &bytes[2]);
+    bool good = base64_decode(BASE64_URL, client, &bytes[0]) && data_of(data, &bytes[1]) &&
+                base64_decode(BASE64_URL, signature, &bytes[2]);
     crypto_hash_sha256(hash, bytes[0].data, bytes[0].len);
     snprintf(host, sizeof(host), "%.*s", (int)passkey->host.len, (const char *)passkey->host.data);
     good = good && own_page(passkey, buf_bytes(&bytes[0])) &&

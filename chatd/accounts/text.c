@@ -8,6 +8,8 @@
 #include <unistr.h>
 #include <uniwidth.h>
 
+#include "log/base/bytes.h"
+
 static bool unseen(ucs4_t letter)
 {
     return uc_is_property_white_space(letter) ||
@@ -64,7 +66,7 @@ void text_show(struct slice text, struct buf *out)
         int bytes = u8_mbtouc(&letter, at, left); /* Of what is no UTF-8: U+FFFD. */
         bool turns = uc_is_cntrl(letter) || uc_is_property_bidi_control(letter);
         if (turns || letter == 0xfffd)
-            buf_put(out, INSTEAD, strlen(INSTEAD));
+            buf_str(out, INSTEAD);
         else
             buf_put(out, at, (size_t)bytes);
         at += bytes;

@@ -13,6 +13,7 @@
 #include "chatd/net/http_head.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 enum {
     TRIES_MAX = 3, /* Each may take 10 s, and tools wait 30 at most. */
@@ -156,7 +157,7 @@ static void take_key(struct posting *posting, struct slice once)
 bool hook_request(struct worker *worker, struct request *request, const struct asked *asked)
 {
     const char *path = request_path(request);
-    if (strncmp(path, HOOK_PATH, strlen(HOOK_PATH)) != 0) return false;
+    if (!starts_with(path, HOOK_PATH)) return false;
     struct posting *posting = mem_zero(sizeof(*posting));
     posting->worker = worker;
     posting->request = request;

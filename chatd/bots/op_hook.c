@@ -13,6 +13,7 @@
 #include "chatd/rpc/reading.h"
 #include "chatd/rpc/rights.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 struct hooking {
     struct reading reading;
@@ -51,8 +52,8 @@ static void added(struct errand *errand, const struct reply *reply)
         bot_remove(&hooking->act, worker->client, worker->env, slice_str(hooking->act.user));
         return;
     }
-    buf_put(&path, HOOK_PATH, strlen(HOOK_PATH));
-    buf_put(&path, hooking->act.token, strlen(hooking->act.token));
+    buf_str(&path, HOOK_PATH);
+    buf_str(&path, hooking->act.token);
     out_object(&ok);
     out_key_string(&ok, "u", slice_str(hooking->act.user));
     out_key_string(&ok, "path", buf_bytes(&path));

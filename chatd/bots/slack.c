@@ -9,12 +9,9 @@
 #include <strings.h>
 
 #include "chatd/net/http_head.h"
+#include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
-
-static void put(struct buf *out, const char *text)
-{
-    buf_put(out, text, strlen(text));
-}
+#include "log/base/bytes.h"
 
 /* A new line, unless one begins here. */
 static void put_line(struct buf *out)
@@ -22,20 +19,9 @@ static void put_line(struct buf *out)
     if (out->len > 0 && out->data[out->len - 1] != '\n') buf_u8(out, '\n');
 }
 
-static struct slice part_of(struct slice text, size_t from, size_t to)
-{
-    return (struct slice){(const char *)text.data + from, to - from};
-}
-
 static char at(struct slice text, size_t i)
 {
     return i < text.len ? ((const char *)text.data)[i] : '\0';
-}
-
-static bool begins(struct slice text, size_t i, const char *with)
-{
-    size_t len = strlen(with);
-    return i + len <= text.len && memcmp((const char *)text.data + i, with, len) == 0;
 }
 
 /* Where c comes first; text.len: nowhere. */
@@ -56,7 +42,7 @@ static size_t put_char(struct buf *out, struct slice text, size_t i)
     } ESCAPED[] = {{"&amp;", '&'}, {"&lt;", '<'}, {"&gt;", '>'}};
     unsigned char c = (unsigned char)at(text, i);
     for (size_t k = 0; c == '&' && k < ARRAY_COUNT(ESCAPED); k++) {
-        if (!begins(text, i, ESCAPED[k].name)) continue;
+        if (!slice_starts(slice_from(text, i), ESCAPED[k].name)) continue;
         buf_u8(out, (uint8_t)ESCAPED[k].c);
         return strlen(ESCAPED[k].name);
     }
@@ -84,18 +70,15 @@ static void put_name(struct buf *out, struct slice text)
 /* What would end the address is written as a number. */
 static void put_address(struct buf *out, struct slice url)
 {
-    static const char HEX[] = "0123456789ABCDEF", ENDS[] = " ()<>\\\"\t\n";
+    static const char ENDS[] = " ()<>\\\"\t\n";
     struct buf plain = {0};
     put_plain(&plain, url);
     for (size_t i = 0; i < plain.len; i++) {
         uint8_t c = plain.data[i];
-        if (strchr(ENDS, c) == NULL) {
+        if (strchr(ENDS, c) == NULL)
             buf_u8(out, c);
-            continue;
-        }
-        buf_u8(out, '%');
-        buf_u8(out, (uint8_t)HEX[c >> 4]);
-        buf_u8(out, (uint8_t)HEX[c & 15]);
+        else
+            buf_printf(out, "%%%02X", c);
     }
     buf_free(&plain);
 }
@@ -126,12 +109,12 @@ static void put_link(struct buf *out, struct slice url, struct slice label)
         return;
     }
     bool linked = is_address(url), bracketed = linked && is_label(label);
-    put(out, bracketed ? "[" : "");
+    buf_str(out, bracketed ? "[" : "");
     put_name(out, label);
     if (!linked) return;
-    put(out, bracketed ? "](" : " (");
+    buf_str(out, bracketed ? "](" : " (");
     put_address(out, url);
-    put(out, ")");
+    buf_str(out, ")");
 }
 
 /* What stands between < and >: an address, or @ # ! and an id; then perhaps | and what it is
@@ -139,20 +122,20 @@ static void put_link(struct buf *out, struct slice url, struct slice label)
 static void put_reference(struct buf *out, struct slice inner)
 {
     size_t bar = find(inner, '|');
-    struct slice target = part_of(inner, 0, bar), label = {"", 0};
-    if (bar < inner.len) label = part_of(inner, bar + 1, inner.len);
+    struct slice target = slice_range(inner, 0, bar), label = {"", 0};
+    if (bar < inner.len) label = slice_range(inner, bar + 1, inner.len);
     char kind = at(target, 0);
     if (kind == '\0' || strchr("@#!", kind) == NULL) {
         bool stays = label.len == 0 && !is_address(target);
-        put(out, stays ? "<" : "");
+        buf_str(out, stays ? "<" : "");
         put_link(out, target, label);
-        put(out, stays ? ">" : "");
+        buf_str(out, stays ? ">" : "");
         return;
     }
-    target = part_of(target, 1, find(target, '^'));
+    target = slice_range(target, 1, find(target, '^'));
     if (label.len == 0) label = target;
     if (!slice_equal(target, slice_str("date")) && strchr("@#", at(label, 0)) == NULL)
-        put(out, kind == '#' ? "#" : "@");
+        buf_str(out, kind == '#' ? "#" : "@");
     put_name(out, label);
 }
 
@@ -196,8 +179,8 @@ static size_t end_of(struct mrkdwn *m, size_t k, size_t i)
     size_t from = i + strlen(SIGNS[k].begin), at_end = from;
     if (i < m->barren[k] || (SIGNS[k].ours != NULL && !may_begin(m->text, i))) return 0;
     for (; at_end < m->text.len && (k == FENCE || at(m->text, at_end) != '\n'); at_end++)
-        if (begins(m->text, at_end, end) && at_end > from &&
-            (SIGNS[k].ours == NULL || may_end(m->text, from, at_end)))
+        if (at_end <= m->text.len && slice_starts(slice_from(m->text, at_end), end) &&
+            at_end > from && (SIGNS[k].ours == NULL || may_end(m->text, from, at_end)))
             return at_end;
     m->barren[k] = at_end;
     return 0;
@@ -207,10 +190,10 @@ static size_t end_of(struct mrkdwn *m, size_t k, size_t i)
 static void put_code(struct buf *out, struct slice code)
 {
     put_line(out);
-    put(out, "```\n");
-    put_plain(out, at(code, 0) == '\n' ? part_of(code, 1, code.len) : code);
+    buf_str(out, "```\n");
+    put_plain(out, at(code, 0) == '\n' ? slice_range(code, 1, code.len) : code);
     put_line(out);
-    put(out, "```\n");
+    buf_str(out, "```\n");
 }
 
 /* Write what sign k begins at i, or ends; where it goes on. i: neither. */
@@ -218,15 +201,15 @@ static size_t put_sign(struct mrkdwn *m, size_t k, size_t i)
 {
     bool closes = m->ends[k] == i && i > 0, open = m->ends[k] > i;
     size_t end = closes || open ? 0 : end_of(m, k, i), behind = end + strlen(SIGNS[k].end);
-    struct slice inner = part_of(m->text, i + strlen(SIGNS[k].begin), end);
+    struct slice inner = slice_range(m->text, i + strlen(SIGNS[k].begin), end);
     if (end == 0 && !closes) return i;
     if (SIGNS[k].ours != NULL) {
-        put(m->out, SIGNS[k].ours);
+        buf_str(m->out, SIGNS[k].ours);
         m->ends[k] = end;
         return i + 1;
     }
     if (k == FENCE) put_code(m->out, inner);
-    if (k == CODE) put_plain(m->out, part_of(m->text, i, behind));
+    if (k == CODE) put_plain(m->out, slice_range(m->text, i, behind));
     if (k == REFERENCE) put_reference(m->out, inner);
     return k == FENCE && at(m->text, behind) == '\n' ? behind + 1 : behind;
 }
@@ -237,54 +220,49 @@ static void put_mrkdwn(struct buf *out, struct slice text)
     for (size_t i = 0; i < text.len;) {
         size_t next = i;
         for (size_t k = 0; k < SIGNS_COUNT && next == i; k++)
-            if (begins(text, i, SIGNS[k].begin)) next = put_sign(&m, k, i);
+            if (slice_starts(slice_from(text, i), SIGNS[k].begin)) next = put_sign(&m, k, i);
         i = next > i ? next : i + put_char(out, text, i);
     }
 }
 
 /* ---- the parts of a message ---- */
 
-static struct slice text_of(const json_t *object, const char *key)
-{
-    const json_t *value = json_object_get(object, key);
-    const char *text = json_string_value(value);
-    return (struct slice){text == NULL ? "" : text, json_string_length(value)};
-}
-
 /* {type, text}, or the text alone. */
 static void put_text(struct buf *out, const json_t *text)
 {
     if (json_is_string(text))
-        put_mrkdwn(out, (struct slice){json_string_value(text), json_string_length(text)});
-    else if (slice_equal(text_of(text, "type"), slice_str("plain_text")))
-        put_plain(out, text_of(text, "text"));
+        put_mrkdwn(out, json_slice(text));
+    else if (slice_equal(json_member_slice(text, "type"), slice_str("plain_text")))
+        put_plain(out, json_member_slice(text, "text"));
     else
-        put_mrkdwn(out, text_of(text, "text"));
+        put_mrkdwn(out, json_member_slice(text, "text"));
 }
 
 /* In bold, and a link if there is an address. */
 static void put_title(struct buf *out, struct slice title, struct slice url)
 {
     if (title.len == 0) return;
-    put(out, "**");
+    buf_str(out, "**");
     if (url.len > 0)
         put_link(out, url, title);
     else
         put_name(out, title);
-    put(out, "**");
+    buf_str(out, "**");
 }
 
 /* One that leads somewhere; others mean nothing here. first: in a line of its own. */
 static void put_button(struct buf *out, const json_t *button, bool first)
 {
     const json_t *text = json_object_get(button, "text");
-    struct slice url = text_of(button, "url");
+    struct slice url = json_member_slice(button, "url");
     if (!is_address(url)) return;
     if (first)
         put_line(out);
     else
-        put(out, " \u00b7 ");
-    put_link(out, url, json_is_object(text) ? text_of(text, "text") : text_of(button, "text"));
+        buf_str(out, " \u00b7 ");
+    put_link(
+        out, url,
+        json_is_object(text) ? json_member_slice(text, "text") : json_member_slice(button, "text"));
 }
 
 static void put_buttons(struct buf *out, const json_t *buttons)
@@ -300,17 +278,18 @@ static void put_texts(struct buf *out, const json_t *texts, const char *between)
     const json_t *text;
     json_array_foreach(texts, i, text)
     {
-        if (out->len > from) put(out, between);
+        if (out->len > from) buf_str(out, between);
         put_text(out, text);
     }
 }
 
 static void put_block(struct buf *out, const json_t *block)
 {
-    struct slice type = text_of(block, "type");
+    struct slice type = json_member_slice(block, "type");
     put_line(out);
     if (slice_equal(type, slice_str("header"))) {
-        put_title(out, text_of(json_object_get(block, "text"), "text"), (struct slice){"", 0});
+        put_title(out, json_member_slice(json_object_get(block, "text"), "text"),
+                  (struct slice){"", 0});
     } else if (slice_equal(type, slice_str("section"))) {
         put_text(out, json_object_get(block, "text"));
         put_line(out);
@@ -356,9 +335,9 @@ static void put_fields(struct buf *out, const json_t *fields)
         const json_t *value = json_object_get(field, "value");
         char *number = json_is_number(value) ? json_dumps(value, JSON_ENCODE_ANY) : NULL;
         put_line(out);
-        put_title(out, text_of(field, "title"), (struct slice){"", 0});
-        put(out, text_of(field, "title").len > 0 ? ": " : "");
-        put_mrkdwn(out, number != NULL ? slice_str(number) : text_of(field, "value"));
+        put_title(out, json_member_slice(field, "title"), (struct slice){"", 0});
+        buf_str(out, json_member_slice(field, "title").len > 0 ? ": " : "");
+        put_mrkdwn(out, number != NULL ? slice_str(number) : json_member_slice(field, "value"));
         free(number);
     }
 }
@@ -366,18 +345,19 @@ static void put_fields(struct buf *out, const json_t *fields)
 static void put_attachment(struct buf *out, const json_t *attachment)
 {
     put_line(out);
-    put_mrkdwn(out, text_of(attachment, "pretext"));
+    put_mrkdwn(out, json_member_slice(attachment, "pretext"));
     put_line(out);
     size_t from = out->len;
-    put(out, dot_of(text_of(attachment, "color")));
+    buf_str(out, dot_of(json_member_slice(attachment, "color")));
     size_t dotted = out->len;
-    put_title(out, text_of(attachment, "title"), text_of(attachment, "title_link"));
+    put_title(out, json_member_slice(attachment, "title"),
+              json_member_slice(attachment, "title_link"));
     if (out->len > dotted) put_line(out);
-    put_mrkdwn(out, text_of(attachment, "text"));
+    put_mrkdwn(out, json_member_slice(attachment, "text"));
     put_fields(out, json_object_get(attachment, "fields"));
     put_blocks(out, json_object_get(attachment, "blocks"));
     put_buttons(out, json_object_get(attachment, "actions"));
-    if (out->len == dotted) put_plain(out, text_of(attachment, "fallback"));
+    if (out->len == dotted) put_plain(out, json_member_slice(attachment, "fallback"));
     if (out->len == dotted) out->len = from;
 }
 
@@ -389,7 +369,7 @@ static void cut(struct buf *text)
     if (text->len > SLACK_TEXT_BYTES_MAX) {
         text->len = SLACK_TEXT_BYTES_MAX - strlen(MORE);
         text->len = utf8_valid_bytes(buf_bytes(text));
-        put(text, MORE);
+        buf_str(text, MORE);
     }
     while (text->len > 0 && text->data[text->len - 1] <= ' ')
         text->len--;
@@ -424,16 +404,16 @@ int slack_read(struct slice body, struct slack_message *out)
         return ERR_CORRUPT;
     }
     put_blocks(&message.text, json_object_get(tree, "blocks")); /* Their text stands for them. */
-    if (message.text.len == 0) put_mrkdwn(&message.text, text_of(tree, "text"));
+    if (message.text.len == 0) put_mrkdwn(&message.text, json_member_slice(tree, "text"));
     json_array_foreach(json_object_get(tree, "attachments"), i, attachment)
         put_attachment(&message.text, attachment);
     cut(&message.text);
-    put_name(&message.name, text_of(tree, "username"));
+    put_name(&message.name, json_member_slice(tree, "username"));
     if (message.name.len > SLACK_NAME_BYTES_MAX) {
         message.name.len = SLACK_NAME_BYTES_MAX;
         message.name.len = utf8_valid_bytes(buf_bytes(&message.name));
     }
-    message.all = slice_equal(text_of(tree, "response_type"), slice_str("in_channel"));
+    message.all = slice_equal(json_member_slice(tree, "response_type"), slice_str("in_channel"));
     json_decref(tree);
     if (message.text.len > 0) {
         *out = message;

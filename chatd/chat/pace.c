@@ -5,6 +5,7 @@
 
 #include "chatd/chat/room.h"
 #include "chatd/proto/scan.h"
+#include "log/base/bytes.h"
 #include "log/base/pack.h"
 
 enum { FORGET_LOOK = 2 }; /* Members looked at for each that is added: old ones go faster. */
@@ -68,12 +69,10 @@ static void load(struct room *room)
     for (seq_t seq = events->first; seq != 0 && seq <= events->last; seq++) {
         const struct room_event *event = events_find(events, seq);
         struct slice ts;
-        char digits[24] = "";
         if (event == NULL || event->kind != EVENT_MSG || said_find(room, event->user) != NULL)
             continue;
-        if (!scan_member(buf_bytes(&event->text), "ts", &ts) || ts.len >= sizeof(digits)) continue;
-        memcpy(digits, ts.data, ts.len);
-        said_put(room, event->user, strtoll(digits, NULL, 10), 0);
+        if (scan_member(buf_bytes(&event->text), "ts", &ts))
+            said_put(room, event->user, slice_integer(ts), 0);
     }
 }
 

@@ -4,6 +4,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 
+#include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
 #include "log/base/pack.h"
@@ -50,7 +51,7 @@ static bool reaction_read(const struct record_view *record, struct reaction *out
     json_t *string = NULL;
     if (memchr(emoji.data, '\\', emoji.len) != NULL) {
         string = json_loadb(text.data, text.len, JSON_DECODE_ANY, NULL);
-        emoji = (struct slice){json_string_value(string), json_string_length(string)};
+        emoji = json_slice(string);
     }
     bool sound = emoji.len > 0 && emoji.len <= sizeof(out->emoji);
     if (sound) memcpy(out->emoji, emoji.data, emoji.len);

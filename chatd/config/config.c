@@ -9,6 +9,8 @@
 #include "chatd/limits/rates.h"
 #include "chatd/net/fetch.h"
 #include "chatd/net/sock.h"
+#include "log/base/bytes.h"
+#include "raft/program/small_file.h"
 
 enum {
     KEY_FILE_BYTES_MAX = 16 * 1024,
@@ -82,15 +84,14 @@ static int set_workers(void *arg, const char *value, const char **why)
 
 char *config_file(const char *path, size_t *bytes)
 {
-    FILE *file = fopen(path, "re");
-    if (file == NULL) return NULL;
-    char *key = mem_alloc(KEY_FILE_BYTES_MAX);
-    size_t got = fread(key, 1, KEY_FILE_BYTES_MAX, file);
-    fclose(file);
-    while (got > 0 && (key[got - 1] == '\n' || key[got - 1] == '\r'))
-        got--;
-    *bytes = got;
-    return key;
+    char *memory = mem_alloc(KEY_FILE_BYTES_MAX);
+    struct slice secret;
+    if (!small_file_secret(path, memory, KEY_FILE_BYTES_MAX, &secret)) {
+        free(memory);
+        return NULL;
+    }
+    *bytes = secret.len;
+    return memory;
 }
 
 /* Why it verifies nothing; NULL: it does. */
@@ -207,7 +208,7 @@ static int set_oidc_days(void *arg, const char *value, const char **why)
 static const char *judge_origin(const char *text)
 {
     const char *host = strstr(text, "://");
-    bool good = (strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0) &&
+    bool good = (starts_with(text, "http://") || starts_with(text, "https://")) &&
                 host[3] != '\0' && strchr(host + 3, '/') == NULL;
     return good ? NULL : "an origin is http://HOST:PORT or https://HOST, without a path";
 }
@@ -215,7 +216,7 @@ static const char *judge_origin(const char *text)
 /* Browsers leave out a port that goes without saying. */
 static void origin_short(char *origin)
 {
-    const char *port = strncmp(origin, "https", 5) == 0 ? ":443" : ":80";
+    const char *port = starts_with(origin, "https") ? ":443" : ":80";
     size_t len = strlen(origin), port_len = strlen(port);
     if (strcmp(origin + len - port_len, port) == 0) origin[len - port_len] = '\0';
 }
@@ -249,7 +250,7 @@ static int set_frame(void *arg, const char *value, const char **why)
 
 static const char *judge_alt(const char *text)
 {
-    bool good = strncmp(text, "ws://", 5) == 0 || strncmp(text, "wss://", 6) == 0;
+    bool good = starts_with(text, "ws://") || starts_with(text, "wss://");
     return good ? NULL : "another front-end is ws://HOST:PORT/ws or wss://...";
 }
 
@@ -261,7 +262,7 @@ static int set_alt(void *arg, const char *value, const char **why)
 
 static const char *judge_turn(const char *text)
 {
-    bool good = strncmp(text, "turn:", 5) == 0 || strncmp(text, "turns:", 6) == 0;
+    bool good = starts_with(text, "turn:") || starts_with(text, "turns:");
     return good ? NULL : "relays are a FILE with their secret, then turn:HOST:PORT or turns:...";
 }
 

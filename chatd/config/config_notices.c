@@ -10,6 +10,7 @@
 #include "chatd/config/config.h"
 #include "chatd/net/mail.h"
 #include "chatd/net/url.h"
+#include "log/base/bytes.h"
 
 enum { RSA_BITS_MIN = 2048 };
 
@@ -77,7 +78,7 @@ int config_apns(void *arg, const char *value, const char **why)
 {
     struct front_config *config = arg;
     *why = "https://api.push.apple.com, or https://api.sandbox.push.apple.com; without a path";
-    if (strncmp(value, "https://", 8) != 0 || !server_good(value)) return -1;
+    if (!starts_with(value, "https://") || !server_good(value)) return -1;
     return config_text(&config->apps.apns.server, value, why);
 }
 

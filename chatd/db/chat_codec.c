@@ -3,8 +3,10 @@
 
 #include <jansson.h>
 
+#include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
+#include "log/base/bytes.h"
 #include "log/base/pack.h"
 
 enum { STAMP_BYTES = 16 };
@@ -77,8 +79,7 @@ int listing_decode(struct slice value, struct listing *out)
 
 static bool setting_is(json_t *settings, const char *name, const char *value)
 {
-    const char *text = json_string_value(json_object_get(settings, name));
-    return text != NULL && strcmp(text, value) == 0;
+    return json_is_text(json_object_get(settings, name), value);
 }
 
 struct chat_rules chat_rules_of(const char *settings)
@@ -217,11 +218,8 @@ bool event_beside(const struct record_view *record, const char *name, struct sli
 int64_t event_written_ms(const struct record_view *record)
 {
     struct slice at;
-    int64_t time_ms = 0;
     if (!event_beside(record, "at", &at) || at.len > 15) return record->time_ms;
-    for (size_t i = 0; i < at.len; i++)
-        time_ms = time_ms * 10 + (((const char *)at.data)[i] - '0');
-    return time_ms;
+    return slice_integer(at);
 }
 
 bool event_write(struct buf *out, struct slice chat, const struct record_view *record, bool own)
@@ -283,9 +281,5 @@ void deletion_body_write(struct buf *out, const struct record_view *deleted)
 
 void chain_text(const uint8_t chain[32], char out[CHAIN_TEXT_BYTES])
 {
-    static const char HEX[] = "0123456789abcdef";
-    for (int i = 0; i < CHAIN_TEXT_BYTES / 2; i++) {
-        out[2 * i] = HEX[chain[i] >> 4];
-        out[2 * i + 1] = HEX[chain[i] & 15];
-    }
+    hex_encode(chain, CHAIN_TEXT_BYTES / 2, out);
 }

@@ -4,13 +4,14 @@
  * it send files as they are. Whether somebody may is judged by the operations file.new and
  * file.get, as for everybody. Tests: files_test. */
 #include <jansson.h>
-#include <sodium.h>
 #include <stdlib.h>
 #include <time.h>
 
 #include "chatd/files/transfer.h"
+#include "chatd/proto/base64.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/ops.h"
+#include "log/base/bytes.h"
 
 static const char PATH[] = "/v1/files";
 
@@ -135,12 +136,10 @@ static bool put_meta(struct slice key, struct slice value, struct buf *fields)
     for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++) {
         if (!slice_equal(key, slice_str(NAMES[i][0]))) continue;
         struct buf text = {0};
-        buf_reserve(&text, value.len + 1);
-        int rv = sodium_base642bin(text.data, value.len + 1, value.data, value.len, NULL, &text.len,
-                                   NULL, sodium_base64_VARIANT_ORIGINAL);
-        if (rv == 0 && text.len > 0) out_key_string(fields, NAMES[i][1], buf_bytes(&text));
+        bool valid = base64_decode(BASE64, value, &text);
+        if (text.len > 0) out_key_string(fields, NAMES[i][1], buf_bytes(&text));
         buf_free(&text);
-        return rv == 0;
+        return valid;
     }
     return true;
 }
@@ -148,39 +147,21 @@ static bool put_meta(struct slice key, struct slice value, struct buf *fields)
 /* key value,key value: keys without blanks and commas, values in base64. */
 static bool put_metadata(struct slice list, struct buf *fields)
 {
-    const char *at = list.len == 0 ? "" : list.data, *end = at + list.len;
-    while (at < end) {
-        const char *comma = memchr(at, ',', (size_t)(end - at));
-        if (comma == NULL) comma = end;
-        while (at < comma && *at == ' ')
-            at++;
-        const char *blank = memchr(at, ' ', (size_t)(comma - at));
-        if (blank == NULL) blank = comma;
-        struct slice value = {blank, (size_t)(comma - blank)};
-        if (value.len > 0) value = (struct slice){blank + 1, value.len - 1};
-        if (!put_meta((struct slice){at, (size_t)(blank - at)}, value, fields)) return false;
-        at = comma + 1;
+    while (list.len > 0) {
+        struct slice pair = slice_split(&list, ',');
+        while (slice_starts(pair, " "))
+            pair = slice_from(pair, 1);
+        struct slice key = slice_split(&pair, ' ');
+        if (!put_meta(key, pair, fields)) return false;
     }
     return true;
-}
-
-/* Digits alone; false: there are none, or others. */
-static bool number_of(struct slice text, uint64_t *out)
-{
-    const char *at = text.data;
-    *out = 0;
-    for (size_t i = 0; i < text.len; i++) {
-        if (at[i] < '0' || at[i] > '9' || *out > UINT64_MAX / 20) return false;
-        *out = *out * 10 + (uint64_t)(at[i] - '0');
-    }
-    return text.len > 0;
 }
 
 static int new_fields(const struct asked *asked, struct slice chat, struct buf *out,
                       struct fault *fault)
 {
     uint64_t size;
-    if (!number_of(http_head_field(asked->head, HTTP_UPLOAD_LENGTH), &size))
+    if (!slice_number(http_head_field(asked->head, HTTP_UPLOAD_LENGTH), &size))
         return fault_set(fault, FAULT_FRAME, "Upload-Length must tell how long the file is");
     out_object(out);
     if (!put_metadata(http_head_field(asked->head, HTTP_UPLOAD_METADATA), out))
@@ -215,7 +196,7 @@ static int id_fields(const struct asked *asked, struct slice id, struct slice ch
         return fault_set(fault, FAULT_FIELD,
                          "Content-Type must be application/offset+octet-stream");
     if (asked->head->method == HTTP_PATCH &&
-        !number_of(http_head_field(asked->head, HTTP_UPLOAD_OFFSET), &offset))
+        !slice_number(http_head_field(asked->head, HTTP_UPLOAD_OFFSET), &offset))
         return fault_set(fault, FAULT_FRAME, "Upload-Offset must tell where the bytes go on");
     out_object(out);
     if (chat.len > 0) out_key_string(out, "c", chat);
@@ -298,7 +279,7 @@ void files_request(struct worker *worker, struct request *request, const struct 
         transfer->tus = transfer->method == HTTP_PATCH || transfer->method == HTTP_DELETE ||
                         (transfer->method == HTTP_HEAD &&
                          http_head_field(asked->head, HTTP_TUS_VERSION).data != NULL);
-        (void)number_of(http_head_field(asked->head, HTTP_UPLOAD_OFFSET), &transfer->offset);
+        (void)slice_number(http_head_field(asked->head, HTTP_UPLOAD_OFFSET), &transfer->offset);
         transfer->bytes = asked->bytes;
         transfer->wish = (struct transfer_wish){.range = copy_of(asked->head, HTTP_RANGE),
                                                 .if_range = copy_of(asked->head, HTTP_IF_RANGE),

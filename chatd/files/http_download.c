@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "chatd/files/transfer.h"
+#include "log/base/bytes.h"
 
 static const char CACHE[] = "private, max-age=86400, immutable"; /* An id has no other bytes. */
 
@@ -20,18 +21,13 @@ enum {
 
 /* ---- what it is called ---- */
 
-static bool mime_is(struct slice mime, const char *kind)
-{
-    return mime.len >= strlen(kind) && strncasecmp(mime.data, kind, strlen(kind)) == 0;
-}
-
 /* Shown in the page. SVG and HTML run scripts; PDF may. */
 static bool is_shown(struct slice mime)
 {
     static const char *const KINDS[] = {"image/", "audio/", "video/", "text/plain"};
-    if (mime_is(mime, "image/svg")) return false;
+    if (slice_starts_nocase(mime, "image/svg")) return false;
     for (size_t i = 0; i < ARRAY_COUNT(KINDS); i++)
-        if (mime_is(mime, KINDS[i])) return true;
+        if (slice_starts_nocase(mime, KINDS[i])) return true;
     return false;
 }
 
@@ -41,19 +37,13 @@ static void put_name(struct slice name, struct buf *out)
 {
     static const char PLAIN[] = "; filename=\"", WIDE[] = "\"; filename*=UTF-8''";
     const char *text = name.data;
-    buf_put(out, PLAIN, strlen(PLAIN));
+    buf_str(out, PLAIN);
     for (size_t i = 0; i < name.len; i++) {
         bool plain = text[i] >= ' ' && text[i] <= '~' && strchr("\"\\%/", text[i]) == NULL;
         buf_u8(out, plain ? (uint8_t)text[i] : '_');
     }
-    buf_put(out, WIDE, strlen(WIDE));
-    for (size_t i = 0; i < name.len; i++) {
-        char c = text[i], code[4];
-        bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                     c == '.' || c == '-' || c == '_';
-        snprintf(code, sizeof(code), "%%%02X", (unsigned char)c);
-        buf_put(out, plain ? &c : code, plain ? 1 : 3);
-    }
+    buf_str(out, WIDE);
+    buf_percent(out, name, ".-_");
 }
 
 /* The value of Content-Disposition. */
@@ -61,7 +51,7 @@ static void put_place(const struct transfer *transfer, struct buf *out)
 {
     const struct file *file = &transfer->ask.file;
     const char *how = is_shown(file->mime) && !transfer->wish.attach ? "inline" : "attachment";
-    buf_put(out, how, strlen(how));
+    buf_str(out, how);
     if (file->name.len > 0) put_name(file->name, out);
 }
 
@@ -103,7 +93,8 @@ static void send_to_bucket(struct transfer *transfer)
         transfer_refuse(transfer, &fault);
         return;
     }
-    bool played = mime_is(file->mime, "audio/") || mime_is(file->mime, "video/");
+    bool played =
+        slice_starts_nocase(file->mime, "audio/") || slice_starts_nocase(file->mime, "video/");
     struct slice mime = is_plain(file->mime) ? file->mime : slice_str("application/octet-stream");
     put_place(transfer, &place);
     bucket_link(
@@ -231,8 +222,8 @@ void file_out_begin(struct transfer *transfer)
         return;
     }
     etag[0] = '"';
-    for (size_t i = 0; i < SHA_BYTES; i++)
-        snprintf(etag + 1 + 2 * i, 4, "%02x\"", file->sha[i]);
+    hex_encode(file->sha, SHA_BYTES, etag + 1);
+    memcpy(etag + 1 + (size_t)2 * SHA_BYTES, "\"", 2);
     bool same = wish->if_range == NULL || strcmp(wish->if_range, etag) == 0;
     enum range range = same ? range_read(wish->range, file->size, &from, &to) : RANGE_ALL;
     if (range == RANGE_NONE) {

@@ -9,7 +9,6 @@
  * A SHA-256 is no proof of access. It finds a file that the user may read already; anybody else
  * uploads their own copy, under another id. */
 #include <jansson.h>
-#include <strings.h>
 
 #include "chatd/files/carried.h"
 #include "chatd/files/look.h"
@@ -21,6 +20,7 @@
 #include "chatd/rpc/reading.h"
 #include "chatd/rpc/rights.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 static const char WHY_NONE[] = "no such file, or you cannot read it";
 
@@ -35,23 +35,6 @@ static bool is_mime(struct slice text)
         slashes += at[i] == '/' && i > 0 && i + 1 < text.len;
     }
     return slashes == 1;
-}
-
-static int hex_of(char c)
-{
-    const char *digits = "0123456789abcdef", *at = strchr(digits, c | 0x20);
-    return c == '\0' || at == NULL ? -1 : (int)(at - digits);
-}
-
-static bool sha_of(struct slice text, uint8_t out[SHA_BYTES])
-{
-    const char *at = text.data;
-    for (size_t i = 0; i < SHA_BYTES && text.len == (size_t)2 * SHA_BYTES; i++) {
-        int high = hex_of(at[2 * i]), low = hex_of(at[2 * i + 1]);
-        if (high < 0 || low < 0) return false;
-        out[i] = (uint8_t)(high << 4 | low);
-    }
-    return text.len == (size_t)2 * SHA_BYTES;
 }
 
 /* ---- file.new ---- */
@@ -331,7 +314,7 @@ void op_file_new(struct session *session, struct op *op, struct args *args)
     struct slice mime = arg_string(args, "mime", ARG_OPTIONAL, FILE_MIME_BYTES_MAX);
     struct slice sha = arg_string(args, "sha256", ARG_OPTIONAL, (size_t)2 * SHA_BYTES);
     file->hashed = sha.len > 0;
-    if (file->hashed && !sha_of(sha, file->sha))
+    if (file->hashed && !hex_decode(sha, file->sha, SHA_BYTES))
         args_refuse(args, "sha256", "must be 64 hex digits");
     if (mime.len == 0) mime = slice_str("application/octet-stream");
     if (!is_mime(mime)) args_refuse(args, "mime", "must be a type like image/png");
@@ -392,16 +375,14 @@ static void getting_refuse(struct getting *getting, int err)
 static void getting_ok(struct getting *getting)
 {
     const struct file *file = &getting->ask.file;
-    char hex[2 * SHA_BYTES + 1];
+    char hex[2 * SHA_BYTES];
     struct buf ok = {0};
-    for (size_t i = 0; i < SHA_BYTES; i++)
-        snprintf(hex + 2 * i, 3, "%02x", file->sha[i]);
     out_object(&ok);
     out_key_string(&ok, "id", slice_str(getting->ask.id));
     if (file->name.len > 0) out_key_string(&ok, "name", file->name);
     out_key_string(&ok, "mime", file->mime);
     out_key_uint(&ok, "size", file->size);
-    if (file->done) out_key_string(&ok, "sha256", slice_str(hex));
+    if (file->done) out_key_string(&ok, "sha256", hex_encode(file->sha, SHA_BYTES, hex));
     out_object_end(&ok);
     call_ok(&getting->reading.call, &ok);
     getting_end(getting);

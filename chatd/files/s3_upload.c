@@ -6,6 +6,8 @@
 
 #include <stdio.h>
 
+#include "log/base/bytes.h"
+
 enum { MOVES_MAX = 8 }; /* All stages twice. */
 
 struct slice s3_stage_more(struct slice value)
@@ -193,9 +195,9 @@ static void listed(struct s3_ask *ask, int err)
     }
     upload->listed = 0;
     upload->body.len = upload->have_bytes = 0;
-    buf_put(&upload->body, S3_COMPLETE_BEGIN, strlen(S3_COMPLETE_BEGIN));
+    buf_str(&upload->body, S3_COMPLETE_BEGIN);
     s3_parts(ask, part_listed, upload);
-    buf_put(&upload->body, S3_COMPLETE_END, strlen(S3_COMPLETE_END));
+    buf_str(&upload->body, S3_COMPLETE_END);
     want_below(upload, S3_PARTS_MAX + 1);
     if (upload->wanted_count > 0) {
         upload->done(upload, 0);

@@ -8,6 +8,7 @@
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 #include "log/base/pack.h"
 
 enum {
@@ -118,14 +119,6 @@ static void person_blocks(struct person *person, struct slice user, bool there)
     env_defer(person->worker->env, &person->push);
 }
 
-/* A time; 0: dropped, or none. */
-static int64_t digits_of(struct slice value)
-{
-    char digits[20] = "";
-    if (value.len > 0 && value.len < sizeof(digits)) memcpy(digits, value.data, value.len);
-    return strtoll(digits, NULL, 10);
-}
-
 static void person_item(void *arg, const struct item_view *item)
 {
     struct person *person = arg;
@@ -137,9 +130,9 @@ static void person_item(void *arg, const struct item_view *item)
     } else if (!item->cursor && key_strip(item->key, USER_CHAT_PREFS, &chat)) {
         person_set(person, chat, item);
     } else if (slice_equal(item->key, slice_str(USER_SEEN))) {
-        person->seen_ms = digits_of(item->value);
+        person->seen_ms = slice_integer(item->value);
     } else if (slice_equal(item->key, slice_str(USER_QUIET))) {
-        person->quiet_ms = digits_of(item->value);
+        person->quiet_ms = slice_integer(item->value);
     } else if (slice_equal(item->key, slice_str(USER_PROFILE_VERSION))) {
         person_profile(person, item->version);
     } else if (key_strip(item->key, USER_BLOCK, &user)) {

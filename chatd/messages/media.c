@@ -5,6 +5,7 @@
 
 #include "chatd/messages/beside.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 static bool is_described(const char *key)
 {
@@ -15,7 +16,7 @@ static void item_write(const struct value *item, const struct media_edit *edit, 
 {
     struct slice id = value_string(value_member(item, "id"));
     const struct file *file = edit->file_of == NULL ? NULL : edit->file_of(edit->arg, id);
-    char hex[2 * SHA_BYTES + 1];
+    char hex[2 * SHA_BYTES];
     out_object(out);
     for (const struct value *member = NULL; (member = value_next(item, member)) != NULL;) {
         bool size = strcmp(member->key, "size") == 0;
@@ -31,9 +32,7 @@ static void item_write(const struct value *item, const struct media_edit *edit, 
     if (file != NULL) {
         if (file->name.len > 0) out_key_string(out, "name", file->name);
         out_key_string(out, "mime", file->mime);
-        for (size_t i = 0; i < SHA_BYTES; i++)
-            snprintf(hex + 2 * i, 3, "%02x", file->sha[i]);
-        out_key_string(out, "sha256", slice_str(hex));
+        out_key_string(out, "sha256", hex_encode(file->sha, SHA_BYTES, hex));
         if (value_member(item, "size") == NULL) out_key_uint(out, "size", file->size);
     }
     out_object_end(out);

@@ -8,6 +8,7 @@
  * would repair later. */
 #include "chatd/db/followed.h"
 #include "chatd/messages/send.h"
+#include "log/base/bytes.h"
 #include "log/base/level.h"
 
 /* The reply is stored, so it is acknowledged even if the position could not be. */
@@ -56,13 +57,6 @@ static void late_tell(struct send *send)
     buf_free(&payload);
 }
 
-static bool among(struct slice user, const struct slice users[], unsigned count)
-{
-    for (unsigned i = 0; i < count; i++)
-        if (slice_equal(users[i], user)) return true;
-    return false;
-}
-
 static void said_known(struct followers *followers, int err)
 {
     struct send *send = CONTAINER_OF(followers, struct send, look.followers);
@@ -78,7 +72,8 @@ static void said_known(struct followers *followers, int err)
     /* A member who is mentioned must be able to find the thread, even after unfollowing it. */
     for (unsigned i = 0; i < send->look.named_count; i++) {
         struct slice user = send->mentions.tags[i];
-        if (!among(user, users, count) && among(user, followers->taking_part, followers->count))
+        if (!slice_in(user, users, count) &&
+            slice_in(user, followers->taking_part, followers->count))
             followed_write(followers->client, user, &thread, FOLLOWED_PUT, NULL, NULL);
     }
     if (send->mentions.count > send->end.told_count)

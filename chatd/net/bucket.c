@@ -3,12 +3,12 @@
 
 #include <ctype.h>
 #include <openssl/hmac.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
 #include "chatd/net/url.h"
+#include "log/base/bytes.h"
 #include "log/base/sha.h"
 
 #define UNRESERVED "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~"
@@ -25,7 +25,7 @@ int bucket_set_url(struct bucket *bucket, const char *url)
     if (strcspn(url, "?#%") < len || strspn(path, UNRESERVED "/") < path_len) return -1;
     /* The host is signed as browsers send it. */
     const char *port = url[4] == 's' ? ":443" : ":80";
-    if (strncmp(path - strlen(port), port, strlen(port)) == 0) len -= strlen(port);
+    if (starts_with(path - strlen(port), port)) len -= strlen(port);
     free(bucket->origin);
     bucket->origin = mem_string((struct slice){url, len});
     for (char *at = bucket->origin; *at != '\0'; at++)
@@ -64,37 +64,6 @@ void bucket_free(struct bucket *bucket)
 
 /* ---- links ---- */
 
-static void put(struct buf *out, const char *format, ...) PRINTF_LIKE(2, 3);
-static void put(struct buf *out, const char *format, ...)
-{
-    va_list list;
-    char *text;
-    va_start(list, format);
-    int len = vasprintf(&text, format, list);
-    va_end(list);
-    CHECK(len >= 0);
-    buf_put(out, text, (size_t)len);
-    free(text);
-}
-
-static void put_escaped(struct buf *out, struct slice text)
-{
-    const uint8_t *bytes = text.data;
-    for (size_t i = 0; i < text.len; i++) {
-        if (bytes[i] != 0 && strchr(UNRESERVED, bytes[i]) != NULL)
-            buf_u8(out, bytes[i]);
-        else
-            put(out, "%%%02X", bytes[i]);
-    }
-}
-
-static void put_hex(struct buf *out, const uint8_t digest[SHA_BYTES])
-{
-    static const char DIGITS[] = "0123456789abcdef";
-    for (size_t i = 0; i < (size_t)2 * SHA_BYTES; i++)
-        buf_u8(out, (uint8_t)DIGITS[i % 2 == 0 ? digest[i / 2] >> 4 : digest[i / 2] & 15]);
-}
-
 /* key becomes the HMAC of text by it. */
 static void key_next(struct buf *key, struct slice text)
 {
@@ -116,16 +85,16 @@ static void put_signature(const struct signing *signing, struct slice request, s
     struct buf text = {0}, key = {0};
     uint8_t digest[SHA_BYTES];
     CHECK(EVP_Digest(request.data, request.len, digest, NULL, EVP_sha256(), NULL) == 1);
-    put(&text, ALGORITHM "\n%s\n%.*s\n", signing->time, (int)signing->scope.len,
-        (const char *)signing->scope.data);
-    put_hex(&text, digest);
-    put(&key, "AWS4%s", signing->secret);
+    buf_printf(&text, ALGORITHM "\n%s\n%.*s\n", signing->time, (int)signing->scope.len,
+               (const char *)signing->scope.data);
+    buf_hex(&text, digest, SHA_BYTES);
+    buf_printf(&key, "AWS4%s", signing->secret);
     key_next(&key, (struct slice){signing->time, 8});
     key_next(&key, slice_str(signing->region));
     key_next(&key, slice_str("s3"));
     key_next(&key, slice_str("aws4_request"));
     key_next(&key, buf_bytes(&text));
-    put_hex(out, key.data);
+    buf_hex(out, key.data, SHA_BYTES);
     buf_free(&text);
     buf_free(&key);
 }
@@ -147,15 +116,16 @@ static const char *headers_signed(const struct bucket *bucket, const struct buck
 static void put_query(const struct bucket *bucket, const struct bucket_link *link,
                       const struct signing *signing, struct buf *out)
 {
-    put(out, "X-Amz-Algorithm=" ALGORITHM "&X-Amz-Credential=");
-    put_escaped(out, (struct slice){bucket->login, strcspn(bucket->login, ":")});
-    put(out, "%%2F");
-    put_escaped(out, buf_bytes(&signing->scope));
-    put(out, "&X-Amz-Date=%s&X-Amz-Expires=%u&X-Amz-SignedHeaders=", signing->time, link->life_s);
-    put_escaped(out, slice_str(headers_signed(bucket, link)));
+    buf_printf(out, "X-Amz-Algorithm=" ALGORITHM "&X-Amz-Credential=");
+    buf_percent(out, (struct slice){bucket->login, strcspn(bucket->login, ":")}, "-._~");
+    buf_printf(out, "%%2F");
+    buf_percent(out, buf_bytes(&signing->scope), "-._~");
+    buf_printf(out, "&X-Amz-Date=%s&X-Amz-Expires=%u&X-Amz-SignedHeaders=", signing->time,
+               link->life_s);
+    buf_percent(out, slice_str(headers_signed(bucket, link)), "-._~");
     for (size_t i = 0; i < LINK_FIELDS_MAX && link->fields[i].name != NULL; i++) {
-        put(out, "&%s=", link->fields[i].name);
-        put_escaped(out, link->fields[i].value);
+        buf_printf(out, "&%s=", link->fields[i].name);
+        buf_percent(out, link->fields[i].value, "-._~");
     }
 }
 
@@ -168,22 +138,23 @@ void bucket_link(const struct bucket *bucket, const struct bucket_link *link, st
     time_t seconds = (time_t)(link->from_ms / 1000);
     CHECK(gmtime_r(&seconds, &parts) != NULL);
     CHECK(strftime(signing.time, sizeof(signing.time), "%Y%m%dT%H%M%SZ", &parts) > 0);
-    put(&signing.scope, "%.8s/%s/s3/aws4_request", signing.time, signing.region);
+    buf_printf(&signing.scope, "%.8s/%s/s3/aws4_request", signing.time, signing.region);
     put_query(bucket, link, &signing, &query);
     buf_u8(&query, 0);
 
     int len = (int)link->object.len;
     const char *object = link->object.data;
-    put(&request, "%s\n%s%.*s\n%s\n", link->method, bucket->path, len, object, (char *)query.data);
+    buf_printf(&request, "%s\n%s%.*s\n%s\n", link->method, bucket->path, len, object,
+               (char *)query.data);
     if (link->body_bytes > 0)
-        put(&request, "content-length:%llu\n", (unsigned long long)link->body_bytes);
-    put(&request, "host:%s\n", strstr(bucket->origin, "://") + 3);
+        buf_printf(&request, "content-length:%llu\n", (unsigned long long)link->body_bytes);
+    buf_printf(&request, "host:%s\n", strstr(bucket->origin, "://") + 3);
     if (link->body_bytes > 0 && bucket_guards(bucket))
-        put(&request, BUCKET_GUARD ":" BUCKET_GUARD_VALUE "\n");
-    put(&request, "\n%s\nUNSIGNED-PAYLOAD", headers_signed(bucket, link));
+        buf_printf(&request, BUCKET_GUARD ":" BUCKET_GUARD_VALUE "\n");
+    buf_printf(&request, "\n%s\nUNSIGNED-PAYLOAD", headers_signed(bucket, link));
 
-    put(out, "%s%s%.*s?%s&X-Amz-Signature=", bucket->origin, bucket->path, len, object,
-        (char *)query.data);
+    buf_printf(out, "%s%s%.*s?%s&X-Amz-Signature=", bucket->origin, bucket->path, len, object,
+               (char *)query.data);
     put_signature(&signing, buf_bytes(&request), out);
     buf_u8(out, 0);
     out->len--;

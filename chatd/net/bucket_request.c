@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "log/base/bytes.h"
+
 enum {
     XML_BYTES_MAX = 1024 * 1024, /* 1,000 parts take a third of it. */
     LINK_S = 15 * 60,            /* Stores let clocks differ as much. */
@@ -42,7 +44,7 @@ static const xmlNode *root_of(const struct s3_ask *ask)
 bool s3_text(const struct s3_ask *ask, const char *name, struct buf *out)
 {
     const char *text = text_in(root_of(ask), name);
-    buf_put(out, text, strlen(text));
+    buf_str(out, text);
     return text[0] != '\0';
 }
 
@@ -73,7 +75,7 @@ void s3_part_put(struct buf *out, uint64_t number, struct slice tag)
                        (unsigned long long)number);
     buf_put(out, text, (size_t)len);
     buf_put(out, tag.data, tag.len);
-    buf_put(out, END, strlen(END));
+    buf_str(out, END);
 }
 
 static void complain(struct s3 *s3, int status, const char *why, const char *more)

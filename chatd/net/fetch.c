@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "chatd/net/url.h"
+#include "log/base/bytes.h"
 
 enum { CONNECT_MS = 3000 };
 
@@ -35,7 +36,7 @@ void fetch_close(struct fetch *fetch)
 bool fetch_allowed(const char *url)
 {
     enum url_place place = url_place(url, "http");
-    return place == URL_HERE || (place == URL_AWAY && strncmp(url, "https:", 6) == 0);
+    return place == URL_HERE || (place == URL_AWAY && starts_with(url, "https:"));
 }
 
 /* Less than it was given makes libcurl give up. */
@@ -52,7 +53,7 @@ static size_t received(char *bytes, size_t one, size_t count, void *arg)
 static void prepare(struct fetch *fetch, const struct fetch_request *request, char *why)
 {
     CURL *curl = fetch->curl;
-    bool plain = strncmp(request->url, "http:", 5) == 0;
+    bool plain = starts_with(request->url, "http:");
     curl_easy_reset(curl); /* Its connection stays. */
     curl_easy_setopt(curl, CURLOPT_URL, request->url);
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, plain ? "http" : "https");
@@ -107,8 +108,8 @@ void fetch_field(struct buf *out, const char *name, struct slice value)
     char *text = curl_easy_escape(NULL, value.len == 0 ? "" : value.data, (int)value.len);
     CHECK(text != NULL);
     if (out->len > 0) buf_put(out, "&", 1);
-    buf_put(out, name, strlen(name));
+    buf_str(out, name);
     buf_put(out, "=", 1);
-    buf_put(out, text, strlen(text));
+    buf_str(out, text);
     curl_free(text);
 }

@@ -2,7 +2,7 @@
  * otherwise. */
 #include "chatd/net/http_head.h"
 
-#include <strings.h>
+#include "log/base/bytes.h"
 
 struct field_kind {
     const char *name;
@@ -42,16 +42,6 @@ static const struct field_kind KINDS[HTTP_NAMES] = {
 
 /* ---- characters ---- */
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
-static bool is_alnum(char c)
-{
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || is_digit(c);
-}
-
 /* Of the names of methods and fields (RFC 9110, section 5.6.2). */
 static bool is_token_char(char c)
 {
@@ -66,26 +56,9 @@ static bool is_token(struct slice s)
     return s.len > 0;
 }
 
-static int hex_value(char c)
-{
-    if (is_digit(c)) return c - '0';
-    if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    return c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
-}
-
 static bool is_blank(char c)
 {
     return c == ' ' || c == '\t';
-}
-
-static bool same_text(struct slice s, const char *text)
-{
-    return s.len == strlen(text) && strncasecmp(s.data, text, s.len) == 0;
-}
-
-static struct slice cut(struct slice s, size_t from, size_t to)
-{
-    return (struct slice){(const char *)s.data + from, to - from};
 }
 
 static struct slice trim(struct slice s)
@@ -96,7 +69,7 @@ static struct slice trim(struct slice s)
         from++;
     while (to > from && is_blank(text[to - 1]))
         to--;
-    return cut(s, from, to);
+    return slice_range(s, from, to);
 }
 
 /* ---- where it ends ---- */
@@ -142,8 +115,8 @@ static int decode(struct slice s, size_t *at)
 {
     const char *text = s.data;
     if (text[*at] != '%') return (unsigned char)text[*at];
-    int high = *at + 2 < s.len ? hex_value(text[*at + 1]) : -1;
-    int low = high < 0 ? -1 : hex_value(text[*at + 2]);
+    int high = *at + 2 < s.len ? hex_digit(text[*at + 1]) : -1;
+    int low = high < 0 ? -1 : hex_digit(text[*at + 2]);
     *at += 2;
     return low < 0 ? -1 : high << 4 | low;
 }
@@ -175,13 +148,13 @@ static bool read_target(struct slice target, struct http_head *head)
         size_t host = path = (size_t)(scheme - text) + 3;
         while (path < target.len && text[path] != '/' && text[path] != '?')
             path++;
-        head->host = cut(target, host, path);
+        head->host = slice_range(target, host, path);
     }
     const char *query = memchr(text + path, '?', target.len - path);
     size_t end = query == NULL ? target.len : (size_t)(query - text);
-    if (query != NULL) head->query = cut(target, end + 1, target.len);
+    if (query != NULL) head->query = slice_range(target, end + 1, target.len);
     if (end == path) return read_path(slice_str("/"), head);
-    return read_path(cut(target, path, end), head);
+    return read_path(slice_range(target, path, end), head);
 }
 
 static int read_request_line(struct slice line, struct http_head *head, const char **why)
@@ -193,8 +166,8 @@ static int read_request_line(struct slice line, struct http_head *head, const ch
     if (line.len >= 6 && memcmp(text, "PROXY ", 6) == 0) return 400;
     *why = "the first line is not that of a request";
     if (first == NULL || first == last) return 400;
-    struct slice method = cut(line, 0, (size_t)(first - text));
-    struct slice version = cut(line, (size_t)(last + 1 - text), line.len);
+    struct slice method = slice_range(line, 0, (size_t)(first - text));
+    struct slice version = slice_range(line, (size_t)(last + 1 - text), line.len);
     const char *digits = version.data;
     if (!is_token(method) || version.len != 8 || memcmp(digits, "HTTP/", 5) != 0 ||
         !is_digit(digits[5]) || digits[6] != '.' || !is_digit(digits[7]))
@@ -204,8 +177,9 @@ static int read_request_line(struct slice line, struct http_head *head, const ch
     head->http_1_0 = digits[7] == '0';
     head->method = method_of(method);
     *why = "the request's target is malformed";
-    return read_target(cut(line, (size_t)(first + 1 - text), (size_t)(last - text)), head) ? 0
-                                                                                           : 400;
+    return read_target(slice_range(line, (size_t)(first + 1 - text), (size_t)(last - text)), head)
+               ? 0
+               : 400;
 }
 
 /* ---- the fields ---- */
@@ -228,7 +202,7 @@ static bool is_host(struct slice host)
     while (at < host.len && (is_alnum(text[at]) || (text[at] != '\0' && strchr(allowed, text[at]))))
         at++;
     if (ipv6 && (at == host.len || text[at++] != ']')) return false;
-    return at == host.len || (text[at] == ':' && is_digits(cut(host, at + 1, host.len)));
+    return at == host.len || (text[at] == ':' && is_digits(slice_range(host, at + 1, host.len)));
 }
 
 static int keep_field(struct http_head *head, enum http_name name, struct slice value,
@@ -250,13 +224,14 @@ static int read_field(struct slice line, struct http_head *head, const char **wh
     const char *colon = memchr(text, ':', line.len);
     *why = "a header is malformed";
     /* A line that begins with a space went on from the one before, long ago: section 5.2. */
-    if (colon == NULL || !is_token(cut(line, 0, (size_t)(colon - text)))) return 400;
-    struct slice name = cut(line, 0, (size_t)(colon - text));
-    struct slice value = trim(cut(line, name.len + 1, line.len));
+    if (colon == NULL || !is_token(slice_range(line, 0, (size_t)(colon - text)))) return 400;
+    struct slice name = slice_range(line, 0, (size_t)(colon - text));
+    struct slice value = trim(slice_range(line, name.len + 1, line.len));
     if (memchr(value.data, '\0', value.len) != NULL || memchr(value.data, '\r', value.len) != NULL)
         return 400;
     for (int i = 0; i < HTTP_NAMES; i++)
-        if (same_text(name, KINDS[i].name)) return keep_field(head, (enum http_name)i, value, why);
+        if (slice_is_nocase(name, KINDS[i].name))
+            return keep_field(head, (enum http_name)i, value, why);
     return 0;
 }
 
@@ -285,7 +260,7 @@ static struct slice next_line(struct slice text, size_t *at)
     size_t to = lf == NULL ? text.len : (size_t)(lf - bytes);
     *at = lf == NULL ? text.len : to + 1;
     if (to > from && bytes[to - 1] == '\r') to--;
-    return cut(text, from, to);
+    return slice_range(text, from, to);
 }
 
 int http_head_read(struct slice text, struct http_head *head, const char **why)
@@ -316,7 +291,7 @@ static bool list_holds(struct slice list, const char *item)
     for (size_t at = 0; at < list.len;) {
         const char *comma = memchr(text + at, ',', list.len - at);
         size_t end = comma == NULL ? list.len : (size_t)(comma - text);
-        if (same_text(trim(cut(list, at, end)), item)) return true;
+        if (slice_is_nocase(trim(slice_range(list, at, end)), item)) return true;
         at = end + 1;
     }
     return false;
@@ -337,7 +312,7 @@ struct slice http_head_item(const struct http_head *head, enum http_name name, s
         for (size_t end = list.len;; back--) {
             const char *comma = memrchr(list.data, ',', end);
             size_t from = comma == NULL ? 0 : (size_t)(comma - (const char *)list.data) + 1;
-            if (back == 0) return trim(cut(list, from, end));
+            if (back == 0) return trim(slice_range(list, from, end));
             if (comma == NULL) break;
             end = from - 1;
         }
@@ -366,8 +341,8 @@ bool http_query_next(struct slice *query, struct buf *name, struct buf *value)
     size_t end = and == NULL ? query->len : (size_t)(and-text);
     const char *equals = memchr(text, '=', end);
     size_t middle = equals == NULL ? end : (size_t)(equals - text);
-    if (!decode_text(cut(*query, 0, middle), name)) return false;
-    if (equals != NULL && !decode_text(cut(*query, middle + 1, end), value)) return false;
-    *query = cut(*query, and == NULL ? end : end + 1, query->len);
+    if (!decode_text(slice_range(*query, 0, middle), name)) return false;
+    if (equals != NULL && !decode_text(slice_range(*query, middle + 1, end), value)) return false;
+    *query = slice_range(*query, and == NULL ? end : end + 1, query->len);
     return true;
 }

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "chatd/net/url.h"
+#include "log/base/bytes.h"
 #include "log/base/codec.h"
 
 enum {
@@ -46,11 +47,6 @@ bool mail_server_good(const char *url)
 
 /* ---- sending ---- */
 
-static void put_text(struct buf *out, const char *text)
-{
-    buf_put(out, text, strlen(text));
-}
-
 /* Whether every server passes it on as it is. */
 static bool text_plain(const char *text)
 {
@@ -74,17 +70,17 @@ static void put_quoted(struct buf *out, const char *text)
     for (size_t line = 0; *text != '\0'; text++) {
         char piece[4] = {*text};
         if (*text == '\n') {
-            put_text(out, "\r\n");
+            buf_str(out, "\r\n");
             line = 0;
             continue;
         }
         if (*text < ' ' || *text > '~' || *text == '=' || (*text == ' ' && text[1] == '\n'))
             snprintf(piece, sizeof(piece), "=%02X", (unsigned char)*text);
         if (line + strlen(piece) >= QUOTED_LINE_BYTES_MAX) {
-            put_text(out, "=\r\n");
+            buf_str(out, "=\r\n");
             line = 0;
         }
-        put_text(out, piece);
+        buf_str(out, piece);
         line += strlen(piece);
     }
 }
@@ -103,17 +99,17 @@ static void write_mail(const struct mail *mail, struct buf *out)
                        date, mail->from, mail->to, mail->subject, (unsigned long long)mail->id,
                        strchr(mail->from, '@'));
     CHECK(len > 0 && (size_t)len < sizeof(head));
-    put_text(out, head);
+    buf_str(out, head);
     if (mail->unsubscribe != NULL) {
-        put_text(out, "List-Unsubscribe: <");
-        put_text(out, mail->unsubscribe);
-        put_text(out, ">\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n");
+        buf_str(out, "List-Unsubscribe: <");
+        buf_str(out, mail->unsubscribe);
+        buf_str(out, ">\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n");
     }
     if (text_plain(mail->text)) {
-        put_text(out, "\r\n");
+        buf_str(out, "\r\n");
         put_plain(out, mail->text);
     } else {
-        put_text(out, "Content-Transfer-Encoding: quoted-printable\r\n\r\n");
+        buf_str(out, "Content-Transfer-Encoding: quoted-printable\r\n\r\n");
         put_quoted(out, mail->text);
     }
 }

@@ -11,6 +11,7 @@
 #include <utlist.h>
 
 #include "chatd/net/outgoing_impl.h"
+#include "log/base/bytes.h"
 
 enum {
     WAIT_MS = 1000, /* libcurl wakes earlier when something happens. */
@@ -49,7 +50,7 @@ void asker_destroy(struct asker *asker)
 
 static bool allowed(struct errand *errand, const struct sockaddr *address)
 {
-    bool plain = strncmp(errand->request->url, "http:", 5) == 0;
+    bool plain = starts_with(errand->request->url, "http:");
     errand->refused = !reach_allows(errand->request->reach, address, plain);
     return !errand->refused;
 }

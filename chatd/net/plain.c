@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "log/base/bytes.h"
 #include "raft/program/start.h"
 
 enum {
@@ -113,7 +114,7 @@ static enum MHD_Result request(void *arg, struct MHD_Connection *connection, con
     (void)version;
     (void)upload;
     (void)upload_bytes;
-    if (plain->acme != NULL && strncmp(url, CHALLENGE, strlen(CHALLENGE)) == 0)
+    if (plain->acme != NULL && starts_with(url, CHALLENGE))
         return answer_challenge(plain, connection, url + strlen(CHALLENGE));
     return send_on(plain, connection, *target);
 }

@@ -5,6 +5,7 @@
 
 #include "chatd/net/sock.h"
 #include "chatd/net/transport_impl.h"
+#include "log/base/bytes.h"
 
 enum {
     TICK_MS_MAX = 100,
@@ -185,7 +186,7 @@ void transport_frames(struct transport *t, const char *const *origins, size_t co
     buf_free(&t->frames);
     for (size_t i = 0; i < count; i++) {
         buf_put(&t->frames, " ", 1);
-        buf_put(&t->frames, origins[i], strlen(origins[i]));
+        buf_str(&t->frames, origins[i]);
     }
 }
 

@@ -3,11 +3,11 @@
  * Happy path: head and body go to the socket in one write. Then another request may follow, or we
  * close our side, and wait until the client closes its own: closing earlier would reset the
  * connection under a client that is still sending, and take the answer from it. */
-#include <stdarg.h>
 #include <stdio.h>
 #include <time.h>
 
 #include "chatd/net/http_impl.h"
+#include "log/base/bytes.h"
 
 enum {
     DATE_BYTES = 32,
@@ -74,18 +74,6 @@ static void put_date(char out[DATE_BYTES])
     CHECK(strftime(out, DATE_BYTES, "%a, %d %b %Y %H:%M:%S GMT", &parts) > 0);
 }
 
-static void put(struct buf *out, const char *format, ...) PRINTF_LIKE(2, 3);
-static void put(struct buf *out, const char *format, ...)
-{
-    char text[256];
-    va_list list;
-    va_start(list, format);
-    int len = vsnprintf(text, sizeof(text), format, list);
-    va_end(list);
-    CHECK(len >= 0 && (size_t)len < sizeof(text));
-    buf_put(out, text, (size_t)len);
-}
-
 void answer_head(struct http *http, int code, const char *type, const char *etag, size_t bytes,
                  uint32_t retry_ms)
 {
@@ -93,21 +81,23 @@ void answer_head(struct http *http, int code, const char *type, const char *etag
     struct buf *out = &http->head;
     char date[DATE_BYTES];
     put_date(date);
-    put(out, "HTTP/1.1 %d %s\r\nserver: parley\r\ndate: %s\r\n", code, status->reason, date);
-    if (!http->keeps) put(out, "connection: close%s\r\n", code == 426 ? ", upgrade" : "");
-    if (type != NULL) put(out, "content-type: %s\r\n", type);
+    buf_printf(out, "HTTP/1.1 %d %s\r\nserver: parley\r\ndate: %s\r\n", code, status->reason, date);
+    if (!http->keeps) buf_printf(out, "connection: close%s\r\n", code == 426 ? ", upgrade" : "");
+    if (type != NULL) buf_printf(out, "content-type: %s\r\n", type);
     if (bytes != HTTP_ENDLESS && code != 204 && code != 304)
-        put(out, "content-length: %zu\r\n", bytes);
-    if (bytes == HTTP_ENDLESS) put(out, "x-accel-buffering: no\r\n"); /* nginx passes it on. */
+        buf_printf(out, "content-length: %zu\r\n", bytes);
+    if (bytes == HTTP_ENDLESS)
+        buf_printf(out, "x-accel-buffering: no\r\n"); /* nginx passes it on. */
     /* JSON says it of an operation, which takes the method that all of them take. */
     bool operation = code == 405 && type != NULL && strcmp(type, TYPE_JSON) == 0;
-    put(out, "%s", operation ? "allow: POST\r\n" : status->more);
+    buf_printf(out, "%s", operation ? "allow: POST\r\n" : status->more);
     if (retry_ms == 0 && (code == 429 || code == 503)) retry_ms = RETRY_MS;
-    if (retry_ms > 0) put(out, "retry-after: %u\r\n", (retry_ms + 999) / 1000);
-    if (etag != NULL) put(out, "etag: %s\r\n", etag);
+    if (retry_ms > 0) buf_printf(out, "retry-after: %u\r\n", (retry_ms + 999) / 1000);
+    if (etag != NULL) buf_printf(out, "etag: %s\r\n", etag);
     buf_put(out, http->fields.data, http->fields.len);
-    put(out, "cache-control: %s\r\n", http->cache != NULL ? http->cache : "no-cache");
-    put(out,
+    buf_printf(out, "cache-control: %s\r\n", http->cache != NULL ? http->cache : "no-cache");
+    buf_printf(
+        out,
         "x-content-type-options: nosniff\r\n"
         /* Other front-ends and a bucket may be anywhere: browsers keep the page, with this, while
          * settings change. */
@@ -116,7 +106,7 @@ void answer_head(struct http *http, int code, const char *type, const char *etag
         "img-src 'self' http: https: data: blob:; media-src 'self' http: https: blob:; "
         "frame-ancestors");
     buf_put(out, http->frames.data, http->frames.len);
-    put(out, "%s\r\n\r\n", http->frames.len == 0 ? " 'none'" : "");
+    buf_printf(out, "%s\r\n\r\n", http->frames.len == 0 ? " 'none'" : "");
 }
 
 static struct iovec rest_of(struct slice part, size_t from)

@@ -11,6 +11,7 @@
 
 #include "chatd/net/http_impl.h"
 #include "chatd/net/sock.h"
+#include "log/base/bytes.h"
 
 /* It counts no more as unfinished, and what it sent is no longer needed. */
 static void begin_answer(struct conn *conn)
@@ -118,12 +119,12 @@ static void become_websocket(struct conn *conn, const struct http_head *head)
 
 static bool is_api(const struct http_head *head)
 {
-    return strncmp(head->path, "/v1/", 4) == 0;
+    return starts_with(head->path, "/v1/");
 }
 
 static bool is_hook(const struct http_head *head)
 {
-    return strncmp(head->path, "/hooks/", 7) == 0;
+    return starts_with(head->path, "/hooks/");
 }
 
 static bool is_files(const struct http_head *head)
@@ -208,14 +209,14 @@ static void answer_file(struct conn *conn, const struct http_head *head, const s
     bool framed = strcmp(file->path, "/frame.html") == 0;
     if (file->lasting) conn->http->cache = "public, max-age=31536000, immutable";
     if (framed) conn->http->frames = buf_bytes(&conn->t->frames);
-    if (file->forms_count > 1) buf_put(fields, VARY, strlen(VARY));
+    if (file->forms_count > 1) buf_str(fields, VARY);
     if (!framed && is_known(head, form->etag)) {
         answer_body(conn, 304, NULL, form->etag, slice_str(""));
         return;
     }
     if (form->coding != NULL) {
-        buf_put(fields, CODING, strlen(CODING));
-        buf_put(fields, form->coding, strlen(form->coding));
+        buf_str(fields, CODING);
+        buf_str(fields, form->coding);
         buf_put(fields, "\r\n", 2);
     }
     answer_body(conn, 200, file->type, framed ? NULL : form->etag, form->body);
@@ -236,17 +237,17 @@ static void allow_page(struct http *http, const struct http_head *head)
         "access-control-expose-headers: location, tus-resumable, upload-expires, upload-length, "
         "upload-offset\r\n";
     if (origin.data == NULL) return;
-    buf_put(&http->fields, PAGE, strlen(PAGE));
+    buf_str(&http->fields, PAGE);
     buf_put(&http->fields, origin.data, origin.len);
-    buf_put(&http->fields, VARY, strlen(VARY));
-    if (is_files(head)) buf_put(&http->fields, READ, strlen(READ));
-    if (head->method == HTTP_OPTIONS) buf_put(&http->fields, ASKED, strlen(ASKED));
+    buf_str(&http->fields, VARY);
+    if (is_files(head)) buf_str(&http->fields, READ);
+    if (head->method == HTTP_OPTIONS) buf_str(&http->fields, ASKED);
 }
 
 /* Some editors begin a file with a byte order mark. */
 static struct slice unmarked(struct slice text)
 {
-    bool marked = text.len >= 3 && memcmp(text.data, "\xef\xbb\xbf", 3) == 0;
+    bool marked = slice_starts(text, "\xef\xbb\xbf");
     return marked ? (struct slice){(const char *)text.data + 3, text.len - 3} : text;
 }
 
@@ -292,7 +293,7 @@ static void serve(struct conn *conn, const struct http_head *head, struct slice 
     }
     if (head->method == HTTP_OPTIONS && !is_files(head)) {
         static const char ALLOW[] = "allow: GET, HEAD, OPTIONS\r\n";
-        buf_put(&conn->http->fields, ALLOW, strlen(ALLOW));
+        buf_str(&conn->http->fields, ALLOW);
         answer_body(conn, 204, NULL, NULL, slice_str(""));
     } else if (file != NULL)
         answer_file(conn, head, file);
@@ -343,9 +344,9 @@ static void send_to_tls(struct conn *conn, const struct http_head *head)
 {
     static const char BEGIN[] = "location: https://", END[] = "/\r\n";
     struct slice host = head->host.data == NULL ? slice_str("") : head->host;
-    buf_put(&conn->http->fields, BEGIN, strlen(BEGIN));
+    buf_str(&conn->http->fields, BEGIN);
     buf_put(&conn->http->fields, host.data, host.len);
-    buf_put(&conn->http->fields, END, strlen(END));
+    buf_str(&conn->http->fields, END);
     http_refuse(conn, host.len > 0 ? 308 : 400, "https is spoken here");
 }
 
@@ -575,7 +576,7 @@ void request_field(struct request *request, const char *name, struct slice value
     struct buf *fields = request->conn == NULL ? NULL : &request->conn->http->fields;
     CHECK(memchr(value.data, '\n', value.len) == NULL);
     if (fields == NULL) return;
-    buf_put(fields, name, strlen(name));
+    buf_str(fields, name);
     buf_put(fields, ": ", 2);
     buf_put(fields, value.data, value.len);
     buf_put(fields, "\r\n", 2);

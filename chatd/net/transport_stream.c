@@ -10,6 +10,7 @@
 #include "chatd/net/http_impl.h"
 #include "chatd/proto/frame.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 struct message *stream_close(enum close_code code, const char *reason)
 {
@@ -20,7 +21,7 @@ struct message *stream_close(enum close_code code, const char *reason)
     out_key_string(&out, "reason", slice_str(reason));
     out_object_end(&out);
     struct buf event = {0};
-    buf_put(&event, EVENT, strlen(EVENT));
+    buf_str(&event, EVENT);
     buf_put(&event, out.data, out.len);
     buf_put(&event, "\n\n", 2);
     struct message *m = message_raw(buf_bytes(&event));

@@ -4,6 +4,8 @@
 #include <curl/curl.h>
 #include <stdlib.h>
 
+#include "log/base/bytes.h"
+
 bool url_host(const char *url, const char *scheme, char host[URL_HOST_BYTES])
 {
     CURLU *parts = curl_url();
@@ -11,7 +13,7 @@ bool url_host(const char *url, const char *scheme, char host[URL_HOST_BYTES])
     size_t len = strlen(scheme);
     CHECK(parts != NULL);
     bool known =
-        strncmp(url, scheme, len) == 0 && strncmp(url + len + (url[len] == 's'), "://", 3) == 0;
+        strncmp(url, scheme, len) == 0 && starts_with(url + len + (url[len] == 's'), "://");
     if (known && curl_url_set(parts, CURLUPART_URL, url, CURLU_DISALLOW_USER) == CURLUE_OK)
         (void)curl_url_get(parts, CURLUPART_HOST, &found, 0);
     bool good = found != NULL && strlen(found) < URL_HOST_BYTES;

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "log/base/bytes.h"
 #include "log/base/sha.h"
 
 enum { ETAG_BYTES = 8 }; /* Of the hash: versions of one file are few. */
@@ -73,8 +74,7 @@ static char *etag_of(struct slice body)
     sha_init(&sha);
     sha_256(&sha, body, hash);
     sha_close(&sha);
-    for (int i = 0; i < ETAG_BYTES; i++)
-        snprintf(etag + 1 + 2 * i, 3, "%02x", hash[i]);
+    hex_encode(hash, ETAG_BYTES, etag + 1);
     etag[0] = etag[2 * ETAG_BYTES + 1] = '"';
     return mem_string((struct slice){etag, 2 * ETAG_BYTES + 2});
 }

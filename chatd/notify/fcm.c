@@ -4,6 +4,7 @@
 #include <jansson.h>
 #include <stdio.h>
 
+#include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
 
 static void put_number(struct buf *out, const char *key, uint64_t value)
@@ -61,11 +62,6 @@ void fcm_write(const struct front_fcm *config, struct slice access, const struct
     out_object_end(&out->body);
 }
 
-static bool text_is(const json_t *value, const char *text)
-{
-    return json_is_string(value) && strcmp(json_string_value(value), text) == 0;
-}
-
 /* The status alone does not tell: a project that is not there is a 404, too. An invalid argument is
  * the device's token unless another field is named. */
 static bool token_dead(struct slice answer)
@@ -76,10 +72,10 @@ static bool token_dead(struct slice answer)
     json_array_foreach(json_object_get(json_object_get(tree, "error"), "details"), i, detail)
     {
         const json_t *code = json_object_get(detail, "errorCode");
-        dead = dead || text_is(code, "UNREGISTERED") || text_is(code, "INVALID_ARGUMENT");
+        dead = dead || json_is_text(code, "UNREGISTERED") || json_is_text(code, "INVALID_ARGUMENT");
         json_array_foreach(json_object_get(detail, "fieldViolations"), k, field)
         {
-            other = other || !text_is(json_object_get(field, "field"), "message.token");
+            other = other || !json_is_text(json_object_get(field, "field"), "message.token");
         }
     }
     json_decref(tree);

@@ -9,6 +9,7 @@
 #include "chatd/db/user_codec.h"
 #include "chatd/live/claim.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 enum {
     RETRY_MS = 1000,
@@ -192,14 +193,6 @@ static void settle(struct env_task *task)
 
 /* ---- what the tail brings ---- */
 
-static bool key_begins(struct slice key, const char *with, struct slice *name)
-{
-    size_t len = strlen(with);
-    if (key.len < len || memcmp(key.data, with, len) != 0) return false;
-    *name = (struct slice){(const char *)key.data + len, key.len - len};
-    return true;
-}
-
 static void hearer_item(void *arg, const struct item_view *item)
 {
     struct hearer *hearer = arg;
@@ -208,7 +201,7 @@ static void hearer_item(void *arg, const struct item_view *item)
     unread_item(hearer->unread, item);
     if (key_strip(item->key, USER_CHAT_PREFS, &name)) {
         mine_item(&hearer->mines, name, item);
-    } else if (key_begins(item->key, USER_PUSH_DEVICE, &name)) {
+    } else if (slice_after(item->key, USER_PUSH_DEVICE, &name)) {
         fact_set(&hearer->places, name, item->value, item->version, !item->dropped);
     } else if (slice_equal(item->key, slice_str(USER_PUSH))) {
         if (wish_decode(item->value, &hearer->wish) != 0) hearer->wish = (struct wish){0};

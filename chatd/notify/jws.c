@@ -4,19 +4,10 @@
 #include <openssl/ec.h>
 #include <openssl/evp.h>
 
+#include "chatd/proto/base64.h"
 #include "chatd/proto/out.h"
 
 enum { HALF_LEN = 32 }; /* Of an ES256 signature. */
-
-void jws_base64(struct slice bytes, struct buf *out)
-{
-    size_t from = out->len;
-    uint8_t *at = buf_grow(out, (bytes.len + 2) / 3 * 4 + 1);
-    EVP_EncodeBlock(at, bytes.data, (int)bytes.len);
-    out->len = from + strcspn((const char *)at, "=");
-    for (; at < out->data + out->len; at++)
-        *at = *at == '+' ? '-' : *at == '/' ? '_' : *at;
-}
 
 /* OpenSSL writes the two numbers in DER; ES256 wants one after the other. */
 static void signature_plain(struct buf *signature)
@@ -41,9 +32,9 @@ void jws_sign(EVP_PKEY *key, const char *key_id, struct slice claims, struct buf
     out_key_string(&head, "alg", slice_str(rsa ? "RS256" : "ES256"));
     if (key_id != NULL) out_key_string(&head, "kid", slice_str(key_id));
     out_object_end(&head);
-    jws_base64(buf_bytes(&head), out);
+    base64_encode(BASE64_URL, buf_bytes(&head), out);
     buf_u8(out, '.');
-    jws_base64(claims, out);
+    base64_encode(BASE64_URL, claims, out);
 
     EVP_MD_CTX *context = EVP_MD_CTX_new();
     uint8_t *room = buf_grow(&signature, (size_t)EVP_PKEY_get_size(key));
@@ -52,7 +43,7 @@ void jws_sign(EVP_PKEY *key, const char *key_id, struct slice claims, struct buf
     EVP_MD_CTX_free(context);
     if (!rsa) signature_plain(&signature);
     buf_u8(out, '.');
-    jws_base64(buf_bytes(&signature), out);
+    base64_encode(BASE64_URL, buf_bytes(&signature), out);
     buf_free(&signature);
     buf_free(&head);
 }

@@ -11,7 +11,4 @@
 /* Append a token of claims, JSON text. key: a private one, of P-256 or RSA. key_id: NULL for none.
  */
 void jws_sign(EVP_PKEY *key, const char *key_id, struct slice claims, struct buf *out);
-/* Append bytes in base64url, without padding. */
-void jws_base64(struct slice bytes, struct buf *out);
-
 #endif /* CHATD_NOTIFY_JWS_H_ */

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "log/base/bytes.h"
+
 void notice_url(struct notice_request *request, const struct slice parts[])
 {
     for (; parts->len > 0; parts++)
@@ -17,7 +19,7 @@ void notice_header(struct notice_request *request, const char *start, struct sli
     while (request->headers[count] != NULL)
         count++;
     CHECK(count < NOTICE_HEADERS_MAX);
-    buf_put(&line, start, strlen(start));
+    buf_str(&line, start);
     buf_put(&line, value.data, value.len);
     request->headers[count] = mem_string(buf_bytes(&line));
     buf_free(&line);

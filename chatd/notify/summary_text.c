@@ -2,10 +2,11 @@
 #include "chatd/notify/summary_text.h"
 
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 static void put(struct buf *out, const char *before, struct slice text)
 {
-    buf_put(out, before, strlen(before));
+    buf_str(out, before);
     buf_put(out, text.data, text.len);
 }
 

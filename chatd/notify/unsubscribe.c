@@ -7,6 +7,7 @@
 #include "chatd/notify/wish.h"
 #include "chatd/proto/secret.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 #define PAGE(words)                                                          \
     "<!doctype html><html lang=en><meta charset=utf-8><title>Parley</title>" \
@@ -32,8 +33,8 @@ struct leaving {
 void unsubscribe_link(const char *page, struct slice user, struct slice secret, struct buf *out)
 {
     static const char QUERY[] = UNSUBSCRIBE_PATH "?code=";
-    buf_put(out, page, strlen(page));
-    buf_put(out, QUERY, strlen(QUERY));
+    buf_str(out, page);
+    buf_str(out, QUERY);
     buf_put(out, user.data, user.len);
     buf_u8(out, '.');
     buf_put(out, secret.data, secret.len);

@@ -1,4 +1,4 @@
-/* chatd/notify/webpush.c -- see webpush.h. Calls jws, OpenSSL, and libsodium for base64url. */
+/* chatd/notify/webpush.c -- see webpush.h. Calls jws and OpenSSL. */
 #include "chatd/notify/webpush.h"
 
 #include <openssl/core_names.h>
@@ -6,11 +6,12 @@
 #include <openssl/evp.h>
 #include <openssl/kdf.h>
 #include <openssl/rand.h>
-#include <sodium.h>
 #include <stdlib.h>
 
 #include "chatd/notify/jws.h"
+#include "chatd/proto/base64.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 enum {
     SALT_LEN = 16,
@@ -28,12 +29,13 @@ struct vapid {
 /* text may have padding. False: it is not exactly that many bytes. */
 static bool read_base64(struct slice text, uint8_t *out, size_t bytes)
 {
-    size_t got = 0;
+    struct buf decoded = {0};
     while (text.len > 0 && ((const char *)text.data)[text.len - 1] == '=')
         text.len--;
-    return sodium_base642bin(out, bytes, text.data, text.len, NULL, &got, NULL,
-                             sodium_base64_VARIANT_URLSAFE_NO_PADDING) == 0 &&
-           got == bytes;
+    bool valid = base64_decode(BASE64_URL, text, &decoded) && decoded.len == bytes;
+    if (valid) memcpy(out, decoded.data, bytes);
+    buf_free(&decoded);
+    return valid;
 }
 
 static void put_point(EVP_PKEY *key, uint8_t out[WEBPUSH_POINT_BYTES])
@@ -81,7 +83,7 @@ bool vapid_public_of(struct slice bytes, struct buf *out)
     if (bytes.len < sizeof(BIT_STRING) + WEBPUSH_POINT_BYTES) return false;
     const uint8_t *point = (const uint8_t *)bytes.data + bytes.len - WEBPUSH_POINT_BYTES;
     if (memcmp(point - sizeof(BIT_STRING), BIT_STRING, sizeof(BIT_STRING)) != 0) return false;
-    jws_base64((struct slice){point, WEBPUSH_POINT_BYTES}, out);
+    base64_encode(BASE64_URL, (struct slice){point, WEBPUSH_POINT_BYTES}, out);
     return true;
 }
 
@@ -89,7 +91,7 @@ void vapid_public(const struct vapid *vapid, struct buf *out)
 {
     uint8_t point[WEBPUSH_POINT_BYTES];
     put_point(vapid->key, point);
-    jws_base64((struct slice){point, sizeof(point)}, out);
+    base64_encode(BASE64_URL, (struct slice){point, sizeof(point)}, out);
 }
 
 void vapid_authorize(const struct vapid *vapid, struct slice origin, struct slice site,
@@ -102,10 +104,10 @@ void vapid_authorize(const struct vapid *vapid, struct slice origin, struct slic
     out_key_uint(&claims, "exp", (uint64_t)(now_ms + WEBPUSH_TOKEN_MS) / 1000);
     if (site.len > 0) out_key_string(&claims, "sub", site);
     out_object_end(&claims);
-    buf_put(out, HEAD, strlen(HEAD));
+    buf_str(out, HEAD);
     jws_sign(vapid->key, NULL, buf_bytes(&claims), out);
     buf_free(&claims);
-    buf_put(out, KEY, strlen(KEY));
+    buf_str(out, KEY);
     vapid_public(vapid, out);
 }
 

@@ -6,6 +6,7 @@
 #include <unicode/ustring.h>
 
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 const char *const WISH_RULE_NAMES[WISH_RULES] = {"all", "mentions", "nothing"};
 
@@ -84,9 +85,7 @@ int wish_decode(struct slice value, struct wish *out)
 
 int64_t wish_time(struct slice value)
 {
-    char digits[NUMBER_BYTES_MAX + 1] = "";
-    if (value.len > 0 && value.len < sizeof(digits)) memcpy(digits, value.data, value.len);
-    return strtoll(digits, NULL, 10);
+    return slice_integer(value);
 }
 
 /* In UTC when there is no such zone. */

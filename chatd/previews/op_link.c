@@ -5,15 +5,16 @@
  * Each request is one of chatd/net/outgoing.h, and judged by it. Whatever fails gives an answer
  * without that part, and no reason: nobody learns by it what answers where. The picture is passed
  * on as it came. Tests: preview_test. */
-#include <openssl/evp.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "chatd/net/url.h"
 #include "chatd/previews/page.h"
+#include "chatd/proto/base64.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 enum {
     LINKS_MAX = 32, /* Of a worker at a time. */
@@ -58,12 +59,11 @@ static void image_write(struct slice bytes, struct buf *ok)
 {
     const char *type = bytes.len < IMAGE_BYTES ? image_type(bytes) : NULL;
     if (type == NULL) return;
-    size_t room = 32 + bytes.len / 3 * 4 + 8;
-    char *text = mem_alloc(room);
-    int len = snprintf(text, room, "data:image/%s;base64,", type);
-    EVP_EncodeBlock((uint8_t *)text + len, bytes.data, (int)bytes.len);
-    out_key_string(ok, "image", slice_str(text));
-    free(text);
+    struct buf url = {0};
+    buf_printf(&url, "data:image/%s;base64,", type);
+    base64_encode(BASE64, bytes, &url);
+    out_key_string(ok, "image", buf_bytes(&url));
+    buf_free(&url);
 }
 
 static void linking_end(struct linking *linking, struct slice image)
@@ -130,7 +130,7 @@ static void answered(struct outgoing_request *request)
     bool html = request->type[0] == '\0' || strcasestr(request->type, "html") != NULL;
     if (request->status / 100 == 3 && linking->moved.len > 0) {
         go(linking, slice_str((const char *)linking->moved.data));
-    } else if (request->status < 0 && strncmp(request->url, "http:", 5) == 0) {
+    } else if (request->status < 0 && starts_with(request->url, "http:")) {
         go_encrypted(linking);
     } else if (request->status != 200 || (!linking->read && !html)) {
         linking_end(linking, slice_str(""));

@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 enum {
     TAG_BYTES = 4096,
@@ -32,7 +33,7 @@ static const struct {
 
 static bool begins(const char *at, const char *end, const char *text)
 {
-    return (size_t)(end - at) >= strlen(text) && strncasecmp(at, text, strlen(text)) == 0;
+    return slice_starts_nocase((struct slice){at, (size_t)(end - at)}, text);
 }
 
 /* Behind the next text, which begins with no letter; or end. */

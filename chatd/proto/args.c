@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "chatd/proto/ids.h"
+#include "log/base/bytes.h"
 
 /* What is absent or refused reads as: not NULL, so that it may be copied like any other. */
 static const struct slice EMPTY = {"", 0};
@@ -200,13 +201,6 @@ uint32_t arg_words(struct args *a, const char *field, const char *const words[],
     return 0;
 }
 
-static bool listed(const struct slice out[], size_t count, struct slice user)
-{
-    for (size_t i = 0; i < count; i++)
-        if (slice_equal(out[i], user)) return true;
-    return false;
-}
-
 size_t arg_users(struct args *a, const char *field, enum presence presence, struct slice out[],
                  size_t max)
 {
@@ -227,7 +221,7 @@ size_t arg_users(struct args *a, const char *field, enum presence presence, stru
             return 0;
         }
         /* At most 500 short names: 125,000 comparisons of mostly a length. */
-        if (!listed(out, count, value_string(item))) out[count++] = value_string(item);
+        if (!slice_in(value_string(item), out, count)) out[count++] = value_string(item);
     }
     return count;
 }

@@ -9,6 +9,7 @@
 
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
+#include "log/base/bytes.h"
 
 enum { LINE_BYTES = 64 }; /* More than frame_line puts around name and fields. */
 
@@ -210,10 +211,7 @@ void reply_err(struct buf *out, struct op_id id, const struct fault *fault, stru
 static uint64_t number_of(struct slice object, const char *key)
 {
     struct slice value;
-    char digits[24] = "";
-    if (!scan_member(object, key, &value) || value.len >= sizeof(digits)) return 0;
-    memcpy(digits, value.data, value.len);
-    return strtoull(digits, NULL, 10);
+    return scan_member(object, key, &value) ? (uint64_t)slice_integer(value) : 0;
 }
 
 struct reply reply_read(struct slice text)

@@ -1,12 +1,8 @@
 /* chatd/proto/ids.c -- see ids.h. */
 #include "chatd/proto/ids.h"
 
+#include "log/base/bytes.h"
 #include "log/base/sha.h"
-
-static bool is_letter_or_digit(char c)
-{
-    return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
-}
 
 static bool is_sign(char c)
 {
@@ -18,9 +14,9 @@ bool id_valid(struct slice id)
 {
     const char *text = id.data;
     if (id.len < 1 || id.len > ID_BYTES_MAX) return false;
-    if (!is_letter_or_digit(text[0])) return false;
+    if (!is_alnum(text[0])) return false;
     for (size_t i = 1; i < id.len; i++)
-        if (!is_letter_or_digit(text[i]) && !is_sign(text[i])) return false;
+        if (!is_alnum(text[i]) && !is_sign(text[i])) return false;
     return true;
 }
 
@@ -74,7 +70,6 @@ struct slice chat_direct(struct slice user_a, struct slice user_b, char out[CHAT
 
 struct slice chat_group(struct slice user, struct slice key, char out[GROUP_BYTES])
 {
-    static const char hex[] = "0123456789abcdef";
     uint8_t digest[SHA_BYTES];
     struct sha sha; /* Made anew each time: groups are made seldom. */
     sha_init(&sha);
@@ -86,9 +81,6 @@ struct slice chat_group(struct slice user, struct slice key, char out[GROUP_BYTE
     sha_close(&sha);
 
     memcpy(out, "c/", 2);
-    for (size_t i = 0; i < 16; i++) {
-        out[2 + 2 * i] = hex[digest[i] >> 4];
-        out[3 + 2 * i] = hex[digest[i] & 15];
-    }
+    hex_encode(digest, 16, out + 2);
     return (struct slice){out, GROUP_BYTES};
 }

@@ -11,6 +11,7 @@
 
 #include "chatd/proto/limits.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 enum {
     VALUES_FIRST = 20, /* Enough for the usual request. */
@@ -120,11 +121,6 @@ static bool read_string(struct pass *pass, struct slice *out)
 }
 
 /* ---- numbers and words ---- */
-
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
 
 /* At least one. */
 static bool skip_digits(struct pass *pass)

@@ -5,6 +5,7 @@
 #include "chatd/proto/scan.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 static bool known(void *arg, const char *name)
 {
@@ -21,11 +22,7 @@ static void refuse(struct session *session, struct slice line, struct op_id id,
     struct buf more = {0};
     uint64_t number = 0;
     if (scan_member(line, "send", &send)) {
-        if (scan_member(send, "n", &n)) {
-            char digits[20] = "";
-            memcpy(digits, n.data, n.len < sizeof(digits) ? n.len : 0);
-            number = strtoull(digits, NULL, 10);
-        }
+        if (scan_member(send, "n", &n)) number = (uint64_t)slice_integer(n);
         out_key_bool(&more, "used", false);
         out_key_uint(&more, "n", number > 0 && number < (uint64_t)INT_MAX_53 ? number - 1 : 0);
     }

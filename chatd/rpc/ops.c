@@ -2,10 +2,10 @@
 #include "chatd/rpc/ops.h"
 
 #include <pthread.h>
-#include <stdarg.h>
 #include <stdio.h>
 
 #include "chatd/rpc/rows.h"
+#include "log/base/bytes.h"
 
 enum { ROWS_MAX = 128 };
 
@@ -45,37 +45,25 @@ const struct op_row *op_row_find(const char *name)
     return NULL;
 }
 
-static void put(struct buf *out, const char *format, ...) PRINTF_LIKE(2, 3);
-static void put(struct buf *out, const char *format, ...)
-{
-    char text[1024];
-    va_list list;
-    va_start(list, format);
-    int len = vsnprintf(text, sizeof(text), format, list);
-    va_end(list);
-    CHECK(len >= 0 && (size_t)len < sizeof(text));
-    buf_put(out, text, (size_t)len);
-}
-
 /* "string, at most 256 bytes" */
 static void put_type(struct buf *out, const struct field *field)
 {
     bool bytes = strcmp(field->type, "string") == 0 || strcmp(field->type, "object") == 0;
-    put(out, "%s", field->type);
+    buf_printf(out, "%s", field->type);
     if (field->max > 0)
-        put(out, ", at most %llu%s", (unsigned long long)field->max, bytes ? " bytes" : "");
+        buf_printf(out, ", at most %llu%s", (unsigned long long)field->max, bytes ? " bytes" : "");
 }
 
 static void put_fields(struct buf *out, const char *title, const struct field *field)
 {
     if (field->name == NULL) return;
-    put(out, "| %s | type | |\n|---|---|---|\n", title);
+    buf_printf(out, "| %s | type | |\n|---|---|---|\n", title);
     for (; field->name != NULL; field++) {
-        put(out, "| `%s%s` | ", field->name, field->presence == ARG_OPTIONAL ? "?" : "");
+        buf_printf(out, "| `%s%s` | ", field->name, field->presence == ARG_OPTIONAL ? "?" : "");
         put_type(out, field);
-        put(out, " | %s |\n", field->means);
+        buf_printf(out, " | %s |\n", field->means);
     }
-    put(out, "\n");
+    buf_printf(out, "\n");
 }
 
 void ops_reference(struct buf *out)
@@ -83,16 +71,16 @@ void ops_reference(struct buf *out)
     size_t count;
     const struct op_row *rows = op_rows(&count);
     for (const struct op_row *row = rows; row < rows + count; row++) {
-        put(out, "### `%s`\n\n%s\n\n", row->name, row->does);
-        put(out, "    C {\"i\":1,\"%s\":%s}\n", row->name, row->example);
-        put(out, "    S {\"i\":1,\"ok\":%s}\n\n", row->answer);
+        buf_printf(out, "### `%s`\n\n%s\n\n", row->name, row->does);
+        buf_printf(out, "    C {\"i\":1,\"%s\":%s}\n", row->name, row->example);
+        buf_printf(out, "    S {\"i\":1,\"ok\":%s}\n\n", row->answer);
         put_fields(out, "request", row->fields);
         put_fields(out, "answer", row->answers);
     }
-    put(out, "## Objects\n\n");
+    buf_printf(out, "## Objects\n\n");
     const struct op_object *objects = op_objects(&count);
     for (const struct op_object *object = objects; object < objects + count; object++) {
-        put(out, "### %s\n\n%s\n\n", object->name, object->does);
+        buf_printf(out, "### %s\n\n%s\n\n", object->name, object->does);
         put_fields(out, "field", object->fields);
     }
 }

@@ -15,6 +15,7 @@
 #include "chatd/proto/secret.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 enum {
     FIND_PAGE_MAX = 100,
@@ -86,8 +87,7 @@ static void cursor_write(struct finding *finding)
     secret_seal(cursor_key(finding, key), slice_str(DIRECTORY_PEOPLE),
                 (struct slice){padded, sizeof(padded)}, &sealed);
     CHECK(2 * sealed.len + 2 <= sizeof(text));
-    for (size_t i = 0; i < sealed.len; i++)
-        snprintf(text + 1 + 2 * i, 3, "%02x", sealed.data[i]);
+    hex_encode(sealed.data, sealed.len, text + 1);
     out_key_string(&finding->ok, "next", slice_str(text));
     buf_free(&sealed);
 }
@@ -98,7 +98,6 @@ static bool cursor_read(struct finding *finding, struct slice from)
     const char *text = from.data;
     uint8_t sealed[CURSOR_BYTES_MAX / 2], key[8];
     struct buf padded = {0};
-    size_t len = 0;
     if (from.len == 0) return true;
     if (text[0] != CURSOR_SEALED) {
         if (finding->confined || from.len > sizeof(finding->after)) return false;
@@ -106,11 +105,9 @@ static bool cursor_read(struct finding *finding, struct slice from)
         finding->after_len = from.len;
         return true;
     }
-    for (; 2 * len + 2 < from.len; len++) { /* What is not hexadecimal fails to decrypt. */
-        const char digits[] = {text[2 * len + 1], text[2 * len + 2], '\0'};
-        sealed[len] = (uint8_t)strtoul(digits, NULL, 16);
-    }
-    if (!secret_open(cursor_key(finding, key), slice_str(DIRECTORY_PEOPLE),
+    size_t len = (from.len - 1) / 2;
+    if (!hex_decode(slice_range(from, 1, 1 + 2 * len), sealed, len) ||
+        !secret_open(cursor_key(finding, key), slice_str(DIRECTORY_PEOPLE),
                      (struct slice){sealed, len}, &padded))
         return false;
     finding->after_len = padded.len < sizeof(finding->after) ? padded.len : sizeof(finding->after);

@@ -20,6 +20,7 @@
 #include "chatd/proto/scan.h"
 #include "chatd/search/sift.h"
 #include "chatd/search/sql.h"
+#include "log/base/bytes.h"
 
 #define SHELF_FORM "2" /* The version of tables and terms. An index of another one is rebuilt. */
 #define SHELF_FILE "search.db"
@@ -333,7 +334,7 @@ static unsigned names_put(struct slice media, struct buf *out)
         const char *name = json_string_value(json_object_get(file, "name"));
         if (name == NULL) continue;
         if (out->len > 0) buf_u8(out, '\n');
-        buf_put(out, name, strlen(name));
+        buf_str(out, name);
     }
     unsigned has = json_array_size(files) > 0 ? SIFT_FILE : 0;
     json_decref(files);

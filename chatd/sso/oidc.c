@@ -4,7 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/proto/json.h"
 #include "chatd/sso/oidc_talk.h"
+#include "log/base/bytes.h"
 
 struct slice oidc_issuer(const char *issuer)
 {
@@ -37,23 +39,12 @@ void oidc_state(const struct oidc_trip *trip, char out[SECRET_MARK_BYTES + 1])
     derive(trip, "state", out);
 }
 
-static bool lists(const json_t *known, const char *key, const char *text)
-{
-    json_t *item;
-    size_t i;
-    json_array_foreach(json_object_get(known, key), i, item)
-    {
-        if (json_is_string(item) && strcmp(json_string_value(item), text) == 0) return true;
-    }
-    return false;
-}
-
 static void put_query(const struct oidc_talk *talk, const struct oidc_trip *trip, struct buf *query)
 {
     char state[SECRET_MARK_BYTES + 1], nonce[SECRET_MARK_BYTES + 1];
     char challenge[SECRET_BYTES + 1];
     bool groups = (talk->settings->admins != NULL || talk->settings->guests != NULL) &&
-                  lists(talk->known, "scopes_supported", "groups");
+                  json_contains(json_object_get(talk->known, "scopes_supported"), "groups");
     oidc_state(trip, state);
     derive(trip, "nonce", nonce);
     secret_challenge(slice_str(trip->secret), challenge);
@@ -75,9 +66,9 @@ enum oidc_end oidc_address(struct oidc *oidc, int64_t now_ms, const struct oidc_
     struct buf query = {0};
     enum oidc_end end = talk_begin(&talk, oidc, now_ms, why);
     if (end == OIDC_IN) {
-        const char *address = talk_text(talk.known, "authorization_endpoint");
+        const char *address = json_member_text(talk.known, "authorization_endpoint");
         put_query(&talk, trip, &query);
-        buf_put(out, address, strlen(address));
+        buf_str(out, address);
         buf_put(out, strchr(address, '?') == NULL ? "?" : "&", 1);
         buf_put(out, query.data, query.len);
     }
@@ -90,14 +81,14 @@ enum oidc_end oidc_address(struct oidc *oidc, int64_t now_ms, const struct oidc_
 
 static enum oidc_end refused(struct oidc_talk *talk, const json_t *answer)
 {
-    const char *error = talk_text(answer, "error");
+    const char *error = json_member_text(answer, "error");
     enum oidc_end end = OIDC_ODD;
     if (strcmp(error, "invalid_grant") == 0) end = OIDC_LATE;
     if (strcmp(error, "invalid_client") == 0 || strcmp(error, "unauthorized_client") == 0)
         end = OIDC_CLIENT;
     return talk_fail(talk, end, "the provider refuses%s: %.64s: %.160s",
                      end == OIDC_CLIENT ? " oidc-client with oidc-secret" : "", error,
-                     talk_text(answer, "error_description"));
+                     json_member_text(answer, "error_description"));
 }
 
 /* Both are escaped before they are joined (RFC 6749, section 2.3.1). The caller frees it. */
@@ -116,7 +107,7 @@ static enum oidc_end tokens_ask(struct oidc_talk *talk, const struct oidc_trip *
 {
     static const char METHODS[] = "token_endpoint_auth_methods_supported";
     bool basic = json_object_get(talk->known, METHODS) == NULL ||
-                 lists(talk->known, METHODS, "client_secret_basic");
+                 json_contains(json_object_get(talk->known, METHODS), "client_secret_basic");
     char *user = escape(talk->settings->client), *password = escape(talk->settings->secret);
     struct buf form = {0};
     int status;
@@ -129,7 +120,7 @@ static enum oidc_end tokens_ask(struct oidc_talk *talk, const struct oidc_trip *
         fetch_field(&form, "client_secret", slice_str(talk->settings->secret));
     }
     buf_u8(&form, 0);
-    const struct fetch_request request = {.url = talk_text(talk->known, "token_endpoint"),
+    const struct fetch_request request = {.url = json_member_text(talk->known, "token_endpoint"),
                                           .form = (const char *)form.data,
                                           .user = basic ? user : NULL,
                                           .password = password};
@@ -148,7 +139,7 @@ static enum oidc_end tokens_ask(struct oidc_talk *talk, const struct oidc_trip *
 static enum oidc_end judge(struct oidc_talk *talk, const json_t *claims, const char *nonce,
                            struct oidc_person *out)
 {
-    const struct oidc_expected expected = {.issuer = talk_text(talk->known, "issuer"),
+    const struct oidc_expected expected = {.issuer = json_member_text(talk->known, "issuer"),
                                            .client = talk->settings->client,
                                            .nonce = nonce,
                                            .now_ms = talk->now_ms};
@@ -159,12 +150,12 @@ static enum oidc_end judge(struct oidc_talk *talk, const json_t *claims, const c
 static enum oidc_end profile_ask(struct oidc_talk *talk, const json_t *tokens,
                                  struct oidc_person *person)
 {
-    const struct fetch_request request = {.url = talk_text(talk->known, "userinfo_endpoint"),
-                                          .bearer = talk_text(tokens, "access_token")};
+    const struct fetch_request request = {.url = json_member_text(talk->known, "userinfo_endpoint"),
+                                          .bearer = json_member_text(tokens, "access_token")};
     json_t *claims;
     if (request.url[0] == '\0') return OIDC_IN;
     enum oidc_end end = talk_ask(talk, &request, NULL, &claims);
-    if (end == OIDC_IN && strcmp(talk_text(claims, "sub"), person->subject) != 0)
+    if (end == OIDC_IN && strcmp(json_member_text(claims, "sub"), person->subject) != 0)
         end = talk_fail(talk, OIDC_ODD, "%.128s: it tells of somebody else", request.url);
     if (end == OIDC_IN)
         oidc_claims_profile(claims, talk->settings->admins, talk->settings->guests, person);
@@ -179,7 +170,7 @@ static enum oidc_end person_read(struct oidc_talk *talk, const struct oidc_trip 
     char nonce[SECRET_MARK_BYTES + 1];
     json_t *claims;
     derive(trip, "nonce", nonce);
-    enum oidc_end end = talk_verify(talk, slice_str(talk_text(tokens, "id_token")), &claims);
+    enum oidc_end end = talk_verify(talk, slice_str(json_member_text(tokens, "id_token")), &claims);
     if (end == OIDC_IN) end = judge(talk, claims, nonce, out);
     if (end == OIDC_IN) oidc_claims_profile(claims, admins, guests, out);
     bool thin = json_object_get(claims, "name") == NULL || (admins != NULL && !out->admin) ||

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "chatd/accounts/text.h"
+#include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
 
 enum {
@@ -13,19 +14,10 @@ enum {
 
 static const char LOGOUT[] = "http://schemas.openid.net/event/backchannel-logout";
 
-static bool is_text(const json_t *value, const char *text)
-{
-    return json_is_string(value) && strcmp(json_string_value(value), text) == 0;
-}
-
 /* value is text, or an array that has it. */
 static bool names(const json_t *value, const char *text)
 {
-    json_t *item;
-    size_t i;
-    if (is_text(value, text)) return true;
-    json_array_foreach(value, i, item) if (is_text(item, text)) return true;
-    return false;
+    return json_is_text(value, text) || json_contains(value, text);
 }
 
 static int64_t time_of(const json_t *value)
@@ -54,10 +46,12 @@ static const char *judge_parties(const json_t *claims, const struct oidc_expecte
     const json_t *party = json_object_get(claims, "azp");
     const json_t *events = json_object_get(claims, "events");
     const json_t *nonce = json_object_get(claims, "nonce");
-    if (!is_text(json_object_get(claims, "iss"), expected->issuer)) return "another issuer made it";
+    if (!json_is_text(json_object_get(claims, "iss"), expected->issuer))
+        return "another issuer made it";
     if (!names(json_object_get(claims, "aud"), expected->client)) return "it is for another client";
-    if (party != NULL && !is_text(party, expected->client)) return "another client asked for it";
-    if (expected->nonce != NULL && !is_text(nonce, expected->nonce))
+    if (party != NULL && !json_is_text(party, expected->client))
+        return "another client asked for it";
+    if (expected->nonce != NULL && !json_is_text(nonce, expected->nonce))
         return "it is not for this browser: its nonce is another";
     if (expected->nonce == NULL && (nonce != NULL || json_object_get(events, LOGOUT) == NULL))
         return "it is no logout token";
@@ -81,8 +75,7 @@ enum oidc_end oidc_claims_judge(const json_t *claims, const struct oidc_expected
     if (!judge_time(claims, expected->now_ms, why)) return OIDC_CLOCK;
     *out = (struct oidc_person){.session_told = json_is_string(session)};
     if (bytes > 0) memcpy(out->subject, json_string_value(subject), bytes);
-    secret_mark((struct slice){json_string_value(session), json_string_length(session)},
-                out->session);
+    secret_mark(json_slice(session), out->session);
     return OIDC_IN;
 }
 
@@ -91,8 +84,7 @@ static bool keep(const json_t *claims, const char *const keys[], char *out, size
 {
     for (; *keys != NULL; keys++) {
         const json_t *value = json_object_get(claims, *keys);
-        struct slice text =
-            text_trim((struct slice){json_string_value(value), json_string_length(value)});
+        struct slice text = text_trim(json_slice(value));
         if (text.len == 0) continue;
         if (text.len > bytes_max) text.len = bytes_max;
         text.len = utf8_valid_bytes(text);
@@ -112,7 +104,7 @@ void oidc_claims_profile(const json_t *claims, const char *admins, const char *g
     (void)keep(claims, NAMES, out->name, ACCOUNT_NAME_BYTES_MAX);
     (void)keep(claims, LOGINS, out->login, LOGIN_BYTES_MAX);
     out->mail_theirs |= json_is_true(json_object_get(claims, "email_verified")) &&
-                        is_text(json_object_get(claims, "email"), out->login);
+                        json_is_text(json_object_get(claims, "email"), out->login);
     for (size_t i = 0; i < ARRAY_COUNT(GROUPS) && admins != NULL; i++)
         out->admin |= names(json_object_get(claims, GROUPS[i]), admins);
     if (guests == NULL) return;

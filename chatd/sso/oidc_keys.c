@@ -4,6 +4,8 @@
 #include <cjose/cjose.h>
 #include <stdlib.h>
 
+#include "chatd/proto/json.h"
+
 enum { RSA_BITS_MIN = 2048 };
 
 struct oidc_keys {
@@ -11,20 +13,15 @@ struct oidc_keys {
     size_t count;
 };
 
-static bool is_text(const json_t *value, const char *text)
-{
-    return json_is_string(value) && strcmp(json_string_value(value), text) == 0;
-}
-
 /* NULL: it can verify nothing. */
 static cjose_jwk_t *read_key(json_t *value)
 {
     const json_t *use = json_object_get(value, "use"), *type = json_object_get(value, "kty");
     cjose_err err;
-    if (use != NULL && !is_text(use, "sig")) return NULL;
-    if (!is_text(type, "RSA") && !is_text(type, "EC")) return NULL;
+    if (use != NULL && !json_is_text(use, "sig")) return NULL;
+    if (!json_is_text(type, "RSA") && !json_is_text(type, "EC")) return NULL;
     cjose_jwk_t *key = cjose_jwk_import_json((cjose_header_t *)value, &err);
-    if (key == NULL || is_text(type, "EC") || cjose_jwk_get_keysize(key, &err) >= RSA_BITS_MIN)
+    if (key == NULL || json_is_text(type, "EC") || cjose_jwk_get_keysize(key, &err) >= RSA_BITS_MIN)
         return key;
     cjose_jwk_release(key);
     return NULL;

@@ -21,6 +21,7 @@
 #include "chatd/sso/oidc_link.h"
 #include "chatd/sso/oidc_session.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 #include "log/base/level.h"
 
 enum {
@@ -478,7 +479,7 @@ void signin_oidc_back(struct worker *worker, struct request *request, const stru
                  error == NULL ? "it sends no code" : error);
         end = OIDC_ODD;
     } else {
-        buf_put(&guest->text, code, strlen(code));
+        buf_str(&guest->text, code);
         if (!guest_ask(guest, person_ask, person_known)) end = OIDC_BUSY;
     }
     free(state);
@@ -560,7 +561,7 @@ void signin_oidc_logout(struct worker *worker, struct request *request, const st
     if (!is_set(worker, request)) return;
     struct guest *guest = guest_make(worker, request, asked);
     char *token = query_field(asked->body, "logout_token");
-    if (token != NULL) buf_put(&guest->text, token, strlen(token));
+    if (token != NULL) buf_str(&guest->text, token);
     free(token);
     if (!guest_ask(guest, logout_ask, logout_known)) logout_answer(guest, 503);
 }

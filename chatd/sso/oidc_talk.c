@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/proto/json.h"
 #include "chatd/sso/oidc_keys.h"
 
 enum {
@@ -52,12 +53,6 @@ enum oidc_end talk_fail(struct oidc_talk *talk, enum oidc_end end, const char *f
     return end;
 }
 
-const char *talk_text(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text == NULL ? "" : text;
-}
-
 enum oidc_end talk_ask(struct oidc_talk *talk, const struct fetch_request *request, int *status,
                        json_t **out)
 {
@@ -82,10 +77,10 @@ static const char *judge_document(const json_t *known, const char *issuer)
 {
     static const char *const NEEDED[] = {"authorization_endpoint", "token_endpoint", "jwks_uri"};
     size_t len = oidc_issuer(issuer).len;
-    if (!slice_equal(oidc_issuer(talk_text(known, "issuer")), (struct slice){issuer, len}))
+    if (!slice_equal(oidc_issuer(json_member_text(known, "issuer")), (struct slice){issuer, len}))
         return "it names another issuer: set oidc to that one";
     for (size_t i = 0; i < ARRAY_COUNT(NEEDED); i++) {
-        const char *url = talk_text(known, NEEDED[i]);
+        const char *url = json_member_text(known, NEEDED[i]);
         if (!fetch_allowed(url) || strncmp(url, issuer, 5) != 0)
             return "it lacks an address that is needed";
     }
@@ -96,7 +91,7 @@ static const char *judge_document(const json_t *known, const char *issuer)
 static enum oidc_end keys_ask(struct oidc_talk *talk, const json_t *known)
 {
     struct oidc *oidc = talk->oidc;
-    const struct fetch_request request = {.url = talk_text(known, "jwks_uri")};
+    const struct fetch_request request = {.url = json_member_text(known, "jwks_uri")};
     json_t *document;
     enum oidc_end end = talk_ask(talk, &request, NULL, &document);
     if (end != OIDC_IN) return end;

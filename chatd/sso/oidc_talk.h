@@ -28,9 +28,6 @@ void talk_end(struct oidc_talk *talk);
 /* It ends so, for this reason; returns end. */
 enum oidc_end talk_fail(struct oidc_talk *talk, enum oidc_end end, const char *format, ...)
     PRINTF_LIKE(3, 4);
-/* A text of object; "" when it is not there. */
-const char *talk_text(const json_t *object, const char *key);
-
 /* Ask for a JSON object, which the caller decrefs. *status: the answer's; NULL: only 200 is good.
  */
 enum oidc_end talk_ask(struct oidc_talk *talk, const struct fetch_request *request, int *status,

@@ -1,3 +1,5 @@
+parley_test(bytes_test parley_log
+  bytes_test.c)
 parley_test(codec_test parley_log
   codec_test.c)
 parley_test(pack_test parley_log
