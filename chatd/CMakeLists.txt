@@ -2,13 +2,15 @@
 
 # What a client of the protocol needs: who it is, and a connection.
 add_library(parley_chat_client STATIC
+  proto/base64.c
   proto/ids.c
+  proto/jwt.c
   client/auth.c
   client/ws_client.c)
 target_link_libraries(parley_chat_client PUBLIC
   parley_log
   PkgConfig::JANSSON
-  PkgConfig::JWT)
+  PkgConfig::SODIUM)
 
 add_library(parley_chat STATIC
   front.c
@@ -16,7 +18,6 @@ add_library(parley_chat STATIC
   routes.c
   worker.c
   proto/args.c
-  proto/base64.c
   proto/error.c
   proto/frame.c
   proto/out.c
@@ -34,13 +35,11 @@ endforeach()
 target_link_libraries(parley_chat PUBLIC
   parley_chat_client
   parley_raft
-  PkgConfig::CJOSE
   PkgConfig::CURL
   PkgConfig::FIDO
   PkgConfig::ICU
   PkgConfig::MHD
   PkgConfig::LWS
-  PkgConfig::SODIUM
   PkgConfig::SQLITE
   PkgConfig::SSL
   PkgConfig::XML

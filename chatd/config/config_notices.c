@@ -3,16 +3,14 @@
 #include "chatd/config/config_notices.h"
 
 #include <jansson.h>
-#include <openssl/err.h>
-#include <openssl/pem.h>
+#include <openssl/evp.h>
 #include <stdlib.h>
 
 #include "chatd/config/config.h"
 #include "chatd/net/mail.h"
 #include "chatd/net/url.h"
+#include "chatd/proto/jwt.h"
 #include "log/base/bytes.h"
-
-enum { RSA_BITS_MIN = 2048 };
 
 /* ---- mail ---- */
 
@@ -64,16 +62,6 @@ static bool server_good(const char *url)
     return url_place(url, "http") != URL_NOWHERE && strpbrk(strstr(url, "://") + 3, "/?#") == NULL;
 }
 
-/* NULL: pem is none, or wants a password. */
-static EVP_PKEY *private_key(struct slice pem)
-{
-    BIO *bio = BIO_new_mem_buf(pem.data, (int)pem.len);
-    EVP_PKEY *key = bio == NULL ? NULL : PEM_read_bio_PrivateKey(bio, NULL, NULL, (char[]){""});
-    BIO_free(bio);
-    ERR_clear_error();
-    return key;
-}
-
 int config_apns(void *arg, const char *value, const char **why)
 {
     struct front_config *config = arg;
@@ -103,7 +91,7 @@ int config_apns_key(void *arg, const char *value, const char **why)
     apns_key_free(apns);
     apns->team = mem_string((struct slice){value, (size_t)(id - value)});
     apns->key_id = mem_string((struct slice){id + 1, (size_t)(path - id - 1)});
-    apns->key = private_key((struct slice){pem, bytes});
+    apns->key = jwt_read_private_pem((struct slice){pem, bytes});
     explicit_bzero(pem, bytes);
     free(pem);
     *why = "the file must have a private key of P-256, as Apple's .p8 does";
@@ -145,7 +133,7 @@ int config_fcm_account(void *arg, const char *value, const char **why)
                          &token_url);
     if (rv == 0) {
         fcm_account_free(fcm);
-        fcm->key = private_key(slice_str(pem));
+        fcm->key = jwt_read_private_pem(slice_str(pem));
         fcm->key_id = mem_string(slice_str(key_id));
         fcm->email = mem_string(slice_str(email));
         fcm->project = mem_string(slice_str(project));
@@ -157,7 +145,7 @@ int config_fcm_account(void *arg, const char *value, const char **why)
         return -1;
     *why = "its private_key must be one of RSA, with 2048 bits or more";
     return fcm->key != NULL && EVP_PKEY_is_a(fcm->key, "RSA") &&
-                   EVP_PKEY_get_bits(fcm->key) >= RSA_BITS_MIN
+                   EVP_PKEY_get_bits(fcm->key) >= JWT_RSA_BITS_MIN
                ? 0
                : -1;
 }

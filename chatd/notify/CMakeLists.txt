@@ -7,7 +7,6 @@ target_sources(parley_chat PRIVATE
   fcm.c
   fcm_access.c
   hearer.c
-  jws.c
   news.c
   notice.c
   op_push.c

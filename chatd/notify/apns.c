@@ -1,11 +1,11 @@
-/* chatd/notify/apns.c -- see apns.h. Calls jws, and jansson. */
+/* chatd/notify/apns.c -- see apns.h. Calls jwt, and jansson. */
 #include "chatd/notify/apns.h"
 
 #include <jansson.h>
 #include <openssl/evp.h>
 #include <stdio.h>
 
-#include "chatd/notify/jws.h"
+#include "chatd/proto/jwt.h"
 #include "chatd/proto/out.h"
 
 enum { UUID_BYTES = 36 };
@@ -35,7 +35,8 @@ static void token_make(struct apns *apns, const struct front_apns *config, int64
     out_object_end(&claims);
     apns->made_ms = now_ms;
     apns->token.len = 0;
-    jws_sign(config->key, config->key_id, buf_bytes(&claims), &apns->token);
+    jwt_sign(&(struct jwt_key){.id = config->key_id, .pkey = config->key}, buf_bytes(&claims),
+             &apns->token);
     buf_free(&claims);
 }
 

@@ -1,9 +1,9 @@
-/* chatd/notify/fcm_access.c -- see fcm_access.h. Calls jws, outgoing, and jansson. */
+/* chatd/notify/fcm_access.c -- see fcm_access.h. Calls jwt, outgoing, and jansson. */
 #include "chatd/notify/fcm_access.h"
 
 #include <jansson.h>
 
-#include "chatd/notify/jws.h"
+#include "chatd/proto/jwt.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
 
@@ -75,7 +75,8 @@ static void form_write(struct fcm_access *access)
     out_key_uint(&claims, "exp", now_s + LIFE_S_MAX);
     out_object_end(&claims);
     buf_keep(&access->form, slice_str(GRANT));
-    jws_sign(config->key, config->key_id, buf_bytes(&claims), &access->form);
+    jwt_sign(&(struct jwt_key){.id = config->key_id, .pkey = config->key}, buf_bytes(&claims),
+             &access->form);
     buf_free(&claims);
 }
 

@@ -1,4 +1,4 @@
-/* chatd/notify/webpush.c -- see webpush.h. Calls jws and OpenSSL. */
+/* chatd/notify/webpush.c -- see webpush.h. Calls jwt and OpenSSL. */
 #include "chatd/notify/webpush.h"
 
 #include <openssl/core_names.h>
@@ -8,8 +8,8 @@
 #include <openssl/rand.h>
 #include <stdlib.h>
 
-#include "chatd/notify/jws.h"
 #include "chatd/proto/base64.h"
+#include "chatd/proto/jwt.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
@@ -105,7 +105,7 @@ void vapid_authorize(const struct vapid *vapid, struct slice origin, struct slic
     if (site.len > 0) out_key_string(&claims, "sub", site);
     out_object_end(&claims);
     buf_str(out, HEAD);
-    jws_sign(vapid->key, NULL, buf_bytes(&claims), out);
+    jwt_sign(&(struct jwt_key){.pkey = vapid->key}, buf_bytes(&claims), out);
     buf_free(&claims);
     buf_str(out, KEY);
     vapid_public(vapid, out);

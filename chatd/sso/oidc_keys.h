@@ -1,7 +1,7 @@
 /* chatd/sso/oidc_keys.h -- the public keys of an identity provider, and what they signed.
  *
  * A token counts when the key that it names verifies it, by RSA or an elliptic curve: "none", and
- * secrets, never do. cjose is known in oidc_keys.c alone.
+ * secrets, never do.
  * Thread: any; keys never change once read. Format: RFC 7517, RFC 7515 (compact).
  * Tests:  oidc_token_test, oidc_fuzz. */
 #ifndef CHATD_SSO_OIDC_KEYS_H_

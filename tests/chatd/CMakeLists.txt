@@ -48,11 +48,16 @@ parley_test(transport_test parley_chat
   net/tls_proxy.c
   net/transport_fixture.c
   net/transport_test.c)
-parley_test(auth_test parley_chat
+# Two independent JOSE libraries make the tokens that these tests verify, and verify ours.
+pkg_check_modules(CJOSE REQUIRED IMPORTED_TARGET cjose)
+pkg_check_modules(JWT REQUIRED IMPORTED_TARGET libjwt)
+parley_test(jwt_test "parley_chat;PkgConfig::CJOSE;PkgConfig::JWT"
+  proto/jwt_test.c)
+parley_test(auth_test "parley_chat;PkgConfig::JWT"
   client/auth_test.c)
 parley_fuzz(auth_fuzz parley_chat 20000
   client/auth_fuzz.c)
-parley_test(oidc_token_test parley_chat
+parley_test(oidc_token_test "parley_chat;PkgConfig::CJOSE"
   sso/oidc_token_test.c)
 parley_fuzz(oidc_fuzz parley_chat 12000
   sso/oidc_fuzz.c)

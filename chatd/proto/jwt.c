@@ -1,0 +1,306 @@
+/* chatd/proto/jwt.c -- see jwt.h.
+ *
+ * Neither JOSE library in Debian 12 can do this job. libjwt 1.10 refuses the access tokens of RFC
+ * 9068, ignores crit and reads no JWK. cjose 0.6 reads no PEM, and aborts on some malformed
+ * tokens. */
+#include "chatd/proto/jwt.h"
+
+#include <openssl/core_names.h>
+#include <openssl/ec.h>
+#include <openssl/err.h>
+#include <openssl/hmac.h>
+#include <openssl/param_build.h>
+#include <openssl/pem.h>
+#include <openssl/rsa.h>
+
+#include "chatd/proto/base64.h"
+#include "chatd/proto/json.h"
+
+enum {
+    NUMBER_BYTES_LIMIT = OPENSSL_RSA_MAX_MODULUS_BITS / 8, /* The longest signature or modulus. */
+    P256_BITS = 256,
+    P256_BYTES = 32,
+};
+
+/* ---- base64url ---- */
+
+static int base64_digit(char c)
+{
+    if (c >= 'A' && c <= 'Z') return c - 'A';
+    if (c >= 'a' && c <= 'z') return c - 'a' + 26;
+    if (is_digit(c)) return c - '0' + 52;
+    return c == '-' ? 62 : c == '_' ? 63 : -1;
+}
+
+/* Decode text into out[0 .. size) and return the length, or 0 if it is invalid or too long. Unlike
+ * base64_decode, this ignores the unused bits of the last digit, which issuers need not clear. */
+static size_t decode(struct slice text, bool padded, uint8_t *out, size_t size)
+{
+    size_t len = 0;
+    uint32_t bits = 0;
+    if (padded) text = slice_split(&text, '=');
+    if (text.len * 3 / 4 > size || (padded && text.len % 4 == 1)) return 0;
+    for (size_t i = 0; i < text.len; i++) {
+        int digit = base64_digit(((const char *)text.data)[i]);
+        if (digit < 0) return 0;
+        bits = bits << 6 | (uint32_t)digit;
+        if (i % 4 != 0) out[len++] = (uint8_t)(bits >> (6 - 2 * (i % 4)));
+    }
+    return len;
+}
+
+/* ---- keys ---- */
+
+void jwt_key_close(struct jwt_key *key)
+{
+    free(key->id);
+    EVP_PKEY_free(key->pkey);
+    free((void *)(uintptr_t)key->secret.data);
+}
+
+static EVP_PKEY *read_pem(struct slice pem,
+                          EVP_PKEY *(*parse)(BIO *, EVP_PKEY **, pem_password_cb *, void *))
+{
+    BIO *bio = BIO_new_mem_buf(pem.data, (int)pem.len);
+    /* An empty passphrase keeps OpenSSL from asking for one on the terminal. */
+    EVP_PKEY *pkey = bio == NULL ? NULL : parse(bio, NULL, NULL, (char[]){""});
+    BIO_free(bio);
+    ERR_clear_error();
+    return pkey;
+}
+
+EVP_PKEY *jwt_read_public_pem(struct slice pem)
+{
+    return read_pem(pem, PEM_read_bio_PUBKEY);
+}
+
+EVP_PKEY *jwt_read_private_pem(struct slice pem)
+{
+    return read_pem(pem, PEM_read_bio_PrivateKey);
+}
+
+/* Frees the builder. NULL: OpenSSL rejects the parameters, such as a point off the curve. */
+static EVP_PKEY *public_key_build(const char *type, OSSL_PARAM_BLD *builder)
+{
+    EVP_PKEY *pkey = NULL;
+    OSSL_PARAM *params = OSSL_PARAM_BLD_to_param(builder);
+    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_from_name(NULL, type, NULL);
+    CHECK(params != NULL && EVP_PKEY_fromdata_init(context) == 1);
+    if (EVP_PKEY_fromdata(context, &pkey, EVP_PKEY_PUBLIC_KEY, params) != 1) ERR_clear_error();
+    EVP_PKEY_CTX_free(context);
+    OSSL_PARAM_free(params);
+    OSSL_PARAM_BLD_free(builder);
+    return pkey;
+}
+
+static BIGNUM *jwk_number(const json_t *jwk, const char *name)
+{
+    uint8_t bytes[NUMBER_BYTES_LIMIT + 1]; /* Some providers add a leading zero. */
+    size_t len = decode(json_member_slice(jwk, name), true, bytes, sizeof(bytes));
+    return BN_bin2bn(bytes, (int)len, NULL);
+}
+
+static EVP_PKEY *jwk_rsa(const json_t *jwk)
+{
+    EVP_PKEY *pkey = NULL;
+    BIGNUM *modulus = jwk_number(jwk, "n"), *exponent = jwk_number(jwk, "e");
+    /* Whole bytes count, because some generators make a modulus of 2047 bits. */
+    if (BN_num_bytes(modulus) >= JWT_RSA_BITS_MIN / 8 && !BN_is_zero(exponent)) {
+        OSSL_PARAM_BLD *builder = OSSL_PARAM_BLD_new();
+        CHECK(OSSL_PARAM_BLD_push_BN(builder, OSSL_PKEY_PARAM_RSA_N, modulus) == 1);
+        CHECK(OSSL_PARAM_BLD_push_BN(builder, OSSL_PKEY_PARAM_RSA_E, exponent) == 1);
+        pkey = public_key_build("RSA", builder);
+    }
+    BN_free(modulus);
+    BN_free(exponent);
+    return pkey;
+}
+
+static EVP_PKEY *jwk_ec(const json_t *jwk)
+{
+    uint8_t point[1 + 2 * 66] = {POINT_CONVERSION_UNCOMPRESSED};
+    const char *curve = json_member_text(jwk, "crv");
+    size_t size = strcmp(curve, "P-256") == 0   ? 32
+                  : strcmp(curve, "P-384") == 0 ? 48
+                  : strcmp(curve, "P-521") == 0 ? 66
+                                                : 0;
+    if (size == 0 || decode(json_member_slice(jwk, "x"), true, point + 1, size) != size ||
+        decode(json_member_slice(jwk, "y"), true, point + 1 + size, size) != size)
+        return NULL;
+    OSSL_PARAM_BLD *builder = OSSL_PARAM_BLD_new();
+    CHECK(OSSL_PARAM_BLD_push_utf8_string(builder, OSSL_PKEY_PARAM_GROUP_NAME, curve, 0) == 1);
+    CHECK(OSSL_PARAM_BLD_push_octet_string(builder, OSSL_PKEY_PARAM_PUB_KEY, point, 1 + 2 * size));
+    return public_key_build("EC", builder);
+}
+
+EVP_PKEY *jwt_read_public_jwk(const json_t *jwk)
+{
+    const json_t *type = json_object_get(jwk, "kty");
+    if (json_is_text(type, "RSA")) return jwk_rsa(jwk);
+    return json_is_text(type, "EC") ? jwk_ec(jwk) : NULL;
+}
+
+const char *jwt_key_algorithm(const struct jwt_key *key)
+{
+    if (key->pkey == NULL) return "HS256";
+    int type = EVP_PKEY_base_id(key->pkey), bits = EVP_PKEY_bits(key->pkey);
+    if (type == EVP_PKEY_RSA && bits >= JWT_RSA_BITS_MIN) return "RS256";
+    return type == EVP_PKEY_EC && bits == P256_BITS ? "ES256" : NULL;
+}
+
+/* ---- parsing ---- */
+
+bool jwt_split(struct slice token, bool lenient, struct jwt_parts *out)
+{
+    struct slice rest = token, header = slice_split(&rest, '.'), claims = slice_split(&rest, '.');
+    if (rest.len == 0 || memchr(rest.data, '.', rest.len) != NULL) return false;
+    *out =
+        (struct jwt_parts){header, claims, rest, {token.data, token.len - rest.len - 1}, lenient};
+    return true;
+}
+
+static json_t *decode_object(struct slice part, bool padded, size_t flags)
+{
+    uint8_t *text = mem_alloc(part.len);
+    json_t *tree = json_loadb((char *)text, decode(part, padded, text, part.len), flags, NULL);
+    free(text);
+    if (json_is_object(tree)) return tree;
+    json_decref(tree);
+    return NULL;
+}
+
+json_t *jwt_header(const struct jwt_parts *jwt)
+{
+    return decode_object(jwt->header, jwt->lenient, jwt->lenient ? 0 : JSON_REJECT_DUPLICATES);
+}
+
+json_t *jwt_claims(const struct jwt_parts *jwt)
+{
+    return decode_object(jwt->claims, jwt->lenient, JSON_REJECT_DUPLICATES);
+}
+
+bool jwt_is_critical(const json_t *header)
+{
+    return json_object_get(header, "crit") != NULL;
+}
+
+bool jwt_may_use(const json_t *header, const struct jwt_key *key)
+{
+    const json_t *id = json_object_get(header, "kid");
+    return key->id == NULL || !json_is_string(id) || json_is_text(id, key->id);
+}
+
+/* ---- verifying ---- */
+
+static struct slice hs256(struct slice secret, struct slice text, uint8_t out[EVP_MAX_MD_SIZE])
+{
+    unsigned len = 0;
+    CHECK(HMAC(EVP_sha256(), secret.data, (int)secret.len, text.data, text.len, out, &len) != NULL);
+    return (struct slice){out, len};
+}
+
+static bool signature_matches(EVP_PKEY *pkey, const EVP_MD *hash, bool pss, struct slice text,
+                              struct slice signature)
+{
+    EVP_PKEY_CTX *options;
+    EVP_MD_CTX *context = EVP_MD_CTX_new();
+    CHECK(context != NULL);
+    bool valid = EVP_DigestVerifyInit(context, &options, hash, NULL, pkey) == 1;
+    if (valid && pss)
+        valid = EVP_PKEY_CTX_set_rsa_padding(options, RSA_PKCS1_PSS_PADDING) == 1 &&
+                EVP_PKEY_CTX_set_rsa_pss_saltlen(options, RSA_PSS_SALTLEN_DIGEST) == 1;
+    valid =
+        valid && EVP_DigestVerify(context, signature.data, signature.len, text.data, text.len) == 1;
+    EVP_MD_CTX_free(context);
+    if (!valid) ERR_clear_error();
+    return valid;
+}
+
+/* A token has the two numbers of an ECDSA signature side by side, and OpenSSL wants them in DER. */
+static bool ecdsa_matches(EVP_PKEY *pkey, const EVP_MD *hash, const struct jwt_parts *jwt,
+                          struct slice signature)
+{
+    const uint8_t *numbers = signature.data;
+    int half = (int)signature.len / 2;
+    uint8_t *der = NULL;
+    if (!jwt->lenient && signature.len != 2 * (((size_t)EVP_PKEY_bits(pkey) + 7) / 8)) return false;
+    ECDSA_SIG *pair = ECDSA_SIG_new();
+    CHECK(pair != NULL);
+    CHECK(ECDSA_SIG_set0(pair, BN_bin2bn(numbers, half, NULL),
+                         BN_bin2bn(numbers + half, half, NULL)) == 1);
+    int len = i2d_ECDSA_SIG(pair, &der);
+    CHECK(len > 0);
+    bool valid =
+        signature_matches(pkey, hash, false, jwt->signed_text, (struct slice){der, (size_t)len});
+    OPENSSL_free(der);
+    ECDSA_SIG_free(pair);
+    return valid;
+}
+
+/* The hash that ends an algorithm's name, or NULL. */
+static const EVP_MD *hash_of(const char *algorithm)
+{
+    if (strlen(algorithm) != 5) return NULL;
+    if (strcmp(algorithm + 2, "256") == 0) return EVP_sha256();
+    if (strcmp(algorithm + 2, "384") == 0) return EVP_sha384();
+    return strcmp(algorithm + 2, "512") == 0 ? EVP_sha512() : NULL;
+}
+
+bool jwt_verify(const struct jwt_parts *jwt, const char *algorithm, const struct jwt_key *key)
+{
+    uint8_t bytes[NUMBER_BYTES_LIMIT], mac[EVP_MAX_MD_SIZE];
+    struct slice signature = {bytes, decode(jwt->signature, jwt->lenient, bytes, sizeof(bytes))};
+    const EVP_MD *hash = hash_of(algorithm);
+    if (hash == NULL || signature.len == 0) return false;
+
+    /* The type of the key selects the method, so a public key is never used as a secret. */
+    if (key->pkey == NULL)
+        return strcmp(algorithm, "HS256") == 0 &&
+               hs256(key->secret, jwt->signed_text, mac).len == signature.len &&
+               CRYPTO_memcmp(mac, bytes, signature.len) == 0;
+    if (EVP_PKEY_base_id(key->pkey) == EVP_PKEY_EC)
+        return starts_with(algorithm, "ES") && ecdsa_matches(key->pkey, hash, jwt, signature);
+    bool pss = starts_with(algorithm, "PS");
+    return EVP_PKEY_base_id(key->pkey) == EVP_PKEY_RSA && (pss || starts_with(algorithm, "RS")) &&
+           signature_matches(key->pkey, hash, pss, jwt->signed_text, signature);
+}
+
+/* ---- signing ---- */
+
+static struct slice sign(const struct jwt_key *key, struct slice text,
+                         uint8_t out[NUMBER_BYTES_LIMIT])
+{
+    size_t len = NUMBER_BYTES_LIMIT;
+    if (key->pkey == NULL) return hs256(key->secret, text, out);
+    EVP_MD_CTX *context = EVP_MD_CTX_new();
+    CHECK(EVP_DigestSignInit(context, NULL, EVP_sha256(), NULL, key->pkey) == 1);
+    CHECK(EVP_DigestSign(context, out, &len, text.data, text.len) == 1);
+    EVP_MD_CTX_free(context);
+    if (EVP_PKEY_base_id(key->pkey) == EVP_PKEY_RSA) return (struct slice){out, len};
+
+    const uint8_t *der = out; /* See ecdsa_matches. */
+    ECDSA_SIG *pair = d2i_ECDSA_SIG(NULL, &der, (long)len);
+    CHECK(pair != NULL);
+    CHECK(BN_bn2binpad(ECDSA_SIG_get0_r(pair), out, P256_BYTES) == P256_BYTES);
+    CHECK(BN_bn2binpad(ECDSA_SIG_get0_s(pair), out + P256_BYTES, P256_BYTES) == P256_BYTES);
+    ECDSA_SIG_free(pair);
+    return (struct slice){out, (size_t)2 * P256_BYTES};
+}
+
+void jwt_sign(const struct jwt_key *key, struct slice claims, struct buf *out)
+{
+    uint8_t bytes[NUMBER_BYTES_LIMIT];
+    size_t start = out->len;
+    json_t *header =
+        json_pack("{s:s, s:s*, s:s}", "alg", jwt_key_algorithm(key), "kid", key->id, "typ", "JWT");
+    char *text = json_dumps(header, JSON_COMPACT);
+    CHECK(text != NULL);
+    base64_encode(BASE64_URL, slice_str(text), out);
+    buf_u8(out, '.');
+    base64_encode(BASE64_URL, claims, out);
+    struct slice signature = sign(key, slice_from(buf_bytes(out), start), bytes);
+    buf_u8(out, '.');
+    base64_encode(BASE64_URL, signature, out);
+    free(text);
+    json_decref(header);
+}
