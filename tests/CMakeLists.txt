@@ -117,10 +117,19 @@ add_test(NAME lint COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint ${CMAKE_BINARY_DIR})
 set_tests_properties(lint PROPERTIES TIMEOUT 900)
 add_test(NAME python_lint_test
   COMMAND flake8 --jobs 1 --max-line-length 120 --extend-ignore E131,E203
-    --extend-exclude node_modules admin chatd jepsen log raft tests tests/lint
+    --extend-exclude node_modules admin chatd jepsen log raft tests tests/layers tests/lint
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 foreach(name tidy lint python_lint_test)
   parley_needs(${name})
 endforeach()
+
+# The folders of chatd/ and admin/, and the calls between their files.
+set(objects "")
+foreach(target parley_chat_client parley_chat chatd parley_status parley)
+  string(APPEND objects "$<JOIN:$<TARGET_OBJECTS:${target}>,\n>\n")
+endforeach()
+file(GENERATE OUTPUT ${CMAKE_BINARY_DIR}/layers.objects CONTENT "${objects}")
+add_test(NAME layers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/layers ${CMAKE_BINARY_DIR})
+parley_needs(layers chatd parley)
 
 add_subdirectory(order) # Last: it names tests of all folders.
