@@ -1,42 +1,90 @@
-/* chatd/proto/words.c -- see words.h.
- *
- * What is a letter is told by ranges of code points, not by a locale: front-ends must agree on it,
- * whatever their machines have installed. */
+/* chatd/proto/words.c -- see words.h. */
 #include "chatd/proto/words.h"
+
+#include "log/base/bytes.h"
+
+/* ---- the splitter ---- */
+
+bool char_in(uint32_t c, const uint32_t ranges[][2], size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (c >= ranges[i][0] && c <= ranges[i][1]) return true;
+    return false;
+}
+
+void word_append(struct word *word, uint32_t c)
+{
+    static const uint8_t LEADS[] = {0, 0x00, 0xC0, 0xE0, 0xF0};
+    size_t bytes = c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
+    if (word->len + bytes > sizeof(word->text)) return;
+    for (size_t i = bytes; i-- > 1; c >>= 6)
+        word->text[word->len + i] = (char)(0x80 | (c & 0x3F));
+    word->text[word->len] = (char)(LEADS[bytes] | c);
+    word->len = (uint8_t)(word->len + bytes);
+}
+
+/* The next code point and its length. A byte that starts none counts as a space. */
+static uint32_t peek(const struct word_reader *reader, size_t *bytes)
+{
+    const uint8_t *from = (const uint8_t *)reader->text.data + reader->at;
+    size_t len = from[0] < 0xE0 ? 2 : from[0] < 0xF0 ? 3 : 4;
+    *bytes = 1;
+    if (from[0] < 0x80) return from[0];
+    if (from[0] < 0xC2 || from[0] >= 0xF5 || reader->text.len - reader->at < len) return ' ';
+    uint32_t c = from[0] & (0x7FU >> len);
+    for (size_t i = 1; i < len; i++) {
+        if ((from[i] & 0xC0) != 0x80) return ' ';
+        c = c << 6 | (from[i] & 0x3F);
+    }
+    *bytes = len;
+    return c;
+}
+
+static enum char_class fold(const struct word_rules *rules, uint32_t c, struct word *folded)
+{
+    folded->len = 0;
+    if (c >= 0x80) return rules->fold(c, folded);
+    if (!is_alnum((char)c)) return CHAR_SEPARATOR;
+    folded->text[folded->len++] = (char)(c >= 'A' && c <= 'Z' ? c + 'a' - 'A' : c);
+    return CHAR_LETTER;
+}
+
+bool word_next(struct word_reader *reader, struct word *out)
+{
+    bool started = false, cut = false;
+    while (reader->at < reader->text.len) {
+        struct word folded;
+        size_t bytes;
+        enum char_class class = fold(reader->rules, peek(reader, &bytes), &folded);
+        if (started && (class == CHAR_SEPARATOR || class == CHAR_SINGLE)) break;
+        if (class == CHAR_LETTER || class == CHAR_SINGLE) {
+            if (!started) {
+                out->at = (uint32_t)reader->at;
+                out->len = 0;
+                out->single = class == CHAR_SINGLE;
+            }
+            started = true;
+            cut |= (size_t)out->len + folded.len > reader->rules->bytes_max;
+            if (!cut) memcpy(out->text + out->len, folded.text, folded.len);
+            if (!cut) out->len = (uint8_t)(out->len + folded.len);
+        }
+        reader->at += bytes;
+        if (started) out->end = (uint32_t)reader->at;
+        if (class == CHAR_SINGLE) break;
+    }
+    return started;
+}
+
+/* ---- names and titles in the directory ----
+ *
+ * These rules use fixed ranges, not a locale or a Unicode library: all front-ends must agree on
+ * them, whatever their machines have installed. */
 
 /* The letters from U+00C0 to U+017F without their accents. */
 static const char LATIN[] =
     "aaaaaaaceeeeiiiidnooooo ouuuuytsaaaaaaaceeeeiiiidnooooo ouuuuyty"
     "aaaaaaccccccccddddeeeeeeeeeegggggggghhhhiiiiiiiiiiiijjkkklllllll"
     "lllnnnnnnnnnoooooooorrrrrrssssssssttttttuuuuuuuuuuuuwwyyyzzzzzzs";
-
-struct range {
-    uint32_t first, last;
-};
-
-static bool within(uint32_t c, const struct range ranges[], size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        if (c >= ranges[i].first && c <= ranges[i].last) return true;
-    return false;
-}
-
-/* Chinese characters and Japanese syllables. */
-static bool stands_alone(uint32_t c)
-{
-    static const struct range RANGES[] = {
-        {0x3040, 0x30FF}, {0x3400, 0x9FFF}, {0xF900, 0xFAFF}, {0x20000, 0x3FFFF}};
-    return within(c, RANGES, ARRAY_COUNT(RANGES));
-}
-
-/* Punctuation, symbols, emoji. */
-static bool parts_words(uint32_t c)
-{
-    static const struct range RANGES[] = {{0x2000, 0x2BFF}, {0x3000, 0x303F}, {0xFE00, 0xFE6F},
-                                          {0xFF00, 0xFF0F}, {0xFF1A, 0xFF20}, {0xFF3B, 0xFF40},
-                                          {0xFF5B, 0xFF65}, {0xFFF0, 0xFFFF}, {0x1F000, 0x1FFFF}};
-    return within(c, RANGES, ARRAY_COUNT(RANGES));
-}
 
 /* Greek letters with an accent, and the sigma that ends a word. */
 static uint32_t greek(uint32_t c)
@@ -51,75 +99,46 @@ static uint32_t greek(uint32_t c)
     return c >= 0x391 && c <= 0x3A9 ? c + 0x20 : c; /* Capitals. */
 }
 
-enum { NO_LETTER = ' ', NOTHING = 0, SHARP_S = 0xDF };
-
-/* The letter or digit that c counts as; NO_LETTER: none; NOTHING: an accent of the one before. */
-static uint32_t fold(uint32_t c)
+/* The lowercase letter without an accent that c counts as, or a space. */
+static uint32_t plain_letter(uint32_t c)
 {
-    if (c >= 'A' && c <= 'Z') return c + 'a' - 'A';
-    if (c < 0xC0) return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ? c : NO_LETTER;
-    if (c < 0x180) return (uint32_t)LATIN[c - 0xC0];
-    if (c >= 0x300 && c <= 0x36F) return NOTHING;
+    /* Punctuation, symbols and emoji. */
+    static const uint32_t SEPARATORS[][2] = {
+        {0x2000, 0x2BFF}, {0x3000, 0x303F}, {0xFE00, 0xFE6F}, {0xFF00, 0xFF0F},  {0xFF1A, 0xFF20},
+        {0xFF3B, 0xFF40}, {0xFF5B, 0xFF65}, {0xFFF0, 0xFFFF}, {0x1F000, 0x1FFFF}};
+    if (c < 0x180) return c < 0xC0 ? ' ' : (uint32_t)LATIN[c - 0xC0];
     if (c >= 0x370 && c <= 0x3FF) return greek(c);
     if (c == 0x401 || c == 0x451) return 0x435;    /* Russians write e for yo. */
     if (c >= 0x400 && c <= 0x40F) return c + 0x50; /* Cyrillic capitals. */
     if (c >= 0x410 && c <= 0x42F) return c + 0x20;
-    return parts_words(c) ? NO_LETTER : c;
+    return char_in(c, SEPARATORS, ARRAY_COUNT(SEPARATORS)) ? ' ' : c;
 }
 
-/* The next code point of text; a byte that begins none counts as NO_LETTER. */
-static uint32_t next_char(struct slice *text)
+static enum char_class directory_fold(uint32_t c, struct word *folded)
 {
-    const uint8_t *at = text->data;
-    size_t bytes = at[0] < 0x80 ? 1 : at[0] < 0xE0 ? 2 : at[0] < 0xF0 ? 3 : 4;
-    uint32_t c = bytes == 1 ? at[0] : at[0] & (0x7FU >> bytes);
-    bool good = at[0] < 0x80 || (at[0] >= 0xC0 && at[0] < 0xF8 && text->len >= bytes);
-    for (size_t i = 1; i < bytes && good; i++) {
-        good = (at[i] & 0xC0) == 0x80;
-        c = c << 6 | (at[i] & 0x3F);
-    }
-    if (!good) bytes = 1;
-    *text = (struct slice){at + bytes, text->len - bytes};
-    return good ? c : NO_LETTER;
-}
-
-static size_t put_char(uint32_t c, uint8_t out[4])
-{
-    size_t bytes = c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
-    static const uint8_t LEADS[] = {0, 0x00, 0xC0, 0xE0, 0xF0};
-    for (size_t i = bytes; i-- > 1; c >>= 6)
-        out[i] = (uint8_t)(0x80 | (c & 0x3F));
-    out[0] = (uint8_t)(LEADS[bytes] | c);
-    return bytes;
+    /* Japanese syllables and Chinese characters. */
+    static const uint32_t SINGLES[][2] = {
+        {0x3040, 0x30FF}, {0x3400, 0x9FFF}, {0xF900, 0xFAFF}, {0x20000, 0x3FFFF}};
+    if (c >= 0x300 && c <= 0x36F) return CHAR_IGNORED; /* Combining accents. */
+    uint32_t letter = plain_letter(c);
+    if (letter == ' ') return CHAR_SEPARATOR;
+    word_append(folded, letter);
+    if (c == 0xDF) word_append(folded, 's'); /* Sharp s is ss in capitals, and in Switzerland. */
+    return char_in(c, SINGLES, ARRAY_COUNT(SINGLES)) ? CHAR_SINGLE : CHAR_LETTER;
 }
 
 void words_of(struct slice text, struct words *out)
 {
-    struct slice *word = NULL; /* The one that goes on. */
-    bool cut = false;          /* It is longer than words are. */
+    static const struct word_rules RULES = {directory_fold, WORD_BYTES_MAX};
+    struct word_reader reader = {&RULES, text, 0};
+    struct word word;
     *out = (struct words){.count = 0};
-    buf_reserve(&out->text, 2 * text.len + 1); /* Folding makes nothing longer, but for spaces. */
-    while (text.len > 0) {
-        uint8_t bytes[4];
-        uint32_t letter = next_char(&text), c = fold(letter);
-        if (c == NOTHING) continue;
-        if (c == NO_LETTER || stands_alone(c)) word = NULL;
-        if (c == NO_LETTER) continue;
-        if (word == NULL) {
-            if (out->count == WORDS_MAX) return;
-            if (out->count > 0) buf_u8(&out->text, ' ');
-            word = &out->at[out->count++];
-            *word = (struct slice){out->text.data + out->text.len, 0};
-            cut = false;
-        }
-        size_t len = put_char(c, bytes);
-        if (letter == SHARP_S) bytes[len++] = 's'; /* In capitals, and in Switzerland, it is ss. */
-        cut |= word->len + len > WORD_BYTES_MAX;
-        if (!cut) {
-            buf_put(&out->text, bytes, len);
-            word->len += len;
-        }
-        if (stands_alone(c)) word = NULL;
+    /* The buffer must never move. Folding makes nothing longer, apart from the spaces. */
+    buf_reserve(&out->text, 2 * text.len + 1);
+    while (out->count < WORDS_MAX && word_next(&reader, &word)) {
+        if (out->count > 0) buf_u8(&out->text, ' ');
+        out->at[out->count++] = (struct slice){out->text.data + out->text.len, word.len};
+        buf_put(&out->text, word.text, word.len);
     }
 }
 

@@ -102,7 +102,7 @@ static void word_put(struct buf *out, struct slice text, bool begins)
 }
 
 /* The longest beginning of a word that there is a list of; len 0: the word is shorter. */
-static struct slice beginning(const struct term *term)
+static struct slice beginning(const struct word *term)
 {
     size_t letters = 0, found = 0;
     for (size_t at = 1; at <= term->len; at++) {
@@ -116,10 +116,10 @@ static struct slice beginning(const struct term *term)
 static void phrase_put(const struct sift *sift, const struct sift_phrase *phrase, struct buf *out)
 {
     for (unsigned i = 0; i < phrase->count; i++) {
-        const struct term *term = &sift->terms[phrase->first + i];
-        const struct term *next = i + 1U < phrase->count ? term + 1 : NULL;
+        const struct word *term = &sift->terms[phrase->first + i];
+        const struct word *next = i + 1U < phrase->count ? term + 1 : NULL;
         struct slice text = {term->text, term->len};
-        char pair[2 * TERM_BYTES_MAX];
+        char pair[2 * WORD_CAPACITY];
         if (term->single && next != NULL && next->single) {
             memcpy(pair, term->text, term->len);
             memcpy(pair + term->len, next->text, next->len);

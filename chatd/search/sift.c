@@ -55,9 +55,9 @@ static struct slice piece_take(struct slice *text, bool *quoted)
 static int phrase_add(struct sift *sift, struct slice piece, bool without, bool begins)
 {
     struct sift_phrase phrase = {.first = (uint8_t)sift->terms_count, .without = without};
-    struct terms terms = terms_of(piece);
-    struct term term;
-    while (terms_next(&terms, &term)) {
+    struct word_reader terms = terms_of(piece);
+    struct word term;
+    while (word_next(&terms, &term)) {
         if (sift->terms_count == SIFT_TERMS_MAX) return ERR_TOO_BIG;
         sift->terms[sift->terms_count++] = term;
         phrase.count++;
@@ -194,11 +194,11 @@ bool sift_has_words(const struct sift *sift)
 
 /* The terms of a text as far as a phrase looks back. */
 struct past {
-    struct term terms[SIFT_TERMS_MAX];
+    struct word terms[SIFT_TERMS_MAX];
     unsigned count; /* Of all that were read. */
 };
 
-static const struct term *past_at(const struct past *past, unsigned back)
+static const struct word *past_at(const struct past *past, unsigned back)
 {
     return &past->terms[(past->count - 1 - back) % SIFT_TERMS_MAX];
 }
@@ -209,8 +209,8 @@ static bool phrase_ends(const struct sift *sift, const struct sift_phrase *phras
 {
     if (past->count < phrase->count) return false;
     for (unsigned back = 0; back < phrase->count; back++) {
-        const struct term *term = past_at(past, back);
-        const struct term *wanted = &sift->terms[phrase->first + phrase->count - 1U - back];
+        const struct word *term = past_at(past, back);
+        const struct word *wanted = &sift->terms[phrase->first + phrase->count - 1U - back];
         bool longer = back == 0 && phrase->begins && term->len > wanted->len;
         if ((term->len != wanted->len && !longer) ||
             memcmp(term->text, wanted->text, wanted->len) != 0)
@@ -234,15 +234,14 @@ static void mark_add(struct sift_found *found, struct sift_mark mark)
 bool sift_text(const struct sift *sift, struct slice text, struct sift_found *found)
 {
     struct past past;
-    struct terms terms = terms_of(text);
+    struct word_reader terms = terms_of(text);
     uint32_t seen = 0, all = 0;
     _Static_assert(SIFT_PHRASES_MAX <= 32, "a bit for each phrase");
     past.count = 0;
     *found = (struct sift_found){.marks_count = 0};
     for (unsigned i = 0; i < sift->phrases_count; i++)
         if (!sift->phrases[i].without) all |= 1U << i;
-    while (sift->phrases_count > 0 &&
-           terms_next(&terms, &past.terms[past.count % SIFT_TERMS_MAX])) {
+    while (sift->phrases_count > 0 && word_next(&terms, &past.terms[past.count % SIFT_TERMS_MAX])) {
         past.count++;
         for (unsigned i = 0; i < sift->phrases_count; i++) {
             const struct sift_phrase *phrase = &sift->phrases[i];

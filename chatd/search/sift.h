@@ -40,7 +40,7 @@ struct sift_name {
 enum { SIFT_LINK = 1, SIFT_FILE = 2 }; /* What a message may have. */
 
 struct sift {
-    struct term terms[SIFT_TERMS_MAX];
+    struct word terms[SIFT_TERMS_MAX];
     struct sift_phrase phrases[SIFT_PHRASES_MAX];
     struct sift_name names[SIFT_NAMES_MAX];
     unsigned terms_count, phrases_count, names_count;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "chatd/proto/words.h"
+#include "chatd/search/terms.h"
 
 static void expect_words(const char *text, const char *folded)
 {
@@ -71,4 +72,36 @@ Test(words, a_word_is_found_by_how_it_begins)
     cr_expect_eq(first, 0);
     cr_expect_not(words_begin(&words, slice_str("nic"), &first));
     words_free(&words);
+}
+
+static void digest_add(uint64_t *digest, const struct buf *bytes)
+{
+    for (size_t i = 0; i < bytes->len; i++)
+        *digest = (*digest ^ bytes->data[i]) * 0x100000001b3; /* FNV-1a. */
+}
+
+/* Both results are stored, so they must stay what release 594cd2a computed. The digests come from
+ * its code. Each text has 4 consecutive code points: between letters, and then side by side. */
+Test(words, both_sets_of_rules_produce_what_the_releases_stored)
+{
+    uint64_t directory = 0, index = 0;
+    for (uint32_t first = 0; first < 0x21000; first += 4) {
+        struct buf text = {0}, terms = {0};
+        struct words words;
+        for (uint32_t i = 0; i < 8 && (first < 0xD800 || first > 0xDFFF); i++) {
+            struct word encoded = {.len = 0};
+            word_append(&encoded, first + i % 4);
+            if (i < 4) buf_u8(&text, 'A');
+            buf_put(&text, encoded.text, encoded.len);
+        }
+        words_of(buf_bytes(&text), &words);
+        terms_write(buf_bytes(&text), &terms);
+        digest_add(&directory, &words.text);
+        digest_add(&index, &terms);
+        words_free(&words);
+        buf_free(&terms);
+        buf_free(&text);
+    }
+    cr_expect_eq(directory, 0xf01c741312d24a8e);
+    cr_expect_eq(index, 0xf52d8b79822f0c19);
 }
