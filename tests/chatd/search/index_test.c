@@ -223,14 +223,14 @@ Test(index, words_leave_the_disk_after_a_reader_got_in_the_way)
     shelf_close(shelf);
 }
 
-enum { CHATS = 5, WORDS_MAX = 6000 };
+enum { CHATS = 5, GONE_WORDS_MAX = 6000 };
 
 /* Each version of a message has a word of its own: "qz" and its number. */
 struct history {
     struct splitmix dice;
-    unsigned words[CHATS][WORDS_MAX]; /* The word in each message, by seq; 0: no message. */
+    unsigned words[CHATS][GONE_WORDS_MAX]; /* The word in each message, by seq; 0: no message. */
     seq_t first[CHATS], last[CHATS];
-    bool gone[WORDS_MAX];
+    bool gone[GONE_WORDS_MAX];
     unsigned words_count;
 };
 
@@ -277,7 +277,7 @@ static unsigned gone_words_in(const struct history *h, const char *name)
         if (at[0] != 'q' || at[1] != 'z') continue;
         char digits[6] = {0}, *end;
         unsigned long word = strtoul(memcpy(digits, at + 2, 5), &end, 10);
-        count += end == digits + 5 && word < WORDS_MAX && h->gone[word];
+        count += end == digits + 5 && word < GONE_WORDS_MAX && h->gone[word];
     }
     return count;
 }
