@@ -54,68 +54,70 @@ static const struct row ROWS[] = {
     ROW("writes_total", "counter", transport.writes, "Writes to sockets."),
 };
 
-static void sums_write(const struct worker_stats stats[], unsigned count, struct buf *text)
+/* A snapshot of every worker's statistics, and the text that is being written from it. */
+struct page {
+    struct worker_stats stats[CONFIG_WORKERS_MAX];
+    unsigned count;
+    struct buf *text;
+};
+
+/* Add up the uint64_t at this offset of struct worker_stats over all workers. */
+static uint64_t total_at(const struct page *page, size_t offset)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(ROWS); i++) {
-        uint64_t sum = 0;
-        for (unsigned w = 0; w < count; w++) {
-            uint64_t value;
-            memcpy(&value, (const char *)&stats[w] + ROWS[i].offset, sizeof(value));
-            sum += value;
-        }
-        ops_metric(text, ROWS[i].name, ROWS[i].type, ROWS[i].help);
-        ops_value(text, ROWS[i].name, NULL, sum);
+    uint64_t sum = 0;
+    for (unsigned w = 0; w < page->count; w++) {
+        uint64_t value;
+        memcpy(&value, (const char *)&page->stats[w] + offset, sizeof(value));
+        sum += value;
     }
+    return sum;
+}
+#define TOTAL(page, field) total_at(page, offsetof(struct worker_stats, field))
+
+static void single_write(struct buf *text, const char *name, const char *type, const char *help,
+                         uint64_t value)
+{
+    ops_metric(text, name, type, help);
+    ops_value(text, name, NULL, value);
 }
 
-static void work_write(const struct worker_stats stats[], unsigned count, struct buf *text)
+static void sums_write(const struct page *page)
 {
-    char line[64];
-    uint64_t work_ns = 0;
-    for (unsigned w = 0; w < count; w++)
-        work_ns += stats[w].work_ns;
-    ops_metric(text, "chatd_work_seconds_total", "counter", "Estimated CPU time charged to users.");
-    int len =
-        snprintf(line, sizeof(line), "chatd_work_seconds_total %.6f\n", (double)work_ns / 1e9);
-    buf_put(text, line, (size_t)len);
+    for (const struct row *row = ROWS; row < ROWS + ARRAY_COUNT(ROWS); row++)
+        single_write(page->text, row->name, row->type, row->help, total_at(page, row->offset));
+    ops_metric(page->text, "chatd_work_seconds_total", "counter",
+               "Estimated CPU time charged to users.");
+    buf_printf(page->text, "chatd_work_seconds_total %.6f\n", (double)TOTAL(page, work_ns) / 1e9);
 }
 
-/* How often something was refused, by the code and the name that clients get. */
-static void refusals_write(const struct worker_stats stats[], unsigned count, const char *name,
-                           const char *help, size_t offset, struct buf *text)
+/* Count refusals by the code and the name that clients get. offset is that of an array. */
+static void refusals_write(const struct page *page, const char *name, const char *help,
+                           size_t offset)
 {
-    ops_metric(text, name, "counter", help);
-    for (int kind = 0; kind < FAULT_KINDS; kind++) {
+    ops_metric(page->text, name, "counter", help);
+    for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++) {
         char labels[64];
-        uint64_t sum = 0;
-        for (unsigned w = 0; w < count; w++) {
-            const uint64_t *of = (const uint64_t *)(const void *)((const char *)&stats[w] + offset);
-            sum += of[kind];
-        }
-        snprintf(labels, sizeof(labels), "code=\"%d\",t=\"%s\"", fault_code((enum fault_kind)kind),
-                 fault_name((enum fault_kind)kind));
-        ops_value(text, name, labels, sum);
+        snprintf(labels, sizeof(labels), "code=\"%d\",t=\"%s\"", fault_code(kind),
+                 fault_name(kind));
+        ops_value(page->text, name, labels, total_at(page, offset + kind * sizeof(uint64_t)));
     }
 }
 
-static void quotas_write(const struct worker_stats stats[], unsigned count, struct buf *text)
+static void quotas_write(const struct page *page)
 {
     static const char *const LABELS[QUOTA_KINDS] = {
 #define X(name, setting) "limit=\"" setting "\"",
         QUOTA_TABLE(X)
 #undef X
     };
-    ops_metric(text, "chatd_quota_refusals_total", "counter",
+    ops_metric(page->text, "chatd_quota_refusals_total", "counter",
                "Requests refused, by limit (LIMITS.md).");
-    for (int kind = 0; kind < QUOTA_KINDS; kind++) {
-        uint64_t sum = 0;
-        for (unsigned w = 0; w < count; w++)
-            sum += stats[w].quotas[kind];
-        ops_value(text, "chatd_quota_refusals_total", LABELS[kind], sum);
-    }
+    for (size_t kind = 0; kind < QUOTA_KINDS; kind++)
+        ops_value(page->text, "chatd_quota_refusals_total", LABELS[kind],
+                  TOTAL(page, quotas[kind]));
 }
 
-static void notices_write(const struct worker_stats stats[], unsigned count, struct buf *text)
+static void notices_write(const struct page *page)
 {
     static const char *const REASONS[NOTICE_ENDS] = {[NOTICE_GONE] = "gone",
                                                      [NOTICE_REQUEST] = "request",
@@ -124,58 +126,53 @@ static void notices_write(const struct worker_stats stats[], unsigned count, str
                                                      [NOTICE_RATE] = "rate",
                                                      [NOTICE_SERVER] = "server",
                                                      [NOTICE_UNREACHABLE] = "unreachable"};
-    struct notices_way_stats sums[NOTICE_WAYS] = {0};
+    struct buf *text = page->text;
     char ways[NOTICE_WAYS][32], labels[160];
-    for (int way = 0; way < NOTICE_WAYS; way++) {
+    for (size_t way = 0; way < NOTICE_WAYS; way++)
         snprintf(ways[way], sizeof(ways[way]), "provider=\"%s\"", NOTICE_WAY_NAMES[way]);
-        for (unsigned w = 0; w < count; w++) {
-            sums[way].dropped += stats[w].notices.ways[way].dropped;
-            for (int end = 0; end < NOTICE_ENDS; end++)
-                sums[way].ends[end] += stats[w].notices.ways[way].ends[end];
-        }
-    }
     ops_metric(text, "chatd_notices_sent_total", "counter", "Notices that providers took.");
-    for (int way = 0; way < NOTICE_WAYS; way++)
-        ops_value(text, "chatd_notices_sent_total", ways[way], sums[way].ends[NOTICE_SENT]);
+    for (size_t way = 0; way < NOTICE_WAYS; way++)
+        ops_value(text, "chatd_notices_sent_total", ways[way],
+                  TOTAL(page, notices.ways[way].ends[NOTICE_SENT]));
     ops_metric(text, "chatd_notices_refused_total", "counter",
                "Tries that failed, by why (NOTICES.md).");
-    for (int way = 0; way < NOTICE_WAYS; way++)
-        for (int end = NOTICE_SENT + 1; end < NOTICE_ENDS; end++) {
+    for (size_t way = 0; way < NOTICE_WAYS; way++)
+        for (size_t end = NOTICE_SENT + 1; end < NOTICE_ENDS; end++) {
             snprintf(labels, sizeof(labels), "%s,reason=\"%s\"", ways[way], REASONS[end]);
-            ops_value(text, "chatd_notices_refused_total", labels, sums[way].ends[end]);
+            ops_value(text, "chatd_notices_refused_total", labels,
+                      TOTAL(page, notices.ways[way].ends[end]));
         }
     ops_metric(text, "chatd_notices_dropped_total", "counter", "Notices given up, or never tried.");
-    for (int way = 0; way < NOTICE_WAYS; way++)
-        ops_value(text, "chatd_notices_dropped_total", ways[way], sums[way].dropped);
+    for (size_t way = 0; way < NOTICE_WAYS; way++)
+        ops_value(text, "chatd_notices_dropped_total", ways[way],
+                  TOTAL(page, notices.ways[way].dropped));
 }
 
-static void times_write(const struct worker_stats stats[], unsigned count, struct buf *text)
+static void times_write(const struct page *page)
 {
     struct histogram requests = {.sum_us = 0}, events = requests, notices = requests;
-    for (unsigned w = 0; w < count; w++) {
-        histogram_merge(&requests, &stats[w].requests);
-        histogram_merge(&events, &stats[w].events);
-        histogram_merge(&notices, &stats[w].notices.delays);
+    for (unsigned w = 0; w < page->count; w++) {
+        histogram_merge(&requests, &page->stats[w].requests);
+        histogram_merge(&events, &page->stats[w].events);
+        histogram_merge(&notices, &page->stats[w].notices.delays);
     }
-    ops_histogram(text, "chatd_request_seconds",
+    ops_histogram(page->text, "chatd_request_seconds",
                   "From a request to its answer; without those answered at once.", &requests);
-    ops_histogram(text, "chatd_event_seconds",
+    ops_histogram(page->text, "chatd_event_seconds",
                   "From an event's commit until it was handed to the connections here.", &events);
-    ops_histogram(text, "chatd_notice_seconds",
+    ops_histogram(page->text, "chatd_notice_seconds",
                   "From a message until a push provider took the notice of it.", &notices);
 }
 
 static void index_write(struct lookers *index, struct buf *text)
 {
     if (index == NULL) return;
-    ops_metric(text, "chatd_index_whole", "gauge",
-               "1 while the search index has what happened up to a moment ago.");
-    ops_value(text, "chatd_index_whole", NULL, index->whole);
-    ops_metric(text, "chatd_index_bytes_total", "counter", "Bytes of events taken into it.");
-    ops_value(text, "chatd_index_bytes_total", NULL, index->bytes);
-    ops_metric(text, "chatd_index_failures_total", "counter",
-               "Attempts to open or write the search index that failed.");
-    ops_value(text, "chatd_index_failures_total", NULL, index->failures);
+    single_write(text, "chatd_index_whole", "gauge",
+                 "1 while the search index has what happened up to a moment ago.", index->whole);
+    single_write(text, "chatd_index_bytes_total", "counter", "Bytes of events taken into it.",
+                 index->bytes);
+    single_write(text, "chatd_index_failures_total", "counter",
+                 "Attempts to open or write the search index that failed.", index->failures);
 }
 
 /* A worker whose loop stands still, from 1; 0: none does. */
@@ -194,39 +191,31 @@ static bool metrics_lives(void *arg)
 
 static void metrics_report(void *arg, struct report_texts *texts)
 {
-    static const char unready[] = WORKER_UNREADY;
     const struct metrics *metrics = arg;
-    struct worker_stats stats[CONFIG_WORKERS_MAX];
+    struct page page = {.count = metrics->workers_count, .text = &texts->metrics};
     unsigned stuck = worker_stuck(metrics);
     bool ready = true, reachable = true;
-    char words[64];
     for (unsigned w = 0; w < metrics->workers_count; w++) {
-        stats[w] = worker_published(metrics->workers[w]);
-        ready = ready && stats[w].ready;
-        reachable = reachable && stats[w].reachable;
+        page.stats[w] = worker_published(metrics->workers[w]);
+        ready = ready && page.stats[w].ready;
+        reachable = reachable && page.stats[w].reachable;
     }
-    sums_write(stats, metrics->workers_count, &texts->metrics);
-    work_write(stats, metrics->workers_count, &texts->metrics);
-    refusals_write(stats, metrics->workers_count, "chatd_errors_total",
-                   "Requests refused, by why (PROTOCOL.md).", offsetof(struct worker_stats, faults),
-                   &texts->metrics);
-    refusals_write(stats, metrics->workers_count, "chatd_logins_refused_total",
-                   "Log-ins refused, by why.", offsetof(struct worker_stats, logins_refused),
-                   &texts->metrics);
-    quotas_write(stats, metrics->workers_count, &texts->metrics);
-    notices_write(stats, metrics->workers_count, &texts->metrics);
-    times_write(stats, metrics->workers_count, &texts->metrics);
+    sums_write(&page);
+    refusals_write(&page, "chatd_errors_total", "Requests refused, by why (PROTOCOL.md).",
+                   offsetof(struct worker_stats, faults));
+    refusals_write(&page, "chatd_logins_refused_total", "Log-ins refused, by why.",
+                   offsetof(struct worker_stats, logins_refused));
+    quotas_write(&page);
+    notices_write(&page);
+    times_write(&page);
     const struct front *front = metrics->workers[0]->front;
     if (front != NULL) index_write(front->index, &texts->metrics);
-    ops_metric(&texts->metrics, "chatd_log_store_reachable", "gauge",
-               "1 while every partition has a leader that is known here.");
-    ops_value(&texts->metrics, "chatd_log_store_reachable", NULL, reachable);
+    single_write(&texts->metrics, "chatd_log_store_reachable", "gauge",
+                 "1 while every partition has a leader that is known here.", reachable);
     cert_watch_metric(metrics->tls, "chatd_tls_certificate_seconds", &texts->metrics);
     cert_watch_metric(metrics->cluster, "chatd_cluster_certificate_seconds", &texts->metrics);
-    if (!ready) buf_str(&texts->unready, unready);
-    if (stuck == 0) return;
-    int len = snprintf(words, sizeof(words), "the loop of worker %u stands still\n", stuck);
-    buf_put(&texts->stuck, words, (size_t)len);
+    if (!ready) buf_str(&texts->unready, WORKER_UNREADY);
+    if (stuck != 0) buf_printf(&texts->stuck, "the loop of worker %u stands still\n", stuck);
 }
 
 int metrics_create(struct env *env, const struct env_address *address,

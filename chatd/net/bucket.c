@@ -41,7 +41,7 @@ int bucket_set_url(struct bucket *bucket, const char *url)
 int bucket_set_login(struct bucket *bucket, struct slice text)
 {
     const char *from = text.len == 0 ? "" : text.data;
-    size_t len = 0, at = text.len >= 3 && memcmp(from, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
+    size_t len = 0, at = slice_starts(text, "\xEF\xBB\xBF") ? 3 : 0;
     while (text.len > at && isspace((unsigned char)from[text.len - 1]))
         text.len--;
     char *login = mem_zero(text.len + 1);
@@ -116,9 +116,9 @@ static const char *headers_signed(const struct bucket *bucket, const struct buck
 static void put_query(const struct bucket *bucket, const struct bucket_link *link,
                       const struct signing *signing, struct buf *out)
 {
-    buf_printf(out, "X-Amz-Algorithm=" ALGORITHM "&X-Amz-Credential=");
+    buf_str(out, "X-Amz-Algorithm=" ALGORITHM "&X-Amz-Credential=");
     buf_percent(out, (struct slice){bucket->login, strcspn(bucket->login, ":")}, "-._~");
-    buf_printf(out, "%%2F");
+    buf_str(out, "%2F");
     buf_percent(out, buf_bytes(&signing->scope), "-._~");
     buf_printf(out, "&X-Amz-Date=%s&X-Amz-Expires=%u&X-Amz-SignedHeaders=", signing->time,
                link->life_s);
@@ -150,7 +150,7 @@ void bucket_link(const struct bucket *bucket, const struct bucket_link *link, st
         buf_printf(&request, "content-length:%llu\n", (unsigned long long)link->body_bytes);
     buf_printf(&request, "host:%s\n", strstr(bucket->origin, "://") + 3);
     if (link->body_bytes > 0 && bucket_guards(bucket))
-        buf_printf(&request, BUCKET_GUARD ":" BUCKET_GUARD_VALUE "\n");
+        buf_str(&request, BUCKET_GUARD ":" BUCKET_GUARD_VALUE "\n");
     buf_printf(&request, "\n%s\nUNSIGNED-PAYLOAD", headers_signed(bucket, link));
 
     buf_printf(out, "%s%s%.*s?%s&X-Amz-Signature=", bucket->origin, bucket->path, len, object,

@@ -1,4 +1,4 @@
-/* chatd/net/bucket_request.c -- see ask.h. Calls bucket, outgoing and libxml2. */
+/* chatd/net/bucket_request.c -- see bucket_request.h. Calls bucket, outgoing and libxml2. */
 #include "chatd/net/bucket_request.h"
 
 #include <libxml/parser.h>
@@ -69,13 +69,8 @@ void s3_objects(const struct s3_ask *ask, s3_object_cb each, void *arg)
 
 void s3_part_put(struct buf *out, uint64_t number, struct slice tag)
 {
-    static const char END[] = "</ETag></Part>";
-    char text[64];
-    int len = snprintf(text, sizeof(text), "<Part><PartNumber>%llu</PartNumber><ETag>",
-                       (unsigned long long)number);
-    buf_put(out, text, (size_t)len);
-    buf_put(out, tag.data, tag.len);
-    buf_str(out, END);
+    buf_printf(out, "<Part><PartNumber>%llu</PartNumber><ETag>%.*s</ETag></Part>",
+               (unsigned long long)number, (int)tag.len, (const char *)tag.data);
 }
 
 static void complain(struct s3 *s3, int status, const char *why, const char *more)
@@ -101,7 +96,7 @@ static void answered(struct outgoing_request *request)
     const int quietly = XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING;
     struct slice text = buf_bytes(&request->answer);
     while (text.len > 0 && *(const char *)text.data != '<') /* Blanks keep a connection alive. */
-        text = (struct slice){(const char *)text.data + 1, text.len - 1};
+        text = slice_from(text, 1);
     if (text.len > 0) ask->answer = xmlReadMemory(text.data, (int)text.len, NULL, NULL, quietly);
     const xmlNode *error = named(root_of(ask), "Error");
     const char *code = text_in(error, "Code");

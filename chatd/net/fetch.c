@@ -105,11 +105,6 @@ int fetch_ask(struct fetch *fetch, const struct fetch_request *request, struct b
 
 void fetch_field(struct buf *out, const char *name, struct slice value)
 {
-    char *text = curl_easy_escape(NULL, value.len == 0 ? "" : value.data, (int)value.len);
-    CHECK(text != NULL);
-    if (out->len > 0) buf_put(out, "&", 1);
-    buf_str(out, name);
-    buf_put(out, "=", 1);
-    buf_str(out, text);
-    curl_free(text);
+    buf_printf(out, "%s%s=", out->len > 0 ? "&" : "", name);
+    buf_percent(out, value, "-._~");
 }

@@ -163,7 +163,7 @@ static int read_request_line(struct slice line, struct http_head *head, const ch
     const char *first = memchr(text, ' ', line.len);
     const char *last = memrchr(text, ' ', line.len);
     *why = "the PROXY protocol is not expected here";
-    if (line.len >= 6 && memcmp(text, "PROXY ", 6) == 0) return 400;
+    if (slice_starts(line, "PROXY ")) return 400;
     *why = "the first line is not that of a request";
     if (first == NULL || first == last) return 400;
     struct slice method = slice_range(line, 0, (size_t)(first - text));
@@ -220,13 +220,11 @@ static int keep_field(struct http_head *head, enum http_name name, struct slice 
 
 static int read_field(struct slice line, struct http_head *head, const char **why)
 {
-    const char *text = line.data;
-    const char *colon = memchr(text, ':', line.len);
+    struct slice value = line, name = slice_split(&value, ':');
     *why = "a header is malformed";
     /* A line that begins with a space went on from the one before, long ago: section 5.2. */
-    if (colon == NULL || !is_token(slice_range(line, 0, (size_t)(colon - text)))) return 400;
-    struct slice name = slice_range(line, 0, (size_t)(colon - text));
-    struct slice value = trim(slice_range(line, name.len + 1, line.len));
+    if (name.len == line.len || !is_token(name)) return 400;
+    value = trim(value);
     if (memchr(value.data, '\0', value.len) != NULL || memchr(value.data, '\r', value.len) != NULL)
         return 400;
     for (int i = 0; i < HTTP_NAMES; i++)
@@ -251,25 +249,20 @@ static int judge_fields(struct http_head *head, const char **why)
     return http_head_field(head, HTTP_TRANSFER_ENCODING).data == NULL ? 0 : 400;
 }
 
-/* The line at *at without its end; *at goes behind it. */
-static struct slice next_line(struct slice text, size_t *at)
+/* Remove the first line from *text, and return it without its line break. */
+static struct slice next_line(struct slice *text)
 {
-    const char *bytes = text.data;
-    size_t from = *at;
-    const char *lf = memchr(bytes + from, '\n', text.len - from);
-    size_t to = lf == NULL ? text.len : (size_t)(lf - bytes);
-    *at = lf == NULL ? text.len : to + 1;
-    if (to > from && bytes[to - 1] == '\r') to--;
-    return slice_range(text, from, to);
+    struct slice line = slice_split(text, '\n');
+    if (line.len > 0 && ((const char *)line.data)[line.len - 1] == '\r') line.len--;
+    return line;
 }
 
 int http_head_read(struct slice text, struct http_head *head, const char **why)
 {
-    size_t at = 0;
     *head = (struct http_head){.method = HTTP_OTHER};
-    int status = read_request_line(next_line(text, &at), head, why);
-    while (status == 0 && at < text.len) {
-        struct slice line = next_line(text, &at);
+    int status = read_request_line(next_line(&text), head, why);
+    while (status == 0 && text.len > 0) {
+        struct slice line = next_line(&text);
         if (line.len == 0) break;
         status = read_field(line, head, why);
     }
@@ -287,13 +280,8 @@ struct slice http_head_field(const struct http_head *head, enum http_name name)
 
 static bool list_holds(struct slice list, const char *item)
 {
-    const char *text = list.data;
-    for (size_t at = 0; at < list.len;) {
-        const char *comma = memchr(text + at, ',', list.len - at);
-        size_t end = comma == NULL ? list.len : (size_t)(comma - text);
-        if (slice_is_nocase(trim(slice_range(list, at, end)), item)) return true;
-        at = end + 1;
-    }
+    while (list.len > 0)
+        if (slice_is_nocase(trim(slice_split(&list, ',')), item)) return true;
     return false;
 }
 
@@ -335,14 +323,9 @@ static bool decode_text(struct slice s, struct buf *out)
 
 bool http_query_next(struct slice *query, struct buf *name, struct buf *value)
 {
-    const char *text = query->data;
     if (query->len == 0) return false;
-    const char *and = memchr(text, '&', query->len);
-    size_t end = and == NULL ? query->len : (size_t)(and-text);
-    const char *equals = memchr(text, '=', end);
-    size_t middle = equals == NULL ? end : (size_t)(equals - text);
-    if (!decode_text(slice_range(*query, 0, middle), name)) return false;
-    if (equals != NULL && !decode_text(slice_range(*query, middle + 1, end), value)) return false;
-    *query = slice_range(*query, and == NULL ? end : end + 1, query->len);
+    struct slice rest = *query, pair = slice_split(&rest, '&');
+    if (!decode_text(slice_split(&pair, '='), name) || !decode_text(pair, value)) return false;
+    *query = rest;
     return true;
 }

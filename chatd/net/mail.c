@@ -7,7 +7,6 @@
 
 #include "chatd/net/url.h"
 #include "log/base/bytes.h"
-#include "log/base/codec.h"
 
 enum {
     CONNECT_MS = 5000,
@@ -23,8 +22,7 @@ enum {
 static size_t letters(const char *at, const char *end, const char *signs)
 {
     const char *from = at;
-    while (at < end && ((unsigned char)*at >= 0x80 || (*at >= '0' && *at <= '9') ||
-                        (*at >= 'a' && *at <= 'z') || (*at >= 'A' && *at <= 'Z') ||
+    while (at < end && ((unsigned char)*at >= 0x80 || is_alnum(*at) ||
                         (*at != '\0' && strchr(signs, *at) != NULL)))
         at++;
     return (size_t)(at - from);
@@ -88,23 +86,20 @@ static void put_quoted(struct buf *out, const char *text)
 /* Lines end with \r\n. libcurl doubles the dots that begin one. */
 static void write_mail(const struct mail *mail, struct buf *out)
 {
-    char head[1024], date[DATE_BYTES];
+    char date[DATE_BYTES];
     time_t now = (time_t)(mail->now_ms / 1000);
     struct tm parts;
     strftime(date, sizeof(date), "%a, %d %b %Y %H:%M:%S +0000", gmtime_r(&now, &parts));
-    int len = snprintf(head, sizeof(head),
-                       "Date: %s\r\nFrom: Parley <%s>\r\nTo: <%s>\r\nSubject: %s\r\n"
-                       "Message-ID: <%016llx%s>\r\nAuto-Submitted: auto-generated\r\n"
-                       "MIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n",
-                       date, mail->from, mail->to, mail->subject, (unsigned long long)mail->id,
-                       strchr(mail->from, '@'));
-    CHECK(len > 0 && (size_t)len < sizeof(head));
-    buf_str(out, head);
-    if (mail->unsubscribe != NULL) {
-        buf_str(out, "List-Unsubscribe: <");
-        buf_str(out, mail->unsubscribe);
-        buf_str(out, ">\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n");
-    }
+    buf_printf(out,
+               "Date: %s\r\nFrom: Parley <%s>\r\nTo: <%s>\r\nSubject: %s\r\n"
+               "Message-ID: <%016llx%s>\r\nAuto-Submitted: auto-generated\r\n"
+               "MIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n",
+               date, mail->from, mail->to, mail->subject, (unsigned long long)mail->id,
+               strchr(mail->from, '@'));
+    if (mail->unsubscribe != NULL)
+        buf_printf(
+            out, "List-Unsubscribe: <%s>\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n",
+            mail->unsubscribe);
     if (text_plain(mail->text)) {
         buf_str(out, "\r\n");
         put_plain(out, mail->text);

@@ -6,7 +6,8 @@
 
 #include <arpa/inet.h>
 #include <stdio.h>
-#include <stdlib.h>
+
+#include "log/base/bytes.h"
 
 enum { MAPPED_BITS = 96, MAPPED_BYTES = MAPPED_BITS / 8 };
 
@@ -58,13 +59,9 @@ int network_parse(const char *text, struct network *out)
         memcpy(made.address, MAPPED, MAPPED_BYTES);
     else if (inet_pton(AF_INET6, host, made.address) != 1)
         return -1;
-    unsigned long most = short_one ? 32 : 128, bits = most;
-    char *end = NULL;
-    if (text[len] == '/') {
-        if (text[len + 1] < '0' || text[len + 1] > '9') return -1;
-        bits = strtoul(text + len + 1, &end, 10);
-        if (*end != '\0' || bits > most) return -1;
-    }
+    uint64_t most = short_one ? 32 : 128, bits = most;
+    if (text[len] == '/' && (!slice_number(slice_str(text + len + 1), &bits) || bits > most))
+        return -1;
     made.bits = (uint8_t)(bits + 128 - most);
     for (unsigned bit = made.bits; bit < 128; bit++)
         if ((made.address[bit / 8] >> (7 - bit % 8) & 1) != 0) return -1;

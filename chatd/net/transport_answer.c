@@ -86,17 +86,16 @@ void answer_head(struct http *http, int code, const char *type, const char *etag
     if (type != NULL) buf_printf(out, "content-type: %s\r\n", type);
     if (bytes != HTTP_ENDLESS && code != 204 && code != 304)
         buf_printf(out, "content-length: %zu\r\n", bytes);
-    if (bytes == HTTP_ENDLESS)
-        buf_printf(out, "x-accel-buffering: no\r\n"); /* nginx passes it on. */
+    if (bytes == HTTP_ENDLESS) buf_str(out, "x-accel-buffering: no\r\n"); /* nginx passes it on. */
     /* JSON says it of an operation, which takes the method that all of them take. */
     bool operation = code == 405 && type != NULL && strcmp(type, TYPE_JSON) == 0;
-    buf_printf(out, "%s", operation ? "allow: POST\r\n" : status->more);
+    buf_str(out, operation ? "allow: POST\r\n" : status->more);
     if (retry_ms == 0 && (code == 429 || code == 503)) retry_ms = RETRY_MS;
     if (retry_ms > 0) buf_printf(out, "retry-after: %u\r\n", (retry_ms + 999) / 1000);
     if (etag != NULL) buf_printf(out, "etag: %s\r\n", etag);
     buf_put(out, http->fields.data, http->fields.len);
     buf_printf(out, "cache-control: %s\r\n", http->cache != NULL ? http->cache : "no-cache");
-    buf_printf(
+    buf_str(
         out,
         "x-content-type-options: nosniff\r\n"
         /* Other front-ends and a bucket may be anywhere: browsers keep the page, with this, while
@@ -106,7 +105,7 @@ void answer_head(struct http *http, int code, const char *type, const char *etag
         "img-src 'self' http: https: data: blob:; media-src 'self' http: https: blob:; "
         "frame-ancestors");
     buf_put(out, http->frames.data, http->frames.len);
-    buf_printf(out, "%s\r\n\r\n", http->frames.len == 0 ? " 'none'" : "");
+    buf_str(out, http->frames.len == 0 ? " 'none'\r\n\r\n" : "\r\n\r\n");
 }
 
 static struct iovec rest_of(struct slice part, size_t from)

@@ -5,9 +5,8 @@
  * judged before (transport_http.c), and where there is none, as in a GET of the own page, no other
  * site may be behind it. Over TLS it has another name, which no page without TLS can set
  * (RFC 6265bis, section 4.1.3). */
-#include <stdio.h>
-
 #include "chatd/net/http_impl.h"
+#include "log/base/bytes.h"
 
 static const char *cookie_name(const struct conn *conn)
 {
@@ -31,16 +30,12 @@ static bool page_may(const struct http_head *head)
  * one that was set for us alone before others. */
 static struct slice cookie_find(struct slice field, const char *name)
 {
-    const char *at = field.data, *end = at + field.len;
-    size_t name_len = strlen(name);
-    while (at < end) {
-        while (at < end && (*at == ' ' || *at == ';'))
-            at++;
-        const char *next = memchr(at, ';', (size_t)(end - at));
-        if (next == NULL) next = end;
-        if ((size_t)(next - at) >= name_len && memcmp(at, name, name_len) == 0)
-            return (struct slice){at + name_len, (size_t)(next - at) - name_len};
-        at = next;
+    struct slice value;
+    while (field.len > 0) {
+        struct slice pair = slice_split(&field, ';');
+        while (slice_starts(pair, " "))
+            pair = slice_from(pair, 1);
+        if (slice_after(pair, name, &value)) return value;
     }
     return (struct slice){NULL, 0};
 }
@@ -89,14 +84,11 @@ struct slice conn_cookie(const struct conn *conn)
 
 static void cookie_give(struct request *request, const char *name, struct slice value, int age_s)
 {
-    char line[TRIP_BYTES_MAX + 128];
     CHECK(value.len <= TRIP_BYTES_MAX);
-    int len = snprintf(line, sizeof(line),
-                       "set-cookie: %s%.*s; Path=/; HttpOnly; SameSite=Lax; Max-Age=%d%s\r\n", name,
-                       (int)value.len, (const char *)value.data, age_s,
-                       request->conn->from.secure ? "; Secure" : "");
-    CHECK(len > 0 && (size_t)len < sizeof(line));
-    buf_put(&request->conn->http->fields, line, (size_t)len);
+    buf_printf(&request->conn->http->fields,
+               "set-cookie: %s%.*s; Path=/; HttpOnly; SameSite=Lax; Max-Age=%d%s\r\n", name,
+               (int)value.len, (const char *)value.data, age_s,
+               request->conn->from.secure ? "; Secure" : "");
 }
 
 void request_cookie(struct request *request, struct slice value)

@@ -59,9 +59,7 @@ static bool origin_allowed(const struct transport *t, const struct http_head *he
     struct slice origin = http_head_field(head, HTTP_ORIGIN);
     if (origin.data == NULL) return true;
     for (size_t i = 0; i < t->origins.count; i++)
-        if (strlen(t->origins.all[i]) == origin.len &&
-            strncasecmp(origin.data, t->origins.all[i], origin.len) == 0)
-            return true;
+        if (slice_is_nocase(origin, t->origins.all[i])) return true;
     if (t->origins.count > 0 || origin.len < head->host.len + 3) return false;
     const char *scheme = origin.data, *authority = scheme + origin.len - head->host.len;
     bool alike =
@@ -129,31 +127,16 @@ static bool is_hook(const struct http_head *head)
 
 static bool is_files(const struct http_head *head)
 {
-    static const char FILES[] = "/v1/files";
-    size_t len = strlen(FILES);
-    return strncmp(head->path, FILES, len) == 0 &&
-           (head->path[len] == '/' || head->path[len] == '\0');
+    return strcmp(head->path, "/v1/files") == 0 || starts_with(head->path, "/v1/files/");
 }
 
-/* Of a PATCH, as http_head_read checked it: no file is as long as what does not fit. */
-static uint64_t pieces_bytes(const struct http_head *head)
+/* The length of the body, which http_head_read checked to be digits. An overflow counts as more
+ * than any limit. */
+static uint64_t body_bytes(const struct http_head *head)
 {
     struct slice length = http_head_field(head, HTTP_CONTENT_LENGTH);
     uint64_t bytes = 0;
-    for (size_t i = 0; i < length.len && bytes < UINT64_MAX / 20; i++)
-        bytes = bytes * 10 + (uint64_t)(((const char *)length.data)[i] - '0');
-    return bytes;
-}
-
-/* The length of the body; one that is too long is BODY_LONG. */
-enum { BODY_LONG = CLIENT_FRAME_BYTES_MAX + 1 };
-static size_t body_bytes(const struct http_head *head)
-{
-    struct slice length = http_head_field(head, HTTP_CONTENT_LENGTH);
-    size_t bytes = 0;
-    for (size_t i = 0; i < length.len && bytes < BODY_LONG; i++)
-        bytes = bytes * 10 + (size_t)(((const char *)length.data)[i] - '0');
-    return bytes < BODY_LONG ? bytes : BODY_LONG;
+    return length.len == 0 || slice_number(length, &bytes) ? bytes : INT64_MAX;
 }
 
 /* The status to refuse a request's form with; 0: it is one that we answer. An unknown Upgrade may
@@ -203,22 +186,17 @@ static const struct webform *form_for(const struct http_head *head, const struct
  * they need not take it from a 304). So the one page that may be in frames is sent each time. */
 static void answer_file(struct conn *conn, const struct http_head *head, const struct webfile *file)
 {
-    static const char CODING[] = "content-encoding: ", VARY[] = "vary: accept-encoding\r\n";
     const struct webform *form = form_for(head, file);
     struct buf *fields = &conn->http->fields;
     bool framed = strcmp(file->path, "/frame.html") == 0;
     if (file->lasting) conn->http->cache = "public, max-age=31536000, immutable";
     if (framed) conn->http->frames = buf_bytes(&conn->t->frames);
-    if (file->forms_count > 1) buf_str(fields, VARY);
+    if (file->forms_count > 1) buf_str(fields, "vary: accept-encoding\r\n");
     if (!framed && is_known(head, form->etag)) {
         answer_body(conn, 304, NULL, form->etag, slice_str(""));
         return;
     }
-    if (form->coding != NULL) {
-        buf_str(fields, CODING);
-        buf_str(fields, form->coding);
-        buf_put(fields, "\r\n", 2);
-    }
+    if (form->coding != NULL) buf_printf(fields, "content-encoding: %s\r\n", form->coding);
     answer_body(conn, 200, file->type, framed ? NULL : form->etag, form->body);
 }
 
@@ -227,7 +205,6 @@ static void answer_file(struct conn *conn, const struct http_head *head, const s
 static void allow_page(struct http *http, const struct http_head *head)
 {
     struct slice origin = http_head_field(head, HTTP_ORIGIN);
-    static const char PAGE[] = "access-control-allow-origin: ", VARY[] = "\r\nvary: origin\r\n";
     static const char ASKED[] =
         "access-control-allow-methods: GET, POST, HEAD, PATCH, DELETE\r\n"
         "access-control-max-age: 86400\r\n"
@@ -237,9 +214,8 @@ static void allow_page(struct http *http, const struct http_head *head)
         "access-control-expose-headers: location, tus-resumable, upload-expires, upload-length, "
         "upload-offset\r\n";
     if (origin.data == NULL) return;
-    buf_str(&http->fields, PAGE);
-    buf_put(&http->fields, origin.data, origin.len);
-    buf_str(&http->fields, VARY);
+    buf_printf(&http->fields, "access-control-allow-origin: %.*s\r\nvary: origin\r\n",
+               (int)origin.len, (const char *)origin.data);
     if (is_files(head)) buf_str(&http->fields, READ);
     if (head->method == HTTP_OPTIONS) buf_str(&http->fields, ASKED);
 }
@@ -247,8 +223,8 @@ static void allow_page(struct http *http, const struct http_head *head)
 /* Some editors begin a file with a byte order mark. */
 static struct slice unmarked(struct slice text)
 {
-    bool marked = slice_starts(text, "\xef\xbb\xbf");
-    return marked ? (struct slice){(const char *)text.data + 3, text.len - 3} : text;
+    (void)slice_after(text, "\xef\xbb\xbf", &text);
+    return text;
 }
 
 static void hand_over(struct conn *conn, const struct http_head *head, struct slice body)
@@ -285,15 +261,14 @@ static void serve(struct conn *conn, const struct http_head *head, struct slice 
     const struct webfile *file = files == NULL ? NULL : webroot_find(files, head->path);
     begin_answer(conn);
     if (is_api(head)) {
-        conn->http->left = head->method == HTTP_PATCH ? pieces_bytes(head) : 0;
+        conn->http->left = head->method == HTTP_PATCH ? body_bytes(head) : 0;
         conn->http->expects = http_head_lists(head, HTTP_EXPECT, "100-continue");
         conn->http->keeps = !head->http_1_0 && !conn->t->drain.on &&
                             !http_head_lists(head, HTTP_CONNECTION, "close");
         allow_page(conn->http, head);
     }
     if (head->method == HTTP_OPTIONS && !is_files(head)) {
-        static const char ALLOW[] = "allow: GET, HEAD, OPTIONS\r\n";
-        buf_str(&conn->http->fields, ALLOW);
+        buf_str(&conn->http->fields, "allow: GET, HEAD, OPTIONS\r\n");
         answer_body(conn, 204, NULL, NULL, slice_str(""));
     } else if (file != NULL)
         answer_file(conn, head, file);
@@ -342,11 +317,9 @@ static void name_client(struct conn *conn, const struct http_head *head)
 /* Who comes without TLS where it is spoken finds us behind the same name and port. */
 static void send_to_tls(struct conn *conn, const struct http_head *head)
 {
-    static const char BEGIN[] = "location: https://", END[] = "/\r\n";
     struct slice host = head->host.data == NULL ? slice_str("") : head->host;
-    buf_str(&conn->http->fields, BEGIN);
-    buf_put(&conn->http->fields, host.data, host.len);
-    buf_str(&conn->http->fields, END);
+    buf_printf(&conn->http->fields, "location: https://%.*s/\r\n", (int)host.len,
+               (const char *)host.data);
     http_refuse(conn, host.len > 0 ? 308 : 400, "https is spoken here");
 }
 

@@ -1,6 +1,8 @@
 /* chatd/proto/out.c -- see out.h. Commas come from the last byte written, so there is no state. */
 #include "chatd/proto/out.h"
 
+#include "log/base/bytes.h"
+
 /* The length of the valid UTF-8 sequence that starts text, 0 when it is none (RFC 3629, 4). */
 static size_t utf8_step(const uint8_t *text, size_t bytes)
 {
@@ -48,27 +50,18 @@ size_t utf8_valid_bytes(struct slice text)
     return done;
 }
 
-/* Add so many bytes, for the caller to write. An event is some thirty pieces: nearly always there
- * is room, and then this calls nothing. */
-static uint8_t *grow(struct buf *out, size_t bytes)
-{
-    if (out->capacity - out->len < bytes) buf_reserve(out, bytes);
-    out->len += bytes;
-    return out->data + out->len - bytes;
-}
-
 /* A value or a key is about to be written. */
 static void separate(struct buf *out)
 {
     uint8_t last = out->len == 0 ? '\n' : out->data[out->len - 1];
     if (last != '{' && last != '[' && last != ':' && last != ',' && last != '\n')
-        *grow(out, 1) = ',';
+        *buf_grow(out, 1) = ',';
 }
 
 static uint8_t *grow_next(struct buf *out, size_t bytes)
 {
     separate(out);
-    return grow(out, bytes);
+    return buf_grow(out, bytes);
 }
 
 void out_object(struct buf *out)
@@ -78,7 +71,7 @@ void out_object(struct buf *out)
 
 void out_object_end(struct buf *out)
 {
-    *grow(out, 1) = '}';
+    *buf_grow(out, 1) = '}';
 }
 
 void out_array(struct buf *out)
@@ -88,7 +81,7 @@ void out_array(struct buf *out)
 
 void out_array_end(struct buf *out)
 {
-    *grow(out, 1) = ']';
+    *buf_grow(out, 1) = ']';
 }
 
 void out_key(struct buf *out, const char *key)
@@ -108,21 +101,12 @@ void out_name(struct buf *out, struct slice key)
 
 static void put_escape(struct buf *out, uint8_t byte)
 {
-    static const char hex[] = "0123456789abcdef";
-    char text[6] = {'\\', 'u', '0', '0', hex[byte >> 4], hex[byte & 15]};
-    switch (byte) {
-        case '"':
-            buf_put(out, "\\\"", 2);
-            break;
-        case '\\':
-            buf_put(out, "\\\\", 2);
-            break;
-        case '\n':
-            buf_put(out, "\\n", 2);
-            break;
-        default:
-            buf_put(out, text, sizeof(text));
-            break;
+    if (byte == '"' || byte == '\\' || byte == '\n') {
+        buf_u8(out, '\\');
+        buf_u8(out, byte == '\n' ? 'n' : byte);
+    } else {
+        buf_str(out, "\\u00");
+        buf_hex(out, &byte, 1);
     }
 }
 
@@ -149,7 +133,7 @@ void out_string(struct buf *out, struct slice text)
         plain = 0;
     }
     buf_put(out, at, plain);
-    *grow(out, 1) = '"';
+    *buf_grow(out, 1) = '"';
 }
 
 struct slice number_text(uint64_t value, unsigned base, char text[NUMBER_BYTES_MAX])

@@ -1,7 +1,7 @@
 /* chatd/proto/scan.c -- see scan.h. */
 #include "chatd/proto/scan.h"
 
-#include <jansson.h>
+#include "chatd/proto/json.h"
 
 struct scan {
     const char *at;
@@ -79,8 +79,7 @@ static bool same_key(struct slice raw, const char *key)
     struct slice inner = {(const char *)raw.data + 1, raw.len - 2};
     if (memchr(inner.data, '\\', inner.len) == NULL) return slice_equal(inner, slice_str(key));
     json_t *value = json_loadb(raw.data, raw.len, JSON_DECODE_ANY, NULL);
-    bool same =
-        value != NULL && json_is_string(value) && strcmp(json_string_value(value), key) == 0;
+    bool same = json_is_text(value, key);
     json_decref(value);
     return same;
 }
