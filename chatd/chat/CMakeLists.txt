@@ -1,6 +1,7 @@
 target_sources(parley_chat PRIVATE
   events.c
   meeting.c
+  members.c
   mine.c
   pace.c
   reactions.c

@@ -85,14 +85,6 @@ static void attendance_encode(const struct attendance *attendance, struct buf *o
 
 /* ---- who is in it ---- */
 
-struct slice attendee_key(const struct attendee *attendee, char out[PRODUCER_BYTES_MAX])
-{
-    memcpy(out, attendee->user, attendee->user_len);
-    out[attendee->user_len] = '/';
-    memcpy(out + attendee->user_len + 1, attendee->device, attendee->device_len);
-    return (struct slice){out, (size_t)attendee->user_len + 1 + attendee->device_len};
-}
-
 /* Someone who may no longer call here is out, like someone who was removed. */
 static bool attends(struct room *room, const struct attendee *attendee)
 {
@@ -195,7 +187,7 @@ void meeting_step(struct room *room, const struct attendance *next, struct slice
 static bool claimed(const struct meeting *meeting, const struct attendee *attendee)
 {
     char key[PRODUCER_BYTES_MAX];
-    uint64_t hash = hash64(attendee_key(attendee, key));
+    uint64_t hash = hash64(producer_name(key, attendee_user(attendee), attendee_device(attendee)));
     for (unsigned i = 0; i < meeting->claims_count; i++)
         if (meeting->claims[i] == hash) return true;
     return false;

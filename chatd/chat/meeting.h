@@ -46,9 +46,6 @@ static inline struct slice attendee_device(const struct attendee *attendee)
     return (struct slice){attendee->device, attendee->device_len};
 }
 
-/* <user>/<device>, as their sessions claim it. Borrowed from out. */
-struct slice attendee_key(const struct attendee *attendee, char out[PRODUCER_BYTES_MAX]);
-
 /* Who is in it, as the room knows: members all of them. */
 void meeting_now(struct room *room, struct attendance *out);
 /* Whether somebody is. */

@@ -8,16 +8,14 @@
 
 #include <jansson.h>
 #include <stdlib.h>
+#include <utlist.h>
 
 #include "chatd/chat/meeting.h"
+#include "chatd/chat/members.h"
 #include "chatd/limits/load.h"
-#include "chatd/proto/out.h"
 
 enum {
     ROOM_RETRY_MS = 1000,
-    ROOM_BYTES =
-        sizeof(struct room) + 768 + EVENTS_KEPT_BYTES, /* With its tail, title and hash table. */
-    MEMBER_BYTES = sizeof(struct room_member) + 32,    /* Without the id. */
     LOAD_BYTES = 16 * 1024, /* 1 KiB each: many rooms load at once (see chatd/live/access.c). */
 };
 
@@ -60,152 +58,6 @@ static void events_fit(struct room *changed)
             events_shrink(&room->events, cap);
             events_count(room);
         }
-}
-
-/* ---- members ---- */
-
-/* change may be negative, in two's complement. */
-static void room_grow(struct room *room, size_t change)
-{
-    room->usage.bytes += change;
-    room->rooms->bytes += change;
-}
-
-struct room_member *room_member_find(struct room *room, struct slice user)
-{
-    struct room_member *member;
-    HASH_FIND(hh, room->members, user.data, user.len, member);
-    return member;
-}
-
-/* Who leaves stays in the table: members_free alone takes any out. */
-struct room_member *room_seat_member(struct room *room, struct room_seat *seat, struct slice user)
-{
-    if (seat->own == NULL) seat->own = room_member_find(room, user);
-    return seat->own;
-}
-
-static struct room_member *member_take(struct room *room, struct slice user)
-{
-    struct room_member *member = room_member_find(room, user);
-    if (member != NULL || user.len > ID_BYTES_MAX) return member;
-    member = mem_zero(sizeof(*member) + user.len);
-    memcpy(member->user, user.data, user.len);
-    member->user_len = (uint8_t)user.len;
-    room_grow(room, MEMBER_BYTES + user.len);
-    HASH_ADD_KEYPTR(hh, room->members, member->user, member->user_len, member);
-    return member;
-}
-
-enum role room_role(struct room *room, struct slice user)
-{
-    struct room_member *member = room_member_find(room, user);
-    return member == NULL || !member->member ? ROLE_NONE : member->value.role;
-}
-
-static seq_t member_first_visible(const struct room *room, const struct room_member *member)
-{
-    return room->about.rules.history_all || member->value.joined == 0 ? 1 : member->value.joined;
-}
-
-/* After a reload the room no longer knows when a user who has left had joined. */
-seq_t room_first_visible(struct room *room, struct slice user)
-{
-    const struct room_member *member = room_member_find(room, user);
-    bool known = member != NULL && member->value.role != ROLE_NONE;
-    return known ? member_first_visible(room, member) : room->head.last + 1;
-}
-
-bool room_hides(struct room *room, struct slice user, uint16_t kind, seq_t re)
-{
-    return event_changes(kind) && re < room_first_visible(room, user);
-}
-
-struct thread_reads room_thread_reads(const struct room *room, const struct room_member *member)
-{
-    return (struct thread_reads){.stored = {member->positions, member->positions_bytes},
-                                 .joined = member->value.joined,
-                                 .channel = member->read,
-                                 .since = room->replies_since};
-}
-
-static void member_positions(struct room *room, struct slice user, struct slice value)
-{
-    struct room_member *member = member_take(room, user);
-    if (member == NULL) return;
-    room_grow(room, value.len - member->positions_bytes);
-    free(member->positions);
-    member->positions = value.len == 0 ? NULL : memcpy(mem_alloc(value.len), value.data, value.len);
-    member->positions_bytes = (uint16_t)value.len;
-}
-
-static void member_item(struct room *room, struct slice user, const struct item_view *item)
-{
-    struct room_member *member = member_take(room, user);
-    if (member == NULL) return;
-    struct member_value value;
-    bool present = !item->dropped && member_decode(item->value, &value) == 0;
-    if (present && value.role == ROLE_OWNER)
-        room->owner = member;
-    else if (room->owner == member)
-        room->owner = NULL;
-    if (present != member->member && id_is_bot(user))
-        room->usage.bots_count = present ? room->usage.bots_count + 1 : room->usage.bots_count - 1;
-    if (present && !member->member) room->members_count++;
-    if (!present && member->member) {
-        room->members_count--;
-        room->change.left = true;
-    }
-    member->member = present;
-    if (present) member->value = value;
-}
-
-static void member_banned(struct room *room, struct slice user, bool banned)
-{
-    struct room_member *member = member_take(room, user);
-    if (member != NULL) member->banned = banned;
-}
-
-/* The member's marks are pushed at the end of the transaction. */
-static void member_marked(struct room *room, struct room_member *member)
-{
-    if (member->marked) return;
-    member->marked = true;
-    member->marked_next = room->change.marked;
-    room->change.marked = member;
-}
-
-static void member_cursor(struct room *room, struct slice user, const struct item_view *item,
-                          bool read)
-{
-    struct room_member *member = member_take(room, user);
-    if (member == NULL) return;
-    if (read && item->seq > member->read) {
-        member->read = item->seq;
-        member->read_ordinal = item->ordinal;
-    } else if (!read && item->seq > member->recv) {
-        member->recv = item->seq;
-    } else {
-        return;
-    }
-    member_marked(room, member);
-}
-
-static void members_free(struct room *room)
-{
-    struct room_member *member, *next;
-    HASH_ITER(hh, room->members, member, next)
-    {
-        HASH_DELETE(hh, room->members, member);
-        free(member->positions);
-        free(member);
-    }
-    for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
-        seat->own = NULL;
-    room->members_count = room->usage.bots_count = 0;
-    room_grow(room, ROOM_BYTES - room->usage.bytes);
-    room->owner = NULL;
-    room->change.marked = NULL;
 }
 
 /* ---- what the tail brings ---- */
@@ -269,19 +121,9 @@ static void settings_item(struct room *room, const struct item_view *item)
 static void room_item(void *arg, const struct item_view *item)
 {
     struct room *room = arg;
-    struct slice user;
     room->change.torn = true;
-    if (item->cursor && key_strip(item->key, CHAT_READ, &user))
-        member_cursor(room, user, item, true);
-    else if (item->cursor && key_strip(item->key, CHAT_DELIVERED, &user))
-        member_cursor(room, user, item, false);
-    else if (key_strip(item->key, CHAT_MEMBER, &user))
-        member_item(room, user, item);
-    else if (key_strip(item->key, CHAT_BAN, &user))
-        member_banned(room, user, !item->dropped);
-    else if (key_strip(item->key, CHAT_THREAD_READS, &user))
-        member_positions(room, user, item->value);
-    else if (slice_equal(item->key, slice_str(CHAT_REPLIES)) && item->value.len >= TXN_STAMP_BYTES)
+    if (members_item(room, item)) return;
+    if (slice_equal(item->key, slice_str(CHAT_REPLIES)) && item->value.len >= TXN_STAMP_BYTES)
         room->replies_since = get_u64(item->value.data);
     else if (slice_equal(item->key, slice_str(CHAT_REACTIONS_ERASED)))
         room->reactions_erased = item->version;
@@ -299,30 +141,6 @@ static void room_item(void *arg, const struct item_view *item)
         text_replace(&room->about.title, item);
     else if (slice_equal(item->key, slice_str(CHAT_SETTINGS)))
         settings_item(room, item);
-}
-
-void room_mark_write(const struct room *room, const struct room_member *member, struct buf *out)
-{
-    seq_t first = member_first_visible(room, member);
-    out_key_string(out, "u", (struct slice){member->user, member->user_len});
-    out_key_uint(out, "recv", member->recv);
-    out_key_uint(out, "read", member->read);
-    if (first > 1) out_key_uint(out, "first", first);
-}
-
-struct message *room_mark(const struct room *room, const struct room_member *member)
-{
-    struct buf out = {0};
-    out_object(&out);
-    out_key(&out, "mark");
-    out_object(&out);
-    out_key_string(&out, "c", room_chat(room));
-    room_mark_write(room, member, &out);
-    out_object_end(&out);
-    out_object_end(&out);
-    struct message *message = message_text(buf_bytes(&out));
-    buf_free(&out);
-    return message;
 }
 
 /* Also after the room loaded again: marks may have risen in between. */
@@ -575,9 +393,8 @@ static void room_free(struct room *room)
 struct room *room_enter(struct rooms *rooms, struct slice chat, struct room_seat *seat)
 {
     struct room *room = room_take(rooms, chat);
-    *seat = (struct room_seat){.next = room->seats};
-    if (seat->next != NULL) seat->next->prev = seat;
-    room->seats = seat;
+    seat->own = NULL;
+    DL_PREPEND(room->seats, seat);
     room->usage.seats_count++;
     rooms->seats_count++;
     return room;
@@ -585,12 +402,7 @@ struct room *room_enter(struct rooms *rooms, struct slice chat, struct room_seat
 
 void room_leave(struct room *room, struct room_seat *seat)
 {
-    CHECK(seat->prev != NULL ? seat->prev->next == seat : room->seats == seat);
-    if (seat->prev != NULL)
-        seat->prev->next = seat->next;
-    else
-        room->seats = seat->next;
-    if (seat->next != NULL) seat->next->prev = seat->prev;
+    DL_DELETE(room->seats, seat);
     room->usage.seats_count--;
     room->rooms->seats_count--;
     if (room->seats != NULL) return;

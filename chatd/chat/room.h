@@ -115,7 +115,7 @@ struct room_loading {
     struct env_timer timer; /* It takes too long, or is to be tried again. */
 };
 
-/* What limits are checked against. Only room.c writes it. */
+/* What limits are checked against. Only room.c and members.c write it. */
 struct room_usage {
     size_t bytes;        /* Roughly the room's memory, without events. */
     size_t events_bytes; /* As last added to the sum in struct rooms. */

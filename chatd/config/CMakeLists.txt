@@ -2,4 +2,5 @@ target_sources(parley_chat PRIVATE
   cert_keeper.c
   config.c
   config_limits.c
-  config_notices.c)
+  config_notices.c
+  values.c)

@@ -5,15 +5,12 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "chatd/files/file.h"
-#include "chatd/limits/rates.h"
+#include "chatd/config/values.h"
 #include "chatd/net/fetch.h"
 #include "chatd/net/sock.h"
 #include "log/base/bytes.h"
-#include "raft/program/small_file.h"
 
 enum {
-    KEY_FILE_BYTES_MAX = 16 * 1024,
     WORKERS_DEFAULT = 2,
     OIDC_DAYS_DEFAULT = 7,
     OIDC_DAYS_MAX = 365, /* As long as any browser is signed in. */
@@ -22,15 +19,6 @@ enum {
 static bool same_address(const struct env_address *a, const struct env_address *b)
 {
     return a->port == b->port && strcmp(a->host, b->host) == 0;
-}
-
-int config_text(char **text, const char *value, const char **why)
-{
-    *why = "a text, or no such option at all";
-    if (value[0] == '\0') return -1;
-    free(*text);
-    *text = mem_string(slice_str(value));
-    return 0;
 }
 
 /* Add each text of value, which may name several with commas or spaces between. judge: why a text
@@ -80,18 +68,6 @@ static int set_workers(void *arg, const char *value, const char **why)
                            &((struct front_config *)arg)->workers_count, why);
     *why = "1 to 64 workers";
     return rv;
-}
-
-char *config_file(const char *path, size_t *bytes)
-{
-    char *memory = mem_alloc(KEY_FILE_BYTES_MAX);
-    struct slice secret;
-    if (!small_file_secret(path, memory, KEY_FILE_BYTES_MAX, &secret)) {
-        free(memory);
-        return NULL;
-    }
-    *bytes = secret.len;
-    return memory;
 }
 
 /* Why it verifies nothing; NULL: it does. */
@@ -364,7 +340,7 @@ static int set_limit_address(void *arg, const char *value, const char **why)
 static int set_file_bytes_max(void *arg, const char *value, const char **why)
 {
     struct front_config *config = arg;
-    int rv = option_number(value, 0, FILE_BYTES_MAX, &config->files.bytes_max, why);
+    int rv = option_number(value, 0, FILE_LIMIT_MAX, &config->files.bytes_max, why);
     *why = "0 to 1099511627776 bytes";
     return rv;
 }
@@ -613,7 +589,7 @@ int front_config_read(int argc, char **argv, struct front_config *config,
         .workers_count = WORKERS_DEFAULT,
         .logging = LOGGING_DEFAULT,
         .oidc = {.days = OIDC_DAYS_DEFAULT},
-        .files = {.bytes_max = FILE_BYTES_DEFAULT, .quota = 10 * FILE_BYTES_DEFAULT},
+        .files = {.bytes_max = FILE_LIMIT_DEFAULT, .quota = 10 * FILE_LIMIT_DEFAULT},
         .limits = LIMITS_DEFAULT,
         .limit_user = RATE_USER_DEFAULT,
         .limit_chat = RATE_CHAT_DEFAULT,

@@ -97,10 +97,4 @@ const char *front_config_fixed(const struct front_config *old, const struct fron
 void front_config_usage(void);
 void front_config_free(struct front_config *config);
 
-/* For setters of options. Replace *text by a copy of value; -1: that is empty. */
-MUST_CHECK int config_text(char **text, const char *value, const char **why);
-/* The file's bytes, the end of its last line left out; the caller frees them. NULL: it cannot be
- * read. */
-char *config_file(const char *path, size_t *bytes);
-
 #endif /* CHATD_CONFIG_CONFIG_H_ */

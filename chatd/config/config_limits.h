@@ -6,6 +6,16 @@
 
 #include <stdint.h>
 
+enum {
+    RATE_PER_S_MAX = 1000000,
+    RATE_USER_DEFAULT = 2000, /* A login that reads 2,000 chats is a burst of 4,000. */
+    RATE_CHAT_DEFAULT = 4000,
+    RATE_ADDRESS_DEFAULT = 20000, /* An office, or a proxy that does not forward addresses. */
+};
+
+#define FILE_LIMIT_DEFAULT ((uint64_t)1 << 31) /* The size of an hour of video from a phone. */
+#define FILE_LIMIT_MAX ((uint64_t)1 << 40)     /* 16,000 parts. */
+
 struct front_limits {
     uint64_t memory_bytes;
     uint64_t work_ms;     /* Per second and user. */

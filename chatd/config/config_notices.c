@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "chatd/config/config.h"
+#include "chatd/config/values.h"
 #include "chatd/net/mail.h"
 #include "chatd/net/url.h"
 #include "chatd/proto/jwt.h"

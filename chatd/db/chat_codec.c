@@ -110,6 +110,14 @@ struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user)
     return key_join(out, CHAT_KEY_BYTES, REPLY_MENTION_TAG, number_text(hash64(user), 16, digits));
 }
 
+struct slice producer_name(char out[PRODUCER_BYTES_MAX], struct slice user, struct slice device)
+{
+    memcpy(out, user.data, user.len);
+    out[user.len] = '/';
+    memcpy(out + user.len + 1, device.data, device.len);
+    return (struct slice){out, user.len + 1 + device.len};
+}
+
 /* Where the slash of <user>/<device> is, or NULL. Ids hold no slash. */
 static const char *producer_slash(struct slice producer)
 {

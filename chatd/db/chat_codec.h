@@ -59,6 +59,8 @@ struct item_view chat_item(struct slice rows, struct slice key);
  * follow. Borrowed from out. */
 struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user);
 
+/* Write a producer's name, <user>/<device>. The result borrows from out. */
+struct slice producer_name(char out[PRODUCER_BYTES_MAX], struct slice user, struct slice device);
 /* The two halves of a producer's name <user>/<device>; both empty when it has no slash. */
 struct slice producer_user(struct slice producer);
 struct slice producer_device(struct slice producer);

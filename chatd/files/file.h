@@ -31,9 +31,6 @@ enum {
     FILE_LIFE_MS = 24 * 3600 * 1000, /* Of one that is in no message. */
 };
 
-#define FILE_BYTES_DEFAULT ((uint64_t)1 << 31) /* What a phone's video of an hour takes. */
-#define FILE_BYTES_MAX ((uint64_t)1 << 40)     /* Whatever is configured: 16,000 parts. */
-
 #define FILE_WHY_WRONG "the file's SHA-256 is not the one that was told: it is dropped"
 
 /* The first byte of FILE_S3. Numbers are on disk: never change them. */

@@ -105,12 +105,10 @@ bool rate_request(struct session *session, struct fault *fault)
            rate_address(worker, conn_address(session->conn), fault);
 }
 
-bool rate_message(struct seat *seat, struct fault *fault)
+bool rate_message(struct worker *worker, struct slice chat, struct fault *fault)
 {
-    struct worker *worker = seat->session->worker;
-    if (seat_member(seat) == NULL) return true;
-    return take(worker, 'c', room_chat(seat->room), worker->front->config->limit_chat,
-                "too much in this chat", fault);
+    return take(worker, 'c', chat, worker->front->config->limit_chat, "too much in this chat",
+                fault);
 }
 
 bool rate_copy(struct session *session, size_t bytes, struct fault *fault)

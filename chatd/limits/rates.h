@@ -9,25 +9,20 @@
 #include "chatd/proto/error.h"
 #include "log/base/base.h"
 
-struct seat;
 struct session;
 struct worker;
 
 enum {
     RATE_BURST_S = 10,
-    RATE_PER_S_MAX = 1000000,
-    RATE_USER_DEFAULT = 2000, /* A log-in that reads 2,000 chats is a burst of 4,000. */
-    RATE_CHAT_DEFAULT = 4000,
-    RATE_ADDRESS_DEFAULT = 20000, /* An office, or a proxy that does not tell for whom it asks. */
-    RATE_HOOK_DEFAULT = 10,       /* Alerts of a whole company at once are a burst of 100. */
-    RATE_REPORTS_PER_MIN = 5,     /* Of one user; as many at once. */
-    RATE_CALLS_PER_MIN = 30,      /* Of groups that one user joins; as many at once. */
-    RATE_LINKS_PER_MIN = 30,      /* That one user wants previews of; likewise. */
-    RATE_TRIES = 10,              /* Log-ins by one name from one address that fail; then */
-    RATE_TRY_S = 600,             /* one each so many seconds. */
-    RATE_ADDRESS_TRIES = 50,      /* From one address by any name: an office has one; then */
-    RATE_ADDRESS_TRY_S = 10,      /* likewise. */
-    RATE_MAILS_PER_MIN = 10,      /* That one address asks for; as many at once. */
+    RATE_HOOK_DEFAULT = 10,   /* Alerts of a whole company at once are a burst of 100. */
+    RATE_REPORTS_PER_MIN = 5, /* Of one user; as many at once. */
+    RATE_CALLS_PER_MIN = 30,  /* Of groups that one user joins; as many at once. */
+    RATE_LINKS_PER_MIN = 30,  /* That one user wants previews of; likewise. */
+    RATE_TRIES = 10,          /* Log-ins by one name from one address that fail; then */
+    RATE_TRY_S = 600,         /* one each so many seconds. */
+    RATE_ADDRESS_TRIES = 50,  /* From one address by any name: an office has one; then */
+    RATE_ADDRESS_TRY_S = 10,  /* likewise. */
+    RATE_MAILS_PER_MIN = 10,  /* That one address asks for; as many at once. */
 };
 
 struct rate; /* A bucket. A worker has all in one table: rates.c writes it. */
@@ -35,9 +30,9 @@ struct rate; /* A bucket. A worker has all in one table: rates.c writes it. */
 /* A request of the session's user, from its address. False: it is beyond a limit, and *fault says
  * when there is room again. */
 MUST_CHECK bool rate_request(struct session *session, struct fault *fault);
-/* A message to the seat's chat. Those of users who are no members count for nothing: they could
- * silence it. Likewise. */
-MUST_CHECK bool rate_message(struct seat *seat, struct fault *fault);
+/* A member's message to a chat; likewise. Do not count messages of other users: they could silence
+ * the chat. */
+MUST_CHECK bool rate_message(struct worker *worker, struct slice chat, struct fault *fault);
 /* The session's user has the server copy so many bytes, as a forwarded message does: that counts as
  * a request for each KiB. Likewise. */
 MUST_CHECK bool rate_copy(struct session *session, size_t bytes, struct fault *fault);

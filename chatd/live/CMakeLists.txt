@@ -2,13 +2,13 @@ target_sources(parley_chat PRIVATE
   access.c
   alert.c
   attend.c
-  bell.c
   block.c
   call.c
   claim.c
   direct.c
   follow.c
   inbox.c
+  inbox_push.c
   intake.c
   journal.c
   mentions.c

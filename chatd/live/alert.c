@@ -1,21 +1,18 @@
 /* chatd/live/alert.c -- see alert.h. Calls call and the log client. */
 #include "chatd/live/alert.h"
 
+#include "chatd/chat/push_message.h"
 #include "chatd/db/schema.h"
 #include "chatd/db/user_codec.h"
-#include "chatd/proto/out.h"
 #include "chatd/worker.h"
 
 /* {"me":{"ver":..,"reports":true}} */
 static void alert_head(void *arg, const struct stream_head *head)
 {
     struct person *person = arg;
-    struct buf out = {0};
     if (head->version <= person->alert.version) return;
     person->alert.version = head->version;
-    out_object(&out);
-    out_key(&out, "me");
-    out_object(&out);
+    struct buf out = push_message_begin("me");
     out_key_uint(&out, "ver", person->profile);
     out_key_bool(&out, "reports", true);
     out_object_end(&out);

@@ -1,6 +1,8 @@
 /* chatd/live/call.c -- see call.h. Calls seat and the connection. */
 #include "chatd/live/call.h"
 
+#include <utlist.h>
+
 #include "chatd/worker.h"
 
 enum { CALL_BYTES = 2048 }; /* A typical request, with what the log client keeps for it. */
@@ -12,12 +14,16 @@ int session_push(struct session *session, struct message *message)
     return err;
 }
 
-void session_say(struct session *session, const struct buf *text)
+void session_send(struct session *session, struct message *message)
 {
-    struct message *message = message_text(buf_bytes(text));
     int err = conn_send(session->conn, message);
     message_unref(message);
     if (err == ERR_BUSY) conn_close(session->conn, CLOSE_FULL, "answers were not read");
+}
+
+void session_say(struct session *session, const struct buf *text)
+{
+    session_send(session, message_text(buf_bytes(text)));
 }
 
 void session_refuse(struct session *session, struct op_id id, const struct fault *fault,
@@ -37,9 +43,7 @@ void call_begin(struct call *call, struct session *session, struct op_id id)
                           .worker = session->worker,
                           .id = id,
                           .begun_us = env_now_us(session->worker->env)};
-    call->next = session->calls.first;
-    if (call->next != NULL) call->next->prev = call;
-    session->calls.first = call;
+    DL_PREPEND(session->calls.first, call);
     session->calls.count++;
     call_holds(call, CALL_BYTES);
 }
@@ -66,11 +70,7 @@ void call_end(struct call *call)
     histogram_add(&worker->stats.requests, env_now_us(worker->env) - call->begun_us, 1);
     if (session == NULL) return;
     if (call->seat != NULL) seat_release(call->seat);
-    if (call->prev != NULL)
-        call->prev->next = call->next;
-    else
-        session->calls.first = call->next;
-    if (call->next != NULL) call->next->prev = call->prev;
+    DL_DELETE(session->calls.first, call);
     CHECK(session->calls.count > 0);
     session->calls.count--;
     session->calls.bytes -= call->bytes;

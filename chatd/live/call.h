@@ -18,6 +18,8 @@ int session_push(struct session *session, struct message *message);
 /* Send JSON text: an answer, or a push that must not be dropped. A client that does not read its
  * answers is closed. */
 void session_say(struct session *session, const struct buf *text);
+/* The same for a message, whose reference is taken. */
+void session_send(struct session *session, struct message *message);
 /* Refuse what did not become a call. */
 void session_refuse(struct session *session, struct op_id id, const struct fault *fault,
                     struct slice more);

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "chatd/proto/out.h"
+#include "chatd/chat/push_message.h"
 #include "chatd/worker.h"
 #include "log/base/mutant.h"
 
@@ -27,21 +27,15 @@ struct catch_up {
 /* The chat's first and head are told to members alone: others do not learn whether it exists. */
 void follow_refuse(struct seat *seat, seq_t position, const char *why)
 {
-    struct buf out = {0};
     bool member = strcmp(why, "gone") != 0 && seat_member(seat) != NULL;
-    out_object(&out);
-    out_key(&out, "closed");
-    out_object(&out);
+    struct buf out = push_message_begin("closed");
     out_key_string(&out, "c", room_chat(seat->room));
     out_key_string(&out, "why", slice_str(why));
     out_key_uint(&out, "s", position);
     out_key_uint(&out, "first", member ? seat->room->head.first : 0);
     seq_t head = member ? seat->room->head.last : 0;
     out_key_uint(&out, "head", head > position ? head : position);
-    out_object_end(&out);
-    out_object_end(&out);
-    session_say(seat->session, &out);
-    buf_free(&out);
+    session_send(seat->session, push_message_end(&out));
 }
 
 void follow_end(struct seat *seat, const char *why)
@@ -279,16 +273,10 @@ void follow_signal(struct seat *seat, struct slice signal)
     if (mine || conn_blocked(session->conn)) return; /* Best effort: dropped. */
     if (session->person == NULL || !session->person->loaded || block_known(session->person, user))
         return;
-    struct buf out = {0};
-    out_object(&out);
-    out_key(&out, "note");
-    out_object(&out);
+    struct buf out = push_message_begin("note");
     out_key_string(&out, "c", room_chat(seat->room));
     out_key_string(&out, "u", user);
     out_key_string(&out, "k", kind);
     if (body.len > 0) out_key_raw(&out, "b", body);
-    out_object_end(&out);
-    out_object_end(&out);
-    session_say(session, &out);
-    buf_free(&out);
+    session_send(session, push_message_end(&out));
 }

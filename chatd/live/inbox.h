@@ -34,7 +34,7 @@ struct inbox_waiter {
     struct inbox_waiter *next; /* Private. */
 };
 
-/* A session's. Only inbox.c writes it. */
+/* A session's. Only inbox.c and inbox_push.c write it. */
 struct inbox {
     struct seat *dirty;     /* Chats that changed and were not told. */
     struct buf gone;        /* A slice each: chats that left the list and were not told. */
@@ -49,7 +49,7 @@ struct inbox {
     struct position paged; /* The same, once it has the last page of the list too. */
 };
 
-/* A seat's. Only inbox.c writes it. */
+/* A seat's. Only inbox.c and inbox_push.c write it. */
 struct inbox_seat {
     bool listed;              /* The chat is in the user's list. */
     bool dirty;               /* Listed, and something changed. */
@@ -70,22 +70,12 @@ void inbox_from(struct session *session, struct slice iv);
  * is taken over. */
 void inbox_paged(struct session *session, struct position *position, bool last);
 
-/* The chat came into the user's list, or left it. If the client knows it as it is, or with
- * SESSION_CHATS_MAX seats, it gets none, but a bell (chatd/live/bell.h). */
-void inbox_listed(struct session *session, struct slice chat, bool listed);
-/* A listed chat is wanted, or has news: it gets a seat, if need be that of the chat which was not
- * used for longest. */
-void inbox_take(struct session *session, struct slice chat);
-/* The same for a row of a page: a chat that left the list meanwhile gets none. */
-void inbox_want(struct session *session, struct slice chat);
-
-/* Listed chats in which nothing happened lately, and nobody is, give up their seats. */
-void inbox_rest(struct session *session);
-/* All of them get one again, as far as there are. False: none did. */
-bool inbox_wake(struct session *session);
-
-/* The user set something for a listed chat: push its row. */
-void inbox_set(struct session *session, struct slice chat);
+/* Add the seat to the session's listed seats, or remove it; chatd/live/seating.h decides. */
+void inbox_list(struct seat *seat, bool listed);
+/* Make a listed seat the most recently used one, so that others are given up first. */
+void inbox_touch(struct seat *seat);
+/* The chat left the user's list: tell the client. */
+void inbox_gone(struct session *session, struct slice chat);
 
 /* As in struct room_calls. */
 void inbox_event(struct seat *seat);

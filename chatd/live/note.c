@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#include "chatd/proto/out.h"
+#include "chatd/chat/push_message.h"
 #include "chatd/worker.h"
 
 enum {
@@ -73,19 +73,14 @@ static void note_deliver(struct person *person, struct slice whole)
     note.kind = read_slice(&r, ID_BYTES_MAX);
     note.body = read_slice(&r, NOTE_BODY_BYTES_MAX);
     if (!reader_done(&r) || !person->loaded || block_known(person, note.user)) return;
-    struct buf out = {0};
-    out_object(&out);
-    out_key(&out, "note");
-    out_object(&out);
+    struct buf out = push_message_begin("note");
     out_key_string(&out, "c", note.chat);
     out_key_string(&out, "u", note.user);
     out_key_string(&out, "d", note.device);
     out_key_string(&out, "k", note.kind);
     if (note.re != 0) out_key_uint(&out, "re", note.re);
     if (note.body.len > 0) out_key_raw(&out, "b", note.body);
-    out_object_end(&out);
-    out_object_end(&out);
-    struct message *message = message_text(buf_bytes(&out));
+    struct message *message = push_message_end(&out);
     for (struct session *s = person->sessions; s != NULL; s = s->next_own) {
         bool meant = note.to.len == 0 || slice_equal(note.to, session_device(s));
         bool own =
@@ -93,7 +88,6 @@ static void note_deliver(struct person *person, struct slice whole)
         if (meant && !own) (void)session_push(s, message); /* Best effort. */
     }
     message_unref(message);
-    buf_free(&out);
 }
 
 static struct note_part *part_find(struct notes_come *notes, uint64_t id)

@@ -1,12 +1,12 @@
-/* chatd/live/person.c -- see person.h. Calls access, alert, block, claim, inbox, bell, call,
- * note, seat, room and the log client. */
+/* chatd/live/person.c -- see person.h. */
 #include "chatd/live/person.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <utlist.h>
 
+#include "chatd/chat/push_message.h"
 #include "chatd/db/user_codec.h"
-#include "chatd/proto/out.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
@@ -19,24 +19,6 @@ enum {
 };
 
 /* ---- the list ---- */
-
-static struct person_chat *chat_of(struct table_link *link)
-{
-    return link == NULL ? NULL : CONTAINER_OF(link, struct person_chat, link);
-}
-
-struct person_chat *person_chat_find(const struct person *person, struct slice chat)
-{
-    struct table_link *link = table_find(&person->list.chats, hash64(chat));
-    while (link != NULL && !slice_equal(person_chat_name(chat_of(link)), chat))
-        link = table_find_next(link);
-    return chat_of(link);
-}
-
-struct person_chat *person_chat_next(const struct person *person, const struct person_chat *chat)
-{
-    return chat_of(table_next(&person->list.chats, chat == NULL ? NULL : &chat->link));
-}
 
 bool person_shares(const struct person *person, struct slice chat, seq_t last)
 {
@@ -70,8 +52,9 @@ static void person_chat_item(struct person *person, struct slice chat, bool list
     for (struct session *s = person->sessions; s != NULL; s = s->next_own) {
         if (!listed) seating_left(s, known);
         if (s->visits) continue;
-        if (listed && person->loaded) inbox_take(s, chat); /* It is new: before others. */
-        if (!listed || !seating_waits(s, known)) inbox_listed(s, chat, listed);
+        if (listed && person->loaded) seating_take(s, chat); /* It is new: before others. */
+        if (!listed) inbox_gone(s, chat);
+        if (listed && !seating_waits(s, known)) seating_add(s, known);
     }
     if (!listed) chat_free(known);
 }
@@ -79,10 +62,7 @@ static void person_chat_item(struct person *person, struct slice chat, bool list
 /* {"me":{"ver":..,<what>:<user>}} to all devices of the person, that which changed it too. */
 static void person_told(struct person *person, const char *what, struct slice user)
 {
-    struct buf out = {0};
-    out_object(&out);
-    out_key(&out, "me");
-    out_object(&out);
+    struct buf out = push_message_begin("me");
     out_key_uint(&out, "ver", person->profile);
     if (what != NULL) out_key_string(&out, what, user);
     out_object_end(&out);
@@ -100,7 +80,7 @@ static void person_set(struct person *person, struct slice chat, const struct it
     if (known == NULL) return;
     known->version = item->version & INT64_MAX;
     for (struct session *s = person->sessions; person->loaded && s != NULL; s = s->next_own)
-        inbox_set(s, chat);
+        seating_refresh(s, chat);
 }
 
 static void person_profile(struct person *person, uint64_t version)
@@ -430,7 +410,7 @@ void person_join(struct session *session)
     claim_say(session);
     struct person_chat *chat = NULL;
     while ((chat = person_chat_next(person, chat)) != NULL)
-        inbox_listed(session, person_chat_name(chat), true);
+        seating_add(session, chat);
     if (person->loaded) inbox_soon(session);
 }
 
@@ -490,10 +470,7 @@ void person_leave(struct session *session)
     struct person *person = session->person;
     char name[USER_STREAM_BYTES];
     bool same_device = false;
-    struct session **at = &person->sessions;
-    while (*at != session)
-        at = &(*at)->next_own;
-    *at = session->next_own;
+    LL_DELETE2(person->sessions, session, next_own);
     session->person = NULL;
     access_close(session);
     for (struct session *s = person->sessions; s != NULL; s = s->next_own)
@@ -517,9 +494,7 @@ int person_watch(struct seat *seat, struct slice user)
     watch->seat = seat;
     seat_hold(seat);
     watch->person = person_take(session->worker, user);
-    watch->next = watch->person->watches;
-    if (watch->next != NULL) watch->next->prev = watch;
-    watch->person->watches = watch;
+    DL_PREPEND(watch->person->watches, watch);
     HASH_ADD_KEYPTR(hh, session->watches, watch->person->user, watch->person->user_len, watch);
     return 0;
 }
@@ -529,11 +504,7 @@ static void watch_end(struct watch *watch)
     struct person *person = watch->person;
     seat_release(watch->seat);
     HASH_DELETE(hh, watch->session->watches, watch);
-    if (watch->prev != NULL)
-        watch->prev->next = watch->next;
-    else
-        person->watches = watch->next;
-    if (watch->next != NULL) watch->next->prev = watch->prev;
+    DL_DELETE(person->watches, watch);
     free(watch);
     person_release(person);
 }
@@ -550,15 +521,9 @@ static bool watch_allowed(const struct watch *watch, const struct seat *seat)
 
 static void watch_over(struct watch *watch)
 {
-    struct buf out = {0};
-    out_object(&out);
-    out_key(&out, "pres");
-    out_object(&out);
+    struct buf out = push_message_begin("pres");
     out_key_string(&out, "u", person_user(watch->person));
-    out_object_end(&out);
-    out_object_end(&out);
-    session_say(watch->session, &out);
-    buf_free(&out);
+    session_send(watch->session, push_message_end(&out));
     watch_end(watch);
 }
 
@@ -578,7 +543,7 @@ void person_left(struct seat *seat)
     {
         if (watch->seat != seat || watch_allowed(watch, seat)) continue;
         struct seat *other = seat_shared(watch);
-        if (other == NULL && inbox_wake(seat->session)) other = seat_shared(watch);
+        if (other == NULL && seating_wake(seat->session)) other = seat_shared(watch);
         if (other == NULL) {
             watch_over(watch);
             continue;

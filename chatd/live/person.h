@@ -12,9 +12,9 @@
 #include "chatd/db/chat_codec.h"
 #include "chatd/db/table.h"
 #include "chatd/live/alert.h"
-#include "chatd/live/bell.h"
 #include "chatd/live/block.h"
 #include "chatd/live/note.h"
+#include "chatd/live/seating.h"
 #include "chatd/live/silence.h"
 #include "raft/client/client.h"
 
@@ -92,11 +92,26 @@ static inline struct slice person_user(const struct person *person)
     return (struct slice){person->user, person->user_len};
 }
 
+static inline struct person_chat *person_chat_of(struct table_link *link)
+{
+    return link == NULL ? NULL : CONTAINER_OF(link, struct person_chat, link);
+}
+
 /* A chat of the list, or NULL. */
-struct person_chat *person_chat_find(const struct person *person, struct slice chat);
-/* The chats of the list, in no order: the one after chat; NULL: the first one, and behind the last.
- */
-struct person_chat *person_chat_next(const struct person *person, const struct person_chat *chat);
+static inline struct person_chat *person_chat_find(const struct person *person, struct slice chat)
+{
+    struct table_link *link = table_find(&person->list.chats, hash64(chat));
+    while (link != NULL && !slice_equal(person_chat_name(person_chat_of(link)), chat))
+        link = table_find_next(link);
+    return person_chat_of(link);
+}
+
+/* Iterate over the list, in no order. Start with NULL; NULL also follows the last chat. */
+static inline struct person_chat *person_chat_next(const struct person *person,
+                                                   const struct person_chat *chat)
+{
+    return person_chat_of(table_next(&person->list.chats, chat == NULL ? NULL : &chat->link));
+}
 
 /* Whether chat, whose last event is `last`, connects the person with its other members. Blocking
  * someone creates the direct chat of the two, but puts it in no list and gives it no event. */

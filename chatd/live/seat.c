@@ -1,4 +1,4 @@
-/* chatd/live/seat.c -- see seat.h. Calls inbox, room and sends. */
+/* chatd/live/seat.c -- see seat.h. Calls room and sends. */
 #include "chatd/live/seat.h"
 
 #include <stdlib.h>
@@ -27,31 +27,17 @@ static void seat_free(struct seat *seat)
     CHECK(!seat->inbox.dirty);
     sends_close(&seat->sends);
     sends_close(&seat->notes);
-    thread_counts_close(seat);
+    replies_free(&seat->threads.replies);
     HASH_DELETE(hh, seat->session->seats.by_chat, seat);
     room_leave(seat->room, &seat->in_room);
     free(seat);
 }
 
-/* Free seats that are not in use. */
-static void seats_prune(struct session *session)
+void seats_prune(struct session *session)
 {
     struct seat *seat, *next;
     HASH_ITER(hh, session->seats.by_chat, seat, next)
     if (!seat->inbox.listed && !seat->following.on && seat->holds == 0) seat_free(seat);
-}
-
-static void seats_fired(struct env_timer *timer)
-{
-    struct session *session = CONTAINER_OF(timer, struct session, seats.timer);
-    inbox_rest(session);
-    seats_prune(session);
-    if (session->seats.by_chat != NULL) seats_look(session);
-}
-
-void seats_open(struct session *session)
-{
-    env_timer_init(&session->seats.timer, seats_fired);
 }
 
 void seats_look(struct session *session)

@@ -47,9 +47,9 @@ const struct room_member *seat_member(struct seat *seat);
 void seat_hold(struct seat *seat);
 void seat_release(struct seat *seat);
 
-void seats_open(struct session *session); /* The session begins. */
-void seats_look(
-    struct session *session); /* Seats that are in use no more go, SEATS_LOOK_MS later. */
+void seats_prune(struct session *session); /* Free the seats that are not in use. */
+/* Start the timer after which seating.c does so. */
+void seats_look(struct session *session);
 void seats_close(struct session *session); /* The session ends: all go, held or not. */
 
 #endif /* CHATD_LIVE_SEAT_H_ */

@@ -1,13 +1,288 @@
-/* chatd/live/seating.c -- see seating.h. Calls inbox and the log client. */
+/* chatd/live/seating.c -- see seating.h. */
 #include "chatd/live/seating.h"
 
+#include <stdlib.h>
+
+#include "chatd/chat/meeting.h"
 #include "chatd/worker.h"
+#include "log/base/pack.h"
 
 enum {
-    SEATING_MS = 5, /* Between two times, */
-    SEATING = 100,  /* each for so many chats: 20,000 take a second. */
-    WAIT_MS = 50,   /* Until the page was sent, and the list is whole. */
+    YIELD_LOOK = 64, /* Seats looked at to free one: a page of the list wants 200. */
+    SEATING_MS = 5,  /* Between two times, */
+    SEATING = 100,   /* each for so many chats: 20,000 take a second. */
+    WAIT_MS = 50,    /* Until the page was sent, and the list is whole. */
 };
+
+/* ---- bells ---- */
+
+static struct slice bell_chat(const struct bell *bell)
+{
+    return (struct slice){bell->chat, bell->chat_len};
+}
+
+static void tail_close(struct bell *bell)
+{
+    if (bell->tail != NULL) client_tail_close(bell->tail);
+    bell->tail = NULL;
+}
+
+static void rest_begin(struct person_chat *chat)
+{
+    struct bell *bell = chat->bell;
+    chat->next = bell->resting;
+    chat->at = &bell->resting;
+    if (chat->next != NULL) chat->next->at = &chat->next;
+    bell->resting = chat;
+}
+
+static void rest_end(struct person_chat *chat)
+{
+    if (chat->at == NULL) return;
+    *chat->at = chat->next;
+    if (chat->next != NULL) chat->next->at = chat->at;
+    chat->at = NULL;
+}
+
+/* Whoever gets no seat rests anew, for the next event. */
+static void ring(struct bell *bell)
+{
+    struct person_chat *woken = bell->resting;
+    if (woken != NULL) woken->at = &woken;
+    bell->resting = NULL;
+    tail_close(bell);
+    while (woken != NULL) {
+        struct person_chat *chat = woken;
+        rest_end(chat);
+        for (struct session *s = chat->person->sessions; s != NULL; s = s->next_own)
+            if (!s->visits) seating_take(s, bell_chat(bell));
+        if (chat->at == NULL) chat->unmentioned = false;
+    }
+}
+
+/* Whether the chat's last change came after what the client was sent. The bell knows the chat. */
+static bool client_missed(const struct session *session, const struct person_chat *chat)
+{
+    const struct position *asked = &session->inbox.seating.asked, *told = &session->inbox.told;
+    part_t part = client_partition_of(session->worker->client, person_chat_name(chat));
+    if (asked->parts_count == 0 && told->parts_count == 0) return false;
+    return chat->bell->index > position_of(asked, part) &&
+           chat->bell->index > position_of(told, part);
+}
+
+/* The first head of a chat of which nothing was known is where it stands: no news, unless the
+ * client was told an earlier one. */
+static void bell_head(void *arg, const struct stream_head *head)
+{
+    struct bell *bell = arg;
+    if (bell->version != 0 && bell->version != head->version) {
+        ring(bell);
+        return;
+    }
+    bell->version = head->version;
+    bell->last = head->last;
+    bell->index = head->index;
+    for (struct person_chat *chat = bell->resting, *next; chat != NULL; chat = next) {
+        next = chat->next;
+        for (struct session *s = chat->person->sessions; s != NULL; s = s->next_own)
+            if (!s->visits && client_missed(s, chat)) seating_take(s, bell_chat(bell));
+    }
+}
+
+/* Its position is too old: something happened, or the stream is another one. */
+static void bell_ended(void *arg, int err)
+{
+    (void)err;
+    ring(arg);
+}
+
+static const struct tail_handlers BELL_TAIL = {.head = bell_head, .ended = bell_ended};
+
+static void tail_open(struct bell *bell, struct tail_position from)
+{
+    bell->tail = client_tail_open(bell->worker->client, bell_chat(bell), TAIL_HEADS, from, false,
+                                  &BELL_TAIL, bell);
+}
+
+/* Let the person's sessions do without a seat; all of them get one when something happens. known is
+ * the chat as they know it. If it is NULL, the chat's head is read, and sessions whose clients have
+ * missed a change get a seat then. Returns false if the chat is no longer quiet. */
+static bool bell_rest(struct person_chat *chat, const struct stream_head *known, bool unmentioned)
+{
+    struct bell *bell = chat->bell;
+    if (known == NULL && bell->tail == NULL) { /* Ask where the chat stands. */
+        bell->version = 0;
+        tail_open(bell, (struct tail_position){0, 0});
+    } else if (known != NULL && bell->tail == NULL) {
+        bell->version = known->version;
+        bell->last = known->last;
+        bell->index = known->index;
+        tail_open(bell, (struct tail_position){known->last, known->version});
+    } else if (known != NULL && bell->version != known->version) {
+        return false; /* It is about to ring. */
+    }
+    if (chat->at == NULL) rest_begin(chat);
+    chat->unmentioned = unmentioned;
+    return true;
+}
+
+static struct bell *bell_find(const struct worker *worker, struct slice name, uint64_t hash)
+{
+    struct table_link *link = table_find(&worker->bells, hash);
+    while (link != NULL) {
+        struct bell *bell = CONTAINER_OF(link, struct bell, link);
+        if (slice_equal(bell_chat(bell), name)) return bell;
+        link = table_find_next(link);
+    }
+    return NULL;
+}
+
+void bell_join(struct worker *worker, struct person_chat *chat, struct slice name)
+{
+    uint64_t hash = hash64(name);
+    struct bell *bell = bell_find(worker, name, hash);
+    if (bell == NULL) {
+        bell = mem_zero(sizeof(*bell) + name.len);
+        bell->worker = worker;
+        memcpy(bell->chat, name.data, name.len);
+        bell->chat_len = (uint8_t)name.len;
+        table_add(&worker->bells, &bell->link, hash);
+    }
+    bell->uses++;
+    chat->bell = bell;
+}
+
+void bell_leave(struct person_chat *chat)
+{
+    struct bell *bell = chat->bell;
+    rest_end(chat);
+    if (bell->resting == NULL) tail_close(bell);
+    if (--bell->uses > 0) return;
+    table_remove(&bell->worker->bells, &bell->link);
+    if (bell->worker->bells.count == 0) table_free(&bell->worker->bells);
+    free(bell);
+}
+
+/* ---- giving up and taking seats ---- */
+
+/* The chat gives up its seat: a bell tells of its next event. False: it loads, is yet to be told,
+ * or something just happened. */
+static bool seat_rest(struct seat *seat)
+{
+    const struct room *room = seat->room;
+    struct person_chat *chat = person_chat_find(seat->session->person, room_chat(room));
+    bool waits =
+        seat->inbox.dirty || seat->mentions.asking || seat->threads.asking || room->change.torn;
+    if (waits || !room->loaded || chat == NULL) return false;
+    if (meeting_on(room)) return false; /* Somebody has to see when the last one is gone. */
+    if (!bell_rest(chat, &room->head, mentions_are_none(seat))) return false;
+    inbox_list(seat, false);
+    return true;
+}
+
+/* That which was not used for longest does so for another one. False: none of those looked at. */
+static bool seat_yield(struct session *session)
+{
+    struct seat *seat = session->inbox.listed;
+    for (unsigned i = 0; i < YIELD_LOOK && seat != NULL; i++, seat = seat->inbox.next) {
+        if (!seat_rest(seat)) continue;
+        seats_look(session);
+        return true;
+    }
+    return false;
+}
+
+/* In slow mode the room has to remember who wrote, and when. A page that waits needs its seats. */
+static void seats_rest(struct session *session)
+{
+    uint64_t now_ms = env_now_ms(session->worker->env);
+    struct seat *seat = session->inbox.waiting != NULL ? NULL : session->inbox.listed, *next;
+    for (; seat != NULL; seat = next) {
+        next = seat->inbox.next;
+        bool used = seat->inbox.awake_ms > now_ms || seat->following.on || seat->holds > 0;
+        if (!used && seat->room->about.rules.pace_s == 0) (void)seat_rest(seat);
+    }
+}
+
+static void listed_seat(struct session *session, struct slice chat)
+{
+    struct person_chat *known = person_chat_find(session->person, chat);
+    struct seat *seat = seat_take(session, chat);
+    if (seat == NULL) {
+        (void)bell_rest(known, NULL, false);
+        return;
+    }
+    mentions_none(seat, known->unmentioned ? known->bell->last : 0);
+    inbox_list(seat, true);
+    inbox_dirty(seat);
+}
+
+void seating_take(struct session *session, struct slice chat)
+{
+    struct seat *seat = seat_find(session, chat);
+    if (seat != NULL && seat->inbox.listed) {
+        inbox_touch(seat);
+        return;
+    }
+    /* While all others load or are being told, there are some more for a while. */
+    while (session->inbox.listed_count >= SESSION_CHATS_MAX && seat_yield(session))
+        ;
+    listed_seat(session, chat);
+}
+
+bool seating_wake(struct session *session)
+{
+    unsigned before = session->inbox.listed_count;
+    struct person_chat *chat = NULL;
+    if (session->person == NULL) return false;
+    while (session->inbox.listed_count < SESSION_CHATS_MAX &&
+           HASH_COUNT(session->seats.by_chat) < SEATS_MAX &&
+           (chat = person_chat_next(session->person, chat)) != NULL)
+        seating_take(session, person_chat_name(chat));
+    return session->inbox.listed_count > before;
+}
+
+void seating_want(struct session *session, struct slice chat)
+{
+    if (person_chat_find(session->person, chat) != NULL) seating_take(session, chat);
+}
+
+void seating_refresh(struct session *session, struct slice chat)
+{
+    seating_take(session, chat);
+    struct seat *seat = seat_find(session, chat);
+    if (seat != NULL) inbox_dirty(seat);
+}
+
+void seating_add(struct session *session, struct person_chat *chat)
+{
+    struct slice name = person_chat_name(chat);
+    const struct position *told = &session->inbox.told;
+    struct seat *seat = seat_find(session, name);
+    if (seat != NULL && seat->inbox.listed) return;
+    /* If the client already has its whole list and this chat in it, a bell is enough. */
+    bool known = told->parts_count > 0 && chat->version <= told->listed;
+    if (session->inbox.listed_count < SESSION_CHATS_MAX && !known)
+        listed_seat(session, name);
+    else if (bell_rest(chat, NULL, false) && chat->bell->version != 0 &&
+             client_missed(session, chat))
+        seating_take(session, name);
+}
+
+static void seats_fired(struct env_timer *timer)
+{
+    struct session *session = CONTAINER_OF(timer, struct session, seats.timer);
+    seats_rest(session);
+    seats_prune(session);
+    if (session->seats.by_chat != NULL) seats_look(session);
+}
+
+void seats_open(struct session *session)
+{
+    env_timer_init(&session->seats.timer, seats_fired);
+}
+
+/* ---- a long list, after its first page ---- */
 
 static void seating_fired(struct env_timer *timer)
 {
@@ -18,7 +293,7 @@ static void seating_fired(struct env_timer *timer)
     for (int i = 0; i < SEATING && ready && seating->on; i++) {
         seating->last = person_chat_next(session->person, seating->last);
         seating->on = seating->last != NULL;
-        if (seating->on) inbox_listed(session, person_chat_name(seating->last), true);
+        if (seating->on) seating_add(session, seating->last);
     }
     if (seating->on) env_timer_start(session->worker->env, timer, ready ? SEATING_MS : WAIT_MS);
 }
@@ -61,18 +336,4 @@ void seating_asked(struct session *session, const struct position *asked)
 {
     struct seating *seating = &session->inbox.seating;
     if (seating->on && seating->asked.parts_count == 0) position_copy(&seating->asked, asked);
-}
-
-bool seating_told(const struct session *session, const struct person_chat *chat)
-{
-    const struct position *told = &session->inbox.told;
-    return told->parts_count > 0 && chat->version <= told->listed;
-}
-
-bool seating_missed(const struct session *session, const struct person_chat *chat, index_t index)
-{
-    const struct position *asked = &session->inbox.seating.asked, *told = &session->inbox.told;
-    part_t part = client_partition_of(session->worker->client, person_chat_name(chat));
-    if (asked->parts_count == 0 && told->parts_count == 0) return false;
-    return index > position_of(asked, part) && index > position_of(told, part);
 }

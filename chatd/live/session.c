@@ -4,9 +4,10 @@
 #include "chatd/live/session.h"
 
 #include <jansson.h>
+#include <utlist.h>
 
+#include "chatd/chat/push_message.h"
 #include "chatd/live/attend.h"
-#include "chatd/proto/out.h"
 #include "chatd/worker.h"
 
 /* ---- what the transport tells ---- */
@@ -27,14 +28,6 @@ void session_frame(void *user, struct slice text)
 }
 
 /* ---- life ---- */
-
-struct slice session_producer(const struct session *session, char out[PRODUCER_BYTES_MAX])
-{
-    memcpy(out, session->who.user, session->who.user_len);
-    out[session->who.user_len] = '/';
-    memcpy(out + session->who.user_len + 1, session->who.device, session->who.device_len);
-    return (struct slice){out, (size_t)session->who.user_len + 1 + session->who.device_len};
-}
 
 static void expiry_start(struct session *session)
 {
@@ -123,16 +116,10 @@ static void session_expired(struct env_timer *timer)
         return;
     }
     if (!session->expiry.told && left_ms <= EXPIRY_WARNING_MS) {
-        struct buf out = {0};
         session->expiry.told = true;
-        out_object(&out);
-        out_key(&out, "exp");
-        out_object(&out);
+        struct buf out = push_message_begin("exp");
         out_key_uint(&out, "in_ms", (uint64_t)left_ms);
-        out_object_end(&out);
-        out_object_end(&out);
-        session_say(session, &out);
-        buf_free(&out);
+        session_send(session, push_message_end(&out));
     }
     expiry_start(session);
 }
@@ -147,9 +134,7 @@ void *session_opened(void *arg, struct conn *conn)
     env_timer_init(&session->expiry.timer, session_expired);
     env_timer_start(worker->env, &session->expiry.timer, HELLO_MS);
     seats_open(session);
-    session->next = worker->sessions;
-    if (session->next != NULL) session->next->prev = session;
-    worker->sessions = session;
+    DL_PREPEND(worker->sessions, session);
     worker->stats.sessions++;
     return session;
 }
@@ -179,11 +164,7 @@ void session_closed(void *user)
     if (session->person != NULL) person_leave(session);
     seats_close(session);
     attend_lost(session);
-    if (session->prev != NULL)
-        session->prev->next = session->next;
-    else
-        worker->sessions = session->next;
-    if (session->next != NULL) session->next->prev = session->prev;
+    DL_DELETE(worker->sessions, session);
     worker->stats.sessions--;
     if (!session->visits) {
         budget_listen(session->budget, false);

@@ -110,7 +110,11 @@ static inline struct slice session_claim(const struct session *session)
     return (struct slice){session->claim.text, session->claim.len};
 }
 /* Write <user>/<device>, what this session's sends are numbered for; borrowed from out. */
-struct slice session_producer(const struct session *session, char out[PRODUCER_BYTES_MAX]);
+static inline struct slice session_producer(const struct session *session,
+                                            char out[PRODUCER_BYTES_MAX])
+{
+    return producer_name(out, session_user(session), session_device(session));
+}
 
 /* The transport's handlers. */
 void *session_opened(void *arg, struct conn *conn);

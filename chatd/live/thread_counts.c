@@ -131,8 +131,3 @@ seq_t thread_counts_mentioned(const struct seat *seat)
         if (replies->all[i].mention && replies->all[i].seq > latest) latest = replies->all[i].seq;
     return latest;
 }
-
-void thread_counts_close(struct seat *seat)
-{
-    replies_free(&seat->threads.replies);
-}

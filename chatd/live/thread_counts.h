@@ -29,6 +29,5 @@ void thread_counts_reload(struct seat *seat);
 void thread_counts_none(struct seat *seat, seq_t seq);
 /* The latest unread mention in a thread; 0: there is none. */
 seq_t thread_counts_mentioned(const struct seat *seat);
-void thread_counts_close(struct seat *seat); /* The seat is freed. */
 
 #endif /* CHATD_LIVE_THREAD_COUNTS_H_ */

@@ -285,7 +285,8 @@ void op_send(struct session *session, struct op *op, struct args *args)
     fault = (struct fault){.kind = FAULT_RATE};
     sends_add(&seat->sends, &send->sending);
     if (seat->sends.count > SESSION_INFLIGHT_MAX) goto refuse;
-    if (!rate_request(session, &fault) || !rate_message(seat, &fault) ||
+    if (!rate_request(session, &fault) ||
+        (seat_member(seat) != NULL && !rate_message(session->worker, chat, &fault)) ||
         !rate_bytes(session, send->payload.len, &fault))
         goto refuse;
     session->worker->stats.sends++;

@@ -220,7 +220,7 @@ static void request_done(struct inbox_call *inbox, int err)
     seating_asked(inbox->call.session, &inbox->to);
     page_choose(inbox);
     for (size_t i = 0; i < inbox->rows_count; i++)
-        inbox_want(inbox->call.session, inbox->chats[i].name);
+        seating_want(inbox->call.session, inbox->chats[i].name);
     inbox->phase = INBOX_ROWS;
     env_timer_start(inbox->call.worker->env, &inbox->deadline, PHASE_MS);
     inbox_soon(inbox->call.session);

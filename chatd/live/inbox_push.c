@@ -1,0 +1,163 @@
+/* chatd/live/inbox_push.c -- the rows of the inbox, and pushing those that changed. See inbox.h.
+ *
+ * A row needs its room loaded and the user's mentions counted. Until then nothing is pushed for it;
+ * what it waits for marks the seat dirty again. A row that the client already has is not sent. */
+#include "chatd/chat/meeting.h"
+#include "chatd/live/inbox.h"
+#include "chatd/proto/out.h"
+#include "chatd/worker.h"
+
+enum { INBOX_PUSH_ROWS_MAX = 200 };
+
+/* ---- rows ---- */
+
+bool inbox_row_ready(struct seat *seat)
+{
+    if (!seat->room->loaded) return false;
+    const struct room_member *me = seat_member(seat);
+    return me == NULL || mentions_ready(seat, me->read);
+}
+
+static void row_last(const struct room_event *last, bool bare, struct buf *out)
+{
+    if (!bare && out->len + last->text.len <= INBOX_BODIES_BYTES_MAX) {
+        out_key_raw(out, "last", buf_bytes(&last->text));
+        return;
+    }
+    out_key_raw(out, "last", (struct slice){last->text.data, last->brief_bytes});
+    out_object_end(out);
+}
+
+bool inbox_row_write(struct seat *seat, struct buf *out)
+{
+    struct room *room = seat->room;
+    const struct room_member *me = seat_member(seat);
+    if (!inbox_row_ready(seat) || me == NULL) return false;
+    if (out->len > INBOX_BYTES_MAX) return false;
+    uint64_t read_ordinal = me->read_ordinal;
+    if (read_ordinal < me->value.joined_ordinal && !room->about.rules.history_all)
+        read_ordinal = me->value.joined_ordinal;
+    if (read_ordinal < room->trimmed_ordinal) read_ordinal = room->trimmed_ordinal;
+
+    uint64_t total = room->head.ordinal;
+    out_object(out);
+    out_key_string(out, "c", room_chat(room));
+    out_key_uint(out, "head", room->head.last);
+    struct room_event *last = room_event_find(room, room->head.last);
+    bool bare = last != NULL && room_hides(room, session_user(seat->session), last->kind, last->re);
+    if (last != NULL && last->text.len > 0) row_last(last, bare, out);
+    uint64_t unread = total > read_ordinal ? total - read_ordinal : 0;
+    if (unread < seat->mentions.count) unread = seat->mentions.count; /* In threads. */
+    out_key_uint(out, "unread", unread);
+    out_key_uint(out, "ment", seat->mentions.count);
+    unsigned mentions = seat->mentions.channel + replies_count(&seat->threads.replies, true);
+    out_key_uint(out, "mentions", mentions < TAG_SEQS_MAX ? mentions : TAG_SEQS_MAX);
+    out_key_uint(out, "threads", replies_count(&seat->threads.replies, false));
+    out_key_uint(out, "recv", me->recv);
+    out_key_uint(out, "read", me->read);
+    struct mine mine = mine_find(&seat->session->person->mines, room_chat(room));
+    seq_t mentioned = seat->mentions.count > 0 ? seat->mentions.last : 0;
+    if (mentioned < thread_counts_mentioned(seat)) mentioned = thread_counts_mentioned(seat);
+    mine_write(&mine, room, me->read, mentioned, env_wall_ms(seat->session->worker->env), out);
+    meeting_write(room, out);
+    out_object_end(out);
+    return true;
+}
+
+/* The client has this chat as it is: nothing changed since its position. */
+static bool row_known(const struct seat *seat)
+{
+    const struct session *session = seat->session;
+    const struct room *room = seat->room;
+    const struct person_chat *chat = person_chat_find(session->person, room_chat(room));
+    part_t part = client_partition_of(session->worker->client, room_chat(room));
+    return room->loaded && room->head.index <= position_of(&session->inbox.told, part) &&
+           chat != NULL && chat->version <= session->inbox.told.listed;
+}
+
+void inbox_gone_write(const struct session *session, struct slice chats, struct buf *out)
+{
+    struct reader r = reader_of(chats);
+    out_key(out, "gone");
+    out_array(out);
+    while (reader_left(&r) > 0) {
+        struct slice chat = read_slice(&r, CHAT_BYTES_MAX);
+        if (person_chat_find(session->person, chat) == NULL) out_string(out, chat);
+    }
+    out_array_end(out);
+}
+
+/* ---- pushes ---- */
+
+static void inbox_push(struct session *session)
+{
+    struct seat *seat = session->inbox.dirty, *next;
+    struct buf out = {0};
+    unsigned rows = 0;
+    if (seat == NULL && session->inbox.gone.len == 0) return;
+    session->inbox.dirty = NULL;
+    out_object(&out);
+    out_key(&out, "inbox");
+    out_object(&out);
+    out_key(&out, "iv");
+    position_write(&session->inbox.told, &out);
+    out_key(&out, "chats");
+    out_array(&out);
+    for (; seat != NULL; seat = next) {
+        next = seat->inbox.dirty_next;
+        seat->inbox.dirty = false;
+        if (row_known(seat)) continue;
+        if (rows < INBOX_PUSH_ROWS_MAX && inbox_row_write(seat, &out))
+            rows++;
+        else if (rows == INBOX_PUSH_ROWS_MAX || out.len > INBOX_BYTES_MAX)
+            inbox_dirty(seat); /* What a row waits for says so itself. */
+    }
+    out_array_end(&out);
+    bool gone = session->inbox.gone.len > 0;
+    inbox_gone_write(session, buf_bytes(&session->inbox.gone), &out);
+    buf_free(&session->inbox.gone);
+    out_object_end(&out);
+    out_object_end(&out);
+    if (rows > 0 || gone) session_say(session, &out);
+    buf_free(&out);
+}
+
+static void inbox_timer(struct env_timer *timer)
+{
+    struct session *session = CONTAINER_OF(timer, struct session, inbox.timer);
+    if (session->person == NULL) return;
+    if (conn_blocked(session->conn)) return; /* inbox_resume comes. */
+    struct inbox_waiter *next;
+    for (struct inbox_waiter *waiter = session->inbox.waiting; waiter != NULL; waiter = next) {
+        next = waiter->next;
+        waiter->look(waiter);
+    }
+    /* A page that waits tells most of it. */
+    if (session->inbox.waiting == NULL && !conn_blocked(session->conn)) inbox_push(session);
+}
+
+void inbox_open(struct session *session)
+{
+    env_timer_init(&session->inbox.timer, inbox_timer);
+    seating_open(session);
+}
+
+void inbox_close(struct session *session)
+{
+    env_timer_stop(session->worker->env, &session->inbox.timer);
+    struct inbox_waiter *next;
+    for (struct inbox_waiter *waiter = session->inbox.waiting; waiter != NULL; waiter = next) {
+        next = waiter->next;
+        waiter->close(waiter);
+    }
+    session->inbox.waiting = NULL;
+    for (struct seat *seat = session->inbox.dirty; seat != NULL; seat = seat->inbox.dirty_next)
+        seat->inbox.dirty = false;
+    session->inbox.dirty = NULL;
+    while (session->inbox.listed != NULL)
+        inbox_list(session->inbox.listed, false);
+    seating_close(session);
+    position_free(&session->inbox.told);
+    position_free(&session->inbox.paged);
+    buf_free(&session->inbox.gone);
+}
