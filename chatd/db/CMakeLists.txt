@@ -2,9 +2,11 @@ target_sources(parley_chat PRIVATE
   access_rows.c
   audit.c
   chat_codec.c
+  db.c
   directory.c
   followed.c
   lists.c
   picks.c
   rank.c
+  rows.c
   user_codec.c)

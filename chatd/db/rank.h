@@ -9,7 +9,7 @@
 #define CHATD_DB_RANK_H_
 
 #include "chatd/db/chat_codec.h"
-#include "raft/client/client.h"
+#include "chatd/db/db.h"
 
 /* One question; embedded in the request, which outlives it. */
 struct rank_ask {
@@ -24,5 +24,9 @@ struct rank_ask {
 void rank_ask(struct rank_ask *ask, struct client *client, struct slice user, uint32_t deadline_ms);
 /* Whether the account of user is deactivated. Likewise. */
 void rank_ask_off(struct rank_ask *ask, struct client *client, struct slice user);
+
+/* The same two questions for a task. */
+MUST_CHECK int rank_is_admin(struct task *task, struct slice user, bool *admin);
+MUST_CHECK int rank_is_deactivated(struct task *task, struct slice user, bool *deactivated);
 
 #endif /* CHATD_DB_RANK_H_ */

@@ -181,6 +181,11 @@ parley_test(finish_test parley_sim_grid
   groups/finish_test.c
   lib/people.c)
 target_link_libraries(finish_test PRIVATE parley_chat)
+parley_test(task_test parley_chat
+  task/task_test.c)
+parley_test(db_test parley_sim_grid
+  db/db_test.c)
+target_link_libraries(db_test PRIVATE parley_chat)
 parley_test(directory_test parley_sim_grid
   db/directory_test.c)
 target_link_libraries(directory_test PRIVATE parley_chat)

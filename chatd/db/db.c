@@ -1,0 +1,271 @@
+/* chatd/db/db.c -- see db.h. */
+#include "chatd/db/db.h"
+
+struct slice db_name(struct task *task, const char *prefix, struct slice name)
+{
+    size_t bytes = strlen(prefix) + name.len;
+    return key_join(task_alloc(task, bytes + 1), bytes, prefix, name);
+}
+
+/* ---- reading ---- */
+
+struct pending_query {
+    struct client_query request;
+    struct task *task;
+    struct store_query *query;
+    int *err;
+};
+
+static void query_done(struct client_query *request, int err)
+{
+    struct pending_query *pending = CONTAINER_OF(request, struct pending_query, request);
+    *pending->query = request->query;
+    *pending->err = err;
+    task_wake(pending->task, 0);
+}
+
+/* Wakes the task once. The caller must free the rows. */
+static void query_send(struct task *task, struct pending_query *pending, struct store_query *query,
+                       int *err)
+{
+    query->rows = (struct buf){0};
+    query->rows_count = 0;
+    query->more = false;
+    *pending = (struct pending_query){
+        {.query = *query, .deadline_ms = task->deadline_ms, .done = query_done}, task, query, err};
+    if (task->scheduler->stopped)
+        query_done(&pending->request, ERR_CANCELED);
+    else
+        client_query(task->client, &pending->request);
+}
+
+static int query_run(struct task *task, struct store_query *query)
+{
+    struct pending_query pending;
+    int err;
+    query_send(task, &pending, query, &err);
+    (void)task_wait(task);
+    return err;
+}
+
+int db_query(struct task *task, struct store_query *query)
+{
+    int err = query_run(task, query);
+    *task_buf(task) = query->rows;
+    return err;
+}
+
+void db_query_all(struct task *task, struct store_query queries[], int errs[], size_t count)
+{
+    for (size_t first = 0; first < count; first += DB_PARALLEL_MAX) {
+        struct pending_query pending[DB_PARALLEL_MAX];
+        unsigned sent = 0;
+        for (; sent < DB_PARALLEL_MAX && first + sent < count; sent++)
+            query_send(task, &pending[sent], &queries[first + sent], &errs[first + sent]);
+        (void)task_wait_all(task, sent);
+    }
+    for (size_t i = 0; i < count; i++)
+        *task_buf(task) = queries[i].rows;
+}
+
+int db_head(struct task *task, struct slice stream, struct stream_head *head)
+{
+    struct store_query query = {.kind = STORE_HEAD, .stream = stream};
+    int err = db_query(task, &query);
+    *head = err == 0 ? query.head : (struct stream_head){0};
+    return err == ERR_NO_STREAM ? 0 : err;
+}
+
+int db_list(struct task *task, struct slice stream, struct slice prefix, uint32_t limit,
+            struct slice *rows)
+{
+    struct store_query query = query_attributes(stream, prefix, limit);
+    int err = db_query(task, &query);
+    *rows = buf_bytes(&query.rows);
+    return err == ERR_NO_STREAM ? 0 : err;
+}
+
+int db_get(struct task *task, struct slice stream, struct slice key, struct item_view *item)
+{
+    struct slice rows;
+    int err = db_list(task, stream, key, 1, &rows); /* A key sorts before all that extend it. */
+    *item = find_item(rows, key);
+    return err;
+}
+
+static void scan_free(void *data)
+{
+    struct db_scan *scan = data;
+    buf_free(&scan->query.rows);
+}
+
+struct db_scan *db_scan(struct task *task, struct store_query query)
+{
+    CHECK(query.kind == STORE_ATTRIBUTES || query.kind == STORE_CURSORS ||
+          (query.kind == STORE_RECORDS && query.prefix.len == 0));
+    struct db_scan *scan = task_alloc_with(task, sizeof(*scan), scan_free);
+    *scan = (struct db_scan){.query = query, .task = task};
+    scan->query.rows = (struct buf){0};
+    scan->query.more = true;
+    return scan;
+}
+
+static void scan_fill(struct db_scan *scan)
+{
+    if (scan->rows.len > 0 || !scan->query.more || scan->err != 0) return;
+    buf_free(&scan->query.rows);
+    int err = query_run(scan->task, &scan->query);
+    scan->err = err == ERR_NO_STREAM ? 0 : err;
+    if (err == 0) scan->rows = buf_bytes(&scan->query.rows);
+}
+
+bool db_next_item(struct db_scan *scan, struct item_view *item)
+{
+    scan_fill(scan);
+    if (!next_item(&scan->rows, item)) return false;
+    CHECK(item->key.len <= sizeof(scan->after));
+    scan->query.after =
+        (struct slice){memcpy(scan->after, item->key.data, item->key.len), item->key.len};
+    return true;
+}
+
+bool db_next_record(struct db_scan *scan, struct record_view *record)
+{
+    struct store_query *query = &scan->query;
+    scan_fill(scan);
+    if (!next_record(&scan->rows, record)) return false;
+    query->from = query->backwards ? record->seq - 1 : record->seq + 1;
+    /* Going backwards, 0 would start again from the end, and a trimmed record is an error. */
+    if (query->backwards && record->seq <= query->head.first) query->more = false;
+    return true;
+}
+
+/* ---- writing ---- */
+
+static void txn_free_parts(void *data)
+{
+    struct db_txn *txn = data;
+    struct buf *parts[] = {&txn->checks, &txn->sets, &txn->advances, &txn->erases, &txn->records};
+    for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
+        buf_free(parts[i]);
+}
+
+struct db_txn *db_txn(struct task *task, struct slice stream)
+{
+    struct db_txn *txn = task_alloc_with(task, sizeof(*txn), txn_free_parts);
+    txn->task = task;
+    txn->txn.stream = stream;
+    return txn;
+}
+
+/* Add a part to its array, which may move. */
+#define TXN_ADD(txn, array, part)                           \
+    do {                                                    \
+        buf_put(&(txn)->array, &(part), sizeof(part));      \
+        (txn)->txn.array = (const void *)(txn)->array.data; \
+        (txn)->txn.array##_count++;                         \
+    } while (0)
+
+void db_check(struct db_txn *txn, struct txn_check check)
+{
+    TXN_ADD(txn, checks, check);
+}
+
+void db_if_present(struct db_txn *txn, struct slice key)
+{
+    db_check(txn, (struct txn_check){.kind = TXN_IF_PRESENT, .key = key});
+}
+
+void db_if_absent(struct db_txn *txn, struct slice key)
+{
+    db_check(txn, (struct txn_check){.kind = TXN_IF_ABSENT, .key = key});
+}
+
+void db_if_equals(struct db_txn *txn, struct slice key, struct slice value)
+{
+    db_check(txn, (struct txn_check){.kind = TXN_IF_EQUALS, .key = key, .value = value});
+}
+
+void db_if_version(struct db_txn *txn, struct slice key, uint64_t version)
+{
+    db_check(txn, (struct txn_check){.kind = TXN_IF_VERSION, .key = key, .number = version});
+}
+
+void db_put(struct db_txn *txn, struct txn_set set)
+{
+    TXN_ADD(txn, sets, set);
+}
+
+void db_set(struct db_txn *txn, struct slice key, struct slice value)
+{
+    db_put(txn, (struct txn_set){.key = key, .value = value});
+}
+
+void db_drop(struct db_txn *txn, struct slice key)
+{
+    db_put(txn, (struct txn_set){.key = key, .flags = TXN_SET_DROP});
+}
+
+void db_advance(struct db_txn *txn, struct txn_advance advance)
+{
+    TXN_ADD(txn, advances, advance);
+}
+
+void db_erase(struct db_txn *txn, seq_t seq)
+{
+    TXN_ADD(txn, erases, seq);
+}
+
+void db_append(struct db_txn *txn, struct txn_record record)
+{
+    TXN_ADD(txn, records, record);
+}
+
+struct pending_commit {
+    struct client_txn request;
+    struct db_txn *txn;
+    int err;
+};
+
+static void commit_done(struct client_txn *request, int err, const struct outcome *outcome,
+                        uint32_t after_ms)
+{
+    struct pending_commit *pending = CONTAINER_OF(request, struct pending_commit, request);
+    pending->txn->outcome = err == 0 ? *outcome : (struct outcome){0};
+    pending->txn->after_ms = after_ms;
+    pending->err = err == 0 ? outcome->status : err;
+    task_wake(pending->txn->task, 0);
+}
+
+/* Wakes the task once. */
+static void commit_send(struct pending_commit *pending, struct db_txn *txn)
+{
+    *pending = (struct pending_commit){
+        {.txn = &txn->txn, .deadline_ms = txn->task->deadline_ms, .done = commit_done}, txn, 0};
+    if (txn->task->scheduler->stopped)
+        commit_done(&pending->request, ERR_CANCELED, NULL, 0);
+    else
+        client_txn(txn->task->client, &pending->request);
+}
+
+int db_commit(struct db_txn *txn)
+{
+    return db_commit_all(&txn, NULL, 1);
+}
+
+int db_commit_all(struct db_txn *const txns[], int errs[], size_t count)
+{
+    int first_err = 0;
+    for (size_t first = 0; first < count; first += DB_PARALLEL_MAX) {
+        struct pending_commit pending[DB_PARALLEL_MAX];
+        unsigned sent = 0;
+        for (; sent < DB_PARALLEL_MAX && first + sent < count; sent++)
+            commit_send(&pending[sent], txns[first + sent]);
+        (void)task_wait_all(txns[first]->task, sent);
+        for (unsigned i = 0; i < sent; i++) {
+            if (errs != NULL) errs[first + i] = pending[i].err;
+            if (first_err == 0) first_err = pending[i].err;
+        }
+    }
+    return first_err;
+}

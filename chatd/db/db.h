@@ -1,0 +1,90 @@
+/* chatd/db/db.h -- reading and writing the log store from a task, for chatd and for parley.
+ *
+ * Every function that returns an int waits for the cluster. What it returns lives in the task's
+ * memory. chatd/db/schema.h names the streams and keys.
+ * Errors: those of raft/client/client.h, and ERR_CANCELED once the scheduler has stopped.
+ * Thread: the loop's. Tests: db_test. */
+#ifndef CHATD_DB_DB_H_
+#define CHATD_DB_DB_H_
+
+#include "chatd/db/rows.h"
+#include "chatd/db/schema.h"
+#include "chatd/task/task.h"
+#include "raft/client/client.h"
+
+enum { DB_PARALLEL_MAX = 64 }; /* Requests that one task has in flight. */
+
+/* The name of a stream or key: prefix, then name. Unlike KEY's, it outlives the enclosing block, as
+ * the parts of a transaction must. */
+struct slice db_name(struct task *task, const char *prefix, struct slice name);
+
+/* ---- reading ---- */
+
+/* Run a query, and fill in its answers. ERR_NO_STREAM; ERR_REJECTED: one of its checks failed. */
+MUST_CHECK int db_query(struct task *task, struct store_query *query);
+/* Run many queries in parallel. errs gets the result of each. */
+void db_query_all(struct task *task, struct store_query queries[], int errs[], size_t count);
+
+/* The next three treat a stream that does not exist as an empty one. */
+MUST_CHECK int db_head(struct task *task, struct slice stream, struct stream_head *head);
+/* Read one attribute. If it is not there, *item is zeroed: test its version. */
+MUST_CHECK int db_get(struct task *task, struct slice stream, struct slice key,
+                      struct item_view *item);
+/* Read one page of the attributes whose keys start with prefix, for next_item and find_item. */
+MUST_CHECK int db_list(struct task *task, struct slice stream, struct slice prefix, uint32_t limit,
+                       struct slice *rows);
+
+/* A query for attributes, cursors or records that is continued page by page, with one page in
+ * memory. Pages may be read at different times, and a missing stream is empty.
+ *
+ *     struct db_scan *scan = db_scan(task, query_attributes(stream, prefix, 1000));
+ *     for (struct item_view item; db_next_item(scan, &item);) ...
+ *     if (scan->err != 0) return scan->err; */
+struct db_scan {
+    int err;
+    struct store_query query; /* Its answers are those of the latest page. */
+    struct task *task;        /* Private, as the rest. */
+    struct slice rows;
+    char after[KEY_BYTES_MAX];
+};
+struct db_scan *db_scan(struct task *task, struct store_query query);
+/* These wait when a page is used up. The row is valid until the next call. */
+bool db_next_item(struct db_scan *scan, struct item_view *item);
+bool db_next_record(struct db_scan *scan, struct record_view *record);
+
+/* ---- writing ---- */
+
+/* A transaction on one stream (log/stream/txn.h) that is being built. It borrows all slices until
+ * it is committed. */
+struct db_txn {
+    struct txn txn;         /* The caller may set producer, n, flags, trim and forget. */
+    struct outcome outcome; /* After the commit. */
+    uint32_t after_ms;      /* After ERR_BUSY: when to try again, or 0. */
+    struct task *task;      /* Private, as the rest. */
+    struct buf checks, sets, advances, erases, records;
+};
+struct db_txn *db_txn(struct task *task, struct slice stream);
+
+/* Add a condition that must hold at the commit point. */
+void db_check(struct db_txn *txn, struct txn_check check);
+void db_if_present(struct db_txn *txn, struct slice key);
+void db_if_absent(struct db_txn *txn, struct slice key);
+void db_if_equals(struct db_txn *txn, struct slice key, struct slice value);
+void db_if_version(struct db_txn *txn, struct slice key, uint64_t version); /* 0: it is absent. */
+
+/* Add a change. */
+void db_put(struct db_txn *txn, struct txn_set set);
+void db_set(struct db_txn *txn, struct slice key, struct slice value);
+void db_drop(struct db_txn *txn, struct slice key);
+void db_advance(struct db_txn *txn, struct txn_advance advance);
+void db_erase(struct db_txn *txn, seq_t seq);
+void db_append(struct db_txn *txn, struct txn_record record);
+
+/* Returns the client's error, or else the outcome's status. ERR_REJECTED: a check failed, and
+ * outcome.failed is its position. */
+MUST_CHECK int db_commit(struct db_txn *txn);
+/* Commit many transactions of one task in parallel. errs is optional, and gets the result of each.
+ * Returns the first error. */
+int db_commit_all(struct db_txn *const txns[], int errs[], size_t count);
+
+#endif /* CHATD_DB_DB_H_ */

@@ -1,0 +1,4 @@
+target_sources(parley_chat PRIVATE
+  arena.c
+  coroutine.c
+  task.c)
