@@ -15,6 +15,7 @@ target_link_libraries(parley_chat_client PUBLIC
 add_library(parley_chat STATIC
   front.c
   metrics.c
+  operations.c
   routes.c
   worker.c
   proto/args.c

@@ -6,7 +6,7 @@
 #include "chatd/groups/finish.h"
 #include "chatd/limits/ledger.h"
 #include "chatd/notify/push.h"
-#include "chatd/rpc/ops.h"
+#include "chatd/operations.h"
 #include "chatd/worker.h"
 
 enum { LOCKSTEP_CONNS_MAX = 1000 };

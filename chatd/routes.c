@@ -9,13 +9,15 @@
 
 #include "chatd/accounts/signin.h"
 #include "chatd/bots/incoming.h"
+#include "chatd/files/transfer.h"
 #include "chatd/live/stream.h"
 #include "chatd/live/visit.h"
 #include "chatd/net/http_head.h"
 #include "chatd/notify/unsubscribe.h"
+#include "chatd/operations.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/anonymous.h"
-#include "chatd/rpc/ops.h"
+#include "chatd/rpc/rpc.h"
 #include "chatd/search/find_remote.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
@@ -26,10 +28,25 @@ static const struct {
     const char *path, *op;
 } GETS[] = {{"events", "hist"}, {"inbox", "inbox"}, {"me", "me.get"}, {"stream", "hello"}};
 
-/* They mean nothing without a connection that hears what comes later. */
-static const op_run CONNECTED[] = {op_hello,    op_auth,       op_open,
-                                   op_close,    op_pres_watch, op_pres_unwatch,
-                                   op_pres_set, op_call_join,  op_call_leave};
+/* The routes that need no login, from each feature that has some. */
+extern const struct op_row JOIN_ROUTES[];
+static const struct op_row *const ROUTES[] = {JOIN_ROUTES};
+
+static bool route_matches(const struct op_row *route, const char *path, bool post)
+{
+    size_t len = strlen(route->name);
+    if (!(route->flags & OP_ANY_METHOD) && post == ((route->flags & OP_GET) != 0)) return false;
+    return strncmp(path, route->name, len) == 0 &&
+           (route->name[len - 1] == '/' || path[len] == '\0');
+}
+
+static const struct op_row *route_find(const char *path, bool post)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(ROUTES); i++)
+        for (const struct op_row *route = ROUTES[i]; route->name != NULL; route++)
+            if (route_matches(route, path, post)) return route;
+    return NULL;
+}
 
 /* The operation, or NULL: *fault says why there is none. */
 static const struct op_row *route(const char *path, bool post, struct fault *fault)
@@ -38,11 +55,10 @@ static const struct op_row *route(const char *path, bool post, struct fault *fau
     for (size_t i = 0; i < ARRAY_COUNT(GETS) && !post; i++)
         if (strcmp(GETS[i].path, path) == 0) name = GETS[i].op;
     const struct op_row *row = name == NULL ? NULL : op_row_find(name);
-    for (size_t i = 0; i < ARRAY_COUNT(CONNECTED) && row != NULL && post; i++)
-        if (row->run == CONNECTED[i]) {
-            (void)fault_set(fault, FAULT_OP, "%s needs a WebSocket", name);
-            return NULL;
-        }
+    if (row != NULL && post && (row->flags & OP_WEBSOCKET)) {
+        (void)fault_set(fault, FAULT_OP, "%s needs a WebSocket", name);
+        return NULL;
+    }
     if (row == NULL && op_row_find(path) != NULL)
         (void)fault_set(fault, FAULT_OP, "%s is asked by POST", path);
     else if (row == NULL)
@@ -159,10 +175,14 @@ void ops_request(struct worker *worker, struct request *request, const struct as
     struct fault fault = {.kind = FAULT_AUTH};
     struct buf fields = {0};
     const struct op_row *row = NULL;
+    const struct op_row *open = route_find(request_path(request), asked->post);
     bool named = visitor_of(worker, asked, &visitor, device);
     if (!rate_address(worker, asked->address, &fault))
         row = NULL;
-    else if (is_anonymous(request_path(request), asked->post)) {
+    else if (open != NULL) {
+        rpc_serve(worker, open, request, asked);
+        return;
+    } else if (is_anonymous(request_path(request), asked->post)) {
         anonymous_request(worker, request, asked, serve_anonymous);
         return;
     } else if (find_serve(worker, request, asked))

@@ -135,6 +135,7 @@ static void client_closed(void *arg)
 {
     struct worker *worker = arg;
     worker->client = NULL;
+    scheduler_close(&worker->scheduler);
     directs_destroy(worker);
     for (unsigned i = 0; i < worker->jobs.count; i++)
         worker->jobs.list[i]->end(worker->jobs.states[i]);
@@ -159,6 +160,7 @@ static void worker_end(struct worker *worker)
     worker->jobs.outgoing = worker->jobs.s3.outgoing = NULL;
     sights_stop(worker);
     org_close(worker);
+    scheduler_stop(&worker->scheduler);
     client_destroy(worker->client, client_closed, worker);
 }
 
@@ -221,6 +223,14 @@ static void worker_found(void *arg, int err)
     client_when_ready(worker->client, SAY_AGAIN_MS, worker_found, worker);
 }
 
+/* A stack takes two memory mappings, and Linux gives a process 65,530 by default. */
+static unsigned stacks_max(const struct front_config *config)
+{
+    enum { WORKER_STACKS_MAX = 4096, PROCESS_STACKS_MAX = 16384 };
+    uint64_t share = PROCESS_STACKS_MAX / (config->workers_count > 0 ? config->workers_count : 1);
+    return share < WORKER_STACKS_MAX ? (unsigned)share : WORKER_STACKS_MAX;
+}
+
 static void jobs_begin(struct worker *worker, const struct job *const jobs[], unsigned count)
 {
     CHECK(count <= JOBS_MAX);
@@ -267,12 +277,16 @@ int worker_create(const struct front *front,
     if (err != 0) goto destroy_env;
     transport_frames(worker->transport, (const char *const *)config->frames, config->frames_count);
     struct client_config nodes = {config->nodes, config->nodes_count};
-    worker->tls = tls_create(worker->uv, front->keys, &worker->diag);
-    err = client_create(tls_env(worker->tls, worker->uv), &nodes, &worker->client);
+    worker->thread.tls = tls_create(worker->uv, front->keys, &worker->diag);
+    err = client_create(tls_env(worker->thread.tls, worker->uv), &nodes, &worker->client);
     if (err != 0) goto destroy_transport;
     budgets_open(worker);
     client_set_meter(worker->client, &worker->budgets.meter);
     client_await_restore(worker->client);
+    worker->scheduler = (struct scheduler){.env = worker->env,
+                                           .client = worker->client,
+                                           .meter = &worker->budgets.meter,
+                                           .stacks_max = stacks_max(config)};
     worker->jobs.outgoing = outgoing_create(worker->env);
     worker->jobs.s3 = (struct s3){.env = worker->env,
                                   .client = worker->client,
@@ -300,7 +314,7 @@ destroy_transport:
     transport_close(worker->transport);
 destroy_env:
     env_uv_destroy(worker->uv);
-    tls_destroy(worker->tls);
+    tls_destroy(worker->thread.tls);
     uv_run(&worker->thread.loop, UV_RUN_DEFAULT);
     if (worker->transport != NULL) transport_destroy(worker->transport);
 free_worker:
@@ -317,7 +331,7 @@ static void worker_main(void *arg)
     env_uv_run(worker->uv);
     uv_close((uv_handle_t *)&worker->stop.asked, NULL);
     env_uv_destroy(worker->uv);
-    tls_destroy(worker->tls);
+    tls_destroy(worker->thread.tls);
     uv_run(&worker->thread.loop, UV_RUN_DEFAULT);
     transport_destroy(worker->transport);
 }

@@ -24,6 +24,7 @@
 #include "chatd/live/session.h"
 #include "chatd/net/bucket_request.h"
 #include "chatd/notify/notices_stats.h"
+#include "chatd/task/task.h"
 #include "log/base/histogram.h"
 #include "log/base/sha.h"
 #include "log/env/diag.h"
@@ -142,6 +143,7 @@ struct worker_signins {
 struct worker_thread {
     uv_thread_t id;
     uv_loop_t loop;
+    struct tls *tls;                /* NULL: plain connections to the nodes. */
     const struct front *origins_of; /* Whose origins the transport has. */
 };
 
@@ -151,10 +153,10 @@ struct worker {
     const struct front *_Atomic front; /* Set by worker_renew on main's thread. */
     struct worker_thread thread;
     struct env_uv *uv;
-    struct tls *tls; /* NULL: plain connections to the nodes. */
     struct env *env;
     struct diag diag;
     struct client *client;
+    struct scheduler scheduler;
     struct transport *transport;
     struct rooms rooms;
     struct person *people;    /* By user. */

@@ -21,6 +21,7 @@ target_sources(parley_chat PRIVATE
   reset.c
   signin.c
   signin_passkey.c
+  steps.c
   text.c
   tries.c
   ways.c)

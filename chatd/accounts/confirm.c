@@ -172,7 +172,7 @@ static void names_known(struct client_query *query, int err)
 void signin_confirm(struct worker *worker, struct request *request, const struct asked *asked)
 {
     static const struct field FIELDS[] = {
-        {"code", "string", SECRET_BYTES, ARG_OPTIONAL, "of the link"}, {0}};
+        OPTIONAL("code", STRING, "of the link", .max = SECRET_BYTES), {0}};
     struct confirming *confirming = mem_zero(sizeof(*confirming));
     struct args args;
     if (!form_open(&confirming->form, worker, request, asked, "confirm", FIELDS, &args)) {

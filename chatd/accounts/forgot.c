@@ -100,7 +100,7 @@ static bool may_ask(struct worker *worker, uint64_t address, struct fault *fault
 void signin_forgot(struct worker *worker, struct request *request, const struct asked *asked)
 {
     static const struct field FIELDS[] = {
-        {"login", "string", LOGIN_BYTES_MAX, ARG_REQUIRED, "a mail address to log in with"}, {0}};
+        REQUIRED("login", STRING, "a mail address to log in with", .max = LOGIN_BYTES_MAX), {0}};
     struct forgot *forgot = mem_zero(sizeof(*forgot));
     struct buf ok = {0};
     struct form form;

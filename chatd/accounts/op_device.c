@@ -92,7 +92,7 @@ static void list_done(struct client_query *query, int err)
     devices_free(devices);
 }
 
-void op_me_devices(struct session *session, struct op *op, struct args *args)
+static void op_me_devices(struct session *session, struct op *op, struct args *args)
 {
     (void)args;
     devices_read(devices_make(session, op), list_done);
@@ -266,7 +266,7 @@ static void drop_read(struct client_query *query, int err)
     drop_one(devices, &there, now_ms);
 }
 
-void op_me_device_drop(struct session *session, struct op *op, struct args *args)
+static void op_me_device_drop(struct session *session, struct op *op, struct args *args)
 {
     struct slice device = arg_device(args, "dev", ARG_OPTIONAL);
     bool all = arg_bool(args, "all", ARG_OPTIONAL);
@@ -281,3 +281,26 @@ void op_me_device_drop(struct session *session, struct op *op, struct args *args
     devices->device_len = (uint8_t)device.len;
     devices_read(devices, drop_read);
 }
+
+const struct op_row DEVICE_OPS[] = {
+    {.name = "me.devices",
+     .start = op_me_devices,
+     .does = "Lists where the user signed in: the latest 50 devices.",
+     .fields = NO_FIELDS,
+     .answers = FIELDS(ALWAYS("devices", "signin[]", "the devices, in byte order of their ids")),
+     .example = "{}",
+     .answer = "{\"devices\":[{\"dev\":\"phone\",\"ua\":\"web/"
+               "1\",\"first\":1790000000000,\"last\":1790000000000,\"on\":true}]}"},
+
+    {.name = "me.device.drop",
+     .start = op_me_device_drop,
+     .does = "Signs devices out, on every front-end: their connections are closed with 4501. A "
+             "device that was dropped, and the token that it used last, are refused from then on; "
+             "so are, with `all`, all tokens issued up to now.",
+     .fields = FIELDS(OPTIONAL("dev", DEVICE, "this device; it or `all` must be given"),
+                      OPTIONAL("all", BOOL, "`true`: all devices, this one too")),
+     .answers = NO_FIELDS,
+     .example = "{\"dev\":\"lost-phone\"}",
+     .answer = "{}"},
+    {0},
+};

@@ -131,7 +131,7 @@ static struct slice keep(char **at, struct slice text)
     return kept;
 }
 
-void op_invite_new(struct session *session, struct op *op, struct args *args)
+static void op_invite_new(struct session *session, struct op *op, struct args *args)
 {
     static const char *const RANKS[] = {"", RANK_ADMIN, RANK_GUEST};
     uint64_t uses = (uint64_t)arg_int_or(args, "uses", 1, INVITE_USES_MAX, 1);
@@ -207,7 +207,7 @@ static void list_go(struct admin_call *asked)
     client_query(inviting->asked.call.worker->client, &inviting->query);
 }
 
-void op_invites(struct session *session, struct op *op, struct args *args)
+static void op_invites(struct session *session, struct op *op, struct args *args)
 {
     struct inviting *inviting = mem_zero(sizeof(*inviting));
     admin_call_begin(&inviting->asked, session, op, args, RIGHT_INVITES, list_go);
@@ -238,7 +238,7 @@ static void end_go(struct admin_call *asked)
     client_txn(inviting->asked.call.worker->client, &inviting->txn);
 }
 
-void op_invite_end(struct session *session, struct op *op, struct args *args)
+static void op_invite_end(struct session *session, struct op *op, struct args *args)
 {
     struct slice id = arg_string(args, "id", ARG_REQUIRED, SECRET_MARK_BYTES);
     if (!args_failed(args) && id.len != SECRET_MARK_BYTES)
@@ -248,3 +248,44 @@ void op_invite_end(struct session *session, struct op *op, struct args *args)
     inviting->asked.audit = admin_act(session, RIGHT_INVITE_END, id, "");
     admin_call_begin(&inviting->asked, session, op, args, RIGHT_INVITE_END, end_go);
 }
+
+const struct op_row INVITE_OPS[] = {
+    {.name = "invite.new",
+     .start = op_invite_new,
+     .flags = OP_ORG_ADMIN,
+     .does = "Makes an invitation: the page with `#join=` and its code behind lets people in who "
+             "have no account. Administrators of the organisation may.",
+     .fields = FIELDS(
+         OPTIONAL("uses", INT, "how many people it lets in; default 1", .max = 1000),
+         OPTIONAL("days", INT, "how long it is good for; default 7, and 1 with `rank`", .max = 365),
+         OPTIONAL("c", CHAT, "a group that they enter, in which the user adds members"),
+         OPTIONAL("rank", STRING, "their role in the organization: `admin`, or [`guest`](#guests)"),
+         OPTIONAL("note", STRING, "for the list of invitations", .max = 256)),
+     .answers = FIELDS(ALWAYS("code", "string", "told this once: a hash of it is kept"),
+                       ALWAYS("until", "time", "when it ends")),
+     .example = "{\"uses\":9,\"note\":\"new colleagues\"}",
+     .answer =
+         "{\"code\":\"LSoDp2pm_q4pr8rrfMDOhg3SomETPb_MO_7FJ-4AuqM\",\"until\":1790000000000}"},
+
+    {.name = "invites",
+     .start = op_invites,
+     .flags = OP_ORG_ADMIN,
+     .does = "Lists the invitations, of all administrators.",
+     .fields = NO_FIELDS,
+     .answers =
+         FIELDS(ALWAYS("invites", "invite[]", "those that are not used up and have not ended")),
+     .example = "{}",
+     .answer =
+         "{\"invites\":[{\"id\":\"5feceb66ffc86f38d952786c6d696c79\",\"by\":\"alice\",\"left\":9,"
+         "\n           \"made\":1790000000000,\"until\":1790000000000}]}"},
+
+    {.name = "invite.end",
+     .start = op_invite_end,
+     .flags = OP_ORG_ADMIN,
+     .does = "Ends an invitation.",
+     .fields = FIELDS(REQUIRED("id", STRING, "of `invites`", .max = 32)),
+     .answers = NO_FIELDS,
+     .example = "{\"id\":\"5feceb66ffc86f38d952786c6d696c79\"}",
+     .answer = "{}"},
+    {0},
+};

@@ -123,7 +123,7 @@ static void listed(struct client_query *query, int err)
     answer(passkeys, &ok);
 }
 
-void op_me_passkeys(struct session *session, struct op *op, struct args *args)
+static void op_me_passkeys(struct session *session, struct op *op, struct args *args)
 {
     (void)args;
     rows_read(passkeys_make(session, op), listed);
@@ -239,7 +239,7 @@ static void challenge_judged(struct challenge *challenge, int err)
         guard_read(passkeys);
 }
 
-void op_me_passkey_new(struct session *session, struct op *op, struct args *args)
+static void op_me_passkey_new(struct session *session, struct op *op, struct args *args)
 {
     struct slice client = arg_string(args, "client", ARG_REQUIRED, PASSKEY_SAID_BYTES_MAX);
     struct slice data = arg_string(args, "data", ARG_REQUIRED, PASSKEY_SAID_BYTES_MAX);
@@ -287,7 +287,7 @@ static void dropped(struct client_txn *txn, int err, const struct outcome *outco
     answer(passkeys, &ok);
 }
 
-void op_me_passkey_drop(struct session *session, struct op *op, struct args *args)
+static void op_me_passkey_drop(struct session *session, struct op *op, struct args *args)
 {
     struct slice id = arg_string(args, "id", ARG_REQUIRED, PASSKEY_ID_BYTES_MAX);
     if (args_failed(args)) {
@@ -305,3 +305,42 @@ void op_me_passkey_drop(struct session *session, struct op *op, struct args *arg
     passkeys->txn = (struct client_txn){.txn = &txn, .done = dropped};
     client_txn(session->worker->client, &passkeys->txn);
 }
+
+const struct op_row PASSKEY_OPS[] = {
+    {.name = "me.passkey.new",
+     .start = op_me_passkey_new,
+     .does = "Adds a passkey that the browser has made, for the host of its page and a `challenge` "
+             "of `/v1/challenge`: see [Signing in](#signing-in). Those who come by tokens of "
+             "another application have no account here: 403.",
+     .fields = FIELDS(
+         REQUIRED("name", STRING, "for the user", .max = PASSKEY_NAME_BYTES_MAX),
+         REQUIRED("client", STRING, "`clientDataJSON`, in base64url",
+                  .max = PASSKEY_SAID_BYTES_MAX),
+         REQUIRED("data", STRING, "`getAuthenticatorData()`, likewise",
+                  .max = PASSKEY_SAID_BYTES_MAX),
+         OPTIONAL("old", STRING, "the user's password; needed when there is one", .max = 1024)),
+     .answers = NO_FIELDS,
+     .example = "{\"name\":\"My "
+                "phone\",\"client\":\"eyJ0eXBlIjoi...\",\"data\":\"SZYN5YgOjGh0...\",\"old\":"
+                "\"correct horse\"}",
+     .answer = "{}"},
+
+    {.name = "me.passkeys",
+     .start = op_me_passkeys,
+     .does = "Lists the user's passkeys, at most 20.",
+     .fields = NO_FIELDS,
+     .answers = FIELDS(ALWAYS("passkeys", "passkey[]", "the passkeys")),
+     .example = "{}",
+     .answer =
+         "{\"passkeys\":[{\"id\":\"kf3tYQ\",\"name\":\"My phone\",\"host\":\"chat.example.org\","
+         "\n           \"made\":1790000000000,\"last\":1790000000000}]}"},
+
+    {.name = "me.passkey.drop",
+     .start = op_me_passkey_drop,
+     .does = "Removes a passkey: it signs nobody in any more. Browsers that are signed in stay so.",
+     .fields = FIELDS(REQUIRED("id", STRING, "this passkey", .max = PASSKEY_ID_BYTES_MAX)),
+     .answers = NO_FIELDS,
+     .example = "{\"id\":\"kf3tYQ\"}",
+     .answer = "{}"},
+    {0},
+};

@@ -53,7 +53,7 @@ static void make_it(struct admin_call *asked)
                (struct slice){resetting->by, resetting->by_len});
 }
 
-void op_user_reset(struct session *session, struct op *op, struct args *args)
+static void op_user_reset(struct session *session, struct op *op, struct args *args)
 {
     struct resetting *resetting = mem_zero(sizeof(*resetting));
     struct slice user = arg_user(args, "user", ARG_REQUIRED), by = session_user(session);
@@ -64,3 +64,19 @@ void op_user_reset(struct session *session, struct op *op, struct args *args)
     resetting->asked.audit = admin_act(session, RIGHT_RESET, user, "");
     admin_call_begin(&resetting->asked, session, op, args, RIGHT_RESET, make_it);
 }
+
+const struct op_row RESET_OPS[] = {
+    {.name = "user.reset",
+     .start = op_user_reset,
+     .flags = OP_ORG_ADMIN,
+     .does = "Makes a link by which somebody who has an account here sets a new password: the page "
+             "with `#reset=` and the code behind. It is good for a day, and once. For "
+             "administrators of the organisation; whom operators named one, operators make it.",
+     .fields = FIELDS(REQUIRED("user", USER, "whose")),
+     .answers = FIELDS(ALWAYS("code", "string", "told this once: a hash of it is kept"),
+                       ALWAYS("until", "time", "when it ends")),
+     .example = "{\"user\":\"<ACCOUNT>\"}",
+     .answer = "{\"code\":\"ua2b3c4d5e6f7g2h.LSoDp2pm_q4pr8rrfMDOhg3SomETPb_MO_7FJ-4AuqM\","
+               "\n           \"until\":1790000000000}"},
+    {0},
+};

@@ -121,7 +121,7 @@ static void list_known(struct client_query *query, int err)
     client_query(sessions->call.worker->client, &sessions->names);
 }
 
-void op_me_sessions(struct session *session, struct op *op, struct args *args)
+static void op_me_sessions(struct session *session, struct op *op, struct args *args)
 {
     struct sessions *sessions = sessions_make(session, op);
     (void)args;
@@ -146,7 +146,7 @@ static void ended(struct account_entry *entry, int err)
     free(sessions);
 }
 
-void op_me_session_end(struct session *session, struct op *op, struct args *args)
+static void op_me_session_end(struct session *session, struct op *op, struct args *args)
 {
     struct slice none = {NULL, 0}, own = slice_str(session->access.credential.mark);
     struct slice id = arg_string(args, "id", ARG_OPTIONAL, SECRET_MARK_BYTES);
@@ -167,3 +167,34 @@ void op_me_session_end(struct session *session, struct op *op, struct args *args
     account_leave(&sessions->entry, session->worker->client, session->worker->env,
                   session_user(session), id, all ? own : none);
 }
+
+const struct op_row SESSIONS_OPS[] = {
+    {.name = "me.sessions",
+     .start = op_me_sessions,
+     .does = "Lists the browsers that are signed in, at most 50: of more, the one that was used "
+             "longest ago is signed out.",
+     .fields = NO_FIELDS,
+     .answers = FIELDS(
+         ALWAYS("sessions", "browser[]", "the browsers"),
+         MAYBE("login", "string", "what the user logs in with; missing: there is no password yet"),
+         MAYBE("unconfirmed", "bool",
+               "`true`: `login` is a mail address that was not confirmed; see `/v1/confirm`"),
+         ALWAYS("oidc", "bool",
+                "whether the company's identity provider signs the user in. Who has neither, nor a "
+                "passkey, cannot come back after signing out")),
+     .example = "{}",
+     .answer = "{\"sessions\":[{\"id\":\"5feceb66ffc86f38d952786c6d696c79\",\"ua\":\"Mozilla/5.0\","
+               "\n           "
+               "\"first\":1790000000000,\"last\":1790000000000,\"this\":true}],\"login\":\"zoe@"
+               "example.org\",\"unconfirmed\":true,\"oidc\":false}"},
+
+    {.name = "me.session.end",
+     .start = op_me_session_end,
+     .does = "Signs a browser out, on every front-end: its connections are closed with 4501.",
+     .fields = FIELDS(OPTIONAL("id", STRING, "this browser; it or `all` must be given", .max = 32),
+                      OPTIONAL("all", BOOL, "`true`: all but the one that asks")),
+     .answers = NO_FIELDS,
+     .example = "{\"id\":\"5feceb66ffc86f38d952786c6d696c79\"}",
+     .answer = "{}"},
+    {0},
+};

@@ -160,9 +160,9 @@ static void looked(struct reset_use *use, int err)
 void signin_reset(struct worker *worker, struct request *request, const struct asked *asked)
 {
     static const struct field FIELDS[] = {
-        {"code", "string", COOKIE_BYTES_MAX, ARG_REQUIRED, "of the link"},
-        {"login", "string", LOGIN_BYTES_MAX, ARG_OPTIONAL, "of an account that has none"},
-        {"password", "string", PASSWORD_BYTES_MAX, ARG_OPTIONAL, "the new one"},
+        REQUIRED("code", STRING, "of the link", .max = COOKIE_BYTES_MAX),
+        OPTIONAL("login", STRING, "of an account that has none", .max = LOGIN_BYTES_MAX),
+        OPTIONAL("password", STRING, "the new one", .max = PASSWORD_BYTES_MAX),
         {0}};
     struct renewal *renewal = mem_zero(sizeof(*renewal));
     struct args args;

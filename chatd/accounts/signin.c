@@ -180,8 +180,8 @@ static void whose(struct login_find *find, int err, struct slice user)
 static void signin_login(struct worker *worker, struct request *request, const struct asked *asked)
 {
     static const struct field FIELDS[] = {
-        {"login", "string", LOGIN_BYTES_MAX, ARG_REQUIRED, "log-in name"},
-        {"password", "string", PASSWORD_BYTES_MAX, ARG_REQUIRED, "theirs"},
+        REQUIRED("login", STRING, "log-in name", .max = LOGIN_BYTES_MAX),
+        REQUIRED("password", STRING, "theirs", .max = PASSWORD_BYTES_MAX),
         {0}};
     struct login *login = mem_zero(sizeof(*login));
     struct args args;
@@ -254,8 +254,6 @@ static const struct row ROWS[] = {
     {"/v1/challenge", signin_challenge},
     {"/v1/confirm", signin_confirm},
     {"/v1/forgot", signin_forgot},
-    {"/v1/invitation", signin_invitation},
-    {"/v1/join", signin_join},
     {"/v1/login", signin_login},
     {"/v1/logout", signin_logout},
     {"/v1/oidc/link", signin_oidc_link},

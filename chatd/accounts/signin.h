@@ -13,8 +13,6 @@ MUST_CHECK bool signin_request(struct worker *worker, struct request *request,
 bool signin_serves(const char *path, bool post); /* Whether signin_request would take it. */
 
 /* ---- join.c ---- */
-void signin_invitation(struct worker *worker, struct request *request, const struct asked *asked);
-void signin_join(struct worker *worker, struct request *request, const struct asked *asked);
 
 /* ---- oidc_signin.c ---- */
 void signin_oidc(struct worker *worker, struct request *request, const struct asked *asked);

@@ -185,11 +185,11 @@ static void challenge_judged(struct challenge *challenge, int err)
 void signin_passkey(struct worker *worker, struct request *request, const struct asked *asked)
 {
     static const struct field FIELDS[] = {
-        {"user", "user", 0, ARG_REQUIRED, "userHandle"},
-        {"id", "string", PASSKEY_ID_BYTES_MAX, ARG_REQUIRED, "of the passkey"},
-        {"client", "string", PASSKEY_SAID_BYTES_MAX, ARG_REQUIRED, "clientDataJSON"},
-        {"data", "string", PASSKEY_SAID_BYTES_MAX, ARG_REQUIRED, "authenticatorData"},
-        {"signature", "string", PASSKEY_SAID_BYTES_MAX, ARG_REQUIRED, "theirs"},
+        REQUIRED("user", USER, "userHandle"),
+        REQUIRED("id", STRING, "of the passkey", .max = PASSKEY_ID_BYTES_MAX),
+        REQUIRED("client", STRING, "clientDataJSON", .max = PASSKEY_SAID_BYTES_MAX),
+        REQUIRED("data", STRING, "authenticatorData", .max = PASSKEY_SAID_BYTES_MAX),
+        REQUIRED("signature", STRING, "theirs", .max = PASSKEY_SAID_BYTES_MAX),
         {0}};
     struct signing *signing = mem_zero(sizeof(*signing));
     char challenge[CHALLENGE_BYTES + 1];

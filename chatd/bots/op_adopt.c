@@ -115,7 +115,7 @@ static void caller_judged(struct permit *permit, int err)
     }
 }
 
-void op_bot_adopt(struct session *session, struct op *op, struct args *args)
+static void op_bot_adopt(struct session *session, struct op *op, struct args *args)
 {
     struct slice bot = arg_user(args, "user", ARG_REQUIRED), by = session_user(session);
     struct slice chat = arg_chat(args, "c", ARG_OPTIONAL);
@@ -133,3 +133,20 @@ void op_bot_adopt(struct session *session, struct op *op, struct args *args)
     adoption->permit = (struct permit){.done = caller_judged, .chat = slice_str(adoption->chat)};
     permit_ask(&adoption->permit, session->worker, by);
 }
+
+const struct op_row ADOPT_OPS[] = {
+    {.name = "bot.adopt",
+     .start = op_bot_adopt,
+     .does = "Takes over a [suspended](#bots) webhook or bot, and replaces its secret. Owners and "
+             "admins of a group adopt its webhooks; administrators of the organization adopt other "
+             "bots.",
+     .fields = FIELDS(REQUIRED("user", USER, "the bot"),
+                      OPTIONAL("c", CHAT, "the group of a webhook; leave it out for other bots")),
+     .answers =
+         FIELDS(ALWAYS("u", "user", "the bot"),
+                MAYBE("token", "string", "its new token, returned only once"),
+                MAYBE("path", "string", "instead, for a webhook: its new path, as in `hook.new`")),
+     .example = "{\"user\":\"<SUSPENDED>\"}",
+     .answer = "{\"u\":\"bot:abcdefghijklmno\",\"token\":\"bot:abcdefghijklmno.SECRET\"}"},
+    {0},
+};

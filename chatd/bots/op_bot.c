@@ -73,7 +73,7 @@ static struct botting *botting_make(const struct session *session, struct slice 
     return botting;
 }
 
-void op_bot_add(struct session *session, struct op *op, struct args *args)
+static void op_bot_add(struct session *session, struct op *op, struct args *args)
 {
     struct slice name = arg_string(args, "name", ARG_REQUIRED, ACCOUNT_NAME_BYTES_MAX);
     if (!args_failed(args)) name = text_trim(name);
@@ -83,7 +83,7 @@ void op_bot_add(struct session *session, struct op *op, struct args *args)
     admin_call_begin(&botting->asked, session, op, args, RIGHT_BOT_ADD, act);
 }
 
-void op_bot_remove(struct session *session, struct op *op, struct args *args)
+static void op_bot_remove(struct session *session, struct op *op, struct args *args)
 {
     struct slice user = arg_user(args, "user", ARG_REQUIRED);
     if (user.len != BOT_ID_BYTES || !id_is_bot(user))
@@ -92,3 +92,26 @@ void op_bot_remove(struct session *session, struct op *op, struct args *args)
     botting->asked.audit = admin_act(session, RIGHT_BOT_REMOVE, user, "");
     admin_call_begin(&botting->asked, session, op, args, RIGHT_BOT_REMOVE, act);
 }
+
+const struct op_row BOT_OPS[] = {
+    {.name = "bot.add",
+     .start = op_bot_add,
+     .flags = OP_ORG_ADMIN,
+     .does = "Makes a [bot](#bots). For administrators of the organisation.",
+     .fields = FIELDS(REQUIRED("name", STRING, "what it is called", .max = ACCOUNT_NAME_BYTES_MAX)),
+     .answers = FIELDS(ALWAYS("u", "user", "the bot"),
+                       ALWAYS("token", "string", "its token, which is told only now")),
+     .example = "{\"name\":\"Build bot\"}",
+     .answer = "{\"u\":\"bot:abcdefghijklmno\",\"token\":\"bot:abcdefghijklmno.SECRET\"}"},
+
+    {.name = "bot.remove",
+     .start = op_bot_remove,
+     .flags = OP_ORG_ADMIN,
+     .does = "Ends a bot's token, on every front-end, and takes it out of its groups. For "
+             "administrators of the organisation.",
+     .fields = FIELDS(REQUIRED("user", USER, "the bot")),
+     .answers = NO_FIELDS,
+     .example = "{\"user\":\"<BOT>\"}",
+     .answer = "{}"},
+    {0},
+};

@@ -76,7 +76,7 @@ static void placed(struct budget_waiter *place)
         loaded(&asking->reading.waiter, ERR_CANCELED);
 }
 
-void op_command(struct session *session, struct op *op, struct args *args)
+static void op_command(struct session *session, struct op *op, struct args *args)
 {
     struct asking *asking = mem_zero(sizeof(*asking));
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
@@ -153,9 +153,38 @@ static void list_loaded(struct room_waiter *waiter, int err)
     client_query(reading->call.worker->client, &reading->request);
 }
 
-void op_commands(struct session *session, struct op *op, struct args *args)
+static void op_commands(struct session *session, struct op *op, struct args *args)
 {
     struct reading *reading = mem_zero(sizeof(*reading));
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
     if (reading_begin(reading, session, op, args, chat)) reading_wait(reading, list_loaded);
 }
+
+const struct op_row COMMAND_OPS[] = {
+    {.name = "command",
+     .start = op_command,
+     .allow = ALLOW(MEMBER, ADMIN, NOBODY, "your role does not write here"),
+     .flags = OP_SPEAKS,
+     .does =
+         "Asks the server of a slash command, as `/deploy web` does in the web client. It has 3 s.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the group"),
+                      REQUIRED("name", STRING, "which command, without the slash",
+                               .max = COMMAND_NAME_BYTES_MAX),
+                      OPTIONAL("text", STRING, "what stands behind it", .max = BODY_BYTES_MAX)),
+     .answers = FIELDS(MAYBE(
+         "text", "string",
+         "the answer, for the asker alone; one for everybody is a message of the command's bot")),
+     .example = "{\"c\":\"<GROUP>\",\"name\":\"deploy\",\"text\":\"web\"}",
+     .answer = "{\"text\":\"web is on its way\"}"},
+
+    {.name = "commands",
+     .start = op_commands,
+     .allow = ALLOW_GROUP_MEMBERS,
+     .does = "Lists the slash commands of a group.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the group")),
+     .answers = FIELDS(ALWAYS("commands", "offer[]", "by name")),
+     .example = "{\"c\":\"<GROUP>\"}",
+     .answer = "{\"commands\":[{\"name\":\"deploy\",\"help\":\"SERVICE: brings out its latest "
+               "build\"}]}"},
+    {0},
+};

@@ -105,7 +105,7 @@ static void loaded(struct room_waiter *waiter, int err)
     bot_make(&hooking->act, worker->client, worker->env, &bot);
 }
 
-void op_hook_new(struct session *session, struct op *op, struct args *args)
+static void op_hook_new(struct session *session, struct op *op, struct args *args)
 {
     struct hooking *hooking = mem_zero(sizeof(*hooking));
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
@@ -119,3 +119,21 @@ void op_hook_new(struct session *session, struct op *op, struct args *args)
     hooking->name_len = (uint8_t)name.len;
     reading_wait(&hooking->reading, loaded);
 }
+
+const struct op_row HOOK_OPS[] = {
+    {.name = "hook.new",
+     .start = op_hook_new,
+     .allow = ALLOW_GROUP_ADMINS("owners and admins make webhooks"),
+     .flags = OP_SPEAKS,
+     .does =
+         "Makes a webhook: a bot of the group, and an address by which tools write there as it.",
+     .fields =
+         FIELDS(REQUIRED("c", CHAT, "the group"),
+                REQUIRED("name", STRING, "what its bot is called", .max = ACCOUNT_NAME_BYTES_MAX)),
+     .answers = FIELDS(
+         ALWAYS("u", "user", "its bot: removed from the group, it writes no more"),
+         ALWAYS("path", "string", "the address, behind that of the server; it is told this once")),
+     .example = "{\"c\":\"<GROUP>\",\"name\":\"Monitoring\"}",
+     .answer = "{\"u\":\"bot:abcdefghijklmno\",\"path\":\"/hooks/abcdefghijklmno.SECRET\"}"},
+    {0},
+};

@@ -84,7 +84,7 @@ static void join_answer(const struct change *change, struct buf *ok)
     call_answer(change, ok);
 }
 
-void op_call_join(struct session *session, struct op *op, struct args *args)
+static void op_call_join(struct session *session, struct op *op, struct args *args)
 {
     static const struct change_kind JOIN = {
         .judge = join_judge, .write = join_write, .answer = join_answer};
@@ -116,7 +116,7 @@ static void leave_write(struct change *change, struct room *room, struct parts *
 }
 
 /* Should the cluster not hear of it now, the claim that ends tells it later. */
-void op_call_leave(struct session *session, struct op *op, struct args *args)
+static void op_call_leave(struct session *session, struct op *op, struct args *args)
 {
     static const struct change_kind LEAVE = {
         .judge = leave_judge, .write = leave_write, .answer = call_answer};
@@ -124,3 +124,33 @@ void op_call_leave(struct session *session, struct op *op, struct args *args)
     if (!args_failed(args)) attend_end(session, chat);
     change_begin(change_make(session, op, &LEAVE, NULL, 0), args, chat);
 }
+
+const struct op_row CALL_OPS[] = {
+    {.name = "call.join",
+     .start = op_call_join,
+     .allow = ALLOW(MEMBER, ADMIN, NOBODY, "your role does not call here"),
+     .flags = OP_SPEAKS | OP_WEBSOCKET,
+     .does = "The device comes into a group's [call](#calls), which begins with the first one. Who "
+             "is in it is told by `call` pushes. Asking again changes nothing: a client does after "
+             "each `hello`. With another device of the same user the earlier one is out.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the group")),
+     .answers =
+         FIELDS(ALWAYS("ver", "int",
+                       "the call's state, from that `ver` on, has the device in it, or it was "
+                       "taken out since"),
+                ALWAYS("seq", "seq", "the event with which the call began: each `offer` names it")),
+     .example = "{\"c\":\"<GROUP>\"}",
+     .answer = "{\"ver\":57,\"seq\":41}"},
+
+    {.name = "call.leave",
+     .start = op_call_leave,
+     .allow = ALLOW_GROUP_MEMBERS,
+     .flags = OP_WEBSOCKET,
+     .does = "The device leaves a group's call, which ends with the last one.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the group")),
+     .answers = FIELDS(ALWAYS("ver", "int", "the call's state, from that `ver` on, is without it"),
+                       ALWAYS("seq", "seq", "the last event of the call; 0: there never was one")),
+     .example = "{\"c\":\"<GROUP>\"}",
+     .answer = "{\"ver\":58,\"seq\":41}"},
+    {0},
+};

@@ -33,7 +33,7 @@ static void credentials(const char *secret, int64_t until_s, struct slice user,
     CHECK(EVP_EncodeBlock((uint8_t *)password, mac, SHA1_BYTES) == SHA1_TEXT_BYTES);
 }
 
-void op_turn(struct session *session, struct op *op, struct args *args)
+static void op_turn(struct session *session, struct op *op, struct args *args)
 {
     const struct front_config *config = session->worker->front->config;
     char name[NAME_BYTES], password[SHA1_TEXT_BYTES + 1];
@@ -61,3 +61,19 @@ void op_turn(struct session *session, struct op *op, struct args *args)
     out_object_end(&ok);
     call_ok(&call, &ok);
 }
+
+const struct op_row TURN_OPS[] = {
+    {.name = "turn",
+     .start = op_turn,
+     .does = "Tells the relays for [calls](#calls), with a name and password of the user's that "
+             "are good for a day.",
+     .fields = NO_FIELDS,
+     .answers = FIELDS(ALWAYS(
+         "servers", "object[]",
+         "as `RTCPeerConnection` wants them in `iceServers`; none: the operator has no relay")),
+     .example = "{}",
+     .answer = "{\"servers\":[{\"urls\":[\"turn:turn.example.org:3478\"],\"username\":\"1790086400:"
+               "alice\","
+               "\n           \"credential\":\"AoJdc2jFb1z5q7Q3v0JwQzq0cXk=\"}]}"},
+    {0},
+};

@@ -303,7 +303,7 @@ static void chat_known(struct client_query *query, int err)
     }
 }
 
-void op_file_new(struct session *session, struct op *op, struct args *args)
+static void op_file_new(struct session *session, struct op *op, struct args *args)
 {
     struct filing *filing = mem_zero(sizeof(*filing));
     struct file *file = &filing->file;
@@ -473,7 +473,7 @@ static void file_told(struct file_ask *ask, int err)
                 slice_str(ask->id), &reading->check);
 }
 
-void op_file_get(struct session *session, struct op *op, struct args *args)
+static void op_file_get(struct session *session, struct op *op, struct args *args)
 {
     struct slice chat = arg_chat(args, "c", ARG_OPTIONAL);
     struct slice id = arg_string(args, "id", ARG_REQUIRED, FILE_ID_BYTES);
@@ -522,10 +522,64 @@ static void usage_told(void *arg, int err, uint64_t used)
     free(call);
 }
 
-void op_me_files(struct session *session, struct op *op, struct args *args)
+static void op_me_files(struct session *session, struct op *op, struct args *args)
 {
     struct call *call = mem_zero(sizeof(*call));
     (void)args;
     call_begin(call, session, op->id);
     quota_ask(session->worker->client, session_user(session), usage_told, call);
 }
+
+const struct op_row FILE_OPS[] = {
+    {.name = "file.new",
+     .start = op_file_new,
+     .allow = ALLOW_WRITERS,
+     .does = "Announces a file for a chat. Its bytes come over HTTP, see Files, where this is "
+             "asked by `POST /v1/files`.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("size", INT, "its length in bytes"),
+                      OPTIONAL("name", STRING, "what it is called", .max = FILE_NAME_BYTES_MAX),
+                      OPTIONAL("mime", STRING, "its type; default: `application/octet-stream`",
+                               .max = FILE_MIME_BYTES_MAX),
+                      OPTIONAL("sha256", STRING,
+                               "of its bytes, in hex: they are compared; a file that the user can "
+                               "already read in the chat is not uploaded again",
+                               .max = 64)),
+     .answers =
+         FIELDS(ALWAYS("id", "string", "the file"),
+                ALWAYS("until", "time", "it goes then, unless a message carries it"),
+                MAYBE("known", "bool",
+                      "`true`: the user began this upload before, or can read the file already")),
+     .example = "{\"c\":\"<CHAT>\",\"size\":0,\"name\":\"notes.txt\",\"mime\":\"text/plain\"}",
+     .answer = "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"until\":1790086400123}"},
+
+    {.name = "file.get",
+     .start = op_file_get,
+     .allow = ALLOW_MEMBERS,
+     .does = "Tells what is known of a file.",
+     .fields = FIELDS(
+         OPTIONAL("c", CHAT,
+                  "a chat with a message that carries it; default: the one that it was sent to"),
+         REQUIRED("id", STRING, "the file", .max = FILE_ID_BYTES),
+         OPTIONAL("upload", BOOL,
+                  "refuse an unfinished file unless the user may continue its upload")),
+     .answers =
+         FIELDS(ALWAYS("id", "string", "the file"), MAYBE("name", "string", "its name"),
+                ALWAYS("mime", "string", "its type"), ALWAYS("size", "int", "its length in bytes"),
+                MAYBE("sha256", "string", "in hex; missing while it is not whole")),
+     .example = "{\"c\":\"<CHAT>\",\"id\":\"<FILE>\"}",
+     .answer = "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"name\":\"notes.txt\",\"mime\":"
+               "\"text/plain\","
+               "\n           "
+               "\"size\":0,\"sha256\":"
+               "\"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855\"}"},
+
+    {.name = "me.files",
+     .start = op_me_files,
+     .does = "Tells how many bytes the files take that the user sent, and how many they may.",
+     .fields = NO_FIELDS,
+     .answers = FIELDS(ALWAYS("used", "int", "of all that are there"),
+                       ALWAYS("max", "int", "beyond it, `file.new` is 429 `QUOTA`")),
+     .example = "{}",
+     .answer = "{\"used\":1000,\"max\":21474836480}"},
+    {0},
+};

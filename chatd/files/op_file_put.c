@@ -143,7 +143,7 @@ static void uploader_judged(struct errand *errand, const struct reply *reply)
         putting_err(putting, reply->status == 404 ? ERR_NOT_FOUND : ERR_BUSY);
 }
 
-void op_file_put(struct session *session, struct op *op, struct args *args)
+static void op_file_put(struct session *session, struct op *op, struct args *args)
 {
     struct putting *putting = mem_zero(sizeof(*putting));
     struct slice id = arg_string(args, "id", ARG_REQUIRED, FILE_ID_BYTES);
@@ -163,3 +163,19 @@ void op_file_put(struct session *session, struct op *op, struct args *args)
             &(struct file_wanted){.user = session_user(session), .id = id, .upload = true});
     }
 }
+
+const struct op_row FILE_PUT_OPS[] = {
+    {.name = "file.put",
+     .start = op_file_put,
+     .does = "Tells where the bytes of a file go that the user has announced, where files lie in a "
+             "bucket: see Files. Ask again after each answer, until it is `done`.",
+     .fields = FIELDS(REQUIRED("id", STRING, "the file", .max = FILE_ID_BYTES)),
+     .answers = FIELDS(ALWAYS("parts", "object[]",
+                              "the next ones that are missing, each `{from, to, url, headers}`; "
+                              "none: the file is being checked"),
+                       ALWAYS("have", "int", "how many of its bytes are there"),
+                       ALWAYS("done", "bool", "whether a message can carry it now")),
+     .example = "{\"id\":\"<FILE>\"}",
+     .answer = "{\"parts\":[],\"have\":0,\"done\":true}"},
+    {0},
+};

@@ -54,4 +54,8 @@ void transfer_err(struct transfer *transfer, int err);
 /* The time as HTTP has it, as a field of the answer. */
 void transfer_date(struct request *request, const char *name, int64_t time_ms);
 
+/* Serve anything under /v1/files. visitor: who asks, unless the method is OPTIONS. */
+void files_request(struct worker *worker, struct request *request, const struct asked *asked,
+                   const struct visitor *visitor);
+
 #endif /* CHATD_FILES_TRANSFER_H_ */

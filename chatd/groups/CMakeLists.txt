@@ -5,6 +5,7 @@ target_sources(parley_chat PRIVATE
   op_ban.c
   op_chat.c
   op_info.c
+  op_join.c
   op_members.c
   op_owner.c
   parts.c)

@@ -66,7 +66,7 @@ static enum verdict bots_judge(struct change *change, struct room *room, struct 
     return CHANGE_ASKS;
 }
 
-void op_chat_ban(struct session *session, struct op *op, struct args *args)
+static void op_chat_ban(struct session *session, struct op *op, struct args *args)
 {
     static const struct change_kind BOTS = {.moves = MOVES_OUT, .judge = bots_judge};
     change_users(session, op, args, &BOTS);
@@ -98,7 +98,7 @@ static void unban_write(struct change *change, struct room *room, struct parts *
     parts_users(parts, change, EVENT_UNBAN, ROLE_NONE);
 }
 
-void op_chat_unban(struct session *session, struct op *op, struct args *args)
+static void op_chat_unban(struct session *session, struct op *op, struct args *args)
 {
     static const struct change_kind UNBAN = {.judge = unban_judge, .write = unban_write};
     change_users(session, op, args, &UNBAN);
@@ -161,7 +161,7 @@ static void bans_read(struct client_query *request, int err)
     room_when_changed(seat->room, request->query.head.version, &reading->waiter);
 }
 
-void op_chat_bans(struct session *session, struct op *op, struct args *args)
+static void op_chat_bans(struct session *session, struct op *op, struct args *args)
 {
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
     struct slice from = arg_user(args, "from", ARG_OPTIONAL);
@@ -182,3 +182,42 @@ void op_chat_bans(struct session *session, struct op *op, struct args *args)
     if (from.len > 0) reading->request.query.after = KEY_IN(bans->after, CHAT_BAN, from);
     client_query(session->worker->client, &reading->request);
 }
+
+const struct op_row BAN_OPS[] = {
+    {.name = "chat.ban",
+     .start = op_chat_ban,
+     .allow = ALLOW_GROUP_ADMINS("owners and admins ban"),
+     .does = "Removes users from a group, and keeps them out: they cannot join, nor be added, "
+             "before `chat.unban`. Owners and admins may, if their role is the higher one. Who was "
+             "a member gets the event of a `kick`.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the group"),
+                      REQUIRED("users", USERS, "the users, members or not", .max = 500)),
+     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
+     .answer = "{\"seq\":6}"},
+
+    {.name = "chat.bans",
+     .start = op_chat_bans,
+     .allow = ALLOW_GROUP_ADMINS("owners and admins see who is banned"),
+     .does = "Lists the users who are banned from a group, in byte order of their ids. Owners and "
+             "admins may.",
+     .fields =
+         FIELDS(REQUIRED("c", CHAT, "the group"),
+                OPTIONAL("from", USER, "begin after this user: the last one of the page before"),
+                OPTIONAL("limit", INT, "users in the answer; default 200", .max = 1000)),
+     .answers = FIELDS(ALWAYS("users", "user[]", "a page of users"),
+                       ALWAYS("more", "bool", "whether there are more")),
+     .example = "{\"c\":\"<GROUP>\"}",
+     .answer = "{\"users\":[\"carol\"],\"more\":false}"},
+
+    {.name = "chat.unban",
+     .start = op_chat_unban,
+     .allow = ALLOW_GROUP_ADMINS("owners and admins ban"),
+     .does = "Lets banned users join a group again, or be added. Owners and admins may.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the group"),
+                      REQUIRED("users", USERS, "the users", .max = 500)),
+     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
+     .answer = "{\"seq\":7}"},
+    {0},
+};

@@ -120,7 +120,7 @@ static void new_look(struct change *change)
     client_query(change->call.worker->client, &change->head);
 }
 
-void op_chat_new(struct session *session, struct op *op, struct args *args)
+static void op_chat_new(struct session *session, struct op *op, struct args *args)
 {
     struct slice users[CHANGE_USERS_MAX + 1] = {session_user(session)};
     char id[GROUP_BYTES];
@@ -220,7 +220,7 @@ static void set_answer(const struct change *change, struct buf *ok)
 static const struct change_kind SET = {
     .judge = set_judge, .write = set_write, .missed = set_missed, .answer = set_answer};
 
-void op_chat_set(struct session *session, struct op *op, struct args *args)
+static void op_chat_set(struct session *session, struct op *op, struct args *args)
 {
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
     struct slice title = arg_string(args, "title", ARG_OPTIONAL, TITLE_BYTES_MAX);
@@ -234,3 +234,45 @@ void op_chat_set(struct session *session, struct op *op, struct args *args)
     change->if_version = (uint64_t)if_version;
     change_begin(change, args, chat);
 }
+
+const struct op_row CHAT_OPS[] = {
+    {.name = "chat.new",
+     .start = op_chat_new,
+     .flags = OP_SPEAKS,
+     .does = "Makes a group with the user as owner. The same `key` from the same user is the same "
+             "group: if in doubt, ask again.",
+     .fields = FIELDS(REQUIRED("key", STRING, "any text, a new one for each group", .max = 128),
+                      OPTIONAL("title", STRING, "its title", .max = 256),
+                      OPTIONAL("users", USERS, "the other members", .max = 500),
+                      OPTIONAL("settings", OBJECT, "as in `chat.set`", .max = 4096)),
+     .answers = FIELDS(ALWAYS("c", "chat", "the group's id"),
+                       ALWAYS("n", "int", "the last number that this device used in it"),
+                       ALWAYS("seq", "seq", "the event with which it began")),
+     .example = "{\"key\":\"picnic\",\"title\":\"Picnic\",\"users\":[\"<USER>\"]}",
+     .answer = "{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"n\":0,\"seq\":1}"},
+
+    {.name = "chat.set",
+     .start = op_chat_set,
+     .allow = ALLOW_GROUP_ADMINS("owners and admins change title and settings"),
+     .flags = OP_SPEAKS,
+     .does = "Changes title or settings of a group. Owners and admins may; members see an event.",
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the group"),
+         OPTIONAL("title", STRING,
+                  "the new title, empty for none; `title` or `settings` must be given", .max = 256),
+         OPTIONAL("settings", OBJECT,
+                  "replaces all settings. `history` is `joined` (the default: members read from "
+                  "their joining on) or `all`; `join` is `added` (the default: by owners and "
+                  "admins) or `open`: everybody finds the group by its title, and may join; `send` "
+                  "is `members` (the default) or `admins`: only owners and admins write; `pace` is "
+                  "how many seconds other members wait between two messages, up to a day. Other "
+                  "names, and other values of these three, are free for clients",
+                  .max = 4096),
+         OPTIONAL("if_ver", INT, "change only if `ver` is still this; else 409 `VER`")),
+     .answers = FIELDS(ALWAYS("seq", "seq", "the event of the change"),
+                       ALWAYS("ver", "int", "the new version")),
+     .example =
+         "{\"c\":\"<GROUP>\",\"title\":\"Picnic on Sunday\",\"settings\":{\"join\":\"open\"}}",
+     .answer = "{\"seq\":2,\"ver\":2}"},
+    {0},
+};

@@ -82,7 +82,7 @@ static void get_done(struct client_query *request, int err)
     room_when_changed(seat->room, request->query.head.version, &reading->waiter);
 }
 
-void op_chat_get(struct session *session, struct op *op, struct args *args)
+static void op_chat_get(struct session *session, struct op *op, struct args *args)
 {
     struct look *look = look_begin(session, op, args, arg_chat(args, "c", ARG_REQUIRED));
     if (look == NULL) return;
@@ -126,7 +126,7 @@ static void members_done(struct client_query *request, int err)
     reading_close(reading);
 }
 
-void op_chat_members(struct session *session, struct op *op, struct args *args)
+static void op_chat_members(struct session *session, struct op *op, struct args *args)
 {
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
     struct slice from = arg_user(args, "from", ARG_OPTIONAL);
@@ -142,3 +142,44 @@ void op_chat_members(struct session *session, struct op *op, struct args *args)
     request->done = members_done;
     client_query(session->worker->client, request);
 }
+
+const struct op_row INFO_OPS[] = {
+    {.name = "chat.get",
+     .start = op_chat_get,
+     .allow = ALLOW_MEMBERS,
+     .does = "Tells what a chat is, and how far the user is in it.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat")),
+     .answers = FIELDS(
+         ALWAYS("c", "chat", "the chat"), ALWAYS("kind", "string", "`group` or `direct`"),
+         MAYBE("title", "string", "its title, if it has one"),
+         ALWAYS("settings", "object", "as in `chat.set`"),
+         ALWAYS("role", "string", "the user's role: `owner`, `admin`, `member`, `reader`"),
+         ALWAYS("count", "int", "the number of members"), ALWAYS("head", "seq", "the last event"),
+         ALWAYS("first", "seq", "the first event that the user can read"),
+         ALWAYS("recv", "seq", "the user has received up to here"),
+         ALWAYS("read", "seq", "the user has read up to here"),
+         ALWAYS("n", "int", "the last number that this device used in it"),
+         ALWAYS("ver", "int", "version of title and settings, for `if_ver`")),
+     .example = "{\"c\":\"<GROUP>\"}",
+     .answer = "{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\","
+               "\"kind\":\"group\",\"title\":\"Picnic\","
+               "\"settings\":{},"
+               "\n           "
+               "\"role\":\"owner\",\"count\":2,\"head\":1,\"first\":1,\"recv\":1,\"read\":1,\"n\":"
+               "0,\"ver\":1}"},
+
+    {.name = "chat.members",
+     .start = op_chat_members,
+     .allow = ALLOW_MEMBERS,
+     .does = "Lists the members of a chat, in byte order of their ids.",
+     .fields =
+         FIELDS(REQUIRED("c", CHAT, "the chat"),
+                OPTIONAL("from", USER, "begin after this user: the last one of the page before"),
+                OPTIONAL("limit", INT, "members in the answer; default 200", .max = 1000)),
+     .answers = FIELDS(ALWAYS("members", "member[]", "a page of members"),
+                       ALWAYS("more", "bool", "whether there are more")),
+     .example = "{\"c\":\"<GROUP>\"}",
+     .answer = "{\"members\":[{\"u\":\"alice\",\"role\":\"owner\",\"joined\":1},{\"u\":\"bob\","
+               "\"role\":\"member\",\"joined\":1}],\"more\":false}"},
+    {0},
+};

@@ -1,6 +1,4 @@
-/* chatd/groups/op_members.c -- chat.add, kick, join, leave and role: who is in a group, and as
- * what.
- */
+/* chatd/groups/op_members.c -- chat.add, chat.kick and chat.role: admins manage the members. */
 #include "chatd/groups/parts.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
@@ -47,7 +45,7 @@ static void add_write(struct change *change, struct room *room, struct parts *pa
     parts_users(parts, change, EVENT_JOIN, ROLE_NONE);
 }
 
-void op_chat_add(struct session *session, struct op *op, struct args *args)
+static void op_chat_add(struct session *session, struct op *op, struct args *args)
 {
     static const struct change_kind ADD = {
         .moves = MOVES_IN, .judge = add_judge, .write = add_write};
@@ -71,84 +69,11 @@ static void kick_write(struct change *change, struct room *room, struct parts *p
     parts_users(parts, change, EVENT_KICK, ROLE_NONE);
 }
 
-void op_chat_kick(struct session *session, struct op *op, struct args *args)
+static void op_chat_kick(struct session *session, struct op *op, struct args *args)
 {
     static const struct change_kind KICK = {
         .moves = MOVES_OUT, .judge = kick_judge, .write = kick_write};
     change_users(session, op, args, &KICK);
-}
-
-/* ---- chat.join ---- */
-
-/* Members are in it already. Others learn nothing of a group that is not open to them. */
-static enum verdict join_judge(struct change *change, struct room *room, struct fault *fault)
-{
-    const struct room_member *me = room_member_find(room, change_user(change));
-    bool member = me != NULL && me->member, banned = me != NULL && me->banned;
-    bool guest = change->call.session->person->guest.is;
-    if (member || !room->about.rules.open || banned || guest)
-        return right_held(RIGHT_JOIN, room, change_user(change), fault) ? CHANGE_DONE
-                                                                        : CHANGE_REFUSED;
-    change->subjects[0].concerned = true;
-    return change_fits(change, room, fault) ? CHANGE_GO : CHANGE_REFUSED;
-}
-
-/* The version of "kind" is that of the settings: the group is open still. */
-static void join_write(struct change *change, struct room *room, struct parts *parts)
-{
-    struct slice user = change_user(change);
-    parts_check(parts, (struct txn_check){.kind = TXN_IF_ABSENT,
-                                          .key = parts_join(parts, user, ROLE_MEMBER)});
-    parts_check(parts,
-                (struct txn_check){.kind = TXN_IF_ABSENT, .key = parts_key(parts, CHAT_BAN, user)});
-    parts_check(parts, (struct txn_check){.kind = TXN_IF_VERSION,
-                                          .key = slice_str(CHAT_KIND),
-                                          .number = room->about.version});
-    if (change->crowded) parts_admission(parts, change, room);
-    parts_users(parts, change, EVENT_JOIN, ROLE_NONE);
-}
-
-void op_chat_join(struct session *session, struct op *op, struct args *args)
-{
-    static const struct change_kind JOIN = {
-        .moves = MOVES_IN, .judge = join_judge, .write = join_write};
-    struct slice user = session_user(session);
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    change_begin(change_make(session, op, &JOIN, &user, 1), args, chat);
-}
-
-/* ---- chat.leave ---- */
-
-/* Whoever left before, or was removed, hears nothing that they did not know. */
-static enum verdict leave_judge(struct change *change, struct room *room, struct fault *fault)
-{
-    const struct room_member *me = room_member_find(room, change_user(change));
-    if (room_was_member(me) && !me->member) {
-        change->seq = me->read;
-        return CHANGE_DONE;
-    }
-    if (!right_held(RIGHT_LEAVE, room, change_user(change), fault)) return CHANGE_REFUSED;
-    if (room_role(room, change_user(change)) == ROLE_OWNER) {
-        (void)fault_set(fault, FAULT_DENIED, "the owner hands the chat over before leaving");
-        return CHANGE_REFUSED;
-    }
-    change->subjects[0].concerned = true;
-    return CHANGE_GO;
-}
-
-static void leave_write(struct change *change, struct room *room, struct parts *parts)
-{
-    parts_leave(parts, room, change_user(change));
-    parts_users(parts, change, EVENT_LEAVE, ROLE_NONE);
-}
-
-void op_chat_leave(struct session *session, struct op *op, struct args *args)
-{
-    static const struct change_kind LEAVE = {
-        .moves = MOVES_OUT, .judge = leave_judge, .write = leave_write};
-    struct slice user = session_user(session);
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    change_begin(change_make(session, op, &LEAVE, &user, 1), args, chat);
 }
 
 /* ---- chat.role ---- */
@@ -180,7 +105,7 @@ static void role_write(struct change *change, struct room *room, struct parts *p
     parts_users(parts, change, EVENT_ROLE, change->role);
 }
 
-void op_chat_role(struct session *session, struct op *op, struct args *args)
+static void op_chat_role(struct session *session, struct op *op, struct args *args)
 {
     static const struct change_kind ROLE = {.judge = role_judge, .write = role_write};
     static const char *const ROLES_GIVEN[] = {"reader", "member", "admin"};
@@ -196,3 +121,40 @@ void op_chat_role(struct session *session, struct op *op, struct args *args)
     change->role = ROLES_MEANT[role];
     change_begin(change, args, chat);
 }
+
+const struct op_row MEMBERS_OPS[] = {
+    {.name = "chat.add",
+     .start = op_chat_add,
+     .allow = ALLOW_GROUP_ADMINS("owners and admins add and remove members"),
+     .flags = OP_SPEAKS,
+     .does = "Adds members to a group. Owners and admins may; users who are members already stay "
+             "as they are.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the group"),
+                      REQUIRED("users", USERS, "the new members", .max = 500)),
+     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
+     .answer = "{\"seq\":3}"},
+
+    {.name = "chat.kick",
+     .start = op_chat_kick,
+     .allow = ALLOW_GROUP_ADMINS("owners and admins add and remove members"),
+     .does =
+         "Removes members from a group. Owners and admins may, if their role is the higher one.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the group"),
+                      REQUIRED("users", USERS, "the members to remove", .max = 500)),
+     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
+     .answer = "{\"seq\":4}"},
+
+    {.name = "chat.role",
+     .start = op_chat_role,
+     .allow = ALLOW_GROUP_ADMINS("owners and admins give roles"),
+     .does = "Gives members another role. Owners do so, and admins to those below them.",
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the group"), REQUIRED("users", USERS, "the members", .max = 500),
+         REQUIRED("role", STRING, "`admin`, `member`, or `reader`: one who does not write")),
+     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .example = "{\"c\":\"<GROUP>\",\"users\":[\"<USER>\"],\"role\":\"admin\"}",
+     .answer = "{\"seq\":5}"},
+    {0},
+};

@@ -144,7 +144,7 @@ static void owner_ended(struct change *change, int err)
     free(change->vacancy);
 }
 
-void op_chat_owner(struct session *session, struct op *op, struct args *args)
+static void op_chat_owner(struct session *session, struct op *op, struct args *args)
 {
     static const struct change_kind OWNER = {
         .judge = owner_judge, .write = owner_write, .ended = owner_ended};
@@ -152,3 +152,17 @@ void op_chat_owner(struct session *session, struct op *op, struct args *args)
     struct slice user = arg_user(args, "user", ARG_REQUIRED);
     change_begin(change_make(session, op, &OWNER, &user, 1), args, chat);
 }
+
+const struct op_row OWNER_OPS[] = {
+    {.name = "chat.owner",
+     .start = op_chat_owner,
+     .allow = ALLOW_GROUP_ADMINS("the owner hands the chat over"),
+     .does = "Hands a group over to a member. Its owner does so, and is an admin from then on. "
+             "Where the owner's account is deactivated or erased, its admins may, also to "
+             "themselves, and administrators of the organisation.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the group"), REQUIRED("user", USER, "the new owner")),
+     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .example = "{\"c\":\"<GROUP>\",\"user\":\"<USER>\"}",
+     .answer = "{\"seq\":6}"},
+    {0},
+};

@@ -126,11 +126,9 @@ struct budget *budgets_switch(struct budgets *budgets, struct budget *budget)
 
 static bool has_place(const struct budget *budget, enum pool pool)
 {
-    static const unsigned SHARES[POOLS] = {[POOL_SEARCH] = 1,
-                                           [POOL_PASSWORD] = 1,
-                                           [POOL_OUTGOING] = 8,
-                                           [POOL_BLOCKS] = 1,
-                                           [POOL_MAIL] = 1};
+    static const unsigned SHARES[POOLS] = {
+        [POOL_SEARCH] = 1, [POOL_PASSWORD] = 1, [POOL_OUTGOING] = 8,
+        [POOL_BLOCKS] = 1, [POOL_MAIL] = 1,     [POOL_REQUESTS] = POOL_REQUESTS_MAX};
     const struct worker *worker = budget->worker;
     unsigned share = pool == POOL_TRANSFER ? worker->memory.plan.user_transfers : SHARES[pool];
     return pool == POOL_NONE || budget->pools[pool].running_count < share ||
@@ -208,8 +206,8 @@ static void dispatch(struct env_timer *timer)
     budget_release(budget);
 }
 
-void budget_wait(struct budget *budget, enum pool pool, struct budget_waiter *waiter,
-                 void (*run)(struct budget_waiter *waiter))
+static void wait_for(struct budget *budget, enum pool pool, struct budget_waiter *waiter,
+                     void (*run)(struct budget_waiter *waiter), bool paid)
 {
     CHECK(waiter->budget == NULL);
     *waiter = (struct budget_waiter){.run = run, .budget = budget_retain(budget), .pool = pool};
@@ -218,7 +216,7 @@ void budget_wait(struct budget *budget, enum pool pool, struct budget_waiter *wa
         return;
     }
     bool first = budget->pools[pool].waiting == NULL;
-    if (first && has_place(budget, pool) && overdrawn_us(budget) == 0) {
+    if (first && has_place(budget, pool) && (paid || overdrawn_us(budget) == 0)) {
         start(waiter);
         return;
     }
@@ -226,6 +224,18 @@ void budget_wait(struct budget *budget, enum pool pool, struct budget_waiter *wa
     budget->pools[pool].waiting_count++;
     budget->worker->stats.throttled++;
     schedule(budget);
+}
+
+void budget_wait(struct budget *budget, enum pool pool, struct budget_waiter *waiter,
+                 void (*run)(struct budget_waiter *waiter))
+{
+    wait_for(budget, pool, waiter, run, false);
+}
+
+void budget_take(struct budget *budget, enum pool pool, struct budget_waiter *waiter,
+                 void (*run)(struct budget_waiter *waiter))
+{
+    wait_for(budget, pool, waiter, run, true);
 }
 
 void budget_leave(struct budget_waiter *waiter)
@@ -252,6 +262,11 @@ unsigned budget_queued(const struct budget *budget, enum pool pool)
 {
     return budget == NULL ? 0
                           : budget->pools[pool].waiting_count + budget->pools[pool].running_count;
+}
+
+unsigned budget_waiters(const struct budget *budget, enum pool pool)
+{
+    return budget == NULL ? 0 : budget->pools[pool].waiting_count;
 }
 
 /* ---- connections ---- */

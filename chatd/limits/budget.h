@@ -38,8 +38,10 @@ enum pool {
     POOL_OUTGOING, /* Link previews and slash commands. */
     POOL_BLOCKS,   /* Changes of the block list, which are counted one at a time. */
     POOL_MAIL,
+    POOL_REQUESTS, /* Stacks for request handlers (chatd/rpc/rpc.h). */
     POOLS
 };
+enum { POOL_REQUESTS_MAX = 128 };
 
 /* Embedded in a request; all zeroes at first. */
 struct budget_waiter {
@@ -94,6 +96,10 @@ bool budget_ready(const struct budget *budget);
  * and run may wait again. */
 void budget_wait(struct budget *budget, enum pool pool, struct budget_waiter *waiter,
                  void (*run)(struct budget_waiter *waiter));
+/* The same for a request that has just waited for budget: if it finds a free place and no earlier
+ * waiter, it runs at once whatever the balance, so that later requests cannot overtake it. */
+void budget_take(struct budget *budget, enum pool pool, struct budget_waiter *waiter,
+                 void (*run)(struct budget_waiter *waiter));
 /* Stop waiting, or give up the place. It does nothing if the waiter has neither. */
 void budget_leave(struct budget_waiter *waiter);
 static inline bool budget_waiting(const struct budget_waiter *waiter)
@@ -104,6 +110,7 @@ static inline bool budget_waiting(const struct budget_waiter *waiter)
 void budget_expedite(struct budget_waiter *waiter);
 /* How many of the user's waiters have a place in pool or wait for one. */
 unsigned budget_queued(const struct budget *budget, enum pool pool);
+unsigned budget_waiters(const struct budget *budget, enum pool pool); /* Only those that wait. */
 
 /* Count a connection or an HTTP request of the user. False: they have `limit-connections` already,
  * and *fault says so. With fault NULL it is counted in any case. */

@@ -133,6 +133,7 @@ void calls_close(struct session *session)
         next = call->next;
         call->session = NULL;
         call->next = call->prev = NULL;
+        if (call->orphaned != NULL) call->orphaned(call);
     }
     session->calls.first = NULL;
     session->worker->memory.requests_bytes -= session->calls.bytes;

@@ -30,9 +30,10 @@ struct call {
     struct worker *worker;
     struct op_id id;
     uint64_t begun_us;
-    size_t bytes;             /* Private: see call_holds. */
-    struct seat *seat;        /* Private: held until the end. */
-    struct call *next, *prev; /* Private. */
+    void (*orphaned)(struct call *call); /* Optional: the session is gone. It may end the call. */
+    size_t bytes;                        /* Private: see call_holds. */
+    struct seat *seat;                   /* Private: held until the end. */
+    struct call *next, *prev;            /* Private. */
 };
 void call_begin(struct call *call, struct session *session, struct op_id id);
 /* The request takes this much memory beyond that of an ordinary one, until it ends. */

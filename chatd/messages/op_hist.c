@@ -217,7 +217,7 @@ static void hist_plain(struct session *session, struct op *op, struct args *args
     queue_add(session, &hist->queued);
 }
 
-void op_hist(struct session *session, struct op *op, struct args *args)
+static void op_hist(struct session *session, struct op *op, struct args *args)
 {
     struct hist_asked asked = {
         .chat = arg_chat(args, "c", ARG_REQUIRED),
@@ -238,3 +238,44 @@ void op_hist(struct session *session, struct op *op, struct args *args)
     else
         hist_plain(session, op, args, &asked);
 }
+
+const struct op_row HIST_OPS[] = {
+    {.name = "hist",
+     .start = op_hist,
+     .allow = ALLOW_MEMBERS,
+     .does = "Reads a page of a chat's events, always in the order of `s`; with `fold` its "
+             "messages as they are now, see Messages.",
+     .fields =
+         FIELDS(REQUIRED("c", CHAT, "the chat"),
+                OPTIONAL("from", SEQ, "the first event wanted; with `back` the last one"),
+                OPTIONAL("to", SEQ, "the last event wanted"),
+                OPTIONAL("limit", INT, "events in the answer; default 50, and fewer of large ones",
+                         .max = 500),
+                OPTIONAL("back", BOOL, "`true`: the last events up to `from`, or of all"),
+                OPTIONAL("around", SEQ, "this event, with some before and after it"),
+                OPTIONAL("at", TIME, "begin with the first event of this time or later"),
+                OPTIONAL("fold", BOOL,
+                         "`true`: without events that change messages, but what they came to"),
+                OPTIONAL("th", SEQ,
+                         "the thread of this message, after the message itself. `from` and `next` "
+                         "count what was said there: 1, 2, 3 ...")),
+     .answers = FIELDS(
+         ALWAYS("ev", "event[]", "the events"),
+         ALWAYS("next", "seq", "`from` of the next page, going forward"),
+         ALWAYS("first", "seq", "the first event that the user can read"),
+         ALWAYS("head", "seq", "the chat's last event"),
+         ALWAYS("more", "bool",
+                "whether there are more; with `back` before these: go on `from` the first one's "
+                "`s` - 1"),
+         MAYBE("prev", "seq",
+               "with `fold` or `th`: `from` of the page before, with `back`, if there is one"),
+         MAYBE("count", "int", "with `th`: how much was said in the thread"),
+         MAYBE("h", "string", "hash of the chat up to the last of these events")),
+     .example = "{\"c\":\"<CHAT>\",\"from\":1,\"limit\":50}",
+     .answer = "{\"ev\":[{\"c\":\"d/alice/"
+               "bob\",\"s\":1,\"ts\":1790000000123,\"u\":\"alice\",\"n\":1,\"d\":\"phone\","
+               "\n           "
+               "\"k\":\"msg\",\"o\":1,\"b\":{\"text\":\"hello\"}}],\"next\":2,\"first\":1,\"head\":"
+               "1,\"more\":false,\"h\":\"9c41d6a01b2c3d4e\"}"},
+    {0},
+};

@@ -133,7 +133,7 @@ static void pins_begin(struct queued *queued)
     client_query(reading->call.worker->client, &reading->request);
 }
 
-void op_pins(struct session *session, struct op *op, struct args *args)
+static void op_pins(struct session *session, struct op *op, struct args *args)
 {
     struct pins *pins = mem_zero(sizeof(*pins));
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
@@ -141,3 +141,16 @@ void op_pins(struct session *session, struct op *op, struct args *args)
     pins->queued = (struct queued){.begin = pins_begin, .drop = pins_drop};
     queue_add(session, &pins->queued);
 }
+
+const struct op_row PINS_OPS[] = {
+    {.name = "pins",
+     .start = op_pins,
+     .allow = ALLOW_MEMBERS,
+     .does = "Lists the messages that are pinned in a chat, the latest first: what the last 99 "
+             "pins come to.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat")),
+     .answers = FIELDS(ALWAYS("pins", "pinned[]", "them")),
+     .example = "{\"c\":\"<CHAT>\"}",
+     .answer = "{\"pins\":[{\"s\":1,\"ts\":1790000000000,\"u\":\"alice\"}]}"},
+    {0},
+};

@@ -90,7 +90,7 @@ static void seen_read(struct client_query *request, int err)
     room_when_changed(seat->room, request->query.head.version, &reading->waiter);
 }
 
-void op_seen(struct session *session, struct op *op, struct args *args)
+static void op_seen(struct session *session, struct op *op, struct args *args)
 {
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
     int64_t seq = arg_int(args, "s", 1, INT_MAX_53 - 1);
@@ -113,3 +113,24 @@ void op_seen(struct session *session, struct op *op, struct args *args)
     if (from.len > 0) reading->request.query.after = KEY_IN(seen->after, CHAT_MEMBER, from);
     client_query(session->worker->client, &reading->request);
 }
+
+const struct op_row SEEN_OPS[] = {
+    {.name = "seen",
+     .start = op_seen,
+     .allow = ALLOW_MEMBERS,
+     .does = "Tells which members have received and read an event, in byte order of their ids.",
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the event"),
+         OPTIONAL("from", USER, "begin after this user: `next` of the page before"),
+         OPTIONAL("limit", INT, "members looked at for the answer; default 100", .max = 500)),
+     .answers = FIELDS(ALWAYS("users", "receipt[]",
+                              "a page of members: those who can read the event, its author too"),
+                       ALWAYS("recv", "int", "how many of them have received it"),
+                       ALWAYS("read", "int", "how many have read it"),
+                       ALWAYS("more", "bool", "whether there are more"),
+                       MAYBE("next", "user", "if so: `from` of the next page")),
+     .example = "{\"c\":\"<CHAT>\",\"s\":1}",
+     .answer = "{\"users\":[{\"u\":\"alice\",\"recv\":true,\"read\":true},{\"u\":\"bob\",\"recv\":"
+               "true,\"read\":false}],\"recv\":2,\"read\":1,\"more\":false}"},
+    {0},
+};

@@ -213,7 +213,7 @@ void send_begin(struct send *send, struct seat *seat)
         send_ready(send);
 }
 
-void op_send(struct session *session, struct op *op, struct args *args)
+static void op_send(struct session *session, struct op *op, struct args *args)
 {
     static const char *const KINDS[] = {"msg", "void", "edit", "del", "react", "pin", "call"};
     static const enum event_kind EVENTS[] = {EVENT_MSG,   EVENT_NONE, EVENT_EDIT, EVENT_DEL,
@@ -306,3 +306,55 @@ no_seat:
 refuse:
     send_refuse(send, &fault, false);
 }
+
+const struct op_row SEND_OPS[] = {
+    {.name = "send",
+     .start = op_send,
+     .flags = OP_OWN_RATE,
+     .does = "Sends a message, or changes one: `edit`, `del`, `react` and `pin` name it in `re`. "
+             "`ok` means that it is on disk at a majority. The first message to `d/<a>/<b>` "
+             "creates that chat.",
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"),
+         REQUIRED("n", INT, "this device's next number in this chat: 1, 2, 3 ..."),
+         OPTIONAL(
+             "key", STRING,
+             "in place of `n`, for programs that keep no numbers: any text that names the message. "
+             "A user's messages of one `key` in a chat are one, whichever device sends them",
+             .max = 128),
+         REQUIRED("k", STRING,
+                  "`msg`, `edit`, `del`, `react`, `pin`, `call`, or `void`: store nothing, but use "
+                  "the number up"),
+         REQUIRED("b", OBJECT,
+                  "delivered byte for byte. Of `msg` and `edit` the text, as the client likes it; "
+                  "`b.mentions` of a `msg`, an array of at most 64 users, counts in their inbox. "
+                  "Of `react` `{\"e\":\"\u2764\",\"on\":true}`, of `pin` `{\"on\":true}`, false "
+                  "takes it back. Not needed for `pin`, `call`, `del` and `void`",
+                  .max = BODY_BYTES_MAX),
+         OPTIONAL("re", SEQ,
+                  "the message that it is about, or answers; `del` also takes a call, reaction, "
+                  "pin or edit"),
+         OPTIONAL("th", SEQ, "say it in the thread of this message, which is in no thread itself"),
+         OPTIONAL(
+             "ment", CUSTOM("string[]"),
+             "users whom a `msg` mentions: counts in their inbox. `@all` and `@here` are "
+             "everybody; in groups of over 100 members owners and admins may, and not in threads",
+             .max = 64),
+         OPTIONAL(
+             "media", CUSTOM("object[]"),
+             "what a `msg` shows beside its text, 16 KiB in all; files by their `id`, see Files",
+             .max = 10),
+         OPTIONAL("fwd", OBJECT,
+                  "in place of `b` and `media`: a message that the user can read, "
+                  "`{\"c\":\"<CHAT>\",\"s\":1}`, whose text and media this one gets"),
+         OPTIONAL("if_head", SEQ, "send only if this is the chat's last event")),
+     .answers =
+         FIELDS(MAYBE("s", "seq", "its event; missing for `void`"),
+                MAYBE("o", "int", "`o` of the event; missing when the event is no longer kept"),
+                MAYBE("ts", "time", "`ts` of the event; missing as `o` is"),
+                MAYBE("h", "string", "hash of the chat up to the event; missing as `o` is"),
+                MAYBE("dup", "bool", "`true`: sent before, and this was the outcome")),
+     .example = "{\"c\":\"<CHAT>\",\"n\":1,\"k\":\"msg\",\"b\":{\"text\":\"hello\"}}",
+     .answer = "{\"s\":1,\"o\":1,\"ts\":1790000000123,\"h\":\"9c41d6a01b2c3d4e\"}"},
+    {0},
+};

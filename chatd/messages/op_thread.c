@@ -181,7 +181,7 @@ static void thread_begin(struct thread *thread, struct session *session, struct 
     client_query(session->worker->client, &reading->request);
 }
 
-void op_chat_thread(struct session *session, struct op *op, struct args *args)
+static void op_chat_thread(struct session *session, struct op *op, struct args *args)
 {
     struct thread *thread = mem_zero(sizeof(*thread));
     thread->follow = arg_bool(args, "follow", ARG_OPTIONAL);
@@ -189,7 +189,7 @@ void op_chat_thread(struct session *session, struct op *op, struct args *args)
     thread_begin(thread, session, op, args);
 }
 
-void op_thread_mark(struct session *session, struct op *op, struct args *args)
+static void op_thread_mark(struct session *session, struct op *op, struct args *args)
 {
     struct thread *thread = mem_zero(sizeof(*thread));
     thread->read = (seq_t)arg_int(args, "read", 1, INT_MAX_53 - 1);
@@ -199,3 +199,31 @@ void op_thread_mark(struct session *session, struct op *op, struct args *args)
     }
     thread_begin(thread, session, op, args);
 }
+
+const struct op_row THREAD_OPS[] = {
+    {.name = "chat.thread",
+     .start = op_chat_thread,
+     .allow = ALLOW_MEMBERS,
+     .does =
+         "Follows a thread, or does not any more. Who wrote its message, said something there or "
+         "was mentioned there follows it by itself. Unfollowing also marks the thread as read.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"),
+                      REQUIRED("th", SEQ, "the message that the thread hangs on"),
+                      OPTIONAL("follow", BOOL, "what to do; without it nothing changes")),
+     .answers = FIELDS(ALWAYS("follow", "bool", "whether the user follows it now")),
+     .example = "{\"c\":\"<CHAT>\",\"th\":1,\"follow\":true}",
+     .answer = "{\"follow\":true}"},
+
+    {.name = "thread.mark",
+     .start = op_thread_mark,
+     .allow = ALLOW_MEMBERS,
+     .does = "Marks a thread as read up to an event, on all of the user's devices. The position "
+             "never moves back. Available from cluster level 6.",
+     .fields =
+         FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("th", SEQ, "the thread's root message"),
+                REQUIRED("read", SEQ, "the last reply that was read; at most the chat's head")),
+     .answers = NO_FIELDS,
+     .example = "{\"c\":\"<CHAT>\",\"th\":1,\"read\":1}",
+     .answer = "{}"},
+    {0},
+};

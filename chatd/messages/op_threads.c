@@ -229,7 +229,7 @@ static void threads_begin(struct queued *queued)
                   (struct slice){threads->chat, threads->chat_len}, list_read);
 }
 
-void op_threads(struct session *session, struct op *op, struct args *args)
+static void op_threads(struct session *session, struct op *op, struct args *args)
 {
     struct threads *threads = mem_zero(sizeof(*threads));
     struct slice user = session_user(session);
@@ -249,3 +249,25 @@ void op_threads(struct session *session, struct op *op, struct args *args)
     threads->queued = (struct queued){.begin = threads_begin, .drop = threads_drop};
     queue_add(session, &threads->queued);
 }
+
+const struct op_row THREADS_OPS[] = {
+    {.name = "threads",
+     .start = op_threads,
+     .does = "Lists the threads that the user follows, in all chats or in one, the one where "
+             "something was said last first. It has the latest 200: what is said in an older one "
+             "brings that back.",
+     .fields = FIELDS(OPTIONAL("c", CHAT, "only those of this chat"),
+                      OPTIONAL("from", STRING, "`next` of the page before"),
+                      OPTIONAL("limit", INT, "threads in the answer; default 20", .max = 50)),
+     .answers = FIELDS(
+         ALWAYS("threads", "thread[]",
+                "a page of them; it may be short where the user left chats, and others follow"),
+         MAYBE("next", "string", "if there are more: `from` of the next page"),
+         ALWAYS("more", "bool", "whether there are more")),
+     .example = "{}",
+     .answer = "{\"threads\":[{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"th\":7,\"s\":12,"
+               "\n           "
+               "\"ts\":1790000000000,\"u\":\"bob\",\"new\":true,\"read\":9,\"unread\":true,"
+               "\"mentions\":0}],\n \"more\":false}"},
+    {0},
+};

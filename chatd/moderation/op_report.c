@@ -149,7 +149,7 @@ static void report_quoted(struct quote *quote, const struct fault *refusal)
     client_txn(quote->reading.call.worker->client, &report->txn);
 }
 
-void op_report(struct session *session, struct op *op, struct args *args)
+static void op_report(struct session *session, struct op *op, struct args *args)
 {
     struct report *report = mem_zero(sizeof(*report));
     struct quote *quote = &report->quote;
@@ -165,3 +165,19 @@ void op_report(struct session *session, struct op *op, struct args *args)
     quote->told = report_quoted;
     quote_ask(quote);
 }
+
+const struct op_row REPORT_OPS[] = {
+    {.name = "report",
+     .start = op_report,
+     .allow = ALLOW_MEMBERS,
+     .does = "Shows a message to the administrators of the organisation, as it is now. Once more "
+             "for the same message changes nothing.",
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"),
+         REQUIRED("s", SEQ, "the message, or a call, reaction, pin or edit that a member sent"),
+         OPTIONAL("why", STRING, "what is wrong with it", .max = 1000)),
+     .answers = NO_FIELDS,
+     .example = "{\"c\":\"<CHAT>\",\"s\":1,\"why\":\"spam\"}",
+     .answer = "{}"},
+    {0},
+};

@@ -116,13 +116,13 @@ static void page_begin(struct session *session, struct op *op, struct args *args
     admin_call_begin(&reports->asked, session, op, args, right, page_ask);
 }
 
-void op_reports(struct session *session, struct op *op, struct args *args)
+static void op_reports(struct session *session, struct op *op, struct args *args)
 {
     static const struct told REPORTS = {REPORTS_STREAM, "reports"};
     page_begin(session, op, args, RIGHT_REPORTS, &REPORTS);
 }
 
-void op_audit(struct session *session, struct op *op, struct args *args)
+static void op_audit(struct session *session, struct op *op, struct args *args)
 {
     static const struct told ACTS = {AUDIT_STREAM, "acts"};
     page_begin(session, op, args, RIGHT_AUDIT, &ACTS);
@@ -215,7 +215,7 @@ static void close_ask(struct admin_call *asked)
     client_query(asked->call.worker->client, &reports->query);
 }
 
-void op_report_close(struct session *session, struct op *op, struct args *args)
+static void op_report_close(struct session *session, struct op *op, struct args *args)
 {
     struct reports *reports = mem_zero(sizeof(*reports));
     char on[32];
@@ -224,3 +224,54 @@ void op_report_close(struct session *session, struct op *op, struct args *args)
     reports->asked.audit = admin_act(session, RIGHT_REPORT_CLOSE, slice_str(on), "");
     admin_call_begin(&reports->asked, session, op, args, RIGHT_REPORT_CLOSE, close_ask);
 }
+
+const struct op_row REPORTS_OPS[] = {
+    {.name = "reports",
+     .start = op_reports,
+     .flags = OP_ORG_ADMIN,
+     .does = "Lists what was reported, the latest first; for administrators of the organisation.",
+     .fields =
+         FIELDS(OPTIONAL("before", INT, "`before` of the last page"),
+                OPTIONAL("limit", INT, "reports in the answer; default 20, fewer of large ones",
+                         .max = 100)),
+     .answers = FIELDS(ALWAYS("reports", "report[]", "a page of reports"),
+                       MAYBE("before", "int", "for the next page, if there are more"),
+                       ALWAYS("more", "bool", "whether there are more")),
+     .example = "{\"limit\":20}",
+     .answer = "{\"reports\":[{\"id\":1,\"ts\":1790000000456,\"by\":\"alice\",\"c\":\"d/alice/"
+               "bob\",\"s\":1,"
+               "\n           "
+               "\"u\":\"bob\",\"why\":\"spam\",\"ev\":{\"c\":\"d/alice/"
+               "bob\",\"s\":1,\"ts\":1790000000123,"
+               "\n           "
+               "\"u\":\"bob\",\"n\":1,\"k\":\"msg\",\"o\":1,\"b\":{\"text\":\"Buy!\"}}}],\"more\":"
+               "false}"},
+
+    {.name = "report.close",
+     .start = op_report_close,
+     .flags = OP_ORG_ADMIN,
+     .does = "Erases the copy of a message that was reported; `reports` tells who did it. For "
+             "administrators of the organisation. 409 `GONE`: it is closed, or there is none.",
+     .fields = FIELDS(REQUIRED("id", INT, "the report")),
+     .answers = NO_FIELDS,
+     .example = "{\"id\":1}",
+     .answer = "{}"},
+
+    {.name = "audit",
+     .start = op_audit,
+     .flags = OP_ORG_ADMIN,
+     .does = "Lists what administrators and operators did, the latest first; for administrators of "
+             "the organisation.",
+     .fields = FIELDS(OPTIONAL("before", INT, "`before` of the last page"),
+                      OPTIONAL("limit", INT, "acts in the answer; default 20", .max = 100)),
+     .answers =
+         FIELDS(ALWAYS("acts", "act[]", "a page of acts; it may be short, and others follow"),
+                MAYBE("before", "int", "for the next page, if there are more"),
+                ALWAYS("more", "bool", "whether there are more")),
+     .example = "{\"limit\":20}",
+     .answer = "{\"acts\":[{\"id\":2,\"ts\":1790000000456,\"by\":\"alice\",\"from\":\"192.0.2.7\","
+               "\n           \"what\":\"user.silence\",\"on\":\"mallory\",\"how\":\"no "
+               "longer\",\"end\":\"done\"}],"
+               "\n           \"more\":false}"},
+    {0},
+};

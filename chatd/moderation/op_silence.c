@@ -61,7 +61,7 @@ static void silence_write(struct admin_call *asked)
     buf_free(&value);
 }
 
-void op_user_silence(struct session *session, struct op *op, struct args *args)
+static void op_user_silence(struct session *session, struct op *op, struct args *args)
 {
     struct silencing *silencing = mem_zero(sizeof(*silencing));
     struct slice user = arg_user(args, "user", ARG_REQUIRED);
@@ -73,3 +73,17 @@ void op_user_silence(struct session *session, struct op *op, struct args *args)
     silencing->asked.audit = admin_act(session, RIGHT_SILENCE, user, how);
     admin_call_begin(&silencing->asked, session, op, args, RIGHT_SILENCE, silence_write);
 }
+
+const struct op_row SILENCE_OPS[] = {
+    {.name = "user.silence",
+     .start = op_user_silence,
+     .flags = OP_ORG_ADMIN,
+     .does = "Silences a user until a time: they write, react and call nowhere, on no device. For "
+             "administrators of the organisation; whom operators named one, operators silence.",
+     .fields = FIELDS(REQUIRED("user", USER, "whom"),
+                      REQUIRED("until", TIME, "then it ends by itself; 0: now")),
+     .answers = NO_FIELDS,
+     .example = "{\"user\":\"mallory\",\"until\":4000000000000}",
+     .answer = "{}"},
+    {0},
+};

@@ -226,7 +226,7 @@ static void get_write(struct pushing *pushing, const struct there *there)
     pushing_free(pushing);
 }
 
-void op_push_get(struct session *session, struct op *op, struct args *args)
+static void op_push_get(struct session *session, struct op *op, struct args *args)
 {
     struct pushing *pushing = pushing_make(session, op);
     (void)args;
@@ -354,7 +354,7 @@ static bool token_good(enum notice_way way, struct slice token)
     return token.len > 0;
 }
 
-void op_push_add(struct session *session, struct op *op, struct args *args)
+static void op_push_add(struct session *session, struct op *op, struct args *args)
 {
     struct subscription made = {.made_ms = env_wall_ms(session->worker->env)};
     made.way =
@@ -381,7 +381,7 @@ void op_push_add(struct session *session, struct op *op, struct args *args)
 
 /* ---- push.drop ---- */
 
-void op_push_drop(struct session *session, struct op *op, struct args *args)
+static void op_push_drop(struct session *session, struct op *op, struct args *args)
 {
     struct pushing *pushing = pushing_make(session, op);
     const struct txn_set set = {.key = pushing->key_name, .flags = TXN_SET_DROP};
@@ -468,7 +468,7 @@ static void quiet_read(struct args *args, struct wish *wish)
     if (zone.len > 0) memcpy(wish->zone, zone.data, zone.len);
 }
 
-void op_push_set(struct session *session, struct op *op, struct args *args)
+static void op_push_set(struct session *session, struct op *op, struct args *args)
 {
     struct wish wish = {0};
     wish.rule = (enum wish_rule)arg_word(args, "rule", ARG_OPTIONAL, WISH_RULE_NAMES, WISH_RULES);
@@ -489,3 +489,84 @@ void op_push_set(struct session *session, struct op *op, struct args *args)
     pushing->read = set_write;
     address_ask(pushing);
 }
+
+const struct op_row PUSH_OPS[] = {
+    {.name = "push.set",
+     .start = op_push_set,
+     .does = "Says of what the user is told, on all their devices.",
+     .fields =
+         FIELDS(OPTIONAL("rule", STRING,
+                         "`all` (default); `mentions`: what mentions the user, and direct chats; "
+                         "`nothing`. Of muted chats they hear what mentions them alone"),
+                OPTIONAL("quiet", STRING,
+                         "from when to when they hear nothing; empty: there is no such time"),
+                OPTIONAL("tz", STRING, "by whose clock: with `quiet`; default UTC",
+                         .max = WISH_ZONE_BYTES_MAX),
+                OPTIONAL("mail", BOOL,
+                         "`true`: after an hour away they get one mail with what they were to be "
+                         "told of and have not read. It needs a `to` in `push.get`. Each has a "
+                         "link that takes this back: a `POST` to `/v1/unsubscribe`")),
+     .answers = NO_FIELDS,
+     .example = "{\"rule\":\"mentions\",\"quiet\":\"22:00-07:00\",\"tz\":\"Europe/London\"}",
+     .answer = "{}"},
+
+    {.name = "push.add",
+     .start = op_push_add,
+     .does =
+         "Has this device told of messages, until `push.drop`, or until the device is dropped or "
+         "signed out. Saying it again is fine, and right whenever a page or an app begins. A "
+         "browser gives the fields of its `PushSubscription`, a native app `provider` and `token`. "
+         "A notice is an object with `c`, `s` and `ts` of the message, `name`, who said it, "
+         "`title`, the group's, and `text`, the beginning of what was said; the last three are "
+         "missing where the organisation wants that. By FCM these are the strings of a data "
+         "message; by APNs the last three make the alert, and the others stand beside `aps`. The "
+         "same `c` and `s` may come twice. Apps also get `badge`, the number of chats with a "
+         "notice that is unread, 99 at most; and when one of those is read, on any device, `c`, "
+         "`badge` and `read`: the app removes its notices of that chat up to this seq.",
+     .fields = FIELDS(
+         OPTIONAL("provider", STRING, "`webpush` (default), `apns` or `fcm`"),
+         OPTIONAL("token", STRING,
+                  "needed for an app: what its provider gave it; of APNs in hex digits",
+                  .max = WISH_ADDRESS_BYTES_MAX),
+         OPTIONAL("endpoint", STRING, "needed for a browser: the push service's address",
+                  .max = WISH_ADDRESS_BYTES_MAX),
+         OPTIONAL("keys", OBJECT, "likewise: `p256dh` and `auth`", .max = WISH_KEYS_BYTES_MAX),
+         OPTIONAL("site", STRING,
+                  "where the page is: some push services want to know whom to ask about us",
+                  .max = WISH_SITE_BYTES_MAX)),
+     .answers = NO_FIELDS,
+     .example = "{\"endpoint\":\"https://push.example.net/wpush/v2/gAAAAAB...\",\n          "
+                "\"keys\":{\"p256dh\":\"BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-"
+                "AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4\","
+                "\n                  "
+                "\"auth\":\"BTBZMqHH6r4Tts7J_aSIgg\"},\"site\":\"https://chat.example.org\"}",
+     .answer = "{}"},
+
+    {.name = "push.get",
+     .start = op_push_get,
+     .does = "Tells how the user hears of messages while they look at no device of theirs.",
+     .fields = NO_FIELDS,
+     .answers = FIELDS(
+         ALWAYS("key", "string", "the `applicationServerKey` with which a browser subscribes"),
+         ALWAYS("providers", "string[]", "those that `push.add` takes here"),
+         ALWAYS("on", "bool", "whether this device has a subscription"),
+         ALWAYS("to", "string",
+                "where mails can go: the address that the user logs in by and has confirmed. "
+                "Empty: there is none, or the server sends no mails"),
+         ALWAYS("mail", "bool", "see `push.set`"), ALWAYS("rule", "string", "likewise"),
+         MAYBE("quiet", "string", "likewise"), MAYBE("tz", "string", "likewise")),
+     .example = "{}",
+     .answer =
+         "{\"key\":\"BEl6...\",\"providers\":[\"webpush\",\"apns\"],\"on\":true,\"mail\":false,"
+         "\"to\":\"\","
+         "\n           \"rule\":\"mentions\",\"quiet\":\"22:00-07:00\",\"tz\":\"Europe/London\"}"},
+
+    {.name = "push.drop",
+     .start = op_push_drop,
+     .does = "Takes that back.",
+     .fields = NO_FIELDS,
+     .answers = NO_FIELDS,
+     .example = "{}",
+     .answer = "{}"},
+    {0},
+};

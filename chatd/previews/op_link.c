@@ -151,7 +151,7 @@ static void placed(struct budget_waiter *place)
     go(linking, buf_bytes(&linking->moved));
 }
 
-void op_link_get(struct session *session, struct op *op, struct args *args)
+static void op_link_get(struct session *session, struct op *op, struct args *args)
 {
     struct worker *worker = session->worker;
     struct slice url = arg_string(args, "url", ARG_REQUIRED, LINK_BYTES_MAX);
@@ -173,3 +173,20 @@ void op_link_get(struct session *session, struct op *op, struct args *args)
     buf_put(&linking->moved, url.data, url.len);
     budget_wait(session->budget, POOL_OUTGOING, &linking->place, placed);
 }
+
+const struct op_row LINK_OPS[] = {
+    {.name = "link.get",
+     .start = op_link_get,
+     .does =
+         "Tells what a web page says of itself, for a preview: see Files. The answer is empty when "
+         "the page says nothing, or cannot be had within 8 s. A user may ask 30 times a minute.",
+     .fields = FIELDS(REQUIRED("url", STRING, "its address", .max = LINK_BYTES_MAX)),
+     .answers =
+         FIELDS(MAYBE("title", "string", "its title"), MAYBE("text", "string", "what it is about"),
+                MAYBE("site", "string", "what its site is called"),
+                MAYBE("image", "string", "its picture, of up to 512 KiB, as a `data:` address")),
+     .example = "{\"url\":\"https://example.org/ferry\"}",
+     .answer = "{\"title\":\"Ferry times\",\"text\":\"Every "
+               "hour.\",\"site\":\"Harbour\",\"image\":\"data:image/png;base64,iVBO...\"}"},
+    {0},
+};

@@ -15,12 +15,18 @@ struct args args_of(const struct op *op, const struct field fields[])
     return (struct args){.object = op->args, .fields = fields};
 }
 
-static bool known(const struct args *a, const char *name)
+/* The field's declaration, or the end of the list. */
+static const struct field *declared(const struct args *a, const char *name)
 {
     const struct field *field = a->fields;
     while (field->name != NULL && (field->name[0] != name[0] || strcmp(field->name, name) != 0))
         field++;
-    return field->name != NULL;
+    return field;
+}
+
+static bool known(const struct args *a, const char *name)
+{
+    return declared(a, name)->name != NULL;
 }
 
 void args_refuse(struct args *a, const char *field, const char *allowed)
@@ -263,4 +269,94 @@ struct slice arg_raw(struct args *a, const char *field, enum presence presence, 
     fault_set(&a->fault, FAULT_BIG, "%.64s has %zu bytes, %zu are allowed", field, raw.len,
               bytes_max);
     return EMPTY;
+}
+
+/* ---- as declared ---- */
+
+struct slice arg_text(struct args *a, const char *name)
+{
+    const struct field *field = declared(a, name);
+    if (field->kind == FIELD_USER) return arg_user(a, name, field->presence);
+    if (field->kind == FIELD_DEVICE) return arg_device(a, name, field->presence);
+    if (field->kind == FIELD_CHAT) return arg_chat(a, name, field->presence);
+    CHECK(field->max > 0);
+    if (field->kind == FIELD_OBJECT) return arg_raw(a, name, field->presence, field->max);
+    CHECK(field->kind == FIELD_TEXT);
+    return arg_string(a, name, field->presence, field->max);
+}
+
+int64_t arg_number(struct args *a, const char *name)
+{
+    const struct field *field = declared(a, name);
+    int64_t max = field->max > 0 ? (int64_t)field->max : INT_MAX_53 - 1;
+    CHECK(field->kind == FIELD_NUMBER);
+    return field->presence == ARG_REQUIRED ? arg_int(a, name, field->min, max)
+                                           : arg_int_or(a, name, field->min, max, field->absent);
+}
+
+bool arg_flag(struct args *a, const char *name)
+{
+    const struct field *field = declared(a, name);
+    CHECK(field->kind == FIELD_FLAG);
+    return arg_bool(a, name, field->presence);
+}
+
+size_t arg_choice(struct args *a, const char *name)
+{
+    const struct field *field = declared(a, name);
+    CHECK(field->kind == FIELD_CHOICE);
+    return arg_word(a, name, field->presence, field->choices, field->choices_count);
+}
+
+uint32_t arg_choices(struct args *a, const char *name)
+{
+    const struct field *field = declared(a, name);
+    CHECK(field->kind == FIELD_CHOICES);
+    return arg_words(a, name, field->choices, field->choices_count, (uint32_t)field->absent);
+}
+
+size_t arg_user_list(struct args *a, const char *name, struct slice out[])
+{
+    const struct field *field = declared(a, name);
+    CHECK(field->kind == FIELD_USERS);
+    CHECK(field->max <= ARG_USERS_MAX);
+    return arg_users(a, name, field->presence, out, field->max);
+}
+
+const struct value *arg_value(struct args *a, const char *name)
+{
+    return find(a, name, declared(a, name)->presence);
+}
+
+static void validate(struct args *a, const struct field *field)
+{
+    struct slice users[ARG_USERS_MAX];
+    switch (field->kind) {
+        case FIELD_CUSTOM:
+            (void)arg_value(a, field->name);
+            break;
+        case FIELD_NUMBER:
+            (void)arg_number(a, field->name);
+            break;
+        case FIELD_FLAG:
+            (void)arg_flag(a, field->name);
+            break;
+        case FIELD_USERS:
+            (void)arg_user_list(a, field->name, users);
+            break;
+        case FIELD_CHOICE:
+            (void)arg_choice(a, field->name);
+            break;
+        case FIELD_CHOICES:
+            (void)arg_choices(a, field->name);
+            break;
+        default:
+            (void)arg_text(a, field->name);
+    }
+}
+
+void args_validate(struct args *a)
+{
+    for (const struct field *field = a->fields; field->name != NULL; field++)
+        if (!field->on_demand) validate(a, field);
 }

@@ -15,19 +15,82 @@
     ((int64_t)1 << 53) /* Integers stay below it: a JavaScript number holds them. \
                         */
 
+enum { ARG_USERS_MAX = 500 }; /* The most that any field of user ids takes. */
+
 enum presence {
     ARG_REQUIRED,
     ARG_OPTIONAL, /* Absent reads as zero, an empty slice, false. */
 };
 
-/* A field of a request, an answer or a push: a line of PROTOCOL.md's tables. */
+enum field_kind {
+    FIELD_CUSTOM, /* The handler validates it, from arg_value. Also every field of an answer. */
+    FIELD_TEXT,   /* UTF-8 of at most max bytes, without \u0000. Not empty if it is required. */
+    FIELD_USER,
+    FIELD_DEVICE,
+    FIELD_CHAT,
+    FIELD_NUMBER, /* An integer from min to max. */
+    FIELD_FLAG,
+    FIELD_OBJECT,  /* Any JSON object of at most max bytes. */
+    FIELD_USERS,   /* At most max user ids. At least one if it is required. */
+    FIELD_CHOICE,  /* One of choices. */
+    FIELD_CHOICES, /* An array of some of choices. */
+};
+
+/* A field of a request, an answer or a push. It is validated from this, and is a line in the tables
+ * of PROTOCOL.md. */
 struct field {
-    const char *name;       /* NULL: behind the last one. */
-    const char *type;       /* As PROTOCOL.md says: "chat", "event[]". */
-    uint64_t max;           /* The largest number, most bytes or most members; 0: told nowhere. */
+    const char *name; /* NULL ends a list. */
+    const char *type; /* As PROTOCOL.md says: "chat", "event[]". */
+    uint64_t max; /* The largest number, most bytes or most members. For a number 0 is 2^53-1. */
     enum presence presence; /* In an answer or a push: whether it is always there. */
     const char *means;
+    enum field_kind kind;
+    int64_t min;
+    int64_t absent;             /* What an absent number or set of choices reads as. */
+    const char *const *choices; /* See CHOICES. */
+    size_t choices_count;
+    bool on_demand; /* It is ignored unless the handler reads it. */
 };
+
+/* Declare the fields of a request, with a type from the list below, a description, and then any
+ * other members:
+ *
+ *     FIELDS(REQUIRED("c", CHAT, "the chat"),
+ *            OPTIONAL("limit", INT, "members per page", .min = 1, .max = 500, .absent = 100)) */
+#define FIELDS(...) ((const struct field[]){__VA_ARGS__, {0}})
+#define NO_FIELDS ((const struct field[]){{0}})
+#define REQUIRED(key, of, ...)                       \
+    {                                                \
+        .name = key, TYPE_##of, .means = __VA_ARGS__ \
+    }
+#define OPTIONAL(key, of, ...)                                                 \
+    {                                                                          \
+        .name = key, TYPE_##of, .presence = ARG_OPTIONAL, .means = __VA_ARGS__ \
+    }
+#define CHOICES(array) .choices = (array), .choices_count = ARRAY_COUNT(array)
+/* Declare the fields of an answer or a push. */
+#define ALWAYS(key, text, ...)                          \
+    {                                                   \
+        .name = key, .type = text, .means = __VA_ARGS__ \
+    }
+#define MAYBE(key, text, ...)                                                     \
+    {                                                                             \
+        .name = key, .type = text, .presence = ARG_OPTIONAL, .means = __VA_ARGS__ \
+    }
+
+#define TYPE_STRING .type = "string", .kind = FIELD_TEXT
+#define TYPE_USER .type = "user", .kind = FIELD_USER
+#define TYPE_DEVICE .type = "device", .kind = FIELD_DEVICE
+#define TYPE_CHAT .type = "chat", .kind = FIELD_CHAT
+#define TYPE_INT .type = "int", .kind = FIELD_NUMBER
+#define TYPE_SEQ .type = "seq", .kind = FIELD_NUMBER
+#define TYPE_TIME .type = "time", .kind = FIELD_NUMBER
+#define TYPE_BOOL .type = "bool", .kind = FIELD_FLAG
+#define TYPE_OBJECT .type = "object", .kind = FIELD_OBJECT
+#define TYPE_USERS .type = "user[]", .kind = FIELD_USERS
+#define TYPE_CHOICE .type = "string", .kind = FIELD_CHOICE
+#define TYPE_CHOICES .type = "string[]", .kind = FIELD_CHOICES
+#define TYPE_CUSTOM(text) .type = text
 
 struct args {
     const struct value *object; /* Private. */
@@ -57,6 +120,23 @@ void args_must(struct args *a, const struct op *op);
 void args_refuse(struct args *a, const char *field, const char *allowed);
 
 bool arg_given(const struct args *a, const char *field); /* Empty is given, null is not. */
+
+/* Read every field that is not on_demand, so that the reads below cannot fail afterwards. */
+void args_validate(struct args *a);
+
+/* Read a field as it is declared. An absent one is empty, false or its declared `absent`. */
+struct slice arg_text(struct args *a,
+                      const char *field); /* A string, an id, or an object's JSON. */
+int64_t arg_number(struct args *a, const char *field);
+bool arg_flag(struct args *a, const char *field);
+size_t arg_choice(struct args *a, const char *field);    /* Its position; 0 when absent. */
+uint32_t arg_choices(struct args *a, const char *field); /* One bit for each position. */
+/* Write each user once to out, which has room for the declared max, and return how many. */
+size_t arg_user_list(struct args *a, const char *field, struct slice out[]);
+/* The value itself, unchecked. NULL: it is absent, which is refused if it is required. */
+const struct value *arg_value(struct args *a, const char *field);
+
+/* ---- with limits from the caller, for a field whose limits depend on another ---- */
 
 /* An id by the alphabet of chatd/proto/ids.h, or a chat's. */
 struct slice arg_user(struct args *a, const char *field, enum presence presence);

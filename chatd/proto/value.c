@@ -311,7 +311,7 @@ const struct value *values_read(struct slice text, unsigned depth_max, struct va
     CHECK(depth_max <= JSON_DEPTH_MAX);
     CHECK(text.len <= UINT32_MAX);
     if (text.len == 0) return NULL;
-    struct values values = {.strings = mem_alloc(text.len + 1)};
+    struct values values = {.strings = mem_alloc(text.len + 1), .strings_bytes = text.len};
     memcpy(values.strings, text.data, text.len);
     values.strings[text.len] = '\0';
     buf_reserve(&values.all, VALUES_FIRST * sizeof(struct value));
@@ -331,6 +331,16 @@ const struct value *values_read(struct slice text, unsigned depth_max, struct va
     }
     *out = values;
     return (const struct value *)(const void *)out->all.data;
+}
+
+void values_wipe(struct values *values)
+{
+    if (values->strings != NULL) explicit_bzero(values->strings, values->strings_bytes);
+}
+
+size_t values_bytes(const struct values *values)
+{
+    return values->all.capacity + values->strings_bytes;
 }
 
 void values_free(struct values *values)

@@ -38,7 +38,8 @@ struct value {
 /* All of one text. All zeroes is none. */
 struct values {
     struct buf all; /* Private. */
-    char *strings;  /* Private. */
+    char *strings;  /* Private, as the next. */
+    size_t strings_bytes;
 };
 
 /* The object or array that text is, with at most depth_max of them within each other; the caller
@@ -46,6 +47,8 @@ struct values {
 MUST_CHECK const struct value *values_read(struct slice text, unsigned depth_max,
                                            struct values *out);
 void values_free(struct values *values);
+void values_wipe(struct values *values);          /* Overwrite the strings, before values_free. */
+size_t values_bytes(const struct values *values); /* The memory that they take. */
 
 /* All of the following take NULL, and a value of another kind: they give NULL, 0, false, "". */
 

@@ -4,11 +4,10 @@ target_sources(parley_chat PRIVATE
   dispatch.c
   form.c
   objects.c
-  ops.c
+  permission.c
   reading.c
+  reference.c
   rights.c
-  rows_groups.c
-  rows_notices.c
-  rows_org.c
-  rows_talk.c
-  rows_user.c)
+  rpc.c
+  rpc_route.c
+  rpc_session.c)

@@ -1,129 +1,63 @@
-/* chatd/rpc/ops.h -- the operations that clients may ask for: one row each.
+/* chatd/rpc/ops.h -- how an operation or an HTTP route is declared.
  *
- * A row has the fields of the request and of its answer, what it does and an example; the reference
- * in PROTOCOL.md is written from these rows (chatd --protocol). Tests: reference_test. */
+ * Each op_*.c file of a feature ends with a table of rows, which chatd/operations.c lists. A row is
+ * all that the server knows about an operation: its fields are validated from it, and the reference
+ * in PROTOCOL.md is written from it. Tests: reference_test, rights_test. */
 #ifndef CHATD_RPC_OPS_H_
 #define CHATD_RPC_OPS_H_
 
 #include "chatd/live/session.h"
 #include "chatd/live/visit.h"
 #include "chatd/proto/args.h"
+#include "chatd/rpc/permission.h"
 
-/* Reads its fields from args, answers by a call now or later. op and args end with the call. */
-typedef void (*op_run)(struct session *session, struct op *op, struct args *args);
+struct rpc;
 
-struct op_row {
-    const char *name;
-    op_run run;
-    const char *does;
-    const char *example;         /* A request's object, as sent. */
-    const struct field *fields;  /* Of requests; the last one has no name. */
-    const char *answer;          /* The ok of the example. */
-    const struct field *answers; /* Of its ok, likewise. */
+#define WHY_ORG_ADMIN "this is for administrators of the organisation"
+
+enum op_flags {
+    /* Only administrators of the organization may. Their role is read again for each request. */
+    OP_ORG_ADMIN = 1 << 0,
+    OP_SPEAKS = 1 << 1,    /* Others read or hear the result, so a silenced user may not. */
+    OP_WEBSOCKET = 1 << 2, /* It makes no sense over HTTP. */
+    /* The answer is large, so a connection runs these one at a time (chatd/live/queue.h). */
+    OP_LARGE = 1 << 3,
+    OP_HELLO = 1 << 4,      /* It opens the session. */
+    OP_OWN_RATE = 1 << 5,   /* The handler applies the rate limit itself. */
+    OP_GET = 1 << 6,        /* A route that takes GET instead of POST. */
+    OP_ANY_METHOD = 1 << 7, /* A route that looks at the method itself. */
 };
 
-/* An object in answers and pushes: a type that fields may have. */
+/* A table ends with a row of zeroes. A route needs only a name and a handler; with fields, its body
+ * is a JSON object. */
+struct op_row {
+    const char *name; /* For a route, its path. A path that ends in a slash is a prefix. */
+    /* The handler, which runs as a task once the fields are valid (chatd/rpc/rpc.h). */
+    int (*run)(struct rpc *rpc);
+    /* Instead of run, on hot paths: it reads its own fields, and answers once, now or from a
+     * callback (chatd/live/call.h). op and args are borrowed until it returns. */
+    void (*start)(struct session *session, struct op *op, struct args *args);
+    struct permission allow; /* In the chat; see rpc_permit and rpc_read_chat. */
+    unsigned flags;
+    enum pool pool; /* Optional: the request waits for a place there, and holds it until its end. */
+    /* Optional: refuse a request before it waits for anything, as run would. It must not wait. */
+    int (*precheck)(struct rpc *rpc);
+
+    const char *does;
+    const struct field *fields;
+    const struct field *answers;
+    const char *example, *answer; /* A request's object, and its ok. */
+};
+
+/* A type of object in answers and pushes. "push" and "error" are objects too. */
 struct op_object {
     const char *name;
     const char *does;
     const struct field *fields;
 };
-
-/* The row of name, or NULL. */
-const struct op_row *op_row_find(const char *name);
-/* All of them, in the order of the reference. "push" and "error" are objects, too. */
-const struct op_row *op_rows(size_t *count);
 const struct op_object *op_objects(size_t *count);
-/* Append the reference: the last chapters of PROTOCOL.md. */
-void ops_reference(struct buf *out);
 
-/* One per row, each as its `does` says: answers op at once or later, exactly once. args: borrowed
- * until return. */
-void op_hello(struct session *session, struct op *op, struct args *args);
-void op_auth(struct session *session, struct op *op, struct args *args);
-void op_send(struct session *session, struct op *op, struct args *args);
-void op_open(struct session *session, struct op *op, struct args *args);
-void op_close(struct session *session, struct op *op, struct args *args);
-void op_hist(struct session *session, struct op *op, struct args *args);
-void op_mark(struct session *session, struct op *op, struct args *args);
-void op_seen(struct session *session, struct op *op, struct args *args);
-void op_note(struct session *session, struct op *op, struct args *args);
-void op_turn(struct session *session, struct op *op, struct args *args);
-void op_call_join(struct session *session, struct op *op, struct args *args);
-void op_call_leave(struct session *session, struct op *op, struct args *args);
-void op_pres_watch(struct session *session, struct op *op, struct args *args);
-void op_pres_unwatch(struct session *session, struct op *op, struct args *args);
-void op_pres_set(struct session *session, struct op *op, struct args *args);
-void op_chat_new(struct session *session, struct op *op, struct args *args);
-void op_chat_get(struct session *session, struct op *op, struct args *args);
-void op_chat_set(struct session *session, struct op *op, struct args *args);
-void op_chat_members(struct session *session, struct op *op, struct args *args);
-void op_chat_add(struct session *session, struct op *op, struct args *args);
-void op_chat_kick(struct session *session, struct op *op, struct args *args);
-void op_chat_leave(struct session *session, struct op *op, struct args *args);
-void op_chat_role(struct session *session, struct op *op, struct args *args);
-void op_chat_owner(struct session *session, struct op *op, struct args *args);
-void op_chat_ban(struct session *session, struct op *op, struct args *args);
-void op_chat_unban(struct session *session, struct op *op, struct args *args);
-void op_chat_bans(struct session *session, struct op *op, struct args *args);
-void op_chat_find(struct session *session, struct op *op, struct args *args);
-void op_search(struct session *session, struct op *op, struct args *args);
-void op_user_find(struct session *session, struct op *op, struct args *args);
-void op_chat_join(struct session *session, struct op *op, struct args *args);
-void op_chat_mine(struct session *session, struct op *op, struct args *args);
-void op_chat_thread(struct session *session, struct op *op, struct args *args);
-void op_pins(struct session *session, struct op *op, struct args *args);
-void op_thread_mark(struct session *session, struct op *op, struct args *args);
-void op_threads(struct session *session, struct op *op, struct args *args);
-void op_report(struct session *session, struct op *op, struct args *args);
-void op_hook_new(struct session *session, struct op *op, struct args *args);
-void op_bot_add(struct session *session, struct op *op, struct args *args);
-void op_bot_adopt(struct session *session, struct op *op, struct args *args);
-void op_bot_remove(struct session *session, struct op *op, struct args *args);
-void op_link_get(struct session *session, struct op *op, struct args *args);
-void op_command(struct session *session, struct op *op, struct args *args);
-void op_commands(struct session *session, struct op *op, struct args *args);
-void op_reports(struct session *session, struct op *op, struct args *args);
-void op_report_close(struct session *session, struct op *op, struct args *args);
-void op_user_reset(struct session *session, struct op *op, struct args *args);
-void op_audit(struct session *session, struct op *op, struct args *args);
-void op_user_silence(struct session *session, struct op *op, struct args *args);
-void op_file_new(struct session *session, struct op *op, struct args *args);
-void op_file_put(struct session *session, struct op *op, struct args *args);
-void op_file_get(struct session *session, struct op *op, struct args *args);
-void op_me_files(struct session *session, struct op *op, struct args *args);
-void op_inbox(struct session *session, struct op *op, struct args *args);
-void op_me_set(struct session *session, struct op *op, struct args *args);
-void op_me_get(struct session *session, struct op *op, struct args *args);
-void op_user_get(struct session *session, struct op *op, struct args *args);
-void op_me_devices(struct session *session, struct op *op, struct args *args);
-void op_me_device_drop(struct session *session, struct op *op, struct args *args);
-void op_me_password(struct session *session, struct op *op, struct args *args);
-void op_me_passkey_new(struct session *session, struct op *op, struct args *args);
-void op_me_passkeys(struct session *session, struct op *op, struct args *args);
-void op_me_passkey_drop(struct session *session, struct op *op, struct args *args);
-void op_me_sessions(struct session *session, struct op *op, struct args *args);
-void op_me_session_end(struct session *session, struct op *op, struct args *args);
-void op_invite_new(struct session *session, struct op *op, struct args *args);
-void op_invites(struct session *session, struct op *op, struct args *args);
-void op_invite_end(struct session *session, struct op *op, struct args *args);
-void op_push_get(struct session *session, struct op *op, struct args *args);
-void op_push_add(struct session *session, struct op *op, struct args *args);
-void op_push_drop(struct session *session, struct op *op, struct args *args);
-void op_push_set(struct session *session, struct op *op, struct args *args);
-void op_me_block(struct session *session, struct op *op, struct args *args);
-void op_me_unblock(struct session *session, struct op *op, struct args *args);
-void op_me_blocks(struct session *session, struct op *op, struct args *args);
-
-/* What worker_create wants: do what a line of a client's frame asks for, or refuse it. */
-void ops_line(struct session *session, struct slice line);
-/* Likewise: a request under /v1/. */
-void ops_request(struct worker *worker, struct request *request, const struct asked *asked);
-/* Likewise: anything under /v1/files. visitor: who asks, unless it is for OPTIONS. */
-void files_request(struct worker *worker, struct request *request, const struct asked *asked,
-                   const struct visitor *visitor);
-
-/* The operation open for a chat of hello's pos, from that seq on: there is no request to answer. */
-void open_resume(struct session *session, struct slice chat, seq_t from);
+/* Append the last chapters of PROTOCOL.md. */
+void reference_write(struct buf *out, const struct op_row rows[], size_t count);
 
 #endif /* CHATD_RPC_OPS_H_ */

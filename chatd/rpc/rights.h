@@ -9,10 +9,7 @@
 #define CHATD_RPC_RIGHTS_H_
 
 #include "chatd/chat/room.h"
-#include "chatd/proto/error.h"
-
-/* No role is that high: there is no such thing in this kind of chat. */
-#define ROLE_NOBODY ROLES
+#include "chatd/rpc/permission.h"
 
 #define WHY_RANK "this is for administrators of the organisation"
 

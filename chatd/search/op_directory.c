@@ -326,14 +326,51 @@ static void find(struct session *session, struct op *op, struct args *args,
         page_read(finding);
 }
 
-void op_chat_find(struct session *session, struct op *op, struct args *args)
+static void op_chat_find(struct session *session, struct op *op, struct args *args)
 {
     static const struct sought GROUPS = {DIRECTORY_GROUPS, "groups", false, group_write};
     find(session, op, args, &GROUPS);
 }
 
-void op_user_find(struct session *session, struct op *op, struct args *args)
+static void op_user_find(struct session *session, struct op *op, struct args *args)
 {
     static const struct sought PEOPLE = {DIRECTORY_PEOPLE, "users", true, user_write};
     find(session, op, args, &PEOPLE);
 }
+
+const struct op_row DIRECTORY_OPS[] = {
+    {.name = "chat.find",
+     .start = op_chat_find,
+     .does = "Finds open groups by words of their titles, whatever their case and accents; each "
+             "word may be the beginning of one. Without `q`: all, by title.",
+     .fields =
+         FIELDS(OPTIONAL("q", STRING, "the words", .max = 256),
+                OPTIONAL("from", STRING, "`next` of the page before", .max = DIRECTORY_KEY_BYTES),
+                OPTIONAL("limit", INT, "groups in the answer; default 20", .max = 100)),
+     .answers = FIELDS(ALWAYS("groups", "group[]",
+                              "a page of groups; with rare combinations of words it may be short, "
+                              "or empty, and others follow"),
+                       MAYBE("next", "string", "if there are more: `from` of the next page"),
+                       ALWAYS("more", "bool", "whether there are more")),
+     .example = "{\"q\":\"picnic sun\"}",
+     .answer = "{\"groups\":[{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"title\":\"Picnic on "
+               "Sunday\","
+               "\n           \"member\":false}],\"more\":false}"},
+
+    {.name = "user.find",
+     .start = op_user_find,
+     .does = "Finds people by words of the names that they gave themselves, whatever their case "
+             "and accents; each word may be the beginning of one. Without `q`: all, by name. Whom "
+             "the asker does not see is left out.",
+     .fields = FIELDS(OPTIONAL("q", STRING, "the words", .max = 256),
+                      OPTIONAL("from", STRING, "`next` of the page before", .max = 640),
+                      OPTIONAL("limit", INT, "people in the answer; default 20", .max = 100)),
+     .answers = FIELDS(ALWAYS("users", "named[]",
+                              "a page of people; with rare combinations of words it may be short, "
+                              "or empty, and others follow"),
+                       MAYBE("next", "string", "if there are more: `from` of the next page"),
+                       ALWAYS("more", "bool", "whether there are more")),
+     .example = "{\"q\":\"ali\"}",
+     .answer = "{\"users\":[{\"u\":\"alice\",\"name\":\"Alice Liddell\"}],\"more\":false}"},
+    {0},
+};

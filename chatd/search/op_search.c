@@ -524,7 +524,7 @@ static void arg_query(struct args *args, struct look *look)
         args_refuse(args, "q", "must have a word to look for");
 }
 
-void op_search(struct session *session, struct op *op, struct args *args)
+static void op_search(struct session *session, struct op *op, struct args *args)
 {
     struct search *search = mem_zero(sizeof(*search));
     struct look *look = &search->look;
@@ -561,3 +561,38 @@ void op_search(struct session *session, struct op *op, struct args *args)
     search->queued = (struct queued){.begin = search_begin, .drop = search_drop};
     queue_add(session, &search->queued);
 }
+
+const struct op_row SEARCH_OPS[] = {
+    {.name = "find",
+     .start = op_search,
+     .does = "Finds messages in all chats of the user, the latest first: as they are now, within a "
+             "second. See [Search](#search) for what `q` may say. A server without an index does "
+             "not name `find` in `feat`.",
+     .fields = FIELDS(
+         OPTIONAL("q", STRING,
+                  "what to look for; may be left out where another field narrows it down",
+                  .max = SIFT_QUERY_BYTES_MAX),
+         OPTIONAL("c", CHAT, "only in this chat"), OPTIONAL("u", USER, "only what this user wrote"),
+         OPTIONAL("from", TIME, "only from this time on"),
+         OPTIONAL("to", TIME, "only before this time"),
+         OPTIONAL("has", CUSTOM("string[]"), "only messages with all of these: `link`, `file`"),
+         OPTIONAL("zone", INT,
+                  "minutes that the user's clock is ahead of UTC, for days and months in `q`",
+                  .max = 14 * 60),
+         OPTIONAL("best", BOOL,
+                  "`true`: of the latest 1000 those that fit best, the best first, on one page"),
+         OPTIONAL("next", STRING, "`next` of the page before"),
+         OPTIONAL("limit", INT, "messages in the answer; default 20", .max = LOOK_HITS_MAX)),
+     .answers =
+         FIELDS(ALWAYS("hits", "hit[]",
+                       "a page of messages; it may be short where some were deleted this moment"),
+                MAYBE("next", "string", "if there are more: `next` of the next page"),
+                ALWAYS("more", "bool", "whether there are more"),
+                ALWAYS("whole", "bool",
+                       "`false`: others may be missing, since the index is still being made, or "
+                       "looking took more than a second")),
+     .example = "{\"q\":\"hello\"}",
+     .answer = "{\"hits\":[{\"c\":\"d/alice/bob\",\"s\":1,\"ts\":1790000000123,\"u\":\"alice\","
+               "\n           \"text\":[\"\",\"hello\",\"\"]}],\"more\":false,\"whole\":true}"},
+    {0},
+};

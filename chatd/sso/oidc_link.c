@@ -173,7 +173,7 @@ static void begin(struct worker *worker, struct request *request, const struct a
                   const char *name, void (*known)(struct client_query *query, int err))
 {
     static const struct field FIELDS[] = {
-        {"old", "string", PASSWORD_BYTES_MAX, ARG_OPTIONAL, "the password, if there is one"}, {0}};
+        OPTIONAL("old", STRING, "the password, if there is one", .max = PASSWORD_BYTES_MAX), {0}};
     struct linking *linking = mem_zero(sizeof(*linking));
     struct args args;
     if (!form_open(&linking->form, worker, request, asked, name, FIELDS, &args)) {

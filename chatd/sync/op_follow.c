@@ -4,6 +4,7 @@
 #include "chatd/proto/out.h"
 #include "chatd/rpc/reading.h"
 #include "chatd/rpc/rights.h"
+#include "chatd/sync/op_follow.h"
 #include "chatd/worker.h"
 
 static void out_marks(struct buf *out, struct room *room)
@@ -133,7 +134,7 @@ static void open_begin(struct opening *opening, struct session *session)
     reading_wait(&opening->reading, open_loaded);
 }
 
-void op_open(struct session *session, struct op *op, struct args *args)
+static void op_open(struct session *session, struct op *op, struct args *args)
 {
     static const char *const WHAT[] = {"ev", "mark", "note"};
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
@@ -165,7 +166,7 @@ void open_resume(struct session *session, struct slice chat, seq_t from)
         open_begin(opening, session);
 }
 
-void op_close(struct session *session, struct op *op, struct args *args)
+static void op_close(struct session *session, struct op *op, struct args *args)
 {
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
     struct call call;
@@ -298,7 +299,7 @@ static void mark_loaded(struct room_waiter *waiter, int err)
     mark_ordinal_ask(marking, marking->read);
 }
 
-void op_mark(struct session *session, struct op *op, struct args *args)
+static void op_mark(struct session *session, struct op *op, struct args *args)
 {
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
     int64_t recv = arg_int_or(args, "recv", 0, INT_MAX_53 - 1, 0);
@@ -311,3 +312,47 @@ void op_mark(struct session *session, struct op *op, struct args *args)
     if (reading_begin(&marking->reading, session, op, args, chat))
         reading_wait(&marking->reading, mark_loaded);
 }
+
+const struct op_row FOLLOW_OPS[] = {
+    {.name = "open",
+     .start = op_open,
+     .allow = ALLOW_MEMBERS,
+     .flags = OP_WEBSOCKET,
+     .does = "Follows a chat: its events, marks and notes come as pushes, after the answer.",
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"),
+         OPTIONAL(
+             "from", INT,
+             "the last event that the client has, 0 for none; -1, the default: new events only"),
+         OPTIONAL("what", CUSTOM("string[]"), "some of `ev`, `mark`, `note`; default: all")),
+     .answers =
+         FIELDS(ALWAYS("head", "seq", "the chat's last event"),
+                ALWAYS("first", "seq", "the first event that the user can read"),
+                ALWAYS("n", "int", "the last number that this device used in the chat"),
+                ALWAYS("marks", "mark[]", "of each member; empty in chats of over 256 members"),
+                ALWAYS("mine", "mark", "the user's own")),
+     .example = "{\"c\":\"<CHAT>\",\"from\":0}",
+     .answer = "{\"head\":1,\"first\":1,\"n\":1,\"marks\":[{\"u\":\"alice\",\"recv\":1,\"read\":1}]"
+               ",\"mine\":{\"recv\":1,\"read\":1}}"},
+
+    {.name = "close",
+     .start = op_close,
+     .flags = OP_WEBSOCKET,
+     .does = "Stops following a chat.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat")),
+     .answers = NO_FIELDS,
+     .example = "{\"c\":\"<CHAT>\"}",
+     .answer = "{}"},
+
+    {.name = "mark",
+     .start = op_mark,
+     .allow = ALLOW_MEMBERS,
+     .does = "Tells how far the user has received and read a chat. Marks never go back.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"),
+                      OPTIONAL("recv", SEQ, "received up to here; `recv` or `read` must be given"),
+                      OPTIONAL("read", SEQ, "received and read up to here")),
+     .answers = NO_FIELDS,
+     .example = "{\"c\":\"<CHAT>\",\"read\":1}",
+     .answer = "{}"},
+    {0},
+};

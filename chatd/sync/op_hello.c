@@ -11,6 +11,7 @@
 
 #include "chatd/proto/out.h"
 #include "chatd/rpc/ops.h"
+#include "chatd/sync/op_follow.h"
 #include "chatd/worker.h"
 #include "log/base/level.h"
 
@@ -418,7 +419,7 @@ static bool versions_meet(struct op *op)
     return low >= 1 && low <= PROTOCOL_VERSION && high >= PROTOCOL_VERSION && high < VERSIONS_MAX;
 }
 
-void op_hello(struct session *session, struct op *op, struct args *args)
+static void op_hello(struct session *session, struct op *op, struct args *args)
 {
     static const char WHY_VERSION[] = "this server speaks version 1 of the protocol";
     struct chat_pos pos[SESSION_POS_MAX];
@@ -509,7 +510,7 @@ static void renewal_judged(struct admission *admission, int err, const char *why
     renewal_free(renewal);
 }
 
-void op_auth(struct session *session, struct op *op, struct args *args)
+static void op_auth(struct session *session, struct op *op, struct args *args)
 {
     struct auth_claims claims;
     struct slice token = arg_string(args, "tok", ARG_REQUIRED, TOKEN_BYTES_MAX);
@@ -536,3 +537,62 @@ void op_auth(struct session *session, struct op *op, struct args *args)
     access_ask(&renewal->admission, session->worker, session_device(session),
                slice_str(session->access.agent), &claims);
 }
+
+const struct op_row HELLO_OPS[] = {
+    {.name = "hello",
+     .start = op_hello,
+     .flags = OP_WEBSOCKET | OP_HELLO | OP_OWN_RATE,
+     .does = "Authenticates and follows again the chats followed before. It is the first request; "
+             "a refusal closes the connection.",
+     .fields = FIELDS(
+         REQUIRED("v", CUSTOM("int[]"),
+                  "lowest and highest version that the client speaks: `[1,1]`"),
+         OPTIONAL("tok", STRING,
+                  "the user's token; a page leaves it out where the browser is signed in",
+                  .max = TOKEN_BYTES_MAX),
+         REQUIRED("dev", DEVICE, "this installation of the client, the same each time"),
+         OPTIONAL("ua", STRING, "name and version of the client", .max = 128),
+         OPTIONAL("epoch", INT, "`epoch` of the last `hello`"),
+         OPTIONAL("pos", CUSTOM("{chat: seq}"),
+                  "chats to follow, each with the last event that the client has: like `open`, but "
+                  "without an answer, and the marks come as pushes",
+                  .max = SESSION_POS_MAX),
+         OPTIONAL("iv", STRING, "the last `iv` that `inbox` answered: `inbox` pushes begin there",
+                  .max = POSITION_BYTES_MAX)),
+     .answers = FIELDS(
+         ALWAYS("v", "int", "the version to speak"), ALWAYS("user", "user", "who it is"),
+         MAYBE("rank", "string", "the user's role in the organization: `admin` or `guest`"),
+         ALWAYS("sid", "string", "an id of this connection"),
+         ALWAYS("epoch", "int", "changes when the cluster is restored from a backup"),
+         ALWAYS("now", "time", "the server's clock"),
+         ALWAYS("n", "{chat: int}",
+                "the last number that this device used, for each chat of `pos`"),
+         ALWAYS("alt", "string[]", "addresses of other front-ends"),
+         ALWAYS("back_ms", "int", "after a loss, reconnect at a random moment within this time"),
+         ALWAYS("lim", "limits", "what this server allows"),
+         ALWAYS("feat", "string[]",
+                "what this server knows beyond the first release: kinds of `send`, operations, "
+                "roles and settings")),
+     .example = "{\"v\":[1,1],\"tok\":\"<JWT>\",\"dev\":\"phone\",\"ua\":\"web/1\",\"pos\":{}}",
+     .answer =
+         "{\"v\":1,\"user\":\"alice\",\"rank\":\"admin\",\"sid\":\"00000002-019b4e0f2a51-"
+         "6c1f09d2b7a3e845\",\"epoch\":1,"
+         "\n           "
+         "\"now\":1790000000000,\"n\":{},\"alt\":[\"ws://127.0.0.1:8002/ws\"],\"back_ms\":3000,"
+         "\n           "
+         "\"lim\":{\"body\":32768,\"inflight\":32,\"follow\":2000,\"watch\":500,\"pos\":500,"
+         "\"file\":2147483648},"
+         "\n           "
+         "\"feat\":[\"edit\",\"del\",\"react\",\"pin\",\"chat.role\",\"chat.owner\"]}"},
+
+    {.name = "auth",
+     .start = op_auth,
+     .flags = OP_WEBSOCKET,
+     .does = "Renews the token of the connection.",
+     .fields =
+         FIELDS(REQUIRED("tok", STRING, "a newer token of the same user", .max = TOKEN_BYTES_MAX)),
+     .answers = NO_FIELDS,
+     .example = "{\"tok\":\"<JWT>\"}",
+     .answer = "{}"},
+    {0},
+};

@@ -505,7 +505,7 @@ static bool waiting_full(const struct session *session)
     return count >= WAITING_MAX;
 }
 
-void op_inbox(struct session *session, struct op *op, struct args *args)
+static void op_inbox(struct session *session, struct op *op, struct args *args)
 {
     struct slice iv = arg_string(args, "iv", ARG_OPTIONAL, POSITION_BYTES_MAX);
     int64_t before = arg_int_or(args, "before", 0, INT_MAX_53 - 1, 0);
@@ -536,3 +536,34 @@ void op_inbox(struct session *session, struct op *op, struct args *args)
     env_timer_start(session->worker->env, &inbox->deadline, PHASE_MS);
     inbox_wait(session, &inbox->waiter);
 }
+
+const struct op_row INBOX_OPS[] = {
+    {.name = "inbox",
+     .start = op_inbox,
+     .does = "Lists the user's chats with what is unread. With `iv`: those that changed since. "
+             "Without: all, the latest first.",
+     .fields = FIELDS(
+         OPTIONAL("iv", STRING, "the last `iv` answered", .max = POSITION_BYTES_MAX),
+         OPTIONAL(
+             "limit", INT,
+             "chats in the answer; default 50. The first page of all has the pinned ones besides",
+             .max = INBOX_PAGE_MAX),
+         OPTIONAL("before", INT, "without `iv`: `before` of the last page")),
+     .answers =
+         FIELDS(ALWAYS("chats", "entry[]", "a page of chats"),
+                ALWAYS("gone", "chat[]", "with `iv`: chats that the user is no member of any more"),
+                ALWAYS("iv", "string",
+                       "how far the client knows its list: for the next `inbox` or `hello`"),
+                MAYBE("before", "int", "without `iv`: for the next page"),
+                ALWAYS("more", "bool", "whether there are more: ask with `iv`, or with `before`")),
+     .example = "{\"limit\":50}",
+     .answer = "{\"chats\":[{\"c\":\"d/alice/bob\",\"head\":1,\"last\":{\"c\":\"d/alice/"
+               "bob\",\"s\":1,\"ts\":1790000000123,"
+               "\n           "
+               "\"u\":\"alice\",\"n\":1,\"k\":\"msg\",\"o\":1,\"b\":{\"text\":\"hello\"}},"
+               "\"unread\":0,\"ment\":0,\"mentions\":0,\"threads\":0,\"recv\":1,"
+               "\n           "
+               "\"read\":1,\"mute\":true,\"pin\":false,\"hide\":false,\"unseen\":false}],\"gone\":["
+               "],\"iv\":\"2.7\",\"more\":false}"},
+    {0},
+};

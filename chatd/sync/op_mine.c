@@ -197,7 +197,7 @@ static void arg_mute(struct args *args, const struct op *op, struct mine *out)
     }
 }
 
-void op_chat_mine(struct session *session, struct op *op, struct args *args)
+static void op_chat_mine(struct session *session, struct op *op, struct args *args)
 {
     static const char *const NAMES[] = {"mute", "pin", "hide", "unseen", "rule"};
     struct setting *setting = mem_zero(sizeof(*setting));
@@ -222,3 +222,31 @@ void op_chat_mine(struct session *session, struct op *op, struct args *args)
                                              .done = setting_looked};
     client_query(session->worker->client, &reading->request);
 }
+
+const struct op_row MINE_OPS[] = {
+    {.name = "chat.mine",
+     .start = op_chat_mine,
+     .allow = ALLOW_MEMBERS,
+     .does = "Sets what a chat is for the user alone, on all their devices. What is not given "
+             "stays; leaving the chat ends all of it. The devices hear of it by an `inbox` push.",
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"),
+         OPTIONAL("mute", CUSTOM("bool or time"),
+                  "`true`: no sounds and notices for its messages, but for those that mention the "
+                  "user; or until a time"),
+         OPTIONAL(
+             "rule", STRING,
+             "which of its messages the user is notified of, in place of the `rule` of `push.set`: "
+             "`all`, `mentions`, `nothing`; `default` takes it back. `mute` holds besides"),
+         OPTIONAL(
+             "pin", BOOL,
+             "on top of the list; 100 chats at most. The first page of `inbox` has all of them"),
+         OPTIONAL("hide", BOOL,
+                  "not in the list, until the next message, or an unread one in a thread that the "
+                  "user follows"),
+         OPTIONAL("unseen", BOOL, "marked as unread, until the user reads further")),
+     .answers = FIELDS(ALWAYS("iv", "string", "the last `iv` that `inbox` answered")),
+     .example = "{\"c\":\"<CHAT>\",\"mute\":true}",
+     .answer = "{\"iv\":\"2.7\"}"},
+    {0},
+};

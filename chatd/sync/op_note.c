@@ -192,7 +192,7 @@ static struct slice id_in(const struct value *object, const char *name)
     return id_valid(id) ? id : (struct slice){"", 0};
 }
 
-void op_note(struct session *session, struct op *op, struct args *args)
+static void op_note(struct session *session, struct op *op, struct args *args)
 {
     struct note note = {.user = session_user(session), .device = session_device(session)};
     note.chat = arg_chat(args, "c", ARG_REQUIRED);
@@ -216,3 +216,29 @@ void op_note(struct session *session, struct op *op, struct args *args)
     else
         tell_followers(session, op, args, &note);
 }
+
+const struct op_row NOTE_OPS[] = {
+    {.name = "note",
+     .start = op_note,
+     .allow = ALLOW_WRITERS,
+     .flags = OP_SPEAKS,
+     .does =
+         "Tells other members something that is not stored: that the user is typing, or how a "
+         "[call](#calls) is set up. With `to` it reaches a member's devices whatever they follow; "
+         "without, those who follow the chat, and of a device at most one in 3 s is passed on.",
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"),
+         REQUIRED("k", STRING, "`typing`; with `to` also `offer`, `answer`, `ice`, `busy`, `end`"),
+         OPTIONAL(
+             "re", SEQ,
+             "of an `offer` the event of its call, which is sent before; others may name it, too"),
+         OPTIONAL("b", OBJECT, "anything to pass on with it; with `to` at most 32768 bytes",
+                  .max = CLIENT_SIGNAL_BYTES_MAX / 2),
+         OPTIONAL("to", OBJECT,
+                  "`{\"u\":USER}`: to all devices of this member. `{\"u\":USER,\"dev\":DEVICE}`: "
+                  "to one")),
+     .answers = NO_FIELDS,
+     .example = "{\"c\":\"<CHAT>\",\"k\":\"typing\"}",
+     .answer = "{}"},
+    {0},
+};

@@ -79,7 +79,7 @@ static void watch_loaded(struct room_waiter *waiter, int err)
     free(watching);
 }
 
-void op_pres_watch(struct session *session, struct op *op, struct args *args)
+static void op_pres_watch(struct session *session, struct op *op, struct args *args)
 {
     struct slice users[SESSION_WATCH_MAX];
     struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
@@ -100,7 +100,7 @@ void op_pres_watch(struct session *session, struct op *op, struct args *args)
     room_when_loaded(seat->room, &watching->waiter);
 }
 
-void op_pres_unwatch(struct session *session, struct op *op, struct args *args)
+static void op_pres_unwatch(struct session *session, struct op *op, struct args *args)
 {
     struct slice users[SESSION_WATCH_MAX];
     size_t count = arg_users(args, "users", ARG_REQUIRED, users, SESSION_WATCH_MAX);
@@ -118,7 +118,7 @@ void op_pres_unwatch(struct session *session, struct op *op, struct args *args)
     call_ok(&call, &ok);
 }
 
-void op_pres_set(struct session *session, struct op *op, struct args *args)
+static void op_pres_set(struct session *session, struct op *op, struct args *args)
 {
     bool active = arg_bool(args, "active", ARG_REQUIRED);
     struct call call;
@@ -133,3 +133,41 @@ void op_pres_set(struct session *session, struct op *op, struct args *args)
     out_object_end(&ok);
     call_ok(&call, &ok);
 }
+
+const struct op_row PRESENCE_OPS[] = {
+    {.name = "pres.watch",
+     .start = op_pres_watch,
+     .allow = ALLOW_MEMBERS,
+     .flags = OP_WEBSOCKET,
+     .does =
+         "Tells whether members of a chat are online: now, and by `pres` pushes when it changes.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "a chat that both are members of"),
+                      REQUIRED("users", USERS, "the users to watch", .max = SESSION_WATCH_MAX)),
+     .answers =
+         FIELDS(ALWAYS("states", "presence[]",
+                       "those known now; the others come as pushes, unless they are no members")),
+     .example = "{\"c\":\"<CHAT>\",\"users\":[\"<USER>\"]}",
+     .answer = "{\"states\":[{\"u\":\"bob\",\"on\":true,\"devs\":1}]}"},
+
+    {.name = "pres.unwatch",
+     .start = op_pres_unwatch,
+     .flags = OP_WEBSOCKET,
+     .does = "Stops watching users.",
+     .fields = FIELDS(REQUIRED("users", USERS, "the users", .max = SESSION_WATCH_MAX),
+                      OPTIONAL("c", CHAT, "ignored")),
+     .answers = NO_FIELDS,
+     .example = "{\"users\":[\"<USER>\"]}",
+     .answer = "{}"},
+
+    {.name = "pres.set",
+     .start = op_pres_set,
+     .flags = OP_WEBSOCKET,
+     .does = "Tells whether somebody looks at this device, or it is merely connected. Others see "
+             "the user as away when no device is looked at. A client that never says so counts as "
+             "looked at.",
+     .fields = FIELDS(REQUIRED("active", BOOL, "whether somebody does")),
+     .answers = NO_FIELDS,
+     .example = "{\"active\":false}",
+     .answer = "{}"},
+    {0},
+};

@@ -115,7 +115,7 @@ static void get_judged(struct permit *permit, int err)
     me_free(me);
 }
 
-void op_me_get(struct session *session, struct op *op, struct args *args)
+static void op_me_get(struct session *session, struct op *op, struct args *args)
 {
     struct me *me = me_make(session, op, session_user(session));
     (void)args;
@@ -144,7 +144,7 @@ static void get_seen(void *arg, int err, const bool seen[])
         get_done(&me->query, err == 0 ? ERR_NO_STREAM : err);
 }
 
-void op_user_get(struct session *session, struct op *op, struct args *args)
+static void op_user_get(struct session *session, struct op *op, struct args *args)
 {
     struct slice user = arg_user(args, "user", ARG_REQUIRED);
     if (args_failed(args)) {
@@ -200,7 +200,7 @@ static void avatar_judge(struct args *args, struct slice avatar)
         args_refuse(args, "avatar", "must be the address of a picture: https://...");
 }
 
-void op_me_set(struct session *session, struct op *op, struct args *args)
+static void op_me_set(struct session *session, struct op *op, struct args *args)
 {
     struct txn_set sets[ARRAY_COUNT(PROFILE) + 2];
     char quiet[24];
@@ -234,3 +234,56 @@ void op_me_set(struct session *session, struct op *op, struct args *args)
     me->txn = (struct client_txn){.txn = &txn, .done = set_done};
     client_txn(session->worker->client, &me->txn);
 }
+
+static const struct field PROFILE_FIELDS[] = {
+    ALWAYS("u", "user", "the user"),
+    MAYBE("name", "string", "their name, for people: two users may have the same"),
+    MAYBE("avatar", "string", "address of their picture"),
+    MAYBE("status", "string", "what they are up to"),
+    MAYBE("tz", "string", "their time zone"),
+    MAYBE("dnd", "time", "do not disturb until then"),
+    MAYBE("rank", "string", "of `me.get`: the user's role in the organization, `admin` or `guest`"),
+    MAYBE("suspended", "bool", "`true` for a bot that is [suspended](#bots)"),
+    ALWAYS("ver", "int", "version of all that; 0: they never told anything"),
+    {0}};
+
+const struct op_row PROFILE_OPS[] = {
+    {.name = "me.set",
+     .start = op_me_set,
+     .does = "Changes what the user tells of themselves. An empty text takes a field back.",
+     .fields =
+         FIELDS(OPTIONAL("name", STRING, "for people; one of the fields must be given", .max = 128),
+                OPTIONAL("avatar", STRING, "address of a picture, `https://...`", .max = 2048),
+                OPTIONAL("status", STRING, "any text", .max = 256),
+                OPTIONAL("tz", STRING, "time zone, as `Europe/London`", .max = 64),
+                OPTIONAL("dnd", TIME, "do not disturb until then; 0 takes it back")),
+     .answers = FIELDS(ALWAYS("ver", "int", "version of the profile")),
+     .example =
+         "{\"name\":\"Alice Liddell\",\"avatar\":\"https://example.com/alice.png\",\"status\":\"on "
+         "holiday\",\"tz\":\"Europe/London\",\"dnd\":4000000000000}",
+     .answer = "{\"ver\":4}"},
+
+    {.name = "me.get",
+     .start = op_me_get,
+     .does = "Tells the user's own profile.",
+     .fields = NO_FIELDS,
+     .answers = PROFILE_FIELDS,
+     .example = "{}",
+     .answer =
+         "{\"u\":\"alice\",\"name\":\"Alice Liddell\",\"avatar\":\"https://example.com/alice.png\","
+         "\n           \"status\":\"on "
+         "holiday\",\"tz\":\"Europe/London\",\"dnd\":4000000000000,\"rank\":\"admin\",\"ver\":4}"},
+
+    {.name = "user.get",
+     .start = op_user_get,
+     .does = "Tells the profile of a user. Whom the asker does not see, as of nobody, only `ver` 0 "
+             "is told. Members of common chats, online or not, are told by `pres.watch`.",
+     .fields = FIELDS(REQUIRED("user", USER, "the user")),
+     .answers = PROFILE_FIELDS,
+     .example = "{\"user\":\"alice\"}",
+     .answer =
+         "{\"u\":\"alice\",\"name\":\"Alice Liddell\",\"avatar\":\"https://example.com/alice.png\","
+         "\n           \"status\":\"on "
+         "holiday\",\"tz\":\"Europe/London\",\"dnd\":4000000000000,\"ver\":4}"},
+    {0},
+};

@@ -13,8 +13,8 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
+#include "chatd/operations.h"
 #include "chatd/proto/ids.h"
-#include "chatd/rpc/ops.h"
 #include "jepsen/sim/splitmix.h"
 #include "tests/lib/cluster.h"
 #include "tests/lib/ws.h"

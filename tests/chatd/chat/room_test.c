@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #include "chatd/live/attend.h"
-#include "chatd/rpc/ops.h"
+#include "chatd/operations.h"
 #include "chatd/worker.h"
 #include "jepsen/sim/world.h"
 #include "log/base/level.h"

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/rpc/ops.h"
+#include "chatd/operations.h"
 #include "log/env/env_uv.h"
 #include "raft/client/client.h"
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/rpc/ops.h"
+#include "chatd/operations.h"
 #include "tests/chatd/lib/authenticator.h"
 #include "tests/chatd/lib/browser.h"
 #include "tests/chatd/lib/receiver.h"

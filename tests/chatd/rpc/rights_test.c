@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/rpc/ops.h"
+#include "chatd/operations.h"
 #include "chatd/rpc/rights.h"
 #include "tests/chatd/lib/people.h"
 

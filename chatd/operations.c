@@ -1,0 +1,102 @@
+/* chatd/operations.c -- see operations.h. */
+#include "chatd/operations.h"
+
+#include <pthread.h>
+
+#include "chatd/rpc/dispatch.h"
+
+/* The table of each op_*.c file. A lookup goes through them in this order, so the most frequent
+ * come first. reference_test runs their examples in this order too. */
+#define OP_TABLES(X)                   \
+    X(HELLO_OPS)     /* sync/ */       \
+    X(SEND_OPS)      /* messages/ */   \
+    X(FOLLOW_OPS)    /* sync/ */       \
+    X(HIST_OPS)      /* messages/ */   \
+    X(SEEN_OPS)      /* messages/ */   \
+    X(NOTE_OPS)      /* sync/ */       \
+    X(PRESENCE_OPS)  /* sync/ */       \
+    X(FILE_OPS)      /* files/ */      \
+    X(FILE_PUT_OPS)  /* files/ */      \
+    X(LINK_OPS)      /* previews/ */   \
+    X(CHAT_OPS)      /* groups/ */     \
+    X(INFO_OPS)      /* groups/ */     \
+    X(CALL_OPS)      /* calls/ */      \
+    X(TURN_OPS)      /* calls/ */      \
+    X(HOOK_OPS)      /* bots/ */       \
+    X(BAN_OPS)       /* groups/ */     \
+    X(MEMBERS_OPS)   /* groups/ */     \
+    X(OWNER_OPS)     /* groups/ */     \
+    X(JOIN_OPS)      /* groups/ */     \
+    X(COMMAND_OPS)   /* bots/ */       \
+    X(BOT_OPS)       /* bots/ */       \
+    X(ADOPT_OPS)     /* bots/ */       \
+    X(THREAD_OPS)    /* messages/ */   \
+    X(THREADS_OPS)   /* messages/ */   \
+    X(PINS_OPS)      /* messages/ */   \
+    X(MINE_OPS)      /* sync/ */       \
+    X(INBOX_OPS)     /* sync/ */       \
+    X(PUSH_OPS)      /* notify/ */     \
+    X(REPORT_OPS)    /* moderation/ */ \
+    X(REPORTS_OPS)   /* moderation/ */ \
+    X(SILENCE_OPS)   /* moderation/ */ \
+    X(PROFILE_OPS)   /* users/ */      \
+    X(BLOCK_OPS)     /* users/ */      \
+    X(DIRECTORY_OPS) /* search/ */     \
+    X(SEARCH_OPS)    /* search/ */     \
+    X(DEVICE_OPS)    /* accounts/ */   \
+    X(PASSWORD_OPS)  /* accounts/ */   \
+    X(PASSKEY_OPS)   /* accounts/ */   \
+    X(SESSIONS_OPS)  /* accounts/ */   \
+    X(INVITE_OPS)    /* accounts/ */   \
+    X(RESET_OPS)     /* accounts/ */
+
+#define DECLARE(table) extern const struct op_row table[];
+#define LIST(table) table,
+OP_TABLES(DECLARE)
+static const struct op_row *const TABLES[] = {OP_TABLES(LIST)};
+
+enum { ROWS_MAX = 256 };
+
+/* The tables are joined once, and never change afterwards. */
+static struct {
+    pthread_once_t once;
+    struct op_row rows[ROWS_MAX];
+    size_t count;
+} joined = {.once = PTHREAD_ONCE_INIT};
+
+static void join_tables(void)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(TABLES); i++)
+        for (const struct op_row *row = TABLES[i]; row->name != NULL; row++) {
+            CHECK(joined.count < ROWS_MAX);
+            joined.rows[joined.count++] = *row;
+        }
+}
+
+const struct op_row *op_rows(size_t *count)
+{
+    CHECK(pthread_once(&joined.once, join_tables) == 0);
+    *count = joined.count;
+    return joined.rows;
+}
+
+const struct op_row *op_row_find(const char *name)
+{
+    size_t count;
+    const struct op_row *rows = op_rows(&count);
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(rows[i].name, name) == 0) return &rows[i];
+    return NULL;
+}
+
+void ops_reference(struct buf *out)
+{
+    size_t count;
+    const struct op_row *rows = op_rows(&count);
+    reference_write(out, rows, count);
+}
+
+void ops_line(struct session *session, struct slice line)
+{
+    dispatch_line(session, line, op_row_find);
+}

@@ -1,0 +1,18 @@
+/* chatd/operations.h -- all operations and routes of all features, and finding the one that a
+ * request names. */
+#ifndef CHATD_OPERATIONS_H_
+#define CHATD_OPERATIONS_H_
+
+#include "chatd/rpc/ops.h"
+
+/* All operations, in the order of the reference; and the one with this name, or NULL. */
+const struct op_row *op_rows(size_t *count);
+const struct op_row *op_row_find(const char *name);
+/* Append the last chapters of PROTOCOL.md. */
+void ops_reference(struct buf *out);
+
+/* For worker_create: serve a line of a client's frame, and an HTTP request (routes.c). */
+void ops_line(struct session *session, struct slice line);
+void ops_request(struct worker *worker, struct request *request, const struct asked *asked);
+
+#endif /* CHATD_OPERATIONS_H_ */

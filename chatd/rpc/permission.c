@@ -1,0 +1,49 @@
+/* chatd/rpc/permission.c -- see permission.h. */
+#include "chatd/rpc/permission.h"
+
+bool permission_held(const struct permission *permission, struct room *room, struct slice user,
+                     struct fault *fault)
+{
+    enum role role = room_role(room, user);
+    bool direct = chat_parse(room_chat(room), NULL, NULL) == CHAT_DIRECT;
+    enum role least = direct                           ? permission->direct
+                      : room->about.rules.admins_write ? permission->announcements
+                                                       : permission->group;
+    if (role >= least) return true;
+    if (role == ROLE_NONE)
+        *fault = (struct fault){.kind = FAULT_NOCHAT};
+    else if (direct)
+        (void)fault_set(fault, FAULT_DENIED,
+                        "a direct chat has two members for ever, no title and no settings");
+    else
+        *fault = permission_fault(permission);
+    return false;
+}
+
+struct fault permission_fault(const struct permission *permission)
+{
+    struct fault fault = {0};
+    (void)fault_set(&fault, FAULT_DENIED, "%s", permission->why);
+    return fault;
+}
+
+unsigned permission_checks(const struct permission *permission, enum role role, bool announcements,
+                           struct slice key, struct txn_check out[PERMISSION_CHECKS_MAX])
+{
+    CHECK(permission->group <= ROLE_MEMBER &&
+          permission->announcements <= ROLE_ADMIN); /* All that is asked for. */
+    unsigned count = 0;
+    if (permission->group == ROLE_MEMBER)
+        out[count++] = (struct txn_check){
+            .kind = TXN_IF_DIFFERS, .key = key, .value = slice_str(role_name(ROLE_READER))};
+    if (permission->announcements == permission->group) return count;
+    if (role >= ROLE_ADMIN)
+        out[count++] = (struct txn_check){
+            .kind = TXN_IF_DIFFERS, .key = key, .value = slice_str(role_name(ROLE_MEMBER))};
+    else if (announcements) /* Never holds: the stream is there. */
+        out[count++] = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};
+    else
+        out[count++] = (struct txn_check){
+            .kind = TXN_IF_EQUALS, .key = slice_str(CHAT_KIND), .value = slice_str(KIND_GROUP)};
+    return count;
+}

@@ -1,0 +1,45 @@
+/* chatd/rpc/permission.h -- which role a user needs in a chat to do something there.
+ *
+ * Each operation states its permission in its row. A user who is not a member gets 404, whether or
+ * not the chat exists; a member whose role is too low gets 403. Finer rules, such as that an admin
+ * removes only lower roles, are in the operation's handler.
+ * Thread: any; no state. Tests: rights_test tries every operation with every role. */
+#ifndef CHATD_RPC_PERMISSION_H_
+#define CHATD_RPC_PERMISSION_H_
+
+#include "chatd/chat/room.h"
+#include "chatd/proto/error.h"
+
+#define ROLE_NOBODY ROLES /* Higher than any role: this kind of chat has no such action. */
+
+/* The lowest role that may act. All zeroes: the action is not about a chat. */
+struct permission {
+    enum role group;
+    enum role announcements; /* In a group where only owners and admins write. */
+    enum role direct;
+    const char *why; /* The message of the 403. */
+};
+#define ALLOW(group, announcements, direct, why)               \
+    {                                                          \
+        ROLE_##group, ROLE_##announcements, ROLE_##direct, why \
+    }
+#define ALLOW_MEMBERS ALLOW(READER, READER, MEMBER, "")
+#define ALLOW_GROUP_MEMBERS ALLOW(READER, READER, NOBODY, "")
+#define ALLOW_WRITERS ALLOW(MEMBER, ADMIN, MEMBER, "your role does not write here")
+#define ALLOW_GROUP_ADMINS(why) ALLOW(ADMIN, ADMIN, NOBODY, why)
+
+/* Whether user has the permission, as the chat is now. If not, *fault is the refusal. */
+MUST_CHECK bool permission_held(const struct permission *permission, struct room *room,
+                                struct slice user, struct fault *fault);
+
+/* Write the checks that enforce the permission at the commit point of a transaction on a group,
+ * after a check that the user is a member, and return how many there are. role and announcements
+ * are the user's role and the kind of group as last known. key: the user's member key, borrowed.
+ * These need LEVEL_DIFFERS; before that level there are no readers or announcement groups. */
+enum { PERMISSION_CHECKS_MAX = 2 };
+unsigned permission_checks(const struct permission *permission, enum role role, bool announcements,
+                           struct slice key, struct txn_check out[PERMISSION_CHECKS_MAX]);
+/* The refusal for when one of those checks fails. */
+struct fault permission_fault(const struct permission *permission);
+
+#endif /* CHATD_RPC_PERMISSION_H_ */

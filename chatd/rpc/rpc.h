@@ -1,0 +1,98 @@
+/* chatd/rpc/rpc.h -- one request: from a WebSocket, over HTTP, or from the server itself.
+ *
+ * Its handler is a task (chatd/task/task.h), and reads in the order it runs:
+ *
+ *     static int op_me_blocks(struct rpc *rpc)
+ *     {
+ *         struct slice rows;
+ *         int err = db_list(rpc->task, rpc->user_stream, slice_str(USER_BLOCKS), LIMIT, &rows);
+ *         if (err != 0) return err;
+ *         ... out_key(rpc->reply, "users") ...
+ *         return 0;
+ *     }
+ *
+ * If it returns 0, the client gets `reply`. Otherwise it gets the refusal set by rpc_fail, or the
+ * one for that error (fault_from_err). Then all memory of the request is freed.
+ *
+ * A handler starts with a live session. If the connection closes later, the handler goes on and its
+ * answer is dropped.
+ * Thread: the worker's.
+ * Bounds: a user, or an address that is not logged in, runs POOL_REQUESTS_MAX handlers at a time.
+ *         Further requests wait without a stack, up to SESSION_CALLS_MAX per connection. */
+#ifndef CHATD_RPC_RPC_H_
+#define CHATD_RPC_RPC_H_
+
+#include "chatd/db/db.h"
+#include "chatd/proto/out.h"
+#include "chatd/rpc/ops.h"
+#include "chatd/worker.h"
+
+/* All slices, and the fields in args, stay valid until the handler returns. */
+struct rpc {
+    struct task *task;
+    struct worker *worker;
+    const struct op_row *op;
+    struct args *args;
+    struct buf *reply;         /* An open JSON object: append the members of the answer. */
+    struct buf *refusal;       /* Further members of a refusal, such as "ver":7. */
+    uint64_t address;          /* The client's, as conn_address. */
+    struct slice user, device; /* Empty on a route. */
+    struct slice user_stream;
+    const struct asked *http; /* On a route: the HTTP request. Otherwise NULL. */
+    struct request *request;  /* On a route: for request_cookie and the like. */
+};
+
+/* ---- refusing: these return ERR_PERM, which the handler passes on ---- */
+
+MUST_CHECK int rpc_fail(struct rpc *rpc, enum fault_kind kind, const char *format, ...)
+    PRINTF_LIKE(3, 4);
+MUST_CHECK int rpc_refuse(struct rpc *rpc, struct fault fault);
+/* Refuse a field for a reason that its declaration cannot state: "user", "must be someone else". */
+MUST_CHECK int rpc_bad_field(struct rpc *rpc, const char *field, const char *why);
+/* What the client would be told if the handler returned err. */
+struct fault rpc_fault(const struct rpc *rpc, int err);
+
+/* ---- the connection and the chat ---- */
+
+/* These two do not wait. Their result is NULL if the connection has closed, and is valid only until
+ * the next wait. rpc_room needs rpc_enter_chat first. */
+struct session *rpc_session(const struct rpc *rpc);
+struct room *rpc_room(const struct rpc *rpc);
+
+/* Subscribe the connection to a chat for the rest of the request, once per request. This does not
+ * wait, and checks no permission. chat: borrowed until the end. */
+MUST_CHECK int rpc_enter_chat(struct rpc *rpc, struct slice chat);
+/* Wait until the chat's state is loaded and has at least this version of its stream; 0 for any. */
+MUST_CHECK int rpc_await_room(struct rpc *rpc, uint64_t version, struct room **room);
+/* rpc_await_room for any version, and then refuse unless the user has the row's permission. */
+MUST_CHECK int rpc_permit(struct rpc *rpc, struct room **room);
+/* Run a query on a chat's stream, provided that the user is a member at the read point. The query
+ * has no checks of its own. */
+MUST_CHECK int rpc_read_chat(struct rpc *rpc, struct store_query *query);
+
+/* For OP_LARGE: if the client is not reading, wait until it does. Call it before building a large
+ * answer. *waited tells that time has passed, so permissions must be checked again. */
+MUST_CHECK int rpc_await_reader(struct rpc *rpc, bool *waited);
+void rpc_leave_pool(struct rpc *rpc); /* Give up the place in the row's pool early. */
+
+/* Record in the audit log what the user is about to do, and wait for that. On an error, do not do
+ * it. The handler's result completes the record. on: a user or a chat; how: in words. */
+MUST_CHECK int rpc_audit(struct rpc *rpc, struct slice on, struct slice how);
+
+/* On a route: the handler sends its own response, to the request that this returns. */
+struct request *rpc_take_request(struct rpc *rpc);
+
+/* ---- starting requests ---- */
+
+/* Start an operation that has a `run` handler. line: the request as sent; copied. */
+void rpc_start(struct session *session, const struct op_row *op, struct op_id id,
+               struct slice line);
+/* Start a route, which needs no login. The client's address pays for it. asked: copied. */
+void rpc_serve(struct worker *worker, const struct op_row *route, struct request *request,
+               const struct asked *asked);
+/* Run the operation `name` as user, with that user's permissions and budget, and wait for its
+ * answer, whose body is in the task's memory. fields: a JSON object. */
+struct reply rpc_call(struct task *task, struct worker *worker, struct slice user, const char *name,
+                      struct slice fields);
+
+#endif /* CHATD_RPC_RPC_H_ */

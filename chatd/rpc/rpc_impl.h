@@ -1,0 +1,41 @@
+/* chatd/rpc/rpc_impl.h -- the private part of a request, shared by the files of this folder. */
+#ifndef CHATD_RPC_RPC_IMPL_H_
+#define CHATD_RPC_RPC_IMPL_H_
+
+#include "chatd/rpc/rpc.h"
+
+struct rpc_impl {
+    struct rpc rpc;
+    /* Send the answer, or the refusal if fault is not NULL. */
+    void (*respond)(struct rpc_impl *impl, const struct fault *fault);
+    struct op op;
+    struct args args;
+    struct buf reply, refusal;
+    struct fault fault;
+    bool refused; /* fault is set. */
+    struct audit *audit;
+    struct budget_waiter pool_place, stack_place;
+
+    /* The rest is unused on a route. */
+    struct call call;
+    struct queued queued;
+    bool has_turn; /* In the connection's queue of large answers. */
+    struct slice chat;
+};
+
+static inline struct rpc_impl *rpc_impl(const struct rpc *rpc)
+{
+    return CONTAINER_OF((uintptr_t)rpc, struct rpc_impl, rpc);
+}
+
+/* Create a request and its task, which is not started yet. */
+struct rpc_impl *rpc_create(struct worker *worker, const struct op_row *op,
+                            void (*respond)(struct rpc_impl *impl, const struct fault *fault));
+/* Parse line, which is in the task's memory, then validate its fields and run the precheck. */
+MUST_CHECK int rpc_parse(struct rpc_impl *impl, const char *name, struct slice line);
+/* Run the handler as a task. */
+void rpc_run(struct rpc_impl *impl);
+/* Refuse and free a request whose handler has not started. */
+void rpc_abort(struct rpc_impl *impl, int err);
+
+#endif /* CHATD_RPC_RPC_IMPL_H_ */

@@ -1,0 +1,110 @@
+/* chatd/rpc/rpc_route.c -- HTTP requests that cause work before it is known whose they are: logins,
+ * webhooks, unsubscribe links. See rpc.h.
+ *
+ * They are charged to the client's address. While that budget is overdrawn they wait, up to
+ * WAITING_BYTES_MAX for each address, so large requests are refused before small ones. */
+#include "chatd/net/http_head.h"
+#include "chatd/rpc/rpc_impl.h"
+
+enum { WAITING_BYTES_MAX = 8 * 1024 * 1024 };
+
+struct request *rpc_take_request(struct rpc *rpc)
+{
+    struct request *request = rpc->request;
+    CHECK(request != NULL);
+    rpc->request = NULL;
+    return request;
+}
+
+static void respond(struct rpc_impl *impl, const struct fault *fault)
+{
+    struct rpc *rpc = &impl->rpc;
+    rpc->worker->signins.open--;
+    if (rpc->request == NULL) return;
+    if (fault == NULL) {
+        request_json(rpc->request, 200, 0, buf_bytes(&impl->reply));
+    } else {
+        rpc->worker->stats.faults[fault->kind]++;
+        request_refuse(rpc->request, fault);
+    }
+}
+
+/* Copy all that asked points to into text. */
+static const struct asked *copy_asked(struct task *task, const struct asked *asked,
+                                      struct buf *text)
+{
+    struct asked *copy = memcpy(task_alloc(task, sizeof(*copy)), asked, sizeof(*copy));
+    struct http_head *head = memcpy(task_alloc(task, sizeof(*head)), asked->head, sizeof(*head));
+    struct slice *slices[16 + HTTP_FIELDS_MAX] = {
+        &copy->query,      &copy->body,          &copy->device, &copy->agent,
+        &copy->last_event, &copy->authorization, &copy->cookie, &copy->origin,
+        &copy->trip,       &copy->host,          &head->query,  &head->host};
+    size_t count = 0, bytes = 1;
+    copy->head = head;
+    while (slices[count] != NULL)
+        count++;
+    for (size_t i = 0; i < head->fields_count; i++)
+        slices[count++] = &head->fields[i].value;
+    for (size_t i = 0; i < count; i++)
+        bytes += slices[i]->len;
+    buf_reserve(text, bytes);
+    for (size_t i = 0; i < count; i++)
+        if (slices[i]->data != NULL)
+            slices[i]->data =
+                memcpy(buf_grow(text, slices[i]->len), slices[i]->data, slices[i]->len);
+    return copy;
+}
+
+/* The body has the fields of a request that is named after the route. */
+static int parse_body(struct rpc_impl *impl)
+{
+    struct rpc *rpc = &impl->rpc;
+    const char *name = strrchr(rpc->op->name, '/') + 1;
+    struct slice body = rpc->http->body.len > 0 ? rpc->http->body : slice_str("{}");
+    struct buf *line = task_secret_buf(rpc->task);
+    struct fault fault = {0};
+    if (frame_line(1, name, body, line, &fault) != 0) return rpc_refuse(rpc, fault);
+    return rpc_parse(impl, name, buf_bytes(line));
+}
+
+static void turn_came(struct budget_waiter *place)
+{
+    struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, stack_place);
+    struct rpc *rpc = &impl->rpc;
+    int err = 0;
+    budget_charge(budgets_payer(&rpc->worker->budgets),
+                  (uint64_t)WORK_HTTP_US * 1000 + rpc->http->body.len * WORK_INPUT_NS);
+    if (rpc->op->fields != NULL && rpc->worker->stop.under_way)
+        err = rpc_fail(rpc, FAULT_NOLEADER, "this server is stopping: try again");
+    else if (rpc->op->fields != NULL)
+        err = parse_body(impl);
+    if (err == 0)
+        rpc_run(impl);
+    else
+        rpc_abort(impl, err);
+}
+
+void rpc_serve(struct worker *worker, const struct op_row *route, struct request *request,
+               const struct asked *asked)
+{
+    uint8_t owner[1 + sizeof(asked->address)] = {'@'}; /* No user id starts with that. */
+    put_u64(owner + 1, asked->address);
+    struct budget *budget = budget_open(worker, (struct slice){owner, sizeof(owner)});
+    struct budget *before = budgets_switch(&worker->budgets, budget);
+    struct rpc_impl *impl = rpc_create(worker, route, respond);
+    struct rpc *rpc = &impl->rpc;
+    struct buf *text = task_secret_buf(rpc->task);
+    rpc->http = copy_asked(rpc->task, asked, text);
+    rpc->request = request;
+    rpc->address = asked->address;
+    worker->signins.open++;
+    size_t bytes = sizeof(*impl) + sizeof(*asked->head) + text->len;
+    if (budget_waiters(budget, POOL_REQUESTS) * bytes < WAITING_BYTES_MAX) {
+        budget_wait(budget, POOL_REQUESTS, &impl->stack_place, turn_came);
+    } else {
+        worker->stats.limited++;
+        rpc_abort(impl, ERR_BUSY);
+    }
+    (void)budgets_switch(&worker->budgets, before);
+    budget_release(budget);
+}

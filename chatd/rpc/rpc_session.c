@@ -1,0 +1,193 @@
+/* chatd/rpc/rpc_session.c -- requests that belong to a session: operations over a WebSocket or
+ * HTTP, and the server's own calls. See rpc.h.
+ *
+ * Whatever may take long is waited for before the request gets a stack: its turn among the
+ * connection's large answers, a place in its pool, and a place among the user's running handlers.
+ */
+#include "chatd/rpc/rpc_impl.h"
+
+enum { STACK_USED_BYTES = 12 * 1024 }; /* What a waiting handler typically has touched. */
+
+static void respond(struct rpc_impl *impl, const struct fault *fault)
+{
+    if (impl->has_turn && impl->call.session != NULL) queue_next(impl->call.session);
+    if (fault == NULL)
+        call_ok(&impl->call, &impl->reply);
+    else
+        call_fault_more(&impl->call, fault, buf_bytes(&impl->refusal));
+}
+
+/* ---- waiting to start ---- */
+
+/* The user's access may have ended while the request waited; that closes the connection. */
+static bool still_open(struct rpc_impl *impl)
+{
+    if (impl->call.session != NULL && conn_is_open(impl->call.session->conn)) return true;
+    rpc_abort(impl, ERR_CANCELED);
+    return false;
+}
+
+static void stack_granted(struct budget_waiter *place)
+{
+    struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, stack_place);
+    if (!still_open(impl)) return;
+    call_holds(&impl->call, STACK_USED_BYTES);
+    rpc_run(impl);
+}
+
+static void wait_for_stack(struct rpc_impl *impl)
+{
+    struct session *session = impl->call.session;
+    /* An internal call must not wait for the handler that made it. */
+    impl->rpc.task->nested = session->errand;
+    budget_take(session->errand ? NULL : session->budget, POOL_REQUESTS, &impl->stack_place,
+                stack_granted);
+}
+
+static void pool_granted(struct budget_waiter *place)
+{
+    struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, pool_place);
+    if (still_open(impl)) wait_for_stack(impl);
+}
+
+static void wait_for_pool(struct rpc_impl *impl)
+{
+    struct budget *budget = impl->call.session->budget;
+    enum pool pool = impl->rpc.op->pool;
+    if (pool == POOL_NONE)
+        wait_for_stack(impl);
+    else if (budget_queued(budget, pool) >= SESSION_CALLS_MAX)
+        rpc_abort(impl, ERR_BUSY);
+    else
+        budget_wait(budget, pool, &impl->pool_place, pool_granted);
+}
+
+static void turn_came(struct queued *queued)
+{
+    struct rpc_impl *impl = CONTAINER_OF(queued, struct rpc_impl, queued);
+    impl->has_turn = true;
+    wait_for_pool(impl);
+}
+
+static void turn_dropped(struct queued *queued)
+{
+    struct rpc_impl *impl = CONTAINER_OF(queued, struct rpc_impl, queued);
+    call_end(&impl->call);
+    task_destroy(impl->rpc.task);
+}
+
+/* Nothing would bound the waiting requests of connections that are gone. */
+static void orphaned(struct call *call)
+{
+    struct rpc_impl *impl = CONTAINER_OF(call, struct rpc_impl, call);
+    if (budget_waiting(&impl->pool_place) || budget_waiting(&impl->stack_place))
+        rpc_abort(impl, ERR_CANCELED);
+}
+
+void rpc_start(struct session *session, const struct op_row *op, struct op_id id, struct slice line)
+{
+    struct rpc_impl *impl = rpc_create(session->worker, op, respond);
+    struct rpc *rpc = &impl->rpc;
+    struct buf *copy = task_secret_buf(rpc->task);
+    buf_keep(copy, line);
+    rpc->address = session->who.address;
+    rpc->user = task_copy(rpc->task, session_user(session));
+    rpc->device = task_copy(rpc->task, session_device(session));
+    rpc->user_stream = db_name(rpc->task, USER_STREAM, rpc->user);
+    call_begin(&impl->call, session, id);
+    impl->call.orphaned = orphaned;
+    int err = rpc_parse(impl, op->name, buf_bytes(copy));
+    call_holds(&impl->call, line.len + values_bytes(&impl->op.values));
+    if (err != 0) {
+        rpc_abort(impl, err);
+    } else if (op->flags & OP_LARGE) {
+        impl->queued = (struct queued){.begin = turn_came, .drop = turn_dropped};
+        queue_add(session, &impl->queued);
+    } else {
+        wait_for_pool(impl);
+    }
+}
+
+/* ---- a client that reads slowly ---- */
+
+static void turn_came_again(struct queued *queued)
+{
+    task_wake(CONTAINER_OF(queued, struct rpc_impl, queued)->rpc.task, 0);
+}
+
+static void turn_dropped_again(struct queued *queued)
+{
+    struct rpc_impl *impl = CONTAINER_OF(queued, struct rpc_impl, queued);
+    impl->has_turn = false;
+    task_wake(impl->rpc.task, ERR_CANCELED);
+}
+
+int rpc_await_reader(struct rpc *rpc, bool *waited)
+{
+    struct rpc_impl *impl = rpc_impl(rpc);
+    struct session *session = rpc_session(rpc);
+    CHECK(impl->has_turn);
+    *waited = session != NULL && conn_blocked(session->conn);
+    if (!*waited) return session == NULL ? ERR_CANCELED : 0;
+    impl->queued = (struct queued){.begin = turn_came_again, .drop = turn_dropped_again};
+    queue_again(session, &impl->queued);
+    return task_wait(rpc->task);
+}
+
+/* ---- the chat ---- */
+
+int rpc_enter_chat(struct rpc *rpc, struct slice chat)
+{
+    struct rpc_impl *impl = rpc_impl(rpc);
+    if (rpc_session(rpc) == NULL) return ERR_CANCELED;
+    impl->chat = chat;
+    if (call_seat(&impl->call, chat) != NULL) return 0;
+    return rpc_fail(rpc, FAULT_QUOTA, "%d chats are in use on this connection", SEATS_MAX);
+}
+
+struct room *rpc_room(const struct rpc *rpc)
+{
+    struct session *session = rpc_session(rpc);
+    struct seat *seat = session != NULL ? seat_find(session, rpc_impl(rpc)->chat) : NULL;
+    return seat != NULL ? seat->room : NULL;
+}
+
+struct room_wait {
+    struct room_waiter waiter;
+    struct task *task;
+};
+
+static void room_ready(struct room_waiter *waiter, int err)
+{
+    task_wake(CONTAINER_OF(waiter, struct room_wait, waiter)->task, err);
+}
+
+int rpc_await_room(struct rpc *rpc, uint64_t version, struct room **room)
+{
+    struct room_wait wait = {.waiter.ready = room_ready, .task = rpc->task};
+    if (rpc_room(rpc) == NULL) return ERR_CANCELED;
+    room_when_changed(rpc_room(rpc), version, &wait.waiter);
+    int err = task_wait(rpc->task);
+    *room = rpc_room(rpc);
+    return err == 0 && *room == NULL ? ERR_CANCELED : err;
+}
+
+int rpc_permit(struct rpc *rpc, struct room **room)
+{
+    struct fault fault = {0};
+    int err = rpc_await_room(rpc, 0, room);
+    if (err != 0) return err;
+    return permission_held(&rpc->op->allow, *room, rpc->user, &fault) ? 0 : rpc_refuse(rpc, fault);
+}
+
+int rpc_read_chat(struct rpc *rpc, struct store_query *query)
+{
+    struct txn_check member = {.kind = TXN_IF_PRESENT,
+                               .key = db_name(rpc->task, CHAT_MEMBER, rpc->user)};
+    query->checks = &member;
+    query->checks_count = 1;
+    int err = db_query(rpc->task, query);
+    query->checks = NULL;
+    query->checks_count = 0;
+    return err == ERR_REJECTED ? ERR_NO_STREAM : err;
+}
