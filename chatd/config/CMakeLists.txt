@@ -1,6 +1,5 @@
 target_sources(parley_chat PRIVATE
   cert_keeper.c
   config.c
-  config_limits.c
   config_notices.c
   values.c)

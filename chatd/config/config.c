@@ -3,71 +3,60 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #include "chatd/config/values.h"
 #include "chatd/net/fetch.h"
+#include "chatd/net/mail.h"
 #include "chatd/net/sock.h"
+#include "chatd/net/url.h"
 #include "log/base/bytes.h"
 
 enum {
     WORKERS_DEFAULT = 2,
     OIDC_DAYS_DEFAULT = 7,
-    OIDC_DAYS_MAX = 365, /* As long as any browser is signed in. */
+    OIDC_DAYS_MAX = 365,          /* As long as any browser is signed in. */
+    MEMORY_BYTES_MIN = 128 << 20, /* One password hash takes half of it. */
+    WORK_MS_MAX = 64000,
+    BLOCKS_LIMIT_MAX = 3000, /* The whole list must fit into one read of 256 KiB. */
+    COUNT_MAX = 1000000000,
 };
 
-static bool same_address(const struct env_address *a, const struct env_address *b)
+/* ---- checks of single values ---- */
+
+static const char *judge_origin(const char *text)
 {
-    return a->port == b->port && strcmp(a->host, b->host) == 0;
+    const char *host = strstr(text, "://");
+    bool good = (starts_with(text, "http://") || starts_with(text, "https://")) &&
+                host[3] != '\0' && strchr(host + 3, '/') == NULL;
+    return good ? NULL : "an origin is http://HOST:PORT or https://HOST, without a path";
 }
 
-/* Add each text of value, which may name several with commas or spaces between. judge: why a text
- * is wrong, or NULL. */
-static int list_add(char **list, size_t *count, const char *value,
-                    const char *(*judge)(const char *text), const char **why)
+/* It stands in a header, between others: nothing in it may end it there. */
+static const char *judge_frame(const char *text)
 {
-    static const char between[] = ", \t\n";
-    size_t before = *count;
-    for (value += strspn(value, between); *value != '\0'; value += strspn(value, between)) {
-        size_t bytes = strcspn(value, between);
-        *why = "at most 64 of these";
-        if (*count == CONFIG_LIST_MAX) return -1;
-        char *text = list[(*count)++] = mem_string((struct slice){value, bytes});
-        *why = judge(text);
-        if (*why != NULL) return -1;
-        value += bytes;
-    }
-    *why = judge("");
-    return *count > before ? 0 : -1;
+    static const char HOST[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-:[]*";
+    const char *why = judge_origin(text);
+    if (why != NULL) return why;
+    const char *host = strstr(text, "://") + 3;
+    return host[strspn(host, HOST)] == '\0' ? NULL : "a host has letters, digits, dots and dashes";
 }
 
-static int set_listen(void *arg, const char *value, const char **why)
+static const char *judge_alt(const char *text)
 {
-    return option_address(value, &((struct front_config *)arg)->listen, why);
+    bool good = starts_with(text, "ws://") || starts_with(text, "wss://");
+    return good ? NULL : "another front-end is ws://HOST:PORT/ws or wss://...";
 }
 
-static int set_ops(void *arg, const char *value, const char **why)
+static const char *judge_turn(const char *text)
 {
-    return option_address(value, &((struct front_config *)arg)->ops, why);
+    bool good = starts_with(text, "turn:") || starts_with(text, "turns:");
+    return good ? NULL : "relays are a FILE with their secret, then turn:HOST:PORT or turns:...";
 }
 
-static int set_http(void *arg, const char *value, const char **why)
+static const char *judge_proxy(const char *text)
 {
-    return option_address(value, &((struct front_config *)arg)->http, why);
-}
-
-static int set_nodes(void *arg, const char *value, const char **why)
-{
-    struct front_config *config = arg;
-    return option_addresses(value, config->nodes, CONFIG_NODES_MAX, &config->nodes_count, why);
-}
-
-static int set_workers(void *arg, const char *value, const char **why)
-{
-    int rv = option_number(value, 1, CONFIG_WORKERS_MAX,
-                           &((struct front_config *)arg)->workers_count, why);
-    *why = "1 to 64 workers";
-    return rv;
+    return sock_host_of(slice_str(text)) != 0 ? NULL : "a proxy is an address like 192.0.2.1";
 }
 
 /* Why it verifies nothing; NULL: it does. */
@@ -80,6 +69,131 @@ static const char *judge_key(const struct auth_key *key)
     if (auth_create(&alone, &auth, &which, &why) != 0) return why;
     auth_destroy(auth);
     return NULL;
+}
+
+static bool is_mail_address(const char *text)
+{
+    return mail_address_good(slice_str(text));
+}
+
+static bool is_server(const char *url)
+{
+    return url_place(url, "http") != URL_NOWHERE && strpbrk(strstr(url, "://") + 3, "/?#") == NULL;
+}
+
+static bool is_https_server(const char *url)
+{
+    return starts_with(url, "https://") && is_server(url);
+}
+
+static int parse_rate(uint64_t *rate, const char *value, const char **why)
+{
+    return config_number(rate, value, why, 0, RATE_PER_S_MAX, "0 to 1000000 requests a second");
+}
+
+static int parse_count(uint64_t *count, const char *value, const char **why)
+{
+    return config_number(count, value, why, 0, COUNT_MAX,
+                         "a number up to 1000000000, or 0 for no limit");
+}
+
+/* ---- options that fill one field ---- */
+
+/* Define set_NAME for struct option. It calls a parser like those of values.h with the field, the
+ * value, why, and any further arguments. */
+#define SETTER(name, parse, field, ...)                                   \
+    static int set_##name(void *arg, const char *value, const char **why) \
+    {                                                                     \
+        struct front_config *config = arg;                                \
+        return parse(field, value, why, ##__VA_ARGS__);                   \
+    }
+
+SETTER(listen, config_address, &config->listen)
+SETTER(http, config_address, &config->http)
+SETTER(ops, config_address, &config->ops)
+SETTER(tls_cert, config_path, &config->tls_cert)
+SETTER(tls_key, config_path, &config->tls_key)
+SETTER(acme, config_path, &config->acme)
+SETTER(web, config_path, &config->web)
+SETTER(cluster_cert, tls_set_path, config->tls.cert)
+SETTER(cluster_ca, tls_set_path, config->tls.ca)
+SETTER(cluster_tls, tls_set_mode, &config->tls.mode)
+SETTER(workers, config_number, &config->workers_count, 1, CONFIG_WORKERS_MAX, "1 to 64 workers")
+SETTER(frame, config_list, config->frames, &config->frames_count, judge_frame)
+SETTER(alt, config_list, config->alts, &config->alts_count, judge_alt)
+SETTER(proxy, config_list, config->proxies, &config->proxies_count, judge_proxy)
+SETTER(previews, config_choice, &config->no_previews, "off", "on", "on or off")
+SETTER(log_level, logging_set_level, &config->logging)
+SETTER(log_format, logging_set_format, &config->logging)
+SETTER(check, config_flag, &config->check)
+SETTER(help, config_flag, &config->help)
+SETTER(version, config_flag, &config->version)
+SETTER(protocol, config_flag, &config->protocol)
+
+SETTER(issuer, config_text, &config->issuer)
+SETTER(audience, config_text, &config->audience)
+SETTER(oidc, config_checked, &config->oidc.issuer, fetch_allowed,
+       "the provider's issuer: https://HOST or https://HOST/PATH")
+SETTER(oidc_client, config_text, &config->oidc.client)
+SETTER(oidc_admins, config_text, &config->oidc.admins)
+SETTER(oidc_guests, config_text, &config->oidc.guests)
+SETTER(oidc_secret, config_secret, &config->oidc.secret,
+       "the file with the provider's secret cannot be read, or is empty")
+SETTER(oidc_days, config_number, &config->oidc.days, 1, OIDC_DAYS_MAX, "1 to 365 days")
+
+SETTER(mail, config_checked, &config->mail.server, mail_server_good,
+       "the server that takes mail: smtp://HOST:PORT or smtps://HOST:PORT")
+SETTER(mail_from, config_checked, &config->mail.from, is_mail_address,
+       "an address like chat@example.org")
+SETTER(mail_after, config_number, &config->mail.after_s, 1, MAIL_AFTER_S_MAX, "1 to 604800 seconds")
+SETTER(apns, config_checked, &config->apps.apns.server, is_https_server,
+       "https://api.push.apple.com, or https://api.sandbox.push.apple.com; without a path")
+SETTER(apns_key, config_apns_key, &config->apps.apns)
+SETTER(apns_topic, config_checked, &config->apps.apns.topic, config_is_app_name,
+       "the app's bundle id, like org.example.chat")
+SETTER(fcm, config_checked, &config->apps.fcm.server, is_server,
+       "https://fcm.googleapis.com, without a path")
+SETTER(fcm_account, config_fcm_account, &config->apps.fcm)
+
+SETTER(limit_user, parse_rate, &config->limit_user)
+SETTER(limit_chat, parse_rate, &config->limit_chat)
+SETTER(limit_address, parse_rate, &config->limit_address)
+SETTER(limit_connections, parse_count, &config->limits.connections)
+SETTER(limit_members, parse_count, &config->limits.members)
+SETTER(limit_bots, parse_count, &config->limits.bots)
+SETTER(limit_groups, parse_count, &config->limits.daily_groups)
+SETTER(limit_adds, parse_count, &config->limits.daily_adds)
+SETTER(limit_webhooks, parse_count, &config->limits.daily_webhooks)
+SETTER(limit_work, config_number, &config->limits.work_ms, 0, WORK_MS_MAX,
+       "1 to 64000 milliseconds per second, or 0 for no limit")
+SETTER(limit_blocks, config_number, &config->limits.blocks, 1, BLOCKS_LIMIT_MAX, "1 to 3000 users")
+SETTER(limit_message_bytes, config_number, &config->limits.daily_bytes, 0, (uint64_t)1 << 50,
+       "a number of bytes, or 0 for no limit")
+SETTER(memory, config_number, &config->limits.memory_bytes, MEMORY_BYTES_MIN, (uint64_t)1 << 40,
+       "memory is a number of bytes, at least 134217728")
+
+SETTER(file_bytes_max, config_number, &config->files.bytes_max, 0, FILE_LIMIT_MAX,
+       "0 to 1099511627776 bytes")
+SETTER(file_quota, config_number, &config->files.quota, 0, (uint64_t)1 << 52, "a number of bytes")
+SETTER(files, config_choice, &config->files.in_s3, "s3", "cluster",
+       "files lie in the `cluster`, or in `s3`")
+SETTER(s3_region, config_text, &config->files.bucket.region)
+
+/* ---- options that need code of their own ---- */
+
+/* The file was read before the flags. */
+static int set_config(void *arg, const char *value, const char **why)
+{
+    (void)arg;
+    (void)value;
+    (void)why;
+    return 0;
+}
+
+static int set_nodes(void *arg, const char *value, const char **why)
+{
+    struct front_config *config = arg;
+    return option_addresses(value, config->nodes, CONFIG_NODES_MAX, &config->nodes_count, why);
 }
 
 /* ALG:KID:FILE; KID may be empty. */
@@ -115,80 +229,6 @@ static int set_restrict_key(void *arg, const char *value, const char **why)
     return config_text(&config->restricted[config->restricted_count++], value, why);
 }
 
-/* A mistyped id would leave its key unrestricted, so it is an error. NULL: all were found. */
-static const char *restrict_keys(struct front_config *config)
-{
-    for (size_t i = 0; i < config->restricted_count; i++) {
-        bool all = strcmp(config->restricted[i], "*") == 0, found = all;
-        for (struct auth_key *key = config->keys; key < config->keys + config->keys_count; key++)
-            if (all || (key->kid != NULL && strcmp(key->kid, config->restricted[i]) == 0))
-                found = key->restricted = true;
-        if (!found) return "restrict-key matches no key: give the KID of a key, or * for all";
-    }
-    return NULL;
-}
-
-static int set_issuer(void *arg, const char *value, const char **why)
-{
-    return config_text(&((struct front_config *)arg)->issuer, value, why);
-}
-
-static int set_audience(void *arg, const char *value, const char **why)
-{
-    return config_text(&((struct front_config *)arg)->audience, value, why);
-}
-
-static int set_oidc(void *arg, const char *value, const char **why)
-{
-    *why = "the provider's issuer: https://HOST or https://HOST/PATH";
-    return fetch_allowed(value)
-               ? config_text(&((struct front_config *)arg)->oidc.issuer, value, why)
-               : -1;
-}
-
-static int set_oidc_client(void *arg, const char *value, const char **why)
-{
-    return config_text(&((struct front_config *)arg)->oidc.client, value, why);
-}
-
-static int set_oidc_secret(void *arg, const char *value, const char **why)
-{
-    struct front_config *config = arg;
-    size_t bytes = 0;
-    char *secret = config_file(value, &bytes);
-    *why = "the file with the provider's secret cannot be read, or is empty";
-    free(config->oidc.secret);
-    config->oidc.secret =
-        secret == NULL || bytes == 0 ? NULL : mem_string((struct slice){secret, bytes});
-    free(secret);
-    return config->oidc.secret == NULL ? -1 : 0;
-}
-
-static int set_oidc_guests(void *arg, const char *value, const char **why)
-{
-    return config_text(&((struct front_config *)arg)->oidc.guests, value, why);
-}
-
-static int set_oidc_admins(void *arg, const char *value, const char **why)
-{
-    return config_text(&((struct front_config *)arg)->oidc.admins, value, why);
-}
-
-static int set_oidc_days(void *arg, const char *value, const char **why)
-{
-    int rv = option_number(value, 1, OIDC_DAYS_MAX, &((struct front_config *)arg)->oidc.days, why);
-    *why = "1 to 365 days";
-    return rv;
-}
-
-static const char *judge_origin(const char *text)
-{
-    const char *host = strstr(text, "://");
-    bool good = (starts_with(text, "http://") || starts_with(text, "https://")) &&
-                host[3] != '\0' && strchr(host + 3, '/') == NULL;
-    return good ? NULL : "an origin is http://HOST:PORT or https://HOST, without a path";
-}
-
 /* Browsers leave out a port that goes without saying. */
 static void origin_short(char *origin)
 {
@@ -201,175 +241,51 @@ static int set_origin(void *arg, const char *value, const char **why)
 {
     struct front_config *config = arg;
     size_t before = config->origins_count;
-    int rv = list_add(config->origins, &config->origins_count, value, judge_origin, why);
+    int rv = config_list(config->origins, value, why, &config->origins_count, judge_origin);
     for (size_t i = before; i < config->origins_count && rv == 0; i++)
         origin_short(config->origins[i]);
     return rv;
 }
 
-/* It stands in a header, between others: nothing in it may end it there. */
-static const char *judge_frame(const char *text)
+static int set_mail_login(void *arg, const char *value, const char **why)
 {
-    static const char HOST[] =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-:[]*";
-    const char *why = judge_origin(text);
-    if (why != NULL) return why;
-    const char *host = strstr(text, "://") + 3;
-    return host[strspn(host, HOST)] == '\0' ? NULL : "a host has letters, digits, dots and dashes";
-}
-
-static int set_frame(void *arg, const char *value, const char **why)
-{
-    struct front_config *config = arg;
-    return list_add(config->frames, &config->frames_count, value, judge_frame, why);
-}
-
-static const char *judge_alt(const char *text)
-{
-    bool good = starts_with(text, "ws://") || starts_with(text, "wss://");
-    return good ? NULL : "another front-end is ws://HOST:PORT/ws or wss://...";
-}
-
-static int set_alt(void *arg, const char *value, const char **why)
-{
-    struct front_config *config = arg;
-    return list_add(config->alts, &config->alts_count, value, judge_alt, why);
-}
-
-static const char *judge_turn(const char *text)
-{
-    bool good = starts_with(text, "turn:") || starts_with(text, "turns:");
-    return good ? NULL : "relays are a FILE with their secret, then turn:HOST:PORT or turns:...";
-}
-
-static void turn_free(struct front_config *config)
-{
-    for (size_t i = 0; i < config->turns_count; i++)
-        free(config->turns[i]);
-    free(config->turn_secret);
-    config->turn_secret = NULL;
-    config->turns_count = 0;
+    char **login = &((struct front_config *)arg)->mail.login;
+    int rv = config_secret(login, value, why, "a file with USER:PASSWORD for the mail server");
+    return rv == 0 && strchr(*login, ':') != NULL ? 0 : -1;
 }
 
 /* FILE ADDRESS,... */
 static int set_turn(void *arg, const char *value, const char **why)
 {
     struct front_config *config = arg;
-    size_t path_len = strcspn(value, ", \t\n"), bytes = 0;
-    char *path = mem_string((struct slice){value, path_len});
-    char *secret = config_file(path, &bytes);
+    char *path = config_next_item(&value);
+    int rv = config_secret(&config->turn_secret, path == NULL ? "" : path, why,
+                           "the file with the relays' secret cannot be read, or is empty");
     free(path);
-    *why = "the file with the relays' secret cannot be read, or is empty";
-    turn_free(config);
-    if (secret != NULL && bytes > 0)
-        config->turn_secret = mem_string((struct slice){secret, bytes});
-    free(secret);
-    if (config->turn_secret == NULL) return -1;
-    return list_add(config->turns, &config->turns_count, value + path_len, judge_turn, why);
-}
-
-static const char *judge_proxy(const char *text)
-{
-    return sock_host_of(slice_str(text)) != 0 ? NULL : "a proxy is an address like 192.0.2.1";
-}
-
-static int set_proxy(void *arg, const char *value, const char **why)
-{
-    struct front_config *config = arg;
-    return list_add(config->proxies, &config->proxies_count, value, judge_proxy, why);
+    config_list_free(config->turns, &config->turns_count);
+    return rv != 0 ? rv : config_list(config->turns, value, why, &config->turns_count, judge_turn);
 }
 
 /* NETWORK,... */
 static int set_reach(void *arg, const char *value, const char **why)
 {
-    static const char between[] = ", \t\n";
     struct reach *reach = &((struct front_config *)arg)->reach;
-    size_t before = reach->networks_count;
-    for (value += strspn(value, between); *value != '\0'; value += strspn(value, between)) {
-        size_t bytes = strcspn(value, between);
-        *why = "at most 64 networks";
-        if (reach->networks_count == REACH_NETWORKS_MAX) return -1;
-        char *text = mem_string((struct slice){value, bytes});
-        int rv = network_parse(text, &reach->networks[reach->networks_count]);
-        free(text);
-        *why = "a network is like 10.0.0.0/8 or fd00::/8, all 0 behind its first bits";
-        if (rv != 0) return -1;
-        reach->networks_count++;
-        value += bytes;
+    int rv = -1;
+    *why = "a network is like 10.0.0.0/8 or fd00::/8, all 0 behind its first bits";
+    for (char *item; (item = config_next_item(&value)) != NULL; reach->networks_count++) {
+        bool full = reach->networks_count == REACH_NETWORKS_MAX;
+        if (full) *why = "at most 64 networks";
+        rv = full ? -1 : network_parse(item, &reach->networks[reach->networks_count]);
+        free(item);
+        if (rv != 0) break;
     }
-    return reach->networks_count > before ? 0 : -1;
-}
-
-static int set_cluster_cert(void *arg, const char *value, const char **why)
-{
-    return tls_set_path(((struct front_config *)arg)->tls.cert, value, why);
-}
-
-static int set_cluster_ca(void *arg, const char *value, const char **why)
-{
-    return tls_set_path(((struct front_config *)arg)->tls.ca, value, why);
-}
-
-static int set_cluster_tls(void *arg, const char *value, const char **why)
-{
-    return tls_set_mode(&((struct front_config *)arg)->tls.mode, value, why);
-}
-
-static int set_limit(const char *value, uint64_t *limit, const char **why)
-{
-    int rv = option_number(value, 0, RATE_PER_S_MAX, limit, why);
-    *why = "0 to 1000000 requests a second";
     return rv;
-}
-
-static int set_limit_user(void *arg, const char *value, const char **why)
-{
-    return set_limit(value, &((struct front_config *)arg)->limit_user, why);
-}
-
-static int set_limit_chat(void *arg, const char *value, const char **why)
-{
-    return set_limit(value, &((struct front_config *)arg)->limit_chat, why);
-}
-
-static int set_limit_address(void *arg, const char *value, const char **why)
-{
-    return set_limit(value, &((struct front_config *)arg)->limit_address, why);
-}
-
-static int set_file_bytes_max(void *arg, const char *value, const char **why)
-{
-    struct front_config *config = arg;
-    int rv = option_number(value, 0, FILE_LIMIT_MAX, &config->files.bytes_max, why);
-    *why = "0 to 1099511627776 bytes";
-    return rv;
-}
-
-static int set_file_quota(void *arg, const char *value, const char **why)
-{
-    struct front_config *config = arg;
-    int rv = option_number(value, 0, (uint64_t)1 << 52, &config->files.quota, why);
-    *why = "a number of bytes";
-    return rv;
-}
-
-static int set_files(void *arg, const char *value, const char **why)
-{
-    struct front_config *config = arg;
-    config->files.in_s3 = strcasecmp(value, "s3") == 0;
-    *why = "files lie in the `cluster`, or in `s3`";
-    return config->files.in_s3 || strcasecmp(value, "cluster") == 0 ? 0 : -1;
 }
 
 static int set_s3(void *arg, const char *value, const char **why)
 {
     *why = "a bucket is https://HOST/BUCKET or https://BUCKET.HOST, perhaps with a /FOLDER";
     return bucket_set_url(&((struct front_config *)arg)->files.bucket, value);
-}
-
-static int set_s3_region(void *arg, const char *value, const char **why)
-{
-    return config_text(&((struct front_config *)arg)->files.bucket.region, value, why);
 }
 
 static int set_s3_login(void *arg, const char *value, const char **why)
@@ -383,164 +299,112 @@ static int set_s3_login(void *arg, const char *value, const char **why)
     return rv;
 }
 
-/* A daemon may begin in any folder. */
-static int path_set(char **path, const char *value, const char **why)
-{
-    *why = "an absolute path, which begins with /";
-    return value[0] == '/' ? config_text(path, value, why) : -1;
-}
-
-static int set_web(void *arg, const char *value, const char **why)
-{
-    return path_set(&((struct front_config *)arg)->web, value, why);
-}
-
 static int set_index(void *arg, const char *value, const char **why)
 {
     struct front_index *index = &((struct front_config *)arg)->index;
     free(index->folder);
     *index = (struct front_index){.folder = NULL};
-    if (value[0] == '/') return path_set(&index->folder, value, why);
+    if (value[0] == '/') return config_path(&index->folder, value, why);
     int rv = option_addresses(value, index->others, CONFIG_INDEXES_MAX, &index->others_count, why);
     *why =
         "an absolute path, which begins with /; or up to 8 front-ends that have one: HOST:PORT,...";
     return rv;
 }
 
-static int set_previews(void *arg, const char *value, const char **why)
-{
-    struct front_config *config = arg;
-    config->no_previews = strcasecmp(value, "off") == 0;
-    *why = "on or off";
-    return config->no_previews || strcasecmp(value, "on") == 0 ? 0 : -1;
-}
-
-static int set_tls_cert(void *arg, const char *value, const char **why)
-{
-    return path_set(&((struct front_config *)arg)->tls_cert, value, why);
-}
-
-static int set_tls_key(void *arg, const char *value, const char **why)
-{
-    return path_set(&((struct front_config *)arg)->tls_key, value, why);
-}
-
-static int set_acme(void *arg, const char *value, const char **why)
-{
-    return path_set(&((struct front_config *)arg)->acme, value, why);
-}
-
-static int set_log_level(void *arg, const char *value, const char **why)
-{
-    return logging_set_level(&((struct front_config *)arg)->logging, value, why);
-}
-
-static int set_log_format(void *arg, const char *value, const char **why)
-{
-    return logging_set_format(&((struct front_config *)arg)->logging, value, why);
-}
-
-static int set_nothing(void *arg, const char *value, const char **why)
-{
-    (void)arg; /* --config was read before the others. */
-    (void)value;
-    (void)why;
-    return 0;
-}
-
-static int set_check(void *arg, const char *value, const char **why)
-{
-    (void)value;
-    (void)why;
-    ((struct front_config *)arg)->check = true;
-    return 0;
-}
-
-static int set_help(void *arg, const char *value, const char **why)
-{
-    (void)value;
-    (void)why;
-    ((struct front_config *)arg)->help = true;
-    return 0;
-}
-
-static int set_version(void *arg, const char *value, const char **why)
-{
-    (void)value;
-    (void)why;
-    ((struct front_config *)arg)->version = true;
-    return 0;
-}
-
-static int set_protocol(void *arg, const char *value, const char **why)
-{
-    (void)value;
-    (void)why;
-    ((struct front_config *)arg)->protocol = true;
-    return 0;
-}
-
 static const struct option OPTIONS[] = {
-    {"config", "FILE", "read these options from FILE, section [chatd]; flags win", set_nothing},
-    {"listen", "HOST:PORT", "serve clients here: WebSocket and HTTP", set_listen},
-    {"tls-cert", "FILE", "speak TLS with clients: the certificate and its chain", set_tls_cert},
-    {"tls-key", "FILE", "its private key, unless it is in the same file", set_tls_key},
-    {"http", "HOST:PORT", "beside TLS: send everybody who comes here to https", set_http},
-    {"acme", "FOLDER", "answer challenges there: FOLDER is the webroot of certbot", set_acme},
-    {"ops", "HOST:PORT", "serve /metrics, /healthz and /readyz to operators here", set_ops},
-    {"nodes", "HOST:PORT,...", "client addresses of the log store; one that answers is enough",
-     set_nodes},
+    {"config", "FILE", "read these options from section [chatd] of FILE; flags override it",
+     set_config},
+    {"listen", "HOST:PORT", "serve WebSocket and HTTP clients on this address", set_listen},
+    {"tls-cert", "FILE", "serve clients over TLS with this certificate chain", set_tls_cert},
+    {"tls-key", "FILE", "read its private key from FILE (default: from the certificate file)",
+     set_tls_key},
+    {"http", "HOST:PORT", "with TLS: redirect plain HTTP on this address to HTTPS", set_http},
+    {"acme", "FOLDER", "answer ACME challenges on that address from certbot's webroot FOLDER",
+     set_acme},
+    {"ops", "HOST:PORT", "serve /metrics, /healthz and /readyz on this address", set_ops},
+    {"nodes", "HOST:PORT,...",
+     "connect to these logd client addresses; one reachable node is enough", set_nodes},
     TLS_OPTIONS(set_cluster_cert, set_cluster_ca, set_cluster_tls),
-    {"workers", "1-64", "threads, each with a part of the connections (2)", set_workers},
+    {"workers", "1-64", "spread connections over this many threads (default: 2)", set_workers},
     {"key", "ALG:KID:FILE ...",
-     "a key that tokens are verified with; several may be given (none: no tokens)", set_key},
+     "verify tokens with this key; repeatable (default: accept no tokens)", set_key},
     {"restrict-key", "KID ...",
-     "refuse this key's tokens for accounts and bots; * restricts all keys (none)",
-     set_restrict_key},
-    {"issuer", "TEXT", "refuse tokens whose iss is another", set_issuer},
-    {"audience", "TEXT", "refuse tokens whose aud is another", set_audience},
-    {"oidc", "ISSUER", "people log in by this OpenID Connect provider: https://...", set_oidc},
-    {"oidc-client", "ID", "what the provider calls this server", set_oidc_client},
-    {"oidc-secret", "FILE", "the secret that the provider gave for it", set_oidc_secret},
-    {"oidc-admins", "GROUP", "its members there are administrators here (none: it does not say)",
+     "refuse this key's tokens for accounts and bots; * restricts all keys", set_restrict_key},
+    {"issuer", "TEXT", "refuse tokens with a different iss claim", set_issuer},
+    {"audience", "TEXT", "refuse tokens with a different aud claim", set_audience},
+    {"oidc", "ISSUER", "enable single sign-on with this OpenID Connect provider: https://...",
+     set_oidc},
+    {"oidc-client", "ID", "use this client id at the provider", set_oidc_client},
+    {"oidc-secret", "FILE", "read the client secret from FILE", set_oidc_secret},
+    {"oidc-admins", "GROUP", "make the members of this provider group administrators",
      set_oidc_admins},
-    {"oidc-guests", "GROUP", "make the members of this provider group guests (none)",
-     set_oidc_guests},
-    {"oidc-days", "1-365", "so long somebody is signed in by the provider (7)", set_oidc_days},
-    {"origin", "ORIGIN ...", "a page that may connect; several (none: this server's own)",
-     set_origin},
-    {"frame", "ORIGIN ...", "whose pages may show <parley-chat>; several may be given (none)",
-     set_frame},
-    NOTICES_OPTIONS,
-    {"alt", "WS-ADDRESS ...", "another front-end, told to clients; several may be given", set_alt},
-    {"turn", "FILE ADDRESS,...", "relays for calls, and the secret that they share with us",
-     set_turn},
-    {"proxy", "ADDRESS ...", "a proxy whose X-Forwarded-For is believed; several may be given",
-     set_proxy},
+    {"oidc-guests", "GROUP", "make the members of this provider group guests", set_oidc_guests},
+    {"oidc-days", "1-365", "end single sign-on sessions after this many days (default: 7)",
+     set_oidc_days},
+    {"origin", "ORIGIN ...",
+     "let pages of this origin connect; repeatable (default: this server's own)", set_origin},
+    {"frame", "ORIGIN ...", "let pages of this origin embed <parley-chat>; repeatable", set_frame},
+    {"mail", "SERVER",
+     "send links and digests by email: smtp://HOST:PORT (STARTTLS) or smtps://...", set_mail},
+    {"mail-from", "ADDRESS", "use this sender address", set_mail_from},
+    {"mail-login", "FILE", "read USER:PASSWORD for the mail server from FILE", set_mail_login},
+    {"mail-after", "SECONDS",
+     "email unread messages to a user who has been away this long (default: 3600)", set_mail_after},
+    {"apns", "SERVER", "send notifications to an Apple app: https://api.push.apple.com", set_apns},
+    {"apns-key", "TEAM-ID:KEY-ID:FILE", "sign APNs requests with this .p8 key", set_apns_key},
+    {"apns-topic", "BUNDLE-ID", "notify the app with this bundle id", set_apns_topic},
+    {"fcm", "SERVER", "send notifications to an Android app: https://fcm.googleapis.com", set_fcm},
+    {"fcm-account", "FILE", "read the JSON key of the Firebase service account from FILE",
+     set_fcm_account},
+    {"alt", "WS-ADDRESS ...", "announce this other front-end to clients; repeatable", set_alt},
+    {"turn", "FILE ADDRESS,...",
+     "offer these TURN relays for calls; FILE holds their shared secret", set_turn},
+    {"proxy", "ADDRESS ...", "trust X-Forwarded-For from this proxy; repeatable", set_proxy},
     {"reach", "NETWORK ...",
-     "beside the public internet, ask servers there that users name: 10.0.0.0/8 (none)", set_reach},
-    {"limit-user", "N", "requests a second of one user, in each worker; 0: no limit (2000)",
+     "let webhooks, push and link previews connect to this private network: 10.0.0.0/8", set_reach},
+    {"limit-user", "N", "requests per second per user and worker; 0: no limit (default: 2000)",
      set_limit_user},
-    {"limit-chat", "N", "messages a second to one chat, likewise (4000)", set_limit_chat},
-    {"limit-address", "N", "requests a second from one address, likewise (20000)",
-     set_limit_address},
-    LIMITS_OPTIONS,
-    {"file-bytes-max", "BYTES", "the largest file that people may send (2147483648)",
+    {"limit-chat", "N", "messages per second per chat and worker; 0: no limit (default: 4000)",
+     set_limit_chat},
+    {"limit-address", "N",
+     "requests per second per address and worker; 0: no limit (default: 20000)", set_limit_address},
+    {"limit-work", "MS", "delay a user who causes more work per second; 0: no limit (default: 250)",
+     set_limit_work},
+    {"limit-connections", "N",
+     "open connections and HTTP requests per user; 0: no limit (default: 1000)",
+     set_limit_connections},
+    {"limit-members", "N", "members per group; 0: no limit (default: 100000)", set_limit_members},
+    {"limit-bots", "N", "bots and webhooks per group; 0: no limit (default: 200)", set_limit_bots},
+    {"limit-blocks", "1-3000", "users whom one user may block (default: 1000)", set_limit_blocks},
+    {"limit-groups", "N", "groups that one user may create per day; 0: no limit (default: 10000)",
+     set_limit_groups},
+    {"limit-adds", "N",
+     "groups to which one user may add another per day; 0: no limit (default: 2500)",
+     set_limit_adds},
+    {"limit-webhooks", "N", "webhooks that one user may create per day; 0: no limit (default: 250)",
+     set_limit_webhooks},
+    {"limit-message-bytes", "BYTES",
+     "what one user may write per day, without files; 0: no limit (default: 1073741824)",
+     set_limit_message_bytes},
+    {"memory", "BYTES",
+     "memory for connections, caches, transfers and passwords (default: 1073741824)", set_memory},
+    {"file-bytes-max", "BYTES", "the largest file that a user may upload (default: 2147483648)",
      set_file_bytes_max},
-    {"file-quota", "BYTES", "what all files of one user may take (21474836480)", set_file_quota},
-    {"files", "cluster|s3", "where the files that people send lie (cluster)", set_files},
-    {"s3", "URL", "the bucket: https://HOST/BUCKET, as browsers reach it, too", set_s3},
-    {"s3-region", "NAME", "its region (us-east-1)", set_s3_region},
-    {"s3-login", "FILE", "KEY-ID:SECRET for it", set_s3_login},
-    {"web", "FOLDER", "serve the web client in FOLDER", set_web},
+    {"file-quota", "BYTES", "the total size of one user's files (default: 21474836480)",
+     set_file_quota},
+    {"files", "cluster|s3", "store new uploads here (default: cluster)", set_files},
+    {"s3", "URL", "use this bucket, which browsers must also reach: https://HOST/BUCKET", set_s3},
+    {"s3-region", "NAME", "sign S3 requests for this region (default: us-east-1)", set_s3_region},
+    {"s3-login", "FILE", "read KEY-ID:SECRET for the bucket from FILE", set_s3_login},
+    {"web", "FOLDER", "serve the web client from FOLDER", set_web},
     {"index", "FOLDER|HOST:PORT,...",
-     "keep a search index in FOLDER, which may be deleted; or ask front-ends that do (none: no "
-     "search)",
+     "keep a disposable search index in FOLDER, or query these front-ends (default: no search)",
      set_index},
-    {"previews", "on|off", "ask the pages that people link to for a preview (on)", set_previews},
+    {"previews", "on|off", "fetch previews of the pages that messages link to (default: on)",
+     set_previews},
     LOGGING_OPTIONS(set_log_level, set_log_format),
-    {"check", NULL, "only check the configuration", set_check},
-    {"help", NULL, "print this", set_help},
+    {"check", NULL, "check the configuration and exit", set_check},
+    {"help", NULL, "print this help", set_help},
     {"version", NULL, "print the version", set_version},
     {"protocol", NULL, "print the reference of the operations", set_protocol},
 };
@@ -551,7 +415,27 @@ void front_config_usage(void)
     options_usage(OPTIONS, ARRAY_COUNT(OPTIONS));
 }
 
-/* What does not go together; NULL: nothing. */
+/* ---- checks of the whole configuration ---- */
+
+static bool same_address(const struct env_address *a, const struct env_address *b)
+{
+    return a->port == b->port && strcmp(a->host, b->host) == 0;
+}
+
+/* A mistyped id would leave its key unrestricted, so it is an error. NULL: all were found. */
+static const char *restrict_keys(struct front_config *config)
+{
+    for (size_t i = 0; i < config->restricted_count; i++) {
+        bool all = strcmp(config->restricted[i], "*") == 0, found = all;
+        for (struct auth_key *key = config->keys; key < config->keys + config->keys_count; key++)
+            if (all || (key->kid != NULL && strcmp(key->kid, config->restricted[i]) == 0))
+                found = key->restricted = true;
+        if (!found) return "restrict-key matches no key: give the KID of a key, or * for all";
+    }
+    return NULL;
+}
+
+/* This and the following functions return which options conflict, or NULL. */
 static const char *judge_tls(const struct front_config *config)
 {
     if (config->tls_cert == NULL && config->tls_key != NULL)
@@ -564,6 +448,21 @@ static const char *judge_tls(const struct front_config *config)
         (same_address(&config->http, &config->listen) || same_address(&config->http, &config->ops)))
         return "http needs an address of its own";
     return NULL;
+}
+
+static const char *judge_notices(const struct front_config *config)
+{
+    const struct front_apns *apns = &config->apps.apns;
+    const struct front_fcm *fcm = &config->apps.fcm;
+    if ((apns->server == NULL) != (apns->key == NULL) ||
+        (apns->server == NULL) != (apns->topic == NULL))
+        return "apns, apns-key and apns-topic are needed together";
+    if ((fcm->server == NULL) != (fcm->key == NULL))
+        return "fcm and fcm-account are needed together";
+    if (config->mail.server == NULL) return NULL;
+    if (config->mail.from == NULL) return "mail needs mail-from = ADDRESS";
+    /* If links used the request's Host header, an attacker could point them at another server. */
+    return config->origins_count > 0 ? NULL : "mail needs origin = https://HOST, where links lead";
 }
 
 static const char *judge_oidc(const struct front_oidc *oidc)
@@ -602,7 +501,7 @@ int front_config_read(int argc, char **argv, struct front_config *config,
     if (config->listen.port == 0) missing = "--listen HOST:PORT";
     if (config->nodes_count == 0) missing = "--nodes HOST:PORT,...";
     const char *wrong = judge_tls(config);
-    if (wrong == NULL) wrong = notices_config_judge(config);
+    if (wrong == NULL) wrong = judge_notices(config);
     if (wrong == NULL) wrong = judge_oidc(&config->oidc);
     if (wrong == NULL) wrong = restrict_keys(config);
     if (wrong == NULL) wrong = judge_files(&config->files);
@@ -653,25 +552,24 @@ void front_config_free(struct front_config *config)
         free((void *)(uintptr_t)config->keys[i].kid);
         free((void *)(uintptr_t)config->keys[i].key.data);
     }
-    for (size_t i = 0; i < config->origins_count; i++)
-        free(config->origins[i]);
-    for (size_t i = 0; i < config->frames_count; i++)
-        free(config->frames[i]);
-    for (size_t i = 0; i < config->alts_count; i++)
-        free(config->alts[i]);
-    turn_free(config);
-    for (size_t i = 0; i < config->proxies_count; i++)
-        free(config->proxies[i]);
+    config_list_free(config->origins, &config->origins_count);
+    config_list_free(config->frames, &config->frames_count);
+    config_list_free(config->alts, &config->alts_count);
+    config_list_free(config->turns, &config->turns_count);
+    free(config->turn_secret);
+    config_list_free(config->proxies, &config->proxies_count);
     free(config->issuer);
-    notices_config_free(config);
+    config_apps_free(&config->apps);
+    free(config->mail.server);
+    free(config->mail.from);
+    free(config->mail.login);
     free(config->audience);
     free(config->oidc.issuer);
     free(config->oidc.client);
     free(config->oidc.secret);
     free(config->oidc.admins);
     free(config->oidc.guests);
-    for (size_t i = 0; i < config->restricted_count; i++)
-        free(config->restricted[i]);
+    config_list_free(config->restricted, &config->restricted_count);
     bucket_free(&config->files.bucket);
     free(config->web);
     free(config->index.folder);

@@ -8,6 +8,7 @@
 #include "chatd/client/auth.h"
 #include "chatd/config/config_limits.h"
 #include "chatd/config/config_notices.h"
+#include "chatd/config/values.h"
 #include "chatd/net/bucket.h"
 #include "chatd/net/reach.h"
 #include "raft/program/logging.h"
@@ -15,8 +16,6 @@
 #include "raft/tls/tls_keys.h"
 
 enum {
-    CONFIG_LIST_MAX =
-        64, /* Origins: three of each front-end that `parley dev` starts; and so on. */
     CONFIG_WORKERS_MAX = 64,
     CONFIG_NODES_MAX = NODES_MAX,
 };

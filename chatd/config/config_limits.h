@@ -33,38 +33,4 @@ struct front_limits {
         .daily_webhooks = 250, .daily_bytes = 1 << 30                                    \
     }
 
-/* Setters of options; arg is a struct front_config. */
-int limits_set_memory(void *arg, const char *value, const char **why);
-int limits_set_work(void *arg, const char *value, const char **why);
-int limits_set_connections(void *arg, const char *value, const char **why);
-int limits_set_members(void *arg, const char *value, const char **why);
-int limits_set_bots(void *arg, const char *value, const char **why);
-int limits_set_blocks(void *arg, const char *value, const char **why);
-int limits_set_groups(void *arg, const char *value, const char **why);
-int limits_set_adds(void *arg, const char *value, const char **why);
-int limits_set_webhooks(void *arg, const char *value, const char **why);
-int limits_set_bytes(void *arg, const char *value, const char **why);
-
-/* clang-format off */
-#define LIMITS_OPTIONS                                                                             \
-    {"limit-work", "MS", "delay a user who causes more work per second; 0: no limit (250)",        \
-     limits_set_work},                                                                             \
-    {"limit-connections", "N", "open connections and HTTP requests per user; 0: no limit (1000)",  \
-     limits_set_connections},                                                                      \
-    {"limit-members", "N", "members per group; 0: no limit (100000)", limits_set_members},         \
-    {"limit-bots", "N", "bots and webhooks per group; 0: no limit (200)", limits_set_bots},        \
-    {"limit-blocks", "1-3000", "users whom one user may block (1000)", limits_set_blocks},         \
-    {"limit-groups", "N", "groups that one user may create per day; 0: no limit (10000)",          \
-     limits_set_groups},                                                                           \
-    {"limit-adds", "N", "groups to which one user may add another per day; 0: no limit (2500)",    \
-     limits_set_adds},                                                                             \
-    {"limit-webhooks", "N", "webhooks that one user may create per day; 0: no limit (250)",        \
-     limits_set_webhooks},                                                                         \
-    {"limit-message-bytes", "BYTES",                                                               \
-     "what one user may write per day, without files; 0: no limit (1073741824)",                   \
-     limits_set_bytes},                                                                            \
-    {"memory", "BYTES", "memory for connections, caches, transfers and passwords (1073741824)",    \
-     limits_set_memory}
-/* clang-format on */
-
 #endif /* CHATD_CONFIG_CONFIG_LIMITS_H_ */

@@ -7,8 +7,6 @@
 
 #include "log/base/base.h"
 
-struct front_config;
-
 enum { MAIL_AFTER_S_DEFAULT = 3600, MAIL_AFTER_S_MAX = 7 * 24 * 3600 };
 
 /* How mails are sent: chatd/accounts/letter.h. All owned. */
@@ -39,36 +37,13 @@ struct front_apps {
     struct front_fcm fcm;
 };
 
-/* Rows of struct option, and their setters. */
-/* clang-format off */
-#define NOTICES_OPTIONS \
-    {"mail", "SERVER", \
-     "mail links and summaries: smtp://HOST:PORT (STARTTLS) or smtps://...", config_mail}, \
-    {"mail-from", "ADDRESS", "whom they come from", config_mail_from}, \
-    {"mail-login", "FILE", "USER:PASSWORD for that server (none: it wants none)", \
-     config_mail_login}, \
-    {"mail-after", "SECONDS", "mail what is unread to who has been away so long (3600)", \
-     config_mail_after}, \
-    {"apns", "SERVER", "notify an app on Apple's devices: https://api.push.apple.com", \
-     config_apns}, \
-    {"apns-key", "TEAM-ID:KEY-ID:FILE", "the .p8 key that Apple gave for it", config_apns_key}, \
-    {"apns-topic", "BUNDLE-ID", "which app it is", config_apns_topic}, \
-    {"fcm", "SERVER", "notify an app on Android: https://fcm.googleapis.com", config_fcm}, \
-    {"fcm-account", "FILE", "the JSON key of a service account of its Firebase project", \
-     config_fcm_account}
-/* clang-format on */
-MUST_CHECK int config_mail(void *arg, const char *value, const char **why);
-MUST_CHECK int config_mail_from(void *arg, const char *value, const char **why);
-MUST_CHECK int config_mail_login(void *arg, const char *value, const char **why);
-MUST_CHECK int config_mail_after(void *arg, const char *value, const char **why);
-MUST_CHECK int config_apns(void *arg, const char *value, const char **why);
-MUST_CHECK int config_apns_key(void *arg, const char *value, const char **why);
-MUST_CHECK int config_apns_topic(void *arg, const char *value, const char **why);
-MUST_CHECK int config_fcm(void *arg, const char *value, const char **why);
-MUST_CHECK int config_fcm_account(void *arg, const char *value, const char **why);
+/* Parsers, as in values.h: TEAM-ID:KEY-ID:FILE, and the path of a service account's JSON key. */
+MUST_CHECK int config_apns_key(struct front_apns *apns, const char *value, const char **why);
+MUST_CHECK int config_fcm_account(struct front_fcm *fcm, const char *value, const char **why);
 
-/* Which of these options do not go together; NULL: all is well. */
-const char *notices_config_judge(const struct front_config *config);
-void notices_config_free(struct front_config *config);
+/* Whether a name is safe to put into a header or into the path of a URL. */
+bool config_is_app_name(const char *name);
+
+void config_apps_free(struct front_apps *apps);
 
 #endif /* CHATD_CONFIG_CONFIG_NOTICES_H_ */

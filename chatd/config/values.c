@@ -2,10 +2,41 @@
 #include "chatd/config/values.h"
 
 #include <stdlib.h>
+#include <strings.h>
 
+#include "raft/program/options.h"
 #include "raft/program/small_file.h"
 
 enum { KEY_FILE_BYTES_MAX = 16 * 1024 };
+
+int config_flag(bool *flag, const char *value, const char **why)
+{
+    (void)value;
+    (void)why;
+    *flag = true;
+    return 0;
+}
+
+int config_choice(bool *flag, const char *value, const char **why, const char *yes, const char *no,
+                  const char *allowed)
+{
+    *flag = strcasecmp(value, yes) == 0;
+    *why = allowed;
+    return *flag || strcasecmp(value, no) == 0 ? 0 : -1;
+}
+
+int config_number(uint64_t *number, const char *value, const char **why, uint64_t min, uint64_t max,
+                  const char *allowed)
+{
+    int rv = option_number(value, min, max, number, why);
+    *why = allowed;
+    return rv;
+}
+
+int config_address(struct env_address *address, const char *value, const char **why)
+{
+    return option_address(value, address, why);
+}
 
 int config_text(char **text, const char *value, const char **why)
 {
@@ -14,6 +45,61 @@ int config_text(char **text, const char *value, const char **why)
     free(*text);
     *text = mem_string(slice_str(value));
     return 0;
+}
+
+int config_checked(char **text, const char *value, const char **why,
+                   bool (*is_valid)(const char *value), const char *allowed)
+{
+    *why = allowed;
+    return is_valid(value) ? config_text(text, value, why) : -1;
+}
+
+/* A relative path would depend on the folder in which the daemon is started. */
+int config_path(char **path, const char *value, const char **why)
+{
+    *why = "an absolute path, which begins with /";
+    return value[0] == '/' ? config_text(path, value, why) : -1;
+}
+
+int config_secret(char **secret, const char *value, const char **why, const char *allowed)
+{
+    size_t bytes = 0;
+    char *content = config_file(value, &bytes);
+    free(*secret);
+    *secret = bytes == 0 ? NULL : mem_string((struct slice){content, bytes});
+    free(content);
+    *why = allowed;
+    return bytes == 0 ? -1 : 0;
+}
+
+char *config_next_item(const char **value)
+{
+    static const char SEPARATORS[] = ", \t\n";
+    const char *start = *value + strspn(*value, SEPARATORS);
+    size_t len = strcspn(start, SEPARATORS);
+    *value = start + len;
+    return len == 0 ? NULL : mem_string((struct slice){start, len});
+}
+
+int config_list(char *list[CONFIG_LIST_MAX], const char *value, const char **why, size_t *count,
+                const char *(*check)(const char *item))
+{
+    *why = check(""); /* For a value without items. */
+    for (char *item; (item = config_next_item(&value)) != NULL;) {
+        *why = *count == CONFIG_LIST_MAX ? "at most 64 of these" : check(item);
+        if (*why != NULL) {
+            free(item);
+            return -1;
+        }
+        list[(*count)++] = item;
+    }
+    return *why == NULL ? 0 : -1;
+}
+
+void config_list_free(char *list[CONFIG_LIST_MAX], size_t *count)
+{
+    while (*count > 0)
+        free(list[--*count]);
 }
 
 char *config_file(const char *path, size_t *bytes)
