@@ -170,3 +170,19 @@ void outgoing_destroy(struct outgoing *outgoing)
     asker_destroy(outgoing->asker);
     free(outgoing);
 }
+
+static void fetched(struct outgoing_request *request)
+{
+    task_wake(request->task, 0);
+}
+
+int outgoing_fetch(struct task *task, struct outgoing *outgoing, struct outgoing_request *request)
+{
+    request->done = fetched;
+    request->task = task;
+    int err = outgoing_ask(outgoing, request);
+    if (err != 0) return err;
+    (void)task_wait(task);
+    *task_buf(task) = request->answer;
+    return 0;
+}

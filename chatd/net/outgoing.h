@@ -14,7 +14,7 @@
 #define CHATD_NET_OUTGOING_H_
 
 #include "chatd/net/reach.h"
-#include "log/env/env.h"
+#include "chatd/task/task.h"
 
 enum {
     OUTGOING_MS = 10000,             /* For a request once it is its turn. */
@@ -55,10 +55,14 @@ struct outgoing_request {
     char type[OUTGOING_TYPE_BYTES]; /* Its Content-Type; known to took already. */
     struct buf *moved; /* If set: gets the address that a redirect names, with an end mark. */
     char why[OUTGOING_WHY_BYTES];
-    void *impl; /* Private. */
+    void *impl; /* Private, as the next. */
+    struct task *task;
 };
 /* ERR_INVAL: url is none of a web server. ERR_TOO_BIG: the body. ERR_BUSY: too many wait.
  * ERR_CANCELED: it is being destroyed, or NULL. */
 MUST_CHECK int outgoing_ask(struct outgoing *outgoing, struct outgoing_request *request);
+/* The same from a task, which waits for the answer. done is not used, and the task frees answer. */
+MUST_CHECK int outgoing_fetch(struct task *task, struct outgoing *outgoing,
+                              struct outgoing_request *request);
 
 #endif /* CHATD_NET_OUTGOING_H_ */
