@@ -14,7 +14,7 @@
 
 #include "chatd/client/auth.h"
 #include "chatd/config/config.h"
-#include "chatd/files/upload.h"
+#include "chatd/files/cluster_upload.h"
 #include "chatd/limits/load.h"
 #include "chatd/limits/memory.h"
 #include "chatd/limits/quotas.h"

@@ -7,11 +7,11 @@
 #include <stdio.h>
 
 #include "admin/cli/sync.h"
-#include "chatd/files/download.h"
-#include "chatd/files/look.h"
+#include "chatd/files/cluster_download.h"
+#include "chatd/files/cluster_upload.h"
+#include "chatd/files/gc.h"
 #include "chatd/files/quota.h"
 #include "chatd/files/remove.h"
-#include "chatd/files/upload.h"
 #include "chatd/proto/secret.h"
 
 struct asking {

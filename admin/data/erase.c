@@ -12,7 +12,7 @@
 #include "chatd/accounts/login.h"
 #include "chatd/db/schema.h"
 #include "chatd/db/user_codec.h"
-#include "chatd/files/look.h"
+#include "chatd/files/gc.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"

@@ -1,23 +1,23 @@
 target_sources(parley_chat PRIVATE
-  carried.c
+  cluster_download.c
+  cluster_record.c
+  cluster_upload.c
   digest.c
-  download.c
   dropped.c
   due.c
   erase.c
   file.c
+  gc.c
   http.c
   http_download.c
   http_upload.c
   job.c
   lease.c
-  look.c
   op_file.c
   op_file_put.c
-  part.c
   quota.c
+  reference.c
   remove.c
   s3_move.c
   s3_trash.c
-  s3_upload.c
-  upload.c)
+  s3_upload.c)

@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-#include "chatd/files/look.h"
+#include "chatd/files/gc.h"
 
 struct dropped {
     struct env *env;

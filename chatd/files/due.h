@@ -6,7 +6,7 @@
 #ifndef CHATD_FILES_DUE_H_
 #define CHATD_FILES_DUE_H_
 
-#include "chatd/files/look.h"
+#include "chatd/files/gc.h"
 
 struct due; /* Opaque. */
 

@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#include "chatd/files/part.h"
+#include "chatd/files/cluster_record.h"
 
 enum { ERASES_MAX = 400 }; /* Of one transaction: it takes a replica some ms. */
 

@@ -10,10 +10,10 @@
  * uploads their own copy, under another id. */
 #include <jansson.h>
 
-#include "chatd/files/carried.h"
-#include "chatd/files/look.h"
+#include "chatd/files/gc.h"
 #include "chatd/files/op_file.h"
 #include "chatd/files/quota.h"
+#include "chatd/files/reference.h"
 #include "chatd/files/remove.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/secret.h"

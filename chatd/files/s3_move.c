@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-#include "chatd/files/download.h"
+#include "chatd/files/cluster_download.h"
 #include "chatd/files/erase.h"
 #include "chatd/files/s3_upload.h"
 

@@ -7,7 +7,7 @@
 #ifndef CHATD_FILES_S3_MOVE_H_
 #define CHATD_FILES_S3_MOVE_H_
 
-#include "chatd/files/look.h"
+#include "chatd/files/gc.h"
 #include "chatd/net/bucket_request.h"
 
 enum { MOVE_LINGER_MS = 3600 * 1000 };

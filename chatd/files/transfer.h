@@ -7,10 +7,10 @@
 #ifndef CHATD_FILES_TRANSFER_H_
 #define CHATD_FILES_TRANSFER_H_
 
-#include "chatd/files/download.h"
+#include "chatd/files/cluster_download.h"
+#include "chatd/files/cluster_upload.h"
 #include "chatd/files/lease.h"
 #include "chatd/files/remove.h"
-#include "chatd/files/upload.h"
 #include "chatd/live/visit.h"
 #include "chatd/net/http_head.h"
 #include "chatd/worker.h"

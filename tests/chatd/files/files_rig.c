@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/files/look.h"
+#include "chatd/files/gc.h"
 #include "chatd/files/remove.h"
 #include "log/env/env_uv.h"
 

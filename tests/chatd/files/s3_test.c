@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "chatd/files/look.h"
+#include "chatd/files/gc.h"
 #include "chatd/files/s3_upload.h"
 #include "tests/chatd/files/files_rig.h"
 

@@ -1,10 +1,10 @@
-/* chatd/files/look.h -- whether a file is still wanted: it goes when no message carries it.
+/* chatd/files/gc.h -- whether a file is still wanted: it goes when no message carries it.
  *
  * A message was deleted, or the file's day is over: then it is looked at. It stays while a chat has
  * a message with its tag that is not erased, and for LOOK_GRACE_MS after one was about to carry it:
  * that message may be on its way. Thread: the loop's. */
-#ifndef CHATD_FILES_LOOK_H_
-#define CHATD_FILES_LOOK_H_
+#ifndef CHATD_FILES_GC_H_
+#define CHATD_FILES_GC_H_
 
 #include "chatd/files/file.h"
 
@@ -29,4 +29,4 @@ enum { DUE_KEY_BYTES = 16 + 1 + FILE_ID_BYTES };
 /* Its key there, borrowed from out: 16 hex digits of the time, a slash, the id. */
 struct slice due_key(char out[DUE_KEY_BYTES + 1], int64_t time_ms, struct slice id);
 
-#endif /* CHATD_FILES_LOOK_H_ */
+#endif /* CHATD_FILES_GC_H_ */

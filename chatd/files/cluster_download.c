@@ -1,11 +1,11 @@
-/* chatd/files/download.c -- see download.h. Calls the log client.
+/* chatd/files/cluster_download.c -- see cluster_download.h. Calls the log client.
  *
  * While one window is had, the next one is read. */
-#include "chatd/files/download.h"
+#include "chatd/files/cluster_download.h"
 
 #include <stdlib.h>
 
-#include "chatd/files/part.h"
+#include "chatd/files/cluster_record.h"
 
 struct download {
     struct client *client;

@@ -1,12 +1,12 @@
-/* chatd/files/part.h -- a record of a stream f/<data>/<k>: some bytes of a file, and where they
- * stand.
+/* chatd/files/cluster_record.h -- a record of a stream f/<data>/<k>: some bytes of a file, and
+ * where they stand.
  *
  * Format: varint offset of the first byte in the file, the digest up to the last one, the bytes.
  * Records end at multiples of FILE_CHUNK_BYTES, or where an upload was interrupted. So the byte at
  * offset x of a part is in its record x / FILE_CHUNK_BYTES + 1, or in one that follows.
  * Thread: any; no state. */
-#ifndef CHATD_FILES_PART_H_
-#define CHATD_FILES_PART_H_
+#ifndef CHATD_FILES_CLUSTER_RECORD_H_
+#define CHATD_FILES_CLUSTER_RECORD_H_
 
 #include "chatd/files/digest.h"
 #include "log/store/store.h"
@@ -29,4 +29,4 @@ void part_record_encode(uint64_t at, const struct digest *digest, struct slice b
 /* The next of a query's rows. False: there is none, it was erased, or it is damaged. */
 MUST_CHECK bool part_record_next(struct reader *rows, struct part_record *out);
 
-#endif /* CHATD_FILES_PART_H_ */
+#endif /* CHATD_FILES_CLUSTER_RECORD_H_ */

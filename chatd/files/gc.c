@@ -1,12 +1,12 @@
-/* chatd/files/look.c -- see look.h. Calls remove and the log client.
+/* chatd/files/gc.c -- see look.h. Calls remove and the log client.
  *
  * The chats that had a message with the file are asked one after the other, until one has it. */
-#include "chatd/files/look.h"
+#include "chatd/files/gc.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/files/carried.h"
+#include "chatd/files/reference.h"
 #include "chatd/files/remove.h"
 
 struct look {

@@ -1,7 +1,7 @@
-/* chatd/files/carried.c -- see carried.h. Calls the log client.
+/* chatd/files/reference.c -- see carried.h. Calls the log client.
  *
  * The log store knows the last TAG_SEQS_MAX messages of a tag, also those that are deleted. */
-#include "chatd/files/carried.h"
+#include "chatd/files/reference.h"
 
 static void tag_ask(struct carried *carried, struct slice chat, const struct txn_check *check);
 

@@ -1,8 +1,8 @@
-/* chatd/files/carried.h -- whether a chat has a message that carries a file, and is not deleted.
+/* chatd/files/reference.h -- whether a chat has a message that carries a file, and is not deleted.
  *
  * Thread: the loop's. Tests: files_test. */
-#ifndef CHATD_FILES_CARRIED_H_
-#define CHATD_FILES_CARRIED_H_
+#ifndef CHATD_FILES_REFERENCE_H_
+#define CHATD_FILES_REFERENCE_H_
 
 #include "chatd/files/file.h"
 
@@ -31,4 +31,4 @@ void carried_ask(struct carried *carried, struct client *client, struct slice ch
                  const struct txn_check *check);
 void carried_end(struct carried *carried); /* Frees what it holds; it may ask again. */
 
-#endif /* CHATD_FILES_CARRIED_H_ */
+#endif /* CHATD_FILES_REFERENCE_H_ */

@@ -1,9 +1,10 @@
-/* chatd/files/download.h -- some of a file's bytes, in order, as fast as they are asked for.
+/* chatd/files/cluster_download.h -- some of a file's bytes, in order, as fast as they are asked
+ * for.
  *
  * Owns:   what was read and not asked for yet: two windows. Borrows: client.
  * Thread: the loop's. No call runs from inside a function of this file. */
-#ifndef CHATD_FILES_DOWNLOAD_H_
-#define CHATD_FILES_DOWNLOAD_H_
+#ifndef CHATD_FILES_CLUSTER_DOWNLOAD_H_
+#define CHATD_FILES_CLUSTER_DOWNLOAD_H_
 
 #include "chatd/files/file.h"
 
@@ -25,4 +26,4 @@ bool download_done(const struct download *download); /* All were had. */
 int download_err(const struct download *download);   /* Why the rest cannot be had; 0: it can. */
 void download_close(struct download *download);      /* No call runs any more. */
 
-#endif /* CHATD_FILES_DOWNLOAD_H_ */
+#endif /* CHATD_FILES_CLUSTER_DOWNLOAD_H_ */

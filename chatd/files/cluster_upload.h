@@ -1,4 +1,4 @@
-/* chatd/files/upload.h -- the bytes of one file on their way into the log store.
+/* chatd/files/cluster_upload.h -- the bytes of one file on their way into the log store.
  *
  * Happy path: upload_open finds out how much is there; upload_write takes bytes, and as many
  * transactions as it may have are under way; upload_flush writes the rest.
@@ -9,8 +9,8 @@
  * Owns:   what is not written yet: a chunk, and those under way. Borrows: client, uploads.
  * Thread: the loop's. No call runs from inside a function of this file.
  * Bounds: UPLOAD_CHUNKS_MAX chunks of all uploads of a worker are under way, and one of each. */
-#ifndef CHATD_FILES_UPLOAD_H_
-#define CHATD_FILES_UPLOAD_H_
+#ifndef CHATD_FILES_CLUSTER_UPLOAD_H_
+#define CHATD_FILES_CLUSTER_UPLOAD_H_
 
 #include "chatd/files/digest.h"
 #include "chatd/files/file.h"
@@ -52,4 +52,4 @@ int upload_err(const struct upload *upload);
 void upload_digest(const struct upload *upload, uint8_t out[SHA_BYTES]);
 void upload_close(struct upload *upload); /* No call runs any more. What is under way goes on. */
 
-#endif /* CHATD_FILES_UPLOAD_H_ */
+#endif /* CHATD_FILES_CLUSTER_UPLOAD_H_ */

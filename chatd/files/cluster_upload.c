@@ -1,13 +1,13 @@
-/* chatd/files/upload.c -- see upload.h. Calls the log client.
+/* chatd/files/cluster_upload.c -- see cluster_upload.h. Calls the log client.
  *
  *     FINDING --the last record was read--> WRITING --upload_flush--> FLUSHING --> told
  *          `------------- an error: no more is written, told once -------------'
  **/
-#include "chatd/files/upload.h"
+#include "chatd/files/cluster_upload.h"
 
 #include <stdlib.h>
 
-#include "chatd/files/part.h"
+#include "chatd/files/cluster_record.h"
 #include "chatd/proto/secret.h"
 
 struct chunk {

@@ -1,5 +1,5 @@
-/* chatd/files/part.c -- see part.h. */
-#include "chatd/files/part.h"
+/* chatd/files/cluster_record.c -- see cluster_record.h. */
+#include "chatd/files/cluster_record.h"
 
 void part_record_encode(uint64_t at, const struct digest *digest, struct slice bytes,
                         struct buf *out)
