@@ -2,6 +2,7 @@ target_sources(parley_chat PRIVATE
   about.c
   attach.c
   beside.c
+  fetch.c
   fold.c
   forward.c
   media.c

@@ -57,7 +57,7 @@ void dispatch_line(struct session *session, struct slice line, op_finder find)
         refuse(session, line, op.id, &fault);
     else if (!(row->flags & OP_OWN_RATE) && !rate_request(session, &fault))
         refuse(session, line, op.id, &fault);
-    else if (row->start != NULL)
+    else if (row->start != NULL && (row->run == NULL || row->is_hot(&op)))
         row->start(session, &op, &args);
     else
         rpc_start(session, row, op.id, line);

@@ -37,6 +37,8 @@ struct op_row {
     /* Instead of run, on hot paths: it reads its own fields, and answers once, now or from a
      * callback (chatd/live/call.h). op and args are borrowed until it returns. */
     void (*start)(struct session *session, struct op *op, struct args *args);
+    /* For a row with both handlers: whether this request is for start. */
+    bool (*is_hot)(const struct op *op);
     struct permission allow; /* In the chat; see rpc_permit and rpc_read_chat. */
     unsigned flags;
     enum pool pool; /* Optional: the request waits for a place there, and holds it until its end. */

@@ -38,6 +38,7 @@ struct rpc {
     uint64_t address;          /* The client's, as conn_address. */
     struct slice user, device; /* Empty on a route. */
     struct slice user_stream;
+    struct call *call;        /* NULL on a route. */
     const struct asked *http; /* On a route: the HTTP request. Otherwise NULL. */
     struct request *request;  /* On a route: for request_cookie and the like. */
 };
@@ -69,6 +70,12 @@ MUST_CHECK int rpc_permit(struct rpc *rpc, struct room **room);
 /* Run a query on a chat's stream, provided that the user is a member at the read point. The query
  * has no checks of its own. */
 MUST_CHECK int rpc_read_chat(struct rpc *rpc, struct store_query *query);
+
+/* rpc_await_room and rpc_read_chat for a task that is a step of a `start` handler. The call has a
+ * seat in the chat. */
+MUST_CHECK int call_await_room(struct task *task, struct call *call, uint64_t version,
+                               struct room **room);
+MUST_CHECK int read_as_member(struct task *task, struct slice user, struct store_query *query);
 
 /* For OP_LARGE: if the client is not reading, wait until it does. Call it before building a large
  * answer. *waited tells that time has passed, so permissions must be checked again. */

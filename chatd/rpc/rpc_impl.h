@@ -20,7 +20,6 @@ struct rpc_impl {
     struct call call;
     struct queued queued;
     bool has_turn; /* In the connection's queue of large answers. */
-    struct slice chat;
 };
 
 static inline struct rpc_impl *rpc_impl(const struct rpc *rpc)

@@ -94,6 +94,7 @@ void rpc_start(struct session *session, const struct op_row *op, struct op_id id
     rpc->user = task_copy(rpc->task, session_user(session));
     rpc->device = task_copy(rpc->task, session_device(session));
     rpc->user_stream = db_name(rpc->task, USER_STREAM, rpc->user);
+    rpc->call = &impl->call;
     call_begin(&impl->call, session, id);
     impl->call.orphaned = orphaned;
     int err = rpc_parse(impl, op->name, buf_bytes(copy));
@@ -140,16 +141,18 @@ int rpc_enter_chat(struct rpc *rpc, struct slice chat)
 {
     struct rpc_impl *impl = rpc_impl(rpc);
     if (rpc_session(rpc) == NULL) return ERR_CANCELED;
-    impl->chat = chat;
     if (call_seat(&impl->call, chat) != NULL) return 0;
     return rpc_fail(rpc, FAULT_QUOTA, "%d chats are in use on this connection", SEATS_MAX);
 }
 
+static struct room *call_room(const struct call *call)
+{
+    return call->session != NULL && call->seat != NULL ? call->seat->room : NULL;
+}
+
 struct room *rpc_room(const struct rpc *rpc)
 {
-    struct session *session = rpc_session(rpc);
-    struct seat *seat = session != NULL ? seat_find(session, rpc_impl(rpc)->chat) : NULL;
-    return seat != NULL ? seat->room : NULL;
+    return call_room(&rpc_impl(rpc)->call);
 }
 
 struct room_wait {
@@ -162,14 +165,19 @@ static void room_ready(struct room_waiter *waiter, int err)
     task_wake(CONTAINER_OF(waiter, struct room_wait, waiter)->task, err);
 }
 
+int call_await_room(struct task *task, struct call *call, uint64_t version, struct room **room)
+{
+    struct room_wait wait = {.waiter.ready = room_ready, .task = task};
+    if (call_room(call) == NULL) return ERR_CANCELED;
+    room_when_changed(call_room(call), version, &wait.waiter);
+    int err = task_wait(task);
+    *room = call_room(call);
+    return err == 0 && *room == NULL ? ERR_CANCELED : err;
+}
+
 int rpc_await_room(struct rpc *rpc, uint64_t version, struct room **room)
 {
-    struct room_wait wait = {.waiter.ready = room_ready, .task = rpc->task};
-    if (rpc_room(rpc) == NULL) return ERR_CANCELED;
-    room_when_changed(rpc_room(rpc), version, &wait.waiter);
-    int err = task_wait(rpc->task);
-    *room = rpc_room(rpc);
-    return err == 0 && *room == NULL ? ERR_CANCELED : err;
+    return call_await_room(rpc->task, rpc->call, version, room);
 }
 
 int rpc_permit(struct rpc *rpc, struct room **room)
@@ -180,14 +188,18 @@ int rpc_permit(struct rpc *rpc, struct room **room)
     return permission_held(&rpc->op->allow, *room, rpc->user, &fault) ? 0 : rpc_refuse(rpc, fault);
 }
 
-int rpc_read_chat(struct rpc *rpc, struct store_query *query)
+int read_as_member(struct task *task, struct slice user, struct store_query *query)
 {
-    struct txn_check member = {.kind = TXN_IF_PRESENT,
-                               .key = db_name(rpc->task, CHAT_MEMBER, rpc->user)};
+    struct txn_check member = {.kind = TXN_IF_PRESENT, .key = db_name(task, CHAT_MEMBER, user)};
     query->checks = &member;
     query->checks_count = 1;
-    int err = db_query(rpc->task, query);
+    int err = db_query(task, query);
     query->checks = NULL;
     query->checks_count = 0;
     return err == ERR_REJECTED ? ERR_NO_STREAM : err;
+}
+
+int rpc_read_chat(struct rpc *rpc, struct store_query *query)
+{
+    return read_as_member(rpc->task, rpc->user, query);
 }

@@ -1,0 +1,89 @@
+/* chatd/messages/fetch.c -- see fetch.h. */
+#include "chatd/messages/fetch.h"
+
+enum { REFS_BYTES = 64 * 1024 }; /* Enough for ERASE_DEPENDENTS_MAX edits, reactions and pins. */
+
+static bool fail(struct fault *fault, int err)
+{
+    *fault = fault_from_err(err);
+    return false;
+}
+
+static bool refuse(const struct message_fetch *fetch, struct fault *fault, enum fault_kind kind,
+                   const char *why)
+{
+    (void)fault_set(fault, kind, "%s %s", fetch->field, why);
+    return false;
+}
+
+static int read_chat(struct task *task, const struct message_fetch *fetch,
+                     struct store_query *query, struct slice *rows)
+{
+    query->stream = fetch->chat;
+    int err = read_as_member(task, fetch->user, query);
+    *rows = buf_bytes(&query->rows);
+    return err == 0 && fetch->call->session == NULL ? ERR_CANCELED : err;
+}
+
+static int read_latest_edit(struct task *task, struct message_fetch *fetch)
+{
+    uint8_t pick[sizeof(seq_t)];
+    struct slice rows;
+    put_u64(pick, fetch->seq);
+    struct store_query query = {.kind = STORE_ABOUT,
+                                .picks = {pick, sizeof(pick)},
+                                .limit_count = ERASE_DEPENDENTS_MAX + 1,
+                                .limit_bytes = REFS_BYTES};
+    int err = read_chat(task, fetch, &query, &rows);
+    seq_t edit = 0;
+    for (struct reader r = reader_of(rows); reader_left(&r) > 0 && !r.failed;) {
+        struct ref_view ref;
+        ref_decode(&r, &ref);
+        if (!r.failed && ref.count == 0 && ref.kind == EVENT_EDIT) edit = ref.seq;
+    }
+    if (err != 0 || edit == 0) return err;
+
+    put_u64(pick, edit);
+    query = (struct store_query){.kind = STORE_PICKED,
+                                 .picks = {pick, sizeof(pick)},
+                                 .limit_count = 1,
+                                 .limit_bytes = PAYLOAD_BYTES_MAX};
+    err = read_chat(task, fetch, &query, &rows);
+    (void)next_record(&rows, &fetch->edit);
+    return err;
+}
+
+bool message_fetch(struct task *task, struct message_fetch *fetch, struct fault *fault)
+{
+    const struct record_view *message = &fetch->message;
+    struct store_query query = {.kind = STORE_RECORDS,
+                                .from = fetch->seq,
+                                .to = fetch->seq,
+                                .limit_count = 1,
+                                .limit_bytes = PAYLOAD_BYTES_MAX};
+    struct slice rows;
+    struct room *room;
+    int err = read_chat(task, fetch, &query, &rows);
+    if (err != 0 && err != ERR_RESET) return fail(fault, err);
+    if (fetch->seq > query.head.last)
+        return refuse(fetch, fault, FAULT_FIELD, "must be the seq of a message");
+    (void)next_record(&rows, &fetch->message);
+
+    err = call_await_room(task, fetch->call, query.head.version, &room);
+    if (err != 0) return fail(fault, err);
+    bool other = fetch->any_kind && message->kind != EVENT_MSG && event_posted(message);
+    if (fetch->seq < room_first_visible(room, fetch->user) ||
+        (other && room_hides(room, fetch->user, message->kind, message->ref)))
+        return refuse(fetch, fault, FAULT_NOCHAT, "is the seq of an event that you cannot read");
+    if (message->seq == 0)
+        return refuse(fetch, fault, FAULT_GONE, "is the seq of an event that is no longer kept");
+    if (message->kind != EVENT_MSG && !other)
+        return refuse(fetch, fault, FAULT_FIELD, "must be the seq of a message");
+
+    if (!other && !(message->flags & RECORD_ERASED)) err = read_latest_edit(task, fetch);
+    if (err != 0) return fail(fault, err);
+    /* If the edit is erased, the message was deleted after it was read. */
+    if ((message->flags | fetch->edit.flags) & RECORD_ERASED)
+        return refuse(fetch, fault, FAULT_GONE, "is the seq of a deleted message");
+    return true;
+}
