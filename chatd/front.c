@@ -3,7 +3,7 @@
 
 #include "chatd/bots/relay.h"
 #include "chatd/files/job.h"
-#include "chatd/groups/finish.h"
+#include "chatd/groups/repair.h"
 #include "chatd/limits/ledger.h"
 #include "chatd/notify/push.h"
 #include "chatd/operations.h"

@@ -4,7 +4,7 @@
  * chat like others: what was decided holds at the commit point, or is decided again. That the
  * device is there is claimed once it is in. */
 #include "chatd/chat/meeting.h"
-#include "chatd/groups/parts.h"
+#include "chatd/groups/group_txn.h"
 #include "chatd/live/attend.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"

@@ -3,7 +3,7 @@
  *
  * Each of the two is a stream of its own. What a group's chat or a user's profile says is the
  * truth, and the directory follows it: whoever changed it updates the directory at once. For those
- * who died in between, chatd/groups/finish.c does so for a group, and chatd/live/access.c for a
+ * who died in between, chatd/groups/repair.c does so for a group, and chatd/live/access.c for a
  * user, when they come by a new device or on another day. An entry says as of which version of its
  * source it is true, and never takes the place of a later one: updates may come late, twice, in any
  * order, by whomever.

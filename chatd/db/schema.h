@@ -215,7 +215,7 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_UNREAD "n/"          /* <chat>: its first unread message (chatd/notify/unread.h). */
 
 /* Record kinds. The payload is the other user's id, so that any front-end can finish the change in
- * the direct chat of the two (chatd/groups/finish.c). */
+ * the direct chat of the two (chatd/groups/repair.c). */
 enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 
 /* ---- The threads that a user follows (chatd/db/followed.h) ----

@@ -9,7 +9,7 @@
 
 #include "chatd/db/directory.h"
 #include "chatd/db/lists.h"
-#include "chatd/groups/parts.h"
+#include "chatd/groups/group_txn.h"
 #include "chatd/live/block.h"
 #include "chatd/live/sight.h"
 #include "chatd/proto/out.h"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "chatd/groups/banned_bots.h"
-#include "chatd/groups/parts.h"
+#include "chatd/groups/group_txn.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/reading.h"
 #include "chatd/worker.h"

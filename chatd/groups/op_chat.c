@@ -1,7 +1,7 @@
 /* chatd/groups/op_chat.c -- chat.new and chat.set: what a chat is. */
 #include <jansson.h>
 
-#include "chatd/groups/parts.h"
+#include "chatd/groups/group_txn.h"
 #include "chatd/live/sight.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"

@@ -1,5 +1,5 @@
 /* chatd/groups/op_join.c -- chat.join and chat.leave: users change their own membership. */
-#include "chatd/groups/parts.h"
+#include "chatd/groups/group_txn.h"
 #include "chatd/worker.h"
 
 /* ---- chat.join ---- */

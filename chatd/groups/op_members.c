@@ -1,5 +1,5 @@
 /* chatd/groups/op_members.c -- chat.add, chat.kick and chat.role: admins manage the members. */
-#include "chatd/groups/parts.h"
+#include "chatd/groups/group_txn.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
 #include "log/base/level.h"

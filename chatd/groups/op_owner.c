@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #include "chatd/db/rank.h"
-#include "chatd/groups/parts.h"
+#include "chatd/groups/group_txn.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/admin_call.h"
 #include "chatd/worker.h"

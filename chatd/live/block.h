@@ -6,7 +6,7 @@
  * of the other's list; "x" is there while one of them is. That follows the list, as the lists of a
  * group's members follow the group, and never takes the place of a later one. So it may be done
  * twice, late, in any order, by whomever: who changed the list does it at once,
- * chatd/groups/finish.c for who died in between. Thread: the worker's. */
+ * chatd/groups/repair.c for who died in between. Thread: the worker's. */
 #ifndef CHATD_LIVE_BLOCK_H_
 #define CHATD_LIVE_BLOCK_H_
 

@@ -177,10 +177,10 @@ parley_test(sight_test parley_chat
   live/sight_test.c)
 parley_test(sends_test parley_chat
   live/sends_test.c)
-parley_test(finish_test parley_sim_grid
-  groups/finish_test.c
+parley_test(repair_test parley_sim_grid
+  groups/repair_test.c
   lib/people.c)
-target_link_libraries(finish_test PRIVATE parley_chat)
+target_link_libraries(repair_test PRIVATE parley_chat)
 parley_test(task_test parley_chat
   task/task_test.c)
 parley_test(db_test parley_sim_grid

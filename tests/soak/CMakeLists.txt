@@ -62,7 +62,7 @@ soak(backup_damage "BACKUP_SEED=$seed ${tests}/admin/run backup/backup_damage_te
 foreach(name challenge directory grid_feed)
   soak(${name} "GRID_SEED=$seed ./${name}_test -j1" ${name}_test)
 endforeach()
-soak(finish "GRID_SEED=$seed ./finish_test -j1" finish_test sanitized)
+soak(repair "GRID_SEED=$seed ./repair_test -j1" repair_test sanitized)
 soak(counts "COUNTS_SEED=$seed COUNTS_SEEDS=5 ./counts_test -j1" counts_test sanitized)
 soak(ops_chaos "PARLEY_CHAOS_SEED=$seed PARLEY_CHAOS_REQUESTS=20000 ./ops_chaos_test -j1"
   ops_chaos_test sanitized)

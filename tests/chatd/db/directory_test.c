@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/groups/finish.h"
+#include "chatd/groups/repair.h"
 #include "jepsen/sim/grid.h"
 
 enum { SECOND_US = 1000000, GROUPS = 5, CHANGES = 80 };

@@ -1,4 +1,4 @@
-/* tests/chatd/groups/finish_test.c -- who is a member of a group has it in their list, and nobody
+/* tests/chatd/groups/repair_test.c -- who is a member of a group has it in their list, and nobody
  * else, in the end: whatever order lists are written in, and whoever died before they were.
  *
  * Method: real lists and finishers over a simulated cluster, from a seed (GRID_SEED); then real
@@ -10,7 +10,7 @@
 #include <time.h>
 
 #include "chatd/db/lists.h"
-#include "chatd/groups/finish.h"
+#include "chatd/groups/repair.h"
 #include "jepsen/sim/grid.h"
 #include "tests/chatd/lib/people.h"
 

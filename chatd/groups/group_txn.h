@@ -1,9 +1,9 @@
-/* chatd/groups/parts.h -- the parts of a transaction that changes a chat or its members.
+/* chatd/groups/group_txn.h -- the parts of a transaction that changes a chat or its members.
  *
  * Owns:   the keys and the events' payloads. Borrows: values and names, until it is sent.
  * Thread: the worker's. Bounds: room for CHANGE_USERS_MAX users who join, and who made the chat. */
-#ifndef CHATD_GROUPS_PARTS_H_
-#define CHATD_GROUPS_PARTS_H_
+#ifndef CHATD_GROUPS_GROUP_TXN_H_
+#define CHATD_GROUPS_GROUP_TXN_H_
 
 #include "chatd/groups/change.h"
 
@@ -48,4 +48,4 @@ void parts_event(struct parts *parts, const struct change *change, enum event_ki
 void parts_users(struct parts *parts, const struct change *change, enum event_kind kind,
                  enum role role);
 
-#endif /* CHATD_GROUPS_PARTS_H_ */
+#endif /* CHATD_GROUPS_GROUP_TXN_H_ */

@@ -1,5 +1,5 @@
-/* chatd/groups/parts.c -- see parts.h. */
-#include "chatd/groups/parts.h"
+/* chatd/groups/group_txn.c -- see group_txn.h. */
+#include "chatd/groups/group_txn.h"
 
 #include "chatd/proto/out.h"
 

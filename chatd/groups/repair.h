@@ -1,4 +1,4 @@
-/* chatd/groups/finish.h -- what a front-end left half done, because it died, is finished.
+/* chatd/groups/repair.h -- what a front-end left half done, because it died, is finished.
  *
  * Who joins, leaves or is removed is decided in the chat's stream; the lists of those people follow
  * (chatd/db/lists.h), and so does the directory of open groups. Whom a user has blocked is
@@ -8,8 +8,8 @@
  * so it always ends, whoever died in between. Owns:   its feeds. Borrows: env and client, which end
  * after finish_stop. Thread: the loop's. Errors: what fails is tried until it is done. Bounds: 8
  * events of a partition at a time. */
-#ifndef CHATD_GROUPS_FINISH_H_
-#define CHATD_GROUPS_FINISH_H_
+#ifndef CHATD_GROUPS_REPAIR_H_
+#define CHATD_GROUPS_REPAIR_H_
 
 #include "raft/client/client.h"
 
@@ -21,4 +21,4 @@ void finish_stop(struct finish *finish);
 /* When the client is gone. NULL is fine. */
 void finish_destroy(struct finish *finish);
 
-#endif /* CHATD_GROUPS_FINISH_H_ */
+#endif /* CHATD_GROUPS_REPAIR_H_ */

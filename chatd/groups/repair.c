@@ -1,10 +1,10 @@
-/* chatd/groups/finish.c -- see finish.h. Calls block, lists, directory and the log client.
+/* chatd/groups/repair.c -- see repair.h. Calls block, lists, directory and the log client.
  *
  * Events of a batch are kept until lists and directory are as they say, some at a time, since
  * others need the client too; then the feed goes on.
  * Messages are not read for it: they are counted and these events are not, so a chat whose number
  * of uncounted events is the one seen last is passed over. */
-#include "chatd/groups/finish.h"
+#include "chatd/groups/repair.h"
 
 #include <jansson.h>
 #include <stdlib.h>
