@@ -1,11 +1,11 @@
 target_sources(parley_chat PRIVATE
   banned_bots.c
   change.c
-  finish.c
+  group_txn.c
   op_ban.c
   op_chat.c
   op_info.c
   op_join.c
   op_members.c
   op_owner.c
-  parts.c)
+  repair.c)
