@@ -1,18 +1,19 @@
 # admin/cli/: what all commands share: options, output, and the connection to the cluster.
 target_sources(parley PRIVATE
   audit.c
+  cli.c
   confirm.c
   dates.c
   installed.c
+  link.c
+  output.c
   output_table.c
   progress.c
+  survey_ask.c
   sync.c
   table.c
   terminal.c)
 target_sources(parley_status PRIVATE
-  cli.c
-  link.c
-  output.c
   survey.c)
 
 include(GNUInstallDirs)

@@ -7,6 +7,7 @@
 
 #include "admin/cli/output.h"
 #include "admin/cluster/commands.h"
+#include "chatd/db/db.h"
 #include "log/env/env_uv.h"
 #include "raft/client/client.h"
 #include "raft/tls/tls.h"
@@ -124,6 +125,9 @@ struct cli_link {
     struct tls_keys *keys; /* NULL, as tls: plain connections to the nodes. */
     struct tls *tls;
     struct client *client;
+    /* For chatd/db/db.h; it waits by running the loop. Its memory is freed after the loop. */
+    struct task *task;
+    struct scheduler scheduler; /* Private, as is closed. */
     bool closed;
 };
 /* Set cli->link, which stays open until the command has returned. Closing it cancels the pending
@@ -131,7 +135,9 @@ struct cli_link {
  * its message. */
 MUST_CHECK int cli_connect(struct cli *cli);
 MUST_CHECK int cli_connect_to_change(struct cli *cli); /* Calls cli_acts first. */
-void cli_disconnect(struct cli *cli);                  /* Closes cli->link early, if it is open. */
+/* Like cli_connect, for commands without a cluster: the link has a loop, but no client. */
+MUST_CHECK int cli_start_loop(struct cli *cli);
+void cli_disconnect(struct cli *cli); /* Closes cli->link early, if it is open. */
 
 /* A link that the caller closes. 0, or an exit code after its message. With wait: until the map is
  * known, or EXIT_NO_NODE. */

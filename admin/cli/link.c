@@ -6,42 +6,33 @@
 
 enum { READY_MS = 5000, ASK_MS = 60000 };
 
-struct wait {
+struct deadline {
     struct env_timer timer;
-    struct cli_link *link;
-    const bool *done;
-    struct env_task look;
-    bool late;
+    struct env_uv *uv;
+    bool passed;
 };
 
-static void wait_late(struct env_timer *timer)
+static void deadline_fired(struct env_timer *timer)
 {
-    struct wait *wait = CONTAINER_OF(timer, struct wait, timer);
-    wait->late = true;
-    env_uv_stop(wait->link->uv);
+    struct deadline *deadline = CONTAINER_OF(timer, struct deadline, timer);
+    deadline->passed = true;
+    env_uv_stop(deadline->uv);
+}
+
+static void run_once(void *uv)
+{
+    uv_run(env_uv_loop(uv), UV_RUN_ONCE);
 }
 
 bool cli_run(struct cli_link *link, const bool *done, uint64_t ms)
 {
-    struct wait wait = {.link = link, .done = done};
-    env_timer_init(&wait.timer, wait_late);
-    env_timer_start(link->env, &wait.timer, ms);
-    while (!*done && !wait.late)
-        uv_run(env_uv_loop(link->uv), UV_RUN_ONCE);
-    env_timer_stop(link->env, &wait.timer);
+    struct deadline deadline = {.uv = link->uv};
+    env_timer_init(&deadline.timer, deadline_fired);
+    env_timer_start(link->env, &deadline.timer, ms);
+    while (!*done && !deadline.passed)
+        run_once(link->uv);
+    env_timer_stop(link->env, &deadline.timer);
     return *done;
-}
-
-struct ready {
-    bool done;
-    int err;
-};
-
-static void link_ready(void *arg, int err)
-{
-    struct ready *ready = arg;
-    ready->done = true;
-    ready->err = err;
 }
 
 int cli_no_node(const struct cli *cli, int err)
@@ -52,40 +43,43 @@ int cli_no_node(const struct cli *cli, int err)
                     cli->guessed ? "; --nodes, PARLEY_NODES or " CLI_FILE " names another" : "");
 }
 
-static void link_free(struct cli_link *link)
+static int loop_open(struct cli_link *link)
 {
-    env_uv_destroy(link->uv);
-    tls_destroy(link->tls);
-    tls_keys_close(link->keys);
+    *link = (struct cli_link){0};
+    if (env_uv_create(NULL, &link->uv) != 0)
+        return cli_fail(EXIT_FAILED, "the system gives no event loop");
+    link->env = env_uv_env(link->uv);
+    link->scheduler = (struct scheduler){
+        .env = link->env, .stacks_max = 256, .run_loop = run_once, .run_loop_arg = link->uv};
+    link->task = task_create(&link->scheduler);
+    return 0;
+}
+
+static int client_open(struct cli *cli, struct cli_link *link, bool wait)
+{
+    char why[CERT_WHY_BYTES];
+    if (tls_keys_open(&cli->tls, CERT_NONE, 0, env_wall_ms(link->env), &link->keys, why) != 0)
+        return cli_fail(EXIT_USAGE, "%s", why);
+    link->tls = tls_create(link->uv, link->keys, NULL);
+    struct client_config config = {cli->nodes, cli->nodes_count};
+    int err = client_create(tls_env(link->tls, link->uv), &config, &link->client);
+    if (err != 0) return cli_fail(EXIT_FAILED, "client: %s", err_text(err));
+    link->task->client = link->scheduler.client = link->client;
+    client_pin_cluster(link->client, cli->pinned);
+    if (!wait) return 0;
+    client_when_ready(link->client, READY_MS, task_wake, link->task);
+    err = task_wait(link->task);
+    return err == 0 ? 0 : cli_no_node(cli, err);
 }
 
 int cli_open(struct cli *cli, struct cli_link *link, bool wait)
 {
-    char why[CERT_WHY_BYTES];
-    struct ready ready = {0};
-    *link = (struct cli_link){0};
     int rv = cli_find_nodes(cli);
+    if (rv == 0) rv = loop_open(link);
     if (rv != 0) return rv;
-    if (env_uv_create(NULL, &link->uv) != 0)
-        return cli_fail(EXIT_FAILED, "the system gives no event loop");
-    link->env = env_uv_env(link->uv);
-    if (tls_keys_open(&cli->tls, CERT_NONE, 0, env_wall_ms(link->env), &link->keys, why) != 0) {
-        env_uv_destroy(link->uv);
-        return cli_fail(EXIT_USAGE, "%s", why);
-    }
-    link->tls = tls_create(link->uv, link->keys, NULL);
-    struct client_config config = {cli->nodes, cli->nodes_count};
-    int err = client_create(tls_env(link->tls, link->uv), &config, &link->client);
-    if (err != 0) {
-        link_free(link);
-        return cli_fail(EXIT_FAILED, "client: %s", err_text(err));
-    }
-    client_pin_cluster(link->client, cli->pinned);
-    if (!wait) return 0;
-    client_when_ready(link->client, READY_MS, link_ready, &ready);
-    if (cli_run(link, &ready.done, 2 * READY_MS) && ready.err == 0) return 0;
-    cli_close(link);
-    return cli_no_node(cli, ready.done ? ready.err : ERR_TIMEOUT);
+    rv = client_open(cli, link, wait);
+    if (rv != 0) cli_close(link);
+    return rv;
 }
 
 struct asking {
@@ -117,9 +111,16 @@ static void link_closed(void *arg)
 
 void cli_close(struct cli_link *link)
 {
-    client_destroy(link->client, link_closed, link);
-    (void)cli_run(link, &link->closed, READY_MS);
-    link_free(link);
+    scheduler_stop(&link->scheduler);
+    if (link->client != NULL) {
+        client_destroy(link->client, link_closed, link);
+        (void)cli_run(link, &link->closed, READY_MS);
+    }
+    scheduler_close(&link->scheduler);
+    env_uv_destroy(link->uv); /* Closing its connections may still call into the task's memory. */
+    task_destroy(link->task);
+    tls_destroy(link->tls);
+    tls_keys_close(link->keys);
 }
 
 void cli_sleep(struct cli_link *link, uint64_t ms)
@@ -128,15 +129,25 @@ void cli_sleep(struct cli_link *link, uint64_t ms)
     (void)cli_run(link, &never, ms);
 }
 
-int cli_connect(struct cli *cli)
+static int keep_link(struct cli *cli, struct cli_link *link, int rv)
 {
-    struct cli_link *link = mem_alloc(sizeof(*link));
-    int rv = cli_open(cli, link, true);
     if (rv == 0)
         cli->link = link;
     else
         free(link);
     return rv;
+}
+
+int cli_connect(struct cli *cli)
+{
+    struct cli_link *link = mem_alloc(sizeof(*link));
+    return keep_link(cli, link, cli_open(cli, link, true));
+}
+
+int cli_start_loop(struct cli *cli)
+{
+    struct cli_link *link = mem_alloc(sizeof(*link));
+    return keep_link(cli, link, loop_open(link));
 }
 
 void cli_disconnect(struct cli *cli)

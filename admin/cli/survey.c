@@ -1,15 +1,9 @@
-/* admin/cli/survey.c -- see survey.h. */
+/* admin/cli/survey.c -- the answers, and what follows from them; see survey.h. */
 #include "admin/cli/survey.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "log/base/level.h"
-#include "raft/client/restored.h"
-
-enum { ASK_MS = 1500 };
 
 uint64_t survey_number(const json_t *tree, const char *key)
 {
@@ -88,50 +82,13 @@ void survey_begin(struct survey *survey, struct cli *cli, struct client *client,
     *survey = (struct survey){.cli = cli, .answered = answered, .pending_count = cli->nodes_count};
     for (unsigned i = 0; i < cli->nodes_count; i++) {
         survey->nodes[i].survey = survey;
-        survey->nodes[i].request =
-            (struct client_status){.node = places[i], .deadline_ms = ASK_MS, .done = said_done};
+        survey->nodes[i].request = (struct client_status){
+            .node = places[i], .deadline_ms = SURVEY_ASK_MS, .done = said_done};
         client_status(client, &survey->nodes[i].request);
     }
 }
 
-int survey_ask(struct cli *cli, struct survey *survey)
-{
-    struct cli_link link;
-    *survey = (struct survey){.cli = cli};
-    int rv = cli_open(cli, &link, false);
-    if (rv != 0) return rv;
-    unsigned places[NODES_MAX];
-    for (unsigned i = 0; i < NODES_MAX; i++)
-        places[i] = i;
-    survey_begin(survey, cli, link.client, places, NULL);
-    CHECK(cli_run(&link, &survey->done, 10 * ASK_MS));
-    cli_close(&link);
-    return 0;
-}
-
-/* ---- nodes of several clusters ---- */
-
-/* A client talks to one cluster only, so each node of another one needs a client of its own. */
-static int ask_with_foreign(struct cli *cli, struct survey *survey)
-{
-    int rv = survey_ask(cli, survey);
-    for (unsigned i = 0; rv == 0 && i < cli->nodes_count; i++) {
-        if (survey->nodes[i].err != ERR_FOREIGN) continue;
-        struct cli alone = *cli;
-        struct survey answer;
-        alone.nodes[0] = cli->nodes[i];
-        alone.nodes_count = 1;
-        alone.pinned = 0;
-        rv = survey_ask(&alone, &answer);
-        survey->nodes[i].cluster = answer.nodes[0].cluster;
-        survey_free(&answer);
-        if (rv != 0) survey_free(survey);
-    }
-    return rv;
-}
-
-/* The cluster that most nodes belong to, or on a tie the first one's; 0: there is none. */
-static uint64_t cluster_of_most(const struct survey *survey)
+uint64_t survey_cluster(const struct survey *survey)
 {
     uint64_t best = 0;
     unsigned best_count = 0;
@@ -149,7 +106,7 @@ static uint64_t cluster_of_most(const struct survey *survey)
 bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES])
 {
     char address[IDENTITY_ADDRESS_BYTES], list[SURVEY_CONFLICT_BYTES - 400] = "";
-    uint64_t most = cluster_of_most(survey);
+    uint64_t most = survey_cluster(survey);
     bool several = false;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         uint64_t cluster = survey->nodes[i].cluster;
@@ -167,95 +124,6 @@ bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES
                  "meanwhile, name only its nodes with --nodes",
                  list);
     return several;
-}
-
-int survey_one_cluster(struct cli *cli, struct survey *survey)
-{
-    char conflict[SURVEY_CONFLICT_BYTES];
-    int rv = ask_with_foreign(cli, survey);
-    if (rv != 0) return rv;
-    if (survey_conflict(survey, conflict)) {
-        survey_free(survey);
-        return cli_fail(EXIT_UNHEALTHY, "nothing was done: %s", conflict);
-    }
-    if (cli->pinned == 0) cli->pinned = cluster_of_most(survey);
-    return 0;
-}
-
-/* ---- the other nodes of the cluster ---- */
-
-/* Where node `number` answered; NULL: nowhere. It may have moved since the map was made. A member
- * comes before a copy of it that was refused. */
-static const struct env_address *answered_at(const struct survey *survey, uint64_t number)
-{
-    const struct env_address *found = NULL;
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        const json_t *tree = survey->nodes[i].tree;
-        if (survey_number(tree, "node") != number) continue;
-        if (json_is_string(json_object_get(tree, "cluster"))) return &survey->cli->nodes[i];
-        found = &survey->cli->nodes[i];
-    }
-    return found;
-}
-
-/* The nodes of the newest map, in place of those asked; false: they are the same. */
-static bool survey_learn(struct survey *survey)
-{
-    const json_t *map = json_object_get(survey_newest(survey), "nodes");
-    struct cli *cli = survey->cli;
-    size_t count = json_array_size(map);
-    if (count == 0 || count > NODES_MAX) return false;
-    struct env_address nodes[NODES_MAX];
-    bool same = count == cli->nodes_count;
-    for (size_t i = 0; i < count; i++) {
-        const json_t *node = json_array_get(map, i);
-        const char *why, *text = json_string_value(json_object_get(node, "client"));
-        const struct env_address *at = answered_at(survey, survey_number(node, "node"));
-        if (text == NULL || option_address(text, &nodes[i], &why) != 0) return false;
-        if (at != NULL) nodes[i] = *at;
-        same = same && i < cli->nodes_count && nodes[i].port == cli->nodes[i].port &&
-               strcmp(nodes[i].host, cli->nodes[i].host) == 0;
-    }
-    memcpy(cli->nodes, nodes, count * sizeof(nodes[0]));
-    cli->nodes_count = (unsigned)count;
-    return !same;
-}
-
-/* ---- nodes that moved ---- */
-
-/* Where the map that this node has looks for it. */
-static bool mapped_at(const json_t *tree, struct env_address *out)
-{
-    size_t k;
-    const json_t *node;
-    json_array_foreach(json_object_get(tree, "nodes"), k, node)
-    {
-        const char *why, *text = json_string_value(json_object_get(node, "client"));
-        if (survey_number(node, "node") == survey_number(tree, "node"))
-            return text != NULL && option_address(text, out, &why) == 0;
-    }
-    return false;
-}
-
-int survey_ask_mapped(struct survey *survey)
-{
-    struct cli there = *survey->cli;
-    struct survey answers;
-    struct said *moved[NODES_MAX];
-    there.nodes_count = 0;
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        struct said *said = &survey->nodes[i];
-        if (!json_is_true(json_object_get(said->tree, "moved"))) continue;
-        if (!mapped_at(said->tree, &there.nodes[there.nodes_count])) continue;
-        moved[there.nodes_count++] = said;
-    }
-    if (there.nodes_count == 0) return 0;
-    int rv = survey_ask(&there, &answers);
-    if (rv != 0) return rv;
-    for (unsigned i = 0; i < there.nodes_count; i++)
-        moved[i]->mapped = json_incref(answers.nodes[i].tree);
-    survey_free(&answers);
-    return 0;
 }
 
 bool survey_connected(const struct survey *survey, uint64_t number)
@@ -294,74 +162,6 @@ enum survey_place survey_place(const struct said *said)
         return PLACE_MOVED;
     if (!same_field(own, there, "client") || !same_field(own, there, "peer")) return PLACE_TWICE;
     return survey_connected(said->survey, survey_number(own, "node")) ? PLACE_KNOWN : PLACE_MOVED;
-}
-
-/* ---- an unfinished restore ---- */
-
-struct restore_query {
-    struct client_query request;
-    bool done;
-    int err;
-};
-
-static void restore_told(struct client_query *request, int err)
-{
-    struct restore_query *query = CONTAINER_OF(request, struct restore_query, request);
-    buf_free(&request->query.rows);
-    query->err = err;
-    query->done = true;
-}
-
-/* Until the first node runs, it reports the restore itself. After that, the cluster lacks the
- * attribute that front-ends wait for. */
-static int restoring_find(struct survey *survey)
-{
-    struct cli_link link;
-    uint8_t cluster[8];
-    bool formed = survey->map.parts_count > 0;
-    if (formed && !identity_is_restored(survey->map.cluster)) return 0;
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-        survey->restoring |= json_is_true(json_object_get(survey->nodes[i].tree, "restoring"));
-    if (!formed || survey->restoring) return 0;
-    int rv = cli_open(survey->cli, &link, false);
-    if (rv != 0) return rv;
-    put_u64(cluster, survey->map.cluster);
-    const struct txn_check done = {
-        .kind = TXN_IF_EQUALS, .key = slice_str(RESTORE_DONE), .value = {cluster, sizeof(cluster)}};
-    struct restore_query query = {.request = {.query = {.kind = STORE_HEAD,
-                                                        .stream = slice_str(RESTORE_STREAM),
-                                                        .checks = &done,
-                                                        .checks_count = 1},
-                                              .deadline_ms = ASK_MS,
-                                              .done = restore_told}};
-    client_query(link.client, &query.request);
-    CHECK(cli_run(&link, &query.done, 10 * ASK_MS));
-    cli_close(&link);
-    survey->restoring = query.err == ERR_REJECTED || query.err == ERR_NO_STREAM;
-    return 0;
-}
-
-int survey_make(struct cli *cli, struct survey *survey)
-{
-    char conflict[SURVEY_CONFLICT_BYTES];
-    int rv = ask_with_foreign(cli, survey);
-    if (rv != 0) return rv;
-    bool ambiguous = survey_conflict(survey, conflict);
-    if (cli->pinned == 0) cli->pinned = cluster_of_most(survey);
-    if (ambiguous || survey_learn(survey)) {
-        survey_free(survey);
-        rv = ask_with_foreign(cli, survey);
-    }
-    if (rv != 0) return rv;
-    survey->ambiguous = ambiguous;
-    if (survey->answers_count > 0) {
-        rv = survey_ask_mapped(survey);
-        if (rv == 0) rv = restoring_find(survey);
-        if (rv != 0) survey_free(survey);
-        return rv;
-    }
-    survey_free(survey);
-    return cli_no_node(cli, survey->nodes[0].err);
 }
 
 unsigned survey_node(const struct survey *survey, unsigned place)

@@ -9,7 +9,7 @@
 #include "admin/cli/cli.h"
 #include "raft/wire/identity.h"
 
-enum { SURVEY_CONFLICT_BYTES = 1400 };
+enum { SURVEY_ASK_MS = 1500, SURVEY_CONFLICT_BYTES = 1400 };
 
 struct survey {
     struct cli *cli;
@@ -35,6 +35,9 @@ MUST_CHECK int survey_ask(struct cli *cli, struct survey *survey);
  * in the client's list; borrowed until return. answered runs once, and may free the survey. */
 void survey_begin(struct survey *survey, struct cli *cli, struct client *client,
                   const unsigned places[], void (*answered)(struct survey *survey));
+/* Ask only the node at this place in the link's list. Returns its status, which the caller frees,
+ * or NULL with the reason in *err. */
+json_t *survey_ask_node(struct cli_link *link, unsigned place, uint32_t deadline_ms, int *err);
 /* Like survey_ask, but fails if the nodes belong to several clusters. Sets cli->pinned. */
 MUST_CHECK int survey_one_cluster(struct cli *cli, struct survey *survey);
 /* Ask every node of the cluster that cli names a part of, put them into cli->nodes, and set
@@ -44,6 +47,8 @@ MUST_CHECK int survey_one_cluster(struct cli *cli, struct survey *survey);
 MUST_CHECK int survey_make(struct cli *cli, struct survey *survey);
 void survey_free(struct survey *survey);
 
+/* The cluster that most nodes belong to, or on a tie the first one's; 0: there is none. */
+uint64_t survey_cluster(const struct survey *survey);
 /* Whether the nodes belong to several clusters; then out says which, and what to do. */
 bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES]);
 

@@ -41,6 +41,14 @@ static void written(struct client_txn *request, int err, const struct outcome *o
               err != 0 ? err : outcome->status);
 }
 
+int sync_commit(struct db_txn *txn)
+{
+    int err = ERR_UNKNOWN;
+    for (unsigned i = 0; i < TRIES_MAX && err == ERR_UNKNOWN; i++)
+        err = db_commit(txn);
+    return err;
+}
+
 int sync_txn(struct cli_link *link, const struct txn *txn)
 {
     int err = ERR_UNKNOWN;
@@ -153,6 +161,7 @@ int sync_changed(struct cli_link *link, struct client_changed *walk,
                  int (*each)(void *arg, struct slice stream, const struct stream_head *head),
                  void *arg)
 {
+    const struct task_block *mark = task_mark(link->task);
     struct buf after = {0};
     int err = 0;
     buf_keep(&after, walk->after);
@@ -176,6 +185,7 @@ int sync_changed(struct cli_link *link, struct client_changed *walk,
             buf_keep(&after, stream);
             if (r.failed) err = ERR_CORRUPT;
             if (err == 0 && each != NULL) err = each(arg, stream, &head);
+            task_free_since(link->task, mark);
         }
         more = err == 0 && page.request.more;
         buf_free(&page.request.streams);

@@ -19,8 +19,10 @@ struct sync {
 void sync_done(void *sync, int err);
 MUST_CHECK int sync_wait(struct cli_link *link, struct sync *sync); /* Its err; all zeroes again. */
 
-/* A transaction that does no harm when it is done twice: it is sent again, a few times, when its
- * outcome is not known. Returns the outcome's status. */
+/* db_commit for a transaction that does no harm when it is applied twice: it is sent again, a few
+ * times, while its outcome is unknown. */
+MUST_CHECK int sync_commit(struct db_txn *txn);
+/* A transaction that does no harm when it is done twice; as sync_commit. */
 MUST_CHECK int sync_txn(struct cli_link *link, const struct txn *txn);
 
 /* The head of a stream; version 0: it is not there. */
@@ -36,7 +38,8 @@ MUST_CHECK int sync_attributes(struct cli_link *link, struct slice stream, const
 MUST_CHECK int sync_records(struct cli_link *link, struct slice stream,
                             int (*each)(void *arg, const struct record_view *record), void *arg);
 /* The streams of walk's part that changed after its since, behind its after; then its index and
- * time_ms say up to where that were all. each may be NULL. */
+ * time_ms say up to where that were all. each may be NULL. What it allocates from
+ * the link's task is freed when it returns. */
 MUST_CHECK int sync_changed(struct cli_link *link, struct client_changed *walk,
                             int (*each)(void *arg, struct slice stream,
                                         const struct stream_head *head),

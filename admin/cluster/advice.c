@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-enum { START_MS = 10000, LOOK_MS = 250, NUMBERS_BYTES = 8 + 5 * NODES_MAX };
+enum { NUMBERS_BYTES = 8 + 5 * NODES_MAX };
 
 /* Whether the node answers with its data. A folder that was put back counts: status has better
  * advice for it. */
@@ -137,36 +137,4 @@ const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES])
         numbers_text(survey, true, left), addresses_text(survey->cli, nodes, sizeof(nodes)),
         needs_backup(survey) ? ". Add --backup FOLDER: some partitions have no replica left" : "");
     return out;
-}
-
-int advice_refuse(const struct cli *cli)
-{
-    char text[ADVICE_BYTES];
-    struct cli all = *cli;
-    struct survey survey;
-    int rv = survey_make(&all, &survey);
-    if (rv != 0) return rv;
-    advice_text(&survey, text);
-    survey_free(&survey);
-    return text[0] == '\0' ? 0 : cli_fail(EXIT_FAILED, "%s", text);
-}
-
-int advice_await_majority(const struct cli *cli, struct cli_link *link)
-{
-    const bool never = false;
-    char text[ADVICE_BYTES];
-    for (uint64_t end_ms = env_now_ms(link->env) + START_MS;;) {
-        struct cli all = *cli;
-        struct survey survey;
-        int rv = survey_make(&all, &survey);
-        if (rv != 0) return rv;
-        bool lost = !survey.restoring && advice_majority_lost(&survey);
-        bool all_answer = survey.answers_count == all.nodes_count;
-        advice_text(&survey, text);
-        survey_free(&survey);
-        (void)cli_run(link, &never, lost ? LOOK_MS : 0); /* This also updates the loop's clock. */
-        if (!lost) return 0;
-        if (all_answer || env_now_ms(link->env) > end_ms)
-            return cli_fail(EXIT_UNHEALTHY, "%s", text);
-    }
 }

@@ -20,9 +20,4 @@ bool advice_majority_lost(const struct survey *survey);
 /* The advice as one line; empty if none of these cases applies. Returns out. */
 const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES]);
 
-/* Ask the nodes, and fail with the advice if there is any. 0, or an exit code after its message. */
-MUST_CHECK int advice_refuse(const struct cli *cli);
-/* The same for a lost majority only. Nodes that do not answer get a few seconds to start. */
-MUST_CHECK int advice_await_majority(const struct cli *cli, struct cli_link *link);
-
 #endif /* ADMIN_CLUSTER_ADVICE_H_ */

@@ -194,6 +194,19 @@ static int form_node(struct cli *cli, struct cli_link *link, unsigned node, cons
     return rv;
 }
 
+/* Ask the nodes, and fail with the advice if there is any. */
+static int advice_refuse(const struct cli *cli)
+{
+    char text[ADVICE_BYTES];
+    struct cli all = *cli;
+    struct survey survey;
+    int rv = survey_make(&all, &survey);
+    if (rv != 0) return rv;
+    advice_text(&survey, text);
+    survey_free(&survey);
+    return text[0] == '\0' ? 0 : cli_fail(EXIT_FAILED, "%s", text);
+}
+
 /* Some belong to a cluster, and some to none: 0 when forming was interrupted, and can go on. */
 static int form_check(const struct cli *cli, const struct fresh *fresh)
 {

@@ -9,6 +9,7 @@
 enum {
     STEP_MS = 3000,
     LOOK_MS = 200,
+    START_MS = 10000,
     REFUSED_MS = 30000,    /* What may pass is waited for this long. */
     STUCK_MS = 10 * 60000, /* A partition takes this long at most: 35 GB at full speed. */
     WORDS_BYTES = 256,
@@ -85,6 +86,27 @@ static int replace(struct cli_link *link, struct replacing *r)
     }
 }
 
+/* Fail with the advice if the majority is lost. Silent nodes get a few seconds to start. */
+static int await_majority(const struct cli *cli, struct cli_link *link)
+{
+    const bool never = false;
+    char text[ADVICE_BYTES];
+    for (uint64_t end_ms = env_now_ms(link->env) + START_MS;;) {
+        struct cli all = *cli;
+        struct survey survey;
+        int rv = survey_make(&all, &survey);
+        if (rv != 0) return rv;
+        bool lost = !survey.restoring && advice_majority_lost(&survey);
+        bool all_answer = survey.answers_count == all.nodes_count;
+        advice_text(&survey, text);
+        survey_free(&survey);
+        (void)cli_run(link, &never, lost ? LOOK_MS : 0); /* This also updates the loop's clock. */
+        if (!lost) return 0;
+        if (all_answer || env_now_ms(link->env) > end_ms)
+            return cli_fail(EXIT_UNHEALTHY, "%s", text);
+    }
+}
+
 static int run(struct cli *cli)
 {
     const struct replace_options *options = cli->options;
@@ -96,7 +118,7 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE, "%s is no node: a number from 1 to 255", cli->words[0]);
     snprintf(on, sizeof(on), "node %u", (unsigned)node);
     int rv = cli_connect_to_change(cli);
-    if (rv == 0) rv = advice_await_majority(cli, cli->link);
+    if (rv == 0) rv = await_majority(cli, cli->link);
     if (rv == 0) rv = record_begin(cli, cli->link, "cluster.replace", on, "", &audit);
     if (rv != 0) return rv;
     struct replacing r = {.request = {.node = (uint8_t)node,

@@ -1,5 +1,9 @@
 parley_test(named_test parley_chat
   ${CMAKE_SOURCE_DIR}/admin/cli/confirm.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/link.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/output.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/survey_ask.c
   named_test.c)
 target_link_libraries(named_test PRIVATE parley_status)
 python_tests(command_test)
