@@ -206,6 +206,11 @@ void db_drop(struct db_txn *txn, struct slice key)
     db_put(txn, (struct txn_set){.key = key, .flags = TXN_SET_DROP});
 }
 
+void db_set_or_drop(struct db_txn *txn, struct slice key, struct slice value)
+{
+    db_put(txn, (struct txn_set){key, value, value.len == 0 ? TXN_SET_DROP : 0});
+}
+
 void db_advance(struct db_txn *txn, struct txn_advance advance)
 {
     TXN_ADD(txn, advances, advance);

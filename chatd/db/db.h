@@ -76,6 +76,7 @@ void db_if_version(struct db_txn *txn, struct slice key, uint64_t version); /* 0
 void db_put(struct db_txn *txn, struct txn_set set);
 void db_set(struct db_txn *txn, struct slice key, struct slice value);
 void db_drop(struct db_txn *txn, struct slice key);
+void db_set_or_drop(struct db_txn *txn, struct slice key, struct slice value); /* Empty: drop. */
 void db_advance(struct db_txn *txn, struct txn_advance advance);
 void db_erase(struct db_txn *txn, seq_t seq);
 void db_append(struct db_txn *txn, struct txn_record record);

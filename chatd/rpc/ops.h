@@ -22,10 +22,12 @@ enum op_flags {
     OP_WEBSOCKET = 1 << 2, /* It makes no sense over HTTP. */
     /* The answer is large, so a connection runs these one at a time (chatd/live/queue.h). */
     OP_LARGE = 1 << 3,
-    OP_HELLO = 1 << 4,      /* It opens the session. */
-    OP_OWN_RATE = 1 << 5,   /* The handler applies the rate limit itself. */
-    OP_GET = 1 << 6,        /* A route that takes GET instead of POST. */
-    OP_ANY_METHOD = 1 << 7, /* A route that looks at the method itself. */
+    /* The handler never waits. It runs at once without a stack, so nothing can overtake it. */
+    OP_INSTANT = 1 << 4,
+    OP_HELLO = 1 << 5,      /* It opens the session. */
+    OP_OWN_RATE = 1 << 6,   /* The handler applies the rate limit itself. */
+    OP_GET = 1 << 7,        /* A route that takes GET instead of POST. */
+    OP_ANY_METHOD = 1 << 8, /* A route that looks at the method itself. */
 };
 
 /* A table ends with a row of zeroes. A route needs only a name and a handler; with fields, its body

@@ -62,6 +62,7 @@ struct rpc_impl *rpc_create(struct worker *worker, const struct op_row *op,
     impl->rpc = (struct rpc){.task = task,
                              .worker = worker,
                              .op = op,
+                             .received_ms = env_now_ms(worker->env),
                              .args = &impl->args,
                              .reply = &impl->reply,
                              .refusal = &impl->refusal};
@@ -128,7 +129,7 @@ void rpc_run(struct rpc_impl *impl)
     task_start(impl->rpc.task, rpc_main, impl);
 }
 
-void rpc_abort(struct rpc_impl *impl, int err)
+void rpc_end(struct rpc_impl *impl, int err)
 {
     finish(impl, err);
     task_destroy(impl->rpc.task);

@@ -36,6 +36,7 @@ struct rpc {
     struct buf *reply;         /* An open JSON object: append the members of the answer. */
     struct buf *refusal;       /* Further members of a refusal, such as "ver":7. */
     uint64_t address;          /* The client's, as conn_address. */
+    uint64_t received_ms;      /* As env_now_ms. */
     struct slice user, device; /* Empty on a route. */
     struct slice user_stream;
     struct call *call;        /* NULL on a route. */

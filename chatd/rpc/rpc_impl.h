@@ -34,7 +34,7 @@ struct rpc_impl *rpc_create(struct worker *worker, const struct op_row *op,
 MUST_CHECK int rpc_parse(struct rpc_impl *impl, const char *name, struct slice line);
 /* Run the handler as a task. */
 void rpc_run(struct rpc_impl *impl);
-/* Refuse and free a request whose handler has not started. */
-void rpc_abort(struct rpc_impl *impl, int err);
+/* Answer and free a request whose task was not started. */
+void rpc_end(struct rpc_impl *impl, int err);
 
 #endif /* CHATD_RPC_RPC_IMPL_H_ */

@@ -81,7 +81,7 @@ static void turn_came(struct budget_waiter *place)
     if (err == 0)
         rpc_run(impl);
     else
-        rpc_abort(impl, err);
+        rpc_end(impl, err);
 }
 
 void rpc_serve(struct worker *worker, const struct op_row *route, struct request *request,
@@ -103,7 +103,7 @@ void rpc_serve(struct worker *worker, const struct op_row *route, struct request
         budget_wait(budget, POOL_REQUESTS, &impl->stack_place, turn_came);
     } else {
         worker->stats.limited++;
-        rpc_abort(impl, ERR_BUSY);
+        rpc_end(impl, ERR_BUSY);
     }
     (void)budgets_switch(&worker->budgets, before);
     budget_release(budget);

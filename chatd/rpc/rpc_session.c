@@ -23,7 +23,7 @@ static void respond(struct rpc_impl *impl, const struct fault *fault)
 static bool still_open(struct rpc_impl *impl)
 {
     if (impl->call.session != NULL && conn_is_open(impl->call.session->conn)) return true;
-    rpc_abort(impl, ERR_CANCELED);
+    rpc_end(impl, ERR_CANCELED);
     return false;
 }
 
@@ -57,7 +57,7 @@ static void wait_for_pool(struct rpc_impl *impl)
     if (pool == POOL_NONE)
         wait_for_stack(impl);
     else if (budget_queued(budget, pool) >= SESSION_CALLS_MAX)
-        rpc_abort(impl, ERR_BUSY);
+        rpc_end(impl, ERR_BUSY);
     else
         budget_wait(budget, pool, &impl->pool_place, pool_granted);
 }
@@ -81,7 +81,7 @@ static void orphaned(struct call *call)
 {
     struct rpc_impl *impl = CONTAINER_OF(call, struct rpc_impl, call);
     if (budget_waiting(&impl->pool_place) || budget_waiting(&impl->stack_place))
-        rpc_abort(impl, ERR_CANCELED);
+        rpc_end(impl, ERR_CANCELED);
 }
 
 void rpc_start(struct session *session, const struct op_row *op, struct op_id id, struct slice line)
@@ -100,7 +100,9 @@ void rpc_start(struct session *session, const struct op_row *op, struct op_id id
     int err = rpc_parse(impl, op->name, buf_bytes(copy));
     call_holds(&impl->call, line.len + values_bytes(&impl->op.values));
     if (err != 0) {
-        rpc_abort(impl, err);
+        rpc_end(impl, err);
+    } else if (op->flags & OP_INSTANT) {
+        rpc_end(impl, op->run(rpc));
     } else if (op->flags & OP_LARGE) {
         impl->queued = (struct queued){.begin = turn_came, .drop = turn_dropped};
         queue_add(session, &impl->queued);

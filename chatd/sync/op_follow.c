@@ -3,7 +3,7 @@
 
 #include "chatd/proto/out.h"
 #include "chatd/rpc/reading.h"
-#include "chatd/rpc/rights.h"
+#include "chatd/rpc/rpc.h"
 #include "chatd/sync/op_follow.h"
 #include "chatd/worker.h"
 
@@ -136,11 +136,9 @@ static void open_begin(struct opening *opening, struct session *session)
 
 static void op_open(struct session *session, struct op *op, struct args *args)
 {
-    static const char *const WHAT[] = {"ev", "mark", "note"};
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    int64_t from = arg_int_or(args, "from", -1, INT_MAX_53 - 1, -1);
-    uint32_t what =
-        arg_words(args, "what", WHAT, ARRAY_COUNT(WHAT), FOLLOW_EV | FOLLOW_MARK | FOLLOW_NOTE);
+    struct slice chat = arg_text(args, "c");
+    int64_t from = arg_number(args, "from");
+    uint32_t what = arg_choices(args, "what");
     if (!args_failed(args) && session->following_count >= SESSION_FOLLOW_MAX) {
         (void)fault_set(&args->fault, FAULT_QUOTA, "%d chats are followed already",
                         SESSION_FOLLOW_MAX);
@@ -166,21 +164,11 @@ void open_resume(struct session *session, struct slice chat, seq_t from)
         open_begin(opening, session);
 }
 
-static void op_close(struct session *session, struct op *op, struct args *args)
+static int op_close(struct rpc *rpc)
 {
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    struct call call;
-    struct buf ok = {0};
-    call_begin(&call, session, op->id);
-    if (args_failed(args)) {
-        call_fault(&call, &args->fault);
-        return;
-    }
-    struct seat *seat = seat_find(session, chat);
+    struct seat *seat = seat_find(rpc_session(rpc), arg_text(rpc->args, "c"));
     if (seat != NULL) follow_end(seat, "");
-    out_object(&ok);
-    out_object_end(&ok);
-    call_ok(&call, &ok);
+    return 0;
 }
 
 /* ---- mark ---- */
@@ -301,9 +289,9 @@ static void mark_loaded(struct room_waiter *waiter, int err)
 
 static void op_mark(struct session *session, struct op *op, struct args *args)
 {
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    int64_t recv = arg_int_or(args, "recv", 0, INT_MAX_53 - 1, 0);
-    int64_t read = arg_int_or(args, "read", 0, INT_MAX_53 - 1, 0);
+    struct slice chat = arg_text(args, "c");
+    int64_t recv = arg_number(args, "recv");
+    int64_t read = arg_number(args, "read");
     if (!args_failed(args) && recv == 0 && read == 0)
         args_refuse(args, "recv", "or read: a seq of the chat");
     struct marking *marking = mem_zero(sizeof(*marking));
@@ -312,6 +300,8 @@ static void op_mark(struct session *session, struct op *op, struct args *args)
     if (reading_begin(&marking->reading, session, op, args, chat))
         reading_wait(&marking->reading, mark_loaded);
 }
+
+static const char *const WHAT[] = {"ev", "mark", "note"}; /* As enum follow_what. */
 
 const struct op_row FOLLOW_OPS[] = {
     {.name = "open",
@@ -323,8 +313,10 @@ const struct op_row FOLLOW_OPS[] = {
          REQUIRED("c", CHAT, "the chat"),
          OPTIONAL(
              "from", INT,
-             "the last event that the client has, 0 for none; -1, the default: new events only"),
-         OPTIONAL("what", CUSTOM("string[]"), "some of `ev`, `mark`, `note`; default: all")),
+             "the last event that the client has, 0 for none; -1, the default: new events only",
+             .min = -1, .absent = -1),
+         OPTIONAL("what", CHOICES, "some of `ev`, `mark`, `note`; default: all", CHOICES(WHAT),
+                  .absent = FOLLOW_EV | FOLLOW_MARK | FOLLOW_NOTE)),
      .answers =
          FIELDS(ALWAYS("head", "seq", "the chat's last event"),
                 ALWAYS("first", "seq", "the first event that the user can read"),
@@ -336,8 +328,8 @@ const struct op_row FOLLOW_OPS[] = {
                ",\"mine\":{\"recv\":1,\"read\":1}}"},
 
     {.name = "close",
-     .start = op_close,
-     .flags = OP_WEBSOCKET,
+     .run = op_close,
+     .flags = OP_WEBSOCKET | OP_INSTANT,
      .does = "Stops following a chat.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat")),
      .answers = NO_FIELDS,

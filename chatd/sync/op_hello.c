@@ -425,11 +425,11 @@ static void op_hello(struct session *session, struct op *op, struct args *args)
     struct chat_pos pos[SESSION_POS_MAX];
     struct auth_claims claims;
     struct fault fault = {0};
-    struct slice token = arg_string(args, "tok", ARG_OPTIONAL, TOKEN_BYTES_MAX);
-    struct slice device = arg_device(args, "dev", ARG_REQUIRED);
-    struct slice agent = arg_string(args, "ua", ARG_OPTIONAL, AGENT_BYTES_MAX);
-    struct slice iv = arg_string(args, "iv", ARG_OPTIONAL, POSITION_BYTES_MAX);
-    uint64_t said = (uint64_t)arg_int_or(args, "epoch", 0, INT_MAX_53 - 1, 0);
+    struct slice token = arg_text(args, "tok");
+    struct slice device = arg_text(args, "dev");
+    struct slice agent = arg_text(args, "ua");
+    struct slice iv = arg_text(args, "iv");
+    uint64_t said = (uint64_t)arg_number(args, "epoch");
     size_t count = arg_positions(args, "pos", pos, SESSION_POS_MAX);
     if (session->open || session->calls.count > 0) args_refuse(args, "hello", "is said once");
     bool browser = !arg_given(args, "tok");
@@ -513,7 +513,7 @@ static void renewal_judged(struct admission *admission, int err, const char *why
 static void op_auth(struct session *session, struct op *op, struct args *args)
 {
     struct auth_claims claims;
-    struct slice token = arg_string(args, "tok", ARG_REQUIRED, TOKEN_BYTES_MAX);
+    struct slice token = arg_text(args, "tok");
     struct renewal *renewal = mem_zero(sizeof(*renewal));
     call_begin(&renewal->call, session, op->id);
     bool kept = false;
@@ -551,7 +551,7 @@ const struct op_row HELLO_OPS[] = {
                   "the user's token; a page leaves it out where the browser is signed in",
                   .max = TOKEN_BYTES_MAX),
          REQUIRED("dev", DEVICE, "this installation of the client, the same each time"),
-         OPTIONAL("ua", STRING, "name and version of the client", .max = 128),
+         OPTIONAL("ua", STRING, "name and version of the client", .max = AGENT_BYTES_MAX),
          OPTIONAL("epoch", INT, "`epoch` of the last `hello`"),
          OPTIONAL("pos", CUSTOM("{chat: seq}"),
                   "chats to follow, each with the last event that the client has: like `open`, but "

@@ -507,9 +507,9 @@ static bool waiting_full(const struct session *session)
 
 static void op_inbox(struct session *session, struct op *op, struct args *args)
 {
-    struct slice iv = arg_string(args, "iv", ARG_OPTIONAL, POSITION_BYTES_MAX);
-    int64_t before = arg_int_or(args, "before", 0, INT_MAX_53 - 1, 0);
-    int64_t limit = arg_int_or(args, "limit", 1, INBOX_PAGE_MAX, INBOX_PAGE_DEFAULT);
+    struct slice iv = arg_text(args, "iv");
+    int64_t before = arg_number(args, "before");
+    int64_t limit = arg_number(args, "limit");
     struct inbox_call *inbox = mem_zero(sizeof(*inbox));
     call_begin(&inbox->call, session, op->id);
     env_timer_init(&inbox->deadline, inbox_late);
@@ -547,7 +547,7 @@ const struct op_row INBOX_OPS[] = {
          OPTIONAL(
              "limit", INT,
              "chats in the answer; default 50. The first page of all has the pinned ones besides",
-             .max = INBOX_PAGE_MAX),
+             .min = 1, .max = INBOX_PAGE_MAX, .absent = INBOX_PAGE_DEFAULT),
          OPTIONAL("before", INT, "without `iv`: `before` of the last page")),
      .answers =
          FIELDS(ALWAYS("chats", "entry[]", "a page of chats"),

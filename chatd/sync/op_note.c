@@ -10,13 +10,14 @@
 
 #include "chatd/proto/out.h"
 #include "chatd/rpc/reading.h"
-#include "chatd/rpc/rights.h"
 #include "chatd/worker.h"
 
 enum { FOLLOWERS_BYTES_MAX = CLIENT_SIGNAL_BYTES_MAX / 2 }; /* Of b, without `to`. */
 
 static const char *const KINDS[] = {"typing", "offer", "answer", "ice", "busy", "end"};
 enum { KIND_TYPING, KIND_OFFER };
+
+static const struct permission WRITERS = ALLOW_WRITERS;
 
 static void note_ok(struct call *call)
 {
@@ -100,7 +101,7 @@ static void telling_loaded(struct room_waiter *waiter, int err)
     }
     bool newcomer =
         room_role(seat->room, user) == ROLE_NONE && !seat->room->about.rules.admins_write;
-    telling->refused = !newcomer && !right_held(RIGHT_NOTE, seat->room, user, &telling->fault);
+    telling->refused = !newcomer && !permission_held(&WRITERS, seat->room, user, &telling->fault);
     if (telling->refused)
         sends_decided(&seat->notes, &telling->sending);
     else
@@ -163,7 +164,7 @@ static void typing_loaded(struct room_waiter *waiter, int err)
     struct fault fault = err == 0 ? (struct fault){.kind = FAULT_NOCHAT} : fault_from_err(err);
     bool allowed = err == 0 && seat != NULL &&
                    person_shares(seat->session->person, chat, seat->room->head.last) &&
-                   right_held(RIGHT_NOTE, seat->room, reading_user(reading), &fault);
+                   permission_held(&WRITERS, seat->room, reading_user(reading), &fault);
     if (allowed && follow_typing(seat))
         client_signal(reading->call.worker->client, chat, buf_bytes(&typing->signal));
     if (allowed)
@@ -195,8 +196,8 @@ static struct slice id_in(const struct value *object, const char *name)
 static void op_note(struct session *session, struct op *op, struct args *args)
 {
     struct note note = {.user = session_user(session), .device = session_device(session)};
-    note.chat = arg_chat(args, "c", ARG_REQUIRED);
-    size_t kind = arg_word(args, "k", ARG_REQUIRED, KINDS, ARRAY_COUNT(KINDS));
+    note.chat = arg_text(args, "c");
+    size_t kind = arg_choice(args, "k");
     const struct value *to = value_member(op->args, "to");
     bool given = arg_given(args, "to");
     struct slice user = id_in(to, "u");
@@ -207,10 +208,10 @@ static void op_note(struct session *session, struct op *op, struct args *args)
         args_refuse(args, "to",
                     "must name a member in u, and may name one of their devices in dev");
     note.kind = slice_str(KINDS[kind]);
-    note.re = (seq_t)arg_int_or(args, "re", 1, INT_MAX_53 - 1, 0);
+    note.re = (seq_t)arg_number(args, "re");
     if (kind == KIND_OFFER && note.re == 0)
         args_refuse(args, "re", "must be the event of the call: send that first");
-    note.body = arg_raw(args, "b", ARG_OPTIONAL, given ? NOTE_BODY_BYTES_MAX : FOLLOWERS_BYTES_MAX);
+    note.body = given ? arg_raw(args, "b", ARG_OPTIONAL, NOTE_BODY_BYTES_MAX) : arg_text(args, "b");
     if (given)
         tell_member(session, op, args, &note, user, kind == KIND_OFFER);
     else
@@ -228,12 +229,14 @@ const struct op_row NOTE_OPS[] = {
          "without, those who follow the chat, and of a device at most one in 3 s is passed on.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
-         REQUIRED("k", STRING, "`typing`; with `to` also `offer`, `answer`, `ice`, `busy`, `end`"),
+         REQUIRED("k", CHOICE, "`typing`; with `to` also `offer`, `answer`, `ice`, `busy`, `end`",
+                  CHOICES(KINDS)),
          OPTIONAL(
              "re", SEQ,
-             "of an `offer` the event of its call, which is sent before; others may name it, too"),
+             "of an `offer` the event of its call, which is sent before; others may name it, too",
+             .min = 1),
          OPTIONAL("b", OBJECT, "anything to pass on with it; with `to` at most 32768 bytes",
-                  .max = CLIENT_SIGNAL_BYTES_MAX / 2),
+                  .max = FOLLOWERS_BYTES_MAX),
          OPTIONAL("to", OBJECT,
                   "`{\"u\":USER}`: to all devices of this member. `{\"u\":USER,\"dev\":DEVICE}`: "
                   "to one")),
