@@ -22,7 +22,7 @@ int rpc_refuse(struct rpc *rpc, struct fault fault)
 
 int rpc_fail(struct rpc *rpc, enum fault_kind kind, const char *format, ...)
 {
-    struct fault fault = {.kind = kind};
+    struct fault fault = {.kind = kind, .after_ms = fault_retry(kind) ? FAULT_AFTER_MS : 0};
     va_list list;
     va_start(list, format);
     vsnprintf(fault.msg, sizeof(fault.msg), format, list);
