@@ -60,7 +60,7 @@ struct db_txn {
     struct txn txn;         /* The caller may set producer, n, flags, trim and forget. */
     struct outcome outcome; /* After the commit. */
     uint32_t after_ms;      /* After ERR_BUSY: when to try again, or 0. */
-    struct task *task;      /* Private, as the rest. */
+    struct task *task;      /* Its memory lasts until the commit. The rest is private. */
     struct buf checks, sets, advances, erases, records;
 };
 struct db_txn *db_txn(struct task *task, struct slice stream);
