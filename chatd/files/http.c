@@ -279,7 +279,7 @@ void files_request(struct worker *worker, struct request *request, const struct 
         transfer->tus = transfer->method == HTTP_PATCH || transfer->method == HTTP_DELETE ||
                         (transfer->method == HTTP_HEAD &&
                          http_head_field(asked->head, HTTP_TUS_VERSION).data != NULL);
-        (void)slice_number(http_head_field(asked->head, HTTP_UPLOAD_OFFSET), &transfer->offset);
+        (void)!slice_number(http_head_field(asked->head, HTTP_UPLOAD_OFFSET), &transfer->offset);
         transfer->bytes = asked->bytes;
         transfer->wish = (struct transfer_wish){.range = copy_of(asked->head, HTTP_RANGE),
                                                 .if_range = copy_of(asked->head, HTTP_IF_RANGE),
