@@ -1,7 +1,7 @@
 /* chatd/db/followed.h -- the threads that a user follows, and when something was said there
  * last.
  *
- * Who follows a thread stands with the chat (chatd/messages/threads.h) and decides who is told.
+ * Who follows a thread stands with the chat (chatd/messages/followers.h) and decides who is told.
  * This list follows that, written by whoever says something there, so that a user's threads of all
  * chats are read at once. It lies in a stream of its own, ut/<user>, which a log-in does not read:
  * attributes <chat>/<message>.

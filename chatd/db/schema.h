@@ -131,7 +131,7 @@ enum event_kind {
 #undef X
 };
 
-/* ---- The followers of a chat's threads (chatd/messages/threads.h) ----
+/* ---- The followers of a chat's threads (chatd/messages/followers.h) ----
  * Keys are <seq of the thread's message>/<user>; the value is "1" (follows) or "0". */
 
 #define THREADS_STREAM "th/" /* <chat> */

@@ -1,20 +1,20 @@
 target_sources(parley_chat PRIVATE
-  about.c
   attach.c
-  beside.c
   fetch.c
   fold.c
+  followers.c
   forward.c
+  hist_fold.c
   media.c
-  op_fold.c
+  metadata.c
   op_hist.c
   op_pins.c
   op_seen.c
   op_send.c
   op_thread.c
   op_threads.c
+  permissions.c
   quote.c
-  send_done.c
-  send_look.c
-  send_said.c
-  threads.c)
+  send_commit.c
+  send_prepare.c
+  send_reply.c)

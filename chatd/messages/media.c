@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "chatd/messages/beside.h"
+#include "chatd/messages/metadata.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 

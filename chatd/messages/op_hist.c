@@ -4,7 +4,7 @@
  * that arrives while the connection is blocked is thrown away, and read again when it is not. */
 #include <stdlib.h>
 
-#include "chatd/messages/op_hist.h"
+#include "chatd/messages/hist_fold.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/reading.h"
 #include "chatd/worker.h"

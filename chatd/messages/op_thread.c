@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "chatd/db/followed.h"
-#include "chatd/messages/threads.h"
+#include "chatd/messages/followers.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/reading.h"
 #include "chatd/worker.h"

@@ -1,7 +1,7 @@
 /* chatd/messages/quote.c -- see quote.h. */
 #include "chatd/messages/quote.h"
 
-#include "chatd/messages/about.h"
+#include "chatd/messages/permissions.h"
 #include "chatd/worker.h"
 
 enum { REFS_BYTES = 64 * 1024 }; /* Of ERASE_DEPENDENTS_MAX edits, reactions and pins. */

@@ -6,9 +6,9 @@
 #define CHATD_MESSAGES_SEND_H_
 
 #include "chatd/live/direct.h"
-#include "chatd/messages/about.h"
-#include "chatd/messages/beside.h"
-#include "chatd/messages/threads.h"
+#include "chatd/messages/followers.h"
+#include "chatd/messages/metadata.h"
+#include "chatd/messages/permissions.h"
 #include "chatd/rpc/rights.h"
 #include "chatd/worker.h"
 

@@ -1,7 +1,7 @@
 target_sources(parley_chat PRIVATE
   find_remote.c
-  gather.c
   index.c
+  indexer.c
   look.c
   lookers.c
   op_directory.c

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "chatd/search/gather.h"
+#include "chatd/search/indexer.h"
 #include "chatd/search/shelf.h"
 #include "raft/tls/tls.h"
 

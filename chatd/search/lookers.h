@@ -14,11 +14,11 @@ enum { LOOKERS_MAX = 16 }; /* A MiB or two each. Others wait for their turn else
 
 struct lookers {
     const char *folder;
-    atomic_bool whole;      /* It has everything up to a moment ago. gather.c writes it, */
+    atomic_bool whole;      /* It has everything up to a moment ago. indexer.c writes it, */
     atomic_uint life;       /* and how many times the file was opened; 0: it was not yet. */
     atomic_bool damaged;    /* The index must be rebuilt. */
-    atomic_ullong bytes;    /* Event bytes indexed since the start. gather.c writes it. */
-    atomic_ullong failures; /* Disk errors since the start. gather.c writes it. */
+    atomic_ullong bytes;    /* Event bytes indexed since the start. indexer.c writes it. */
+    atomic_ullong failures; /* Disk errors since the start. indexer.c writes it. */
 
     uv_mutex_t mutex; /* Guards what follows; private. */
     struct looker *idle[LOOKERS_MAX];

@@ -1,8 +1,8 @@
-/* chatd/search/gather.c -- see gather.h.
+/* chatd/search/indexer.c -- see gather.h.
  *
  * A scan that failed begins again from the entry that the index has: what it had read is dropped,
  * and what it had written is not read again, since the index knows how far each chat is. */
-#include "chatd/search/gather.h"
+#include "chatd/search/indexer.h"
 
 #include <stdlib.h>
 

@@ -1,9 +1,9 @@
-/* chatd/messages/op_hist.h -- private to hist: what a page is asked for by.
+/* chatd/messages/hist_fold.h -- private to hist: what a page is asked for by.
  *
  * op_hist.c answers with events as they were, op_fold.c with messages as they are now, and with
  * threads. Thread: the worker's. */
-#ifndef CHATD_MESSAGES_OP_HIST_H_
-#define CHATD_MESSAGES_OP_HIST_H_
+#ifndef CHATD_MESSAGES_HIST_FOLD_H_
+#define CHATD_MESSAGES_HIST_FOLD_H_
 
 #include "chatd/rpc/ops.h"
 
@@ -24,4 +24,4 @@ void hist_fold(struct session *session, struct op *op, struct args *args,
  * then nothing is skipped, and the answer is filtered once the room has caught up. */
 seq_t hist_first_to_read(struct room *room, struct slice user);
 
-#endif /* CHATD_MESSAGES_OP_HIST_H_ */
+#endif /* CHATD_MESSAGES_HIST_FOLD_H_ */

@@ -1,5 +1,5 @@
-/* chatd/messages/threads.c -- see threads.h. */
-#include "chatd/messages/threads.h"
+/* chatd/messages/followers.c -- see threads.h. */
+#include "chatd/messages/followers.h"
 
 #include <stdio.h>
 #include <stdlib.h>

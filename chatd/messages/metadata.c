@@ -1,5 +1,5 @@
-/* chatd/messages/beside.c -- see beside.h. */
-#include "chatd/messages/beside.h"
+/* chatd/messages/metadata.c -- see beside.h. */
+#include "chatd/messages/metadata.h"
 
 #include "chatd/proto/ids.h"
 #include "chatd/proto/out.h"

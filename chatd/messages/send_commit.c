@@ -1,4 +1,4 @@
-/* chatd/messages/send_done.c -- what became of a send, in the protocol's words.
+/* chatd/messages/send_commit.c -- what became of a send, in the protocol's words.
  *
  * used tells whether the number has its outcome, n the last one that is known to be used. A
  * duplicate gets the answer that it got the first time. */

@@ -1,4 +1,4 @@
-/* chatd/messages/send_said.c -- what comes after a message in a thread, once that is stored.
+/* chatd/messages/send_reply.c -- what comes after a message in a thread, once that is stored.
  *
  * Two people who write there for the first time, at the same moment, may each have looked for
  * followers before the other one was any. So it is looked again: whoever came meanwhile is told by

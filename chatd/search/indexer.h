@@ -1,4 +1,4 @@
-/* chatd/search/gather.h -- what happens in the cluster, brought into the index.
+/* chatd/search/indexer.h -- what happens in the cluster, brought into the index.
  *
  * Of each partition: which streams changed since the entry that the index knows, and the records of
  * each chat from where the index is. It goes on from there after a crash, and begins from nothing
@@ -11,8 +11,8 @@
  *         diag, which end after gather_stop.
  * Thread: the loop's. Errors: what fails is retried, a failed write with exponential backoff.
  * Bounds: a batch for each partition, as below, and a read. */
-#ifndef CHATD_SEARCH_GATHER_H_
-#define CHATD_SEARCH_GATHER_H_
+#ifndef CHATD_SEARCH_INDEXER_H_
+#define CHATD_SEARCH_INDEXER_H_
 
 #include "chatd/search/lookers.h"
 #include "log/env/diag.h"
@@ -40,4 +40,4 @@ struct gather *gather_create(const struct gather_config *config);
 void gather_stop(struct gather *gather);
 /* When the client is gone. */
 void gather_destroy(struct gather *gather);
-#endif /* CHATD_SEARCH_GATHER_H_ */
+#endif /* CHATD_SEARCH_INDEXER_H_ */

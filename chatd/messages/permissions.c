@@ -1,5 +1,5 @@
-/* chatd/messages/about.c -- see about.h. */
-#include "chatd/messages/about.h"
+/* chatd/messages/permissions.c -- see about.h. */
+#include "chatd/messages/permissions.h"
 
 #include "chatd/chat/reactions.h"
 

@@ -1,4 +1,4 @@
-/* chatd/messages/send_look.c -- what the sender of an event may do, and the message that it is
+/* chatd/messages/send_prepare.c -- what the sender of an event may do, and the message that it is
  * about.
  *
  * The room mostly knows both. A refusal, and what takes a role, rest on what is so now: then the

@@ -1,14 +1,14 @@
-/* chatd/messages/threads.h -- who follows a thread: what is said there counts in their inbox.
+/* chatd/messages/followers.h -- who follows a thread: what is said there counts in their inbox.
  *
  * These are who wrote the message that it hangs on, who said something there, and who was mentioned
  * there, until they say otherwise. They stand beside the chat, in a stream of its own, th/<chat>:
  * attributes <message>/<user>, 1 or 0. So whoever reads the chat does not read them.
  * Thread: the worker's. */
-#ifndef CHATD_MESSAGES_THREADS_H_
-#define CHATD_MESSAGES_THREADS_H_
+#ifndef CHATD_MESSAGES_FOLLOWERS_H_
+#define CHATD_MESSAGES_FOLLOWERS_H_
 
 #include "chatd/db/chat_codec.h"
-#include "chatd/messages/beside.h"
+#include "chatd/messages/metadata.h"
 #include "raft/client/client.h"
 
 enum {
@@ -55,4 +55,4 @@ void followers_again(struct followers *followers);
 unsigned followers_all(const struct followers *followers, struct slice out[FOLLOWERS_MAX + 1]);
 void followers_free(struct followers *followers);
 
-#endif /* CHATD_MESSAGES_THREADS_H_ */
+#endif /* CHATD_MESSAGES_FOLLOWERS_H_ */

@@ -1,4 +1,5 @@
-/* chatd/messages/op_fold.c -- hist with `fold`: messages as they are now; and with `th`: a thread.
+/* chatd/messages/hist_fold.c -- hist with `fold`: messages as they are now; and with `th`: a
+ * thread.
  *
  * Reads follow each other: the events, some at a time until there are as many as asked for; what
  * refers to them; and of that the records that matter. A page costs EVENTS_PASSED_MAX events to
@@ -7,7 +8,7 @@
 #include <stdlib.h>
 
 #include "chatd/messages/fold.h"
-#include "chatd/messages/op_hist.h"
+#include "chatd/messages/hist_fold.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/reading.h"
 #include "chatd/worker.h"

@@ -1,12 +1,12 @@
-/* chatd/messages/about.h -- sends that are about a message: edits, deletions, reactions, pins, and
- * what is said in its thread.
+/* chatd/messages/permissions.h -- sends that are about a message: edits, deletions, reactions,
+ * pins, and what is said in its thread.
  *
  * Who wrote the message never changes, so it is looked up before. What can change until the commit
  * point is checked there: that the message is not deleted, and that the sender still has the role.
  * One who may not is refused there as well: so the number has one outcome, whoever asks again.
  * Thread: any; no state. */
-#ifndef CHATD_MESSAGES_ABOUT_H_
-#define CHATD_MESSAGES_ABOUT_H_
+#ifndef CHATD_MESSAGES_PERMISSIONS_H_
+#define CHATD_MESSAGES_PERMISSIONS_H_
 
 #include "chatd/db/chat_codec.h"
 #include "chatd/proto/args.h"
@@ -35,4 +35,4 @@ struct fault about_fault(enum event_kind kind, unsigned failed);
 /* Refuse a body that is not as PROTOCOL.md says. */
 void about_body(enum event_kind kind, const struct op *op, struct args *args);
 
-#endif /* CHATD_MESSAGES_ABOUT_H_ */
+#endif /* CHATD_MESSAGES_PERMISSIONS_H_ */

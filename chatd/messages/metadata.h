@@ -1,9 +1,10 @@
-/* chatd/messages/beside.h -- what stands beside the body of a message: who is mentioned, and media.
+/* chatd/messages/metadata.h -- what stands beside the body of a message: who is mentioned, and
+ * media.
  *
  * Servers understand these fields; the body they need not, so that clients may encrypt it.
  * Thread: any; no state. */
-#ifndef CHATD_MESSAGES_BESIDE_H_
-#define CHATD_MESSAGES_BESIDE_H_
+#ifndef CHATD_MESSAGES_METADATA_H_
+#define CHATD_MESSAGES_METADATA_H_
 
 #include "chatd/db/chat_codec.h"
 #include "chatd/proto/args.h"
@@ -30,4 +31,4 @@ void mentions_drop(struct mentions *mentions, struct slice tag); /* If it is the
  * is refused in args. b.mentions counts as well. */
 struct mentions beside_read(struct op *op, struct args *args, struct buf *out);
 
-#endif /* CHATD_MESSAGES_BESIDE_H_ */
+#endif /* CHATD_MESSAGES_METADATA_H_ */
