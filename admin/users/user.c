@@ -6,7 +6,7 @@
 
 #include "admin/cli/audit.h"
 #include "admin/users/people.h"
-#include "chatd/accounts/reset.h"
+#include "chatd/accounts/reset_link.h"
 #include "chatd/db/chat_codec.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/user_codec.h"

@@ -7,7 +7,7 @@
 #include "admin/users/invite.h"
 #include "admin/users/people.h"
 #include "chatd/accounts/account.h"
-#include "chatd/accounts/reset.h"
+#include "chatd/accounts/reset_link.h"
 #include "chatd/accounts/text.h"
 #include "chatd/db/directory.h"
 #include "chatd/proto/out.h"

@@ -1,27 +1,27 @@
 target_sources(parley_chat PRIVATE
   account.c
+  browser_session.c
   challenge.c
-  confirm.c
+  email.c
   forgot.c
   invite.c
-  join.c
-  letter.c
   login.c
+  login_throttle.c
   op_device.c
   op_invite.c
   op_passkey.c
   op_password.c
   op_reset.c
   op_sessions.c
-  owner.c
   passkey.c
   password.c
-  proof.c
-  renew.c
-  reset.c
-  signin.c
-  signin_passkey.c
+  password_reset.c
+  reauth.c
+  reset_link.c
+  route_confirm.c
+  route_join.c
+  route_login.c
+  route_passkey.c
   steps.c
   text.c
-  tries.c
   ways.c)

@@ -8,9 +8,9 @@
  * and could be another mailbox. */
 #include <stdlib.h>
 
-#include "chatd/accounts/letter.h"
+#include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"
-#include "chatd/accounts/reset.h"
+#include "chatd/accounts/reset_link.h"
 #include "chatd/accounts/signin.h"
 #include "chatd/net/mail.h"
 #include "chatd/proto/out.h"

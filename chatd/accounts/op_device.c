@@ -6,7 +6,7 @@
  * front-end. */
 #include <stdlib.h>
 
-#include "chatd/accounts/reset.h"
+#include "chatd/accounts/reset_link.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/worker.h"

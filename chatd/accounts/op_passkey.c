@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #include "chatd/accounts/passkey.h"
-#include "chatd/accounts/proof.h"
+#include "chatd/accounts/reauth.h"
 #include "chatd/accounts/text.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/out.h"

@@ -1,7 +1,7 @@
 /* chatd/accounts/op_password.c -- me.password: set the login name and password of one's account.
  *
  * This logs out all other browsers and voids all reset links. */
-#include "chatd/accounts/reset.h"
+#include "chatd/accounts/reset_link.h"
 #include "chatd/accounts/steps.h"
 #include "chatd/accounts/text.h"
 

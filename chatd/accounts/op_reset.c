@@ -4,7 +4,7 @@
  * Not for administrators: whoever has the link is them. Operators make theirs. */
 #include <stdlib.h>
 
-#include "chatd/accounts/reset.h"
+#include "chatd/accounts/reset_link.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/admin_call.h"
 #include "chatd/rpc/ops.h"

@@ -4,7 +4,7 @@
 
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/invite.h"
-#include "chatd/accounts/proof.h"
+#include "chatd/accounts/reauth.h"
 #include "chatd/rpc/rpc.h"
 
 /* Each waits for the function of the same purpose in its module, and returns its error. */

@@ -9,7 +9,7 @@
 
 enum { MAIL_AFTER_S_DEFAULT = 3600, MAIL_AFTER_S_MAX = 7 * 24 * 3600 };
 
-/* How mails are sent: chatd/accounts/letter.h. All owned. */
+/* How mails are sent: chatd/accounts/email.h. All owned. */
 struct front_mail {
     char *server; /* NULL: they are not. */
     char *from;

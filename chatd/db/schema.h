@@ -194,9 +194,9 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
  * (LOGIN_STREAMS), and the value is the login as it was typed. */
 #define USER_ACCOUNT "account"   /* When it was created, then text: how, by whom, in which group. */
 #define USER_PASSWORD "password" /* The password hash. */
-#define USER_TRIES "password/tries" /* Recent login attempts (chatd/accounts/tries.h). */
+#define USER_TRIES "password/tries" /* Recent login attempts (chatd/accounts/login_throttle.h). */
 #define USER_PASSKEY "passkey/"     /* <hash of its id>: a passkey (chatd/accounts/passkey.h). */
-#define USER_RESET "reset/"         /* <hash>: a password reset link (chatd/accounts/reset.h). */
+#define USER_RESET "reset/" /* <hash>: a password reset link (chatd/accounts/reset_link.h). */
 #define USER_RESET_CUT                                                                          \
     "reset-cut"                  /* Reset links that were created before this time are invalid. \
                                   */

@@ -1,7 +1,7 @@
 /* chatd/notify/away.c -- see away.h. */
 #include "chatd/notify/away.h"
 
-#include "chatd/accounts/letter.h"
+#include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"
 #include "chatd/db/user_codec.h"
 

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/accounts/letter.h"
+#include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"
 #include "chatd/net/url.h"
 #include "chatd/notify/wish.h"

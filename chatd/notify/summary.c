@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-#include "chatd/accounts/letter.h"
+#include "chatd/accounts/email.h"
 #include "chatd/notify/away.h"
 #include "chatd/notify/excerpt.h"
 #include "chatd/notify/summary_text.h"

@@ -3,6 +3,6 @@ target_sources(parley_chat PRIVATE
   oidc_claims.c
   oidc_keys.c
   oidc_link.c
+  oidc_login.c
   oidc_session.c
-  oidc_signin.c
   oidc_talk.c)

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/accounts/owner.h"
-#include "chatd/accounts/proof.h"
+#include "chatd/accounts/browser_session.h"
+#include "chatd/accounts/reauth.h"
 #include "chatd/accounts/signin.h"
 #include "chatd/net/sock.h"
 #include "chatd/proto/out.h"

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "chatd/accounts/tries.h"
+#include "chatd/accounts/login_throttle.h"
 #include "chatd/db/user_codec.h"
 #include "tests/chatd/lib/browser.h"
 

@@ -1,4 +1,4 @@
-/* chatd/accounts/renew.c -- POST /v1/reset: a password is set by a link.
+/* chatd/accounts/password_reset.c -- POST /v1/reset: a password is set by a link.
  *
  *     look at the link -> hash the password -> claim the log-in name, if there is none yet
  *         -> write both, end all links, passkeys and browsers, sign this one in
@@ -8,7 +8,7 @@
 
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/password.h"
-#include "chatd/accounts/reset.h"
+#include "chatd/accounts/reset_link.h"
 #include "chatd/accounts/signin.h"
 #include "chatd/accounts/text.h"
 #include "chatd/db/user_codec.h"

@@ -1,13 +1,13 @@
-/* chatd/accounts/proof.h -- whoever changes what one logs in with gives the password there is: a
+/* chatd/accounts/reauth.h -- whoever changes what one logs in with gives the password there is: a
  * browser that somebody left open is not enough.
  *
  * Whom the company's identity provider lets in begins no other way in: who leaves the company could
  * still come back by it.
  * Thread: the worker's. The request is the caller's until done, which runs once. */
-#ifndef CHATD_ACCOUNTS_PROOF_H_
-#define CHATD_ACCOUNTS_PROOF_H_
+#ifndef CHATD_ACCOUNTS_REAUTH_H_
+#define CHATD_ACCOUNTS_REAUTH_H_
 
-#include "chatd/accounts/tries.h"
+#include "chatd/accounts/login_throttle.h"
 #include "chatd/proto/error.h"
 
 struct session;
@@ -35,4 +35,4 @@ MUST_CHECK bool proof_possible(const struct session *session, struct fault *faul
 void proof_ask(struct proof *proof, struct worker *worker, struct slice user, struct slice browser,
                struct slice given);
 
-#endif /* CHATD_ACCOUNTS_PROOF_H_ */
+#endif /* CHATD_ACCOUNTS_REAUTH_H_ */

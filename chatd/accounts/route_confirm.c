@@ -1,4 +1,4 @@
-/* chatd/accounts/confirm.c -- POST /v1/confirm: the mail address that somebody logs in by is
+/* chatd/accounts/route_confirm.c -- POST /v1/confirm: the mail address that somebody logs in by is
  * theirs.
  *
  *     without a code: make one -> mail a link with it
@@ -9,9 +9,9 @@
  * since somebody mistyped their address. Until then the account has login_unconfirmed (login.h). */
 #include <stdlib.h>
 
-#include "chatd/accounts/letter.h"
+#include "chatd/accounts/browser_session.h"
+#include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"
-#include "chatd/accounts/owner.h"
 #include "chatd/accounts/signin.h"
 #include "chatd/net/mail.h"
 #include "chatd/proto/out.h"

@@ -1,8 +1,8 @@
-/* chatd/accounts/proof.c -- see proof.h.
+/* chatd/accounts/reauth.c -- see proof.h.
  *
  *     one was given: count the try -> verify it
  *     none was, or there is none: there is none -> no identity provider lets them in -> fine */
-#include "chatd/accounts/proof.h"
+#include "chatd/accounts/reauth.h"
 
 #include "chatd/db/user_codec.h"
 #include "chatd/worker.h"

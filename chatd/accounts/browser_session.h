@@ -1,9 +1,10 @@
-/* chatd/accounts/owner.h -- the browser of an account's owner, who asks by a form rather than by an
- * operation: the answer gives it a cookie, or the mail server of this front-end is needed.
+/* chatd/accounts/browser_session.h -- the browser of an account's owner, who asks by a form rather
+ * than by an operation: the answer gives it a cookie, or the mail server of this front-end is
+ * needed.
  *
  * Thread: any; no state. */
-#ifndef CHATD_ACCOUNTS_OWNER_H_
-#define CHATD_ACCOUNTS_OWNER_H_
+#ifndef CHATD_ACCOUNTS_BROWSER_SESSION_H_
+#define CHATD_ACCOUNTS_BROWSER_SESSION_H_
 
 #include "chatd/live/access.h"
 
@@ -20,4 +21,4 @@ struct owner {
  * none. */
 MUST_CHECK bool owner_open(struct owner *owner, struct slice cookie);
 
-#endif /* CHATD_ACCOUNTS_OWNER_H_ */
+#endif /* CHATD_ACCOUNTS_BROWSER_SESSION_H_ */

@@ -1,4 +1,4 @@
-/* chatd/accounts/join.c -- POST /v1/invitation and /v1/join: creating an account from an
+/* chatd/accounts/route_join.c -- POST /v1/invitation and /v1/join: creating an account from an
  * invitation.
  *
  * Each step is one transaction. If the front-end dies between two, at most one use of the

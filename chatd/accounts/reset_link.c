@@ -1,5 +1,5 @@
-/* chatd/accounts/reset.c -- see reset.h. Calls rank and the log client. */
-#include "chatd/accounts/reset.h"
+/* chatd/accounts/reset_link.c -- see reset.h. Calls rank and the log client. */
+#include "chatd/accounts/reset_link.h"
 
 #include <stdio.h>
 

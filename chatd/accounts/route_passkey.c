@@ -1,4 +1,4 @@
-/* chatd/accounts/signin_passkey.c -- POST /v1/challenge and /v1/passkey: signing in by a passkey.
+/* chatd/accounts/route_passkey.c -- POST /v1/challenge and /v1/passkey: signing in by a passkey.
  *
  *     the challenge is ours -> the passkey is the user's -> it signed -> it did by no other
  *         request -> a browser is signed in

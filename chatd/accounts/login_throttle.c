@@ -1,5 +1,5 @@
-/* chatd/accounts/tries.c -- see tries.h. Calls the log client. */
-#include "chatd/accounts/tries.h"
+/* chatd/accounts/login_throttle.c -- see tries.h. Calls the log client. */
+#include "chatd/accounts/login_throttle.h"
 
 #include "chatd/db/user_codec.h"
 #include "log/base/pack.h"

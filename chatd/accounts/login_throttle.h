@@ -1,5 +1,5 @@
-/* chatd/accounts/tries.h -- how often a password of an account was tried, so that nobody guesses
- * it.
+/* chatd/accounts/login_throttle.h -- how often a password of an account was tried, so that nobody
+ * guesses it.
  *
  * A stranger must not lock its owner out. So whoever tries belongs to one of two:
  * - A browser that was signed in to the account before shows the cookie it had, and has a count of
@@ -11,8 +11,8 @@
  * alike: one attribute with a pair (who, when there is room for all again) for each who tried
  * lately. Thread: the loop's of the client. The request is the caller's until done, which runs
  * once. Bounds: TRIES_KEPT pairs, the latest. Tests: signin_test. */
-#ifndef CHATD_ACCOUNTS_TRIES_H_
-#define CHATD_ACCOUNTS_TRIES_H_
+#ifndef CHATD_ACCOUNTS_LOGIN_THROTTLE_H_
+#define CHATD_ACCOUNTS_LOGIN_THROTTLE_H_
 
 #include "chatd/accounts/login.h"
 #include "chatd/accounts/password.h"
@@ -43,4 +43,4 @@ void tries_count(struct tries *tries, struct client *client, struct env *env, st
  * out gets what is stored then. Else how many ms there is to wait. */
 uint32_t tries_add(struct slice counts, uint64_t who, int64_t now_ms, struct buf *out);
 
-#endif /* CHATD_ACCOUNTS_TRIES_H_ */
+#endif /* CHATD_ACCOUNTS_LOGIN_THROTTLE_H_ */

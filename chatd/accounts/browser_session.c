@@ -1,5 +1,5 @@
-/* chatd/accounts/owner.c -- see owner.h. */
-#include "chatd/accounts/owner.h"
+/* chatd/accounts/browser_session.c -- see owner.h. */
+#include "chatd/accounts/browser_session.h"
 
 bool owner_open(struct owner *owner, struct slice cookie)
 {

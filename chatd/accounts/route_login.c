@@ -1,4 +1,4 @@
-/* chatd/accounts/signin.c -- see signin.h: which request it is; POST /v1/login and /v1/logout.
+/* chatd/accounts/route_login.c -- see signin.h: which request it is; POST /v1/login and /v1/logout.
  *
  *     whose name is it -> was this browser theirs before -> count the try -> verify the password
  *         -> a browser is signed in
@@ -11,7 +11,7 @@
 #include <stdlib.h>
 
 #include "chatd/accounts/account.h"
-#include "chatd/accounts/tries.h"
+#include "chatd/accounts/login_throttle.h"
 #include "chatd/live/visit.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"

@@ -1,4 +1,4 @@
-/* chatd/sso/oidc_signin.c -- coming in by the company's identity provider: GET /v1/oidc/login
+/* chatd/sso/oidc_login.c -- coming in by the company's identity provider: GET /v1/oidc/login
  * and /v1/oidc/back; and going: POST /v1/oidc/logout.
  *
  *     login: a secret for the browser -> ask where the provider is -> send the browser there

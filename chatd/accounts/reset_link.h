@@ -1,4 +1,4 @@
-/* chatd/accounts/reset.h -- links by which somebody sets a password, and so comes into their
+/* chatd/accounts/reset_link.h -- links by which somebody sets a password, and so comes into their
  * account: who forgot theirs, and who never had one.
  *
  * Each is the attribute reset/<mark> of the account's own stream (chatd/db/schema.h). Its code
@@ -10,8 +10,8 @@
  * Thread: the loop's of the client. Requests are the caller's until done, which runs once.
  * Bounds: RESETS_MAX of an account at a time. Strangers may ask for those that go by mail: one more
  * is refused, so that none that was sent stops working. Others take the oldest one's place. */
-#ifndef CHATD_ACCOUNTS_RESET_H_
-#define CHATD_ACCOUNTS_RESET_H_
+#ifndef CHATD_ACCOUNTS_RESET_LINK_H_
+#define CHATD_ACCOUNTS_RESET_LINK_H_
 
 #include "chatd/accounts/passkey.h"
 #include "chatd/db/rank.h"
@@ -86,4 +86,4 @@ unsigned reset_checks(const struct reset_use *use, struct txn_check checks[RESET
 unsigned reset_drops(struct reset_use *use, struct txn_set sets[RESET_DROPS_MAX]);
 void reset_end(struct reset_use *use); /* Frees what it holds. */
 
-#endif /* CHATD_ACCOUNTS_RESET_H_ */
+#endif /* CHATD_ACCOUNTS_RESET_LINK_H_ */

@@ -1,5 +1,5 @@
-/* chatd/accounts/letter.c -- see letter.h. Calls mail. */
-#include "chatd/accounts/letter.h"
+/* chatd/accounts/email.c -- see letter.h. Calls mail. */
+#include "chatd/accounts/email.h"
 
 #include <stdarg.h>
 #include <stdio.h>

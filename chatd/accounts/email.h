@@ -1,8 +1,8 @@
-/* chatd/accounts/letter.h -- a mail to somebody who has an account.
+/* chatd/accounts/email.h -- a mail to somebody who has an account.
  *
  * Thread: the worker's. Bounds: LETTERS_MAX of a worker on their way. */
-#ifndef CHATD_ACCOUNTS_LETTER_H_
-#define CHATD_ACCOUNTS_LETTER_H_
+#ifndef CHATD_ACCOUNTS_EMAIL_H_
+#define CHATD_ACCOUNTS_EMAIL_H_
 
 #include "log/base/base.h"
 
@@ -37,4 +37,4 @@ void letter_send(struct worker *worker, struct slice user, struct slice to, cons
 /* Whether as many are on their way as may be: in all, or for user unless that is empty. */
 bool letters_full(struct worker *worker, struct slice user);
 
-#endif /* CHATD_ACCOUNTS_LETTER_H_ */
+#endif /* CHATD_ACCOUNTS_EMAIL_H_ */
