@@ -11,20 +11,7 @@
 
 enum { LOCKSTEP_CONNS_MAX = 1000 };
 
-static void *begin_finish(struct worker *worker)
-{
-    return finish_create(worker->env, worker->client);
-}
-static void stop_finish(void *state)
-{
-    finish_stop(state);
-}
-static void end_finish(void *state)
-{
-    finish_destroy(state);
-}
-static const struct job FINISH_JOB = {begin_finish, stop_finish, end_finish};
-static const struct job *const JOBS[] = {&FINISH_JOB, &FILES_JOB, &PUSH_JOB, &RELAY_JOB};
+static const struct job *const JOBS[] = {&REPAIR_JOB, &FILES_JOB, &PUSH_JOB, &RELAY_JOB};
 
 int front_worker_create(const struct front *front, bool first, struct worker **out)
 {

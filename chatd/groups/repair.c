@@ -1,242 +1,242 @@
-/* chatd/groups/repair.c -- see repair.h. Calls block, lists, directory and the log client.
+/* chatd/groups/repair.c -- see repair.h.
  *
- * Events of a batch are kept until lists and directory are as they say, some at a time, since
- * others need the client too; then the feed goes on.
- * Messages are not read for it: they are counted and these events are not, so a chat whose number
- * of uncounted events is the one seen last is passed over. */
+ * The records of a batch become a list of items. The feed continues once all of them are repaired.
+ * Messages are never read: they are counted and these events are not, so a chat is skipped while
+ * its number of uncounted events is the one that was seen last. */
 #include "chatd/groups/repair.h"
 
-#include <jansson.h>
 #include <stdlib.h>
 
+#include "chatd/db/db.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/lists.h"
-#include "chatd/db/user_codec.h"
 #include "chatd/files/dropped.h"
 #include "chatd/live/block.h"
+#include "chatd/proto/json.h"
+#include "chatd/worker.h"
 #include "log/base/pack.h"
 
 enum {
-    USERS_MAX = 501,   /* In one event: who makes a group, and 500 others. */
-    TOGETHER_MAX = 8,  /* Events: 4,000 lists at most. */
-    SEEN_SLOTS = 4096, /* 32 KiB a partition; a chat that was forgotten is read again. */
+    USERS_MAX = 501,   /* In one event: the creator of a group, and 500 others. */
+    PARALLEL_MAX = 8,  /* Items, so at most 4,000 chat lists: others need the client too. */
+    SEEN_SLOTS = 4096, /* 32 KiB per partition. A chat that was evicted is read again. */
     READY_MS = 60000,
-    PAUSE_MS = 1000,
+    RETRY_MS = 1000,
 };
 
-struct finish_part {
-    struct finish *finish;
+/* One thing to repair, because of one record. */
+struct repair_item {
+    int (*run)(struct task *task, const struct repair_item *item);
+    struct slice stream, body;
+    uint16_t kind;
+    seq_t seq;          /* The record's, or that of the message which it deletes. */
+    struct task *batch; /* Owns this item, and waits for it. */
+    struct repair_item *next;
+};
+
+struct repair_partition {
+    struct scheduler *scheduler;
     struct client_feed *feed;
-    struct buf events;              /* Of this batch: chat, seq, kind, body. */
-    size_t done_bytes, begun_bytes; /* Of them, from the front. */
-    size_t pending_count;
-    bool failed;
-    struct env_timer again;
-    uint64_t seen[SEEN_SLOTS]; /* Of a chat with this many uncounted events. */
+    struct task *batch; /* Holds the items until it is started. NULL: there are none. */
+    struct repair_item *first, **end;
+    uint64_t seen[SEEN_SLOTS]; /* A stream's hash plus its number of uncounted events. */
 };
 
-struct finish {
-    struct env *env;
-    struct client *client;
-    bool stopped;
-    unsigned parts_count;
-    struct finish_part *parts;
+struct repair {
+    struct scheduler scheduler; /* Its own, so that repairs and requests never share stacks. */
+    unsigned partitions_count;
+    struct repair_partition *partitions;
 };
 
-/* ---- what there is to do ---- */
+/* ---- the repairs ---- */
 
-/* A user's own stream has records of whom they blocked, and others have none
- * (chatd/db/schema.h).
- */
-static bool is_user(struct slice stream)
+static int repair_block(struct task *task, const struct repair_item *item)
 {
-    return stream.len > 2 && memcmp(stream.data, USER_STREAM, 2) == 0;
+    struct slice by = slice_from(item->stream, strlen(USER_STREAM)), user = item->body;
+    if (!id_valid(user) || slice_equal(by, user)) return 0;
+    block_write(task->client, by, user, item->kind == USER_BLOCKED, item->seq, task_wake, task);
+    return task_wait(task);
 }
 
-static bool part_wanted(void *arg, struct slice stream, const struct stream_head *head)
+static int repair_files(struct task *task, const struct repair_item *item)
 {
-    const struct finish_part *part = arg;
-    uint64_t hash = hash64(stream);
-    if (!is_user(stream) && chat_parse(stream, NULL, NULL) == CHAT_INVALID) return false;
-    return part->seen[hash % SEEN_SLOTS] != hash + head->last - head->ordinal;
+    files_dropped(task->env, task->client, item->stream, item->seq, task_wake, task);
+    return task_wait(task);
 }
 
-static bool moves_members(uint16_t kind)
-{
-    return kind == EVENT_JOIN || kind == EVENT_LEAVE || kind == EVENT_KICK;
-}
-
-/* It may have changed what the directory says. A group begins with its title and settings. */
-static bool describes(uint16_t kind, seq_t seq)
-{
-    return kind == EVENT_TITLE || kind == EVENT_SETTINGS || seq == 1;
-}
-
-static void part_record(void *arg, struct slice stream, const struct record_view *record)
-{
-    struct finish_part *part = arg;
-    uint64_t hash = hash64(stream);
-    part->seen[hash % SEEN_SLOTS] = hash + record->seq - record->ordinal;
-    bool user = is_user(stream);
-    bool deletes = !user && record->kind == EVENT_DEL;
-    bool group = !user && chat_parse(stream, NULL, NULL) == CHAT_GROUP;
-    if (!user && !deletes &&
-        !(group && (moves_members(record->kind) || describes(record->kind, record->seq))))
-        return;
-    buf_slice(&part->events, stream);
-    buf_varint(&part->events, deletes ? record->ref : record->seq);
-    buf_u16(&part->events, record->kind);
-    buf_slice(&part->events, user ? record->payload : event_body(record));
-}
-
-/* ---- doing it ---- */
-
-static void part_work(struct finish_part *part);
-
-static void again_fired(struct env_timer *timer)
-{
-    part_work(CONTAINER_OF(timer, struct finish_part, again));
-}
-
-static void part_done(struct finish_part *part)
-{
-    if (--part->pending_count > 0 || part->finish->stopped) return;
-    if (!part->failed) part->done_bytes = part->begun_bytes;
-    if (part->done_bytes < part->events.len) {
-        env_timer_start(part->finish->env, &part->again, part->failed ? PAUSE_MS : 0);
-        return;
-    }
-    part->events.len = part->done_bytes = 0;
-    client_feed_done(part->feed);
-}
-
-static void work_done(void *arg, int err)
-{
-    struct finish_part *part = arg;
-    if (err != 0) part->failed = true;
-    part_done(part);
-}
-
-/* stream: of the user who blocked another, or does no longer. */
-static void block_work(struct finish_part *part, struct slice stream, uint16_t kind, seq_t seq,
-                       struct slice user)
-{
-    struct slice by = {(const char *)stream.data + 2, stream.len - 2};
-    if (!id_valid(user) || slice_equal(by, user)) return;
-    part->pending_count++;
-    block_write(part->finish->client, by, user, kind == USER_BLOCKED, seq, work_done, part);
-}
-
-static void members_work(struct finish_part *part, struct slice chat, struct listing listing,
-                         struct slice body)
+static int repair_lists(struct task *task, const struct repair_item *item)
 {
     struct list_entry entries[USERS_MAX];
-    size_t at, count = 0;
-    json_t *tree = json_loadb(body.data, body.len, 0, NULL), *name;
-    json_array_foreach(json_object_get(tree, "users"), at, name)
-    {
-        struct slice user = {json_string_value(name), json_string_length(name)};
-        if (json_is_string(name) && id_valid(user) && count < USERS_MAX)
-            entries[count++] = (struct list_entry){user, listing};
+    struct listing listing = {item->kind == EVENT_JOIN, item->seq};
+    json_t *tree = json_loadb(item->body.data, item->body.len, 0, NULL);
+    const json_t *users = json_object_get(tree, "users");
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(users) && count < USERS_MAX; i++) {
+        struct slice user = json_slice(json_array_get(users, i));
+        if (id_valid(user)) entries[count++] = (struct list_entry){user, listing};
     }
-    if (count > 0) {
-        part->pending_count++;
-        lists_write(part->finish->client, chat, entries, count, work_done, part);
-    }
+    if (count > 0) lists_write(task->client, item->stream, entries, count, task_wake, task);
     json_decref(tree);
+    return count > 0 ? task_wait(task) : 0;
 }
 
-static void part_work(struct finish_part *part)
+static int repair_directory(struct task *task, const struct repair_item *item)
 {
-    struct reader r = reader_of(buf_bytes(&part->events));
-    r.at += part->done_bytes;
-    part->failed = false;
-    part->pending_count = 1; /* Ours, until all are begun. */
-    for (unsigned i = 0; i < TOGETHER_MAX && reader_left(&r) > 0; i++) {
-        struct slice chat = read_slice(&r, CHAT_BYTES_MAX);
-        seq_t seq = read_varint(&r);
-        uint16_t kind = read_u16(&r);
-        struct slice body = read_slice(&r, PAYLOAD_BYTES_MAX);
-        CHECK(!r.failed);
-        if (is_user(chat)) {
-            block_work(part, chat, kind, seq, body);
-            continue;
-        }
-        if (kind == EVENT_DEL) {
-            part->pending_count++;
-            files_dropped(part->finish->env, part->finish->client, chat, seq, work_done, part);
-            continue;
-        }
-        if (moves_members(kind))
-            members_work(part, chat, (struct listing){kind == EVENT_JOIN, seq}, body);
-        if (describes(kind, seq)) {
-            part->pending_count++;
-            directory_update(part->finish->client, chat, work_done, part);
-        }
+    directory_update(task->client, item->stream, task_wake, task);
+    return task_wait(task);
+}
+
+static void run_item(struct task *task, void *arg)
+{
+    const struct repair_item *item = arg;
+    task_wake(item->batch, item->run(task, item));
+}
+
+/* Repair the items in rounds. A round in which one fails is repeated. */
+static void run_batch(struct task *task, void *arg)
+{
+    struct repair_partition *partition = arg;
+    while (partition->first != NULL) {
+        struct repair_item *item = partition->first;
+        unsigned count = 0;
+        for (; item != NULL && count < PARALLEL_MAX; item = item->next, count++)
+            task_start(task_create(task->scheduler), run_item, item);
+        int err = task_wait_all(task, count);
+        if (err == 0) partition->first = item;
+        if (task_sleep(task, err == 0 ? 0 : RETRY_MS) != 0) return;
     }
-    part->begun_bytes = part->events.len - reader_left(&r);
-    part_done(part);
+    client_feed_done(partition->feed);
 }
 
-static void part_batch(void *arg)
+/* ---- the feed ---- */
+
+static void add_item(struct repair_partition *partition, struct repair_item item,
+                     int (*run)(struct task *task, const struct repair_item *item))
 {
-    part_work(arg);
+    if (partition->batch == NULL) {
+        partition->batch = task_create(partition->scheduler);
+        partition->end = &partition->first;
+    }
+    item.run = run;
+    item.batch = partition->batch;
+    item.stream = task_copy(item.batch, item.stream);
+    item.body = task_copy(item.batch, item.body);
+    *partition->end = memcpy(task_alloc(item.batch, sizeof(item)), &item, sizeof(item));
+    partition->end = &(*partition->end)->next;
 }
 
-static const struct feed_handlers FEED = {
-    .wanted = part_wanted, .record = part_record, .batch = part_batch};
-
-/* ---- life ---- */
-
-static void finish_wait(struct finish *finish);
-
-static void finish_ready(void *arg, int err)
+/* The only records in a user's stream are those of blocks. */
+static bool is_user(struct slice stream)
 {
-    struct finish *finish = arg;
-    if (finish->stopped || err == ERR_CANCELED) return;
+    struct slice user;
+    return key_strip(stream, USER_STREAM, &user);
+}
+
+static bool stream_wanted(void *arg, struct slice stream, const struct stream_head *head)
+{
+    const struct repair_partition *partition = arg;
+    uint64_t hash = hash64(stream);
+    if (!is_user(stream) && chat_parse(stream, NULL, NULL) == CHAT_INVALID) return false;
+    return partition->seen[hash % SEEN_SLOTS] != hash + head->last - head->ordinal;
+}
+
+static void on_record(void *arg, struct slice stream, const struct record_view *record)
+{
+    struct repair_partition *partition = arg;
+    uint64_t hash = hash64(stream);
+    uint16_t kind = record->kind;
+    struct repair_item item = {.stream = stream, .body = {"", 0}, .kind = kind, .seq = record->seq};
+    partition->seen[hash % SEEN_SLOTS] = hash + record->seq - record->ordinal;
+    if (is_user(stream)) {
+        item.body = record->payload;
+        add_item(partition, item, repair_block);
+    } else if (kind == EVENT_DEL) {
+        item.seq = record->ref;
+        add_item(partition, item, repair_files);
+    } else if (chat_parse(stream, NULL, NULL) == CHAT_GROUP) {
+        /* A group gets its first title and settings with its first event. */
+        if (kind == EVENT_TITLE || kind == EVENT_SETTINGS || record->seq == 1)
+            add_item(partition, item, repair_directory);
+        if (kind != EVENT_JOIN && kind != EVENT_LEAVE && kind != EVENT_KICK) return;
+        item.body = event_body(record);
+        add_item(partition, item, repair_lists);
+    }
+}
+
+static void on_batch(void *arg)
+{
+    struct repair_partition *partition = arg;
+    struct task *batch = partition->batch;
+    partition->batch = NULL;
+    if (batch != NULL)
+        task_start(batch, run_batch, partition);
+    else
+        client_feed_done(partition->feed);
+}
+
+static void open_feeds(void *arg, int err)
+{
+    static const struct feed_handlers FEED = {
+        .wanted = stream_wanted, .record = on_record, .batch = on_batch};
+    struct repair *repair = arg;
+    struct client *client = repair->scheduler.client;
+    if (repair->scheduler.stopped || err == ERR_CANCELED) return;
     if (err != 0) {
-        finish_wait(finish);
+        client_when_ready(client, READY_MS, open_feeds, repair);
         return;
     }
-    finish->parts_count = client_partitions(finish->client);
-    finish->parts = mem_zero(finish->parts_count * sizeof(finish->parts[0]));
-    for (unsigned i = 0; i < finish->parts_count; i++) {
-        struct finish_part *part = &finish->parts[i];
-        part->finish = finish;
-        env_timer_init(&part->again, again_fired);
-        part->feed =
-            client_feed_open(finish->client, slice_str(LISTS_FEED), (part_t)i, &FEED, part);
+    repair->partitions_count = client_partitions(client);
+    repair->partitions = mem_zero(repair->partitions_count * sizeof(repair->partitions[0]));
+    for (unsigned i = 0; i < repair->partitions_count; i++) {
+        struct repair_partition *partition = &repair->partitions[i];
+        partition->scheduler = &repair->scheduler;
+        partition->feed =
+            client_feed_open(client, slice_str(LISTS_FEED), (part_t)i, &FEED, partition);
     }
 }
 
-static void finish_wait(struct finish *finish)
+/* ---- starting and stopping ---- */
+
+struct repair *repair_create(struct env *env, struct client *client)
 {
-    client_when_ready(finish->client, READY_MS, finish_ready, finish);
+    struct repair *repair = mem_zero(sizeof(*repair));
+    repair->scheduler = (struct scheduler){
+        .env = env, .client = client, .stacks_max = PARTITIONS_MAX * (1 + PARALLEL_MAX)};
+    client_when_ready(client, READY_MS, open_feeds, repair);
+    return repair;
 }
 
-struct finish *finish_create(struct env *env, struct client *client)
+void repair_stop(struct repair *repair)
 {
-    struct finish *finish = mem_zero(sizeof(*finish));
-    finish->env = env;
-    finish->client = client;
-    finish_wait(finish);
-    return finish;
-}
-
-void finish_stop(struct finish *finish)
-{
-    finish->stopped = true;
-    for (unsigned i = 0; i < finish->parts_count; i++) {
-        env_timer_stop(finish->env, &finish->parts[i].again);
-        client_feed_close(finish->parts[i].feed);
+    scheduler_stop(&repair->scheduler);
+    for (unsigned i = 0; i < repair->partitions_count; i++) {
+        struct repair_partition *partition = &repair->partitions[i];
+        if (partition->batch != NULL) task_destroy(partition->batch);
+        client_feed_close(partition->feed);
     }
 }
 
-void finish_destroy(struct finish *finish)
+void repair_destroy(struct repair *repair)
 {
-    if (finish == NULL) return;
-    for (unsigned i = 0; i < finish->parts_count; i++)
-        buf_free(&finish->parts[i].events);
-    free(finish->parts);
-    free(finish);
+    if (repair == NULL) return;
+    scheduler_close(&repair->scheduler);
+    free(repair->partitions);
+    free(repair);
 }
+
+static void *job_begin(struct worker *worker)
+{
+    return repair_create(worker->env, worker->client);
+}
+
+static void job_stop(void *repair)
+{
+    repair_stop(repair);
+}
+
+static void job_end(void *repair)
+{
+    repair_destroy(repair);
+}
+
+const struct job REPAIR_JOB = {job_begin, job_stop, job_end};

@@ -1,24 +1,28 @@
-/* chatd/groups/repair.h -- what a front-end left half done, because it died, is finished.
+/* chatd/groups/repair.h -- the repair job, which completes what a front-end left half done when it
+ * died.
  *
- * Who joins, leaves or is removed is decided in the chat's stream; the lists of those people follow
- * (chatd/db/lists.h), and so does the directory of open groups. Whom a user has blocked is
- * decided in their own list; the direct chat of the two follows (chatd/live/block.h). The files
- * of a message that was deleted go when no other has them (chatd/files/dropped.h). A feed of all
- * that happens gives every such event to one worker of the cluster, which writes what is missing:
- * so it always ends, whoever died in between. Owns:   its feeds. Borrows: env and client, which end
- * after finish_stop. Thread: the loop's. Errors: what fails is tried until it is done. Bounds: 8
- * events of a partition at a time. */
+ * Some changes are decided in one stream and then copied to others:
+ * - A group's members go to their chat lists (chatd/db/lists.h), and its title and settings to the
+ *   directory of open groups (chatd/db/directory.h).
+ * - A user's block goes to the direct chat of the two (chatd/live/block.h).
+ * - A deleted message's files are removed unless another message has them (chatd/files/dropped.h).
+ * A feed gives each such event to one worker of the cluster, which writes whatever is missing.
+ *
+ * Borrows: env and client. Thread: the loop's. Errors: a repair is retried until it succeeds.
+ * Bounds:  8 repairs at a time for each partition. Tests: repair_test, directory_test. */
 #ifndef CHATD_GROUPS_REPAIR_H_
 #define CHATD_GROUPS_REPAIR_H_
 
 #include "raft/client/client.h"
 
-struct finish;
+extern const struct job REPAIR_JOB; /* See chatd/worker.h. */
 
-struct finish *finish_create(struct env *env, struct client *client);
-/* Before client_destroy: nothing new is begun. */
-void finish_stop(struct finish *finish);
-/* When the client is gone. NULL is fine. */
-void finish_destroy(struct finish *finish);
+struct repair;
+
+struct repair *repair_create(struct env *env, struct client *client);
+/* Start no more repairs. Call this before client_destroy. */
+void repair_stop(struct repair *repair);
+/* Call this once the client is gone. NULL is allowed. */
+void repair_destroy(struct repair *repair);
 
 #endif /* CHATD_GROUPS_REPAIR_H_ */

@@ -1,7 +1,7 @@
 /* tests/chatd/db/directory_test.c -- the directory of open groups says what their chats say, in the
  * end: whatever order it is updated in, and whoever died before it was.
  *
- * Method: the real directory and finisher over a simulated cluster, from a seed (GRID_SEED). */
+ * Method: the real directory and repair job over a simulated cluster, from a seed (GRID_SEED). */
 #include "chatd/db/directory.h"
 
 #include <criterion/criterion.h>
@@ -14,7 +14,7 @@
 enum { SECOND_US = 1000000, GROUPS = 5, CHANGES = 80 };
 
 static struct grid grid;
-static struct finish *finisher; /* Gone when its client is. */
+static struct repair *repair; /* Gone when its client is. */
 static void set_up(void)
 {
     const char *seed = getenv("GRID_SEED");
@@ -23,7 +23,7 @@ static void set_up(void)
 static void tear_down(void)
 {
     grid_tear_down(&grid);
-    finish_destroy(finisher);
+    repair_destroy(repair);
 }
 TestSuite(directory, .init = set_up, .fini = tear_down, .timeout = 120);
 
@@ -171,11 +171,11 @@ Test(directory, the_latest_title_wins_in_any_order)
     cr_expect(is_right());
 }
 
-/* No one updates it but the finisher. */
+/* No one updates it but the repair job. */
 Test(directory, what_was_left_half_done_is_finished)
 {
     bool right = false;
-    finisher = finish_create(grid.env, grid.client);
+    repair = repair_create(grid.env, grid.client);
     for (unsigned i = 0; i < CHANGES; i++) {
         change_one();
         if (i % 40 == 20) grid_crash(&grid, i / 40, SIM_KILL);
@@ -186,5 +186,5 @@ Test(directory, what_was_left_half_done_is_finished)
         right = is_right();
     }
     cr_expect(right);
-    finish_stop(finisher);
+    repair_stop(repair);
 }

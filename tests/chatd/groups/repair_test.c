@@ -1,7 +1,7 @@
 /* tests/chatd/groups/repair_test.c -- who is a member of a group has it in their list, and nobody
  * else, in the end: whatever order lists are written in, and whoever died before they were.
  *
- * Method: real lists and finishers over a simulated cluster, from a seed (GRID_SEED); then real
+ * Method: real lists and repair jobs over a simulated cluster, from a seed (GRID_SEED); then real
  * front-ends that are killed while they change groups. */
 #include <criterion/criterion.h>
 #include <signal.h>
@@ -17,7 +17,7 @@
 enum { SECOND_US = 1000000, GROUPS = 8, USERS = 6, CHANGES = 120 };
 
 static struct grid grid;
-static struct finish *finishers[2]; /* Gone when their client is. */
+static struct repair *repairs[2]; /* Gone when their client is. */
 static void set_up(void)
 {
     const char *seed = getenv("GRID_SEED");
@@ -26,8 +26,8 @@ static void set_up(void)
 static void tear_down(void)
 {
     grid_tear_down(&grid);
-    finish_destroy(finishers[0]);
-    finish_destroy(finishers[1]);
+    repair_destroy(repairs[0]);
+    repair_destroy(repairs[1]);
 }
 TestSuite(lists, .init = set_up, .fini = tear_down, .timeout = 120);
 
@@ -159,18 +159,18 @@ static bool all_right(void)
     return true;
 }
 
-/* Two finishers, as two front-ends have them; nodes crash, and one of the two ends half way. */
+/* Two repair jobs, as two front-ends have them; nodes crash, and one of the two ends half way. */
 Test(lists, what_was_left_half_done_is_finished)
 {
-    finishers[0] = finish_create(grid.env, grid.client);
+    repairs[0] = repair_create(grid.env, grid.client);
     world_run_for(grid.world, SECOND_US);
-    finishers[1] = finish_create(grid.env, grid.client);
+    repairs[1] = repair_create(grid.env, grid.client);
     for (unsigned i = 0; i < CHANGES; i++) {
         change_one(i);
         world_run_for(grid.world, 50000);
         if (i % 40 == 20) grid_crash(&grid, i / 40, SIM_KILL);
         if (i % 40 == 39) grid_start(&grid, i / 40);
-        if (i == CHANGES / 2) finish_stop(finishers[0]);
+        if (i == CHANGES / 2) repair_stop(repairs[0]);
     }
     cr_assert(world_run_until(grid.world, is_zero, &changes_open, 60 * SECOND_US));
     bool right = false;
@@ -179,7 +179,7 @@ Test(lists, what_was_left_half_done_is_finished)
         right = all_right();
     }
     cr_expect(right);
-    finish_stop(finishers[1]);
+    repair_stop(repairs[1]);
 }
 
 /* ---- real front-ends ---- */
@@ -297,7 +297,8 @@ Test(finish, whoever_dies_the_lists_are_right_in_the_end)
     connect_as(&alice, &cluster, "alice", "d1", 1);
     json_t *groups = groups_of(&alice);
     cr_expect_gt(json_object_size(groups), 0);
-    /* The lease of a finisher that died runs for 10 s, and what was under way may still be done. */
+    /* The lease of a repair job that died runs for 10 s, and what was under way may still be done.
+     */
     for (unsigned looks = 0; looks < 1000 && right < PEOPLE; looks++) {
         char user[8];
         snprintf(user, sizeof(user), "p%u", right);
