@@ -1,79 +1,61 @@
-/* chatd/calls/op_turn.c -- turn: relays for calls between devices that do not reach each other.
+/* chatd/calls/op_turn.c -- turn: TURN relays, for devices that cannot reach each other directly.
  *
- * The relay shares a secret with us and nothing else: who may use it tells it so by a name that
- * ends, and a password that is the name's HMAC (coturn's use-auth-secret, after
- * draft-uberti-behave-turn-rest-00). */
+ * A relay shares only a secret with chatd. The username includes an expiry time, and the password
+ * is its HMAC (coturn's use-auth-secret, after draft-uberti-behave-turn-rest-00). */
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
-#include <stdio.h>
 
-#include "chatd/proto/out.h"
-#include "chatd/rpc/ops.h"
-#include "chatd/worker.h"
+#include "chatd/proto/base64.h"
+#include "chatd/rpc/rpc.h"
 
-enum {
-    TTL_S = 24 * 3600, /* A relay asks for the password again as a call goes on. */
-    NAME_BYTES = 20 + 1 + ID_BYTES_MAX + 1,
-    SHA1_BYTES = 20,
-    SHA1_TEXT_BYTES = 28, /* In base64. */
-};
+enum { TTL_S = 24 * 3600 }; /* A relay checks the password again during a call. */
 
-/* <until>:<user>, and the password that goes with it. */
-static void credentials(const char *secret, int64_t until_s, struct slice user,
-                        char name[NAME_BYTES], char password[SHA1_TEXT_BYTES + 1])
+static void write_credentials(struct rpc *rpc, const char *secret)
 {
+    long long expires_s = env_wall_ms(rpc->task->env) / 1000 + TTL_S;
+    struct slice name = task_format(rpc->task, "%lld:%s", expires_s, (const char *)rpc->user.data);
+    struct buf *password = task_buf(rpc->task);
     uint8_t mac[EVP_MAX_MD_SIZE];
     unsigned bytes = 0;
-    int len = snprintf(name, NAME_BYTES, "%lld:%.*s", (long long)until_s, (int)user.len,
-                       (const char *)user.data);
-    CHECK(len > 0 && len < NAME_BYTES);
-    CHECK(HMAC(EVP_sha1(), secret, (int)strlen(secret), (const uint8_t *)name, (size_t)len, mac,
-               &bytes) != NULL);
-    CHECK(bytes == SHA1_BYTES);
-    CHECK(EVP_EncodeBlock((uint8_t *)password, mac, SHA1_BYTES) == SHA1_TEXT_BYTES);
+    CHECK(HMAC(EVP_sha1(), secret, (int)strlen(secret), name.data, name.len, mac, &bytes) != NULL);
+    base64_encode(BASE64, (struct slice){mac, bytes}, password);
+    out_key_string(rpc->reply, "username", name);
+    out_key_string(rpc->reply, "credential", buf_bytes(password));
 }
 
-static void op_turn(struct session *session, struct op *op, struct args *args)
+static int op_turn(struct rpc *rpc)
 {
-    const struct front_config *config = session->worker->front->config;
-    char name[NAME_BYTES], password[SHA1_TEXT_BYTES + 1];
-    int64_t until_s = env_wall_ms(session->worker->env) / 1000 + TTL_S;
-    struct call call;
-    struct buf ok = {0};
-    (void)args;
-    call_begin(&call, session, op->id);
-    out_object(&ok);
-    out_key(&ok, "servers");
-    out_array(&ok);
+    const struct front_config *config = rpc->worker->front->config;
+    struct buf *out = rpc->reply;
+    out_key(out, "servers");
+    out_array(out);
     if (config->turns_count > 0) {
-        credentials(config->turn_secret, until_s, session_user(session), name, password);
-        out_object(&ok);
-        out_key(&ok, "urls");
-        out_array(&ok);
+        out_object(out);
+        out_key(out, "urls");
+        out_array(out);
         for (size_t i = 0; i < config->turns_count; i++)
-            out_string(&ok, slice_str(config->turns[i]));
-        out_array_end(&ok);
-        out_key_string(&ok, "username", slice_str(name));
-        out_key_string(&ok, "credential", slice_str(password));
-        out_object_end(&ok);
+            out_string(out, slice_str(config->turns[i]));
+        out_array_end(out);
+        write_credentials(rpc, config->turn_secret);
+        out_object_end(out);
     }
-    out_array_end(&ok);
-    out_object_end(&ok);
-    call_ok(&call, &ok);
+    out_array_end(out);
+    return 0;
 }
 
 const struct op_row TURN_OPS[] = {
     {.name = "turn",
-     .start = op_turn,
-     .does = "Tells the relays for [calls](#calls), with a name and password of the user's that "
-             "are good for a day.",
+     .run = op_turn,
+     .flags = OP_INSTANT,
+     .does = "Returns the TURN relays for [calls](#calls), with credentials for the caller that "
+             "are valid for a day.",
      .fields = NO_FIELDS,
-     .answers = FIELDS(ALWAYS(
-         "servers", "object[]",
-         "as `RTCPeerConnection` wants them in `iceServers`; none: the operator has no relay")),
+     .answers = FIELDS(ALWAYS("servers", "object[]",
+                              "the `iceServers` for `RTCPeerConnection`; empty if the operator has "
+                              "not set up a relay")),
      .example = "{}",
-     .answer = "{\"servers\":[{\"urls\":[\"turn:turn.example.org:3478\"],\"username\":\"1790086400:"
-               "alice\","
-               "\n           \"credential\":\"AoJdc2jFb1z5q7Q3v0JwQzq0cXk=\"}]}"},
+     .answer = "{\"servers\":[{\"urls\":[\"turn:turn.example.org:3478\"],"
+               "\"username\":\"1790086400:alice\",\n           "
+               "\"credential\":\"AoJdc2jFb1z5q7Q3v0JwQzq0cXk=\"}]}"},
     {0},
 };

@@ -1,5 +1,4 @@
 target_sources(parley_chat PRIVATE
-  banned_bots.c
   change.c
   group_txn.c
   op_ban.c

@@ -1,141 +1,108 @@
-/* chatd/groups/change.h -- a change of what a chat is, or of who is in it: chat.new, chat.set,
+/* chatd/groups/change.h -- the driver for operations that change a group or its members: chat.set,
  * chat.add, call.join and the like.
  *
- * Each is one transaction on the chat whose checks hold at the commit point; then come the members'
- * lists (chatd/db/lists.h). Doing it twice does it once; a client that got no answer asks
- * again.
+ * An operation supplies a check against the chat's current state, and one transaction whose
+ * conditions hold at the commit point. The driver does the rest:
  *
- *     LOOKED AT --the room is as new as the chat--> JUDGED --committed--> FOLLOWED UP --> answered
- *                             ^---rejected: something changed meanwhile---'
+ *     load the chat -> check -> commit -> update chat lists and the directory -> answer
+ *           ^-- rejected: the chat changed --'
  *
- * Owns:   the call. Borrows: the session's seat, which may go meanwhile. Thread: the worker's.
- * Bounds: CHANGES_MAX without an answer of a connection, CHANGE_USERS_MAX users in each. */
+ * Changes are idempotent, so a client that got no answer repeats its request.
+ * Thread: the worker's. Bounds: CHANGES_MAX open changes per connection. Tests: groups_test. */
 #ifndef CHATD_GROUPS_CHANGE_H_
 #define CHATD_GROUPS_CHANGE_H_
 
-#include "chatd/limits/budget.h"
-#include "chatd/rpc/ops.h"
-#include "chatd/rpc/rights.h"
+#include "chatd/rpc/rpc.h"
 
-/* What is said of a value that an earlier build of logd would not check. */
-#define LEVEL_WANTED "can be this after the upgrade of the cluster is final"
+/* Why a value is refused while some nodes run a version that would not enforce it. */
+#define WHY_UPGRADE_PENDING "can be this after the upgrade of the cluster is final"
+
+/* What the rows of most changes have in common. */
+#define GROUP_FIELD REQUIRED("c", CHAT, "the group")
+#define USERS_FIELD(means) REQUIRED("users", USERS, means, .max = CHANGE_USERS_MAX)
+#define CHANGE_ANSWERS \
+    FIELDS(ALWAYS("seq", "seq", "the change's event, or the last event if nothing changed"))
 
 enum {
     CHANGE_USERS_MAX = 500,
-    CHANGES_MAX = 16, /* Each may read the lists of 500 people. */
+    CHANGES_MAX = 16, /* Each may read the chat lists of 500 users. */
 };
 
-struct change;
-struct parts;
-
-enum verdict {
-    CHANGE_REFUSED,
-    CHANGE_DONE, /* It is so already: the members' lists are written all the same. */
-    CHANGE_GO,
-    CHANGE_ASKS, /* Something outside of the chat: then it goes on by change_again. */
+/* What a check returns, unless it is an error. */
+enum {
+    CHANGE_COMMIT,
+    CHANGE_NOT_NEEDED, /* The chat is already as requested. The chat lists are still updated. */
+    CHANGE_RECHECK,    /* The check has waited for something, so the chat must be loaded again. */
 };
 
-/* What happens to the subjects: their lists tell it. */
-enum moves { MOVES_NOBODY, MOVES_IN, MOVES_OUT };
-
-/* What an operation does, on the room as it is now. Judge and write run again when others changed
- * the chat in between. */
-struct change_kind {
-    enum moves moves;
-    /* Whether the user may, and whom of the subjects it concerns; CHANGE_REFUSED: *fault says why.
-     * `seq` of the change is the head's, `listed` and `listing` are as things are. */
-    enum verdict (*judge)(struct change *change, struct room *room, struct fault *fault);
-    /* The transaction; its first check is on the user who asks. */
-    void (*write)(struct change *change, struct room *room, struct parts *parts);
-    /* Optional. True: the rejection is final, as *fault and more, further members of it, say. */
-    bool (*missed)(const struct change *change, const struct outcome *outcome, struct fault *fault,
-                   struct buf *more);
-    void (*answer)(const struct change *change, struct buf *ok); /* Optional: beside seq. */
-    /* Optional: it is answered. err: 0, or why it was not done. */
-    void (*ended)(struct change *change, int err);
-};
-
-/* One of those whom a change is about. */
-struct subject {
-    struct slice name; /* Behind all subjects. */
-    bool concerned;    /* The transaction changes what they are. */
-    bool listed;       /* They are or were members, so their list tells the chat. */
-    struct listing listing;
+/* A user whom the request names. */
+struct change_target {
+    struct slice user;
+    bool affected;          /* Set by the check: the transaction changes this user. */
+    bool listed;            /* A present or former member, so the chat is in their chat list. */
+    struct listing listing; /* Whether they are a member, and as of which event. */
 };
 
 struct change {
-    struct call call;
-    struct room_waiter waiter;
-    struct client_query head;
-    struct client_txn request;
     const struct change_kind *kind;
-    struct budget_deposit deposit;
-    char chat[CHAT_BYTES_MAX];
-    uint8_t chat_len, user_len, producer_len;
-    char user[ID_BYTES_MAX], producer[PRODUCER_BYTES_MAX];
-    void (*admitted)(struct change *change); /* Private: see change_admit. */
-    char *title, *settings;                  /* chat.new, chat.set; NULL: none, or they stay. */
-    uint64_t if_version;                     /* chat.set; 0: whatever it is. */
-    bool open;               /* It is an open group, or was one: the directory is to follow. */
-    enum role role;          /* chat.role: theirs from now on. */
-    struct vacancy *vacancy; /* chat.owner (op_owner.c); NULL: nothing was asked. */
-    bool crowded;            /* change_fits found the group near a limit: see parts_admission. */
-    bool adds_taken;
-    unsigned attempts_count;
-    seq_t seq;        /* Of its event; of the last one, when nothing changed. */
-    uint64_t version; /* Of the stream after it. */
-    size_t subjects_count;
-    struct subject subjects[]; /* The creator of a new chat is the first. */
+    void *arg; /* The operation's own state. */
+    struct slice chat, user;
+    struct change_target *targets;
+    size_t targets_count;
+    bool update_directory; /* Set by the operation: the group is open, or may have been. */
+    bool near_limit;       /* Set by change_check_size, for group_if_no_new_bans. */
+    bool adds_charged;     /* Private. */
+    seq_t seq;             /* For the answer: the last event, unless the check sets another. */
+    uint64_t version;      /* For the answer: the stream's after the commit, or the check's. */
 };
 
-static inline struct slice change_chat(const struct change *change)
-{
-    return (struct slice){change->chat, change->chat_len};
-}
+/* An operation. Its check and write run again if the chat changed before the commit. */
+struct change_kind {
+    enum { TARGETS_STAY, TARGETS_JOIN, TARGETS_LEAVE } effect; /* On the affected targets. */
+    bool own_permission;  /* The check applies the row's permission. Otherwise the driver does. */
+    bool answers_version; /* The answer has "ver". */
+    /* Decide whether the change is allowed, and mark the targets that it affects. */
+    int (*check)(struct rpc *rpc, struct change *change, struct room *room);
+    /* Build the transaction (chatd/groups/group_txn.h). */
+    void (*write)(const struct change *change, struct room *room, struct db_txn *txn);
+    /* Optional: a condition has failed. Return a refusal, or 0 to retry. */
+    int (*rejected)(struct rpc *rpc, const struct change *change, const struct outcome *outcome);
+};
 
-static inline struct slice change_user(const struct change *change)
-{
-    return (struct slice){change->user, change->user_len};
-}
+/* Apply a change to the chat in the field "c", and write the answer. users: its targets; the
+ * array is overwritten. */
+MUST_CHECK int change_run(struct rpc *rpc, const struct change_kind *kind, struct slice users[],
+                          size_t count, void *arg);
+/* The same, for the targets in the field "users". */
+MUST_CHECK int change_run_on_users(struct rpc *rpc, const struct change_kind *kind, void *arg);
 
-/* A call for op about some users, whose names are copied. */
-struct change *change_make(struct session *session, struct op *op, const struct change_kind *kind,
-                           const struct slice users[], size_t count);
-/* Look at the chat, and go on from there; or answer what is wrong with args. */
-void change_begin(struct change *change, struct args *args, struct slice chat);
-/* The same for a whole request {c, users}. */
-void change_users(struct session *session, struct op *op, struct args *args,
-                  const struct change_kind *kind);
+/* ---- for checks: each returns 0 or a refusal, and none waits ---- */
 
-/* Whether the user's role is higher than that of all subjects. */
-MUST_CHECK bool change_outranks(const struct change *change, struct room *room,
-                                struct fault *fault);
-/* Whether all subjects are members. */
-MUST_CHECK bool change_members(const struct change *change, struct fault *fault);
-/* Whether the group stays within `limit-members` and `limit-bots` when the concerned subjects join.
- * room: NULL for a new group. */
-MUST_CHECK bool change_fits(struct change *change, const struct room *room, struct fault *fault);
-/* Count the concerned subjects against `limit-adds`, once however often the change is judged. */
-MUST_CHECK bool change_take_adds(struct change *change, struct fault *fault);
-/* Judge it anew, with the room as new as the chat; or answer err, if that is not 0. */
-void change_again(struct change *change, int err);
+/* The user has the row's permission. */
+MUST_CHECK int change_check_permission(struct rpc *rpc, struct room *room);
+/* The user's role is higher than that of every target. */
+MUST_CHECK int change_check_outranks(struct rpc *rpc, const struct change *change,
+                                     struct room *room);
+/* Every target is a member. */
+MUST_CHECK int change_check_members(struct rpc *rpc, const struct change *change);
+/* The group stays within `limit-members` and `limit-bots` when the affected targets join. room:
+ * NULL for a new group. */
+MUST_CHECK int change_check_size(struct rpc *rpc, struct change *change, const struct room *room);
+/* Count the affected targets against `limit-adds`, only once however often the check runs. */
+MUST_CHECK int change_charge_adds(struct rpc *rpc, struct change *change);
 
-/* ---- for chat.new, whose chat is not there yet ---- */
+/* ---- the steps of change_run, for chat.new, whose chat does not exist yet ---- */
 
-/* The arguments are wrong, or others of this connection are to be done first: args->fault. */
-MUST_CHECK bool change_refused(const struct change *change, struct args *args);
-/* Leave out those subjects who have blocked the user: they are not added by them. Then goes on, now
- * or later. */
-void change_admit(struct change *change, void (*then)(struct change *change));
-/* Send the transaction; the parts are freed. */
-void change_send(struct change *change, struct parts *parts,
-                 void (*done)(struct client_txn *, int, const struct outcome *, uint32_t));
-/* Of its done: it was committed; write what follows, and answer. */
-void change_committed(struct change *change, const struct outcome *outcome);
-/* Of its done: the chat is there already. Go on with the room as new as that; query reads what the
- * answer needs beside it. */
-void change_look(struct change *change, struct store_query query);
-/* Answer the refusal, and free it. */
-void change_fault(struct change *change, const struct fault *fault);
+/* Start a change that has its kind and chat. If the targets are to join, those who have blocked the
+ * user or whom the user cannot see are left out. change_end must follow, even after an error. */
+MUST_CHECK int change_begin(struct rpc *rpc, struct change *change, struct slice users[],
+                            size_t count);
+/* Wait until the chat's state has at least this version, and set seq and the targets from it. */
+MUST_CHECK int change_load(struct rpc *rpc, struct change *change, uint64_t version,
+                           struct room **room);
+/* db_commit, which also brings seq, version and the targets up to date. */
+MUST_CHECK int change_commit(struct change *change, struct db_txn *txn);
+/* If err is 0, update the chat lists and the directory, and write the answer. */
+MUST_CHECK int change_end(struct rpc *rpc, struct change *change, int err);
 
 #endif /* CHATD_GROUPS_CHANGE_H_ */

@@ -1,109 +1,86 @@
 /* chatd/groups/group_txn.c -- see group_txn.h. */
 #include "chatd/groups/group_txn.h"
 
-#include "chatd/proto/out.h"
-
-struct slice parts_key(struct parts *parts, const char *prefix, struct slice user)
+static struct slice member_key(struct db_txn *txn, struct slice user)
 {
-    CHECK(parts->keys_count < ARRAY_COUNT(parts->keys));
-    return KEY_IN(parts->keys[parts->keys_count++], prefix, user);
+    return db_name(txn->task, CHAT_MEMBER, user);
 }
 
-void parts_check(struct parts *parts, struct txn_check check)
+void group_if_same_role(struct db_txn *txn, struct room *room, struct slice user)
 {
-    CHECK(parts->checks_count < ARRAY_COUNT(parts->checks));
-    parts->checks[parts->checks_count++] = check;
+    db_if_equals(txn, member_key(txn, user), slice_str(role_name(room_role(room, user))));
 }
 
-static void add_set(struct parts *parts, struct txn_set set)
+void group_if_not_member(struct db_txn *txn, struct slice user)
 {
-    CHECK(parts->sets_count < ARRAY_COUNT(parts->sets));
-    parts->sets[parts->sets_count++] = set;
+    db_if_absent(txn, member_key(txn, user));
 }
 
-void parts_put(struct parts *parts, struct slice key, struct slice value)
+void group_if_no_new_bans(struct db_txn *txn, const struct change *change, const struct room *room)
 {
-    add_set(parts, (struct txn_set){.key = key, .value = value});
+    db_if_version(txn, slice_str(CHAT_BANS), room->bans);
+    if (change->near_limit) db_set(txn, slice_str(CHAT_BANS), slice_str(""));
 }
 
-void parts_drop(struct parts *parts, struct slice key)
+void group_mark_read(struct db_txn *txn, struct slice user)
 {
-    add_set(parts, (struct txn_set){.key = key, .flags = TXN_SET_DROP});
+    static const char *const CURSORS[] = {CHAT_DELIVERED, CHAT_READ};
+    for (size_t i = 0; i < ARRAY_COUNT(CURSORS); i++)
+        db_advance(txn, (struct txn_advance){.key = db_name(txn->task, CURSORS[i], user),
+                                             .flags = TXN_ADVANCE_WRITTEN});
 }
 
-void parts_read(struct parts *parts, struct slice user)
+void group_add_member(struct db_txn *txn, struct slice user, enum role role)
 {
-    static const char *const MARKS[] = {CHAT_DELIVERED, CHAT_READ};
-    for (size_t i = 0; i < ARRAY_COUNT(MARKS); i++) {
-        CHECK(parts->advances_count < ARRAY_COUNT(parts->advances));
-        parts->advances[parts->advances_count++] = (struct txn_advance){
-            .key = parts_key(parts, MARKS[i], user), .flags = TXN_ADVANCE_WRITTEN};
-    }
+    struct slice key = member_key(txn, user), value = slice_str(role_name(role));
+    db_put(txn, (struct txn_set){.key = key, .value = value, .flags = TXN_SET_STAMP});
+    group_mark_read(txn, user);
 }
 
-struct slice parts_join(struct parts *parts, struct slice user, enum role role)
+void group_remove_member(struct db_txn *txn, struct room *room, struct slice user)
 {
-    struct slice key = parts_key(parts, CHAT_MEMBER, user);
-    add_set(parts, (struct txn_set){
-                       .key = key, .value = slice_str(role_name(role)), .flags = TXN_SET_STAMP});
-    parts_read(parts, user);
-    return key;
+    group_if_same_role(txn, room, user);
+    db_drop(txn, member_key(txn, user));
 }
 
-void parts_admission(struct parts *parts, const struct change *change, const struct room *room)
+void group_set_role(struct db_txn *txn, struct room *room, struct slice user, enum role role)
 {
-    struct slice key = slice_str(CHAT_BANS);
-    parts_check(parts,
-                (struct txn_check){.kind = TXN_IF_VERSION, .key = key, .number = room->bans});
-    if (change->crowded) parts_put(parts, key, slice_str(""));
+    struct slice key = member_key(txn, user), value = slice_str(role_name(role));
+    group_if_same_role(txn, room, user);
+    db_put(txn, (struct txn_set){.key = key, .value = value, .flags = TXN_SET_KEEP});
 }
 
-struct slice parts_is(struct parts *parts, struct room *room, struct slice user)
+struct buf *group_event_body(struct db_txn *txn)
 {
-    struct slice key = parts_key(parts, CHAT_MEMBER, user);
-    parts_check(parts, (struct txn_check){.kind = TXN_IF_EQUALS,
-                                          .key = key,
-                                          .value = slice_str(role_name(room_role(room, user)))});
-    return key;
+    struct buf *body = task_buf(txn->task);
+    out_object(body);
+    return body;
 }
 
-void parts_leave(struct parts *parts, struct room *room, struct slice user)
-{
-    parts_drop(parts, parts_is(parts, room, user));
-}
-
-void parts_rank(struct parts *parts, struct room *room, struct slice user, enum role role)
-{
-    struct slice key = parts_is(parts, room, user);
-    add_set(parts, (struct txn_set){
-                       .key = key, .value = slice_str(role_name(role)), .flags = TXN_SET_KEEP});
-}
-
-void parts_event(struct parts *parts, const struct change *change, enum event_kind kind,
+void group_event(struct db_txn *txn, const struct change *change, enum event_kind kind,
                  struct buf *body)
 {
-    CHECK(parts->records_count < ARRAY_COUNT(parts->records));
-    struct buf *payload = &parts->payloads[parts->records_count];
-    notice_encode(payload, change_user(change), buf_bytes(body));
-    buf_free(body);
-    parts->records[parts->records_count++] =
-        (struct txn_record){.kind = (uint16_t)kind, .payload = buf_bytes(payload)};
+    struct buf *payload = task_buf(txn->task);
+    out_object_end(body);
+    notice_encode(payload, change->user, buf_bytes(body));
+    db_append(txn, (struct txn_record){.kind = (uint16_t)kind, .payload = buf_bytes(payload)});
 }
 
-void parts_users(struct parts *parts, const struct change *change, enum event_kind kind,
-                 enum role role)
+struct buf *group_targets_body(struct db_txn *txn, const struct change *change, bool members_only)
 {
-    struct buf body = {0};
-    out_object(&body);
-    out_key(&body, "users");
-    out_array(&body);
-    for (size_t i = 0; i < change->subjects_count; i++) {
-        const struct subject *subject = &change->subjects[i];
-        if (subject->concerned && (kind != EVENT_KICK || subject->listing.member))
-            out_string(&body, subject->name);
+    struct buf *body = group_event_body(txn);
+    out_key(body, "users");
+    out_array(body);
+    for (size_t i = 0; i < change->targets_count; i++) {
+        const struct change_target *target = &change->targets[i];
+        if (target->affected && (!members_only || target->listing.member))
+            out_string(body, target->user);
     }
-    out_array_end(&body);
-    if (role != ROLE_NONE) out_key_string(&body, "role", slice_str(role_name(role)));
-    out_object_end(&body);
-    parts_event(parts, change, kind, &body);
+    out_array_end(body);
+    return body;
+}
+
+void group_targets_event(struct db_txn *txn, const struct change *change, enum event_kind kind)
+{
+    group_event(txn, change, kind, group_targets_body(txn, change, kind == EVENT_KICK));
 }

@@ -1,222 +1,203 @@
-/* chatd/groups/op_ban.c -- chat.ban, chat.unban, chat.bans: who is kept out of a group.
+/* chatd/groups/op_ban.c -- chat.ban, chat.unban and chat.bans: keeping users out of a group.
  *
- * A ban is an attribute of the chat. Whoever joins by themselves has it checked at the commit
- * point; whoever adds others has checked there that nobody was banned since they looked. */
-#include <stdlib.h>
-
-#include "chatd/groups/banned_bots.h"
+ * A ban is an attribute of the chat. At the commit point, chat.join requires that the user is not
+ * banned, and chat.add that nobody was banned since it checked. */
+#include "chatd/db/user_codec.h"
 #include "chatd/groups/group_txn.h"
-#include "chatd/proto/out.h"
-#include "chatd/rpc/reading.h"
-#include "chatd/worker.h"
+#include "log/base/bytes.h"
 
-enum { BANS_PAGE_MAX = 1000, BANS_PAGE_DEFAULT = 200, PAGE_BYTES = 256 * 1024 };
+enum { BANS_PAGE_MAX = 1000, BANS_PAGE_DEFAULT = 200 };
 
-static bool is_banned(struct room *room, const struct subject *subject)
+static bool is_banned(struct room *room, struct slice user)
 {
-    const struct room_member *there = room_member_find(room, subject->name);
-    return there != NULL && there->banned;
+    const struct room_member *found = room_member_find(room, user);
+    return found != NULL && found->banned;
 }
 
 /* ---- chat.ban ---- */
 
-static enum verdict ban_judge(struct change *change, struct room *room, struct fault *fault)
+/* Kick a bot if one of the targets owns it, because its token would let them go on reading the
+ * group. Webhooks stay: they cannot read, and are suspended. So does a bot that the user does not
+ * outrank. */
+static int kick_if_owned(struct rpc *rpc, const struct change *change, struct slice bot)
 {
-    enum verdict verdict = CHANGE_DONE;
-    if (!right_held(RIGHT_BAN, room, change_user(change), fault)) return CHANGE_REFUSED;
-    if (!change_outranks(change, room, fault)) return CHANGE_REFUSED;
-    for (size_t i = 0; i < change->subjects_count; i++) {
-        struct subject *subject = &change->subjects[i];
-        subject->concerned = subject->listing.member || !is_banned(room, subject);
-        if (subject->concerned) verdict = CHANGE_GO;
-    }
-    return verdict;
+    struct slice stream = db_name(rpc->task, USER_STREAM, bot), owner = {"", 0};
+    struct store_query query = query_attributes(stream, slice_str(USER_BOT), 1);
+    query.checks = &(struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(USER_HOOK)};
+    query.checks_count = 1;
+    int err = db_query(rpc->task, &query);
+    struct item_view item = find_item(buf_bytes(&query.rows), slice_str(USER_BOT));
+    if (err == 0 && item.version != 0) err = bot_owner_decode(item.value, &owner);
+    if (err != 0) return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
+
+    bool owned = false;
+    for (size_t i = 0; i < change->targets_count; i++)
+        owned |= slice_equal(change->targets[i].user, owner);
+    if (!owned) return 0;
+    struct buf *fields = task_buf(rpc->task);
+    out_object(fields);
+    out_key_string(fields, "c", change->chat);
+    out_key(fields, "users");
+    out_array(fields);
+    out_string(fields, bot);
+    out_array_end(fields);
+    out_object_end(fields);
+    struct reply reply =
+        rpc_call(rpc->task, rpc->worker, rpc->user, "chat.kick", buf_bytes(fields));
+    return reply.status == 200 || reply.status == 403 ? 0 : ERR_BUSY;
 }
 
-/* Members are removed by an event of its own before: programs that do not know bans see that. */
-static void ban_write(struct change *change, struct room *room, struct parts *parts)
+static int kick_bots(struct rpc *rpc, const struct change *change)
+{
+    /* Pages of one row also find the bots that join while others are being kicked. */
+    struct db_scan *scan =
+        db_scan(rpc->task, query_attributes(change->chat, slice_str(CHAT_MEMBER BOT_ID), 1));
+    const struct task_block *mark = task_mark(rpc->task);
+    int err = 0;
+    for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
+        err = kick_if_owned(rpc, change, slice_from(item.key, strlen(CHAT_MEMBER)));
+        task_free_since(rpc->task, mark);
+    }
+    return err != 0 ? err : scan->err;
+}
+
+static int check_ban(struct rpc *rpc, struct change *change, struct room *room)
+{
+    bool *bots_kicked = change->arg, any = false;
+    int err = change_check_outranks(rpc, change, room);
+    if (err != 0) return err;
+    if (!*bots_kicked) { /* They go first, so that an acknowledged ban covers them. */
+        *bots_kicked = true;
+        err = kick_bots(rpc, change);
+        return err != 0 ? err : CHANGE_RECHECK;
+    }
+    for (size_t i = 0; i < change->targets_count; i++) {
+        struct change_target *target = &change->targets[i];
+        target->affected = target->listing.member || !is_banned(room, target->user);
+        any |= target->affected;
+    }
+    return any ? CHANGE_COMMIT : CHANGE_NOT_NEEDED;
+}
+
+static void write_ban(const struct change *change, struct room *room, struct db_txn *txn)
 {
     bool removed = false;
-    (void)parts_is(parts, room, change_user(change));
-    for (size_t i = 0; i < change->subjects_count; i++) {
-        struct subject *subject = &change->subjects[i];
-        if (!subject->concerned) continue;
-        if (subject->listing.member)
-            parts_leave(parts, room, subject->name);
+    group_if_same_role(txn, room, change->user);
+    for (size_t i = 0; i < change->targets_count; i++) {
+        const struct change_target *target = &change->targets[i];
+        if (!target->affected) continue;
+        if (target->listing.member)
+            group_remove_member(txn, room, target->user);
         else
-            parts_check(parts,
-                        (struct txn_check){.kind = TXN_IF_ABSENT,
-                                           .key = parts_key(parts, CHAT_MEMBER, subject->name)});
-        parts_put(parts, parts_key(parts, CHAT_BAN, subject->name), slice_str(""));
-        removed |= subject->listing.member;
+            group_if_not_member(txn, target->user);
+        db_set(txn, db_name(txn->task, CHAT_BAN, target->user), slice_str(""));
+        removed |= target->listing.member;
     }
-    parts_put(parts, slice_str(CHAT_BANS), slice_str(""));
-    if (removed) parts_users(parts, change, EVENT_KICK, ROLE_NONE);
-    parts_users(parts, change, EVENT_BAN, ROLE_NONE);
+    db_set(txn, slice_str(CHAT_BANS), slice_str(""));
+    /* A client that does not know about bans still sees that members were removed. */
+    if (removed) group_targets_event(txn, change, EVENT_KICK);
+    group_targets_event(txn, change, EVENT_BAN);
 }
 
-/* The bots go first, so that an acknowledged ban covers them. */
-static enum verdict bots_judge(struct change *change, struct room *room, struct fault *fault)
+static int op_chat_ban(struct rpc *rpc)
 {
     static const struct change_kind BAN = {
-        .moves = MOVES_OUT, .judge = ban_judge, .write = ban_write};
-    if (ban_judge(change, room, fault) == CHANGE_REFUSED) return CHANGE_REFUSED;
-    change->kind = &BAN;
-    banned_bots_remove(change);
-    return CHANGE_ASKS;
-}
-
-static void op_chat_ban(struct session *session, struct op *op, struct args *args)
-{
-    static const struct change_kind BOTS = {.moves = MOVES_OUT, .judge = bots_judge};
-    change_users(session, op, args, &BOTS);
+        .effect = TARGETS_LEAVE, .check = check_ban, .write = write_ban};
+    bool bots_kicked = false;
+    return change_run_on_users(rpc, &BAN, &bots_kicked);
 }
 
 /* ---- chat.unban ---- */
 
-static enum verdict unban_judge(struct change *change, struct room *room, struct fault *fault)
+static int check_unban(struct rpc *rpc, struct change *change, struct room *room)
 {
-    enum verdict verdict = CHANGE_DONE;
-    if (!right_held(RIGHT_UNBAN, room, change_user(change), fault)) return CHANGE_REFUSED;
-    for (size_t i = 0; i < change->subjects_count; i++) {
-        struct subject *subject = &change->subjects[i];
-        subject->concerned = is_banned(room, subject);
-        if (subject->concerned) verdict = CHANGE_GO;
+    bool any = false;
+    (void)rpc;
+    for (size_t i = 0; i < change->targets_count; i++) {
+        change->targets[i].affected = is_banned(room, change->targets[i].user);
+        any |= change->targets[i].affected;
     }
-    return verdict;
+    return any ? CHANGE_COMMIT : CHANGE_NOT_NEEDED;
 }
 
-static void unban_write(struct change *change, struct room *room, struct parts *parts)
+static void write_unban(const struct change *change, struct room *room, struct db_txn *txn)
 {
-    (void)parts_is(parts, room, change_user(change));
-    for (size_t i = 0; i < change->subjects_count; i++) {
-        if (!change->subjects[i].concerned) continue;
-        struct slice key = parts_key(parts, CHAT_BAN, change->subjects[i].name);
-        parts_check(parts, (struct txn_check){.kind = TXN_IF_PRESENT, .key = key});
-        parts_drop(parts, key);
+    group_if_same_role(txn, room, change->user);
+    for (size_t i = 0; i < change->targets_count; i++) {
+        if (!change->targets[i].affected) continue;
+        struct slice key = db_name(txn->task, CHAT_BAN, change->targets[i].user);
+        db_if_present(txn, key);
+        db_drop(txn, key);
     }
-    parts_users(parts, change, EVENT_UNBAN, ROLE_NONE);
+    group_targets_event(txn, change, EVENT_UNBAN);
 }
 
-static void op_chat_unban(struct session *session, struct op *op, struct args *args)
+static int op_chat_unban(struct rpc *rpc)
 {
-    static const struct change_kind UNBAN = {.judge = unban_judge, .write = unban_write};
-    change_users(session, op, args, &UNBAN);
+    static const struct change_kind UNBAN = {.check = check_unban, .write = write_unban};
+    return change_run_on_users(rpc, &UNBAN, NULL);
 }
 
 /* ---- chat.bans ---- */
 
-struct bans {
-    struct reading reading;
-    char after[CHAT_KEY_BYTES];
-};
-
-static void bans_write(const struct store_query *query, struct buf *ok)
+static int op_chat_bans(struct rpc *rpc)
 {
-    struct reader r = reader_of(buf_bytes(&query->rows));
-    out_object(ok);
-    out_key(ok, "users");
-    out_array(ok);
-    while (reader_left(&r) > 0) {
-        struct item_view item;
-        struct slice user;
-        item_decode(&r, &item);
-        if (r.failed || !key_strip(item.key, CHAT_BAN, &user)) break;
-        out_string(ok, user);
-    }
-    out_array_end(ok);
-    out_key_bool(ok, "more", query->more);
-    out_object_end(ok);
-}
+    struct slice chat = arg_text(rpc->args, "c"), from = arg_text(rpc->args, "from"), user;
+    struct store_query page =
+        query_attributes(chat, slice_str(CHAT_BAN), (uint32_t)arg_number(rpc->args, "limit"));
+    struct room *room;
+    if (from.len > 0) page.after = db_name(rpc->task, CHAT_BAN, from);
+    int err = rpc_enter_chat(rpc, chat);
+    if (err == 0) err = rpc_read_chat(rpc, &page);
+    /* The role that counts is no older than the read. */
+    if (err == 0) err = rpc_await_room(rpc, page.head.version, &room);
+    if (err == 0) err = change_check_permission(rpc, room);
+    if (err != 0) return err;
 
-static void bans_known(struct room_waiter *waiter, int err)
-{
-    struct reading *reading = CONTAINER_OF(waiter, struct reading, waiter);
-    struct seat *seat = reading_seat(reading);
-    struct fault fault = {0};
-    struct buf ok = {0};
-    if (err != 0 || seat == NULL) {
-        reading_err(reading, err != 0 ? err : ERR_CANCELED);
-        return;
-    }
-    if (right_held(RIGHT_BANS, seat->room, reading_user(reading), &fault)) {
-        bans_write(&reading->request.query, &ok);
-        call_ok(&reading->call, &ok);
-    } else {
-        call_fault(&reading->call, &fault);
-    }
-    reading_close(reading);
-}
-
-/* What the user's role is, is known once the room is as new as the read. */
-static void bans_read(struct client_query *request, int err)
-{
-    struct reading *reading = CONTAINER_OF(request, struct reading, request);
-    struct seat *seat = reading_seat(reading);
-    if (err != 0 || seat == NULL) {
-        reading_err(reading, err != 0 ? err : ERR_CANCELED);
-        return;
-    }
-    reading->waiter.ready = bans_known;
-    room_when_changed(seat->room, request->query.head.version, &reading->waiter);
-}
-
-static void op_chat_bans(struct session *session, struct op *op, struct args *args)
-{
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    struct slice from = arg_user(args, "from", ARG_OPTIONAL);
-    int64_t limit = arg_int_or(args, "limit", 1, BANS_PAGE_MAX, BANS_PAGE_DEFAULT);
-    struct bans *bans = mem_zero(sizeof(*bans));
-    struct reading *reading = &bans->reading;
-    if (!reading_begin(reading, session, op, args, chat)) return;
-    reading->request = (struct client_query){
-        .query = {.kind = STORE_ATTRIBUTES,
-                  .stream = reading_chat(reading),
-                  .prefix = slice_str(CHAT_BAN),
-                  .checks = &reading->check,
-                  .checks_count = 1,
-                  .limit_count = (uint32_t)limit,
-                  .limit_bytes = PAGE_BYTES},
-        .done = bans_read,
-    };
-    if (from.len > 0) reading->request.query.after = KEY_IN(bans->after, CHAT_BAN, from);
-    client_query(session->worker->client, &reading->request);
+    struct slice rows = buf_bytes(&page.rows);
+    out_key(rpc->reply, "users");
+    out_array(rpc->reply);
+    for (struct item_view item; next_item(&rows, &item) && key_strip(item.key, CHAT_BAN, &user);)
+        out_string(rpc->reply, user);
+    out_array_end(rpc->reply);
+    out_key_bool(rpc->reply, "more", page.more);
+    return 0;
 }
 
 const struct op_row BAN_OPS[] = {
     {.name = "chat.ban",
-     .start = op_chat_ban,
+     .run = op_chat_ban,
      .allow = ALLOW_GROUP_ADMINS("owners and admins ban"),
-     .does = "Removes users from a group, and keeps them out: they cannot join, nor be added, "
-             "before `chat.unban`. Owners and admins may, if their role is the higher one. Who was "
-             "a member gets the event of a `kick`.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the group"),
-                      REQUIRED("users", USERS, "the users, members or not", .max = 500)),
-     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .does = "Removes users from a group and keeps them out: they cannot join or be added until "
+             "`chat.unban`. Owners and admins may ban users with a lower role. For those who were "
+             "members, there is also a `kick` event.",
+     .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the users to ban, members or not")),
+     .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
      .answer = "{\"seq\":6}"},
 
     {.name = "chat.bans",
-     .start = op_chat_bans,
+     .run = op_chat_bans,
      .allow = ALLOW_GROUP_ADMINS("owners and admins see who is banned"),
-     .does = "Lists the users who are banned from a group, in byte order of their ids. Owners and "
-             "admins may.",
+     .does = "Lists the users who are banned from a group, in byte order of their ids. Only owners "
+             "and admins may.",
      .fields =
-         FIELDS(REQUIRED("c", CHAT, "the group"),
-                OPTIONAL("from", USER, "begin after this user: the last one of the page before"),
-                OPTIONAL("limit", INT, "users in the answer; default 200", .max = 1000)),
+         FIELDS(GROUP_FIELD,
+                OPTIONAL("from", USER, "start after this user, the last of the previous page"),
+                OPTIONAL("limit", INT, "users per page; default 200", .min = 1,
+                         .max = BANS_PAGE_MAX, .absent = BANS_PAGE_DEFAULT)),
      .answers = FIELDS(ALWAYS("users", "user[]", "a page of users"),
                        ALWAYS("more", "bool", "whether there are more")),
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"users\":[\"carol\"],\"more\":false}"},
 
     {.name = "chat.unban",
-     .start = op_chat_unban,
+     .run = op_chat_unban,
      .allow = ALLOW_GROUP_ADMINS("owners and admins ban"),
-     .does = "Lets banned users join a group again, or be added. Owners and admins may.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the group"),
-                      REQUIRED("users", USERS, "the users", .max = 500)),
-     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .does =
+         "Lifts bans, so that the users can join or be added again. Only owners and admins may.",
+     .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the users to unban")),
+     .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
      .answer = "{\"seq\":7}"},
     {0},

@@ -1,96 +1,87 @@
 /* chatd/groups/op_join.c -- chat.join and chat.leave: users change their own membership. */
 #include "chatd/groups/group_txn.h"
-#include "chatd/worker.h"
 
 /* ---- chat.join ---- */
 
-/* Members are in it already. Others learn nothing of a group that is not open to them. */
-static enum verdict join_judge(struct change *change, struct room *room, struct fault *fault)
+static int check_join(struct rpc *rpc, struct change *change, struct room *room)
 {
-    const struct room_member *me = room_member_find(room, change_user(change));
+    const struct room_member *me = room_member_find(room, rpc->user);
     bool member = me != NULL && me->member, banned = me != NULL && me->banned;
-    bool guest = change->call.session->person->guest.is;
-    if (member || !room->about.rules.open || banned || guest)
-        return right_held(RIGHT_JOIN, room, change_user(change), fault) ? CHANGE_DONE
-                                                                        : CHANGE_REFUSED;
-    change->subjects[0].concerned = true;
-    return change_fits(change, room, fault) ? CHANGE_GO : CHANGE_REFUSED;
+    if (member || !room->about.rules.open || banned || rpc_session(rpc)->person->guest.is) {
+        /* Only members pass. Others learn nothing about a group that is not open to them. */
+        int err = change_check_permission(rpc, room);
+        return err != 0 ? err : CHANGE_NOT_NEEDED;
+    }
+    change->targets[0].affected = true;
+    return change_check_size(rpc, change, room);
 }
 
-/* The version of "kind" is that of the settings: the group is open still. */
-static void join_write(struct change *change, struct room *room, struct parts *parts)
+static void write_join(const struct change *change, struct room *room, struct db_txn *txn)
 {
-    struct slice user = change_user(change);
-    parts_check(parts, (struct txn_check){.kind = TXN_IF_ABSENT,
-                                          .key = parts_join(parts, user, ROLE_MEMBER)});
-    parts_check(parts,
-                (struct txn_check){.kind = TXN_IF_ABSENT, .key = parts_key(parts, CHAT_BAN, user)});
-    parts_check(parts, (struct txn_check){.kind = TXN_IF_VERSION,
-                                          .key = slice_str(CHAT_KIND),
-                                          .number = room->about.version});
-    if (change->crowded) parts_admission(parts, change, room);
-    parts_users(parts, change, EVENT_JOIN, ROLE_NONE);
+    group_if_not_member(txn, change->user);
+    db_if_absent(txn, db_name(txn->task, CHAT_BAN, change->user));
+    /* This version covers the settings, so the group is still open. */
+    db_if_version(txn, slice_str(CHAT_KIND), room->about.version);
+    group_add_member(txn, change->user, ROLE_MEMBER);
+    if (change->near_limit) group_if_no_new_bans(txn, change, room);
+    group_targets_event(txn, change, EVENT_JOIN);
 }
 
-static void op_chat_join(struct session *session, struct op *op, struct args *args)
+static int op_chat_join(struct rpc *rpc)
 {
     static const struct change_kind JOIN = {
-        .moves = MOVES_IN, .judge = join_judge, .write = join_write};
-    struct slice user = session_user(session);
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    change_begin(change_make(session, op, &JOIN, &user, 1), args, chat);
+        .effect = TARGETS_JOIN, .own_permission = true, .check = check_join, .write = write_join};
+    return change_run(rpc, &JOIN, (struct slice[]){rpc->user}, 1, NULL);
 }
 
 /* ---- chat.leave ---- */
 
-/* Whoever left before, or was removed, hears nothing that they did not know. */
-static enum verdict leave_judge(struct change *change, struct room *room, struct fault *fault)
+static int check_leave(struct rpc *rpc, struct change *change, struct room *room)
 {
-    const struct room_member *me = room_member_find(room, change_user(change));
+    const struct room_member *me = room_member_find(room, rpc->user);
     if (room_was_member(me) && !me->member) {
-        change->seq = me->read;
-        return CHANGE_DONE;
+        change->seq = me->read; /* A former member must not learn of later events. */
+        return CHANGE_NOT_NEEDED;
     }
-    if (!right_held(RIGHT_LEAVE, room, change_user(change), fault)) return CHANGE_REFUSED;
-    if (room_role(room, change_user(change)) == ROLE_OWNER) {
-        (void)fault_set(fault, FAULT_DENIED, "the owner hands the chat over before leaving");
-        return CHANGE_REFUSED;
-    }
-    change->subjects[0].concerned = true;
-    return CHANGE_GO;
+    int err = change_check_permission(rpc, room);
+    if (err != 0) return err;
+    if (room_role(room, rpc->user) == ROLE_OWNER)
+        return rpc_fail(rpc, FAULT_DENIED, "the owner hands the chat over before leaving");
+    change->targets[0].affected = true;
+    return CHANGE_COMMIT;
 }
 
-static void leave_write(struct change *change, struct room *room, struct parts *parts)
+static void write_leave(const struct change *change, struct room *room, struct db_txn *txn)
 {
-    parts_leave(parts, room, change_user(change));
-    parts_users(parts, change, EVENT_LEAVE, ROLE_NONE);
+    group_remove_member(txn, room, change->user);
+    group_targets_event(txn, change, EVENT_LEAVE);
 }
 
-static void op_chat_leave(struct session *session, struct op *op, struct args *args)
+static int op_chat_leave(struct rpc *rpc)
 {
-    static const struct change_kind LEAVE = {
-        .moves = MOVES_OUT, .judge = leave_judge, .write = leave_write};
-    struct slice user = session_user(session);
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    change_begin(change_make(session, op, &LEAVE, &user, 1), args, chat);
+    static const struct change_kind LEAVE = {.effect = TARGETS_LEAVE,
+                                             .own_permission = true,
+                                             .check = check_leave,
+                                             .write = write_leave};
+    return change_run(rpc, &LEAVE, (struct slice[]){rpc->user}, 1, NULL);
 }
 
 const struct op_row JOIN_OPS[] = {
     {.name = "chat.leave",
-     .start = op_chat_leave,
+     .run = op_chat_leave,
      .allow = ALLOW_GROUP_MEMBERS,
-     .does = "Leaves a group. Its owner hands it over before.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the group")),
-     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .does = "Leaves a group. Its owner must transfer ownership first.",
+     .fields = FIELDS(GROUP_FIELD),
+     .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"seq\":7}"},
 
     {.name = "chat.join",
-     .start = op_chat_join,
+     .run = op_chat_join,
      .allow = ALLOW_GROUP_MEMBERS,
      .does = "Joins an open group.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the group")),
-     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .fields = FIELDS(GROUP_FIELD),
+     .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"seq\":11}"},
     {0},

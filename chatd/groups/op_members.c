@@ -1,159 +1,146 @@
 /* chatd/groups/op_members.c -- chat.add, chat.kick and chat.role: admins manage the members. */
 #include "chatd/groups/group_txn.h"
-#include "chatd/proto/out.h"
-#include "chatd/worker.h"
 #include "log/base/level.h"
 
-/* Those who are members, or who are none, are concerned. How many that are. */
-static size_t concern(struct change *change, bool members)
+/* Mark the targets who are members, or those who are not. Returns whether there are any. */
+static bool affect(struct change *change, bool members)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < change->subjects_count; i++) {
-        change->subjects[i].concerned = change->subjects[i].listing.member == members;
-        count += change->subjects[i].concerned;
+    bool any = false;
+    for (size_t i = 0; i < change->targets_count; i++) {
+        change->targets[i].affected = change->targets[i].listing.member == members;
+        any |= change->targets[i].affected;
     }
-    return count;
+    return any;
 }
 
 /* ---- chat.add ---- */
 
-static enum verdict add_judge(struct change *change, struct room *room, struct fault *fault)
+static int check_add(struct rpc *rpc, struct change *change, struct room *room)
 {
-    if (!right_held(RIGHT_ADD, room, change_user(change), fault)) return CHANGE_REFUSED;
-    for (size_t i = 0; i < change->subjects_count; i++) {
-        const struct room_member *there = room_member_find(room, change->subjects[i].name);
-        if (there == NULL || !there->banned || there->member) continue;
-        (void)fault_set(fault, FAULT_DENIED, "%.*s is banned: unban them first",
-                        (int)there->user_len, there->user);
-        return CHANGE_REFUSED;
+    for (size_t i = 0; i < change->targets_count; i++) {
+        const struct room_member *found = room_member_find(room, change->targets[i].user);
+        if (found != NULL && found->banned && !found->member)
+            return rpc_fail(rpc, FAULT_DENIED, "%.*s is banned: unban them first",
+                            (int)found->user_len, found->user);
     }
-    if (concern(change, false) == 0) return CHANGE_DONE;
-    return change_fits(change, room, fault) && change_take_adds(change, fault) ? CHANGE_GO
-                                                                               : CHANGE_REFUSED;
+    if (!affect(change, false)) return CHANGE_NOT_NEEDED;
+    int err = change_check_size(rpc, change, room);
+    return err != 0 ? err : change_charge_adds(rpc, change);
 }
 
-/* One check for all bans: with one for each user there would be too many parts. */
-static void add_write(struct change *change, struct room *room, struct parts *parts)
+static void write_add(const struct change *change, struct room *room, struct db_txn *txn)
 {
-    (void)parts_is(parts, room, change_user(change));
-    parts_admission(parts, change, room);
-    for (size_t i = 0; i < change->subjects_count; i++) {
-        if (!change->subjects[i].concerned) continue;
-        struct slice key = parts_join(parts, change->subjects[i].name, ROLE_MEMBER);
-        parts_check(parts, (struct txn_check){.kind = TXN_IF_ABSENT, .key = key});
+    group_if_same_role(txn, room, change->user);
+    /* A condition for each user's ban would give the transaction too many parts. */
+    group_if_no_new_bans(txn, change, room);
+    for (size_t i = 0; i < change->targets_count; i++) {
+        if (!change->targets[i].affected) continue;
+        group_if_not_member(txn, change->targets[i].user);
+        group_add_member(txn, change->targets[i].user, ROLE_MEMBER);
     }
-    parts_users(parts, change, EVENT_JOIN, ROLE_NONE);
+    group_targets_event(txn, change, EVENT_JOIN);
 }
 
-static void op_chat_add(struct session *session, struct op *op, struct args *args)
+static int op_chat_add(struct rpc *rpc)
 {
     static const struct change_kind ADD = {
-        .moves = MOVES_IN, .judge = add_judge, .write = add_write};
-    change_users(session, op, args, &ADD);
+        .effect = TARGETS_JOIN, .check = check_add, .write = write_add};
+    return change_run_on_users(rpc, &ADD, NULL);
 }
 
 /* ---- chat.kick ---- */
 
-static enum verdict kick_judge(struct change *change, struct room *room, struct fault *fault)
+static int check_kick(struct rpc *rpc, struct change *change, struct room *room)
 {
-    if (!right_held(RIGHT_KICK, room, change_user(change), fault)) return CHANGE_REFUSED;
-    if (!change_outranks(change, room, fault)) return CHANGE_REFUSED;
-    return concern(change, true) == 0 ? CHANGE_DONE : CHANGE_GO;
+    int err = change_check_outranks(rpc, change, room);
+    if (err != 0) return err;
+    return affect(change, true) ? CHANGE_COMMIT : CHANGE_NOT_NEEDED;
 }
 
-static void kick_write(struct change *change, struct room *room, struct parts *parts)
+static void write_kick(const struct change *change, struct room *room, struct db_txn *txn)
 {
-    (void)parts_is(parts, room, change_user(change));
-    for (size_t i = 0; i < change->subjects_count; i++)
-        if (change->subjects[i].concerned) parts_leave(parts, room, change->subjects[i].name);
-    parts_users(parts, change, EVENT_KICK, ROLE_NONE);
+    group_if_same_role(txn, room, change->user);
+    for (size_t i = 0; i < change->targets_count; i++)
+        if (change->targets[i].affected) group_remove_member(txn, room, change->targets[i].user);
+    group_targets_event(txn, change, EVENT_KICK);
 }
 
-static void op_chat_kick(struct session *session, struct op *op, struct args *args)
+static int op_chat_kick(struct rpc *rpc)
 {
     static const struct change_kind KICK = {
-        .moves = MOVES_OUT, .judge = kick_judge, .write = kick_write};
-    change_users(session, op, args, &KICK);
+        .effect = TARGETS_LEAVE, .check = check_kick, .write = write_kick};
+    return change_run_on_users(rpc, &KICK, NULL);
 }
 
 /* ---- chat.role ---- */
 
-static enum verdict role_judge(struct change *change, struct room *room, struct fault *fault)
+static const char *const ROLE_CHOICES[] = {"reader", "member", "admin"};
+
+static int check_role(struct rpc *rpc, struct change *change, struct room *room)
 {
-    size_t count = 0;
-    if (!right_held(RIGHT_ROLE, room, change_user(change), fault)) return CHANGE_REFUSED;
-    if (!change_outranks(change, room, fault)) return CHANGE_REFUSED;
-    if (change->role >= room_role(room, change_user(change))) {
-        (void)fault_set(fault, FAULT_DENIED, "the owner appoints admins");
-        return CHANGE_REFUSED;
+    const enum role *role = change->arg;
+    bool any = false;
+    int err = change_check_outranks(rpc, change, room);
+    if (err == 0 && *role >= room_role(room, rpc->user))
+        err = rpc_fail(rpc, FAULT_DENIED, "the owner appoints admins");
+    if (err == 0) err = change_check_members(rpc, change);
+    if (err != 0) return err;
+    for (size_t i = 0; i < change->targets_count; i++) {
+        change->targets[i].affected = room_role(room, change->targets[i].user) != *role;
+        any |= change->targets[i].affected;
     }
-    if (!change_members(change, fault)) return CHANGE_REFUSED;
-    for (size_t i = 0; i < change->subjects_count; i++) {
-        struct subject *subject = &change->subjects[i];
-        subject->concerned = room_role(room, subject->name) != change->role;
-        count += subject->concerned;
-    }
-    return count == 0 ? CHANGE_DONE : CHANGE_GO;
+    return any ? CHANGE_COMMIT : CHANGE_NOT_NEEDED;
 }
 
-static void role_write(struct change *change, struct room *room, struct parts *parts)
+static void write_role(const struct change *change, struct room *room, struct db_txn *txn)
 {
-    (void)parts_is(parts, room, change_user(change));
-    for (size_t i = 0; i < change->subjects_count; i++)
-        if (change->subjects[i].concerned)
-            parts_rank(parts, room, change->subjects[i].name, change->role);
-    parts_users(parts, change, EVENT_ROLE, change->role);
+    const enum role *role = change->arg;
+    group_if_same_role(txn, room, change->user);
+    for (size_t i = 0; i < change->targets_count; i++)
+        if (change->targets[i].affected) group_set_role(txn, room, change->targets[i].user, *role);
+    struct buf *body = group_targets_body(txn, change, false);
+    out_key_string(body, "role", slice_str(role_name(*role)));
+    group_event(txn, change, EVENT_ROLE, body);
 }
 
-static void op_chat_role(struct session *session, struct op *op, struct args *args)
+static int op_chat_role(struct rpc *rpc)
 {
-    static const struct change_kind ROLE = {.judge = role_judge, .write = role_write};
-    static const char *const ROLES_GIVEN[] = {"reader", "member", "admin"};
-    static const enum role ROLES_MEANT[] = {ROLE_READER, ROLE_MEMBER, ROLE_ADMIN};
-    struct slice users[CHANGE_USERS_MAX];
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    size_t count = arg_users(args, "users", ARG_REQUIRED, users, CHANGE_USERS_MAX);
-    size_t role = arg_word(args, "role", ARG_REQUIRED, ROLES_GIVEN, ARRAY_COUNT(ROLES_GIVEN));
-    if (ROLES_MEANT[role] == ROLE_READER && !args_failed(args) &&
-        client_level(session->worker->client) < LEVEL_DIFFERS)
-        args_refuse(args, "role", LEVEL_WANTED);
-    struct change *change = change_make(session, op, &ROLE, users, count);
-    change->role = ROLES_MEANT[role];
-    change_begin(change, args, chat);
+    static const struct change_kind ROLE = {.check = check_role, .write = write_role};
+    enum role role = role_of(slice_str(ROLE_CHOICES[arg_choice(rpc->args, "role")]));
+    if (role == ROLE_READER && client_level(rpc->task->client) < LEVEL_DIFFERS)
+        return rpc_bad_field(rpc, "role", WHY_UPGRADE_PENDING);
+    return change_run_on_users(rpc, &ROLE, &role);
 }
 
 const struct op_row MEMBERS_OPS[] = {
     {.name = "chat.add",
-     .start = op_chat_add,
+     .run = op_chat_add,
      .allow = ALLOW_GROUP_ADMINS("owners and admins add and remove members"),
      .flags = OP_SPEAKS,
-     .does = "Adds members to a group. Owners and admins may; users who are members already stay "
-             "as they are.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the group"),
-                      REQUIRED("users", USERS, "the new members", .max = 500)),
-     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .does = "Adds members to a group. Only owners and admins may. Existing members are unchanged.",
+     .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the new members")),
+     .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
      .answer = "{\"seq\":3}"},
 
     {.name = "chat.kick",
-     .start = op_chat_kick,
+     .run = op_chat_kick,
      .allow = ALLOW_GROUP_ADMINS("owners and admins add and remove members"),
-     .does =
-         "Removes members from a group. Owners and admins may, if their role is the higher one.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the group"),
-                      REQUIRED("users", USERS, "the members to remove", .max = 500)),
-     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .does = "Removes members from a group. Owners and admins may remove those with a lower role.",
+     .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the members to remove")),
+     .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
      .answer = "{\"seq\":4}"},
 
     {.name = "chat.role",
-     .start = op_chat_role,
+     .run = op_chat_role,
      .allow = ALLOW_GROUP_ADMINS("owners and admins give roles"),
-     .does = "Gives members another role. Owners do so, and admins to those below them.",
-     .fields = FIELDS(
-         REQUIRED("c", CHAT, "the group"), REQUIRED("users", USERS, "the members", .max = 500),
-         REQUIRED("role", STRING, "`admin`, `member`, or `reader`: one who does not write")),
-     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .does = "Changes the role of members. Owners and admins may do so for members with a lower "
+             "role, and only the owner appoints admins.",
+     .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the members"),
+                      REQUIRED("role", CHOICE, "`admin`, `member`, or `reader`, who cannot write",
+                               CHOICES(ROLE_CHOICES))),
+     .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"users\":[\"<USER>\"],\"role\":\"admin\"}",
      .answer = "{\"seq\":5}"},
     {0},

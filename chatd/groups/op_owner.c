@@ -1,167 +1,107 @@
-/* chatd/groups/op_owner.c -- chat.owner: a group gets another owner.
+/* chatd/groups/op_owner.c -- chat.owner: transferring the ownership of a group.
  *
- * Its owner hands it over. When the owner is gone, an admin of the group or an administrator of the
- * organisation names a member instead. Gone is an owner whose account was erased, so that they are
- * no member any more, or is deactivated. The latter stands in the owner's own stream, and is read
- * before; that nobody became the owner since is checked at the commit point. What an administrator
- * of the organisation does so is recorded before. */
-#include <stdio.h>
-#include <stdlib.h>
-
+ * Normally the owner does it. If the owner is gone, an admin of the group or an administrator of
+ * the organization may instead. An owner is gone if their account was erased, which ended their
+ * membership, or is deactivated. Deactivation is stored in the owner's own stream, so it is read
+ * first, and the transaction requires that nobody has become the owner since. */
 #include "chatd/db/rank.h"
 #include "chatd/groups/group_txn.h"
-#include "chatd/proto/out.h"
-#include "chatd/rpc/admin_call.h"
-#include "chatd/worker.h"
 
-/* What is asked for a user who is not the owner. */
-struct vacancy {
-    struct change *change;
-    struct rank_ask admin_ask, off_ask;
-    unsigned pending_count;
-    int err;
-    bool admin;          /* The user is an administrator of the organisation. */
-    struct audit *audit; /* Of what they do as that. */
-    bool recorded;
-    bool off; /* The account of this owner is deactivated: */
-    char owner[ID_BYTES_MAX];
-    uint8_t owner_len;
+/* What is looked up when the user is not the owner. */
+struct takeover {
+    bool looked_up, audited;
+    bool org_admin;     /* The user is an administrator of the organization. */
+    struct slice owner; /* At the time of the lookup; empty if there was none. */
+    bool owner_deactivated;
 };
 
-static void vacancy_told(struct vacancy *vacancy, int err)
+static struct slice owner_of(const struct room *room)
 {
-    if (err != 0) vacancy->err = err;
-    if (--vacancy->pending_count == 0) change_again(vacancy->change, vacancy->err);
-}
-
-static void admin_told(struct rank_ask *ask, int err, bool admin)
-{
-    struct vacancy *vacancy = CONTAINER_OF(ask, struct vacancy, admin_ask);
-    vacancy->admin = admin;
-    vacancy_told(vacancy, err);
-}
-
-static void off_told(struct rank_ask *ask, int err, bool off)
-{
-    struct vacancy *vacancy = CONTAINER_OF(ask, struct vacancy, off_ask);
-    vacancy->off = off;
-    vacancy_told(vacancy, err);
-}
-
-static struct slice owner_name(const struct room *room)
-{
-    if (room->owner == NULL) return (struct slice){NULL, 0};
+    if (room->owner == NULL) return slice_str("");
     return (struct slice){room->owner->user, room->owner->user_len};
 }
 
-static void vacancy_ask(struct change *change, const struct room *room)
+static int look_up(struct rpc *rpc, struct takeover *takeover, struct slice owner)
 {
-    struct client *client = change->call.worker->client;
-    struct vacancy *vacancy = change->vacancy = mem_zero(sizeof(*vacancy));
-    struct slice owner = owner_name(room);
-    vacancy->change = change;
-    vacancy->admin_ask.told = admin_told;
-    vacancy->off_ask.told = off_told;
-    vacancy->pending_count = owner.len > 0 ? 2 : 1;
-    rank_ask(&vacancy->admin_ask, client, change_user(change), 0);
-    if (owner.len == 0) return;
-    memcpy(vacancy->owner, owner.data, owner.len);
-    vacancy->owner_len = (uint8_t)owner.len;
-    rank_ask_off(&vacancy->off_ask, client, owner);
+    *takeover = (struct takeover){.looked_up = true, .owner = task_copy(rpc->task, owner)};
+    int err = rank_is_admin(rpc->task, rpc->user, &takeover->org_admin);
+    if (err == 0 && takeover->owner.len > 0)
+        err = rank_is_deactivated(rpc->task, takeover->owner, &takeover->owner_deactivated);
+    return err != 0 ? err : CHANGE_RECHECK;
 }
 
-/* One who became the owner since it was asked is there. */
-static bool owner_gone(const struct vacancy *vacancy, const struct room *room)
+/* A user who became the owner after the lookup is not gone. */
+static bool owner_gone(const struct takeover *takeover, const struct room *room)
 {
-    struct slice asked = {vacancy->owner, vacancy->owner_len};
-    return room->owner == NULL || (vacancy->off && slice_equal(owner_name(room), asked));
+    return room->owner == NULL ||
+           (takeover->owner_deactivated && slice_equal(owner_of(room), takeover->owner));
 }
 
-static void act_recorded(void *arg, int err)
+static int check_owner(struct rpc *rpc, struct change *change, struct room *room)
 {
-    struct vacancy *vacancy = arg;
-    vacancy->recorded = err == 0;
-    change_again(vacancy->change, err);
-}
+    struct takeover *takeover = change->arg;
+    struct slice successor = change->targets[0].user;
+    enum role role = room_role(room, rpc->user);
+    bool group = chat_parse(change->chat, NULL, NULL) == CHAT_GROUP;
+    if (group && role != ROLE_OWNER && !takeover->looked_up)
+        return look_up(rpc, takeover, owner_of(room));
+    int err = takeover->org_admin ? 0 : change_check_permission(rpc, room);
+    if (err != 0) return err;
+    if (room_role(room, successor) == ROLE_OWNER) return CHANGE_NOT_NEEDED;
+    if (role != ROLE_OWNER && !owner_gone(takeover, room))
+        return rpc_fail(rpc, FAULT_DENIED, "the owner hands the chat over");
+    err = change_check_members(rpc, change);
+    if (err != 0) return err;
 
-static void act_record(struct change *change)
-{
-    struct vacancy *vacancy = change->vacancy;
-    struct slice heir = change->subjects[0].name;
-    char how[4 + ID_BYTES_MAX];
-    snprintf(how, sizeof(how), "to %.*s", (int)heir.len, (const char *)heir.data);
-    vacancy->audit = admin_act(change->call.session, RIGHT_OWNER, change_chat(change), how);
-    audit_begin(vacancy->audit, change->call.worker->client, act_recorded, vacancy);
-}
-
-static enum verdict owner_judge(struct change *change, struct room *room, struct fault *fault)
-{
-    struct subject *heir = &change->subjects[0];
-    const struct vacancy *vacancy = change->vacancy;
-    bool direct = chat_parse(room_chat(room), NULL, NULL) == CHAT_DIRECT;
-    bool owner = room_role(room, change_user(change)) == ROLE_OWNER;
-    if (!direct && !owner && vacancy == NULL) {
-        vacancy_ask(change, room);
-        return CHANGE_ASKS;
+    if (role < ROLE_ADMIN && !takeover->audited) { /* The user acts as an administrator. */
+        takeover->audited = true;
+        struct slice how =
+            task_format(rpc->task, "to %.*s", (int)successor.len, (const char *)successor.data);
+        err = rpc_audit(rpc, change->chat, how);
+        return err != 0 ? err : CHANGE_RECHECK;
     }
-    bool admin = !direct && vacancy != NULL && vacancy->admin;
-    if (!admin && !right_held(RIGHT_OWNER, room, change_user(change), fault)) return CHANGE_REFUSED;
-    if (room_role(room, heir->name) == ROLE_OWNER) return CHANGE_DONE;
-    if (!owner && !owner_gone(vacancy, room)) {
-        (void)fault_set(fault, FAULT_DENIED, "the owner hands the chat over");
-        return CHANGE_REFUSED;
-    }
-    if (!change_members(change, fault)) return CHANGE_REFUSED;
-    if (room_role(room, change_user(change)) < ROLE_ADMIN && !vacancy->recorded) {
-        act_record(change);
-        return CHANGE_ASKS;
-    }
-    heir->concerned = true;
-    return CHANGE_GO;
+    change->targets[0].affected = true;
+    return CHANGE_COMMIT;
 }
 
-/* Of two who take it over at once, the second finds that the owner is another, or, where there was
- * none, that something happened. */
-static void owner_write(struct change *change, struct room *room, struct parts *parts)
+/* Of two concurrent takeovers, the second fails because the owner has changed or, if there was no
+ * owner, because the chat has a new event. */
+static void write_owner(const struct change *change, struct room *room, struct db_txn *txn)
 {
-    struct slice user = change_user(change), heir = change->subjects[0].name;
-    struct buf body = {0};
-    if (room_role(room, user) != ROLE_NONE) (void)parts_is(parts, room, user);
+    struct slice successor = change->targets[0].user;
+    if (room_role(room, change->user) != ROLE_NONE) group_if_same_role(txn, room, change->user);
     if (room->owner != NULL)
-        parts_rank(parts, room, owner_name(room), ROLE_ADMIN);
+        group_set_role(txn, room, owner_of(room), ROLE_ADMIN);
     else
-        parts_check(parts, (struct txn_check){.kind = TXN_IF_LAST, .number = room->head.last});
-    parts_rank(parts, room, heir, ROLE_OWNER);
-    out_object(&body);
-    out_key_string(&body, "user", heir);
-    out_object_end(&body);
-    parts_event(parts, change, EVENT_OWNER, &body);
+        db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = room->head.last});
+    group_set_role(txn, room, successor, ROLE_OWNER);
+    struct buf *body = group_event_body(txn);
+    out_key_string(body, "user", successor);
+    group_event(txn, change, EVENT_OWNER, body);
 }
 
-static void owner_ended(struct change *change, int err)
-{
-    if (change->vacancy != NULL) audit_end(change->vacancy->audit, err, NULL, NULL);
-    free(change->vacancy);
-}
-
-static void op_chat_owner(struct session *session, struct op *op, struct args *args)
+static int op_chat_owner(struct rpc *rpc)
 {
     static const struct change_kind OWNER = {
-        .judge = owner_judge, .write = owner_write, .ended = owner_ended};
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    struct slice user = arg_user(args, "user", ARG_REQUIRED);
-    change_begin(change_make(session, op, &OWNER, &user, 1), args, chat);
+        .own_permission = true, .check = check_owner, .write = write_owner};
+    struct slice successor = arg_text(rpc->args, "user");
+    int err = change_run(rpc, &OWNER, &successor, 1, &(struct takeover){0});
+    if (err == 0) return 0;
+    /* The audit record ends as "refused", unless the outcome is unknown. */
+    struct fault fault = rpc_fault(rpc, err);
+    return fault.kind == FAULT_UNKNOWN ? ERR_UNKNOWN : rpc_refuse(rpc, fault);
 }
 
 const struct op_row OWNER_OPS[] = {
     {.name = "chat.owner",
-     .start = op_chat_owner,
+     .run = op_chat_owner,
      .allow = ALLOW_GROUP_ADMINS("the owner hands the chat over"),
-     .does = "Hands a group over to a member. Its owner does so, and is an admin from then on. "
-             "Where the owner's account is deactivated or erased, its admins may, also to "
-             "themselves, and administrators of the organisation.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the group"), REQUIRED("user", USER, "the new owner")),
-     .answers = FIELDS(ALWAYS("seq", "seq", "the event of it; the last one, if nothing changed")),
+     .does = "Transfers the ownership of a group to a member, and makes the former owner an admin. "
+             "Normally only the owner may. If the owner's account is deactivated or erased, the "
+             "group's admins may (also to themselves), and so may administrators of the "
+             "organization.",
+     .fields = FIELDS(GROUP_FIELD, REQUIRED("user", USER, "the new owner")),
+     .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"user\":\"<USER>\"}",
      .answer = "{\"seq\":6}"},
     {0},
