@@ -3,9 +3,6 @@
 
 #include "admin/cli/sync.h"
 #include "chatd/bots/relay.h"
-#include "chatd/notify/unread.h"
-#include "chatd/notify/waiters.h"
-#include "chatd/notify/wish.h"
 #include "raft/client/restored.h"
 
 /* ---- push ---- */

@@ -6,7 +6,6 @@
 
 #include "chatd/accounts/invite.h"
 #include "chatd/db/user_codec.h"
-#include "chatd/notify/wish.h"
 
 static const uint8_t magic[8] = "parlrevo";
 

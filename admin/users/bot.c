@@ -11,7 +11,7 @@
 #include "chatd/accounts/text.h"
 #include "chatd/bots/bot.h"
 #include "chatd/bots/command.h"
-#include "chatd/bots/place.h"
+#include "chatd/bots/membership.h"
 #include "chatd/bots/relay.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"

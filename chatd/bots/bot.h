@@ -50,7 +50,7 @@ void bot_renew(struct bot_act *act, struct client *client, struct env *env, stru
  * and then a webhook is not found. All copied. */
 void bot_adopt(struct bot_act *act, struct client *client, struct env *env, struct slice user,
                const struct bot *bot);
-/* Nobody comes in as this bot any more. Likewise. Its groups: chatd/bots/place.h. */
+/* Nobody comes in as this bot any more. Likewise. Its groups: chatd/bots/membership.h. */
 void bot_remove(struct bot_act *act, struct client *client, struct env *env, struct slice user);
 
 /* Of the end of a webhook's address: which bot it names, and the mark of the secret. False: it is

@@ -3,13 +3,13 @@
  *
  * A command belongs to one group, and to a bot there: taken out of the group, it answers nobody.
  * Format:  attribute "k/<chat>/<name>" of the stream "hooks" (chatd/bots/relay.h): struct slash.
- *          Requests are signed (chatd/bots/signed.h); answers are those that Slack takes.
+ *          Requests are signed (chatd/bots/signature.h); answers are those that Slack takes.
  * Thread:  the worker's. Bounds: COMMANDS_MAX of a group; each is asked as often as a webhook may
  * write. Tests:   hooks_test */
 #ifndef CHATD_BOTS_COMMAND_H_
 #define CHATD_BOTS_COMMAND_H_
 
-#include "chatd/bots/signed.h"
+#include "chatd/bots/signature.h"
 #include "chatd/bots/slack.h"
 #include "chatd/db/chat_codec.h"
 #include "chatd/live/permit.h"

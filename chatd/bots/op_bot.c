@@ -7,7 +7,7 @@
 
 #include "chatd/accounts/text.h"
 #include "chatd/bots/bot.h"
-#include "chatd/bots/place.h"
+#include "chatd/bots/membership.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/admin_call.h"
 #include "chatd/rpc/ops.h"

@@ -18,7 +18,7 @@
 #include <uthash.h>
 
 #include "chatd/bots/bot.h"
-#include "chatd/bots/signed.h"
+#include "chatd/bots/signature.h"
 #include "chatd/live/visit.h"
 #include "chatd/net/outgoing.h"
 #include "chatd/proto/out.h"

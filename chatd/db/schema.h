@@ -207,11 +207,11 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_BOT "bot"   /* When the bot was created, and its owner. */
 #define USER_HOOK "hook" /* An incoming webhook: the hash of its secret, and its group. */
 
-/* Notifications (chatd/notify/wish.h). */
+/* Notifications (chatd/notify/preferences.h). */
 #define USER_PUSH "push"          /* The preferences for all devices. */
 #define USER_PUSH_DEVICE "push/"  /* <device>: its push subscription. */
 #define USER_DIGEST "push.mail"   /* The user wants email digests: the unsubscribe secret. */
-#define USER_DIGEST_SENT "mailed" /* The state of the last digest (chatd/notify/away.h). */
+#define USER_DIGEST_SENT "mailed" /* The state of the last digest (chatd/notify/digest_due.h). */
 #define USER_UNREAD "n/"          /* <chat>: its first unread message (chatd/notify/unread.h). */
 
 /* Record kinds. The payload is the other user's id, so that any front-end can finish the change in

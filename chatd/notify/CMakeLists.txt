@@ -1,24 +1,24 @@
 target_sources(parley_chat PRIVATE
   apns.c
   audience.c
-  away.c
   browser.c
+  delivery.c
+  digest.c
+  digest_due.c
+  digest_queue.c
+  digest_text.c
   excerpt.c
   fcm.c
   fcm_access.c
-  hearer.c
   news.c
   notice.c
   op_push.c
-  post.c
+  preferences.c
   push.c
   reads.c
+  recipient.c
   service.c
-  summary.c
-  summary_text.c
-  takers.c
+  subscribers.c
   unread.c
   unsubscribe.c
-  waiters.c
-  webpush.c
-  wish.c)
+  webpush.c)

@@ -11,7 +11,7 @@
 #include <uthash.h>
 
 #include "chatd/db/chat_codec.h"
-#include "chatd/notify/takers.h"
+#include "chatd/notify/subscribers.h"
 
 enum { AUDIENCES_BYTES_MAX = 32 * 1024 * 1024 };
 

@@ -6,7 +6,7 @@
 #define CHATD_NOTIFY_NOTICE_H_
 
 #include "chatd/notify/news.h"
-#include "chatd/notify/wish.h"
+#include "chatd/notify/preferences.h"
 
 enum {
     NOTICE_TTL_S = 24 * 3600, /* So long a provider keeps it for a device that is not there. */

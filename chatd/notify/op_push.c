@@ -1,8 +1,8 @@
 /* chatd/notify/op_push.c -- push.get, push.add, push.drop and push.set: how the user is told of
  * messages while they look at no device of theirs.
  *
- * All of it lies in the user's stream (chatd/notify/wish.h), read first and written on condition
- * that it is still so. The key pair of the cluster is made when it is first asked for. */
+ * All of it lies in the user's stream (chatd/notify/preferences.h), read first and written on
+ * condition that it is still so. The key pair of the cluster is made when it is first asked for. */
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,7 +10,7 @@
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"
 #include "chatd/net/url.h"
-#include "chatd/notify/wish.h"
+#include "chatd/notify/preferences.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/worker.h"

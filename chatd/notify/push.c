@@ -11,8 +11,8 @@
 
 #include "chatd/db/user_codec.h"
 #include "chatd/notify/audience.h"
+#include "chatd/notify/digest.h"
 #include "chatd/notify/reads.h"
-#include "chatd/notify/summary.h"
 #include "log/base/pack.h"
 
 enum {

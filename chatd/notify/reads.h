@@ -7,8 +7,8 @@
 #ifndef CHATD_NOTIFY_READS_H_
 #define CHATD_NOTIFY_READS_H_
 
-#include "chatd/notify/hearer.h"
-#include "chatd/notify/takers.h"
+#include "chatd/notify/recipient.h"
+#include "chatd/notify/subscribers.h"
 
 enum {
     READS_CHATS_MAX = 20000, /* 250 bytes each. */

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "chatd/net/http_head.h"
-#include "chatd/notify/wish.h"
+#include "chatd/notify/preferences.h"
 #include "chatd/proto/secret.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"

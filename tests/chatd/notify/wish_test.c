@@ -1,12 +1,12 @@
 /* tests/chatd/notify/wish_test.c -- of what people are told while they are away, and when. */
-#include "chatd/notify/wish.h"
+#include "chatd/notify/preferences.h"
 
 #include <criterion/criterion.h>
 #include <openssl/ec.h>
 #include <openssl/evp.h>
 
 #include "chatd/notify/apns.h"
-#include "chatd/notify/away.h"
+#include "chatd/notify/digest_due.h"
 #include "chatd/notify/service.h"
 
 enum { HOUR_MS = 3600000 };

@@ -1,6 +1,6 @@
-/* chatd/notify/hearer.c -- see hearer.h. Calls post, unread, waiters, wish, the log client, and
- * what mine.h knows of chats that are muted. */
-#include "chatd/notify/hearer.h"
+/* chatd/notify/recipient.c -- see recipient.h. Calls post, unread, waiters, wish, the log client,
+ * and what mine.h knows of chats that are muted. */
+#include "chatd/notify/recipient.h"
 
 #include <stdlib.h>
 #include <utlist.h>

@@ -1,7 +1,7 @@
-/* chatd/bots/signed.h -- the head of a request that is signed, as Standard Webhooks have it: its
+/* chatd/bots/signature.h -- the head of a request that is signed, as Standard Webhooks have it: its
  * receiver knows who sent it, when, and whether it is a double. Thread: any; no state. */
-#ifndef CHATD_BOTS_SIGNED_H_
-#define CHATD_BOTS_SIGNED_H_
+#ifndef CHATD_BOTS_SIGNATURE_H_
+#define CHATD_BOTS_SIGNATURE_H_
 
 #include "chatd/proto/secret.h"
 
@@ -15,4 +15,4 @@ struct signed_head {
 void signed_fill(struct signed_head *head, const char *id, int64_t now_ms, struct slice key,
                  struct slice body);
 
-#endif /* CHATD_BOTS_SIGNED_H_ */
+#endif /* CHATD_BOTS_SIGNATURE_H_ */

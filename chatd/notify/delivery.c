@@ -1,8 +1,8 @@
-/* chatd/notify/post.c -- see post.h. Calls service, the providers' files, outgoing and the log
- * client.
+/* chatd/notify/delivery.c -- see delivery.h. Calls service, the providers' files, outgoing and the
+ * log client.
  *
  * To encrypt a notice takes some 0.2 ms: a few are done in each turn of the loop. */
-#include "chatd/notify/post.h"
+#include "chatd/notify/delivery.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +11,7 @@
 #include "chatd/net/url.h"
 #include "chatd/notify/browser.h"
 #include "chatd/notify/fcm.h"
-#include "chatd/notify/takers.h"
+#include "chatd/notify/subscribers.h"
 #include "chatd/worker.h"
 #include "log/base/pack.h"
 

@@ -1,17 +1,17 @@
-/* chatd/notify/hearer.h -- people with subscriptions, as this worker knows them: where they are to
- * be told, of what, and whether they look at a device now.
+/* chatd/notify/recipient.h -- people with subscriptions, as this worker knows them: where they are
+ * to be told, of what, and whether they look at a device now.
  *
  * One tail on u/<user> brings all of it, from when there are first news for them until others need
  * the room. News wait until it is known.
  * Owns:   its tails. Borrows: waiters; posts, whose worker's client and env it uses. Thread: the
  * worker's. Bounds: HEARERS_MAX, HEARER_WAITING_MAX news for each. */
-#ifndef CHATD_NOTIFY_HEARER_H_
-#define CHATD_NOTIFY_HEARER_H_
+#ifndef CHATD_NOTIFY_RECIPIENT_H_
+#define CHATD_NOTIFY_RECIPIENT_H_
 
 #include <uthash.h>
 
-#include "chatd/notify/post.h"
-#include "chatd/notify/waiters.h"
+#include "chatd/notify/delivery.h"
+#include "chatd/notify/digest_queue.h"
 
 enum {
     HEARERS_MAX = 10000, /* Some KB each, and a tail. */
@@ -34,4 +34,4 @@ void hearer_read(struct hearers *hearers, struct slice user, struct slice chat, 
 bool hearer_looked(struct hearers *hearers, struct slice user, int64_t *looked_ms);
 void hearers_stop(struct hearers *hearers); /* Before client_destroy. Frees all. */
 
-#endif /* CHATD_NOTIFY_HEARER_H_ */
+#endif /* CHATD_NOTIFY_RECIPIENT_H_ */

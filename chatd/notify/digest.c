@@ -1,17 +1,17 @@
-/* chatd/notify/summary.c -- see summary.h. Calls waiters, away, excerpt, summary_text, letter and
+/* chatd/notify/digest.c -- see digest.h. Calls waiters, away, excerpt, summary_text, letter and
  * the log client.
  *
  * Invariant: whoever is in the list has an alarm, or is the one under way: each ends with setting
  * it.
  */
-#include "chatd/notify/summary.h"
+#include "chatd/notify/digest.h"
 
 #include <stdlib.h>
 
 #include "chatd/accounts/email.h"
-#include "chatd/notify/away.h"
+#include "chatd/notify/digest_due.h"
+#include "chatd/notify/digest_text.h"
 #include "chatd/notify/excerpt.h"
-#include "chatd/notify/summary_text.h"
 #include "chatd/notify/unsubscribe.h"
 #include "chatd/worker.h"
 #include "log/base/pack.h"

@@ -1,10 +1,11 @@
-/* chatd/bots/place.h -- an operator or an administrator puts a bot into a group, or takes it out.
+/* chatd/bots/membership.h -- an operator or an administrator puts a bot into a group, or takes it
+ * out.
  *
  * One transaction on the group, and then the bot's list of chats (chatd/db/lists.h). Members of
  * a group do the same by chat.add and chat.kick.
  * Thread: the loop's of the client. */
-#ifndef CHATD_BOTS_PLACE_H_
-#define CHATD_BOTS_PLACE_H_
+#ifndef CHATD_BOTS_MEMBERSHIP_H_
+#define CHATD_BOTS_MEMBERSHIP_H_
 
 #include "chatd/db/chat_codec.h"
 #include "raft/client/client.h"
@@ -28,4 +29,4 @@ void place_bot(struct place *place, struct client *client, struct slice chat, st
 void place_nowhere(struct client *client, struct slice user, struct slice by,
                    void (*done)(void *arg, int err), void *arg);
 
-#endif /* CHATD_BOTS_PLACE_H_ */
+#endif /* CHATD_BOTS_MEMBERSHIP_H_ */

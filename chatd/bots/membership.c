@@ -1,5 +1,5 @@
-/* chatd/bots/place.c -- see place.h. Calls lists and the log client. */
-#include "chatd/bots/place.h"
+/* chatd/bots/membership.c -- see membership.h. Calls lists and the log client. */
+#include "chatd/bots/membership.h"
 
 #include <stdlib.h>
 

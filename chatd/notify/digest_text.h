@@ -1,9 +1,9 @@
-/* chatd/notify/summary_text.h -- the words of a summary by mail.
+/* chatd/notify/digest_text.h -- the words of a summary by mail.
  *
  * What users wrote stands in its body alone, each line of a message as a quotation.
  * Thread: any, one at a time. */
-#ifndef CHATD_NOTIFY_SUMMARY_TEXT_H_
-#define CHATD_NOTIFY_SUMMARY_TEXT_H_
+#ifndef CHATD_NOTIFY_DIGEST_TEXT_H_
+#define CHATD_NOTIFY_DIGEST_TEXT_H_
 
 #include "chatd/notify/news.h"
 
@@ -24,4 +24,4 @@ struct slice summary_text_end(struct summary_text *text, unsigned more_count,
                               struct slice unsubscribe);
 void summary_text_free(struct summary_text *text);
 
-#endif /* CHATD_NOTIFY_SUMMARY_TEXT_H_ */
+#endif /* CHATD_NOTIFY_DIGEST_TEXT_H_ */

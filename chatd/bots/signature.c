@@ -1,5 +1,5 @@
-/* chatd/bots/signed.c -- see signed.h. */
-#include "chatd/bots/signed.h"
+/* chatd/bots/signature.c -- see signature.h. */
+#include "chatd/bots/signature.h"
 
 #include <stdio.h>
 

@@ -1,5 +1,5 @@
-/* chatd/notify/summary_text.c -- see summary_text.h. */
-#include "chatd/notify/summary_text.h"
+/* chatd/notify/digest_text.c -- see digest_text.h. */
+#include "chatd/notify/digest_text.h"
 
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"

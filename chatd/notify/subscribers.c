@@ -1,10 +1,10 @@
-/* chatd/notify/takers.c -- see takers.h. Calls the log client. */
-#include "chatd/notify/takers.h"
+/* chatd/notify/subscribers.c -- see subscribers.h. Calls the log client. */
+#include "chatd/notify/subscribers.h"
 
 #include <stdlib.h>
 
 #include "chatd/db/chat_codec.h"
-#include "chatd/notify/wish.h"
+#include "chatd/notify/preferences.h"
 #include "log/base/pack.h"
 
 enum { RETRY_MS = 1000 };

@@ -1,16 +1,16 @@
-/* chatd/notify/away.h -- whether a user is to get a summary by mail, and when, as the attributes of
- * their stream tell it.
+/* chatd/notify/digest_due.h -- whether a user is to get a summary by mail, and when, as the
+ * attributes of their stream tell it.
  *
  * A summary is due when a chat has been unread (unread.h) for a while in which they were not there.
  * It covers the chats whose unread attribute was written since the last one. After it there is no
  * other until they have been back.
  * Thread: any; no state.
  * Format: "mailed" is varint version, sent, claimed, tries. Later builds may append to it. */
-#ifndef CHATD_NOTIFY_AWAY_H_
-#define CHATD_NOTIFY_AWAY_H_
+#ifndef CHATD_NOTIFY_DIGEST_DUE_H_
+#define CHATD_NOTIFY_DIGEST_DUE_H_
 
+#include "chatd/notify/preferences.h"
 #include "chatd/notify/unread.h"
-#include "chatd/notify/wish.h"
 
 enum { AWAY_NEVER = -1 };
 
@@ -47,4 +47,4 @@ void away_read(struct slice rows, struct away *out);
 /* When to send it, or to ask again; AWAY_NEVER: there is nothing to send. after_ms: that while. */
 int64_t away_due_ms(const struct away *away, int64_t after_ms, int64_t now_ms);
 
-#endif /* CHATD_NOTIFY_AWAY_H_ */
+#endif /* CHATD_NOTIFY_DIGEST_DUE_H_ */

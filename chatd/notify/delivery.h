@@ -1,4 +1,4 @@
-/* chatd/notify/post.h -- notices on their way to providers: WebPush services, APNs, FCM.
+/* chatd/notify/delivery.h -- notices on their way to providers: WebPush services, APNs, FCM.
  *
  * A post is what one device is to be told of one chat: in order, one notice at a time.
  *
@@ -12,8 +12,8 @@
  * here and at the provider (struct notice's topic).
  * Thread: the worker's. Bounds: POSTS_MAX, of which services that are down get half, and one
  * recipient POSTS_USER_MAX; others are dropped, and counted. */
-#ifndef CHATD_NOTIFY_POST_H_
-#define CHATD_NOTIFY_POST_H_
+#ifndef CHATD_NOTIFY_DELIVERY_H_
+#define CHATD_NOTIFY_DELIVERY_H_
 
 #include "chatd/notify/apns.h"
 #include "chatd/notify/fcm_access.h"
@@ -59,4 +59,4 @@ struct addressee {
 /* Tell it of news. Their batch waits for the provider's first answer, unless that is down. */
 void post_send(struct posts *posts, const struct addressee *to, struct news *news);
 
-#endif /* CHATD_NOTIFY_POST_H_ */
+#endif /* CHATD_NOTIFY_DELIVERY_H_ */

@@ -1,10 +1,10 @@
-/* chatd/notify/waiters.c -- see waiters.h. Calls the log client. */
-#include "chatd/notify/waiters.h"
+/* chatd/notify/digest_queue.c -- see digest_queue.h. Calls the log client. */
+#include "chatd/notify/digest_queue.h"
 
 #include <stdlib.h>
 #include <utlist.h>
 
-#include "chatd/notify/wish.h"
+#include "chatd/notify/preferences.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
 

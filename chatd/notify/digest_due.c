@@ -1,5 +1,5 @@
-/* chatd/notify/away.c -- see away.h. */
-#include "chatd/notify/away.h"
+/* chatd/notify/digest_due.c -- see digest_due.h. */
+#include "chatd/notify/digest_due.h"
 
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"

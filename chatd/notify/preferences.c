@@ -1,5 +1,5 @@
-/* chatd/notify/wish.c -- see wish.h. Calls ICU, which knows the zones. */
-#include "chatd/notify/wish.h"
+/* chatd/notify/preferences.c -- see preferences.h. Calls ICU, which knows the zones. */
+#include "chatd/notify/preferences.h"
 
 #include <stdlib.h>
 #include <unicode/ucal.h>

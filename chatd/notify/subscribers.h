@@ -1,10 +1,10 @@
-/* chatd/notify/takers.h -- who wants to be told while they are away, as this worker knows it: those
- * of the list in PUSH_STREAM.
+/* chatd/notify/subscribers.h -- who wants to be told while they are away, as this worker knows it:
+ * those of the list in PUSH_STREAM.
  *
  * Owns:   its tail. Borrows: env and client. Thread: the worker's.
  * Bounds: 48 bytes for each person with a subscription. */
-#ifndef CHATD_NOTIFY_TAKERS_H_
-#define CHATD_NOTIFY_TAKERS_H_
+#ifndef CHATD_NOTIFY_SUBSCRIBERS_H_
+#define CHATD_NOTIFY_SUBSCRIBERS_H_
 
 #include "chatd/notify/webpush.h"
 #include "raft/client/client.h"
@@ -28,4 +28,4 @@ void takers_close(struct takers *takers);
 bool takers_have(const struct takers *takers, struct slice user);
 bool takers_count_unread(const struct takers *takers, struct slice user);
 
-#endif /* CHATD_NOTIFY_TAKERS_H_ */
+#endif /* CHATD_NOTIFY_SUBSCRIBERS_H_ */

@@ -1,13 +1,12 @@
-/* chatd/notify/waiters.h -- the users for whom a summary by mail may become due: a list in the
+/* chatd/notify/digest_queue.h -- the users for whom a summary by mail may become due: a list in the
  * cluster, which every front-end follows with an alarm for each of them.
  *
- * The list only says whom to look at; away.h says what follows. So it does no harm that several
- * front-ends look, or that one looks too early.
- * Owns:   its tail. Borrows: the worker. Thread: the worker's.
- * Bounds: 250 bytes for each user who wants mail and has something unread.
+ * The list only says whom to look at; digest_due.h says what follows. So it does no harm that
+ * several front-ends look, or that one looks too early. Owns:   its tail. Borrows: the worker.
+ * Thread: the worker's. Bounds: 250 bytes for each user who wants mail and has something unread.
  * Format: attributes <user> of WAITERS_STREAM: when they were listed, decimal milliseconds. */
-#ifndef CHATD_NOTIFY_WAITERS_H_
-#define CHATD_NOTIFY_WAITERS_H_
+#ifndef CHATD_NOTIFY_DIGEST_QUEUE_H_
+#define CHATD_NOTIFY_DIGEST_QUEUE_H_
 
 #include <uthash.h>
 
@@ -50,4 +49,4 @@ void waiters_alarm(struct waiters *waiters, struct slice user, int64_t at_ms);
 /* The next one whose alarm rang, with an end mark, and the version of their entry. False: none. */
 bool waiters_next(struct waiters *waiters, char user[ID_BYTES_MAX + 1], uint64_t *version);
 
-#endif /* CHATD_NOTIFY_WAITERS_H_ */
+#endif /* CHATD_NOTIFY_DIGEST_QUEUE_H_ */

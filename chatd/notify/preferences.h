@@ -1,5 +1,5 @@
-/* chatd/notify/wish.h -- what people want to be told of while they look at no device of theirs, and
- * where: how that lies in their stream, and what follows from it.
+/* chatd/notify/preferences.h -- what people want to be told of while they look at no device of
+ * theirs, and where: how that lies in their stream, and what follows from it.
  *
  * "push/<device>" is the subscription of a browser or a native app, "push" what holds for all of
  * them. Who has a subscription stands in the stream PUSH_STREAM, too, as u/<user> with the time
@@ -7,8 +7,8 @@
  * are counted (unread.h) stands there as n/<user> besides. Its "vapid" is the key pair by which
  * push services know this cluster. Thread: any; no state. Format: below; later builds may append to
  * values. */
-#ifndef CHATD_NOTIFY_WISH_H_
-#define CHATD_NOTIFY_WISH_H_
+#ifndef CHATD_NOTIFY_PREFERENCES_H_
+#define CHATD_NOTIFY_PREFERENCES_H_
 
 #include "chatd/chat/mine.h"
 #include "chatd/config/config_notices.h"
@@ -71,4 +71,4 @@ bool wish_quiet(const struct wish *wish, int64_t now_ms);
 bool wish_tells(const struct wish *wish, enum mine_rule rule, bool muted, bool mentioned,
                 bool direct);
 
-#endif /* CHATD_NOTIFY_WISH_H_ */
+#endif /* CHATD_NOTIFY_PREFERENCES_H_ */
