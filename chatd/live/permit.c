@@ -398,6 +398,22 @@ void permit_ask(struct permit *permit, struct worker *worker, struct slice user)
     permit_ask_again(permit);
 }
 
+static void wake_task(struct permit *permit, int err)
+{
+    task_wake(permit->state.task, err);
+}
+
+int permit_await(struct task *task, struct permit *permit, struct worker *worker, struct slice user)
+{
+    if (task->scheduler->stopped) return ERR_CANCELED;
+    permit->done = wake_task;
+    permit->state.task = task;
+    permit_ask(permit, worker, user);
+    int err = task_wait(task);
+    *task_buf(task) = permit->user.rows;
+    return err;
+}
+
 void permit_end(struct permit *permit)
 {
     buf_free(&permit->user.rows);

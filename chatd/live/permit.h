@@ -17,6 +17,7 @@
 #include "chatd/db/user_codec.h"
 #include "raft/client/client.h"
 
+struct task;
 struct worker;
 
 enum credential_kind {
@@ -86,6 +87,7 @@ struct permit {
 
     struct permit_state { /* Private. */
         struct worker *worker;
+        struct task *task;
         struct client_query query;
         struct stream_head head;
         char stream[USER_STREAM_BYTES];
@@ -94,6 +96,10 @@ struct permit {
 };
 /* Decide for user, who is copied. */
 void permit_ask(struct permit *permit, struct worker *worker, struct slice user);
+/* The same for a task, which waits for the decision and returns it. Use each permit once, and do
+ * not call permit_end: the answer is freed with the task. */
+MUST_CHECK int permit_await(struct task *task, struct permit *permit, struct worker *worker,
+                            struct slice user);
 /* Ask the same question again after done has run. */
 void permit_ask_again(struct permit *permit);
 /* The user's role in the organization: RANK_ADMIN, RANK_GUEST, or NULL for a member. */
