@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "chatd/db/followed.h"
+#include "chatd/db/rows.h"
 
 /* ---- the set ---- */
 
@@ -102,14 +103,11 @@ static void records_picked(struct picks *picks, int err)
 }
 
 /* A tag has only seqs: the records say which threads they are in. */
-static void tag_take(struct replies_query *query, struct reader r)
+static void tag_take(struct replies_query *query, struct slice rows)
 {
     struct buf *seqs = &query->picks.seqs;
     seq_t probe = query->probe;
-    while (reader_left(&r) > 0) {
-        struct item_view item;
-        item_decode(&r, &item);
-        if (r.failed) break;
+    for (struct item_view item; next_item(&rows, &item);) {
         if (probe != 0 && probe < item.seq) buf_u64(seqs, probe);
         if (probe <= item.seq) probe = 0;
         query->probe_mentions |= item.seq == query->probe;
@@ -118,13 +116,10 @@ static void tag_take(struct replies_query *query, struct reader r)
     if (probe != 0) buf_u64(seqs, probe);
 }
 
-static void list_take(struct replies_query *query, struct reader r)
+static void list_take(struct replies_query *query, struct slice rows)
 {
-    while (reader_left(&r) > 0) {
-        struct item_view item;
+    for (struct item_view item; next_item(&rows, &item);) {
         struct followed row;
-        item_decode(&r, &item);
-        if (r.failed) break;
         if (followed_decode(&item, &row) != 0 || row.seq == row.thread) continue;
         if (row.seq > query->floor && !slice_equal(row.by, query->user))
             replies_add(&query->replies,
@@ -146,7 +141,7 @@ static struct slice step_key(const struct replies_query *query, char out[CHAT_KE
 static void step_take(struct replies_query *query, const struct store_query *answer)
 {
     char key[CHAT_KEY_BYTES];
-    const struct item_view item = chat_item(buf_bytes(&answer->rows), step_key(query, key));
+    const struct item_view item = find_item(buf_bytes(&answer->rows), step_key(query, key));
     struct member_value member;
     switch (query->step) {
         case STEP_CHANNEL:
@@ -166,10 +161,10 @@ static void step_take(struct replies_query *query, const struct store_query *ans
             query->floor = thread_reads_floor(&query->reads);
             break;
         case STEP_LIST:
-            list_take(query, reader_of(buf_bytes(&answer->rows)));
+            list_take(query, buf_bytes(&answer->rows));
             break;
         default:
-            tag_take(query, reader_of(buf_bytes(&answer->rows)));
+            tag_take(query, buf_bytes(&answer->rows));
     }
 }
 

@@ -12,6 +12,7 @@
 
 #include "chatd/chat/meeting.h"
 #include "chatd/chat/members.h"
+#include "chatd/db/rows.h"
 #include "chatd/limits/load.h"
 
 enum {
@@ -271,13 +272,10 @@ static const struct tail_handlers ROOM_TAIL = {
 static void ring_load(struct room *room, const struct client_query *request)
 {
     struct record_view records[ROOM_LOAD_EVENTS];
-    struct reader r = reader_of(buf_bytes(&request->query.rows));
+    struct slice rows = buf_bytes(&request->query.rows);
     unsigned count = 0;
-    while (reader_left(&r) > 0 && count < ROOM_LOAD_EVENTS) {
-        record_decode(&r, &records[count]);
-        if (r.failed) break;
+    while (count < ROOM_LOAD_EVENTS && next_record(&rows, &records[count]))
         count++;
-    }
     while (count > 0)
         (void)events_add(&room->events, room_chat(room), &records[--count]); /* Latest first. */
 }

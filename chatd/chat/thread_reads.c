@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <utlist.h>
 
+#include "chatd/db/rows.h"
 #include "chatd/db/table.h"
 
 enum { TRIES_MAX = 16 }; /* Each fails only because another write succeeded. */
@@ -152,13 +153,12 @@ static void stored(struct client_txn *txn, int err, const struct outcome *outcom
 static void writer_store(struct thread_writer *writer, const struct positions *positions,
                          uint64_t version)
 {
-    char member[CHAT_KEY_BYTES], key[CHAT_KEY_BYTES];
     struct buf value = {0};
     positions_encode(positions, &value);
-    const struct txn_set set = {.key = KEY_IN(key, CHAT_THREAD_READS, writer->user),
+    const struct txn_set set = {.key = KEY(CHAT_THREAD_READS, writer->user),
                                 .value = buf_bytes(&value)};
     const struct txn_check checks[] = {
-        {.kind = TXN_IF_PRESENT, .key = KEY_IN(member, CHAT_MEMBER, writer->user)},
+        {.kind = TXN_IF_PRESENT, .key = KEY(CHAT_MEMBER, writer->user)},
         {.kind = TXN_IF_VERSION, .key = set.key, .number = version}};
     const struct txn txn = {.stream = writer->chat,
                             .checks = checks,
@@ -173,11 +173,10 @@ static void writer_store(struct thread_writer *writer, const struct positions *p
 static void value_read(struct client_query *query, int err)
 {
     struct thread_writer *writer = CONTAINER_OF(query, struct thread_writer, query);
-    char key[CHAT_KEY_BYTES];
     struct positions positions;
     bool changed = false;
     const struct item_view item =
-        chat_item(buf_bytes(&query->query.rows), KEY_IN(key, CHAT_THREAD_READS, writer->user));
+        find_item(buf_bytes(&query->query.rows), KEY(CHAT_THREAD_READS, writer->user));
     positions_decode(item.value, &positions);
     buf_free(&query->query.rows);
     for (const struct pending *pending = writer->writing; pending != NULL; pending = pending->next)
@@ -190,20 +189,17 @@ static void value_read(struct client_query *query, int err)
 
 static void writer_read(struct thread_writer *writer)
 {
-    char member[CHAT_KEY_BYTES], key[CHAT_KEY_BYTES];
-    const struct txn_check check = {.kind = TXN_IF_PRESENT,
-                                    .key = KEY_IN(member, CHAT_MEMBER, writer->user)};
+    const struct txn_check check = {.kind = TXN_IF_PRESENT, .key = KEY(CHAT_MEMBER, writer->user)};
     LL_CONCAT(writer->writing, writer->waiting);
     writer->waiting = NULL;
     writer->tries_count++;
-    writer->query =
-        (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                        .stream = writer->chat,
-                                        .prefix = KEY_IN(key, CHAT_THREAD_READS, writer->user),
-                                        .checks = &check,
-                                        .checks_count = 1,
-                                        .limit_count = 1},
-                              .done = value_read};
+    writer->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
+                                                    .stream = writer->chat,
+                                                    .prefix = KEY(CHAT_THREAD_READS, writer->user),
+                                                    .checks = &check,
+                                                    .checks_count = 1,
+                                                    .limit_count = 1},
+                                          .done = value_read};
     client_query(writer->client, &writer->query);
 }
 

@@ -20,10 +20,8 @@ bool access_row_next(struct reader *r, struct item_view *item)
 bool access_row_find(struct slice rows, const char *prefix, struct slice name,
                      struct item_view *out)
 {
-    struct reader r = reader_of(rows);
-    struct item_view item;
     struct slice found;
-    while (access_row_next(&r, &item)) {
+    for (struct item_view item; next_item(&rows, &item);) {
         if (!key_strip(item.key, prefix, &found) || !slice_equal(found, name)) continue;
         *out = item;
         return true;
@@ -81,12 +79,11 @@ static void page_done(struct client_query *page, int err)
         whole->done(whole, err);
         return;
     }
-    struct reader r = reader_of(buf_bytes(&answer->rows));
-    struct item_view last = {.version = 0};
-    while (access_row_next(&r, &last))
-        continue;
+    struct slice rows = buf_bytes(&answer->rows), last = {NULL, 0};
+    for (struct item_view item; next_item(&rows, &item);)
+        last = item.key;
     pager->later_page = true;
-    page_read(pager, (struct store_query){.after = last.key});
+    page_read(pager, (struct store_query){.after = last});
 }
 
 void access_rows_read(struct client *client, struct client_query *query)
@@ -106,6 +103,30 @@ void access_read(struct client *client, struct slice stream, uint32_t deadline_m
     *query = (struct client_query){
         .query = {.stream = stream}, .deadline_ms = deadline_ms, .done = done};
     access_rows_read(client, query);
+}
+
+struct waiting_read {
+    struct client_query query;
+    struct task *task;
+};
+
+static void wake_reader(struct client_query *query, int err)
+{
+    task_wake(CONTAINER_OF(query, struct waiting_read, query)->task, err);
+}
+
+int access_rows_get(struct task *task, struct slice stream, struct slice *rows,
+                    struct stream_head *head)
+{
+    struct waiting_read read = {
+        {.query.stream = stream, .deadline_ms = task->deadline_ms, .done = wake_reader}, task};
+    if (task->scheduler->stopped) return ERR_CANCELED;
+    access_rows_read(task->client, &read.query);
+    int err = task_wait(task);
+    *task_buf(task) = read.query.query.rows;
+    *rows = buf_bytes(&read.query.query.rows);
+    if (head != NULL) *head = read.query.query.head;
+    return err;
 }
 
 /* ---- pruning ---- */
@@ -129,14 +150,13 @@ static int row_order(const void *a, const void *b)
 unsigned access_forget(struct slice rows, const char *prefix, unsigned more, unsigned max,
                        struct txn_set sets[ACCESS_FORGET_MAX])
 {
-    struct reader r = reader_of(rows);
     struct item_view item;
     unsigned there = 0, count = 0;
-    while (access_row_next(&r, &item))
+    for (struct slice left = rows; next_item(&left, &item);)
         there += prunable(&item, prefix);
     if (there + more <= max) return 0;
     struct item_view *sorted = mem_alloc((there + 1) * sizeof(*sorted));
-    for (r = reader_of(rows); access_row_next(&r, &item);)
+    while (next_item(&rows, &item))
         if (prunable(&item, prefix)) sorted[count++] = item;
     qsort(sorted, there, sizeof(*sorted), row_order);
     for (count = 0; count < there + more - max && count < there && count < ACCESS_FORGET_MAX;

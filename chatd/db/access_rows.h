@@ -6,8 +6,8 @@
 #define CHATD_DB_ACCESS_ROWS_H_
 
 #include "chatd/db/chat_codec.h"
+#include "chatd/db/db.h"
 #include "chatd/db/user_codec.h"
-#include "raft/client/client.h"
 
 enum {
     ACCESS_DEVICES_MAX = 50, /* Per user. */
@@ -24,6 +24,9 @@ void access_rows_read(struct client *client, struct client_query *query);
 /* The same without checks; query is overwritten. */
 void access_read(struct client *client, struct slice stream, uint32_t deadline_ms,
                  struct client_query *query, void (*done)(struct client_query *query, int err));
+/* The same for a task. head may be NULL. ERR_NO_STREAM: the user has never signed in. */
+MUST_CHECK int access_rows_get(struct task *task, struct slice stream, struct slice *rows,
+                               struct stream_head *head);
 
 /* The next row, or the row <prefix><name>; both borrow from the rows. False if there is none. */
 bool access_row_next(struct reader *r, struct item_view *item);

@@ -95,14 +95,6 @@ struct chat_rules chat_rules_of(const char *settings)
     return rules;
 }
 
-struct item_view chat_item(struct slice rows, struct slice key)
-{
-    struct reader r = reader_of(rows);
-    struct item_view item;
-    item_decode(&r, &item);
-    return !r.failed && slice_equal(item.key, key) ? item : (struct item_view){.version = 0};
-}
-
 /* A hash, because an id may be as long as a tag. No id has a slash. */
 struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user)
 {

@@ -51,10 +51,6 @@ struct chat_rules {
 };
 struct chat_rules chat_rules_of(const char *settings); /* JSON text, or NULL: none. */
 
-/* The first of rows, as item_encode gives them, if it has exactly this key; otherwise all zeroes.
- * A read by prefix may return the item of a longer key. Borrows from rows. */
-struct item_view chat_item(struct slice rows, struct slice key);
-
 /* The tag of a reply that mentions user. Their id alone is also on replies in threads that they
  * follow. Borrowed from out. */
 struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user);

@@ -5,6 +5,7 @@
  * one that is full needs no memory. */
 #include "chatd/limits/rates.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <uthash.h>
@@ -69,6 +70,18 @@ static uint32_t spend(struct worker *worker, char kind, struct slice name, uint6
     return (uint32_t)((full_us - most_us) / 1000 + 1);
 }
 
+/* Returns false, so that callers can return it. */
+static bool PRINTF_LIKE(3, 4)
+    refuse(struct fault *fault, uint32_t after_ms, const char *format, ...)
+{
+    va_list args;
+    *fault = (struct fault){.kind = FAULT_RATE, .after_ms = after_ms};
+    va_start(args, format);
+    vsnprintf(fault->msg, sizeof(fault->msg), format, args);
+    va_end(args);
+    return false;
+}
+
 /* So many requests at once. per_s 0: there is no limit. */
 static bool take_some(struct worker *worker, char kind, struct slice name, uint64_t per_s,
                       uint64_t count, const char *what, struct fault *fault)
@@ -76,11 +89,8 @@ static bool take_some(struct worker *worker, char kind, struct slice name, uint6
     uint32_t after_ms = per_s == 0 ? 0
                                    : spend(worker, kind, name, count * SECOND_US / per_s,
                                            (uint64_t)RATE_BURST_S * SECOND_US);
-    if (after_ms == 0) return true;
-    (void)fault_set(fault, FAULT_RATE, "%s: %llu requests a second at most", what,
-                    (unsigned long long)per_s);
-    fault->after_ms = after_ms;
-    return false;
+    return after_ms == 0 || refuse(fault, after_ms, "%s: %llu requests a second at most", what,
+                                   (unsigned long long)per_s);
 }
 
 static bool take(struct worker *worker, char kind, struct slice name, uint64_t per_s,
@@ -128,38 +138,30 @@ bool rate_bytes(struct session *session, size_t bytes, struct fault *fault)
     return true;
 }
 
-/* Of what one user does a few times a minute; what: in words. */
-static bool take_minute(struct session *session, char kind, unsigned per_min, const char *what,
-                        struct fault *fault)
+/* A limit on what one user does a few times a minute. verb and noun describe it in the error. */
+static bool take_minute(struct session *session, char kind, unsigned per_min, const char *verb,
+                        const char *noun, struct fault *fault)
 {
     uint64_t minute_us = 60 * (uint64_t)SECOND_US;
     uint32_t after_ms =
         spend(session->worker, kind, session_user(session), minute_us / per_min, minute_us);
-    if (after_ms == 0) return true;
-    (void)fault_set(fault, FAULT_RATE, "a user %s a minute at most", what);
-    fault->after_ms = after_ms;
-    return false;
+    return after_ms == 0 ||
+           refuse(fault, after_ms, "a user %s %u %s a minute at most", verb, per_min, noun);
 }
 
 bool rate_report(struct session *session, struct fault *fault)
 {
-    char what[32];
-    snprintf(what, sizeof(what), "reports %d messages", RATE_REPORTS_PER_MIN);
-    return take_minute(session, 'r', RATE_REPORTS_PER_MIN, what, fault);
+    return take_minute(session, 'r', RATE_REPORTS_PER_MIN, "reports", "messages", fault);
 }
 
 bool rate_call(struct session *session, struct fault *fault)
 {
-    char what[32];
-    snprintf(what, sizeof(what), "joins %d calls", RATE_CALLS_PER_MIN);
-    return take_minute(session, 'j', RATE_CALLS_PER_MIN, what, fault);
+    return take_minute(session, 'j', RATE_CALLS_PER_MIN, "joins", "calls", fault);
 }
 
 bool rate_link(struct session *session, struct fault *fault)
 {
-    char what[32];
-    snprintf(what, sizeof(what), "previews %d links", RATE_LINKS_PER_MIN);
-    return take_minute(session, 'p', RATE_LINKS_PER_MIN, what, fault);
+    return take_minute(session, 'p', RATE_LINKS_PER_MIN, "previews", "links", fault);
 }
 
 bool rate_hook(struct worker *worker, struct slice user, struct fault *fault)
@@ -173,10 +175,7 @@ bool rate_mail(struct worker *worker, uint64_t address, struct fault *fault)
     if (address == 0) return true;
     uint32_t after_ms = spend(worker, 'm', (struct slice){&address, sizeof(address)},
                               minute_us / RATE_MAILS_PER_MIN, minute_us);
-    if (after_ms == 0) return true;
-    (void)fault_set(fault, FAULT_RATE, "too many mails were asked for: wait a minute");
-    fault->after_ms = after_ms;
-    return false;
+    return after_ms == 0 || refuse(fault, after_ms, "too many mails were asked for: wait a minute");
 }
 
 /* A log-in name as tried from an address. */
@@ -199,10 +198,7 @@ bool rate_try(struct worker *worker, uint64_t address, struct slice name, struct
     if (after_ms == 0 && address != 0)
         after_ms = spend(worker, 'f', (struct slice){&address, sizeof(address)}, address_us,
                          RATE_ADDRESS_TRIES * address_us);
-    if (after_ms == 0) return true;
-    (void)fault_set(fault, FAULT_RATE, "too many log-ins failed");
-    fault->after_ms = after_ms;
-    return false;
+    return after_ms == 0 || refuse(fault, after_ms, "too many log-ins failed");
 }
 
 /* Whoever can log in as somebody must not make room for guesses at others by that. */

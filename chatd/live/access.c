@@ -133,23 +133,19 @@ static struct slice access_device(const struct access *access, int64_t now_ms, s
 static bool written_before(struct admission *admission, int64_t now_ms)
 {
     struct access *access = &admission->access;
-    struct reader r = reader_of(admission_rows(admission));
     struct device_value value;
     struct item_view item;
-    struct slice name;
     access->first_ms = now_ms;
     admission->today = false;
-    while (access_row_next(&r, &item)) {
-        if (!key_strip(item.key, USER_DEVICE, &name)) continue;
-        if (!slice_equal(name, admission_device(admission))) continue;
-        if (device_decode(item.value, &value) != 0) break;
-        access->first_ms = value.first_ms;
-        access->written = item.version;
-        admission->today = now_ms - value.last_ms < DAY_MS;
-        return slice_equal(value.token, slice_str(access->credential.mark)) &&
-               slice_equal(value.agent, slice_str(access->agent)) && admission->today;
-    }
-    return false;
+    if (!access_row_find(admission_rows(admission), USER_DEVICE, admission_device(admission),
+                         &item) ||
+        device_decode(item.value, &value) != 0)
+        return false;
+    access->first_ms = value.first_ms;
+    access->written = item.version;
+    admission->today = now_ms - value.last_ms < DAY_MS;
+    return slice_equal(value.token, slice_str(access->credential.mark)) &&
+           slice_equal(value.agent, slice_str(access->agent)) && admission->today;
 }
 
 /* The browser was here today: value is its row's, as of now. */
@@ -267,9 +263,8 @@ static void standing_item(struct person *person, const struct item_view *item)
 
 void access_learn(struct person *person, const struct permit *permit)
 {
-    struct reader r = reader_of(buf_bytes(&permit->user.rows));
-    struct item_view item;
-    while (access_row_next(&r, &item))
+    struct slice rows = buf_bytes(&permit->user.rows);
+    for (struct item_view item; next_item(&rows, &item);)
         standing_item(person, &item);
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "chatd/chat/push_message.h"
+#include "chatd/db/rows.h"
 #include "chatd/worker.h"
 #include "log/base/mutant.h"
 
@@ -110,12 +111,10 @@ static void say_event(struct seat *seat, const struct record_view *told)
 
 static void catch_up_rows(struct seat *seat, const struct store_query *query)
 {
-    struct reader r = reader_of(buf_bytes(&query->rows));
+    struct slice rows = buf_bytes(&query->rows);
     struct following *following = &seat->following;
-    while (reader_left(&r) > 0 && following->on) {
-        struct record_view record;
-        record_decode(&r, &record);
-        if (r.failed || record.seq != following->position + 1) break; /* It moved on meanwhile. */
+    for (struct record_view record; following->on && next_record(&rows, &record);) {
+        if (record.seq != following->position + 1) break; /* It moved on meanwhile. */
         /* The room has not heard of it yet: the user may have been removed before it. */
         if (record.seq > seat->room->head.last) break;
         if (following->what & FOLLOW_EV) say_event(seat, &record);

@@ -27,11 +27,8 @@ struct counting {
 
 static void mentions_last(struct counting *ask)
 {
-    struct reader r = reader_of(buf_bytes(&ask->request.query.rows));
-    while (reader_left(&r) > 0) {
-        struct item_view item;
-        item_decode(&r, &item);
-        if (r.failed) break;
+    struct slice rows = buf_bytes(&ask->request.query.rows);
+    for (struct item_view item; next_item(&rows, &item);) {
         if (item.seq > ask->last) ask->last = item.seq;
         if (!ask->everybody) buf_u64(&ask->picks.seqs, item.seq);
     }

@@ -72,12 +72,11 @@ static enum refusal credential_judge(struct permit *permit)
 {
     const struct credential *credential = &permit->credential;
     struct slice rows = buf_bytes(&permit->user.rows);
-    struct reader r = reader_of(rows);
     struct item_view item, own = {.version = 0};
     bool browser = credential->kind == CREDENTIAL_BROWSER;
     bool signed_in =
         browser && access_row_find(rows, USER_BROWSER, slice_str(credential->mark), &own);
-    while (access_row_next(&r, &item)) {
+    while (next_item(&rows, &item)) {
         enum refusal refusal = permit_revokes(&item, credential, own.version);
         if (refusal != REFUSAL_NONE) return refusal;
     }
@@ -89,10 +88,8 @@ static enum refusal credential_judge(struct permit *permit)
 
 static bool any_browser_valid(const struct permit *permit)
 {
-    struct reader r = reader_of(buf_bytes(&permit->user.rows));
-    struct item_view item;
-    struct slice mark;
-    while (access_row_next(&r, &item))
+    struct slice rows = buf_bytes(&permit->user.rows), mark;
+    for (struct item_view item; next_item(&rows, &item);)
         if (key_strip(item.key, USER_BROWSER, &mark) &&
             !expired(permit, browser_until_ms(permit, &item)))
             return true;
@@ -101,21 +98,13 @@ static bool any_browser_valid(const struct permit *permit)
 
 static bool silenced(const struct permit *permit)
 {
-    struct reader r = reader_of(buf_bytes(&permit->user.rows));
-    struct silence silence = {0};
-    struct item_view item;
-    while (access_row_next(&r, &item))
-        silence_item(&silence, &item);
-    return silence.until_ms > env_wall_ms(permit->state.worker->env);
+    struct item_view item = find_item(buf_bytes(&permit->user.rows), slice_str(USER_SILENCE));
+    return access_row_ms(&item) > env_wall_ms(permit->state.worker->env);
 }
 
 static bool guest(const struct permit *permit)
 {
-    struct reader r = reader_of(buf_bytes(&permit->user.rows));
-    struct item_view item;
-    while (access_row_next(&r, &item))
-        if (slice_equal(item.key, slice_str(USER_GUEST))) return true;
-    return false;
+    return find_item(buf_bytes(&permit->user.rows), slice_str(USER_GUEST)).key.len > 0;
 }
 
 const char *permit_rank(const struct permit *permit)
@@ -169,9 +158,10 @@ static void read_one(struct permit *permit, struct store_query query,
 /* The attribute that read_one found; its key is empty if there was none. */
 static struct item_view found(const struct client_query *query)
 {
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
+    struct slice rows = buf_bytes(&query->query.rows);
     struct item_view item;
-    return access_row_next(&r, &item) ? item : (struct item_view){.version = 0};
+    (void)next_item(&rows, &item);
+    return item;
 }
 
 /* ---- the chat ---- */

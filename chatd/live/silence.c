@@ -1,7 +1,6 @@
 /* chatd/live/silence.c -- see silence.h. */
 #include "chatd/live/silence.h"
 
-#include "chatd/db/user_codec.h"
 #include "chatd/live/attend.h"
 #include "chatd/worker.h"
 

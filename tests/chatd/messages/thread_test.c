@@ -6,6 +6,7 @@
 
 #include "chatd/chat/thread_reads.h"
 #include "chatd/db/chat_codec.h"
+#include "chatd/db/rows.h"
 #include "tests/chatd/lib/people.h"
 
 static struct cluster cluster; /* Each test runs in its own process. */
@@ -742,7 +743,7 @@ Test(thread, the_positions_of_two_hundred_threads_are_kept)
                                                                .stream = slice_str(group),
                                                                .prefix = slice_str("p/bob"),
                                                                .limit_count = 1});
-    struct reader r = reader_of(chat_item(buf_bytes(&rows), slice_str("p/bob")).value);
+    struct reader r = reader_of(find_item(buf_bytes(&rows), slice_str("p/bob")).value);
     cr_expect_eq(read_varint(&r), (seq_t)said[1], "the two oldest became the floor");
     buf_free(&rows);
     ws_close(&laptop.ws);
