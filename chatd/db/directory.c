@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/db/user_codec.h"
+#include "chatd/db/rows.h"
 #include "chatd/proto/out.h"
 #include "raft/client/client.h"
 
@@ -58,7 +58,7 @@ struct update {
 struct keys {
     unsigned count;
     size_t len[KEYS_MAX];
-    char bytes[KEYS_MAX][DIRECTORY_KEY_BYTES];
+    char bytes[KEYS_MAX][DIRECTORY_KEY_BYTES + 1];
 };
 
 static struct slice update_subject(const struct update *update)
@@ -86,10 +86,7 @@ static bool is_user(struct slice subject)
 struct slice directory_prefix(char out[DIRECTORY_KEY_BYTES], struct slice part)
 {
     CHECK(part.len <= WORD_BYTES_MAX);
-    memcpy(out, DIRECTORY_WORD, 2);
-    if (part.len > 0) memcpy(out + 2, part.data, part.len);
-    if (part.len == 0) out[2] = ' ';
-    return (struct slice){out, 2 + (part.len > 0 ? part.len : 1)};
+    return key_join(out, DIRECTORY_KEY_BYTES, DIRECTORY_WORD, part.len > 0 ? part : slice_str(" "));
 }
 
 /* As keys has it: a name is cut there. */
@@ -126,33 +123,29 @@ int directory_decode(const struct item_view *item, struct directory_entry *out)
     return good ? 0 : ERR_CORRUPT;
 }
 
+static bool keys_have(const struct keys *keys, struct slice key)
+{
+    for (unsigned i = 0; i < keys->count; i++)
+        if (slice_equal(key, (struct slice){keys->bytes[i], keys->len[i]})) return true;
+    return false;
+}
+
 static void keys_add(struct keys *keys, struct slice word, struct slice sort, struct slice subject)
 {
-    struct buf key = {0};
-    buf_put(&key, DIRECTORY_WORD, 2);
-    buf_put(&key, word.data, word.len);
-    buf_u8(&key, ' ');
-    buf_put(&key, sort.data, sort.len);
-    buf_u8(&key, ' ');
-    buf_put(&key, subject.data, subject.len);
-    CHECK(key.len <= DIRECTORY_KEY_BYTES);
-    bool there = false; /* A title may have a word twice. */
-    for (unsigned i = 0; i < keys->count; i++)
-        there |= slice_equal(buf_bytes(&key), (struct slice){keys->bytes[i], keys->len[i]});
-    if (!there) {
-        memcpy(keys->bytes[keys->count], key.data, key.len);
-        keys->len[keys->count++] = key.len;
-    }
-    buf_free(&key);
+    char *key = keys->bytes[keys->count];
+    int len = snprintf(key, sizeof(keys->bytes[0]), DIRECTORY_WORD "%.*s %.*s %.*s", (int)word.len,
+                       (const char *)word.data, (int)sort.len, (const char *)sort.data,
+                       (int)subject.len, (const char *)subject.data);
+    CHECK(len <= DIRECTORY_KEY_BYTES);
+    /* A title may have a word twice. */
+    if (!keys_have(keys, (struct slice){key, (size_t)len})) keys->len[keys->count++] = (size_t)len;
 }
 
 static void keys_make(struct keys *keys, struct slice title, struct slice subject)
 {
     struct words words;
     if (title.len == 0 && is_user(subject)) {
-        keys->len[0] =
-            (size_t)snprintf(keys->bytes[0], DIRECTORY_KEY_BYTES, DIRECTORY_NAMELESS "%.*s",
-                             (int)subject.len, (const char *)subject.data);
+        keys->len[0] = KEY_IN(keys->bytes[0], DIRECTORY_NAMELESS, subject).len;
         keys->count = 1;
         return;
     }
@@ -163,13 +156,6 @@ static void keys_make(struct keys *keys, struct slice title, struct slice subjec
     for (unsigned i = 0; i < words.count; i++)
         keys_add(keys, words.at[i], sort, subject);
     words_free(&words);
-}
-
-static bool keys_have(const struct keys *keys, struct slice key)
-{
-    for (unsigned i = 0; i < keys->count; i++)
-        if (slice_equal(key, (struct slice){keys->bytes[i], keys->len[i]})) return true;
-    return false;
 }
 
 /* ---- writing ---- */
@@ -235,9 +221,9 @@ static void update_write(struct update *update, const struct slice *old, uint64_
 
 static void update_compare(struct update *update, const struct item_view *item)
 {
-    struct reader r = reader_of(item->version != 0 ? item->value : (struct slice){NULL, 0});
-    bool open = item->version != 0 && read_u8(&r) != 0;
-    uint64_t version = item->version != 0 ? read_varint(&r) : 0;
+    struct reader r = reader_of(item->value);
+    bool open = read_u8(&r) != 0;
+    uint64_t version = read_varint(&r);
     struct slice title = read_bytes(&r, reader_left(&r));
     /* Of users without a name earlier builds wrote that they are not to be found. */
     if (item->version != 0 && version >= update->version && (open || !update->open))
@@ -301,19 +287,13 @@ static void query_done(struct client_query *query, int err)
 {
     struct update *update = CONTAINER_OF(query, struct update, query);
     struct buf rows = query->query.rows; /* The next read has its own. */
-    struct reader r = reader_of(buf_bytes(&rows));
-    struct item_view item = {.version = 0};
     char name[CHAT_KEY_BYTES];
+    struct item_view item = find_item(buf_bytes(&rows), step_key(update, update->step, name));
     query->query.rows = (struct buf){0};
-    if (err != 0 && err != ERR_NO_STREAM) {
+    if (err != 0 && err != ERR_NO_STREAM)
         update_end(update, err);
-    } else {
-        if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
-        /* One whose key begins with this one's: there is none of this. */
-        if (r.failed || !slice_equal(item.key, step_key(update, update->step, name)))
-            item = (struct item_view){.version = 0};
+    else
         update_take(update, &item);
-    }
     buf_free(&rows);
 }
 

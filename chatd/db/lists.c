@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#include "chatd/db/user_codec.h"
+#include "chatd/db/rows.h"
 #include "raft/client/client.h"
 
 /* Of one entry: its outcome was not known, or somebody else wrote it in between. */
@@ -80,7 +80,6 @@ static void txn_done(struct client_txn *txn, int err, const struct outcome *outc
 static void write_send(struct list_write *write, uint64_t version)
 {
     uint8_t value[LISTING_BYTES];
-    char mine[CHAT_KEY_BYTES];
     struct slice chat = {NULL, 0};
     CHECK(key_strip(write->key_name, USER_CHAT, &chat));
     struct txn_check checks[] = {
@@ -89,7 +88,7 @@ static void write_send(struct list_write *write, uint64_t version)
     struct txn_set sets[] = {
         {.key = write->key_name, .value = listing_encode(write->listing, value)},
         /* Whoever left has nothing set for it any more (chatd/chat/mine.h). */
-        {.key = KEY_IN(mine, USER_CHAT_PREFS, chat), .flags = TXN_SET_DROP},
+        {.key = KEY(USER_CHAT_PREFS, chat), .flags = TXN_SET_DROP},
     };
     struct txn txn = {.stream = write->stream_name,
                       .checks = checks,
@@ -103,18 +102,11 @@ static void write_send(struct list_write *write, uint64_t version)
 static void query_done(struct client_query *query, int err)
 {
     struct list_write *write = CONTAINER_OF(query, struct list_write, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item = {.version = 0};
+    struct item_view item = find_item(buf_bytes(&query->query.rows), write->key_name);
     struct listing there;
-    if (err != 0 && err != ERR_NO_STREAM) {
+    if (err != 0 && err != ERR_NO_STREAM)
         write_end(write, err);
-        return;
-    }
-    if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
-    /* Another chat's, whose id begins with this one's: there is none of this. */
-    if (r.failed || !slice_equal(item.key, write->key_name)) item.version = 0;
-    if (item.version != 0 && listing_decode(item.value, &there) == 0 &&
-        there.seq >= write->listing.seq)
+    else if (listing_decode(item.value, &there) == 0 && there.seq >= write->listing.seq)
         write_end(write, 0);
     else
         write_send(write, item.version);

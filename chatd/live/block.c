@@ -257,3 +257,81 @@ void block_ask(struct client *client, struct slice by, const struct slice users[
         client_query(client, &question->query);
     }
 }
+
+/* ---- the direct chat, from a task ---- */
+
+/* version is that of CHAT_BLOCKS. A chat that does not exist is created, but is in nobody's list
+ * until somebody may write there (chatd/live/direct.c). */
+static int sides_commit(struct task *task, struct slice chat, bool exists, uint64_t version,
+                        const struct sides *sides)
+{
+    struct db_txn *txn = db_txn(task, chat);
+    struct buf *value = task_buf(task);
+    struct slice users[SIDES];
+    CHECK(chat_parse(chat, &users[0], &users[1]) == CHAT_DIRECT);
+    for (unsigned i = 0; i < SIDES; i++) {
+        buf_u64(value, sides->of[i].seq);
+        buf_u8(value, sides->of[i].blocked);
+    }
+    db_set(txn, slice_str(CHAT_BLOCKS), buf_bytes(value));
+    if (sides->of[0].blocked || sides->of[1].blocked)
+        db_set(txn, slice_str(CHAT_BLOCKED), slice_str(VALUE_SET));
+    else
+        db_drop(txn, slice_str(CHAT_BLOCKED));
+    if (exists) {
+        db_if_version(txn, slice_str(CHAT_BLOCKS), version);
+        return db_commit(txn);
+    }
+    db_check(txn, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT});
+    db_set(txn, slice_str(CHAT_KIND), slice_str(KIND_DIRECT));
+    for (unsigned i = 0; i < SIDES; i++)
+        db_put(txn, (struct txn_set){.key = db_name(task, CHAT_MEMBER, users[i]),
+                                     .value = slice_str(role_name(ROLE_MEMBER)),
+                                     .flags = TXN_SET_STAMP});
+    return db_commit(txn);
+}
+
+int block_apply(struct task *task, struct slice by, struct slice user, bool blocked, seq_t seq)
+{
+    CHECK(!slice_equal(by, user) && seq > 0);
+    char name[CHAT_BYTES_MAX];
+    struct slice chat = chat_direct(by, user, name);
+    unsigned side = slice_compare(by, user) < 0; /* That of the blocked user. */
+    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+        struct store_query query = query_attributes(chat, slice_str(CHAT_BLOCKS), 1);
+        int err = db_query(task, &query);
+        if (err != 0 && err != ERR_NO_STREAM) return err;
+        struct item_view item = find_item(buf_bytes(&query.rows), slice_str(CHAT_BLOCKS));
+        struct reader value = reader_of(item.value);
+        struct sides sides = {0};
+        for (unsigned i = 0; i < SIDES && reader_left(&value) > 0; i++) {
+            sides.of[i].seq = read_u64(&value);
+            sides.of[i].blocked = read_u8(&value) != 0;
+        }
+        if (sides.of[side].seq >= seq) return 0;
+        sides.of[side].seq = seq;
+        sides.of[side].blocked = blocked;
+        err = sides_commit(task, chat, err == 0, item.version, &sides);
+        if (err != ERR_UNKNOWN && err != ERR_REJECTED) return err;
+    }
+    return ERR_BUSY;
+}
+
+int block_check(struct task *task, struct slice by, const struct slice users[], size_t count,
+                bool blocked[])
+{
+    const struct txn_check listed = {.kind = TXN_IF_PRESENT, .key = db_name(task, USER_BLOCK, by)};
+    struct store_query *queries = task_alloc(task, count * sizeof(*queries));
+    int *errs = task_alloc(task, count * sizeof(*errs));
+    for (size_t i = 0; i < count; i++)
+        queries[i] = (struct store_query){.kind = STORE_HEAD,
+                                          .stream = db_name(task, USER_STREAM, users[i]),
+                                          .checks = &listed,
+                                          .checks_count = 1};
+    db_query_all(task, queries, errs, count);
+    for (size_t i = 0; i < count; i++) {
+        if (errs[i] != 0 && errs[i] != ERR_REJECTED && errs[i] != ERR_NO_STREAM) return errs[i];
+        blocked[i] = errs[i] == 0;
+    }
+    return 0;
+}

@@ -11,8 +11,8 @@
 #define CHATD_LIVE_BLOCK_H_
 
 #include "chatd/db/chat_codec.h"
+#include "chatd/db/db.h"
 #include "chatd/db/table.h"
-#include "raft/client/client.h"
 
 struct person;
 
@@ -42,6 +42,14 @@ void block_write(struct client *client, struct slice by, struct slice user, bool
  * runs once, on a later turn; blocked: one for each user, borrowed until it returns. */
 void block_ask(struct client *client, struct slice by, const struct slice users[], size_t count,
                void (*done)(void *arg, int err, const bool blocked[]), void *arg);
+
+/* Bring the direct chat of the two users up to date with record seq of by's block list. ERR_BUSY:
+ * too many attempts failed. */
+MUST_CHECK int block_apply(struct task *task, struct slice by, struct slice user, bool blocked,
+                           seq_t seq);
+/* Set blocked[i] to whether users[i] has blocked `by`, who then may not add them to groups. */
+MUST_CHECK int block_check(struct task *task, struct slice by, const struct slice users[],
+                           size_t count, bool blocked[]);
 
 /* The check that nobody has blocked anybody in a direct chat. */
 #define BLOCK_CHECK ((struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(CHAT_BLOCKED)})

@@ -16,6 +16,8 @@ struct direct_make {
     struct client_txn request;
     struct direct *direct;
     unsigned attempts_count;
+    struct budget_waiter place; /* Limits the stacks that one user's visibility checks take. */
+    struct slice by, other;     /* In direct->chat. */
 };
 
 static void make_send(struct direct_make *make);
@@ -90,32 +92,43 @@ static void make_send(struct direct_make *make)
     client_txn(direct->worker->client, &make->request);
 }
 
-static void direct_make(struct direct *direct)
+static void make_if_visible(struct task *task, void *arg)
 {
-    struct direct_make *make = mem_zero(sizeof(*make));
-    make->direct = direct;
-    make_send(make);
+    struct direct_make *make = arg;
+    struct direct *direct = make->direct;
+    bool seen = false;
+    int err = task_sleep(task, 0); /* No waiter is called before direct_ensure has returned. */
+    if (err == 0)
+        err = sight_check(task, direct->worker, make->by, &make->other, 1, SIGHT_NOW, &seen);
+    budget_leave(&make->place);
+    if (err == 0 && seen) {
+        make_send(make);
+        return;
+    }
+    free(make);
+    direct_end(direct, err == 0 ? ERR_PERM : err);
 }
 
-static void other_seen(void *arg, int err, const bool seen[])
+static void place_taken(struct budget_waiter *place)
 {
-    if (err == 0 && seen[0])
-        direct_make(arg);
-    else
-        direct_end(arg, err == 0 ? ERR_PERM : err);
+    struct direct_make *make = CONTAINER_OF(place, struct direct_make, place);
+    task_start(task_create(&make->direct->worker->scheduler), make_if_visible, make);
 }
 
 static void direct_begin(struct direct *direct, struct slice by)
 {
+    struct worker *worker = direct->worker;
     struct slice chat = {direct->chat, direct->chat_len}, a, b;
     CHECK(chat_parse(chat, &a, &b) == CHAT_DIRECT);
+    bool first = slice_equal(a, by);
+    struct direct_make *make = mem_alloc(sizeof(*make));
+    *make = (struct direct_make){.direct = direct, .by = first ? a : b, .other = first ? b : a};
     struct person *person;
-    HASH_FIND(hh, direct->worker->people, by.data, by.len, person);
-    if (org_open_to_all(direct->worker) && (person == NULL || !person->guest.is))
-        direct_make(direct);
+    HASH_FIND(hh, worker->people, by.data, by.len, person);
+    if (org_open_to_all(worker) && (person == NULL || !person->guest.is))
+        make_send(make);
     else
-        sight_ask(direct->worker, by, slice_equal(a, by) ? &b : &a, 1, SIGHT_NOW, other_seen,
-                  direct);
+        budget_take(budgets_payer(&worker->budgets), POOL_REQUESTS, &make->place, place_taken);
 }
 
 /* Forget the oldest that nobody waits for. */

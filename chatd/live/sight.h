@@ -13,6 +13,7 @@
 #include "log/base/base.h"
 
 struct session;
+struct task;
 struct worker;
 
 enum sight {
@@ -30,6 +31,10 @@ MUST_CHECK bool sight_beyond_groups(const struct session *session, struct fault 
  * known, for a reason of the cluster's. seen: one for each user, borrowed until it returns. */
 void sight_ask(struct worker *worker, struct slice by, const struct slice users[], size_t count,
                enum sight sight, void (*done)(void *arg, int err, const bool seen[]), void *arg);
+/* Set seen[i] to whether `by`, who has a session on this worker, may see users[i]. Callers can skip
+ * this if sight_open is true. ERR_CANCELED: the user's last session has ended. */
+MUST_CHECK int sight_check(struct task *task, struct worker *worker, struct slice by,
+                           const struct slice users[], size_t count, enum sight sight, bool seen[]);
 /* The worker stops: who waits ends with ERR_CANCELED. Before client_destroy. */
 void sights_stop(struct worker *worker);
 

@@ -65,8 +65,7 @@ static int set_blocked(struct rpc *rpc, bool block)
     if (err != 0) return err == ERR_REJECTED ? ERR_BUSY : err;
     rpc_leave_pool(rpc);
 
-    block_write(rpc->task->client, rpc->user, user, block, seq, task_wake, rpc->task);
-    err = task_wait(rpc->task);
+    err = block_apply(rpc->task, rpc->user, user, block, seq);
     /* The list has changed, and the repair job will finish the rest. */
     return err == ERR_NO_LEADER || err == ERR_BUSY ? ERR_UNKNOWN : err;
 }
