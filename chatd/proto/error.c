@@ -36,51 +36,34 @@ int fault_set(struct fault *fault, enum fault_kind kind, const char *format, ...
 
 struct fault fault_from_err(int err)
 {
-    struct fault fault = {.kind = FAULT_BUG};
+    static const struct {
+        int err;
+        enum fault_kind kind;
+        const char *text; /* Empty: the kind's own. */
+    } KNOWN[] = {
+        {ERR_UNKNOWN, FAULT_UNKNOWN, ""},
+        {ERR_TIMEOUT, FAULT_UNKNOWN, ""},
+        {ERR_CLOSED, FAULT_UNKNOWN, ""},
+        {ERR_CANCELED, FAULT_UNKNOWN, ""},
+        {ERR_NO_LEADER, FAULT_NOLEADER, ""},
+        {ERR_NOT_LEADER, FAULT_NOLEADER, ""},
+        {ERR_CONNECT, FAULT_NOLEADER, ""},
+        {ERR_NAME, FAULT_NOLEADER, ""},
+        {ERR_NOT_NODE, FAULT_NOLEADER, ""},
+        {ERR_NOT_FORMED, FAULT_NOLEADER, ""},
+        {ERR_BUSY, FAULT_RATE, "the servers have too much to do, wait a little"},
+        {ERR_NO_SPACE, FAULT_FULL, ""},
+        {ERR_GAP, FAULT_GAP, ""},
+        {ERR_REUSED, FAULT_REUSED, ""},
+        {ERR_NO_STREAM, FAULT_NOCHAT, ""},
+        {ERR_TOO_BIG, FAULT_BIG, ""},
+        {ERR_RESET, FAULT_TRIM, ""},
+        {ERR_LEVEL, FAULT_OP, "the cluster can do this after its upgrade is final"},
+    };
+    struct fault fault = {.kind = FAULT_BUG, .after_ms = FAULT_AFTER_MS};
     CHECK(err < 0);
-    switch (err) {
-        case ERR_UNKNOWN:
-        case ERR_TIMEOUT:
-        case ERR_CLOSED:
-        case ERR_CANCELED:
-            fault.kind = FAULT_UNKNOWN;
-            break;
-        case ERR_NO_LEADER:
-        case ERR_NOT_LEADER:
-        case ERR_CONNECT:
-        case ERR_NAME:
-        case ERR_NOT_NODE:
-        case ERR_NOT_FORMED:
-            fault.kind = FAULT_NOLEADER;
-            break;
-        case ERR_BUSY:
-            (void)fault_set(&fault, FAULT_RATE, "the servers have too much to do, wait a little");
-            break;
-        case ERR_NO_SPACE:
-            fault.kind = FAULT_FULL;
-            break;
-        case ERR_GAP:
-            fault.kind = FAULT_GAP;
-            break;
-        case ERR_REUSED:
-            fault.kind = FAULT_REUSED;
-            break;
-        case ERR_NO_STREAM:
-            fault.kind = FAULT_NOCHAT;
-            break;
-        case ERR_TOO_BIG:
-            fault.kind = FAULT_BIG;
-            break;
-        case ERR_RESET:
-            fault.kind = FAULT_TRIM;
-            break;
-        case ERR_LEVEL:
-            (void)fault_set(&fault, FAULT_OP, "the cluster can do this after its upgrade is final");
-            break;
-        default:
-            break;
-    }
-    if (fault_retry(fault.kind)) fault.after_ms = FAULT_AFTER_MS;
+    for (size_t i = 0; i < ARRAY_COUNT(KNOWN); i++)
+        if (KNOWN[i].err == err) (void)fault_set(&fault, KNOWN[i].kind, "%s", KNOWN[i].text);
     return fault;
 }
 

@@ -16,14 +16,9 @@ enum { LINE_BYTES = 64 }; /* More than frame_line puts around name and fields. *
 int frame_split(struct slice text, struct slice lines[FRAME_LINES_MAX], size_t *count,
                 struct fault *fault)
 {
-    const char *at = text.data;
-    const char *end = at + text.len;
     size_t found = 0;
-    while (at < end) {
-        const char *newline = memchr(at, '\n', (size_t)(end - at));
-        const char *line_end = newline != NULL ? newline : end;
-        struct slice line = {at, (size_t)(line_end - at)};
-        at = newline != NULL ? newline + 1 : end;
+    while (text.len > 0) {
+        struct slice line = slice_split(&text, '\n');
         if (scan_blank(line)) continue;
         if (found == FRAME_LINES_MAX)
             return fault_set(fault, FAULT_FRAME, "more than %d objects in one frame: none is done",
