@@ -44,6 +44,7 @@ MUST_CHECK int config_fcm_account(struct front_fcm *fcm, const char *value, cons
 /* Whether a name is safe to put into a header or into the path of a URL. */
 bool config_is_app_name(const char *name);
 
+/* Free everything that the two providers own. */
 void config_apps_free(struct front_apps *apps);
 
 #endif /* CHATD_CONFIG_CONFIG_NOTICES_H_ */
