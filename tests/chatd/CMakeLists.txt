@@ -251,6 +251,9 @@ target_compile_definitions(reference_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_
 parley_test(reports_test parley_chat
   lib/people.c
   moderation/reports_test.c)
+parley_test(rpc_test parley_chat
+  lib/people.c
+  rpc/rpc_test.c)
 parley_test(rights_test parley_chat
   lib/people.c
   rpc/rights_test.c)

@@ -1,0 +1,95 @@
+/* tests/chatd/rpc/rpc_test.c -- requests beyond a user's share of stacks wait their turn, without
+ * holding up other users, and leave nothing behind.
+ *
+ * Method: the only node is paused, so every handler that reads from it keeps its stack. The
+ * tear-down fails a test if the front-end leaked memory or failed a check. */
+#include <criterion/criterion.h>
+#include <signal.h>
+
+#include "chatd/limits/budget.h"
+#include "tests/chatd/lib/people.h"
+
+enum { READS = 2 * POOL_REQUESTS_MAX, FIRST_READ = 100, BARRIER = 3, LAST = 4 };
+
+static struct cluster cluster;
+static struct talker mallory, bob;
+
+/* pres.set needs no stack, so its answer shows that all earlier requests have been received. */
+static void barrier(struct talker *who)
+{
+    say(who, "{\"i\":%d,\"pres.set\":{\"active\":true}}", BARRIER);
+    json_t *tree = hear(who, "i");
+    cr_assert_eq(json_integer_value(json_object_get(tree, "i")), BARRIER,
+                 "nothing else is answered");
+    json_decref(tree);
+}
+
+static void signal_node(int signal)
+{
+    cr_assert_eq(kill(cluster_pid(&cluster, "logd", 1), signal), 0);
+}
+
+static void set_up(void)
+{
+    cluster_set_up(&cluster, 1, 1);
+    connect_as(&mallory, &cluster, "mallory", "d1", 1);
+    connect_as(&bob, &cluster, "bob", "d1", 1);
+    signal_node(SIGSTOP);
+    for (int i = 0; i < READS; i++)
+        say(&mallory, "{\"i\":%d,\"me.blocks\":{}}", FIRST_READ + i);
+}
+
+static void tear_down(void)
+{
+    signal_node(SIGCONT);
+    ws_close(&bob.ws);
+    cluster_tear_down(&cluster);
+}
+TestSuite(rpc, .init = set_up, .fini = tear_down, .timeout = 120);
+
+/* A me.set without fields is refused by its handler, which needs a stack but not the cluster. */
+Test(rpc, a_user_who_has_used_up_their_stacks_waits_and_others_do_not)
+{
+    bool answered[FIRST_READ + READS] = {false};
+    say(&mallory, "{\"i\":%d,\"me.set\":{}}", LAST);
+    barrier(&mallory);
+    say(&bob, "{\"i\":%d,\"me.set\":{}}", LAST);
+    expect_err(&bob, LAST, 422, "FIELD");
+
+    signal_node(SIGCONT);
+    for (int count = 0; count < READS + 1; count++) {
+        json_t *tree = hear(&mallory, "i");
+        json_int_t i = json_integer_value(json_object_get(tree, "i"));
+        cr_assert(i == LAST || json_object_get(tree, "ok") != NULL);
+        cr_assert_not(answered[i]);
+        answered[i] = true;
+        json_decref(tree);
+    }
+    ws_close(&mallory.ws);
+}
+
+Test(rpc, a_request_that_has_not_started_ends_with_its_connection)
+{
+    struct talker again;
+    say(&mallory, "{\"i\":%d,\"me.set\":{\"name\":\"Late\"}}", LAST);
+    barrier(&mallory);
+    ws_close(&mallory.ws);
+    barrier(&bob); /* The front-end has had a turn in which to notice. */
+    signal_node(SIGCONT);
+
+    connect_as(&again, &cluster, "mallory", "d1", 1);
+    say(&again, "{\"i\":%d,\"me.get\":{}}", LAST);
+    json_t *tree = answer(&again, LAST);
+    cr_expect_not_null(json_object_get(tree, "ok"));
+    cr_expect_eq(member(tree, "ok", "ver"), 0);
+    json_decref(tree);
+    ws_close(&again.ws);
+}
+
+Test(rpc, a_front_end_stops_cleanly_while_handlers_wait)
+{
+    barrier(&mallory);
+    ws_close(&mallory.ws);
+    ws_close(&bob.ws);
+    cluster_kill(&cluster, "chatd", 1, SIGTERM);
+}
