@@ -90,37 +90,22 @@ static size_t filter_users(struct slice users[], size_t count, const bool flags[
     return kept;
 }
 
-struct lookup {
-    struct task *task;
-    size_t count;
-    bool flags[CHANGE_USERS_MAX + 1];
-};
-
-static void lookup_done(void *arg, int err, const bool flags[])
-{
-    struct lookup *lookup = arg;
-    if (err == 0) memcpy(lookup->flags, flags, lookup->count * sizeof(bool));
-    task_wake(lookup->task, err);
-}
-
 /* Leave out the users who have blocked the caller, and those whom the caller cannot see. */
 static int keep_addable(struct rpc *rpc, struct slice users[], size_t *count)
 {
-    struct lookup lookup = {.task = rpc->task, .count = *count};
+    bool blocked[CHANGE_USERS_MAX + 1], visible[CHANGE_USERS_MAX + 1];
     if (*count == 1 && slice_equal(users[0], rpc->user)) return 0;
-    block_ask(rpc->task->client, rpc->user, users, *count, lookup_done, &lookup);
-    int err = task_wait(rpc->task);
+    int err = block_check(rpc->task, rpc->user, users, *count, blocked);
     if (err != 0) return err;
-    lookup.count = *count = filter_users(users, *count, lookup.flags, false);
+    *count = filter_users(users, *count, blocked, false);
 
     /* An internal call adds a user who was invited, and whom nobody can see yet. */
     const struct session *session = rpc_session(rpc);
     bool sees_all =
         session == NULL ? org_open_to_all(rpc->worker) : sight_open(session) || session->errand;
     if (sees_all || *count == 0) return 0;
-    sight_ask(rpc->worker, rpc->user, users, *count, SIGHT_NOW, lookup_done, &lookup);
-    err = task_wait(rpc->task);
-    if (err == 0) *count = filter_users(users, *count, lookup.flags, true);
+    err = sight_check(rpc->task, rpc->worker, rpc->user, users, *count, SIGHT_NOW, visible);
+    if (err == 0) *count = filter_users(users, *count, visible, true);
     return err;
 }
 

@@ -54,8 +54,7 @@ static int repair_block(struct task *task, const struct repair_item *item)
 {
     struct slice by = slice_from(item->stream, strlen(USER_STREAM)), user = item->body;
     if (!id_valid(user) || slice_equal(by, user)) return 0;
-    block_write(task->client, by, user, item->kind == USER_BLOCKED, item->seq, task_wake, task);
-    return task_wait(task);
+    return block_apply(task, by, user, item->kind == USER_BLOCKED, item->seq);
 }
 
 static int repair_files(struct task *task, const struct repair_item *item)
