@@ -506,3 +506,24 @@ Test(groups, pinned_chats_come_first)
     (void)change(&bob, "chat.add", "\"users\":[\"alice\"]");
     expect_row(&alice, "pin", json_false());
 }
+
+/* The log node is paused, so that no change ends before the last one has arrived. */
+Test(groups, a_connection_has_at_most_16_open_changes)
+{
+    enum { OPEN_MAX = 16, FIRST = 100 };
+    make_group("");
+    pid_t node = cluster_pid(&cluster, "logd", 1);
+    cr_assert_eq(kill(node, SIGSTOP), 0);
+    for (int i = 0; i <= OPEN_MAX; i++)
+        say(&alice, "{\"i\":%d,\"chat.join\":{\"c\":\"%s\"}}", FIRST + i, group);
+    json_t *refusal = hear(&alice, "i");
+    cr_assert_eq(kill(node, SIGCONT), 0);
+    cr_expect_eq(json_integer_value(json_object_get(refusal, "i")), FIRST + OPEN_MAX);
+    cr_expect_eq(member(refusal, "err", "code"), 429);
+    cr_expect_gt(member(refusal, "err", "after_ms"), 0);
+    json_decref(refusal);
+
+    for (int i = 0; i < OPEN_MAX; i++)
+        json_decref(hear(&alice, "ok"));
+    (void)change(&alice, "chat.join", ""); /* There is room again. */
+}
