@@ -5,7 +5,6 @@ target_sources(parley PRIVATE
   feeds.c
   folder.c
   hush.c
-  inspect.c
   recover.c
   remote.c
   restore.c
@@ -16,4 +15,5 @@ target_sources(parley PRIVATE
   revocations_redo.c
   rollback.c
   survivor.c
-  verified.c)
+  verified.c
+  verify.c)

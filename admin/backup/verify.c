@@ -1,4 +1,4 @@
-/* admin/backup/inspect.c -- parley backup verify, parley backup list: what a folder of backups has.
+/* admin/backup/verify.c -- parley backup verify, parley backup list: what a folder of backups has.
  * Only `verify --record` contacts the cluster. */
 #include <inttypes.h>
 #include <stdio.h>
