@@ -5,6 +5,7 @@ target_sources(parley PRIVATE
   feeds.c
   folder.c
   hush.c
+  list.c
   recover.c
   remote.c
   restore.c

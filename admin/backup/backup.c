@@ -8,8 +8,6 @@
  * is left, and the partition had from another one. What was interrupted leaves whole files, which
  * the next backup goes on behind, and half ones, which it deletes. What a missing or damaged file
  * held is copied again. */
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
@@ -19,6 +17,7 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/survey.h"
+#include "admin/cli/sync.h"
 #include "admin/cluster/advice.h"
 
 enum {
@@ -31,9 +30,25 @@ enum {
     TURNS_MAX = 3,             /* How often each node is tried. */
 };
 
+struct backup_options {
+    struct folder_options folder;
+    uint64_t rate_mib;
+    bool quick;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"rate", "MIB", "Copy at most MIB mebibytes a second",
+     OPTION_NUMBER(backup_options, rate_mib, 1, 1000000, "a second", RATE_MIB)},
+    {"quick", NULL, "Check only the sizes of earlier files, instead of reading them",
+     OPTION_FLAG(backup_options, quick)},
+    {OPTION_GROUP(backup_options, folder, FOLDER_OPTIONS)},
+    {0},
+};
+
 struct backing {
     struct cli *cli;
-    struct cli_link link;
+    const struct backup_options *options;
+    struct cli_link *link;
     struct survey survey;
     struct backup_folder folder;
     struct env_file *lock; /* Of the folder; NULL: not taken. */
@@ -43,90 +58,46 @@ struct backing {
     unsigned written_count;
     uint64_t written_bytes;
     uint64_t since_ms, sent_bytes; /* For the rate. */
-    struct folder_progress progress;
+    uint64_t copied_bytes;
     const char *broken; /* A file here could not be written: then no other node helps. */
 };
 
-/* ---- questions, one at a time ---- */
-
-struct asked {
-    struct client_point point;
-    struct client_rows rows;
-    bool done;
-    int err;
-};
-
-static void point_told(struct client_point *point, int err)
-{
-    struct asked *asked = CONTAINER_OF(point, struct asked, point);
-    asked->err = err;
-    asked->done = true;
-}
-
-static void rows_told(struct client_rows *rows, int err)
-{
-    struct asked *asked = CONTAINER_OF(rows, struct asked, rows);
-    asked->err = err;
-    asked->done = true;
-}
-
-static int point_ask(struct backing *backing, part_t part, index_t *index)
-{
-    struct asked asked = {.point = {.part = part, .done = point_told}};
-    client_point(backing->link.client, &asked.point);
-    CHECK(cli_run(&backing->link, &asked.done, 4 * ASK_MS));
-    *index = asked.point.index;
-    return asked.err;
-}
-
-static int rows_ask(struct backing *backing, struct asked *asked,
-                    void (*ask)(struct client *client, struct client_rows *rows))
-{
-    asked->done = false;
-    ask(backing->link.client, &asked->rows);
-    CHECK(cli_run(&backing->link, &asked->done, 4 * ASK_MS));
-    return asked->err;
-}
-
-static void pause_ms(struct backing *backing, uint64_t ms)
-{
-    const bool never = false;
-    (void)cli_run(&backing->link, &never, ms);
-}
+SYNC_FUNCTION(ask_point, client_point)
+SYNC_FUNCTION(ask_rows, client_rows)
 
 /* ---- the rows of a partition, from one node ---- */
 
 /* The node makes them first; it says BUSY meanwhile, and while it writes what it has in memory. */
-static int rows_open(struct backing *backing, struct asked *asked)
+static int rows_open(struct backing *backing, struct client_rows *rows)
 {
-    uint64_t since_ms = env_now_ms(backing->link.env), again_ms = ASK_AGAIN_MS_MIN;
+    uint64_t since_ms = env_now_ms(backing->link->env), again_ms = ASK_AGAIN_MS_MIN;
     for (;;) {
-        int err = rows_ask(backing, asked, client_rows_open);
-        uint64_t ms = env_now_ms(backing->link.env) - since_ms;
+        int err = ask_rows(backing->link, client_rows_open, rows);
+        uint64_t ms = env_now_ms(backing->link->env) - since_ms;
         bool lags = err == ERR_NOT_FOUND && ms < LAG_MS;
         bool makes = (err == ERR_BUSY || err == ERR_TIMEOUT) && ms < MAKE_MS;
         if (!lags && !makes) return err;
-        pause_ms(backing, again_ms);
+        cli_sleep(backing->link, again_ms);
         again_ms = 2 * again_ms < ASK_AGAIN_MS_MAX ? 2 * again_ms : ASK_AGAIN_MS_MAX;
     }
 }
 
 static void rate_keep(struct backing *backing, uint64_t bytes)
 {
-    uint64_t rate = (backing->cli->rate == 0 ? RATE_MIB : backing->cli->rate) * 1024 * 1024;
-    uint64_t now_ms = env_now_ms(backing->link.env);
+    uint64_t rate = backing->options->rate_mib * 1024 * 1024;
+    uint64_t now_ms = env_now_ms(backing->link->env);
     if (backing->since_ms == 0) backing->since_ms = now_ms;
     backing->sent_bytes += bytes;
     uint64_t due_ms = backing->since_ms + backing->sent_bytes * 1000 / rate;
-    if (due_ms > now_ms) pause_ms(backing, due_ms - now_ms);
+    if (due_ms > now_ms) cli_sleep(backing->link, due_ms - now_ms);
 }
 
-static int rows_copy(struct backing *backing, struct asked *asked, struct backup_writer *writer)
+static int rows_copy(struct backing *backing, struct client_rows *rows,
+                     struct backup_writer *writer)
 {
-    struct client_rows *rows = &asked->rows;
     unsigned tries = 0;
     while (rows->offset < rows->run_bytes) {
-        int err = rows_ask(backing, asked, client_rows_read);
+        int err = ask_rows(backing->link, client_rows_read, rows);
         if ((err == ERR_TIMEOUT || err == ERR_BUSY) && ++tries < TURNS_MAX) continue;
         if (err != 0) return err;
         tries = 0;
@@ -136,26 +107,26 @@ static int rows_copy(struct backing *backing, struct asked *asked, struct backup
             return err;
         }
         rows->offset += rows->answer.len;
-        folder_progress(backing->cli, backing->link.env, &backing->progress, rows->answer.len,
-                        rows->part, backing->backup.parts_count);
+        folder_progress(&backing->copied_bytes, rows->answer.len, rows->part,
+                        backing->backup.parts_count);
         rate_keep(backing, rows->answer.len);
     }
-    (void)rows_ask(backing, asked, client_rows_read); /* It may delete them now. */
+    (void)ask_rows(backing->link, client_rows_read, rows); /* It may delete them now. */
     return 0;
 }
 
-static int rows_write(struct backing *backing, struct asked *asked, struct backup_link *link)
+static int rows_write(struct backing *backing, struct client_rows *rows, struct backup_link *link)
 {
     struct backup_writer *writer;
     struct backup_rows head = {.cluster = backing->backup.cluster,
-                               .part = asked->rows.part,
-                               .from = asked->rows.from,
-                               .run_bytes = asked->rows.run_bytes};
-    struct buf facts = asked->rows.answer; /* The next answer gets memory of its own. */
+                               .part = rows->part,
+                               .from = rows->from,
+                               .run_bytes = rows->run_bytes};
+    struct buf facts = rows->answer; /* The next answer gets memory of its own. */
     struct reader r = reader_of(buf_bytes(&facts));
-    asked->rows.answer = (struct buf){0};
+    rows->answer = (struct buf){0};
     facts_decode(&r, &head.facts);
-    int err = reader_done(&r) && head.facts.index >= asked->rows.at_least ? 0 : ERR_CORRUPT;
+    int err = reader_done(&r) && head.facts.index >= rows->at_least ? 0 : ERR_CORRUPT;
     if (err != 0) goto out;
     err = backup_rows_create(backing->folder.env, backing->folder.path, &backing->folder.key,
                              backing->backup.number, &head, &writer);
@@ -163,7 +134,7 @@ static int rows_write(struct backing *backing, struct asked *asked, struct backu
         backing->broken = backing->folder.path;
         goto out;
     }
-    err = rows_copy(backing, asked, writer);
+    err = rows_copy(backing, rows, writer);
     if (err != 0) {
         backup_rows_drop(writer);
         goto out;
@@ -228,21 +199,21 @@ static int part_back(struct backing *backing, part_t number)
 {
     struct backup_part *part = &backing->backup.parts[number];
     struct backup_link link;
-    index_t index, from = backup_part_end(part);
-    int err = point_ask(backing, number, &index);
+    struct client_point point = {.part = number};
+    int err = ask_point(backing->link, client_point, &point);
+    index_t index = point.index, from = backup_part_end(part);
     if (err != 0) return cli_fail(EXIT_FAILED, "partition %u: %s", (unsigned)number, err_text(err));
     if (index == from) return 0;
     if (index < from || part->links_count == BACKUP_LINKS_MAX) from = 0;
     for (unsigned try = 0; try < TURNS_MAX * backing->cli->nodes_count; try++) {
-        struct asked asked = {.rows = {.node = node_choose(backing, number, try),
-                                       .part = number,
-                                       .from = from,
-                                       .at_least = index,
-                                       .deadline_ms = ASK_MS,
-                                       .done = rows_told}};
-        err = rows_open(backing, &asked);
-        if (err == 0) err = rows_write(backing, &asked, &link);
-        buf_free(&asked.rows.answer);
+        struct client_rows rows = {.node = node_choose(backing, number, try),
+                                   .part = number,
+                                   .from = from,
+                                   .at_least = index,
+                                   .deadline_ms = ASK_MS};
+        err = rows_open(backing, &rows);
+        if (err == 0) err = rows_write(backing, &rows, &link);
+        buf_free(&rows.answer);
         if (err == 0) return link_keep(backing, number, &link);
         if (backing->broken != NULL) return folder_fail(&backing->folder, backing->broken, err);
         if (err == ERR_ROLE) break;
@@ -257,8 +228,8 @@ static int part_back(struct backing *backing, part_t number)
 static int chains_check(struct backing *backing)
 {
     struct backup *backup = &backing->backup;
-    backing->reader =
-        (struct chain_reader){.cli = backing->cli, .folder = &backing->folder, .backup = backup};
+    backing->reader = (struct chain_reader){
+        .folder = &backing->folder, .backup = backup, .quick = backing->options->quick};
     int rv = rollback_check(&backing->folder, &backing->rolled_back);
     if (rv == 0 && backing->rolled_back) {
         fprintf(stderr,
@@ -277,21 +248,12 @@ static int chains_check(struct backing *backing)
     return rv;
 }
 
-static uint64_t cluster_of(const struct survey *survey)
-{
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        const char *text = json_string_value(json_object_get(survey->nodes[i].tree, "cluster"));
-        if (text != NULL) return strtoull(text, NULL, 16);
-    }
-    return 0;
-}
-
 static int last_load(struct backing *backing)
 {
     char path[BACKUP_PATH_BYTES];
     struct backup *backup = &backing->backup;
-    uint64_t cluster = cluster_of(&backing->survey), damaged;
-    unsigned parts_count = client_partitions(backing->link.client);
+    uint64_t cluster = survey_cluster(&backing->survey), damaged;
+    unsigned parts_count = client_partitions(backing->link->client);
     int rv = folder_readable(&backing->folder, 0, backup, &damaged);
     if (rv != 0) return rv;
     backup_list_path(path, backing->folder.path, damaged);
@@ -336,11 +298,10 @@ static int backup_make(struct backing *backing)
     struct audit *audit;
     int rv = folder_take(backing);
     if (rv != 0) return rv;
-    rv = record_begin(backing->cli, &backing->link, "cluster.backup", "", "", &audit);
+    rv = record_begin(backing->cli, backing->link, "cluster.backup", "", "", &audit);
     if (rv != 0) return rv;
-    rv =
-        revocations_update(backing->cli, &backing->link, &backing->folder,
-                           backing->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT, &time_ms);
+    rv = revocations_update(
+        &backing->folder, backing->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT, &time_ms);
     /* After a rollback, the mark must not vouch for the old files until they are superseded. */
     if (rv == 0 && !backing->rolled_back)
         rv = rollback_mark(&backing->folder, backing->backup.number, false);
@@ -353,11 +314,9 @@ static int backup_make(struct backing *backing)
                               &backing->backup);
         if (err != 0) rv = folder_fail(&backing->folder, path, err);
     }
-    if (rv == 0)
-        rv = revocations_update(backing->cli, &backing->link, &backing->folder, REVOCATIONS_WAIT,
-                                &time_ms);
-    record_end(&backing->link, audit, rv == 0 ? 0 : ERR_CANCELED);
-    if (rv == 0 && !backing->cli->quick) rv = verified_record(&backing->link, &backing->backup);
+    if (rv == 0) rv = revocations_update(&backing->folder, REVOCATIONS_WAIT, &time_ms);
+    record_end(backing->link, audit, rv == 0 ? 0 : ERR_CANCELED);
+    if (rv == 0 && !backing->options->quick) rv = verified_record(backing->link, &backing->backup);
     return rv;
 }
 
@@ -365,18 +324,16 @@ static void backup_print(const struct backing *backing)
 {
     char time[DATE_TEXT_BYTES];
     const struct backup *backup = &backing->backup;
-    date_text(backup->time_ms, time);
-    if (backing->cli->json)
-        printf("{\"backup\":%" PRIu64 ",\"cluster\":\"%016" PRIx64 "\",\"time_ms\":%" PRId64
-               ",\"partitions\":%u,\"files\":%u,\"bytes\":%" PRIu64 "}\n",
-               backup->number, backup->cluster, backup->time_ms, backup->parts_count,
-               backing->written_count, backing->written_bytes);
-    else
-        printf("backup %" PRIu64
-               " has everything that was acknowledged before %s\n"
-               "%.1f MB are new, of %u of %u partitions\n",
-               backup->number, time, (double)backing->written_bytes / 1e6, backing->written_count,
-               backup->parts_count);
+    output_result(json_pack("{s:I, s:o, s:I, s:i, s:i, s:I}", "backup", (json_int_t)backup->number,
+                            "cluster", json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
+                            (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
+                            backing->written_count, "bytes", (json_int_t)backing->written_bytes),
+                  "backup %" PRIu64
+                  " has everything that was acknowledged before %s\n"
+                  "%.1f MB are new, of %u of %u partitions\n",
+                  backup->number, date_text(backup->time_ms, time),
+                  (double)backing->written_bytes / 1e6, backing->written_count,
+                  backup->parts_count);
 }
 
 static int nodes_check(const struct backing *backing)
@@ -391,22 +348,34 @@ static int nodes_check(const struct backing *backing)
     return cli_fail(EXIT_FAILED, "no node that answers knows backups: install this build there");
 }
 
-int command_backup(struct cli *cli)
+static int run(struct cli *cli)
 {
-    struct backing backing = {.cli = cli};
+    struct backing backing = {.cli = cli, .options = cli->options};
     int rv = survey_make(cli, &backing.survey);
     if (rv != 0) return rv;
     rv = nodes_check(&backing);
-    if (rv == 0) rv = cli_open(cli, &backing.link, true);
-    if (rv == 0) {
-        rv = folder_find(cli, &backing.link, cli->words[0], &backing.folder);
-        if (rv == 0) rv = backup_make(&backing);
-        if (backing.lock != NULL) env_file_close(backing.folder.env, backing.lock);
-        folder_close(&backing.folder);
-        cli_close(&backing.link);
-        if (rv == 0) backup_print(&backing);
-    }
+    if (rv == 0) rv = cli_connect(cli);
+    backing.link = cli->link;
+    if (rv == 0)
+        rv = folder_find(&backing.options->folder, cli->link, cli->words[0], &backing.folder);
+    if (rv == 0) rv = backup_make(&backing);
+    if (rv == 0) backup_print(&backing);
+    if (backing.lock != NULL) env_file_close(backing.folder.env, backing.lock);
+    folder_close(&backing.folder);
     backup_free(&backing.backup);
     survey_free(&backing.survey);
     return rv;
 }
+
+const struct command COMMAND_BACKUP = {
+    .name = "backup",
+    .arguments = "FOLDER",
+    .summary = "Back up the running cluster to a folder or an S3 bucket",
+    .details =
+        "The first backup in a folder is a full copy, and later ones add only what changed. FOLDER "
+        "may be s3://BUCKET/NAME.",
+    .example = "parley backup /var/backups/parley --key /etc/parley/backup.key",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(backup_options, OPTIONS),
+    .run = run,
+};

@@ -8,8 +8,7 @@ enum { YIELD_PIECES = 128 }; /* 8 MiB. */
 /* Reading can take hours. Running the loop keeps its clock current and its connections alive. */
 static void loop_yield(const struct chain_reader *reader)
 {
-    const bool never = false;
-    (void)cli_run(reader->folder->link, &never, 0);
+    cli_sleep(reader->folder->link, 0);
 }
 
 /* link: what the file must be; NULL: anything of this cluster. */
@@ -33,8 +32,7 @@ static int file_read(struct chain_reader *reader, part_t part, struct backup_rea
         int err = backup_rows_next(file, &bytes);
         if (err != 0 || bytes.len == 0) return err;
         if (count % YIELD_PIECES == 0) loop_yield(reader);
-        folder_progress(reader->cli, reader->folder->env, &reader->progress, bytes.len, part,
-                        reader->backup->parts_count);
+        folder_progress(&reader->read_bytes, bytes.len, part, reader->backup->parts_count);
     }
 }
 
@@ -101,8 +99,8 @@ int chain_trim(struct chain_reader *reader, part_t part, struct backup_part *cha
     for (unsigned i = 0; i < chain->links_count; i++) {
         const struct backup_link *link = &chain->links[i];
         backup_rows_path(path, reader->folder->path, link->number, part);
-        int err = reader->cli->quick ? size_check(reader, path, link->file_bytes)
-                                     : chain_verify(reader, part, link);
+        int err = reader->quick ? size_check(reader, path, link->file_bytes)
+                                : chain_verify(reader, part, link);
         if (err == 0) continue;
         if (!folder_is_damage(reader->folder, err)) return folder_fail(reader->folder, path, err);
         folder_warn(path, err, consequence);

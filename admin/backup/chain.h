@@ -9,10 +9,10 @@
 
 /* The caller sets the pointers, which are borrowed. */
 struct chain_reader {
-    const struct cli *cli;
     const struct backup_folder *folder;
     const struct backup *backup; /* Names the cluster that the files must belong to. */
-    struct folder_progress progress;
+    bool quick;                  /* chain_trim checks only sizes. */
+    uint64_t read_bytes;
 };
 
 /* Read the whole file and check it against link. Returns 0 or an ERR_*. */
@@ -26,7 +26,7 @@ MUST_CHECK int chain_last_entry(const struct chain_reader *reader, part_t part,
 void chain_append(struct backup_part *chain, const struct backup_link *link);
 
 /* Cut the chain before its first missing or damaged file, with a warning that ends in
- * `consequence`. With --quick only sizes are checked. 0, or an exit code after its message. */
+ * `consequence`.  0, or an exit code after its message. */
 MUST_CHECK int chain_trim(struct chain_reader *reader, part_t part, struct backup_part *chain,
                           const char *consequence);
 /* Add each intact file of the backups first to last that fits, whether or not a list names it. 0,

@@ -1,7 +1,6 @@
 /* admin/backup/feeds.c -- see feeds.h. The streams are those of raft/client/client_feed.c. */
 #include "admin/backup/feeds.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "admin/cli/sync.h"
@@ -12,7 +11,7 @@ static int feed_rewind(void *arg, struct slice stream, const struct stream_head 
 {
     struct restoring *restoring = arg;
     char name[STREAM_NAME_BYTES_MAX + 1];
-    struct buf old = {0};
+    struct item_view old;
     uint8_t cursor[16];
     (void)head;
     snprintf(name, sizeof(name), "%.*s", (int)stream.len, (const char *)stream.data);
@@ -20,15 +19,13 @@ static int feed_rewind(void *arg, struct slice stream, const struct stream_head 
     unsigned long part = strtoul(strrchr(name, '/') + 1, NULL, 10);
     if (part >= restoring->backup.parts_count) return 0;
     index_t end = backup_part_end(&restoring->backup.parts[part]);
-    int err = sync_attribute(&restoring->link, stream, slice_str(FEED_CURSOR), &old);
-    bool ahead = err == 0 && old.len == sizeof(cursor) && get_u64(old.data) > end;
-    buf_free(&old);
-    if (!ahead) return err == ERR_NOT_FOUND ? 0 : err;
+    int err = db_get(restoring->link.task, stream, slice_str(FEED_CURSOR), &old);
+    if (old.value.len != sizeof(cursor) || get_u64(old.value.data) <= end) return err;
     put_u64(cursor, end);
     put_u64(cursor + 8, (uint64_t)restoring->sources[part].complete_ms);
-    const struct txn_set set = {.key = slice_str(FEED_CURSOR), .value = {cursor, sizeof(cursor)}};
-    return sync_txn(&restoring->link,
-                    &(struct txn){.stream = stream, .sets = &set, .sets_count = 1});
+    struct db_txn *txn = db_txn(restoring->link.task, stream);
+    db_set(txn, slice_str(FEED_CURSOR), (struct slice){cursor, sizeof(cursor)});
+    return sync_commit(txn);
 }
 
 int feeds_rewind(struct restoring *restoring)

@@ -1,11 +1,8 @@
 /* admin/backup/folder.c -- see folder.h. */
 #include "admin/backup/folder.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "admin/backup/remote.h"
@@ -15,7 +12,19 @@
 
 #define SALVAGE_HINT "restore with --salvage to get what is readable"
 
-enum { SECRET_BYTES_MAX = 64 * 1024, TELL_MS = 2000 };
+enum { SECRET_BYTES_MAX = 64 * 1024 };
+
+const struct command_option FOLDER_OPTIONS[] = {
+    {"key", "FILE", "Encrypt and decrypt with the secret in FILE, at least 32 bytes",
+     OPTION_NONEMPTY(folder_options, key)},
+    {"s3-endpoint", "URL", "Reach a folder s3://BUCKET/NAME at https://HOST",
+     OPTION_NONEMPTY(folder_options, s3_endpoint)},
+    {"s3-region", "NAME", "Name the bucket's region (default: us-east-1)",
+     OPTION_NONEMPTY(folder_options, s3_region)},
+    {"s3-login", "FILE", "Read the bucket's KEY-ID:SECRET from FILE",
+     OPTION_NONEMPTY(folder_options, s3_login)},
+    {0},
+};
 
 int folder_foreign(const struct backup_folder *folder, uint64_t cluster)
 {
@@ -71,36 +80,32 @@ static int key_read(const char *path, struct sealed_key *out)
                     path, SEALED_KEY_BYTES);
 }
 
-static int remote_find(const struct cli *cli, struct cli_link *link, const char *name,
-                       struct backup_folder *out)
+static int remote_find(const struct folder_options *options, struct cli_link *link,
+                       const char *name, struct backup_folder *out)
 {
     size_t len = strlen(name);
     while (len > strlen(REMOTE_SCHEME) && name[len - 1] == '/')
         len--;
     if (len >= sizeof(out->path)) return cli_fail(EXIT_USAGE, "%.80s: this name is too long", name);
     memcpy(out->path, name, len);
-    int rv = remote_open(cli, link, out->path, &out->remote);
+    int rv = remote_open(options, link, out->path, &out->remote);
     if (rv == 0) out->env = remote_env(out->remote);
     return rv;
 }
 
-int folder_find(const struct cli *cli, struct cli_link *link, const char *name,
+int folder_find(const struct folder_options *options, struct cli_link *link, const char *name,
                 struct backup_folder *out)
 {
-    struct cli named = {0};
-    const char *why;
     *out = (struct backup_folder){.link = link, .env = link->env};
     if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the name of the folder is empty");
-    int rv = cli->key[0] == '\0' ? 0 : key_read(cli->key, &out->key);
+    int rv = options->key[0] == '\0' ? 0 : key_read(options->key, &out->key);
     if (rv != 0) return rv;
     if (strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0)
-        return remote_find(cli, link, name, out);
+        return remote_find(options, link, name, out);
     /* Who forgets the scheme would get a folder here, and believe that it is in the bucket. */
-    if (strstr(name, ":/") != NULL || (cli->s3[0] != '\0' && cli->revocations[0] == '\0'))
+    if (strstr(name, ":/") != NULL || (options->s3_endpoint[0] != '\0' && !options->has_second))
         return cli_fail(EXIT_USAGE, "%.200s: a folder in a bucket is s3://BUCKET/NAME", name);
-    if (cli_set_dir(named.dir, name, &why) != 0) return cli_fail(EXIT_USAGE, "%s: %s", name, why);
-    snprintf(out->path, sizeof(out->path), "%s", named.dir);
-    return 0;
+    return cli_absolute(name, out->path);
 }
 
 void folder_close(struct backup_folder *folder)
@@ -136,14 +141,15 @@ int folder_readable(const struct backup_folder *folder, int64_t until_ms, struct
     return rv;
 }
 
-int folder_backup(const struct cli *cli, const struct backup_folder *folder, struct backup *out)
+int folder_backup(const struct backup_folder *folder, int64_t until_ms, bool salvage,
+                  struct backup *out)
 {
     char path[BACKUP_PATH_BYTES], time[DATE_TEXT_BYTES];
     uint64_t damaged;
-    int rv = folder_readable(folder, cli->until_ms, out, &damaged);
+    int rv = folder_readable(folder, until_ms, out, &damaged);
     if (rv != 0) return rv;
     backup_list_path(path, folder->path, damaged);
-    if (damaged != 0 && (cli->until_ms != 0 || cli->salvage)) {
+    if (damaged != 0 && (until_ms != 0 || salvage)) {
         folder_warn(path, ERR_CORRUPT, "skipping this list");
     } else if (damaged != 0 && out->number == 0) {
         return folder_fail_salvage(folder, path, ERR_CORRUPT);
@@ -154,19 +160,13 @@ int folder_backup(const struct cli *cli, const struct backup_folder *folder, str
                         "%s: %s; --until '%s' selects the newest readable backup, or " SALVAGE_HINT,
                         path, err_text(ERR_CORRUPT), time);
     }
-    if (out->number != 0 || (cli->salvage && cli->until_ms == 0)) return 0;
+    if (out->number != 0 || (salvage && until_ms == 0)) return 0;
     return cli_fail(EXIT_FAILED, "%s: no complete backup %s", folder->path,
-                    cli->until_ms == 0 ? "is here" : "here is that old");
+                    until_ms == 0 ? "is here" : "here is that old");
 }
 
-void folder_progress(const struct cli *cli, struct env *env, struct folder_progress *progress,
-                     uint64_t bytes, unsigned part, unsigned parts)
+void folder_progress(uint64_t *total, uint64_t bytes, unsigned part, unsigned parts)
 {
-    uint64_t now_ms = env_now_ms(env);
-    progress->bytes += bytes;
-    if (progress->told_ms == 0) progress->told_ms = now_ms;
-    if (cli->json || now_ms - progress->told_ms < TELL_MS) return;
-    progress->told_ms = now_ms;
-    fprintf(stderr, "partition %u of %u, %.1f MB so far\n", part + 1, parts,
-            (double)progress->bytes / 1e6);
+    *total += bytes;
+    output_progress("partition %u of %u, %.1f MB so far", part + 1, parts, (double)*total / 1e6);
 }

@@ -8,6 +8,13 @@
 #include "admin/cli/cli.h"
 #include "log/store/backup.h"
 
+/* How to reach and decrypt a folder. Every command that has one includes FOLDER_OPTIONS. */
+struct folder_options {
+    const char *key, *s3_endpoint, *s3_region, *s3_login;
+    bool has_second; /* Not an option: the bucket may be meant for another folder of the command. */
+};
+extern const struct command_option FOLDER_OPTIONS[];
+
 struct backup_folder {
     char path[CLI_PATH_BYTES]; /* Absolute, or s3://BUCKET/NAME. */
     struct sealed_key key;
@@ -16,10 +23,10 @@ struct backup_folder {
     struct remote *remote; /* NULL: they are on this machine. */
 };
 
-/* The folder of this name, with cli's --key. link: its loop alone is used, until folder_close,
+/* The folder of this name. link: its loop alone is used, until folder_close,
  * which follows in any case. */
-MUST_CHECK int folder_find(const struct cli *cli, struct cli_link *link, const char *name,
-                           struct backup_folder *out);
+MUST_CHECK int folder_find(const struct folder_options *options, struct cli_link *link,
+                           const char *name, struct backup_folder *out);
 void folder_close(struct backup_folder *folder);
 /* Whether err means that one file is missing or damaged, rather than that the key is wrong or the
  * store is unreachable. */
@@ -31,10 +38,10 @@ void folder_warn(const char *path, int err, const char *consequence);
  * out is all zeroes if there is none. *damaged: the newest list that was skipped, or 0. */
 MUST_CHECK int folder_readable(const struct backup_folder *folder, int64_t until_ms,
                                struct backup *out, uint64_t *damaged);
-/* The same for the backup that cli selects. It fails if there is none, or if the newest list is
- * damaged and neither --until nor --salvage allows an older one. With --salvage out may be all
- * zeroes. */
-MUST_CHECK int folder_backup(const struct cli *cli, const struct backup_folder *folder,
+/* The same for the backup that --until and --salvage select. It fails if there is none, or if the
+ * newest list is damaged and neither --until nor --salvage allows an older one. With --salvage out
+ * may be all zeroes. */
+MUST_CHECK int folder_backup(const struct backup_folder *folder, int64_t until_ms, bool salvage,
                              struct backup *out);
 /* The message about its file `path`, err the reason. Returns EXIT_FAILED. */
 int folder_fail(const struct backup_folder *folder, const char *path, int err);
@@ -43,12 +50,7 @@ int folder_fail_salvage(const struct backup_folder *folder, const char *path, in
 /* The message that the folder belongs to this cluster, which is another one. */
 int folder_foreign(const struct backup_folder *folder, uint64_t cluster);
 
-/* Told on stderr now and then, so that people see that long work goes on. All zeroes at first. */
-struct folder_progress {
-    uint64_t told_ms, bytes;
-};
-/* So many bytes more, of partition `part` (from 0) of `parts`. */
-void folder_progress(const struct cli *cli, struct env *env, struct folder_progress *progress,
-                     uint64_t bytes, unsigned part, unsigned parts);
+/* Add bytes to *total, and report that as progress. part counts from 0. */
+void folder_progress(uint64_t *total, uint64_t bytes, unsigned part, unsigned parts);
 
 #endif /* ADMIN_BACKUP_FOLDER_H_ */

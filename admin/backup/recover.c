@@ -5,14 +5,29 @@
  * section 5.4.1: the later term, then the higher index. The rest is a restore (restore.h).
  * Failure modes: a damaged source, or a partition without one, stops the command before any node
  * is changed, unless --salvage accepts the loss. */
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
 #include "admin/backup/restore.h"
 
-enum { WHY_BYTES = 1600, WAIT_MS = 60 * 1000 };
+enum { WHY_BYTES = 1600 };
+
+struct recover_options {
+    struct restore_options restore;
+    const char *backup;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"backup", "FOLDER", "Take partitions from this backup where no DIR has a newer replica",
+     OPTION_NONEMPTY(recover_options, backup)},
+    {"revocations", "FOLDER",
+     "Apply the revocations of this folder, or none (default: those of --backup)",
+     OPTION_NONEMPTY(recover_options, restore.revocations)},
+    {"salvage", NULL, "Skip damaged sources, and start partitions without a source empty",
+     OPTION_FLAG(recover_options, restore.salvage)},
+    {OPTION_GROUP(recover_options, restore.folder, FOLDER_OPTIONS)},
+    {0},
+};
 
 /* ---- the folders ---- */
 
@@ -27,17 +42,14 @@ static bool is_same_folder(const char *a, const char *b)
 
 static int node_open(struct restoring *restoring, const char *name)
 {
-    char why[WHY_BYTES];
-    struct cli named = {0};
-    const char *problem;
+    char why[WHY_BYTES], dir[CLI_PATH_BYTES];
     if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the name of a data folder is empty");
-    if (cli_set_dir(named.dir, name, &problem) != 0)
-        return cli_fail(EXIT_USAGE, "%s: %s", name, problem);
+    if (cli_absolute(name, dir) != 0) return EXIT_USAGE;
     for (unsigned i = 0; i < restoring->nodes_count; i++)
-        if (is_same_folder(named.dir, restoring->nodes[i].dir))
+        if (is_same_folder(dir, restoring->nodes[i].dir))
             return cli_fail(EXIT_USAGE, "%s is named twice", name);
     struct offline *node = &restoring->nodes[restoring->nodes_count];
-    if (offline_open(restoring->link.env, named.dir, node, why, sizeof(why)) != 0)
+    if (offline_open(restoring->link.env, dir, node, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);
     restoring->nodes_count++;
     return 0;
@@ -65,41 +77,27 @@ static int node_admit(struct restoring *restoring, const struct offline *node)
 
 /* ---- the source of a partition ---- */
 
-static int damage_report(const struct cli *cli, const char *why)
+static int damage_report(const struct restoring *restoring, const char *why)
 {
-    if (!cli->salvage) return cli_fail(EXIT_FAILED, "%s; add --salvage to go on without it", why);
+    if (!restoring->options.salvage)
+        return cli_fail(EXIT_FAILED, "%s; add --salvage to go on without it", why);
     fprintf(stderr, "parley: warning: %s; skipping this replica\n", why);
     return 0;
 }
 
 struct verifying {
-    struct env_work work;
     struct offline *node;
     part_t part;
     struct store_look look;
     char why[WHY_BYTES];
     int err;
-    bool done;
 };
 
-static void verify_work(struct env_work *work)
+/* Runs on a worker, so that the connections to the new nodes stay alive. */
+static void verify_work(void *arg)
 {
-    struct verifying *v = CONTAINER_OF(work, struct verifying, work);
+    struct verifying *v = arg;
     v->err = offline_part(v->node, v->part, true, &v->look, v->why, sizeof(v->why));
-}
-
-static void verify_done(struct env_work *work)
-{
-    CONTAINER_OF(work, struct verifying, work)->done = true;
-}
-
-/* On a worker, so that the connections to the new nodes stay alive. */
-static void replica_verify(struct cli_link *link, struct verifying *v)
-{
-    v->work = (struct env_work){verify_work, verify_done, .class = ENV_CLASS_LONG};
-    env_work_submit(link->env, NULL, &v->work);
-    while (!v->done)
-        (void)cli_run(link, &v->done, WAIT_MS);
 }
 
 static bool is_newer(const struct offline_end *a, const struct offline_end *b)
@@ -111,8 +109,7 @@ static int backup_end(struct restoring *restoring, part_t part, struct offline_e
 {
     char path[BACKUP_PATH_BYTES];
     const struct backup_part *chain = &restoring->backup.parts[part];
-    const struct chain_reader reader = {
-        .cli = restoring->cli, .folder = &restoring->folder, .backup = &restoring->backup};
+    const struct chain_reader reader = {.folder = &restoring->folder, .backup = &restoring->backup};
     *out = (struct offline_end){.index = backup_part_end(chain)};
     if (chain->links_count == 0) return 0;
     int err = chain_last_entry(&reader, part, chain, &out->term, &out->time_ms);
@@ -141,20 +138,20 @@ static int source_choose(struct restoring *restoring, part_t part)
     int rv = backup_end(restoring, part, &backed);
     for (unsigned i = 0; i < restoring->nodes_count && rv == 0; i++)
         if (offline_end(&restoring->nodes[i], part, &ends[i], why, sizeof(why)) != 0)
-            rv = damage_report(restoring->cli, why);
+            rv = damage_report(restoring, why);
     while (rv == 0) {
         unsigned best = 0;
         for (unsigned i = 1; i < restoring->nodes_count; i++)
             if (is_newer(&ends[i], &ends[best])) best = i;
         if (ends[best].index == 0 || is_newer(&backed, &ends[best])) break;
         struct verifying verifying = {.node = &restoring->nodes[best], .part = part};
-        replica_verify(&restoring->link, &verifying);
+        task_offload(restoring->link.task, NULL, ENV_CLASS_LONG, verify_work, &verifying);
         if (verifying.err == 0) {
             source_set(restoring, part, verifying.node, &ends[best]);
             restoring->sources[part].committed = verifying.look.index;
             break;
         }
-        rv = damage_report(restoring->cli, verifying.why);
+        rv = damage_report(restoring, verifying.why);
         ends[best] = (struct offline_end){0};
     }
     return rv;
@@ -166,7 +163,7 @@ static int coverage_check(const struct restoring *restoring)
     unsigned missing_count = 0, first = 0;
     for (unsigned i = 0; i < restoring->backup.parts_count; i++)
         if (restoring->backup.parts[i].links_count == 0 && missing_count++ == 0) first = i;
-    if (missing_count == 0 || restoring->cli->salvage) return 0;
+    if (missing_count == 0 || restoring->options.salvage) return 0;
     const struct replicas *row = &restoring->nodes[0].identity.placement.parts[first];
     for (unsigned i = 0; i < row->count; i++)
         snprintf(nodes + strlen(nodes), sizeof(nodes) - strlen(nodes), "%s%u", i == 0 ? "" : ", ",
@@ -178,13 +175,13 @@ static int coverage_check(const struct restoring *restoring)
                     missing_count, restoring->backup.parts_count, first, nodes);
 }
 
-static int plan(struct restoring *restoring)
+static int plan(struct restoring *restoring, const char *backup)
 {
     const struct cli *cli = restoring->cli;
     int rv = 0;
     for (unsigned i = 0; i < NODES_MAX && cli->words[i] != NULL && rv == 0; i++)
         rv = node_open(restoring, cli->words[i]);
-    if (rv == 0 && cli->backup[0] != '\0') rv = restore_plan_backup(restoring, cli->backup);
+    if (rv == 0 && backup[0] != '\0') rv = restore_plan_backup(restoring, backup);
     for (unsigned i = 0; i < restoring->nodes_count && rv == 0; i++)
         rv = node_admit(restoring, &restoring->nodes[i]);
     for (unsigned i = 0; i < restoring->backup.parts_count && rv == 0; i++)
@@ -193,13 +190,31 @@ static int plan(struct restoring *restoring)
     return rv == 0 ? coverage_check(restoring) : rv;
 }
 
-int command_recover(struct cli *cli)
+static int run(struct cli *cli)
 {
+    const struct recover_options *options = cli->options;
     struct restoring restoring;
-    int rv = restore_open(cli, &restoring);
+    int rv = restore_open(cli, &options->restore, &restoring);
     if (rv != 0) return rv;
-    rv = plan(&restoring);
+    rv = plan(&restoring, options->backup);
     if (rv == 0) rv = restore_run(&restoring);
     restore_close(&restoring);
     return rv;
 }
+
+const struct command COMMAND_CLUSTER_RECOVER = {
+    .name = "cluster recover",
+    .arguments = "DIR ...",
+    .arguments_max = NODES_MAX,
+    .summary = "Build a new cluster from the surviving data folders after a majority is lost",
+    .details =
+        "Stop the surviving nodes and move their data folders aside. Then start logd on an empty "
+        "folder on every new node, and name them all with --nodes. Writes that only the lost nodes "
+        "had are missing afterwards.",
+    .example =
+        "parley cluster recover /var/lib/parley.old --nodes "
+        "10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",
+    .shared = CLI_NODES,
+    COMMAND_OPTIONS(recover_options, OPTIONS),
+    .run = run,
+};

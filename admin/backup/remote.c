@@ -1,8 +1,6 @@
 /* admin/backup/remote.c -- see remote.h. Calls chatd/net/bucket_request.h. */
 #include "admin/backup/remote.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -106,7 +104,6 @@ static int fail(struct remote *remote, const struct s3_ask *ask)
 /* Again while the store is away or busy. The caller ends asking->ask. */
 static int ask(struct remote *remote, struct asking *asking, struct bucket_link link)
 {
-    const bool never = false;
     for (unsigned tries = 1;; tries++) {
         s3_ask_end(&asking->ask);
         asking->ask.done = answered;
@@ -122,7 +119,7 @@ static int ask(struct remote *remote, struct asking *asking, struct bucket_link 
         if (err != ERR_IO) return err;
         bool passes = status / 100 != 3 && (status / 100 != 4 || status == 429);
         if (!passes || tries == TRIES_MAX) return fail(remote, &asking->ask);
-        (void)cli_run(remote->link, &never, (uint64_t)PAUSE_MS << (tries - 1));
+        cli_sleep(remote->link, (uint64_t)PAUSE_MS << (tries - 1));
     }
 }
 
@@ -491,16 +488,18 @@ static int file_read(struct env *env, struct env_file *file, void *out, size_t b
 /* ---- life ---- */
 
 /* Keys go into links as they are, so they have only the characters that a bucket's path may. */
-static int bucket_find(struct remote *remote, const struct cli *cli, const char *path)
+static int bucket_find(struct remote *remote, const struct folder_options *options,
+                       const char *path)
 {
     char url[2 * CLI_PATH_BYTES + 2];
     const char *name = path + strlen(REMOTE_SCHEME);
     size_t name_len = strcspn(name, "/");
-    if (cli->s3[0] == '\0')
+    if (options->s3_endpoint[0] == '\0')
         return cli_fail(EXIT_USAGE,
                         "--s3-endpoint names the store that has the bucket, such as "
                         "https://s3.eu-central-1.amazonaws.com");
-    if (bucket_set_url(&remote->bucket, cli->s3) != 0 || strcmp(remote->bucket.path, "/") != 0)
+    if (bucket_set_url(&remote->bucket, options->s3_endpoint) != 0 ||
+        strcmp(remote->bucket.path, "/") != 0)
         return cli_fail(EXIT_USAGE, "--s3-endpoint is https://HOST, without the bucket");
     snprintf(url, sizeof(url), "%s/%s", remote->bucket.origin, name);
     if (name_len == 0 || strstr(name, "//") != NULL || strstr(name, "/.") != NULL ||
@@ -510,13 +509,14 @@ static int bucket_find(struct remote *remote, const struct cli *cli, const char 
                         path);
     remote->bucket.path[name_len + 2] = '\0'; /* "/BUCKET/" */
     remote->root_len = strlen(REMOTE_SCHEME) + name_len;
-    return in_bucket_login(&remote->bucket, cli->s3_region, cli->s3_login);
+    return in_bucket_login(&remote->bucket, options->s3_region, options->s3_login);
 }
 
-int remote_open(const struct cli *cli, struct cli_link *link, const char *path, struct remote **out)
+int remote_open(const struct folder_options *options, struct cli_link *link, const char *path,
+                struct remote **out)
 {
     struct remote *remote = mem_zero(sizeof(*remote));
-    int rv = bucket_find(remote, cli, path);
+    int rv = bucket_find(remote, options, path);
     if (rv != 0) {
         remote_close(remote);
         return rv;

@@ -12,16 +12,16 @@
 #ifndef ADMIN_BACKUP_REMOTE_H_
 #define ADMIN_BACKUP_REMOTE_H_
 
-#include "admin/cli/cli.h"
+#include "admin/backup/folder.h"
 
 #define REMOTE_SCHEME "s3://"
 
 struct remote; /* Opaque. */
 
-/* path: s3://BUCKET, perhaps with a folder behind it; cli names the store. 0, or an exit code after
- * its message; nothing is asked yet. */
-MUST_CHECK int remote_open(const struct cli *cli, struct cli_link *link, const char *path,
-                           struct remote **out);
+/* path: s3://BUCKET, perhaps with a folder behind it; options name the store. 0, or an exit code
+ * after its message; nothing is asked yet. */
+MUST_CHECK int remote_open(const struct folder_options *options, struct cli_link *link,
+                           const char *path, struct remote **out);
 void remote_close(struct remote *remote); /* NULL is fine. */
 
 struct env *remote_env(struct remote *remote);       /* Lives as long as remote. */

@@ -9,8 +9,6 @@
  * with that cluster, and brings in the nodes that were missed. */
 #include "admin/backup/restore.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
@@ -30,7 +28,7 @@
 
 enum {
     LOOK_MS = 250,
-    TELL_MS = 5000,
+
     SILENT_MS = 60 * 1000, /* Nobody tells how far the others are. */
     ADMIT_STEP_MS = 3000,
     ADMIT_TRIES = 40, /* LOOK_MS apart. */
@@ -64,7 +62,7 @@ static uint64_t node_missed(const struct survey *survey)
 
 struct admitting {
     struct client_replace request;
-    struct sync sync;
+    struct task *task;
     char why[256];
 };
 
@@ -72,20 +70,20 @@ static void admitted(struct client_replace *request, int err, const char *why)
 {
     struct admitting *admitting = CONTAINER_OF(request, struct admitting, request);
     snprintf(admitting->why, sizeof(admitting->why), "%s", why);
-    sync_done(&admitting->sync, err);
+    task_wake(admitting->task, err);
 }
 
 /* An interrupted run formed the first node but not this one. */
 static int node_admit(struct restoring *restoring, uint64_t node)
 {
-    const bool never = false;
     struct admitting admitting = {
-        .request = {.node = (uint8_t)node, .deadline_ms = ADMIT_STEP_MS, .done = admitted}};
+        .request = {.node = (uint8_t)node, .deadline_ms = ADMIT_STEP_MS, .done = admitted},
+        .task = restoring->link.task};
     int err = ERR_BUSY;
     for (unsigned i = 0; i < ADMIT_TRIES && (err == ERR_BUSY || err == ERR_NO_LEADER); i++) {
-        if (i > 0) (void)cli_run(&restoring->link, &never, LOOK_MS);
+        if (i > 0) cli_sleep(&restoring->link, LOOK_MS);
         client_replace(restoring->link.client, &admitting.request);
-        err = sync_wait(&restoring->link, &admitting.sync);
+        err = task_wait(admitting.task);
     }
     if (err == 0) return 0;
     return cli_fail(EXIT_UNHEALTHY,
@@ -96,10 +94,9 @@ static int node_admit(struct restoring *restoring, uint64_t node)
 
 static int members_wait(struct restoring *restoring)
 {
-    const bool never = false;
     const struct cli *cli = restoring->cli;
     struct env *env = restoring->link.env;
-    uint64_t heard_ms = env_now_ms(env), told_ms = heard_ms;
+    uint64_t heard_ms = env_now_ms(env);
     for (;;) {
         struct survey survey;
         int rv = survey_ask(restoring->cli, &survey);
@@ -114,12 +111,9 @@ static int members_wait(struct restoring *restoring)
         if (rv != 0) return rv;
         if (now_ms - heard_ms > SILENT_MS)
             return cli_fail(EXIT_UNHEALTHY, "the first node does not answer any more: see its log");
-        if (!cli->json && now_ms - told_ms > TELL_MS) {
-            told_ms = now_ms;
-            fprintf(stderr, "%u of %u partitions are on all nodes\n", count,
-                    restoring->backup.parts_count);
-        }
-        (void)cli_run(&restoring->link, &never, LOOK_MS);
+        output_progress("%u of %u partitions are on all nodes", count,
+                        restoring->backup.parts_count);
+        cli_sleep(&restoring->link, LOOK_MS);
     }
 }
 
@@ -131,18 +125,18 @@ static int cluster_fail(int err)
 }
 
 /* Whether the attribute of RESTORE_STREAM is this cluster's, not one that came with the backup. */
-static int mark_read(struct cli_link *link, const char *key, struct buf *value, bool *ours)
+static int mark_read(struct cli_link *link, const char *key, struct item_view *item, bool *ours)
 {
-    int err = sync_attribute(link, slice_str(RESTORE_STREAM), slice_str(key), value);
-    *ours = err == 0 && value->len >= 8 && get_u64(value->data) == client_cluster(link->client);
-    return err == 0 || err == ERR_NOT_FOUND ? 0 : cluster_fail(err);
+    int err = db_get(link->task, slice_str(RESTORE_STREAM), slice_str(key), item);
+    *ours = item->value.len >= 8 && get_u64(item->value.data) == client_cluster(link->client);
+    return err == 0 ? 0 : cluster_fail(err);
 }
 
 static int mark_write(struct cli_link *link, const char *key, struct slice value)
 {
-    const struct txn_set set = {.key = slice_str(key), .value = value};
-    int err = sync_txn(
-        link, &(struct txn){.stream = slice_str(RESTORE_STREAM), .sets = &set, .sets_count = 1});
+    struct db_txn *txn = db_txn(link->task, slice_str(RESTORE_STREAM));
+    db_set(txn, slice_str(key), value);
+    int err = sync_commit(txn);
     return err == 0 ? 0 : cluster_fail(err);
 }
 
@@ -150,7 +144,7 @@ static int mark_write(struct cli_link *link, const char *key, struct slice value
 static int unfinished_find(struct restoring *restoring, bool *unfinished)
 {
     struct survey survey;
-    struct buf value = {0};
+    struct item_view item;
     struct cli_link *link = &restoring->link;
     bool done = true;
     int rv = survey_ask(restoring->cli, &survey);
@@ -159,8 +153,8 @@ static int unfinished_find(struct restoring *restoring, bool *unfinished)
     bool restored = cluster != NULL && identity_is_restored(strtoull(cluster, NULL, 16));
     survey_free(&survey);
     if (restored) rv = form_wait_leaders(link, NULL, NULL);
-    if (restored && rv == 0) rv = mark_read(link, RESTORE_DONE, &value, &done);
-    buf_free(&value);
+    if (restored && rv == 0) rv = mark_read(link, RESTORE_DONE, &item, &done);
+
     *unfinished = !done;
     return rv;
 }
@@ -182,15 +176,15 @@ static uint64_t plan_id(const struct restoring *restoring)
 static int origin_keep(struct restoring *restoring)
 {
     uint8_t origin[24];
-    struct buf value = {0};
+    struct item_view item;
     bool ours;
     put_u64(origin, client_cluster(restoring->link.client));
     put_u64(origin + 8, restoring->backup.cluster);
     put_u64(origin + 16, plan_id(restoring));
-    int rv = mark_read(&restoring->link, RESTORE_OF, &value, &ours);
+    int rv = mark_read(&restoring->link, RESTORE_OF, &item, &ours);
     bool same = client_partitions(restoring->link.client) == restoring->backup.parts_count &&
-                (!ours || slice_equal(buf_bytes(&value), (struct slice){origin, sizeof(origin)}));
-    buf_free(&value);
+                (!ours || slice_equal(item.value, (struct slice){origin, sizeof(origin)}));
+
     if (rv != 0) return rv;
     if (same)
         return mark_write(&restoring->link, RESTORE_OF, (struct slice){origin, sizeof(origin)});
@@ -228,8 +222,8 @@ static int revocations_apply(struct restoring *restoring)
         if (source->node != NULL && restoring->revocations.marks[i].time_ms > source->complete_ms)
             base.parts[i].links[0].to = source->committed;
     }
-    int err = revocations_redo(&restoring->link, &restoring->revocations, &base,
-                               restoring->cli->json, &restoring->redone);
+    int err =
+        revocations_redo(&restoring->link, &restoring->revocations, &base, &restoring->redone);
     backup_free(&base);
     return err;
 }
@@ -271,23 +265,26 @@ static const char *source_text(const struct restoring *restoring, unsigned part,
     return out;
 }
 
-static void result_json(const struct restoring *restoring)
+static json_t *result_json(const struct restoring *restoring)
 {
     char source[32];
+    const struct backup *backup = &restoring->backup;
     const struct redone *redone = &restoring->redone;
-    printf("{\"cluster\":\"%016" PRIx64 "\",\"nodes\":%u,\"backup\":%" PRIu64
-           ",\"time_ms\":%" PRId64 ",\"revocations_ms\":%" PRId64 ",\"messages\":%" PRIu64
-           ",\"members\":%" PRIu64 ",\"accounts\":%" PRIu64 ",\"erased\":%" PRIu64
-           ",\"partitions\":[",
-           client_cluster(restoring->link.client), restoring->cli->nodes_count,
-           restoring->backup.number, restoring->backup.time_ms, restoring->revocations.time_ms,
-           redone->messages_count, redone->members_count, redone->accounts_count,
-           redone->erased_count);
-    for (unsigned i = 0; i < restoring->backup.parts_count; i++)
-        printf("%s{\"part\":%u,\"source\":\"%s\",\"index\":%" PRIu64 ",\"time_ms\":%" PRId64 "}",
-               i == 0 ? "" : ",", i, source_text(restoring, i, source),
-               backup_part_end(&restoring->backup.parts[i]), restoring->sources[i].complete_ms);
-    printf("]}\n");
+    json_t *parts = json_array();
+    for (unsigned i = 0; i < backup->parts_count; i++)
+        json_array_append_new(parts,
+                              json_pack("{s:i, s:s, s:I, s:I}", "part", i, "source",
+                                        source_text(restoring, i, source), "index",
+                                        (json_int_t)backup_part_end(&backup->parts[i]), "time_ms",
+                                        (json_int_t)restoring->sources[i].complete_ms));
+    return json_pack(
+        "{s:o, s:i, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:o}", "cluster",
+        json_sprintf("%016" PRIx64, client_cluster(restoring->link.client)), "nodes",
+        restoring->cli->nodes_count, "backup", (json_int_t)backup->number, "time_ms",
+        (json_int_t)backup->time_ms, "revocations_ms", (json_int_t)restoring->revocations.time_ms,
+        "messages", (json_int_t)redone->messages_count, "members",
+        (json_int_t)redone->members_count, "accounts", (json_int_t)redone->accounts_count, "erased",
+        (json_int_t)redone->erased_count, "partitions", parts);
 }
 
 static void sources_print(const struct restoring *restoring)
@@ -357,7 +354,7 @@ static int part_salvage(struct restoring *restoring, struct chain_reader *reader
     struct restore_source *source = &restoring->sources[part];
     index_t listed_end = backup_part_end(chain);
     uint64_t first = backup->number + 1;
-    uint64_t last = restoring->cli->until_ms == 0 ? UINT64_MAX : backup->number;
+    uint64_t last = restoring->options.until_ms == 0 ? UINT64_MAX : backup->number;
     term_t term;
     int64_t time_ms = 0;
     int rv = chain_trim(reader, part, chain, "salvaging the partition from other files");
@@ -377,15 +374,16 @@ static int part_salvage(struct restoring *restoring, struct chain_reader *reader
 
 int restore_plan_backup(struct restoring *restoring, const char *folder)
 {
-    const struct cli *cli = restoring->cli;
+    const struct restore_options *options = &restoring->options;
     struct backup *backup = &restoring->backup;
-    struct chain_reader reader = {.cli = cli, .folder = &restoring->folder, .backup = backup};
-    int rv = folder_find(cli, &restoring->link, folder, &restoring->folder);
-    if (rv == 0) rv = folder_backup(cli, &restoring->folder, backup);
+    struct chain_reader reader = {.folder = &restoring->folder, .backup = backup};
+    int rv = folder_find(&options->folder, &restoring->link, folder, &restoring->folder);
+    if (rv == 0)
+        rv = folder_backup(&restoring->folder, options->until_ms, options->salvage, backup);
     if (rv == 0 && backup->number == 0) rv = backup_guess(restoring);
     for (unsigned i = 0; i < backup->parts_count && rv == 0; i++) {
         restoring->sources[i].complete_ms = backup->time_ms;
-        if (cli->salvage) rv = part_salvage(restoring, &reader, (part_t)i);
+        if (options->salvage) rv = part_salvage(restoring, &reader, (part_t)i);
     }
     return rv;
 }
@@ -394,13 +392,13 @@ int restore_plan_backup(struct restoring *restoring, const char *folder)
 
 static int revocations_take(struct restoring *restoring)
 {
-    const struct cli *cli = restoring->cli;
+    const struct restore_options *options = &restoring->options;
     struct backup_folder other;
-    if (strcmp(cli->revocations, "none") == 0) return 0;
-    if (cli->revocations[0] == '\0' && restoring->folder.env == NULL) return 0;
-    if (cli->revocations[0] == '\0')
+    if (strcmp(options->revocations, "none") == 0) return 0;
+    if (options->revocations[0] == '\0' && restoring->folder.env == NULL) return 0;
+    if (options->revocations[0] == '\0')
         return revocations_load(&restoring->folder, &restoring->backup, &restoring->revocations);
-    int rv = folder_find(cli, &restoring->link, cli->revocations, &other);
+    int rv = folder_find(&options->folder, &restoring->link, options->revocations, &other);
     if (rv == 0) rv = revocations_load(&other, &restoring->backup, &restoring->revocations);
     folder_close(&other);
     return rv;
@@ -438,23 +436,17 @@ int restore_run(struct restoring *restoring)
     if (rv == 0) rv = nodes_retire(restoring);
     if (rv == 0) rv = restore_finish(restoring);
     if (rv != 0) return rv;
-    if (restoring->cli->json)
-        result_json(restoring);
-    else
-        result_print(restoring);
+    output_json(result_json(restoring));
+    if (!output_is_json()) result_print(restoring);
     return 0;
 }
 
-int restore_open(struct cli *cli, struct restoring *out)
+int restore_open(struct cli *cli, const struct restore_options *options, struct restoring *out)
 {
-    *out = (struct restoring){.cli = cli};
-    if (cli->nodes_count == 0)
-        return cli_fail(EXIT_USAGE,
-                        "--nodes HOST:PORT,... must name every node of the new cluster");
-    if (cli->nodes_count % 2 == 0)
-        return cli_fail(EXIT_USAGE, "--nodes names %u nodes: a cluster has an odd number",
-                        cli->nodes_count);
-    return cli_open(cli, &out->link, false);
+    *out = (struct restoring){.cli = cli, .options = *options};
+    out->options.folder.has_second = options->revocations[0] != '\0';
+    int rv = form_check_nodes(cli);
+    return rv == 0 ? cli_open(cli, &out->link, false) : rv;
 }
 
 void restore_close(struct restoring *restoring)
@@ -467,13 +459,40 @@ void restore_close(struct restoring *restoring)
     backup_free(&restoring->backup);
 }
 
-int command_restore(struct cli *cli)
+static const struct command_option OPTIONS[] = {
+    {"until", "DATE", "Use the last backup that began by then: '2026-12-24 18:30', in UTC",
+     OPTION_DATE(restore_options, until_ms)},
+    {"revocations", "FOLDER",
+     "Apply the revocations of a later folder; with none, deleted data comes back",
+     OPTION_NONEMPTY(restore_options, revocations)},
+    {"salvage", NULL, "Restore what is readable; damaged partitions may be older, or empty",
+     OPTION_FLAG(restore_options, salvage)},
+    {OPTION_GROUP(restore_options, folder, FOLDER_OPTIONS)},
+    {0},
+};
+
+static int run(struct cli *cli)
 {
     struct restoring restoring;
-    int rv = restore_open(cli, &restoring);
+    int rv = restore_open(cli, cli->options, &restoring);
     if (rv != 0) return rv;
     rv = restore_plan_backup(&restoring, cli->words[0]);
     if (rv == 0) rv = restore_run(&restoring);
     restore_close(&restoring);
     return rv;
 }
+
+const struct command COMMAND_RESTORE = {
+    .name = "restore",
+    .arguments = "FOLDER",
+    .summary = "Build a new cluster from a backup",
+    .details =
+        "Start logd on an empty folder on every node, and name them all with --nodes. Messages "
+        "that were deleted and access that was revoked after the backup stay so. If the command is "
+        "interrupted, run it again.",
+    .example =
+        "parley restore /var/backups/parley --nodes 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",
+    .shared = CLI_NODES,
+    COMMAND_OPTIONS(restore_options, OPTIONS),
+    .run = run,
+};

@@ -10,8 +10,16 @@
 #include "admin/backup/revocations.h"
 #include "raft/node/offline.h"
 
+struct restore_options {
+    struct folder_options folder;
+    const char *revocations; /* Their folder, or "none"; empty: the backup's. */
+    bool salvage;
+    int64_t until_ms; /* Only `parley restore` sets it. */
+};
+
 struct restoring {
     struct cli *cli;
+    struct restore_options options;
     struct cli_link link;
     struct backup_folder folder; /* env is NULL without a backup. */
     /* What the new cluster gets. A partition that comes from a node has one link with number 0. */
@@ -26,15 +34,16 @@ struct restoring {
     unsigned nodes_count;
     struct revocations revocations; /* time_ms 0: none are wanted. */
     struct redone redone;
-    struct folder_progress progress;
+    uint64_t sent_bytes;
     uint64_t cluster; /* The new one; 0: an earlier run has formed it. */
 };
 
 /* out: large; on success restore_close follows. */
-MUST_CHECK int restore_open(struct cli *cli, struct restoring *out);
+MUST_CHECK int restore_open(struct cli *cli, const struct restore_options *options,
+                            struct restoring *out);
 void restore_close(struct restoring *restoring);
 
-/* Take every partition from the backup in this folder that cli selects. */
+/* Take every partition from the backup in this folder that the options select. */
 MUST_CHECK int restore_plan_backup(struct restoring *restoring, const char *folder);
 /* Form the cluster, or continue an interrupted run, and print the result. */
 MUST_CHECK int restore_run(struct restoring *restoring);

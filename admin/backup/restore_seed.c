@@ -4,35 +4,21 @@
 
 #include "admin/backup/restore.h"
 #include "admin/backup/survivor.h"
+#include "admin/cli/sync.h"
 
 enum { STEP_MS = 30 * 1000, AGAIN_MS = 10 };
 
 /* ---- one step ---- */
 
-struct stepping {
-    struct client_seed request;
-    bool done;
-    int err;
-};
-
-static void step_told(struct client_seed *request, int err)
-{
-    struct stepping *stepping = CONTAINER_OF(request, struct stepping, request);
-    stepping->err = err;
-    stepping->done = true;
-}
+SYNC_FUNCTION(ask_seed, client_seed)
 
 /* Repeated while the node is busy: its disk sets the pace. */
 static int step_take(struct restoring *restoring, const struct seed *seed)
 {
-    const bool never = false;
-    for (;;) {
-        struct stepping stepping = {
-            .request = {.node = 0, .seed = *seed, .deadline_ms = STEP_MS, .done = step_told}};
-        client_seed(restoring->link.client, &stepping.request);
-        CHECK(cli_run(&restoring->link, &stepping.done, 4 * STEP_MS));
-        if (stepping.err != ERR_BUSY) return stepping.err;
-        (void)cli_run(&restoring->link, &never, AGAIN_MS);
+    for (;; cli_sleep(&restoring->link, AGAIN_MS)) {
+        struct client_seed request = {.node = 0, .seed = *seed, .deadline_ms = STEP_MS};
+        int err = ask_seed(&restoring->link, client_seed, &request);
+        if (err != ERR_BUSY) return err;
     }
 }
 
@@ -56,8 +42,7 @@ static int link_begin(struct restoring *restoring, index_t from, const struct st
 
 static int bytes_send(struct restoring *restoring, part_t part, struct slice bytes)
 {
-    folder_progress(restoring->cli, restoring->link.env, &restoring->progress, bytes.len, part,
-                    restoring->backup.parts_count);
+    folder_progress(&restoring->sent_bytes, bytes.len, part, restoring->backup.parts_count);
     return step_take(restoring, &(struct seed){.step = SEED_BYTES, .bytes = bytes});
 }
 

@@ -88,15 +88,14 @@ enum revocations_mode {
     REVOCATIONS_REBUILD, /* Wait, then discard the entries: they may be of a lost history. */
 };
 /* Bring those of the folder up to date, or begin them. */
-MUST_CHECK int revocations_update(const struct cli *cli, struct cli_link *link,
-                                  const struct backup_folder *folder, enum revocations_mode mode,
+MUST_CHECK int revocations_update(const struct backup_folder *folder, enum revocations_mode mode,
                                   int64_t *time_ms);
 
 /* ---- revocations_note.c ---- */
 
-/* Note what happened since the marks, and move them. quiet: tell no progress. ERR_RESET: the
+/* Note what happened since the marks, and move them.  ERR_RESET: the
  * cluster is behind them, for its folders were put back. */
-MUST_CHECK int revocations_note(struct cli_link *link, struct revocations *revocations, bool quiet);
+MUST_CHECK int revocations_note(struct cli_link *link, struct revocations *revocations);
 /* Append the stream's attributes that have a rule, as `bytes` has them. */
 MUST_CHECK int access_gather(struct cli_link *link, struct slice stream, struct buf *out);
 
@@ -108,6 +107,6 @@ struct redone {
 /* Do again, in the cluster that was made of backup, what came after it. It may be repeated, as
  * long as nobody else has written there. out: all zeroes at first. */
 MUST_CHECK int revocations_redo(struct cli_link *link, const struct revocations *revocations,
-                                const struct backup *backup, bool quiet, struct redone *out);
+                                const struct backup *backup, struct redone *out);
 
 #endif /* ADMIN_BACKUP_REVOCATIONS_H_ */

@@ -2,8 +2,6 @@
  * see revocations.h.
  *
  * It lies in a folder of its own, for the lock: it is brought up to date while a backup is made. */
-#include <inttypes.h>
-#include <stdio.h>
 
 #include "admin/backup/revocations.h"
 #include "admin/cli/dates.h"
@@ -54,16 +52,15 @@ int revocations_load(const struct backup_folder *folder, const struct backup *ba
 
 /* ---- up to date ---- */
 
-static int lock_take(struct cli_link *link, const struct backup_folder *folder, const char *dir,
-                     bool wait, struct env_file **lock)
+static int lock_take(const struct backup_folder *folder, const char *dir, bool wait,
+                     struct env_file **lock)
 {
-    const bool never = false;
     int err = env_dir_make(folder->env, folder->path);
     if (err != 0) return folder_fail(folder, folder->path, err);
     err = env_dir_make(folder->env, dir);
     if (err == 0) err = env_dir_lock(folder->env, dir, lock);
     for (unsigned ms = 0; err == ERR_LOCKED && wait && ms < LOCK_MS; ms += LOCK_AGAIN_MS) {
-        (void)cli_run(link, &never, LOCK_AGAIN_MS);
+        cli_sleep(folder->link, LOCK_AGAIN_MS);
         err = env_dir_lock(folder->env, dir, lock);
     }
     if (err == ERR_LOCKED) return cli_fail(EXIT_FAILED, "%s: another process is at them", dir);
@@ -83,33 +80,33 @@ static int owner_read(const struct backup_folder *folder, uint64_t *cluster)
 }
 
 /* The cluster knows all that a missing or damaged file did. */
-static int known_read(struct cli_link *link, const struct backup_folder *folder,
-                      const struct place *place, struct revocations *out)
+static int known_read(const struct backup_folder *folder, const struct place *place,
+                      struct revocations *out)
 {
     int err = file_read(folder, place, out), rv = 0;
     if (folder_is_damage(folder, err))
         rv = owner_read(folder, &out->cluster);
     else if (err != 0)
         rv = folder_fail(folder, place->path, err);
-    if (rv != 0 || out->cluster == 0 || out->cluster == client_cluster(link->client)) return rv;
+    if (rv != 0 || out->cluster == 0 || out->cluster == client_cluster(folder->link->client))
+        return rv;
     return folder_foreign(folder, out->cluster);
 }
 
-static int changes_note(const struct cli *cli, struct cli_link *link, struct revocations *known)
+static int changes_note(struct cli_link *link, struct revocations *known)
 {
     int64_t time_ms = env_wall_ms(link->env);
-    int err = revocations_note(link, known, cli->json);
+    int err = revocations_note(link, known);
     if (err == ERR_RESET) {
         revocations_free(known);
-        err = revocations_note(link, known, cli->json);
+        err = revocations_note(link, known);
     }
     known->time_ms = time_ms;
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED, "the cluster does not tell what was revoked: %s", err_text(err));
 }
 
-int revocations_update(const struct cli *cli, struct cli_link *link,
-                       const struct backup_folder *folder, enum revocations_mode mode,
+int revocations_update(const struct backup_folder *folder, enum revocations_mode mode,
                        int64_t *time_ms)
 {
     struct revocations known = {0};
@@ -117,11 +114,11 @@ int revocations_update(const struct cli *cli, struct cli_link *link,
     struct env_file *lock = NULL;
     struct place place;
     place_of(folder, &place);
-    int rv = lock_take(link, folder, place.dir, mode != REVOCATIONS_TRY, &lock);
+    int rv = lock_take(folder, place.dir, mode != REVOCATIONS_TRY, &lock);
     if (rv != 0) return rv;
-    rv = known_read(link, folder, &place, &known);
+    rv = known_read(folder, &place, &known);
     if (mode == REVOCATIONS_REBUILD) revocations_free(&known);
-    if (rv == 0) rv = changes_note(cli, link, &known);
+    if (rv == 0) rv = changes_note(folder->link, &known);
     if (rv == 0) {
         revocations_encode(&known, &bytes);
         int err =
@@ -135,26 +132,34 @@ int revocations_update(const struct cli *cli, struct cli_link *link,
     return rv;
 }
 
-int command_backup_revocations(struct cli *cli)
+static int run(struct cli *cli)
 {
     char time[DATE_TEXT_BYTES];
-    struct cli_link link;
-    struct backup_folder folder;
+    struct backup_folder folder = {0};
     int64_t time_ms = 0;
     struct survey survey;
     int rv = survey_one_cluster(cli, &survey);
     if (rv != 0) return rv;
     survey_free(&survey);
-    rv = cli_open(cli, &link, true);
-    if (rv != 0) return rv;
-    rv = folder_find(cli, &link, cli->words[0], &folder);
-    if (rv == 0) rv = revocations_update(cli, &link, &folder, REVOCATIONS_TRY, &time_ms);
+    rv = cli_connect(cli);
+    if (rv == 0) rv = folder_find(cli->options, cli->link, cli->words[0], &folder);
+    if (rv == 0) rv = revocations_update(&folder, REVOCATIONS_TRY, &time_ms);
     folder_close(&folder);
-    cli_close(&link);
-    date_text(time_ms, time);
-    if (rv == 0 && cli->json)
-        printf("{\"revocations_ms\":%" PRId64 "}\n", time_ms);
-    else if (rv == 0)
-        printf("what was revoked before %s does not come back with a restore\n", time);
-    return rv;
+    if (rv != 0) return rv;
+    return output_result(json_pack("{s:I}", "revocations_ms", (json_int_t)time_ms),
+                         "what was revoked before %s does not come back with a restore\n",
+                         date_text(time_ms, time));
 }
+
+const struct command COMMAND_BACKUP_REVOCATIONS = {
+    .name = "backup revocations",
+    .arguments = "FOLDER",
+    .summary = "Record deletions and revoked access, so that a restore does not undo them",
+    .details =
+        "Each backup does this too. It is much cheaper than a backup, so run it every few minutes "
+        "in between.",
+    .example = "parley backup revocations /var/backups/parley",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(folder_options, FOLDER_OPTIONS),
+    .run = run,
+};

@@ -3,20 +3,18 @@
  * Each partition tells which streams changed after its mark. Of a user's stream the attributes are
  * read anew. Of a chat the events since the mark's time are: entries have times that never go back,
  * so those of later entries are among them; one that comes twice changes nothing. */
-#include <inttypes.h>
-#include <jansson.h>
 
 #include "admin/backup/revocations.h"
-#include "admin/cli/progress.h"
 #include "admin/cli/sync.h"
+#include "chatd/proto/json.h"
 #include "log/base/level.h"
 
-enum { PAGE_ROWS = 1000, PAGE_BYTES = 512 * 1024 };
+enum { PAGE_ROWS = 1000 };
 
 struct noting {
     struct cli_link *link;
     struct revocations *revocations;
-    struct progress progress;
+
     uint64_t streams_count;
     int64_t since_ms;    /* Of the partition's mark. */
     struct slice stream; /* The one at hand, */
@@ -34,24 +32,16 @@ static struct revocation *entry_touch(struct noting *noting, enum revocation_kin
 
 /* ---- who may come in ---- */
 
-struct gathering {
-    struct slice stream;
-    struct buf *out;
-};
-
-static int attribute_gather(void *arg, const struct item_view *item)
-{
-    const struct gathering *gathering = arg;
-    enum access_rule rule = access_rule_of(gathering->stream, item->key);
-    if (rule == ACCESS_NO_RULE) return 0;
-    buf_slice(gathering->out, item->key);
-    buf_slice(gathering->out, rule == ACCESS_GRANT ? slice_str("") : item->value);
-    return 0;
-}
-
 int access_gather(struct cli_link *link, struct slice stream, struct buf *out)
 {
-    return sync_attributes(link, stream, "", attribute_gather, &(struct gathering){stream, out});
+    struct db_scan *scan = db_scan(link->task, query_page(STORE_ATTRIBUTES, stream, PAGE_ROWS));
+    for (struct item_view item; db_next_item(scan, &item);) {
+        enum access_rule rule = access_rule_of(stream, item.key);
+        if (rule == ACCESS_NO_RULE) continue;
+        buf_slice(out, item.key);
+        buf_slice(out, rule == ACCESS_GRANT ? slice_str("") : item.value);
+    }
+    return scan->err;
 }
 
 static int access_note(struct noting *noting)
@@ -66,21 +56,19 @@ static int access_note(struct noting *noting)
 /* The group's attributes say how it ended, whatever events follow this one. */
 static int member_note(struct noting *noting, struct slice user, const struct record_view *record)
 {
-    char key[CHAT_KEY_BYTES];
-    struct buf value = {0};
+    struct task *task = noting->link->task;
+    struct item_view item, ban;
     struct member_value member = {.role = ROLE_NONE};
     if (record->kind == EVENT_JOIN &&
         revocations_find(noting->revocations, REVOKED_MEMBER, noting->stream, user, false) == NULL)
         return 0;
-    int err = sync_attribute(noting->link, noting->stream, KEY_IN(key, CHAT_MEMBER, user), &value);
-    if (err == 0) err = member_decode(buf_bytes(&value), &member);
-    buf_free(&value);
-    if (err != 0 && err != ERR_NOT_FOUND) return err;
-    err = sync_attribute(noting->link, noting->stream, KEY_IN(key, CHAT_BAN, user), NULL);
-    if (err != 0 && err != ERR_NOT_FOUND) return err;
+    int err = db_get(task, noting->stream, KEY(CHAT_MEMBER, user), &item);
+    if (err == 0 && item.version != 0) err = member_decode(item.value, &member);
+    if (err == 0) err = db_get(task, noting->stream, KEY(CHAT_BAN, user), &ban);
+    if (err != 0) return err;
     struct revocation *one = entry_touch(noting, REVOKED_MEMBER, user);
     one->role = member.role;
-    one->banned = err == 0;
+    one->banned = ban.version != 0;
     buf_keep(&one->bytes, event_user(record));
     return 0;
 }
@@ -93,9 +81,8 @@ static int members_note(struct noting *noting, const struct record_view *record)
     int err = 0;
     json_array_foreach(json_object_get(tree, "users"), at, name)
     {
-        struct slice user = {json_string_value(name), json_string_length(name)};
-        if (err == 0 && json_is_string(name) && id_valid(user))
-            err = member_note(noting, user, record);
+        if (err == 0 && id_valid(json_slice(name)))
+            err = member_note(noting, json_slice(name), record);
     }
     json_decref(tree);
     return err;
@@ -124,23 +111,17 @@ static int event_note(struct noting *noting, const struct record_view *record)
 /* One page. query->from becomes where the next one begins; 0: there is none. */
 static int page_note(struct noting *noting, struct store_query *query)
 {
-    struct client_query answer;
-    struct record_view record = {.seq = 0};
-    int err = cli_ask(noting->link, query, &answer);
-    struct reader r = reader_of(buf_bytes(&answer.query.rows));
-    if (err == ERR_RESET) { /* Trimmed meanwhile. */
-        query->from = answer.query.head.first;
-        buf_free(&answer.query.rows);
-        return 0;
-    }
-    while (err == 0 && reader_left(&r) > 0) {
-        record_decode(&r, &record);
-        err = r.failed ? ERR_CORRUPT : event_note(noting, &record);
-    }
-    query->from = query->prefix.len > 0 ? answer.query.number : record.seq + 1;
-    if (!answer.query.more) query->from = 0;
-    buf_free(&answer.query.rows);
-    return err;
+    const struct task_block *mark = task_mark(noting->link->task);
+    int err = db_query(noting->link->task, query);
+    struct slice rows = buf_bytes(&query->rows);
+    seq_t seq = 0;
+    for (struct record_view record; err == 0 && next_record(&rows, &record); seq = record.seq)
+        err = event_note(noting, &record);
+    task_free_since(noting->link->task, mark);
+    query->from = !query->more ? 0 : query->prefix.len > 0 ? query->number : seq + 1;
+    if (err != ERR_RESET) return err;
+    query->from = query->head.first; /* It was trimmed meanwhile. */
+    return 0;
 }
 
 /* The first record is found by its time. Of those behind it the nodes leave out what people said,
@@ -151,11 +132,8 @@ static int events_note(struct noting *noting, seq_t last)
     put_u16(said, EVENT_MSG);
     put_u16(said + 2, EVENT_EDIT);
     put_u16(said + 4, EVENT_REACT);
-    struct store_query query = {.kind = STORE_RECORDS_AT,
-                                .stream = noting->stream,
-                                .from = (uint64_t)noting->since_ms,
-                                .limit_count = 1,
-                                .limit_bytes = PAGE_BYTES};
+    struct store_query query = query_page(STORE_RECORDS_AT, noting->stream, 1);
+    query.from = (uint64_t)noting->since_ms;
     int err = page_note(noting, &query);
     query.kind = STORE_RECORDS;
     query.limit_count = PAGE_ROWS;
@@ -173,8 +151,7 @@ static int stream_note(void *arg, struct slice stream, const struct stream_head 
     struct slice user;
     noting->stream = stream;
     noting->index = head->index;
-    progress_tell(&noting->progress, "revocations: %" PRIu64 " streams read",
-                  noting->streams_count++);
+    output_progress("revocations: %" PRIu64 " streams read", noting->streams_count++);
     if (access_stream_is(stream, &user)) return access_note(noting);
     if (chat_parse(stream, NULL, NULL) == CHAT_INVALID) return 0;
     if (head->first > 1) entry_touch(noting, REVOKED_MESSAGES, slice_str(""))->first = head->first;
@@ -183,9 +160,9 @@ static int stream_note(void *arg, struct slice stream, const struct stream_head 
     return events_note(noting, head->last);
 }
 
-int revocations_note(struct cli_link *link, struct revocations *revocations, bool quiet)
+int revocations_note(struct cli_link *link, struct revocations *revocations)
 {
-    struct noting noting = {.link = link, .revocations = revocations, .progress.quiet = quiet};
+    struct noting noting = {.link = link, .revocations = revocations};
     revocations->cluster = client_cluster(link->client);
     revocations->parts_count = client_partitions(link->client);
     for (unsigned i = 0; i < revocations->parts_count; i++) {

@@ -4,7 +4,6 @@
  * It writes the events that front-ends would have, so their feed does the rest once they run: lists
  * of chats, files that no message carries, the direct chats of people who are blocked. Each step
  * reads what is left to do, and each transaction checks that it was not done. */
-#include <inttypes.h>
 #include <stdlib.h>
 
 #include "admin/backup/revocations.h"
@@ -16,7 +15,7 @@
 
 enum {
     PAGE_ROWS = 1000,
-    PAGE_BYTES = 512 * 1024,
+
     ERASING_MS = 24 * 3600 * 1000, /* An erasure that began so long before a backup may have been
                                       under way while its partitions were copied. */
 };
@@ -24,13 +23,14 @@ enum {
 struct redoing {
     struct cli_link *link;
     const struct backup *backup;
-    struct progress progress;
+    struct task *task; /* The link's. */
     struct redone *redone;
 };
 
-static int checked_write(struct redoing *redoing, const struct txn *txn)
+/* A failed check means that it was done before. */
+static int checked_commit(struct db_txn *txn)
 {
-    int err = sync_txn(redoing->link, txn);
+    int err = sync_commit(txn);
     return err == ERR_REJECTED ? 0 : err;
 }
 
@@ -40,24 +40,17 @@ static int checked_write(struct redoing *redoing, const struct txn *txn)
 static int message_delete(struct redoing *redoing, struct slice chat,
                           const struct record_view *record)
 {
-    struct buf notice = {0}, body = {0};
     if (!event_posted(record) || (record->flags & RECORD_ERASED)) return 0;
-    deletion_body_write(&body, record);
-    notice_encode(&notice, event_user(record), body.len > 0 ? buf_bytes(&body) : slice_str("{}"));
-    buf_free(&body);
-    const struct txn_check there = {.kind = TXN_IF_NOT_ERASED, .number = record->seq};
-    const struct txn_record deletion = {
-        .kind = EVENT_DEL, .ref = record->seq, .payload = buf_bytes(&notice)};
-    int err = checked_write(redoing, &(struct txn){.stream = chat,
-                                                   .checks = &there,
-                                                   .checks_count = 1,
-                                                   .erases = &record->seq,
-                                                   .erases_count = 1,
-                                                   .records = &deletion,
-                                                   .records_count = 1});
-    buf_free(&notice);
+    struct buf *notice = task_buf(redoing->task), *body = task_buf(redoing->task);
+    struct db_txn *txn = db_txn(redoing->task, chat);
+    deletion_body_write(body, record);
+    notice_encode(notice, event_user(record), body->len > 0 ? buf_bytes(body) : slice_str("{}"));
+    db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = record->seq});
+    db_erase(txn, record->seq);
+    db_append(txn, (struct txn_record){
+                       .kind = EVENT_DEL, .ref = record->seq, .payload = buf_bytes(notice)});
     redoing->redone->messages_count++;
-    return err;
+    return checked_commit(txn);
 }
 
 static int seq_order(const void *a, const void *b)
@@ -70,28 +63,21 @@ static int seq_order(const void *a, const void *b)
 static int page_delete(struct redoing *redoing, struct slice chat, const seq_t seqs[], size_t count,
                        size_t *at)
 {
-    struct client_query answer;
-    struct record_view record = {.seq = 0};
-    struct buf picks = {0};
+    const struct task_block *mark = task_mark(redoing->task);
+    struct store_query query = query_page(STORE_PICKED, chat, PAGE_ROWS);
+    struct buf *picks = task_buf(redoing->task);
     size_t end = count - *at < PAGE_ROWS ? count : *at + PAGE_ROWS;
     for (size_t i = *at; i < end; i++)
-        if (i == *at || seqs[i] != seqs[i - 1]) buf_u64(&picks, seqs[i]);
-    int err = cli_ask(redoing->link,
-                      &(struct store_query){.kind = STORE_PICKED,
-                                            .stream = chat,
-                                            .picks = buf_bytes(&picks),
-                                            .limit_count = PAGE_ROWS,
-                                            .limit_bytes = PAGE_BYTES},
-                      &answer);
-    struct reader r = reader_of(buf_bytes(&answer.query.rows));
-    while (err == 0 && reader_left(&r) > 0) {
-        record_decode(&r, &record);
-        err = r.failed ? ERR_CORRUPT : message_delete(redoing, chat, &record);
-    }
-    while (*at < end && (!answer.query.more || seqs[*at] <= record.seq))
+        if (i == *at || seqs[i] != seqs[i - 1]) buf_u64(picks, seqs[i]);
+    query.picks = buf_bytes(picks);
+    int err = db_query(redoing->task, &query);
+    struct slice rows = buf_bytes(&query.rows);
+    seq_t seq = 0;
+    for (struct record_view record; err == 0 && next_record(&rows, &record); seq = record.seq)
+        err = message_delete(redoing, chat, &record);
+    while (*at < end && (!query.more || seqs[*at] <= seq))
         ++*at;
-    buf_free(&answer.query.rows);
-    buf_free(&picks);
+    task_free_since(redoing->task, mark);
     return err;
 }
 
@@ -100,11 +86,12 @@ static int messages_redo(struct redoing *redoing, const struct revocation *one)
     struct stream_head head;
     struct reader r = reader_of(buf_bytes(&one->bytes));
     size_t count = 0;
-    int err = sync_head(redoing->link, one->stream, &head);
+    int err = db_head(redoing->task, one->stream, &head);
     if (err != 0 || head.version == 0) return err;
-    if (one->first > head.first)
-        err = sync_txn(redoing->link, &(struct txn){.stream = one->stream, .trim = one->first});
-    seq_t *seqs = mem_alloc((one->bytes.len + 1) * sizeof(seqs[0]));
+    struct db_txn *trim = db_txn(redoing->task, one->stream);
+    trim->txn.trim = one->first;
+    if (one->first > head.first) err = sync_commit(trim);
+    seq_t *seqs = task_alloc(redoing->task, (one->bytes.len + 1) * sizeof(seqs[0]));
     while (reader_left(&r) > 0) {
         seq_t seq = read_varint(&r);
         if (seq > 0 && seq <= head.last) seqs[count++] = seq;
@@ -112,72 +99,59 @@ static int messages_redo(struct redoing *redoing, const struct revocation *one)
     qsort(seqs, count, sizeof(seqs[0]), seq_order);
     for (size_t at = 0; at < count && err == 0;)
         err = page_delete(redoing, one->stream, seqs, count, &at);
-    free(seqs);
+
     return err;
 }
 
 /* ---- members ---- */
 
-/* txn: its checks and sets. */
-static int member_write(struct redoing *redoing, const struct revocation *one, enum event_kind kind,
-                        struct txn txn)
+/* Commit txn together with the event that reports it. */
+static int member_commit(struct redoing *redoing, const struct revocation *one,
+                         enum event_kind kind, struct db_txn *txn)
 {
-    struct buf body = {0}, payload = {0};
-    out_object(&body);
-    out_key(&body, "users");
-    out_array(&body);
-    out_string(&body, one->user);
-    out_array_end(&body);
-    if (kind == EVENT_ROLE) out_key_string(&body, "role", slice_str(role_name(one->role)));
-    out_object_end(&body);
-    notice_encode(&payload, buf_bytes(&one->bytes), buf_bytes(&body));
-    const struct txn_record record = {.kind = (uint16_t)kind, .payload = buf_bytes(&payload)};
-    txn.stream = one->stream;
-    txn.records = &record;
-    txn.records_count = 1;
-    int err = checked_write(redoing, &txn);
-    buf_free(&body);
-    buf_free(&payload);
-    return err;
+    struct buf *body = task_buf(redoing->task), *payload = task_buf(redoing->task);
+    out_object(body);
+    out_key(body, "users");
+    out_array(body);
+    out_string(body, one->user);
+    out_array_end(body);
+    if (kind == EVENT_ROLE) out_key_string(body, "role", slice_str(role_name(one->role)));
+    out_object_end(body);
+    notice_encode(payload, buf_bytes(&one->bytes), buf_bytes(body));
+    db_append(txn, (struct txn_record){.kind = (uint16_t)kind, .payload = buf_bytes(payload)});
+    return checked_commit(txn);
 }
 
 /* Nobody is raised: the group could get two owners. */
 static int member_lower(struct redoing *redoing, const struct revocation *one)
 {
-    char name[CHAT_KEY_BYTES];
-    struct buf value = {0};
+    struct item_view item;
     struct member_value member = {.role = ROLE_NONE};
-    struct slice key = KEY_IN(name, CHAT_MEMBER, one->user);
-    int err = sync_attribute(redoing->link, one->stream, key, &value);
-    if (err == 0) err = member_decode(buf_bytes(&value), &member);
-    buf_free(&value);
-    if (err != 0 || member.role <= one->role) return err == ERR_NOT_FOUND ? 0 : err;
-    const struct txn_check still = {
-        .kind = TXN_IF_EQUALS, .key = key, .value = slice_str(role_name(member.role))};
-    const struct txn_set set = {.key = key,
-                                .value = slice_str(role_name(one->role)),
-                                .flags = one->role == ROLE_NONE ? TXN_SET_DROP : TXN_SET_KEEP};
+    struct slice key = KEY(CHAT_MEMBER, one->user);
+    int err = db_get(redoing->task, one->stream, key, &item);
+    if (err == 0 && item.version != 0) err = member_decode(item.value, &member);
+    if (err != 0 || member.role <= one->role) return err;
+    struct db_txn *txn = db_txn(redoing->task, one->stream);
+    db_if_equals(txn, key, slice_str(role_name(member.role)));
+    db_put(txn, (struct txn_set){.key = key,
+                                 .value = slice_str(role_name(one->role)),
+                                 .flags = one->role == ROLE_NONE ? TXN_SET_DROP : TXN_SET_KEEP});
     enum event_kind out = slice_equal(buf_bytes(&one->bytes), one->user) ? EVENT_LEAVE : EVENT_KICK;
     redoing->redone->members_count++;
-    return member_write(
-        redoing, one, one->role == ROLE_NONE ? out : EVENT_ROLE,
-        (struct txn){.checks = &still, .checks_count = 1, .sets = &set, .sets_count = 1});
+    return member_commit(redoing, one, one->role == ROLE_NONE ? out : EVENT_ROLE, txn);
 }
 
 static int member_redo(struct redoing *redoing, const struct revocation *one)
 {
-    char name[CHAT_KEY_BYTES];
-    struct slice key = KEY_IN(name, CHAT_BAN, one->user);
-    const struct txn_check checks[] = {{.kind = TXN_IF_PRESENT, .key = slice_str(CHAT_KIND)},
-                                       {.kind = TXN_IF_ABSENT, .key = key}};
-    const struct txn_set sets[] = {{.key = key}, {.key = slice_str(CHAT_BANS)}};
+    struct slice key = KEY(CHAT_BAN, one->user);
     int err = member_lower(redoing, one);
     if (err != 0 || !one->banned) return err;
-    return member_write(redoing, one, EVENT_BAN,
-                        (struct txn){.checks = checks,
-                                     .checks_count = ARRAY_COUNT(checks),
-                                     .sets = sets,
-                                     .sets_count = ARRAY_COUNT(sets)});
+    struct db_txn *txn = db_txn(redoing->task, one->stream);
+    db_if_present(txn, slice_str(CHAT_KIND));
+    db_if_absent(txn, key);
+    db_put(txn, (struct txn_set){.key = key});
+    db_put(txn, (struct txn_set){.key = slice_str(CHAT_BANS)});
+    return member_commit(redoing, one, EVENT_BAN, txn);
 }
 
 /* ---- who may come in ---- */
@@ -203,12 +177,10 @@ static bool pair_find(const struct buf *pairs, struct slice key, struct txn_set 
 static int attribute_write(struct redoing *redoing, struct slice stream, const struct txn_set *set)
 {
     struct txn_record record = {.kind = set->flags & TXN_SET_DROP ? USER_UNBLOCKED : USER_BLOCKED};
-    bool block = key_strip(set->key, USER_BLOCK, &record.payload);
-    return sync_txn(redoing->link, &(struct txn){.stream = stream,
-                                                 .sets = set,
-                                                 .sets_count = 1,
-                                                 .records = &record,
-                                                 .records_count = block});
+    struct db_txn *txn = db_txn(redoing->task, stream);
+    db_put(txn, *set);
+    if (key_strip(set->key, USER_BLOCK, &record.payload)) db_append(txn, record);
+    return sync_commit(txn);
 }
 
 /* restored: the attributes as the backup has them. *count: how many were written. */
@@ -243,11 +215,11 @@ static int profile_tell(struct redoing *redoing, struct slice stream)
 {
     const struct txn_set version = {.key = slice_str(USER_PROFILE_VERSION),
                                     .value = slice_str(VALUE_SET)};
-    struct sync sync = {0};
+
     int err = attribute_write(redoing, stream, &version);
     if (err != 0) return err;
-    directory_update(redoing->link->client, stream, sync_done, &sync);
-    return sync_wait(redoing->link, &sync);
+    directory_update(redoing->link->client, stream, task_wake, redoing->task);
+    return task_wait(redoing->task);
 }
 
 /* When their erasure began; 0: they are not erased. */
@@ -262,7 +234,7 @@ static int64_t erased_ms(const struct revocation *one)
 
 static int access_redo(struct redoing *redoing, const struct revocation *one)
 {
-    struct erasure erasure = {.link = redoing->link, .progress = redoing->progress};
+    struct erasure erasure = {.link = redoing->link, .progress.quiet = output_is_json()};
     struct buf restored = {0};
     unsigned count = 0;
     CHECK(access_stream_is(one->stream, &erasure.user));
@@ -290,20 +262,21 @@ static bool is_later(const struct redoing *redoing, const struct revocation *one
 }
 
 int revocations_redo(struct cli_link *link, const struct revocations *revocations,
-                     const struct backup *backup, bool quiet, struct redone *out)
+                     const struct backup *backup, struct redone *out)
 {
     static int (*const REDO[REVOKED_KINDS_END])(struct redoing *, const struct revocation *) = {
         [REVOKED_MESSAGES] = messages_redo,
         [REVOKED_MEMBER] = member_redo,
         [REVOKED_ACCESS] = access_redo};
-    struct redoing redoing = {
-        .link = link, .backup = backup, .progress.quiet = quiet, .redone = out};
+    struct redoing redoing = {.link = link, .backup = backup, .task = link->task, .redone = out};
+    const struct task_block *mark = task_mark(link->task);
     uint64_t count = 0;
     for (unsigned kind = REVOKED_MESSAGES; kind < REVOKED_KINDS_END; kind++)
         for (const struct revocation *one = revocations->all; one != NULL; one = one->hh.next) {
             if (one->kind != kind || !is_later(&redoing, one)) continue;
-            progress_tell(&redoing.progress, "revoking again: %" PRIu64 " so far", count++);
+            output_progress("revoking again: %" PRIu64 " so far", count++);
             int err = REDO[kind](&redoing, one);
+            task_free_since(link->task, mark);
             if (err != 0) return err;
         }
     return 0;

@@ -5,7 +5,6 @@
 #include "admin/backup/survivor.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <unistd.h>
 
 enum {

@@ -1,30 +1,26 @@
 /* admin/backup/verified.c -- see verified.h. */
 #include "admin/backup/verified.h"
 
-#include <inttypes.h>
-
 #include "admin/cli/sync.h"
 #include "chatd/db/schema.h"
 
 int verified_record(struct cli_link *link, const struct backup *backup)
 {
-    const struct slice stream = slice_str(CLUSTER_STREAM), key = slice_str(CLUSTER_BACKUP);
-    struct buf old = {0};
+    struct item_view old;
     uint8_t time[8];
     if (backup->cluster != client_cluster(link->client))
         return cli_fail(EXIT_FAILED,
                         "the backup is intact, but it belongs to another cluster, %016" PRIx64
                         ": it was not recorded",
                         backup->cluster);
-    int err = sync_attribute(link, stream, key, &old);
-    int64_t old_ms = old.len == sizeof(time) ? (int64_t)get_u64(old.data) : 0;
-    buf_free(&old);
+    int err = db_get(link->task, slice_str(CLUSTER_STREAM), slice_str(CLUSTER_BACKUP), &old);
+    int64_t old_ms = old.value.len == sizeof(time) ? (int64_t)get_u64(old.value.data) : 0;
     /* A time in the future came from a wrong clock, and would silence the alert until then. */
     if (old_ms >= backup->time_ms && old_ms <= env_wall_ms(link->env)) return 0;
     put_u64(time, (uint64_t)backup->time_ms);
-    const struct txn_set set = {.key = key, .value = {time, sizeof(time)}};
-    if (err == 0 || err == ERR_NOT_FOUND)
-        err = sync_txn(link, &(struct txn){.stream = stream, .sets = &set, .sets_count = 1});
+    struct db_txn *txn = db_txn(link->task, slice_str(CLUSTER_STREAM));
+    db_set(txn, slice_str(CLUSTER_BACKUP), (struct slice){time, sizeof(time)});
+    if (err == 0) err = sync_commit(txn);
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED,
                     "backup %" PRIu64 " is intact, but the cluster did not record that: %s",

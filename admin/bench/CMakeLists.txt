@@ -2,6 +2,7 @@
 target_sources(parley PRIVATE
   age.c
   append.c
+  bench.c
   chat.c
   company.c
   count.c

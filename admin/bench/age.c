@@ -10,24 +10,16 @@
  * sends them. The data are deleted at the end; SIGTERM and Ctrl-C end the load early. */
 #include <fcntl.h>
 #include <ftw.h>
-#include <jansson.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
 #include "admin/bench/measure.h"
-#include "admin/cli/cli.h"
 #include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/node/node.h"
 
 enum {
-    RECORDS_DEFAULT = 100 * 1000 * 1000,
-    CHATS_DEFAULT = 1000 * 1000,
-    SIZE_DEFAULT = 256,
-    INFLIGHT_DEFAULT = 1024,
-    MEMORY_MIB_DEFAULT = NODE_MEMORY_BYTES / (1024 * 1024),
     TEXT_BYTES = 8 * 1024 * 1024, /* Payloads are pieces of it: a block repeats little. */
     TENTHS = 10,
     PAGES = 200,
@@ -37,21 +29,46 @@ enum {
     SETTLE_MS = 120 * 1000, /* Merging gets so long at most after the load. */
     CALM_MS = 1000,         /* And is over when none was under way for so long. */
     NAME_BYTES = 32,
+    BATCH_MAX = 64,
 };
 
-struct age;
+struct age_options {
+    char dir[CLI_PATH_BYTES];
+    uint64_t records, batch, chats, size, inflight, partitions, memory_mib;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"dir", "D", "Put the temporary data in D (default: the current folder)",
+     OPTION_DIR(age_options, dir)},
+    {"records", "N", "Write N transactions: messages, edits, erasures and read receipts",
+     OPTION_NUMBER(age_options, records, 1, 10000000000, "records", 100000000)},
+    {"batch", "N", "Put N messages in each; above 1, write only messages",
+     OPTION_NUMBER(age_options, batch, 1, BATCH_MAX, "messages", 1)},
+    {"chats", "N", "Spread them over N chats",
+     OPTION_NUMBER(age_options, chats, 1, 1000000, "streams", 1000000)},
+    {"size", "BYTES", "Write messages of BYTES bytes on average",
+     OPTION_NUMBER(age_options, size, 1, PAYLOAD_BYTES_MAX, "bytes", 256)},
+    {"inflight", "K", "Keep K transactions in flight",
+     OPTION_NUMBER(age_options, inflight, 1, 100000, "at once", 1024)},
+    {"partitions", "N", "Give the node N partitions",
+     OPTION_NUMBER(age_options, partitions, 1, PARTITIONS_MAX, "partitions", PARTITIONS_DEFAULT)},
+    {"memory", "MIB", "Set the node's `memory`",
+     OPTION_NUMBER(age_options, memory_mib, 32, 1000000, "MiB", NODE_MEMORY_BYTES >> 20)},
+    {0},
+};
 
 struct writer {
     struct part_txn request;
     struct age *age;
-    struct buf txn;
+    struct buf *txn;
     struct env_timer again; /* It was refused, and waits. */
     struct part *part;
     uint64_t begin_us;
 };
 
 struct age {
-    struct cli *cli;
+    const struct age_options *options;
+    struct task *task; /* Owns the memory of the load. */
     struct env_uv *uv;
     struct env *env;
     struct diag diag;
@@ -69,7 +86,7 @@ struct age {
     unsigned open_count;
     int err; /* The last that a transaction failed with. */
     bool stop;
-    struct latency *latencies; /* TENTHS of them. */
+    struct latency latencies[TENTHS];
 
     struct part_read read;
     bool read_done;
@@ -120,15 +137,20 @@ static void memory_sample(struct age *age)
 
 /* ---- the report ---- */
 
-static void tell(struct age *age, const char *name, json_t *value)
+static void tell(struct age *age, const char *name, uint64_t value)
 {
-    json_object_set_new(age->report, name, value);
+    json_object_set_new(age->report, name, json_of_uint(value));
+}
+
+static void tell_real(struct age *age, const char *name, double value)
+{
+    json_object_set_new(age->report, name, json_of_real(value, 6));
 }
 
 static void tell_memory(struct age *age, const char *name)
 {
     memory_sample(age);
-    tell(age, name, json_integer((json_int_t)(age->memory_most >> 20)));
+    tell(age, name, age->memory_most >> 20);
     age->memory_most = 0;
 }
 
@@ -141,26 +163,18 @@ static void tell_runs(struct age *age, const char *count_name, const char *most_
         all += stats.runs_count;
         if (stats.runs_count > most) most = stats.runs_count;
     }
-    tell(age, count_name, json_integer((json_int_t)all));
-    tell(age, most_name, json_integer((json_int_t)most));
+    tell(age, count_name, all);
+    tell(age, most_name, most);
 }
 
 static void report_print(const struct age *age)
 {
     const char *name;
     json_t *value;
-    if (age->cli->json) {
-        json_dumpf(age->report, stdout, JSON_INDENT(2) | JSON_REAL_PRECISION(6));
-        printf("\n");
-        return;
-    }
+    output_json(json_incref(age->report));
     json_object_foreach(age->report, name, value)
     {
-        printf("%-28s ", name);
-        if (json_is_real(value))
-            printf("%.2f\n", json_real_value(value));
-        else
-            printf("%lld\n", (long long)json_integer_value(value));
+        output_text("%-28s %.*f\n", name, json_is_real(value) ? 2 : 0, json_number_value(value));
     }
 }
 
@@ -196,7 +210,7 @@ static int folder_make(struct age *age)
     struct identity identity = {.cluster = env_random(age->env) | 1,
                                 .version = 1,
                                 .level = LEVEL_MAX,
-                                .parts_count = (unsigned)age->cli->partitions,
+                                .parts_count = (unsigned)age->options->partitions,
                                 .nodes_count = 1,
                                 .node = 1,
                                 .incarnation = 1};
@@ -213,7 +227,7 @@ static int node_begin(struct age *age, bool told)
                                  .node = 1,
                                  .client = {"127.0.0.1", 0},
                                  .peer = {"127.0.0.1", 0},
-                                 .memory_bytes = age->cli->memory_mib << 20,
+                                 .memory_bytes = age->options->memory_mib << 20,
                                  .wal_file_bytes = WAL_FILE_BYTES};
     uint64_t begin_us = env_now_us(age->env);
     int err = node_create(age->env, &config, &age->diag, &age->node, why, sizeof(why));
@@ -221,8 +235,8 @@ static int node_begin(struct age *age, bool told)
     if (!run_until(age, all_lead, READY_MS))
         return cli_fail(EXIT_FAILED, "the node does not lead its partitions");
     if (!told) return 0;
-    tell(age, "start_s", json_real((double)(env_now_us(age->env) - begin_us) / 1e6));
-    tell(age, "start_cpu_s", json_real(cpu_s() - cpu_begin_s));
+    tell_real(age, "start_s", (double)(env_now_us(age->env) - begin_us) / 1e6);
+    tell_real(age, "start_cpu_s", cpu_s() - cpu_begin_s);
     return 0;
 }
 
@@ -255,7 +269,7 @@ static void writer_next(struct writer *writer);
 
 static void writer_send(struct writer *writer)
 {
-    writer->request.txn = buf_bytes(&writer->txn);
+    writer->request.txn = buf_bytes(writer->txn);
     part_txn(writer->part, &writer->request);
 }
 
@@ -280,7 +294,7 @@ static void txn_done(struct part_txn *request, int err, const struct outcome *ou
     } else if (outcome->status != 0) {
         age->rejected++;
     }
-    uint64_t tenth = age->done++ * TENTHS / age->cli->records;
+    uint64_t tenth = age->done++ * TENTHS / age->options->records;
     latency_add(&age->latencies[tenth], env_now_us(age->env) - writer->begin_us);
     writer_next(writer);
 }
@@ -291,11 +305,11 @@ static void writer_fill(struct writer *writer, uint64_t chat, uint32_t last)
 {
     struct age *age = writer->age;
     char name[NAME_BYTES];
-    uint64_t what = last < 3 || age->cli->batch > 1 ? 99 : draw(age, 100);
-    size_t bytes = 1 + draw(age, 2 * age->cli->size);
+    uint64_t what = last < 3 || age->options->batch > 1 ? 99 : draw(age, 100);
+    size_t bytes = 1 + draw(age, 2 * age->options->size);
     seq_t old = last == 0 ? 1 : 1 + draw(age, last);
-    struct txn_record records[AGE_BATCH_MAX], *record = records;
-    for (unsigned i = 0; i < age->cli->batch; i++)
+    struct txn_record records[BATCH_MAX], *record = records;
+    for (unsigned i = 0; i < age->options->batch; i++)
         records[i] =
             (struct txn_record){.kind = 1,
                                 .flags = RECORD_COUNTED,
@@ -305,7 +319,7 @@ static void writer_fill(struct writer *writer, uint64_t chat, uint32_t last)
         .stream = {name, 0}, .producer = slice_str("u/phone"), .n = last + 1, .records = records};
     chat_name(chat, name);
     txn.stream = slice_str(name);
-    txn.records_count = (unsigned)age->cli->batch;
+    txn.records_count = (unsigned)age->options->batch;
     if (what < 4) {
         record->flags = RECORD_DEPENDENT;
         record->ref = 1 + old / 2;
@@ -322,18 +336,18 @@ static void writer_fill(struct writer *writer, uint64_t chat, uint32_t last)
     }
     age->messages += txn.records_count;
     age->payload_bytes += txn.records_count * bytes;
-    writer->txn.len = 0;
-    age->own_bytes -= writer->txn.capacity;
-    CHECK(txn_encode(&txn, &writer->txn) == 0);
-    age->own_bytes += writer->txn.capacity;
+    writer->txn->len = 0;
+    age->own_bytes -= writer->txn->capacity;
+    CHECK(txn_encode(&txn, writer->txn) == 0);
+    age->own_bytes += writer->txn->capacity;
     writer->part = age->view.parts[hash64(txn.stream) % age->view.identity->parts_count];
 }
 
 static void writer_next(struct writer *writer)
 {
     struct age *age = writer->age;
-    uint64_t chats = age->cli->streams, chat = age->begun;
-    if (age->stop || age->begun == age->cli->records) {
+    uint64_t chats = age->options->chats, chat = age->begun;
+    if (age->stop || age->begun == age->options->records) {
         age->open_count--;
         return;
     }
@@ -354,56 +368,46 @@ static bool load_over(struct age *age)
 static void load_make(struct age *age)
 {
     static const char letters[] = "eeeeeeetttttaaaaooooiiiinnnnssshhhrrrdddlllcuumwfgypbvk";
-    const struct cli *cli = age->cli;
-    age->text = mem_alloc(TEXT_BYTES);
+    const struct age_options *options = age->options;
+    age->text = task_alloc(age->task, TEXT_BYTES);
     for (size_t i = 0; i < TEXT_BYTES; i++)
         age->text[i] = draw(age, 5) == 0 ? ' ' : (uint8_t)letters[draw(age, sizeof(letters) - 1)];
-    age->lasts = mem_zero(cli->streams * sizeof(age->lasts[0]));
-    age->latencies = mem_zero(TENTHS * sizeof(age->latencies[0]));
-    age->writers = mem_zero(cli->inflight * sizeof(age->writers[0]));
-    for (uint64_t i = 0; i < cli->inflight; i++) {
+    age->lasts = task_alloc(age->task, options->chats * sizeof(age->lasts[0]));
+
+    age->writers = task_alloc(age->task, options->inflight * sizeof(age->writers[0]));
+    for (uint64_t i = 0; i < options->inflight; i++) {
         struct writer *writer = &age->writers[i];
         writer->age = age;
+        writer->txn = task_buf(age->task);
         writer->request.done = txn_done;
         env_timer_init(&writer->again, again_fired);
     }
-    age->own_bytes = TEXT_BYTES + cli->streams * sizeof(age->lasts[0]);
-}
-
-static void load_free(struct age *age)
-{
-    for (uint64_t i = 0; i < age->cli->inflight; i++)
-        buf_free(&age->writers[i].txn);
-    free(age->writers);
-    free(age->latencies);
-    free(age->lasts);
-    free(age->text);
+    age->own_bytes = TEXT_BYTES + options->chats * sizeof(age->lasts[0]);
 }
 
 static int load_run(struct age *age)
 {
     uint64_t begin_us = env_now_us(age->env), written = written_bytes();
     double cpu_begin_s = cpu_s();
-    age->open_count = (unsigned)age->cli->inflight;
-    for (uint64_t i = 0; i < age->cli->inflight; i++)
+    age->open_count = (unsigned)age->options->inflight;
+    for (uint64_t i = 0; i < age->options->inflight; i++)
         writer_next(&age->writers[i]);
     if (!run_until(age, load_over, UINT64_MAX / 2)) return EXIT_FAILED;
     double took_s = (double)(env_now_us(age->env) - begin_us) / 1e6;
-    uint64_t last = age->done == 0 ? 0 : (age->done - 1) * TENTHS / age->cli->records;
-    tell(age, "transactions", json_integer((json_int_t)age->done));
-    tell(age, "messages", json_integer((json_int_t)age->messages));
-    tell(age, "rejected", json_integer((json_int_t)age->rejected));
-    tell(age, "refused_busy", json_integer((json_int_t)age->refused));
-    tell(age, "seconds", json_real(took_s));
-    tell(age, "rate_per_s", json_real((double)age->done / took_s));
-    tell(age, "messages_per_s", json_real((double)age->messages / took_s));
-    tell(age, "cpu_us_each", json_real((cpu_s() - cpu_begin_s) * 1e6 / (double)(age->done + 1)));
-    tell(age, "p99_first_tenth_ms", json_real((double)latency_at(age->latencies, 0.99) / 1e3));
-    tell(age, "p99_last_tenth_ms",
-         json_real((double)latency_at(&age->latencies[last], 0.99) / 1e3));
-    tell(age, "payload_mib", json_integer((json_int_t)(age->payload_bytes >> 20)));
-    tell(age, "written_per_payload_byte",
-         json_real((double)(written_bytes() - written) / (double)(age->payload_bytes + 1)));
+    uint64_t last = age->done == 0 ? 0 : (age->done - 1) * TENTHS / age->options->records;
+    tell(age, "transactions", age->done);
+    tell(age, "messages", age->messages);
+    tell(age, "rejected", age->rejected);
+    tell(age, "refused_busy", age->refused);
+    tell_real(age, "seconds", took_s);
+    tell_real(age, "rate_per_s", (double)age->done / took_s);
+    tell_real(age, "messages_per_s", (double)age->messages / took_s);
+    tell_real(age, "cpu_us_each", (cpu_s() - cpu_begin_s) * 1e6 / (double)(age->done + 1));
+    tell_real(age, "p99_first_tenth_ms", (double)latency_at(age->latencies, 0.99) / 1e3);
+    tell_real(age, "p99_last_tenth_ms", (double)latency_at(&age->latencies[last], 0.99) / 1e3);
+    tell(age, "payload_mib", age->payload_bytes >> 20);
+    tell_real(age, "written_per_payload_byte",
+              (double)(written_bytes() - written) / (double)(age->payload_bytes + 1));
     tell_runs(age, "runs", "runs_of_one_partition");
     tell_memory(age, "memory_mib_load");
     return age->err == 0 ? 0 : cli_fail(EXIT_FAILED, "writes failed: %s", err_text(age->err));
@@ -439,11 +443,12 @@ static bool page_is_done(struct age *age)
 /* The last records of some chats, one after the other; the same chats for the same seed. */
 static int pages_read(struct age *age, uint64_t seed, const char *name)
 {
-    struct latency *latency = mem_zero(sizeof(*latency));
+    struct latency *latency = task_alloc(age->task, sizeof(*latency));
     age->chance = seed;
     for (unsigned i = 0; i < PAGES && age->err == 0; i++) {
         char chat[NAME_BYTES];
-        chat_name(draw(age, age->begun < age->cli->streams ? age->begun : age->cli->streams), chat);
+        chat_name(draw(age, age->begun < age->options->chats ? age->begun : age->options->chats),
+                  chat);
         struct slice stream = slice_str(chat);
         age->read = (struct part_read){.query = {.kind = STORE_RECORDS,
                                                  .stream = stream,
@@ -458,8 +463,8 @@ static int pages_read(struct age *age, uint64_t seed, const char *name)
         latency_add(latency, env_now_us(age->env) - begin_us);
         buf_free(&age->read.query.rows);
     }
-    tell(age, name, json_real((double)latency_at(latency, 0.5) / 1e3));
-    free(latency);
+    tell_real(age, name, (double)latency_at(latency, 0.5) / 1e3);
+
     return age->err == 0 ? 0 : cli_fail(EXIT_FAILED, "a page: %s", err_text(age->err));
 }
 
@@ -514,42 +519,44 @@ static int age_run(struct age *age)
     return rv;
 }
 
-int command_bench_age(struct cli *cli)
+static int run(struct cli *cli)
 {
-    if (cli->records == 0) cli->records = RECORDS_DEFAULT;
-    if (cli->streams == 0) cli->streams = CHATS_DEFAULT;
-    if (cli->size == 0) cli->size = SIZE_DEFAULT;
-    if (cli->inflight == 0) cli->inflight = INFLIGHT_DEFAULT;
-    if (cli->batch == 0) cli->batch = 1;
-    if (cli->partitions == 0) cli->partitions = PARTITIONS_DEFAULT;
-    if (cli->memory_mib == 0) cli->memory_mib = MEMORY_MIB_DEFAULT;
-    if (2 * cli->size * cli->batch > TXN_BYTES_MAX / 2 || 2 * cli->size > PAYLOAD_BYTES_MAX)
+    const struct age_options *options = cli->options;
+    char dir[CLI_PATH_BYTES];
+    if (2 * options->size * options->batch > TXN_BYTES_MAX / 2 ||
+        2 * options->size > PAYLOAD_BYTES_MAX)
         return cli_fail(EXIT_USAGE, "--size: at most %d bytes, and %d for all messages of a batch",
                         PAYLOAD_BYTES_MAX / 2, TXN_BYTES_MAX / 4);
-    struct age *age = mem_zero(sizeof(*age));
-    age->cli = cli;
-    age->chance = 1;
+    int rv = cli_absolute(options->dir, dir);
+    if (rv == 0) rv = cli_start_loop(cli);
+    if (rv != 0) return rv;
+    struct cli_link *link = cli->link;
+    struct age *age = task_alloc(link->task, sizeof(*age));
+    *age = (struct age){
+        .options = options, .task = link->task, .uv = link->uv, .env = link->env, .chance = 1};
+    snprintf(age->dir, sizeof(age->dir), "%s/parley-age-XXXXXX", dir);
+    if (mkdtemp(age->dir) == NULL)
+        return cli_fail(EXIT_FAILED, "%s: no folder can be made there", dir);
+    diag_init(&age->diag, DIAG_ERROR, age->env, NULL, NULL);
+    (void)!env_uv_on_term(age->uv, asked, age);
+    load_make(age);
+    env_timer_init(&age->sample, sample_fired);
+    env_timer_start(age->env, &age->sample, SAMPLE_MS);
     age->report = json_object();
-    if (cli->dir[0] == '\0' && getcwd(cli->dir, sizeof(cli->dir)) == NULL) cli->dir[0] = '/';
-    snprintf(age->dir, sizeof(age->dir), "%s/parley-age-XXXXXX", cli->dir);
-    int rv = EXIT_FAILED;
-    if (mkdtemp(age->dir) == NULL) {
-        rv = cli_fail(EXIT_FAILED, "%s: no folder can be made there", cli->dir);
-    } else if (env_uv_create(NULL, &age->uv) != 0) {
-        rv = cli_fail(EXIT_FAILED, "the event loop cannot be made");
-    } else {
-        age->env = env_uv_env(age->uv);
-        diag_init(&age->diag, DIAG_ERROR, age->env, NULL, NULL);
-        (void)!env_uv_on_term(age->uv, asked, age);
-        load_make(age);
-        env_timer_init(&age->sample, sample_fired);
-        env_timer_start(age->env, &age->sample, SAMPLE_MS);
-        rv = age_run(age);
-        env_uv_destroy(age->uv);
-        load_free(age);
-    }
-    data_remove(age->dir);
+    rv = age_run(age);
     json_decref(age->report);
-    free(age);
+    (void)cli_remove_tree(age->dir);
     return rv;
 }
+
+const struct command COMMAND_BENCH_AGE = {
+    .name = "bench age",
+    .summary = "Fill a store with years of messages in minutes, and measure how it ages",
+    .details =
+        "It runs one node inside this process, and deletes the data at the end. Ctrl-C ends the "
+        "load early.",
+    .example = "parley bench age --records 10000000 --chats 100000",
+    .shared = CLI_JSON,
+    COMMAND_OPTIONS(age_options, OPTIONS),
+    .run = run,
+};

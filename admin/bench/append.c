@@ -3,27 +3,18 @@
  * `inflight` writers each own their streams and a producer, and append one record after another:
  * an append counts once it was acknowledged. At the end every stream is read back, and each record
  * must be the one that was acknowledged under its number. */
-#include <stdio.h>
-#include <stdlib.h>
 
-#include "admin/bench/measure.h"
-#include "admin/cli/cli.h"
+#include "admin/bench/bench.h"
 #include "log/base/pack.h"
 
 enum {
-    SECONDS_DEFAULT = 10,
-    INFLIGHT_DEFAULT = 64,
-    SIZE_DEFAULT = 256,
-    STREAMS_DEFAULT = 1024,
     NAME_BYTES = 48,
     END_MS = 30000, /* What is open at the end gets its answer by then. */
-    VERIFY_MS = 300000,
+
     PAGE_RECORDS = 2048,
-    PAGE_BYTES = 900 * 1024,
+
     BENCH_KIND = 1,
 };
-
-struct bench;
 
 struct stream {
     char name[NAME_BYTES];
@@ -32,36 +23,21 @@ struct stream {
 
 struct writer {
     struct client_txn request;
-    struct bench *bench;
+    struct appending *load;
     struct stream *stream; /* Where the append under way goes. */
     unsigned next_stream;
     uint64_t begin_us;
     uint8_t *payload;
 };
 
-struct verify {
-    struct client_query request;
-    struct bench *bench;
-    unsigned stream; /* The one being read; by steps of verifies_count. */
-    uint64_t next;
-};
-
-enum { VERIFIES = 8 }; /* Pages of almost 1 MiB: what a client may have under way. */
-
-struct bench {
-    struct cli *cli;
-    struct cli_link link;
+struct appending {
+    struct bench bench;
     struct stream *streams;
     struct writer *writers;
-    uint64_t streams_count, until_us;
     unsigned open_count;
-    bool done;
     struct latency latency;
     uint64_t errors, verified, wrong;
     int last_err; /* Of an append; 0: none failed with one. */
-    int read_err; /* The first one met while reading back. */
-    struct verify verifies[VERIFIES];
-    unsigned verifies_open;
 };
 
 /* The payload is decided by stream and number, so that reading back needs no copy. */
@@ -81,204 +57,137 @@ static void append_done(struct client_txn *request, int err, const struct outcom
                         uint32_t after_ms)
 {
     struct writer *writer = CONTAINER_OF(request, struct writer, request);
-    struct bench *bench = writer->bench;
+    struct appending *load = writer->load;
     (void)after_ms;
     if (err == 0 && outcome->status == 0 && outcome->last == writer->stream->acked + 1) {
         writer->stream->acked++;
-        latency_add(&bench->latency, env_now_us(bench->link.env) - writer->begin_us);
+        latency_add(&load->latency, bench_now_us(&load->bench) - writer->begin_us);
     } else {
-        bench->errors++;
-        if (err != 0) bench->last_err = err;
+        load->errors++;
+        if (err != 0) load->last_err = err;
     }
     writer_go(writer);
 }
 
 static void writer_go(struct writer *writer)
 {
-    struct bench *bench = writer->bench;
-    writer->begin_us = env_now_us(bench->link.env);
-    if (writer->begin_us >= bench->until_us) {
-        bench->done = --bench->open_count == 0;
+    struct appending *load = writer->load;
+    writer->begin_us = bench_now_us(&load->bench);
+    if (writer->begin_us >= load->bench.until_us) {
+        load->bench.done = --load->open_count == 0;
         return;
     }
-    writer->stream = &bench->streams[writer->next_stream];
-    writer->next_stream += (unsigned)bench->cli->inflight;
-    if (writer->next_stream >= bench->streams_count)
-        writer->next_stream = (unsigned)(writer - bench->writers);
+    writer->stream = &load->streams[writer->next_stream];
+    writer->next_stream += (unsigned)load->bench.options.inflight;
+    if (writer->next_stream >= load->bench.options.streams)
+        writer->next_stream = (unsigned)(writer - load->writers);
     uint64_t n = writer->stream->acked + 1;
-    payload_fill(writer->stream, n, writer->payload, bench->cli->size);
+    payload_fill(writer->stream, n, writer->payload, load->bench.options.size);
     struct txn_record record = {.kind = BENCH_KIND,
                                 .flags = RECORD_COUNTED,
-                                .payload = {writer->payload, bench->cli->size}};
+                                .payload = {writer->payload, load->bench.options.size}};
     struct txn txn = {.stream = slice_str(writer->stream->name),
                       .producer = slice_str("bench/append"),
                       .n = n,
                       .records = &record,
                       .records_count = 1};
     writer->request = (struct client_txn){.txn = &txn, .done = append_done};
-    client_txn(bench->link.client, &writer->request);
+    client_txn(load->bench.client, &writer->request);
 }
 
-/* ---- reading back ---- */
-
-static void verify_go(struct verify *verify);
-
-static void verify_rows(struct verify *verify)
+/* Read the stream back. Returns 0 or an ERR_*. */
+static int verify(struct appending *load, const struct stream *stream)
 {
-    struct bench *bench = verify->bench;
-    const struct stream *stream = &bench->streams[verify->stream];
-    struct reader r = reader_of(buf_bytes(&verify->request.query.rows));
-    uint8_t *want = mem_alloc(bench->cli->size);
-    while (reader_left(&r) > 0) {
-        struct record_view record;
-        record_decode(&r, &record);
-        payload_fill(stream, record.seq, want, bench->cli->size);
-        bool good = !r.failed && record.seq == verify->next && record.n == record.seq &&
-                    slice_equal(record.payload, (struct slice){want, bench->cli->size});
-        if (!good) bench->wrong++;
-        if (r.failed || !good) break;
-        if (record.seq <= stream->acked) bench->verified++;
-        verify->next++;
+    struct task *task = load->bench.cli->link->task;
+    const struct task_block *mark = task_mark(task);
+    struct db_scan *scan = db_scan(task, query_records(slice_str(stream->name), 1, PAGE_RECORDS));
+    size_t bytes = load->bench.options.size;
+    uint8_t *want = task_alloc(task, bytes);
+    struct record_view record;
+    for (seq_t seq = 1; db_next_record(scan, &record); seq++) {
+        payload_fill(stream, seq, want, bytes);
+        bool good = record.seq == seq && record.n == seq &&
+                    slice_equal(record.payload, (struct slice){want, bytes});
+        load->wrong += !good;
+        load->verified += good && seq <= stream->acked;
     }
-    free(want);
+    int err = scan->err;
+    task_free_since(task, mark);
+    return err;
 }
 
-static void verify_next(struct verify *verify)
+static void prepare(struct appending *load)
 {
-    struct bench *bench = verify->bench;
-    verify->stream += VERIFIES;
-    verify->next = 1;
-    verify_go(verify);
-    if (bench->verifies_open == 0) bench->done = true;
+    struct bench_options *options = &load->bench.options;
+    uint64_t run = env_random(load->bench.env);
+    if (options->streams < options->inflight) options->streams = options->inflight;
+    load->streams = bench_alloc(&load->bench, options->streams * sizeof(load->streams[0]));
+    load->writers = bench_alloc(&load->bench, options->inflight * sizeof(load->writers[0]));
+    load->open_count = (unsigned)options->inflight;
+    for (unsigned i = 0; i < options->streams; i++)
+        snprintf(load->streams[i].name, NAME_BYTES, "bench/%016" PRIx64 "/%u", run, i);
+    for (unsigned i = 0; i < options->inflight; i++)
+        load->writers[i] = (struct writer){
+            .load = load, .next_stream = i, .payload = bench_alloc(&load->bench, options->size)};
 }
 
-static void verify_done(struct client_query *request, int err)
+static int measure(struct bench *bench)
 {
-    struct verify *verify = CONTAINER_OF(request, struct verify, request);
-    if (err == 0)
-        verify_rows(verify);
-    else if (verify->bench->read_err == 0)
-        verify->bench->read_err = err;
-    bool more = err == 0 && request->query.more;
-    buf_free(&request->query.rows);
-    if (more)
-        verify_go(verify);
-    else
-        verify_next(verify);
+    struct appending *load = CONTAINER_OF(bench, struct appending, bench);
+    const struct bench_options *options = &bench->options;
+    int err = 0;
+    prepare(load);
+    bench_start(bench);
+    for (unsigned i = 0; i < options->inflight; i++)
+        writer_go(&load->writers[i]);
+    if (!bench_wait(bench, options->seconds * 1000 + END_MS)) load->errors += load->open_count;
+    double took_s = bench_stop(bench);
+    uint64_t sync_us = disk_sync_us(bench->env, bench->cli->dir);
+    for (unsigned i = 0; i < options->streams && err == 0; i++)
+        if (load->streams[i].acked > 0) err = verify(load, &load->streams[i]);
+
+    struct result result = {
+        .what = BENCH_TEXT(bench,
+                           "append: %" PRIu64 " in flight, %" PRIu64 " bytes, %" PRIu64
+                           " streams, %" PRIu64 " s",
+                           options->inflight, options->size, options->streams, options->seconds),
+        .rate_per_s = (double)load->latency.count / took_s,
+        .latencies = {{"latency", &load->latency}},
+        .done = load->latency.count,
+        .errors = load->errors,
+        .verified = load->verified,
+        .sync_us = sync_us};
+    result_print(&result, &bench->cpu);
+    if (load->wrong > 0 || load->verified != load->latency.count)
+        return cli_fail(EXIT_FAILED,
+                        "%" PRIu64 " acknowledged, %" PRIu64 " read back, %" PRIu64
+                        " wrong; reading: %s",
+                        load->latency.count, load->verified, load->wrong, err_text(err));
+    if (load->errors == 0) return EXIT_FINE;
+    return cli_fail(EXIT_FAILED, "%" PRIu64 " appends failed; the last: %s", load->errors,
+                    load->last_err == 0 ? "no answer" : err_text(load->last_err));
 }
 
-static void verify_go(struct verify *verify)
+static int run(struct cli *cli)
 {
-    struct bench *bench = verify->bench;
-    while (verify->stream < bench->streams_count && bench->streams[verify->stream].acked == 0)
-        verify->stream += VERIFIES;
-    if (verify->stream >= bench->streams_count) {
-        bench->verifies_open--;
-        return;
-    }
-    verify->request = (struct client_query){
-        .query = {.kind = STORE_RECORDS,
-                  .stream = slice_str(bench->streams[verify->stream].name),
-                  .from = verify->next,
-                  .limit_count = PAGE_RECORDS,
-                  .limit_bytes = PAGE_BYTES},
-        .done = verify_done,
-    };
-    client_query(bench->link.client, &verify->request);
+    return bench_main(cli, (struct benchmark){sizeof(struct appending), .run = measure});
 }
 
-static void verify_all(struct bench *bench)
-{
-    bench->done = false;
-    bench->verifies_open = VERIFIES;
-    for (unsigned i = 0; i < VERIFIES; i++) {
-        bench->verifies[i] = (struct verify){.bench = bench, .stream = i, .next = 1};
-        verify_go(&bench->verifies[i]);
-    }
-    if (bench->verifies_open == 0) bench->done = true;
-    (void)cli_run(&bench->link, &bench->done, VERIFY_MS);
-}
+static const struct command_option OPTIONS[] = {
+    {"inflight", "K", "Keep K appends in flight", BENCH_INFLIGHT(64)},
+    {"size", "BYTES", "Append records of BYTES bytes", BENCH_SIZE(256)},
+    {"seconds", "S", "Run for S seconds", BENCH_SECONDS(10)},
+    {"streams", "N", "Spread them over N streams, at least K", BENCH_STREAMS(1024)},
+    {0},
+};
 
-/* ---- the command ---- */
-
-static void bench_make(struct bench *bench)
-{
-    struct cli *cli = bench->cli;
-    uint64_t run = env_random(bench->link.env);
-    bench->streams_count = cli->streams;
-    bench->streams = mem_zero(cli->streams * sizeof(bench->streams[0]));
-    bench->writers = mem_zero(cli->inflight * sizeof(bench->writers[0]));
-    for (uint64_t i = 0; i < cli->streams; i++)
-        snprintf(bench->streams[i].name, NAME_BYTES, "bench/%016llx/%llu", (unsigned long long)run,
-                 (unsigned long long)i);
-    for (uint64_t i = 0; i < cli->inflight; i++) {
-        bench->writers[i] = (struct writer){.bench = bench, .next_stream = (unsigned)i};
-        bench->writers[i].payload = mem_alloc(cli->size);
-    }
-}
-
-static int bench_run(struct bench *bench)
-{
-    struct cli *cli = bench->cli;
-    struct cpu cpu;
-    char what[128];
-    cpu_begin(cli, &cpu);
-    uint64_t begin_us = env_now_us(bench->link.env);
-    bench->until_us = begin_us + cli->seconds * 1000000;
-    bench->open_count = (unsigned)cli->inflight;
-    for (uint64_t i = 0; i < cli->inflight; i++)
-        writer_go(&bench->writers[i]);
-    bool answered = cli_run(&bench->link, &bench->done, cli->seconds * 1000 + END_MS);
-    double took_s = (double)(env_now_us(bench->link.env) - begin_us) / 1e6;
-    cpu_end(&cpu);
-    uint64_t sync_us = disk_sync_us(bench->link.env, cli->dir);
-    if (!answered) bench->errors += bench->open_count;
-    verify_all(bench);
-
-    snprintf(what, sizeof(what), "append: %llu in flight, %llu bytes, %llu streams, %llu s",
-             (unsigned long long)cli->inflight, (unsigned long long)cli->size,
-             (unsigned long long)cli->streams, (unsigned long long)cli->seconds);
-    struct result result = {.what = what,
-                            .rate_per_s = (double)bench->latency.count / took_s,
-                            .latency = {"latency", &bench->latency},
-                            .done = bench->latency.count,
-                            .errors = bench->errors,
-                            .verified = bench->verified,
-                            .sync_us = sync_us};
-    result_print(cli, &result, &cpu);
-    if (bench->wrong > 0 || bench->verified != bench->latency.count)
-        return cli_fail(EXIT_FAILED, "%llu acknowledged, %llu read back, %llu wrong; reading: %s",
-                        (unsigned long long)bench->latency.count,
-                        (unsigned long long)bench->verified, (unsigned long long)bench->wrong,
-                        err_text(bench->read_err));
-    if (bench->errors == 0) return EXIT_FINE;
-    return cli_fail(EXIT_FAILED, "%llu appends failed; the last: %s",
-                    (unsigned long long)bench->errors,
-                    bench->last_err == 0 ? "no answer" : err_text(bench->last_err));
-}
-
-int command_bench_append(struct cli *cli)
-{
-    if (cli->inflight == 0) cli->inflight = INFLIGHT_DEFAULT;
-    if (cli->size == 0) cli->size = SIZE_DEFAULT;
-    if (cli->seconds == 0) cli->seconds = SECONDS_DEFAULT;
-    if (cli->streams == 0) cli->streams = STREAMS_DEFAULT;
-    if (cli->streams < cli->inflight) cli->streams = cli->inflight;
-    struct bench *bench = mem_zero(sizeof(*bench));
-    bench->cli = cli;
-    int rv = cli_acts(cli);
-    if (rv == 0) rv = cli_open(cli, &bench->link, true);
-    if (rv != 0) {
-        free(bench);
-        return rv;
-    }
-    bench_make(bench);
-    rv = bench_run(bench);
-    cli_close(&bench->link);
-    for (uint64_t i = 0; i < cli->inflight; i++)
-        free(bench->writers[i].payload);
-    free(bench->writers);
-    free(bench->streams);
-    free(bench);
-    return rv;
-}
+const struct command COMMAND_BENCH_APPEND = {
+    .name = "bench append",
+    .summary = "Measure durable appends to the log store",
+    .details =
+        "It reads every stream back afterwards, and fails if an acknowledged record is missing.",
+    .example = "parley bench append --dir data --inflight 1024",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(bench_options, OPTIONS),
+    .run = run,
+};

@@ -2,25 +2,17 @@
  *
  * Everybody has a team of 10, a department of 100, and two colleagues to whom they write directly.
  * They log in one after the other; then each of them, at random moments and about as often as the
- * table DEEDS says, writes, turns to another chat, reacts, looks who is there, loses the
+ * table DEED_FACTS says, writes, turns to another chat, reacts, looks who is there, loses the
  * connection. Each deed is timed from when it was due until its answer: a slow cluster is not
  * spared. In the chat that is open every event must come once, in order. */
-#include <stdio.h>
-#include <stdlib.h>
 
-#include "admin/bench/load_clients.h"
-#include "admin/bench/measure.h"
-#include "chatd/proto/ids.h"
+#include "admin/bench/bench.h"
 #include "chatd/proto/out.h"
 
 enum {
-    USERS_DEFAULT = 1000,
-    SECONDS_DEFAULT = 30,
-    SIZE_DEFAULT = 100,
     TEAM = 10,
     DEPARTMENT = 100,
     JOINING_MAX = 100, /* Of those who prepare the chats, at once. */
-    RATE_DEFAULT = 500,
     TYPING_MS = 2 * 1000,
     AWAY_MS = 2 * 1000,
     READY_MS = 120 * 1000,
@@ -29,30 +21,21 @@ enum {
     PAGE = 50, /* Events of a chat, and chats of the list. */
 };
 
-/* X(name, how often each does it in an hour; 0: it follows from other deeds) */
-#define DEED_TABLE(X) \
-    X(login, 0)       \
-    X(write, 120)     \
-    X(read, 0)        \
-    X(turn, 60)       \
-    X(look, 30)       \
-    X(react, 20)      \
-    X(return, 3)
-
 enum deed {
-#define X(name, hourly) DEED_##name,
-    DEED_TABLE(X)
-#undef X
-        DEEDS
+    DEED_login,
+    DEED_write,
+    DEED_read,
+    DEED_turn,
+    DEED_look,
+    DEED_react,
+    DEED_return,
+    DEEDS
 };
 static const struct {
     const char *name;
-    unsigned hourly;
-} DEED_FACTS[DEEDS] = {
-#define X(name, hourly) {#name, hourly},
-    DEED_TABLE(X)
-#undef X
-};
+    unsigned hourly; /* How often each user does it; 0: it follows from other deeds. */
+} DEED_FACTS[DEEDS] = {{"login", 0}, {"write", 120}, {"read", 0},  {"turn", 60},
+                       {"look", 30}, {"react", 20},  {"return", 3}};
 
 enum request { /* Numbers of requests, from the first free one on. */
                REQUEST_TEAM = CROWD_HELLO + 1,
@@ -69,12 +52,9 @@ struct place {
     uint64_t n; /* Last number sent. */
 };
 
-struct company;
-
 struct person {
     struct crowd_user as;
     struct company *company;
-    unsigned number;
     unsigned making; /* Chats that it prepares and has no answer for. */
     struct env_timer next, typed;
     uint64_t next_us;         /* When its next deed is due. */
@@ -86,33 +66,33 @@ struct person {
 };
 
 struct company {
-    struct crowd crowd;
-    struct cli *cli;
-    struct cli_link link;
+    struct bench bench;
     struct person *people;
     unsigned joined_count, made_count; /* Who prepare the chats, and are done. */
     struct env_timer end;
-    uint64_t until_us, deeds, deliveries;
+    uint64_t deeds, deliveries;
     unsigned open_count; /* Deeds under way. */
-    bool ready, done;
-    char *padding;
-    struct latency *took; /* DEEDS, and deliveries. */
+    bool ready;
+    struct latency took[DEEDS + 1]; /* The last is for deliveries. */
 };
 
 static uint64_t now_us(const struct company *company)
 {
-    return env_now_us(company->link.env);
+    return bench_now_us(&company->bench);
 }
 
-/* How long it takes until all are there. */
-static uint64_t login_us(const struct cli *cli)
+static uint64_t deeds_hourly(void)
 {
-    return cli->users * 1000000 / cli->rate;
+    uint64_t sum = 0;
+    for (enum deed deed = 0; deed < DEEDS; deed++)
+        sum += DEED_FACTS[deed].hourly;
+    return sum;
 }
 
 static void failed(struct company *company, const struct person *person, const char *what)
 {
-    if (company->crowd.errors++ == 0) (void)cli_fail(EXIT_FAILED, "%s: %s", person->as.name, what);
+    if (company->bench.crowd.errors++ == 0)
+        (void)cli_fail(EXIT_FAILED, "%s: %s", person->as.name, what);
 }
 
 /* ---- deeds and their answers ---- */
@@ -125,7 +105,7 @@ static void deed_begin(struct person *person, enum deed deed, uint64_t due_us)
 
 static void done_look(struct company *company)
 {
-    company->done = company->open_count == 0 && now_us(company) >= company->until_us;
+    company->bench.done = company->open_count == 0 && now_us(company) >= company->bench.until_us;
 }
 
 static void end_fired(struct env_timer *timer)
@@ -196,20 +176,14 @@ static void begin_typing(struct person *person, uint64_t due_us)
     out_key_string(&out, "k", slice_str("typing"));
     crowd_send(&person->as, &out);
     deed_begin(person, DEED_write, due_us + TYPING_MS * 1000);
-    env_timer_start(person->company->link.env, &person->typed, TYPING_MS);
+    env_timer_start(person->company->bench.env, &person->typed, TYPING_MS);
 }
 
 static void typed(struct env_timer *timer)
 {
     struct person *person = CONTAINER_OF(timer, struct person, typed);
-    struct buf out = {0};
-    send_begin(&out, person, REQUEST_DEED + DEED_write, "msg");
-    out_key(&out, "b");
-    out_object(&out);
-    out_key_string(&out, "text", slice_str(person->company->padding));
-    out_key_uint(&out, "due", person->begun_us[DEED_write]);
-    out_object_end(&out);
-    crowd_send(&person->as, &out);
+    crowd_message(&person->as, REQUEST_DEED + DEED_write, person->here->chat, ++person->here->n,
+                  person->begun_us[DEED_write]);
 }
 
 static void react(struct person *person, uint64_t due_us)
@@ -228,7 +202,7 @@ static void look(struct person *person, uint64_t due_us)
 {
     struct company *company = person->company;
     struct buf out = {0};
-    unsigned first = person->number - person->number % TEAM;
+    unsigned first = person->as.number - person->as.number % TEAM;
     deed_begin(person, DEED_look, due_us);
     crowd_ask(&out, REQUEST_DEED + DEED_look, "pres.watch");
     out_key_string(&out, "c", slice_str(person->places[PLACE_TEAM].chat));
@@ -255,27 +229,22 @@ static struct place *place_draw(struct person *person)
 {
     static const enum place_kind OFTEN[] = {PLACE_TEAM,   PLACE_TEAM,   PLACE_TEAM,      PLACE_NEXT,
                                             PLACE_ACROSS, PLACE_ACROSS, PLACE_DEPARTMENT};
-    return &person->places[OFTEN[env_random_below(person->company->link.env, ARRAY_COUNT(OFTEN))]];
+    return &person->places[OFTEN[env_random_below(person->company->bench.env, ARRAY_COUNT(OFTEN))]];
 }
 
 static void next_later(struct person *person)
 {
-    struct env *env = person->company->link.env;
-    uint64_t hourly = 0, time_us = now_us(person->company);
-    for (enum deed deed = 0; deed < DEEDS; deed++)
-        hourly += DEED_FACTS[deed].hourly;
-    person->next_us += env_random_below(env, 2 * HOUR_MS / hourly) * 1000;
-    if (person->next_us >= person->company->until_us) return;
+    struct env *env = person->company->bench.env;
+    uint64_t time_us = now_us(person->company);
+    person->next_us += env_random_below(env, 2 * HOUR_MS / deeds_hourly()) * 1000;
+    if (person->next_us >= person->company->bench.until_us) return;
     env_timer_start_us(env, &person->next,
                        person->next_us > time_us ? person->next_us - time_us : 0);
 }
 
 static enum deed deed_draw(struct person *person)
 {
-    uint64_t hourly = 0;
-    for (enum deed deed = 0; deed < DEEDS; deed++)
-        hourly += DEED_FACTS[deed].hourly;
-    uint64_t chance = env_random_below(person->company->link.env, hourly);
+    uint64_t chance = env_random_below(person->company->bench.env, deeds_hourly());
     enum deed deed = 0;
     while (chance >= DEED_FACTS[deed].hourly)
         chance -= DEED_FACTS[deed++].hourly;
@@ -300,7 +269,7 @@ static void next_fired(struct env_timer *timer)
     struct company *company = person->company;
     if (!person->in) {
         deed_begin(person, person->here == NULL ? DEED_login : DEED_return, person->next_us);
-        crowd_join(&company->crowd, &person->as, person->number);
+        crowd_join(&company->bench.crowd, &person->as, person->as.number);
         return;
     }
     uint64_t due_us = person->next_us;
@@ -361,28 +330,20 @@ static void answered(struct person *person, uint64_t id, const struct value *ok)
 
 static void make_group(struct person *person, const char *key, unsigned size)
 {
-    struct buf out = {0};
-    if (person->number % size != 0) return;
+    unsigned first = person->as.number, users = (unsigned)person->company->bench.options.users;
+    if (first % size != 0) return;
     person->making++;
-    crowd_ask(&out, size == TEAM ? REQUEST_TEAM : REQUEST_DEPARTMENT, "chat.new");
-    out_key_string(&out, "key", slice_str(key));
-    out_key_string(&out, "title", slice_str(key));
-    out_key(&out, "users");
-    out_array(&out);
-    for (unsigned i = 1; i < size && person->number + i < person->company->cli->users; i++)
-        out_string(&out, slice_str(person[i].as.name));
-    out_array_end(&out);
-    crowd_send(&person->as, &out);
+    crowd_group(
+        &person->as, size == TEAM ? REQUEST_TEAM : REQUEST_DEPARTMENT,
+        (struct crowd_group){key, key, first, size < users - first ? size : users - first, users});
 }
 
 static void make_direct(struct person *person, enum place_kind kind, unsigned with)
 {
     struct place *place = &person->places[kind];
     struct buf out = {0};
-    struct slice chat = chat_direct(slice_str(person->as.name),
-                                    slice_str(person->company->people[with].as.name), place->chat);
-    place->chat[chat.len] = '\0';
-    if (with < person->number) return;
+    crowd_direct(&person->as, with, place->chat);
+    if (with < person->as.number) return;
     person->making++;
     person->here = place;
     send_begin(&out, person, REQUEST_GREET, "msg");
@@ -393,18 +354,18 @@ static void make_direct(struct person *person, enum place_kind kind, unsigned wi
 
 static void make_begin(struct person *person)
 {
-    unsigned first = person->number - person->number % TEAM;
+    unsigned first = person->as.number - person->as.number % TEAM;
     make_group(person, "team", TEAM);
     make_group(person, "department", DEPARTMENT);
-    make_direct(person, PLACE_NEXT, person->number ^ 1);
-    make_direct(person, PLACE_ACROSS, first + (person->number + TEAM / 2) % TEAM);
+    make_direct(person, PLACE_NEXT, person->as.number ^ 1);
+    make_direct(person, PLACE_ACROSS, first + (person->as.number + TEAM / 2) % TEAM);
 }
 
 static void make_next(struct company *company)
 {
-    if (company->joined_count == company->cli->users) return;
+    if (company->joined_count == company->bench.options.users) return;
     struct person *person = &company->people[company->joined_count++];
-    crowd_join(&company->crowd, &person->as, person->number);
+    crowd_join(&company->bench.crowd, &person->as, person->as.number);
 }
 
 static void made(struct person *person, uint64_t id, const struct value *ok)
@@ -416,7 +377,7 @@ static void made(struct person *person, uint64_t id, const struct value *ok)
     } else {
         enum place_kind kind = id == REQUEST_TEAM ? PLACE_TEAM : PLACE_DEPARTMENT;
         unsigned size = kind == PLACE_TEAM ? TEAM : DEPARTMENT;
-        uint64_t left = company->cli->users - person->number;
+        uint64_t left = company->bench.options.users - person->as.number;
         person->making--;
         for (unsigned i = 0; id != REQUEST_GREET && i < size && i < left; i++)
             snprintf(person[i].places[kind].chat, sizeof(person->places[kind].chat), "%s", chat);
@@ -460,9 +421,9 @@ static void lost(struct crowd_user *as, int err, int code)
         snprintf(person->as.pos, sizeof(person->as.pos), "{\"%s\":%llu}", person->here->chat,
                  (unsigned long long)person->seen);
         person->next_us = now_us(company) + AWAY_MS * 1000;
-        env_timer_start(company->link.env, &person->next, AWAY_MS);
+        env_timer_start(company->bench.env, &person->next, AWAY_MS);
     } else if (!company->ready && person->making == 0) {
-        company->ready = ++company->made_count == company->cli->users;
+        company->ready = ++company->made_count == company->bench.options.users;
         make_next(company);
     } else {
         char why[64];
@@ -473,104 +434,87 @@ static void lost(struct crowd_user *as, int err, int code)
 
 /* ---- the command ---- */
 
-static void print(struct company *company, const struct cpu *cpu)
+static int work(struct company *company)
 {
-    struct latency_named others[DEEDS];
-    struct cli *cli = company->cli;
-    char what[128];
-    others[0] = (struct latency_named){"deliver", &company->took[DEEDS]};
-    for (unsigned i = 0, count = 1; i < DEEDS; i++)
-        if (i != DEED_write)
-            others[count++] = (struct latency_named){DEED_FACTS[i].name, &company->took[i]};
-    snprintf(what, sizeof(what), "company: %llu people, %llu s of work",
-             (unsigned long long)cli->users, (unsigned long long)cli->seconds);
-    struct result result = {.what = what,
-                            .rate_per_s = (double)company->deeds * 1e6 /
-                                          (double)(login_us(cli) + cli->seconds * 1000000),
-                            .latency = {"write", &company->took[DEED_write]},
-                            .others = others,
-                            .others_count = DEEDS,
-                            .done = company->deeds,
-                            .errors = company->crowd.errors,
-                            .verified = company->deliveries};
-    result_print(cli, &result, cpu);
-}
-
-static int company_run(struct company *company)
-{
-    struct cli *cli = company->cli;
-    struct env *env = company->link.env;
-    struct cpu cpu;
-    for (unsigned i = 0; i < cli->users; i++) {
-        struct person *person = &company->people[i];
-        person->company = company;
-        person->number = i;
-        crowd_name(&company->crowd, &person->as, i);
-        env_timer_init(&person->next, next_fired);
-        env_timer_init(&person->typed, typed);
-    }
-    for (unsigned i = 0; i < JOINING_MAX; i++)
-        make_next(company);
-    if (!cli_run(&company->link, &company->ready, READY_MS))
-        return cli_fail(EXIT_FAILED, "%u of %llu people could prepare their chats",
-                        company->made_count, (unsigned long long)cli->users);
-    cpu_begin(cli, &cpu);
-    uint64_t begin_us = now_us(company);
-    company->until_us = begin_us + login_us(cli) + cli->seconds * 1000000;
+    struct bench *bench = &company->bench;
+    const struct bench_options *options = &bench->options;
+    bench_start(bench);
+    bench->until_us += options->users * 1000000 / options->rate; /* The logins come first. */
+    uint64_t length_us = bench->until_us - bench->begin_us;
     env_timer_init(&company->end, end_fired);
-    env_timer_start_us(env, &company->end, company->until_us - begin_us + 1);
-    for (unsigned i = 0; i < cli->users; i++) {
-        struct person *person = &company->people[i];
-        uint64_t after_us = (uint64_t)i * 1000000 / cli->rate;
-        person->next_us = begin_us + after_us;
-        env_timer_start_us(env, &person->next, after_us);
+    env_timer_start_us(bench->env, &company->end, length_us + 1);
+    for (unsigned i = 0; i < options->users; i++) {
+        uint64_t after_us = (uint64_t)i * 1000000 / options->rate;
+        company->people[i].next_us = bench->begin_us + after_us;
+        env_timer_start_us(bench->env, &company->people[i].next, after_us);
     }
-    if (!cli_run(&company->link, &company->done, (company->until_us - begin_us) / 1000 + END_MS))
-        company->crowd.errors += company->open_count;
-    cpu_end(&cpu);
-    print(company, &cpu);
-    if (company->crowd.errors == 0) return EXIT_FINE;
+    if (!bench_wait(bench, length_us / 1000 + END_MS)) bench->crowd.errors += company->open_count;
+    (void)bench_stop(bench);
+    env_timer_stop(bench->env, &company->end);
+
+    struct result result = {
+        .what = BENCH_TEXT(bench, "company: %" PRIu64 " people, %" PRIu64 " s of work",
+                           options->users, options->seconds),
+        .rate_per_s = (double)company->deeds * 1e6 / (double)length_us,
+        .latencies = {{"write", &company->took[DEED_write]}, {"deliver", &company->took[DEEDS]}},
+        .done = company->deeds,
+        .errors = bench->crowd.errors,
+        .verified = company->deliveries};
+    for (unsigned i = 0, count = 2; i < DEEDS; i++)
+        if (i != DEED_write)
+            result.latencies[count++] =
+                (struct latency_named){DEED_FACTS[i].name, &company->took[i]};
+    result_print(&result, &bench->cpu);
+    if (bench->crowd.errors == 0) return EXIT_FINE;
     return cli_fail(EXIT_FAILED, "%u deeds had no answer", company->open_count);
 }
 
-static void company_stop(struct company *company)
+static int measure(struct bench *bench)
 {
-    company->crowd.closing = true;
-    env_timer_stop(company->link.env, &company->end);
-    for (unsigned i = 0; i < company->cli->users; i++) {
-        env_timer_stop(company->link.env, &company->people[i].next);
-        env_timer_stop(company->link.env, &company->people[i].typed);
+    struct company *company = CONTAINER_OF(bench, struct company, bench);
+    unsigned users = (unsigned)bench->options.users;
+    struct person *people = company->people = bench_alloc(bench, users * sizeof(people[0]));
+    for (unsigned i = 0; i < users; i++) {
+        people[i].company = company;
+        crowd_name(&bench->crowd, &people[i].as, i);
+        env_timer_init(&people[i].next, next_fired);
+        env_timer_init(&people[i].typed, typed);
     }
-    cli_close(&company->link);
-}
-
-int command_bench_company(struct cli *cli)
-{
-    if (cli->users == 0) cli->users = USERS_DEFAULT;
-    if (cli->rate == 0) cli->rate = RATE_DEFAULT;
-    if (cli->seconds == 0) cli->seconds = SECONDS_DEFAULT;
-    if (cli->size == 0) cli->size = SIZE_DEFAULT;
-    if (cli->users % TEAM != 0) return cli_fail(EXIT_USAGE, "people come in teams of %d", TEAM);
-    struct company *company = mem_zero(sizeof(*company));
-    company->cli = cli;
-    company->crowd.told = told;
-    company->crowd.lost = lost;
-    int rv = crowd_open(&company->crowd, cli);
-    if (rv == 0) rv = cli_open(cli, &company->link, true);
-    if (rv == 0) {
-        crowd_begin(&company->crowd, &company->link);
-        company->people = mem_zero(cli->users * sizeof(company->people[0]));
-        company->took = mem_zero((DEEDS + 1) * sizeof(company->took[0]));
-        company->padding = mem_alloc(cli->size + 1);
-        memset(company->padding, 'x', cli->size);
-        company->padding[cli->size] = '\0';
-        rv = company_run(company);
-        company_stop(company);
+    for (unsigned i = 0; i < JOINING_MAX; i++)
+        make_next(company);
+    if (!cli_run(bench->cli->link, &company->ready, READY_MS))
+        return cli_fail(EXIT_FAILED, "%u of %u people could prepare their chats",
+                        company->made_count, users);
+    int rv = work(company);
+    for (unsigned i = 0; i < users; i++) {
+        env_timer_stop(bench->env, &people[i].next);
+        env_timer_stop(bench->env, &people[i].typed);
     }
-    free(company->padding);
-    free(company->took);
-    free(company->people);
-    crowd_close(&company->crowd);
-    free(company);
     return rv;
 }
+
+static int run(struct cli *cli)
+{
+    const struct bench_options *options = cli->options;
+    if (options->users % TEAM != 0) return cli_fail(EXIT_USAGE, "people come in teams of %d", TEAM);
+    return bench_main(cli, (struct benchmark){sizeof(struct company), measure, told, lost});
+}
+
+static const struct command_option OPTIONS[] = {
+    {"users", "U", "Connect U users, in teams of 10", BENCH_USERS(1000)},
+    {"rate", "R", "Log in R users a second", BENCH_RATE(500)},
+    {"seconds", "S", "Run for S seconds after the last login", BENCH_SECONDS(30)},
+    {"size", "BYTES", "Write messages of BYTES bytes", BENCH_SIZE(100)},
+    {BENCH_FRONTS},
+    {0},
+};
+
+const struct command COMMAND_BENCH_COMPANY = {
+    .name = "bench company",
+    .summary = "Measure each action of a simulated working day",
+    .details = "Users write, read, switch chats, react, check presence and reconnect at random.",
+    .example = "parley bench company --dir data --users 5000",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(bench_options, OPTIONS),
+    .run = run,
+};

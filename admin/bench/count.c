@@ -9,15 +9,12 @@
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <jansson.h>
 #include <spawn.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "admin/bench/count_paths.h"
-#include "admin/bench/measure.h"
 #include "log/base/bytes.h"
 
 #define BELOW "PARLEY_BELOW_CALLGRIND" /* In the environment of the process that is counted. */
@@ -146,7 +143,7 @@ static int path_read(const char *line, const char *dir, const char *keep, json_t
         return cli_fail(EXIT_FAILED, "%s: %s", kept, strerror(errno));
     json_t *row = json_object();
     for (unsigned i = 0; i < COLUMNS; i++)
-        json_object_set_new(row, COLUMN_NAMES[i], json_real(sums[i] / operations));
+        json_object_set_new(row, COLUMN_NAMES[i], json_of_real(sums[i] / operations, 7));
     json_object_set_new(report, name, row);
     return 0;
 }
@@ -178,21 +175,46 @@ static void report_print(json_t *report)
             printf(" %14.*f", i <= HASHING || i == BYTES_WRITTEN ? 0 : 3,
                    json_real_value(json_object_get(row, COLUMN_NAMES[i])));
     }
+    putchar('\n');
 }
 
-int command_bench_count(struct cli *cli)
+struct count_options {
+    char dir[CLI_PATH_BYTES];
+};
+
+static const struct command_option OPTIONS[] = {
+    {"dir", "D",
+     "Put the temporary data in D, and leave callgrind's profiles there (default: /dev/shm)",
+     OPTION_DIR(count_options, dir)},
+    {0},
+};
+
+static int run(struct cli *cli)
 {
+    const struct count_options *options = cli->options;
     char dir[CLI_PATH_BYTES + 32];
-    if (getenv(BELOW) != NULL) return count_paths(cli);
-    snprintf(dir, sizeof(dir), "%s/parley-count-XXXXXX", cli->dir[0] ? cli->dir : "/dev/shm");
+    if (getenv(BELOW) != NULL) return count_paths(options->dir);
+    snprintf(dir, sizeof(dir), "%s/parley-count-XXXXXX",
+             options->dir[0] ? options->dir : "/dev/shm");
     if (mkdtemp(dir) == NULL) return cli_fail(EXIT_FAILED, "%s: %s", dir, strerror(errno));
     json_t *report = json_object();
     int rv = callgrind_run(dir);
-    if (rv == 0) rv = paths_read(dir, cli->dir, report);
-    data_remove(dir);
-    if (rv == 0 && cli->json) json_dumpf(report, stdout, JSON_REAL_PRECISION(7));
-    if (rv == 0 && !cli->json) report_print(report);
-    if (rv == 0) printf("\n");
+    if (rv == 0) rv = paths_read(dir, options->dir, report);
+    (void)cli_remove_tree(dir);
+    if (rv == 0) output_json(json_incref(report));
+    if (rv == 0 && !output_is_json()) report_print(report);
     json_decref(report);
     return rv;
 }
+
+const struct command COMMAND_BENCH_COUNT = {
+    .name = "bench count",
+    .summary = "Count the instructions, system calls and allocations of each operation",
+    .details =
+        "It runs a whole cluster in one process under valgrind, so the counts do not depend on how "
+        "busy the machine is.",
+    .example = "parley bench count --dir profiles",
+    .shared = CLI_JSON,
+    COMMAND_OPTIONS(count_options, OPTIONS),
+    .run = run,
+};

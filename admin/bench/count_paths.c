@@ -4,7 +4,6 @@
  * is at rest again, with the heartbeats of that time, by which followers apply the last entries. */
 #include "admin/bench/count_paths.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "admin/bench/load_clients.h"
@@ -39,11 +38,13 @@ struct writer {
 
 struct user {
     struct crowd_user as;
-    uint64_t n; /* In its direct chat. */
+    uint64_t n;                      /* In its direct chat. */
+    char direct[CHAT_BYTES_MAX + 1]; /* Of users 2k and 2k + 1. */
 };
 
 struct count {
-    struct cli *cli;
+    const char *dir;
+    struct env_address addresses[NODES]; /* Of the nodes, for clients. */
     struct lockstep *lockstep;
     struct diag diag;
     struct node *nodes[NODES];
@@ -190,54 +191,19 @@ static void lost(struct crowd_user *user, int err, int code)
     came(CONTAINER_OF(user->crowd, struct count, crowd));
 }
 
-static void say_message(struct user *user, struct slice chat, uint64_t n)
-{
-    char text[TEXT_BYTES];
-    struct buf out = {0};
-    memset(text, 'x', sizeof(text));
-    crowd_ask(&out, REQUEST, "send");
-    out_key_string(&out, "c", chat);
-    out_key_uint(&out, "n", n);
-    out_key_string(&out, "k", slice_str("msg"));
-    out_key(&out, "b");
-    out_object(&out);
-    out_key_string(&out, "text", (struct slice){text, sizeof(text)});
-    out_object_end(&out);
-    crowd_send(&user->as, &out);
-}
-
-static void say_open(struct user *user, struct slice chat)
-{
-    struct buf out = {0};
-    crowd_ask(&out, REQUEST, "open");
-    out_key_string(&out, "c", chat);
-    out_key_raw(&out, "from", slice_str("-1"));
-    out_key_raw(&out, "what", slice_str("[\"ev\"]"));
-    crowd_send(&user->as, &out);
-}
-
-/* Of users 2k and 2k + 1. */
-static struct slice direct_of(const struct count *count, unsigned i, char out[CHAT_BYTES_MAX + 1])
-{
-    return chat_direct(slice_str(count->users[i].as.name), slice_str(count->users[i ^ 1].as.name),
-                       out);
-}
-
 /* Everybody writes to their partner at once. */
 static void all_write(struct count *count)
 {
-    char chat[CHAT_BYTES_MAX + 1];
     for (unsigned i = 0; i < USERS; i++)
-        say_message(&count->users[i], direct_of(count, i, chat), ++count->users[i].n);
+        crowd_message(&count->users[i].as, REQUEST, count->users[i].direct, ++count->users[i].n, 0);
 }
 
 static void path_chat(struct count *count)
 {
-    char chat[CHAT_BYTES_MAX + 1];
     all_write(count);
     await(count, USERS);
     for (unsigned i = 0; i < USERS; i++)
-        say_open(&count->users[i], direct_of(count, i, chat));
+        crowd_follow(&count->users[i].as, REQUEST, count->users[i].direct);
     await(count, USERS);
     rest(count, CALM_MS);
     count->events = true;
@@ -253,17 +219,9 @@ static void path_chat(struct count *count)
 /* Of the first so many users; maker is one of them. */
 static void group_make(struct count *count, unsigned maker, unsigned members)
 {
-    struct buf out = {0};
-    crowd_ask(&out, REQUEST, "chat.new");
-    out_key_string(&out, "key", slice_str("count"));
-    out_key_string(&out, "title", slice_str("bench count"));
-    out_key(&out, "users");
-    out_array(&out);
-    for (unsigned i = 0; i < members; i++)
-        if (i != maker) out_string(&out, slice_str(count->users[i].as.name));
-    out_array_end(&out);
     count->group[0] = '\0';
-    crowd_send(&count->users[maker].as, &out);
+    crowd_group(&count->users[maker].as, REQUEST,
+                (struct crowd_group){"count", "bench count", 0, members, USERS});
     await(count, 1);
 }
 
@@ -271,13 +229,13 @@ static void path_fan(struct count *count)
 {
     group_make(count, 0, USERS);
     for (unsigned i = 0; i < USERS; i++)
-        say_open(&count->users[i], slice_str(count->group));
+        crowd_follow(&count->users[i].as, REQUEST, count->group);
     await(count, USERS);
     rest(count, CALM_MS);
     count->events = true;
     lockstep_count_begin(count->lockstep);
     for (unsigned n = 1; n <= FAN_MESSAGES; n++) {
-        say_message(&count->users[0], slice_str(count->group), n);
+        crowd_message(&count->users[0].as, REQUEST, count->group, n, 0);
         await(count, 1 + USERS);
     }
     path_end(count, "fan", FAN_MESSAGES * USERS);
@@ -314,8 +272,10 @@ static void path_login(struct count *count)
 
 static void paths_of_people(struct count *count)
 {
-    for (unsigned i = 0; i < USERS; i++)
+    for (unsigned i = 0; i < USERS; i++) {
         crowd_name(&count->crowd, &count->users[i].as, i);
+        crowd_direct(&count->users[i].as, i ^ 1, count->users[i].direct);
+    }
     rest(count, CALM_MS);
     users_connect(count, USERS);
     if (!count->failed) path_chat(count);
@@ -356,7 +316,7 @@ static int node_begin(struct count *count, struct identity *map, unsigned i)
                                  .peer = map->nodes[i].peer,
                                  .memory_bytes = NODE_MEMORY_BYTES,
                                  .wal_file_bytes = FILE_BYTES};
-    snprintf(dir, sizeof(dir), "%s/node-%u", count->cli->dir, i + 1);
+    snprintf(dir, sizeof(dir), "%s/node-%u", count->dir, i + 1);
     config.node = map->node = map->nodes[i].number;
     int err = env_dir_make(env, dir);
     if (err == 0) err = identity_save(env, dir, map);
@@ -378,14 +338,13 @@ static bool leaders_settled(struct count *count)
 
 static int cluster_begin(struct count *count)
 {
-    struct cli *cli = count->cli;
     struct identity map = {.cluster = 1,
                            .version = 1,
                            .level = LEVEL_MAX,
                            .parts_count = PARTITIONS_DEFAULT,
                            .nodes_count = NODES,
                            .incarnation = 1};
-    struct env_address *addresses[1 + 2 * NODES] = {&cli->fronts[0]};
+    struct env_address *addresses[1 + 2 * NODES] = {&count->crowd.fronts.at[0]};
     for (unsigned i = 0; i < NODES; i++) {
         map.nodes[i] = (struct identity_node){.number = (uint8_t)(i + 1), .incarnation = 1};
         addresses[1 + 2 * i] = &map.nodes[i].client;
@@ -395,14 +354,14 @@ static int cluster_begin(struct count *count)
     if (rv != 0) return cli_fail(EXIT_FAILED, "no port of 127.0.0.1: %s", err_text(rv));
     for (unsigned i = 0; i < NODES && rv == 0; i++) {
         rv = node_begin(count, &map, i);
-        cli->nodes[cli->nodes_count++] = map.nodes[i].client;
+        count->addresses[i] = map.nodes[i].client;
     }
     for (unsigned ms = 0; rv == 0 && !leaders_settled(count); ms += REST_MS) {
         rest(count, REST_MS);
         if (ms > WAIT_MS) rv = cli_fail(EXIT_FAILED, "the nodes find no leaders");
     }
     if (rv != 0) return rv;
-    struct client_config nodes = {cli->nodes, cli->nodes_count};
+    struct client_config nodes = {count->addresses, NODES};
     CHECK(client_create(count->link.env, &nodes, &count->link.client) == 0);
     return 0;
 }
@@ -410,12 +369,12 @@ static int cluster_begin(struct count *count)
 static int front_begin(struct count *count)
 {
     static char secret[] = "nobody but this process knows of its front-end";
-    const struct cli *cli = count->cli;
+
     char key[CLI_PATH_BYTES + 32], listen[32], node[32];
     const char *path = key + strlen("HS256::");
-    snprintf(key, sizeof(key), "HS256::%s/secret", cli->dir);
-    snprintf(listen, sizeof(listen), "127.0.0.1:%u", cli->fronts[0].port);
-    snprintf(node, sizeof(node), "127.0.0.1:%u", cli->nodes[0].port);
+    snprintf(key, sizeof(key), "HS256::%s/secret", count->dir);
+    snprintf(listen, sizeof(listen), "127.0.0.1:%u", count->crowd.fronts.at[0].port);
+    snprintf(node, sizeof(node), "127.0.0.1:%u", count->addresses[0].port);
     FILE *file = fopen(path, "we");
     if (file == NULL || fputs(secret, file) < 0 || fclose(file) != 0)
         return cli_fail(EXIT_FAILED, "%s: cannot be written", path);
@@ -423,15 +382,16 @@ static int front_begin(struct count *count)
                     "--key", key,        "--log-level", "error"};
     int err = front_in_lockstep(count->lockstep, ARRAY_COUNT(argv), argv);
     if (err != 0) return cli_fail(EXIT_FAILED, "no front-end: %s", err_text(err));
-    count->crowd = (struct crowd){.cli = count->cli, .secret = secret, .told = told, .lost = lost};
-    crowd_begin(&count->crowd, &count->link);
+    count->crowd =
+        (struct crowd){.fronts = count->crowd.fronts, .secret = secret, .told = told, .lost = lost};
+    crowd_begin(&count->crowd, &count->link, TEXT_BYTES);
     return 0;
 }
 
-int count_paths(struct cli *cli)
+int count_paths(const char *dir)
 {
     struct count *count = mem_zero(sizeof(*count));
-    count->cli = cli;
+    count->dir = dir;
     count->lockstep = lockstep_create();
     count->link.uv = loop_add(count);
     count->link.env = env_uv_env(count->link.uv);

@@ -5,23 +5,18 @@
  * gets the message. Beside it, in the same two ways, the same bytes go to as many bare sockets,
  * written by a thread that does nothing else, and read by the same loop: what the machine could do
  * at most. */
-#include <stdio.h>
 #include <stdlib.h>
 
-#include "admin/bench/load_clients.h"
-#include "admin/bench/measure.h"
+#include "admin/bench/bench.h"
 #include "admin/bench/raw_sockets.h"
-#include "chatd/proto/ids.h"
 #include "chatd/proto/out.h"
 
 enum {
-    USERS_DEFAULT = 1000,
-    SECONDS_DEFAULT = 10,
-    SIZE_DEFAULT = 100,
     OUTSTANDING = 8,
     WAYS = 2,
-    JOINING_MAX = 100, /* Users who log in at once. */
-    ADD_MAX = 500,     /* Members added by one request. */
+    ENVELOPE_BYTES = 130, /* Of an event, around its text. */
+    JOINING_MAX = 100,    /* Users who log in at once. */
+    ADD_MAX = 500,        /* Members added by one request. */
     READY_MS = 60 * 1000,
     END_MS = 15 * 1000,
     REQUEST_GROUP = 2,
@@ -37,6 +32,7 @@ struct way {
     struct latency latency; /* Until the last one had a message. */
     uint64_t deliveries;
     double per_s;
+    struct cpu cpu;
 };
 
 /* A message on its way to everybody. */
@@ -46,22 +42,18 @@ struct flight {
 };
 
 struct fan {
-    struct crowd crowd;
-    struct cli *cli;
-    struct cli_link link;
+    struct bench bench;
     struct crowd_user *users;
     unsigned joined_count, members_count, following_count;
     char group[CHAT_BYTES_MAX + 1];
     bool ready;
-    char *padding;
 
     /* One way of delivering, for so many seconds. */
     void (*write)(struct fan *fan, uint64_t number);
     struct flight flights[OUTSTANDING];
     unsigned open_count, open_max;
-    uint64_t number, until_us; /* The last message written; and until when there are more. */
+    uint64_t number; /* Of the last message written. */
     struct way *way;
-    bool done;
 
     struct bare *bare;
     struct bare_reader {
@@ -76,14 +68,14 @@ struct fan {
 
 static void write_more(struct fan *fan)
 {
-    uint64_t now_us = env_now_us(fan->link.env);
-    while (fan->open_count < fan->open_max && now_us < fan->until_us) {
+    uint64_t now_us = bench_now_us(&fan->bench);
+    while (fan->open_count < fan->open_max && now_us < fan->bench.until_us) {
         uint64_t number = ++fan->number;
         fan->flights[number % OUTSTANDING] = (struct flight){number, now_us, 0};
         fan->open_count++;
         fan->write(fan, number);
     }
-    fan->done = fan->open_count == 0;
+    fan->bench.done = fan->open_count == 0;
 }
 
 /* Somebody got message `number`. */
@@ -91,12 +83,12 @@ static void arrived(struct fan *fan, uint64_t number)
 {
     struct flight *flight = &fan->flights[number % OUTSTANDING];
     if (flight->number != number) {
-        fan->crowd.errors++;
+        fan->bench.crowd.errors++;
         return;
     }
-    if (++flight->arrived_count < fan->cli->users) return;
-    latency_add(&fan->way->latency, env_now_us(fan->link.env) - flight->begin_us);
-    fan->way->deliveries += fan->cli->users;
+    if (++flight->arrived_count < fan->bench.options.users) return;
+    latency_add(&fan->way->latency, bench_now_us(&fan->bench) - flight->begin_us);
+    fan->way->deliveries += fan->bench.options.users;
     fan->open_count--;
     write_more(fan);
 }
@@ -104,60 +96,38 @@ static void arrived(struct fan *fan, uint64_t number)
 static void deliver(struct fan *fan, void (*write)(struct fan *, uint64_t), unsigned open_max,
                     struct way *way)
 {
-    uint64_t begin_us = env_now_us(fan->link.env);
+    struct bench *bench = &fan->bench;
     fan->write = write;
     fan->open_max = open_max;
     fan->way = way;
-    fan->done = false;
-    fan->until_us = begin_us + fan->cli->seconds * 1000000;
+    bench_start(bench);
     write_more(fan);
-    if (!cli_run(&fan->link, &fan->done, fan->cli->seconds * 1000 + END_MS)) fan->crowd.errors++;
-    way->per_s = (double)way->deliveries * 1e6 / (double)(env_now_us(fan->link.env) - begin_us);
+    if (!bench_wait(bench, bench->options.seconds * 1000 + END_MS)) bench->crowd.errors++;
+    way->per_s = (double)way->deliveries / bench_stop(bench);
+    way->cpu = bench->cpu;
 }
 
 static void write_event(struct fan *fan, uint64_t number)
 {
-    struct buf out = {0};
-    crowd_ask(&out, REQUEST_SEND + number, "send");
-    out_key_string(&out, "c", slice_str(fan->group));
-    out_key_uint(&out, "n", number);
-    out_key_string(&out, "k", slice_str("msg"));
-    out_key(&out, "b");
-    out_object(&out);
-    out_key_string(&out, "text", slice_str(fan->padding));
-    out_object_end(&out);
-    crowd_send(&fan->users[0], &out);
+    crowd_message(&fan->users[0], REQUEST_SEND + number, fan->group, number, 0);
 }
 
 /* ---- everybody joins and follows ---- */
 
 static void join_more(struct fan *fan)
 {
-    unsigned *next = &fan->joined_count;
-    if (*next < fan->cli->users) {
-        crowd_join(&fan->crowd, &fan->users[*next], *next);
-        ++*next;
-    }
-}
-
-static void follow(struct fan *fan)
-{
-    for (unsigned i = 0; i < fan->cli->users; i++) {
-        struct buf out = {0};
-        crowd_ask(&out, REQUEST_OPEN, "open");
-        out_key_string(&out, "c", slice_str(fan->group));
-        out_key_raw(&out, "from", slice_str("-1"));
-        out_key_raw(&out, "what", slice_str("[\"ev\"]"));
-        crowd_send(&fan->users[i], &out);
-    }
+    if (fan->joined_count == fan->bench.options.users) return;
+    unsigned number = fan->joined_count++;
+    crowd_join(&fan->bench.crowd, &fan->users[number], number);
 }
 
 /* Make the group, add the next members, or have all follow it. */
 static void group_go_on(struct fan *fan)
 {
     struct buf out = {0};
-    if (fan->members_count == fan->cli->users) {
-        follow(fan);
+    if (fan->members_count == fan->bench.options.users) {
+        for (unsigned i = 0; i < fan->members_count; i++)
+            crowd_follow(&fan->users[i], REQUEST_OPEN, fan->group);
         return;
     }
     if (fan->members_count == 0) {
@@ -170,7 +140,7 @@ static void group_go_on(struct fan *fan)
         out_key_string(&out, "c", slice_str(fan->group));
         out_key(&out, "users");
         out_array(&out);
-        for (unsigned i = 0; i < ADD_MAX && fan->members_count < fan->cli->users; i++)
+        for (unsigned i = 0; i < ADD_MAX && fan->members_count < fan->bench.options.users; i++)
             out_string(&out, slice_str(fan->users[fan->members_count++].name));
         out_array_end(&out);
     }
@@ -180,11 +150,11 @@ static void group_go_on(struct fan *fan)
 static void answered(struct fan *fan, uint64_t id, const struct value *ok)
 {
     if (ok == NULL) {
-        fan->crowd.errors++;
-        fan->done = true;
+        fan->bench.crowd.errors++;
+        fan->bench.done = true;
     } else if (id == CROWD_HELLO) {
         join_more(fan);
-        if (++fan->connected_count == fan->cli->users) group_go_on(fan);
+        if (++fan->connected_count == fan->bench.options.users) group_go_on(fan);
     } else if (id == REQUEST_GROUP) {
         snprintf(fan->group, sizeof(fan->group), "%s",
                  (const char *)value_string(value_member(ok, "c")).data);
@@ -192,7 +162,7 @@ static void answered(struct fan *fan, uint64_t id, const struct value *ok)
     } else if (id == REQUEST_ADD) {
         group_go_on(fan);
     } else if (id == REQUEST_OPEN) {
-        if (++fan->following_count == fan->cli->users) fan->ready = true;
+        if (++fan->following_count == fan->bench.options.users) fan->ready = true;
     }
 }
 
@@ -200,18 +170,18 @@ static void answered(struct fan *fan, uint64_t id, const struct value *ok)
 static void told(struct crowd_user *user, struct slice line)
 {
     static const char NUMBER[] = "\"n\":";
-    struct fan *fan = CONTAINER_OF(user->crowd, struct fan, crowd);
+    struct fan *fan = CONTAINER_OF(user->crowd, struct fan, bench.crowd);
     struct values values;
     if (crowd_line_is(line, "ev") && fan->ready) {
         const char *at = memmem(line.data, line.len, NUMBER, sizeof(NUMBER) - 1);
         arrived(fan, at == NULL ? 0 : strtoull(at + sizeof(NUMBER) - 1, NULL, 10));
         return;
     }
-    if (crowd_line_is(line, "closed")) fan->crowd.errors++;
+    if (crowd_line_is(line, "closed")) fan->bench.crowd.errors++;
     if (!crowd_line_is(line, "i")) return;
-    const struct value *said = crowd_read(&fan->crowd, line, &values);
+    const struct value *said = crowd_read(&fan->bench.crowd, line, &values);
     const struct value *ok = value_member(said, "ok");
-    if (ok == NULL && fan->crowd.errors == 0)
+    if (ok == NULL && fan->bench.crowd.errors == 0)
         (void)cli_fail(EXIT_FAILED, "%s: refused: %.*s", user->name, (int)line.len,
                        (const char *)line.data);
     answered(fan, (uint64_t)value_integer(value_member(said, "i")), ok);
@@ -220,11 +190,11 @@ static void told(struct crowd_user *user, struct slice line)
 
 static void lost(struct crowd_user *user, int err, int code)
 {
-    struct fan *fan = CONTAINER_OF(user->crowd, struct fan, crowd);
-    user->crowd->errors++;
-    fan->done = true;
-    if (fan->following_count < fan->cli->users) fan->ready = true; /* It will never be complete. */
-    (void)cli_fail(EXIT_FAILED, "%s was closed: %s %d", user->name, err_text(err), code);
+    struct fan *fan = CONTAINER_OF(user->crowd, struct fan, bench.crowd);
+    fan->bench.done = true;
+    if (fan->following_count < fan->bench.options.users)
+        fan->ready = true; /* It will never be complete. */
+    crowd_report_lost(user, err, code);
 }
 
 /* ---- bare sockets ---- */
@@ -239,7 +209,7 @@ static void bare_opened(struct env_conn *conn, void *arg)
 {
     struct fan *fan = ((struct bare_reader *)arg)->fan;
     (void)conn;
-    fan->ready = ++fan->connected_count == fan->cli->users;
+    fan->ready = ++fan->connected_count == fan->bench.options.users;
 }
 
 static void bare_received(struct env_conn *conn, void *arg, struct slice bytes)
@@ -256,14 +226,7 @@ static void bare_closed(struct env_conn *conn, void *arg, int err)
     struct fan *fan = ((struct bare_reader *)arg)->fan;
     (void)conn;
     (void)err;
-    if (!fan->crowd.closing) fan->crowd.errors++;
-}
-
-/* As many bytes as an event of this size has. */
-static size_t event_bytes(const struct fan *fan)
-{
-    const size_t around = 130;
-    return fan->cli->size + around;
+    if (!fan->bench.crowd.closing) fan->bench.crowd.errors++;
 }
 
 static void bare_run(struct fan *fan, struct way ways[WAYS])
@@ -271,96 +234,85 @@ static void bare_run(struct fan *fan, struct way ways[WAYS])
     static const struct env_conn_ops OPS = {
         .opened = bare_opened, .received = bare_received, .closed = bare_closed};
     struct env_address address = {.host = "127.0.0.1"};
-    struct buf text = {0};
-    fan->bare_bytes = event_bytes(fan);
-    while (text.len < fan->bare_bytes)
-        buf_put(&text, "x", 1);
-    fan->bare = bare_open((unsigned)fan->cli->users, buf_bytes(&text), &address.port);
-    buf_free(&text);
+    fan->bare_bytes = fan->bench.options.size + ENVELOPE_BYTES;
+    struct slice text = {memset(bench_alloc(&fan->bench, fan->bare_bytes), 'x', fan->bare_bytes),
+                         fan->bare_bytes};
+    fan->bare = bare_open((unsigned)fan->bench.options.users, text, &address.port);
     if (fan->bare == NULL) return;
     fan->number = 0;
     fan->connected_count = 0;
     fan->ready = false;
-    fan->readers = mem_zero(fan->cli->users * sizeof(fan->readers[0]));
-    for (unsigned i = 0; i < fan->cli->users; i++) {
+    fan->readers = bench_alloc(&fan->bench, fan->bench.options.users * sizeof(fan->readers[0]));
+    for (unsigned i = 0; i < fan->bench.options.users; i++) {
         fan->readers[i].fan = fan;
-        (void)env_connect(fan->link.env, &address, &OPS, &fan->readers[i]);
+        (void)env_connect(fan->bench.env, &address, &OPS, &fan->readers[i]);
     }
-    if (cli_run(&fan->link, &fan->ready, READY_MS))
+    if (cli_run(fan->bench.cli->link, &fan->ready, READY_MS))
         for (unsigned i = 0; i < WAYS; i++)
             deliver(fan, write_bare, AT_ONCE[i], &ways[i]);
-    fan->crowd.closing = true;
+    fan->bench.crowd.closing = true;
     bare_close(fan->bare);
 }
 
 /* ---- the command ---- */
 
-static int fan_run(struct fan *fan)
+static int measure(struct bench *bench)
 {
-    struct cli *cli = fan->cli;
-    struct cpu cpus[WAYS];
-    char what[128];
+    struct fan *fan = CONTAINER_OF(bench, struct fan, bench);
+    const struct bench_options *options = &bench->options;
+    fan->users = bench_alloc(bench, options->users * sizeof(fan->users[0]));
     for (unsigned i = 0; i < JOINING_MAX; i++)
         join_more(fan);
-    (void)cli_run(&fan->link, &fan->ready, READY_MS);
-    if (fan->following_count < cli->users)
-        return cli_fail(EXIT_FAILED, "%u of %llu users could log in and follow the group",
-                        fan->following_count, (unsigned long long)cli->users);
-    struct way *ours = mem_zero(2 * WAYS * sizeof(ours[0])), *bare = ours + WAYS;
-    for (unsigned i = 0; i < WAYS && fan->open_count == 0; i++) {
-        cpu_begin(cli, &cpus[i]);
+    (void)cli_run(bench->cli->link, &fan->ready, READY_MS);
+    if (fan->following_count < options->users)
+        return cli_fail(EXIT_FAILED, "%u of %" PRIu64 " users could log in and follow the group",
+                        fan->following_count, options->users);
+    struct way *ours = bench_alloc(bench, 2 * WAYS * sizeof(ours[0])), *bare = ours + WAYS;
+    for (unsigned i = 0; i < WAYS && fan->open_count == 0; i++)
         deliver(fan, write_event, AT_ONCE[i], &ours[i]);
-        cpu_end(&cpus[i]);
-    }
-    if (fan->open_count > 0) {
-        free(ours);
-        return cli_fail(EXIT_FAILED, "a message of %llu bytes did not come to everybody",
-                        (unsigned long long)cli->size);
-    }
+    if (fan->open_count > 0)
+        return cli_fail(EXIT_FAILED, "a message of %" PRIu64 " bytes did not come to everybody",
+                        options->size);
     bare_run(fan, bare);
     for (unsigned i = 0; i < WAYS; i++) {
-        snprintf(what, sizeof(what), "fan: deliveries to %llu users, messages %u at a time, %llu s",
-                 (unsigned long long)cli->users, AT_ONCE[i], (unsigned long long)cli->seconds);
-        struct result result = {.what = what,
+        struct result result = {.what = BENCH_TEXT(bench,
+                                                   "fan: deliveries to %" PRIu64
+                                                   " users, messages %u at a time, %" PRIu64 " s",
+                                                   options->users, AT_ONCE[i], options->seconds),
                                 .rate_per_s = ours[i].per_s,
-                                .latency = {"last", &ours[i].latency},
+                                .latencies = {{"last", &ours[i].latency}},
                                 .done = ours[i].deliveries,
-                                .errors = fan->crowd.errors,
+                                .errors = bench->crowd.errors,
                                 .verified = ours[i].deliveries,
                                 .beside_name = "bare",
                                 .beside_per_s = bare[i].per_s};
-        result_print(cli, &result, &cpus[i]);
+        result_print(&result, &ours[i].cpu);
     }
-    free(ours);
-    if (fan->crowd.errors == 0) return EXIT_FINE;
+    if (bench->crowd.errors == 0) return EXIT_FINE;
     return cli_fail(EXIT_FAILED, "not every message came to everybody once");
 }
 
-int command_bench_fan(struct cli *cli)
+static int run(struct cli *cli)
 {
-    if (cli->users == 0) cli->users = USERS_DEFAULT;
-    if (cli->seconds == 0) cli->seconds = SECONDS_DEFAULT;
-    if (cli->size == 0) cli->size = SIZE_DEFAULT;
-    struct fan *fan = mem_zero(sizeof(*fan));
-    fan->cli = cli;
-    fan->crowd.told = told;
-    fan->crowd.lost = lost;
-    int rv = crowd_open(&fan->crowd, cli);
-    if (rv == 0) rv = cli_open(cli, &fan->link, true);
-    if (rv == 0) {
-        crowd_begin(&fan->crowd, &fan->link);
-        fan->users = mem_zero(cli->users * sizeof(fan->users[0]));
-        fan->padding = mem_alloc(cli->size + 1);
-        memset(fan->padding, 'x', cli->size);
-        fan->padding[cli->size] = '\0';
-        rv = fan_run(fan);
-        fan->crowd.closing = true;
-        cli_close(&fan->link);
-    }
-    free(fan->padding);
-    free(fan->readers);
-    free(fan->users);
-    crowd_close(&fan->crowd);
-    free(fan);
-    return rv;
+    return bench_main(cli, (struct benchmark){sizeof(struct fan), measure, told, lost});
 }
+
+static const struct command_option OPTIONS[] = {
+    {"users", "U", "Connect U users, who all follow one group", BENCH_USERS(1000)},
+    {"seconds", "S", "Run each of the four passes for S seconds", BENCH_SECONDS(10)},
+    {"size", "BYTES", "Write messages of BYTES bytes", BENCH_SIZE(100)},
+    {BENCH_FRONTS},
+    {0},
+};
+
+const struct command COMMAND_BENCH_FAN = {
+    .name = "bench fan",
+    .summary = "Measure how fast a group's messages reach all its members",
+    .details =
+        "It sends one message at a time, then eight, and compares both with writing the same bytes "
+        "to raw sockets.",
+    .example = "parley bench fan --dir data --users 2000",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(bench_options, OPTIONS),
+    .run = run,
+};

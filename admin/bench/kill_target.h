@@ -1,30 +1,23 @@
-/* admin/bench/kill_target.h -- a process of `parley dev` that a benchmark kills, and starts again
- * as it was.
- *
- * Borrows: cli. Thread: one. */
+/* admin/bench/kill_target.h -- a process of `parley dev` that a benchmark kills, and then starts
+ * again with the same arguments. */
 #ifndef ADMIN_BENCH_KILL_TARGET_H_
 #define ADMIN_BENCH_KILL_TARGET_H_
 
-#include "admin/cli/cli.h"
+#include "admin/dev/process.h"
 
-enum {
-    VICTIM_ARGUMENTS_BYTES = 8192,
-    VICTIM_ARGUMENTS_MAX = 64,
-};
+enum { TARGET_ARGUMENTS_BYTES = 8192, TARGET_ARGUMENTS_MAX = 64 };
 
-struct victim {
-    const struct cli *cli; /* Its --dir. */
-    char name[16];         /* Of its files: "logd-1". */
+struct kill_target {
+    const char *dir, *name; /* Set by the caller, as is number; see admin/dev/process.h. */
+    unsigned number;
     long pid;
-    char text[VICTIM_ARGUMENTS_BYTES];    /* Its arguments, each with its end, */
-    char *argv[VICTIM_ARGUMENTS_MAX + 1]; /* and pointers into them. */
+    char text[TARGET_ARGUMENTS_BYTES];    /* Its arguments, each with its terminator, */
+    char *argv[TARGET_ARGUMENTS_MAX + 1]; /* and pointers into them. */
 };
 
-/* Number `number` (1 ..) of the cluster's program. False: it does not run. */
-bool victim_find(struct victim *victim, const struct cli *cli, const char *program,
-                 unsigned number);
-bool victim_kill(const struct victim *victim); /* SIGKILL. False: it ended before. */
-bool victim_gone(const struct victim *victim); /* What it locked and its ports are free. */
-void victim_start(const struct victim *victim);
+/* Read its arguments, and then send it SIGKILL. Both return false if it does not run. */
+bool target_find(struct kill_target *target);
+bool target_kill(const struct kill_target *target);
+void target_restart(const struct kill_target *target);
 
 #endif /* ADMIN_BENCH_KILL_TARGET_H_ */

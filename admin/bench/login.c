@@ -8,19 +8,14 @@
  * as the protocol asks for: at a random moment within BACK_MS, telling what they know; and are back
  * when they have their list of chats as it is. Only for a cluster of `parley dev`: the front-end is
  * started again afterwards. */
-#include <stdio.h>
-#include <stdlib.h>
 
+#include "admin/bench/bench.h"
 #include "admin/bench/kill_target.h"
-#include "admin/bench/load_clients.h"
-#include "admin/bench/measure.h"
 #include "chatd/proto/out.h"
 
 enum {
-    USERS_DEFAULT = 1000,
-    ROUNDS_DEFAULT = 2,
     CHATS = 20,
-    COMING_DEFAULT = 100, /* Who prepare their chats, or log in, at once. */
+    COMING_DEFAULT = 100, /* Users who prepare their chats, or log in, at once. */
     BACK_MS = 3000,       /* What hello answers as back_ms. */
     AGAIN_MS = 500,       /* After a refusal. */
     CALM_MS = 5000,       /* Before each kill: what was opened is at rest. */
@@ -33,32 +28,27 @@ enum {
 
 enum phase { PHASE_GROUPS, PHASE_LOGIN, PHASE_LEAVE, PHASE_AGAIN, PHASE_BACK, PHASES };
 
-struct back;
-
 struct person {
     struct crowd_user as;
     struct back *back;
-    unsigned number, front;
+    unsigned front;
     uint64_t begin_us; /* 0: it is there. */
     struct env_timer again;
 };
 
 struct back {
-    struct crowd crowd;
-    struct cli *cli;
-    struct cli_link link;
+    struct bench bench;
     struct person *people;
     enum phase phase;
     unsigned begun_count, left_count; /* Of this phase: who began, and who is not done. */
     unsigned lost_count;              /* Whose log-in ended with their connection. */
     uint64_t refusals;
-    bool done;
-    struct latency *took; /* By phase. */
+    struct latency took[PHASES];
 };
 
 static uint64_t now_us(const struct back *back)
 {
-    return env_now_us(back->link.env);
+    return bench_now_us(&back->bench);
 }
 
 static void come(struct person *person)
@@ -68,7 +58,7 @@ static void come(struct person *person)
 
 static void come_next(struct back *back)
 {
-    if (back->begun_count == back->cli->users) return;
+    if (back->begun_count == back->bench.options.users) return;
     struct person *person = &back->people[back->begun_count++];
     person->begin_us = now_us(back);
     if (back->phase == PHASE_LEAVE && person->as.ws != NULL)
@@ -80,14 +70,13 @@ static void come_next(struct back *back)
 /* Everybody does it once. False: not all were done in time. */
 static bool phase_run(struct back *back, enum phase phase)
 {
-    uint64_t at_once = phase == PHASE_GROUPS ? COMING_DEFAULT : back->cli->inflight;
+    uint64_t at_once = phase == PHASE_GROUPS ? COMING_DEFAULT : back->bench.options.inflight;
     back->phase = phase;
-    back->done = false;
     back->begun_count = 0;
-    back->left_count = (unsigned)back->cli->users;
+    back->left_count = (unsigned)back->bench.options.users;
     for (unsigned i = 0; i < at_once; i++)
         come_next(back);
-    return cli_run(&back->link, &back->done, READY_MS);
+    return bench_wait(&back->bench, READY_MS);
 }
 
 static void person_done(struct person *person)
@@ -96,7 +85,7 @@ static void person_done(struct person *person)
     if (person->begin_us == 0) return;
     latency_add(&back->took[back->phase], now_us(back) - person->begin_us);
     person->begin_us = 0;
-    back->done = --back->left_count == 0;
+    back->bench.done = --back->left_count == 0;
     if (back->phase != PHASE_BACK) come_next(back);
 }
 
@@ -104,17 +93,9 @@ static void person_done(struct person *person)
 
 static void group_ask(struct person *person)
 {
-    const struct back *back = person->back;
-    struct buf out = {0};
-    crowd_ask(&out, REQUEST_GROUP, "chat.new");
-    out_key_string(&out, "key", slice_str("back"));
-    out_key_string(&out, "title", slice_str(person->as.name));
-    out_key(&out, "users");
-    out_array(&out);
-    for (unsigned i = 1; i < CHATS; i++)
-        out_string(&out, slice_str(back->people[(person->number + i) % back->cli->users].as.name));
-    out_array_end(&out);
-    crowd_send(&person->as, &out);
+    unsigned users = (unsigned)person->back->bench.options.users;
+    crowd_group(&person->as, REQUEST_GROUP,
+                (struct crowd_group){"back", person->as.name, person->as.number, CHATS, users});
 }
 
 static void list_ask(struct person *person)
@@ -135,8 +116,8 @@ static void listed(struct person *person, const struct value *inbox)
 {
     struct back *back = person->back;
     size_t count = value_count(value_member(inbox, "chats"));
-    if (back->phase == PHASE_LOGIN && count != CHATS) back->crowd.errors++;
-    if (back->phase == PHASE_AGAIN && count != 0) back->crowd.errors++;
+    if (back->phase == PHASE_LOGIN && count != CHATS) back->bench.crowd.errors++;
+    if (back->phase == PHASE_AGAIN && count != 0) back->bench.crowd.errors++;
     iv_keep(person, inbox);
     person_done(person);
 }
@@ -147,7 +128,7 @@ static void refused(struct person *person, struct slice line)
     if (back->refusals++ == 0)
         (void)cli_fail(EXIT_FAILED, "%s: refused: %.*s", person->as.name, (int)line.len,
                        (const char *)line.data);
-    if (person->as.ws != NULL) env_timer_start(back->link.env, &person->again, AGAIN_MS);
+    if (person->as.ws != NULL) env_timer_start(back->bench.env, &person->again, AGAIN_MS);
 }
 
 static void told(struct crowd_user *as, struct slice line)
@@ -184,7 +165,7 @@ static void lost(struct crowd_user *as, int err, int code)
 {
     struct person *person = CONTAINER_OF(as, struct person, as);
     struct back *back = person->back;
-    struct env *env = back->link.env;
+    struct env *env = back->bench.env;
     bool logs_in = back->phase == PHASE_LOGIN || back->phase == PHASE_AGAIN;
     if (logs_in && back->lost_count++ == 0)
         (void)cli_fail(EXIT_FAILED, "%s was closed: %s %d", as->name, err_text(err), code);
@@ -192,7 +173,7 @@ static void lost(struct crowd_user *as, int err, int code)
         person_done(person);
         return;
     }
-    person->front = (person->front + 1) % back->cli->fronts_count;
+    person->front = (person->front + 1) % back->bench.crowd.fronts.count;
     env_timer_start(env, &person->again, env_random_below(env, BACK_MS));
 }
 
@@ -202,9 +183,9 @@ static void lost(struct crowd_user *as, int err, int code)
 static unsigned front_choose(const struct back *back)
 {
     unsigned there[CLI_FRONTS_MAX] = {0}, most = 0;
-    for (unsigned i = 0; i < back->cli->users; i++)
+    for (unsigned i = 0; i < back->bench.options.users; i++)
         there[back->people[i].front]++;
-    for (unsigned front = 0; front < back->cli->fronts_count; front++)
+    for (unsigned front = 0; front < back->bench.crowd.fronts.count; front++)
         if (there[front] >= there[most]) most = front;
     return most;
 }
@@ -212,165 +193,154 @@ static unsigned front_choose(const struct back *back)
 /* One front-end dies, and is there again when everybody has come back elsewhere. */
 static int back_round(struct back *back, unsigned number)
 {
-    const bool never = false;
     struct latency *round = &back->took[PHASE_BACK];
-    struct victim victim;
-    struct cpu cpu;
-    (void)cli_run(&back->link, &never, CALM_MS);
+    cli_sleep(back->bench.cli->link, CALM_MS);
     unsigned front = front_choose(back);
     *round = (struct latency){0};
     back->phase = PHASE_BACK;
-    back->done = false;
     back->left_count = 0;
-    for (unsigned i = 0; i < back->cli->users; i++) {
+    for (unsigned i = 0; i < back->bench.options.users; i++) {
         if (back->people[i].front != front) continue;
         back->people[i].begin_us = now_us(back);
         back->left_count++;
     }
     unsigned gone_count = back->left_count;
-    if (!victim_find(&victim, back->cli, "chatd", front + 1) || !victim_kill(&victim))
+    struct kill_target target = {back->bench.cli->dir, "chatd", .number = front + 1};
+    if (!target_find(&target) || !target_kill(&target))
         return cli_fail(EXIT_FAILED, "chatd %u is not there to be killed", front + 1);
-    cpu_begin(back->cli, &cpu);
-    (void)cli_run(&back->link, &back->done, END_MS);
-    cpu_end(&cpu);
-    victim_start(&victim);
+    (void)bench_wait(&back->bench, END_MS);
+    target_restart(&target);
     if (back->left_count > 0)
         return cli_fail(EXIT_FAILED, "%u of %u people did not come back", back->left_count,
                         gone_count);
-    if (!back->cli->json)
-        printf(
-            "round %u: a front-end with %u people killed; half were back after %llu ms, 99 %% "
-            "after %llu ms, all after %llu ms\n",
-            number, gone_count, (unsigned long long)latency_at(round, 0.5) / 1000,
-            (unsigned long long)latency_at(round, 0.99) / 1000,
-            (unsigned long long)round->max_us / 1000);
+    output_text("round %u: a front-end with %u people killed; half were back after %" PRIu64
+                " ms, 99 %% after %" PRIu64 " ms, all after %" PRIu64 " ms\n",
+                number, gone_count, latency_at(round, 0.5) / 1000, latency_at(round, 0.99) / 1000,
+                round->max_us / 1000);
     return 0;
 }
 
-/* Everybody logs in: the result, but for its name and what went wrong. */
-static int logins(struct back *back, enum phase phase, struct result *result, struct cpu *cpu)
+/* Everybody logs in. Fills in the result, except for its errors. */
+static int logins(struct back *back, enum phase phase, const char *name, struct result *result)
 {
-    const bool never = false;
-    (void)cli_run(&back->link, &never, AWAY_MS);
-    cpu_begin(back->cli, cpu);
-    uint64_t begin_us = now_us(back);
+    struct bench *bench = &back->bench;
+    uint64_t users = bench->options.users;
+    cli_sleep(bench->cli->link, AWAY_MS);
+    bench_start(bench);
     if (!phase_run(back, phase) || back->lost_count > 0)
         return cli_fail(EXIT_FAILED, "%u people could not log in",
                         back->left_count + back->lost_count);
-    *result = (struct result){
-        .rate_per_s = (double)back->cli->users * 1e6 / (double)(now_us(back) - begin_us),
-        .latency = {"login", &back->took[phase]},
-        .done = back->cli->users,
-        .verified = back->took[phase].count};
-    cpu_end(cpu);
+    *result = (struct result){.rate_per_s = (double)users / bench_stop(bench),
+                              .latencies = {{"login", &back->took[phase]}},
+                              .done = users,
+                              .verified = back->took[phase].count};
+    result->what =
+        BENCH_TEXT(bench, "%s of %" PRIu64 " people, each in %d groups, %" PRIu64 " at once", name,
+                   users, CHATS, bench->options.inflight);
     return 0;
 }
 
-static void print(const struct back *back, const char *name, struct result result,
-                  const struct cpu *cpu)
+static void print(const struct back *back, struct result *result)
 {
-    char what[128];
-    snprintf(what, sizeof(what), "%s of %llu people, each in %d groups, %llu at once", name,
-             (unsigned long long)back->cli->users, CHATS, (unsigned long long)back->cli->inflight);
-    result.what = what;
-    result.errors = back->crowd.errors + back->refusals;
-    result_print(back->cli, &result, cpu);
+    result->errors = back->bench.crowd.errors + back->refusals;
+    result_print(result, &back->bench.cpu);
 }
 
-static int login_run(struct back *back)
+static int login_twice(struct back *back)
 {
     struct result result;
-    struct cpu cpu;
-    int rv = logins(back, PHASE_LOGIN, &result, &cpu);
+    int rv = logins(back, PHASE_LOGIN, "login: first log-ins", &result);
     if (rv != 0) return rv;
-    print(back, "login: first log-ins", result, &cpu);
+    print(back, &result);
     if (!phase_run(back, PHASE_LEAVE))
         return cli_fail(EXIT_FAILED, "%u people could not leave", back->left_count);
-    rv = logins(back, PHASE_AGAIN, &result, &cpu);
+    rv = logins(back, PHASE_AGAIN, "login: second log-ins", &result);
     if (rv != 0) return rv;
-    print(back, "login: second log-ins", result, &cpu);
-    if (back->crowd.errors + back->refusals == 0) return EXIT_FINE;
-    return cli_fail(EXIT_FAILED, "%llu were refused, %llu answers were wrong",
-                    (unsigned long long)back->refusals, (unsigned long long)back->crowd.errors);
+    print(back, &result);
+    if (result.errors == 0) return EXIT_FINE;
+    return cli_fail(EXIT_FAILED, "%" PRIu64 " were refused, %" PRIu64 " answers were wrong",
+                    back->refusals, back->bench.crowd.errors);
 }
 
-static int back_run(struct back *back)
+static int kill_fronts(struct back *back)
 {
-    uint64_t rounds = back->cli->rounds == 0 ? ROUNDS_DEFAULT : back->cli->rounds;
-    struct latency_named others = {"return", &back->took[PHASE_BACK]};
     struct result result;
-    struct cpu cpu;
-    int rv = logins(back, PHASE_LOGIN, &result, &cpu);
+    int rv = logins(back, PHASE_LOGIN, "back: log-ins", &result);
     if (rv != 0) return rv;
-    for (unsigned i = 0; i < rounds && rv == 0; i++)
+    for (unsigned i = 0; i < back->bench.options.rounds && rv == 0; i++)
         rv = back_round(back, i + 1);
-    result.others = &others;
-    result.others_count = 1;
+    result.latencies[1] = (struct latency_named){"return", &back->took[PHASE_BACK]};
     result.verified = back->took[PHASE_BACK].count;
-    print(back, "back: log-ins", result, &cpu);
+    print(back, &result);
     return rv;
 }
 
-static void back_stop(struct back *back)
+static void person_free(void *person)
 {
-    back->crowd.closing = true;
-    for (unsigned i = 0; i < back->cli->users; i++)
-        env_timer_stop(back->link.env, &back->people[i].again);
-    cli_close(&back->link);
-    for (unsigned i = 0; i < back->cli->users; i++)
-        buf_free(&back->people[i].as.iv);
+    buf_free(&((struct person *)person)->as.iv);
 }
 
-static void people_make(struct back *back)
+static int measure(struct bench *bench)
 {
-    back->people = mem_zero(back->cli->users * sizeof(back->people[0]));
-    for (unsigned i = 0; i < back->cli->users; i++) {
+    struct back *back = CONTAINER_OF(bench, struct back, bench);
+    bool kills = bench->options.rounds > 0; /* Only `bench back` has --rounds. */
+    if (kills && bench->crowd.fronts.count < 2)
+        return cli_fail(EXIT_USAGE, "there is one front-end: nobody could come back elsewhere");
+    if (kills) bench->options.inflight = COMING_DEFAULT;
+    back->people = bench_alloc(bench, bench->options.users * sizeof(back->people[0]));
+    for (unsigned i = 0; i < bench->options.users; i++) {
         struct person *person = &back->people[i];
-        person->back = back;
-        person->number = i;
-        person->front = i % back->cli->fronts_count;
+        *person = (struct person){.back = back, .front = i % bench->crowd.fronts.count};
         env_timer_init(&person->again, again_fired);
-        crowd_name(&back->crowd, &person->as, i);
+        crowd_name(&bench->crowd, &person->as, i);
+        task_defer(bench->cli->link->task, person_free, person);
     }
-}
-
-/* run: once the groups are made. */
-static int command(struct cli *cli, int (*run)(struct back *back))
-{
-    if (cli->inflight == 0) cli->inflight = COMING_DEFAULT;
-    if (cli->users == 0) cli->users = USERS_DEFAULT;
-    if (cli->users < CHATS)
-        return cli_fail(EXIT_USAGE, "--users: at least %d, the size of a group", CHATS);
-    struct back *back = mem_zero(sizeof(*back));
-    back->cli = cli;
-    back->crowd.told = told;
-    back->crowd.lost = lost;
-    int rv = crowd_open(&back->crowd, cli);
-    if (rv == 0 && run == back_run && cli->fronts_count < 2)
-        rv = cli_fail(EXIT_USAGE, "there is one front-end: nobody could come back elsewhere");
-    if (rv == 0) rv = cli_open(cli, &back->link, true);
-    if (rv == 0) {
-        crowd_begin(&back->crowd, &back->link);
-        back->took = mem_zero(PHASES * sizeof(back->took[0]));
-        people_make(back);
-        rv = phase_run(back, PHASE_GROUPS)
-                 ? run(back)
+    int rv = phase_run(back, PHASE_GROUPS)
+                 ? (kills ? kill_fronts : login_twice)(back)
                  : cli_fail(EXIT_FAILED, "%u groups could not be made", back->left_count);
-        back_stop(back);
-    }
-    free(back->took);
-    free(back->people);
-    crowd_close(&back->crowd);
-    free(back);
+    for (unsigned i = 0; i < bench->options.users; i++)
+        env_timer_stop(bench->env, &back->people[i].again);
     return rv;
 }
 
-int command_bench_login(struct cli *cli)
+static int run(struct cli *cli)
 {
-    return command(cli, login_run);
+    const struct bench_options *options = cli->options;
+    if (options->users < CHATS)
+        return cli_fail(EXIT_USAGE, "--users: at least %d, the size of a group", CHATS);
+    return bench_main(cli, (struct benchmark){sizeof(struct back), measure, told, lost});
 }
 
-int command_bench_back(struct cli *cli)
-{
-    return command(cli, back_run);
-}
+static const struct command_option LOGIN_OPTIONS[] = {
+    {"users", "U", "Log in U users, each in 20 groups of 20", BENCH_USERS(1000)},
+    {"inflight", "K", "Log in K users at once", BENCH_INFLIGHT(COMING_DEFAULT)},
+    {BENCH_FRONTS},
+    {0},
+};
+
+const struct command COMMAND_BENCH_LOGIN = {
+    .name = "bench login",
+    .summary = "Measure first logins and later ones",
+    .example = "parley bench login --dir data --users 5000",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(bench_options, LOGIN_OPTIONS),
+    .run = run,
+};
+
+static const struct command_option BACK_OPTIONS[] = {
+    {"users", "U", "Log in U users, each in 20 groups of 20", BENCH_USERS(1000)},
+    {"rounds", "N", "Kill a front-end N times", BENCH_ROUNDS(2)},
+    {0},
+};
+
+const struct command COMMAND_BENCH_BACK = {
+    .name = "bench back",
+    .summary = "Measure how soon users reconnect after a front-end is killed",
+    .details =
+        "It needs a cluster of `parley dev` with at least two front-ends, and restarts the ones "
+        "that it kills.",
+    .example = "parley bench back --dir data",
+    .shared = BENCH_DEV_CLUSTER,
+    COMMAND_OPTIONS(bench_options, BACK_OPTIONS),
+    .run = run,
+};

@@ -1,11 +1,10 @@
 /* admin/bench/measure.c -- see measure.h. */
 #include "admin/bench/measure.h"
 
-#include <ftw.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "admin/dev/process.h"
 #include "raft/program/small_file.h"
 
 enum { SUB_BITS = 6, SUB = 1 << SUB_BITS, SYNCS = 200, SYNC_BYTES = 4096 };
@@ -70,25 +69,21 @@ void cpu_add(struct cpu *cpu, const char *name, long pid)
 static void cpu_add_files(struct cpu *cpu, const char *dir, const char *name, uint64_t count)
 {
     for (uint64_t i = 1; i <= count; i++) {
-        char path[CLI_PATH_BYTES + 64], label[16];
-        long pid = 0;
-        snprintf(path, sizeof(path), "%s/%s-%llu.pid", dir, name, (unsigned long long)i);
-        snprintf(label, sizeof(label), "%s-%llu", name, (unsigned long long)i);
-        FILE *file = fopen(path, "re");
-        if (file == NULL) continue;
-        if (fscanf(file, "%ld", &pid) == 1) cpu_add(cpu, label, pid);
-        fclose(file);
+        char label[16];
+        long pid = process_pid(dir, name, i);
+        snprintf(label, sizeof(label), "%s-%u", name, (unsigned)i);
+        if (pid != 0) cpu_add(cpu, label, pid);
     }
 }
 
-void cpu_begin(const struct cli *cli, struct cpu *cpu)
+void cpu_begin(const char *dir, struct cpu *cpu)
 {
     struct cli_cluster cluster;
     *cpu = (struct cpu){0};
     cpu_add(cpu, "bench", (long)getpid());
-    if (cli->dir[0] == '\0' || cli_cluster_read(cli->dir, &cluster) != 0) return;
-    cpu_add_files(cpu, cli->dir, "logd", cluster.nodes_count);
-    cpu_add_files(cpu, cli->dir, "chatd", cluster.fronts_count);
+    if (dir[0] == '\0' || cli_cluster_read(dir, &cluster) != 0) return;
+    cpu_add_files(cpu, dir, "logd", cluster.nodes_count);
+    cpu_add_files(cpu, dir, "chatd", cluster.fronts_count);
 }
 
 void cpu_end(struct cpu *cpu)
@@ -101,6 +96,12 @@ static int order(const void *a, const void *b)
 {
     uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
     return x < y ? -1 : x > y;
+}
+
+uint64_t median(uint64_t values[], size_t count)
+{
+    qsort(values, count, sizeof(values[0]), order);
+    return values[count / 2];
 }
 
 uint64_t disk_sync_us(struct env *env, const char *dir)
@@ -122,79 +123,58 @@ uint64_t disk_sync_us(struct env *env, const char *dir)
     }
     env_file_close(env, file);
     if (env_unlink(env, path) != 0 || err != 0) return 0;
-    qsort(times, SYNCS, sizeof(times[0]), order);
-    return times[SYNCS / 2];
+    return median(times, SYNCS);
 }
 
-static int file_remove(const char *path, const struct stat *stat, int kind, struct FTW *at)
-{
-    (void)stat;
-    (void)kind;
-    (void)at;
-    return remove(path);
-}
-
-void data_remove(const char *dir)
-{
-    (void)nftw(dir, file_remove, 16, FTW_DEPTH | FTW_PHYS);
-}
-
-static void print_json(const struct result *r, const struct cpu *cpu)
-{
-    printf(
-        "{\"what\":\"%s\",\"rate_per_s\":%.0f,\"p50_us\":%llu,\"p99_us\":%llu,\"p999_us\":%llu,"
-        "\"max_us\":%llu,\"done\":%llu,\"errors\":%llu,\"verified\":%llu,\"fdatasync_us\":%llu",
-        r->what, r->rate_per_s, (unsigned long long)latency_at(r->latency.latency, 0.5),
-        (unsigned long long)latency_at(r->latency.latency, 0.99),
-        (unsigned long long)latency_at(r->latency.latency, 0.999),
-        (unsigned long long)r->latency.latency->max_us, (unsigned long long)r->done,
-        (unsigned long long)r->errors, (unsigned long long)r->verified,
-        (unsigned long long)r->sync_us);
-    for (const struct latency_named *other = r->others; other < r->others + r->others_count;
-         other++)
-        printf(",\"%s\":{\"p50_us\":%llu,\"p99_us\":%llu,\"p999_us\":%llu,\"max_us\":%llu}",
-               other->name, (unsigned long long)latency_at(other->latency, 0.5),
-               (unsigned long long)latency_at(other->latency, 0.99),
-               (unsigned long long)latency_at(other->latency, 0.999),
-               (unsigned long long)other->latency->max_us);
-    if (r->beside_name != NULL) printf(",\"%s_per_s\":%.0f", r->beside_name, r->beside_per_s);
-    printf(",\"cpu_s\":{");
-    for (unsigned i = 0; i < cpu->count; i++)
-        printf("%s\"%s\":%.2f", i == 0 ? "" : ",", cpu->all[i].name, cpu->all[i].used_s);
-    printf("}}\n");
-}
-
-static void print_latency(const struct latency_named *named)
+/* Print the line, and return the same as JSON. */
+static json_t *print_latency(const struct latency_named *named)
 {
     const struct latency *latency = named->latency;
-    printf("%-9s p50 %llu us, p99 %llu us, p99.9 %llu us, max %llu us\n", named->name,
-           (unsigned long long)latency_at(latency, 0.5),
-           (unsigned long long)latency_at(latency, 0.99),
-           (unsigned long long)latency_at(latency, 0.999), (unsigned long long)latency->max_us);
+    uint64_t p50 = latency_at(latency, 0.5), p99 = latency_at(latency, 0.99),
+             p999 = latency_at(latency, 0.999);
+    output_text("%-9s p50 %" PRIu64 " us, p99 %" PRIu64 " us, p99.9 %" PRIu64 " us, max %" PRIu64
+                " us\n",
+                named->name, p50, p99, p999, latency->max_us);
+    return json_pack("{s:I, s:I, s:I, s:I}", "p50_us", (json_int_t)p50, "p99_us", (json_int_t)p99,
+                     "p999_us", (json_int_t)p999, "max_us", (json_int_t)latency->max_us);
 }
 
-void result_print(const struct cli *cli, const struct result *r, const struct cpu *cpu)
+static json_t *print_cpu(const struct cpu *cpu, uint64_t done)
 {
+    json_t *json = json_object();
     double all_s = 0;
-    if (cli->json) {
-        print_json(r, cpu);
-        return;
+    output_text("cpu      ");
+    for (const struct cpu_process *one = cpu->all; one < cpu->all + cpu->count; one++) {
+        output_text(" %s %.2f s", one->name, one->used_s);
+        json_object_set_new(json, one->name, json_of_real(one->used_s, 2));
+        all_s += one->used_s;
     }
-    printf("%s\n", r->what);
-    printf("rate      %.0f/s (%llu done, %llu errors, %llu verified)\n", r->rate_per_s,
-           (unsigned long long)r->done, (unsigned long long)r->errors,
-           (unsigned long long)r->verified);
-    print_latency(&r->latency);
-    for (unsigned i = 0; i < r->others_count; i++)
-        print_latency(&r->others[i]);
-    if (r->beside_name != NULL) printf("%-9s %.0f/s\n", r->beside_name, r->beside_per_s);
-    printf("cpu      ");
-    for (unsigned i = 0; i < cpu->count; i++) {
-        printf(" %s %.2f s", cpu->all[i].name, cpu->all[i].used_s);
-        all_s += cpu->all[i].used_s;
+    output_text("; %.1f us each\n", done == 0 ? 0 : all_s * 1e6 / (double)done);
+    return json;
+}
+
+void result_print(const struct result *r, const struct cpu *cpu)
+{
+    char key[32];
+    output_text("%s\nrate      %.0f/s (%" PRIu64 " done, %" PRIu64 " errors, %" PRIu64
+                " verified)\n",
+                r->what, r->rate_per_s, r->done, r->errors, r->verified);
+    json_t *json =
+        json_pack("{s:s, s:o}", "what", r->what, "rate_per_s", json_of_real(r->rate_per_s, 0));
+    json_object_update_new(json, print_latency(&r->latencies[0]));
+    json_object_update_new(
+        json, json_pack("{s:I, s:I, s:I, s:I}", "done", (json_int_t)r->done, "errors",
+                        (json_int_t)r->errors, "verified", (json_int_t)r->verified, "fdatasync_us",
+                        (json_int_t)r->sync_us));
+    for (const struct latency_named *other = r->latencies + 1; other->name != NULL; other++)
+        json_object_set_new(json, other->name, print_latency(other));
+    if (r->beside_name != NULL) {
+        output_text("%-9s %.0f/s\n", r->beside_name, r->beside_per_s);
+        snprintf(key, sizeof(key), "%s_per_s", r->beside_name);
+        json_object_set_new(json, key, json_of_real(r->beside_per_s, 0));
     }
-    printf("; %.1f us each\n", r->done == 0 ? 0 : all_s * 1e6 / (double)r->done);
+    json_object_set_new(json, "cpu_s", print_cpu(cpu, r->done));
     if (r->sync_us > 0)
-        printf("disk      4 KiB write + fdatasync %llu us (median)\n",
-               (unsigned long long)r->sync_us);
+        output_text("disk      4 KiB write + fdatasync %" PRIu64 " us (median)\n", r->sync_us);
+    output_json(json);
 }

@@ -27,32 +27,30 @@ struct cpu {
     } all[NODES_MAX + CLI_FRONTS_MAX + 1];
     unsigned count;
 };
-void cpu_begin(const struct cli *cli, struct cpu *cpu);    /* Without --dir: this process alone. */
+void cpu_begin(const char *dir, struct cpu *cpu);          /* dir: of `parley dev`, or empty. */
 void cpu_add(struct cpu *cpu, const char *name, long pid); /* One more, from now on. */
 void cpu_end(struct cpu *cpu);
+
+uint64_t median(uint64_t values[], size_t count); /* Sorts them. */
 
 /* The median of 200 writes of 4 KiB, each with its fdatasync, in dir (or here); 0: not known. The
  * loop stands still meanwhile: not before something is timed. */
 uint64_t disk_sync_us(struct env *env, const char *dir);
 
-void data_remove(const char *dir); /* A folder that a benchmark made, and all in it. */
-
-struct latency_named {
-    const char *name;
-    const struct latency *latency;
-};
+enum { RESULT_LATENCIES_MAX = 8 };
 
 struct result {
     const char *what; /* "append: 1024 in flight, 256 bytes, 1024 streams, 10 s". */
     double rate_per_s;
-    struct latency_named latency;
-    const struct latency_named *others; /* More of them. */
-    unsigned others_count;
+    struct latency_named {
+        const char *name; /* NULL after the last. */
+        const struct latency *latency;
+    } latencies[RESULT_LATENCIES_MAX + 1]; /* The first is the main one. */
     uint64_t done, errors, verified;
     uint64_t sync_us;
     const char *beside_name; /* The same work without Parley; NULL: there is none. */
     double beside_per_s;
 };
-void result_print(const struct cli *cli, const struct result *result, const struct cpu *cpu);
+void result_print(const struct result *result, const struct cpu *cpu);
 
 #endif /* ADMIN_BENCH_MEASURE_H_ */

@@ -4,18 +4,13 @@
  * or so. One user is in every second of them, 2,000 at most. Words are as unlike in how common they
  * are as those of a language. The index follows meanwhile; once it has the last message, the user
  * asks for first pages, one after the other. */
-#include <jansson.h>
-#include <stdio.h>
 #include <stdlib.h>
 
-#include "admin/bench/load_clients.h"
-#include "admin/bench/measure.h"
+#include "admin/bench/bench.h"
 #include "chatd/db/chat_codec.h"
 #include "chatd/proto/out.h"
 
 enum {
-    RECORDS_DEFAULT = 1000000,
-    INFLIGHT_DEFAULT = 64,
     MESSAGES = 1000, /* Of a chat. */
     BATCH = 100,     /* In one transaction. */
     MINE_MAX = 2000, /* Chats of the user. */
@@ -33,33 +28,32 @@ enum {
 enum kind { COMMON, RARE, BOTH, BEGINS, KINDS };
 static const char *const KIND_NAMES[KINDS] = {"common", "rare", "two words", "beginning"};
 
-struct bench {
-    struct crowd crowd;
+struct search {
+    struct bench bench;
     struct crowd_user user;
-    struct cli *cli;
-    struct cli_link link;
     uint64_t random;
     uint64_t chats_count, next; /* The next transaction: chat * (1 + MESSAGES / BATCH) + part. */
     uint64_t mine_count;
     unsigned open_count;
-    bool done;
+
     unsigned hits;
+    struct latency times[KINDS];
 };
 
 /* A transaction under way. */
 struct write {
     struct client_txn txn;
-    struct bench *bench;
+    struct search *search;
 };
 
 /* ---- words ---- */
 
-static uint64_t draw(struct bench *bench)
+static uint64_t draw(struct search *search)
 {
-    bench->random ^= bench->random << 13;
-    bench->random ^= bench->random >> 7;
-    bench->random ^= bench->random << 17;
-    return bench->random;
+    search->random ^= search->random << 13;
+    search->random ^= search->random >> 7;
+    search->random ^= search->random << 17;
+    return search->random;
 }
 
 static void word_put(struct buf *out, uint64_t word)
@@ -71,55 +65,55 @@ static void word_put(struct buf *out, uint64_t word)
 }
 
 /* Few words are common, most are rare. */
-static uint64_t word_draw(struct bench *bench)
+static uint64_t word_draw(struct search *search)
 {
-    double part = (double)(draw(bench) >> 11) / (double)(1ULL << 53);
+    double part = (double)(draw(search) >> 11) / (double)(1ULL << 53);
     return (uint64_t)(part * part * part * part * WORDS);
 }
 
 /* ---- chats ---- */
 
-static struct slice chat_of(const struct bench *bench, uint64_t chat, char out[CHAT_BYTES_MAX])
+static struct slice chat_of(const struct search *search, uint64_t chat, char out[CHAT_BYTES_MAX])
 {
-    int len = snprintf(out, CHAT_BYTES_MAX, GROUP_STREAM "search%u-%llu", bench->crowd.run,
+    int len = snprintf(out, CHAT_BYTES_MAX, GROUP_STREAM "search%u-%llu", search->bench.crowd.run,
                        (unsigned long long)chat);
     return (struct slice){out, (size_t)len};
 }
 
-static bool is_mine(const struct bench *bench, uint64_t chat)
+static bool is_mine(const struct search *search, uint64_t chat)
 {
-    return chat % 2 == 0 && chat / 2 < bench->mine_count;
+    return chat % 2 == 0 && chat / 2 < search->mine_count;
 }
 
-static void write_more(struct bench *bench);
+static void write_more(struct search *search);
 
 static void written(struct client_txn *txn, int err, const struct outcome *outcome,
                     uint32_t after_ms)
 {
     struct write *write = CONTAINER_OF(txn, struct write, txn);
-    struct bench *bench = write->bench;
+    struct search *search = write->search;
     (void)after_ms;
-    if (err != 0 || outcome->status != 0) bench->crowd.errors++;
+    if (err != 0 || outcome->status != 0) search->bench.crowd.errors++;
     free(write);
-    bench->open_count--;
-    write_more(bench);
+    search->open_count--;
+    write_more(search);
 }
 
-static void txn_send(struct bench *bench, const struct txn *txn)
+static void txn_send(struct search *search, const struct txn *txn)
 {
     struct write *write = mem_zero(sizeof(*write));
-    write->bench = bench;
+    write->search = search;
     write->txn = (struct client_txn){.txn = txn, .deadline_ms = 60000, .done = written};
-    bench->open_count++;
-    client_txn(bench->link.client, &write->txn);
+    search->open_count++;
+    client_txn(search->bench.client, &write->txn);
 }
 
 /* It begins with its members; the user's list has it. */
-static void chat_begin(struct bench *bench, uint64_t chat)
+static void chat_begin(struct search *search, uint64_t chat)
 {
     char name[CHAT_BYTES_MAX], key[CHAT_KEY_BYTES], listed[CHAT_KEY_BYTES], list[USER_STREAM_BYTES];
     uint8_t value[LISTING_BYTES];
-    struct slice user = slice_str(bench->user.name), stream = chat_of(bench, chat, name);
+    struct slice user = slice_str(search->user.name), stream = chat_of(search, chat, name);
     struct txn_record record = {.kind = EVENT_JOIN, .payload = slice_str("{\"users\":[]}")};
     struct txn_set sets[] = {{.key = slice_str(CHAT_KIND), .value = slice_str(KIND_GROUP)},
                              {.key = KEY_IN(key, CHAT_MEMBER, user),
@@ -129,28 +123,28 @@ static void chat_begin(struct bench *bench, uint64_t chat)
                       .producer = slice_str("writer/bench"),
                       .n = 1,
                       .sets = sets,
-                      .sets_count = is_mine(bench, chat) ? 2 : 1,
+                      .sets_count = is_mine(search, chat) ? 2 : 1,
                       .records = &record,
                       .records_count = 1};
-    txn_send(bench, &txn);
-    if (!is_mine(bench, chat)) return;
+    txn_send(search, &txn);
+    if (!is_mine(search, chat)) return;
     struct txn_set entry = {.key = KEY_IN(listed, USER_CHAT, stream),
                             .value = listing_encode((struct listing){true, 1}, value)};
     struct txn other = {.stream = user_stream(list, user), .sets = &entry, .sets_count = 1};
-    txn_send(bench, &other);
+    txn_send(search, &other);
 }
 
-static void chat_go_on(struct bench *bench, uint64_t chat, uint64_t part)
+static void chat_go_on(struct search *search, uint64_t chat, uint64_t part)
 {
     char name[CHAT_BYTES_MAX];
     struct txn_record records[BATCH];
     struct buf texts[BATCH] = {{0}};
-    bool marked =
-        part == MESSAGES / BATCH && is_mine(bench, chat) && chat / 2 + MARKED >= bench->mine_count;
+    bool marked = part == MESSAGES / BATCH && is_mine(search, chat) &&
+                  chat / 2 + MARKED >= search->mine_count;
     for (unsigned i = 0; i < BATCH; i++) {
         buf_put(&texts[i], "{\"text\":\"", 9);
         for (unsigned k = 0; k < WORDS_EACH; k++) {
-            word_put(&texts[i], word_draw(bench));
+            word_put(&texts[i], word_draw(search));
             buf_u8(&texts[i], ' ');
         }
         if (marked && i + 1 == BATCH) buf_put(&texts[i], "qqlast", 6);
@@ -158,146 +152,133 @@ static void chat_go_on(struct bench *bench, uint64_t chat, uint64_t part)
         records[i] = (struct txn_record){
             .kind = EVENT_MSG, .flags = RECORD_COUNTED, .payload = buf_bytes(&texts[i])};
     }
-    struct txn txn = {.stream = chat_of(bench, chat, name),
+    struct txn txn = {.stream = chat_of(search, chat, name),
                       .producer = slice_str("writer/bench"),
                       .n = 1 + part,
                       .records = records,
                       .records_count = BATCH};
-    txn_send(bench, &txn);
+    txn_send(search, &txn);
     for (unsigned i = 0; i < BATCH; i++)
         buf_free(&texts[i]);
 }
 
-static void write_more(struct bench *bench)
+static void write_more(struct search *search)
 {
     const uint64_t parts = 1 + MESSAGES / BATCH;
-    while (bench->open_count < bench->cli->inflight && bench->next < bench->chats_count * parts) {
-        uint64_t chat = bench->next / parts, part = bench->next % parts;
-        bench->next++;
+    while (search->open_count < search->bench.options.inflight &&
+           search->next < search->chats_count * parts) {
+        uint64_t chat = search->next / parts, part = search->next % parts;
+        search->next++;
         if (part == 0)
-            chat_begin(bench, chat);
+            chat_begin(search, chat);
         else
-            chat_go_on(bench, chat, part);
+            chat_go_on(search, chat, part);
     }
-    bench->done = bench->open_count == 0;
+    search->bench.done = search->open_count == 0;
 }
 
 /* ---- searches ---- */
 
 static void told(struct crowd_user *user, struct slice line)
 {
-    struct bench *bench = CONTAINER_OF(user->crowd, struct bench, crowd);
+    struct search *search = CONTAINER_OF(user->crowd, struct search, bench.crowd);
     json_t *tree = json_loadb(line.data, line.len, 0, NULL), *ok = json_object_get(tree, "ok");
     if (json_object_get(tree, "i") != NULL) {
-        if (ok == NULL) bench->crowd.errors++;
-        bench->hits = (unsigned)json_array_size(json_object_get(ok, "hits"));
-        bench->done = true;
+        if (ok == NULL) search->bench.crowd.errors++;
+        search->hits = (unsigned)json_array_size(json_object_get(ok, "hits"));
+        search->bench.done = true;
     }
     json_decref(tree);
 }
 
 static void lost(struct crowd_user *user, int err, int code)
 {
-    CONTAINER_OF(user->crowd, struct bench, crowd)->done = true; /* No answer comes any more. */
-    user->crowd->errors++;
-    (void)cli_fail(EXIT_FAILED, "%s was closed: %s %d", user->name, err_text(err), code);
+    CONTAINER_OF(user->crowd, struct search, bench.crowd)->bench.done =
+        true; /* No answer comes any more. */
+    crowd_report_lost(user, err, code);
 }
 
 /* How long it took, in us. */
-static uint64_t find(struct bench *bench, struct slice query)
+static uint64_t find(struct search *search, struct slice query)
 {
     struct buf out = {0};
-    uint64_t begin_us = env_now_us(bench->link.env);
+    uint64_t begin_us = bench_now_us(&search->bench);
     crowd_ask(&out, REQUEST_FIND, "find");
     out_key_string(&out, "q", query);
     out_key_uint(&out, "limit", MARKED);
-    bench->done = false;
-    crowd_send(&bench->user, &out);
-    if (!cli_run(&bench->link, &bench->done, JOIN_MS)) bench->crowd.errors++;
-    return env_now_us(bench->link.env) - begin_us;
+    crowd_send(&search->user, &out);
+    if (!bench_wait(&search->bench, JOIN_MS)) search->bench.crowd.errors++;
+    return bench_now_us(&search->bench) - begin_us;
 }
 
-static void page(struct bench *bench, enum kind kind, struct latency *latency)
+static void page(struct search *search, enum kind kind)
 {
     struct buf query = {0};
-    word_put(&query, kind == RARE ? WORDS - 1 - draw(bench) % 1000 : draw(bench) % 20);
+    word_put(&query, kind == RARE ? WORDS - 1 - draw(search) % 1000 : draw(search) % 20);
     if (kind == BOTH) {
         buf_u8(&query, ' ');
-        word_put(&query, draw(bench) % 20);
+        word_put(&query, draw(search) % 20);
     }
     if (kind == BEGINS) buf_u8(&query, '*');
-    latency_add(latency, find(bench, buf_bytes(&query)));
+    latency_add(&search->times[kind], find(search, buf_bytes(&query)));
     buf_free(&query);
 }
 
 /* ---- the command ---- */
 
-static int run(struct bench *bench)
+static int measure(struct bench *bench)
 {
-    struct latency *times = mem_zero(KINDS * sizeof(times[0]));
-    struct latency_named others[KINDS - 1];
-    struct cpu cpu;
-    char what[128];
-    crowd_join(&bench->crowd, &bench->user, 0);
-    if (!cli_run(&bench->link, &bench->done, JOIN_MS) || bench->crowd.errors > 0) {
-        free(times);
+    struct search *search = CONTAINER_OF(bench, struct search, bench);
+    uint64_t chats = search->chats_count = (bench->options.records + MESSAGES - 1) / MESSAGES;
+    search->mine_count = (chats + 1) / 2 < MINE_MAX ? (chats + 1) / 2 : MINE_MAX;
+    search->random = env_random(bench->env) | 1;
+    crowd_join(&bench->crowd, &search->user, 0);
+    if (!bench_wait(bench, JOIN_MS) || bench->crowd.errors > 0)
         return cli_fail(EXIT_FAILED, "the user who searches could not log in");
+    bench_start(bench);
+    write_more(search);
+    if (!bench_wait(bench, FILL_MS)) bench->crowd.errors++;
+    double fill_s = (double)(bench_now_us(bench) - bench->begin_us) / 1e6;
+    while (bench->crowd.errors == 0 && search->hits < search->mine_count && search->hits < MARKED) {
+        (void)find(search, slice_str("qqlast"));
+        cli_sleep(bench->cli->link, PAUSE_MS);
     }
-    cpu_begin(bench->cli, &cpu);
-    uint64_t begin_us = env_now_us(bench->link.env);
-    bench->done = false;
-    write_more(bench);
-    if (!cli_run(&bench->link, &bench->done, FILL_MS)) bench->crowd.errors++;
-    double fill_s = (double)(env_now_us(bench->link.env) - begin_us) / 1e6;
-    while (bench->crowd.errors == 0 && bench->hits < (unsigned)bench->mine_count &&
-           bench->hits < MARKED) {
-        const bool never = false;
-        (void)find(bench, slice_str("qqlast"));
-        (void)cli_run(&bench->link, &never, PAUSE_MS);
-    }
-    double found_s = (double)(env_now_us(bench->link.env) - begin_us) / 1e6;
-    cpu_end(&cpu);
+    double found_s = bench_stop(bench);
     for (unsigned i = 0; i < KINDS * PAGES && bench->crowd.errors == 0; i++)
-        page(bench, (enum kind)(i % KINDS), &times[i % KINDS]);
-    for (unsigned i = 1; i < KINDS; i++)
-        others[i - 1] = (struct latency_named){KIND_NAMES[i], &times[i]};
-    uint64_t messages = bench->chats_count * MESSAGES;
-    snprintf(what, sizeof(what), "search: %llu messages, written in %.1f s, found after %.1f s",
-             (unsigned long long)messages, fill_s, found_s);
-    struct result result = {.what = what,
-                            .rate_per_s = (double)messages / found_s,
-                            .latency = {KIND_NAMES[COMMON], &times[COMMON]},
-                            .others = others,
-                            .others_count = KINDS - 1,
-                            .done = messages,
-                            .errors = bench->crowd.errors,
-                            .verified = messages};
-    result_print(bench->cli, &result, &cpu);
-    free(times);
+        page(search, (enum kind)(i % KINDS));
+
+    uint64_t messages = chats * MESSAGES;
+    struct result result = {
+        .what =
+            BENCH_TEXT(bench, "search: %" PRIu64 " messages, written in %.1f s, found after %.1f s",
+                       messages, fill_s, found_s),
+        .rate_per_s = (double)messages / found_s,
+        .done = messages,
+        .errors = bench->crowd.errors,
+        .verified = messages};
+    for (unsigned i = 0; i < KINDS; i++)
+        result.latencies[i] = (struct latency_named){KIND_NAMES[i], &search->times[i]};
+    result_print(&result, &bench->cpu);
     return bench->crowd.errors == 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "something went wrong");
 }
 
-int command_bench_search(struct cli *cli)
+static int run(struct cli *cli)
 {
-    if (cli->records == 0) cli->records = RECORDS_DEFAULT;
-    if (cli->inflight == 0) cli->inflight = INFLIGHT_DEFAULT;
-    struct bench *bench = mem_zero(sizeof(*bench));
-    bench->cli = cli;
-    bench->chats_count = (cli->records + MESSAGES - 1) / MESSAGES;
-    bench->mine_count =
-        (bench->chats_count + 1) / 2 < MINE_MAX ? (bench->chats_count + 1) / 2 : MINE_MAX;
-    bench->crowd.told = told;
-    bench->crowd.lost = lost;
-    int rv = crowd_open(&bench->crowd, cli);
-    if (rv == 0) rv = cli_open(cli, &bench->link, true);
-    if (rv == 0) {
-        crowd_begin(&bench->crowd, &bench->link);
-        bench->random = env_random(bench->link.env) | 1;
-        rv = run(bench);
-        bench->crowd.closing = true;
-        cli_close(&bench->link);
-    }
-    crowd_close(&bench->crowd);
-    free(bench);
-    return rv;
+    return bench_main(cli, (struct benchmark){sizeof(struct search), measure, told, lost});
 }
+
+static const struct command_option OPTIONS[] = {
+    {"records", "N", "Write N messages, in chats of 1000",
+     OPTION_NUMBER(bench_options, records, 1, 10000000000, "records", 1000000)},
+    {"inflight", "K", "Keep K transactions of 100 messages in flight", BENCH_INFLIGHT(64)},
+    {0},
+};
+
+const struct command COMMAND_BENCH_SEARCH = {
+    .name = "bench search",
+    .summary = "Measure how fast messages are indexed and found",
+    .example = "parley bench search --dir data --records 100000",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(bench_options, OPTIONS),
+    .run = run,
+};

@@ -1,6 +1,6 @@
-/* admin/certs/cert.c -- parley ca and parley cert: the certificates of a cluster's machines and
- * people. */
-#include <stdio.h>
+/* admin/certs/cert.c -- parley ca init, cert new and cert show: the certificates of a cluster's
+ * machines and people. */
+#include <strings.h>
 #include <time.h>
 
 #include "admin/certs/authority.h"
@@ -41,54 +41,144 @@ static int print_file(const char *path)
     return EXIT_FINE;
 }
 
-static int print_made(const struct cli *cli, const char *name)
+static int print_made(const char *dir, const char *name)
 {
     char path[2 * CLI_PATH_BYTES];
-    snprintf(path, sizeof(path), "%s%s%s.pem", cli->dir, cli->dir[0] == '\0' ? "" : "/", name);
+    snprintf(path, sizeof(path), "%s%s%s.pem", dir, dir[0] == '\0' ? "" : "/", name);
     return print_file(path);
 }
 
-int command_ca_init(struct cli *cli)
+/* ---- ca init ---- */
+
+struct ca_options {
+    char dir[CLI_PATH_BYTES];
+    uint64_t days;
+};
+
+static const struct command_option CA_OPTIONS[] = {
+    {"dir", "D", "Write ca.pem and ca.key to D (default: the current folder)",
+     OPTION_DIR(ca_options, dir)},
+    {"days", "N", "Make it valid for N days",
+     OPTION_NUMBER(ca_options, days, 1, 36500, "days", AUTHORITY_DAYS)},
+    {0},
+};
+
+static int run_ca_init(struct cli *cli)
 {
-    int rv = authority_create(cli->dir, cli->days == 0 ? AUTHORITY_DAYS : cli->days, now_ms());
-    if (rv == 0) rv = print_made(cli, "ca");
+    const struct ca_options *options = cli->options;
+    int rv = authority_create(options->dir, options->days, now_ms());
+    if (rv == 0) rv = print_made(options->dir, "ca");
     if (rv == 0) printf("ca.pem belongs on every machine; ca.key on none: keep it, and a copy\n");
     return rv;
 }
 
-/* The alternative names that stand for what was asked for, or an exit code after a message. */
-static int alt_name(const struct cli *cli, char out[ALT_BYTES])
+const struct command COMMAND_CA_INIT = {
+    .name = "ca init",
+    .summary = "Create the certificate authority of a cluster",
+    .details =
+        "Copy ca.pem to every machine. ca.key signs the certificates: keep it off the cluster's "
+        "machines, and back it up.",
+    .example = "parley ca init --dir certs",
+    COMMAND_OPTIONS(ca_options, CA_OPTIONS),
+    .run = run_ca_init,
+};
+
+/* ---- cert new ---- */
+
+struct cert_options {
+    enum cert_role role;
+    uint64_t node, days;
+    const char *host;
+    char dir[CLI_PATH_BYTES];
+};
+
+static int set_role(void *field, const char *value, const char **why)
 {
-    if (cli->role == CERT_NONE && cli->host[0] != '\0') return authority_hosts(cli->host, out);
-    if (cli->role == CERT_NONE)
+    enum cert_role *role = field;
+    *why = "a role is node, front-end, operator or viewer";
+    for (*role = CERT_NODE; *role < CERT_ROLES; ++*role)
+        if (strcasecmp(value, cert_role_name(*role)) == 0) return 0;
+    return -1;
+}
+
+static int set_node(void *field, const char *value, const char **why)
+{
+    int rv = option_number(value, 1, CERT_NODE_MAX, field, why);
+    *why = "a node's number is 1 to 255";
+    return rv;
+}
+
+static const struct command_option CERT_OPTIONS[] = {
+    {"role", "ROLE", "Grant the role node, front-end, operator or viewer (read-only)",
+     OPTION_CUSTOM(cert_options, role, set_role)},
+    {"node", "NUMBER", "Name the node, with --role node",
+     OPTION_CUSTOM(cert_options, node, set_node)},
+    {"host", "NAME,...",
+     "Issue an HTTPS certificate for these names or addresses, instead of a role",
+     OPTION_TEXT(cert_options, host)},
+    {"dir", "D", "Read ca.pem and ca.key from D, and write there (default: the current folder)",
+     OPTION_DIR(cert_options, dir)},
+    {"days", "N", "Make it valid for N days",
+     OPTION_NUMBER(cert_options, days, 1, 36500, "days", CERTIFICATE_DAYS)},
+    {0},
+};
+
+/* The alternative names that stand for what was asked for, or an exit code after a message. */
+static int alt_name(const struct cert_options *options, char out[ALT_BYTES])
+{
+    if (options->role == CERT_NONE && options->host[0] != '\0')
+        return authority_hosts(options->host, out);
+    if (options->role == CERT_NONE)
         return cli_fail(EXIT_USAGE, "--role is needed: node, front-end, operator or viewer");
-    if (cli->host[0] != '\0')
+    if (options->host[0] != '\0')
         return cli_fail(EXIT_USAGE,
                         "--host is for what people reach, --role for the cluster: one of them");
-    if (cli->role == CERT_NODE && cli->node == 0)
+    if (options->role == CERT_NODE && options->node == 0)
         return cli_fail(EXIT_USAGE, "--node NUMBER is needed: as in the settings of that logd");
-    if (cli->role != CERT_NODE && cli->node != 0)
+    if (options->role != CERT_NODE && options->node != 0)
         return cli_fail(EXIT_USAGE, "--node belongs to --role node alone");
-    int bytes = snprintf(out, ALT_BYTES, "URI:parley:%s", cert_role_name(cli->role));
-    if (cli->role == CERT_NODE)
-        snprintf(out + bytes, ALT_BYTES - (size_t)bytes, "/%u", (unsigned)cli->node);
+    int bytes = snprintf(out, ALT_BYTES, "URI:parley:%s", cert_role_name(options->role));
+    if (options->role == CERT_NODE)
+        snprintf(out + bytes, ALT_BYTES - (size_t)bytes, "/%u", (unsigned)options->node);
     return 0;
 }
 
-int command_cert_new(struct cli *cli)
+static int run_cert_new(struct cli *cli)
 {
+    const struct cert_options *options = cli->options;
     char alt[ALT_BYTES];
     struct authority authority;
-    struct certificate wanted = {cli->words[0], alt, cli->days == 0 ? CERTIFICATE_DAYS : cli->days};
-    int rv = alt_name(cli, alt);
-    if (rv == 0) rv = authority_open(cli->dir, now_ms(), &authority);
+    struct certificate wanted = {cli->words[0], alt, options->days};
+    int rv = alt_name(options, alt);
+    if (rv == 0) rv = authority_open(options->dir, now_ms(), &authority);
     if (rv != 0) return rv;
-    rv = authority_sign(&authority, cli->dir, &wanted, now_ms());
+    rv = authority_sign(&authority, options->dir, &wanted, now_ms());
     authority_close(&authority);
-    return rv == 0 ? print_made(cli, cli->words[0]) : rv;
+    return rv == 0 ? print_made(options->dir, cli->words[0]) : rv;
 }
 
-int command_cert_show(struct cli *cli)
+const struct command COMMAND_CERT_NEW = {
+    .name = "cert new",
+    .arguments = "NAME",
+    .summary = "Issue a certificate, and write it with its key to NAME.pem",
+    .example =
+        "parley cert new node1 --role node --node 1\n"
+        "parley cert new web --host chat.example.org",
+    COMMAND_OPTIONS(cert_options, CERT_OPTIONS),
+    .run = run_cert_new,
+};
+
+/* ---- cert show ---- */
+
+static int run_cert_show(struct cli *cli)
 {
     return print_file(cli->words[0]);
 }
+
+const struct command COMMAND_CERT_SHOW = {
+    .name = "cert show",
+    .arguments = "FILE",
+    .summary = "Show whom a certificate is for, and when it expires",
+    .example = "parley cert show /etc/parley/node1.pem",
+    .run = run_cert_show,
+};

@@ -8,10 +8,7 @@
 
 #include "log/base/bytes.h"
 
-enum {
-    WAIT_MS = 60000, /* What audit.h does ends sooner. */
-    FROM_BYTES = 256,
-};
+enum { FROM_BYTES = 256 };
 
 /* Who sits there: with sudo, who called it. */
 static void find_from(char out[FROM_BYTES])
@@ -37,26 +34,15 @@ static void find_name(const struct cli *cli, char out[CERT_TEXT_BYTES])
     sk_X509_pop_free(found, X509_free);
 }
 
-struct waiting {
-    bool done;
-    int err;
-};
-
-static void begun(void *arg, int err)
+static void ended(void *task)
 {
-    *(struct waiting *)arg = (struct waiting){.done = true, .err = err};
-}
-
-static void ended(void *arg)
-{
-    ((struct waiting *)arg)->done = true;
+    task_wake(task, 0);
 }
 
 int record_begin(const struct cli *cli, struct cli_link *link, const char *what, const char *on,
                  const char *how, struct audit **out)
 {
     char by[CERT_TEXT_BYTES], from[FROM_BYTES];
-    struct waiting waiting = {.done = false};
     find_name(cli, by);
     find_from(from);
     const struct audit_act act = {.by_operator = true,
@@ -66,21 +52,19 @@ int record_begin(const struct cli *cli, struct cli_link *link, const char *what,
                                   .on = slice_str(on),
                                   .how = slice_str(how)};
     struct audit *audit = audit_make(&act);
-    audit_begin(audit, link->client, begun, &waiting);
-    CHECK(cli_run(link, &waiting.done, WAIT_MS));
-    if (waiting.err == 0) {
+    audit_begin(audit, link->client, task_wake, link->task);
+    int err = task_wait(link->task);
+    if (err == 0) {
         *out = audit;
         return 0;
     }
-    audit_end(audit, waiting.err, NULL, NULL);
-    return cli_fail(EXIT_FAILED, "nothing was done, for it cannot be recorded: %s%s",
-                    err_text(waiting.err),
-                    waiting.err == ERR_NO_LEADER ? "; `parley status` says what to do" : "");
+    audit_end(audit, err, NULL, NULL);
+    return cli_fail(EXIT_FAILED, "nothing was done, for it cannot be recorded: %s%s", err_text(err),
+                    err == ERR_NO_LEADER ? "; `parley status` says what to do" : "");
 }
 
 void record_end(struct cli_link *link, struct audit *audit, int err)
 {
-    struct waiting waiting = {.done = false};
-    audit_end(audit, err, ended, &waiting);
-    CHECK(cli_run(link, &waiting.done, WAIT_MS));
+    audit_end(audit, err, ended, link->task);
+    (void)task_wait(link->task);
 }

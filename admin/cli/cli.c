@@ -1,6 +1,8 @@
 /* admin/cli/cli.c -- the shared options, and finding the cluster that they name; see cli.h. */
 #include "admin/cli/cli.h"
 
+#include <errno.h>
+#include <ftw.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -21,6 +23,23 @@ int cli_set_dir(void *field, const char *value, const char **why)
     while (length > 1 && length < CLI_PATH_BYTES && dir[length - 1] == '/')
         dir[--length] = '\0';
     return length < CLI_PATH_BYTES - 64 ? 0 : -1; /* Names of files follow it. */
+}
+
+int cli_absolute(const char *path, char out[CLI_PATH_BYTES])
+{
+    const char *why;
+    return cli_set_dir(out, path, &why) == 0 ? 0 : cli_fail(EXIT_USAGE, "%s: %s", path, why);
+}
+
+static int remove_entry(const char *path, const struct stat *stat, int kind, struct FTW *at)
+{
+    (void)stat, (void)kind, (void)at;
+    return remove(path);
+}
+
+bool cli_remove_tree(const char *path)
+{
+    return nftw(path, remove_entry, 16, FTW_DEPTH | FTW_PHYS) == 0 || errno == ENOENT;
 }
 
 int cli_set_port(void *arg, const char *value, const char **why)
@@ -224,23 +243,6 @@ int cli_find_nodes(struct cli *cli)
     if (rv != 0) return rv;
     for (uint64_t i = 1; i <= cluster.nodes_count; i++)
         address_local(&cli->nodes[cli->nodes_count++], cluster.port + i);
-    return 0;
-}
-
-int cli_find_fronts(struct cli *cli)
-{
-    struct cli_cluster cluster;
-    if (cli->fronts_count > 0) return 0;
-    int rv = cli_find_nodes(cli);
-    if (rv == 0 && cli->dir[0] == '\0' && cli->port == 0 && !cli->guessed)
-        return cli_fail(EXIT_USAGE, "--fronts HOST:PORT,... is needed: where its front-ends are");
-    if (rv == 0) rv = cli_cluster_find(cli, &cluster);
-    if (rv != 0) return rv;
-    for (uint64_t j = 1; j <= cluster.fronts_count; j++)
-        address_local(&cli->fronts[cli->fronts_count++], cluster.port + CLI_FRONT_OFFSET + j);
-    if (!starts_with(cluster.page, "https:")) return 0;
-    cli->https = true;
-    if (cli->ca[0] == '\0') snprintf(cli->ca, sizeof(cli->ca), "%s/https/ca.pem", cli->dir);
     return 0;
 }
 

@@ -80,7 +80,11 @@ extern const struct command_option CLI_NODES[];   /* The same without --dir and 
 
 /* Make a path absolute, in a char[CLI_PATH_BYTES]. It stays empty if the option is absent. */
 int cli_set_dir(void *field, const char *value, const char **why);
+/* The same for an argument. Returns 0, or an exit code after its message. */
+MUST_CHECK int cli_absolute(const char *path, char out[CLI_PATH_BYTES]);
 #define OPTION_DIR(tag, field) .set = cli_set_dir, OPTION_AT(tag, field, char *)
+/* Remove a file, or a folder and everything in it. False: something is left. */
+bool cli_remove_tree(const char *path);
 /* The setters of --port and --nodes. */
 int cli_set_port(void *cli, const char *value, const char **why);
 int cli_set_nodes(void *cli, const char *value, const char **why);
@@ -111,9 +115,6 @@ MUST_CHECK int cli_find_nodes(struct cli *cli);
  * named must be of `parley dev`, and the named nodes must not belong to several. 0 or an exit code
  * after its message. */
 MUST_CHECK int cli_acts(struct cli *cli);
-/* The front-ends' WebSocket addresses: from --dir or --port; and from --dir whether they speak TLS,
- * and by which authority. */
-MUST_CHECK int cli_find_fronts(struct cli *cli);
 /* Read the secret that signs tokens from the file at path or, if that is empty, from the folder of
  * `parley dev`. The caller frees it. Returns 0, or an exit code after its message. */
 MUST_CHECK int cli_read_secret(const char *path, const char *dir, char **secret);

@@ -28,16 +28,11 @@ int sync_wait(struct cli_link *link, struct sync *sync)
 
 /* ---- writing ---- */
 
-struct writing {
-    struct client_txn request;
-    struct sync sync;
-};
-
-static void written(struct client_txn *request, int err, const struct outcome *outcome,
-                    uint32_t after_ms)
+void sync_written(struct client_txn *request, int err, const struct outcome *outcome,
+                  uint32_t after_ms)
 {
     (void)after_ms;
-    sync_done(&CONTAINER_OF(request, struct writing, request)->sync,
+    task_wake(CONTAINER_OF(request, struct sync_write, request)->task,
               err != 0 ? err : outcome->status);
 }
 
@@ -53,9 +48,9 @@ int sync_txn(struct cli_link *link, const struct txn *txn)
 {
     int err = ERR_UNKNOWN;
     for (unsigned i = 0; i < TRIES_MAX && err == ERR_UNKNOWN; i++) {
-        struct writing writing = {.request = {.txn = txn, .done = written}};
-        client_txn(link->client, &writing.request);
-        err = sync_wait(link, &writing.sync);
+        struct sync_write write = {{.txn = txn, .done = sync_written}, link->task};
+        client_txn(link->client, &write.request);
+        err = task_wait(link->task);
     }
     return err;
 }
@@ -147,15 +142,7 @@ int sync_records(struct cli_link *link, struct slice stream,
 
 /* ---- all streams ---- */
 
-struct listing_streams {
-    struct client_changed request;
-    struct sync sync;
-};
-
-static void listed(struct client_changed *request, int err)
-{
-    sync_done(&CONTAINER_OF(request, struct listing_streams, request)->sync, err);
-}
+SYNC_FUNCTION(ask_changed, client_changed)
 
 int sync_changed(struct cli_link *link, struct client_changed *walk,
                  int (*each)(void *arg, struct slice stream, const struct stream_head *head),
@@ -166,18 +153,16 @@ int sync_changed(struct cli_link *link, struct client_changed *walk,
     int err = 0;
     buf_keep(&after, walk->after);
     for (bool more = true; more;) {
-        struct listing_streams page = {.request = {.part = walk->part,
-                                                   .since = walk->since,
-                                                   .after = buf_bytes(&after),
-                                                   .limit_count = PAGE_STREAMS,
-                                                   .done = listed}};
-        client_changed(link->client, &page.request);
-        err = sync_wait(link, &page.sync);
+        struct client_changed page = {.part = walk->part,
+                                      .since = walk->since,
+                                      .after = buf_bytes(&after),
+                                      .limit_count = PAGE_STREAMS};
+        err = ask_changed(link, client_changed, &page);
         if (after.len == 0) {
-            walk->index = page.request.index;
-            walk->time_ms = page.request.time_ms;
+            walk->index = page.index;
+            walk->time_ms = page.time_ms;
         }
-        struct reader r = reader_of(buf_bytes(&page.request.streams));
+        struct reader r = reader_of(buf_bytes(&page.streams));
         while (err == 0 && reader_left(&r) > 0) {
             struct stream_head head;
             struct slice stream = read_slice(&r, STREAM_NAME_BYTES_MAX);
@@ -187,8 +172,8 @@ int sync_changed(struct cli_link *link, struct client_changed *walk,
             if (err == 0 && each != NULL) err = each(arg, stream, &head);
             task_free_since(link->task, mark);
         }
-        more = err == 0 && page.request.more;
-        buf_free(&page.request.streams);
+        more = err == 0 && page.more;
+        buf_free(&page.streams);
     }
     buf_free(&after);
     return err;

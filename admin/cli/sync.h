@@ -19,6 +19,37 @@ struct sync {
 void sync_done(void *sync, int err);
 MUST_CHECK int sync_wait(struct cli_link *link, struct sync *sync); /* Its err; all zeroes again. */
 
+/* For transactions that the client library builds itself: set request.done to sync_written, submit
+ * the request, and call task_wait. */
+struct sync_write {
+    struct client_txn request;
+    struct task *task;
+};
+void sync_written(struct client_txn *request, int err, const struct outcome *outcome,
+                  uint32_t after_ms);
+
+/* For a request type whose callback gets only an error, this defines a function that submits one
+ * and waits for it: int name(link, submit, request). */
+#define SYNC_FUNCTION(name, tag)                                                          \
+    struct name##_wait {                                                                  \
+        struct tag request;                                                               \
+        struct task *task;                                                                \
+    };                                                                                    \
+    static void name##_done(struct tag *request, int err)                                 \
+    {                                                                                     \
+        task_wake(CONTAINER_OF(request, struct name##_wait, request)->task, err);         \
+    }                                                                                     \
+    static int name(struct cli_link *link, void (*submit)(struct client *, struct tag *), \
+                    struct tag *request)                                                  \
+    {                                                                                     \
+        struct name##_wait wait = {*request, link->task};                                 \
+        wait.request.done = name##_done;                                                  \
+        submit(link->client, &wait.request);                                              \
+        int err = task_wait(link->task);                                                  \
+        *request = wait.request;                                                          \
+        return err;                                                                       \
+    }
+
 /* db_commit for a transaction that does no harm when it is applied twice: it is sent again, a few
  * times, while its outcome is unknown. */
 MUST_CHECK int sync_commit(struct db_txn *txn);
@@ -51,9 +82,9 @@ MUST_CHECK int sync_chats(struct cli_link *link, int (*each)(void *arg, struct s
 MUST_CHECK int sync_chats_after(struct cli_link *link, struct slice after,
                                 int (*each)(void *arg, struct slice chat), void *arg);
 
-/* The name of a stream of this partition: prefix, of 16 bytes at most, and always the same number.
+/* The name of a stream of this partition: prefix, of 32 bytes at most, and always the same number.
  * Borrowed from out. */
-enum { SYNC_STREAM_BYTES = 32 };
+enum { SYNC_STREAM_BYTES = 48 };
 struct slice sync_stream_in(struct cli_link *link, part_t part, const char *prefix,
                             char out[SYNC_STREAM_BYTES]);
 

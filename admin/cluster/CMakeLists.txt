@@ -2,8 +2,10 @@
 target_sources(parley PRIVATE
   bootstrap.c
   commands.c
+  init.c
   map.c
   move.c
+  partitions.c
   plan.c
   replace.c
   resize.c
@@ -11,10 +13,11 @@ target_sources(parley PRIVATE
   senders_since.c
   setup.c
   slow.c
+  status.c
   top.c
   upgrade.c
   upgrade_check.c)
 target_sources(parley_status PRIVATE
   advice.c
   change.c
-  status.c)
+  health.c)

@@ -1,11 +1,7 @@
 /* admin/cluster/bootstrap.c -- see bootstrap.h. */
 #include "admin/cluster/bootstrap.h"
 
-#include <inttypes.h>
-#include <jansson.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "admin/cluster/advice.h"
 #include "log/base/level.h"
@@ -17,44 +13,42 @@ enum {
     LOOK_MS = 20,
 };
 
-struct ask {
-    struct client_status status;
-    struct client_form form;
-    bool done;
-    int err;
-    char *text; /* Owned. */
+struct sending {
+    struct client_form request;
+    struct task *task;
+    struct slice answer;
 };
-
-static void ask_end(struct ask *ask, int err, struct slice text)
-{
-    free(ask->text);
-    ask->text = mem_string(text);
-    ask->err = err;
-    ask->done = true;
-}
-
-static void status_done(struct client_status *request, int err, struct slice text)
-{
-    ask_end(CONTAINER_OF(request, struct ask, status), err, text);
-}
 
 static void form_done(struct client_form *request, int err, struct slice text)
 {
-    ask_end(CONTAINER_OF(request, struct ask, form), err, text);
+    struct sending *sending = CONTAINER_OF(request, struct sending, request);
+    sending->answer = task_copy(sending->task, text);
+    task_wake(sending->task, err);
 }
 
-/* The node's own words about itself, or NULL after a message. */
-static json_t *node_ask(struct cli *cli, struct cli_link *link, unsigned node)
+int form_send(struct cli_link *link, unsigned place, const json_t *map, uint32_t deadline_ms,
+              const char **answer)
 {
-    struct ask ask = {.status = {.node = node, .deadline_ms = ASK_MS, .done = status_done}};
-    client_status(link->client, &ask.status);
-    CHECK(cli_run(link, &ask.done, 4 * ASK_MS));
-    json_t *tree = ask.err == 0 ? json_loads(ask.text, 0, NULL) : NULL;
-    free(ask.text);
-    if (tree == NULL)
-        (void)cli_fail(EXIT_NO_NODE, "node at %s:%u does not answer: %s", cli->nodes[node].host,
-                       cli->nodes[node].port, err_text(ask.err));
-    return tree;
+    char *text = json_dumps(map, JSON_COMPACT);
+    CHECK(text != NULL);
+    struct sending sending = {
+        {.node = place, .map = slice_str(text), .deadline_ms = deadline_ms, .done = form_done},
+        .task = link->task};
+    client_form(link->client, &sending.request);
+    int err = task_wait(link->task);
+    free(text);
+    *answer = sending.answer.data;
+    return err;
+}
+
+int form_check_nodes(const struct cli *cli)
+{
+    if (cli->nodes_count == 0)
+        return cli_fail(EXIT_USAGE,
+                        "--nodes HOST:PORT,... must name every node of the new cluster");
+    if (cli->nodes_count % 2 == 1) return 0;
+    return cli_fail(EXIT_USAGE, "--nodes names %u nodes: a cluster has an odd number",
+                    cli->nodes_count);
 }
 
 /* What each node says, in the order of cli->nodes. */
@@ -74,8 +68,11 @@ static int fresh_ask(struct cli *cli, struct cli_link *link, struct fresh *fresh
 {
     *fresh = (struct fresh){0};
     for (unsigned i = 0; i < cli->nodes_count; i++) {
-        fresh->said[i] = node_ask(cli, link, i);
-        if (fresh->said[i] == NULL) return EXIT_NO_NODE;
+        int err;
+        fresh->said[i] = survey_ask_node(link, i, ASK_MS, &err);
+        if (fresh->said[i] == NULL)
+            return cli_fail(EXIT_NO_NODE, "node at %s:%u does not answer: %s", cli->nodes[i].host,
+                            cli->nodes[i].port, err_text(err));
         if (!json_is_string(json_object_get(fresh->said[i], "cluster"))) continue;
         fresh->formed_count++;
         fresh->member = fresh->said[i];
@@ -128,14 +125,13 @@ static void node_put(json_t *nodes, const json_t *said)
 }
 
 static json_t *map_make(const struct cli *cli, const struct cli_link *link,
-                        const struct fresh *fresh)
+                        const struct fresh *fresh, unsigned partitions)
 {
     char cluster[17];
     json_t *nodes = json_array();
     for (unsigned i = 0; i < cli->nodes_count; i++)
         node_put(nodes, fresh->said[i]);
     snprintf(cluster, 17, "%016llx", (unsigned long long)(env_random(link->env) | 1));
-    uint64_t partitions = cli->partitions == 0 ? PARTITIONS_DEFAULT : cli->partitions;
     return json_pack("{s:s, s:I, s:I, s:o}", "cluster", cluster, "level", level_common(cli, fresh),
                      "partitions", (json_int_t)partitions, "nodes", nodes);
 }
@@ -179,19 +175,20 @@ static bool has_worked(const struct cli *cli, const struct fresh *fresh)
     return false;
 }
 
-static int form_node(struct cli *cli, struct cli_link *link, unsigned node, const char *map)
+/* Send the map to every node that belongs to no cluster. */
+static int form_nodes(struct cli *cli, struct cli_link *link, const struct fresh *fresh,
+                      const json_t *map)
 {
-    struct ask ask = {
-        .form = {.node = node, .map = slice_str(map), .deadline_ms = FORM_MS, .done = form_done}};
-    client_form(link->client, &ask.form);
-    CHECK(cli_run(link, &ask.done, 2 * FORM_MS));
-    int rv = 0;
-    if (ask.err != 0)
-        rv = cli_fail(EXIT_FAILED, "node at %s:%u refused: %s%s%s", cli->nodes[node].host,
-                      cli->nodes[node].port, err_text(ask.err), ask.text[0] == '\0' ? "" : ": ",
-                      ask.text);
-    free(ask.text);
-    return rv;
+    for (unsigned i = 0; i < cli->nodes_count; i++) {
+        const char *answer;
+        if (json_is_string(json_object_get(fresh->said[i], "cluster"))) continue;
+        int err = form_send(link, i, map, FORM_MS, &answer);
+        if (err != 0)
+            return cli_fail(EXIT_FAILED, "node at %s:%u refused: %s%s%s", cli->nodes[i].host,
+                            cli->nodes[i].port, err_text(err), answer[0] == '\0' ? "" : ": ",
+                            answer);
+    }
+    return 0;
 }
 
 /* Ask the nodes, and fail with the advice if there is any. */
@@ -227,29 +224,24 @@ static int form_check(const struct cli *cli, const struct fresh *fresh)
         EXIT_FAILED,
         "%u of %u nodes belong to cluster %s already, which has worked: with a majority "
         "of them, `parley cluster replace %d` gives node %d its place",
-        fresh->formed_count, cli->nodes_count, cluster,
-        (int)json_integer_value(json_object_get(fresh->said[i], "node")),
-        (int)json_integer_value(json_object_get(fresh->said[i], "node")));
+        fresh->formed_count, cli->nodes_count, cluster, number_of(fresh->said[i]),
+        number_of(fresh->said[i]));
 }
 
-int form_cluster(struct cli *cli, struct cli_link *link, bool *already, char cluster[17])
+int form_cluster(struct cli *cli, struct cli_link *link, unsigned partitions, bool may_exist,
+                 char cluster[17])
 {
     struct fresh fresh;
     json_t *map = NULL;
     int rv = fresh_ask(cli, link, &fresh);
     if (rv == 0) rv = numbers_check(cli, &fresh);
     bool all = rv == 0 && fresh.formed_count == cli->nodes_count;
-    if (already != NULL) *already = all;
-    if (rv == 0 && fresh.member != NULL && !(all && already != NULL)) rv = form_check(cli, &fresh);
+    if (rv == 0 && fresh.member != NULL && !(all && may_exist)) rv = form_check(cli, &fresh);
     if (rv == 0)
-        map = fresh.member == NULL ? map_make(cli, link, &fresh)
+        map = fresh.member == NULL ? map_make(cli, link, &fresh, partitions)
                                    : json_incref(json_object_get(fresh.member, "map"));
-    char *text = json_dumps(map, JSON_COMPACT);
     if (rv == 0) snprintf(cluster, 17, "%s", json_string_value(json_object_get(map, "cluster")));
-    for (unsigned i = 0; i < cli->nodes_count && rv == 0; i++)
-        if (!json_is_string(json_object_get(fresh.said[i], "cluster")))
-            rv = form_node(cli, link, i, text);
-    free(text);
+    if (rv == 0) rv = form_nodes(cli, link, &fresh, map);
     json_decref(map);
     fresh_free(&fresh);
     return rv;
@@ -298,20 +290,16 @@ int form_filled(struct cli *cli, struct cli_link *link, unsigned level, unsigned
     json_t *map = NULL;
     /* Even: clients learn from it that it is another one (raft/client/client.h, client_epoch). */
     const uint64_t number = (env_random(link->env) | 1ull << 63) & ~1ull;
-    cli->partitions = partitions;
     int rv = fresh_ask(cli, link, &fresh);
     if (rv == 0) rv = numbers_check(cli, &fresh);
     if (rv == 0) rv = filled_check(cli, &fresh, level);
     if (rv == 0) {
-        map = map_make(cli, link, &fresh);
+        map = map_make(cli, link, &fresh, partitions);
         map_fill(map, &fresh, number);
         snprintf(cluster, 17, "%016llx", (unsigned long long)number);
         rv = fill(arg, number, (unsigned)level_common(cli, &fresh));
     }
-    char *text = json_dumps(map, JSON_COMPACT);
-    for (unsigned i = 0; i < cli->nodes_count && rv == 0; i++)
-        rv = form_node(cli, link, i, text);
-    free(text);
+    if (rv == 0) rv = form_nodes(cli, link, &fresh, map);
     json_decref(map);
     fresh_free(&fresh);
     return rv;
@@ -319,7 +307,6 @@ int form_filled(struct cli *cli, struct cli_link *link, unsigned level, unsigned
 
 int form_wait_leaders(struct cli_link *link, int (*failed)(const void *arg), const void *arg)
 {
-    const bool never = false;
     uint64_t until = env_now_ms(link->env) + LEADERS_MS;
     for (;;) {
         unsigned partitions = client_partitions(link->client);
@@ -329,68 +316,6 @@ int form_wait_leaders(struct cli_link *link, int (*failed)(const void *arg), con
         if (rv != 0) return rv;
         if (env_now_ms(link->env) > until)
             return cli_fail(EXIT_FAILED, "%u of %u partitions have a leader", led, partitions);
-        (void)cli_run(link, &never, LOOK_MS);
+        cli_sleep(link, LOOK_MS);
     }
-}
-
-/* Whether the settings of this machine name the node as one of several. */
-static bool named_with_others(const struct env_address *node)
-{
-    struct cli named = {0};
-    bool among = false;
-    if (cli_find_nodes(&named) != 0 || named.guessed) return false;
-    for (unsigned i = 0; i < named.nodes_count; i++)
-        among |=
-            named.nodes[i].port == node->port && strcasecmp(named.nodes[i].host, node->host) == 0;
-    return among && named.nodes_count > 1;
-}
-
-/* Other commands need only one address of a cluster, so people give one here, too. Scripts that
- * make a cluster of one without --alone go on working. */
-static int lone_check(const struct cli *cli)
-{
-    static const char HOW[] = "--nodes names every node of the cluster; --alone makes one of one";
-    const struct env_address *node = &cli->nodes[0];
-    char answer[16] = "";
-    if (named_with_others(node))
-        return cli_fail(EXIT_USAGE,
-                        "%s:%u is one of several nodes, says PARLEY_NODES or " CLI_FILE ": %s",
-                        node->host, node->port, HOW);
-    if (cli->json) return 0;
-    fprintf(stderr, "parley: one node alone keeps no copy: all is lost with its disk. ");
-    if (!isatty(STDIN_FILENO) || !isatty(STDERR_FILENO) || tcgetpgrp(STDIN_FILENO) != getpgrp()) {
-        fprintf(stderr, "`parley cluster add` brings others in.\n");
-        return 0;
-    }
-    fprintf(stderr, "Go on? [y/N] ");
-    if (fgets(answer, sizeof(answer), stdin) != NULL &&
-        strncasecmp(answer + strspn(answer, " "), "y", 1) == 0)
-        return 0;
-    return cli_fail(EXIT_USAGE, "no cluster was made: %s", HOW);
-}
-
-int command_init(struct cli *cli)
-{
-    struct cli_link link;
-    char cluster[17];
-    if (cli->nodes_count == 0)
-        return cli_fail(EXIT_USAGE, "--nodes HOST:PORT,... must name every node of the cluster");
-    if (cli->nodes_count % 2 == 0)
-        return cli_fail(EXIT_USAGE, "--nodes names %u nodes: a cluster has an odd number",
-                        cli->nodes_count);
-    if (cli->nodes_count > 1 && cli->cluster.alone)
-        return cli_fail(EXIT_USAGE, "--alone is for one node, and --nodes names %u",
-                        cli->nodes_count);
-    int rv = cli->nodes_count == 1 && !cli->cluster.alone ? lone_check(cli) : 0;
-    if (rv == 0) rv = cli_open(cli, &link, false);
-    if (rv != 0) return rv;
-    rv = form_cluster(cli, &link, NULL, cluster);
-    if (rv == 0) rv = form_wait_leaders(&link, NULL, NULL);
-    cli_close(&link);
-    if (rv != 0) return rv;
-    if (cli->json)
-        printf("{\"cluster\":\"%s\",\"nodes\":%u}\n", cluster, cli->nodes_count);
-    else
-        printf("cluster %s of %" PRIu64 " node%s\n", cluster, PLURAL(cli->nodes_count));
-    return EXIT_FINE;
 }

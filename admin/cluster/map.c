@@ -1,65 +1,31 @@
 /* admin/cluster/map.c -- see map.h. */
 #include "admin/cluster/map.h"
 
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "admin/cli/audit.h"
+#include "admin/cli/sync.h"
 #include "chatd/db/schema.h"
 #include "log/base/level.h"
 
-enum { DEADLINE_MS = 5000, MAP_BYTES_MAX = 64 * 1024 };
-
-struct asking {
-    struct client_query query;
-    struct client_txn txn;
-    bool done;
-    int err;
+enum {
+    DEADLINE_MS = 5000,
+    TAKEN_MS = 30000, /* A node whose disk is full takes a map once there is room. */
+    LOOK_MS = 100,
 };
 
-static void query_done(struct client_query *query, int err)
-{
-    struct asking *asking = CONTAINER_OF(query, struct asking, query);
-    asking->err = err;
-    asking->done = true;
-}
-
-/* Before the first change it is nowhere but with the nodes. */
+/* Until its first change, only the nodes have the map. */
 int map_read(struct cli_link *link, const struct survey *survey, json_t **out)
 {
-    struct asking asking = {.query = {.query = {.kind = STORE_ATTRIBUTES,
-                                                .stream = slice_str(CLUSTER_STREAM),
-                                                .prefix = slice_str(CLUSTER_MAP),
-                                                .limit_count = 1,
-                                                .limit_bytes = MAP_BYTES_MAX},
-                                      .deadline_ms = DEADLINE_MS,
-                                      .done = query_done}};
-    client_query(link->client, &asking.query);
-    CHECK(cli_run(link, &asking.done, 4 * DEADLINE_MS));
-    struct item_view item = {0};
-    struct reader r = reader_of(buf_bytes(&asking.query.query.rows));
-    if (asking.err == 0 && asking.query.query.rows_count > 0) item_decode(&r, &item);
-    json_t *map = json_loadb(item.value.data, item.value.len, 0, NULL);
-    for (unsigned i = 0; map == NULL && i < survey->cli->nodes_count; i++)
-        map = json_deep_copy(json_object_get(survey->nodes[i].tree, "map"));
-    buf_free(&asking.query.query.rows);
-    int err = asking.err == ERR_NO_STREAM ? 0 : asking.err;
-    if (err == 0 && map == NULL) err = ERR_NOT_FORMED;
-    if (err == 0)
-        *out = map;
-    else
-        json_decref(map);
-    return err;
-}
-
-static void txn_done(struct client_txn *txn, int err, const struct outcome *outcome,
-                     uint32_t after_ms)
-{
-    struct asking *asking = CONTAINER_OF(txn, struct asking, txn);
-    (void)after_ms;
-    asking->err = err != 0 ? err : outcome->status;
-    asking->done = true;
+    struct item_view item;
+    link->task->deadline_ms = DEADLINE_MS;
+    int err = db_get(link->task, slice_str(CLUSTER_STREAM), slice_str(CLUSTER_MAP), &item);
+    link->task->deadline_ms = 0;
+    if (err != 0) return err;
+    *out = json_loadb(item.value.data, item.value.len, 0, NULL);
+    for (unsigned i = 0; *out == NULL && i < survey->cli->nodes_count; i++)
+        *out = json_deep_copy(json_object_get(survey->nodes[i].tree, "map"));
+    return *out == NULL ? ERR_NOT_FORMED : 0;
 }
 
 int map_write(const struct cli *cli, struct cli_link *link, json_t *map, const char *what)
@@ -73,13 +39,29 @@ int map_write(const struct cli *cli, struct cli_link *link, json_t *map, const c
                         text ? json_sprintf("%llu", (unsigned long long)version)
                              : json_integer((json_int_t)version));
     char *json = json_dumps(map, JSON_COMPACT);
-    struct asking asking = {.txn = {.deadline_ms = DEADLINE_MS, .done = txn_done}};
-    client_map_put(link->client, slice_str(json), version, &asking.txn);
-    CHECK(cli_run(link, &asking.done, 4 * DEADLINE_MS));
+    struct sync_write write = {{.deadline_ms = DEADLINE_MS, .done = sync_written}, link->task};
+    client_map_put(link->client, slice_str(json), version, &write.request);
+    int err = task_wait(link->task);
     free(json);
-    record_end(link, audit, asking.err);
-    if (asking.err == 0) return 0;
-    if (asking.err == ERR_REJECTED)
+    record_end(link, audit, err);
+    if (err == 0) return 0;
+    if (err == ERR_REJECTED)
         return cli_fail(EXIT_FAILED, "somebody else changed the cluster map: run this again");
-    return cli_fail(EXIT_UNHEALTHY, "cluster map not changed: %s", err_text(asking.err));
+    return cli_fail(EXIT_UNHEALTHY, "cluster map not changed: %s", err_text(err));
+}
+
+int map_await(struct cli *cli, int (*ask)(struct cli *cli, struct survey *survey),
+              bool (*is_taken)(const struct survey *survey), const char *what)
+{
+    for (unsigned ms = 0; ms < TAKEN_MS; ms += LOOK_MS) {
+        struct survey survey;
+        int rv = ask(cli, &survey);
+        if (rv != 0) return rv;
+        bool taken = is_taken(&survey);
+        survey_free(&survey);
+        if (taken) return 0;
+        cli_sleep(cli->link, LOOK_MS);
+    }
+    return cli_fail(EXIT_UNHEALTHY, "some nodes did not take the %s yet: see `parley status`",
+                    what);
 }

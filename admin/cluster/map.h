@@ -15,4 +15,9 @@ MUST_CHECK int map_read(struct cli_link *link, const struct survey *survey, json
 MUST_CHECK int map_write(const struct cli *cli, struct cli_link *link, json_t *map,
                          const char *what);
 
+/* Poll the nodes with ask until is_taken holds; what names the change in the error message. Needs
+ * cli->link. 0, or an exit code after its message. */
+MUST_CHECK int map_await(struct cli *cli, int (*ask)(struct cli *cli, struct survey *survey),
+                         bool (*is_taken)(const struct survey *survey), const char *what);
+
 #endif /* ADMIN_CLUSTER_MAP_H_ */

@@ -6,14 +6,11 @@
  * Happy path: partition 0 has a leader -> the map is changed there -> wait until the nodes have it.
  * When too many moved there is no leader, for nobody finds the others: then each is told where they
  * are, for as long as it has the old map, and the rest goes as before. */
-#include <stdio.h>
-#include <stdlib.h>
-#include <time.h>
 
 #include "admin/cluster/bootstrap.h"
 #include "admin/cluster/map.h"
 
-enum { DEADLINE_MS = 5000, TAKEN_MS = 30000, LOOK_MS = 100 };
+enum { DEADLINE_MS = 5000 };
 
 /* All that are named must say that they belong to one cluster. 0, or an exit code. */
 static int members_check(const struct survey *survey)
@@ -64,20 +61,6 @@ static unsigned map_correct(const struct survey *survey, json_t *map)
     return moved;
 }
 
-struct telling {
-    struct client_form form;
-    bool done;
-    int err;
-};
-
-static void tell_done(struct client_form *form, int err, struct slice text)
-{
-    struct telling *telling = CONTAINER_OF(form, struct telling, form);
-    (void)text;
-    telling->err = err;
-    telling->done = true;
-}
-
 /* The node at place i gets its own map, with the addresses that count now: also when they are those
  * of its map, for it may have been told others before. Then it does not matter if it refuses. */
 static int node_tell(const struct survey *survey, struct cli_link *link, unsigned i)
@@ -85,22 +68,17 @@ static int node_tell(const struct survey *survey, struct cli_link *link, unsigne
     json_t *map = json_deep_copy(json_object_get(survey->nodes[i].tree, "map"));
     bool moved = map_correct(survey, map) > 0;
     json_object_set_new(map, "formed", json_true()); /* For a member: no empty folder takes it. */
-    char *text = json_dumps(map, JSON_COMPACT);
+    const char *answer;
+    int err = form_send(link, i, map, DEADLINE_MS, &answer);
     json_decref(map);
-    CHECK(text != NULL);
-    struct telling telling = {
-        .form = {.node = i, .map = slice_str(text), .deadline_ms = DEADLINE_MS, .done = tell_done}};
-    client_form(link->client, &telling.form);
-    CHECK(cli_run(link, &telling.done, 4 * DEADLINE_MS));
-    free(text);
-    return moved ? telling.err : 0;
+    return moved ? err : 0;
 }
 
 static int nodes_tell(const struct survey *survey, struct cli_link *link)
 {
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        int err =
-            node_tell(survey, link, i); /* Where nobody moved, another reason is told below. */
+        /* Where nobody moved, another reason is told below. */
+        int err = node_tell(survey, link, i);
         if (err != 0)
             return cli_fail(EXIT_FAILED, "node at %s:%u cannot be told where the others are: %s",
                             survey->cli->nodes[i].host, survey->cli->nodes[i].port, err_text(err));
@@ -145,31 +123,21 @@ static int map_move(const struct survey *survey, struct cli_link *link, unsigned
     return rv;
 }
 
-/* Until each of them knows that the others look for it where it is. */
-static int moved_wait(struct cli *cli)
+/* Whether each node knows that the others look for it where it is. */
+static bool is_taken(const struct survey *survey)
 {
-    struct timespec pause = {.tv_nsec = LOOK_MS * 1000000L};
-    for (unsigned ms = 0; ms < TAKEN_MS; ms += LOOK_MS) {
-        struct survey survey;
-        int rv = survey_ask(cli, &survey);
-        if (rv != 0) return rv;
-        bool taken = true;
-        for (unsigned i = 0; i < cli->nodes_count; i++) {
-            json_t *map = json_deep_copy(json_object_get(survey.nodes[i].tree, "map"));
-            taken = taken && map != NULL && map_correct(&survey, map) == 0;
-            json_decref(map);
-        }
-        survey_free(&survey);
-        if (taken) return 0;
-        (void)nanosleep(&pause, NULL);
+    bool taken = true;
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        json_t *map = json_deep_copy(json_object_get(survey->nodes[i].tree, "map"));
+        taken = taken && map != NULL && map_correct(survey, map) == 0;
+        json_decref(map);
     }
-    return cli_fail(EXIT_UNHEALTHY, "some nodes did not take the map yet: see `parley status`");
+    return taken;
 }
 
-int command_move(struct cli *cli)
+static int run(struct cli *cli)
 {
     struct survey survey;
-    struct cli_link link;
     unsigned moved = 0;
     if (cli->nodes_count == 0)
         return cli_fail(EXIT_USAGE, "--nodes HOST:PORT,... names nodes where they are now");
@@ -178,21 +146,24 @@ int command_move(struct cli *cli)
     if (rv != 0) return rv;
     rv = survey_ask_mapped(&survey);
     if (rv == 0) rv = members_check(&survey);
-    if (rv == 0) rv = cli_open(cli, &link, true);
-    if (rv == 0) {
-        rv = map_move(&survey, &link, &moved);
-        cli_close(&link);
-    }
+    if (rv == 0) rv = cli_connect(cli);
+    if (rv == 0) rv = map_move(&survey, cli->link, &moved);
     survey_free(&survey);
-    if (rv == 0) rv = moved_wait(cli);
+    if (rv == 0) rv = map_await(cli, survey_ask, is_taken, "map");
     if (rv != 0) return rv;
-    if (cli->json)
-        printf("{\"moved\":%u}\n", moved);
-    else if (moved == 0)
-        printf("the cluster knows these addresses\n");
-    else if (moved == 1)
-        printf("1 node has other addresses now\n");
-    else
-        printf("%u nodes have other addresses now\n", moved);
-    return EXIT_FINE;
+    json_t *json = json_pack("{s:i}", "moved", moved);
+    if (moved == 0) return output_result(json, "the cluster knows these addresses\n");
+    return output_result(json, "%u %s other addresses now\n", moved,
+                         moved == 1 ? "node has" : "nodes have");
 }
+
+const struct command COMMAND_CLUSTER_MOVE = {
+    .name = "cluster move",
+    .summary = "Update the cluster map after nodes changed their addresses",
+    .details =
+        "Restart the nodes with their new settings first, then name them at their current "
+        "addresses with --nodes.",
+    .example = "parley cluster move --nodes 10.0.1.1:7001,10.0.1.2:7001,10.0.1.3:7001",
+    .shared = CLI_NODES,
+    .run = run,
+};

@@ -1,10 +1,6 @@
 /* admin/cluster/plan.c -- see plan.h. */
 #include "admin/cluster/plan.h"
-
-#include <jansson.h>
-#include <stdio.h>
-
-#include "admin/cli/table.h"
+#include "admin/cli/output.h"
 
 /* What one node has afterwards. */
 struct share {
@@ -33,44 +29,34 @@ static struct share share_of(const struct resize_plan *plan, uint8_t node)
     return share;
 }
 
-PRINTF_LIKE(2, 3) static void cell_put(struct table *table, const char *format, ...)
-{
-    char text[64];
-    va_list args;
-    va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
-    va_end(args);
-    table_put(table, text);
-}
-
-static unsigned long long mib_of(uint64_t bytes)
+static uint64_t mib_of(uint64_t bytes)
 {
     return (bytes + (1 << 20) - 1) >> 20;
 }
 
-static void nodes_print(const struct resize_plan *plan)
+/* Print the table, and return its rows as JSON. */
+static json_t *nodes_table(const struct resize_plan *plan)
 {
-    static const char *const heads[] = {"NODE",       "ZONE", "COPIES",     "DELETES",
-                                        "PARTITIONS", "DATA", "REQUESTS/S", "LEADS"};
-    struct table table = {.columns = ARRAY_COUNT(heads)};
-    for (size_t i = 0; i < ARRAY_COUNT(heads); i++)
-        table_put(&table, heads[i]);
+    struct output_table table = {0};
+    output_row(&table, NULL, "NODE\tZONE\tCOPIES\tDELETES\tPARTITIONS\tDATA\tREQUESTS/S\tLEADS");
     for (unsigned i = 0; i < plan->spread.nodes_count; i++) {
         const struct spread_node *node = &plan->spread.nodes[i];
+        const char *zone = node->zone[0] != '\0' ? node->zone : NULL;
         struct share share = share_of(plan, node->number);
-        cell_put(&table, "%u", (unsigned)node->number);
-        table_put(&table, node->zone[0] != '\0' ? node->zone : "-");
+        char copies[48] = "0";
         if (share.gets_count > 0)
-            cell_put(&table, "%u (%llu MiB)", share.gets_count, mib_of(share.gets_bytes));
-        else
-            table_put(&table, "0");
-        cell_put(&table, "%u", share.gives_count);
-        cell_put(&table, "%u", share.count);
-        cell_put(&table, "%llu MiB", mib_of(share.bytes));
-        cell_put(&table, "%llu", (unsigned long long)share.per_s);
-        cell_put(&table, "%u", share.leads_count);
+            snprintf(copies, sizeof(copies), "%u (%" PRIu64 " MiB)", share.gets_count,
+                     mib_of(share.gets_bytes));
+        json_t *json = json_pack(
+            "{s:i, s:s?, s:i, s:I, s:i, s:i, s:I, s:I, s:i}", "node", node->number, "zone", zone,
+            "copies", share.gets_count, "copies_bytes", (json_int_t)share.gets_bytes, "deletes",
+            share.gives_count, "partitions", share.count, "bytes", (json_int_t)share.bytes, "per_s",
+            (json_int_t)share.per_s, "leads", share.leads_count);
+        output_row(&table, json, "%u\t%s\t%s\t%u\t%u\t%" PRIu64 " MiB\t%" PRIu64 "\t%u",
+                   (unsigned)node->number, zone != NULL ? zone : "-", copies, share.gives_count,
+                   share.count, mib_of(share.bytes), share.per_s, share.leads_count);
     }
-    table_print(&table);
+    return output_table_finish(&table);
 }
 
 static void zones_print(const struct resize_plan *plan)
@@ -97,7 +83,7 @@ void plan_print(const struct client_resize *request)
     const struct resize_plan *plan = &request->plan;
     unsigned count = request->nodes_count, replicas = plan->spread.replicas_count;
     unsigned peak = spread_peak(&plan->spread, &plan->to);
-    nodes_print(plan);
+    json_decref(nodes_table(plan));
     if (count == 1) {
         printf("afterwards: 1 node, whose disk is the only copy\n");
         return;
@@ -112,23 +98,6 @@ void plan_print(const struct client_resize *request)
             peak / 100.0);
 }
 
-static json_t *shares_json(const struct resize_plan *plan)
-{
-    json_t *list = json_array();
-    for (unsigned i = 0; i < plan->spread.nodes_count; i++) {
-        const struct spread_node *node = &plan->spread.nodes[i];
-        struct share share = share_of(plan, node->number);
-        json_array_append_new(
-            list, json_pack("{s:i, s:s?, s:i, s:I, s:i, s:i, s:I, s:I, s:i}", "node",
-                            (int)node->number, "zone", node->zone[0] != '\0' ? node->zone : NULL,
-                            "copies", (int)share.gets_count, "copies_bytes",
-                            (json_int_t)share.gets_bytes, "deletes", (int)share.gives_count,
-                            "partitions", (int)share.count, "bytes", (json_int_t)share.bytes,
-                            "per_s", (json_int_t)share.per_s, "leads", (int)share.leads_count));
-    }
-    return list;
-}
-
 void plan_print_json(const struct client_resize *request, const char *what)
 {
     const struct resize_plan *plan = &request->plan;
@@ -137,13 +106,11 @@ void plan_print_json(const struct client_resize *request, const char *what)
         json_array_append_new(numbers, json_integer(request->numbers[i]));
     if (request->count > 0) json_object_set(tree, what, numbers);
     json_object_update_new(
-        tree, json_pack("{s:i, s:i, s:i, s:f, s:o, s:b}", "nodes", (int)request->nodes_count,
+        tree, json_pack("{s:i, s:i, s:i, s:o, s:o, s:b}", "nodes", (int)request->nodes_count,
                         "partitions", (int)request->partitions_count, "replicas",
                         (int)plan->spread.replicas_count, "peak",
-                        spread_peak(&plan->spread, &plan->to) / 100.0, "plan", shares_json(plan),
-                        "done", (int)request->over));
-    json_dumpf(tree, stdout, JSON_COMPACT | JSON_REAL_PRECISION(3));
-    putchar('\n');
+                        json_of_real(spread_peak(&plan->spread, &plan->to) / 100.0, 2), "plan",
+                        nodes_table(plan), "done", (int)request->over));
     json_decref(numbers);
-    json_decref(tree);
+    output_json(tree);
 }

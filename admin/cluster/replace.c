@@ -32,7 +32,7 @@ static const struct command_option OPTIONS[] = {
 
 struct replacing {
     struct client_replace request;
-    bool done;
+    struct task *task;
     int err;
     char why[WORDS_BYTES];
 };
@@ -40,9 +40,8 @@ struct replacing {
 static void replace_done(struct client_replace *request, int err, const char *why)
 {
     struct replacing *r = CONTAINER_OF(request, struct replacing, request);
-    r->done = true;
-    r->err = err;
     snprintf(r->why, sizeof(r->why), "%s", why);
+    task_wake(r->task, err);
 }
 
 static int refused(const struct replacing *r)
@@ -61,9 +60,8 @@ static int replace(struct cli_link *link, struct replacing *r)
     unsigned node = now->node, voting_count = UINT32_MAX;
     char printed[WORDS_BYTES] = ""; /* Each reason for waiting is printed once. */
     for (;; cli_sleep(link, LOOK_MS)) {
-        r->done = false;
         client_replace(link->client, &r->request);
-        CHECK(cli_run(link, &r->done, 10 * STEP_MS));
+        r->err = task_wait(link->task);
         uint64_t now_ms = env_now_ms(link->env);
         if (r->err == ERR_NOT_FOUND || r->err == ERR_EXISTS || r->err == ERR_VERSION)
             return refused(r);
@@ -89,7 +87,6 @@ static int replace(struct cli_link *link, struct replacing *r)
 /* Fail with the advice if the majority is lost. Silent nodes get a few seconds to start. */
 static int await_majority(const struct cli *cli, struct cli_link *link)
 {
-    const bool never = false;
     char text[ADVICE_BYTES];
     for (uint64_t end_ms = env_now_ms(link->env) + START_MS;;) {
         struct cli all = *cli;
@@ -100,7 +97,7 @@ static int await_majority(const struct cli *cli, struct cli_link *link)
         bool all_answer = survey.answers_count == all.nodes_count;
         advice_text(&survey, text);
         survey_free(&survey);
-        (void)cli_run(link, &never, lost ? LOOK_MS : 0); /* This also updates the loop's clock. */
+        cli_sleep(link, lost ? LOOK_MS : 0); /* This also updates the loop's clock. */
         if (!lost) return 0;
         if (all_answer || env_now_ms(link->env) > end_ms)
             return cli_fail(EXIT_UNHEALTHY, "%s", text);
@@ -124,7 +121,8 @@ static int run(struct cli *cli)
     struct replacing r = {.request = {.node = (uint8_t)node,
                                       .at = options->at,
                                       .deadline_ms = STEP_MS,
-                                      .done = replace_done}};
+                                      .done = replace_done},
+                          .task = cli->link->task};
     rv = replace(cli->link, &r);
     record_end(cli->link, audit, rv == EXIT_FINE ? 0 : r.err == 0 ? ERR_TIMEOUT : r.err);
     if (rv == EXIT_FINE)

@@ -4,7 +4,6 @@
  * record it -> ask again and again for the next step, until it is over.
  * Failure modes: a refusal before the plan changes nothing. Afterwards, what may pass is waited
  * for; run again, the command goes on where it was. */
-#include <stdio.h>
 #include <strings.h>
 
 #include "admin/cli/audit.h"
@@ -24,11 +23,18 @@ static const char *const kind_words[] = {
     [RESIZE_ADD] = "add",         [RESIZE_REMOVE] = "remove",     [RESIZE_DRAIN] = "drain",
     [RESIZE_UNDRAIN] = "undrain", [RESIZE_REPLICAS] = "replicas", [RESIZE_BALANCE] = "balance"};
 
+struct resize_options {
+    bool plan;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"plan", NULL, "Print the plan, and change nothing", OPTION_FLAG(resize_options, plan)},
+    {0},
+};
+
 struct resizing {
-    struct cli *cli;
-    struct cli_link link;
+    struct cli_link *link;
     struct client_resize request;
-    bool done;
     int err;
     char why[WORDS_BYTES];
     uint64_t why_ms; /* Since when it is the same. */
@@ -38,23 +44,15 @@ struct resizing {
 static void step_done(struct client_resize *request, int err, const char *why)
 {
     struct resizing *r = CONTAINER_OF(request, struct resizing, request);
-    r->done = true;
-    r->err = err;
-    if (strcmp(r->why, why) != 0) r->why_ms = env_now_ms(r->link.env);
+    if (strcmp(r->why, why) != 0) r->why_ms = env_now_ms(r->link->env);
     snprintf(r->why, sizeof(r->why), "%s", why);
+    task_wake(r->link->task, err);
 }
 
 static void step(struct resizing *r)
 {
-    r->done = false;
-    client_resize(r->link.client, &r->request);
-    CHECK(cli_run(&r->link, &r->done, 30 * STEP_MS));
-}
-
-static void rest(struct resizing *r)
-{
-    const bool never = false;
-    (void)cli_run(&r->link, &never, LOOK_MS);
+    client_resize(r->link->client, &r->request);
+    r->err = task_wait(r->link->task);
 }
 
 static bool is_final(int err)
@@ -74,13 +72,13 @@ static int exit_of(int err)
 static int plan_make(struct resizing *r)
 {
     const struct client_resize *request = &r->request;
-    uint64_t since_ms = env_now_ms(r->link.env);
+    uint64_t since_ms = env_now_ms(r->link->env);
     r->request.dry = true;
     for (step(r); r->err != 0; step(r)) {
-        if (is_final(r->err) || env_now_ms(r->link.env) - since_ms > PLAN_MS)
+        if (is_final(r->err) || env_now_ms(r->link->env) - since_ms > PLAN_MS)
             return cli_fail(exit_of(r->err), "nothing was done: %s%s", r->why,
                             is_final(r->err) ? "" : "; `parley status` says what to do");
-        rest(r);
+        cli_sleep(r->link, LOOK_MS);
     }
     r->request.dry = false;
     if (request->count == 0) return 0;
@@ -99,25 +97,18 @@ static void plan_tell(const struct resizing *r)
                ? ", which was begun before"
                : "");
     plan_print(&r->request);
+    if (r->request.over) printf("nothing is to be moved\n");
     fflush(stdout);
 }
 
 /* ---- carrying it out ---- */
 
-static void progress_print(const struct resizing *r)
-{
-    if (r->cli->json) return;
-    printf("%u of %u partitions are in place\n", r->request.done_count,
-           r->request.partitions_count);
-    fflush(stdout);
-}
-
 /* What keeps it, once. */
 static void why_print(const struct resizing *r, char told[WORDS_BYTES])
 {
-    if (r->cli->json || r->why[0] == '\0' || strcmp(r->why, told) == 0) return;
-    if (env_now_ms(r->link.env) - r->why_ms < QUIET_MS) return;
-    printf("waiting: %s\n", r->why);
+    if (r->why[0] == '\0' || strcmp(r->why, told) == 0) return;
+    if (env_now_ms(r->link->env) - r->why_ms < QUIET_MS) return;
+    output_text("waiting: %s\n", r->why);
     fflush(stdout);
     snprintf(told, WORDS_BYTES, "%s", r->why);
 }
@@ -125,16 +116,18 @@ static void why_print(const struct resizing *r, char told[WORDS_BYTES])
 /* Until it is over, or does not go on. */
 static int carry_out(struct resizing *r)
 {
-    uint64_t moved_ms = env_now_ms(r->link.env);
+    uint64_t moved_ms = env_now_ms(r->link->env);
     unsigned done_count = 0; /* The most so far: a leader that moves is not counted for a moment. */
     char told[WORDS_BYTES] = "";
-    for (;; rest(r)) {
+    for (;; cli_sleep(r->link, LOOK_MS)) {
         step(r);
-        uint64_t now_ms = env_now_ms(r->link.env);
+        uint64_t now_ms = env_now_ms(r->link->env);
         if (r->err == 0 && r->request.done_count > done_count) {
             done_count = r->request.done_count;
             moved_ms = now_ms;
-            progress_print(r);
+            output_text("%u of %u partitions are in place\n", done_count,
+                        r->request.partitions_count);
+            fflush(stdout);
         }
         if (r->err == 0 && r->request.over) return EXIT_FINE;
         why_print(r, told);
@@ -163,50 +156,63 @@ static void end_tell(const struct resizing *r)
         printf("done\n");
 }
 
-static int plan_run(struct resizing *r)
+static int plan_run(const struct cli *cli, struct resizing *r)
 {
     struct audit *audit;
     char what[32];
     snprintf(what, sizeof(what), "cluster.%s", kind_words[r->request.kind]);
-    int rv = record_begin(r->cli, &r->link, what, r->object, "", &audit);
+    int rv = record_begin(cli, r->link, what, r->object, "", &audit);
     if (rv != 0) return rv;
     rv = carry_out(r);
-    record_end(&r->link, audit, rv == EXIT_FINE ? 0 : r->err == 0 ? ERR_TIMEOUT : r->err);
-    if (rv == EXIT_FINE && !r->cli->json) end_tell(r);
+    record_end(r->link, audit, rv == EXIT_FINE ? 0 : r->err == 0 ? ERR_TIMEOUT : r->err);
+    if (rv == EXIT_FINE && !output_is_json()) end_tell(r);
     return rv;
 }
 
-static int resize(struct resizing *r)
+static int resize(struct cli *cli, struct resizing *r)
 {
-    struct cli *cli = r->cli;
+    const struct resize_options *options = cli->options;
+    int rv = cli_connect_to_change(cli);
+    if (rv != 0) return rv;
+    r->link = cli->link;
     r->request.deadline_ms = STEP_MS;
     r->request.done = step_done;
-    int rv = cli_acts(cli);
-    if (rv == 0) rv = cli_open(cli, &r->link, true);
-    if (rv != 0) return rv;
     rv = plan_make(r);
-    if (rv == 0 && !cli->json) plan_tell(r);
-    if (rv == 0 && !cli->json && r->request.over) printf("nothing is to be moved\n");
-    if (rv == 0 && !cli->cluster.plan && !r->request.over) rv = plan_run(r);
-    if (rv == 0 && cli->json) plan_print_json(&r->request, kind_words[r->request.kind]);
-    cli_close(&r->link);
+    if (rv == 0 && !output_is_json()) plan_tell(r);
+    if (rv == 0 && !options->plan && !r->request.over) rv = plan_run(cli, r);
+    if (rv == 0 && output_is_json()) plan_print_json(&r->request, kind_words[r->request.kind]);
     return rv;
 }
 
-int command_add(struct cli *cli)
+static int run_add(struct cli *cli)
 {
-    struct resizing r = {.cli = cli, .request = {.kind = RESIZE_ADD}};
+    struct resizing r = {.request = {.kind = RESIZE_ADD}};
     for (const char *allowed; cli->words[r.request.count] != NULL; r.request.count++) {
         const char *word = cli->words[r.request.count];
         if (option_address(word, &r.request.at[r.request.count], &allowed) != 0)
             return cli_fail(EXIT_USAGE, "%s: %s", word, allowed);
     }
-    return resize(&r);
+    return resize(cli, &r);
 }
+
+const struct command COMMAND_CLUSTER_ADD = {
+    .name = "cluster add",
+    .arguments = "HOST:PORT ...",
+    .arguments_max = NODES_MAX - 1,
+    .summary = "Add nodes to the cluster",
+    .details =
+        "Start logd on an empty folder on each new machine, and name their client addresses. "
+        "Partitions are copied while the cluster serves. If the command is interrupted, run it "
+        "again.",
+    .example = "parley cluster add 10.0.0.4:7001 10.0.0.5:7001 --plan",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(resize_options, OPTIONS),
+    .run = run_add,
+};
 
 static int resize_numbered(struct cli *cli, enum resize_kind kind)
 {
-    struct resizing r = {.cli = cli, .request = {.kind = kind}};
+    struct resizing r = {.request = {.kind = kind}};
     for (const char *allowed; cli->words[r.request.count] != NULL; r.request.count++) {
         const char *word = cli->words[r.request.count];
         uint64_t node;
@@ -216,37 +222,92 @@ static int resize_numbered(struct cli *cli, enum resize_kind kind)
             return cli_fail(EXIT_USAGE, "node %s is named twice", word);
         r.request.numbers[r.request.count] = (uint8_t)node;
     }
-    return resize(&r);
+    return resize(cli, &r);
 }
 
-int command_remove(struct cli *cli)
+static int run_remove(struct cli *cli)
 {
     return resize_numbered(cli, RESIZE_REMOVE);
 }
 
-int command_drain(struct cli *cli)
+const struct command COMMAND_CLUSTER_REMOVE = {
+    .name = "cluster remove",
+    .arguments = "NODE ...",
+    .arguments_max = NODES_MAX - 1,
+    .summary = "Remove nodes from the cluster permanently",
+    .details = "Their partitions move to the remaining nodes first.",
+    .example = "parley cluster remove 4 5",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(resize_options, OPTIONS),
+    .run = run_remove,
+};
+
+static int run_drain(struct cli *cli)
 {
     return resize_numbered(cli, RESIZE_DRAIN);
 }
 
-int command_undrain(struct cli *cli)
+const struct command COMMAND_CLUSTER_DRAIN = {
+    .name = "cluster drain",
+    .arguments = "NODE ...",
+    .arguments_max = NODES_MAX - 1,
+    .summary = "Move all partitions off nodes",
+    .details = "A drained node can be stopped, removed or undrained.",
+    .example = "parley cluster drain 4",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(resize_options, OPTIONS),
+    .run = run_drain,
+};
+
+static int run_undrain(struct cli *cli)
 {
     return resize_numbered(cli, RESIZE_UNDRAIN);
 }
 
+const struct command COMMAND_CLUSTER_UNDRAIN = {
+    .name = "cluster undrain",
+    .arguments = "NODE ...",
+    .arguments_max = NODES_MAX - 1,
+    .summary = "Give drained nodes partitions again",
+    .example = "parley cluster undrain 4",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(resize_options, OPTIONS),
+    .run = run_undrain,
+};
+
 /* An even number bears no more failures than the odd one below it. */
-int command_replicas(struct cli *cli)
+static int run_replicas(struct cli *cli)
 {
-    struct resizing r = {.cli = cli, .request = {.kind = RESIZE_REPLICAS}};
+    struct resizing r = {.request = {.kind = RESIZE_REPLICAS}};
     const char *word = cli->words[0];
     if (strcmp(word, "3") != 0 && strcmp(word, "5") != 0 && strcasecmp(word, "all") != 0)
         return cli_fail(EXIT_USAGE, "%s: each partition is on 3 nodes, on 5, or on all", word);
     r.request.replicas_count = word[1] == '\0' ? (unsigned)(word[0] - '0') : 0;
     snprintf(r.object, sizeof(r.object), "%s", word);
-    return resize(&r);
+    return resize(cli, &r);
 }
 
-int command_balance(struct cli *cli)
+const struct command COMMAND_CLUSTER_REPLICAS = {
+    .name = "cluster replicas",
+    .arguments = "3|5|all",
+    .summary = "Set the number of nodes that store each partition",
+    .details = "With 3 replicas one node may fail, and with 5 two.",
+    .example = "parley cluster replicas 3",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(resize_options, OPTIONS),
+    .run = run_replicas,
+};
+
+static int run_balance(struct cli *cli)
 {
-    return resize(&(struct resizing){.cli = cli, .request = {.kind = RESIZE_BALANCE}});
+    return resize(cli, &(struct resizing){.request = {.kind = RESIZE_BALANCE}});
 }
+
+const struct command COMMAND_CLUSTER_BALANCE = {
+    .name = "cluster balance",
+    .summary = "Even out data and load, and spread replicas across zones",
+    .example = "parley cluster balance --plan",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(resize_options, OPTIONS),
+    .run = run_balance,
+};

@@ -110,13 +110,10 @@ static void answered(struct counting *counting, int err)
 static void events_count(struct chat_ask *ask)
 {
     const struct store_query *query = &ask->request.query;
-    struct reader r = reader_of(buf_bytes(&query->rows));
+    struct slice rows = buf_bytes(&query->rows);
     struct sender *tally = NULL;
     double weight = 0; /* For how many events each of these stands. */
-    while (reader_left(&r) > 0) {
-        struct record_view record;
-        record_decode(&r, &record);
-        if (r.failed) break;
+    for (struct record_view record; next_record(&rows, &record);) {
         if (weight == 0) weight = (double)(query->to + 1 - record.seq) / query->rows_count;
         tally_add(&tally, &record, weight);
     }

@@ -25,7 +25,8 @@ struct senders {
 
 /* Within the last ms, since the nodes said `before`. The caller ends out->people by people_free. */
 void senders_find(const struct survey *before, uint64_t ms, struct senders *out);
-/* The same from cli->since_ms to cli->until_ms, exactly. 0, or an exit code after its message. */
-MUST_CHECK int senders_since(struct cli *cli, struct senders *out);
+/* The same from since_ms to until_ms (0: now), exactly. 0, or an exit code after its message. */
+MUST_CHECK int senders_since(struct cli *cli, int64_t since_ms, int64_t until_ms,
+                             struct senders *out);
 
 #endif /* ADMIN_CLUSTER_SENDERS_H_ */

@@ -78,16 +78,10 @@ static void events_read(struct client_query *request, int err)
 {
     struct scan *scan = CONTAINER_OF(request, struct scan, reading);
     struct period *period = scan->period;
-    struct reader r = reader_of(buf_bytes(&request->query.rows));
+    struct slice rows = buf_bytes(&request->query.rows);
     seq_t seq = 0, last = request->query.to;
     bool within = true;
-    while (err == 0 && within && reader_left(&r) > 0) {
-        struct record_view record;
-        record_decode(&r, &record);
-        if (r.failed) {
-            err = ERR_CORRUPT;
-            break;
-        }
+    for (struct record_view record; err == 0 && within && next_record(&rows, &record);) {
         seq = record.seq;
         within = record.time_ms < period->until_ms;
         /* An imported message was written before it was stored. */
@@ -114,11 +108,10 @@ static void streams_listed(struct client_changed *request, int err)
         scan_next(scan);
 }
 
-int senders_since(struct cli *cli, struct senders *out)
+int senders_since(struct cli *cli, int64_t since_ms, int64_t until_ms, struct senders *out)
 {
-    struct period period = {.out = out,
-                            .since_ms = cli->since_ms,
-                            .until_ms = cli->until_ms != 0 ? cli->until_ms : INT64_MAX};
+    struct period period = {
+        .out = out, .since_ms = since_ms, .until_ms = until_ms != 0 ? until_ms : INT64_MAX};
     *out = (struct senders){0};
     int rv = cli_open(cli, &period.link, true);
     if (rv != 0) return rv;

@@ -29,9 +29,20 @@ static const char FOLDER[] = "parley-setup";
 static const char ETC[] = "/etc/parley"; /* Where the machines have it. */
 static const char ALONE[] = "name or address alone, without https://, a port or commas";
 
+struct setup_options {
+    const char *host;
+    char dir[CLI_PATH_BYTES];
+};
+
+static const struct command_option OPTIONS[] = {
+    {"host", "NAME", "Serve browsers at https://NAME", OPTION_TEXT(setup_options, host)},
+    {"dir", "D", "Create the folder D for the files (default: parley-setup)",
+     OPTION_DIR(setup_options, dir)},
+    {0},
+};
+
 struct setup {
-    const struct cli *cli;
-    const char *dir;
+    const char *dir, *host;
     struct env_address machines[MACHINES_MAX];
     unsigned count;
     char nodes[MACHINES_MAX * 80]; /* "HOST:PORT,...": for whoever is a client. */
@@ -78,13 +89,13 @@ static int check_host(const char *host)
     return cli_fail(EXIT_USAGE, "--host %s: %s", host, why);
 }
 
-static int take_machines(struct setup *setup)
+static int take_machines(struct setup *setup, const char *const words[])
 {
     char one[80];
-    for (unsigned i = 0; i < COMMAND_WORDS_MAX && setup->cli->words[i] != NULL; i++) {
+    for (unsigned i = 0; i < COMMAND_WORDS_MAX && words[i] != NULL; i++) {
         int rv = setup->count == MACHINES_MAX
                      ? cli_fail(EXIT_USAGE, "a cluster has five machines at most")
-                     : take_machine(setup, setup->cli->words[i]);
+                     : take_machine(setup, words[i]);
         if (rv != 0) return rv;
     }
     if (setup->count % 2 == 0)
@@ -122,7 +133,7 @@ static int write_settings(const struct setup *setup, unsigned i)
     char client[80], peer[80], web[CLI_PATH_BYTES];
     /* The machines are assumed to install Parley as this one did, or else from the packages. */
     if (!installed_web(web)) snprintf(web, sizeof(web), "/usr/share/parley/web");
-    const char *host = setup->machines[i - 1].host, *people = setup->cli->host;
+    const char *host = setup->machines[i - 1].host, *people = setup->host;
     address(host, CLIENT_PORT, client);
     address(host, PEER_PORT, peer);
     int rv =
@@ -207,7 +218,7 @@ static int write_all(const struct setup *setup)
 /* What is left to do, as commands to paste. */
 static void tell(const struct setup *setup)
 {
-    const char *host = setup->cli->host;
+    const char *host = setup->host;
     const char *quote = strpbrk(setup->dir, " ()&;$") != NULL ? "'" : "";
     char page[80];
     printf("Bring each machine its folder, and start it:\n");
@@ -233,14 +244,27 @@ static void tell(const struct setup *setup)
            setup->dir);
 }
 
-int command_setup(struct cli *cli)
+static int run(struct cli *cli)
 {
-    struct setup setup = {.cli = cli,
-                          .dir = cli->dir[0] == '\0' ? FOLDER : cli->dir,
+    const struct setup_options *options = cli->options;
+    struct setup setup = {.host = options->host,
+                          .dir = options->dir[0] == '\0' ? FOLDER : options->dir,
                           .now_ms = (int64_t)time(NULL) * 1000};
-    int rv = check_host(cli->host);
-    if (rv == 0) rv = take_machines(&setup);
+    int rv = check_host(setup.host);
+    if (rv == 0) rv = take_machines(&setup, cli->words);
     if (rv == 0) rv = write_all(&setup);
     if (rv == 0) tell(&setup);
     return rv;
 }
+
+const struct command COMMAND_SETUP = {
+    .name = "setup",
+    .arguments = "MACHINE ...",
+    .summary = "Write the settings and certificates for a new cluster",
+    .details =
+        "Name one, three or five machines. Each gets a folder to copy to its /etc/parley, and the "
+        "command prints the remaining steps.",
+    .example = "parley setup 10.0.0.1 10.0.0.2 10.0.0.3 --host chat.example.org",
+    COMMAND_OPTIONS(setup_options, OPTIONS),
+    .run = run,
+};

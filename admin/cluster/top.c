@@ -2,53 +2,50 @@
  * most.
  *
  * All nodes are asked twice, WATCH_MS apart; admin/cluster/slow.h compares the answers. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
+#include "admin/cli/dates.h"
 #include "admin/cli/survey.h"
-#include "admin/cli/table.h"
-#include "admin/cli/terminal.h"
 #include "admin/cluster/senders.h"
 #include "admin/cluster/slow.h"
 
 enum { WATCH_MS = 2000, CELL_BYTES = 32 };
 
-static void number_put(struct table *table, uint64_t value)
-{
-    char text[CELL_BYTES];
-    snprintf(text, sizeof(text), "%llu", (unsigned long long)value);
-    table_put(table, text);
-}
+struct top_options {
+    int64_t since_ms, until_ms;
+};
 
-static void time_put(struct table *table, uint64_t us)
+static const struct command_option OPTIONS[] = {
+    {"since", "TIME", "Count who sent most since then: 12h, or '2026-12-24 18:30' in UTC",
+     OPTION_DATE(top_options, since_ms)},
+    {"until", "TIME", "Stop counting at that time (default: now)",
+     OPTION_DATE(top_options, until_ms)},
+    {0},
+};
+
+static const char *time_text(uint64_t us, char out[CELL_BYTES])
 {
-    char text[CELL_BYTES] = "-";
-    if (us != 0) snprintf(text, sizeof(text), "%.1f ms", (double)us / 1000);
-    table_put(table, text);
+    snprintf(out, CELL_BYTES, "%.1f ms", (double)us / 1000);
+    return us == 0 ? "-" : out;
 }
 
 static void top_table(const struct survey *survey, const struct slow_node nodes[])
 {
-    static const char *const HEADS[] = {"NODE",      "WRITES/S",   "READS/S", "REFUSED/S",
-                                        "QUEUE P99", "COMMIT P99", "DISK P99"};
-    struct table table = {.columns = ARRAY_COUNT(HEADS)};
+    struct output_table table = {0};
     unsigned count = survey->cli->nodes_count;
-    char why[SLOW_WHY_BYTES];
+    char why[SLOW_WHY_BYTES], queue[CELL_BYTES], commit[CELL_BYTES], disk[CELL_BYTES];
     bool slow = false;
-    for (size_t i = 0; i < ARRAY_COUNT(HEADS); i++)
-        table_put(&table, HEADS[i]);
+    output_row(&table, NULL, "NODE\tWRITES/S\tREADS/S\tREFUSED/S\tQUEUE P99\tCOMMIT P99\tDISK P99");
     for (unsigned i = 0; i < count; i++) {
-        if (!nodes[i].known) continue;
-        number_put(&table, survey_node(survey, i));
-        number_put(&table, nodes[i].writes_per_s);
-        number_put(&table, nodes[i].reads_per_s);
-        number_put(&table, nodes[i].refused_per_s);
-        time_put(&table, nodes[i].queue_us);
-        time_put(&table, nodes[i].commit_us);
-        time_put(&table, nodes[i].sync_us);
+        const struct slow_node *node = &nodes[i];
+        if (!node->known) continue;
+        output_row(&table, NULL, "%u\t%" PRIu64 "\t%" PRIu64 "\t%" PRIu64 "\t%s\t%s\t%s",
+                   survey_node(survey, i), node->writes_per_s, node->reads_per_s,
+                   node->refused_per_s, time_text(node->queue_us, queue),
+                   time_text(node->commit_us, commit), time_text(node->sync_us, disk));
     }
-    table_print(&table);
+    output_table_print(&table);
     for (unsigned i = 0; i < count; i++) {
         if (survey_drained(survey, survey_node(survey, i)) || !slow_why(nodes, count, i, why))
             continue;
@@ -61,54 +58,36 @@ static void top_table(const struct survey *survey, const struct slow_node nodes[
         slow = true;
     }
     if (!slow) printf("nothing is slow in the log store\n");
+    putchar('\n');
 }
 
-static void senders_table(const struct senders *senders, const char *who_head,
-                          const char *sent_head)
+/* nodes: the rest of the JSON result; taken, and may be NULL. */
+static void senders_print(const struct senders *senders, const char *who_head,
+                          const char *sent_head, json_t *nodes)
 {
-    const char *const heads[] = {who_head, sent_head, "MOST OF IT IN"};
-    struct table table = {.columns = ARRAY_COUNT(heads)};
-    for (size_t i = 0; i < ARRAY_COUNT(heads) && senders->count > 0; i++)
-        table_put(&table, heads[i]);
+    struct output_table table = {0};
+    if (senders->count > 0) output_row(&table, NULL, "%s\t%s\tMOST OF IT IN", who_head, sent_head);
     for (unsigned i = 0; i < senders->count; i++) {
+        const struct sent *sent = &senders->sent[i];
         char *who = person_text(&senders->people[i]);
-        table_put(&table, who);
-        number_put(&table, senders->sent[i].count);
-        table_put(&table, senders->sent[i].chat);
+        json_t *json =
+            json_pack("{s:s, s:s*, s:I, s:s}", "user", senders->people[i].id, "name",
+                      senders->people[i].name, "sent", (json_int_t)sent->count, "c", sent->chat);
+        output_row(&table, json, "%s\t%" PRIu64 "\t%s", who, sent->count, sent->chat);
         free(who);
     }
-    table_print(&table);
+    output_json(json_pack("{s:o*, s:o, s:b}", "nodes", nodes, "senders",
+                          output_table_finish(&table), "senders_whole",
+                          senders->err == 0 && !senders->more));
     if (senders->err != 0)
-        printf("who sends most is not known for sure: %s\n", err_text(senders->err));
+        output_text("who sends most is not known for sure: %s\n", err_text(senders->err));
     else if (senders->more)
-        printf("of a part of the chats: more changed than are read\n");
+        output_text("of a part of the chats: more changed than are read\n");
     else if (senders->count == 0)
-        printf("nobody sent anything\n");
+        output_text("nobody sent anything\n");
 }
 
-static json_t *senders_json(const struct senders *senders)
-{
-    json_t *rows = json_array();
-    for (unsigned i = 0; i < senders->count; i++)
-        json_array_append_new(
-            rows, json_pack("{s:s, s:s*, s:I, s:s}", "user", senders->people[i].id, "name",
-                            senders->people[i].name, "sent", (json_int_t)senders->sent[i].count,
-                            "c", senders->sent[i].chat));
-    return rows;
-}
-
-/* nodes: taken; may be NULL. */
-static void json_print(json_t *nodes, const struct senders *senders)
-{
-    json_t *all = json_pack("{s:o*, s:o, s:b}", "nodes", nodes, "senders", senders_json(senders),
-                            "senders_whole", senders->err == 0 && !senders->more);
-    terminal_json(all);
-    putchar('\n');
-    json_decref(all);
-}
-
-static void top_json(const struct survey *survey, const struct slow_node nodes[],
-                     const struct senders *senders)
+static json_t *top_json(const struct survey *survey, const struct slow_node nodes[])
 {
     json_t *rows = json_array();
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
@@ -124,36 +103,35 @@ static void top_json(const struct survey *survey, const struct slow_node nodes[]
                       "commit_p99_us", (json_int_t)node->commit_us, "disk_p99_us",
                       (json_int_t)node->sync_us, "slow", why));
     }
-    json_print(rows, senders);
+    return rows;
 }
 
-static int top_since(struct cli *cli)
+static int top_since(struct cli *cli, int64_t since_ms, int64_t until_ms)
 {
     struct senders senders;
-    if (cli->since_ms == 0) return cli_fail(EXIT_USAGE, "--until needs --since");
-    if (cli->until_ms != 0 && cli->until_ms <= cli->since_ms)
+    if (since_ms == 0) return cli_fail(EXIT_USAGE, "--until needs --since");
+    if (until_ms != 0 && until_ms <= since_ms)
         return cli_fail(EXIT_USAGE, "--until must be later than --since");
     /* A local time east of UTC would otherwise report that nobody sent anything. */
-    if (cli->since_ms / 1000 > (int64_t)time(NULL) + 1)
+    if (since_ms / 1000 > (int64_t)time(NULL) + 1)
         return cli_fail(
             EXIT_USAGE,
             "--since is in the future; times are in UTC unless they have an offset such as +02:00");
-    int rv = senders_since(cli, &senders);
+    int rv = senders_since(cli, since_ms, until_ms, &senders);
     if (rv != 0) return rv;
-    if (cli->json)
-        json_print(NULL, &senders);
-    else
-        senders_table(&senders, "WHO SENT MOST", "SENT");
+    senders_print(&senders, "WHO SENT MOST", "SENT", NULL);
     people_free(senders.people, senders.count);
     return senders.err == 0 ? EXIT_FINE : EXIT_FAILED;
 }
 
-int command_top(struct cli *cli)
+static int run(struct cli *cli)
 {
+    const struct top_options *options = cli->options;
     struct survey before, after;
     struct slow_node nodes[NODES_MAX];
     struct senders senders;
-    if (cli->since_ms != 0 || cli->until_ms != 0) return top_since(cli);
+    if (options->since_ms != 0 || options->until_ms != 0)
+        return top_since(cli, options->since_ms, options->until_ms);
     int rv = survey_make(cli, &before);
     if (rv != 0) return rv;
     (void)nanosleep(&(struct timespec){.tv_sec = WATCH_MS / 1000}, NULL);
@@ -162,16 +140,25 @@ int command_top(struct cli *cli)
         for (unsigned i = 0; i < cli->nodes_count; i++)
             nodes[i] = slow_measure(before.nodes[i].tree, after.nodes[i].tree);
         senders_find(&before, WATCH_MS, &senders);
-        if (cli->json) {
-            top_json(&before, nodes, &senders);
-        } else {
-            top_table(&before, nodes);
-            putchar('\n');
-            senders_table(&senders, "WHO SENDS MOST", "IN 2 S");
-        }
+        if (!output_is_json()) top_table(&before, nodes);
+        senders_print(&senders, "WHO SENDS MOST", "IN 2 S", top_json(&before, nodes));
         people_free(senders.people, senders.count);
         survey_free(&after);
     }
     survey_free(&before);
     return rv;
 }
+
+const struct command COMMAND_TOP = {
+    .name = "top",
+    .summary = "Show the load on each node, what is slow, and who sends most",
+    .details =
+        "It watches the cluster for two seconds. With --since it counts the senders of a past "
+        "period instead.",
+    .example =
+        "parley top\n"
+        "parley top --since 12h",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(top_options, OPTIONS),
+    .run = run,
+};

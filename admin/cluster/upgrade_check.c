@@ -5,7 +5,7 @@
  * without it and a node to hand its leaderships to. One look; the caller repeats it. */
 
 #include "admin/cluster/change.h"
-#include "admin/cluster/status.h"
+#include "admin/cluster/health.h"
 
 enum { LAG_MAX = 32 }; /* Entries: under load a follower is always some behind. */
 

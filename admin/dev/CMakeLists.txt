@@ -2,4 +2,5 @@
 target_sources(parley PRIVATE
   cluster_certs.c
   dev.c
-  https.c)
+  https.c
+  process.c)

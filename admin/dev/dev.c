@@ -9,10 +9,8 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <jansson.h>
-#include <signal.h>
+#include <poll.h>
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/random.h>
 #include <sys/socket.h>
@@ -23,249 +21,139 @@
 
 #include "admin/cli/cli.h"
 #include "admin/cli/installed.h"
+#include "admin/cli/survey.h"
 #include "admin/cluster/bootstrap.h"
 #include "admin/dev/cluster_certs.h"
 #include "admin/dev/https.h"
+#include "admin/dev/process.h"
 #include "admin/users/invite.h"
 #include "chatd/client/auth.h"
 #include "log/base/bytes.h"
 
 enum {
-    ARGS_MAX = 32 + 10 * CLI_FRONTS_MAX, /* Each chatd is told of all. */
-    ARG_BYTES = CLI_PATH_BYTES + 64,
-    UP_MS = 20000,   /* A node that has a WAL to read takes a while. */
-    STOP_MS = 15000, /* Handing over, draining; then SIGKILL. */
-    POLL_MS = 20,
+    ARGS_MAX = 40 + 10 * CLI_FRONTS_MAX, /* Each chatd is told of all. */
+    UP_MS = 20000,                       /* A node that has a WAL to read takes a while. */
     AGAIN_FIRST_MS = 1000, /* Before what ended is started again; each time twice as long, */
     AGAIN_LAST_MS = 30000, /* up to this, unless it ran for longer than that. */
     TOKEN_DAYS = 30,
     KEY_BYTES = 32,
-    PATH_BYTES = CLI_PATH_BYTES + 64,
+};
+
+struct dev_options {
+    uint64_t nodes, fronts, partitions; /* 0: not given. */
+    bool detach, stop, fresh, https, no_search;
+    const char *host, *web, *origin;
+};
+
+static int set_nodes(void *field, const char *value, const char **why)
+{
+    int rv = option_number(value, 1, 5, field, why);
+    *why = "a cluster has 1, 3 or 5 nodes";
+    return rv == 0 && *(uint64_t *)field % 2 == 1 ? 0 : -1;
+}
+
+static const struct command_option OPTIONS[] = {
+    {"nodes", "1|3|5", "Run this many logd (default: 3)",
+     OPTION_CUSTOM(dev_options, nodes, set_nodes)},
+    {"fronts", "N", "Run N chatd (default: 2)",
+     OPTION_NUMBER(dev_options, fronts, 1, CLI_FRONTS_MAX, "front-ends", 0)},
+    {"partitions", "N", "Give a new cluster N partitions (default: 16)",
+     OPTION_NUMBER(dev_options, partitions, 1, PARTITIONS_MAX, "partitions", 0)},
+    {"detach", NULL, "Leave the cluster running in the background",
+     OPTION_FLAG(dev_options, detach)},
+    {"stop", NULL, "Stop the cluster in D", OPTION_FLAG(dev_options, stop)},
+    {"fresh", NULL, "Delete the data first", OPTION_FLAG(dev_options, fresh)},
+    {"tls", NULL, "Serve HTTPS, with a certificate authority of its own",
+     OPTION_FLAG(dev_options, https)},
+    {"host", "NAME", "Accept users from the network, who reach this machine as NAME",
+     OPTION_TEXT(dev_options, host)},
+    {"web", "FOLDER", "Serve the web client from FOLDER", OPTION_TEXT(dev_options, web)},
+    {"origin", "ORIGIN", "Let your own page connect and embed the chat: http://localhost:5173",
+     OPTION_TEXT(dev_options, origin)},
+    {"no-search", NULL, "Turn off search, whose indexes take as much space as the messages",
+     OPTION_FLAG(dev_options, no_search)},
+    {0},
+};
+
+/* Other commands find the cluster by the same two options. */
+static const struct command_option PLACE[] = {
+    {"dir", "D", "Keep data, logs and process ids in D (default: data)", OPTION_DIR(cli, dir)},
+    {"port", "P",
+     "Put node i on port P+i (peers P+100+i), and front-end j on P+1000+j (default: 7000)",
+     .set = cli_set_port},
+    {0},
 };
 
 struct dev {
     struct cli *cli;
+    const struct dev_options *options;
+    const char *dir;
     struct cli_cluster cluster;
     char bin[CLI_PATH_BYTES]; /* Where parley, logd and chatd are. */
     char web[CLI_PATH_BYTES + 32];
     char secret[2 * KEY_BYTES + 1];
 };
 
-static void sleep_ms(long ms)
-{
-    struct timespec time = {ms / 1000, ms % 1000 * 1000000};
-    (void)nanosleep(&time, NULL);
-}
-
-/* Block or unblock what ends us, and the news that a child ended; *set, unless NULL, is what that
- * is. */
-static void signals(int how, sigset_t *set)
-{
-    sigset_t own;
-    if (set == NULL) set = &own;
-    sigemptyset(set);
-    sigaddset(set, SIGINT);
-    sigaddset(set, SIGTERM);
-    sigaddset(set, SIGHUP);
-    sigaddset(set, SIGCHLD);
-    (void)sigprocmask(how, set, NULL);
-}
-
-/* ---- processes by their files ---- */
-
-static void path_of(const struct dev *dev, char out[PATH_BYTES], const char *name, uint64_t number,
-                    const char *ending)
-{
-    snprintf(out, PATH_BYTES, "%s/%s-%llu%s", dev->cli->dir, name, (unsigned long long)number,
-             ending);
-}
-
-/* Of /proc/PID/stat: the program's name, the state, and how many threads there are. */
-static const char STAT[] =
-    "%*d (%63[^)]) %c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %d";
-
-/* The process id in the file; 0: none. */
-static long pid_kept(const struct dev *dev, const char *name, uint64_t number)
-{
-    char path[PATH_BYTES];
-    long pid = 0;
-    path_of(dev, path, name, number, ".pid");
-    FILE *file = fopen(path, "re");
-    if (file == NULL) return 0;
-    if (fscanf(file, "%ld", &pid) != 1 || pid <= 1) pid = 0;
-    fclose(file);
-    return pid;
-}
-
-/* The process id in the file, if that process runs and is one of ours; 0 otherwise. A number may
- * have gone to another program since. One that ended may stay a zombie for seconds, where the
- * system's first process looks seldom: it has no ports any more once its last thread is gone. */
-static pid_t running(const struct dev *dev, const char *name, uint64_t number)
-{
-    char path[PATH_BYTES], program[64] = "", state = 'R';
-    int threads_count = 0;
-    long pid = pid_kept(dev, name, number);
-    if (pid == 0) return 0;
-    snprintf(path, sizeof(path), "/proc/%ld/stat", pid);
-    FILE *file = fopen(path, "re");
-    if (file == NULL) return 0;
-    int got = fscanf(file, STAT, program, &state, &threads_count);
-    fclose(file);
-    if (got != 3 || strcmp(program, name) != 0) return 0;
-    return state == 'Z' && threads_count <= 1 ? 0 : (pid_t)pid;
-}
-
 static bool anything_runs(const struct dev *dev)
 {
     for (uint64_t i = 1; i <= dev->cluster.nodes_count; i++)
-        if (running(dev, "logd", i) != 0) return true;
+        if (process_running(dev->dir, "logd", i) != 0) return true;
     for (uint64_t j = 1; j <= dev->cluster.fronts_count; j++)
-        if (running(dev, "chatd", j) != 0) return true;
+        if (process_running(dev->dir, "chatd", j) != 0) return true;
     return false;
-}
-
-static void signal_all(const struct dev *dev, const char *name, uint64_t count, int number)
-{
-    for (uint64_t i = 1; i <= count; i++) {
-        pid_t pid = running(dev, name, i);
-        if (pid != 0) (void)kill(pid, number);
-    }
-}
-
-static bool wait_gone(const struct dev *dev, const char *name, uint64_t count, long ms)
-{
-    for (long waited = 0;; waited += POLL_MS) {
-        bool left = false;
-        while (waitpid(-1, NULL, WNOHANG) > 0) /* Ours, when it runs in the foreground. */
-            ;
-        for (uint64_t i = 1; i <= count; i++)
-            left |= running(dev, name, i) != 0;
-        if (!left) return true;
-        if (waited >= ms) return false;
-        sleep_ms(POLL_MS);
-    }
-}
-
-static void stop_each(const struct dev *dev, const char *name, uint64_t count)
-{
-    signal_all(dev, name, count, SIGTERM);
-    if (wait_gone(dev, name, count, STOP_MS)) return;
-    signal_all(dev, name, count, SIGKILL);
-    (void)wait_gone(dev, name, count, STOP_MS);
 }
 
 /* Front-ends first: they drain to nobody, but their clients hear it. */
 static void stop_all(const struct dev *dev)
 {
-    stop_each(dev, "chatd", dev->cluster.fronts_count);
-    stop_each(dev, "logd", dev->cluster.nodes_count);
-}
-
-/* In the child: never returns. report closes by itself when the program runs. */
-static void spawn_child(int log, int report, char *const argv[])
-{
-    int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
-    signals(SIG_UNBLOCK, NULL);
-    (void)setsid();
-    if (null >= 0 && dup2(null, 0) >= 0 && dup2(log, 1) >= 0 && dup2(log, 2) >= 0)
-        execv(argv[0], argv);
-    int number = errno;
-    (void)!write(report, &number, sizeof(number));
-    _exit(127);
-}
-
-/* Start argv[0] with its output in a log file, in a session of its own. */
-static int spawn(const struct dev *dev, const char *name, uint64_t number, char *const argv[])
-{
-    char path[PATH_BYTES];
-    int report[2], failed = 0;
-    path_of(dev, path, name, number, ".log");
-    int log = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-    if (log < 0) return cli_fail(EXIT_USAGE, "%s: %s", path, strerror(errno));
-    CHECK(pipe2(report, O_CLOEXEC) == 0);
-    pid_t pid = fork();
-    if (pid == 0) spawn_child(log, report[1], argv);
-    close(log);
-    close(report[1]);
-    if (pid > 0 && read(report[0], &failed, sizeof(failed)) != sizeof(failed)) failed = 0;
-    close(report[0]);
-    if (pid < 0) return cli_fail(EXIT_FAILED, "fork: %s", strerror(errno));
-    if (failed != 0) return cli_fail(EXIT_FAILED, "%s: %s", argv[0], strerror(failed));
-    path_of(dev, path, name, number, ".pid");
-    FILE *file = fopen(path, "we");
-    if (file == NULL) return cli_fail(EXIT_USAGE, "%s: %s", path, strerror(errno));
-    fprintf(file, "%ld\n", (long)pid);
-    fclose(file);
-    return 0;
-}
-
-/* The last line of a log, for the message why something did not start. */
-static void last_line(const struct dev *dev, const char *name, uint64_t number, char out[256])
-{
-    char path[PATH_BYTES], line[256];
-    path_of(dev, path, name, number, ".log");
-    snprintf(out, 256, "it said nothing");
-    FILE *file = fopen(path, "re");
-    if (file == NULL) return;
-    while (fgets(line, sizeof(line), file) != NULL) {
-        line[strcspn(line, "\n")] = '\0';
-        if (line[0] != '\0') snprintf(out, 256, "%s", line);
-    }
-    fclose(file);
+    process_stop(dev->dir, "chatd", dev->cluster.fronts_count);
+    process_stop(dev->dir, "logd", dev->cluster.nodes_count);
 }
 
 /* ---- what runs ---- */
 
+/* A command line. All zeroes is an empty one. */
 struct args {
-    char text[ARGS_MAX][CLI_PATH_BYTES + ARG_BYTES];
     char *argv[ARGS_MAX + 1];
     int count;
 };
 
-PRINTF_LIKE(2, 3) static void arg(struct args *args, const char *format, ...)
+/* Add the flag, unless it is NULL, and a value. */
+PRINTF_LIKE(3, 4) static void arg(struct args *args, const char *flag, const char *format, ...)
 {
     va_list list;
-    CHECK(args->count < ARGS_MAX);
+    CHECK(args->count + 2 <= ARGS_MAX);
+    if (flag != NULL) args->argv[args->count++] = mem_string(slice_str(flag));
     va_start(list, format);
-    vsnprintf(args->text[args->count], sizeof(args->text[0]), format, list);
+    CHECK(vasprintf(&args->argv[args->count++], format, list) >= 0);
     va_end(list);
-    args->argv[args->count] = args->text[args->count];
-    args->argv[++args->count] = NULL;
 }
 
-static void arg_certs(struct args *args, const struct dev *dev, const char *name)
+/* Frees args. */
+static int spawn(const struct dev *dev, const char *name, uint64_t number, struct args *args)
 {
-    arg(args, "--cluster-cert");
-    arg(args, "%s/certs/%s.pem", dev->cli->dir, name);
-    arg(args, "--cluster-ca");
-    arg(args, "%s/certs/ca.pem", dev->cli->dir);
+    int rv = process_spawn(dev->dir, name, number, args->argv);
+    while (args->count > 0)
+        free(args->argv[--args->count]);
+    return rv;
 }
 
 static int spawn_logd(const struct dev *dev, uint64_t i)
 {
-    struct args *args = mem_zero(sizeof(*args));
-    unsigned long long port = dev->cluster.port;
-    char name[32];
-    arg(args, "%s/logd", dev->bin);
-    arg(args, "--node");
-    arg(args, "%llu", (unsigned long long)i);
-    arg(args, "--dir");
-    arg(args, "%s/logd-%llu", dev->cli->dir, (unsigned long long)i);
-    arg(args, "--client");
-    arg(args, "127.0.0.1:%llu", port + i);
-    arg(args, "--peer");
-    arg(args, "127.0.0.1:%llu", port + CLI_PEER_OFFSET + i);
-    arg(args, "--ops");
-    arg(args, "127.0.0.1:%llu", port + CLI_OPS_OFFSET + i);
-    snprintf(name, sizeof(name), "node-%llu", (unsigned long long)i);
-    arg_certs(args, dev, name);
+    struct args args = {0};
+    uint64_t port = dev->cluster.port + i;
+    arg(&args, NULL, "%s/logd", dev->bin);
+    arg(&args, "--node", "%" PRIu64, i);
+    arg(&args, "--dir", "%s/logd-%" PRIu64, dev->dir, i);
+    arg(&args, "--client", "127.0.0.1:%" PRIu64, port);
+    arg(&args, "--peer", "127.0.0.1:%" PRIu64, port + CLI_PEER_OFFSET);
+    arg(&args, "--ops", "127.0.0.1:%" PRIu64, port + CLI_OPS_OFFSET);
+    arg(&args, "--cluster-cert", "%s/certs/node-%" PRIu64 ".pem", dev->dir, i);
+    arg(&args, "--cluster-ca", "%s/certs/ca.pem", dev->dir);
     /* Whoever made the cluster may reach it without a certificate, as programs do that know none;
      * other people of this machine may not. */
-    arg(args, "--cluster-tls");
-    arg(args, "own");
-    int rv = spawn(dev, "logd", i, args->argv);
-    free(args);
-    return rv;
+    arg(&args, "--cluster-tls", "own");
+    return spawn(dev, "logd", i, &args);
 }
 
 /* ---- where people reach it ---- */
@@ -274,7 +162,7 @@ static int spawn_logd(const struct dev *dev, uint64_t i)
  * with the number. */
 static const char *host_or(const struct dev *dev, const char *local)
 {
-    return dev->cli->host[0] != '\0' ? dev->cli->host : local;
+    return dev->options->host[0] != '\0' ? dev->options->host : local;
 }
 
 static unsigned long long front_port(const struct dev *dev, uint64_t j)
@@ -286,74 +174,52 @@ static unsigned long long front_port(const struct dev *dev, uint64_t j)
 static void page_set(struct dev *dev)
 {
     snprintf(dev->cluster.page, sizeof(dev->cluster.page), "http%s://%.253s:%llu",
-             dev->cli->https ? "s" : "", host_or(dev, "localhost"), front_port(dev, 1));
+             dev->options->https ? "s" : "", host_or(dev, "localhost"), front_port(dev, 1));
 }
 
-/* A page may move between front-ends: each allows the others' pages, */
-static void arg_origin(struct args *args, const struct dev *dev, const char *host, uint64_t j)
+/* A page may move between front-ends. So each one allows the others' pages, and announces them by
+ * the host name that the page has, because its cookie goes to no other. */
+static void arg_fronts(struct args *args, const struct dev *dev, uint64_t j)
 {
-    arg(args, "--origin");
-    arg(args, "http%s://%s:%llu", dev->cli->https ? "s" : "", host, front_port(dev, j));
-}
-
-/* and tells of them by the name that the page has: its cookie goes to no other. */
-static void arg_alt(struct args *args, const struct dev *dev, const char *host, uint64_t j)
-{
-    arg(args, "--alt");
-    arg(args, "ws%s://%s:%llu/ws", dev->cli->https ? "s" : "", host, front_port(dev, j));
+    const char *host = dev->options->host, *s = dev->options->https ? "s" : "";
+    for (uint64_t k = 1; k <= dev->cluster.fronts_count; k++) {
+        unsigned long long port = front_port(dev, k);
+        arg(args, "--origin", "http%s://127.0.0.1:%llu", s, port);
+        arg(args, "--origin", "http%s://localhost:%llu", s, port);
+        if (host[0] != '\0') arg(args, "--origin", "http%s://%s:%llu", s, host, port);
+        if (k == j) continue;
+        arg(args, "--alt", "ws%s://%s:%llu/ws", s, host_or(dev, "127.0.0.1"), port);
+        if (host[0] == '\0') arg(args, "--alt", "ws%s://localhost:%llu/ws", s, port);
+    }
 }
 
 static int spawn_chatd(const struct dev *dev, uint64_t j)
 {
-    struct args *args = mem_zero(sizeof(*args));
+    const struct dev_options *options = dev->options;
+    struct args args = {0};
     char nodes[NODES_MAX * 24] = "";
-    unsigned long long port = dev->cluster.port;
+    bool local = options->host[0] == '\0';
     for (uint64_t i = 1; i <= dev->cluster.nodes_count; i++)
-        snprintf(nodes + strlen(nodes), sizeof(nodes) - strlen(nodes), "%s127.0.0.1:%llu",
-                 i == 1 ? "" : ",", port + i);
-    arg(args, "%s/chatd", dev->bin);
-    arg(args, "--listen");
-    arg(args, "%s:%llu", dev->cli->host[0] != '\0' ? "0.0.0.0" : "127.0.0.1", front_port(dev, j));
-    if (dev->cli->https) {
-        arg(args, "--tls-cert");
-        arg(args, "%s/https/page.pem", dev->cli->dir);
+        snprintf(nodes + strlen(nodes), sizeof(nodes) - strlen(nodes), "%s127.0.0.1:%" PRIu64,
+                 i == 1 ? "" : ",", dev->cluster.port + i);
+    arg(&args, NULL, "%s/chatd", dev->bin);
+    arg(&args, "--listen", "%s:%llu", local ? "127.0.0.1" : "0.0.0.0", front_port(dev, j));
+    if (options->https) arg(&args, "--tls-cert", "%s/https/page.pem", dev->dir);
+    arg(&args, "--ops", "127.0.0.1:%" PRIu64, dev->cluster.port + CLI_FRONT_OPS_OFFSET + j);
+    arg(&args, "--nodes", "%s", nodes);
+    arg(&args, "--key", "HS256::%s/secret", dev->dir);
+    arg(&args, "--web", "%s", dev->web);
+    if (!options->no_search) arg(&args, "--index", "%s/search-%" PRIu64, dev->dir, j);
+    arg(&args, "--cluster-cert", "%s/certs/front-end.pem", dev->dir);
+    arg(&args, "--cluster-ca", "%s/certs/ca.pem", dev->dir);
+    /* Nobody else can log in, so webhooks may call the developer's own programs. */
+    if (local) arg(&args, "--reach", "127.0.0.1");
+    if (options->origin[0] != '\0') {
+        arg(&args, "--origin", "%s", options->origin);
+        arg(&args, "--frame", "%s", options->origin);
     }
-    arg(args, "--ops");
-    arg(args, "127.0.0.1:%llu", port + CLI_FRONT_OPS_OFFSET + j);
-    arg(args, "--nodes");
-    arg(args, "%s", nodes);
-    arg(args, "--key");
-    arg(args, "HS256::%s/secret", dev->cli->dir);
-    arg(args, "--web");
-    arg(args, "%s", dev->web);
-    if (!dev->cli->no_search) {
-        arg(args, "--index");
-        char path[PATH_BYTES];
-        path_of(dev, path, "search", j, "");
-        arg(args, "%s", path);
-    }
-    arg_certs(args, dev, "front-end");
-    if (dev->cli->host[0] == '\0') { /* Nobody else is here: programs of theirs may be asked. */
-        arg(args, "--reach");
-        arg(args, "127.0.0.1");
-    }
-    if (dev->cli->origin[0] != '\0') {
-        arg(args, "--origin");
-        arg(args, "%s", dev->cli->origin);
-        arg(args, "--frame");
-        arg(args, "%s", dev->cli->origin);
-    }
-    for (uint64_t k = 1; k <= dev->cluster.fronts_count; k++) {
-        arg_origin(args, dev, "127.0.0.1", k);
-        arg_origin(args, dev, "localhost", k);
-        if (dev->cli->host[0] != '\0') arg_origin(args, dev, dev->cli->host, k);
-        if (k == j) continue;
-        arg_alt(args, dev, host_or(dev, "127.0.0.1"), k);
-        if (dev->cli->host[0] == '\0') arg_alt(args, dev, "localhost", k);
-    }
-    int rv = spawn(dev, "chatd", j, args->argv);
-    free(args);
-    return rv;
+    arg_fronts(&args, dev, j);
+    return spawn(dev, "chatd", j, &args);
 }
 
 /* ---- folder ---- */
@@ -372,7 +238,7 @@ static int folder_secret(struct dev *dev)
 {
     char path[PATH_BYTES];
     uint8_t bytes[KEY_BYTES];
-    snprintf(path, sizeof(path), "%s/secret", dev->cli->dir);
+    snprintf(path, sizeof(path), "%s/secret", dev->dir);
     FILE *file = fopen(path, "re");
     if (file != NULL) {
         bool good = fgets(dev->secret, sizeof(dev->secret), file) != NULL;
@@ -402,23 +268,24 @@ static bool folder_empty(const char *dir)
 /* Data of an earlier cluster is found again as it was; flags that say otherwise are refused. */
 static int folder_open(struct dev *dev)
 {
-    struct cli *cli = dev->cli;
+    const struct cli *cli = dev->cli;
+    const struct dev_options *options = dev->options;
     dev->cluster = (struct cli_cluster){
         .port = cli->port == 0 ? CLI_PORT_DEFAULT : cli->port,
-        .nodes_count = cli->nodes_wanted == 0 ? 3 : cli->nodes_wanted,
-        .fronts_count = cli->fronts_wanted == 0 ? 2 : cli->fronts_wanted,
-        .partitions_count = cli->partitions == 0 ? PARTITIONS_DEFAULT : cli->partitions,
+        .nodes_count = options->nodes == 0 ? 3 : options->nodes,
+        .fronts_count = options->fronts == 0 ? 2 : options->fronts,
+        .partitions_count = options->partitions == 0 ? PARTITIONS_DEFAULT : options->partitions,
     };
     if (mkdir(cli->dir, 0755) != 0 && errno != EEXIST)
         return cli_fail(EXIT_USAGE, "%s: %s", cli->dir, strerror(errno));
     struct cli_cluster old;
     if (cli_cluster_read(cli->dir, &old) == 0) {
-        if (cli->nodes_wanted != 0 && cli->nodes_wanted != old.nodes_count)
+        if (options->nodes != 0 && options->nodes != old.nodes_count)
             return cli_fail(EXIT_USAGE, "%s holds a cluster of %llu nodes; --fresh forgets it",
                             cli->dir, (unsigned long long)old.nodes_count);
         dev->cluster.nodes_count = old.nodes_count;
-        if (cli->partitions != 0 && old.partitions_count != 0 &&
-            cli->partitions != old.partitions_count)
+        if (options->partitions != 0 && old.partitions_count != 0 &&
+            options->partitions != old.partitions_count)
             return cli_fail(EXIT_USAGE, "%s holds a cluster of %llu partitions; --fresh forgets it",
                             cli->dir, (unsigned long long)old.partitions_count);
         dev->cluster.partitions_count = old.partitions_count;
@@ -426,7 +293,7 @@ static int folder_open(struct dev *dev)
         if (cli->port != 0 && cli->port != old.port)
             return cli_fail(EXIT_USAGE, "%s holds a cluster at port %llu; --fresh forgets it",
                             cli->dir, (unsigned long long)old.port);
-        if (cli->fronts_wanted == 0) dev->cluster.fronts_count = old.fronts_count;
+        if (options->fronts == 0) dev->cluster.fronts_count = old.fronts_count;
     } else if (!folder_empty(cli->dir)) {
         return cli_fail(EXIT_USAGE, "%s holds files, but no cluster of `parley dev`", cli->dir);
     }
@@ -437,59 +304,34 @@ static int folder_write(struct dev *dev)
 {
     char path[PATH_BYTES], text[CLI_PATH_BYTES + 160];
     const struct cli_cluster *cluster = &dev->cluster;
-    snprintf(path, sizeof(path), "%s/dev.json", dev->cli->dir);
+    snprintf(path, sizeof(path), "%s/dev.json", dev->dir);
     json_t *tree =
         json_pack("{s:I, s:I, s:I, s:I, s:s}", "port", (json_int_t)cluster->port, "nodes",
                   (json_int_t)cluster->nodes_count, "fronts", (json_int_t)cluster->fronts_count,
                   "partitions", (json_int_t)cluster->partitions_count, "page", cluster->page);
     size_t bytes = json_dumpb(tree, text, sizeof(text) - 2, JSON_COMPACT);
     json_decref(tree);
-    if (bytes == 0) return cli_fail(EXIT_USAGE, "--host %s: not UTF-8", dev->cli->host);
+    if (bytes == 0) return cli_fail(EXIT_USAGE, "--host %s: not UTF-8", dev->options->host);
     memcpy(text + bytes, "\n", 2);
     int rv = file_write(path, text, 0644);
     return rv != 0 ? rv : folder_secret(dev);
 }
 
-/* Remove a folder and all in it, if it is there. */
-static int remove_folder(const char *path)
-{
-    if (access(path, F_OK) != 0) return 0;
-    char *argv[] = {"rm", "-rf", "--", (char *)path, NULL};
-    pid_t pid = fork();
-    if (pid == 0) {
-        execvp(argv[0], argv);
-        _exit(127);
-    }
-    int status = -1;
-    if (pid > 0 && waitpid(pid, &status, 0) == pid && status == 0) return 0;
-    return cli_fail(EXIT_FAILED, "%s: cannot be removed", path);
-}
-
 /* Remove what dev made, and nothing else: a folder without dev.json is not ours. */
 static int folder_fresh(struct dev *dev)
 {
+    static const char *const FILES[][2] = {{"logd", ""},   {"logd", ".log"},  {"logd", ".pid"},
+                                           {"search", ""}, {"chatd", ".log"}, {"chatd", ".pid"}};
     struct cli_cluster old;
-    char command[2 * PATH_BYTES], path[PATH_BYTES];
-    int rv = 0;
-    if (cli_cluster_read(dev->cli->dir, &old) != 0) return 0;
-    for (uint64_t i = 1; i <= NODES_MAX && rv == 0; i++) {
-        path_of(dev, path, "logd", i, "");
-        rv = remove_folder(path);
-    }
-    for (uint64_t i = 1; i <= CLI_FRONTS_MAX && rv == 0; i++) {
-        path_of(dev, path, "search", i, "");
-        rv = remove_folder(path);
-    }
-    if (rv != 0) return rv;
-    for (uint64_t i = 1; i <= CLI_FRONTS_MAX; i++) {
-        static const char *const NAMES[] = {"logd", "chatd"}, *const ENDS[] = {".log", ".pid"};
-        for (int k = 0; k < 4; k++) {
-            path_of(dev, command, NAMES[k / 2], i, ENDS[k % 2]);
-            (void)unlink(command);
+    char path[PATH_BYTES];
+    if (cli_cluster_read(dev->dir, &old) != 0) return 0;
+    for (size_t k = 0; k < ARRAY_COUNT(FILES); k++)
+        for (uint64_t i = 1; i <= CLI_FRONTS_MAX; i++) {
+            process_path(dev->dir, path, FILES[k][0], i, FILES[k][1]);
+            if (!cli_remove_tree(path)) return cli_fail(EXIT_FAILED, "%s: cannot be removed", path);
         }
-    }
-    snprintf(command, sizeof(command), "%s/dev.json", dev->cli->dir);
-    (void)unlink(command);
+    snprintf(path, sizeof(path), "%s/dev.json", dev->dir);
+    (void)unlink(path);
     return 0;
 }
 
@@ -499,8 +341,8 @@ static int died(const struct dev *dev, const char *name, uint64_t number)
 {
     char line[256];
     (void)waitpid(-1, NULL, WNOHANG);
-    if (running(dev, name, number) != 0) return 0;
-    last_line(dev, name, number, line);
+    if (process_running(dev->dir, name, number) != 0) return 0;
+    process_last_line(dev->dir, name, number, line);
     return cli_fail(EXIT_FAILED, "%s %llu ended: %s", name, (unsigned long long)number, line);
 }
 
@@ -514,36 +356,21 @@ static int some_died(const void *arg)
     return rv;
 }
 
-struct look {
-    struct client_status request;
-    bool done, up;
-};
-
-static void look_done(struct client_status *request, int err, struct slice text)
-{
-    struct look *look = CONTAINER_OF(request, struct look, request);
-    (void)text;
-    look->up = err == 0;
-    look->done = true;
-}
-
 /* Every logd answers. */
 static int wait_nodes(const struct dev *dev, struct cli_link *link)
 {
     uint64_t until = env_now_ms(link->env) + UP_MS;
     for (uint64_t i = 1; i <= dev->cluster.nodes_count;) {
-        struct look look = {
-            .request = {.node = (unsigned)(i - 1), .deadline_ms = 250, .done = look_done}};
-        client_status(link->client, &look.request);
-        (void)cli_run(link, &look.done, UP_MS);
-        if (look.up)
+        int err;
+        json_decref(survey_ask_node(link, (unsigned)(i - 1), 250, &err));
+        if (err == 0)
             i++;
         else if (died(dev, "logd", i) != 0)
             return EXIT_FAILED;
         else if (env_now_ms(link->env) > until)
             return cli_fail(EXIT_FAILED, "logd %llu does not answer", (unsigned long long)i);
         else
-            sleep_ms(POLL_MS);
+            cli_sleep(link, POLL_MS);
     }
     return 0;
 }
@@ -552,7 +379,9 @@ static int start_nodes(struct dev *dev)
 {
     struct cli_link link;
     char cluster[17];
-    bool already;
+    unsigned partitions =
+        dev->options->partitions == 0 ? PARTITIONS_DEFAULT : (unsigned)dev->options->partitions;
+
     int rv = 0;
     for (uint64_t i = 1; i <= dev->cluster.nodes_count && rv == 0; i++)
         rv = spawn_logd(dev, i);
@@ -561,7 +390,7 @@ static int start_nodes(struct dev *dev)
     rv = cli_open(dev->cli, &link, false);
     if (rv != 0) return rv;
     rv = wait_nodes(dev, &link);
-    if (rv == 0) rv = form_cluster(dev->cli, &link, &already, cluster);
+    if (rv == 0) rv = form_cluster(dev->cli, &link, partitions, true, cluster);
     if (rv == 0) rv = form_wait_leaders(&link, some_died, dev);
     cli_close(&link);
     return rv;
@@ -614,7 +443,7 @@ static int start_fronts(struct dev *dev)
             rv = died(dev, "chatd", j);
             if (rv == 0 && waited > UP_MS)
                 rv = cli_fail(EXIT_FAILED, "chatd %llu does not listen", (unsigned long long)j);
-            sleep_ms(POLL_MS);
+            (void)poll(NULL, 0, POLL_MS);
         }
     return rv;
 }
@@ -629,7 +458,7 @@ static int print_login(const struct dev *dev, const char *user, uint64_t front)
         .user = slice_str(user), .exp_ms = now_ms + TOKEN_DAYS * 86400000LL, .iat_ms = now_ms};
     if (auth_sign(&grant, slice_str(dev->secret), &token) != 0)
         return cli_fail(EXIT_FAILED, "no token could be signed");
-    printf("  %-6s http%s://%s:%llu/#token=%.*s\n", user, dev->cli->https ? "s" : "",
+    printf("  %-6s http%s://%s:%llu/#token=%.*s\n", user, dev->options->https ? "s" : "",
            host_or(dev, "127.0.0.1"), front_port(dev, front), (int)token.len,
            (const char *)token.data);
     buf_free(&token);
@@ -657,20 +486,20 @@ static int print_where(const struct dev *dev)
 {
     uint64_t fronts = dev->cluster.fronts_count;
     printf("cluster: %llu logd, %llu chatd, data in %s\n",
-           (unsigned long long)dev->cluster.nodes_count, (unsigned long long)fronts, dev->cli->dir);
+           (unsigned long long)dev->cluster.nodes_count, (unsigned long long)fronts, dev->dir);
     int rv = print_invitation(dev);
     printf("page:    %s/\n", dev->cluster.page);
-    if (dev->cli->https) dev_https_explain(dev->cli->dir);
+    if (dev->options->https) dev_https_explain(dev->dir);
     printf("or log in by token (click one in each of two browsers, or a private window):\n");
     if (rv == 0) rv = print_login(dev, "alice", 1);
     if (rv == 0) rv = print_login(dev, "bob", fronts > 1 ? 2 : 1);
-    printf("more:    %s/parley invite --uses 9 --dir %s\n", dev->bin, dev->cli->dir);
-    if (dev->cli->host[0] == '\0')
+    printf("more:    %s/parley invite --uses 9 --dir %s\n", dev->bin, dev->dir);
+    if (dev->options->host[0] == '\0')
         printf("         started with --tls --host NAME, others in this network come in, too\n");
-    printf("         %s/parley token USER --dir %s\n", dev->bin, dev->cli->dir);
-    printf("         %s/parley status --dir %s\n", dev->bin, dev->cli->dir);
-    if (dev->cli->detach)
-        printf("stop:    %s/parley dev --stop --dir %s\n", dev->bin, dev->cli->dir);
+    printf("         %s/parley token USER --dir %s\n", dev->bin, dev->dir);
+    printf("         %s/parley status --dir %s\n", dev->bin, dev->dir);
+    if (dev->options->detach)
+        printf("stop:    %s/parley dev --stop --dir %s\n", dev->bin, dev->dir);
     fflush(stdout);
     return rv;
 }
@@ -679,8 +508,8 @@ static int find_programs(struct dev *dev)
 {
     if (!installed_bin(dev->bin))
         return cli_fail(EXIT_FAILED, "/proc/self/exe: %s", strerror(errno));
-    if (dev->cli->web[0] != '\0')
-        snprintf(dev->web, sizeof(dev->web), "%s", dev->cli->web);
+    if (dev->options->web[0] != '\0')
+        snprintf(dev->web, sizeof(dev->web), "%s", dev->options->web);
     else if (!installed_web(dev->web))
         snprintf(dev->web, sizeof(dev->web), "%s/web", dev->bin); /* As in a build tree. */
     return 0;
@@ -697,9 +526,7 @@ struct life {
 
 static int64_t now_ms(void)
 {
-    struct timespec now;
-    CHECK(clock_gettime(CLOCK_MONOTONIC, &now) == 0);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    return (int64_t)(uv_hrtime() / 1000000);
 }
 
 static void life_ended(const struct dev *dev, struct life *life, int status)
@@ -712,7 +539,7 @@ static void life_ended(const struct dev *dev, struct life *life, int status)
     if (WIFSIGNALED(status))
         snprintf(line, sizeof(line), "killed by signal %d", WTERMSIG(status));
     else
-        last_line(dev, life->name, life->number, line);
+        process_last_line(dev->dir, life->name, life->number, line);
     printf("%s %llu ended (%s), starts again in %lld s\n", life->name,
            (unsigned long long)life->number, line, (long long)life->pause_ms / 1000);
     fflush(stdout);
@@ -742,7 +569,7 @@ static void keep_alive(const struct dev *dev, const sigset_t *set)
         for (pid_t pid = waitpid(-1, &status, WNOHANG); pid > 0;
              pid = waitpid(-1, &status, WNOHANG))
             for (size_t i = 0; i < count; i++)
-                if (pid_kept(dev, lives[i].name, lives[i].number) == pid)
+                if (process_pid(dev->dir, lives[i].name, lives[i].number) == pid)
                     life_ended(dev, &lives[i], status);
         int64_t wait_ms = AGAIN_LAST_MS;
         for (size_t i = 0; i < count; i++) {
@@ -761,11 +588,10 @@ static void keep_alive(const struct dev *dev, const sigset_t *set)
 static int wait_for_end(const struct dev *dev)
 {
     sigset_t set;
-    char path[PATH_BYTES], pid[32];
-    signals(SIG_BLOCK, &set);
-    path_of(dev, path, "parley", 1, ".pid"); /* For who says --stop elsewhere. */
-    snprintf(pid, sizeof(pid), "%ld\n", (long)getpid());
-    int rv = file_write(path, pid, 0644);
+    char path[PATH_BYTES];
+    process_signals(SIG_BLOCK, &set);
+    int rv = process_note(dev->dir, "parley", 1, getpid()); /* For --stop in another terminal. */
+    process_path(dev->dir, path, "parley", 1, ".pid");
     printf("Ctrl-C ends it\n");
     fflush(stdout);
     if (rv == 0) keep_alive(dev, &set);
@@ -779,10 +605,10 @@ static int wait_for_end(const struct dev *dev)
 /* What runs in the foreground elsewhere is asked to end, and ends the others itself. */
 static void stop_foreground(const struct dev *dev)
 {
-    pid_t pid = running(dev, "parley", 1);
+    pid_t pid = process_running(dev->dir, "parley", 1);
     if (pid == 0) return;
     (void)kill(pid, SIGTERM);
-    (void)wait_gone(dev, "parley", 1, 2 * STOP_MS);
+    (void)process_wait_gone(dev->dir, "parley", 1, 2 * STOP_MS);
 }
 
 static int dev_start(struct dev *dev)
@@ -790,12 +616,12 @@ static int dev_start(struct dev *dev)
     int rv = folder_open(dev);
     if (rv != 0) return rv;
     if (anything_runs(dev))
-        return cli_fail(EXIT_FAILED, "%s: a cluster runs already; --stop ends it", dev->cli->dir);
+        return cli_fail(EXIT_FAILED, "%s: a cluster runs already; --stop ends it", dev->dir);
     page_set(dev);
     rv = ports_free(dev);
     if (rv == 0) rv = folder_write(dev);
-    if (rv == 0 && dev->cli->https) rv = dev_https_make(dev->cli->dir, dev->cli->host);
-    if (rv == 0) rv = dev_certs_make(dev->cli->dir, dev->cluster.nodes_count);
+    if (rv == 0 && dev->options->https) rv = dev_https_make(dev->dir, dev->options->host);
+    if (rv == 0) rv = dev_certs_make(dev->dir, dev->cluster.nodes_count);
     if (rv != 0) return rv;
     rv = start_nodes(dev);
     if (rv == 0) rv = start_fronts(dev);
@@ -804,33 +630,49 @@ static int dev_start(struct dev *dev)
     return rv;
 }
 
-int command_dev(struct cli *cli)
+static int run(struct cli *cli)
 {
-    struct dev dev = {.cli = cli};
+    const struct dev_options *options = cli->options;
+    struct dev dev = {.cli = cli, .options = options, .dir = cli->dir};
     const char *why;
     if (cli->dir[0] == '\0' && cli_set_dir(cli->dir, "data", &why) != 0)
         return cli_fail(EXIT_USAGE, "this folder's path is too long");
-    if (strpbrk(cli->host, ",: ") != NULL)
+    if (strpbrk(options->host, ",: ") != NULL)
         return cli_fail(EXIT_USAGE, "--host %s: one name or IPv4 address of this machine",
-                        cli->host);
+                        options->host);
     int rv = find_programs(&dev);
     if (rv != 0) return rv;
-    if (cli->stop || cli->fresh) {
+    if (options->stop || options->fresh) {
         bool ran = false;
         if (cli_cluster_read(cli->dir, &dev.cluster) == 0) {
             ran = anything_runs(&dev);
             stop_foreground(&dev);
             stop_all(&dev);
         }
-        if (cli->stop) {
+        if (options->stop) {
             printf("%s: %s\n", cli->dir, ran ? "stopped" : "nothing runs");
             return EXIT_FINE;
         }
         rv = folder_fresh(&dev);
         if (rv != 0) return rv;
     }
-    signals(SIG_BLOCK, NULL); /* Ctrl-C while things start is seen when they have. */
+    process_signals(SIG_BLOCK, NULL); /* Ctrl-C while things start is seen when they have. */
     rv = dev_start(&dev);
-    if (rv != 0 || cli->detach) return rv;
+    if (rv != 0 || options->detach) return rv;
     return wait_for_end(&dev);
 }
+
+const struct command COMMAND_DEV = {
+    .name = "dev",
+    .summary = "Run a complete cluster on this machine",
+    .details =
+        "It starts logd and chatd on loopback, prints a link to the chat, and restarts any process "
+        "that ends until you press Ctrl-C. The data is kept for the next start.",
+    .example =
+        "parley dev\n"
+        "parley dev --detach --nodes 1 --dir scratch\n"
+        "parley dev --stop --dir scratch",
+    .shared = PLACE,
+    COMMAND_OPTIONS(dev_options, OPTIONS),
+    .run = run,
+};

@@ -4,12 +4,9 @@
  * Those are not applied here: a folder does not tell which of them were committed.
  * Given a node's file `overwritten` instead of a folder, it prints the transactions in there.
  * Text is `what key=value ...`; JSON has an object in each line, with the same keys. */
-#include <inttypes.h>
-#include <stdio.h>
 #include <sys/stat.h>
 
 #include "admin/cli/cli.h"
-#include "admin/cli/terminal.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
@@ -120,8 +117,9 @@ static void line_begin(struct dump *dump, const char *what, struct slice stream)
 static bool line_end(struct dump *dump)
 {
     if (dump->json) out_object_end(&dump->line);
-    terminal_text(buf_bytes(&dump->line));
-    return putchar('\n') != EOF && !ferror(stdout);
+    (dump->json ? output_json_text : output_escaped)(buf_bytes(&dump->line));
+    output_text("\n");
+    return !ferror(stdout);
 }
 
 /* ---- what is stored ---- */
@@ -279,23 +277,31 @@ static int file_dump(struct dump *dump, struct env *env, const char *path)
                     err_text(err), OVERWRITTEN_FILE);
 }
 
-int command_log_dump(struct cli *cli)
+static int run(struct cli *cli)
 {
-    struct dump dump = {.json = cli->json,
+    struct dump dump = {.json = output_is_json(),
                         .only = slice_str(cli->words[1] == NULL ? "" : cli->words[1])};
-    struct cli named = {0};
-    struct env_uv *uv;
-    const char *why;
+    char path[CLI_PATH_BYTES];
     if (dump.only.len > STREAM_NAME_BYTES_MAX)
         return cli_fail(EXIT_USAGE, "a stream's name has %d bytes at most", STREAM_NAME_BYTES_MAX);
-    if (cli_set_dir(named.dir, cli->words[0], &why) != 0)
-        return cli_fail(EXIT_USAGE, "%s: %s", cli->words[0], why);
-    if (env_uv_create(NULL, &uv) != 0)
-        return cli_fail(EXIT_FAILED, "the system gives no event loop");
+    int rv = cli_absolute(cli->words[0], path);
+    if (rv == 0) rv = cli_start_loop(cli);
+    if (rv != 0) return rv;
     struct stat st;
-    bool file = stat(named.dir, &st) == 0 && S_ISREG(st.st_mode);
-    int rv = (file ? file_dump : folder_dump)(&dump, env_uv_env(uv), named.dir);
-    env_uv_destroy(uv);
+    bool file = stat(path, &st) == 0 && S_ISREG(st.st_mode);
+    rv = (file ? file_dump : folder_dump)(&dump, cli->link->env, path);
     buf_free(&dump.line);
     return rv;
 }
+
+const struct command COMMAND_LOG_DUMP = {
+    .name = "log dump",
+    .arguments = "DIR [STREAM]",
+    .summary = "Print the streams, attributes and records of a stopped node",
+    .details =
+        "Transactions that are only in the write-ahead log come last, and may not have been "
+        "committed. DIR may also be a node's file `overwritten`.",
+    .example = "parley log dump /var/lib/parley u/alice",
+    .shared = CLI_JSON,
+    .run = run,
+};

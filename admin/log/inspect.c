@@ -1,118 +1,113 @@
 /* admin/log/inspect.c -- parley log stat, parley log verify: a node's data folder, while its logd
  * is stopped. */
-#include <inttypes.h>
-#include <stdio.h>
 
-#include "admin/backup/folder.h"
 #include "admin/cli/cli.h"
 #include "admin/cli/dates.h"
 #include "raft/node/offline.h"
 
 enum { WHY_BYTES = 1600 };
 
-/* What all partitions come to. */
-struct sum {
-    unsigned runs_count;
-    uint64_t runs_bytes, rows_count;
+/* Read one partition. A damaged one is reported, and the caller goes on with the others. */
+static bool read_partition(struct offline *node, unsigned part, bool verify,
+                           struct store_look *look)
+{
+    char why[WHY_BYTES];
+    *look = (struct store_look){0};
+    if (offline_part(node, part, verify, look, why, sizeof(why)) == 0) return true;
+    (void)cli_fail(EXIT_FAILED, "%s", why);
+    return false;
+}
+
+static int stat_node(struct offline *node)
+{
+    const struct identity *id = &node->identity;
+    json_t *parts = json_array();
+    output_text("node %u, incarnation %u, of cluster %016" PRIx64 ", level %u\n",
+                (unsigned)id->node, (unsigned)id->incarnation, id->cluster, id->level);
+    output_text("write-ahead log: %u files, %.1f MB, whole to its last batch %" PRIu64 "\n\n",
+                node->wal.files_count, (double)node->wal.bytes / 1e6, node->wal.last);
+    output_text("partition       index  written by               runs          MB\n");
+    for (unsigned i = 0; i < id->parts_count; i++) {
+        char time[DATE_TEXT_BYTES];
+        struct store_look look;
+        if (!read_partition(node, i, false, &look)) continue;
+        json_array_append_new(
+            parts, json_pack("{s:i, s:I, s:I, s:i, s:I}", "part", i, "index",
+                             (json_int_t)look.index, "time_ms", (json_int_t)look.time_ms, "runs",
+                             look.runs_count, "bytes", (json_int_t)look.runs_bytes));
+        output_text("%-9u  %10" PRIu64 "  %-23s  %4u  %10.1f\n", i, look.index,
+                    look.time_ms > 0 ? date_text(look.time_ms, time) : "never", look.runs_count,
+                    (double)look.runs_bytes / 1e6);
+    }
+    bool intact = json_array_size(parts) == id->parts_count;
+    output_json(json_pack("{s:o, s:i, s:i, s:i, s:{s:i, s:I, s:I}, s:o}", "cluster",
+                          json_sprintf("%016" PRIx64, id->cluster), "node", id->node, "incarnation",
+                          id->incarnation, "level", id->level, "wal", "files",
+                          node->wal.files_count, "bytes", (json_int_t)node->wal.bytes, "last",
+                          (json_int_t)node->wal.last, "partitions", parts));
+    return intact ? EXIT_FINE : EXIT_FAILED;
+}
+
+static int verify_node(struct offline *node)
+{
+    struct store_look look, all = {0};
+    unsigned count = node->identity.parts_count;
+    bool intact = true;
+    for (unsigned i = 0; i < count; i++) {
+        intact &= read_partition(node, i, true, &look);
+        all.runs_count += look.runs_count;
+        all.runs_bytes += look.runs_bytes;
+        all.rows_count += look.rows_count;
+        output_progress("partition %u of %u, %.1f MB so far", i + 1, count,
+                        (double)all.runs_bytes / 1e6);
+    }
+    if (!intact) return EXIT_FAILED;
+    return output_result(
+        json_pack("{s:i, s:i, s:I, s:I}", "partitions", count, "runs", all.runs_count, "bytes",
+                  (json_int_t)all.runs_bytes, "rows", (json_int_t)all.rows_count),
+        "all is whole: %u partitions, %u runs, %.1f MB, %" PRIu64 " rows\n", count, all.runs_count,
+        (double)all.runs_bytes / 1e6, all.rows_count);
+}
+
+static int inspect(struct cli *cli, int (*look)(struct offline *node))
+{
+    char dir[CLI_PATH_BYTES], why[WHY_BYTES];
+    struct offline node;
+    int rv = cli_absolute(cli->words[0], dir);
+    if (rv == 0) rv = cli_start_loop(cli);
+    if (rv != 0) return rv;
+    if (offline_open(cli->link->env, dir, &node, why, sizeof(why)) != 0)
+        return cli_fail(EXIT_FAILED, "%s", why);
+    rv = look(&node);
+    offline_close(&node);
+    return rv;
+}
+
+static int run_stat(struct cli *cli)
+{
+    return inspect(cli, stat_node);
+}
+
+const struct command COMMAND_LOG_STAT = {
+    .name = "log stat",
+    .arguments = "DIR",
+    .summary = "Summarize the data folder of a stopped node",
+    .example = "parley log stat /var/lib/parley",
+    .shared = CLI_JSON,
+    .run = run_stat,
 };
 
-static void part_print(const struct cli *cli, unsigned part, const struct store_look *look)
+static int run_verify(struct cli *cli)
 {
-    char time[DATE_TEXT_BYTES] = "never";
-    if (look->time_ms > 0) date_text(look->time_ms, time);
-    if (cli->json)
-        printf("%s{\"part\":%u,\"index\":%" PRIu64 ",\"time_ms\":%" PRId64
-               ",\"runs\":%u,\"bytes\":%" PRIu64 "}",
-               part == 0 ? "" : ",", part, look->index, look->time_ms, look->runs_count,
-               look->runs_bytes);
-    else
-        printf("%-9u  %10" PRIu64 "  %-23s  %4u  %10.1f\n", part, look->index, time,
-               look->runs_count, (double)look->runs_bytes / 1e6);
+    return inspect(cli, verify_node);
 }
 
-static void head_print(const struct cli *cli, const struct offline *offline)
-{
-    const struct identity *identity = &offline->identity;
-    if (cli->json)
-        printf("{\"cluster\":\"%016" PRIx64
-               "\",\"node\":%u,\"incarnation\":%u,\"level\":%u,"
-               "\"wal\":{\"files\":%u,\"bytes\":%" PRIu64 ",\"last\":%" PRIu64 "},\"partitions\":[",
-               identity->cluster, (unsigned)identity->node, (unsigned)identity->incarnation,
-               identity->level, offline->wal.files_count, offline->wal.bytes, offline->wal.last);
-    else
-        printf("node %u, incarnation %u, of cluster %016" PRIx64
-               ", level %u\n"
-               "write-ahead log: %u files, %.1f MB, whole to its last batch %" PRIu64
-               "\n\n"
-               "partition       index  written by               runs          MB\n",
-               (unsigned)identity->node, (unsigned)identity->incarnation, identity->cluster,
-               identity->level, offline->wal.files_count, (double)offline->wal.bytes / 1e6,
-               offline->wal.last);
-}
-
-static int parts_look(const struct cli *cli, struct offline *offline, bool verify, struct sum *sum)
-{
-    char why[WHY_BYTES];
-    struct folder_progress progress = {0};
-    unsigned damaged_count = 0;
-    for (unsigned i = 0; i < offline->identity.parts_count; i++) {
-        struct store_look look = {0};
-        if (offline_part(offline, i, verify, &look, why, sizeof(why)) != 0) {
-            (void)cli_fail(EXIT_FAILED, "%s", why); /* The others may be whole. */
-            damaged_count++;
-            continue;
-        }
-        if (!verify) part_print(cli, i, &look);
-        sum->runs_count += look.runs_count;
-        sum->runs_bytes += look.runs_bytes;
-        sum->rows_count += look.rows_count;
-        folder_progress(cli, offline->env, &progress, look.runs_bytes, i,
-                        offline->identity.parts_count);
-    }
-    return damaged_count == 0 ? EXIT_FINE : EXIT_FAILED;
-}
-
-static int folder_look(const struct cli *cli, struct env *env, const char *dir, bool verify)
-{
-    char why[WHY_BYTES];
-    struct offline offline;
-    struct sum sum = {0};
-    if (offline_open(env, dir, &offline, why, sizeof(why)) != 0)
-        return cli_fail(EXIT_FAILED, "%s", why);
-    if (!verify) head_print(cli, &offline);
-    int rv = parts_look(cli, &offline, verify, &sum);
-    if (!verify && cli->json) printf("]}\n");
-    if (verify && rv == 0 && cli->json)
-        printf("{\"partitions\":%u,\"runs\":%u,\"bytes\":%" PRIu64 ",\"rows\":%" PRIu64 "}\n",
-               offline.identity.parts_count, sum.runs_count, sum.runs_bytes, sum.rows_count);
-    else if (verify && rv == 0)
-        printf("all is whole: %u partitions, %u runs, %.1f MB, %" PRIu64 " rows\n",
-               offline.identity.parts_count, sum.runs_count, (double)sum.runs_bytes / 1e6,
-               sum.rows_count);
-    offline_close(&offline);
-    return rv;
-}
-
-static int look(const struct cli *cli, bool verify)
-{
-    struct cli named = {0};
-    struct env_uv *uv;
-    const char *why;
-    if (cli_set_dir(named.dir, cli->words[0], &why) != 0)
-        return cli_fail(EXIT_USAGE, "%s: %s", cli->words[0], why);
-    if (env_uv_create(NULL, &uv) != 0)
-        return cli_fail(EXIT_FAILED, "the system gives no event loop");
-    int rv = folder_look(cli, env_uv_env(uv), named.dir, verify);
-    env_uv_destroy(uv);
-    return rv;
-}
-
-int command_log_stat(struct cli *cli)
-{
-    return look(cli, false);
-}
-
-int command_log_verify(struct cli *cli)
-{
-    return look(cli, true);
-}
+const struct command COMMAND_LOG_VERIFY = {
+    .name = "log verify",
+    .arguments = "DIR",
+    .summary = "Check every byte in the data folder of a stopped node",
+    .details = "It names each damaged partition, and exits with 1 if there is any.",
+    .example = "parley log verify /var/lib/parley",
+    .shared = CLI_JSON,
+    .run = run_verify,
+};

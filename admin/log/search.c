@@ -245,7 +245,6 @@ static int run(struct cli *cli)
 {
     struct search search = {0};
     const char *const *given = cli->words + 1;
-    struct env_uv *uv;
     for (; search.texts_count < TEXTS_MAX && given[search.texts_count] != NULL;
          search.texts_count++) {
         struct slice text = slice_str(given[search.texts_count]);
@@ -254,17 +253,16 @@ static int run(struct cli *cli)
             return cli_fail(EXIT_USAGE, "%.80s: a text has %d to %d bytes of UTF-8",
                             given[search.texts_count], TEXT_BYTES_MIN, TEXT_BYTES_MAX);
     }
-    if (env_uv_create(NULL, &uv) != 0)
-        return cli_fail(EXIT_FAILED, "the system gives no event loop");
-    search.env = env_uv_env(uv);
+    int rv = cli_start_loop(cli);
+    if (rv != 0) return rv;
+    search.env = cli->link->env;
     for (unsigned i = 0; i < search.texts_count; i++)
         text_init(&search.texts[i], given[i]);
     tree_search(&search, cli->words[0]);
-    int rv = print_result(&search, cli->words[0]);
+    rv = print_result(&search, cli->words[0]);
     for (unsigned i = 0; i < search.texts_count * FORMS; i++)
         buf_free(&search.texts[i / FORMS].forms[i % FORMS]);
     buf_free(&search.lower);
-    env_uv_destroy(uv);
     return rv;
 }
 

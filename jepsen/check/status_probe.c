@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "admin/cluster/status.h"
+#include "admin/cluster/health.h"
 
 static void answered(struct survey *survey)
 {

@@ -8,6 +8,7 @@ endif()
 add_executable(other-append EXCLUDE_FROM_ALL
   ${PROJECT_SOURCE_DIR}/admin/cli/cli.c
   ${PROJECT_SOURCE_DIR}/admin/cli/output.c
+  ${PROJECT_SOURCE_DIR}/admin/dev/process.c
   ${PROJECT_SOURCE_DIR}/admin/bench/measure.c
   other_append.c)
 target_link_libraries(other-append PRIVATE parley_raft rabbitmq)

@@ -257,8 +257,8 @@ static void rabbit_open(struct bench *bench, uint16_t port)
 int main(int argc, char **argv)
 {
     static struct bench bench;
-    static const struct cli cli = {.json = true};
     struct cpu cpu;
+    output_use_json();
     if (argc != 5 + SERVERS) {
         fprintf(stderr, "usage: other-append nats|rabbitmq PORT INFLIGHT SECONDS PID PID PID\n");
         return EXIT_USAGE;
@@ -267,7 +267,7 @@ int main(int argc, char **argv)
     (strcmp(argv[1], "nats") == 0 ? nats_open : rabbit_open)(&bench,
                                                              (uint16_t)strtoul(argv[2], NULL, 10));
     bench.begin_us = mem_zero(inflight * sizeof(bench.begin_us[0]));
-    cpu_begin(&cli, &cpu);
+    cpu_begin("", &cpu);
     for (int i = 5; i < argc; i++)
         cpu_add(&cpu, argv[i], strtol(argv[i], NULL, 10));
     uint64_t begin_us = now_us();
@@ -280,8 +280,8 @@ int main(int argc, char **argv)
     struct result result = {
         .what = argv[1],
         .rate_per_s = (double)bench.latency.count * 1e6 / (double)(now_us() - begin_us),
-        .latency = {"latency", &bench.latency},
+        .latencies = {{"latency", &bench.latency}},
         .done = bench.latency.count};
-    result_print(&cli, &result, &cpu);
+    result_print(&result, &cpu);
     return 0;
 }

@@ -66,6 +66,7 @@ class Every(unittest.TestCase):
                 (["stauts"], "stauts is no command"),
                 (["--nodes", NOWHERE, "status"], "options come after the command"),
                 (["cluster", "add", f"{NOWHERE},{NOWHERE}"], "without commas"),
+                (["bench", "chat", "--nodes", NOWHERE], "--fronts HOST:PORT,... is needed"),
                 (["setup", "a,b,c"], "alone, without"),
                 (["setup", "a", "--host", "https://chat.example"], "alone, without https://"),
                 (["invite", *HERE, "--url", "chat.example"], "begins with https://"),

@@ -88,12 +88,6 @@ Test(named, a_folder_and_a_port_name_one_cluster)
     cr_expect_eq(cli_find_nodes(&cli), EXIT_USAGE);
 }
 
-/* Else the load would go to one cluster's front-ends, and be checked at another's nodes. */
-Test(named, front_ends_of_a_cluster_that_is_named_are_named_too)
-{
-    cr_expect_eq(cli_find_fronts(&cli), EXIT_USAGE);
-}
-
 static void node_status(void *arg, struct buf *json)
 {
     char text[256];

@@ -1,0 +1,67 @@
+/* admin/backup/list.c -- parley backup list: the complete backups in a folder. */
+#include <stdlib.h>
+
+#include "admin/backup/folder.h"
+#include "admin/cli/dates.h"
+
+/* Its size counts only the files that it wrote; it shares the rest with earlier backups. */
+static void list_one(const struct backup *backup, json_t *rows)
+{
+    char time[DATE_TEXT_BYTES];
+    uint64_t bytes = 0;
+    for (unsigned i = 0; i < backup->parts_count; i++)
+        for (unsigned k = 0; k < backup->parts[i].links_count; k++)
+            if (backup->parts[i].links[k].number == backup->number)
+                bytes += backup->parts[i].links[k].file_bytes;
+    json_array_append_new(
+        rows, json_pack("{s:I, s:I, s:I}", "backup", (json_int_t)backup->number, "time_ms",
+                        (json_int_t)backup->time_ms, "bytes", (json_int_t)bytes));
+    output_text("%6" PRIu64 "  %s  %10.1f MB\n", backup->number, date_text(backup->time_ms, time),
+                (double)bytes / 1e6);
+}
+
+static int list_all(const struct backup_folder *folder)
+{
+    char path[BACKUP_PATH_BYTES];
+    uint64_t *numbers;
+    unsigned count;
+    int err = backup_lists(folder->env, folder->path, &numbers, &count), rv = EXIT_FINE;
+    if (err != 0) return folder_fail(folder, folder->path, err);
+    json_t *rows = json_array();
+    if (count == 0) output_text("%s: no complete backup is here\n", folder->path);
+    for (unsigned i = 0; i < count; i++) {
+        struct backup backup;
+        backup_list_path(path, folder->path, numbers[i]);
+        err = backup_load(folder->env, folder->path, &folder->key, numbers[i], &backup);
+        if (err != 0) {
+            rv = folder_fail(folder, path, err);
+            if (folder_is_damage(folder, err)) continue;
+            break;
+        }
+        list_one(&backup, rows);
+        backup_free(&backup);
+    }
+    output_json(rows);
+    free(numbers);
+    return rv;
+}
+
+static int run(struct cli *cli)
+{
+    struct backup_folder folder = {0};
+    int rv = cli_start_loop(cli);
+    if (rv == 0) rv = folder_find(cli->options, cli->link, cli->words[0], &folder);
+    if (rv == 0) rv = list_all(&folder);
+    folder_close(&folder);
+    return rv;
+}
+
+const struct command COMMAND_BACKUP_LIST = {
+    .name = "backup list",
+    .arguments = "FOLDER",
+    .summary = "List the backups in a folder, with their times and sizes",
+    .example = "parley backup list /var/backups/parley",
+    .shared = CLI_JSON,
+    COMMAND_OPTIONS(folder_options, FOLDER_OPTIONS),
+    .run = run,
+};

@@ -1,0 +1,64 @@
+/* admin/bench/bench.h -- what the benchmarks of a running cluster share: their options, their
+ * connections, their memory and their clock.
+ *
+ * Thread: one. Errors: 0, or an exit code after its message. */
+#ifndef ADMIN_BENCH_BENCH_H_
+#define ADMIN_BENCH_BENCH_H_
+
+#include "admin/bench/load_clients.h"
+#include "admin/bench/measure.h"
+
+/* The size of the load. Each benchmark's table sets those fields that it has. */
+struct bench_options {
+    uint64_t users, rate, inflight, size, seconds, streams, rounds, records;
+    struct front_options front;
+};
+/* The end of their rows, by default value: the ranges are the same in all benchmarks. */
+#define BENCH_USERS(n) OPTION_NUMBER(bench_options, users, 2, 10000, "users", n)
+#define BENCH_RATE(n) OPTION_NUMBER(bench_options, rate, 1, 1000000, "a second", n)
+#define BENCH_INFLIGHT(n) OPTION_NUMBER(bench_options, inflight, 1, 100000, "at once", n)
+#define BENCH_SIZE(n) OPTION_NUMBER(bench_options, size, 1, PAYLOAD_BYTES_MAX, "bytes", n)
+#define BENCH_SECONDS(n) OPTION_NUMBER(bench_options, seconds, 1, 3600, "seconds", n)
+#define BENCH_STREAMS(n) OPTION_NUMBER(bench_options, streams, 1, 1000000, "streams", n)
+#define BENCH_ROUNDS(n) OPTION_NUMBER(bench_options, rounds, 1, 1000, "rounds", n)
+#define BENCH_FRONTS OPTION_GROUP(bench_options, front, FRONT_OPTIONS)
+extern const struct command_option BENCH_DEV_CLUSTER[]; /* --dir and --json. */
+
+/* The first member of a benchmark's own state. */
+struct bench {
+    struct cli *cli;
+    struct bench_options options;
+    struct env *env;
+    struct client *client;
+    struct crowd crowd; /* Unused without WebSocket users, except for its count of errors. */
+    struct cpu cpu;
+    uint64_t begin_us, until_us; /* Set by bench_start. */
+    bool done;                   /* Ends bench_wait. */
+};
+
+struct benchmark {
+    size_t bytes;                    /* Of its state. */
+    int (*run)(struct bench *bench); /* Stops its timers before it returns. */
+    /* The handlers of struct crowd; NULL: it has no WebSocket users. */
+    void (*told)(struct crowd_user *user, struct slice line);
+    void (*lost)(struct crowd_user *user, int err, int code);
+};
+/* Connect, call run with zeroed state, and disconnect. */
+int bench_main(struct cli *cli, struct benchmark benchmark);
+
+/* Zeroed memory, and formatted text, that last until all connections have closed. */
+void *bench_alloc(struct bench *bench, size_t bytes);
+#define BENCH_TEXT(bench, ...) (const char *)task_format((bench)->cli->link->task, __VA_ARGS__).data
+
+/* Start the clock for --seconds, and the count of CPU time. */
+void bench_start(struct bench *bench);
+/* Run the loop until done is set, and clear it. False: that took longer than ms. */
+bool bench_wait(struct bench *bench, uint64_t ms);
+double bench_stop(struct bench *bench); /* Returns the seconds since bench_start. */
+
+static inline uint64_t bench_now_us(const struct bench *bench)
+{
+    return env_now_us(bench->env);
+}
+
+#endif /* ADMIN_BENCH_BENCH_H_ */

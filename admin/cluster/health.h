@@ -1,0 +1,34 @@
+/* admin/cluster/health.h -- whether a cluster is healthy, judged from what all its nodes report.
+ *
+ * Healthy: all nodes but drained ones answer, every partition has one leader that a majority
+ * follows, nothing has stopped, and no disk is nearly full. */
+#ifndef ADMIN_CLUSTER_HEALTH_H_
+#define ADMIN_CLUSTER_HEALTH_H_
+
+#include "admin/cli/survey.h"
+
+enum { STATUS_WHY_BYTES = 256, HEALTH_TEXT_BYTES = 160 };
+
+/* Whether the cluster is not healthy; then why has the first thing that is wrong. */
+bool status_is_unhealthy(const struct survey *survey, char why[STATUS_WHY_BYTES]);
+
+/* What is wrong with a node; "": nothing. Returns out. */
+const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES]);
+/* Whether `parley cluster move` would help this node. */
+bool health_needs_move(const struct said *said);
+
+/* A partition, put together from its replicas. */
+struct part_view {
+    bool known;
+    const json_t *voters; /* As its leader has them; as somebody does, without one. */
+    struct replicas row;  /* As the cluster map has it. */
+    unsigned leader, replicas, up, stopped;
+    unsigned followed; /* The leader that followers name in this term; 0: none. */
+    uint64_t term, commit, applied_min, applied_max;
+    char words[64]; /* What is wrong; empty: nothing. */
+};
+/* Fill in views, which borrow from the survey, and return their number. */
+unsigned health_of_partitions(const struct survey *survey, struct part_view views[PARTITIONS_MAX]);
+json_t *health_json(const struct part_view *views, unsigned count);
+
+#endif /* ADMIN_CLUSTER_HEALTH_H_ */

@@ -1,0 +1,150 @@
+/* admin/dev/process.c -- see process.h. */
+#include "admin/dev/process.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+void process_signals(int how, sigset_t *set)
+{
+    sigset_t own;
+    if (set == NULL) set = &own;
+    sigemptyset(set);
+    sigaddset(set, SIGINT);
+    sigaddset(set, SIGTERM);
+    sigaddset(set, SIGHUP);
+    sigaddset(set, SIGCHLD);
+    (void)sigprocmask(how, set, NULL);
+}
+
+void process_path(const char *dir, char out[PATH_BYTES], const char *name, uint64_t number,
+                  const char *ending)
+{
+    snprintf(out, PATH_BYTES, "%s/%s-%llu%s", dir, name, (unsigned long long)number, ending);
+}
+
+/* Of /proc/PID/stat: the program's name, the state, and how many threads there are. */
+static const char STAT[] =
+    "%*d (%63[^)]) %c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %d";
+
+long process_pid(const char *dir, const char *name, uint64_t number)
+{
+    char path[PATH_BYTES];
+    long pid = 0;
+    process_path(dir, path, name, number, ".pid");
+    FILE *file = fopen(path, "re");
+    if (file == NULL) return 0;
+    if (fscanf(file, "%ld", &pid) != 1 || pid <= 1) pid = 0;
+    fclose(file);
+    return pid;
+}
+
+/* A process that ended may stay a zombie for seconds, where the system's first process reaps
+ * seldom. And a killed one lives on while the disk is busy for one of its threads. Its locks and
+ * ports are free once its last thread is gone. */
+bool process_alive(long pid, const char *name)
+{
+    char path[64], program[64] = "", state = 'R';
+    int threads_count = 0;
+    snprintf(path, sizeof(path), "/proc/%ld/stat", pid);
+    FILE *file = fopen(path, "re");
+    if (file == NULL) return false;
+    int got = fscanf(file, STAT, program, &state, &threads_count);
+    fclose(file);
+    return got == 3 && strcmp(program, name) == 0 && (state != 'Z' || threads_count > 1);
+}
+
+pid_t process_running(const char *dir, const char *name, uint64_t number)
+{
+    long pid = process_pid(dir, name, number);
+    return process_alive(pid, name) ? (pid_t)pid : 0;
+}
+
+int process_note(const char *dir, const char *name, uint64_t number, pid_t pid)
+{
+    char path[PATH_BYTES];
+    process_path(dir, path, name, number, ".pid");
+    FILE *file = fopen(path, "we");
+    if (file == NULL) return cli_fail(EXIT_USAGE, "%s: %s", path, strerror(errno));
+    fprintf(file, "%ld\n", (long)pid);
+    fclose(file);
+    return 0;
+}
+
+static void signal_all(const char *dir, const char *name, uint64_t count, int number)
+{
+    for (uint64_t i = 1; i <= count; i++) {
+        pid_t pid = process_running(dir, name, i);
+        if (pid != 0) (void)kill(pid, number);
+    }
+}
+
+bool process_wait_gone(const char *dir, const char *name, uint64_t count, long ms)
+{
+    for (long waited = 0;; waited += POLL_MS) {
+        bool left = false;
+        while (waitpid(-1, NULL, WNOHANG) > 0) /* Ours, when it runs in the foreground. */
+            ;
+        for (uint64_t i = 1; i <= count; i++)
+            left |= process_running(dir, name, i) != 0;
+        if (!left) return true;
+        if (waited >= ms) return false;
+        (void)poll(NULL, 0, POLL_MS);
+    }
+}
+
+void process_stop(const char *dir, const char *name, uint64_t count)
+{
+    signal_all(dir, name, count, SIGTERM);
+    if (process_wait_gone(dir, name, count, STOP_MS)) return;
+    signal_all(dir, name, count, SIGKILL);
+    (void)process_wait_gone(dir, name, count, STOP_MS);
+}
+
+/* In the child: never returns. report closes by itself when the program runs. */
+static void spawn_child(int log, int report, char *const argv[])
+{
+    int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    process_signals(SIG_UNBLOCK, NULL);
+    (void)setsid();
+    if (null >= 0 && dup2(null, 0) >= 0 && dup2(log, 1) >= 0 && dup2(log, 2) >= 0)
+        execv(argv[0], argv);
+    int number = errno;
+    (void)!write(report, &number, sizeof(number));
+    _exit(127);
+}
+
+int process_spawn(const char *dir, const char *name, uint64_t number, char *const argv[])
+{
+    char path[PATH_BYTES];
+    int report[2], failed = 0;
+    process_path(dir, path, name, number, ".log");
+    int log = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+    if (log < 0) return cli_fail(EXIT_USAGE, "%s: %s", path, strerror(errno));
+    CHECK(pipe2(report, O_CLOEXEC) == 0);
+    pid_t pid = fork();
+    if (pid == 0) spawn_child(log, report[1], argv);
+    close(log);
+    close(report[1]);
+    if (pid > 0 && read(report[0], &failed, sizeof(failed)) != sizeof(failed)) failed = 0;
+    close(report[0]);
+    if (pid < 0) return cli_fail(EXIT_FAILED, "fork: %s", strerror(errno));
+    if (failed != 0) return cli_fail(EXIT_FAILED, "%s: %s", argv[0], strerror(failed));
+    return process_note(dir, name, number, pid);
+}
+
+void process_last_line(const char *dir, const char *name, uint64_t number, char out[256])
+{
+    char path[PATH_BYTES], line[256];
+    process_path(dir, path, name, number, ".log");
+    snprintf(out, 256, "it said nothing");
+    FILE *file = fopen(path, "re");
+    if (file == NULL) return;
+    while (fgets(line, sizeof(line), file) != NULL) {
+        line[strcspn(line, "\n")] = '\0';
+        if (line[0] != '\0') snprintf(out, 256, "%s", line);
+    }
+    fclose(file);
+}
