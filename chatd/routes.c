@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "chatd/accounts/signin.h"
 #include "chatd/bots/incoming.h"
 #include "chatd/files/transfer.h"
 #include "chatd/live/stream.h"
@@ -29,8 +28,14 @@ static const struct {
 } GETS[] = {{"events", "hist"}, {"inbox", "inbox"}, {"me", "me.get"}, {"stream", "hello"}};
 
 /* The routes that need no login, from each feature that has some. */
-extern const struct op_row JOIN_ROUTES[];
-static const struct op_row *const ROUTES[] = {JOIN_ROUTES};
+extern const struct op_row LOGIN_ROUTES[], PASSKEY_ROUTES[], JOIN_ROUTES[], CONFIRM_ROUTES[],
+    RESET_ROUTES[];
+extern const struct op_row OIDC_LOGIN_ROUTES[], OIDC_LINK_ROUTES[], OIDC_SESSION_ROUTES[];
+static const struct op_row *const ROUTES[] = {
+    LOGIN_ROUTES,      PASSKEY_ROUTES,   JOIN_ROUTES,
+    CONFIRM_ROUTES,    RESET_ROUTES,                          /* accounts/ */
+    OIDC_LOGIN_ROUTES, OIDC_LINK_ROUTES, OIDC_SESSION_ROUTES, /* sso/ */
+};
 
 static bool route_matches(const struct op_row *route, const char *path, bool post)
 {
@@ -152,17 +157,16 @@ static bool is_files(const char *path)
     return strcmp(path, "files") == 0 || starts_with(path, "files/");
 }
 
-static bool is_anonymous(const char *path, bool post)
+static bool is_anonymous(const char *path)
 {
-    return starts_with(path, HOOK_PATH) || signin_serves(path, post) ||
-           strcmp(path, UNSUBSCRIBE_PATH) == 0;
+    return starts_with(path, HOOK_PATH) || strcmp(path, UNSUBSCRIBE_PATH) == 0;
 }
 
 static void serve_anonymous(struct worker *worker, struct request *request,
                             const struct asked *asked)
 {
-    bool served = hook_request(worker, request, asked) || signin_request(worker, request, asked) ||
-                  unsubscribe_request(worker, request, asked);
+    bool served =
+        hook_request(worker, request, asked) || unsubscribe_request(worker, request, asked);
     CHECK(served);
 }
 
@@ -182,7 +186,7 @@ void ops_request(struct worker *worker, struct request *request, const struct as
     else if (open != NULL) {
         rpc_serve(worker, open, request, asked);
         return;
-    } else if (is_anonymous(request_path(request), asked->post)) {
+    } else if (is_anonymous(request_path(request))) {
         anonymous_request(worker, request, asked, serve_anonymous);
         return;
     } else if (find_serve(worker, request, asked))

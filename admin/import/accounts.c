@@ -7,6 +7,7 @@
 #include "admin/cli/sync.h"
 #include "admin/import/import.h"
 #include "chatd/accounts/account.h"
+#include "chatd/db/directory.h"
 #include "chatd/db/user_codec.h"
 #include "log/base/escape.h"
 #include "log/base/level.h"
@@ -100,27 +101,10 @@ int accounts_match(struct import *import)
 
 /* ---- new ones ---- */
 
-struct making {
-    struct login_claim claim;
-    struct account_entry entry;
-    struct sync sync;
-};
-
-static void claimed(struct login_claim *claim, int err)
-{
-    sync_done(&CONTAINER_OF(claim, struct making, claim)->sync, err);
-}
-
-static void made(struct account_entry *entry, int err)
-{
-    sync_done(&CONTAINER_OF(entry, struct making, entry)->sync, err);
-}
-
 static int account_write(struct import *import, sqlite3_stmt *person)
 {
     char name[LOGIN_STREAM_BYTES];
     struct cli_link *link = &import->link;
-    struct making making = {.claim.done = claimed, .entry.done = made};
     struct account account = {.user = sql_text(person, ID),
                               .came = slice_str(import->source->name),
                               .name = sql_text(person, NAME),
@@ -134,9 +118,7 @@ static int account_write(struct import *import, sqlite3_stmt *person)
         stage_left_out(&import->stage, "guest roles, which need `parley cluster upgrade`",
                        stage_text(person, NAME));
     if (login_typed(sql_text(person, MAIL), name, &account.login_stream)) {
-        login_claim(&making.claim, link->client, link->env, (struct slice){NULL, 0},
-                    account.login_stream, account.user);
-        err = sync_wait(link, &making.sync);
+        err = login_claim(link->task, slice_str(""), account.login_stream, account.user);
         if (err == 0) account.login = sql_text(person, MAIL);
     }
     if (err == ERR_EXISTS)
@@ -144,8 +126,7 @@ static int account_write(struct import *import, sqlite3_stmt *person)
                        stage_text(person, MAIL));
     else if (err != 0)
         return err;
-    account_make(&making.entry, link->client, link->env, &account);
-    return sync_wait(link, &making.sync);
+    return account_create(link->task, &account);
 }
 
 static int bot_write(struct import *import, sqlite3_stmt *person, struct slice stream)
@@ -164,9 +145,11 @@ static int person_write(struct import *import, sqlite3_stmt *person)
     struct stream_head head;
     struct slice stream = user_stream(name, sql_text(person, ID));
     bool bot = sqlite3_column_int(person, BOT) != 0;
+    const struct task_block *mark = task_mark(import->link.task);
     int err = sync_head(&import->link, stream, &head);
     if (err == 0 && head.version == 0)
         err = bot ? bot_write(import, person, stream) : account_write(import, person);
+    task_free_since(import->link.task, mark);
     if (err != 0 || bot) return err;
     directory_update(import->link.client, stream, sync_done, &sync);
     return sync_wait(&import->link, &sync);

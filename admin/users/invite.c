@@ -4,25 +4,17 @@
 #include "admin/cli/audit.h"
 #include "admin/users/invite.h"
 #include "chatd/accounts/invite.h"
-#include "chatd/db/user_codec.h"
+#include "chatd/db/chat_codec.h"
 #include "log/base/level.h"
 
 enum { DAY_MS = 24 * 3600 * 1000, WAIT_MS = 15000 };
 
 struct inviting {
-    struct invite_make make;
     struct client_query members;
     struct buf owner; /* The group's. */
     bool done;
     int err;
 };
-
-static void made(struct invite_make *make, int err)
-{
-    struct inviting *inviting = CONTAINER_OF(make, struct inviting, make);
-    inviting->err = err;
-    inviting->done = true;
-}
 
 /* In a group's owner's name people enter it. */
 static void members_known(struct client_query *query, int err)
@@ -64,7 +56,8 @@ static int find_owner(struct cli *cli, struct cli_link *link, struct inviting *i
 
 int invite_link(struct cli *cli, struct cli_link *link, char code[SECRET_BYTES + 1])
 {
-    struct inviting inviting = {.make = {.done = made}};
+    struct inviting inviting = {0};
+    struct slice made;
     struct audit *audit;
     char how[INVITE_WORDS_BYTES];
     int64_t now_ms = env_wall_ms(link->env);
@@ -87,17 +80,14 @@ int invite_link(struct cli *cli, struct cli_link *link, char code[SECRET_BYTES +
     invite_words(&invite, how);
     rv = record_begin(cli, link, "invite.new", cli->group, how, &audit);
     if (rv == 0) {
-        inviting.done = false;
-        invite_make(&inviting.make, link->client, &invite);
-        (void)cli_run(link, &inviting.done, WAIT_MS);
-        if (!inviting.done) inviting.err = ERR_TIMEOUT;
+        inviting.err = invite_create(link->task, &invite, &made);
         record_end(link, audit, inviting.err);
     }
     buf_free(&inviting.owner);
     if (rv != 0) return rv;
     if (inviting.err != 0)
         return cli_fail(EXIT_FAILED, "no invitation: %s", err_text(inviting.err));
-    memcpy(code, inviting.make.code, SECRET_BYTES + 1);
+    memcpy(code, made.data, SECRET_BYTES + 1);
     return 0;
 }
 

@@ -6,7 +6,6 @@
 
 #include "admin/cli/audit.h"
 #include "admin/users/people.h"
-#include "chatd/accounts/reset_link.h"
 #include "chatd/db/chat_codec.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/user_codec.h"
@@ -159,8 +158,7 @@ int command_user_deactivate(struct cli *cli)
     struct buf value = {0};
     buf_u64(&value, (uint64_t)time(NULL) * 1000);
     deciding.set = (struct txn_set){.key = slice_str(USER_OFF), .value = buf_bytes(&value)};
-    struct reset_cut cut;
-    deciding.also = *reset_cut(&cut, (int64_t)time(NULL) * 1000);
+    deciding.also = (struct txn_set){.key = slice_str(USER_RESET_CUT), .value = buf_bytes(&value)};
     int rv = decide(cli, &deciding);
     if (rv == 0)
         told(cli, &deciding, "\"active\":false", "is deactivated: nobody signs in as them");

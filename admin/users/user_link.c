@@ -15,33 +15,23 @@
 enum { WAIT_MS = 15000 };
 
 struct linking {
-    struct account_entry entry;
-    struct reset_make make;
-    char id[ID_BYTES_MAX + 1];
+    char id[ID_BYTES_MAX + 1], code[COOKIE_BYTES_MAX + 1];
     bool done;
     int err;
 };
 
-static void reset_made(struct reset_make *make, int err)
-{
-    struct linking *linking = CONTAINER_OF(make, struct linking, make);
-    linking->err = err;
-    linking->done = true;
-}
-
 /* The link of the user of linking->id. 0, or an ERR_*. */
-static int make_link(struct cli_link *link, struct linking *linking, enum reset_way way)
+static int make_link(struct cli_link *link, struct linking *linking, enum reset_kind kind)
 {
-    linking->make.done = reset_made;
-    linking->done = false;
-    reset_make(&linking->make, link->client, link->env, way, slice_str(linking->id),
-               (struct slice){NULL, 0});
-    return cli_run(link, &linking->done, WAIT_MS) ? linking->err : ERR_TIMEOUT;
+    struct reset_link reset = {.kind = kind, .user = slice_str(linking->id)};
+    int err = reset_link_create(link->task, &reset);
+    memcpy(linking->code, reset.code.data, reset.code.len + 1);
+    return err;
 }
 
 static void told(const struct cli *cli, const char *page, const struct linking *linking)
 {
-    const char *code = linking->make.code;
+    const char *code = linking->code;
     if (cli->json)
         printf("{\"user\":\"%s\",\"url\":\"%s/#reset=%s\",\"code\":\"%s\"}\n", linking->id, page,
                code, code);
@@ -85,13 +75,6 @@ int command_user_reset(struct cli *cli)
 
 /* ---- user add ---- */
 
-static void account_made(struct account_entry *entry, int err)
-{
-    struct linking *linking = CONTAINER_OF(entry, struct linking, entry);
-    linking->err = err;
-    linking->done = true;
-}
-
 static void name_told(void *arg, int err)
 {
     struct linking *linking = arg;
@@ -105,11 +88,8 @@ static int make_account(struct cli_link *link, struct linking *linking, struct s
     char stream[USER_STREAM_BYTES];
     const struct account account = {
         .user = slice_str(linking->id), .came = slice_str("operator"), .name = name};
-    linking->entry.done = account_made;
-    account_make(&linking->entry, link->client, link->env, &account);
-    if (!cli_run(link, &linking->done, WAIT_MS)) return ERR_TIMEOUT;
-    if (linking->err != 0) return linking->err;
-    linking->done = false;
+    int err = account_create(link->task, &account);
+    if (err != 0) return err;
     directory_update(link->client, user_stream(stream, account.user), name_told, linking);
     (void)cli_run(link, &linking->done, WAIT_MS); /* Or when they come first. */
     return make_link(link, linking, RESET_FIRST);

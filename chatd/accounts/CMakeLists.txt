@@ -3,7 +3,6 @@ target_sources(parley_chat PRIVATE
   browser_session.c
   challenge.c
   email.c
-  forgot.c
   invite.c
   login.c
   login_throttle.c
@@ -11,7 +10,6 @@ target_sources(parley_chat PRIVATE
   op_invite.c
   op_passkey.c
   op_password.c
-  op_reset.c
   op_sessions.c
   passkey.c
   password.c
@@ -22,6 +20,4 @@ target_sources(parley_chat PRIVATE
   route_join.c
   route_login.c
   route_passkey.c
-  steps.c
-  text.c
-  ways.c)
+  text.c)

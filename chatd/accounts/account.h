@@ -1,90 +1,69 @@
-/* chatd/accounts/account.h -- accounts: users who sign in here, rather than by tokens of another
- * application.
+/* chatd/accounts/account.h -- accounts: users who log in here, and not with a token from another
+ * application. Also the helpers that the files of this folder share.
  *
- * An account is a user, u/<id>, with the attribute "account" (chatd/db/schema.h). Its id is
- * chance and no name: names change, are given anew, and come from several places. All that it
- * begins with is written in one transaction, so that there is never half of one. Thread: the loop's
- * of the client. Requests are the caller's until done, which runs once. */
+ * An account is a user whose stream has the attribute USER_ACCOUNT (chatd/db/schema.h). Its id is
+ * random, because names change, get reused and come from several sources.
+ * Thread: the task's. */
 #ifndef CHATD_ACCOUNTS_ACCOUNT_H_
 #define CHATD_ACCOUNTS_ACCOUNT_H_
 
 #include "chatd/accounts/login.h"
 #include "chatd/db/audit.h"
-#include "chatd/db/rank.h"
-#include "chatd/live/access.h"
 
 enum {
     ACCOUNT_ID_BYTES = 16,
-    ACCOUNT_NAME_BYTES_MAX = 128, /* As me.set allows. */
+    ACCOUNT_NAME_BYTES_MAX = 128, /* The same limit as in me.set. */
 };
 
-/* A new id, with an end mark. Not empty, seed (a secret of who asks) gives the same id each time.
- */
+#define WHY_NO_ACCOUNT "this user has no account here: another application signs them in"
+
+/* Write a new id as a C string. If seed is not empty, the same seed always gives the same id. */
 void account_id(struct slice seed, char out[ACCOUNT_ID_BYTES + 1]);
 
-/* What a new account begins with. Slices that are empty: without. */
+/* A new account. All but user, came and name may be empty. */
 struct account {
-    struct slice user; /* Of account_id. */
-    struct slice came; /* How: "invitation", or a provider's name. */
-    struct slice by;   /* Who let them in. */
-    struct slice chat; /* Into which group. */
-    struct slice name; /* For people. */
+    struct slice user; /* From account_id. */
+    struct slice came; /* Its source: "invitation", or the name of a provider. */
+    struct slice by;   /* The inviter. */
+    struct slice chat; /* The group that the invitation leads to. */
+    struct slice name; /* The display name. */
     struct slice rank;
-    struct slice login, login_stream; /* As typed, and claimed before (login.h). */
+    struct slice login, login_stream; /* As typed, and already claimed (login.h). */
     struct slice password;            /* A hash. */
-    bool confirmed;                   /* login is an address that is known to be theirs. */
-    bool off;                         /* It is deactivated. */
+    bool confirmed; /* login is an email address that is known to be the user's. */
+    bool off;       /* The account starts deactivated. */
 };
+/* Write it in one transaction, so that no account is ever half made. ERR_NOT_FOUND: the transaction
+ * was rejected, because the account exists already. */
+MUST_CHECK int account_create(struct task *task, const struct account *account);
 
-/* What else is checked and set in the same transaction. */
-struct account_with {
-    const struct txn_check *checks;
-    const struct txn_set *sets; /* At most 64. */
-    unsigned checks_count, sets_count;
-};
+/* ---- helpers ---- */
 
-#define ACCOUNT_VIA_ANY "*"
+/* A new secret (chatd/proto/secret.h), which is also a C string. It is wiped with the task. */
+struct slice account_secret(struct task *task);
+/* A cookie or a reset code, <user>.<secret>, for cookie_read. The same applies to it. */
+struct slice account_token(struct task *task, struct slice user, struct slice secret);
+/* prefix, then the hash of secret, in the task's memory. Secrets are stored only in this form. */
+struct slice account_key(struct task *task, const char *prefix, struct slice secret);
 
-/* An account is made; a browser signs in to one, and gets a cookie; or it signs out. */
-struct account_entry {
-    /* ERR_NOT_FOUND: no such account, or it is deactivated; or what came `with` does not hold. */
-    void (*done)(struct account_entry *entry, int err);
-    const struct account_with *with; /* NULL: nothing. Borrowed until done. */
-    /* All other browsers are signed out, and those that come in at this moment by what `with`
-     * changes. */
-    bool alone;
-    /* Of who comes by the identity provider, set before: a mark of their session there; else empty.
-     * To leave: only those that came by it; ACCOUNT_VIA_ANY: by any. */
-    char via[SECRET_MARK_BYTES + 1];
-    /* Of who signs in, for the audit: how, as "by a passkey", and whence, as conn_address. */
-    const char *how;
-    uint64_t address;
-    char cookie[COOKIE_BYTES_MAX + 1];
-    struct client *client; /* Private, as the rest. */
-    struct env *env;
-    bool written; /* `with` is; what is left to do is for `alone`. */
-    bool more;    /* The last transaction could not sign out all browsers. */
-    struct rank_ask rank;
-    struct audit *audit;
-    struct client_query query;
-    struct client_txn txn;
-    char stream[USER_STREAM_BYTES], agent[AGENT_BYTES_MAX + 1];
-    char mark[SECRET_MARK_BYTES + 1], but[SECRET_MARK_BYTES + 1];
-    uint8_t stream_len;
-};
-/* All copied; done is set. `with` does not count. */
-void account_make(struct account_entry *entry, struct client *client, struct env *env,
-                  const struct account *account);
-/* A browser signs in; agent: what it says it is. That clears the count of wrong passwords. Of
- * administrators, and of who becomes one or ceases to be one by what `with` changes, it is recorded
- * before it is done. Likewise. */
-void account_enter(struct account_entry *entry, struct client *client, struct env *env,
-                   struct slice user, struct slice agent);
+/* Start a transaction on a user's stream. */
+static inline struct db_txn *account_txn(struct task *task, struct slice user)
+{
+    return db_txn(task, db_name(task, USER_STREAM, user));
+}
+/* Require that the user has an account, and then that it is not deactivated. */
+void account_if_active(struct db_txn *txn);
 
-/* These browsers of a user are not signed in any more, and those connected are closed everywhere.
- * mark: of one, as its row has it; empty: all, but for the one of mark `but`. ERR_NOT_FOUND: there
- * is none. Likewise. */
-void account_leave(struct account_entry *entry, struct client *client, struct env *env,
-                   struct slice user, struct slice mark, struct slice but);
+/* Read one page of attributes from the stream of txn, provided that its checks hold at the read
+ * point. ERR_NOT_FOUND: a check failed, or the stream does not exist. */
+MUST_CHECK int account_read(struct db_txn *txn, const char *prefix, uint32_t limit,
+                            struct slice *rows);
+/* db_commit with the same ERR_NOT_FOUND. */
+MUST_CHECK int account_commit(struct db_txn *txn);
+
+/* Record in the audit log what a user at this address is about to do. On an error, do not do it. In
+ * either case the caller passes *audit to audit_end. */
+MUST_CHECK int account_audit(struct task *task, uint64_t address, struct audit_act act,
+                             struct audit **audit);
 
 #endif /* CHATD_ACCOUNTS_ACCOUNT_H_ */

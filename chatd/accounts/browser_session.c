@@ -1,13 +1,166 @@
-/* chatd/accounts/browser_session.c -- see owner.h. */
+/* chatd/accounts/browser_session.c -- see browser_session.h. */
 #include "chatd/accounts/browser_session.h"
 
-bool owner_open(struct owner *owner, struct slice cookie)
+#include "chatd/db/access_rows.h"
+#include "chatd/db/rank.h"
+#include "chatd/live/access.h"
+#include "chatd/rpc/rpc.h"
+#include "log/base/bytes.h"
+
+static int read_sessions(struct db_txn *txn, struct slice *rows)
 {
-    if (!access_cookie(cookie, &owner->claims)) return false;
-    const struct slice own = KEY_IN(owner->key, USER_BROWSER, slice_str(owner->claims.mark));
-    owner->stream = user_stream(owner->name, slice_str(owner->claims.user));
-    owner->checks[0] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = own};
-    owner->checks[1] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)};
-    owner->checks[2] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = slice_str(USER_ACCOUNT)};
-    return true;
+    int err = access_rows_get(txn->task, txn->txn.stream, rows, NULL);
+    return err == ERR_NO_STREAM ? ERR_NOT_FOUND : err;
+}
+
+/* ---- logging out ---- */
+
+static void revoke_session(struct db_txn *txn, struct slice key)
+{
+    struct task *task = txn->task;
+    db_drop(txn, key);
+    db_set(txn, db_name(task, USER_REVOKED_TOKEN, slice_from(key, strlen(USER_BROWSER))),
+           db_time(task, env_wall_ms(task->env)));
+}
+
+/* The oldest revocations make room for the new ones. */
+static void prune_revoked(struct db_txn *txn, struct slice rows, unsigned new_count)
+{
+    struct txn_set drops[ACCESS_FORGET_MAX];
+    if (new_count == 0) return;
+    unsigned count = access_forget(rows, USER_REVOKED_TOKEN, new_count, ACCESS_REFUSED_MAX, drops);
+    for (unsigned i = 0; i < count; i++)
+        db_put(txn, drops[i]);
+}
+
+static bool matches(const struct item_view *item, const struct browser_filter *which)
+{
+    struct device_value value;
+    struct slice hash;
+    if (!key_strip(item->key, USER_BROWSER, &hash) || slice_equal(hash, which->except))
+        return false;
+    if (which->only.len > 0 && !slice_equal(hash, which->only)) return false;
+    if (which->via.len == 0) return true;
+    if (device_decode(item->value, &value) != 0 || value.token.len == 0) return false;
+    return slice_is(which->via, BROWSER_VIA_ANY) || slice_equal(value.token, which->via);
+}
+
+/* Returns true if the transaction is full, so that more sessions may be left. */
+static bool revoke_matching(struct db_txn *txn, struct slice rows,
+                            const struct browser_filter *which)
+{
+    struct slice rest = rows;
+    unsigned count = 0;
+    for (struct item_view item; count < ACCESS_FORGET_MAX && next_item(&rest, &item);) {
+        if (!matches(&item, which)) continue;
+        revoke_session(txn, item.key);
+        count++;
+    }
+    prune_revoked(txn, rows, count);
+    return count == ACCESS_FORGET_MAX;
+}
+
+/* After the first commit: end the sessions that did not fit into it (more), and those that began
+ * between its read and its commit. That commit stands, so a failure counts only if sessions are
+ * known to be left. The loop goes on only while it ends more sessions than a user may have. */
+static int revoke_rest(struct db_txn *first, const struct browser_filter *which, bool more)
+{
+    int err;
+    do {
+        struct db_txn *txn = db_txn(first->task, first->txn.stream);
+        struct slice rows;
+        err = read_sessions(txn, &rows);
+        if (err == 0) more = revoke_matching(txn, rows, which);
+        if (err == 0 && txn->txn.sets_count > 0) err = account_commit(txn);
+    } while (err == 0 && more);
+    return more && err != ERR_NOT_FOUND ? err : 0;
+}
+
+int browser_log_out(struct db_txn *txn, struct browser_filter which)
+{
+    struct slice rows;
+    int err = read_sessions(txn, &rows);
+    if (err != 0) return err;
+    bool more = revoke_matching(txn, rows, &which);
+    err = txn->txn.sets_count > 0 ? account_commit(txn) : ERR_NOT_FOUND;
+    return err == 0 && (which.recheck || more) ? revoke_rest(txn, &which, more) : err;
+}
+
+/* ---- logging in ---- */
+
+/* Beyond ACCESS_BROWSERS_MAX, the least recently used session ends. */
+static void evict_oldest(struct db_txn *txn, struct slice rows)
+{
+    struct txn_set drops[ACCESS_FORGET_MAX];
+    unsigned count = access_forget(rows, USER_BROWSER, 1, ACCESS_BROWSERS_MAX, drops);
+    for (unsigned i = 0; i < count; i++)
+        revoke_session(txn, drops[i].key);
+    prune_revoked(txn, rows, count);
+}
+
+static int commit_session(struct rpc *rpc, struct db_txn *txn, struct slice secret,
+                          const struct browser_login *login)
+{
+    struct task *task = rpc->task;
+    struct slice rows, agent = rpc->http->agent, hash = account_key(task, "", secret);
+    int err = read_sessions(txn, &rows);
+    if (err != 0) return err;
+
+    struct buf *value = task_buf(task);
+    int64_t now_ms = env_wall_ms(task->env);
+    if (agent.len > AGENT_BYTES_MAX) agent.len = AGENT_BYTES_MAX;
+    agent.len = utf8_valid_bytes(agent);
+    device_encode(&(struct device_value){now_ms, now_ms, login->via, agent}, value);
+    account_if_active(txn);
+    db_set(txn, db_name(task, USER_BROWSER, hash), buf_bytes(value));
+    db_drop(txn, slice_str(USER_TRIES));
+    if (!login->exclusive) {
+        evict_oldest(txn, rows);
+        return account_commit(txn);
+    }
+    const struct browser_filter others = {.except = hash};
+    bool more = revoke_matching(txn, rows, &others);
+    err = account_commit(txn);
+    return err != 0 ? err : revoke_rest(txn, &others, more);
+}
+
+static int audit_login(struct rpc *rpc, const struct txn *txn, struct slice user, const char *how,
+                       struct audit **audit)
+{
+    bool was_admin;
+    int err = rank_is_admin(rpc->task, user, &was_admin);
+    if (err != 0) return err;
+    bool admin = was_admin;
+    for (unsigned i = 0; i < txn->sets_count; i++)
+        if (slice_is(txn->sets[i].key, USER_RANK)) admin = txn->sets[i].value.len > 0;
+    if (!was_admin && !admin) return 0;
+
+    struct audit_act act = {.by = user, .what = slice_str("login"), .how = slice_str(how)};
+    if (admin != was_admin) {
+        act.what = slice_str("user.role");
+        act.on = user;
+        act.how = task_format(rpc->task, "%s, %s", admin ? "admin" : "member", how);
+    }
+    return account_audit(rpc->task, rpc->address, act, audit);
+}
+
+int browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browser_login login)
+{
+    struct slice user = slice_from(txn->txn.stream, strlen(USER_STREAM));
+    struct audit *audit = NULL;
+    struct slice secret = account_secret(rpc->task);
+    int err = audit_login(rpc, &txn->txn, user, login.how, &audit);
+    if (err == 0) err = commit_session(rpc, txn, secret, &login);
+    audit_end(audit, err == ERR_NOT_FOUND ? ERR_REJECTED : err, NULL, NULL);
+    if (err == 0) request_cookie(rpc->request, account_token(rpc->task, user, secret));
+    return err;
+}
+
+struct db_txn *browser_txn(struct rpc *rpc, struct auth_claims *claims)
+{
+    if (!access_cookie(rpc->http->cookie, claims)) return NULL;
+    struct db_txn *txn = account_txn(rpc->task, slice_str(claims->user));
+    db_if_present(txn, db_name(rpc->task, USER_BROWSER, slice_str(claims->mark)));
+    account_if_active(txn);
+    return txn;
 }

@@ -1,24 +1,51 @@
-/* chatd/accounts/browser_session.h -- the browser of an account's owner, who asks by a form rather
- * than by an operation: the answer gives it a cookie, or the mail server of this front-end is
- * needed.
+/* chatd/accounts/browser_session.h -- logging browsers in and out.
  *
- * Thread: any; no state. */
+ * A session is the attribute USER_BROWSER <hash of the cookie> of the user's stream; a bot's token
+ * is stored the same way. Ending one also lists its hash as revoked, which closes its connections
+ * on every front-end (chatd/live/access.h).
+ *
+ * Each function takes a transaction on the user's stream (account_txn), so that the caller's own
+ * checks and changes commit together with the session's.
+ * Thread: the task's. */
 #ifndef CHATD_ACCOUNTS_BROWSER_SESSION_H_
 #define CHATD_ACCOUNTS_BROWSER_SESSION_H_
 
-#include "chatd/live/access.h"
+#include "chatd/accounts/account.h"
 
-enum { OWNER_CHECKS = 3 };
+struct auth_claims;
+struct rpc;
 
-struct owner {
-    struct auth_claims claims;
-    struct slice stream; /* Their own. */
-    /* They hold there as long as the browser is signed in to an account. */
-    struct txn_check checks[OWNER_CHECKS];
-    char name[USER_STREAM_BYTES], key[ACCESS_KEY_BYTES]; /* Private. */
+struct browser_login {
+    const char *how;  /* For the audit log: "by a passkey". */
+    struct slice via; /* The hash of the session at the identity provider, if it came that way. */
+    bool exclusive;   /* Log out all other browsers. */
 };
-/* Whose cookie it says it is: the checks tell whether it is. owner: not moved after. False: it is
- * none. */
-MUST_CHECK bool owner_open(struct owner *owner, struct slice cookie);
+/* On a route: commit txn with a new session, and give the browser its cookie. This resets the login
+ * throttle. It is audited first if the user is an administrator, or if txn changes that.
+ * ERR_NOT_FOUND: the account does not exist or is deactivated, or a check of txn failed. */
+MUST_CHECK int browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browser_login login);
+
+#define BROWSER_VIA_ANY "*"
+
+/* Which sessions to end. All zeroes: every one. */
+struct browser_filter {
+    struct slice only, except; /* Hashes of cookies. */
+    struct slice via; /* Only those from this session at the provider, or from BROWSER_VIA_ANY. */
+    /* txn changes a credential. Look again after the commit, for a browser that logged in with the
+     * old one in the meantime. */
+    bool recheck;
+};
+/* Commit txn and end those sessions. ERR_NOT_FOUND: there is no such user, a check of txn failed,
+ * or there was nothing to write. */
+MUST_CHECK int browser_log_out(struct db_txn *txn, struct browser_filter which);
+
+/* On a route that needs a login: start a transaction on the stream of the user that the cookie
+ * names. The cookie is not verified yet. The first BROWSER_CHECKS checks of the transaction do
+ * that: they hold while this browser is logged in to an active account. NULL: there is no cookie.
+ */
+enum { BROWSER_CHECKS = 3 };
+struct db_txn *browser_txn(struct rpc *rpc, struct auth_claims *claims);
+
+#define WHY_NOT_LOGGED_IN "nobody is signed in here"
 
 #endif /* CHATD_ACCOUNTS_BROWSER_SESSION_H_ */

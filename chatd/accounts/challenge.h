@@ -1,37 +1,28 @@
-/* chatd/accounts/challenge.h -- what a browser signs to show that its answer is a new one.
+/* chatd/accounts/challenge.h -- what a passkey signs to prove that its answer is fresh.
  *
- * It is kept nowhere, so strangers can ask for as many as they like: it has its time and a random
- * part, and a seal by a secret that all front-ends have in common. Whoever needs the secret first
- * makes it: the attribute "secret" of the stream "challenges".
- * Thread: the loop's of the client. The request is the caller's until done, which runs once. */
+ * Challenges are not stored, so anyone may request any number. Each has a time, a random part, and
+ * a MAC with a secret that all front-ends share. The first to need that secret creates it. Thread:
+ * the task's. Tests: challenge_test. */
 #ifndef CHATD_ACCOUNTS_CHALLENGE_H_
 #define CHATD_ACCOUNTS_CHALLENGE_H_
 
-#include "raft/client/client.h"
+#include "chatd/task/task.h"
 
 enum {
-    CHALLENGE_MS = 5 * 60 * 1000, /* For so long it is good: browsers wait so long for people. */
+    CHALLENGE_MS = 5 * 60 * 1000, /* How long one is valid: browsers wait this long for the user. */
     CHALLENGE_ID_BYTES = 16,
-    CHALLENGE_BYTES = 64, /* In base64url: the id and its seal. */
+    CHALLENGE_BYTES = 64, /* The id and its MAC, in base64url. */
 };
 
-struct challenge {
-    /* 0: text is one, and good now. ERR_NOT_FOUND: it is none of ours, or too old. */
-    void (*done)(struct challenge *challenge, int err);
-    char text[CHALLENGE_BYTES + 1];
-    uint8_t id[CHALLENGE_ID_BYTES]; /* Tells it from all others. */
-    struct client *client;          /* Private, as the rest. */
-    struct env *env;
-    struct client_query query;
-    struct client_txn txn;
-    bool given, seeded;
-};
-/* A new one. done is set. */
-void challenge_make(struct challenge *challenge, struct client *client, struct env *env);
-/* Whether text is one; whether it was used before is the caller's to know. Copied. Likewise. */
-void challenge_check(struct challenge *challenge, struct client *client, struct env *env,
-                     struct slice text);
-/* When the challenge of id was made, since 1970. */
-int64_t challenge_made_ms(const uint8_t id[CHALLENGE_ID_BYTES]);
+MUST_CHECK int challenge_create(struct task *task, char text[CHALLENGE_BYTES + 1]);
+/* Get its unique id. ERR_NOT_FOUND: it is not ours, or has expired. The caller must detect replays.
+ */
+MUST_CHECK int challenge_verify(struct task *task, const char *text,
+                                uint8_t id[CHALLENGE_ID_BYTES]);
+/* When the challenge was created, in milliseconds since 1970. */
+static inline int64_t challenge_made_ms(const uint8_t id[CHALLENGE_ID_BYTES])
+{
+    return (int64_t)get_u64(id);
+}
 
 #endif /* CHATD_ACCOUNTS_CHALLENGE_H_ */

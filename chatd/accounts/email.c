@@ -1,4 +1,4 @@
-/* chatd/accounts/email.c -- see letter.h. Calls mail. */
+/* chatd/accounts/email.c -- see email.h. */
 #include "chatd/accounts/email.h"
 
 #include <stdarg.h>
@@ -11,11 +11,11 @@
 
 enum { TEXT_BYTES = 1024 };
 
-struct dispatch {
+struct delivery {
     struct worker *worker;
     struct budget_waiter place; /* Users take turns. */
     struct env_work work;
-    struct mail mail; /* Its texts are what follows. */
+    struct mail mail; /* It borrows the four strings below. */
     char *user, *to, *text, *unsubscribe;
     void (*done)(void *arg, bool sent);
     void *arg;
@@ -23,7 +23,7 @@ struct dispatch {
     int rv;
 };
 
-struct slice letter_address(struct slice rows)
+struct slice email_address(struct slice rows)
 {
     struct item_view name, confirm;
     bool good = !login_unconfirmed(rows, &name, &confirm) && name.key.len > 0 &&
@@ -33,74 +33,74 @@ struct slice letter_address(struct slice rows)
 
 static void send_mail(struct env_work *work)
 {
-    struct dispatch *dispatch = CONTAINER_OF(work, struct dispatch, work);
-    if (dispatch->worker->stop.late) {
-        snprintf(dispatch->why, sizeof(dispatch->why), "this front-end stops");
-        dispatch->rv = -1;
+    struct delivery *delivery = CONTAINER_OF(work, struct delivery, work);
+    if (delivery->worker->stop.late) {
+        snprintf(delivery->why, sizeof(delivery->why), "this front-end stops");
+        delivery->rv = -1;
     } else {
-        dispatch->rv = mail_send(&dispatch->mail, dispatch->why);
+        delivery->rv = mail_send(&delivery->mail, delivery->why);
     }
 }
 
 static void mail_sent(struct env_work *work)
 {
-    struct dispatch *dispatch = CONTAINER_OF(work, struct dispatch, work);
-    struct diag *diag = &dispatch->worker->diag;
-    if (dispatch->rv == 0)
-        diag_info(diag, "chatd", "a mail was sent subject=\"%s\" user=%s", dispatch->mail.subject,
-                  dispatch->user);
+    struct delivery *delivery = CONTAINER_OF(work, struct delivery, work);
+    struct diag *diag = &delivery->worker->diag;
+    if (delivery->rv == 0)
+        diag_info(diag, "chatd", "a mail was sent subject=\"%s\" user=%s", delivery->mail.subject,
+                  delivery->user);
     else
         diag_warn(diag, "chatd", "a mail was not sent subject=\"%s\" user=%s reason=\"%s\"",
-                  dispatch->mail.subject, dispatch->user, dispatch->why);
-    dispatch->worker->signins.mailing--;
-    budget_leave(&dispatch->place);
-    if (dispatch->done != NULL) dispatch->done(dispatch->arg, dispatch->rv == 0);
-    explicit_bzero(dispatch->text, strlen(dispatch->text));
-    free(dispatch->user);
-    free(dispatch->to);
-    free(dispatch->text);
-    free(dispatch->unsubscribe);
-    free(dispatch);
+                  delivery->mail.subject, delivery->user, delivery->why);
+    delivery->worker->signins.mailing--;
+    budget_leave(&delivery->place);
+    if (delivery->done != NULL) delivery->done(delivery->arg, delivery->rv == 0);
+    explicit_bzero(delivery->text, strlen(delivery->text));
+    free(delivery->user);
+    free(delivery->to);
+    free(delivery->text);
+    free(delivery->unsubscribe);
+    free(delivery);
 }
 
-static void placed(struct budget_waiter *place)
+static void turn_came(struct budget_waiter *place)
 {
-    struct dispatch *dispatch = CONTAINER_OF(place, struct dispatch, place);
-    struct worker *worker = dispatch->worker;
+    struct delivery *delivery = CONTAINER_OF(place, struct delivery, place);
+    struct worker *worker = delivery->worker;
     if (worker->signins.mails == NULL)
         worker->signins.mails = env_lane_create(worker->env, "mails");
-    env_work_submit(worker->env, worker->signins.mails, &dispatch->work);
+    env_work_submit(worker->env, worker->signins.mails, &delivery->work);
 }
 
-void letter_post(struct worker *worker, const struct letter *letter)
+void email_post(struct worker *worker, const struct email *email)
 {
-    struct dispatch *dispatch = mem_zero(sizeof(*dispatch));
+    struct delivery *delivery = mem_zero(sizeof(*delivery));
     const struct front_config *config = worker->front->config;
-    *dispatch = (struct dispatch){.worker = worker,
+    *delivery = (struct delivery){.worker = worker,
                                   .work = {.work = send_mail, .done = mail_sent},
-                                  .user = mem_string(letter->user),
-                                  .to = mem_string(letter->to),
-                                  .text = mem_string(letter->text),
-                                  .done = letter->done,
-                                  .arg = letter->arg};
-    if (letter->unsubscribe.len > 0) dispatch->unsubscribe = mem_string(letter->unsubscribe);
-    dispatch->mail = (struct mail){.server = config->mail.server,
+                                  .user = mem_string(email->user),
+                                  .to = mem_string(email->to),
+                                  .text = mem_string(email->text),
+                                  .done = email->done,
+                                  .arg = email->arg};
+    if (email->unsubscribe.len > 0) delivery->unsubscribe = mem_string(email->unsubscribe);
+    delivery->mail = (struct mail){.server = config->mail.server,
                                    .login = config->mail.login,
                                    .from = config->mail.from,
-                                   .to = dispatch->to,
-                                   .subject = letter->subject,
-                                   .text = dispatch->text,
-                                   .unsubscribe = dispatch->unsubscribe,
+                                   .to = delivery->to,
+                                   .subject = email->subject,
+                                   .text = delivery->text,
+                                   .unsubscribe = delivery->unsubscribe,
                                    .now_ms = env_wall_ms(worker->env),
-                                   .id = letter->id};
+                                   .id = email->id};
     worker->signins.mailing++;
-    struct budget *budget = budget_open(worker, letter->user);
-    budget_wait(budget, POOL_MAIL, &dispatch->place, placed);
+    struct budget *budget = budget_open(worker, email->user);
+    budget_wait(budget, POOL_MAIL, &delivery->place, turn_came);
     budget_release(budget);
 }
 
-void letter_send(struct worker *worker, struct slice user, struct slice to, const char *subject,
-                 const char *format, ...)
+void email_printf(struct worker *worker, struct slice user, struct slice to, const char *subject,
+                  const char *format, ...)
 {
     char text[TEXT_BYTES];
     va_list list;
@@ -108,18 +108,18 @@ void letter_send(struct worker *worker, struct slice user, struct slice to, cons
     int len = vsnprintf(text, sizeof(text), format, list);
     va_end(list);
     CHECK(len > 0 && (size_t)len < sizeof(text));
-    letter_post(worker, &(struct letter){.user = user,
-                                         .to = to,
-                                         .subject = subject,
-                                         .text = slice_str(text),
-                                         .id = env_random(worker->env)});
+    email_post(worker, &(struct email){.user = user,
+                                       .to = to,
+                                       .subject = subject,
+                                       .text = slice_str(text),
+                                       .id = env_random(worker->env)});
     explicit_bzero(text, sizeof(text));
 }
 
-bool letters_full(struct worker *worker, struct slice user)
+bool email_queue_full(struct worker *worker, struct slice user)
 {
     struct budget *budget = user.len > 0 ? budget_open(worker, user) : NULL;
     unsigned own_count = budget_queued(budget, POOL_MAIL);
     budget_release(budget);
-    return worker->signins.mailing >= LETTERS_MAX || own_count >= LETTERS_USER_MAX;
+    return worker->signins.mailing >= EMAILS_MAX || own_count >= EMAILS_USER_MAX;
 }

@@ -1,20 +1,20 @@
-/* chatd/accounts/invite.c -- see invite.h. Calls the log client. */
+/* chatd/accounts/invite.c -- see invite.h. */
 #include "chatd/accounts/invite.h"
 
 #include <stdio.h>
 
-#include "chatd/db/user_codec.h"
+#include "chatd/accounts/account.h"
 #include "raft/program/cert.h"
 
 enum {
-    ATTEMPTS_MAX = 50, /* Each fails only because somebody else came in by the same link. */
-    FORGET_MAX = 16,
+    ATTEMPTS_MAX = 50, /* Each fails only because another user redeemed the same invitation. */
+    PRUNE_MAX = 16,    /* Expired invitations that one transaction deletes. */
+    ALL_BYTES = 512 * 1024,
 };
 
-/* ---- the rows ---- */
-
-void invite_encode(const struct invite *invite, struct buf *out)
+static struct slice invite_encode(struct task *task, const struct invite *invite)
 {
+    struct buf *out = task_buf(task);
     buf_u64(out, (uint64_t)invite->made_ms);
     buf_u64(out, (uint64_t)invite->until_ms);
     buf_varint(out, invite->left);
@@ -23,6 +23,7 @@ void invite_encode(const struct invite *invite, struct buf *out)
     buf_slice(out, invite->chat);
     buf_slice(out, invite->rank);
     buf_slice(out, invite->note);
+    return buf_bytes(out);
 }
 
 int invite_decode(struct slice value, struct invite *out)
@@ -49,186 +50,80 @@ void invite_words(const struct invite *invite, char out[INVITE_WORDS_BYTES])
                                                                 : ", for administrators");
 }
 
-struct slice invite_key(struct slice code, char out[INVITE_KEY_BYTES])
+int invites_read(struct task *task, struct slice *rows)
 {
-    char mark[SECRET_MARK_BYTES + 1];
-    secret_mark(code, mark);
-    return key_join(out, INVITE_KEY_BYTES, INVITE_KEY, slice_str(mark));
+    struct store_query query =
+        query_attributes(slice_str(INVITES_STREAM), slice_str(INVITE_KEY), INVITES_MAX);
+    query.limit_bytes = ALL_BYTES;
+    int err = db_query(task, &query);
+    *rows = buf_bytes(&query.rows);
+    return err == ERR_NO_STREAM ? 0 : err;
 }
 
-struct store_query invites_query(void)
+int invite_create(struct task *task, const struct invite *invite, struct slice *code)
 {
-    return (struct store_query){.kind = STORE_ATTRIBUTES,
-                                .stream = slice_str(INVITES_STREAM),
-                                .prefix = slice_str(INVITE_KEY),
-                                .limit_count = INVITES_MAX,
-                                .limit_bytes = 512 * 1024};
+    struct db_txn *txn = db_txn(task, slice_str(INVITES_STREAM));
+    struct slice rows;
+    struct invite other;
+    unsigned kept = 0;
+    int err = invites_read(task, &rows);
+    if (err != 0) return err;
+    for (struct item_view item; next_item(&rows, &item);) {
+        bool expired = invite_decode(item.value, &other) == 0 && other.until_ms <= invite->made_ms;
+        if (expired && txn->txn.sets_count < PRUNE_MAX)
+            db_drop(txn, item.key);
+        else
+            kept++;
+    }
+    if (kept >= INVITES_MAX) return ERR_BUSY;
+    *code = account_secret(task);
+    db_set(txn, account_key(task, INVITE_KEY, *code), invite_encode(task, invite));
+    return db_commit(txn);
 }
 
-/* ---- making one ---- */
-
-static void made(struct client_txn *txn, int err, const struct outcome *outcome, uint32_t after_ms)
+static int read_valid(struct task *task, struct found_invite *found)
 {
-    struct invite_make *make = CONTAINER_OF(txn, struct invite_make, txn);
-    (void)outcome;
-    (void)after_ms;
-    buf_free(&make->query.query.rows);
-    buf_free(&make->value);
-    make->done(make, err);
-}
-
-/* Those that have ended make room. */
-static void make_known(struct client_query *query, int err)
-{
-    struct invite_make *make = CONTAINER_OF(query, struct invite_make, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct txn_set sets[1 + FORGET_MAX];
-    char key[INVITE_KEY_BYTES];
     struct item_view item;
-    struct invite own, there;
-    unsigned count = 1;
-    CHECK(invite_decode(buf_bytes(&make->value), &own) == 0);
-    sets[0] = (struct txn_set){.key = invite_key(slice_str(make->code), key),
-                               .value = buf_bytes(&make->value)};
-    while (reader_left(&r) > 0 && count <= FORGET_MAX) {
-        item_decode(&r, &item);
-        if (r.failed) break;
-        if (invite_decode(item.value, &there) != 0 || there.until_ms > own.made_ms) continue;
-        sets[count++] = (struct txn_set){.key = item.key, .flags = TXN_SET_DROP};
+    int err = db_get(task, slice_str(INVITES_STREAM), found->key, &item);
+    if (err != 0) return err;
+    found->version = item.version;
+    bool valid = invite_decode(item.value, &found->invite) == 0 && found->invite.left > 0 &&
+                 found->invite.until_ms > env_wall_ms(task->env);
+    return valid ? 0 : ERR_NOT_FOUND;
+}
+
+int invite_find(struct task *task, struct slice code, struct found_invite *found)
+{
+    *found = (struct found_invite){.key = account_key(task, INVITE_KEY, code)};
+    int err = read_valid(task, found);
+    if (err != 0 || found->invite.by.len == 0) return err;
+
+    struct db_txn *inviter = account_txn(task, found->invite.by);
+    struct slice rows;
+    db_if_absent(inviter, slice_str(USER_OFF));
+    if (!found->invite.by_operator)
+        db_if_equals(inviter, slice_str(USER_RANK), slice_str(RANK_ADMIN));
+    err = account_read(inviter, USER_NAME, 1, &rows);
+    found->by_name = find_item(rows, slice_str(USER_NAME)).value;
+    return err;
+}
+
+int invite_redeem(struct task *task, struct found_invite *found, struct slice user)
+{
+    for (unsigned attempt = 1;; attempt++) {
+        struct db_txn *txn = db_txn(task, slice_str(INVITES_STREAM));
+        struct invite after = found->invite;
+        /* With a number the log client may retry it, so a change of leader costs no use. */
+        txn->txn.producer = user;
+        txn->txn.n = attempt;
+        db_if_version(txn, found->key, found->version);
+        if (--after.left == 0)
+            db_drop(txn, found->key);
+        else
+            db_set(txn, found->key, invite_encode(task, &after));
+        int err = db_commit(txn);
+        if (txn->outcome.status == 0) return err;
+        err = attempt == ATTEMPTS_MAX ? ERR_BUSY : read_valid(task, found);
+        if (err != 0) return err;
     }
-    if (err == ERR_NO_STREAM) err = 0;
-    if (err == 0 && query->query.rows_count + 1 > INVITES_MAX + count - 1) err = ERR_BUSY;
-    if (err != 0) {
-        made(&make->txn, err, NULL, 0);
-        return;
-    }
-    struct txn txn = {.stream = slice_str(INVITES_STREAM), .sets = sets, .sets_count = count};
-    make->txn = (struct client_txn){.txn = &txn, .done = made};
-    client_txn(make->client, &make->txn);
-}
-
-void invite_make(struct invite_make *make, struct client *client, const struct invite *invite)
-{
-    make->client = client;
-    make->value = (struct buf){0};
-    secret_make(make->code);
-    invite_encode(invite, &make->value);
-    make->query = (struct client_query){.query = invites_query(), .done = make_known};
-    client_query(client, &make->query);
-}
-
-/* ---- coming with one ---- */
-
-/* Whoever made it is an administrator still, and what they are called. */
-static void maker_known(struct client_query *query, int err)
-{
-    struct invite_use *use = CONTAINER_OF(query, struct invite_use, maker);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item = {.value = {NULL, 0}};
-    if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
-    use->by_name = item.value;
-    if (err == ERR_REJECTED || err == ERR_NO_STREAM) err = ERR_NOT_FOUND;
-    use->done(use, err);
-}
-
-static void ask_maker(struct invite_use *use)
-{
-    buf_free(&use->maker.query.rows);
-    use->checks[0] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)};
-    use->checks[1] = (struct txn_check){
-        .kind = TXN_IF_EQUALS, .key = slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)};
-    use->maker = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                                 .stream = user_stream(use->by, use->invite.by),
-                                                 .prefix = slice_str(USER_NAME),
-                                                 .checks = use->checks,
-                                                 .checks_count = use->invite.by_operator ? 1 : 2,
-                                                 .limit_count = 1,
-                                                 .limit_bytes = VALUE_BYTES_MAX},
-                                       .done = maker_known};
-    client_query(use->client, &use->maker);
-}
-
-static void used_known(struct client_query *query, int err)
-{
-    struct invite_use *use = CONTAINER_OF(query, struct invite_use, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item = {.value = {NULL, 0}};
-    if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
-    use->version = item.version;
-    if (err == ERR_NO_STREAM) err = ERR_NOT_FOUND;
-    if (err == 0 && (invite_decode(item.value, &use->invite) != 0 || use->invite.left == 0 ||
-                     use->invite.until_ms <= env_wall_ms(use->env)))
-        err = ERR_NOT_FOUND;
-    if (err != 0)
-        use->done(use, err);
-    else if (use->user_len > 0)
-        invite_take(use, (struct slice){use->user, use->user_len});
-    else if (use->invite.by.len > 0)
-        ask_maker(use);
-    else
-        use->done(use, 0);
-}
-
-static void read_it(struct invite_use *use)
-{
-    buf_free(&use->query.query.rows);
-    use->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                                 .stream = slice_str(INVITES_STREAM),
-                                                 .prefix = {use->key, sizeof(use->key)},
-                                                 .limit_count = 1,
-                                                 .limit_bytes = VALUE_BYTES_MAX},
-                                       .done = used_known};
-    client_query(use->client, &use->query);
-}
-
-void invite_look(struct invite_use *use, struct client *client, struct env *env, struct slice code)
-{
-    use->client = client;
-    use->env = env;
-    (void)invite_key(code, use->key);
-    read_it(use);
-}
-
-/* Rejected: others came in by it in between. */
-static void taken(struct client_txn *txn, int err, const struct outcome *outcome, uint32_t after_ms)
-{
-    struct invite_use *use = CONTAINER_OF(txn, struct invite_use, txn);
-    (void)after_ms;
-    if (err == 0 && outcome->status != 0 && use->attempts_count < ATTEMPTS_MAX)
-        read_it(use);
-    else
-        use->done(use, err == 0 && outcome->status != 0 ? ERR_BUSY : err);
-}
-
-/* The new user numbers the attempts, so that the client library may repeat them: a change of leader
- * costs no use. */
-void invite_take(struct invite_use *use, struct slice user)
-{
-    struct invite invite = use->invite;
-    struct buf value = {0};
-    struct slice key = {use->key, sizeof(use->key)};
-    memmove(use->user, user.data, user.len);
-    use->user_len = (uint8_t)user.len;
-    invite.left--;
-    invite_encode(&invite, &value);
-    struct txn_check check = {.kind = TXN_IF_VERSION, .key = key, .number = use->version};
-    struct txn_set set = {
-        .key = key, .value = buf_bytes(&value), .flags = invite.left == 0 ? TXN_SET_DROP : 0};
-    if (invite.left == 0) set.value.len = 0;
-    struct txn txn = {.stream = slice_str(INVITES_STREAM),
-                      .producer = {use->user, use->user_len},
-                      .n = ++use->attempts_count,
-                      .checks = &check,
-                      .checks_count = 1,
-                      .sets = &set,
-                      .sets_count = 1};
-    use->txn = (struct client_txn){.txn = &txn, .done = taken};
-    client_txn(use->client, &use->txn);
-    buf_free(&value);
-}
-
-void invite_end(struct invite_use *use)
-{
-    buf_free(&use->query.query.rows);
-    buf_free(&use->maker.query.rows);
 }

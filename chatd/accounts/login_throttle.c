@@ -1,17 +1,15 @@
-/* chatd/accounts/login_throttle.c -- see tries.h. Calls the log client. */
+/* chatd/accounts/login_throttle.c -- see login_throttle.h. */
 #include "chatd/accounts/login_throttle.h"
 
-#include "chatd/db/user_codec.h"
+#include "chatd/accounts/account.h"
 #include "log/base/pack.h"
 
 enum {
-    ATTEMPTS_MAX = 10, /* Each fails only when another try was counted in that moment. */
-    CROWD_MS = 1000,   /* Then there were too many at once. */
+    ATTEMPTS_MAX = 10,   /* Each fails only if another try was counted at that moment. */
+    CONTENDED_MS = 1000, /* How long to wait after that. */
 };
 
-/* ---- the counts ---- */
-
-/* As in rates.c, a count is the moment at which there is room for all again. */
+/* As in rates.c, a count is stored as the time at which the whole burst is available again. */
 uint32_t tries_add(struct slice counts, uint64_t who, int64_t now_ms, struct buf *out)
 {
     int64_t most_ms = now_ms + (int64_t)(who == 0 ? TRIES_ALL : TRIES_OWN) * TRIES_PAUSE_MS;
@@ -42,110 +40,28 @@ uint32_t tries_add(struct slice counts, uint64_t who, int64_t now_ms, struct buf
     return full_ms - most_ms < TRIES_PAUSE_MS ? (uint32_t)(full_ms - most_ms) : TRIES_PAUSE_MS;
 }
 
-/* ---- counting ---- */
-
-static void ask(struct tries *tries);
-
-static void tries_end(struct tries *tries, int err, struct slice hash, uint32_t after_ms)
+int throttle_count(struct task *task, struct login_guess *guess)
 {
-    struct buf rows = tries->query.query.rows;
-    tries->query.query.rows = (struct buf){0};
-    tries->done(tries, err, hash, after_ms);
-    buf_free(&rows);
-}
+    struct db_txn *account = account_txn(task, guess->user);
+    uint64_t who = guess->browser.len == 0 ? 0 : hash64(guess->browser) | 1;
+    db_if_absent(account, slice_str(USER_OFF));
+    if (guess->login.len > 0) db_if_present(account, guess->login);
+    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+        struct slice rows;
+        int err = account_read(account, USER_PASSWORD, 2, &rows); /* The hash, and USER_TRIES. */
+        if (err != 0) return err;
+        struct item_view counts = find_item(rows, slice_str(USER_TRIES));
+        struct buf *value = task_buf(task);
+        guess->after_ms = tries_add(counts.value, who, env_wall_ms(task->env), value);
+        if (guess->after_ms > 0) return ERR_BUSY;
 
-/* The hash; *counts: the attribute, whose version is 0 when it is not there. */
-static struct slice rows_read(const struct tries *tries, struct item_view *counts)
-{
-    struct reader r = reader_of(buf_bytes(&tries->query.query.rows));
-    struct slice hash = {NULL, 0};
-    struct item_view item;
-    *counts = (struct item_view){.version = 0};
-    while (reader_left(&r) > 0) {
-        item_decode(&r, &item);
-        if (r.failed) break;
-        if (slice_equal(item.key, slice_str(USER_PASSWORD))) hash = item.value;
-        if (slice_equal(item.key, slice_str(USER_TRIES))) *counts = item;
+        struct db_txn *txn = account_txn(task, guess->user);
+        db_if_version(txn, slice_str(USER_TRIES), counts.version);
+        db_set(txn, slice_str(USER_TRIES), buf_bytes(value));
+        err = db_commit(txn);
+        if (err == 0) guess->hash = find_item(rows, slice_str(USER_PASSWORD)).value;
+        if (txn->outcome.status == 0) return err;
     }
-    return hash;
-}
-
-static void counted(struct client_txn *txn, int err, const struct outcome *outcome,
-                    uint32_t after_ms)
-{
-    struct tries *tries = CONTAINER_OF(txn, struct tries, txn);
-    struct item_view counts;
-    bool crowded = err == 0 && outcome->status != 0;
-    (void)after_ms;
-    if (crowded && tries->attempts_count < ATTEMPTS_MAX)
-        ask(tries);
-    else if (crowded)
-        tries_end(tries, ERR_BUSY, (struct slice){NULL, 0}, CROWD_MS);
-    else
-        tries_end(tries, err, rows_read(tries, &counts), 0);
-}
-
-static void count_one(struct tries *tries)
-{
-    const struct slice none = {NULL, 0};
-    struct item_view counts;
-    struct buf value = {0};
-    (void)rows_read(tries, &counts);
-    uint32_t wait_ms = tries_add(counts.value, tries->who, env_wall_ms(tries->env), &value);
-    if (wait_ms > 0) {
-        tries_end(tries, ERR_BUSY, none, wait_ms);
-        return;
-    }
-    struct txn_check check = {
-        .kind = TXN_IF_VERSION, .key = slice_str(USER_TRIES), .number = counts.version};
-    struct txn_set set = {.key = check.key, .value = buf_bytes(&value)};
-    struct txn txn = {.stream = {tries->stream, tries->stream_len},
-                      .checks = &check,
-                      .checks_count = 1,
-                      .sets = &set,
-                      .sets_count = 1};
-    tries->txn = (struct client_txn){.txn = &txn, .done = counted};
-    client_txn(tries->client, &tries->txn);
-    buf_free(&value);
-}
-
-static void known(struct client_query *query, int err)
-{
-    struct tries *tries = CONTAINER_OF(query, struct tries, query);
-    if (err == ERR_REJECTED || err == ERR_NO_STREAM) err = ERR_NOT_FOUND;
-    if (err == 0)
-        count_one(tries);
-    else
-        tries_end(tries, err, (struct slice){NULL, 0}, 0);
-}
-
-static void ask(struct tries *tries)
-{
-    buf_free(&tries->query.query.rows);
-    tries->attempts_count++;
-    tries->query =
-        (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                        .stream = {tries->stream, tries->stream_len},
-                                        .prefix = slice_str(USER_PASSWORD),
-                                        .checks = tries->checks,
-                                        .checks_count = tries->checks[1].key.len > 0 ? 2 : 1,
-                                        .limit_count = 8,
-                                        .limit_bytes = VALUE_BYTES_MAX},
-                              .done = known};
-    client_query(tries->client, &tries->query);
-}
-
-void tries_count(struct tries *tries, struct client *client, struct env *env, struct slice user,
-                 struct slice login, struct slice browser)
-{
-    tries->client = client;
-    tries->env = env;
-    tries->stream_len = (uint8_t)user_stream(tries->stream, user).len;
-    memcpy(tries->login, login.data == NULL ? "" : login.data, login.len);
-    tries->checks[0] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)};
-    tries->checks[1] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = {tries->login, login.len}};
-    tries->who = browser.len == 0 ? 0 : hash64(browser) | 1;
-    tries->attempts_count = 0;
-    tries->query.query.rows = (struct buf){0};
-    ask(tries);
+    guess->after_ms = CONTENDED_MS;
+    return ERR_BUSY;
 }

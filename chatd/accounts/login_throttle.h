@@ -1,46 +1,34 @@
-/* chatd/accounts/login_throttle.h -- how often a password of an account was tried, so that nobody
- * guesses it.
+/* chatd/accounts/login_throttle.h -- the rate limit on password guesses for one account.
  *
- * A stranger must not lock its owner out. So whoever tries belongs to one of two:
- * - A browser that was signed in to the account before shows the cookie it had, and has a count of
- *   its own: TRIES_OWN at once, then one each TRIES_PAUSE_MS.
- * - All others count together: TRIES_ALL at once, then one each TRIES_PAUSE_MS. That is half a
- *   million a year, however many they are. One address alone cannot use that up, since
- *   chatd/limits/rates.h lets less of it pass.
- * Signing in forgets the counts. They stand in the user's stream, so that all front-ends count
- * alike: one attribute with a pair (who, when there is room for all again) for each who tried
- * lately. Thread: the loop's of the client. The request is the caller's until done, which runs
- * once. Bounds: TRIES_KEPT pairs, the latest. Tests: signin_test. */
+ * A stranger must not be able to lock out the owner, so there are two kinds of count:
+ * - A browser that was logged in to the account before presents its old cookie, and has its own
+ *   count: a burst of TRIES_OWN, then one per TRIES_PAUSE_MS.
+ * - All others share a count: a burst of TRIES_ALL, then one per TRIES_PAUSE_MS. That is half a
+ *   million a year, however many they are. One address cannot use it up, because its limit in
+ *   chatd/limits/rates.h is lower.
+ * The counts are in the user's stream (USER_TRIES), so all front-ends share them. A successful
+ * login resets them. Thread: the task's. Bounds: the latest TRIES_KEPT counts are kept. Tests:
+ * signin_test. */
 #ifndef CHATD_ACCOUNTS_LOGIN_THROTTLE_H_
 #define CHATD_ACCOUNTS_LOGIN_THROTTLE_H_
 
-#include "chatd/accounts/login.h"
-#include "chatd/accounts/password.h"
+#include "chatd/task/task.h"
 
 enum { TRIES_OWN = 10, TRIES_ALL = 500, TRIES_PAUSE_MS = 60 * 1000, TRIES_KEPT = 16 };
 
-struct tries {
-    /* 0: it was counted; hash (borrowed until return) is the password's, empty without one.
-     * ERR_NOT_FOUND: the account cannot be logged in to by this name. ERR_BUSY with after_ms: there
-     * were too many, wait so long. */
-    void (*done)(struct tries *tries, int err, struct slice hash, uint32_t after_ms);
-    struct client *client; /* Private, as the rest. */
-    struct env *env;
-    struct client_query query;
-    struct client_txn txn;
-    struct txn_check checks[2];
-    char stream[USER_STREAM_BYTES], login[LOGIN_STREAM_BYTES];
-    uint8_t stream_len;
-    uint64_t who;
-    unsigned attempts_count;
+struct login_guess {
+    struct slice user;
+    struct slice login;   /* The stream of the login that was typed; empty if already logged in. */
+    struct slice browser; /* The hash of a cookie that was the user's; empty for a stranger. */
+    struct slice hash;    /* Set on success: the password hash, or empty if there is none. */
+    uint32_t after_ms;    /* Set with ERR_BUSY if the limit is reached: how long to wait. */
 };
-/* login: the log-in name's stream; empty: whoever is signed in. browser: the mark of one that was
- * signed in before; empty: another. All copied; done is set. */
-void tries_count(struct tries *tries, struct client *client, struct env *env, struct slice user,
-                 struct slice login, struct slice browser);
+/* Count a try before its password is verified, so that concurrent tries all count. ERR_NOT_FOUND:
+ * the account is deactivated, or does not have this login. */
+MUST_CHECK int throttle_count(struct task *task, struct login_guess *guess);
 
-/* One more of who (0: all others) at now_ms, counts being what is stored. 0: it may be made, and
- * out gets what is stored then. Else how many ms there is to wait. */
+/* Add a try by who (0: a stranger) to the stored counts, and write the new ones to out. Returns 0,
+ * or how many milliseconds to wait if the limit is reached. */
 uint32_t tries_add(struct slice counts, uint64_t who, int64_t now_ms, struct buf *out);
 
 #endif /* CHATD_ACCOUNTS_LOGIN_THROTTLE_H_ */

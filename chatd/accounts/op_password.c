@@ -1,8 +1,10 @@
 /* chatd/accounts/op_password.c -- me.password: set the login name and password of one's account.
  *
  * This logs out all other browsers and voids all reset links. */
+#include "chatd/accounts/browser_session.h"
+#include "chatd/accounts/password.h"
+#include "chatd/accounts/reauth.h"
 #include "chatd/accounts/reset_link.h"
-#include "chatd/accounts/steps.h"
 #include "chatd/accounts/text.h"
 
 /* The login names of an account, as the names of their streams. Empty: there is none. */
@@ -13,16 +15,12 @@ struct names {
 
 static int read_names(struct rpc *rpc, struct slice login, struct names *names)
 {
-    struct store_query query = query_attributes(rpc->user_stream, slice_str(LOGIN_NAMES), 1);
-    query.checks = &(struct txn_check){.kind = TXN_IF_PRESENT, .key = slice_str(USER_ACCOUNT)};
-    query.checks_count = 1;
-    int err = db_query(rpc->task, &query);
-    if (err == ERR_REJECTED || err == ERR_NO_STREAM)
-        return rpc_fail(rpc, FAULT_DENIED,
-                        "this user has no account here: another application signs them in");
-    if (err != 0) return err;
+    struct db_txn *account = db_txn(rpc->task, rpc->user_stream);
+    struct slice rows;
+    db_if_present(account, slice_str(USER_ACCOUNT));
+    int err = account_read(account, LOGIN_NAMES, 1, &rows);
+    if (err != 0) return err == ERR_NOT_FOUND ? rpc_fail(rpc, FAULT_DENIED, WHY_NO_ACCOUNT) : err;
 
-    struct slice rows = buf_bytes(&query.rows);
     struct item_view item;
     *names = (struct names){0};
     if (next_item(&rows, &item)) names->before = item.key;
@@ -30,7 +28,7 @@ static int read_names(struct rpc *rpc, struct slice login, struct names *names)
         names->renamed = !slice_equal(names->after, names->before);
     else if (names->before.len == 0)
         return rpc_fail(rpc, FAULT_FIELD, "login: a name to log in with must be given");
-    const char *why = names->renamed ? login_judge(login) : NULL;
+    const char *why = names->renamed ? login_validate(login) : NULL;
     return why != NULL ? rpc_bad_field(rpc, "login", why) : 0;
 }
 
@@ -55,19 +53,17 @@ static int op_me_password(struct rpc *rpc)
 {
     struct task *task = rpc->task;
     struct slice login = text_trim(arg_text(rpc->args, "login"));
-    struct slice password = arg_text(rpc->args, "new"), hash;
-    struct fault fault = {0};
-    const char *why = password_judge(password, login);
+    struct slice password = arg_text(rpc->args, "new"), hash, browser;
+    const char *why = password_validate(password, login);
     if (why != NULL) return rpc_bad_field(rpc, "new", why);
-    if (!proof_possible(rpc_session(rpc), &fault)) return rpc_refuse(rpc, fault);
-    struct slice browser = task_copy(task, slice_str(rpc_session(rpc)->access.credential.mark));
 
     struct db_txn *txn = db_txn(task, rpc->user_stream);
     struct names names;
-    int err = read_names(rpc, login, &names);
-    if (err == 0) err = step_reauthenticate(rpc, browser, arg_text(rpc->args, "old"), txn);
-    if (err == 0) err = step_hash(rpc, rpc->user, password, &hash);
-    if (err == 0 && names.renamed) err = step_claim(task, login, names.after, rpc->user);
+    int err = reauth_browser(rpc, &browser);
+    if (err == 0) err = read_names(rpc, login, &names);
+    if (err == 0) err = reauthenticate(rpc, txn, browser);
+    if (err == 0) err = password_hash(rpc, rpc->user, password, &hash);
+    if (err == 0 && names.renamed) err = login_claim(task, login, names.after, rpc->user);
     if (err != 0)
         return err == ERR_EXISTS ? rpc_refuse(rpc, (struct fault){.kind = FAULT_TAKEN}) : err;
 
@@ -75,11 +71,11 @@ static int op_me_password(struct rpc *rpc)
     db_if_present(txn, db_name(task, USER_BROWSER, browser));
     db_set(txn, slice_str(USER_PASSWORD), hash);
     db_drop(txn, slice_str(USER_TRIES));
-    db_put(txn, *reset_cut(task_alloc(task, sizeof(struct reset_cut)), env_wall_ms(task->env)));
+    db_put(txn, reset_links_cut(task));
     put_names(txn, login, &names);
-    err = step_log_out_others(txn, rpc->user, browser);
+    err = browser_log_out(txn, (struct browser_filter){.except = browser, .recheck = true});
     if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err; /* Another tab was faster. */
-    if (names.renamed && names.before.len > 0) login_release(task->client, names.before, rpc->user);
+    if (names.renamed && names.before.len > 0) login_release(task, names.before, rpc->user);
     return 0;
 }
 

@@ -1,20 +1,17 @@
-/* chatd/accounts/password.c -- see password.h. Calls text and libsodium. */
+/* chatd/accounts/password.c -- see password.h. */
 #include "chatd/accounts/password.h"
 
 #include <sodium.h>
 
 #include "chatd/accounts/text.h"
-#include "chatd/worker.h"
+#include "chatd/rpc/rpc.h"
 
-_Static_assert((int)PASSWORD_HASH_BYTES == (int)crypto_pwhash_STRBYTES, "libsodium's");
-
-/* Nobody's: a hash of the same cost, for names that nobody has. */
-static const char NOBODYS[] =
+/* A hash of the usual cost that matches no password, for logins that do not exist. */
+static const char DUMMY_HASH[] =
     "$argon2id$v=19$m=65536,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$"
     "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
-/* What people take who are asked for eight letters; digits and signs behind a word count for
- * nothing, and neither does case. */
+/* Common passwords. They are compared without case, and without trailing digits and signs. */
 static const char *const COMMON[] = {
     "password",   "passwort",   "passw0rd",   "p@ssw0rd", "p@ssword", "motdepasse", "contrasena",
     "contraseña", "senha",      "wachtwoord", "haslo",    "parola",   "parley",     "qwerty",
@@ -26,8 +23,8 @@ static const char *const COMMON[] = {
     "zaq12wsx",   "q1w2e3r4",
 };
 
-/* All the same, or each the next of the one before, up or down: 11111111, 12345678, 87654321. */
-static bool in_a_row(struct slice text)
+/* A repeated character, or an ascending or descending run: 11111111, 12345678, 87654321. */
+static bool is_sequence(struct slice text)
 {
     const uint8_t *bytes = text.data;
     int step = text.len > 1 ? bytes[1] - bytes[0] : 0;
@@ -38,14 +35,14 @@ static bool in_a_row(struct slice text)
     return true;
 }
 
-const char *password_judge(struct slice password, struct slice login)
+const char *password_validate(struct slice password, struct slice login)
 {
     struct buf text = {0}, name = {0};
     const char *why = NULL;
     if (text_letters(password) < PASSWORD_LETTERS_MIN) return "must have 8 characters at least";
     text_fold(password, &text);
     text_fold(text_trim(login), &name);
-    if (in_a_row(buf_bytes(&text))) why = "is one of the first that are guessed";
+    if (is_sequence(buf_bytes(&text))) why = "is one of the first that are guessed";
     if (name.len > 0 && slice_equal(buf_bytes(&text), buf_bytes(&name)))
         why = "must not be the log-in name";
     size_t word = text.len, digits_min = 12;
@@ -62,94 +59,103 @@ const char *password_judge(struct slice password, struct slice login)
     return why;
 }
 
-/* ---- on a thread ---- */
+/* ---- hashing ---- */
 
-static void work(struct env_work *env_work)
+struct hash_job {
+    uv_sem_t *hashing;
+    struct buf *password;
+    char hash[crypto_pwhash_STRBYTES];
+    bool verify, good;
+};
+
+/* On another thread. */
+static void compute(void *arg)
 {
-    struct password_job *job = CONTAINER_OF(env_work, struct password_job, work);
-    uv_sem_t *hashing = job->worker->front->hashing;
-    const char *text = (const char *)job->text.data;
-    uv_sem_wait(hashing);
+    struct hash_job *job = arg;
+    const char *text = (const char *)job->password->data;
+    size_t len = job->password->len;
+    uv_sem_wait(job->hashing);
     if (job->verify)
-        job->good = crypto_pwhash_str_verify(job->hash, text, job->text.len) == 0;
+        job->good = crypto_pwhash_str_verify(job->hash, text, len) == 0;
     else
-        job->good =
-            crypto_pwhash_str(job->hash, text, job->text.len, crypto_pwhash_OPSLIMIT_INTERACTIVE,
-                              crypto_pwhash_MEMLIMIT_INTERACTIVE) == 0;
-    uv_sem_post(hashing);
+        job->good = crypto_pwhash_str(job->hash, text, len, crypto_pwhash_OPSLIMIT_INTERACTIVE,
+                                      crypto_pwhash_MEMLIMIT_INTERACTIVE) == 0;
+    uv_sem_post(job->hashing);
 }
 
-/* ---- on the loop ---- */
+struct turn {
+    struct budget_waiter place;
+    struct task *task;
+};
 
-static void work_done(struct env_work *env_work)
+static void turn_came(struct budget_waiter *place)
 {
-    struct password_job *job = CONTAINER_OF(env_work, struct password_job, work);
-    sodium_memzero(job->text.data, job->text.len);
-    buf_free(&job->text);
-    struct budgets *budgets = &job->worker->budgets;
-    struct budget *owner = budget_retain(job->place.budget);
-    job->worker->signins.hashing--;
-    budget_leave(&job->place);
-    budget_leave(&job->address_place);
-    struct budget *before = budgets_switch(budgets, owner);
-    job->done(job, job->good);
-    (void)budgets_switch(budgets, before);
-    budget_release(owner);
+    task_wake(CONTAINER_OF(place, struct turn, place)->task, 0);
 }
 
-static void start(struct budget_waiter *place)
+static void await_turn(struct task *task, struct budget *budget, struct turn *turn)
 {
-    struct password_job *job = CONTAINER_OF(place, struct password_job, address_place);
-    budget_charge(job->place.budget, (uint64_t)WORK_PASSWORD_US * 1000);
-    job->work = (struct env_work){.work = work, .done = work_done, .class = ENV_CLASS_LONG};
-    env_work_submit(job->worker->env, NULL, &job->work);
+    *turn = (struct turn){.task = task};
+    budget_wait(budget, POOL_PASSWORD, &turn->place, turn_came);
+    (void)task_wait(task);
 }
 
-/* The address only has a place here, and is not charged: it may be that of a whole office. */
-static void placed(struct budget_waiter *place)
+static void release(void *budget)
 {
-    struct password_job *job = CONTAINER_OF(place, struct password_job, place);
-    uint8_t key[1 + sizeof(job->address)] = {'!'};
-    put_u64(key + 1, job->address);
-    struct budget *budget =
-        job->address == 0 ? NULL : budget_open(job->worker, (struct slice){key, sizeof(key)});
-    budget_wait(budget, POOL_PASSWORD, &job->address_place, start);
     budget_release(budget);
 }
 
-static int submit(struct password_job *job, struct worker *worker, struct slice owner,
-                  struct slice password)
+static struct budget *open_budget(struct rpc *rpc, struct slice owner)
 {
+    struct budget *budget = budget_open(rpc->worker, owner);
+    task_defer(rpc->task, release, budget);
+    return budget;
+}
+
+static int run_job(struct rpc *rpc, struct slice payer, uint64_t address, struct slice password,
+                   struct hash_job *job)
+{
+    struct worker *worker = rpc->worker;
+    struct turn payer_turn, address_turn;
+    uint8_t key[1 + sizeof(address)] = {'!'};
+    put_u64(key + 1, address);
     if (worker->signins.hashing >= PASSWORD_JOBS_MAX || worker->stop.under_way) return ERR_BUSY;
-    struct budget *budget = budget_open(worker, owner);
-    bool full = budget_queued(budget, POOL_PASSWORD) >= PASSWORD_OWNER_JOBS_MAX;
-    if (!full) {
-        worker->signins.hashing++;
-        job->worker = worker;
-        job->text = (struct buf){0};
-        buf_reserve(&job->text, 1);
-        text_form(password, &job->text);
-        job->place = job->address_place = (struct budget_waiter){0};
-        budget_wait(budget, POOL_PASSWORD, &job->place, placed);
-    }
-    budget_release(budget);
-    return full ? ERR_BUSY : 0;
+    struct budget *budget = open_budget(rpc, payer);
+    if (budget_queued(budget, POOL_PASSWORD) >= PASSWORD_PAYER_JOBS_MAX) return ERR_BUSY;
+    job->hashing = worker->front->hashing;
+    job->password = task_secret_buf(rpc->task);
+    buf_reserve(job->password, 1);
+    text_form(password, job->password);
+
+    worker->signins.hashing++;
+    await_turn(rpc->task, budget, &payer_turn);
+    /* The address only waits for its turn, and is not charged: a whole office may share it. */
+    await_turn(rpc->task, address == 0 ? NULL : open_budget(rpc, (struct slice){key, sizeof(key)}),
+               &address_turn);
+    budget_charge(budget, (uint64_t)WORK_PASSWORD_US * 1000);
+    task_offload(rpc->task, NULL, ENV_CLASS_LONG, compute, job);
+    worker->signins.hashing--;
+    budget_leave(&payer_turn.place);
+    budget_leave(&address_turn.place);
+    (void)budgets_switch(&worker->budgets, budget); /* The task keeps its payer until it ends. */
+    return 0;
 }
 
-int password_hash(struct password_job *job, struct worker *worker, struct slice owner,
-                  struct slice password)
+int password_hash(struct rpc *rpc, struct slice payer, struct slice password, struct slice *hash)
 {
-    job->verify = false;
-    return submit(job, worker, owner, password);
+    struct hash_job job = {0};
+    int err = run_job(rpc, payer, 0, password, &job);
+    *hash = task_copy(rpc->task, slice_str(job.hash));
+    return err == 0 && !job.good ? ERR_BUSY : err; /* There was not enough memory. */
 }
 
-int password_verify(struct password_job *job, struct worker *worker, struct slice owner,
-                    struct slice password, struct slice hash)
+int password_verify(struct rpc *rpc, struct slice payer, uint64_t address, struct slice password,
+                    struct slice hash)
 {
-    if (hash.len == 0) hash = slice_str(NOBODYS);
-    if (hash.len >= PASSWORD_HASH_BYTES) return ERR_CORRUPT;
-    memcpy(job->hash, hash.data, hash.len);
-    memset(job->hash + hash.len, 0, PASSWORD_HASH_BYTES - hash.len);
-    job->verify = true;
-    return submit(job, worker, owner, password);
+    struct hash_job job = {.verify = true};
+    if (hash.len == 0) hash = slice_str(DUMMY_HASH);
+    if (hash.len >= sizeof(job.hash)) return ERR_CORRUPT;
+    memcpy(job.hash, hash.data, hash.len);
+    int err = run_job(rpc, payer, address, password, &job);
+    return err == 0 && !job.good ? ERR_NOT_FOUND : err;
 }

@@ -1,181 +1,194 @@
-/* chatd/accounts/password_reset.c -- POST /v1/reset: a password is set by a link.
+/* chatd/accounts/password_reset.c -- resetting a password.
  *
- *     look at the link -> hash the password -> claim the log-in name, if there is none yet
- *         -> write both, end all links, passkeys and browsers, sign this one in
- *
- * Without a password the link is looked at alone: the page asks before it shows its fields. */
-#include <stdlib.h>
-
-#include "chatd/accounts/account.h"
+ * The user gets a link (reset_link.h) by email from POST /v1/forgot, from an administrator
+ * (user.reset), or from an operator (`parley user reset`). POST /v1/reset redeems it. One
+ * transaction then sets the password, deletes all links and passkeys, logs out all other browsers
+ * and logs in this one.
+ * Tests: signin_test, account_test. */
+#include "chatd/accounts/browser_session.h"
+#include "chatd/accounts/email.h"
+#include "chatd/accounts/passkey.h"
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/reset_link.h"
-#include "chatd/accounts/signin.h"
 #include "chatd/accounts/text.h"
-#include "chatd/db/user_codec.h"
-#include "chatd/proto/out.h"
-#include "chatd/worker.h"
+#include "chatd/limits/rates.h"
+#include "chatd/net/mail.h"
+#include "chatd/rpc/rpc.h"
 
-struct renewal {
-    struct form form;
-    struct slice login, password; /* Of the form. */
-    struct reset_use use;
-    struct password_job hash;
-    struct login_claim claim;
-    struct account_entry entry;
-    struct account_with with; /* What is written, in the two arrays. */
-    struct txn_check checks[RESET_CHECKS_MAX + 1];
-    struct txn_set sets[RESET_DROPS_MAX + 3];
-    char login_stream[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
-    struct slice login_name; /* In login_stream; empty: the account keeps its own. */
+/* ---- POST /v1/forgot ---- */
+
+struct forgot {
+    struct worker *worker;
+    struct slice login; /* The name of its stream, in name. */
+    char name[LOGIN_STREAM_BYTES];
 };
 
-static void renewal_free(struct renewal *renewal)
+/* Email a link if the login is a confirmed address. The email goes to the address as its owner
+ * typed it: logins are compared without case, so the one in the request may be another mailbox. */
+static void email_link(struct task *task, void *arg)
 {
-    reset_end(&renewal->use);
-    free(renewal);
-}
-
-static void refuse(struct renewal *renewal, const struct fault *fault)
-{
-    form_fault(&renewal->form, fault);
-    renewal_free(renewal);
-}
-
-static void refuse_err(struct renewal *renewal, int err)
-{
-    struct fault fault = {.kind = FAULT_RESET};
-    if (err != ERR_NOT_FOUND) fault = fault_from_err(err);
-    refuse(renewal, &fault);
-}
-
-static void answer(struct renewal *renewal)
-{
-    struct buf ok = {0};
-    out_object(&ok);
-    out_key_string(&ok, "user", renewal->use.user);
-    if (renewal->use.login.len > 0) out_key_string(&ok, "login", renewal->use.login);
-    out_object_end(&ok);
-    form_ok(&renewal->form, &ok);
-    renewal_free(renewal);
-}
-
-/* ---- writing ---- */
-
-static void entered(struct account_entry *entry, int err)
-{
-    struct renewal *renewal = CONTAINER_OF(entry, struct renewal, entry);
-    if (err != 0) {
-        refuse_err(renewal, err);
-        return;
-    }
-    if (renewal->login_name.len > 0) renewal->use.login = renewal->login;
-    request_cookie(renewal->form.request, slice_str(entry->cookie));
-    answer(renewal);
-}
-
-/* Who has no log-in name has no password: both come at once, here and in me.password. */
-static void write_all(struct renewal *renewal)
-{
-    struct worker *worker = renewal->form.worker;
-    struct account_with *with = &renewal->with;
-    with->checks = renewal->checks;
-    with->checks_count = reset_checks(&renewal->use, renewal->checks);
-    with->sets = renewal->sets;
-    with->sets_count = reset_drops(&renewal->use, renewal->sets);
-    renewal->sets[with->sets_count++] =
-        (struct txn_set){.key = slice_str(USER_PASSWORD), .value = slice_str(renewal->hash.hash)};
-    if (renewal->login_name.len > 0) {
-        renewal->checks[with->checks_count++] =
-            (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(USER_PASSWORD)};
-        renewal->sets[with->sets_count++] =
-            (struct txn_set){.key = renewal->login_name, .value = renewal->login};
-        renewal->sets[with->sets_count++] =
-            login_confirm(renewal->login_name, renewal->login, renewal->confirm);
-    }
-    renewal->entry.with = with;
-    renewal->entry.alone = true;
-    renewal->entry.how = "by a link that sets a password";
-    renewal->entry.address = renewal->form.address;
-    renewal->entry.done = entered;
-    account_enter(&renewal->entry, worker->client, worker->env, renewal->use.user,
-                  slice_str(renewal->form.agent));
-}
-
-static void claimed(struct login_claim *claim, int err)
-{
-    struct renewal *renewal = CONTAINER_OF(claim, struct renewal, claim);
+    struct forgot *forgot = arg;
+    struct reset_link link = {.kind = RESET_MAIL, .login = forgot->login};
+    struct item_view login, confirm;
+    struct slice rows;
+    int err = login_find(task, forgot->login, &link.user);
     if (err == 0)
-        write_all(renewal);
-    else if (err == ERR_EXISTS)
-        refuse(renewal, &(struct fault){.kind = FAULT_TAKEN});
-    else
-        refuse_err(renewal, err);
+        err = account_read(account_txn(task, link.user), LOGIN_STREAMS, LOGIN_ROWS_MAX, &rows);
+    bool confirmed = err == 0 && !login_unconfirmed(rows, &login, &confirm) &&
+                     slice_equal(login.key, forgot->login) && mail_address_good(login.value);
+    if (confirmed && reset_link_create(task, &link) == 0) {
+        const char *page = forgot->worker->front->config->origins[0];
+        email_printf(forgot->worker, link.user, login.value, "A new password for Parley",
+                     "Somebody, probably you, wants to set a new password for Parley at\n%s\n\n"
+                     "This link does that. It works once, within an hour:\n\n%s/#reset=%s\n\n"
+                     "If it was not you, there is nothing to do: your password stays as it is.\n",
+                     page, page, (const char *)link.code.data);
+    }
+    forgot->worker->signins.mailing--;
 }
 
-static void hashed(struct password_job *job, bool good)
+static int may_email(struct rpc *rpc)
 {
-    struct renewal *renewal = CONTAINER_OF(job, struct renewal, hash);
-    struct worker *worker = renewal->form.worker;
-    renewal->claim.done = claimed;
-    if (!good)
-        refuse_err(renewal, ERR_BUSY); /* There was no memory for it. */
-    else if (renewal->login_name.len > 0)
-        login_claim(&renewal->claim, worker->client, worker->env, renewal->login,
-                    renewal->login_name, renewal->use.user);
-    else
-        write_all(renewal);
-}
-
-/* ---- whose it is ---- */
-
-static void looked(struct reset_use *use, int err)
-{
-    struct renewal *renewal = CONTAINER_OF(use, struct renewal, use);
     struct fault fault = {0};
-    bool named = use->login.len > 0;
-    if (err != 0) {
-        refuse_err(renewal, err);
-        return;
-    }
-    if (renewal->password.len == 0) {
-        answer(renewal);
-        return;
-    }
-    const char *why = password_judge(renewal->password, named ? use->login : renewal->login);
-    if (why != NULL)
-        (void)fault_set(&fault, FAULT_FIELD, "password %s", why);
-    else if (!named && !login_typed(renewal->login, renewal->login_stream, &renewal->login_name))
-        (void)fault_set(&fault, FAULT_FIELD, "login is needed: there is no name to log in with");
-    else if (!named && (why = login_judge(renewal->login)) != NULL)
-        (void)fault_set(&fault, FAULT_FIELD, "login %s", why);
-    renewal->hash.done = hashed;
-    if (fault.msg[0] != '\0') {
-        refuse(renewal, &fault);
-        return;
-    }
-    err = password_hash(&renewal->hash, renewal->form.worker, use->user, renewal->password);
-    if (err != 0) refuse_err(renewal, err);
+    if (rpc->worker->front->config->mail.server == NULL)
+        return rpc_fail(rpc, FAULT_OP, "no mail is sent from here: ask an administrator");
+    if (email_queue_full(rpc->worker, slice_str("")))
+        return rpc_fail(rpc, FAULT_RATE, "many mails wait to be sent: try again");
+    return rate_mail(rpc->worker, rpc->address, &fault) ? 0 : rpc_refuse(rpc, fault);
 }
 
-void signin_reset(struct worker *worker, struct request *request, const struct asked *asked)
+/* Another task does the work, so that neither the answer nor its timing reveals whether the account
+ * exists. That task counts as a queued email, which bounds how many there are. */
+static int route_forgot(struct rpc *rpc)
 {
-    static const struct field FIELDS[] = {
-        REQUIRED("code", STRING, "of the link", .max = COOKIE_BYTES_MAX),
-        OPTIONAL("login", STRING, "of an account that has none", .max = LOGIN_BYTES_MAX),
-        OPTIONAL("password", STRING, "the new one", .max = PASSWORD_BYTES_MAX),
-        {0}};
-    struct renewal *renewal = mem_zero(sizeof(*renewal));
-    struct args args;
-    if (!form_open(&renewal->form, worker, request, asked, "reset", FIELDS, &args)) {
-        free(renewal);
-        return;
+    struct worker *worker = rpc->worker;
+    struct task *task = task_create(&worker->scheduler);
+    struct forgot *forgot = task_alloc(task, sizeof(*forgot));
+    forgot->worker = worker;
+    worker->signins.mailing++;
+    bool named = login_typed(arg_text(rpc->args, "login"), forgot->name, &forgot->login);
+    int err = named ? may_email(rpc) : rpc_bad_field(rpc, "login", "must not be blank");
+    if (err == 0) {
+        task_start(task, email_link, forgot);
+    } else {
+        worker->signins.mailing--;
+        task_destroy(task);
     }
-    struct slice code = arg_string(&args, "code", ARG_REQUIRED, COOKIE_BYTES_MAX);
-    renewal->login = text_trim(arg_string(&args, "login", ARG_OPTIONAL, LOGIN_BYTES_MAX));
-    renewal->password = arg_string(&args, "password", ARG_OPTIONAL, PASSWORD_BYTES_MAX);
-    renewal->use.done = looked;
-    if (args_failed(&args))
-        refuse(renewal, &args.fault);
-    else if (!reset_look(&renewal->use, worker->client, worker->env, code))
-        refuse_err(renewal, ERR_NOT_FOUND);
+    return err;
 }
+
+/* ---- user.reset ---- */
+
+/* This is refused for an administrator's account, because the link would let one administrator act
+ * as another. */
+static int op_user_reset(struct rpc *rpc)
+{
+    struct reset_link link = {
+        .kind = RESET_ADMIN, .user = arg_text(rpc->args, "user"), .by = rpc->user};
+    const struct audit_act act = {
+        .by = rpc->user, .what = slice_str(rpc->op->name), .on = link.user};
+    struct audit *audit;
+    int err = account_audit(rpc->task, rpc->address, act, &audit);
+    if (err == 0) err = reset_link_create(rpc->task, &link);
+    audit_end(audit, err, NULL, NULL); /* Unlike rpc_audit, this records why it was refused. */
+    if (err == ERR_NOT_FOUND)
+        return rpc_fail(rpc, FAULT_DENIED, "this user has no account here, or it is deactivated");
+    if (err == ERR_PERM)
+        return rpc_fail(rpc, FAULT_DENIED, "operators alone do this for administrators");
+    if (err != 0) return err;
+    out_key_string(rpc->reply, "code", link.code);
+    out_key_uint(rpc->reply, "until", (uint64_t)link.until_ms);
+    return 0;
+}
+
+/* ---- POST /v1/reset ---- */
+
+/* A passkey may belong to a stranger who joined with this user's email address. */
+static int drop_passkeys(struct db_txn *txn)
+{
+    struct slice rows;
+    /* Read past the limit, so that none can be left. */
+    int err = db_list(txn->task, txn->txn.stream, slice_str(USER_PASSKEY), 2 * PASSKEYS_MAX, &rows);
+    for (struct item_view item; next_item(&rows, &item);)
+        db_drop(txn, item.key);
+    return err;
+}
+
+/* *login: the account's. An account without one has no password either, and gets both at once. */
+static int set_password(struct rpc *rpc, struct db_txn *txn, struct slice user, struct slice *login)
+{
+    struct task *task = rpc->task;
+    struct slice password = arg_text(rpc->args, "password"), hash, stream;
+    char name[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
+    bool new_login = login->len == 0;
+    if (new_login) *login = text_trim(arg_text(rpc->args, "login"));
+    const char *why = password_validate(password, *login);
+    if (why != NULL) return rpc_bad_field(rpc, "password", why);
+    if (new_login && !login_typed(*login, name, &stream))
+        return rpc_bad_field(rpc, "login", "is needed: there is no name to log in with");
+    why = new_login ? login_validate(*login) : NULL;
+    if (why != NULL) return rpc_bad_field(rpc, "login", why);
+
+    int err = password_hash(rpc, user, password, &hash);
+    if (err == 0 && new_login) err = login_claim(task, *login, stream, user);
+    if (err != 0) return err;
+    db_put(txn, reset_links_cut(task));
+    db_set(txn, slice_str(USER_PASSWORD), hash);
+    if (new_login) {
+        db_if_absent(txn, slice_str(USER_PASSWORD));
+        db_set(txn, stream, *login);
+        db_put(txn, login_confirm(stream, *login, confirm));
+    }
+    return browser_log_in(
+        rpc, txn,
+        (struct browser_login){.how = "by a link that sets a password", .exclusive = true});
+}
+
+/* Without a password this only validates the link: the page asks before it shows its form. */
+static int route_reset(struct rpc *rpc)
+{
+    struct slice user, rows = {0};
+    struct item_view login;
+    struct db_txn *txn;
+    int err = reset_link_redeem(rpc->task, arg_text(rpc->args, "code"), &user, &txn);
+    if (err == 0) err = drop_passkeys(txn);
+    if (err == 0) err = db_list(rpc->task, txn->txn.stream, slice_str(LOGIN_NAMES), 1, &rows);
+    (void)next_item(&rows, &login);
+    if (err == 0 && arg_text(rpc->args, "password").len > 0)
+        err = set_password(rpc, txn, user, &login.value);
+    if (err == ERR_NOT_FOUND) return rpc_refuse(rpc, (struct fault){.kind = FAULT_RESET});
+    if (err == ERR_EXISTS) return rpc_refuse(rpc, (struct fault){.kind = FAULT_TAKEN});
+    if (err != 0) return err;
+    out_key_string(rpc->reply, "user", user);
+    if (login.value.len > 0) out_key_string(rpc->reply, "login", login.value);
+    return 0;
+}
+
+const struct op_row RESET_ROUTES[] = {
+    {.name = "/v1/forgot",
+     .run = route_forgot,
+     .fields = FIELDS(REQUIRED("login", STRING, "an email address", .max = LOGIN_BYTES_MAX))},
+    {.name = "/v1/reset",
+     .run = route_reset,
+     .fields = FIELDS(REQUIRED("code", STRING, "from the link", .max = COOKIE_BYTES_MAX),
+                      OPTIONAL("login", STRING, "if the account has none", .max = LOGIN_BYTES_MAX),
+                      OPTIONAL("password", STRING, "the new one", .max = PASSWORD_BYTES_MAX))},
+    {0},
+};
+
+const struct op_row RESET_OPS[] = {
+    {.name = "user.reset",
+     .run = op_user_reset,
+     .flags = OP_ORG_ADMIN,
+     .does =
+         "Creates a password reset link for a user who has an account here: the page's address, "
+         "then `#reset=` and the code. It works once, within a day. Only for administrators of "
+         "the organization. An administrator's own account needs a link from an operator.",
+     .fields = FIELDS(REQUIRED("user", USER, "whose password to reset")),
+     .answers = FIELDS(ALWAYS("code", "string", "returned only once: the server keeps a hash"),
+                       ALWAYS("until", "time", "when it expires")),
+     .example = "{\"user\":\"<ACCOUNT>\"}",
+     .answer = "{\"code\":\"ua2b3c4d5e6f7g2h.LSoDp2pm_q4pr8rrfMDOhg3SomETPb_MO_7FJ-4AuqM\","
+               "\n           \"until\":1790000000000}"},
+    {0},
+};

@@ -1,38 +1,20 @@
-/* chatd/accounts/reauth.h -- whoever changes what one logs in with gives the password there is: a
- * browser that somebody left open is not enough.
+/* chatd/accounts/reauth.h -- reauthentication: changing how one logs in needs the current password,
+ * because a browser may have been left open.
  *
- * Whom the company's identity provider lets in begins no other way in: who leaves the company could
- * still come back by it.
- * Thread: the worker's. The request is the caller's until done, which runs once. */
+ * A user who logs in only through the identity provider may not add another method, which would
+ * still work after they leave the company.
+ * Thread: the worker's. Both functions refuse the request themselves. */
 #ifndef CHATD_ACCOUNTS_REAUTH_H_
 #define CHATD_ACCOUNTS_REAUTH_H_
 
-#include "chatd/accounts/login_throttle.h"
-#include "chatd/proto/error.h"
+#include "chatd/rpc/rpc.h"
 
-struct session;
+/* Before an operation's first wait: get the hash of the session's cookie. A session with another
+ * application's token is refused, even if the token names an account. */
+MUST_CHECK int reauth_browser(struct rpc *rpc, struct slice *browser);
 
-struct proof {
-    /* NULL: it is right, or there is no password yet. Else why it is refused. */
-    void (*done)(struct proof *proof, const struct fault *fault);
-    /* After NULL: holds in the user's stream until there is another password, and belongs into the
-     * transaction that needed the proof. Its memory is that of proof. */
-    struct txn_check still;
-    struct worker *worker; /* Private, as the rest. */
-    struct client_query query;
-    struct txn_check check;
-    struct tries tries;
-    struct password_job job;
-    struct buf given;
-    char stream[USER_STREAM_BYTES];
-    struct slice user; /* In stream: all of it. */
-};
-/* Whether the session may change how its user logs in. One that came by another application's token
- * may not, even if that names an account. False: *fault says so. */
-MUST_CHECK bool proof_possible(const struct session *session, struct fault *fault);
-/* browser: the mark of the one that asks. given: the password; empty: none was. All copied; done is
- * set. */
-void proof_ask(struct proof *proof, struct worker *worker, struct slice user, struct slice browser,
-               struct slice given);
+/* Verify the request's field "old", unless the account has no password. txn is on the user's
+ * stream, and gets one check: that the password has not changed since. */
+MUST_CHECK int reauthenticate(struct rpc *rpc, struct db_txn *txn, struct slice browser);
 
 #endif /* CHATD_ACCOUNTS_REAUTH_H_ */

@@ -7,9 +7,12 @@
  *
  * A client that got no answer, or a user who clicked twice, repeats the request with the same key
  * and gets the account that the first request made, or is still making. */
-#include "chatd/accounts/steps.h"
+#include "chatd/accounts/browser_session.h"
+#include "chatd/accounts/invite.h"
+#include "chatd/accounts/password.h"
 #include "chatd/accounts/text.h"
 #include "chatd/db/directory.h"
+#include "chatd/rpc/rpc.h"
 
 enum {
     KEY_MIN = 16, /* Characters. Together with the code, the key opens the account for REPEAT_MS. */
@@ -23,17 +26,17 @@ static const struct fault INVITE_ENDED = {.kind = FAULT_INVITE};
 
 static int route_invitation(struct rpc *rpc)
 {
-    struct invite_use *use;
+    struct found_invite found;
     struct item_view title = {0};
-    int err = step_find_invite(rpc->task, arg_text(rpc->args, "code"), &use);
+    int err = invite_find(rpc->task, arg_text(rpc->args, "code"), &found);
     if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_ENDED) : err;
-    struct slice chat = use->invite.chat;
-    if (use->by_name.len > 0) out_key_string(rpc->reply, "by", use->by_name);
+    struct slice chat = found.invite.chat;
+    if (found.by_name.len > 0) out_key_string(rpc->reply, "by", found.by_name);
     if (chat.len > 0) out_key_string(rpc->reply, "c", chat);
     if (chat.len > 0 && db_get(rpc->task, chat, slice_str(CHAT_TITLE), &title) == 0 &&
         title.value.len > 0)
         out_key_string(rpc->reply, "title", title.value);
-    out_key_uint(rpc->reply, "until", (uint64_t)use->invite.until_ms);
+    out_key_uint(rpc->reply, "until", (uint64_t)found.invite.until_ms);
     return 0;
 }
 
@@ -57,9 +60,9 @@ static int read_fields(struct rpc *rpc, struct account *account)
     if (account->name.len == 0) return rpc_bad_field(rpc, "name", "must not be blank");
     if (account->login.len == 0)
         return password.len > 0 ? rpc_bad_field(rpc, "login", "is needed with a password") : 0;
-    const char *why = login_judge(account->login);
+    const char *why = login_validate(account->login);
     if (why != NULL) return rpc_bad_field(rpc, "login", why);
-    why = password_judge(password, account->login);
+    why = password_validate(password, account->login);
     if (why != NULL) return rpc_bad_field(rpc, "password", why);
     CHECK(login_typed(account->login, task_alloc(rpc->task, LOGIN_STREAM_BYTES),
                       &account->login_stream));
@@ -88,27 +91,27 @@ static int create_account(struct rpc *rpc, struct account *account, bool keyed)
 {
     struct task *task = rpc->task;
     struct slice code = arg_text(rpc->args, "code");
-    struct invite_use *use;
-    int err = step_find_invite(task, code, &use);
+    struct found_invite found;
+    int err = invite_find(task, code, &found);
     if (err != 0) return err;
     if (account->login.len > 0) {
-        char payer[SECRET_MARK_BYTES + 2] = "#"; /* There is no user yet, so the invitation pays. */
-        secret_mark(code, payer + 1);
-        err = step_hash(rpc, slice_str(payer), arg_text(rpc->args, "password"), &account->password);
-        if (err == 0) err = step_claim(task, account->login, account->login_stream, account->user);
+        /* There is no user yet, so the invitation pays. */
+        struct slice payer = account_key(task, "#", code);
+        err = password_hash(rpc, payer, arg_text(rpc->args, "password"), &account->password);
+        if (err == 0) err = login_claim(task, account->login, account->login_stream, account->user);
         if (err != 0)
             return err == ERR_EXISTS ? rpc_refuse(rpc, (struct fault){.kind = FAULT_TAKEN}) : err;
     }
-    err = step_use_invite(use, account->user);
+    err = invite_redeem(task, &found, account->user);
     /* Another request with the same key may have come further, and its account needs the name. */
     if (err != 0 && account->login.len > 0 && !keyed)
-        login_release(task->client, account->login_stream, account->user);
+        login_release(task, account->login_stream, account->user);
     if (err != 0) return err;
 
-    account->by = use->invite.by;
-    account->chat = use->invite.chat;
-    account->rank = use->invite.rank;
-    err = step_create(task, account);
+    account->by = found.invite.by;
+    account->chat = found.invite.chat;
+    account->rank = found.invite.rank;
+    err = account_create(task, account);
     if (err != 0) return err;
     /* If this fails, the directory gets the name later (chatd/db/directory.h). */
     directory_update(task->client, db_name(task, USER_STREAM, account->user), task_wake, task);
@@ -116,13 +119,14 @@ static int create_account(struct rpc *rpc, struct account *account, bool keyed)
     return 0;
 }
 
-static int create_and_log_in(struct rpc *rpc, struct account *account, bool keyed,
-                             struct slice *cookie)
+static int create_and_log_in(struct rpc *rpc, struct account *account, bool keyed)
 {
     bool found = false;
     int err = keyed ? find_account(rpc, account, &found) : 0;
     if (err == 0 && !found) err = create_account(rpc, account, keyed);
-    return err != 0 ? err : step_log_in(rpc, account->user, "by an invitation", cookie);
+    if (err != 0) return err;
+    return browser_log_in(rpc, account_txn(rpc->task, account->user),
+                          (struct browser_login){.how = "by an invitation"});
 }
 
 /* A user who is a member already stays one. */
@@ -144,18 +148,16 @@ static bool join_group(struct rpc *rpc, const struct account *account)
 static int route_join(struct rpc *rpc)
 {
     struct account account;
-    struct slice cookie;
     bool keyed = arg_text(rpc->args, "key").len > 0;
     int err = read_fields(rpc, &account);
-    if (err == 0) err = create_and_log_in(rpc, &account, keyed, &cookie);
+    if (err == 0) err = create_and_log_in(rpc, &account, keyed);
     for (unsigned i = 0; keyed && err == ERR_NOT_FOUND && i < RETRIES_MAX; i++) {
         err = task_sleep(rpc->task, RETRY_MS);
-        if (err == 0) err = create_and_log_in(rpc, &account, keyed, &cookie);
+        if (err == 0) err = create_and_log_in(rpc, &account, keyed);
     }
     if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_ENDED) : err;
     out_key_string(rpc->reply, "user", account.user);
     if (join_group(rpc, &account)) out_key_string(rpc->reply, "c", account.chat);
-    request_cookie(rpc->request, cookie);
     return 0;
 }
 

@@ -93,25 +93,65 @@ void bot_make(struct bot_act *act, struct client *client, struct env *env, const
 
 /* ---- one that is there ---- */
 
-/* Its tokens end, and this is set with that. */
-static void bot_change(struct bot_act *act, unsigned sets_count, bool no_hook,
-                       void (*done)(struct account_entry *entry, int err))
+static void change_sent(struct client_txn *txn, int err, const struct outcome *outcome,
+                        uint32_t after_ms)
+{
+    struct bot_act *act = CONTAINER_OF(txn, struct bot_act, txn);
+    (void)after_ms;
+    act->changed(act, err == 0 && outcome->status != 0 ? ERR_NOT_FOUND : err);
+}
+
+/* A bot has one token, or a few after concurrent renewals. */
+static void tokens_read(struct client_query *query, int err)
 {
     static const struct txn_check CHECKS[] = {{.kind = TXN_IF_PRESENT, .key = {USER_BOT, 3}},
                                               {.kind = TXN_IF_ABSENT, .key = {USER_OFF, 5}},
                                               {.kind = TXN_IF_ABSENT, .key = {USER_HOOK, 4}}};
-    const struct slice all = {NULL, 0};
-    act->with = (struct account_with){.checks = CHECKS,
-                                      .sets = act->sets,
-                                      .checks_count = no_hook ? 3 : 2,
-                                      .sets_count = sets_count};
-    act->entry = (struct account_entry){.done = done, .with = &act->with};
-    account_leave(&act->entry, act->client, act->env, slice_str(act->user), all, all);
+    struct bot_act *act = CONTAINER_OF(query, struct bot_act, query);
+    struct buf all = query->query.rows;
+    struct slice rows = buf_bytes(&all), hash;
+    struct txn_set sets[2 + 3 * ACCESS_FORGET_MAX] = {act->sets[0], act->sets[1]};
+    char keys[ACCESS_FORGET_MAX][ACCESS_KEY_BYTES];
+    unsigned count = act->sets_count, revoked = 0;
+    uint8_t now[8];
+    put_u64(now, (uint64_t)env_wall_ms(act->env));
+    for (struct item_view item; revoked < ACCESS_FORGET_MAX && next_item(&rows, &item);) {
+        if (!key_strip(item.key, USER_BROWSER, &hash)) continue;
+        char *key = keys[revoked++];
+        sets[count++] = (struct txn_set){.key = item.key, .flags = TXN_SET_DROP};
+        sets[count++] =
+            (struct txn_set){.key = key_join(key, ACCESS_KEY_BYTES, USER_REVOKED_TOKEN, hash),
+                             .value = {now, sizeof(now)}};
+    }
+    if (revoked > 0)
+        count += access_forget(buf_bytes(&all), USER_REVOKED_TOKEN, revoked, ACCESS_REFUSED_MAX,
+                               sets + count);
+    const struct txn txn = {.stream = KEY(USER_STREAM, slice_str(act->user)),
+                            .checks = CHECKS,
+                            .checks_count = act->checks_count,
+                            .sets = sets,
+                            .sets_count = count};
+    act->txn = (struct client_txn){.txn = &txn, .done = change_sent};
+    if (err == 0)
+        client_txn(act->client, &act->txn);
+    else
+        act->changed(act, err == ERR_NO_STREAM ? ERR_NOT_FOUND : err);
+    buf_free(&all);
 }
 
-static void renewed(struct account_entry *entry, int err)
+/* Its tokens end, and this is set with that. */
+static void bot_change(struct bot_act *act, unsigned sets_count, bool no_hook,
+                       void (*done)(void *act, int err))
 {
-    bot_end(CONTAINER_OF(entry, struct bot_act, entry), err);
+    act->changed = done;
+    act->sets_count = sets_count;
+    act->checks_count = no_hook ? 3 : 2;
+    access_read(act->client, KEY(USER_STREAM, slice_str(act->user)), 0, &act->query, tokens_read);
+}
+
+static void renewed(void *act, int err)
+{
+    bot_end(act, err);
 }
 
 void bot_renew(struct bot_act *act, struct client *client, struct env *env, struct slice user)
@@ -134,9 +174,8 @@ void bot_adopt(struct bot_act *act, struct client *client, struct env *env, stru
     bot_change(act, 2, bot->chat.len == 0, renewed);
 }
 
-static void removed(struct account_entry *entry, int err)
+static void removed(void *act, int err)
 {
-    struct bot_act *act = CONTAINER_OF(entry, struct bot_act, entry);
     if (err == 0)
         directory_tell(act);
     else

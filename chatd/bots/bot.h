@@ -17,6 +17,7 @@
 #define CHATD_BOTS_BOT_H_
 
 #include "chatd/accounts/account.h"
+#include "chatd/db/access_rows.h"
 
 enum { BOT_ID_BYTES = 4 + 15 };
 
@@ -33,8 +34,9 @@ struct bot_act {
     char token[COOKIE_BYTES_MAX + 1]; /* The new one. Of a webhook the end of its address. */
     struct client *client;            /* Private, as the rest. */
     struct env *env;
-    struct account_entry entry;
-    struct account_with with;
+    struct client_query query;
+    void (*changed)(void *act, int err);
+    unsigned sets_count, checks_count;
     struct txn_set sets[2];
     struct client_txn txn;
     struct buf row, owner;

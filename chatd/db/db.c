@@ -1,10 +1,19 @@
 /* chatd/db/db.c -- see db.h. */
 #include "chatd/db/db.h"
 
+#include <stdlib.h>
+
 struct slice db_name(struct task *task, const char *prefix, struct slice name)
 {
     size_t bytes = strlen(prefix) + name.len;
     return key_join(task_alloc(task, bytes + 1), bytes, prefix, name);
+}
+
+struct slice db_time(struct task *task, int64_t time_ms)
+{
+    uint8_t *bytes = task_alloc(task, sizeof(time_ms));
+    put_u64(bytes, (uint64_t)time_ms);
+    return (struct slice){bytes, sizeof(time_ms)};
 }
 
 /* ---- reading ---- */
@@ -256,6 +265,23 @@ static void commit_send(struct pending_commit *pending, struct db_txn *txn)
 int db_commit(struct db_txn *txn)
 {
     return db_commit_all(&txn, NULL, 1);
+}
+
+static void commit_forget(struct client_txn *request, int err, const struct outcome *outcome,
+                          uint32_t after_ms)
+{
+    (void)err;
+    (void)outcome;
+    (void)after_ms;
+    free(request);
+}
+
+void db_commit_later(struct db_txn *txn)
+{
+    if (txn->task->scheduler->stopped) return;
+    struct client_txn *request = mem_alloc(sizeof(*request));
+    *request = (struct client_txn){.txn = &txn->txn, .done = commit_forget};
+    client_txn(txn->task->client, request);
 }
 
 int db_commit_all(struct db_txn *const txns[], int errs[], size_t count)

@@ -17,6 +17,8 @@ enum { DB_PARALLEL_MAX = 64 }; /* Requests that one task has in flight. */
 /* The name of a stream or key: prefix, then name. Unlike KEY's, it outlives the enclosing block, as
  * the parts of a transaction must. */
 struct slice db_name(struct task *task, const char *prefix, struct slice name);
+/* A time as it is stored, in 8 bytes, with the same lifetime. */
+struct slice db_time(struct task *task, int64_t time_ms);
 
 /* ---- reading ---- */
 
@@ -84,6 +86,8 @@ void db_append(struct db_txn *txn, struct txn_record record);
 /* Returns the client's error, or else the outcome's status. ERR_REJECTED: a check failed, and
  * outcome.failed is its position. */
 MUST_CHECK int db_commit(struct db_txn *txn);
+/* Send it, and neither wait nor learn the result. */
+void db_commit_later(struct db_txn *txn);
 /* Commit many transactions of one task in parallel. errs is optional, and gets the result of each.
  * Returns the first error. */
 int db_commit_all(struct db_txn *const txns[], int errs[], size_t count);

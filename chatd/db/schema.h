@@ -196,6 +196,7 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_PASSWORD "password" /* The password hash. */
 #define USER_TRIES "password/tries" /* Recent login attempts (chatd/accounts/login_throttle.h). */
 #define USER_PASSKEY "passkey/"     /* <hash of its id>: a passkey (chatd/accounts/passkey.h). */
+#define USER_RESETS "reset"         /* The next two, for reading in one scan. */
 #define USER_RESET "reset/" /* <hash>: a password reset link (chatd/accounts/reset_link.h). */
 #define USER_RESET_CUT                                                                          \
     "reset-cut"                  /* Reset links that were created before this time are invalid. \

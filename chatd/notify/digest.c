@@ -143,7 +143,7 @@ static void post(struct summary *summary)
 {
     struct buf link = {0};
     unsubscribe_link(summary->text.page, slice_str(summary->user), summary->away.secret, &link);
-    const struct letter letter = {
+    const struct email email = {
         .user = slice_str(summary->user),
         .to = summary->away.address,
         .subject = SUMMARY_SUBJECT,
@@ -153,7 +153,7 @@ static void post(struct summary *summary)
         .id = id_of(summary),
         .done = posted,
         .arg = summary};
-    letter_post(summary->all->worker, &letter);
+    email_post(summary->all->worker, &email);
     buf_free(&link);
 }
 

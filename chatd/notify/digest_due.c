@@ -33,7 +33,7 @@ bool away_query(unsigned at, struct slice stream, struct store_query *out)
     } PARTS[] = {{USER_DIGEST_SENT, 1}, /* First: the chats are judged by it. */
                  {USER_UNREAD, 2 * UNREAD_CHATS_MAX},
                  {USER_PUSH, 2}, /* And USER_DIGEST, which is the next key. */
-                 {LOGIN_STREAMS, LETTER_NAMES_MAX},
+                 {LOGIN_STREAMS, LOGIN_ROWS_MAX},
                  {USER_SEEN, 1},
                  {USER_OFF, 1},
                  {USER_QUIET, 1}};
@@ -65,7 +65,7 @@ static void chat_read(struct away *away, struct slice name, const struct item_vi
 void away_read(struct slice rows, struct away *out)
 {
     struct reader r = reader_of(rows);
-    *out = (struct away){.address = letter_address(rows)};
+    *out = (struct away){.address = email_address(rows)};
     while (reader_left(&r) > 0) {
         struct item_view item;
         struct slice name;

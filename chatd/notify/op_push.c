@@ -117,7 +117,7 @@ static void address_read(struct client_query *query, int err)
         pushing_end(pushing, err);
         return;
     }
-    buf_keep(&pushing->address, letter_address(buf_bytes(&query->query.rows)));
+    buf_keep(&pushing->address, email_address(buf_bytes(&query->query.rows)));
     rows_ask(pushing);
 }
 
@@ -132,7 +132,7 @@ static void address_ask(struct pushing *pushing)
     pushing->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
                                                      .stream = pushing->stream_name,
                                                      .prefix = slice_str(LOGIN_STREAMS),
-                                                     .limit_count = LETTER_NAMES_MAX,
+                                                     .limit_count = LOGIN_ROWS_MAX,
                                                      .limit_bytes = VALUE_BYTES_MAX},
                                            .done = address_read};
     client_query(pushing->call.worker->client, &pushing->query);

@@ -28,6 +28,7 @@ enum op_flags {
     OP_OWN_RATE = 1 << 6,   /* The handler applies the rate limit itself. */
     OP_GET = 1 << 7,        /* A route that takes GET instead of POST. */
     OP_ANY_METHOD = 1 << 8, /* A route that looks at the method itself. */
+    OP_LOGIN = 1 << 9,      /* A route whose refusals count as refused logins. */
 };
 
 /* A table ends with a row of zeroes. A route needs only a name and a handler; with fields, its body

@@ -24,6 +24,8 @@ static void respond(struct rpc_impl *impl, const struct fault *fault)
     if (fault == NULL) {
         request_json(rpc->request, 200, 0, buf_bytes(&impl->reply));
     } else {
+        bool parsed = impl->op.name != NULL; /* Before that, nobody has tried to log in. */
+        if (parsed && (rpc->op->flags & OP_LOGIN)) rpc->worker->stats.logins_refused[fault->kind]++;
         rpc->worker->stats.faults[fault->kind]++;
         request_refuse(rpc->request, fault);
     }

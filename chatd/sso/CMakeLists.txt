@@ -1,5 +1,6 @@
 target_sources(parley_chat PRIVATE
   oidc.c
+  oidc_call.c
   oidc_claims.c
   oidc_keys.c
   oidc_link.c

@@ -8,12 +8,6 @@
 #include "chatd/sso/oidc_talk.h"
 #include "log/base/bytes.h"
 
-struct slice oidc_issuer(const char *issuer)
-{
-    size_t len = strlen(issuer);
-    return (struct slice){issuer, len > 0 && issuer[len - 1] == '/' ? len - 1 : len};
-}
-
 struct slice oidc_login(const char *issuer, const char *subject, char out[LOGIN_STREAM_BYTES])
 {
     struct buf name = {0};

@@ -1,35 +1,21 @@
-/* chatd/sso/oidc_link.h -- who has an account links that of the identity provider to it, and
- * is signed in by either from then on.
+/* chatd/sso/oidc_link.h -- linking an identity at the provider to an existing account, so that the
+ * user can log in either way.
  *
- *     POST /v1/oidc/link: the browser is signed in, and its person knows the password
- *         -> to the provider and back, as in oidc_signin.c -> oidc_link: nobody else has that name
+ *     POST /v1/oidc/link -> to the provider and back (oidc_login.c) -> oidc_link_finish
  *
- * What brings them back names the user and has a secret; its mark is the attribute "linking" of
- * their own stream meanwhile (chatd/db/schema.h). So nobody links to an account that is not
- * theirs. Thread: the worker's. The request is the caller's until done, which runs once. */
+ * The first step needs a logged-in browser and the password. It gives the browser a cookie with the
+ * user's id and a secret, and stores the secret's hash as USER_LINKING. So nobody can link an
+ * identity to another user's account.
+ * Thread: the worker's. */
 #ifndef CHATD_SSO_OIDC_LINK_H_
 #define CHATD_SSO_OIDC_LINK_H_
 
 #include "chatd/accounts/account.h"
+#include "chatd/rpc/rpc.h"
 
-enum { OIDC_LINK_MS = 10 * 60 * 1000 }; /* So long they may be away. */
-
-struct oidc_link {
-    /* 0: it is linked. ERR_EXISTS: somebody else comes by it. ERR_NOT_FOUND: they were away for too
-     * long, or did not ask for it. */
-    void (*done)(struct oidc_link *link, int err);
-    struct worker *worker;
-    struct slice user, secret; /* As they came back. */
-    struct slice name, login; /* The stream of the provider's name for them, and that for people. */
-    uint64_t address;         /* Whence, as conn_address. */
-    struct client_query query; /* Private, as the rest. */
-    struct login_claim claim;
-    struct client_txn txn;
-    struct audit *audit;
-    char stream[USER_STREAM_BYTES];
-    uint64_t version;
-};
-/* All above "Private" is set; slices are borrowed until done. */
-void oidc_link(struct oidc_link *link);
+/* Add the login of account to account->user. secret: from the cookie. ERR_EXISTS: the identity is
+ * another user's. ERR_NOT_FOUND: this user did not ask to link it, or took too long. */
+MUST_CHECK int oidc_link_finish(struct rpc *rpc, const struct account *account,
+                                struct slice secret);
 
 #endif /* CHATD_SSO_OIDC_LINK_H_ */

@@ -1,567 +1,231 @@
-/* chatd/sso/oidc_login.c -- coming in by the company's identity provider: GET /v1/oidc/login
- * and /v1/oidc/back; and going: POST /v1/oidc/logout.
+/* chatd/sso/oidc_login.c -- single sign-on. GET /v1/oidc/login sends the browser to the identity
+ * provider, which sends it on to GET /v1/oidc/back. That logs the user in, and creates the account
+ * if there is none.
  *
- *     login: a secret for the browser -> ask where the provider is -> send the browser there
- *     back:  is it the same browser -> ask who it is -> whose log-in name is that
- *                -> sign them in, or make their account -> send the browser to its page
- *
- * The browser has a cookie for the way: the secret, by which it is known to be the same, at any
- * front-end; whose account is to be linked (oidc_link.h), if that is what they want; and the page
- * that it left. Whatever goes wrong is told to that page, by its fragment,
- * and to the log. An account is made as in join.c; when a front-end died before it was written, the
- * log-in name is there already, and the account is made under the id that it names. */
+ * In between, all state is in a cookie, so any front-end can finish: a secret that identifies the
+ * browser, the user who is linking an account (oidc_link.h) if any, and the page to return to. That
+ * page gets the result in its fragment, and the log gets the reason for a failure.
+ * Tests: tests/web/auth/oidc.test.mjs. */
 #include <stdio.h>
-#include <stdlib.h>
 
-#include "chatd/accounts/signin.h"
+#include "chatd/accounts/browser_session.h"
 #include "chatd/db/directory.h"
-#include "chatd/net/http_head.h"
-#include "chatd/proto/out.h"
-#include "chatd/sso/oidc.h"
+#include "chatd/sso/oidc_call.h"
 #include "chatd/sso/oidc_link.h"
 #include "chatd/sso/oidc_session.h"
-#include "chatd/worker.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
 enum {
-    ASKING_ADDRESS_MAX = 8, /* Of one address at a time, so that nobody keeps all others out. */
-    SAY_MS = 1000,
+    LOG_PAUSE_MS = 1000,
+    ATTEMPTS_MAX = 10, /* Each fails only if another tab claims the login at that moment. */
     PAGE_BYTES_MAX = TRIP_BYTES_MAX - SECRET_BYTES - ID_BYTES_MAX,
 };
 
-static const char BACK[] = "/v1/oidc/back";
-
-struct guest {
-    struct worker *worker;
-    struct request *request;
-    uint64_t address; /* Of the browser; 0: on this machine, or not known. */
-    char agent[AGENT_BYTES_MAX + 1];
-    char page[PAGE_BYTES_MAX + 1]; /* Of this server. */
-    struct oidc_trip trip;
-    char linker[ID_BYTES_MAX + 1]; /* Who links; empty: somebody signs in. */
-    struct buf back;               /* Its address. */
-    struct env_work work;          /* Asks the provider; what follows is its. */
-    void (*ask)(struct guest *guest);
-    struct oidc *oidc;
-    const struct front_oidc *settings; /* Of oidc: others may be read meanwhile. */
-    int64_t now_ms;
-    struct buf text; /* The code, or a token; or where the browser shall go. */
-    struct oidc_person person;
-    enum oidc_end end;
-    char why[OIDC_WHY_BYTES];
-    struct login_find find;
-    struct login_claim claim;
-    struct oidc_link link;
-    struct oidc_session left; /* At the provider. */
-    struct account_entry entry;
-    struct account_with with; /* What the provider says of them: in sets. */
-    struct txn_set sets[3];
-    uint8_t now[8];
-    char mail[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
-    char login[LOGIN_STREAM_BYTES], user[ID_BYTES_MAX + 1], stream[USER_STREAM_BYTES];
-    struct slice login_name; /* In login. */
-    bool made;               /* The account is new, or was tried to be made. */
+/* The cookie's contents, besides the secret. */
+struct trip {
+    char linker[ID_BYTES_MAX + 1]; /* Empty for a login. */
+    char page[PAGE_BYTES_MAX + 1];
 };
 
-static struct guest *guest_make(struct worker *worker, struct request *request,
-                                const struct asked *asked)
+/* Accept only a path on this server, with nothing that could end a header, a cookie or the path. */
+static void set_page(struct trip *trip, struct slice page)
 {
-    struct guest *guest = mem_zero(sizeof(*guest));
-    worker->signins.open++;
-    guest->worker = worker;
-    guest->request = request;
-    guest->oidc = worker->front->oidc;
-    guest->settings = &worker->front->config->oidc;
-    guest->now_ms = env_wall_ms(worker->env);
-    guest->address = asked->address;
-    form_agent(asked->agent, guest->agent);
-    memcpy(guest->page, "/", 2);
-    buf_put(&guest->back, asked->secure ? "https://" : "http://", asked->secure ? 8 : 7);
-    buf_put(&guest->back, asked->host.data, asked->host.len);
-    buf_put(&guest->back, BACK, sizeof(BACK));
-    guest->trip.back = (const char *)guest->back.data;
-    return guest;
+    static const char ALLOWED[] = "/-._~%?=&+";
+    const char *text = page.data;
+    /* After two slashes comes the name of a server. */
+    if (page.len > PAGE_BYTES_MAX || !slice_starts(page, "/") || slice_starts(page, "//")) return;
+    for (size_t i = 0; i < page.len; i++)
+        if (!is_alnum(text[i]) && memchr(ALLOWED, text[i], sizeof(ALLOWED) - 1) == NULL) return;
+    snprintf(trip->page, sizeof(trip->page), "%.*s", (int)page.len, text);
 }
 
-static void guest_free(struct guest *guest)
+/* False: the browser has no valid cookie. */
+static bool read_cookie(struct oidc_call *call, struct trip *trip)
 {
-    guest->worker->signins.open--;
-    buf_free(&guest->back);
-    buf_free(&guest->text);
-    free(guest);
+    struct slice cookie = call->rpc->http->trip;
+    if (cookie.len <= SECRET_BYTES) return false;
+    struct slice rest = slice_from(cookie, SECRET_BYTES), linker = slice_split(&rest, '/');
+    if (linker.len > 0 && !id_valid(linker)) return false;
+    memcpy(call->trip.secret, cookie.data, SECRET_BYTES);
+    memcpy(trip->linker, linker.data, linker.len);
+    set_page(trip, slice_from(cookie, SECRET_BYTES + linker.len));
+    return true;
 }
 
-/* Once a second at most: strangers can have it said, too. */
-static void guest_say(const struct guest *guest)
+/* Strangers can cause failures too, so this writes at most one line per second. */
+static void log_failure(struct worker *worker, char *why)
 {
-    struct worker_signins *signins = &guest->worker->signins;
-    uint64_t now_ms = env_now_ms(guest->worker->env);
-    char why[OIDC_WHY_BYTES];
-    if (guest->why[0] == '\0' || now_ms < signins->quiet_ms) return;
-    signins->quiet_ms = now_ms + SAY_MS;
-    memcpy(why, guest->why, sizeof(why));
+    uint64_t now_ms = env_now_ms(worker->env);
+    if (why[0] == '\0' || now_ms < worker->signins.quiet_ms) return;
+    worker->signins.quiet_ms = now_ms + LOG_PAUSE_MS;
     for (char *quote = why; (quote = strchr(quote, '"')) != NULL;)
-        *quote = '\''; /* It may be the provider's. */
-    diag_warn(&guest->worker->diag, "chatd", "nobody signs in by the provider reason=\"%s\"", why);
+        *quote = '\''; /* The text may come from the provider. */
+    diag_warn(&worker->diag, "chatd", "nobody signs in by the provider reason=\"%s\"", why);
 }
 
-/* The browser goes to its page, which is told how it went. */
-static void guest_end(struct guest *guest, enum oidc_end end)
+static void return_to_page(struct oidc_call *call, const struct trip *trip, enum oidc_end end)
 {
     static const char *const CODES[] = {
 #define X(name, code) [OIDC_##name] = (code),
         OIDC_ENDS(X)
 #undef X
     };
-    char address[PAGE_BYTES_MAX + 32];
-    int len = snprintf(address, sizeof(address), "%s#signin=%s", guest->page, CODES[end]);
-    enum fault_kind why = end == OIDC_AWAY   ? FAULT_NOLEADER
-                          : end == OIDC_BUSY ? FAULT_RATE
-                                             : FAULT_AUTH;
-    if (end != OIDC_IN && end != OIDC_LINKED) guest->worker->stats.logins_refused[why]++;
-    guest_say(guest);
-    request_go(guest->request, (struct slice){address, (size_t)len});
-    guest_free(guest);
+    struct rpc *rpc = call->rpc;
+    enum fault_kind kind = end == OIDC_AWAY   ? FAULT_NOLEADER
+                           : end == OIDC_BUSY ? FAULT_RATE
+                                              : FAULT_AUTH;
+    if (end != OIDC_IN && end != OIDC_LINKED) rpc->worker->stats.logins_refused[kind]++;
+    log_failure(rpc->worker, call->why);
+    request_go(rpc_take_request(rpc),
+               task_format(rpc->task, "%s#signin=%s", trip->page, CODES[end]));
 }
 
-static void guest_err(struct guest *guest, int err)
-{
-    snprintf(guest->why, sizeof(guest->why), "%s", err_text(err));
-    guest_end(guest, OIDC_BUSY);
-}
+/* ---- GET /v1/oidc/login ---- */
 
-static void ask_work(struct env_work *work)
+static int route_oidc_login(struct rpc *rpc)
 {
-    struct guest *guest = CONTAINER_OF(work, struct guest, work);
-    if (guest->worker->stop.late)
-        guest->end = OIDC_BUSY;
-    else
-        guest->ask(guest);
-}
-
-/* Take a place among those who ask. */
-static bool place_take(struct worker_signins *signins, uint64_t address)
-{
-    unsigned same = 0;
-    for (unsigned i = 0; i < signins->asking_count; i++)
-        same += address != 0 && signins->asking[i] == address;
-    if (signins->asking_count == SIGNINS_ASKING_MAX || same == ASKING_ADDRESS_MAX) return false;
-    signins->asking[signins->asking_count++] = address;
-    return true;
-}
-
-static void place_leave(struct worker_signins *signins, uint64_t address)
-{
-    unsigned i = 0;
-    while (signins->asking[i] != address)
-        i++;
-    signins->asking[i] = signins->asking[--signins->asking_count];
-}
-
-/* Have ask run where it may wait, then done. False: too many do. */
-static bool guest_ask(struct guest *guest, void (*ask)(struct guest *guest),
-                      void (*done)(struct env_work *work))
-{
-    struct worker *worker = guest->worker;
-    if (worker->stop.under_way || !place_take(&worker->signins, guest->address)) return false;
-    guest->ask = ask;
-    guest->work = (struct env_work){.work = ask_work, .done = done, .class = ENV_CLASS_REMOTE};
-    env_work_submit(worker->env, NULL, &guest->work);
-    return true;
-}
-
-static struct guest *guest_asked(struct env_work *work)
-{
-    struct guest *guest = CONTAINER_OF(work, struct guest, work);
-    place_leave(&guest->worker->signins, guest->address);
-    return guest;
-}
-
-/* ---- to the provider ---- */
-
-/* Whether a browser may be sent there: a path of this server, and nothing that ends a header, a
- * cookie or the path. */
-static bool page_good(struct slice page)
-{
-    static const char LETTERS[] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789/-._~%?=&+";
-    const char *text = page.data;
-    if (page.len == 0 || page.len > PAGE_BYTES_MAX || text[0] != '/') return false;
-    for (size_t i = 0; i < page.len; i++)
-        if (memchr(LETTERS, text[i], sizeof(LETTERS) - 1) == NULL) return false;
-    return page.len == 1 || text[1] != '/'; /* Else a server's name follows. */
-}
-
-static void page_keep(struct guest *guest, struct slice page)
-{
-    if (!page_good(page)) return;
-    memcpy(guest->page, page.data, page.len);
-    guest->page[page.len] = '\0';
-}
-
-/* What the browser has for the way. False: nothing. */
-static bool trip_read(struct guest *guest, struct slice trip)
-{
-    if (trip.len <= SECRET_BYTES) return false;
-    const char *user = (const char *)trip.data + SECRET_BYTES,
-               *end = (const char *)trip.data + trip.len;
-    const char *page = memchr(user, '/', (size_t)(end - user));
-    if (page == NULL) page = end;
-    const struct slice linker = {user, (size_t)(page - user)};
-    if (linker.len > 0 && !id_valid(linker)) return false;
-    memcpy(guest->trip.secret, trip.data, SECRET_BYTES);
-    memcpy(guest->linker, linker.data, linker.len);
-    page_keep(guest, (struct slice){page, (size_t)(end - page)});
-    return true;
-}
-
-/* A field of the query; the caller frees it. NULL: it is not there. */
-static char *query_field(struct slice query, const char *name)
-{
-    struct buf key = {0}, value = {0};
-    char *found = NULL;
-    while (found == NULL && http_query_next(&query, &key, &value)) {
-        if (slice_equal(buf_bytes(&key), slice_str(name))) found = mem_string(buf_bytes(&value));
-        key.len = value.len = 0;
+    struct oidc_call *call = oidc_call_create(rpc);
+    struct trip trip = {.page = "/"};
+    if (call == NULL) return 0;
+    const char *page = oidc_field(rpc->task, rpc->http->query, "page");
+    bool linking = oidc_field(rpc->task, rpc->http->query, "link") != NULL;
+    bool late = linking && (!read_cookie(call, &trip) || trip.linker[0] == '\0');
+    if (!linking) secret_make(call->trip.secret);
+    if (page != NULL) set_page(&trip, slice_str(page));
+    enum oidc_end end = late ? OIDC_LATE : oidc_call(call, OIDC_ASK_ADDRESS);
+    if (end != OIDC_IN) {
+        return_to_page(call, &trip, end);
+        return 0;
     }
-    buf_free(&key);
-    buf_free(&value);
-    return found;
+    request_trip(rpc->request,
+                 task_format(rpc->task, "%s%s%s", call->trip.secret, trip.linker, trip.page));
+    request_go(rpc_take_request(rpc), buf_bytes(call->text));
+    return 0;
 }
 
-static void address_ask(struct guest *guest)
+/* ---- GET /v1/oidc/back ---- */
+
+/* Each login also stores what the provider says: whether the user is an administrator or a guest,
+ * and that an email address is theirs. ERR_NOT_FOUND: there is no account, or it is deactivated. */
+static int log_in(struct oidc_call *call, struct slice user)
 {
-    guest->end = oidc_address(guest->oidc, guest->now_ms, &guest->trip, &guest->text, guest->why);
+    struct task *task = call->rpc->task;
+    const struct oidc_person *person = &call->person;
+    struct db_txn *txn = account_txn(task, user);
+    char name[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
+    struct slice email, none = slice_str("");
+    bool guest = person->guest, admin = person->admin && !guest;
+    if (call->settings->admins != NULL || guest)
+        db_set_or_drop(txn, slice_str(USER_RANK), admin ? slice_str(RANK_ADMIN) : none);
+    if (call->settings->guests != NULL || admin)
+        db_set_or_drop(txn, slice_str(USER_GUEST), guest ? db_time(task, call->now_ms) : none);
+    if (person->mail_theirs && login_typed(slice_str(person->login), name, &email))
+        db_put(txn, login_confirm(email, none, confirm));
+    return browser_log_in(call->rpc, txn,
+                          (struct browser_login){.how = "by the identity provider",
+                                                 .via = slice_str(person->session)});
 }
 
-static void address_known(struct env_work *work)
+/* Set account->user to the login's user, or to a new id that has claimed it. */
+static int find_or_claim(struct task *task, struct account *account, bool *claimed)
 {
-    struct guest *guest = guest_asked(work);
-    char trip[TRIP_BYTES_MAX + 1];
-    if (guest->end != OIDC_IN) {
-        guest_end(guest, guest->end);
-        return;
+    char id[ACCOUNT_ID_BYTES + 1];
+    int err = ERR_EXISTS;
+    for (unsigned attempt = 0; err == ERR_EXISTS && attempt < ATTEMPTS_MAX; attempt++) {
+        err = login_find(task, account->login_stream, &account->user);
+        *claimed = err == ERR_NOT_FOUND;
+        if (!*claimed) break;
+        account_id(slice_str(""), id);
+        account->user = task_copy(task, slice_str(id));
+        err = login_claim(task, slice_str(""), account->login_stream, account->user);
     }
-    int len =
-        snprintf(trip, sizeof(trip), "%s%s%s", guest->trip.secret, guest->linker, guest->page);
-    request_trip(guest->request, (struct slice){trip, (size_t)len});
-    request_go(guest->request, buf_bytes(&guest->text));
-    guest_free(guest);
+    return err;
 }
 
-static bool is_set(const struct worker *worker, struct request *request)
+/* If a front-end died after claiming the login, the account is created now, with the id in the
+ * claim. ERR_NOT_FOUND: the account is deactivated. */
+static int log_in_or_create(struct oidc_call *call, struct account *account)
 {
-    if (worker->front->oidc != NULL) return true;
-    request_reply(request, 404, "text/plain", slice_str("chatd has no setting oidc\n"));
-    return false;
+    struct task *task = call->rpc->task;
+    bool claimed;
+    int err = find_or_claim(task, account, &claimed);
+    if (err != 0) return err;
+    err = claimed ? ERR_NOT_FOUND : log_in(call, account->user);
+    if (err == ERR_NOT_FOUND) {
+        err = account_create(task, account); /* Another tab may have been faster. */
+        if (err == 0 || err == ERR_NOT_FOUND) err = log_in(call, account->user);
+    }
+    if (err != 0) return err;
+    if (call->person.session_told)
+        oidc_session_record(task, slice_str(call->person.session), account->user,
+                            call->settings->days);
+    /* If this fails, the directory gets the name later (chatd/db/directory.h). */
+    directory_update(task->client, db_name(task, USER_STREAM, account->user), task_wake, task);
+    (void)task_wait(task);
+    return 0;
 }
 
-void signin_oidc(struct worker *worker, struct request *request, const struct asked *asked)
+/* The provider has said who the user is. */
+static enum oidc_end admit(struct oidc_call *call, const char *linker)
 {
-    if (!is_set(worker, request)) return;
-    struct guest *guest = guest_make(worker, request, asked);
-    char *page = query_field(asked->query, "page"), *link = query_field(asked->query, "link");
-    bool late = link != NULL && (!trip_read(guest, asked->trip) || guest->linker[0] == '\0');
-    if (link == NULL) secret_make(guest->trip.secret);
-    if (page != NULL) page_keep(guest, slice_str(page));
-    free(page);
-    free(link);
-    if (late)
-        guest_end(guest, OIDC_LATE);
-    else if (!guest_ask(guest, address_ask, address_known))
-        guest_end(guest, OIDC_BUSY);
-}
-
-/* ---- whose account ---- */
-
-static void guest_find(struct guest *guest);
-
-static void guest_named(void *arg, int err)
-{
-    (void)err; /* If the directory did not take the name, it gets it later. */
-    guest_end(arg, OIDC_IN);
-}
-
-/* What the provider calls them, for people. */
-static struct slice person_login(const struct oidc_person *person)
-{
-    return slice_str(person->login[0] == '\0' ? person->subject : person->login);
-}
-
-static void guest_entered(struct account_entry *entry, int err);
-
-/* Written as they sign in: whether they are an administrator or a guest, and that an address which
- * they may log in by is theirs. */
-static void guest_enter(struct guest *guest)
-{
-    struct worker *worker = guest->worker;
-    struct account_with *with = &guest->with;
-    struct slice mail;
-    *with = (struct account_with){.sets = guest->sets};
-    bool confined = guest->person.guest, admin = guest->person.admin && !confined;
-    put_u64(guest->now, (uint64_t)guest->now_ms);
-    if (guest->settings->admins != NULL || confined)
-        guest->sets[with->sets_count++] =
-            (struct txn_set){.key = slice_str(USER_RANK),
-                             .value = slice_str(admin ? RANK_ADMIN : ""),
-                             .flags = admin ? 0 : TXN_SET_DROP};
-    if (guest->settings->guests != NULL || admin)
-        guest->sets[with->sets_count++] =
-            (struct txn_set){.key = slice_str(USER_GUEST),
-                             .value = {guest->now, confined ? sizeof(guest->now) : 0},
-                             .flags = confined ? 0 : TXN_SET_DROP};
-    if (guest->person.mail_theirs &&
-        login_typed(slice_str(guest->person.login), guest->mail, &mail))
-        guest->sets[with->sets_count++] =
-            login_confirm(mail, (struct slice){NULL, 0}, guest->confirm);
-    guest->entry.with = with;
-    guest->entry.how = "by the identity provider";
-    guest->entry.address = guest->address;
-    guest->entry.done = guest_entered;
-    account_enter(&guest->entry, worker->client, worker->env, slice_str(guest->user),
-                  slice_str(guest->agent));
-}
-
-/* Rejected: they came by another tab in this moment. */
-static void guest_made(struct account_entry *entry, int err)
-{
-    struct guest *guest = CONTAINER_OF(entry, struct guest, entry);
-    if (err == 0 || err == ERR_NOT_FOUND)
-        guest_enter(guest);
-    else
-        guest_err(guest, err);
-}
-
-static void account_write(struct guest *guest)
-{
-    struct worker *worker = guest->worker;
-    const struct oidc_person *person = &guest->person;
-    const struct account account = {
-        .user = slice_str(guest->user),
-        .came = slice_str(guest->settings->issuer),
+    const struct oidc_person *person = &call->person;
+    char name[LOGIN_STREAM_BYTES];
+    if (person->guest && client_level(call->rpc->task->client) < LEVEL_GUESTS) {
+        snprintf(call->why, sizeof(call->why), "guests can sign in after `parley cluster upgrade`");
+        return OIDC_ODD;
+    }
+    struct account account = {
+        .user = slice_str(linker),
+        .came = slice_str(call->settings->issuer),
         .name = slice_str(person->name[0] == '\0' ? person->subject : person->name),
-        .login = person_login(person),
-        .login_stream = guest->login_name,
-    };
-    guest->made = true;
-    guest->entry.done = guest_made;
-    account_make(&guest->entry, worker->client, worker->env, &account);
+        .login = slice_str(person->login[0] == '\0' ? person->subject : person->login),
+        .login_stream = oidc_login(call->settings->issuer, person->subject, name)};
+    bool linking = account.user.len > 0;
+    int err = linking ? oidc_link_finish(call->rpc, &account, slice_str(call->trip.secret))
+                      : log_in_or_create(call, &account);
+    if (err == 0) return linking ? OIDC_LINKED : OIDC_IN;
+    if (err == ERR_NOT_FOUND) return linking ? OIDC_LATE : OIDC_OFF;
+    if (err == ERR_EXISTS && linking) return OIDC_TAKEN;
+    snprintf(call->why, sizeof(call->why), "%s", err_text(err));
+    return OIDC_BUSY;
 }
 
-static void guest_entered(struct account_entry *entry, int err)
+/* Check that this is the browser that was sent away, and ask the provider who its user is. */
+static enum oidc_end identify(struct oidc_call *call, struct trip *trip)
 {
-    struct guest *guest = CONTAINER_OF(entry, struct guest, entry);
-    if (err == ERR_NOT_FOUND && !guest->made) {
-        account_write(guest);
-    } else if (err == ERR_NOT_FOUND) {
-        guest_end(guest, OIDC_OFF);
-    } else if (err != 0) {
-        guest_err(guest, err);
-    } else {
-        request_cookie(guest->request, slice_str(entry->cookie));
-        if (guest->person.session_told)
-            oidc_session_note(guest->worker->client, guest->person.session, slice_str(guest->user),
-                              guest->settings->days);
-        directory_update(guest->worker->client, user_stream(guest->stream, slice_str(guest->user)),
-                         guest_named, guest);
-    }
-}
-
-static void guest_claimed(struct login_claim *claim, int err)
-{
-    struct guest *guest = CONTAINER_OF(claim, struct guest, claim);
-    if (err == 0)
-        account_write(guest);
-    else if (err == ERR_EXISTS)
-        guest_find(guest); /* They came by another tab in this moment. */
-    else
-        guest_err(guest, err);
-}
-
-static void guest_found(struct login_find *find, int err, struct slice user)
-{
-    struct guest *guest = CONTAINER_OF(find, struct guest, find);
-    struct worker *worker = guest->worker;
-    if (err == 0) {
-        memcpy(guest->user, user.data, user.len);
-        guest->user[user.len] = '\0';
-        guest_enter(guest);
-    } else if (err == ERR_NOT_FOUND) {
-        account_id((struct slice){NULL, 0}, guest->user);
-        login_claim(&guest->claim, worker->client, worker->env, (struct slice){NULL, 0},
-                    guest->login_name, slice_str(guest->user));
-    } else {
-        guest_err(guest, err);
-    }
-}
-
-static void guest_find(struct guest *guest)
-{
-    login_find(&guest->find, guest->worker->client, guest->login_name);
-}
-
-/* ---- and back ---- */
-
-static void person_ask(struct guest *guest)
-{
-    guest->end = oidc_person(guest->oidc, guest->now_ms, &guest->trip, buf_bytes(&guest->text),
-                             &guest->person, guest->why);
-}
-
-static void link_done(struct oidc_link *link, int err)
-{
-    struct guest *guest = CONTAINER_OF(link, struct guest, link);
-    if (err == 0 || err == ERR_EXISTS || err == ERR_NOT_FOUND)
-        guest_end(guest, err == 0 ? OIDC_LINKED : err == ERR_EXISTS ? OIDC_TAKEN : OIDC_LATE);
-    else
-        guest_err(guest, err);
-}
-
-static void guest_link(struct guest *guest)
-{
-    guest->link = (struct oidc_link){.done = link_done,
-                                     .worker = guest->worker,
-                                     .user = slice_str(guest->linker),
-                                     .secret = slice_str(guest->trip.secret),
-                                     .name = guest->login_name,
-                                     .login = person_login(&guest->person),
-                                     .address = guest->address};
-    oidc_link(&guest->link);
-}
-
-static void person_known(struct env_work *work)
-{
-    struct guest *guest = guest_asked(work);
-    if (guest->end == OIDC_IN && guest->person.guest &&
-        client_level(guest->worker->client) < LEVEL_GUESTS) {
-        snprintf(guest->why, sizeof(guest->why),
-                 "guests can sign in after `parley cluster upgrade`");
-        guest->end = OIDC_ODD;
-    }
-    if (guest->end != OIDC_IN) {
-        guest_end(guest, guest->end);
-        return;
-    }
-    guest->login_name = oidc_login(guest->settings->issuer, guest->person.subject, guest->login);
-    memcpy(guest->entry.via, guest->person.session, sizeof(guest->entry.via));
-    guest->find.done = guest_found;
-    guest->claim.done = guest_claimed;
-    if (guest->linker[0] != '\0')
-        guest_link(guest);
-    else
-        guest_find(guest);
-}
-
-/* Whether it is the browser that was sent away; its page is known then. */
-static bool guest_same(struct guest *guest, struct slice trip, const char *state)
-{
-    char right[SECRET_MARK_BYTES + 1];
-    if (!trip_read(guest, trip) || state == NULL) return false;
-    oidc_state(&guest->trip, right);
-    return strcmp(right, state) == 0;
-}
-
-void signin_oidc_back(struct worker *worker, struct request *request, const struct asked *asked)
-{
-    if (!is_set(worker, request)) return;
-    struct guest *guest = guest_make(worker, request, asked);
-    char *state = query_field(asked->query, "state"), *code = query_field(asked->query, "code");
-    char *error = query_field(asked->query, "error");
-    enum oidc_end end = OIDC_IN;
-    request_trip(request, (struct slice){NULL, 0}); /* It was good for once. */
-    if (!guest_same(guest, asked->trip, state)) {
-        end = OIDC_LATE;
-    } else if (error != NULL && strcmp(error, "access_denied") == 0) {
-        end = OIDC_DENIED;
-    } else if (code == NULL) {
-        snprintf(guest->why, sizeof(guest->why), "the provider refuses: %.64s",
+    struct task *task = call->rpc->task;
+    struct slice query = call->rpc->http->query;
+    const char *state = oidc_field(task, query, "state"), *code = oidc_field(task, query, "code");
+    const char *error = oidc_field(task, query, "error");
+    char expected[SECRET_MARK_BYTES + 1];
+    if (!read_cookie(call, trip) || state == NULL) return OIDC_LATE;
+    oidc_state(&call->trip, expected);
+    if (strcmp(expected, state) != 0) return OIDC_LATE;
+    if (error != NULL && strcmp(error, "access_denied") == 0) return OIDC_DENIED;
+    if (code == NULL) {
+        snprintf(call->why, sizeof(call->why), "the provider refuses: %.64s",
                  error == NULL ? "it sends no code" : error);
-        end = OIDC_ODD;
-    } else {
-        buf_str(&guest->text, code);
-        if (!guest_ask(guest, person_ask, person_known)) end = OIDC_BUSY;
+        return OIDC_ODD;
     }
-    free(state);
-    free(code);
-    free(error);
-    if (end != OIDC_IN) guest_end(guest, end);
+    buf_str(call->text, code);
+    return oidc_call(call, OIDC_ASK_PERSON);
 }
 
-/* ---- the provider tells that somebody left ---- */
-
-static void logout_answer(struct guest *guest, int status)
+static int route_oidc_back(struct rpc *rpc)
 {
-    struct buf out = {0};
-    out_object(&out);
-    if (status != 200) out_key_string(&out, "error", slice_str("invalid_request"));
-    struct slice why = {guest->why, utf8_valid_bytes(slice_str(guest->why))};
-    if (why.len > 0) out_key_string(&out, "error_description", why);
-    out_object_end(&out);
-    request_json(guest->request, status, 0, buf_bytes(&out));
-    buf_free(&out);
-    guest_free(guest);
+    struct oidc_call *call = oidc_call_create(rpc);
+    struct trip trip = {.page = "/"};
+    if (call == NULL) return 0;
+    request_trip(rpc->request, (struct slice){NULL, 0}); /* The cookie works only once. */
+    enum oidc_end end = identify(call, &trip);
+    if (end == OIDC_IN) end = admit(call, trip.linker);
+    return_to_page(call, &trip, end);
+    return 0;
 }
 
-static void logout_done(struct account_entry *entry, int err)
-{
-    struct guest *guest = CONTAINER_OF(entry, struct guest, entry);
-    if (err != 0 && err != ERR_NOT_FOUND)
-        snprintf(guest->why, sizeof(guest->why), "%s", err_text(err));
-    logout_answer(guest, guest->why[0] == '\0' ? 200 : 503);
-}
-
-static void logout_leave(struct guest *guest, int err, struct slice user)
-{
-    struct worker *worker = guest->worker;
-    const struct slice all = {NULL, 0};
-    snprintf(guest->entry.via, sizeof(guest->entry.via), "%s",
-             guest->person.session_told ? guest->person.session : ACCOUNT_VIA_ANY);
-    if (err == 0)
-        account_leave(&guest->entry, worker->client, worker->env, user, all, all);
-    else
-        logout_done(&guest->entry, err);
-}
-
-static void logout_found(struct login_find *find, int err, struct slice user)
-{
-    logout_leave(CONTAINER_OF(find, struct guest, find), err, user);
-}
-
-static void session_found(struct oidc_session *left, int err, struct slice user)
-{
-    logout_leave(CONTAINER_OF(left, struct guest, left), err, user);
-}
-
-static void logout_ask(struct guest *guest)
-{
-    guest->end = oidc_logout(guest->oidc, guest->now_ms, buf_bytes(&guest->text), &guest->person,
-                             guest->why);
-}
-
-static void logout_known(struct env_work *work)
-{
-    struct guest *guest = guest_asked(work);
-    if (guest->end != OIDC_IN) {
-        logout_answer(guest, guest->end == OIDC_AWAY || guest->end == OIDC_BUSY ? 503 : 400);
-        return;
-    }
-    guest->login_name = oidc_login(guest->settings->issuer, guest->person.subject, guest->login);
-    guest->find.done = logout_found;
-    guest->left.done = session_found;
-    guest->entry.done = logout_done;
-    if (guest->person.subject[0] != '\0')
-        guest_find(guest);
-    else
-        oidc_session_find(&guest->left, guest->worker->client, guest->person.session);
-}
-
-void signin_oidc_logout(struct worker *worker, struct request *request, const struct asked *asked)
-{
-    if (!is_set(worker, request)) return;
-    struct guest *guest = guest_make(worker, request, asked);
-    char *token = query_field(asked->body, "logout_token");
-    if (token != NULL) buf_str(&guest->text, token);
-    free(token);
-    if (!guest_ask(guest, logout_ask, logout_known)) logout_answer(guest, 503);
-}
+const struct op_row OIDC_LOGIN_ROUTES[] = {
+    {.name = "/v1/oidc/login", .run = route_oidc_login, .flags = OP_GET},
+    {.name = "/v1/oidc/back", .run = route_oidc_back, .flags = OP_GET},
+    {0},
+};

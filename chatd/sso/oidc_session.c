@@ -1,90 +1,85 @@
-/* chatd/sso/oidc_session.c -- see oidc_session.h. Calls the log client. */
+/* chatd/sso/oidc_session.c -- see oidc_session.h. Also POST /v1/oidc/logout, with which the
+ * provider ends sessions (OpenID Connect Back-Channel Logout). */
 #include "chatd/sso/oidc_session.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-
+#include "chatd/accounts/browser_session.h"
+#include "chatd/sso/oidc_call.h"
+#include "log/base/bytes.h"
 #include "raft/part/keep.h"
 
-enum { DAY_MS = 24 * 3600 * 1000 };
+enum { DAY_MS = 24 * 3600 * 1000, LOGINS_MAX = 99 };
 
-/* ---- they came ---- */
-
-static void noted(struct client_txn *txn, int err, const struct outcome *outcome, uint32_t after_ms)
+void oidc_session_record(struct task *task, struct slice hash, struct slice user, uint64_t days)
 {
-    (void)err;
-    (void)outcome;
-    (void)after_ms;
-    free(txn);
+    struct db_txn *txn = db_txn(task, slice_str(OIDC_SESSIONS_STREAM));
+    db_set(txn, slice_str(KEEP_MS),
+           task_format(task, "%llu", (unsigned long long)(days + 1) * DAY_MS));
+    db_append(txn,
+              (struct txn_record){
+                  .kind = OIDC_SESSION_LOGIN, .tags = &hash, .tags_count = 1, .payload = user});
+    db_commit_later(txn);
 }
 
-void oidc_session_note(struct client *client, const char *mark, struct slice user, uint64_t days)
+/* If several browsers used the session, any record will do: all are the same user's. ERR_NOT_FOUND:
+ * there is none. */
+static int session_user_find(struct task *task, struct slice hash, struct slice *user)
 {
-    struct client_txn *request = mem_zero(sizeof(*request));
-    const struct slice tag = slice_str(mark);
-    const struct txn_record record = {
-        .kind = OIDC_SESSION_LOGIN, .tags = &tag, .tags_count = 1, .payload = user};
-    char keep[24];
-    snprintf(keep, sizeof(keep), "%llu", (unsigned long long)(days + 1) * DAY_MS);
-    const struct txn_set set = {.key = slice_str(KEEP_MS), .value = slice_str(keep)};
-    const struct txn txn = {.stream = slice_str(OIDC_SESSIONS_STREAM),
-                            .sets = &set,
-                            .sets_count = 1,
-                            .records = &record,
-                            .records_count = 1};
-    *request = (struct client_txn){.txn = &txn, .done = noted};
-    client_txn(client, request);
+    struct store_query query = query_page(STORE_TAG, slice_str(OIDC_SESSIONS_STREAM), LOGINS_MAX);
+    struct record_view record;
+    seq_t seq = 0;
+    query.prefix = hash;
+    int err = db_query(task, &query);
+    struct slice rows = buf_bytes(&query.rows);
+    for (struct item_view item; next_item(&rows, &item);)
+        seq = item.seq;
+    if (err != 0 && err != ERR_NO_STREAM) return err;
+    if (seq == 0) return ERR_NOT_FOUND;
+
+    query = query_records(slice_str(OIDC_SESSIONS_STREAM), seq, 1);
+    err = db_query(task, &query);
+    rows = buf_bytes(&query.rows);
+    (void)next_record(&rows, &record);
+    *user = record.payload;
+    return err == ERR_NO_STREAM || (err == 0 && !id_valid(*user)) ? ERR_NOT_FOUND : err;
 }
 
-/* ---- which one has ended ---- */
-
-static void find_end(struct oidc_session *session, int err, struct slice user)
+/* A logout token names a user, a session or both. */
+static int log_out(struct oidc_call *call)
 {
-    struct buf rows = session->query.query.rows;
-    if (err == ERR_NO_STREAM || (err == 0 && !id_valid(user))) err = ERR_NOT_FOUND;
-    session->done(session, err, user);
-    buf_free(&rows);
+    struct task *task = call->rpc->task;
+    const struct oidc_person *person = &call->person;
+    char name[LOGIN_STREAM_BYTES];
+    struct slice user, via = slice_str(person->session_told ? person->session : BROWSER_VIA_ANY);
+    int err =
+        person->subject[0] != '\0'
+            ? login_find(task, oidc_login(call->settings->issuer, person->subject, name), &user)
+            : session_user_find(task, slice_str(person->session), &user);
+    if (err == 0)
+        err = browser_log_out(account_txn(task, user), (struct browser_filter){.via = via});
+    return err == ERR_NOT_FOUND ? 0 : err;
 }
 
-static void came_known(struct client_query *query, int err)
+static int route_oidc_logout(struct rpc *rpc)
 {
-    struct oidc_session *session = CONTAINER_OF(query, struct oidc_session, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct record_view record = {.payload = {NULL, 0}};
-    if (err == 0 && reader_left(&r) > 0) record_decode(&r, &record);
-    find_end(session, err, r.failed ? (struct slice){NULL, 0} : record.payload);
+    struct oidc_call *call = oidc_call_create(rpc);
+    if (call == NULL) return 0;
+    const char *token = oidc_field(rpc->task, rpc->http->body, "logout_token");
+    if (token != NULL) buf_str(call->text, token);
+    enum oidc_end end = oidc_call(call, OIDC_ASK_LOGOUT);
+    int err = end == OIDC_IN ? log_out(call) : 0;
+
+    struct slice why = slice_str(err != 0 ? err_text(err) : call->why);
+    int status = end == OIDC_AWAY || end == OIDC_BUSY ? 503 : 400;
+    if (end == OIDC_IN) status = why.len == 0 ? 200 : 503;
+    why.len = utf8_valid_bytes(why);
+    if (status != 200) out_key_string(rpc->reply, "error", slice_str("invalid_request"));
+    if (why.len > 0) out_key_string(rpc->reply, "error_description", why);
+    out_object_end(rpc->reply);
+    request_json(rpc_take_request(rpc), status, 0, buf_bytes(rpc->reply));
+    return 0;
 }
 
-/* Of several browsers by one session any record will do: all are the same person's. */
-static void tag_known(struct client_query *query, int err)
-{
-    struct oidc_session *session = CONTAINER_OF(query, struct oidc_session, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item = {.seq = 0};
-    while (err == 0 && reader_left(&r) > 0 && !r.failed)
-        item_decode(&r, &item);
-    if (err != 0 || item.seq == 0) {
-        find_end(session, err, (struct slice){NULL, 0});
-        return;
-    }
-    buf_free(&query->query.rows);
-    session->query = (struct client_query){.query = {.kind = STORE_RECORDS,
-                                                     .stream = slice_str(OIDC_SESSIONS_STREAM),
-                                                     .from = item.seq,
-                                                     .limit_count = 1,
-                                                     .limit_bytes = VALUE_BYTES_MAX},
-                                           .done = came_known};
-    client_query(session->client, &session->query);
-}
-
-void oidc_session_find(struct oidc_session *session, struct client *client, const char *mark)
-{
-    session->client = client;
-    session->query = (struct client_query){.query = {.kind = STORE_TAG,
-                                                     .stream = slice_str(OIDC_SESSIONS_STREAM),
-                                                     .prefix = slice_str(mark),
-                                                     .limit_count = 99,
-                                                     .limit_bytes = VALUE_BYTES_MAX},
-                                           .done = tag_known};
-    client_query(client, &session->query);
-}
+const struct op_row OIDC_SESSION_ROUTES[] = {
+    {.name = "/v1/oidc/logout", .run = route_oidc_logout},
+    {0},
+};

@@ -25,6 +25,12 @@ struct oidc {
     char why[OIDC_WHY_BYTES];
 };
 
+struct slice oidc_issuer(const char *issuer)
+{
+    size_t len = strlen(issuer);
+    return (struct slice){issuer, len > 0 && issuer[len - 1] == '/' ? len - 1 : len};
+}
+
 struct oidc *oidc_create(const struct front_oidc *settings)
 {
     struct oidc *oidc = mem_zero(sizeof(*oidc));

@@ -1,0 +1,93 @@
+/* chatd/sso/oidc_call.c -- see oidc_call.h. */
+#include "chatd/sso/oidc_call.h"
+
+#include "chatd/net/http_head.h"
+#include "log/base/bytes.h"
+
+enum { ADDRESS_CALLS_MAX = 8 }; /* So that one address cannot keep all others out. */
+
+struct oidc_call *oidc_call_create(struct rpc *rpc)
+{
+    const struct front *front = rpc->worker->front;
+    const struct asked *http = rpc->http;
+    if (front->oidc == NULL) {
+        request_reply(rpc_take_request(rpc), 404, "text/plain",
+                      slice_str("chatd has no setting oidc\n"));
+        return NULL;
+    }
+    struct oidc_call *call = task_alloc(rpc->task, sizeof(*call));
+    struct slice back =
+        task_format(rpc->task, "%s://%.*s/v1/oidc/back", http->secure ? "https" : "http",
+                    (int)http->host.len, http->host.len > 0 ? (const char *)http->host.data : "");
+    *call = (struct oidc_call){.rpc = rpc,
+                               .oidc = front->oidc,
+                               .settings = &front->config->oidc,
+                               .now_ms = env_wall_ms(rpc->task->env),
+                               .trip.back = back.data,
+                               .text = task_secret_buf(rpc->task)};
+    return call;
+}
+
+/* address is 0 if the client is on this machine or unknown. Those have no limit of their own. */
+static bool place_take(struct worker_signins *signins, uint64_t address)
+{
+    unsigned same = 0;
+    for (unsigned i = 0; i < signins->asking_count; i++)
+        same += address != 0 && signins->asking[i] == address;
+    if (signins->asking_count == SIGNINS_ASKING_MAX || same == ADDRESS_CALLS_MAX) return false;
+    signins->asking[signins->asking_count++] = address;
+    return true;
+}
+
+static void place_leave(struct worker_signins *signins, uint64_t address)
+{
+    unsigned i = 0;
+    while (signins->asking[i] != address)
+        i++;
+    signins->asking[i] = signins->asking[--signins->asking_count];
+}
+
+struct pending_call {
+    struct oidc_call *call;
+    enum oidc_question question;
+    enum oidc_end end;
+};
+
+/* On another thread. */
+static void ask(void *arg)
+{
+    struct pending_call *pending = arg;
+    struct oidc_call *call = pending->call;
+    struct slice text = buf_bytes(call->text);
+    if (call->rpc->worker->stop.late)
+        pending->end = OIDC_BUSY;
+    else if (pending->question == OIDC_ASK_ADDRESS)
+        pending->end = oidc_address(call->oidc, call->now_ms, &call->trip, call->text, call->why);
+    else if (pending->question == OIDC_ASK_PERSON)
+        pending->end =
+            oidc_person(call->oidc, call->now_ms, &call->trip, text, &call->person, call->why);
+    else
+        pending->end = oidc_logout(call->oidc, call->now_ms, text, &call->person, call->why);
+}
+
+enum oidc_end oidc_call(struct oidc_call *call, enum oidc_question question)
+{
+    struct rpc *rpc = call->rpc;
+    struct worker *worker = rpc->worker;
+    struct pending_call pending = {.call = call, .question = question};
+    if (worker->stop.under_way || !place_take(&worker->signins, rpc->address)) return OIDC_BUSY;
+    task_offload(rpc->task, NULL, ENV_CLASS_REMOTE, ask, &pending);
+    place_leave(&worker->signins, rpc->address);
+    /* What follows happens only if the provider vouches for it. The address does not pay for that,
+     * since a whole office may share it. */
+    (void)budgets_switch(&worker->budgets, NULL);
+    return pending.end;
+}
+
+const char *oidc_field(struct task *task, struct slice query, const char *name)
+{
+    struct buf *key = task_buf(task), *value = task_buf(task);
+    for (; http_query_next(&query, key, value); key->len = value->len = 0)
+        if (slice_is(buf_bytes(key), name)) return task_copy(task, buf_bytes(value)).data;
+    return NULL;
+}
