@@ -8,7 +8,7 @@
 #include <strings.h>
 
 #include "chatd/bots/incoming.h"
-#include "chatd/files/transfer.h"
+#include "chatd/files/http.h"
 #include "chatd/live/stream.h"
 #include "chatd/live/visit.h"
 #include "chatd/net/http_head.h"

@@ -289,7 +289,6 @@ int worker_create(const struct front *front,
                                            .stacks_max = stacks_max(config)};
     worker->jobs.outgoing = outgoing_create(worker->env);
     worker->jobs.s3 = (struct s3){.env = worker->env,
-                                  .client = worker->client,
                                   .outgoing = worker->jobs.outgoing,
                                   .diag = &worker->diag,
                                   .bucket = &config->files.bucket};

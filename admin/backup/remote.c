@@ -1,14 +1,16 @@
 /* admin/backup/remote.c -- see remote.h. Calls chatd/net/bucket_request.h. */
 #include "admin/backup/remote.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "admin/cli/sync.h"
 #include "admin/data/in_bucket.h"
 #include "chatd/net/bucket_request.h"
+#include "chatd/task/task.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
@@ -17,7 +19,7 @@
 enum {
     RANGE_BYTES = 8 * 1024 * 1024,
     PART_BYTES = 8 * 1024 * 1024,
-    SMALL_PARTS_MAX = 2000, /* Stores take 10,000 parts: later ones have S3_ASK_BYTES_MAX. */
+    SMALL_PARTS_MAX = 2000, /* Stores take 10,000 parts: later ones have S3_BODY_BYTES_MAX. */
     TRIES_MAX = 4,
     PAUSE_MS = 250, /* Doubled each time. */
 };
@@ -62,120 +64,101 @@ static struct slice key_of(const struct remote *remote, const char *path)
 
 /* ---- requests ---- */
 
-struct asking {
-    struct s3_ask ask;
-    struct sync sync;
-    struct slice body;    /* What is sent. */
-    uint64_t from, bytes; /* The range that is wanted; bytes 0: all. */
-    struct buf *into;     /* Gets the answer's body; NULL: it is XML. */
+/* A request, and its response until exchange_end. */
+struct exchange {
+    struct s3_request request;
+    struct buf *into;  /* Gets the response's body; NULL: it is XML. */
+    struct task *task; /* Owns the response. */
 };
 
-static void answered(struct s3_ask *ask, int err)
+static void exchange_end(struct exchange *exchange)
 {
-    sync_done(&CONTAINER_OF(ask, struct asking, ask)->sync, err);
+    if (exchange->task != NULL) task_destroy(exchange->task);
+    exchange->task = NULL;
 }
 
-/* On the thread that asks. */
-static bool took(struct outgoing_request *request, struct slice bytes)
+/* This runs on another thread. */
+static bool took(struct outgoing_request *http, struct slice bytes)
 {
-    struct buf *into = CONTAINER_OF(request, struct asking, ask.request)->into;
-    buf_put(into, bytes.data, bytes.len);
+    struct buf *into = CONTAINER_OF(http, struct exchange, request.http)->into;
+    buf_append(into, bytes);
     return into->len <= RANGE_BYTES;
 }
 
-/* What fails first is the cause; tidying up fails after it. */
-static int fail(struct remote *remote, const struct s3_ask *ask)
+/* The first failure is the cause; cleaning up fails after it. */
+static int fail(struct remote *remote, const struct s3_request *request)
 {
-    const struct outgoing_request *request = &ask->request;
-    struct buf words = {0};
+    const char *code = s3_text(request, "Code"), *message = s3_text(request, "Message");
     if (remote->why[0] != '\0') return ERR_IO;
-    if (s3_text(ask, "Code", &words)) buf_put(&words, ": ", 2);
-    if (!s3_text(ask, "Message", &words)) buf_keep(&words, slice_str("is it an S3 store?"));
-    if (request->status < 0)
+    if (message[0] == '\0') code = "", message = "is it an S3 store?";
+    if (request->http.status < 0)
         snprintf(remote->why, sizeof(remote->why), "%.200s does not answer: %s",
-                 remote->bucket.origin, request->why);
+                 remote->bucket.origin, request->http.why);
     else
-        snprintf(remote->why, sizeof(remote->why), "%.200s answers %d, %.*s", remote->bucket.origin,
-                 request->status, words.len < 250 ? (int)words.len : 250, (const char *)words.data);
-    buf_free(&words);
+        snprintf(remote->why, sizeof(remote->why), "%.200s answers %d, %.48s%s%.230s",
+                 remote->bucket.origin, request->http.status, code, code[0] != '\0' ? ": " : "",
+                 message);
     return ERR_IO;
 }
 
-/* Again while the store is away or busy. The caller ends asking->ask. */
-static int ask(struct remote *remote, struct asking *asking, struct bucket_link link)
+/* Retry while the store is down or busy. The caller ends the exchange. */
+static int ask(struct remote *remote, struct exchange *exchange, struct bucket_link link)
 {
+    exchange->request.http.took = exchange->into == NULL ? NULL : took;
     for (unsigned tries = 1;; tries++) {
-        s3_ask_end(&asking->ask);
-        asking->ask.done = answered;
-        asking->ask.request.body = asking->body;
-        asking->ask.request.took = asking->into == NULL ? NULL : took;
-        if (asking->into != NULL) asking->into->len = 0;
-        if (asking->bytes > 0)
-            snprintf(asking->ask.range, sizeof(asking->ask.range),
-                     "Range: bytes=%" PRIu64 "-%" PRIu64, asking->from,
-                     asking->from + asking->bytes - 1);
-        s3_ask(&asking->ask, &remote->s3, link);
-        int err = sync_wait(remote->link, &asking->sync), status = asking->ask.request.status;
+        exchange_end(exchange);
+        exchange->task = task_create(remote->link->task->scheduler);
+        if (exchange->into != NULL) exchange->into->len = 0;
+        int err = s3_fetch(exchange->task, &remote->s3, link, &exchange->request);
+        int status = exchange->request.http.status;
         if (err != ERR_IO) return err;
         bool passes = status / 100 != 3 && (status / 100 != 4 || status == 429);
-        if (!passes || tries == TRIES_MAX) return fail(remote, &asking->ask);
+        if (!passes || tries == TRIES_MAX) return fail(remote, &exchange->request);
         cli_sleep(remote->link, (uint64_t)PAUSE_MS << (tries - 1));
     }
 }
 
-/* Where the answer says no more than that it was done. */
+/* For requests whose response says only that they succeeded. */
 static int tell(struct remote *remote, struct bucket_link link, struct slice body)
 {
-    struct asking asking = {.body = body};
-    int err = ask(remote, &asking, link);
-    s3_ask_end(&asking.ask);
+    struct exchange exchange = {.request.http.body = body};
+    int err = ask(remote, &exchange, link);
+    exchange_end(&exchange);
     return err;
 }
 
-/* A list comes in pages; each begins behind `marker`, which the caller's callback moves. */
-static int page_more(struct remote *remote, const struct s3_ask *answer, bool *more)
+/* Whether a list has another page. That begins after the marker, which the caller moves. */
+static int page_more(struct remote *remote, const struct s3_request *page, bool *more)
 {
-    struct buf text = {0};
-    int err = s3_text(answer, "IsTruncated", &text) ? 0 : fail(remote, answer);
-    *more = slice_equal(buf_bytes(&text), slice_str("true"));
-    buf_free(&text);
-    return err;
+    const char *truncated = s3_text(page, "IsTruncated");
+    *more = strcmp(truncated, "true") == 0;
+    return truncated[0] != '\0' ? 0 : fail(remote, page);
 }
 
 /* ---- names ---- */
 
-struct listing_objects {
-    s3_object_cb each;
-    void *arg;
-    struct buf marker;
-    bool moved;
-};
-
-static void object_listed(void *arg, const char *key, uint64_t bytes)
+static int objects_list(struct remote *remote, struct slice prefix,
+                        void (*each)(void *arg, const char *key, uint64_t bytes), void *arg)
 {
-    struct listing_objects *listing = arg;
-    listing->moved |= !slice_equal(buf_bytes(&listing->marker), slice_str(key));
-    buf_keep(&listing->marker, slice_str(key));
-    listing->each(listing->arg, key, bytes);
-}
-
-static int objects_list(struct remote *remote, struct slice prefix, s3_object_cb each, void *arg)
-{
-    struct listing_objects listing = {.each = each, .arg = arg, .moved = true};
-    struct asking asking = {.bytes = 0};
+    struct exchange page = {0};
+    struct buf marker = {0};
     int err = 0;
-    for (bool more = true; more && listing.moved && err == 0;) {
-        err = ask(remote, &asking,
-                  (struct bucket_link){
-                      .method = "GET",
-                      .object = slice_str(""),
-                      .fields = {{"marker", buf_bytes(&listing.marker)}, {"prefix", prefix}}});
-        if (err == 0) err = page_more(remote, &asking.ask, &more);
-        listing.moved = false;
-        if (err == 0) s3_objects(&asking.ask, object_listed, &listing);
+    for (bool more = true, moved = true; more && moved && err == 0;) {
+        err = ask(
+            remote, &page,
+            (struct bucket_link){.method = "GET",
+                                 .object = slice_str(""),
+                                 .fields = {{"marker", buf_bytes(&marker)}, {"prefix", prefix}}});
+        if (err == 0) err = page_more(remote, &page.request, &more);
+        moved = false;
+        for (struct s3_entry object = {0}; err == 0 && s3_next_object(&page.request, &object);) {
+            moved |= !slice_is(buf_bytes(&marker), object.key);
+            buf_keep(&marker, slice_str(object.key));
+            each(arg, object.key, object.bytes);
+        }
     }
-    s3_ask_end(&asking.ask);
-    buf_free(&listing.marker);
+    exchange_end(&page);
+    buf_free(&marker);
     return err;
 }
 
@@ -249,10 +232,10 @@ static int file_unlink(struct env *env, const char *path)
     struct remote *remote = remote_of(env);
     struct slice key = key_of(remote, path);
     struct buf upload = {0};
-    struct asking asking = {.into = &upload};
+    struct exchange exchange = {.into = &upload};
     if (slice_equal(key, buf_bytes(&remote->writing.key))) writing_end(&remote->writing);
-    int err = ask(remote, &asking, (struct bucket_link){.method = "GET", .object = key});
-    s3_ask_end(&asking.ask);
+    int err = ask(remote, &exchange, (struct bucket_link){.method = "GET", .object = key});
+    exchange_end(&exchange);
     if (err == 0 && upload.len > 0) {
         err = tell(remote,
                    (struct bucket_link){.method = "DELETE",
@@ -271,14 +254,14 @@ static int upload_begin(struct remote *remote)
 {
     struct writing *writing = &remote->writing;
     struct slice key = buf_bytes(&writing->key);
-    struct asking asking = {.body = slice_str("")};
+    struct exchange exchange = {.request.http.body = slice_str("")};
     int err = ask(
-        remote, &asking,
+        remote, &exchange,
         (struct bucket_link){
             .method = "POST", .object = key_whole(key), .fields = {{"uploads", slice_str("")}}});
-    if (err == 0 && !s3_text(&asking.ask, "UploadId", &writing->upload))
-        err = fail(remote, &asking.ask);
-    s3_ask_end(&asking.ask);
+    if (err == 0) buf_str(&writing->upload, s3_text(&exchange.request, "UploadId"));
+    if (err == 0 && writing->upload.len == 0) err = fail(remote, &exchange.request);
+    exchange_end(&exchange);
     if (err != 0) return err;
     return tell(remote, (struct bucket_link){.method = "PUT", .object = key},
                 buf_bytes(&writing->upload));
@@ -308,7 +291,7 @@ static int file_write(struct env *env, struct env_file *file, const void *data, 
     (void)file;
     CHECK(offset == writing->bytes);
     while (bytes > 0) {
-        size_t most = writing->parts_count < SMALL_PARTS_MAX ? PART_BYTES : S3_ASK_BYTES_MAX;
+        size_t most = writing->parts_count < SMALL_PARTS_MAX ? PART_BYTES : S3_BODY_BYTES_MAX;
         size_t now = most - writing->part.len < bytes ? most - writing->part.len : bytes;
         int err = now == 0 ? part_send(remote_of(env)) : 0;
         if (err != 0) return err;
@@ -320,56 +303,47 @@ static int file_write(struct env *env, struct env_file *file, const void *data, 
     return 0;
 }
 
-/* The request that makes one object of all parts. */
-struct completion {
-    struct buf body;
-    char marker[24];
-    uint64_t bytes;
-};
-
-static void part_listed(void *arg, uint64_t number, uint64_t bytes, struct slice tag)
-{
-    struct completion *completion = arg;
-    snprintf(completion->marker, sizeof(completion->marker), "%" PRIu64, number);
-    completion->bytes += bytes;
-    s3_part_put(&completion->body, number, tag);
-}
-
-static int parts_list(struct remote *remote, struct completion *completion)
+/* Append all parts to the body of the request that completes the upload. */
+static int parts_list(struct remote *remote, struct buf *body)
 {
     const struct writing *writing = &remote->writing;
-    struct asking asking = {.bytes = 0};
+    struct exchange page = {0};
+    char marker[24] = "0";
+    uint64_t bytes = 0;
     bool more = true;
     int err = 0;
-    for (unsigned page = 0; more && page < writing->parts_count && err == 0; page++) {
-        err = ask(
-            remote, &asking,
-            (struct bucket_link){.method = "GET",
-                                 .object = key_whole(buf_bytes(&writing->key)),
-                                 .fields = {{"part-number-marker", slice_str(completion->marker)},
-                                            {"uploadId", buf_bytes(&writing->upload)}}});
-        if (err == 0) err = page_more(remote, &asking.ask, &more);
-        if (err == 0) s3_parts(&asking.ask, part_listed, completion);
+    for (unsigned i = 0; more && i < writing->parts_count && err == 0; i++) {
+        err = ask(remote, &page,
+                  (struct bucket_link){.method = "GET",
+                                       .object = key_whole(buf_bytes(&writing->key)),
+                                       .fields = {{"part-number-marker", slice_str(marker)},
+                                                  {"uploadId", buf_bytes(&writing->upload)}}});
+        if (err == 0) err = page_more(remote, &page.request, &more);
+        for (struct s3_entry part = {0}; err == 0 && s3_next_part(&page.request, &part);) {
+            snprintf(marker, sizeof(marker), "%" PRIu64, part.number);
+            bytes += part.bytes;
+            s3_put_part(body, &part);
+        }
     }
-    s3_ask_end(&asking.ask);
-    return err == 0 && completion->bytes != writing->bytes ? ERR_CORRUPT : err;
+    exchange_end(&page);
+    return err == 0 && bytes != writing->bytes ? ERR_CORRUPT : err;
 }
 
 static int upload_complete(struct remote *remote)
 {
     const struct writing *writing = &remote->writing;
-    struct completion completion = {.marker = "0"};
-    buf_keep(&completion.body, slice_str(S3_COMPLETE_BEGIN));
+    struct buf body = {0};
+    buf_keep(&body, slice_str(S3_COMPLETE_BEGIN));
     int err = part_send(remote);
-    if (err == 0) err = parts_list(remote, &completion);
-    buf_str(&completion.body, S3_COMPLETE_END);
+    if (err == 0) err = parts_list(remote, &body);
+    buf_str(&body, S3_COMPLETE_END);
     if (err == 0)
         err = tell(remote,
                    (struct bucket_link){.method = "POST",
                                         .object = key_whole(buf_bytes(&writing->key)),
                                         .fields = {{"uploadId", buf_bytes(&writing->upload)}}},
-                   buf_bytes(&completion.body));
-    buf_free(&completion.body);
+                   buf_bytes(&body));
+    buf_free(&body);
     if (err != 0) return err;
     return tell(remote,
                 (struct bucket_link){.method = "DELETE", .object = buf_bytes(&writing->key)},
@@ -459,18 +433,19 @@ static int file_size(struct env *env, struct env_file *file, uint64_t *bytes)
 static int range_read(struct remote *remote, struct object *object, uint64_t from)
 {
     uint64_t bytes = object->bytes - from < RANGE_BYTES ? object->bytes - from : RANGE_BYTES;
-    struct asking asking = {.from = from, .bytes = bytes, .into = &object->range};
-    int err = ask(remote, &asking,
+    struct exchange exchange = {.request = {.from = from, .to = from + bytes},
+                                .into = &object->range};
+    int err = ask(remote, &exchange,
                   (struct bucket_link){.method = "GET", .object = buf_bytes(&object->key)});
-    s3_ask_end(&asking.ask);
+    exchange_end(&exchange);
     if (err == 0 && object->range.len != bytes) err = ERR_CORRUPT;
     if (err != 0) object->range.len = 0;
     object->range_from = from;
     return err;
 }
 
-static int file_read(struct env *env, struct env_file *file, void *out, size_t bytes,
-                     uint64_t offset, size_t *got)
+static int object_read(struct env *env, struct env_file *file, void *out, size_t bytes,
+                       uint64_t offset, size_t *got)
 {
     struct object *object = (struct object *)file;
     uint64_t left = offset < object->bytes ? object->bytes - offset : 0;
@@ -528,7 +503,7 @@ int remote_open(const struct folder_options *options, struct cli_link *link, con
     env_uv_face_init(&remote->face, link->uv, &remote->ops);
     remote->ops.file_open = file_open;
     remote->ops.file_close = file_close;
-    remote->ops.file_read = file_read;
+    remote->ops.file_read = object_read;
     remote->ops.file_write = file_write;
     remote->ops.file_sync = file_sync;
     remote->ops.file_size = file_size;

@@ -54,32 +54,22 @@ static int report_take(void *arg, const struct record_view *record)
     return theirs ? record_erase(arg, slice_str(REPORTS_STREAM), record->seq) : 0;
 }
 
-struct looking {
-    struct sync sync;
-    bool gone;
-};
-
-static void looked(void *arg, int err, int64_t again_ms)
-{
-    struct looking *looking = arg;
-    looking->gone = err == 0 && again_ms == 0;
-    sync_done(&looking->sync, err);
-}
-
 /* As it would be looked at when its day is over: it stays if a message of another carries it. */
 static int file_take(void *arg, const struct item_view *item)
 {
     struct erasure *erasure = arg;
-    struct looking looking = {.gone = false};
+    struct task *task = erasure->link->task;
     struct slice id = {(const char *)item->key.data + 1, item->key.len - 1};
     char stream[FILE_STREAM_BYTES];
     if (!file_id_valid(id)) return 0;
-    file_look(erasure->link->client, env_wall_ms(erasure->link->env) + 2 * (int64_t)FILE_LIFE_MS,
-              id, looked, &looking);
-    int err = sync_wait(erasure->link, &looking.sync);
-    erasure->files_count += looking.gone;
+    const struct task_block *mark = task_mark(task);
+    int64_t later_ms = env_wall_ms(task->env) + 2 * (int64_t)FILE_LIFE_MS, again_ms;
+    int err = gc_check_file(task, later_ms, id, &again_ms);
+    task_free_since(task, mark);
+    bool gone = err == 0 && again_ms == 0;
+    erasure->files_count += gone;
     progress_tell(&erasure->progress, "erasing: %" PRIu64 " files so far", erasure->files_count);
-    return looking.gone ? forget_past(erasure->link, file_stream(stream, id)) : err;
+    return gone ? forget_past(erasure->link, file_stream(stream, id)) : err;
 }
 
 /* ---- their own streams ---- */

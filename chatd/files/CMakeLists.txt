@@ -3,9 +3,6 @@ target_sources(parley_chat PRIVATE
   cluster_record.c
   cluster_upload.c
   digest.c
-  dropped.c
-  due.c
-  erase.c
   file.c
   gc.c
   http.c
@@ -19,5 +16,5 @@ target_sources(parley_chat PRIVATE
   reference.c
   remove.c
   s3_move.c
-  s3_trash.c
-  s3_upload.c)
+  s3_upload.c
+  transfer.c)

@@ -152,3 +152,25 @@ void download_close(struct download *download)
     download->calls = NULL;
     if (!download->reading) download_free(download);
 }
+
+static void wake_task(void *task)
+{
+    task_wake(task, 0);
+}
+
+int download_each(struct task *task, const struct file *file, uint64_t from, uint64_t to,
+                  int (*take_bytes)(void *arg, struct slice bytes), void *arg)
+{
+    static const struct download_calls CALLS = {.ready = wake_task};
+    struct download *download = download_open(task->client, file, from, to, &CALLS, task);
+    int err = 0;
+    while (err == 0 && !download_done(download)) {
+        struct slice bytes = download_next(download);
+        if (bytes.len > 0)
+            err = take_bytes(arg, bytes);
+        else
+            err = download->err != 0 ? download->err : task_wait(task);
+    }
+    download_close(download);
+    return err;
+}

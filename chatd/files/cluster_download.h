@@ -26,4 +26,9 @@ bool download_done(const struct download *download); /* All were had. */
 int download_err(const struct download *download);   /* Why the rest cannot be had; 0: it can. */
 void download_close(struct download *download);      /* No call runs any more. */
 
+/* The same for a task: pass the bytes to take_bytes, which returns 0 or an error that ends the
+ * download. */
+MUST_CHECK int download_each(struct task *task, const struct file *file, uint64_t from, uint64_t to,
+                             int (*take_bytes)(void *arg, struct slice bytes), void *arg);
+
 #endif /* CHATD_FILES_CLUSTER_DOWNLOAD_H_ */

@@ -24,6 +24,13 @@ struct part_record {
     struct slice bytes; /* Borrowed from the rows. */
 };
 
+/* The check that a part has exactly this many records. */
+static inline struct txn_check part_ends_at(seq_t last)
+{
+    return (struct txn_check){.kind = last == 0 ? TXN_IF_STREAM_ABSENT : TXN_IF_LAST,
+                              .number = last};
+}
+
 void part_record_encode(uint64_t at, const struct digest *digest, struct slice bytes,
                         struct buf *out);
 /* The next of a query's rows. False: there is none, it was erased, or it is damaged. */

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "chatd/files/cluster_record.h"
+#include "chatd/files/file.h"
 #include "chatd/proto/secret.h"
 
 struct chunk {
@@ -179,8 +180,7 @@ static void chunk_send(struct upload *upload)
     }
     digest_add(&upload->digest, bytes);
     part_record_encode(from, &upload->digest, bytes, &payload);
-    struct txn_check check = {.kind = TXN_IF_LAST, .number = upload->last};
-    if (upload->last == 0) check = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};
+    const struct txn_check check = part_ends_at(upload->last);
     const struct txn_record record = {.kind = PART_RECORD, .payload = buf_bytes(&payload)};
     const struct txn txn = {
         .stream =

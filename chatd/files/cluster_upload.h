@@ -13,7 +13,9 @@
 #define CHATD_FILES_CLUSTER_UPLOAD_H_
 
 #include "chatd/files/digest.h"
-#include "chatd/files/file.h"
+
+struct client;
+struct file;
 
 enum {
     /* 2 MiB: a quarter of what a client may have in flight to a node, so messages find room. */

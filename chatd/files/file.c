@@ -1,9 +1,12 @@
-/* chatd/files/file.c -- see file.h. Calls the log client. */
+/* chatd/files/file.c -- see file.h. */
 #include "chatd/files/file.h"
 
 #include <stdio.h>
 
 #include "chatd/proto/secret.h"
+#include "log/base/bytes.h"
+
+/* ---- names ---- */
 
 bool file_id_valid(struct slice id)
 {
@@ -15,12 +18,17 @@ bool file_id_valid(struct slice id)
     return true;
 }
 
-void file_id_make(char out[FILE_ID_BYTES + 1])
+static void random_hex(char out[SECRET_MARK_BYTES + 1])
 {
     char secret[SECRET_BYTES + 1];
     secret_make(secret);
+    secret_mark(slice_str(secret), out);
+}
+
+void file_id_make(char out[FILE_ID_BYTES + 1])
+{
     out[0] = 'f';
-    secret_mark(slice_str(secret), out + 1);
+    random_hex(out + 1);
 }
 
 void file_id_known(const struct file *file, struct slice scope, char out[FILE_ID_BYTES + 1])
@@ -58,18 +66,15 @@ struct slice file_part_stream(char out[FILE_STREAM_BYTES], struct slice data, ui
     return (struct slice){out, len + (size_t)more};
 }
 
-void file_about_encode(const struct file *file, struct buf *out)
+struct slice due_key(char out[DUE_KEY_BYTES + 1], int64_t time_ms, struct slice id)
 {
-    buf_slice(out, file->chat);
-    buf_slice(out, file->user);
-    buf_slice(out, file->name);
-    buf_slice(out, file->mime);
-    buf_varint(out, file->size);
-    buf_slice(out, file->data);
-    buf_u64(out, (uint64_t)file->until_ms);
-    buf_u8(out, file->hashed);
-    if (file->hashed) buf_put(out, file->sha, SHA_BYTES);
+    CHECK(id.len == FILE_ID_BYTES);
+    snprintf(out, DUE_KEY_BYTES + 1, "%016llx/%.*s", (unsigned long long)time_ms, (int)id.len,
+             (const char *)id.data);
+    return (struct slice){out, DUE_KEY_BYTES};
 }
+
+/* ---- reading ---- */
 
 static void sha_read(struct reader *r, struct file *file)
 {
@@ -90,68 +95,103 @@ static void about_decode(struct reader *r, struct file *file)
     if (file->hashed) sha_read(r, file);
 }
 
-/* False: there is no such file. */
-static bool ask_decode(struct file_ask *ask)
+struct store_query file_query(struct slice stream)
 {
-    struct file *file = &ask->file;
-    struct reader rows = reader_of(buf_bytes(&ask->query.query.rows));
-    *file = (struct file){.size = 0};
-    while (reader_left(&rows) > 0) {
-        struct item_view item;
-        item_decode(&rows, &item);
+    struct store_query query =
+        query_attributes(stream, slice_str(FILE_STATE), FILE_OWNERS_MAX + 10);
+    query.limit_bytes = VALUE_BYTES_MAX;
+    return query;
+}
+
+int file_decode(struct slice id, const struct store_query *query, int err, struct file *file)
+{
+    struct slice rows = buf_bytes(&query->rows);
+    *file = (struct file){.id = id};
+    if (err != 0) return err == ERR_NO_STREAM ? ERR_NOT_FOUND : err;
+    for (struct item_view item; next_item(&rows, &item);) {
         struct reader r = reader_of(item.value);
-        if (slice_equal(item.key, slice_str(FILE_GONE))) file->gone = true;
-        if (slice_equal(item.key, slice_str(FILE_USE))) {
-            file->use_version = item.version;
-            file->use_ms = (int64_t)read_u64(&r);
-        }
-        if (slice_equal(item.key, slice_str(FILE_ABOUT))) {
+        if (slice_is(item.key, FILE_ABOUT)) {
             about_decode(&r, file);
             file->about_version = item.version;
-        }
-        if (slice_equal(item.key, slice_str(FILE_DONE))) { /* Comes behind a/about. */
+        } else if (slice_is(item.key, FILE_USE)) {
+            file->use_version = item.version;
+            file->use_ms = (int64_t)read_u64(&r);
+        } else if (slice_is(item.key,
+                            FILE_DONE)) { /* It sorts after FILE_ABOUT, so its sha wins. */
             sha_read(&r, file);
             file->done = true;
-        }
-        if (slice_equal(item.key, slice_str(FILE_S3))) {
+        } else if (slice_is(item.key, FILE_GONE)) {
+            file->gone = file->about_version > 0;
+        } else if (slice_is(item.key, FILE_S3)) {
             file->stage = read_u8(&r);
             file->s3 = item.value;
             file->s3_version = item.version;
         }
-        if (rows.failed || r.failed) return false;
+        if (r.failed) return ERR_NOT_FOUND;
     }
-    file->gone = file->gone && file->about_version > 0;
-    return file->about_version > 0 && !file->gone;
+    return file->about_version > 0 && !file->gone ? 0 : ERR_NOT_FOUND;
 }
 
-static void asked(struct client_query *query, int err)
+int file_read(struct task *task, struct slice id, struct file *file)
 {
-    struct file_ask *ask = CONTAINER_OF(query, struct file_ask, query);
-    if (err == ERR_NO_STREAM || (err == 0 && !ask_decode(ask))) err = ERR_NOT_FOUND;
-    ask->told(ask, err);
-}
-
-void file_ask(struct file_ask *ask, struct client *client, struct slice id)
-{
-    file_ask_end(ask);
     CHECK(file_id_valid(id));
-    if (id.data != ask->id) memcpy(ask->id, id.data, id.len);
-    ask->id[FILE_ID_BYTES] = '\0';
-    ask->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                                 .stream = file_stream(ask->stream, id),
-                                                 .prefix = slice_str(FILE_STATE),
-                                                 .limit_count = FILE_OWNERS_MAX + 10,
-                                                 .limit_bytes = VALUE_BYTES_MAX},
-                                       .done = asked};
-    client_query(client, &ask->query);
+    struct store_query query = file_query(db_name(task, FILE_STREAM, id));
+    int err = db_query(task, &query);
+    return file_decode(id, &query, err, file);
 }
 
-bool file_owned(const struct file_ask *ask, struct slice user)
+/* ---- writing ---- */
+
+struct db_txn *file_due_txn(struct task *task, struct slice id, int64_t time_ms, const char *kind)
 {
-    return slice_equal(ask->file.user, user);
+    struct db_txn *txn = db_txn(task, slice_str(DUE_STREAM));
+    db_set(txn, due_key(task_alloc(task, DUE_KEY_BYTES + 1), time_ms, id), slice_str(kind));
+    return txn;
 }
 
-void file_ask_end(struct file_ask *ask)
+struct db_txn *file_create_txn(struct task *task, const struct file *file)
 {
-    buf_free(&ask->query.query.rows);
+    char data[SECRET_MARK_BYTES + 1];
+    random_hex(data);
+    struct buf *about = task_buf(task);
+    buf_slice(about, file->chat);
+    buf_slice(about, file->user);
+    buf_slice(about, file->name);
+    buf_slice(about, file->mime);
+    buf_varint(about, file->size);
+    buf_slice(about, slice_str(data));
+    buf_u64(about, (uint64_t)file->until_ms);
+    buf_u8(about, file->hashed);
+    if (file->hashed) buf_put(about, file->sha, SHA_BYTES);
+
+    struct db_txn *txn = db_txn(task, db_name(task, FILE_STREAM, file->id));
+    db_if_absent(txn, slice_str(FILE_ABOUT));
+    db_if_absent(txn, slice_str(FILE_GONE));
+    db_set(txn, slice_str(FILE_ABOUT), buf_bytes(about));
+    db_set(txn, db_name(task, FILE_OWNER, file->user), slice_str(VALUE_SET));
+    return txn;
+}
+
+struct db_txn *file_txn(struct task *task, const struct file *file)
+{
+    struct db_txn *txn = db_txn(task, db_name(task, FILE_STREAM, file->id));
+    db_if_version(txn, slice_str(FILE_ABOUT), file->about_version);
+    db_if_absent(txn, slice_str(FILE_GONE));
+    return txn;
+}
+
+struct db_txn *file_attach_txn(struct task *task, const struct file *file, struct slice chat)
+{
+    struct db_txn *txn = file_txn(task, file);
+    struct buf *now = task_buf(task);
+    buf_u64(now, (uint64_t)env_wall_ms(task->env));
+    db_set(txn, slice_str(FILE_USE), buf_bytes(now));
+    db_set(txn, db_name(task, FILE_CHAT, chat), slice_str(VALUE_SET));
+    return txn;
+}
+
+void file_set_done(struct db_txn *txn, const uint8_t sha[SHA_BYTES])
+{
+    db_if_absent(txn, slice_str(FILE_DONE));
+    db_set(txn, slice_str(FILE_DONE), (struct slice){sha, SHA_BYTES});
 }

@@ -1,99 +1,118 @@
-/* chatd/files/file.h -- how a file lies in the log store, and what is known of it.
+/* chatd/files/file.h -- where an uploaded file is stored, and its metadata.
  *
- * Two kinds of streams. `file/<id>` tells of it by attributes: "a/about", what who sent it said;
- * "a/done", its SHA-256, once all of it is there; "a/own/<user>" for who sent it to that chat;
- * "a/carried", written anew each time a message is about to carry it; "a/gone", it is being
- * removed; and "r/<chat>" for each chat that had such a message. Its bytes lie in `f/<data>/<k>`,
- * records of at most FILE_CHUNK_BYTES, FILE_PART_BYTES in each of these streams: so partitions
- * share a large file. data is drawn anew when a file comes again after it was removed.
+ * The metadata is the attributes of the stream `file/<id>` (chatd/db/schema.h). The bytes are in
+ * one of two places:
  *
- * With "a/s3" its bytes are in an S3 bucket instead, or on their way there
- * (chatd/files/s3_upload.h).
+ * - In the cluster (cluster_upload.c, cluster_download.c): as records of at most FILE_CHUNK_BYTES
+ *   in the streams `f/<data id>/<part>`. Each part has FILE_PART_BYTES, so the partitions share a
+ *   large file. A file that is uploaded again after its removal gets a new data id.
+ * - In an S3 bucket (s3_upload.c, s3_move.c): as one object that is named after the data id.
  *
- * A message that carries a file has the tag @<id>: by it a chat knows its files, also when the
- * message is deleted. Thread: the loop's. */
+ * A message that attaches a file has the tag @<id>. The tag remains when the message is deleted.
+ * Thread: the loop's. Tests: files_test, s3_test. */
 #ifndef CHATD_FILES_FILE_H_
 #define CHATD_FILES_FILE_H_
 
 #include "chatd/db/chat_codec.h"
+#include "chatd/db/db.h"
 #include "log/base/sha.h"
-#include "raft/client/client.h"
 
 enum {
-    FILE_ID_BYTES = 33,           /* f and 128 bits in hex. */
+    FILE_ID_BYTES = 33,           /* "f" and 128 bits in hex. */
     FILE_DATA_BYTES = 32,         /* 128 bits in hex. */
-    FILE_NAME_BYTES_MAX = 255,    /* What file systems take. */
+    FILE_NAME_BYTES_MAX = 255,    /* What file systems accept. */
     FILE_MIME_BYTES_MAX = 127,    /* Type and subtype have 63 each (RFC 6838, section 4.2). */
-    FILE_CHUNK_BYTES = 60 * 1024, /* With what stands before it a record's payload. */
-    FILE_PART_BYTES = 1092 * FILE_CHUNK_BYTES, /* Some 64 MiB, in whole chunks. */
+    FILE_CHUNK_BYTES = 60 * 1024, /* Together with its header, this fits in a record. */
+    FILE_PART_BYTES = 1092 * FILE_CHUNK_BYTES, /* About 64 MiB, in whole chunks. */
     FILE_STREAM_BYTES = 80,
-    FILE_OWNERS_MAX = 100,           /* Who sent the same file before it stood in a message. */
-    FILE_LIFE_MS = 24 * 3600 * 1000, /* Of one that is in no message. */
+    FILE_OWNERS_MAX = 100,           /* FILE_OWNER attributes of one file. */
+    FILE_LIFE_MS = 24 * 3600 * 1000, /* How long a file is kept if no message attaches it. */
+    DUE_KEY_BYTES = 16 + 1 + FILE_ID_BYTES,
 };
 
+#define FILE_WHY_MISSING "no such file, or you cannot read it"
 #define FILE_WHY_WRONG "the file's SHA-256 is not the one that was told: it is dropped"
 
-/* The first byte of FILE_S3. Numbers are on disk: never change them. */
+/* The first byte of FILE_S3. These numbers are on disk: never change them. */
 enum file_stage {
-    FILE_IN_CLUSTER, /* There is no such attribute. */
-    FILE_IN_PARTS,   /* The bucket takes its parts; the id of that upload follows. */
-    FILE_IN_CHECK,   /* The object is read back; the digest so far follows. */
-    FILE_IN_BOTH,    /* The bucket has it, since the time that follows; the cluster may, too. */
+    FILE_IN_CLUSTER, /* The attribute is absent. */
+    FILE_IN_PARTS,   /* The bucket is receiving parts; the id of the multipart upload follows. */
+    FILE_IN_CHECK,   /* The object is being read back; the digest so far follows. */
+    FILE_IN_BOTH,    /* In the bucket since the time that follows, and perhaps in the cluster. */
     FILE_IN_BUCKET,
 };
 
-/* What is known of a file. Borrowed from whoever gave it. */
+/* A file's metadata. All slices are borrowed. */
 struct file {
-    struct slice chat; /* It was sent to. */
-    struct slice user; /* Who did that first. */
+    struct slice id;
+    struct slice chat; /* Where it was uploaded, */
+    struct slice user; /* and by whom. */
     struct slice name, mime;
     uint64_t size;
-    bool hashed; /* sha was told before it came, */
-    bool done;   /* or all of it is there. */
-    bool gone;   /* It is being removed; what is above and data are still known. */
+    bool hashed; /* The uploader declared sha in advance. */
+    bool done;   /* The upload is complete, and sha is the real one. */
+    bool gone;   /* It is being removed. The other fields are still valid. */
     uint8_t sha[SHA_BYTES];
-    struct slice data;
-    int64_t until_ms;                    /* Unless a message carries it by then. */
-    uint64_t about_version, use_version; /* use_version 0: no message was about to carry it. */
-    int64_t use_ms;                      /* When the last one was. */
+    struct slice data;                   /* The data id. */
+    int64_t until_ms;                    /* It expires then, unless a message attaches it. */
+    uint64_t about_version, use_version; /* use_version 0: no message has tried to attach it. */
+    int64_t use_ms;                      /* When the last one did. */
     enum file_stage stage;
-    struct slice s3; /* The value of FILE_S3, */
+    struct slice s3; /* The value of FILE_S3. */
     uint64_t s3_version;
 };
 
-/* Its bytes are read from the bucket, not from the cluster. */
+/* Whether its bytes are read from the bucket instead of the cluster. */
 static inline bool file_in_bucket(const struct file *file)
 {
     return file->stage >= FILE_IN_BOTH;
 }
 
-bool file_id_valid(struct slice id); /* f and 32 hex digits. */
-/* A new one; or the one that a file with this SHA-256 has in a chat. Different scopes give it
- * different ids (chatd/files/op_file.c). With an end mark. */
+/* Whether user uploaded it. FILE_OWNER does not count: older versions wrote it for anybody who
+ * named the file's SHA-256. */
+static inline bool file_owned(const struct file *file, struct slice user)
+{
+    return slice_equal(file->user, user);
+}
+
+/* ---- names ---- */
+
+bool file_id_valid(struct slice id);
+/* Write a random id, or the id of a file with this chat, size and SHA-256, and a terminator.
+ * Different scopes give different ids (chatd/files/op_file.c). */
 void file_id_make(char out[FILE_ID_BYTES + 1]);
 void file_id_known(const struct file *file, struct slice scope, char out[FILE_ID_BYTES + 1]);
 
-/* The names of its streams, and the tag of its messages; borrowed from out. */
+/* The names of its streams, the tag of its messages, and its key in the garbage collector's queue.
+ * The results borrow from out. */
 struct slice file_stream(char out[FILE_STREAM_BYTES], struct slice id);
 struct slice file_part_stream(char out[FILE_STREAM_BYTES], struct slice data, uint64_t part);
 struct slice file_tag(char out[FILE_STREAM_BYTES], struct slice id);
-struct slice file_owner_stream(char out[FILE_STREAM_BYTES], struct slice user); /* quota.c's. */
+struct slice file_owner_stream(char out[FILE_STREAM_BYTES], struct slice user); /* The quota. */
+struct slice due_key(char out[DUE_KEY_BYTES + 1], int64_t time_ms, struct slice id);
 
-/* The value of FILE_ABOUT. */
-void file_about_encode(const struct file *file, struct buf *out);
+/* ---- reading ---- */
 
-/* Read what is known of a file. Embedded by who asks. */
-struct file_ask {
-    /* ERR_NOT_FOUND: there is none (any more), or file.gone is set. Others as client_query's. */
-    void (*told)(struct file_ask *ask, int err);
-    struct file file; /* Borrowed from the ask, until file_ask_end. */
-    struct client_query query;
-    char stream[FILE_STREAM_BYTES], id[FILE_ID_BYTES + 1];
-};
-void file_ask(struct file_ask *ask, struct client *client, struct slice id);
-/* Whether user uploaded it. FILE_OWNER does not count: older versions wrote it for anybody who
- * named the file's SHA-256. */
-bool file_owned(const struct file_ask *ask, struct slice user);
-void file_ask_end(struct file_ask *ask); /* Frees what it holds; it may ask again. */
+/* id: valid, and borrowed by *file. ERR_NOT_FOUND: there is no such file, or file->gone is set. */
+MUST_CHECK int file_read(struct task *task, struct slice id, struct file *file);
+/* Its two halves, for callbacks and for db_query_all. err is the result of the query, and *file
+ * borrows from its rows. */
+struct store_query file_query(struct slice stream);
+MUST_CHECK int file_decode(struct slice id, const struct store_query *query, int err,
+                           struct file *file);
+
+/* ---- writing: these build a transaction, which the caller commits ---- */
+
+/* Queue the file for the garbage collector. kind: DUE_FILE or DUE_ONCE. */
+struct db_txn *file_due_txn(struct task *task, struct slice id, int64_t time_ms, const char *kind);
+/* Create the file with a new data id. It is rejected if the file exists or is being removed. Commit
+ * file_due_txn first, so that a crash leaves nothing behind. */
+struct db_txn *file_create_txn(struct task *task, const struct file *file);
+/* An empty transaction that is rejected if the file has been removed since it was read. */
+struct db_txn *file_txn(struct task *task, const struct file *file);
+/* The same, and it keeps the file for a message that is about to attach it in chat. */
+struct db_txn *file_attach_txn(struct task *task, const struct file *file, struct slice chat);
+/* Mark the upload as complete, unless it is already. sha: borrowed. */
+void file_set_done(struct db_txn *txn, const uint8_t sha[SHA_BYTES]);
 
 #endif /* CHATD_FILES_FILE_H_ */

@@ -1,85 +1,44 @@
-/* chatd/files/http.c -- requests under /v1/files: what is asked for, and whether the visitor may.
+/* chatd/files/http.c -- requests under /v1/files: parsing them, and checking the user's access.
  *
- * Uploads speak tus 1.0 (tus.io): core, creation, expiration and termination; so clients that know
- * it send files as they are. Whether somebody may is judged by the operations file.new and
- * file.get, as for everybody. Tests: files_test. */
-#include <jansson.h>
-#include <stdlib.h>
-#include <time.h>
+ * Uploads use tus 1.0 (tus.io) with its creation, expiration and termination extensions, so any tus
+ * client works. The operations file.new and file.get decide who may do what. Tests: files_test. */
+#include "chatd/files/http.h"
 
+#include <jansson.h>
+
+#include "chatd/files/op_file.h"
 #include "chatd/files/transfer.h"
+#include "chatd/proto/args.h"
 #include "chatd/proto/base64.h"
 #include "chatd/proto/out.h"
-#include "chatd/rpc/ops.h"
 #include "log/base/bytes.h"
 
 static const char PATH[] = "/v1/files";
 
-/* ---- the end ---- */
+/* ---- starting a transfer; these run from last to first ---- */
 
-void transfer_end(struct transfer *transfer)
+static void metadata_read(struct client_query *query, int err)
 {
-    transfer->worker->visits.transfers -= transfer->running;
-    budget_leave(&transfer->turn);
-    budget_leave(&transfer->place);
-    budget_disconnect(transfer->budget);
-    budget_release(transfer->budget);
-    if (transfer->upload != NULL) upload_close(transfer->upload);
-    if (transfer->download != NULL) download_close(transfer->download);
-    lease_end(&transfer->lease);
-    file_ask_end(&transfer->ask);
-    free(transfer->wish.range);
-    free(transfer->wish.if_range);
-    free(transfer->wish.if_none);
-    free(transfer);
-}
-
-void transfer_refuse(struct transfer *transfer, const struct fault *fault)
-{
-    request_refuse(transfer->request, fault);
-    transfer_end(transfer);
-}
-
-void transfer_err(struct transfer *transfer, int err)
-{
-    struct fault fault = fault_from_err(err);
-    if (err == ERR_NOT_FOUND)
-        (void)fault_set(&fault, FAULT_NOCHAT, "no such file, or you cannot read it");
-    transfer_refuse(transfer, &fault);
-}
-
-void transfer_date(struct request *request, const char *name, int64_t time_ms)
-{
-    char text[64];
-    struct tm parts;
-    time_t seconds = (time_t)(time_ms / 1000);
-    CHECK(gmtime_r(&seconds, &parts) != NULL);
-    size_t len = strftime(text, sizeof(text), "%a, %d %b %Y %H:%M:%S GMT", &parts);
-    request_field(request, name, (struct slice){text, len});
-}
-
-/* ---- the visitor may ---- */
-
-/* Reports a new file's location and how much is stored, so that the client sends the rest. */
-static void file_known(struct file_ask *ask, int err)
-{
-    struct transfer *transfer = CONTAINER_OF(ask, struct transfer, ask);
+    struct transfer *transfer = CONTAINER_OF(query, struct transfer, query);
+    err = file_decode(slice_str(transfer->lease.id), &query->query, err, &transfer->file);
     if (err != 0)
-        transfer_err(transfer, err);
-    else if (transfer->tus || transfer->method == HTTP_POST)
-        tus_begin(transfer);
+        transfer_fail(transfer, err);
+    else if (transfer->tus)
+        http_upload_begin(transfer);
     else
-        file_out_begin(transfer);
+        http_download_begin(transfer);
 }
 
 static void allowed(struct lease *lease, const struct fault *refusal)
 {
     struct transfer *transfer = CONTAINER_OF(lease, struct transfer, lease);
-    transfer->ask.told = file_known;
-    if (refusal != NULL)
+    if (refusal != NULL) {
         transfer_refuse(transfer, refusal);
-    else
-        file_ask(&transfer->ask, transfer->worker->client, slice_str(transfer->ask.id));
+        return;
+    }
+    struct slice stream = file_stream(transfer->stream, slice_str(lease->id));
+    transfer->query = (struct client_query){.query = file_query(stream), .done = metadata_read};
+    client_query(transfer->worker->client, &transfer->query);
 }
 
 /* After a long wait the user's access is checked again: the answer may be a link to the bucket. */
@@ -101,40 +60,43 @@ static void placed(struct budget_waiter *place)
         lease_renew(&transfer->lease, allowed);
 }
 
-/* The request goes on counting as one of the user's, as it did while the errand ran. */
-static void admit(struct transfer *transfer)
+/* Take the id from the answer of file.new. */
+static bool read_new_id(struct slice answer, char out[FILE_ID_BYTES + 1])
 {
+    json_t *ok = json_loadb(answer.data, answer.len, 0, NULL);
+    const char *id = json_string_value(json_object_get(ok, "id"));
+    bool valid = id != NULL && file_id_valid(slice_str(id));
+    if (valid) memcpy(out, id, FILE_ID_BYTES + 1);
+    json_decref(ok);
+    return valid;
+}
+
+/* file.new or file.get has answered. */
+static void access_checked(struct errand *errand, const struct reply *reply)
+{
+    struct transfer *transfer = CONTAINER_OF(errand, struct transfer, errand);
+    if (reply->status != 200 ||
+        (transfer->method == HTTP_POST && !read_new_id(reply->body, transfer->lease.id))) {
+        request_json(transfer->request, reply->status, reply->after_ms, reply->body);
+        transfer_end(transfer);
+        return;
+    }
     lease_begin(&transfer->lease, transfer->worker);
-    transfer->budget = budget_retain(transfer->errand.budget);
+    /* The request goes on counting as one of the user's, as it did during that operation. */
+    transfer->budget = budget_retain(errand->budget);
     (void)budget_connect(transfer->budget, NULL);
     budget_wait(transfer->budget, POOL_TRANSFER, &transfer->place, placed);
 }
 
-/* ---- a new one ---- */
+/* ---- the fields of file.new and file.get ---- */
 
-static void new_judged(struct errand *errand, const struct reply *reply)
-{
-    struct transfer *transfer = CONTAINER_OF(errand, struct transfer, errand);
-    json_t *ok = json_loadb(reply->body.data, reply->body.len, 0, NULL);
-    const char *id = json_string_value(json_object_get(ok, "id"));
-    if (reply->status == 200 && id != NULL && file_id_valid(slice_str(id))) {
-        memcpy(transfer->ask.id, id, FILE_ID_BYTES);
-        memcpy(transfer->lease.id, id, FILE_ID_BYTES);
-        admit(transfer);
-    } else {
-        request_json(transfer->request, reply->status, reply->after_ms, reply->body);
-        transfer_end(transfer);
-    }
-    json_decref(ok);
-}
-
-/* A value of Upload-Metadata into fields, if it is one that we know. */
+/* Append one value of Upload-Metadata to fields, if its key is known. */
 static bool put_meta(struct slice key, struct slice value, struct buf *fields)
 {
     static const char *const NAMES[][2] = {
         {"filename", "name"}, {"filetype", "mime"}, {"sha256", "sha256"}};
     for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++) {
-        if (!slice_equal(key, slice_str(NAMES[i][0]))) continue;
+        if (!slice_is(key, NAMES[i][0])) continue;
         struct buf text = {0};
         bool valid = base64_decode(BASE64, value, &text);
         if (text.len > 0) out_key_string(fields, NAMES[i][1], buf_bytes(&text));
@@ -144,7 +106,7 @@ static bool put_meta(struct slice key, struct slice value, struct buf *fields)
     return true;
 }
 
-/* key value,key value: keys without blanks and commas, values in base64. */
+/* The list is "key value,key value", with values in base64. */
 static bool put_metadata(struct slice list, struct buf *fields)
 {
     while (list.len > 0) {
@@ -172,37 +134,20 @@ static int new_fields(const struct asked *asked, struct slice chat, struct buf *
     return 0;
 }
 
-/* ---- one that is there ---- */
-
-static void file_judged(struct errand *errand, const struct reply *reply)
-{
-    struct transfer *transfer = CONTAINER_OF(errand, struct transfer, errand);
-    if (reply->status == 200) {
-        admit(transfer);
-    } else {
-        request_json(transfer->request, reply->status, reply->after_ms, reply->body);
-        transfer_end(transfer);
-    }
-}
-
-static int id_fields(const struct asked *asked, struct slice id, struct slice chat, struct buf *out,
-                     struct fault *fault)
+static int get_fields(const struct asked *asked, struct slice id, struct slice chat,
+                      struct buf *out, struct fault *fault)
 {
     struct slice type = http_head_field(asked->head, HTTP_CONTENT_TYPE);
     uint64_t offset;
     if (!file_id_valid(id)) return fault_set(fault, FAULT_NOCHAT, "no such file");
-    if (asked->head->method == HTTP_PATCH &&
-        !slice_equal(type, slice_str("application/offset+octet-stream")))
+    if (asked->head->method == HTTP_PATCH && !slice_is(type, "application/offset+octet-stream"))
         return fault_set(fault, FAULT_FIELD,
                          "Content-Type must be application/offset+octet-stream");
     if (asked->head->method == HTTP_PATCH &&
         !slice_number(http_head_field(asked->head, HTTP_UPLOAD_OFFSET), &offset))
         return fault_set(fault, FAULT_FRAME, "Upload-Offset must tell where the bytes go on");
-    out_object(out);
-    if (chat.len > 0) out_key_string(out, "c", chat);
-    out_key_string(out, "id", id);
-    out_key_bool(out, "upload", asked->head->method == HTTP_PATCH);
-    out_object_end(out);
+    bool upload = asked->head->method == HTTP_PATCH;
+    file_get_fields(&(struct file_wanted){.id = id, .chat = chat, .upload = upload}, out);
     return 0;
 }
 
@@ -214,13 +159,13 @@ static char *copy_of(const struct http_head *head, enum http_name name)
     return value.data == NULL ? NULL : mem_string(value);
 }
 
-/* The fields c and download of the query; false: it is malformed. */
+/* Read the parameters `c` and `download`. False: the query is malformed. */
 static bool query_read(struct slice query, struct buf *chat, bool *attach)
 {
     struct buf name = {0}, value = {0};
     while (http_query_next(&query, &name, &value)) {
-        if (slice_equal(buf_bytes(&name), slice_str("c"))) buf_keep(chat, buf_bytes(&value));
-        if (slice_equal(buf_bytes(&name), slice_str("download"))) *attach = true;
+        if (slice_is(buf_bytes(&name), "c")) buf_keep(chat, buf_bytes(&value));
+        if (slice_is(buf_bytes(&name), "download")) *attach = true;
         name.len = value.len = 0;
     }
     buf_free(&name);
@@ -228,7 +173,7 @@ static bool query_read(struct slice query, struct buf *chat, bool *attach)
     return query.len == 0;
 }
 
-static void tell_options(struct worker *worker, struct request *request)
+static void reply_options(struct worker *worker, struct request *request)
 {
     char size[NUMBER_BYTES_MAX];
     request_field(request, "allow", slice_str("GET, HEAD, OPTIONS, POST, PATCH, DELETE"));
@@ -239,17 +184,36 @@ static void tell_options(struct worker *worker, struct request *request)
     request_reply(request, 204, NULL, slice_str(""));
 }
 
-/* Why the request is none that tus has; 0: it may be one. */
-static int judge(const struct asked *asked, bool new, struct fault *fault)
+static int check_tus(const struct asked *asked, bool new, struct fault *fault)
 {
     struct slice version = http_head_field(asked->head, HTTP_TUS_VERSION);
-    if (version.data != NULL && !slice_equal(version, slice_str("1.0.0")))
+    if (version.data != NULL && !slice_is(version, "1.0.0"))
         return fault_set(fault, FAULT_FRAME, "version 1.0.0 of tus is spoken here");
-    if (new != asked->post)
-        return fault_set(fault, FAULT_OP,
-                         "files are made by POST "
-                         "/v1/files");
+    if (new != asked->post) return fault_set(fault, FAULT_OP, "files are made by POST /v1/files");
     return 0;
+}
+
+static struct transfer *transfer_create(struct worker *worker, struct request *request,
+                                        const struct asked *asked)
+{
+    const struct http_head *head = asked->head;
+    enum http_method method = head->method;
+    bool names_tus = http_head_field(head, HTTP_TUS_VERSION).data != NULL;
+    struct transfer *transfer = mem_alloc(sizeof(*transfer));
+    *transfer =
+        (struct transfer){.errand = {.done = access_checked, .user = &transfer->lease.user},
+                          .worker = worker,
+                          .request = request,
+                          .method = method,
+                          .tus = method == HTTP_POST || method == HTTP_PATCH ||
+                                 method == HTTP_DELETE || (method == HTTP_HEAD && names_tus),
+                          .lease.upload = method == HTTP_PATCH,
+                          .bytes = asked->bytes,
+                          .options = {.range = copy_of(head, HTTP_RANGE),
+                                      .if_range = copy_of(head, HTTP_IF_RANGE),
+                                      .if_none_match = copy_of(head, HTTP_IF_NONE_MATCH)}};
+    (void)!slice_number(http_head_field(head, HTTP_UPLOAD_OFFSET), &transfer->offset);
+    return transfer;
 }
 
 void files_request(struct worker *worker, struct request *request, const struct asked *asked,
@@ -260,38 +224,23 @@ void files_request(struct worker *worker, struct request *request, const struct 
     struct buf chat = {0}, fields = {0};
     bool new = *id == '\0', attach = false;
     if (asked->head->method == HTTP_OPTIONS) {
-        tell_options(worker, request);
+        reply_options(worker, request);
         return;
     }
     request_field(request, "tus-resumable", slice_str("1.0.0"));
-    int rv = judge(asked, new, &fault);
+    int rv = check_tus(asked, new, &fault);
     if (rv == 0 && !query_read(asked->query, &chat, &attach))
         rv = fault_set(&fault, FAULT_FRAME, "the query is malformed");
     if (rv == 0 && new)
         rv = new_fields(asked, buf_bytes(&chat), &fields, &fault);
     else if (rv == 0)
-        rv = id_fields(asked, slice_str(id + 1), buf_bytes(&chat), &fields, &fault);
+        rv = get_fields(asked, slice_str(id + 1), buf_bytes(&chat), &fields, &fault);
     if (rv == 0) {
-        struct transfer *transfer = mem_zero(sizeof(*transfer));
-        transfer->worker = worker;
-        transfer->request = request;
-        transfer->method = asked->head->method;
-        transfer->tus = transfer->method == HTTP_PATCH || transfer->method == HTTP_DELETE ||
-                        (transfer->method == HTTP_HEAD &&
-                         http_head_field(asked->head, HTTP_TUS_VERSION).data != NULL);
-        (void)!slice_number(http_head_field(asked->head, HTTP_UPLOAD_OFFSET), &transfer->offset);
-        transfer->bytes = asked->bytes;
-        transfer->wish = (struct transfer_wish){.range = copy_of(asked->head, HTTP_RANGE),
-                                                .if_range = copy_of(asked->head, HTTP_IF_RANGE),
-                                                .if_none = copy_of(asked->head, HTTP_IF_NONE_MATCH),
-                                                .attach = attach};
-        if (!new) memcpy(transfer->ask.id, id + 1, FILE_ID_BYTES);
-        memcpy(transfer->lease.id, transfer->ask.id, FILE_ID_BYTES);
+        struct transfer *transfer = transfer_create(worker, request, asked);
+        transfer->options.attachment = attach;
+        if (!new) memcpy(transfer->lease.id, id + 1, FILE_ID_BYTES);
         if (chat.len > 0 && chat.len <= CHAT_BYTES_MAX)
             memcpy(transfer->lease.chat, chat.data, chat.len);
-        transfer->lease.upload = transfer->method == HTTP_PATCH;
-        transfer->errand.user = &transfer->lease.user;
-        transfer->errand.done = new ? new_judged : file_judged;
         visit_ask_for(worker, &transfer->errand, visitor, new ? "file.new" : "file.get",
                       buf_bytes(&fields));
     } else {

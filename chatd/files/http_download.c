@@ -49,8 +49,9 @@ static void put_name(struct slice name, struct buf *out)
 /* The value of Content-Disposition. */
 static void put_place(const struct transfer *transfer, struct buf *out)
 {
-    const struct file *file = &transfer->ask.file;
-    const char *how = is_shown(file->mime) && !transfer->wish.attach ? "inline" : "attachment";
+    const struct file *file = &transfer->file;
+    const char *how =
+        is_shown(file->mime) && !transfer->options.attachment ? "inline" : "attachment";
     buf_str(out, how);
     if (file->name.len > 0) put_name(file->name, out);
 }
@@ -83,7 +84,7 @@ static bool is_plain(struct slice mime)
  * asking by the one that they began with. */
 static void send_to_bucket(struct transfer *transfer)
 {
-    const struct file *file = &transfer->ask.file;
+    const struct file *file = &transfer->file;
     struct s3 *s3 = &transfer->worker->jobs.s3;
     struct buf place = {0}, link = {0};
     struct fault fault;
@@ -199,22 +200,21 @@ static const struct download_calls DOWNLOAD_CALLS = {.ready = go_on};
 static void refuse_range(struct transfer *transfer)
 {
     char text[64];
-    int len =
-        snprintf(text, sizeof(text), "bytes */%llu", (unsigned long long)transfer->ask.file.size);
+    int len = snprintf(text, sizeof(text), "bytes */%llu", (unsigned long long)transfer->file.size);
     request_field(transfer->request, "content-range", (struct slice){text, (size_t)len});
     request_reply(transfer->request, 416, "text/plain", slice_str("the file has no such bytes\n"));
     transfer_end(transfer);
 }
 
-void file_out_begin(struct transfer *transfer)
+void http_download_begin(struct transfer *transfer)
 {
-    const struct file *file = &transfer->ask.file;
-    const struct transfer_wish *wish = &transfer->wish;
+    const struct file *file = &transfer->file;
+    const struct download_options *options = &transfer->options;
     struct request *request = transfer->request;
     char etag[2 * SHA_BYTES + 3], text[96], *mime;
     uint64_t from = 0, to = file->size;
     if (!file->done) {
-        transfer_err(transfer, ERR_NOT_FOUND);
+        transfer_fail(transfer, ERR_NOT_FOUND);
         return;
     }
     if (file_in_bucket(file) && transfer->method != HTTP_HEAD) {
@@ -224,14 +224,14 @@ void file_out_begin(struct transfer *transfer)
     etag[0] = '"';
     hex_encode(file->sha, SHA_BYTES, etag + 1);
     memcpy(etag + 1 + (size_t)2 * SHA_BYTES, "\"", 2);
-    bool same = wish->if_range == NULL || strcmp(wish->if_range, etag) == 0;
-    enum range range = same ? range_read(wish->range, file->size, &from, &to) : RANGE_ALL;
+    bool same = options->if_range == NULL || strcmp(options->if_range, etag) == 0;
+    enum range range = same ? range_read(options->range, file->size, &from, &to) : RANGE_ALL;
     if (range == RANGE_NONE) {
         refuse_range(transfer);
         return;
     }
     put_fields(transfer, etag);
-    if (wish->if_none != NULL && strstr(wish->if_none, etag) != NULL) {
+    if (options->if_none_match != NULL && strstr(options->if_none_match, etag) != NULL) {
         request_reply(request, 304, NULL, slice_str(""));
         transfer_end(transfer);
         return;

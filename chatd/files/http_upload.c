@@ -7,21 +7,33 @@
  * When the client goes away, what it sent is kept: it asks by HEAD where to go on, at any
  * front-end. Tests: files_test. */
 #include <stdio.h>
+#include <time.h>
 
+#include "chatd/files/remove.h"
 #include "chatd/files/transfer.h"
 #include "chatd/proto/out.h"
 
 /* ---- answers ---- */
 
+static void put_date(struct request *request, const char *name, int64_t time_ms)
+{
+    char text[64];
+    struct tm parts;
+    time_t seconds = (time_t)(time_ms / 1000);
+    CHECK(gmtime_r(&seconds, &parts) != NULL);
+    size_t len = strftime(text, sizeof(text), "%a, %d %b %Y %H:%M:%S GMT", &parts);
+    request_field(request, name, (struct slice){text, len});
+}
+
 static void tell(struct transfer *transfer, int status, uint64_t at)
 {
     char text[NUMBER_BYTES_MAX], place[64];
     struct request *request = transfer->request;
-    const struct file *file = &transfer->ask.file;
+    const struct file *file = &transfer->file;
     request_field(request, "upload-offset", number_text(at, 10, text));
-    if (!file->done) transfer_date(request, "upload-expires", file->until_ms);
+    if (!file->done) put_date(request, "upload-expires", file->until_ms);
     if (status == 201) {
-        int len = snprintf(place, sizeof(place), "/v1/files/%s", transfer->ask.id);
+        int len = snprintf(place, sizeof(place), "/v1/files/%s", transfer->lease.id);
         request_field(request, "location", (struct slice){place, (size_t)len});
     }
     if (status == 200) {
@@ -42,52 +54,34 @@ static void refuse_place(struct transfer *transfer, uint64_t at)
 
 /* ---- the end of the file ---- */
 
-static void file_done(struct client_txn *txn, int err, const struct outcome *outcome,
-                      uint32_t after_ms)
+/* A transfer has at most one task, which ends it. */
+static void start_task(struct transfer *transfer, void (*run)(struct task *task, void *transfer))
 {
-    struct transfer *transfer = CONTAINER_OF(txn, struct transfer, txn);
-    (void)after_ms;
-    if (err == 0 && outcome->status == ERR_REJECTED) /* Somebody else brought the same bytes. */
-        refuse_place(transfer, transfer->ask.file.size);
-    else if (err != 0 || outcome->status != 0)
-        transfer_err(transfer, err != 0 ? err : outcome->status);
-    else
-        tell(transfer, 204, transfer->ask.file.size);
+    task_start(task_create(&transfer->worker->scheduler), run, transfer);
 }
 
-/* The bytes are others than were announced: nobody can use them. */
-static void wrong_removed(void *arg, int err)
+static void finish(struct task *task, void *arg)
 {
     struct transfer *transfer = arg;
-    struct fault fault;
-    (void)fault_set(&fault, FAULT_FIELD, FILE_WHY_WRONG);
-    if (err != 0) fault = fault_from_err(err);
-    transfer_refuse(transfer, &fault);
-}
-
-static void finish(struct transfer *transfer)
-{
-    const struct file *file = &transfer->ask.file;
-    char stream[FILE_STREAM_BYTES];
+    const struct file *file = &transfer->file;
     uint8_t sha[SHA_BYTES];
     upload_digest(transfer->upload, sha);
     if (file->hashed && memcmp(sha, file->sha, SHA_BYTES) != 0) {
-        file_remove(transfer->worker->client, slice_str(transfer->ask.id), file->use_version,
-                    wrong_removed, transfer);
+        struct fault fault = {.kind = FAULT_FIELD, .msg = FILE_WHY_WRONG};
+        int err = file_remove(task, file->id, file->use_version);
+        if (err != 0) fault = fault_from_err(err);
+        transfer_refuse(transfer, &fault);
         return;
     }
-    const struct txn_check checks[] = {
-        {.kind = TXN_IF_VERSION, .key = slice_str(FILE_ABOUT), .number = file->about_version},
-        {.kind = TXN_IF_ABSENT, .key = slice_str(FILE_DONE)},
-        {.kind = TXN_IF_ABSENT, .key = slice_str(FILE_GONE)}};
-    const struct txn_set set = {.key = slice_str(FILE_DONE), .value = {sha, sizeof(sha)}};
-    const struct txn txn = {.stream = file_stream(stream, slice_str(transfer->ask.id)),
-                            .checks = checks,
-                            .checks_count = ARRAY_COUNT(checks),
-                            .sets = &set,
-                            .sets_count = 1};
-    transfer->txn = (struct client_txn){.txn = &txn, .done = file_done};
-    client_txn(transfer->worker->client, &transfer->txn);
+    struct db_txn *txn = file_txn(task, file);
+    file_set_done(txn, sha);
+    int err = db_commit(txn);
+    if (err == ERR_REJECTED) /* Another request has uploaded the same bytes. */
+        refuse_place(transfer, file->size);
+    else if (err != 0)
+        transfer_fail(transfer, err);
+    else
+        tell(transfer, 204, file->size);
 }
 
 static void finish_renewed(struct lease *lease, const struct fault *refusal)
@@ -96,7 +90,7 @@ static void finish_renewed(struct lease *lease, const struct fault *refusal)
     if (refusal != NULL)
         transfer_refuse(transfer, refusal);
     else
-        finish(transfer);
+        start_task(transfer, finish);
 }
 
 /* ---- its bytes ---- */
@@ -109,11 +103,11 @@ static void flushed(void *arg)
     if (err == ERR_REJECTED) /* Somebody else goes on with it. */
         refuse_place(transfer, transfer->offset);
     else if (err != 0)
-        transfer_err(transfer, err);
-    else if (upload_at(transfer->upload) < transfer->ask.file.size)
+        transfer_fail(transfer, err);
+    else if (upload_at(transfer->upload) < transfer->file.size)
         tell(transfer, 204, upload_at(transfer->upload));
     else if (lease_valid(&transfer->lease))
-        finish(transfer);
+        start_task(transfer, finish);
     else
         lease_renew(&transfer->lease, finish_renewed);
 }
@@ -184,10 +178,10 @@ static const struct request_calls REQUEST_CALLS = {.came = came, .gone = gone};
 static void opened(void *arg, int err, uint64_t at)
 {
     struct transfer *transfer = arg;
-    const struct file *file = &transfer->ask.file;
+    const struct file *file = &transfer->file;
     struct fault fault;
     if (err != 0) {
-        transfer_err(transfer, err);
+        transfer_fail(transfer, err);
     } else if (transfer->method != HTTP_PATCH) {
         tell(transfer, transfer->method == HTTP_POST ? 201 : 200, at);
     } else if (transfer->offset != at) {
@@ -206,37 +200,30 @@ static void opened(void *arg, int err, uint64_t at)
 static const struct upload_calls UPLOAD_CALLS = {
     .opened = opened, .room = room, .flushed = flushed};
 
-/* ---- giving it up ---- */
+/* ---- canceling an upload ---- */
 
-static void removed(void *arg, int err)
+static void cancel(struct task *task, void *arg)
 {
     struct transfer *transfer = arg;
-    if (err == 0) {
-        request_reply(transfer->request, 204, NULL, slice_str(""));
-        transfer_end(transfer);
-    } else {
-        transfer_err(transfer, err);
+    struct fault used = {.kind = FAULT_DENIED, .msg = "a message carries it: it goes with that"};
+    if (transfer->file.use_version > 0) {
+        transfer_refuse(transfer, &used);
+        return;
     }
+    int err = file_remove(task, transfer->file.id, 0);
+    if (err != 0) {
+        transfer_fail(transfer, err);
+        return;
+    }
+    request_reply(transfer->request, 204, NULL, slice_str(""));
+    transfer_end(transfer);
 }
 
-/* What a message carries, or may, goes with that. */
-static void give_up(struct transfer *transfer)
+void http_upload_begin(struct transfer *transfer)
 {
-    const struct file_ask *ask = &transfer->ask;
-    struct fault fault;
-    if (ask->file.use_version > 0) {
-        (void)fault_set(&fault, FAULT_DENIED, "a message carries it: it goes with that");
-        transfer_refuse(transfer, &fault);
-    } else {
-        file_remove(transfer->worker->client, slice_str(ask->id), 0, removed, transfer);
-    }
-}
-
-void tus_begin(struct transfer *transfer)
-{
-    const struct file *file = &transfer->ask.file;
+    const struct file *file = &transfer->file;
     if (transfer->method == HTTP_DELETE) {
-        give_up(transfer);
+        start_task(transfer, cancel);
         return;
     }
     if (!file->done) {

@@ -1,48 +1,163 @@
-/* chatd/files/job.c -- see files_job.h. Calls due of chatd/files, move and trash of
- * the s3_*.c files. */
+/* chatd/files/job.c -- see job.h. */
 #include "chatd/files/job.h"
 
 #include <stdlib.h>
 
-#include "chatd/files/due.h"
+#include "chatd/files/gc.h"
 #include "chatd/files/s3_move.h"
-#include "chatd/files/s3_trash.h"
+#include "chatd/files/s3_upload.h"
+#include "log/base/bytes.h"
 
-struct files_job {
-    struct due *due;
-    struct trash *trash;
+enum {
+    FIRST_MS = 1000,
+    PAUSE_MS = 60 * 1000,
+    CLAIM_MS = GC_GRACE_MS, /* An entry that fails is due again then, and does not block others. */
 };
 
-static void kept(void *arg, struct slice id, look_cb done, void *done_arg)
+/* ---- the garbage collector's queue ---- */
+
+struct due_entry {
+    struct slice id;
+    int64_t time_ms;
+    bool once; /* Its value is DUE_ONCE. */
+};
+
+/* Give an entry another time, or drop it if that is 0. ERR_REJECTED: another front-end was first.
+ */
+static int reschedule(struct task *task, struct due_entry *entry, int64_t time_ms)
 {
-    struct worker *worker = arg;
-    if (worker->front->config->files.in_s3)
-        s3_move(&worker->jobs.s3, id, done, done_arg);
-    else
-        done(done_arg, 0, 0);
+    char old_name[DUE_KEY_BYTES + 1], new_name[DUE_KEY_BYTES + 1];
+    struct slice old_key = due_key(old_name, entry->time_ms, entry->id);
+    struct db_txn *txn = db_txn(task, slice_str(DUE_STREAM));
+    db_if_present(txn, old_key);
+    db_drop(txn, old_key);
+    if (time_ms > 0)
+        db_set(txn, due_key(new_name, time_ms, entry->id),
+               slice_str(entry->once ? DUE_ONCE : DUE_FILE));
+    entry->time_ms = time_ms;
+    return db_commit(txn);
+}
+
+/* *again_ms is the entry's next time, or 0 to drop it. */
+static int check_entry(struct task *task, struct worker *worker, const struct due_entry *entry,
+                       int64_t *again_ms)
+{
+    int err = gc_check_file(task, env_wall_ms(task->env), entry->id, again_ms);
+    if (entry->once && *again_ms > env_wall_ms(task->env) + GC_GRACE_MS) *again_ms = 0;
+    if (err != 0 || *again_ms == 0 || entry->once || !worker->front->config->files.in_s3)
+        return err;
+    int64_t move_ms;
+    err = s3_move(task, &worker->jobs.s3, entry->id, &move_ms);
+    if (move_ms > 0 && move_ms < *again_ms) *again_ms = move_ms;
+    return err;
+}
+
+/* Handle the first entry of the queue if it is due. Returns whether to go on with the next. */
+static bool collect_next(struct task *task, struct worker *worker)
+{
+    struct slice rows;
+    struct item_view item;
+    if (db_list(task, slice_str(DUE_STREAM), slice_str(""), 1, &rows) != 0) return false;
+    if (!next_item(&rows, &item) || item.key.len != DUE_KEY_BYTES) return false;
+    struct due_entry entry = {.id = slice_from(item.key, DUE_KEY_BYTES - FILE_ID_BYTES),
+                              .time_ms = strtoll(task_copy(task, item.key).data, NULL, 16),
+                              .once = slice_is(item.value, DUE_ONCE)};
+    int64_t now_ms = env_wall_ms(task->env), again_ms;
+    if (entry.time_ms > now_ms) return false;
+
+    /* Claim the entry by postponing it, so that the other front-ends leave it alone. */
+    int err = reschedule(task, &entry, now_ms + CLAIM_MS);
+    if (err != 0) return err == ERR_REJECTED;
+    err = check_entry(task, worker, &entry, &again_ms);
+    if (err != 0) return err != ERR_CANCELED;
+    if (again_ms != entry.time_ms) err = reschedule(task, &entry, again_ms);
+    return err == 0 || err == ERR_REJECTED;
+}
+
+static void collect_due_files(struct task *task, struct worker *worker)
+{
+    const struct task_block *mark = task_mark(task);
+    while (collect_next(task, worker))
+        task_free_since(task, mark);
+}
+
+/* ---- the bucket's trash ---- */
+
+/* An unfinished upload is aborted first, so that nobody can complete it after the deletion. */
+static int delete_object(struct task *task, struct s3 *s3, const struct item_view *item,
+                         struct s3_request *request)
+{
+    struct bucket_link object = {.method = "DELETE", .object = item->key}, upload = object;
+    upload.fields[0].name = "uploadId";
+    upload.fields[0].value = s3_stage_detail(item->value);
+    bool unfinished = *(const uint8_t *)item->value.data == FILE_IN_PARTS;
+    int err = unfinished ? s3_fetch(task, s3, upload, request) : 0;
+    if (err == 0 || err == ERR_NOT_FOUND) err = s3_fetch(task, s3, object, request);
+    if (err != 0 && err != ERR_NOT_FOUND) return err;
+    struct db_txn *txn = db_txn(task, slice_str(FILE_TRASH_STREAM));
+    db_drop(txn, item->key);
+    return db_commit(txn);
+}
+
+/* An object is listed until the store confirms that it is gone. So a file can be removed while the
+ * store is down, and by a program that has no credentials for it. */
+static void empty_trash(struct task *task, struct worker *worker)
+{
+    struct db_scan *trash =
+        db_scan(task, query_attributes(slice_str(FILE_TRASH_STREAM), slice_str(""), 1));
+    const struct task_block *mark = task_mark(task);
+    for (struct item_view item; db_next_item(trash, &item) && item.value.len > 0;) {
+        struct s3_request request = {0};
+        int err = delete_object(task, &worker->jobs.s3, &item, &request);
+        /* A refusal may concern only this object, so the others are still tried. */
+        if (err != 0 && !(err == ERR_IO && request.http.status / 100 == 4)) return;
+        task_free_since(task, mark);
+    }
+}
+
+/* ---- the schedule ---- */
+
+/* The sweeps run independently. Each has at most one task, and none while it pauses. */
+static void (*const SWEEPS[])(struct task *, struct worker *) = {collect_due_files, empty_trash};
+
+struct sweep {
+    void (*run)(struct task *task, struct worker *worker);
+    struct worker *worker;
+    struct env_timer timer;
+    bool stopped;
+};
+
+static void sweep_main(struct task *task, void *arg)
+{
+    struct sweep *sweep = arg;
+    sweep->run(task, sweep->worker);
+    if (!sweep->stopped) env_timer_start(task->env, &sweep->timer, PAUSE_MS);
+}
+
+static void sweep_start(struct env_timer *timer)
+{
+    struct sweep *sweep = CONTAINER_OF(timer, struct sweep, timer);
+    task_start(task_create(&sweep->worker->scheduler), sweep_main, sweep);
 }
 
 static void *job_begin(struct worker *worker)
 {
-    struct files_job *job = mem_zero(sizeof(*job));
-    job->due = due_create(worker->env, worker->client, kept, worker);
-    job->trash = trash_create(&worker->jobs.s3);
-    return job;
+    struct sweep *sweeps = mem_zero(ARRAY_COUNT(SWEEPS) * sizeof(*sweeps));
+    for (size_t i = 0; i < ARRAY_COUNT(SWEEPS); i++) {
+        sweeps[i] = (struct sweep){.run = SWEEPS[i], .worker = worker};
+        env_timer_init(&sweeps[i].timer, sweep_start);
+        env_timer_start(worker->env, &sweeps[i].timer, FIRST_MS);
+    }
+    return sweeps;
 }
 
 static void job_stop(void *state)
 {
-    struct files_job *job = state;
-    due_stop(job->due);
-    trash_stop(job->trash);
+    struct sweep *sweeps = state;
+    for (size_t i = 0; i < ARRAY_COUNT(SWEEPS); i++) {
+        sweeps[i].stopped = true;
+        env_timer_stop(sweeps[i].worker->env, &sweeps[i].timer);
+    }
 }
 
-static void job_end(void *state)
-{
-    struct files_job *job = state;
-    due_destroy(job->due);
-    trash_destroy(job->trash);
-    free(job);
-}
-
-const struct job FILES_JOB = {job_begin, job_stop, job_end};
+const struct job FILES_JOB = {job_begin, job_stop, free};

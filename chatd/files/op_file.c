@@ -1,30 +1,49 @@
-/* chatd/files/op_file.c -- file.new, file.get, me.files: what is known of a file that is sent to a
- * chat, before and after its bytes come over HTTP (chatd/files/http_upload.c,
- * chatd/files/http_download.c).
+/* chatd/files/op_file.c -- file.new, file.get and me.files: creating a file, and who may access it.
+ * The bytes travel over HTTP (chatd/files/http.c) or straight to a bucket (op_file_put.c).
  *
- * Whoever writes in a chat may send files to it. A member of the chat may read a file if a message
- * that they may read carries it, or if they sent it themselves. All others hear the same of a file
- * that is there and of one that is not.
+ * A user who may write in a chat may upload files to it. A member may read a file if they uploaded
+ * it, or if a message that they can read attaches it. Everybody else gets the same refusal whether
+ * or not the file exists.
  *
  * A SHA-256 is no proof of access. It finds a file that the user may read already; anybody else
  * uploads their own copy, under another id. */
-#include <jansson.h>
-
-#include "chatd/files/gc.h"
 #include "chatd/files/op_file.h"
+
 #include "chatd/files/quota.h"
 #include "chatd/files/reference.h"
 #include "chatd/files/remove.h"
-#include "chatd/proto/out.h"
-#include "chatd/proto/secret.h"
-#include "chatd/rpc/reading.h"
-#include "chatd/rpc/rights.h"
-#include "chatd/worker.h"
+#include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
-static const char WHY_NONE[] = "no such file, or you cannot read it";
+/* A direct chat does not exist before its first message, which may attach a file. */
+static bool is_party(struct slice chat, struct slice user)
+{
+    struct slice a, b;
+    return chat_parse(chat, &a, &b) == CHAT_DIRECT &&
+           (slice_equal(a, user) || slice_equal(b, user));
+}
 
-/* ---- what a client says of a file ---- */
+static struct txn_check is_member(struct rpc *rpc)
+{
+    return (struct txn_check){.kind = TXN_IF_PRESENT,
+                              .key = db_name(rpc->task, CHAT_MEMBER, rpc->user)};
+}
+
+static int require_not_silenced(struct rpc *rpc)
+{
+    struct fault fault = {0};
+    if (rpc_session(rpc) == NULL) return ERR_CANCELED;
+    return silence_over(rpc_session(rpc), &fault) ? 0 : rpc_refuse(rpc, fault);
+}
+
+static int require_uploader(struct rpc *rpc, struct room *room)
+{
+    static const struct permission UPLOAD = ALLOW_UPLOADERS;
+    struct fault fault = {0};
+    return permission_held(&UPLOAD, room, rpc->user, &fault) ? 0 : rpc_refuse(rpc, fault);
+}
+
+/* ---- file.new ---- */
 
 static bool is_mime(struct slice text)
 {
@@ -37,7 +56,73 @@ static bool is_mime(struct slice text)
     return slashes == 1;
 }
 
-/* ---- file.new ---- */
+static int read_new_file(struct rpc *rpc, struct file *file)
+{
+    struct slice sha = arg_text(rpc->args, "sha256");
+    *file = (struct file){.chat = arg_text(rpc->args, "c"),
+                          .user = rpc->user,
+                          .name = arg_text(rpc->args, "name"),
+                          .mime = arg_text(rpc->args, "mime"),
+                          .size = (uint64_t)arg_number(rpc->args, "size"),
+                          .hashed = sha.len > 0,
+                          .until_ms = env_wall_ms(rpc->task->env) + FILE_LIFE_MS};
+    if (file->hashed && !hex_decode(sha, file->sha, SHA_BYTES))
+        return rpc_bad_field(rpc, "sha256", "must be 64 hex digits");
+    if (file->mime.len == 0) file->mime = slice_str("application/octet-stream");
+    if (!is_mime(file->mime)) return rpc_bad_field(rpc, "mime", "must be a type like image/png");
+    unsigned long long max = rpc->worker->front->config->files.bytes_max;
+    return file->size <= max ? 0 : rpc_fail(rpc, FAULT_BIG, "a file may have %llu bytes", max);
+}
+
+static int may_create(struct rpc *rpc, struct slice chat)
+{
+    int err = require_not_silenced(rpc);
+    if (err == 0) err = rpc_enter_chat(rpc, chat);
+    if (err != 0) return err;
+    struct txn_check member = is_member(rpc);
+    struct store_query query = {
+        .kind = STORE_HEAD, .stream = chat, .checks = &member, .checks_count = 1};
+    err = db_query(rpc->task, &query);
+    if (err == ERR_NO_STREAM && is_party(chat, rpc->user)) return 0;
+    if (err != 0) return err == ERR_REJECTED ? ERR_NO_STREAM : err;
+    struct room *room;
+    err = rpc_await_room(rpc, query.head.version, &room);
+    return err != 0 ? err : require_uploader(rpc, room);
+}
+
+/* Refuse for err, and pass on when to try again if that is known. */
+static int refuse_until(struct rpc *rpc, int err, uint32_t after_ms)
+{
+    struct fault fault = fault_from_err(err);
+    if (after_ms > 0) fault.after_ms = after_ms;
+    return rpc_refuse(rpc, fault);
+}
+
+/* ERR_REJECTED: a file with this id exists, or is being removed. */
+static int create_file(struct rpc *rpc, const struct file *file)
+{
+    struct task *task = rpc->task;
+    struct db_txn *txn = file_due_txn(task, file->id, file->until_ms, DUE_FILE);
+    int err = db_commit(txn);
+    if (err != 0) return refuse_until(rpc, err, txn->after_ms);
+
+    uint8_t sha[SHA_BYTES];
+    txn = file_create_txn(task, file);
+    if (file->size == 0) { /* An empty file is complete. */
+        sha_256(&rpc->worker->visits.sha, slice_str(""), sha);
+        db_set(txn, slice_str(FILE_DONE), (struct slice){sha, sizeof(sha)});
+    }
+    err = db_commit(txn);
+    if (err != 0) return err == ERR_REJECTED ? err : refuse_until(rpc, err, txn->after_ms);
+
+    err = quota_take(task, file, rpc->worker->front->config->files.quota);
+    if (err == 0 || err == ERR_CANCELED) return err;
+    /* A file that was not counted must not stay, or its hash would find it again past the quota. If
+     * the removal fails, the file expires. */
+    (void)!file_remove(task, file->id, 0);
+    if (err != ERR_TOO_BIG) return err;
+    return rpc_fail(rpc, FAULT_QUOTA, "your files take as much as they may: delete some");
+}
 
 /* The ids that a file with a known SHA-256 may have, in the order in which they are tried. */
 enum id_scope {
@@ -48,537 +133,204 @@ enum id_scope {
     SCOPE_USER, /* For a user who may not read the chat's copy. */
 };
 
-struct filing {
-    struct reading reading;
-    struct client_txn txn;
-    struct file file; /* Its slices are in memory, or in reading. */
-    char id[FILE_ID_BYTES + 1], data[SECRET_MARK_BYTES + 1];
-    struct buf memory; /* name, mime. */
-    bool known;
-    int uncounted; /* Why it is not in the user's quota. */
-    enum id_scope scope;
-    bool raced; /* Somebody else made a file with this id just now. */
-    struct file_ask ask;
-    struct errand errand;
-};
-
-static void filing_end(struct filing *filing)
+static struct slice scoped_id(struct task *task, const struct file *file, enum id_scope scope)
 {
-    buf_free(&filing->memory);
-    file_ask_end(&filing->ask);
-    reading_close(&filing->reading);
+    struct buf *salt = task_buf(task);
+    char *id = task_alloc(task, FILE_ID_BYTES + 1);
+    if (scope >= SCOPE_CHAT) buf_u64(salt, client_cluster(task->client));
+    if (scope == SCOPE_USER) buf_slice(salt, file->user);
+    file_id_known(file, buf_bytes(salt), id);
+    return slice_str(id);
 }
 
-static void filing_refuse(struct filing *filing, const struct fault *fault)
+/* Whether the user may read the file that has this id already. ERR_NOT_FOUND: there is none. */
+static int find_copy(struct rpc *rpc, const struct file *file, bool *readable)
 {
-    call_fault(&filing->reading.call, fault);
-    filing_end(filing);
+    struct file copy;
+    int err = file_read(rpc->task, file->id, &copy);
+    *readable = err == 0 && file_owned(&copy, rpc->user);
+    if (err != 0 || *readable) return err;
+    struct file_wanted wanted = {.user = rpc->user, .id = file->id, .chat = file->chat};
+    struct reply reply = file_get_call(rpc->task, rpc->worker, &wanted);
+    *readable = reply.status == 200;
+    return *readable || reply.status == 404 ? 0 : refuse_until(rpc, ERR_BUSY, reply.after_ms);
 }
 
-static void filing_err(struct filing *filing, int err, uint32_t after_ms)
+/* Set file->id to a copy that the user may read (*known), or else to a new file. */
+static int find_or_create(struct rpc *rpc, struct file *file, bool *known)
 {
-    struct fault fault = fault_from_err(err);
-    if (after_ms > 0) fault.after_ms = after_ms;
-    filing_refuse(filing, &fault);
+    for (enum id_scope scope = SCOPE_PUBLIC; scope <= SCOPE_USER; scope++) {
+        file->id = scoped_id(rpc->task, file, scope);
+        int err = ERR_REJECTED;
+        /* Look a second time if somebody else has just created a file with this id. */
+        for (unsigned i = 0; i < 2 && err == ERR_REJECTED; i++) {
+            err = find_copy(rpc, file, known);
+            if (err != ERR_NOT_FOUND || scope == SCOPE_PUBLIC) break;
+            err = create_file(rpc, file);
+            if (err == 0) return 0;
+        }
+        if (*known || (err != 0 && err != ERR_NOT_FOUND)) return err;
+    }
+    return ERR_BUSY;
 }
 
-static void filing_ok(struct filing *filing)
+static int op_file_new(struct rpc *rpc)
 {
-    struct buf ok = {0};
-    out_object(&ok);
-    out_key_string(&ok, "id", slice_str(filing->id));
-    out_key_uint(&ok, "until", (uint64_t)filing->file.until_ms);
-    if (filing->known) out_key_bool(&ok, "known", true);
-    out_object_end(&ok);
-    call_ok(&filing->reading.call, &ok);
-    filing_end(filing);
-}
-
-static void scope_look(struct filing *filing);
-
-static void removed(void *arg, int err)
-{
-    struct filing *filing = arg;
-    struct fault fault = fault_from_err(filing->uncounted);
-    (void)err; /* Otherwise it goes when its time is over. */
-    if (filing->uncounted == ERR_TOO_BIG)
-        (void)fault_set(&fault, FAULT_QUOTA, "your files take as much as they may: delete some");
-    filing_refuse(filing, &fault);
-}
-
-/* A file that was not counted must not stay: its hash would find it again, past the quota. */
-static void counted(void *arg, int err, uint64_t used)
-{
-    struct filing *filing = arg;
-    (void)used;
-    filing->uncounted = err;
-    if (err == 0)
-        filing_ok(filing);
-    else if (err == ERR_CANCELED)
-        filing_err(filing, err, 0);
-    else
-        file_remove(filing->reading.call.worker->client, slice_str(filing->id), 0, removed, filing);
-}
-
-static void file_made(struct client_txn *txn, int err, const struct outcome *outcome,
-                      uint32_t after_ms)
-{
-    struct filing *filing = CONTAINER_OF(txn, struct filing, txn);
-    const struct fault busy = {.kind = FAULT_RATE};
-    if (err != 0) {
-        filing_err(filing, err, after_ms);
-    } else if (outcome->status == 0) {
-        quota_take(filing->reading.call.worker->client, slice_str(filing->id), &filing->file,
-                   filing->reading.call.worker->front->config->files.quota, counted, filing);
-    } else if (filing->file.hashed && !filing->raced) {
-        filing->raced = true;
-        scope_look(filing);
+    struct file file;
+    char random_id[FILE_ID_BYTES + 1];
+    bool known = false;
+    int err = read_new_file(rpc, &file);
+    if (err == 0) err = may_create(rpc, file.chat);
+    if (err != 0) return err;
+    if (file.hashed) {
+        err = find_or_create(rpc, &file, &known);
     } else {
-        filing_refuse(filing, &busy); /* It is being removed just now. */
+        file_id_make(random_id);
+        file.id = slice_str(random_id);
+        err = create_file(rpc, &file);
     }
-}
-
-static struct slice owner_key(const struct filing *filing, char out[CHAT_KEY_BYTES])
-{
-    struct slice user = reading_user(&filing->reading);
-    size_t len = strlen(FILE_OWNER);
-    memcpy(out, FILE_OWNER, len);
-    memcpy(out + len, user.data, user.len);
-    return (struct slice){out, len + user.len};
-}
-
-static void file_make(struct filing *filing)
-{
-    char owner[CHAT_KEY_BYTES], stream[FILE_STREAM_BYTES];
-    struct buf about = {0};
-    uint8_t sha[SHA_BYTES];
-    const struct file *file = &filing->file;
-    file_about_encode(file, &about);
-    sha_256(&filing->reading.call.worker->visits.sha, slice_str(""), sha);
-    const struct txn_set sets[] = {
-        {.key = slice_str(FILE_ABOUT), .value = buf_bytes(&about)},
-        {.key = owner_key(filing, owner), .value = slice_str(VALUE_SET)},
-        {.key = slice_str(FILE_DONE), .value = {sha, sizeof(sha)}},
-    };
-    const struct txn_check checks[] = {{.kind = TXN_IF_ABSENT, .key = slice_str(FILE_ABOUT)},
-                                       {.kind = TXN_IF_ABSENT, .key = slice_str(FILE_GONE)}};
-    const struct txn txn = {.stream = file_stream(stream, slice_str(filing->id)),
-                            .checks = checks,
-                            .checks_count = ARRAY_COUNT(checks),
-                            .sets = sets,
-                            .sets_count = file->size == 0 ? 3 : 2}; /* An empty file is complete. */
-    filing->txn = (struct client_txn){.txn = &txn, .done = file_made};
-    client_txn(filing->reading.call.worker->client, &filing->txn);
-    buf_free(&about);
-}
-
-static void due_written(struct client_txn *txn, int err, const struct outcome *outcome,
-                        uint32_t after_ms)
-{
-    struct filing *filing = CONTAINER_OF(txn, struct filing, txn);
-    if (err == 0) err = outcome->status;
-    if (err == 0)
-        file_make(filing);
-    else
-        filing_err(filing, err, after_ms);
-}
-
-/* First of all it is noted that it may go: whoever dies from now on, nothing is left behind. */
-static void file_begin(struct filing *filing)
-{
-    char key[DUE_KEY_BYTES + 1];
-    const struct txn_set set = {.key = due_key(key, filing->file.until_ms, slice_str(filing->id)),
-                                .value = slice_str(DUE_FILE)};
-    const struct txn txn = {.stream = slice_str(DUE_STREAM), .sets = &set, .sets_count = 1};
-    filing->txn = (struct client_txn){.txn = &txn, .done = due_written};
-    client_txn(filing->reading.call.worker->client, &filing->txn);
-}
-
-static void filing_known(struct filing *filing)
-{
-    filing->known = true;
-    filing_ok(filing);
-}
-
-static void scope_next(struct filing *filing)
-{
-    if (filing->scope == SCOPE_USER) {
-        filing_err(filing, ERR_BUSY, 0);
-        return;
-    }
-    filing->scope++;
-    filing->raced = false;
-    scope_look(filing);
-}
-
-static void reader_judged(struct errand *errand, const struct reply *reply)
-{
-    struct filing *filing = CONTAINER_OF(errand, struct filing, errand);
-    if (reply->status == 200)
-        filing_known(filing);
-    else if (reply->status == 404)
-        scope_next(filing);
-    else
-        filing_err(filing, ERR_BUSY, reply->after_ms);
-}
-
-static void scope_looked(struct file_ask *ask, int err)
-{
-    struct filing *filing = CONTAINER_OF(ask, struct filing, ask);
-    const struct reading *reading = &filing->reading;
-    if (err == ERR_NOT_FOUND && filing->scope == SCOPE_PUBLIC) {
-        scope_next(filing);
-    } else if (err == ERR_NOT_FOUND) {
-        file_begin(filing);
-    } else if (err != 0) {
-        filing_err(filing, err, 0);
-    } else if (file_owned(ask, reading_user(reading))) {
-        filing_known(filing);
-    } else {
-        filing->errand.done = reader_judged;
-        file_get_ask(reading->call.worker, &filing->errand,
-                     &(struct file_wanted){.user = reading_user(reading),
-                                           .chat = reading_chat(reading),
-                                           .id = slice_str(filing->id)});
-    }
-}
-
-static void scope_look(struct filing *filing)
-{
-    struct client *client = filing->reading.call.worker->client;
-    struct buf scope = {0};
-    if (filing->scope >= SCOPE_CHAT) buf_u64(&scope, client_cluster(client));
-    if (filing->scope == SCOPE_USER) buf_slice(&scope, filing->file.user);
-    file_id_known(&filing->file, buf_bytes(&scope), filing->id);
-    buf_free(&scope);
-    file_ask_end(&filing->ask);
-    filing->ask.told = scope_looked;
-    file_ask(&filing->ask, client, slice_str(filing->id));
-}
-
-/* The user may upload to the chat. */
-static void filing_allowed(struct filing *filing)
-{
-    if (filing->file.hashed) {
-        scope_look(filing);
-    } else {
-        file_id_make(filing->id);
-        file_begin(filing);
-    }
-}
-
-static bool is_party(const struct reading *reading)
-{
-    struct slice a, b, user = reading_user(reading);
-    return chat_parse(reading_chat(reading), &a, &b) == CHAT_DIRECT &&
-           (slice_equal(a, user) || slice_equal(b, user));
-}
-
-static void may_write(struct room_waiter *waiter, int err)
-{
-    struct filing *filing = CONTAINER_OF(waiter, struct filing, reading.waiter);
-    struct seat *seat = reading_seat(&filing->reading);
-    struct fault fault = fault_from_err(err != 0 ? err : ERR_CANCELED);
-    if (err == 0 && seat != NULL &&
-        right_held(RIGHT_FILE_NEW, seat->room, reading_user(&filing->reading), &fault))
-        filing_allowed(filing);
-    else
-        filing_refuse(filing, &fault);
-}
-
-static void chat_known(struct client_query *query, int err)
-{
-    struct filing *filing = CONTAINER_OF(query, struct filing, reading.request);
-    struct seat *seat = reading_seat(&filing->reading);
-    struct fault fault = {.kind = FAULT_NOCHAT};
-    if (err == ERR_NO_STREAM && is_party(&filing->reading)) { /* Its first message carries it. */
-        filing_allowed(filing);
-    } else if (err != 0 || seat == NULL) {
-        if (err != ERR_REJECTED && err != ERR_NO_STREAM)
-            fault = fault_from_err(err != 0 ? err : ERR_CANCELED);
-        filing_refuse(filing, &fault);
-    } else {
-        filing->reading.waiter.ready = may_write;
-        room_when_changed(seat->room, query->query.head.version, &filing->reading.waiter);
-    }
-}
-
-static void op_file_new(struct session *session, struct op *op, struct args *args)
-{
-    struct filing *filing = mem_zero(sizeof(*filing));
-    struct file *file = &filing->file;
-    char secret[SECRET_BYTES + 1];
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    int64_t size = arg_int(args, "size", 0, INT_MAX_53 - 1);
-    struct slice name = arg_string(args, "name", ARG_OPTIONAL, FILE_NAME_BYTES_MAX);
-    struct slice mime = arg_string(args, "mime", ARG_OPTIONAL, FILE_MIME_BYTES_MAX);
-    struct slice sha = arg_string(args, "sha256", ARG_OPTIONAL, (size_t)2 * SHA_BYTES);
-    file->hashed = sha.len > 0;
-    if (file->hashed && !hex_decode(sha, file->sha, SHA_BYTES))
-        args_refuse(args, "sha256", "must be 64 hex digits");
-    if (mime.len == 0) mime = slice_str("application/octet-stream");
-    if (!is_mime(mime)) args_refuse(args, "mime", "must be a type like image/png");
-    uint64_t most = session->worker->front->config->files.bytes_max;
-    if (!args_failed(args) && (uint64_t)size > most) {
-        (void)fault_set(&args->fault, FAULT_BIG, "a file may have %llu bytes",
-                        (unsigned long long)most);
-        args->failed = true;
-    }
-    if (!args_failed(args) && !silence_over(session, &args->fault)) args->failed = true;
-    if (!reading_begin(&filing->reading, session, op, args, chat)) return;
-    secret_make(secret);
-    secret_mark(slice_str(secret), filing->data);
-    buf_put(&filing->memory, name.data, name.len);
-    buf_put(&filing->memory, mime.data, mime.len);
-    file->name = (struct slice){filing->memory.data, name.len};
-    file->mime = (struct slice){filing->memory.data + name.len, mime.len};
-    file->size = (uint64_t)size;
-    file->chat = reading_chat(&filing->reading);
-    file->user = reading_user(&filing->reading);
-    file->data = slice_str(filing->data);
-    file->until_ms = env_wall_ms(session->worker->env) + FILE_LIFE_MS;
-    filing->reading.request = (struct client_query){.query = {.kind = STORE_HEAD,
-                                                              .stream = file->chat,
-                                                              .checks = &filing->reading.check,
-                                                              .checks_count = 1},
-                                                    .done = chat_known};
-    client_query(session->worker->client, &filing->reading.request);
+    /* The file that has this id is being removed right now. */
+    if (err == ERR_REJECTED) return rpc_refuse(rpc, (struct fault){.kind = FAULT_RATE});
+    if (err != 0) return err;
+    out_key_string(rpc->reply, "id", file.id);
+    out_key_uint(rpc->reply, "until", (uint64_t)file.until_ms);
+    if (known) out_key_bool(rpc->reply, "known", true);
+    return 0;
 }
 
 /* ---- file.get ---- */
 
-struct getting {
-    struct reading reading;
-    struct file_ask ask;
-    struct carried carried;
-    bool upload; /* They want to go on with its upload. */
-};
-
-static void getting_end(struct getting *getting)
+/* Decide whether the user may read the file in chat, or, with `upload`, continue its upload. */
+static int may_access(struct rpc *rpc, const struct file *file, struct slice chat, bool upload)
 {
-    file_ask_end(&getting->ask);
-    carried_end(&getting->carried);
-    reading_close(&getting->reading);
+    struct txn_check member = is_member(rpc);
+    struct reference found;
+    bool own = slice_equal(file->chat, chat) && file_owned(file, rpc->user);
+    int err = reference_find(rpc->task, chat, file->id, 0, &member, &found);
+    if (err == ERR_NO_STREAM && own && is_party(chat, rpc->user)) err = 0;
+    if (err != 0 || (own && !upload)) return err;
+    if (!own && (upload || found.seq == 0)) return ERR_NOT_FOUND;
+    if (chat_parse(chat, NULL, NULL) != CHAT_GROUP) return upload ? require_not_silenced(rpc) : 0;
+
+    struct room *room;
+    if (rpc_enter_chat(rpc, chat) != 0) return ERR_BUSY;
+    err = rpc_await_room(rpc, found.head.version, &room);
+    if (err != 0) return err;
+    if (upload) { /* It needs the same permissions as file.new for as long as it lasts. */
+        err = require_not_silenced(rpc);
+        return err != 0 ? err : require_uploader(rpc, room);
+    }
+    /* A user who cannot see the group's earlier history needs a later message. */
+    seq_t first = room_first_visible(room, rpc->user);
+    if (found.seq < first) err = reference_find(rpc->task, chat, file->id, first, &member, &found);
+    return err == 0 && found.seq == 0 ? ERR_NOT_FOUND : err;
 }
 
-static void getting_refuse(struct getting *getting, int err)
+static int op_file_get(struct rpc *rpc)
 {
-    struct fault fault = {.kind = FAULT_NOCHAT};
+    struct slice id = arg_text(rpc->args, "id"), chat = arg_text(rpc->args, "c");
+    struct file file;
+    int err = file_id_valid(id) ? file_read(rpc->task, id, &file) : ERR_NOT_FOUND;
+    if (err == 0)
+        err = may_access(rpc, &file, chat.len > 0 ? chat : file.chat,
+                         arg_flag(rpc->args, "upload") && !file.done);
     if (err == ERR_NOT_FOUND || err == ERR_REJECTED || err == ERR_NO_STREAM)
-        (void)fault_set(&fault, FAULT_NOCHAT, "%s", WHY_NONE);
-    else
-        fault = fault_from_err(err);
-    call_fault(&getting->reading.call, &fault);
-    getting_end(getting);
-}
+        return rpc_fail(rpc, FAULT_NOCHAT, FILE_WHY_MISSING);
+    if (err != 0) return err;
 
-static void getting_ok(struct getting *getting)
-{
-    const struct file *file = &getting->ask.file;
     char hex[2 * SHA_BYTES];
-    struct buf ok = {0};
-    out_object(&ok);
-    out_key_string(&ok, "id", slice_str(getting->ask.id));
-    if (file->name.len > 0) out_key_string(&ok, "name", file->name);
-    out_key_string(&ok, "mime", file->mime);
-    out_key_uint(&ok, "size", file->size);
-    if (file->done) out_key_string(&ok, "sha256", hex_encode(file->sha, SHA_BYTES, hex));
-    out_object_end(&ok);
-    call_ok(&getting->reading.call, &ok);
-    getting_end(getting);
+    out_key_string(rpc->reply, "id", id);
+    if (file.name.len > 0) out_key_string(rpc->reply, "name", file.name);
+    out_key_string(rpc->reply, "mime", file.mime);
+    out_key_uint(rpc->reply, "size", file.size);
+    if (file.done) out_key_string(rpc->reply, "sha256", hex_encode(file.sha, SHA_BYTES, hex));
+    return 0;
 }
 
-/* An upload takes the same rights as file.new, for as long as it lasts. room: NULL of a direct
- * chat.
- */
-static void upload_judge(struct getting *getting, struct room *room)
+void file_get_fields(const struct file_wanted *wanted, struct buf *out)
 {
-    struct reading *reading = &getting->reading;
-    struct fault fault = fault_from_err(ERR_CANCELED);
-    if (reading->call.session != NULL && silence_over(reading->call.session, &fault) &&
-        (room == NULL || right_held(RIGHT_FILE_NEW, room, reading_user(reading), &fault))) {
-        getting_ok(getting);
-        return;
-    }
-    call_fault(&reading->call, &fault);
-    getting_end(getting);
+    out_object(out);
+    if (wanted->chat.len > 0) out_key_string(out, "c", wanted->chat);
+    out_key_string(out, "id", wanted->id);
+    out_key_bool(out, "upload", wanted->upload);
+    out_object_end(out);
 }
 
-/* Who joined a group later may need a later message that carries it. */
-static void room_known(struct room_waiter *waiter, int err)
+struct reply file_get_call(struct task *task, struct worker *worker,
+                           const struct file_wanted *wanted)
 {
-    struct getting *getting = CONTAINER_OF(waiter, struct getting, reading.waiter);
-    struct reading *reading = &getting->reading;
-    struct seat *seat = reading_seat(reading);
-    if (err != 0 || seat == NULL) {
-        getting_refuse(getting, err != 0 ? err : ERR_CANCELED);
-        return;
-    }
-    getting->carried.from = room_first_visible(seat->room, reading_user(reading));
-    if (getting->upload)
-        upload_judge(getting, seat->room);
-    else if (getting->carried.seq >= getting->carried.from)
-        getting_ok(getting);
-    else
-        carried_ask(&getting->carried, reading->call.worker->client, reading_chat(reading),
-                    slice_str(getting->ask.id), &reading->check);
-}
-
-static void room_ask(struct getting *getting)
-{
-    struct reading *reading = &getting->reading;
-    struct seat *seat =
-        reading->call.session == NULL ? NULL : call_seat(&reading->call, reading_chat(reading));
-    reading->waiter.ready = room_known;
-    if (seat == NULL)
-        getting_refuse(getting, ERR_BUSY);
-    else
-        room_when_changed(seat->room, getting->carried.query.query.head.version, &reading->waiter);
-}
-
-static void chat_told(struct carried *carried, int err, enum carried_is is)
-{
-    struct getting *getting = CONTAINER_OF(carried, struct getting, carried);
-    const struct reading *reading = &getting->reading;
-    bool group = chat_parse(reading_chat(reading), NULL, NULL) == CHAT_GROUP;
-    bool own = slice_equal(getting->ask.file.chat, reading_chat(reading)) &&
-               file_owned(&getting->ask, reading_user(reading));
-    if (err == ERR_NO_STREAM && own && is_party(reading)) err = 0;
-    getting->upload &= !getting->ask.file.done;
-    if (err == 0 && !own && (is != CARRIED || getting->upload)) err = ERR_NOT_FOUND;
-    if (err != 0)
-        getting_refuse(getting, err);
-    else if (group && (getting->upload || (!own && carried->from == 0)))
-        room_ask(getting);
-    else if (getting->upload)
-        upload_judge(getting, NULL);
-    else
-        getting_ok(getting);
-}
-
-static void file_told(struct file_ask *ask, int err)
-{
-    struct getting *getting = CONTAINER_OF(ask, struct getting, ask);
-    struct reading *reading = &getting->reading;
-    if (err != 0) {
-        getting_refuse(getting, err);
-        return;
-    }
-    if (reading->chat_len == 0) {
-        memcpy(reading->chat, ask->file.chat.data, ask->file.chat.len);
-        reading->chat_len = (uint8_t)ask->file.chat.len;
-    }
-    getting->carried.told = chat_told;
-    carried_ask(&getting->carried, reading->call.worker->client, reading_chat(reading),
-                slice_str(ask->id), &reading->check);
-}
-
-static void op_file_get(struct session *session, struct op *op, struct args *args)
-{
-    struct slice chat = arg_chat(args, "c", ARG_OPTIONAL);
-    struct slice id = arg_string(args, "id", ARG_REQUIRED, FILE_ID_BYTES);
-    bool upload = arg_bool(args, "upload", ARG_OPTIONAL);
-    if (args_failed(args)) {
-        session_refuse(session, op->id, &args->fault, (struct slice){NULL, 0});
-        return;
-    }
-    struct getting *getting = mem_zero(sizeof(*getting));
-    reading_init(&getting->reading, session, op->id, chat);
-    getting->upload = upload;
-    getting->ask.told = file_told;
-    if (file_id_valid(id))
-        file_ask(&getting->ask, session->worker->client, id);
-    else
-        getting_refuse(getting, ERR_NOT_FOUND);
+    struct buf *fields = task_buf(task);
+    file_get_fields(wanted, fields);
+    return rpc_call(task, worker, wanted->user, "file.get", buf_bytes(fields));
 }
 
 void file_get_ask(struct worker *worker, struct errand *errand, const struct file_wanted *wanted)
 {
     struct buf fields = {0};
-    out_object(&fields);
-    if (wanted->chat.len > 0) out_key_string(&fields, "c", wanted->chat);
-    out_key_string(&fields, "id", wanted->id);
-    out_key_bool(&fields, "upload", wanted->upload);
-    out_object_end(&fields);
+    file_get_fields(wanted, &fields);
     visit_errand(worker, errand, wanted->user, "file.get", buf_bytes(&fields));
     buf_free(&fields);
 }
 
 /* ---- me.files ---- */
 
-static void usage_told(void *arg, int err, uint64_t used)
+static int op_me_files(struct rpc *rpc)
 {
-    struct call *call = arg;
-    struct buf ok = {0};
-    if (err == 0) {
-        out_object(&ok);
-        out_key_uint(&ok, "used", used);
-        out_key_uint(&ok, "max", call->worker->front->config->files.quota);
-        out_object_end(&ok);
-        call_ok(call, &ok);
-    } else {
-        call_err(call, err);
-    }
-    free(call);
-}
-
-static void op_me_files(struct session *session, struct op *op, struct args *args)
-{
-    struct call *call = mem_zero(sizeof(*call));
-    (void)args;
-    call_begin(call, session, op->id);
-    quota_ask(session->worker->client, session_user(session), usage_told, call);
+    uint64_t used;
+    int err = quota_used(rpc->task, rpc->user, &used);
+    if (err != 0) return err;
+    out_key_uint(rpc->reply, "used", used);
+    out_key_uint(rpc->reply, "max", rpc->worker->front->config->files.quota);
+    return 0;
 }
 
 const struct op_row FILE_OPS[] = {
     {.name = "file.new",
-     .start = op_file_new,
-     .allow = ALLOW_WRITERS,
-     .does = "Announces a file for a chat. Its bytes come over HTTP, see Files, where this is "
-             "asked by `POST /v1/files`.",
+     .run = op_file_new,
+     .allow = ALLOW_UPLOADERS,
+     .does = "Creates a file in a chat. Its bytes are then uploaded over HTTP; see Files, where "
+             "`POST /v1/files` makes this request.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("size", INT, "its length in bytes"),
-                      OPTIONAL("name", STRING, "what it is called", .max = FILE_NAME_BYTES_MAX),
+                      OPTIONAL("name", STRING, "the file name", .max = FILE_NAME_BYTES_MAX),
                       OPTIONAL("mime", STRING, "its type; default: `application/octet-stream`",
                                .max = FILE_MIME_BYTES_MAX),
                       OPTIONAL("sha256", STRING,
-                               "of its bytes, in hex: they are compared; a file that the user can "
-                               "already read in the chat is not uploaded again",
-                               .max = 64)),
+                               "its hash in hex, which the server verifies; a file that the user "
+                               "can already read in the chat is not uploaded again",
+                               .max = (uint64_t)2 * SHA_BYTES)),
      .answers =
          FIELDS(ALWAYS("id", "string", "the file"),
-                ALWAYS("until", "time", "it goes then, unless a message carries it"),
+                ALWAYS("until", "time", "when it expires, unless a message attaches it"),
                 MAYBE("known", "bool",
                       "`true`: the user began this upload before, or can read the file already")),
      .example = "{\"c\":\"<CHAT>\",\"size\":0,\"name\":\"notes.txt\",\"mime\":\"text/plain\"}",
      .answer = "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"until\":1790086400123}"},
 
     {.name = "file.get",
-     .start = op_file_get,
+     .run = op_file_get,
      .allow = ALLOW_MEMBERS,
-     .does = "Tells what is known of a file.",
+     .does = "Returns a file's metadata.",
      .fields = FIELDS(
          OPTIONAL("c", CHAT,
-                  "a chat with a message that carries it; default: the one that it was sent to"),
+                  "a chat with a message that attaches it; default: the one it was uploaded to"),
          REQUIRED("id", STRING, "the file", .max = FILE_ID_BYTES),
          OPTIONAL("upload", BOOL,
                   "refuse an unfinished file unless the user may continue its upload")),
      .answers =
          FIELDS(ALWAYS("id", "string", "the file"), MAYBE("name", "string", "its name"),
                 ALWAYS("mime", "string", "its type"), ALWAYS("size", "int", "its length in bytes"),
-                MAYBE("sha256", "string", "in hex; missing while it is not whole")),
+                MAYBE("sha256", "string", "in hex; absent until the upload is complete")),
      .example = "{\"c\":\"<CHAT>\",\"id\":\"<FILE>\"}",
-     .answer = "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"name\":\"notes.txt\",\"mime\":"
-               "\"text/plain\","
-               "\n           "
-               "\"size\":0,\"sha256\":"
-               "\"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855\"}"},
+     .answer = "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"name\":\"notes.txt\","
+               "\"mime\":\"text/plain\",\n           \"size\":0,"
+               "\"sha256\":\"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855\"}"},
 
     {.name = "me.files",
-     .start = op_me_files,
-     .does = "Tells how many bytes the files take that the user sent, and how many they may.",
+     .run = op_me_files,
+     .does = "Returns how much of their storage quota the user's uploads take.",
      .fields = NO_FIELDS,
-     .answers = FIELDS(ALWAYS("used", "int", "of all that are there"),
-                       ALWAYS("max", "int", "beyond it, `file.new` is 429 `QUOTA`")),
+     .answers = FIELDS(ALWAYS("used", "int", "the bytes of all their stored files"),
+                       ALWAYS("max", "int", "the quota; beyond it, `file.new` is 429 `QUOTA`")),
      .example = "{}",
      .answer = "{\"used\":1000,\"max\":21474836480}"},
     {0},

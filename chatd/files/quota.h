@@ -1,22 +1,16 @@
-/* chatd/files/quota.h -- how much one user's files take, of all front-ends.
+/* chatd/files/quota.h -- how many bytes a user's files take, across all front-ends.
  *
- * It is counted for who sent a file first, from its announcement until it is removed. The stream
- * file/of/<user> has the sum, and each file that is in it: so each counts once, whoever tries
- * again. Thread: the loop's. */
+ * A file counts for its uploader from its creation until its removal. The user's quota stream has
+ * the sum and a key for each file in it, so a retry never counts a file twice.
+ * Thread: the loop's. Tests: files_test. */
 #ifndef CHATD_FILES_QUOTA_H_
 #define CHATD_FILES_QUOTA_H_
 
 #include "chatd/files/file.h"
 
-/* err 0: it counts, or counts no more. ERR_TOO_BIG: it would be more than there may be. used: by
- * all of the user's files now. */
-typedef void (*quota_cb)(void *arg, int err, uint64_t used);
-
-/* file, of this id: its user and size are copied. done runs once, in a later turn. */
-void quota_take(struct client *client, struct slice id, const struct file *file, uint64_t bytes_max,
-                quota_cb done, void *arg);
-void quota_give(struct client *client, struct slice id, const struct file *file, quota_cb done,
-                void *arg);
-void quota_ask(struct client *client, struct slice user, quota_cb done, void *arg);
+MUST_CHECK int quota_used(struct task *task, struct slice user, uint64_t *bytes);
+/* Count the file. ERR_TOO_BIG: the sum would exceed bytes_max. */
+MUST_CHECK int quota_take(struct task *task, const struct file *file, uint64_t bytes_max);
+MUST_CHECK int quota_release(struct task *task, const struct file *file);
 
 #endif /* CHATD_FILES_QUOTA_H_ */

@@ -1,92 +1,50 @@
-/* chatd/files/reference.c -- see carried.h. Calls the log client.
- *
- * The log store knows the last TAG_SEQS_MAX messages of a tag, also those that are deleted. */
+/* chatd/files/reference.c -- see reference.h. */
 #include "chatd/files/reference.h"
 
-static void tag_ask(struct carried *carried, struct slice chat, const struct txn_check *check);
-
-static void none_found(struct carried *carried, int err)
+static struct store_query query_tagged(enum store_query_kind kind, struct slice chat)
 {
-    carried->told(carried, err, carried->erased_count < TAG_SEQS_MAX ? CARRIED_NOT : CARRIED_MAYBE);
+    struct store_query query = query_page(kind, chat, TAG_SEQS_MAX);
+    query.limit_bytes = PAYLOAD_BYTES_MAX;
+    return query;
 }
 
-/* A page can end before a long message that still carries the file. */
-static void records_read(struct client_query *query, int err)
+int reference_find(struct task *task, struct slice chat, struct slice id, seq_t from,
+                   const struct txn_check *check, struct reference *out)
 {
-    struct carried *carried = CONTAINER_OF(query, struct carried, query);
-    struct reader rows = reader_of(buf_bytes(&query->query.rows));
-    while (err == 0 && reader_left(&rows) > 0) {
-        struct record_view record;
-        record_decode(&rows, &record);
-        if (rows.failed) {
-            err = ERR_CORRUPT;
-        } else if ((record.flags & RECORD_ERASED) == 0) {
-            carried->seq = record.seq;
-            carried->first = query->query.head.first;
-            carried->told(carried, 0, CARRIED);
-            return;
+    struct store_query tags = query_tagged(STORE_TAG, chat);
+    tags.prefix = db_name(task, FILE_TAG, id);
+    tags.checks = check;
+    tags.checks_count = check != NULL;
+    const struct task_block *mark = task_mark(task);
+    unsigned deleted_count = 0;
+    *out = (struct reference){0};
+    /* A page can end before a long message that still attaches the file. */
+    for (bool more = true; more && !out->uncertain; task_free_since(task, mark)) {
+        int err = db_query(task, &tags);
+        if (err != 0) return err;
+        out->head = tags.head;
+        tags.checks_count = 0;
+        struct buf *seqs = task_buf(task);
+        struct slice rows = buf_bytes(&tags.rows);
+        for (struct item_view item; next_item(&rows, &item);)
+            if (item.seq >= from) buf_u64(seqs, item.seq);
+        if (seqs->len == 0) return 0;
+
+        struct store_query messages = query_tagged(STORE_PICKED, chat);
+        messages.picks = buf_bytes(seqs);
+        err = db_query(task, &messages);
+        if (err != 0) return err;
+        out->head = messages.head;
+        rows = buf_bytes(&messages.rows);
+        for (struct record_view message; next_record(&rows, &message); deleted_count++) {
+            if ((message.flags & RECORD_ERASED) == 0) {
+                out->seq = message.seq;
+                return 0;
+            }
+            tags.from = message.seq;
         }
-        carried->erased_count++;
-        carried->after = record.seq;
+        more = messages.more;
+        out->uncertain = deleted_count >= TAG_SEQS_MAX;
     }
-    if (err == 0 && query->query.more && carried->erased_count < TAG_SEQS_MAX)
-        tag_ask(carried, query->query.stream, NULL);
-    else
-        none_found(carried, err);
-}
-
-static void tag_read(struct client_query *query, int err)
-{
-    struct carried *carried = CONTAINER_OF(query, struct carried, query);
-    struct reader rows = reader_of(buf_bytes(&query->query.rows));
-    struct slice chat = query->query.stream;
-    struct buf picks = {0};
-    while (err == 0 && reader_left(&rows) > 0) {
-        struct item_view item;
-        item_decode(&rows, &item);
-        if (rows.failed) err = ERR_CORRUPT;
-        if (item.seq >= carried->from) buf_u64(&picks, item.seq);
-    }
-    if (err != 0 || picks.len == 0) {
-        none_found(carried, err);
-    } else {
-        buf_free(&query->query.rows);
-        *query = (struct client_query){.query = {.kind = STORE_PICKED,
-                                                 .stream = chat,
-                                                 .picks = buf_bytes(&picks),
-                                                 .limit_count = TAG_SEQS_MAX,
-                                                 .limit_bytes = PAYLOAD_BYTES_MAX},
-                                       .done = records_read};
-        client_query(carried->client, query);
-    }
-    buf_free(&picks);
-}
-
-static void tag_ask(struct carried *carried, struct slice chat, const struct txn_check *check)
-{
-    carried_end(carried);
-    carried->query = (struct client_query){.query = {.kind = STORE_TAG,
-                                                     .stream = chat,
-                                                     .prefix = slice_str(carried->tag),
-                                                     .from = carried->after,
-                                                     .checks = check,
-                                                     .checks_count = check != NULL,
-                                                     .limit_count = TAG_SEQS_MAX,
-                                                     .limit_bytes = PAYLOAD_BYTES_MAX},
-                                           .done = tag_read};
-    client_query(carried->client, &carried->query);
-}
-
-void carried_ask(struct carried *carried, struct client *client, struct slice chat, struct slice id,
-                 const struct txn_check *check)
-{
-    carried->client = client;
-    carried->after = carried->erased_count = 0;
-    (void)file_tag(carried->tag, id);
-    tag_ask(carried, chat, check);
-}
-
-void carried_end(struct carried *carried)
-{
-    buf_free(&carried->query.query.rows);
+    return 0;
 }

@@ -1,147 +1,71 @@
-/* chatd/files/s3_move.c -- see move.h. Calls upload, and download and erase of chatd/files.
- *
- * It brings the parts that an upload wants, as a client would. */
+/* chatd/files/s3_move.c -- see s3_move.h. */
 #include "chatd/files/s3_move.h"
 
-#include <stdlib.h>
-
 #include "chatd/files/cluster_download.h"
-#include "chatd/files/erase.h"
+#include "chatd/files/remove.h"
 #include "chatd/files/s3_upload.h"
+#include "log/base/bytes.h"
 
-struct move {
-    struct s3 *s3;
-    look_cb done;
-    void *arg;
-    struct s3_upload upload;
-    unsigned steps_left; /* Enough to bring and read back each part twice. */
-    unsigned next;       /* Of the wanted parts. */
-    struct download *download;
-    struct buf bytes;
-    struct s3_ask put;
-    struct client_txn txn;
-};
+enum { LINGER_MS = 3600 * 1000 };
 
-static void move_end(struct move *move, int err, int64_t again_ms)
+static int append_bytes(void *buf, struct slice bytes)
 {
-    move->done(move->arg, err == ERR_NOT_FOUND ? 0 : err, again_ms);
-    s3_upload_end(&move->upload);
-    s3_ask_end(&move->put);
-    buf_free(&move->bytes);
-    free(move);
+    buf_append(buf, bytes);
+    return 0;
 }
 
-/* ---- into the bucket ---- */
-
-static void part_next(struct move *move);
-
-static void part_put(struct s3_ask *ask, int err)
+static int copy_part(struct task *task, struct s3 *s3, const struct file *file, struct s3_part part)
 {
-    struct move *move = CONTAINER_OF(ask, struct move, put);
+    const struct task_block *mark = task_mark(task);
+    struct buf *bytes = task_buf(task);
+    int err = download_each(task, file, part.from, part.to, append_bytes, bytes);
     if (err == 0)
-        part_next(move);
-    else
-        move_end(move, err == ERR_NOT_FOUND ? ERR_BUSY : err, 0);
+        err = s3_fetch(task, s3, s3_part_link(task, file, part),
+                       &(struct s3_request){.http.body = buf_bytes(bytes)});
+    task_free_since(task, mark);
+    return err == ERR_NOT_FOUND ? ERR_BUSY : err; /* The multipart upload has ended. */
 }
 
-static void part_read(void *arg)
+/* Upload the missing parts, as a client would. */
+static int copy_file(struct task *task, struct s3 *s3, const struct file *file)
 {
-    struct move *move = arg;
-    char number[16];
-    struct slice bytes;
-    while ((bytes = download_next(move->download)).len > 0)
-        buf_put(&move->bytes, bytes.data, bytes.len);
-    int err = download_err(move->download);
-    if (err == 0 && !download_done(move->download)) return;
-    download_close(move->download);
-    if (err != 0) {
-        move_end(move, err, 0);
-        return;
+    /* Enough to upload and read back each part twice. */
+    uint64_t steps_max = 4 * (file->size / S3_PART_BYTES_MIN + 1);
+    const struct task_block *mark = task_mark(task);
+    for (uint64_t step = 0; step < steps_max; step++, task_free_since(task, mark)) {
+        struct s3_upload upload;
+        int err = s3_upload_step(task, s3, file->id, &upload);
+        for (unsigned i = 0; err == 0 && i < upload.missing_count; i++)
+            err = copy_part(task, s3, &upload.file, upload.missing[i]);
+        if (err != 0 || file_in_bucket(&upload.file)) return err;
     }
-    s3_ask_end(&move->put);
-    move->put.done = part_put;
-    move->put.request.body = buf_bytes(&move->bytes);
-    s3_ask(&move->put, move->s3,
-           s3_upload_link(&move->upload, &move->upload.wanted[move->next++], number));
+    return ERR_IO;
 }
 
-static void part_next(struct move *move)
+static int erase_in_cluster(struct task *task, const struct file *file, int64_t *again_ms)
 {
-    static const struct download_calls CALLS = {.ready = part_read};
-    struct s3_upload *upload = &move->upload;
-    if (move->next == upload->wanted_count) {
-        s3_upload_step(upload, move->s3, slice_str(upload->ask.id));
-        return;
+    struct reader r = reader_of(s3_stage_detail(file->s3));
+    int64_t until_ms = (int64_t)read_u64(&r) + LINGER_MS;
+    if (env_wall_ms(task->env) < until_ms) {
+        *again_ms = until_ms;
+        return 0;
     }
-    const struct s3_part *part = &upload->wanted[move->next];
-    move->bytes.len = 0;
-    move->download =
-        download_open(move->s3->client, &upload->ask.file, part->from, part->to, &CALLS, move);
+    int err = file_erase_bytes(task, file);
+    return err != 0 ? err : s3_stage_set(task, file, FILE_IN_BUCKET, slice_str(""), NULL);
 }
 
-static void stepped(struct s3_upload *upload, int err)
+int s3_move(struct task *task, struct s3 *s3, struct slice id, int64_t *again_ms)
 {
-    struct move *move = CONTAINER_OF(upload, struct move, upload);
-    move->next = 0;
-    if (err != 0 || move->steps_left-- == 0)
-        move_end(move, err != 0 ? err : ERR_IO, 0);
-    else if (file_in_bucket(&upload->ask.file))
-        move_end(move, 0, env_wall_ms(move->s3->env) + MOVE_LINGER_MS);
-    else
-        part_next(move);
-}
-
-/* ---- out of the cluster ---- */
-
-static void noted(struct client_txn *txn, int err, const struct outcome *outcome, uint32_t after_ms)
-{
-    (void)outcome, (void)after_ms;
-    move_end(CONTAINER_OF(txn, struct move, txn), err, 0);
-}
-
-static void erased(void *arg, int err)
-{
-    struct move *move = arg;
-    if (err != 0) {
-        move_end(move, err, 0);
-        return;
+    struct file file;
+    int err = file_read(task, id, &file);
+    bool movable = err == 0 && file.done && file.size > 0 &&
+                   file.size <= (uint64_t)S3_PARTS_MAX * S3_BODY_BYTES_MAX;
+    *again_ms = 0;
+    if (movable && file.stage == FILE_IN_BOTH) {
+        err = erase_in_cluster(task, &file, again_ms);
+    } else if (movable && !file_in_bucket(&file)) {
+        err = copy_file(task, s3, &file);
+        if (err == 0) *again_ms = env_wall_ms(task->env) + LINGER_MS;
     }
-    move->txn = (struct client_txn){.done = noted};
-    s3_stage_set(move->s3->client, &move->upload.ask, FILE_IN_BUCKET, slice_str(""), NULL,
-                 &move->txn);
-}
-
-static void linger(struct move *move, const struct file *file)
-{
-    struct reader r = reader_of(s3_stage_more(file->s3));
-    int64_t until_ms = (int64_t)read_u64(&r) + MOVE_LINGER_MS;
-    if (env_wall_ms(move->s3->env) < until_ms)
-        move_end(move, 0, until_ms);
-    else
-        file_erase(move->s3->client, file, erased, move);
-}
-
-static void file_told(struct file_ask *ask, int err)
-{
-    struct move *move = CONTAINER_OF(ask, struct move, upload.ask);
-    const struct file *file = &ask->file;
-    bool fits = file->size > 0 && file->size <= (uint64_t)S3_PARTS_MAX * S3_ASK_BYTES_MAX;
-    move->steps_left = 4 * (unsigned)(file->size / S3_PART_BYTES_MIN + 1);
-    if (err != 0 || !file->done || !fits || file->stage == FILE_IN_BUCKET)
-        move_end(move, err, 0);
-    else if (file->stage == FILE_IN_BOTH)
-        linger(move, file);
-    else
-        s3_upload_step(&move->upload, move->s3, slice_str(ask->id));
-}
-
-void s3_move(struct s3 *s3, struct slice id, look_cb done, void *arg)
-{
-    struct move *move = mem_zero(sizeof(*move));
-    move->s3 = s3;
-    move->done = done;
-    move->arg = arg;
-    move->upload.done = stepped;
-    move->upload.ask.told = file_told;
-    file_ask(&move->upload.ask, s3->client, id);
+    return err == ERR_NOT_FOUND ? 0 : err; /* It has been removed. */
 }

@@ -1,18 +1,16 @@
-/* chatd/files/s3_move.h -- a file that lies in the cluster moves into the bucket.
+/* chatd/files/s3_move.h -- moving a file from the cluster into the bucket.
  *
- * It takes two calls: the first one copies it, and it is read from the bucket from then on; the
- * second one, MOVE_LINGER_MS later, erases it in the cluster. So downloads that are under way end
- * well. Thread: the loop's. Bounds: one part in memory; a file with parts above S3_ASK_BYTES_MAX
- * stays where it is. Tests: s3_test. */
+ * This takes two calls. The first copies the file, which is read from the bucket from then on. The
+ * second, an hour later, erases it in the cluster, so running downloads have time to finish.
+ * Thread: the loop's. Tests: s3_test.
+ * Bounds: one part is in memory. A file whose parts exceed S3_BODY_BYTES_MAX is not moved. */
 #ifndef CHATD_FILES_S3_MOVE_H_
 #define CHATD_FILES_S3_MOVE_H_
 
-#include "chatd/files/gc.h"
+#include "chatd/files/file.h"
 #include "chatd/net/bucket_request.h"
 
-enum { MOVE_LINGER_MS = 3600 * 1000 };
-
-/* done runs once, in a later turn; its again_ms: when to call again, or 0. id: copied. */
-void s3_move(struct s3 *s3, struct slice id, look_cb done, void *arg);
+/* *again_ms is when to call again, or 0 if there is no need. */
+MUST_CHECK int s3_move(struct task *task, struct s3 *s3, struct slice id, int64_t *again_ms);
 
 #endif /* CHATD_FILES_S3_MOVE_H_ */

@@ -10,7 +10,7 @@
 #include "chatd/db/db.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/lists.h"
-#include "chatd/files/dropped.h"
+#include "chatd/files/gc.h"
 #include "chatd/live/block.h"
 #include "chatd/proto/json.h"
 #include "chatd/worker.h"
@@ -59,8 +59,7 @@ static int repair_block(struct task *task, const struct repair_item *item)
 
 static int repair_files(struct task *task, const struct repair_item *item)
 {
-    files_dropped(task->env, task->client, item->stream, item->seq, task_wake, task);
-    return task_wait(task);
+    return gc_message_deleted(task, item->stream, item->seq);
 }
 
 static int repair_lists(struct task *task, const struct repair_item *item)

@@ -5,7 +5,7 @@
  * - A group's members go to their chat lists (chatd/db/lists.h), and its title and settings to the
  *   directory of open groups (chatd/db/directory.h).
  * - A user's block goes to the direct chat of the two (chatd/live/block.h).
- * - A deleted message's files are removed unless another message has them (chatd/files/dropped.h).
+ * - A deleted message's files are removed unless another message has them (chatd/files/gc.h).
  * A feed gives each such event to one worker of the cluster, which writes whatever is missing.
  *
  * Borrows: env and client. Thread: the loop's. Errors: a repair is retried until it succeeds.

@@ -9,10 +9,11 @@
 
 struct attached_file {
     struct attached *all;
-    struct file_ask ask;
+    struct client_query query;
+    struct file file;     /* It borrows from query. */
     struct errand errand; /* Whether the sender may read it in this chat. */
     struct client_txn txn;
-    char tag[FILE_STREAM_BYTES], stream[FILE_STREAM_BYTES];
+    char id[FILE_ID_BYTES + 1], tag[FILE_STREAM_BYTES], stream[FILE_STREAM_BYTES];
 };
 
 struct attached {
@@ -27,7 +28,7 @@ void attached_free(struct attached *attached)
 {
     if (attached == NULL) return;
     for (unsigned i = 0; i < attached->count; i++)
-        file_ask_end(&attached->files[i].ask);
+        buf_free(&attached->files[i].query.query.rows);
     free(attached);
 }
 
@@ -53,8 +54,7 @@ static const struct file *file_of(void *arg, struct slice id)
 {
     const struct attached *attached = arg;
     for (unsigned i = 0; i < attached->count; i++)
-        if (slice_equal(slice_str(attached->files[i].ask.id), id))
-            return &attached->files[i].ask.file;
+        if (slice_equal(slice_str(attached->files[i].id), id)) return &attached->files[i].file;
     return NULL;
 }
 
@@ -122,14 +122,13 @@ static void note(struct attached_file *file)
     char key[CHAT_KEY_BYTES];
     struct buf now = {0};
     buf_u64(&now, (uint64_t)env_wall_ms(send->call.worker->env));
-    const struct txn_check checks[] = {{.kind = TXN_IF_VERSION,
-                                        .key = slice_str(FILE_ABOUT),
-                                        .number = file->ask.file.about_version},
-                                       {.kind = TXN_IF_ABSENT, .key = slice_str(FILE_GONE)}};
+    const struct txn_check checks[] = {
+        {.kind = TXN_IF_VERSION, .key = slice_str(FILE_ABOUT), .number = file->file.about_version},
+        {.kind = TXN_IF_ABSENT, .key = slice_str(FILE_GONE)}};
     const struct txn_set sets[] = {
         {.key = slice_str(FILE_USE), .value = buf_bytes(&now)},
         {.key = KEY_IN(key, FILE_CHAT, send_chat(send)), .value = slice_str(VALUE_SET)}};
-    const struct txn txn = {.stream = file_stream(file->stream, slice_str(file->ask.id)),
+    const struct txn txn = {.stream = file_stream(file->stream, slice_str(file->id)),
                             .checks = checks,
                             .checks_count = ARRAY_COUNT(checks),
                             .sets = sets,
@@ -152,19 +151,19 @@ static void reader_ask(struct attached_file *file)
 {
     const struct send *send = file->all->send;
     file->errand.done = reader_judged;
-    file_get_ask(
-        send->call.worker, &file->errand,
-        &(struct file_wanted){
-            .user = send_user(send), .chat = send_chat(send), .id = slice_str(file->ask.id)});
+    file_get_ask(send->call.worker, &file->errand,
+                 &(struct file_wanted){
+                     .user = send_user(send), .chat = send_chat(send), .id = slice_str(file->id)});
 }
 
-static void file_told(struct file_ask *ask, int err)
+static void file_told(struct client_query *query, int err)
 {
-    struct attached_file *file = CONTAINER_OF(ask, struct attached_file, ask);
+    struct attached_file *file = CONTAINER_OF(query, struct attached_file, query);
     const struct send *send = file->all->send;
-    if (err == 0 && !ask->file.done) err = ERR_NOT_FOUND;
-    bool own = err == 0 && slice_equal(ask->file.chat, send_chat(send)) &&
-               file_owned(ask, send_user(send));
+    err = file_decode(slice_str(file->id), &query->query, err, &file->file);
+    if (err == 0 && !file->file.done) err = ERR_NOT_FOUND;
+    bool own = err == 0 && slice_equal(file->file.chat, send_chat(send)) &&
+               file_owned(&file->file, send_user(send));
     if (err != 0) {
         file_over(file, err);
     } else if (own || send->look.forwards) { /* Whoever read the message may send on its files. */
@@ -187,8 +186,9 @@ static void collect(struct attached *attached, struct slice media)
         if (attached->count == MEDIA_MAX) break; /* Older messages may have more. */
         struct attached_file *file = &attached->files[attached->count++];
         file->all = attached;
-        file->ask.told = file_told;
-        memcpy(file->ask.id, id.data, FILE_ID_BYTES);
+        file->query = (struct client_query){.query = file_query(file_stream(file->stream, id)),
+                                            .done = file_told};
+        memcpy(file->id, id.data, FILE_ID_BYTES);
         (void)file_tag(file->tag, id);
     }
     if (list != NULL) values_free(&values);
@@ -214,7 +214,6 @@ void attach_begin(struct send *send, struct seat *seat)
         send_refuse(send, &fault, false);
     } else {
         for (unsigned i = 0; i < attached->count; i++)
-            file_ask(&attached->files[i].ask, send->call.worker->client,
-                     slice_str(attached->files[i].ask.id));
+            client_query(send->call.worker->client, &attached->files[i].query);
     }
 }

@@ -1,15 +1,17 @@
-/* chatd/net/bucket_request.c -- see bucket_request.h. Calls bucket, outgoing and libxml2. */
+/* chatd/net/bucket_request.c -- see bucket_request.h. */
 #include "chatd/net/bucket_request.h"
 
+#include <inttypes.h>
 #include <libxml/parser.h>
-#include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/task/task.h"
 #include "log/base/bytes.h"
 
 enum {
-    XML_BYTES_MAX = 1024 * 1024, /* 1,000 parts take a third of it. */
-    LINK_S = 15 * 60,            /* Stores let clocks differ as much. */
+    XML_BYTES_MAX = 1024 * 1024, /* A list of 1,000 parts takes a third of this. */
+    TIMEOUT_MS = 120 * 1000,     /* The largest body at 0.5 MB/s. */
+    LINK_S = 15 * 60,            /* The clock skew that stores allow. */
     QUIET_MS = 60 * 1000,
 };
 
@@ -18,9 +20,10 @@ void s3_prepare(void)
     xmlInitParser();
 }
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
-static const xmlNode *named(const xmlNode *node, const char *name)
+/* The first element with this name, among node and its later siblings. */
+static const xmlNode *find_element(const xmlNode *node, const char *name)
 {
     while (node != NULL &&
            (node->type != XML_ELEMENT_NODE || strcmp((const char *)node->name, name) != 0))
@@ -28,52 +31,71 @@ static const xmlNode *named(const xmlNode *node, const char *name)
     return node;
 }
 
-/* Of the element `name` in node; empty: there is none. */
-static const char *text_in(const xmlNode *node, const char *name)
+static const char *child_text(const xmlNode *node, const char *name)
 {
-    node = node == NULL ? NULL : named(node->children, name);
+    node = node == NULL ? NULL : find_element(node->children, name);
     node = node == NULL ? NULL : node->children;
     return node != NULL && node->type == XML_TEXT_NODE ? (const char *)node->content : "";
 }
 
-static const xmlNode *root_of(const struct s3_ask *ask)
+static const xmlNode *root_of(const struct s3_request *request)
 {
-    return ask->answer == NULL ? NULL : xmlDocGetRootElement(ask->answer);
+    return request->response == NULL ? NULL : xmlDocGetRootElement(request->response);
 }
 
-bool s3_text(const struct s3_ask *ask, const char *name, struct buf *out)
+const char *s3_text(const struct s3_request *request, const char *name)
 {
-    const char *text = text_in(root_of(ask), name);
-    buf_str(out, text);
-    return text[0] != '\0';
+    return child_text(root_of(request), name);
 }
 
-void s3_parts(const struct s3_ask *ask, s3_part_cb each, void *arg)
+static bool next_entry(const struct s3_request *request, const char *name, struct s3_entry *entry)
 {
-    const xmlNode *root = root_of(ask);
-    const xmlNode *part = root == NULL ? NULL : named(root->children, "Part");
-    for (; part != NULL; part = named(part->next, "Part"))
-        each(arg, strtoull(text_in(part, "PartNumber"), NULL, 10),
-             strtoull(text_in(part, "Size"), NULL, 10), slice_str(text_in(part, "ETag")));
+    const xmlNode *root = root_of(request);
+    if (root == NULL) return false;
+    const xmlNode *node = find_element(entry->node ? entry->node->next : root->children, name);
+    *entry = (struct s3_entry){.key = child_text(node, "Key"),
+                               .etag = child_text(node, "ETag"),
+                               .number = strtoull(child_text(node, "PartNumber"), NULL, 10),
+                               .bytes = strtoull(child_text(node, "Size"), NULL, 10),
+                               .node = node};
+    return node != NULL;
 }
 
-void s3_objects(const struct s3_ask *ask, s3_object_cb each, void *arg)
+bool s3_next_part(const struct s3_request *request, struct s3_entry *part)
 {
-    const xmlNode *root = root_of(ask);
-    const xmlNode *object = root == NULL ? NULL : named(root->children, "Contents");
-    for (; object != NULL; object = named(object->next, "Contents"))
-        each(arg, text_in(object, "Key"), strtoull(text_in(object, "Size"), NULL, 10));
+    return next_entry(request, "Part", part);
+}
+
+bool s3_next_object(const struct s3_request *request, struct s3_entry *object)
+{
+    return next_entry(request, "Contents", object);
+}
+
+static void free_response(void *response)
+{
+    xmlFreeDoc(response);
+}
+
+static xmlDoc *parse_response(struct task *task, struct slice text)
+{
+    while (text.len > 0 && !slice_starts(text, "<")) /* Stores send spaces as a keepalive. */
+        text = slice_from(text, 1);
+    if (text.len == 0) return NULL;
+    xmlDoc *response = xmlReadMemory(text.data, (int)text.len, NULL, NULL,
+                                     XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+    task_defer(task, free_response, response);
+    return response;
 }
 
 /* ---- requests ---- */
 
-void s3_part_put(struct buf *out, uint64_t number, struct slice tag)
+void s3_put_part(struct buf *out, const struct s3_entry *part)
 {
-    buf_printf(out, "<Part><PartNumber>%llu</PartNumber><ETag>%.*s</ETag></Part>",
-               (unsigned long long)number, (int)tag.len, (const char *)tag.data);
+    buf_printf(out, "<Part><PartNumber>%" PRIu64 "</PartNumber><ETag>%s</ETag></Part>",
+               part->number, part->etag);
 }
 
-static void complain(struct s3 *s3, int status, const char *why, const char *more)
+static void report_failure(struct s3 *s3, int status, const char *why, const char *more)
 {
     s3->failures++;
     if (env_now_ms(s3->env) < s3->quiet_ms) return;
@@ -85,59 +107,45 @@ static void complain(struct s3 *s3, int status, const char *why, const char *mor
 bool s3_is_set(struct s3 *s3)
 {
     if (s3->bucket->origin == NULL)
-        complain(s3, 0, "files lie in a bucket, and s3 = URL is not set here", "");
+        report_failure(s3, 0, "files lie in a bucket, and s3 = URL is not set here", "");
     return s3->bucket->origin != NULL;
 }
 
-/* An upload that cannot be completed is answered with 200, too, and an Error in the body. */
-static void answered(struct outgoing_request *request)
+int s3_fetch(struct task *task, struct s3 *s3, struct bucket_link link, struct s3_request *request)
 {
-    struct s3_ask *ask = CONTAINER_OF(request, struct s3_ask, request);
-    const int quietly = XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING;
-    struct slice text = buf_bytes(&request->answer);
-    while (text.len > 0 && *(const char *)text.data != '<') /* Blanks keep a connection alive. */
-        text = slice_from(text, 1);
-    if (text.len > 0) ask->answer = xmlReadMemory(text.data, (int)text.len, NULL, NULL, quietly);
-    const xmlNode *error = named(root_of(ask), "Error");
-    const char *code = text_in(error, "Code");
-    int err = request->status / 100 == 2 && code[0] == '\0' ? 0 : ERR_IO;
-    if (strcmp(code, "NoSuchKey") == 0 || strcmp(code, "NoSuchUpload") == 0) err = ERR_NOT_FOUND;
-    if (err == ERR_IO)
-        complain(ask->s3, request->status, request->status < 0 ? request->why : code,
-                 text_in(error, "Message"));
-    ask->done(ask, err);
-}
+    struct outgoing_request *http = &request->http;
+    *http = (struct outgoing_request){.body = http->body, .took = http->took};
+    request->response = NULL;
+    if (!s3_is_set(s3)) return ERR_IO;
 
-void s3_ask(struct s3_ask *ask, struct s3 *s3, struct bucket_link link)
-{
-    struct outgoing_request *request = &ask->request;
-    ask->s3 = s3;
-    if (!s3_is_set(s3)) {
-        ask->done(ask, ERR_IO);
-        return;
-    }
+    struct buf *url = task_buf(task);
     link.from_ms = env_wall_ms(s3->env);
     link.life_s = LINK_S;
-    bucket_link(s3->bucket, &link, &ask->url);
-    ask->headers[0] = "Content-Type: application/octet-stream";
-    ask->headers[1] = ask->range[0] != '\0' ? ask->range : NULL;
+    bucket_link(s3->bucket, &link, url);
+    const char **headers = task_alloc(task, 3 * sizeof(*headers));
+    headers[0] = "Content-Type: application/octet-stream";
     if (link.body_bytes > 0 && bucket_guards(s3->bucket))
-        ask->headers[1] = BUCKET_GUARD ": " BUCKET_GUARD_VALUE;
-    request->reach = &REACH_ALL;
-    request->url = (const char *)ask->url.data;
-    request->method = link.method;
-    request->headers = ask->headers;
-    request->limit_ms = S3_ASK_MS;
-    request->bytes_max = request->body.len > XML_BYTES_MAX ? request->body.len : XML_BYTES_MAX;
-    request->done = answered;
-    int err = outgoing_ask(s3->outgoing, request);
-    if (err != 0) ask->done(ask, err);
-}
+        headers[1] = BUCKET_GUARD ": " BUCKET_GUARD_VALUE;
+    else if (request->to > 0)
+        headers[1] =
+            task_format(task, "Range: bytes=%" PRIu64 "-%" PRIu64, request->from, request->to - 1)
+                .data;
+    http->reach = &REACH_ALL;
+    http->url = (const char *)url->data;
+    http->method = link.method;
+    http->headers = headers;
+    http->limit_ms = TIMEOUT_MS;
+    http->bytes_max = http->body.len > XML_BYTES_MAX ? http->body.len : XML_BYTES_MAX;
+    int err = outgoing_fetch(task, s3->outgoing, http);
+    if (err != 0) return err;
 
-void s3_ask_end(struct s3_ask *ask)
-{
-    xmlFreeDoc(ask->answer);
-    buf_free(&ask->request.answer);
-    buf_free(&ask->url);
-    *ask = (struct s3_ask){.done = NULL};
+    /* An upload that cannot be completed also gets a 200, with an Error in the body. */
+    request->response = parse_response(task, buf_bytes(&http->answer));
+    const xmlNode *error = find_element(root_of(request), "Error");
+    const char *code = child_text(error, "Code");
+    if (strcmp(code, "NoSuchKey") == 0 || strcmp(code, "NoSuchUpload") == 0) return ERR_NOT_FOUND;
+    if (http->status / 100 == 2 && code[0] == '\0') return 0;
+    report_failure(s3, http->status, http->status < 0 ? http->why : code,
+                   child_text(error, "Message"));
+    return ERR_IO;
 }

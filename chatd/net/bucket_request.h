@@ -1,7 +1,7 @@
-/* chatd/net/bucket_request.h -- a request of our own to the bucket, and its answer.
+/* chatd/net/bucket_request.h -- our own requests to the S3 bucket, and their XML responses.
  *
- * What goes wrong stands in the log, once a minute.
- * Thread: the loop's. libxml2 is known in ask.c. */
+ * Failures are logged at most once a minute.
+ * Thread: the loop's. Only bucket_request.c uses libxml2. Tests: s3_test. */
 #ifndef CHATD_NET_BUCKET_REQUEST_H_
 #define CHATD_NET_BUCKET_REQUEST_H_
 
@@ -9,59 +9,52 @@
 #include "chatd/net/outgoing.h"
 #include "log/env/diag.h"
 
-struct client;
-
-/* What one thread reaches cluster and bucket by. All borrowed. */
+/* How one thread reaches the bucket. All pointers are borrowed. */
 struct s3 {
     struct env *env;
-    struct client *client;
     struct outgoing *outgoing;
     struct diag *diag;
-    const struct bucket *bucket; /* origin NULL: none is set. */
-    uint64_t failures;           /* Requests that failed so far. */
-    uint64_t quiet_ms;           /* The log is told nothing until then. */
+    const struct bucket *bucket; /* Its origin is NULL if none is configured. */
+    uint64_t failures;           /* Requests that have failed so far. */
+    uint64_t quiet_ms;           /* Nothing is logged until then. */
 };
 
-enum {
-    S3_ASK_MS = 120 * 1000,              /* The largest body at 0.5 MB/s. */
-    S3_ASK_BYTES_MAX = 64 * 1024 * 1024, /* Of a body. */
-};
+enum { S3_BODY_BYTES_MAX = 64 * 1024 * 1024 };
 
-void s3_prepare(void); /* Once, before threads ask. */
-/* For a file that lies in a bucket: whether one is set. If not, that is a failure. */
+void s3_prepare(void); /* Call it once, before any thread makes a request. */
+/* Whether a bucket is configured. If not, that counts as a failure. */
 bool s3_is_set(struct s3 *s3);
 
-/* Embedded by who asks, who sets done, and may set request.body and request.took. */
-struct s3_ask {
-    /* Once, also before s3_ask returns. ERR_NOT_FOUND: there is no such object or upload. ERR_IO:
-     * the store refuses, or does not answer. ERR_BUSY, ERR_CANCELED. */
-    void (*done)(struct s3_ask *ask, int err);
-    struct outgoing_request request;
-    char range[64]; /* A header; empty: none. */
-    struct s3 *s3;  /* Private, as the rest. */
-    struct buf url;
-    const char *headers[3];
-    struct _xmlDoc *answer;
+/* All zeroes, except for what the caller needs of the first two lines. */
+struct s3_request {
+    struct outgoing_request http; /* Set body and took; read status and why. */
+    uint64_t from, to;            /* The range of bytes to get; to 0: the whole object. */
+    struct _xmlDoc *response;     /* Private. It is in the task's memory. */
 };
 
-/* link: without a time. */
-void s3_ask(struct s3_ask *ask, struct s3 *s3, struct bucket_link link);
-void s3_ask_end(struct s3_ask *ask); /* Frees what it holds, and leaves all zeroes. */
+/* Sign link with the current time, send the request and wait for the response. ERR_NOT_FOUND: there
+ * is no such object or upload. ERR_IO: the store refused or did not respond. ERR_BUSY,
+ * ERR_CANCELED. */
+MUST_CHECK int s3_fetch(struct task *task, struct s3 *s3, struct bucket_link link,
+                        struct s3_request *request);
 
-/* Append the text of the answer's element `name`. False: there is none. */
-MUST_CHECK bool s3_text(const struct s3_ask *ask, const char *name, struct buf *out);
+/* The text of a top-level element of the response, or "". */
+const char *s3_text(const struct s3_request *request, const char *name);
 
-/* One of the parts that an upload has; tag is borrowed until return. */
-typedef void (*s3_part_cb)(void *arg, uint64_t number, uint64_t bytes, struct slice tag);
-/* For each in the answer, in order. */
-void s3_parts(const struct s3_ask *ask, s3_part_cb each, void *arg);
-/* The body that completes an upload: its beginning, each part appended, its end. */
+/* A part of a multipart upload, or an object of the bucket. Its strings borrow from the response.
+ *
+ *     for (struct s3_entry part = {0}; s3_next_part(request, &part);) ... */
+struct s3_entry {
+    const char *key, *etag;
+    uint64_t number, bytes;
+    const struct _xmlNode *node; /* Private. */
+};
+bool s3_next_part(const struct s3_request *request, struct s3_entry *part);
+bool s3_next_object(const struct s3_request *request, struct s3_entry *object);
+
+/* The body that completes an upload is S3_COMPLETE_BEGIN, each part, and S3_COMPLETE_END. */
 #define S3_COMPLETE_BEGIN "<CompleteMultipartUpload>"
 #define S3_COMPLETE_END "</CompleteMultipartUpload>"
-void s3_part_put(struct buf *out, uint64_t number, struct slice tag);
-
-/* One of the objects that a bucket lists; key is borrowed until return. */
-typedef void (*s3_object_cb)(void *arg, const char *key, uint64_t bytes);
-void s3_objects(const struct s3_ask *ask, s3_object_cb each, void *arg);
+void s3_put_part(struct buf *out, const struct s3_entry *part);
 
 #endif /* CHATD_NET_BUCKET_REQUEST_H_ */

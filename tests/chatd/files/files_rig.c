@@ -133,90 +133,76 @@ int post(int who, const char *op, const char *format, ...)
     return ask(who, 1, line, "", slice_str(text));
 }
 
-struct looking {
-    bool done, closed;
-};
-
-static void looked(void *arg, int err, int64_t again_ms)
+static void run_loop(void *uv)
 {
-    struct looking *looking = arg;
-    cr_expect_eq(err, 0, "%s", err_text(err));
-    (void)again_ms;
-    looking->done = true;
+    uv_run(env_uv_loop(uv), UV_RUN_ONCE);
 }
 
-static void closed(void *arg)
-{
-    ((struct looking *)arg)->closed = true;
-}
-
-static void client_open(struct env_uv **uv, struct client **client)
+/* A task that blocks, with a client of its own. */
+static struct task *task_open(struct scheduler *scheduler)
 {
     struct env_address node = {"127.0.0.1", (uint16_t)(cluster.port + 1)};
     struct client_config config = {&node, 1};
-    cr_assert_eq(env_uv_create(NULL, uv), 0);
-    cr_assert_eq(client_create(env_uv_env(*uv), &config, client), 0);
+    struct env_uv *uv;
+    cr_assert_eq(env_uv_create(NULL, &uv), 0);
+    *scheduler = (struct scheduler){
+        .env = env_uv_env(uv), .stacks_max = 2, .run_loop = run_loop, .run_loop_arg = uv};
+    cr_assert_eq(client_create(scheduler->env, &config, &scheduler->client), 0);
+    return task_create(scheduler);
 }
 
-static void client_close(struct env_uv *uv, struct client *client)
+static void closed(void *task)
 {
-    struct looking looking = {.closed = false};
-    client_destroy(client, closed, &looking);
-    while (!looking.closed)
-        uv_run(env_uv_loop(uv), UV_RUN_ONCE);
-    env_uv_destroy(uv);
+    task_wake(task, 0);
+}
+
+static void task_close(struct task *task)
+{
+    struct scheduler *scheduler = task->scheduler;
+    client_destroy(task->client, closed, task);
+    (void)task_wait(task);
+    task_destroy(task);
+    scheduler_close(scheduler);
+    env_uv_destroy(scheduler->run_loop_arg);
 }
 
 void look_in(int64_t later_ms, const char *id)
 {
-    struct looking looking = {.done = false};
-    struct env_uv *uv;
-    struct client *client;
-    client_open(&uv, &client);
-    file_look(client, env_wall_ms(env_uv_env(uv)) + later_ms, slice_str(id), looked, &looking);
-    while (!looking.done)
-        uv_run(env_uv_loop(uv), UV_RUN_ONCE);
-    client_close(uv, client);
+    struct scheduler scheduler;
+    struct task *task = task_open(&scheduler);
+    int64_t again_ms;
+    int err = gc_check_file(task, env_wall_ms(task->env) + later_ms, slice_str(id), &again_ms);
+    cr_expect_eq(err, 0, "%s", err_text(err));
+    task_close(task);
 }
 
-static unsigned answers_count;
+struct removal {
+    struct task *waiter;
+    struct slice id;
+};
 
-static void removed(void *arg, int err)
+static void remove_file(struct task *task, void *arg)
 {
-    (void)arg;
-    cr_expect(err == 0 || err == ERR_REJECTED, "%s", err_text(err));
-    answers_count++;
-}
-
-static int changes_err;
-
-static void changes_read(struct client_query *query, int err)
-{
-    changes_err = err;
-    buf_free(&query->query.rows);
-    answers_count++;
+    const struct removal *removal = arg;
+    int err = file_remove(task, removal->id, 0);
+    task_wake(removal->waiter, err == ERR_REJECTED ? 0 : err);
 }
 
 bool remove_twice(const char *id)
 {
-    char stream[FILE_STREAM_BYTES];
-    struct client_query changes = {.query = {.kind = STORE_CHANGES,
-                                             .stream = file_stream(stream, slice_str(id)),
-                                             .from = 1,
-                                             .limit_count = 1,
-                                             .limit_bytes = 1},
-                                   .done = changes_read};
-    struct env_uv *uv;
-    struct client *client;
-    client_open(&uv, &client);
-    answers_count = 0;
-    file_remove(client, slice_str(id), 0, removed, NULL);
-    file_remove(client, slice_str(id), 0, removed, NULL);
-    while (answers_count < 2)
-        uv_run(env_uv_loop(uv), UV_RUN_ONCE);
-    client_query(client, &changes);
-    while (answers_count < 3)
-        uv_run(env_uv_loop(uv), UV_RUN_ONCE);
-    client_close(uv, client);
-    return changes_err == ERR_RESET;
+    struct scheduler scheduler;
+    struct task *task = task_open(&scheduler);
+    struct removal removal = {task, slice_str(id)};
+    task_start(task_create(&scheduler), remove_file, &removal);
+    task_start(task_create(&scheduler), remove_file, &removal);
+    int err = task_wait_all(task, 2);
+    cr_expect_eq(err, 0, "%s", err_text(err));
+    struct store_query changes = {.kind = STORE_CHANGES,
+                                  .stream = db_name(task, FILE_STREAM, slice_str(id)),
+                                  .from = 1,
+                                  .limit_count = 1,
+                                  .limit_bytes = 1};
+    err = db_query(task, &changes);
+    task_close(task);
+    return err == ERR_RESET;
 }
