@@ -1,6 +1,6 @@
-/* chatd/files/cluster_download.c -- see cluster_download.h. Calls the log client.
+/* chatd/files/cluster_download.c -- see cluster_download.h.
  *
- * While one window is had, the next one is read. */
+ * While the caller consumes one window, the next one is read. */
 #include "chatd/files/cluster_download.h"
 
 #include <stdlib.h>
@@ -12,27 +12,27 @@ struct download {
     const struct download_calls *calls; /* NULL: closed. */
     void *arg;
     struct client_query query;
-    uint64_t at, to; /* Of what was not had yet. */
-    uint64_t ahead;  /* What was read ends there. */
-    uint64_t part;   /* Of what is read next, */
+    uint64_t at, to; /* The range that is still to be returned. */
+    uint64_t ahead;  /* The end of what has been read. */
+    uint64_t part;   /* The next query reads this part, */
     seq_t seq;       /* from this record on. */
-    bool reading;    /* A query is under way. */
+    bool reading;    /* A query is in flight. */
     bool waits;      /* ready is due. */
     int err;
-    struct buf had, next; /* Rows. */
-    struct reader rows;   /* Of had. */
+    struct buf current, next; /* Rows. */
+    struct reader rows;       /* Over the current window. */
     char data[FILE_DATA_BYTES], stream[FILE_STREAM_BYTES];
 };
 
 static void download_free(struct download *download)
 {
     buf_free(&download->query.query.rows);
-    buf_free(&download->had);
+    buf_free(&download->current);
     buf_free(&download->next);
     free(download);
 }
 
-/* Which record comes behind the rows; there is another part behind the last one. */
+/* Find the record that follows these rows. It may be in the next part. */
 static int place_next(struct download *download, struct slice rows)
 {
     struct part_record record = {.seq = 0};
@@ -43,7 +43,7 @@ static int place_next(struct download *download, struct slice rows)
     if (record.seq == 0 || r.failed || reader_left(&r) > 0) return ERR_CORRUPT;
     download->ahead = end;
     download->seq = record.seq + 1;
-    /* Where an upload was interrupted there are more records than chunks before the place. */
+    /* An interrupted upload leaves short records, so the offset may be further on. */
     if (end < download->at) download->seq += (download->at - end) / FILE_CHUNK_BYTES;
     if (end % FILE_PART_BYTES == 0) {
         download->part++;
@@ -102,7 +102,7 @@ struct download *download_open(struct client *client, const struct file *file, u
     return download;
 }
 
-/* The rest of had, from the place on. */
+/* The next bytes of the current window. */
 static struct slice take(struct download *download)
 {
     struct part_record record;
@@ -128,10 +128,10 @@ struct slice download_next(struct download *download)
         if (download->reading) return none;
         if (download->err == 0 && download->next.len == 0) download->err = ERR_CORRUPT;
         if (download->err != 0) return none;
-        buf_free(&download->had);
-        download->had = download->next;
+        buf_free(&download->current);
+        download->current = download->next;
         download->next = (struct buf){.data = NULL};
-        download->rows = reader_of(buf_bytes(&download->had));
+        download->rows = reader_of(buf_bytes(&download->current));
         if (download->ahead < download->to) read_some(download);
     }
     return none;

@@ -1,8 +1,8 @@
-/* chatd/files/cluster_download.h -- some of a file's bytes, in order, as fast as they are asked
- * for.
+/* chatd/files/cluster_download.h -- reading a range of a file from the cluster, at the reader's
+ * pace.
  *
- * Owns:   what was read and not asked for yet: two windows. Borrows: client.
- * Thread: the loop's. No call runs from inside a function of this file. */
+ * Owns:   up to two windows of records that were read ahead. Borrows: client.
+ * Thread: the loop's. No callback runs from inside a function of this file. */
 #ifndef CHATD_FILES_CLUSTER_DOWNLOAD_H_
 #define CHATD_FILES_CLUSTER_DOWNLOAD_H_
 
@@ -13,18 +13,18 @@ enum { DOWNLOAD_WINDOW_COUNT = 2 }; /* Records read at a time: 120 KiB. */
 struct download; /* Opaque. */
 
 struct download_calls {
-    void (*ready)(void *arg); /* download_next knows more. */
+    void (*ready)(void *arg); /* Call download_next again. */
 };
 
-/* The bytes from .. to of file, which is done; copied is its data. */
+/* Read the bytes [from, to) of a complete file. Its data id is copied. */
 struct download *download_open(struct client *client, const struct file *file, uint64_t from,
                                uint64_t to, const struct download_calls *calls, void *arg);
-/* The next of them, borrowed until it is called again. Empty: all were had, or it has failed, or
- * ready will tell. */
+/* The next bytes, valid until the next call. Empty: the download is done or has failed, or else
+ * ready will be called. */
 struct slice download_next(struct download *download);
-bool download_done(const struct download *download); /* All were had. */
-int download_err(const struct download *download);   /* Why the rest cannot be had; 0: it can. */
-void download_close(struct download *download);      /* No call runs any more. */
+bool download_done(const struct download *download); /* All bytes were returned. */
+int download_err(const struct download *download);   /* 0 unless it has failed. */
+void download_close(struct download *download);      /* No more callbacks run. */
 
 /* The same for a task: pass the bytes to take_bytes, which returns 0 or an error that ends the
  * download. */

@@ -1,9 +1,8 @@
-/* chatd/files/cluster_record.h -- a record of a stream f/<data>/<k>: some bytes of a file, and
- * where they stand.
+/* chatd/files/cluster_record.h -- the records in which the cluster stores a file's bytes.
  *
- * Format: varint offset of the first byte in the file, the digest up to the last one, the bytes.
- * Records end at multiples of FILE_CHUNK_BYTES, or where an upload was interrupted. So the byte at
- * offset x of a part is in its record x / FILE_CHUNK_BYTES + 1, or in one that follows.
+ * Format: the offset of its first byte in the file as a varint, the digest up to its last byte, and
+ * the bytes. Records end at multiples of FILE_CHUNK_BYTES, or where an upload was interrupted. So
+ * the byte at offset x of a part is in record x / FILE_CHUNK_BYTES + 1, or in a later one.
  * Thread: any; no state. */
 #ifndef CHATD_FILES_CLUSTER_RECORD_H_
 #define CHATD_FILES_CLUSTER_RECORD_H_
@@ -11,10 +10,10 @@
 #include "chatd/files/digest.h"
 #include "log/store/store.h"
 
-/* Kinds of these records. */
+/* Record kinds. */
 enum {
     PART_RECORD = 1,
-    PART_END = 2, /* Nothing comes behind it: the file is being removed. */
+    PART_END = 2, /* Nothing may follow it: the file is being removed. */
 };
 
 struct part_record {
@@ -33,7 +32,7 @@ static inline struct txn_check part_ends_at(seq_t last)
 
 void part_record_encode(uint64_t at, const struct digest *digest, struct slice bytes,
                         struct buf *out);
-/* The next of a query's rows. False: there is none, it was erased, or it is damaged. */
+/* Read the next row of a query. False: there is none, it was erased, or it is damaged. */
 MUST_CHECK bool part_record_next(struct reader *rows, struct part_record *out);
 
 #endif /* CHATD_FILES_CLUSTER_RECORD_H_ */

@@ -1,8 +1,8 @@
-/* chatd/files/cluster_upload.c -- see cluster_upload.h. Calls the log client.
+/* chatd/files/cluster_upload.c -- see cluster_upload.h.
  *
- *     FINDING --the last record was read--> WRITING --upload_flush--> FLUSHING --> told
- *          `------------- an error: no more is written, told once -------------'
- **/
+ *     FINDING --the last record was read--> WRITING --upload_flush--> FLUSHING --> flushed
+ *          `---------- an error is reported once, and ends the writing ----------'
+ */
 #include "chatd/files/cluster_upload.h"
 
 #include <stdlib.h>
@@ -23,20 +23,20 @@ struct upload {
     void *arg;
     struct client_query query;
     uint64_t size, at;
-    uint64_t low, high; /* Parts: the last one that is there is low, or between them. */
+    uint64_t low, high; /* The last part that exists is in [low, high). */
     uint64_t part;
-    seq_t last; /* Of the part's records: those under way included. */
-    uint64_t n; /* Likewise, of this writer's numbers there. */
+    seq_t last; /* The part's last record, including those in flight. */
+    uint64_t n; /* This producer's last number in the part. */
     struct digest digest;
     struct buf chunk;
-    unsigned pending_count; /* Chunks under way, and a query. */
+    unsigned pending_count; /* Chunks or a query in flight. */
     bool flushing, waits;
     int err;
     char data[FILE_DATA_BYTES], stream[FILE_STREAM_BYTES];
     char producer[2 + SECRET_MARK_BYTES + 1];
 };
 
-/* ---- where it stands ---- */
+/* ---- finding the offset ---- */
 
 static void find(struct upload *upload);
 
@@ -54,7 +54,7 @@ static void opened(struct upload *upload, int err)
     upload->calls->opened(upload->arg, err, upload->at);
 }
 
-/* Its last record tells all. */
+/* The last record has the offset and the digest. */
 static int last_read(struct upload *upload)
 {
     struct part_record record;
@@ -75,7 +75,7 @@ static void found(struct client_query *query, int err)
         upload_free(upload);
     } else if (err != 0 && err != ERR_NO_STREAM) {
         opened(upload, err);
-    } else if (reads) { /* Of the first part there may be nothing. */
+    } else if (reads) { /* The first part may not exist yet. */
         opened(upload, err == 0 ? last_read(upload) : 0);
     } else {
         if (err == 0)
@@ -86,7 +86,7 @@ static void found(struct client_query *query, int err)
     }
 }
 
-/* Halve what is between low and high; then read the last record of low. */
+/* Find the last part by binary search, and then read its last record. */
 static void find(struct upload *upload)
 {
     bool reads = upload->high - upload->low <= 1;
@@ -134,7 +134,7 @@ uint64_t upload_at(const struct upload *upload)
     return upload->at;
 }
 
-/* Each has its share of what may be under way, and one chunk at least. */
+/* Each upload has an equal share of the chunks in flight, and at least one. */
 bool upload_full(const struct upload *upload)
 {
     unsigned share = UPLOAD_CHUNKS_MAX / upload->uploads->open;
@@ -142,7 +142,7 @@ bool upload_full(const struct upload *upload)
     return upload->err == 0 && upload->pending_count > 0 && upload->pending_count >= share;
 }
 
-/* The last call, if all is over. */
+/* Free the upload, or run the callback that is due. */
 static void settle(struct upload *upload)
 {
     if (upload->calls == NULL) {
@@ -207,7 +207,7 @@ void upload_write(struct upload *upload, struct slice bytes)
     const uint8_t *from = bytes.data;
     CHECK(bytes.len <= upload->size - upload->at);
     while (bytes.len > 0 && upload->err == 0) {
-        /* A chunk ends where one began that follows others that are whole: at a part's end, too. */
+        /* Chunks end at multiples of their size, so none crosses the end of a part. */
         size_t room = FILE_CHUNK_BYTES - upload->at % FILE_CHUNK_BYTES;
         size_t part = bytes.len < room ? bytes.len : room;
         buf_put(&upload->chunk, from, part);

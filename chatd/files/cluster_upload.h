@@ -1,14 +1,13 @@
-/* chatd/files/cluster_upload.h -- the bytes of one file on their way into the log store.
+/* chatd/files/cluster_upload.h -- storing a file's bytes in the cluster, as they arrive.
  *
- * Happy path: upload_open finds out how much is there; upload_write takes bytes, and as many
- * transactions as it may have are under way; upload_flush writes the rest.
- * Each record tells where in the file it stands, and the digest up to its end: whoever goes on
- * needs the last one alone. Two who go on at the same place cannot mix their bytes: a record is
- * appended only behind the one that its writer knows of; ERR_REJECTED.
+ * upload_open finds out how much is stored already, upload_write pipelines transactions, and
+ * upload_flush writes the rest. Each record has its offset and the digest up to its end, so a
+ * resumed upload reads only the last one. Two uploads that resume at the same offset cannot mix
+ * their bytes: a record is appended only after the one that its writer knows, or else ERR_REJECTED.
  *
- * Owns:   what is not written yet: a chunk, and those under way. Borrows: client, uploads.
- * Thread: the loop's. No call runs from inside a function of this file.
- * Bounds: UPLOAD_CHUNKS_MAX chunks of all uploads of a worker are under way, and one of each. */
+ * Owns:   the chunk that is being filled, and those in flight. Borrows: client, uploads.
+ * Thread: the loop's. No callback runs from inside a function of this file.
+ * Bounds: a worker has UPLOAD_CHUNKS_MAX chunks in flight, but each upload may have one. */
 #ifndef CHATD_FILES_CLUSTER_UPLOAD_H_
 #define CHATD_FILES_CLUSTER_UPLOAD_H_
 
@@ -18,13 +17,13 @@ struct client;
 struct file;
 
 enum {
-    /* 2 MiB: a quarter of what a client may have in flight to a node, so messages find room. */
+    /* 2 MiB: a quarter of what a client may have in flight to a node, so messages get through. */
     UPLOAD_CHUNKS_MAX = 32,
-    UPLOAD_WINDOW_MAX = 16, /* Of one. */
-    UPLOAD_LATE_MS = 30000, /* A chunk that takes longer ends the upload, which can go on. */
+    UPLOAD_WINDOW_MAX = 16, /* Chunks in flight for one upload. */
+    UPLOAD_LATE_MS = 30000, /* A slower chunk ends the upload, which can be resumed. */
 };
 
-/* Those of one worker. */
+/* The uploads of one worker. */
 struct uploads {
     unsigned open;
 };
@@ -32,26 +31,26 @@ struct uploads {
 struct upload; /* Opaque. */
 
 struct upload_calls {
-    /* So much of it is there. After an error nothing but upload_close is left. */
+    /* `at` bytes are stored. After an error, only upload_close may be called. */
     void (*opened)(void *arg, int err, uint64_t at);
     void (*room)(void *arg);    /* upload_full is false again. */
     void (*flushed)(void *arg); /* See upload_flush. */
 };
 
-/* file: of an upload that is not done; copied are its data and size. */
+/* file: not done yet. Its data id and size are copied. */
 struct upload *upload_open(struct client *client, struct uploads *uploads, const struct file *file,
                            const struct upload_calls *calls, void *arg);
-uint64_t upload_at(const struct upload *upload); /* So much was written, or is there. */
-/* Take bytes, not beyond the size; copied. */
+uint64_t upload_at(const struct upload *upload); /* The bytes stored or written so far. */
+/* Copy bytes, which must not go beyond the file's size. */
 void upload_write(struct upload *upload, struct slice bytes);
 bool upload_full(const struct upload *upload); /* No more should be written for now. */
-/* Nothing is written afterwards. True: what was written is on disk at a majority, unless
- * upload_err says otherwise; false: it will be when flushed runs. */
+/* End the writing. True: all bytes are durable, unless upload_err says otherwise. False: that will
+ * hold when flushed runs. */
 MUST_CHECK bool upload_flush(struct upload *upload);
-/* Why not all that was written is there; what is written later is dropped. */
+/* The first error. Bytes that are written after it are dropped. */
 int upload_err(const struct upload *upload);
 /* SHA-256 of the whole file, once it was flushed. */
 void upload_digest(const struct upload *upload, uint8_t out[SHA_BYTES]);
-void upload_close(struct upload *upload); /* No call runs any more. What is under way goes on. */
+void upload_close(struct upload *upload); /* No more callbacks; chunks in flight continue. */
 
 #endif /* CHATD_FILES_CLUSTER_UPLOAD_H_ */

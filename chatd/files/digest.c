@@ -1,7 +1,7 @@
 /* chatd/files/digest.c -- see digest.h.
  *
- * OpenSSL's EVP keeps its state to itself. The functions below are the ones that EVP calls, as
- * fast, and declared to be old for that reason alone. */
+ * OpenSSL's EVP interface cannot export its state. The functions used here are the ones that EVP
+ * calls, so they are just as fast, and they are deprecated only in favor of EVP. */
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include "chatd/files/digest.h"
 

@@ -1,5 +1,5 @@
-/* chatd/files/digest.h -- the SHA-256 of a file that comes in pieces, which can be put away between
- * them: so an upload goes on at any front-end, and nothing is read twice.
+/* chatd/files/digest.h -- a running SHA-256 whose state can be stored. An upload can then continue
+ * at any front-end, and no byte is read twice.
  *
  * Thread: any; no state of its own. Tests: files_test. */
 #ifndef CHATD_FILES_DIGEST_H_
@@ -13,7 +13,7 @@ enum { DIGEST_BLOCK_BYTES = 64 }; /* SHA-256's. */
 struct digest {
     uint32_t state[8];
     uint64_t bytes;                   /* Added so far. */
-    uint8_t rest[DIGEST_BLOCK_BYTES]; /* Those behind the last whole block. */
+    uint8_t rest[DIGEST_BLOCK_BYTES]; /* The bytes after the last whole block. */
 };
 
 void digest_begin(struct digest *digest);
@@ -21,6 +21,6 @@ void digest_add(struct digest *digest, struct slice bytes); /* Borrowed until re
 void digest_end(const struct digest *digest, uint8_t out[SHA_BYTES]);
 
 void digest_encode(const struct digest *digest, struct buf *out);
-void digest_decode(struct reader *r, struct digest *out); /* Fails the reader. */
+void digest_decode(struct reader *r, struct digest *out); /* An error fails the reader. */
 
 #endif /* CHATD_FILES_DIGEST_H_ */

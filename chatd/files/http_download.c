@@ -1,9 +1,8 @@
-/* chatd/files/http_download.c -- a file's bytes go to a client: all of them, or a range (RFC 9110,
- * section 14).
+/* chatd/files/http_download.c -- sending a file, or a range of it (RFC 9110, section 14).
  *
- * Whatever people send may be anything. So a browser is told not to guess what it is, shows only
- * what is no program, and runs nothing of it with the rights of this server's pages.
- * Of a file in a bucket the client gets a signed link. Tests: files_test, s3_test. */
+ * An upload may contain anything. So the browser is told not to guess its type, shows it inline
+ * only if it cannot be a program, and never runs it with the rights of this server's pages.
+ * For a file in a bucket, the client is redirected to a signed link. Tests: files_test, s3_test. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -11,17 +10,17 @@
 #include "chatd/files/transfer.h"
 #include "log/base/bytes.h"
 
-static const char CACHE[] = "private, max-age=86400, immutable"; /* An id has no other bytes. */
+static const char CACHE[] = "private, max-age=86400, immutable"; /* A file never changes. */
 
 enum {
     LINK_SAME_MS = 5 * 60 * 1000,
-    LINK_S = 15 * 60, /* Beyond that, and the five minutes for which browsers keep one. */
+    LINK_S = 15 * 60, /* Longer than that plus the five minutes that browsers cache it. */
     LINK_PLAYED_S = 4 * 3600,
 };
 
-/* ---- what it is called ---- */
+/* ---- headers ---- */
 
-/* Shown in the page. SVG and HTML run scripts; PDF may. */
+/* Whether it may be shown inline. SVG and HTML run scripts, and PDF may. */
 static bool is_shown(struct slice mime)
 {
     static const char *const KINDS[] = {"image/", "audio/", "video/", "text/plain"};
@@ -31,8 +30,7 @@ static bool is_shown(struct slice mime)
     return false;
 }
 
-/* The name in UTF-8 (RFC 8187), and for clients that do not know that, with _ for what is not
- * ASCII. */
+/* Append the name in ASCII for old clients, and then in UTF-8 (RFC 8187). */
 static void put_name(struct slice name, struct buf *out)
 {
     static const char PLAIN[] = "; filename=\"", WIDE[] = "\"; filename*=UTF-8''";
@@ -47,7 +45,7 @@ static void put_name(struct slice name, struct buf *out)
 }
 
 /* The value of Content-Disposition. */
-static void put_place(const struct transfer *transfer, struct buf *out)
+static void put_disposition(const struct transfer *transfer, struct buf *out)
 {
     const struct file *file = &transfer->file;
     const char *how =
@@ -59,15 +57,15 @@ static void put_place(const struct transfer *transfer, struct buf *out)
 static void put_fields(struct transfer *transfer, const char *etag)
 {
     struct request *request = transfer->request;
-    struct buf place = {0};
-    put_place(transfer, &place);
-    request_field(request, "content-disposition", buf_bytes(&place));
+    struct buf disposition = {0};
+    put_disposition(transfer, &disposition);
+    request_field(request, "content-disposition", buf_bytes(&disposition));
     request_field(request, "content-security-policy", slice_str("sandbox"));
     request_field(request, "accept-ranges", slice_str("bytes"));
     request_field(request, "x-accel-buffering", slice_str("no")); /* nginx keeps no copy. */
     request_field(request, "etag", slice_str(etag));
     request_cache(request, CACHE);
-    buf_free(&place);
+    buf_free(&disposition);
 }
 
 /* ---- in a bucket ---- */
@@ -80,13 +78,13 @@ static bool is_plain(struct slice mime)
            memchr(mime.data, '+', mime.len) == NULL;
 }
 
-/* The link is the same for some minutes, so that browsers find what they have kept. Players go on
- * asking by the one that they began with. */
+/* The link stays the same for a few minutes, so that browsers can use their cache. Media players
+ * keep using the link that they started with, so theirs lasts longer. */
 static void send_to_bucket(struct transfer *transfer)
 {
     const struct file *file = &transfer->file;
     struct s3 *s3 = &transfer->worker->jobs.s3;
-    struct buf place = {0}, link = {0};
+    struct buf disposition = {0}, link = {0};
     struct fault fault;
     if (!s3_is_set(s3)) {
         (void)fault_set(&fault, FAULT_BUG,
@@ -97,28 +95,28 @@ static void send_to_bucket(struct transfer *transfer)
     bool played =
         slice_starts_nocase(file->mime, "audio/") || slice_starts_nocase(file->mime, "video/");
     struct slice mime = is_plain(file->mime) ? file->mime : slice_str("application/octet-stream");
-    put_place(transfer, &place);
+    put_disposition(transfer, &disposition);
     bucket_link(
         s3->bucket,
         &(struct bucket_link){.method = "GET",
                               .object = file->data,
-                              .fields = {{"response-content-disposition", buf_bytes(&place)},
+                              .fields = {{"response-content-disposition", buf_bytes(&disposition)},
                                          {"response-content-type", mime}},
                               .from_ms = env_wall_ms(s3->env) / LINK_SAME_MS * LINK_SAME_MS,
                               .life_s = played ? LINK_PLAYED_S : LINK_S},
         &link);
     request_cache(transfer->request, "private, max-age=300");
     request_go(transfer->request, buf_bytes(&link));
-    buf_free(&place);
+    buf_free(&disposition);
     buf_free(&link);
     transfer_end(transfer);
 }
 
-/* ---- which of its bytes ---- */
+/* ---- ranges ---- */
 
 enum range { RANGE_ALL, RANGE_SOME, RANGE_NONE };
 
-/* bytes=5-9, 5-, or -5: the last 5. Several, or what is malformed: all of it may be sent. */
+/* Parse bytes=5-9, 5- or -5. For several ranges or a malformed one, the whole file is sent. */
 static enum range range_read(const char *text, uint64_t size, uint64_t *from, uint64_t *to)
 {
     static const char UNIT[] = "bytes=";
@@ -145,15 +143,15 @@ static enum range range_read(const char *text, uint64_t size, uint64_t *from, ui
     return RANGE_SOME;
 }
 
-/* ---- on their way ---- */
+/* ---- streaming ---- */
 
-static void go_on(void *arg);
+static void resume(void *arg);
 
 static void renewed(struct lease *lease, const struct fault *refusal)
 {
     struct transfer *transfer = CONTAINER_OF(lease, struct transfer, lease);
     if (refusal == NULL) {
-        go_on(transfer);
+        resume(transfer);
         return;
     }
     request_break(transfer->request);
@@ -180,7 +178,7 @@ static void send_some(struct budget_waiter *turn)
     transfer_end(transfer);
 }
 
-static void go_on(void *arg)
+static void resume(void *arg)
 {
     struct transfer *transfer = arg;
     if (!budget_waiting(&transfer->turn))
@@ -194,8 +192,8 @@ static void gone(void *arg)
     transfer_end(transfer);
 }
 
-static const struct request_calls REQUEST_CALLS = {.taken = go_on, .gone = gone};
-static const struct download_calls DOWNLOAD_CALLS = {.ready = go_on};
+static const struct request_calls REQUEST_CALLS = {.taken = resume, .gone = gone};
+static const struct download_calls DOWNLOAD_CALLS = {.ready = resume};
 
 static void refuse_range(struct transfer *transfer)
 {

@@ -1,11 +1,11 @@
-/* chatd/files/http_upload.c -- a file's bytes come: where an upload stands, going on there, giving
- * it up.
+/* chatd/files/http_upload.c -- the tus requests of an upload: get its offset, continue it, cancel
+ * it.
  *
- * Happy path of a PATCH: the upload is opened and stands where the client goes on; what comes is
- * written, and while enough is under way nothing is read from the socket; behind the last byte the
- * digest is compared, and the file is done.
- * When the client goes away, what it sent is kept: it asks by HEAD where to go on, at any
- * front-end. Tests: files_test. */
+ * A PATCH must start at the stored offset. Its body is written to the cluster as it arrives
+ * (chatd/files/cluster_upload.h), and the socket is not read while enough chunks are in flight.
+ * After the last byte the SHA-256 is compared, and the file is complete.
+ * If the client disconnects, what it sent is kept. A HEAD at any front-end tells it where to
+ * resume. Tests: files_test. */
 #include <stdio.h>
 #include <time.h>
 
@@ -25,16 +25,16 @@ static void put_date(struct request *request, const char *name, int64_t time_ms)
     request_field(request, name, (struct slice){text, len});
 }
 
-static void tell(struct transfer *transfer, int status, uint64_t at)
+static void reply_offset(struct transfer *transfer, int status, uint64_t at)
 {
-    char text[NUMBER_BYTES_MAX], place[64];
+    char text[NUMBER_BYTES_MAX], location[64];
     struct request *request = transfer->request;
     const struct file *file = &transfer->file;
     request_field(request, "upload-offset", number_text(at, 10, text));
     if (!file->done) put_date(request, "upload-expires", file->until_ms);
     if (status == 201) {
-        int len = snprintf(place, sizeof(place), "/v1/files/%s", transfer->lease.id);
-        request_field(request, "location", (struct slice){place, (size_t)len});
+        int len = snprintf(location, sizeof(location), "/v1/files/%s", transfer->lease.id);
+        request_field(request, "location", (struct slice){location, (size_t)len});
     }
     if (status == 200) {
         request_field(request, "upload-length", number_text(file->size, 10, text));
@@ -44,7 +44,7 @@ static void tell(struct transfer *transfer, int status, uint64_t at)
     transfer_end(transfer);
 }
 
-static void refuse_place(struct transfer *transfer, uint64_t at)
+static void refuse_offset(struct transfer *transfer, uint64_t at)
 {
     struct fault fault;
     (void)fault_set(&fault, FAULT_HEAD, "the upload stands at %llu: ask for it by HEAD",
@@ -77,11 +77,11 @@ static void finish(struct task *task, void *arg)
     file_set_done(txn, sha);
     int err = db_commit(txn);
     if (err == ERR_REJECTED) /* Another request has uploaded the same bytes. */
-        refuse_place(transfer, file->size);
+        refuse_offset(transfer, file->size);
     else if (err != 0)
         transfer_fail(transfer, err);
     else
-        tell(transfer, 204, file->size);
+        reply_offset(transfer, 204, file->size);
 }
 
 static void finish_renewed(struct lease *lease, const struct fault *refusal)
@@ -95,17 +95,17 @@ static void finish_renewed(struct lease *lease, const struct fault *refusal)
 
 /* ---- its bytes ---- */
 
-/* All that came is written, or it failed. */
+/* All bytes that arrived are stored, or the upload has failed. */
 static void flushed(void *arg)
 {
     struct transfer *transfer = arg;
     int err = upload_err(transfer->upload);
-    if (err == ERR_REJECTED) /* Somebody else goes on with it. */
-        refuse_place(transfer, transfer->offset);
+    if (err == ERR_REJECTED) /* Another request is continuing the upload. */
+        refuse_offset(transfer, transfer->offset);
     else if (err != 0)
         transfer_fail(transfer, err);
     else if (upload_at(transfer->upload) < transfer->file.size)
-        tell(transfer, 204, upload_at(transfer->upload));
+        reply_offset(transfer, 204, upload_at(transfer->upload));
     else if (lease_valid(&transfer->lease))
         start_task(transfer, finish);
     else
@@ -163,8 +163,8 @@ static void came(void *arg, struct slice bytes)
     (void)budgets_switch(budgets, before);
 }
 
-/* What it sent is written; the answers above go nowhere. If all of it is there it is flushed
- * already, and so it is before the upload stands open. */
+/* Store what the client sent; the response will go nowhere. If the whole body has arrived, it is
+ * being flushed already. */
 static void gone(void *arg)
 {
     struct transfer *transfer = arg;
@@ -183,9 +183,9 @@ static void opened(void *arg, int err, uint64_t at)
     if (err != 0) {
         transfer_fail(transfer, err);
     } else if (transfer->method != HTTP_PATCH) {
-        tell(transfer, transfer->method == HTTP_POST ? 201 : 200, at);
+        reply_offset(transfer, transfer->method == HTTP_POST ? 201 : 200, at);
     } else if (transfer->offset != at) {
-        refuse_place(transfer, at);
+        refuse_offset(transfer, at);
     } else if (transfer->bytes > file->size - at) {
         (void)fault_set(&fault, FAULT_BIG, "the file ends at %llu", (unsigned long long)file->size);
         transfer_refuse(transfer, &fault);
@@ -234,7 +234,7 @@ void http_upload_begin(struct transfer *transfer)
     if (transfer->method != HTTP_PATCH)
         opened(transfer, 0, file->size);
     else if (transfer->offset == file->size && transfer->bytes == 0)
-        tell(transfer, 204, file->size);
+        reply_offset(transfer, 204, file->size);
     else
-        refuse_place(transfer, file->size);
+        refuse_offset(transfer, file->size);
 }
