@@ -72,7 +72,7 @@ static int rows_open(struct backing *backing, struct client_rows *rows)
 {
     uint64_t since_ms = env_now_ms(backing->link->env), again_ms = ASK_AGAIN_MS_MIN;
     for (;;) {
-        int err = ask_rows(backing->link, client_rows_open, rows);
+        int err = ask_rows(backing->link->task, client_rows_open, rows);
         uint64_t ms = env_now_ms(backing->link->env) - since_ms;
         bool lags = err == ERR_NOT_FOUND && ms < LAG_MS;
         bool makes = (err == ERR_BUSY || err == ERR_TIMEOUT) && ms < MAKE_MS;
@@ -97,7 +97,7 @@ static int rows_copy(struct backing *backing, struct client_rows *rows,
 {
     unsigned tries = 0;
     while (rows->offset < rows->run_bytes) {
-        int err = ask_rows(backing->link, client_rows_read, rows);
+        int err = ask_rows(backing->link->task, client_rows_read, rows);
         if ((err == ERR_TIMEOUT || err == ERR_BUSY) && ++tries < TURNS_MAX) continue;
         if (err != 0) return err;
         tries = 0;
@@ -111,7 +111,7 @@ static int rows_copy(struct backing *backing, struct client_rows *rows,
                         backing->backup.parts_count);
         rate_keep(backing, rows->answer.len);
     }
-    (void)ask_rows(backing->link, client_rows_read, rows); /* It may delete them now. */
+    (void)ask_rows(backing->link->task, client_rows_read, rows); /* It may delete them now. */
     return 0;
 }
 
@@ -200,7 +200,7 @@ static int part_back(struct backing *backing, part_t number)
     struct backup_part *part = &backing->backup.parts[number];
     struct backup_link link;
     struct client_point point = {.part = number};
-    int err = ask_point(backing->link, client_point, &point);
+    int err = ask_point(backing->link->task, client_point, &point);
     index_t index = point.index, from = backup_part_end(part);
     if (err != 0) return cli_fail(EXIT_FAILED, "partition %u: %s", (unsigned)number, err_text(err));
     if (index == from) return 0;

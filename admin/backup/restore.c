@@ -421,7 +421,6 @@ static int plan_close(struct restoring *restoring)
 
 int restore_run(struct restoring *restoring)
 {
-    char cluster[17];
     const struct backup *backup = &restoring->backup;
     bool unfinished = false;
     int rv = plan_close(restoring);
@@ -429,7 +428,7 @@ int restore_run(struct restoring *restoring)
     if (rv == 0) rv = unfinished_find(restoring, &unfinished);
     if (rv == 0 && !unfinished)
         rv = form_filled(restoring->cli, &restoring->link, backup->level, backup->parts_count,
-                         restore_seed, restoring, cluster);
+                         restore_seed, restoring);
     if (rv == 0) rv = form_wait_leaders(&restoring->link, NULL, NULL);
     if (rv == 0) rv = origin_keep(restoring);
     if (rv == 0) rv = members_wait(restoring);

@@ -17,7 +17,7 @@ static int step_take(struct restoring *restoring, const struct seed *seed)
 {
     for (;; cli_sleep(&restoring->link, AGAIN_MS)) {
         struct client_seed request = {.node = 0, .seed = *seed, .deadline_ms = STEP_MS};
-        int err = ask_seed(&restoring->link, client_seed, &request);
+        int err = ask_seed(restoring->link.task, client_seed, &request);
         if (err != ERR_BUSY) return err;
     }
 }

@@ -169,7 +169,7 @@ int revocations_note(struct cli_link *link, struct revocations *revocations)
         struct revocations_mark *mark = &revocations->marks[i];
         struct client_changed walk = {.part = (part_t)i, .since = mark->index};
         noting.since_ms = mark->time_ms;
-        int err = sync_changed(link, &walk, stream_note, &noting);
+        int err = sync_changed(link->task, &walk, stream_note, &noting);
         if (err != 0) return err;
         if (walk.index < mark->index) return ERR_RESET;
         *mark = (struct revocations_mark){walk.index, walk.time_ms};

@@ -11,7 +11,7 @@ enum {
     MEMORY_BYTES = 256 * 1024 * 1024,
     DIRTY_BYTES_MAX = MEMORY_BYTES / 4,
     YIELD_ENTRIES = 1024, /* Running the loop keeps its clock current and its connections alive. */
-    WAIT_MS = 60 * 1000,
+
     PATH_BYTES = 2 * CLI_PATH_BYTES,
 };
 
@@ -33,26 +33,12 @@ static void file_link(void *arg, const char *name)
     if (symlink(from, to) != 0 && linking->error == 0) linking->error = errno;
 }
 
-static void file_remove(void *arg, const char *name)
-{
-    const struct survivor_copy *copy = arg;
-    char path[PATH_BYTES];
-    snprintf(path, sizeof(path), "%s/%s", copy->dir, name);
-    (void)!env_unlink(copy->link->env, path);
-}
-
-static void scratch_remove(struct survivor_copy *copy)
-{
-    (void)!env_dir_list(copy->link->env, copy->dir, file_remove, copy);
-    (void)rmdir(copy->dir);
-}
-
 static int scratch_make(struct survivor_copy *copy, const struct offline *node, part_t part)
 {
     char from[CLI_PATH_BYTES + 16];
     struct linking linking = {.from = from, .to = copy->dir};
     snprintf(from, sizeof(from), "%s/part-%03u", node->dir, (unsigned)part);
-    scratch_remove(copy); /* An interrupted run leaves it behind. */
+    (void)cli_remove_tree(copy->dir); /* An interrupted run leaves it behind. */
     int err = env_dir_make(copy->link->env, copy->dir);
     if (err == 0) err = env_dir_list(copy->link->env, from, file_link, &linking);
     if (err == 0 && linking.error == 0) return 0;
@@ -62,31 +48,18 @@ static int scratch_make(struct survivor_copy *copy, const struct offline *node, 
 
 /* ---- the store's calls, one at a time ---- */
 
-static void step_done(void *arg, int err)
-{
-    struct survivor_copy *copy = arg;
-    copy->done = true;
-    copy->err = err;
-}
-
-/* There is no deadline: the size of the partition decides how long the local disk needs. */
-static int step_wait(struct survivor_copy *copy)
-{
-    while (!copy->done)
-        (void)cli_run(copy->link, &copy->done, WAIT_MS);
-    copy->done = false;
-    return copy->err;
-}
+/* They have no deadline: the size of the partition decides how long the local disk needs. */
 
 static void fetch_done(struct store_fetch *fetch, int err)
 {
-    step_done(CONTAINER_OF(fetch, struct survivor_copy, fetch), err);
+    task_wake(CONTAINER_OF(fetch, struct survivor_copy, fetch)->link->task, err);
 }
 
 static void delta_done(void *arg, int err, struct store_delta *delta)
 {
-    ((struct survivor_copy *)arg)->delta = delta;
-    step_done(arg, err);
+    struct survivor_copy *copy = arg;
+    copy->delta = delta;
+    task_wake(copy->link->task, err);
 }
 
 static void txn_applied(void *arg, const struct applied_txn *applied)
@@ -99,8 +72,8 @@ static int checkpoint(struct survivor_copy *copy)
 {
     int err = 0;
     while (err == 0 && store_manifest(copy->store)->index < store_facts(copy->store)->index) {
-        err = store_checkpoint(copy->store, step_done, copy);
-        if (err == 0) err = step_wait(copy);
+        err = store_checkpoint(copy->store, task_wake, copy->link->task);
+        if (err == 0) err = task_wait(copy->link->task);
     }
     return err;
 }
@@ -110,7 +83,7 @@ static int entry_apply(struct survivor_copy *copy, index_t index, term_t term, s
     copy->fetch = (struct store_fetch){.entry = entry, .done = fetch_done};
     bool ready = store_fetch(copy->store, &copy->fetch);
     for (;;) {
-        int err = ready ? 0 : step_wait(copy);
+        int err = ready ? 0 : task_wait(copy->link->task);
         if (err != 0) {
             store_fetch_fail(copy->store, &copy->fetch);
             return err;
@@ -130,7 +103,7 @@ static int entry_replay(void *arg, index_t index, term_t term, struct slice entr
         store_skip(copy->store, index, term, NULL);
     else
         err = entry_apply(copy, index, term, entry);
-    if (index % YIELD_ENTRIES == 0) (void)cli_run(copy->link, &copy->done, 0);
+    if (index % YIELD_ENTRIES == 0) cli_sleep(copy->link, 0);
     if (err == 0 && store_dirty_bytes(copy->store) > DIRTY_BYTES_MAX) err = checkpoint(copy);
     return err;
 }
@@ -153,7 +126,7 @@ int survivor_copy_open(struct cli_link *link, struct offline *node, part_t part,
     int err = offline_entries(node, part, entry_replay, out);
     if (err == 0) err = checkpoint(out);
     if (err == 0) err = store_delta_make(out->store, 0, UINT64_MAX, NULL, delta_done, out);
-    if (err == 0) err = step_wait(out);
+    if (err == 0) err = task_wait(link->task);
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED, "%s: cannot make a copy of partition %u here: %s", out->dir,
                     (unsigned)part, err_text(err));
@@ -163,5 +136,5 @@ void survivor_copy_close(struct survivor_copy *copy)
 {
     if (copy->delta != NULL) store_delta_release(copy->delta);
     if (copy->store != NULL) store_close(copy->store);
-    scratch_remove(copy);
+    (void)cli_remove_tree(copy->dir);
 }

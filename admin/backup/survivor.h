@@ -19,8 +19,6 @@ struct survivor_copy {
     struct store_budget budget;
     struct store_fetch fetch;
     char dir[CLI_PATH_BYTES + 16];
-    bool done;
-    int err;
 };
 
 /* Returns 0, or an exit code after its message; survivor_copy_close follows in either case. */

@@ -128,7 +128,7 @@ struct cli_link {
     struct client *client;
     /* For chatd/db/db.h; it waits by running the loop. Its memory is freed after the loop. */
     struct task *task;
-    struct scheduler scheduler; /* Private, as is closed. */
+    struct scheduler scheduler; /* For more tasks, which run concurrently. */
     bool closed;
 };
 /* Set cli->link, which stays open until the command has returned. Closing it cancels the pending

@@ -1,6 +1,7 @@
 /* admin/cli/survey.c -- the answers, and what follows from them; see survey.h. */
 #include "admin/cli/survey.h"
 
+#include <limits.h>
 #include <stdlib.h>
 
 #include "log/base/level.h"
@@ -148,7 +149,7 @@ bool survey_blocked(const struct survey *survey, uint64_t number)
     return survey_connected(survey, number);
 }
 
-static bool same_field(const json_t *a, const json_t *b, const char *key)
+bool survey_same(const json_t *a, const json_t *b, const char *key)
 {
     return json_equal(json_object_get(a, key), json_object_get(b, key)) != 0;
 }
@@ -158,9 +159,9 @@ enum survey_place survey_place(const struct said *said)
 {
     const json_t *own = said->tree, *there = said->mapped;
     if (!json_is_true(json_object_get(own, "moved"))) return PLACE_KNOWN;
-    if (there == NULL || !same_field(own, there, "node") || !same_field(own, there, "cluster"))
+    if (there == NULL || !survey_same(own, there, "node") || !survey_same(own, there, "cluster"))
         return PLACE_MOVED;
-    if (!same_field(own, there, "client") || !same_field(own, there, "peer")) return PLACE_TWICE;
+    if (!survey_same(own, there, "client") || !survey_same(own, there, "peer")) return PLACE_TWICE;
     return survey_connected(said->survey, survey_number(own, "node")) ? PLACE_KNOWN : PLACE_MOVED;
 }
 
@@ -202,4 +203,12 @@ unsigned survey_level(const struct survey *survey)
         if (level > highest) highest = (unsigned)level;
     }
     return highest;
+}
+
+unsigned survey_all_know(const struct survey *survey)
+{
+    unsigned level = UINT_MAX;
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
+        if (survey_knows(&survey->nodes[i]) < level) level = survey_knows(&survey->nodes[i]);
+    return level;
 }

@@ -54,6 +54,8 @@ bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES
 
 /* A field that is a number; 0: there is none, or it is below. */
 uint64_t survey_number(const json_t *tree, const char *key);
+/* Whether the field is equal in both. */
+bool survey_same(const json_t *a, const json_t *b, const char *key);
 /* The version of a cluster map: a number, or above level 1 the same as text. 0: there is no map. */
 uint64_t survey_version(const json_t *map);
 /* What the member with the newest cluster map said; NULL: no member answered. */
@@ -83,6 +85,7 @@ bool survey_connected(const struct survey *survey, uint64_t number);
 bool survey_blocked(const struct survey *survey, uint64_t number);
 /* The highest level that its build knows (log/base/level.h); 0: it did not answer. */
 unsigned survey_knows(const struct said *said);
+unsigned survey_all_know(const struct survey *survey); /* The lowest of those, or UINT_MAX. */
 /* The level of the cluster, as the node with the newest map has it; 0: nobody belongs to one. */
 unsigned survey_level(const struct survey *survey);
 

@@ -144,11 +144,11 @@ int sync_records(struct cli_link *link, struct slice stream,
 
 SYNC_FUNCTION(ask_changed, client_changed)
 
-int sync_changed(struct cli_link *link, struct client_changed *walk,
+int sync_changed(struct task *task, struct client_changed *walk,
                  int (*each)(void *arg, struct slice stream, const struct stream_head *head),
                  void *arg)
 {
-    const struct task_block *mark = task_mark(link->task);
+    const struct task_block *mark = task_mark(task);
     struct buf after = {0};
     int err = 0;
     buf_keep(&after, walk->after);
@@ -157,7 +157,7 @@ int sync_changed(struct cli_link *link, struct client_changed *walk,
                                       .since = walk->since,
                                       .after = buf_bytes(&after),
                                       .limit_count = PAGE_STREAMS};
-        err = ask_changed(link, client_changed, &page);
+        err = ask_changed(task, client_changed, &page);
         if (after.len == 0) {
             walk->index = page.index;
             walk->time_ms = page.time_ms;
@@ -170,7 +170,7 @@ int sync_changed(struct cli_link *link, struct client_changed *walk,
             buf_keep(&after, stream);
             if (r.failed) err = ERR_CORRUPT;
             if (err == 0 && each != NULL) err = each(arg, stream, &head);
-            task_free_since(link->task, mark);
+            task_free_since(task, mark);
         }
         more = err == 0 && page.more;
         buf_free(&page.streams);
@@ -200,7 +200,7 @@ int sync_chats_after(struct cli_link *link, struct slice after,
     for (unsigned part = first; part < client_partitions(link->client) && err == 0; part++) {
         struct client_changed walk = {.part = (part_t)part,
                                       .after = part == first ? after : slice_str("")};
-        err = sync_changed(link, &walk, chat_take, &(struct chats_walk){each, arg});
+        err = sync_changed(link->task, &walk, chat_take, &(struct chats_walk){each, arg});
     }
     return err;
 }

@@ -29,25 +29,25 @@ void sync_written(struct client_txn *request, int err, const struct outcome *out
                   uint32_t after_ms);
 
 /* For a request type whose callback gets only an error, this defines a function that submits one
- * and waits for it: int name(link, submit, request). */
-#define SYNC_FUNCTION(name, tag)                                                          \
-    struct name##_wait {                                                                  \
-        struct tag request;                                                               \
-        struct task *task;                                                                \
-    };                                                                                    \
-    static void name##_done(struct tag *request, int err)                                 \
-    {                                                                                     \
-        task_wake(CONTAINER_OF(request, struct name##_wait, request)->task, err);         \
-    }                                                                                     \
-    static int name(struct cli_link *link, void (*submit)(struct client *, struct tag *), \
-                    struct tag *request)                                                  \
-    {                                                                                     \
-        struct name##_wait wait = {*request, link->task};                                 \
-        wait.request.done = name##_done;                                                  \
-        submit(link->client, &wait.request);                                              \
-        int err = task_wait(link->task);                                                  \
-        *request = wait.request;                                                          \
-        return err;                                                                       \
+ * and waits for it: int name(task, submit, request). */
+#define SYNC_FUNCTION(name, tag)                                                      \
+    struct name##_wait {                                                              \
+        struct tag request;                                                           \
+        struct task *task;                                                            \
+    };                                                                                \
+    static void name##_done(struct tag *request, int err)                             \
+    {                                                                                 \
+        task_wake(CONTAINER_OF(request, struct name##_wait, request)->task, err);     \
+    }                                                                                 \
+    static int name(struct task *task, void (*submit)(struct client *, struct tag *), \
+                    struct tag *request)                                              \
+    {                                                                                 \
+        struct name##_wait wait = {*request, task};                                   \
+        wait.request.done = name##_done;                                              \
+        submit(task->client, &wait.request);                                          \
+        int err = task_wait(task);                                                    \
+        *request = wait.request;                                                      \
+        return err;                                                                   \
     }
 
 /* db_commit for a transaction that does no harm when it is applied twice: it is sent again, a few
@@ -70,8 +70,8 @@ MUST_CHECK int sync_records(struct cli_link *link, struct slice stream,
                             int (*each)(void *arg, const struct record_view *record), void *arg);
 /* The streams of walk's part that changed after its since, behind its after; then its index and
  * time_ms say up to where that were all. each may be NULL. What it allocates from
- * the link's task is freed when it returns. */
-MUST_CHECK int sync_changed(struct cli_link *link, struct client_changed *walk,
+ * the task is freed when it returns. */
+MUST_CHECK int sync_changed(struct task *task, struct client_changed *walk,
                             int (*each)(void *arg, struct slice stream,
                                         const struct stream_head *head),
                             void *arg);

@@ -10,7 +10,7 @@ target_sources(parley PRIVATE
   replace.c
   resize.c
   senders.c
-  senders_since.c
+  
   setup.c
   slow.c
   status.c

@@ -49,8 +49,7 @@ static bool part_is_lost(const struct survey *survey, unsigned number)
     return listed || 2 * placed_count <= row->count;
 }
 
-/* An interrupted `parley cluster init` leaves logs with a single entry. */
-static bool was_in_use(const struct survey *survey)
+bool advice_was_in_use(const struct survey *survey)
 {
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const json_t *part;
@@ -71,7 +70,7 @@ static unsigned lost_count(const struct survey *survey)
         missing |= !has_data(&survey->nodes[i]);
     for (unsigned i = 0; i < survey->map.parts_count; i++)
         count += part_is_lost(survey, i);
-    return missing && was_in_use(survey) ? count : 0;
+    return missing && advice_was_in_use(survey) ? count : 0;
 }
 
 static bool needs_backup(const struct survey *survey)

@@ -14,6 +14,8 @@
 
 enum { ADVICE_BYTES = SURVEY_CONFLICT_BYTES };
 
+/* Whether any log has more than the one entry that an interrupted `parley cluster init` leaves. */
+bool advice_was_in_use(const struct survey *survey);
 /* Whether the cluster has been in use, and too few voters of some partition answer to elect a
  * leader. */
 bool advice_majority_lost(const struct survey *survey);

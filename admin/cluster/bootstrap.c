@@ -53,29 +53,33 @@ int form_check_nodes(const struct cli *cli)
 
 /* What each node says, in the order of cli->nodes. */
 struct fresh {
-    json_t *said[NODES_MAX]; /* Owned. */
-    unsigned formed_count;   /* Of a cluster already. */
-    const json_t *member;    /* One of those; NULL: none. */
+    struct survey survey;
+    unsigned formed_count; /* Of a cluster already. */
+    const json_t *member;  /* One of those; NULL: none. */
 };
 
-static void fresh_free(struct fresh *fresh)
+static const json_t *said_by(const struct fresh *fresh, unsigned place)
 {
-    for (unsigned i = 0; i < NODES_MAX; i++)
-        json_decref(fresh->said[i]);
+    return fresh->survey.nodes[place].tree;
+}
+
+static bool is_member(const json_t *said)
+{
+    return json_is_string(json_object_get(said, "cluster"));
 }
 
 static int fresh_ask(struct cli *cli, struct cli_link *link, struct fresh *fresh)
 {
-    *fresh = (struct fresh){0};
+    *fresh = (struct fresh){.survey.cli = cli};
     for (unsigned i = 0; i < cli->nodes_count; i++) {
         int err;
-        fresh->said[i] = survey_ask_node(link, i, ASK_MS, &err);
-        if (fresh->said[i] == NULL)
+        fresh->survey.nodes[i].tree = survey_ask_node(link, i, ASK_MS, &err);
+        if (said_by(fresh, i) == NULL)
             return cli_fail(EXIT_NO_NODE, "node at %s:%u does not answer: %s", cli->nodes[i].host,
                             cli->nodes[i].port, err_text(err));
-        if (!json_is_string(json_object_get(fresh->said[i], "cluster"))) continue;
+        if (!is_member(said_by(fresh, i))) continue;
         fresh->formed_count++;
-        fresh->member = fresh->said[i];
+        fresh->member = said_by(fresh, i);
     }
     return 0;
 }
@@ -90,25 +94,21 @@ static int numbers_check(const struct cli *cli, const struct fresh *fresh)
 {
     for (unsigned i = 1; i < cli->nodes_count; i++) {
         for (unsigned k = 0; k < i; k++) {
-            if (number_of(fresh->said[i]) != number_of(fresh->said[k])) continue;
+            if (number_of(said_by(fresh, i)) != number_of(said_by(fresh, k))) continue;
             return cli_fail(EXIT_FAILED,
                             "%s:%u and %s:%u are both node %d: each needs a number of its own",
                             cli->nodes[k].host, cli->nodes[k].port, cli->nodes[i].host,
-                            cli->nodes[i].port, number_of(fresh->said[i]));
+                            cli->nodes[i].port, number_of(said_by(fresh, i)));
         }
     }
     return 0;
 }
 
-/* The newest level that every node knows; builds from before levels say nothing of it. */
-static json_int_t level_common(const struct cli *cli, const struct fresh *fresh)
+/* The newest level that every node and this program know. */
+static unsigned level_common(const struct fresh *fresh)
 {
-    json_int_t level = LEVEL_MAX;
-    for (unsigned i = 0; i < cli->nodes_count; i++) {
-        json_int_t knows = json_integer_value(json_object_get(fresh->said[i], "level_max"));
-        if (knows < level) level = knows == 0 ? LEVEL_FIRST : knows;
-    }
-    return level;
+    unsigned level = survey_all_know(&fresh->survey);
+    return level < LEVEL_MAX ? level : LEVEL_MAX;
 }
 
 /* The map has them in the order of their numbers. */
@@ -130,15 +130,10 @@ static json_t *map_make(const struct cli *cli, const struct cli_link *link,
     char cluster[17];
     json_t *nodes = json_array();
     for (unsigned i = 0; i < cli->nodes_count; i++)
-        node_put(nodes, fresh->said[i]);
+        node_put(nodes, said_by(fresh, i));
     snprintf(cluster, 17, "%016llx", (unsigned long long)(env_random(link->env) | 1));
-    return json_pack("{s:s, s:I, s:I, s:o}", "cluster", cluster, "level", level_common(cli, fresh),
-                     "partitions", (json_int_t)partitions, "nodes", nodes);
-}
-
-static bool same(const json_t *a, const json_t *b, const char *key)
-{
-    return json_equal(json_object_get(a, key), json_object_get(b, key)) != 0;
+    return json_pack("{s:s, s:i, s:i, s:o}", "cluster", cluster, "level", level_common(fresh),
+                     "partitions", partitions, "nodes", nodes);
 }
 
 /* Whether the member's cluster is the one that is to be made: of these nodes, and no others. */
@@ -150,29 +145,15 @@ static bool is_ours(const struct cli *cli, const struct fresh *fresh)
     json_array_foreach(json_object_get(map, "nodes"), k, node)
     {
         for (unsigned i = 0; i < cli->nodes_count; i++)
-            found += same(node, fresh->said[i], "node") && same(node, fresh->said[i], "client") &&
-                     same(node, fresh->said[i], "peer");
+            found += survey_same(node, said_by(fresh, i), "node") &&
+                     survey_same(node, said_by(fresh, i), "client") &&
+                     survey_same(node, said_by(fresh, i), "peer");
     }
     for (unsigned i = 0; i < cli->nodes_count; i++)
-        if (json_is_string(json_object_get(fresh->said[i], "cluster")) &&
-            !same(fresh->said[i], fresh->member, "cluster"))
+        if (is_member(said_by(fresh, i)) &&
+            !survey_same(said_by(fresh, i), fresh->member, "cluster"))
             return false;
     return found == cli->nodes_count && k == cli->nodes_count;
-}
-
-/* Whether a member may have taken part in a vote or an entry: its log has more than what forming
- * wrote. Then a node without data may have done so too, and has forgotten it. */
-static bool has_worked(const struct cli *cli, const struct fresh *fresh)
-{
-    for (unsigned i = 0; i < cli->nodes_count; i++) {
-        const json_t *part;
-        size_t k;
-        json_array_foreach(json_object_get(fresh->said[i], "partitions"), k, part)
-        {
-            if (json_integer_value(json_object_get(part, "last")) > 1) return true;
-        }
-    }
-    return false;
 }
 
 /* Send the map to every node that belongs to no cluster. */
@@ -181,7 +162,7 @@ static int form_nodes(struct cli *cli, struct cli_link *link, const struct fresh
 {
     for (unsigned i = 0; i < cli->nodes_count; i++) {
         const char *answer;
-        if (json_is_string(json_object_get(fresh->said[i], "cluster"))) continue;
+        if (is_member(said_by(fresh, i))) continue;
         int err = form_send(link, i, map, FORM_MS, &answer);
         if (err != 0)
             return cli_fail(EXIT_FAILED, "node at %s:%u refused: %s%s%s", cli->nodes[i].host,
@@ -216,16 +197,17 @@ static int form_check(const struct cli *cli, const struct fresh *fresh)
             "node %d belongs to cluster %s already, of other nodes; if that is a mistake, "
             "stop it, empty its folder, start it",
             number_of(fresh->member), cluster);
-    if (fresh->formed_count == cli->nodes_count || !has_worked(cli, fresh)) return 0;
+    /* Once it was in use, a node without data may have voted too, and has forgotten that. */
+    if (fresh->formed_count == cli->nodes_count || !advice_was_in_use(&fresh->survey)) return 0;
     unsigned i = 0; /* The first that has no data. */
-    while (json_is_string(json_object_get(fresh->said[i], "cluster")))
+    while (is_member(said_by(fresh, i)))
         i++;
     return cli_fail(
         EXIT_FAILED,
         "%u of %u nodes belong to cluster %s already, which has worked: with a majority "
         "of them, `parley cluster replace %d` gives node %d its place",
-        fresh->formed_count, cli->nodes_count, cluster, number_of(fresh->said[i]),
-        number_of(fresh->said[i]));
+        fresh->formed_count, cli->nodes_count, cluster, number_of(said_by(fresh, i)),
+        number_of(said_by(fresh, i)));
 }
 
 int form_cluster(struct cli *cli, struct cli_link *link, unsigned partitions, bool may_exist,
@@ -243,13 +225,13 @@ int form_cluster(struct cli *cli, struct cli_link *link, unsigned partitions, bo
     if (rv == 0) snprintf(cluster, 17, "%s", json_string_value(json_object_get(map, "cluster")));
     if (rv == 0) rv = form_nodes(cli, link, &fresh, map);
     json_decref(map);
-    fresh_free(&fresh);
+    survey_free(&fresh.survey);
     return rv;
 }
 
 /* ---- with the data of a backup ---- */
 
-static int filled_check(const struct cli *cli, const struct fresh *fresh, unsigned level)
+static int filled_check(const struct fresh *fresh, unsigned level)
 {
     if (fresh->member != NULL)
         return cli_fail(
@@ -257,8 +239,8 @@ static int filled_check(const struct cli *cli, const struct fresh *fresh, unsign
             "node %d belongs to cluster %s already. A restore needs empty folders: name other "
             "nodes, or stop that cluster's nodes and move their folders aside",
             number_of(fresh->member), json_string_value(json_object_get(fresh->member, "cluster")));
-    if (!json_is_integer(json_object_get(fresh->said[0], "backup")) ||
-        level_common(cli, fresh) < (json_int_t)level)
+    if (!json_is_integer(json_object_get(said_by(fresh, 0), "backup")) ||
+        level_common(fresh) < level)
         return cli_fail(EXIT_FAILED,
                         "the backup is of a newer build than some of these nodes run: install it");
     return 0;
@@ -274,8 +256,8 @@ static void map_fill(json_t *map, const struct fresh *fresh, uint64_t cluster)
     {
         const json_t *said = NULL;
         for (unsigned i = 1; i < NODES_MAX; i++)
-            if (fresh->said[i] != NULL && number_of(fresh->said[i]) == number_of(node))
-                said = fresh->said[i];
+            if (said_by(fresh, i) != NULL && number_of(said_by(fresh, i)) == number_of(node))
+                said = said_by(fresh, i);
         if (said == NULL) continue;
         json_object_set_new(node, "incarnation", json_integer(2));
         json_object_set(node, "folder", json_object_get(said, "folder"));
@@ -283,8 +265,7 @@ static void map_fill(json_t *map, const struct fresh *fresh, uint64_t cluster)
 }
 
 int form_filled(struct cli *cli, struct cli_link *link, unsigned level, unsigned partitions,
-                int (*fill)(void *arg, uint64_t cluster, unsigned level), void *arg,
-                char cluster[17])
+                int (*fill)(void *arg, uint64_t cluster, unsigned level), void *arg)
 {
     struct fresh fresh;
     json_t *map = NULL;
@@ -292,16 +273,16 @@ int form_filled(struct cli *cli, struct cli_link *link, unsigned level, unsigned
     const uint64_t number = (env_random(link->env) | 1ull << 63) & ~1ull;
     int rv = fresh_ask(cli, link, &fresh);
     if (rv == 0) rv = numbers_check(cli, &fresh);
-    if (rv == 0) rv = filled_check(cli, &fresh, level);
+    if (rv == 0) rv = filled_check(&fresh, level);
     if (rv == 0) {
         map = map_make(cli, link, &fresh, partitions);
         map_fill(map, &fresh, number);
-        snprintf(cluster, 17, "%016llx", (unsigned long long)number);
-        rv = fill(arg, number, (unsigned)level_common(cli, &fresh));
+
+        rv = fill(arg, number, level_common(&fresh));
     }
     if (rv == 0) rv = form_nodes(cli, link, &fresh, map);
     json_decref(map);
-    fresh_free(&fresh);
+    survey_free(&fresh.survey);
     return rv;
 }
 

@@ -23,8 +23,7 @@ MUST_CHECK int form_cluster(struct cli *cli, struct cli_link *link, unsigned par
  * message. The others have them from it. level: the lowest that all must know. */
 MUST_CHECK int form_filled(struct cli *cli, struct cli_link *link, unsigned level,
                            unsigned partitions,
-                           int (*fill)(void *arg, uint64_t cluster, unsigned level), void *arg,
-                           char cluster[17]);
+                           int (*fill)(void *arg, uint64_t cluster, unsigned level), void *arg);
 
 /* Send a cluster map to the node at this place in the link's list. Returns 0 or an ERR_*, and the
  * node's explanation in *answer, which lives as long as the link. */

@@ -1,17 +1,20 @@
-/* admin/cluster/senders.c -- see senders.h. All partitions are asked at once which chats changed,
- * and each of these for its latest events. */
-#include <stdio.h>
+/* admin/cluster/senders.c -- see senders.h. Each partition has a task of its own, which lists the
+ * chats that changed and reads their events. An error ends that partition's task. */
+#include "admin/cluster/senders.h"
+
 #include <stdlib.h>
 #include <uthash.h>
 
-#include "admin/cluster/senders_impl.h"
+#include "admin/cli/sync.h"
 
 enum {
     WAIT_MS = 3000, /* People look at this when the cluster has trouble. */
     SAMPLE_EVENTS = 64,
     SAMPLE_BYTES = 16 * 1024,
+    PAGE_EVENTS = 1000,
 };
 
+/* An entry of a tally. A tally is a pointer to one; NULL is an empty tally. */
 struct sender {
     UT_hash_handle hh;
     char id[ID_BYTES_MAX + 1];
@@ -19,24 +22,22 @@ struct sender {
     char chat[CHAT_BYTES_MAX + 1];
 };
 
+struct scan {
+    struct counting *counting;
+    struct task *task;
+    part_t part;
+};
+
 struct counting {
     struct cli_link link;
     struct senders *out;
+    int (*count)(struct scan *scan);
+    const struct survey *before; /* For the last moments, as is ms. */
     uint64_t ms;
-    struct sender *by_id;
-    unsigned pending_count;
+    int64_t since_ms, until_ms; /* For a period. */
+    struct sender *tally;
+    unsigned running_count;
     bool done;
-};
-
-struct part_ask {
-    struct client_changed request;
-    struct counting *counting;
-};
-
-struct chat_ask {
-    struct client_query request;
-    struct counting *counting;
-    char chat[CHAT_BYTES_MAX + 1];
 };
 
 /* ---- tallies ---- */
@@ -52,7 +53,8 @@ static struct sender *sender_of(struct sender **tally, struct slice user)
     return sender;
 }
 
-void tally_add(struct sender **tally, const struct record_view *record, double weight)
+/* Add weight to the author of a message, an edit or a reaction. */
+static void tally_add(struct sender **tally, const struct record_view *record, double weight)
 {
     struct slice user = event_user(record);
     bool said =
@@ -60,7 +62,18 @@ void tally_add(struct sender **tally, const struct record_view *record, double w
     if (said && id_valid(user)) sender_of(tally, user)->count += weight;
 }
 
-void tally_merge(struct sender **all, struct sender **of_chat, struct slice chat)
+static void tally_free(struct sender **tally)
+{
+    struct sender *sender = *tally, *next;
+    HASH_CLEAR(hh, *tally);
+    for (; sender != NULL; sender = next) {
+        next = sender->hh.next;
+        free(sender);
+    }
+}
+
+/* Add the tally of one chat to that of all chats, and empty it. */
+static void tally_merge(struct sender **all, struct sender **of_chat, struct slice chat)
 {
     for (const struct sender *here = *of_chat; here != NULL; here = here->hh.next) {
         struct sender *sender = sender_of(all, slice_str(here->id));
@@ -78,7 +91,8 @@ static int sender_order(const struct sender *a, const struct sender *b)
     return (a->count < b->count) - (a->count > b->count);
 }
 
-void tally_report(struct sender **all, struct cli_link *link, struct senders *out)
+/* Fill out with the top senders and, unless out->err is set, their names. */
+static void tally_report(struct sender **all, struct cli_link *link, struct senders *out)
 {
     HASH_SORT(*all, sender_order);
     for (struct sender *s = *all; s != NULL && out->count < SENDERS_MAX; s = s->hh.next) {
@@ -89,83 +103,44 @@ void tally_report(struct sender **all, struct cli_link *link, struct senders *ou
     if (out->err == 0 && out->count > 0) out->err = people_read(link, out->people, out->count);
 }
 
-void tally_free(struct sender **tally)
+/* ---- all partitions at once ---- */
+
+static void scan_run(struct task *task, void *arg)
 {
-    struct sender *sender = *tally, *next;
-    HASH_CLEAR(hh, *tally);
-    for (; sender != NULL; sender = next) {
-        next = sender->hh.next;
-        free(sender);
+    struct scan *scan = arg;
+    struct counting *counting = scan->counting;
+    scan->task = task;
+    int err = counting->count(scan);
+    if (counting->out->err == 0) counting->out->err = err;
+    counting->done = --counting->running_count == 0;
+}
+
+/* Closes the link, which ends the tasks that took longer than ms. */
+static void count_all(struct counting *counting, uint64_t ms)
+{
+    struct cli_link *link = &counting->link;
+    unsigned count = counting->out->err == 0 ? client_partitions(link->client) : 0;
+    counting->running_count = count;
+    for (unsigned part = 0; part < count; part++) {
+        struct task *task = task_create(&link->scheduler);
+        struct scan *scan = task_alloc(task, sizeof(*scan));
+        *scan = (struct scan){counting, .part = (part_t)part};
+        task_start(task, scan_run, scan);
     }
+    if (count > 0 && !cli_run(link, &counting->done, ms) && counting->out->err == 0)
+        counting->out->err = ERR_TIMEOUT;
+    tally_report(&counting->tally, link, counting->out);
+    cli_close(link);
+    tally_free(&counting->tally);
+}
+
+static bool has_events(struct slice stream, const struct stream_head *head, int64_t since_ms)
+{
+    return head->last > 0 && head->time_ms >= since_ms &&
+           chat_parse(stream, NULL, NULL) != CHAT_INVALID;
 }
 
 /* ---- the last moments ---- */
-
-static void answered(struct counting *counting, int err)
-{
-    if (counting->out->err == 0) counting->out->err = err;
-    counting->done = --counting->pending_count == 0;
-}
-
-static void events_count(struct chat_ask *ask)
-{
-    const struct store_query *query = &ask->request.query;
-    struct slice rows = buf_bytes(&query->rows);
-    struct sender *tally = NULL;
-    double weight = 0; /* For how many events each of these stands. */
-    for (struct record_view record; next_record(&rows, &record);) {
-        if (weight == 0) weight = (double)(query->to + 1 - record.seq) / query->rows_count;
-        tally_add(&tally, &record, weight);
-    }
-    tally_merge(&ask->counting->by_id, &tally, slice_str(ask->chat));
-}
-
-static void chat_read(struct client_query *request, int err)
-{
-    struct chat_ask *ask = CONTAINER_OF(request, struct chat_ask, request);
-    if (err == 0) events_count(ask);
-    answered(ask->counting, err);
-    buf_free(&request->query.rows);
-    free(ask);
-}
-
-static void chat_ask(struct counting *counting, struct slice chat, int64_t since_ms, seq_t last)
-{
-    struct chat_ask *ask = mem_zero(sizeof(*ask));
-    memcpy(ask->chat, chat.data, chat.len);
-    ask->counting = counting;
-    ask->request = (struct client_query){.query = {.kind = STORE_RECORDS_AT,
-                                                   .stream = slice_str(ask->chat),
-                                                   .from = (uint64_t)since_ms,
-                                                   .to = last,
-                                                   .limit_count = SAMPLE_EVENTS,
-                                                   .limit_bytes = SAMPLE_BYTES},
-                                         .done = chat_read};
-    counting->pending_count++;
-    client_query(counting->link.client, &ask->request);
-}
-
-/* Times are the partition's: the clock of this machine does not matter. */
-static void part_listed(struct client_changed *request, int err)
-{
-    struct part_ask *ask = CONTAINER_OF(request, struct part_ask, request);
-    struct counting *counting = ask->counting;
-    struct reader r = reader_of(buf_bytes(&request->streams));
-    int64_t since_ms = request->time_ms - (int64_t)counting->ms;
-    while (err == 0 && reader_left(&r) > 0) {
-        struct stream_head head;
-        struct slice stream = read_slice(&r, STREAM_NAME_BYTES_MAX);
-        stream_head_decode(&r, &head);
-        if (r.failed) err = ERR_CORRUPT;
-        if (err == 0 && head.last > 0 && head.time_ms >= since_ms &&
-            chat_parse(stream, NULL, NULL) != CHAT_INVALID)
-            chat_ask(counting, stream, since_ms, head.last);
-    }
-    counting->out->more |= err == 0 && request->more;
-    answered(counting, err);
-    buf_free(&request->streams);
-    free(ask);
-}
 
 /* The last entry that any node had applied. */
 static index_t part_applied(const struct survey *survey, unsigned part)
@@ -179,46 +154,113 @@ static index_t part_applied(const struct survey *survey, unsigned part)
     return last;
 }
 
-static void parts_ask(struct counting *counting, const struct survey *before)
+static void count_sample(struct counting *counting, const struct store_query *query)
 {
-    unsigned count = client_partitions(counting->link.client);
-    for (unsigned part = 0; part < count; part++) {
-        struct part_ask *ask = mem_alloc(sizeof(*ask));
-        *ask = (struct part_ask){.counting = counting,
-                                 .request = {.part = (part_t)part,
-                                             .since = part_applied(before, part),
-                                             .limit_count = SENDERS_CHATS_MAX / count,
-                                             .done = part_listed}};
-        counting->pending_count++;
-        client_changed(counting->link.client, &ask->request);
+    struct slice rows = buf_bytes(&query->rows);
+    struct sender *tally = NULL;
+    double weight = 0; /* For how many events each of these stands. */
+    for (struct record_view record; next_record(&rows, &record);) {
+        if (weight == 0) weight = (double)(query->to + 1 - record.seq) / query->rows_count;
+        tally_add(&tally, &record, weight);
     }
+    tally_merge(&counting->tally, &tally, query->stream);
 }
 
-static void map_known(void *arg, int err)
-{
-    answered(arg, err);
-}
+SYNC_FUNCTION(ask_changed, client_changed)
 
-/* Whether all that was asked is answered in time, and well. */
-static bool answers_wait(struct counting *counting)
+static int count_recent(struct scan *scan)
 {
-    if (!cli_run(&counting->link, &counting->done, WAIT_MS) && counting->out->err == 0)
-        counting->out->err = ERR_TIMEOUT;
-    counting->done = false;
-    return counting->out->err == 0;
+    struct counting *counting = scan->counting;
+    struct task *task = scan->task;
+    unsigned limit = SENDERS_CHATS_MAX / client_partitions(task->client), count = 0;
+    struct client_changed page = {.part = scan->part,
+                                  .since = part_applied(counting->before, scan->part),
+                                  .limit_count = limit};
+    int err = ask_changed(task, client_changed, &page);
+    *task_buf(task) = page.streams;
+    if (err != 0) return err;
+    counting->out->more |= page.more;
+    /* The time is the partition's, so the clock of this machine does not matter. */
+    int64_t since_ms = page.time_ms - (int64_t)counting->ms;
+    struct store_query *queries = task_alloc(task, limit * sizeof(*queries));
+    int *errs = task_alloc(task, limit * sizeof(*errs));
+    for (struct reader r = reader_of(buf_bytes(&page.streams));
+         reader_left(&r) > 0 && count < limit;) {
+        struct stream_head head;
+        struct slice stream = read_slice(&r, STREAM_NAME_BYTES_MAX);
+        stream_head_decode(&r, &head);
+        if (r.failed) return ERR_CORRUPT;
+        if (!has_events(stream, &head, since_ms)) continue;
+        queries[count++] = (struct store_query){.kind = STORE_RECORDS_AT,
+                                                .stream = stream,
+                                                .from = (uint64_t)since_ms,
+                                                .to = head.last,
+                                                .limit_count = SAMPLE_EVENTS,
+                                                .limit_bytes = SAMPLE_BYTES};
+    }
+    db_query_all(task, queries, errs, count);
+    for (unsigned i = 0; i < count; i++) {
+        if (errs[i] == 0) count_sample(counting, &queries[i]);
+        if (err == 0) err = errs[i];
+    }
+    return err;
 }
 
 void senders_find(const struct survey *before, uint64_t ms, struct senders *out)
 {
-    struct counting counting = {.out = out, .ms = ms, .pending_count = 1};
+    struct counting counting = {.out = out, .count = count_recent, .before = before, .ms = ms};
     *out = (struct senders){.err = cli_open(before->cli, &counting.link, false) == 0 ? 0 : ERR_IO};
     if (out->err != 0) return;
-    client_when_ready(counting.link.client, WAIT_MS, map_known, &counting);
-    if (answers_wait(&counting)) {
-        parts_ask(&counting, before);
-        (void)answers_wait(&counting);
+    client_when_ready(counting.link.client, WAIT_MS, task_wake, counting.link.task);
+    out->err = task_wait(counting.link.task);
+    count_all(&counting, WAIT_MS);
+}
+
+/* ---- a period, exactly ---- */
+
+static int count_chat(void *arg, struct slice stream, const struct stream_head *head)
+{
+    const struct scan *scan = arg;
+    struct counting *counting = scan->counting;
+    if (head->last < head->first || !has_events(stream, head, counting->since_ms)) return 0;
+    const struct task_block *mark = task_mark(scan->task);
+    struct store_query query = query_page(STORE_RECORDS_AT, stream, PAGE_EVENTS);
+    struct sender *tally = NULL;
+    query.from = (uint64_t)counting->since_ms;
+    query.to = head->last;
+    int err = 0;
+    for (bool more = true; more; query.kind = STORE_RECORDS) {
+        err = db_query(scan->task, &query);
+        struct slice rows = buf_bytes(&query.rows);
+        more = err == 0 && rows.len > 0;
+        for (struct record_view record; more && next_record(&rows, &record);) {
+            bool within = record.time_ms < counting->until_ms;
+            /* An imported message was written before it was stored. */
+            if (within && event_written_ms(&record) == record.time_ms)
+                tally_add(&tally, &record, 1);
+            more = within && record.seq < head->last;
+            query.from = record.seq + 1;
+        }
+        task_free_since(scan->task, mark);
     }
-    tally_report(&counting.by_id, &counting.link, out);
-    cli_close(&counting.link); /* What is still under way ends in here. */
-    tally_free(&counting.by_id);
+    if (err == 0) tally_merge(&counting->tally, &tally, stream);
+    tally_free(&tally);
+    return err;
+}
+
+static int count_period(struct scan *scan)
+{
+    return sync_changed(scan->task, &(struct client_changed){.part = scan->part}, count_chat, scan);
+}
+
+int senders_since(struct cli *cli, int64_t since_ms, int64_t until_ms, struct senders *out)
+{
+    struct counting counting = {.out = out,
+                                .count = count_period,
+                                .since_ms = since_ms,
+                                .until_ms = until_ms != 0 ? until_ms : INT64_MAX};
+    *out = (struct senders){0};
+    int rv = cli_open(cli, &counting.link, true);
+    if (rv == 0) count_all(&counting, UINT32_MAX); /* Each request has its own deadline. */
+    return rv;
 }

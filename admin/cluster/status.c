@@ -1,6 +1,5 @@
 /* admin/cluster/status.c -- parley status: the state of each node, and what to do about problems.
  */
-#include <limits.h>
 
 #include "admin/cluster/advice.h"
 #include "admin/cluster/change.h"
@@ -139,14 +138,6 @@ static void encrypted_print(const struct survey *survey)
     putchar('\n');
 }
 
-static bool may_rise(const struct survey *survey)
-{
-    unsigned knows = UINT_MAX;
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-        if (survey_knows(&survey->nodes[i]) < knows) knows = survey_knows(&survey->nodes[i]);
-    return knows > survey_level(survey);
-}
-
 /* `cluster init` and `cluster move` need their nodes named, so the whole command is shown. */
 static void command_print(const struct survey *survey)
 {
@@ -203,7 +194,9 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     printf("partitions: %u, %u with a leader\n", count, led);
     if (survey_level(survey) > 0)
         printf("level: %u%s\n", survey_level(survey),
-               may_rise(survey) ? ", all nodes know a higher one: parley cluster upgrade" : "");
+               survey_all_know(survey) > survey_level(survey)
+                   ? ", all nodes know a higher one: parley cluster upgrade"
+                   : "");
     for (unsigned p = 0; p < count; p++) {
         bool first = views[p].words[0] != '\0';
         for (unsigned q = 0; q < p && first; q++)

@@ -6,4 +6,8 @@ parley_test(named_test parley_chat
   ${CMAKE_SOURCE_DIR}/admin/cli/survey_ask.c
   named_test.c)
 target_link_libraries(named_test PRIVATE parley_status)
+parley_test(output_test parley_chat
+  ${CMAKE_SOURCE_DIR}/admin/cli/output.c
+  ${CMAKE_SOURCE_DIR}/admin/cli/output_table.c
+  output_test.c)
 python_tests(command_test)
