@@ -9,4 +9,5 @@ target_sources(parley_chat PRIVATE
   picks.c
   rank.c
   rows.c
-  user_codec.c)
+  user_codec.c
+  watch.c)
