@@ -29,7 +29,6 @@
     X(JOIN_OPS)      /* groups/ */     \
     X(COMMAND_OPS)   /* bots/ */       \
     X(BOT_OPS)       /* bots/ */       \
-    X(ADOPT_OPS)     /* bots/ */       \
     X(THREAD_OPS)    /* messages/ */   \
     X(THREADS_OPS)   /* messages/ */   \
     X(PINS_OPS)      /* messages/ */   \

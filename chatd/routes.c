@@ -7,15 +7,12 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "chatd/bots/incoming.h"
 #include "chatd/files/http.h"
 #include "chatd/live/stream.h"
 #include "chatd/live/visit.h"
 #include "chatd/net/http_head.h"
-#include "chatd/notify/unsubscribe.h"
 #include "chatd/operations.h"
 #include "chatd/proto/out.h"
-#include "chatd/rpc/anonymous.h"
 #include "chatd/rpc/rpc.h"
 #include "chatd/search/find_remote.h"
 #include "chatd/worker.h"
@@ -31,10 +28,13 @@ static const struct {
 extern const struct op_row LOGIN_ROUTES[], PASSKEY_ROUTES[], JOIN_ROUTES[], CONFIRM_ROUTES[],
     RESET_ROUTES[];
 extern const struct op_row OIDC_LOGIN_ROUTES[], OIDC_LINK_ROUTES[], OIDC_SESSION_ROUTES[];
+extern const struct op_row UNSUBSCRIBE_ROUTES[], HOOK_ROUTES[];
 static const struct op_row *const ROUTES[] = {
-    LOGIN_ROUTES,      PASSKEY_ROUTES,   JOIN_ROUTES,
-    CONFIRM_ROUTES,    RESET_ROUTES,                          /* accounts/ */
-    OIDC_LOGIN_ROUTES, OIDC_LINK_ROUTES, OIDC_SESSION_ROUTES, /* sso/ */
+    LOGIN_ROUTES,       PASSKEY_ROUTES,   JOIN_ROUTES,
+    CONFIRM_ROUTES,     RESET_ROUTES,                          /* accounts/ */
+    OIDC_LOGIN_ROUTES,  OIDC_LINK_ROUTES, OIDC_SESSION_ROUTES, /* sso/ */
+    UNSUBSCRIBE_ROUTES,                                        /* notify/ */
+    HOOK_ROUTES,                                               /* bots/ */
 };
 
 static bool route_matches(const struct op_row *route, const char *path, bool post)
@@ -157,19 +157,6 @@ static bool is_files(const char *path)
     return strcmp(path, "files") == 0 || starts_with(path, "files/");
 }
 
-static bool is_anonymous(const char *path)
-{
-    return starts_with(path, HOOK_PATH) || strcmp(path, UNSUBSCRIBE_PATH) == 0;
-}
-
-static void serve_anonymous(struct worker *worker, struct request *request,
-                            const struct asked *asked)
-{
-    bool served =
-        hook_request(worker, request, asked) || unsubscribe_request(worker, request, asked);
-    CHECK(served);
-}
-
 void ops_request(struct worker *worker, struct request *request, const struct asked *asked)
 {
     const char *path = request_path(request) + strlen("/v1/");
@@ -185,9 +172,6 @@ void ops_request(struct worker *worker, struct request *request, const struct as
         row = NULL;
     else if (open != NULL) {
         rpc_serve(worker, open, request, asked);
-        return;
-    } else if (is_anonymous(request_path(request))) {
-        anonymous_request(worker, request, asked, serve_anonymous);
         return;
     } else if (find_serve(worker, request, asked))
         return;

@@ -8,6 +8,7 @@
 #include "admin/cli/terminal.h"
 #include "admin/users/invite.h"
 #include "admin/users/people.h"
+#include "chatd/accounts/account.h"
 #include "chatd/accounts/text.h"
 #include "chatd/bots/bot.h"
 #include "chatd/bots/command.h"
@@ -17,7 +18,7 @@
 #include "log/base/bytes.h"
 
 enum {
-    WAIT_MS = 15000,
+
     PAGE_BOTS = 100,
     PAGE_BYTES = 256 * 1024,
 };
@@ -26,49 +27,26 @@ enum {
 enum making { BOT, HOOK, RELAY, COMMAND };
 
 struct working {
-    struct bot_act act;
-    struct place place;
-    struct client_txn txn;
+    /* Copies, because they are printed after the link is closed. */
+    char user[BOT_ID_BYTES + 1], token[COOKIE_BYTES_MAX + 1];
     char key[SECRET_KEY_BYTES + 1]; /* By which requests are signed. */
-    bool done;
-    int err;
+    seq_t joined;
 };
 
-static void acted(struct bot_act *act, int err)
+static void keep_bot(struct working *working, const struct bot *bot)
 {
-    struct working *working = CONTAINER_OF(act, struct working, act);
-    working->err = err;
-    working->done = true;
-}
-
-static void placed(struct place *place, int err)
-{
-    struct working *working = CONTAINER_OF(place, struct working, place);
-    working->err = err;
-    working->done = true;
-}
-
-/* 0, or an ERR_*. */
-static int wait(struct cli_link *link, struct working *working)
-{
-    return cli_run(link, &working->done, WAIT_MS) ? working->err : ERR_TIMEOUT;
-}
-
-static int place(struct cli_link *link, struct working *working, struct slice chat)
-{
-    working->done = false;
-    working->place.done = placed;
-    place_bot(&working->place, link->client, chat, slice_str(working->act.user), true,
-              slice_str("operator"));
-    return wait(link, working);
+    snprintf(working->user, sizeof(working->user), "%.*s", (int)bot->id.len,
+             (const char *)bot->id.data);
+    if (bot->token.len > 0)
+        snprintf(working->token, sizeof(working->token), "%s", (const char *)bot->token.data);
 }
 
 static void tell_token(const struct cli *cli, const struct working *working)
 {
     if (cli->json)
-        printf("{\"user\":\"%s\",\"token\":\"%s\"}\n", working->act.user, working->act.token);
+        printf("{\"user\":\"%s\",\"token\":\"%s\"}\n", working->user, working->token);
     else
-        printf("%s\n", working->act.token);
+        printf("%s\n", working->token);
 }
 
 /* ---- bot add ---- */
@@ -92,26 +70,12 @@ static int groups_there(const struct cli *cli, struct cli_link *link)
 
 /* ---- webhooks that listen ---- */
 
-static void written(struct client_txn *txn, int err, const struct outcome *outcome,
-                    uint32_t after_ms)
-{
-    struct working *working = CONTAINER_OF(txn, struct working, txn);
-    (void)after_ms;
-    working->err = err != 0 ? err : outcome->status;
-    working->done = true;
-}
-
 /* An attribute of HOOKS_STREAM; value is freed, and an empty one drops it. 0, or an ERR_*. */
-static int write_hook(struct cli_link *link, struct working *working, struct slice key,
-                      struct buf *value)
+static int write_hook(struct cli_link *link, struct slice key, struct buf *value)
 {
-    const struct txn_set set = {
-        .key = key, .value = buf_bytes(value), .flags = value->len == 0 ? TXN_SET_DROP : 0};
-    const struct txn txn = {.stream = slice_str(HOOKS_STREAM), .sets = &set, .sets_count = 1};
-    working->done = false;
-    working->txn = (struct client_txn){.txn = &txn, .done = written};
-    client_txn(link->client, &working->txn);
-    int err = wait(link, working);
+    struct db_txn *txn = db_txn(link->task, slice_str(HOOKS_STREAM));
+    db_set_or_drop(txn, key, buf_bytes(value));
+    int err = db_commit(txn);
     buf_free(value);
     return err;
 }
@@ -124,28 +88,25 @@ static int write_relay(const struct cli *cli, struct cli_link *link, struct work
     const struct relay_to to = {.chat = slice_str(cli->chats[0]),
                                 .url = slice_str(cli->to),
                                 .secret = slice_str(working->key),
-                                .from = working->place.seq};
+                                .from = working->joined};
     relay_encode(&to, &value);
-    return write_hook(link, working, KEY_IN(key, HOOKS_TARGET, slice_str(working->act.user)),
-                      &value);
+    return write_hook(link, KEY_IN(key, HOOKS_TARGET, slice_str(working->user)), &value);
 }
 
 static int write_command(const struct cli *cli, struct cli_link *link, struct working *working)
 {
-    char key[CHAT_KEY_BYTES];
     struct buf value = {0};
-    const struct slash command = {.bot = slice_str(working->act.user),
+    const struct slash command = {.bot = slice_str(working->user),
                                   .url = slice_str(cli->to),
                                   .key = slice_str(working->key),
                                   .help = slice_str(cli->words[1] == NULL ? "" : cli->words[1])};
     command_encode(&command, &value);
-    return write_hook(link, working,
-                      command_key(key, slice_str(cli->chats[0]), slice_str(cli->words[0])), &value);
+    return write_hook(
+        link, command_key(link->task, slice_str(cli->chats[0]), slice_str(cli->words[0])), &value);
 }
 
 /* Drop the first of these commands whose bot was taken out of the group. False: there is none. */
-static bool drop_ended(const struct cli *cli, struct cli_link *link, struct working *working,
-                       struct slice rows)
+static bool drop_ended(const struct cli *cli, struct cli_link *link, struct slice rows)
 {
     struct reader r = reader_of(rows);
     struct item_view item;
@@ -165,31 +126,29 @@ static bool drop_ended(const struct cli *cli, struct cli_link *link, struct work
                                                 .checks_count = 1},
                           &query);
         buf_free(&query.query.rows);
-        if (err == ERR_REJECTED) return write_hook(link, working, item.key, &nothing) == 0;
+        if (err == ERR_REJECTED) return write_hook(link, item.key, &nothing) == 0;
     }
     return false;
 }
 
 /* There is room for another one. 0, or an exit code after its message. */
-static int hook_fits(const struct cli *cli, struct cli_link *link, struct working *working,
-                     enum making making)
+static int hook_fits(const struct cli *cli, struct cli_link *link, enum making making)
 {
-    char key[CHAT_KEY_BYTES];
     struct client_query query;
     bool command = making == COMMAND;
     unsigned max = command ? COMMANDS_MAX : RELAYS_MAX;
     int err = cli_ask(
         link,
-        &(struct store_query){
-            .kind = STORE_ATTRIBUTES,
-            .stream = slice_str(HOOKS_STREAM),
-            .prefix = command ? command_key(key, slice_str(cli->chats[0]), (struct slice){"", 0})
-                              : slice_str(HOOKS_TARGET),
-            .limit_count = max,
-            .limit_bytes = 1024 * 1024},
+        &(struct store_query){.kind = STORE_ATTRIBUTES,
+                              .stream = slice_str(HOOKS_STREAM),
+                              .prefix = command ? command_key(link->task, slice_str(cli->chats[0]),
+                                                              (struct slice){"", 0})
+                                                : slice_str(HOOKS_TARGET),
+                              .limit_count = max,
+                              .limit_bytes = 1024 * 1024},
         &query);
     bool full = err == 0 && (query.query.more || query.query.rows_count >= max);
-    if (full && command) full = !drop_ended(cli, link, working, buf_bytes(&query.query.rows));
+    if (full && command) full = !drop_ended(cli, link, buf_bytes(&query.query.rows));
     buf_free(&query.query.rows);
     if (full) return cli_fail(EXIT_FAILED, "there are %u of them: no more are allowed", max);
     return err == 0 || err == ERR_NO_STREAM ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(err));
@@ -207,13 +166,13 @@ static int make(struct cli *cli, struct cli_link *link, struct working *working,
     int rv = record_begin(cli, link, WHAT[making], making == BOT ? "" : cli->chats[0], how, &audit);
     if (rv != 0) return rv;
     bool writes = making == HOOK || making == COMMAND;
-    const struct bot bot = {.name = name, .chat = slice_str(writes ? cli->chats[0] : "")};
+    struct bot bot = {.name = name, .chat = slice_str(writes ? cli->chats[0] : "")};
     secret_key_make(working->key);
-    working->act.done = acted;
-    bot_make(&working->act, link->client, link->env, &bot);
-    int err = wait(link, working);
+    int err = bot_create(link->task, &bot);
+    keep_bot(working, &bot);
     for (unsigned i = 0; i < cli->chats_count && err == 0; i++)
-        err = place(link, working, slice_str(cli->chats[i]));
+        err = bot_join_group(link->task, slice_str(cli->chats[i]), bot.id, slice_str("operator"),
+                             &working->joined);
     if (err == 0 && making == RELAY) err = write_relay(cli, link, working);
     if (err == 0 && making == COMMAND) err = write_command(cli, link, working);
     record_end(link, audit, err);
@@ -230,7 +189,7 @@ static int add(struct cli *cli, struct working *working, enum making making)
     if (rv == 0) rv = cli_open(cli, &link, true);
     if (rv != 0) return rv;
     rv = groups_there(cli, &link);
-    if (rv == 0 && making >= RELAY) rv = hook_fits(cli, &link, working, making);
+    if (rv == 0 && making >= RELAY) rv = hook_fits(cli, &link, making);
     if (rv == 0) rv = make(cli, &link, working, name, making);
     cli_close(&link);
     return rv;
@@ -238,7 +197,7 @@ static int add(struct cli *cli, struct working *working, enum making making)
 
 int command_bot_add(struct cli *cli)
 {
-    struct working working = {.done = false};
+    struct working working = {0};
     int rv = add(cli, &working, BOT);
     if (rv == 0) tell_token(cli, &working);
     return rv;
@@ -257,14 +216,14 @@ static int judge(const struct cli *cli, bool to)
 static void tell_key(const struct cli *cli, const struct working *working)
 {
     if (cli->json)
-        printf("{\"user\":\"%s\",\"secret\":\"%s\"}\n", working->act.user, working->key);
+        printf("{\"user\":\"%s\",\"secret\":\"%s\"}\n", working->user, working->key);
     else
         printf("%s\n", working->key);
 }
 
 int command_hook_add(struct cli *cli)
 {
-    struct working working = {.done = false};
+    struct working working = {0};
     char page[CLI_PATH_BYTES] = "";
     bool to = cli->to[0] != '\0';
     int rv = judge(cli, to);
@@ -273,16 +232,15 @@ int command_hook_add(struct cli *cli)
     if (rv == 0 && to)
         tell_key(cli, &working);
     else if (rv == 0 && cli->json)
-        printf("{\"user\":\"%s\",\"url\":\"%s/hooks/%s\"}\n", working.act.user, page,
-               working.act.token);
+        printf("{\"user\":\"%s\",\"url\":\"%s/hooks/%s\"}\n", working.user, page, working.token);
     else if (rv == 0)
-        printf("%s/hooks/%s\n", page, working.act.token);
+        printf("%s/hooks/%s\n", page, working.token);
     return rv;
 }
 
 int command_command_add(struct cli *cli)
 {
-    struct working working = {.done = false};
+    struct working working = {0};
     char page[CLI_PATH_BYTES] = "";
     const char *help = cli->words[1] == NULL ? "" : cli->words[1];
     int rv = judge(cli, true);
@@ -295,30 +253,14 @@ int command_command_add(struct cli *cli)
     if (rv == 0) rv = add(cli, &working, COMMAND);
     if (rv != 0) return rv;
     if (cli->json)
-        printf("{\"user\":\"%s\",\"secret\":\"%s\",\"url\":\"%s/hooks/%s\"}\n", working.act.user,
-               working.key, page, working.act.token);
+        printf("{\"user\":\"%s\",\"secret\":\"%s\",\"url\":\"%s/hooks/%s\"}\n", working.user,
+               working.key, page, working.token);
     else
-        printf("%s\n%s/hooks/%s\n", working.key, page, working.act.token);
+        printf("%s\n%s/hooks/%s\n", working.key, page, working.token);
     return 0;
 }
 
 /* ---- bot token, bot remove ---- */
-
-static void left(void *arg, int err)
-{
-    placed(arg, err);
-}
-
-/* Each step of it ends by its own deadline. */
-static int leave_groups(struct cli_link *link, struct working *working)
-{
-    working->done = false;
-    place_nowhere(link->client, slice_str(working->act.user), slice_str("operator"), left,
-                  &working->place);
-    while (!cli_run(link, &working->done, WAIT_MS))
-        continue;
-    return working->err;
-}
 
 static int act_on(struct cli *cli, struct cli_link *link, struct working *working, bool remove)
 {
@@ -331,19 +273,12 @@ static int act_on(struct cli *cli, struct cli_link *link, struct working *workin
     if (rv == 0)
         rv = record_begin(cli, link, remove ? "bot.remove" : "bot.token", person.id, "", &audit);
     if (rv == 0) {
-        working->act.done = acted;
-        if (remove)
-            bot_remove(&working->act, link->client, link->env, user);
-        else
-            bot_adopt(&working->act, link->client, link->env, user, &(struct bot){0});
-        int err = wait(link, working);
-        if (err == ERR_NOT_FOUND && !remove) { /* A webhook keeps its URL, and so its owner. */
-            working->done = false;
-            bot_renew(&working->act, link->client, link->env, user);
-            err = wait(link, working);
-        }
-        /* One that was removed before may be in some groups still. */
-        if ((err == 0 || err == ERR_NOT_FOUND) && remove) err = leave_groups(link, working);
+        struct bot bot = {.id = user};
+        int err = remove ? bot_remove(link->task, user, slice_str("operator"))
+                         : bot_adopt(link->task, &bot);
+        /* A webhook keeps its URL, and so its owner. */
+        if (err == ERR_NOT_FOUND && !remove) err = bot_renew(link->task, &bot);
+        keep_bot(working, &bot);
         record_end(link, audit, err);
         if (err != 0)
             rv = cli_fail(EXIT_FAILED, "%s: %s", cli->words[0],
@@ -366,7 +301,7 @@ static int act(struct cli *cli, struct working *working, bool remove)
 
 int command_bot_token(struct cli *cli)
 {
-    struct working working = {.done = false};
+    struct working working = {0};
     int rv = act(cli, &working, false);
     if (rv == 0) tell_token(cli, &working);
     return rv;
@@ -374,10 +309,10 @@ int command_bot_token(struct cli *cli)
 
 int command_bot_remove(struct cli *cli)
 {
-    struct working working = {.done = false};
+    struct working working = {0};
     int rv = act(cli, &working, true);
-    if (rv == 0 && cli->json) printf("{\"user\":\"%s\"}\n", working.act.user);
-    if (rv == 0 && !cli->json) printf("%s is removed\n", working.act.user);
+    if (rv == 0 && cli->json) printf("{\"user\":\"%s\"}\n", working.user);
+    if (rv == 0 && !cli->json) printf("%s is removed\n", working.user);
     return rv;
 }
 

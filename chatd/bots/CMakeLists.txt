@@ -3,7 +3,6 @@ target_sources(parley_chat PRIVATE
   command.c
   incoming.c
   membership.c
-  op_adopt.c
   op_bot.c
   op_command.c
   op_hook.c

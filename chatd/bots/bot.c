@@ -1,205 +1,126 @@
-/* chatd/bots/bot.c -- see bot.h. Calls account, directory and the log client. */
+/* chatd/bots/bot.c -- see bot.h. */
 #include "chatd/bots/bot.h"
 
 #include <stdio.h>
 
+#include "chatd/accounts/account.h"
+#include "chatd/accounts/browser_session.h"
+
+#include "chatd/bots/membership.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/user_codec.h"
+#include "log/base/bytes.h"
 
-static void bot_end(struct bot_act *act, int err)
+/* Store the hash of a new secret, and set bot->token. */
+static void put_token(struct db_txn *txn, struct bot *bot, bool webhook)
 {
-    buf_free(&act->row);
-    buf_free(&act->owner);
-    act->done(act, err);
-}
-
-static void bot_begin(struct bot_act *act, struct client *client, struct env *env)
-{
-    act->client = client;
-    act->env = env;
-    act->row = act->owner = (struct buf){0};
-}
-
-/* The row of a new secret, of which the caller gets the token; chat: of a webhook. */
-static struct txn_set token_make(struct bot_act *act, struct slice chat)
-{
-    char secret[SECRET_BYTES + 1], mark[SECRET_MARK_BYTES + 1];
-    int64_t now_ms = env_wall_ms(act->env);
-    const struct device_value value = {.last_ms = now_ms, .first_ms = now_ms};
+    struct task *task = txn->task;
+    struct buf *value = task_buf(task);
+    char secret[SECRET_BYTES + 1], hash[SECRET_MARK_BYTES + 1];
+    int64_t now_ms = env_wall_ms(task->env);
     secret_make(secret);
-    secret_mark(slice_str(secret), mark);
-    snprintf(act->token, sizeof(act->token), "%s.%s",
-             act->user + (chat.len > 0 ? strlen(BOT_ID) : 0), secret);
-    if (chat.len > 0) {
-        buf_slice(&act->row, slice_str(mark));
-        buf_slice(&act->row, chat);
-        return (struct txn_set){.key = slice_str(USER_HOOK), .value = buf_bytes(&act->row)};
+    secret_mark(slice_str(secret), hash);
+    struct slice id = slice_from(bot->id, webhook ? strlen(BOT_ID) : 0);
+    bot->token = task_format(task, "%.*s.%s", (int)id.len, (const char *)id.data, secret);
+    if (webhook) {
+        buf_slice(value, slice_str(hash));
+        buf_slice(value, bot->chat);
+        db_set(txn, slice_str(USER_HOOK), buf_bytes(value));
+    } else {
+        device_encode(&(struct device_value){.last_ms = now_ms, .first_ms = now_ms}, value);
+        db_set(txn, db_name(task, USER_BROWSER, slice_str(hash)), buf_bytes(value));
     }
-    device_encode(&value, &act->row);
-    return (struct txn_set){.key = KEY_IN(act->key, USER_BROWSER, slice_str(mark)),
-                            .value = buf_bytes(&act->row)};
 }
 
-/* If the directory did not hear of it, it does when the bot comes in. */
-static void directory_told(void *arg, int err)
+static void put_owner(struct db_txn *txn, struct slice owner)
 {
-    (void)err;
-    bot_end(arg, 0);
+    struct buf *value = task_buf(txn->task);
+    bot_owner_encode(owner, env_wall_ms(txn->task->env), value);
+    db_set(txn, slice_str(USER_BOT), buf_bytes(value));
 }
 
-static void directory_tell(struct bot_act *act)
+/* An error is ignored, because the directory is also updated when the bot logs in. */
+static void update_directory(const struct db_txn *txn)
 {
-    char stream[USER_STREAM_BYTES];
-    directory_update(act->client, user_stream(stream, slice_str(act->user)), directory_told, act);
+    directory_update(txn->task->client, txn->txn.stream, task_wake, txn->task);
+    (void)task_wait(txn->task);
 }
 
-/* ---- a new one ---- */
-
-static void made(struct client_txn *txn, int err, const struct outcome *outcome, uint32_t after_ms)
+int bot_create(struct task *task, struct bot *bot)
 {
-    struct bot_act *act = CONTAINER_OF(txn, struct bot_act, txn);
-    (void)after_ms;
-    if (err == 0) err = outcome->status;
-    if (err == 0)
-        directory_tell(act);
-    else
-        bot_end(act, err);
+    char random[ACCOUNT_ID_BYTES + 1];
+    account_id(slice_str(""), random);
+    bot->id = task_format(task, BOT_ID "%s", random + 1);
+
+    struct db_txn *txn = db_txn(task, db_name(task, USER_STREAM, bot->id));
+    txn->txn.producer = bot->id; /* With a number, the client library may retry it. */
+    txn->txn.n = 1;
+    db_if_absent(txn, slice_str(USER_BOT));
+    put_owner(txn, bot->owner);
+    db_set(txn, slice_str(USER_NAME), bot->name);
+    db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
+    put_token(txn, bot, bot->chat.len > 0);
+    int err = db_commit(txn);
+    if (err == 0) update_directory(txn);
+    return err;
 }
 
-void bot_make(struct bot_act *act, struct client *client, struct env *env, const struct bot *bot)
+/* A transaction that applies only to a bot that has not been removed. */
+static struct db_txn *active_bot_txn(struct task *task, struct slice id)
 {
-    char stream[USER_STREAM_BYTES], id[ACCOUNT_ID_BYTES + 1];
-    struct buf origin = {0};
-    bot_begin(act, client, env);
-    account_id((struct slice){NULL, 0}, id);
-    snprintf(act->user, sizeof(act->user), BOT_ID "%s", id + 1);
-    bot_owner_encode(bot->by, env_wall_ms(env), &origin);
-    const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_BOT)};
-    const struct txn_set sets[] = {{.key = slice_str(USER_BOT), .value = buf_bytes(&origin)},
-                                   {.key = slice_str(USER_NAME), .value = bot->name},
-                                   {.key = slice_str(USER_PROFILE_VERSION), .value = {"1", 1}},
-                                   token_make(act, bot->chat)};
-    /* Numbered, so that the client library may repeat it. */
-    const struct txn new = {.stream = user_stream(stream, slice_str(act->user)),
-                            .producer = slice_str(act->user),
-                            .n = 1,
-                            .checks = &check,
-                            .checks_count = 1,
-                            .sets = sets,
-                            .sets_count = ARRAY_COUNT(sets)};
-    act->txn = (struct client_txn){.txn = &new, .done = made};
-    client_txn(client, &act->txn);
-    buf_free(&origin);
+    struct db_txn *txn = db_txn(task, db_name(task, USER_STREAM, id));
+    db_if_present(txn, slice_str(USER_BOT));
+    db_if_absent(txn, slice_str(USER_OFF));
+    return txn;
 }
 
-/* ---- one that is there ---- */
-
-static void change_sent(struct client_txn *txn, int err, const struct outcome *outcome,
-                        uint32_t after_ms)
+static int commit_and_revoke_tokens(struct db_txn *txn)
 {
-    struct bot_act *act = CONTAINER_OF(txn, struct bot_act, txn);
-    (void)after_ms;
-    act->changed(act, err == 0 && outcome->status != 0 ? ERR_NOT_FOUND : err);
+    return browser_log_out(txn, (struct browser_filter){0});
 }
 
-/* A bot has one token, or a few after concurrent renewals. */
-static void tokens_read(struct client_query *query, int err)
+int bot_renew(struct task *task, struct bot *bot)
 {
-    static const struct txn_check CHECKS[] = {{.kind = TXN_IF_PRESENT, .key = {USER_BOT, 3}},
-                                              {.kind = TXN_IF_ABSENT, .key = {USER_OFF, 5}},
-                                              {.kind = TXN_IF_ABSENT, .key = {USER_HOOK, 4}}};
-    struct bot_act *act = CONTAINER_OF(query, struct bot_act, query);
-    struct buf all = query->query.rows;
-    struct slice rows = buf_bytes(&all), hash;
-    struct txn_set sets[2 + 3 * ACCESS_FORGET_MAX] = {act->sets[0], act->sets[1]};
-    char keys[ACCESS_FORGET_MAX][ACCESS_KEY_BYTES];
-    unsigned count = act->sets_count, revoked = 0;
-    uint8_t now[8];
-    put_u64(now, (uint64_t)env_wall_ms(act->env));
-    for (struct item_view item; revoked < ACCESS_FORGET_MAX && next_item(&rows, &item);) {
-        if (!key_strip(item.key, USER_BROWSER, &hash)) continue;
-        char *key = keys[revoked++];
-        sets[count++] = (struct txn_set){.key = item.key, .flags = TXN_SET_DROP};
-        sets[count++] =
-            (struct txn_set){.key = key_join(key, ACCESS_KEY_BYTES, USER_REVOKED_TOKEN, hash),
-                             .value = {now, sizeof(now)}};
-    }
-    if (revoked > 0)
-        count += access_forget(buf_bytes(&all), USER_REVOKED_TOKEN, revoked, ACCESS_REFUSED_MAX,
-                               sets + count);
-    const struct txn txn = {.stream = KEY(USER_STREAM, slice_str(act->user)),
-                            .checks = CHECKS,
-                            .checks_count = act->checks_count,
-                            .sets = sets,
-                            .sets_count = count};
-    act->txn = (struct client_txn){.txn = &txn, .done = change_sent};
-    if (err == 0)
-        client_txn(act->client, &act->txn);
-    else
-        act->changed(act, err == ERR_NO_STREAM ? ERR_NOT_FOUND : err);
-    buf_free(&all);
+    struct db_txn *txn = active_bot_txn(task, bot->id);
+    put_token(txn, bot, false);
+    return commit_and_revoke_tokens(txn);
 }
 
-/* Its tokens end, and this is set with that. */
-static void bot_change(struct bot_act *act, unsigned sets_count, bool no_hook,
-                       void (*done)(void *act, int err))
+int bot_adopt(struct task *task, struct bot *bot)
 {
-    act->changed = done;
-    act->sets_count = sets_count;
-    act->checks_count = no_hook ? 3 : 2;
-    access_read(act->client, KEY(USER_STREAM, slice_str(act->user)), 0, &act->query, tokens_read);
+    struct db_txn *txn = active_bot_txn(task, bot->id);
+    bool webhook = bot->chat.len > 0;
+    if (!webhook) db_if_absent(txn, slice_str(USER_HOOK));
+    put_token(txn, bot, webhook);
+    put_owner(txn, bot->owner);
+    return commit_and_revoke_tokens(txn);
 }
 
-static void renewed(void *act, int err)
+int bot_deactivate(struct task *task, struct slice id)
 {
-    bot_end(act, err);
+    struct db_txn *txn = active_bot_txn(task, id);
+    struct buf *now = task_buf(task);
+    buf_u64(now, (uint64_t)env_wall_ms(task->env));
+    db_set(txn, slice_str(USER_OFF), buf_bytes(now));
+    db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
+    int err = commit_and_revoke_tokens(txn);
+    if (err == 0) update_directory(txn);
+    return err;
 }
 
-void bot_renew(struct bot_act *act, struct client *client, struct env *env, struct slice user)
+int bot_remove(struct task *task, struct slice id, struct slice by)
 {
-    const struct slice all = {NULL, 0};
-    bot_begin(act, client, env);
-    snprintf(act->user, sizeof(act->user), "%.*s", (int)user.len, (const char *)user.data);
-    act->sets[0] = token_make(act, all);
-    bot_change(act, 1, false, renewed);
+    int err = bot_deactivate(task, id);
+    /* A bot that was removed before may still be in some groups. */
+    return err == 0 || err == ERR_NOT_FOUND ? bot_leave_groups(task, id, by) : err;
 }
 
-void bot_adopt(struct bot_act *act, struct client *client, struct env *env, struct slice user,
-               const struct bot *bot)
+bool hook_parse(struct slice text, char id[BOT_ID_BYTES + 1], char hash[SECRET_MARK_BYTES + 1])
 {
-    bot_begin(act, client, env);
-    snprintf(act->user, sizeof(act->user), "%.*s", (int)user.len, (const char *)user.data);
-    bot_owner_encode(bot->by, env_wall_ms(env), &act->owner);
-    act->sets[0] = token_make(act, bot->chat);
-    act->sets[1] = (struct txn_set){.key = slice_str(USER_BOT), .value = buf_bytes(&act->owner)};
-    bot_change(act, 2, bot->chat.len == 0, renewed);
-}
-
-static void removed(void *act, int err)
-{
-    if (err == 0)
-        directory_tell(act);
-    else
-        bot_end(act, err);
-}
-
-void bot_remove(struct bot_act *act, struct client *client, struct env *env, struct slice user)
-{
-    bot_begin(act, client, env);
-    snprintf(act->user, sizeof(act->user), "%.*s", (int)user.len, (const char *)user.data);
-    buf_u64(&act->row, (uint64_t)env_wall_ms(env));
-    act->sets[0] = (struct txn_set){.key = slice_str(USER_OFF), .value = buf_bytes(&act->row)};
-    act->sets[1] = (struct txn_set){.key = slice_str(USER_PROFILE_VERSION), .value = {"1", 1}};
-    bot_change(act, 2, false, removed);
-}
-
-/* ---- webhooks ---- */
-
-bool hook_read(struct slice text, char user[BOT_ID_BYTES + 1], char mark[SECRET_MARK_BYTES + 1])
-{
-    const size_t id_bytes = BOT_ID_BYTES - strlen(BOT_ID);
-    const char *id = text.data;
-    if (text.len != id_bytes + 1 + SECRET_BYTES || id[id_bytes] != '.') return false;
-    snprintf(user, BOT_ID_BYTES + 1, BOT_ID "%.*s", (int)id_bytes, id);
-    secret_mark((struct slice){id + id_bytes + 1, SECRET_BYTES}, mark);
-    return id_valid(slice_str(user));
+    const size_t random_bytes = BOT_ID_BYTES - strlen(BOT_ID);
+    const char *random = text.data;
+    if (text.len != random_bytes + 1 + SECRET_BYTES || random[random_bytes] != '.') return false;
+    snprintf(id, BOT_ID_BYTES + 1, BOT_ID "%.*s", (int)random_bytes, random);
+    secret_mark(slice_from(text, random_bytes + 1), hash);
+    return id_valid(slice_str(id));
 }

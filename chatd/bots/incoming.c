@@ -1,97 +1,25 @@
-/* chatd/bots/incoming.c -- see incoming.h. Calls visit, rates and the log client.
+/* chatd/bots/incoming.c -- see incoming.h.
  *
- *     read the body -> is there such a webhook -> its bot sends, under a key of this request
- *
- * A send whose outcome is not known is repeated under the same key: so the answer counts, and a
- * tool that gets none has not said it twice. */
+ * The route's handler authenticates the request, and the send runs on callbacks. A send can wait
+ * long for its bot's budget, and a handler that waited with it would hold one of the stacks that
+ * logins and other webhooks from the same address need. */
 #include "chatd/bots/incoming.h"
 
 #include <stdlib.h>
 
 #include "chatd/bots/bot.h"
-#include "chatd/live/visit.h"
+#include "chatd/bots/slack.h"
 #include "chatd/net/http_head.h"
-#include "chatd/proto/out.h"
-#include "chatd/worker.h"
+#include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
 enum {
-    TRIES_MAX = 3, /* Each may take 10 s, and tools wait 30 at most. */
-    AGAIN_MS = 250,
+    ATTEMPTS_MAX = 3, /* Each may take 10 s, and tools wait 30 s at most. */
+    RETRY_MS = 250,
 };
 
-struct posting {
-    struct worker *worker;
-    struct request *request;
-    struct client_query query;
-    struct txn_check active;
-    struct errand errand;
-    struct env_timer again;
-    struct slack_message message;
-    struct buf fields; /* Of its send. */
-    unsigned tries_count;
-    char user[BOT_ID_BYTES + 1], stream[USER_STREAM_BYTES];
-    char mark[SECRET_MARK_BYTES + 1], key[SECRET_BYTES + 1];
-};
-
-static void answer(struct posting *posting, int status, const char *text)
-{
-    request_reply(posting->request, status, "text/plain", slice_str(text));
-    posting->worker->signins.open--;
-    buf_free(&posting->query.query.rows);
-    buf_free(&posting->message.text);
-    buf_free(&posting->message.name);
-    buf_free(&posting->fields);
-    free(posting);
-}
-
-/* ---- saying it ---- */
-
-static void post(struct posting *posting)
-{
-    posting->tries_count++;
-    visit_errand(posting->worker, &posting->errand, slice_str(posting->user), "send",
-                 buf_bytes(&posting->fields));
-}
-
-static void again(struct env_timer *timer)
-{
-    post(CONTAINER_OF(timer, struct posting, again));
-}
-
-static void posted(struct errand *errand, const struct reply *reply)
-{
-    struct posting *posting = CONTAINER_OF(errand, struct posting, errand);
-    struct worker *worker = posting->worker;
-    bool passes = reply->status == 503 || reply->status == 504;
-    if (passes && posting->tries_count < TRIES_MAX && !worker->stop.under_way) {
-        env_timer_start(worker->env, &posting->again, AGAIN_MS);
-        return;
-    }
-    switch (reply->status) {
-        case 200:
-            answer(posting, 200, "ok");
-            return;
-        case 403:
-        case 423:
-            answer(posting, 403, "action_prohibited");
-            return;
-        case 404:
-            answer(posting, 404, "no_service"); /* The bot was taken out of the group. */
-            return;
-        case 409:
-            answer(posting, 409, "idempotency_key_reused");
-            return;
-        case 429:
-            answer(posting, 429, "rate_limited");
-            return;
-        default:
-            answer(posting, 503, "try_again");
-    }
-}
-
-void hook_message(struct buf *out, struct slice chat, const char *key,
-                  const struct slack_message *message)
+void hook_send_fields(struct buf *out, struct slice chat, const char *key, struct slice text,
+                      struct slice name)
 {
     out_object(out);
     out_key_string(out, "c", chat);
@@ -99,76 +27,126 @@ void hook_message(struct buf *out, struct slice chat, const char *key,
     out_key_string(out, "k", slice_str("msg"));
     out_key(out, "b");
     out_object(out);
-    out_key_string(out, "text", buf_bytes(&message->text));
-    if (message->name.len > 0) out_key_string(out, "as", buf_bytes(&message->name));
+    out_key_string(out, "text", text);
+    if (name.len > 0) out_key_string(out, "as", name);
     out_object_end(out);
     out_object_end(out);
 }
 
-/* ---- whose it is ---- */
-
-static void hook_known(struct client_query *query, int err)
+/* Respond as Slack would to a send that ended with this status. */
+static void respond(struct request *request, int status)
 {
-    struct posting *posting = CONTAINER_OF(query, struct posting, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item = {.value = {NULL, 0}};
-    struct fault fault = {0};
-    struct slice mark, chat;
-    if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
-    bool there = hook_decode(item.value, &mark, &chat) == 0;
-    if (err != 0 && err != ERR_REJECTED && err != ERR_NO_STREAM) {
-        answer(posting, 503, "try_again");
-    } else if (!there || !slice_equal(mark, slice_str(posting->mark))) {
-        answer(posting, 404, "no_service");
-    } else if (!rate_hook(posting->worker, slice_str(posting->user), &fault)) {
-        answer(posting, 429, "rate_limited");
-    } else {
-        hook_message(&posting->fields, chat, posting->key, &posting->message);
-        posting->errand.done = posted;
-        env_timer_init(&posting->again, again);
-        post(posting);
+    const char *text = status == 200                    ? "ok"
+                       : status == 403 || status == 423 ? "action_prohibited"
+                       : status == 404                  ? "no_service"
+                       : status == 409                  ? "idempotency_key_reused"
+                       : status == 429                  ? "rate_limited"
+                                                        : NULL;
+    if (text == NULL)
+        request_reply(request, 503, "text/plain", slice_str("try_again"));
+    else
+        request_reply(request, status == 423 ? 403 : status, "text/plain", slice_str(text));
+}
+
+/* ---- sending ---- */
+
+struct hook_send {
+    struct worker *worker;
+    struct request *request;
+    struct errand errand;
+    struct env_timer retry;
+    struct buf fields;
+    unsigned attempts_count;
+    char bot[BOT_ID_BYTES + 1];
+};
+
+static void send_attempt(struct env_timer *timer)
+{
+    struct hook_send *send = CONTAINER_OF(timer, struct hook_send, retry);
+    send->attempts_count++;
+    visit_errand(send->worker, &send->errand, slice_str(send->bot), "send",
+                 buf_bytes(&send->fields));
+}
+
+/* A send whose outcome is unknown is retried with the same key, so the tool gets a reliable answer
+ * and the message is not posted twice. */
+static void send_done(struct errand *errand, const struct reply *reply)
+{
+    struct hook_send *send = CONTAINER_OF(errand, struct hook_send, errand);
+    struct worker *worker = send->worker;
+    bool temporary = reply->status == 503 || reply->status == 504;
+    if (temporary && send->attempts_count < ATTEMPTS_MAX && !worker->stop.under_way) {
+        env_timer_start(worker->env, &send->retry, RETRY_MS);
+        return;
     }
+    respond(send->request, reply->status);
+    worker->signins.open--;
+    buf_free(&send->fields);
+    free(send);
 }
 
-static void ask(struct posting *posting)
+static void send_start(struct rpc *rpc, const char bot[BOT_ID_BYTES + 1], struct slice chat,
+                       const struct slack_message *message)
 {
-    posting->active = (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)};
-    posting->query = (struct client_query){
-        .query = {.kind = STORE_ATTRIBUTES,
-                  .stream = user_stream(posting->stream, slice_str(posting->user)),
-                  .prefix = slice_str(USER_HOOK),
-                  .checks = &posting->active,
-                  .checks_count = 1,
-                  .limit_count = 1,
-                  .limit_bytes = VALUE_BYTES_MAX},
-        .done = hook_known};
-    client_query(posting->worker->client, &posting->query);
-}
-
-/* The same key is the same message; without one each request has its own. */
-static void take_key(struct posting *posting, struct slice once)
-{
-    if (once.len > 0)
-        secret_mark(once, posting->key);
+    struct slice idempotency_key = http_head_field(rpc->http->head, HTTP_ONCE);
+    char key[SECRET_BYTES + 1];
+    if (idempotency_key.len > 0)
+        secret_mark(idempotency_key, key);
     else
-        secret_make(posting->key);
+        secret_make(key);
+
+    struct hook_send *send = mem_alloc(sizeof(*send));
+    *send = (struct hook_send){
+        .worker = rpc->worker, .request = rpc_take_request(rpc), .errand.done = send_done};
+    memcpy(send->bot, bot, sizeof(send->bot));
+    hook_send_fields(&send->fields, chat, key, buf_bytes(&message->text),
+                     buf_bytes(&message->name));
+    env_timer_init(&send->retry, send_attempt);
+    rpc->worker->signins.open++;
+    send_attempt(&send->retry);
 }
 
-bool hook_request(struct worker *worker, struct request *request, const struct asked *asked)
+/* ---- the route ---- */
+
+/* Returns an HTTP status. With 200, *chat is the group of the webhook. */
+static int authenticate(struct rpc *rpc, struct slice bot, const char *hash, struct slice *chat)
 {
-    const char *path = request_path(request);
-    if (!starts_with(path, HOOK_PATH)) return false;
-    struct posting *posting = mem_zero(sizeof(*posting));
-    posting->worker = worker;
-    posting->request = request;
-    worker->signins.open++;
-    take_key(posting, http_head_field(asked->head, HTTP_ONCE));
-    int err = slack_read(asked->body, &posting->message);
-    if (!hook_read(slice_str(path + strlen(HOOK_PATH)), posting->user, posting->mark))
-        answer(posting, 404, "no_service");
-    else if (err != 0)
-        answer(posting, 400, err == ERR_NOT_FOUND ? "no_text" : "invalid_payload");
-    else
-        ask(posting);
-    return true;
+    struct slice key = slice_str(USER_HOOK), stored_hash;
+    struct fault fault = {0};
+    struct store_query query = query_attributes(db_name(rpc->task, USER_STREAM, bot), key, 1);
+    query.checks = &(struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)};
+    query.checks_count = 1;
+    int err = db_query(rpc->task, &query);
+    if (err != 0) return err == ERR_REJECTED || err == ERR_NO_STREAM ? 404 : 503;
+    struct slice value = find_item(buf_bytes(&query.rows), key).value;
+    if (hook_decode(value, &stored_hash, chat) != 0 || !slice_is(stored_hash, hash)) return 404;
+    return rate_hook(rpc->worker, bot, &fault) ? 200 : 429;
 }
+
+static int route_hook(struct rpc *rpc)
+{
+    struct slice token = slice_str(request_path(rpc->request) + strlen(HOOK_PATH)), chat;
+    struct slack_message *message = task_alloc_with(rpc->task, sizeof(*message), slack_free);
+    char bot[BOT_ID_BYTES + 1], hash[SECRET_MARK_BYTES + 1];
+    if (!hook_parse(token, bot, hash)) {
+        respond(rpc_take_request(rpc), 404);
+        return 0;
+    }
+    int err = slack_read(rpc->http->body, message);
+    if (err != 0) {
+        request_reply(rpc_take_request(rpc), 400, "text/plain",
+                      slice_str(err == ERR_NOT_FOUND ? "no_text" : "invalid_payload"));
+        return 0;
+    }
+    int status = authenticate(rpc, slice_str(bot), hash, &chat);
+    if (status == 200)
+        send_start(rpc, bot, chat, message);
+    else
+        respond(rpc_take_request(rpc), status);
+    return 0;
+}
+
+const struct op_row HOOK_ROUTES[] = {
+    {.name = HOOK_PATH, .run = route_hook, .flags = OP_ANY_METHOD},
+    {0},
+};

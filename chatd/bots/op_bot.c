@@ -1,117 +1,129 @@
-/* chatd/bots/op_bot.c -- bot.add and bot.remove: an administrator of the organisation makes a bot,
- * or ends one.
+/* chatd/bots/op_bot.c -- bot.add, bot.remove and bot.adopt: administrators manage bots.
  *
- * Operators alone renew a token: whoever has it reads the bot's chats. Tests: hooks_test. */
-#include <stdio.h>
-#include <stdlib.h>
-
+ * A bot's token gives access to its chats. So only operators can renew one, and only a suspended
+ * bot can be adopted. Tests: hooks_test, web_permit_test. */
+#include "chatd/accounts/account.h"
 #include "chatd/accounts/text.h"
 #include "chatd/bots/bot.h"
-#include "chatd/bots/membership.h"
-#include "chatd/proto/out.h"
-#include "chatd/rpc/admin_call.h"
-#include "chatd/rpc/ops.h"
-#include "chatd/worker.h"
+#include "chatd/bots/incoming.h"
+#include "chatd/live/sight.h"
+#include "chatd/rpc/rpc.h"
+#include "log/base/bytes.h"
 
-struct botting {
-    struct admin_call asked;
-    struct bot_act act;
-    char by[ID_BYTES_MAX + 1];
-    char text[ACCOUNT_NAME_BYTES_MAX + 1]; /* A new one's name, or the id of one that ends. */
-};
-
-static void botting_end(void *arg, int err)
+static int check_name(struct rpc *rpc)
 {
-    struct botting *botting = arg;
-    struct call *call = &botting->asked.call;
-    struct fault fault = fault_from_err(err != 0 ? err : ERR_CANCELED);
-    struct buf ok = {0};
-    audit_end(botting->asked.audit, err, NULL, NULL);
-    if (err == ERR_NO_STREAM) (void)fault_set(&fault, FAULT_FIELD, "user is no bot");
-    if (err != 0) {
-        call_fault(call, &fault);
-    } else {
-        out_object(&ok);
-        if (botting->asked.right == RIGHT_BOT_ADD) {
-            out_key_string(&ok, "u", slice_str(botting->act.user));
-            out_key_string(&ok, "token", slice_str(botting->act.token));
-        }
-        out_object_end(&ok);
-        call_ok(call, &ok);
-    }
-    free(botting);
+    bool blank = text_trim(arg_text(rpc->args, "name")).len == 0;
+    return blank ? rpc_bad_field(rpc, "name", "must not be blank") : 0;
 }
 
-static void acted(struct bot_act *act, int err)
+static int check_bot_id(struct rpc *rpc)
 {
-    struct botting *botting = CONTAINER_OF(act, struct botting, act);
-    /* One that was removed before may be in some groups still. */
-    if ((err == 0 || err == ERR_NOT_FOUND) && botting->asked.right == RIGHT_BOT_REMOVE)
-        place_nowhere(botting->asked.call.worker->client, slice_str(act->user),
-                      slice_str(botting->by), botting_end, botting);
+    struct slice id = arg_text(rpc->args, "user");
+    bool valid = id.len == BOT_ID_BYTES && id_is_bot(id);
+    return valid ? 0 : rpc_bad_field(rpc, "user", "must be a bot's id");
+}
+
+static int op_bot_add(struct rpc *rpc)
+{
+    struct bot bot = {.name = text_trim(arg_text(rpc->args, "name")), .owner = rpc->user};
+    int err = rpc_audit(rpc, slice_str(""), bot.name);
+    if (err == 0) err = bot_create(rpc->task, &bot);
+    if (err != 0) return err;
+    out_key_string(rpc->reply, "u", bot.id);
+    out_key_string(rpc->reply, "token", bot.token);
+    return 0;
+}
+
+static int op_bot_remove(struct rpc *rpc)
+{
+    struct slice id = arg_text(rpc->args, "user");
+    int err = rpc_audit(rpc, id, slice_str(""));
+    if (err == 0) err = bot_remove(rpc->task, id, rpc->user);
+    if (err != ERR_NO_STREAM) return err;
+    rpc_audit_end(rpc, err);
+    return rpc_fail(rpc, FAULT_FIELD, "user is no bot");
+}
+
+/* A webhook may be adopted by the owner and admins of its group, and any other bot by the
+ * administrators of the organization. */
+static int check_adopter(struct rpc *rpc, struct slice chat)
+{
+    struct fault fault = {0};
+    struct permit permit = {.chat = chat};
+    if (!sight_beyond_groups(rpc_session(rpc), &fault)) return rpc_refuse(rpc, fault);
+    int err = permit_await(rpc->task, &permit, rpc->worker, rpc->user);
+    if (err != 0) return err == ERR_PERM ? ERR_NO_STREAM : err;
+    if (chat.len == 0) return permit.user.admin ? 0 : rpc_fail(rpc, FAULT_DENIED, WHY_ORG_ADMIN);
+    return permit.member.role >= ROLE_ADMIN ? 0 : rpc_fail(rpc, FAULT_DENIED, WHY_HOOK_ADMIN);
+}
+
+static int check_suspended(struct rpc *rpc, const struct bot *bot)
+{
+    struct permit permit = {0};
+    int err = permit_await(rpc->task, &permit, rpc->worker, bot->id);
+    if (err != 0 && err != ERR_PERM) return err;
+    if (permit.refusal == REFUSAL_OFF || permit.user.version == 0)
+        return rpc_fail(rpc, FAULT_FIELD, "user is no bot, or it was removed");
+    if (permit.owner.id[0] != '\0' && !slice_is(bot->chat, permit.owner.group))
+        return rpc_bad_field(rpc, "c", "must be a webhook's group, and missing for other bots");
+    if (permit.refusal != REFUSAL_SUSPENDED)
+        return rpc_fail(rpc, FAULT_DENIED, "only a suspended bot can be adopted");
+    return 0;
+}
+
+static int op_bot_adopt(struct rpc *rpc)
+{
+    struct bot bot = {
+        .id = arg_text(rpc->args, "user"), .owner = rpc->user, .chat = arg_text(rpc->args, "c")};
+    int err = check_adopter(rpc, bot.chat);
+    if (err == 0) err = check_suspended(rpc, &bot);
+    if (err == 0) err = rpc_audit(rpc, bot.id, bot.chat);
+    if (err == 0) err = bot_adopt(rpc->task, &bot);
+    if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err; /* It was removed just now. */
+    out_key_string(rpc->reply, "u", bot.id);
+    if (bot.chat.len > 0)
+        out_key_string(rpc->reply, "path", db_name(rpc->task, HOOK_PATH, bot.token));
     else
-        botting_end(botting, err);
-}
-
-static void act(struct admin_call *asked)
-{
-    struct botting *botting = CONTAINER_OF(asked, struct botting, asked);
-    struct worker *worker = asked->call.worker;
-    const struct bot bot = {.name = slice_str(botting->text), .by = slice_str(botting->by)};
-    botting->act.done = acted;
-    if (asked->right == RIGHT_BOT_ADD)
-        bot_make(&botting->act, worker->client, worker->env, &bot);
-    else
-        bot_remove(&botting->act, worker->client, worker->env, slice_str(botting->text));
-}
-
-static struct botting *botting_make(const struct session *session, struct slice text)
-{
-    struct botting *botting = mem_zero(sizeof(*botting));
-    memcpy(botting->by, session_user(session).data, session_user(session).len);
-    if (text.len > 0) memcpy(botting->text, text.data, text.len);
-    return botting;
-}
-
-static void op_bot_add(struct session *session, struct op *op, struct args *args)
-{
-    struct slice name = arg_string(args, "name", ARG_REQUIRED, ACCOUNT_NAME_BYTES_MAX);
-    if (!args_failed(args)) name = text_trim(name);
-    if (name.len == 0) args_refuse(args, "name", "must not be blank");
-    struct botting *botting = botting_make(session, name);
-    botting->asked.audit = admin_act(session, RIGHT_BOT_ADD, slice_str(""), botting->text);
-    admin_call_begin(&botting->asked, session, op, args, RIGHT_BOT_ADD, act);
-}
-
-static void op_bot_remove(struct session *session, struct op *op, struct args *args)
-{
-    struct slice user = arg_user(args, "user", ARG_REQUIRED);
-    if (user.len != BOT_ID_BYTES || !id_is_bot(user))
-        args_refuse(args, "user", "must be a bot's id");
-    struct botting *botting = botting_make(session, user);
-    botting->asked.audit = admin_act(session, RIGHT_BOT_REMOVE, user, "");
-    admin_call_begin(&botting->asked, session, op, args, RIGHT_BOT_REMOVE, act);
+        out_key_string(rpc->reply, "token", bot.token);
+    return 0;
 }
 
 const struct op_row BOT_OPS[] = {
     {.name = "bot.add",
-     .start = op_bot_add,
+     .run = op_bot_add,
+     .precheck = check_name,
      .flags = OP_ORG_ADMIN,
-     .does = "Makes a [bot](#bots). For administrators of the organisation.",
-     .fields = FIELDS(REQUIRED("name", STRING, "what it is called", .max = ACCOUNT_NAME_BYTES_MAX)),
+     .does = "Creates a [bot](#bots). For administrators of the organization.",
+     .fields = FIELDS(REQUIRED("name", STRING, "its display name", .max = ACCOUNT_NAME_BYTES_MAX)),
      .answers = FIELDS(ALWAYS("u", "user", "the bot"),
-                       ALWAYS("token", "string", "its token, which is told only now")),
+                       ALWAYS("token", "string", "its token, returned only once")),
      .example = "{\"name\":\"Build bot\"}",
      .answer = "{\"u\":\"bot:abcdefghijklmno\",\"token\":\"bot:abcdefghijklmno.SECRET\"}"},
 
     {.name = "bot.remove",
-     .start = op_bot_remove,
+     .run = op_bot_remove,
+     .precheck = check_bot_id,
      .flags = OP_ORG_ADMIN,
-     .does = "Ends a bot's token, on every front-end, and takes it out of its groups. For "
-             "administrators of the organisation.",
+     .does = "Revokes a bot's token on every front-end, and removes the bot from its groups. For "
+             "administrators of the organization.",
      .fields = FIELDS(REQUIRED("user", USER, "the bot")),
      .answers = NO_FIELDS,
      .example = "{\"user\":\"<BOT>\"}",
      .answer = "{}"},
+
+    {.name = "bot.adopt",
+     .run = op_bot_adopt,
+     .precheck = check_bot_id,
+     .does = "Takes over a [suspended](#bots) webhook or bot, and replaces its secret. Owners and "
+             "admins of a group adopt its webhooks; administrators of the organization adopt other "
+             "bots.",
+     .fields = FIELDS(REQUIRED("user", USER, "the bot"),
+                      OPTIONAL("c", CHAT, "the group of a webhook; leave it out for other bots")),
+     .answers =
+         FIELDS(ALWAYS("u", "user", "the bot"),
+                MAYBE("token", "string", "its new token, returned only once"),
+                MAYBE("path", "string", "instead, for a webhook: its new path, as in `hook.new`")),
+     .example = "{\"user\":\"<SUSPENDED>\"}",
+     .answer = "{\"u\":\"bot:abcdefghijklmno\",\"token\":\"bot:abcdefghijklmno.SECRET\"}"},
     {0},
 };

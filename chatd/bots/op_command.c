@@ -1,190 +1,185 @@
-/* chatd/bots/op_command.c -- command and commands: what servers do for who writes /name in a group.
+/* chatd/bots/op_command.c -- command and commands: slash commands, which other servers answer.
  *
- * Whoever may write there may ask for them. */
-#include <stdlib.h>
-
+ * The request to the command's server is signed (chatd/bots/signature.h). Its answer has Slack's
+ * format, and goes either to the user or, as a message of the command's bot, to the group. Each
+ * command has the rate limit of a webhook. Tests: hooks_test. */
 #include "chatd/bots/command.h"
-#include "chatd/bots/relay.h"
+#include "chatd/bots/incoming.h"
+#include "chatd/bots/signature.h"
+#include "chatd/bots/slack.h"
+#include "chatd/live/silence.h"
+#include "chatd/net/outgoing.h"
 #include "chatd/proto/limits.h"
-#include "chatd/proto/out.h"
-#include "chatd/rpc/reading.h"
-#include "chatd/rpc/rights.h"
-#include "chatd/worker.h"
+#include "chatd/rpc/rpc.h"
+#include "log/base/bytes.h"
 
-/* ---- command ---- */
-
-enum { QUEUED_MAX = 128 }; /* Commands of one user that run or wait. */
-
-struct asking {
-    struct reading reading;
-    struct budget_waiter place;
-    struct command_ask ask;
-    char name[COMMAND_NAME_BYTES_MAX];
-    uint8_t name_len;
-    char *text;
+enum {
+    QUEUED_MAX = 128, /* Commands of one user that run or wait. */
+    ANSWER_MS = 3000, /* A server that needs longer answers through its bot's webhook. */
 };
 
-static void asking_end(struct asking *asking, const struct fault *fault, struct buf *ok)
+static const char NO_COMMAND[] = "there is no such command here";
+
+static int command_fail(struct rpc *rpc, enum fault_kind kind, const char *why, const char *detail)
 {
-    if (fault != NULL)
-        call_fault(&asking->reading.call, fault);
-    else
-        call_ok(&asking->reading.call, ok);
-    buf_free(&asking->ask.message.text);
-    buf_free(&asking->ask.message.name);
-    free(asking->text);
-    budget_leave(&asking->place);
-    reading_close(&asking->reading);
+    struct slice name = arg_text(rpc->args, "name");
+    return rpc_fail(rpc, kind, "/%.*s: %s%s", (int)name.len, (const char *)name.data, why, detail);
 }
 
-static void answered(struct command_ask *ask, const struct fault *fault)
+static int command_precheck(struct rpc *rpc)
 {
-    struct asking *asking = CONTAINER_OF(ask, struct asking, ask);
-    struct buf ok = {0};
-    if (fault == NULL) {
-        out_object(&ok);
-        if (ask->message.text.len > 0) out_key_string(&ok, "text", buf_bytes(&ask->message.text));
-        out_object_end(&ok);
-    }
-    asking_end(asking, fault, &ok);
+    if (!command_named(arg_text(rpc->args, "name")))
+        return rpc_bad_field(rpc, "name", "is no command's");
+    if (budget_queued(rpc_session(rpc)->budget, POOL_OUTGOING) >= QUEUED_MAX) return ERR_BUSY;
+    return rpc_enter_chat(rpc, arg_text(rpc->args, "c"));
 }
 
-static void loaded(struct room_waiter *waiter, int err)
+/* The request may have waited long for its pool, so everything is checked again now. */
+static int check_user(struct rpc *rpc)
 {
-    struct asking *asking = CONTAINER_OF(waiter, struct asking, reading.waiter);
-    struct reading *reading = &asking->reading;
-    struct seat *seat = reading_seat(reading);
-    struct fault fault = fault_from_err(err != 0 ? err : ERR_CANCELED);
-    if (err != 0 || seat == NULL || !conn_is_open(seat->session->conn) ||
-        !silence_over(seat->session, &fault) ||
-        !right_held(RIGHT_COMMAND, seat->room, reading_user(reading), &fault)) {
-        asking_end(asking, &fault, NULL);
-        return;
-    }
-    asking->ask.done = answered;
-    command_ask(&asking->ask, reading->call.worker, reading_chat(reading), reading_user(reading),
-                (struct slice){asking->name, asking->name_len}, slice_str(asking->text));
+    struct fault fault = {0};
+    struct room *room;
+    int err = rpc_await_room(rpc, 0, &room);
+    if (err != 0) return err;
+    if (!conn_is_open(rpc_session(rpc)->conn)) return ERR_CANCELED;
+    bool allowed = silence_over(rpc_session(rpc), &fault) &&
+                   permission_held(&rpc->op->allow, room, rpc->user, &fault);
+    return allowed ? 0 : rpc_refuse(rpc, fault);
 }
 
-/* The user's right is checked after the wait, when the command is about to run. */
-static void placed(struct budget_waiter *place)
+static int find_command(struct rpc *rpc, struct slice chat, struct slash *command)
 {
-    struct asking *asking = CONTAINER_OF(place, struct asking, place);
-    if (reading_seat(&asking->reading) != NULL)
-        reading_wait(&asking->reading, loaded);
-    else
-        loaded(&asking->reading.waiter, ERR_CANCELED);
-}
-
-static void op_command(struct session *session, struct op *op, struct args *args)
-{
-    struct asking *asking = mem_zero(sizeof(*asking));
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    struct slice name = arg_string(args, "name", ARG_REQUIRED, COMMAND_NAME_BYTES_MAX);
-    struct slice text = arg_string(args, "text", ARG_OPTIONAL, BODY_BYTES_MAX);
-    if (!args_failed(args) && !command_named(name)) args_refuse(args, "name", "is no command's");
-    if (!args_failed(args) && budget_queued(session->budget, POOL_OUTGOING) >= QUEUED_MAX) {
-        args->fault = fault_from_err(ERR_BUSY);
-        args->failed = true;
-    }
-    if (!reading_begin(&asking->reading, session, op, args, chat)) return;
-    memcpy(asking->name, name.data, name.len);
-    asking->name_len = (uint8_t)name.len;
-    asking->text = mem_string(text.len == 0 ? slice_str("") : text);
-    budget_wait(session->budget, POOL_OUTGOING, &asking->place, placed);
-}
-
-/* ---- commands ---- */
-
-static void listed(struct client_query *query, int err)
-{
-    struct reading *reading = CONTAINER_OF(query, struct reading, request);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    size_t begin_bytes = query->query.prefix.len;
+    struct slice key = command_key(rpc->task, chat, arg_text(rpc->args, "name"));
+    struct permit permit = {.chat = chat};
+    struct fault fault = {0};
     struct item_view item;
-    struct seat *seat = reading_seat(reading);
+    int err = db_get(rpc->task, slice_str(HOOKS_STREAM), key, &item);
+    if (err != 0) return err;
+    if (command_decode(item.value, command) != 0)
+        return command_fail(rpc, FAULT_FIELD, NO_COMMAND, "");
+    if (!rate_hook(rpc->worker, command->bot, &fault)) return rpc_refuse(rpc, fault);
+    err = permit_await(rpc->task, &permit, rpc->worker, command->bot);
+    /* A refusal means that its bot was removed or deactivated. */
+    return permit.refusal != REFUSAL_NONE ? command_fail(rpc, FAULT_FIELD, NO_COMMAND, "") : err;
+}
+
+static struct slice request_body(struct rpc *rpc)
+{
+    struct buf *out = task_buf(rpc->task);
+    out_object(out);
+    out_key_string(out, "type", slice_str("command"));
+    out_key(out, "data");
+    out_object(out);
+    out_key_string(out, "c", arg_text(rpc->args, "c"));
+    out_key_string(out, "u", rpc->user);
+    out_key_string(out, "command", arg_text(rpc->args, "name"));
+    out_key_string(out, "text", arg_text(rpc->args, "text"));
+    out_object_end(out);
+    out_object_end(out);
+    return buf_bytes(out);
+}
+
+static int call_server(struct rpc *rpc, const struct slash *command, struct slack_message *answer)
+{
+    struct signed_headers headers;
+    struct outgoing_request request = {.reach = &rpc->worker->front->config->reach,
+                                       .url = task_copy(rpc->task, command->url).data,
+                                       .headers = headers.lines,
+                                       .body = request_body(rpc),
+                                       .limit_ms = ANSWER_MS};
+    char id[SECRET_BYTES + 1];
+    secret_make(id);
+    sign_request(&headers, id, env_wall_ms(rpc->task->env), command->key, request.body);
+    int err = outgoing_fetch(rpc->task, rpc->worker->jobs.outgoing, &request);
+    if (err == ERR_INVAL)
+        return command_fail(rpc, FAULT_UNKNOWN, "its address is that of no server", "");
+    if (err != 0) return err;
+    if (request.status < 0) return command_fail(rpc, FAULT_UNKNOWN, "no answer: ", request.why);
+    if (request.status < 200 || request.status > 299)
+        return command_fail(rpc, FAULT_UNKNOWN, "its server answers ",
+                            task_format(rpc->task, "%d", request.status).data);
+    struct slice body = buf_bytes(&request.answer);
+    if (slack_read(body, answer) == ERR_CORRUPT) slack_plain(body, answer);
+    return 0;
+}
+
+static int op_command(struct rpc *rpc)
+{
+    struct slack_message *answer = task_alloc_with(rpc->task, sizeof(*answer), slack_free);
+    struct slice chat = arg_text(rpc->args, "c");
     struct slash command;
-    struct buf ok = {0};
-    if (err == 0 && seat == NULL) err = ERR_CANCELED;
-    if (err != 0 && err != ERR_NO_STREAM) {
-        reading_err(reading, err);
-        return;
+    int err = check_user(rpc);
+    if (err == 0) err = find_command(rpc, chat, &command);
+    if (err == 0) err = call_server(rpc, &command, answer);
+    if (err != 0 || answer->text.len == 0) return err;
+    if (!answer->all) {
+        out_key_string(rpc->reply, "text", buf_bytes(&answer->text));
+        return 0;
     }
-    out_object(&ok);
-    out_key(&ok, "commands");
-    out_array(&ok);
-    while (err == 0 && reader_left(&r) > 0) {
-        item_decode(&r, &item);
-        if (r.failed) break;
-        if (command_decode(item.value, &command) != 0 ||
-            room_role(seat->room, command.bot) == ROLE_NONE)
-            continue; /* Its bot was taken out of the group. */
-        out_object(&ok);
-        out_key_string(
-            &ok, "name",
-            (struct slice){(const char *)item.key.data + begin_bytes, item.key.len - begin_bytes});
-        out_key_string(&ok, "help", command.help);
-        out_object_end(&ok);
-    }
-    out_array_end(&ok);
-    out_object_end(&ok);
-    call_ok(&reading->call, &ok);
-    reading_close(reading);
+
+    struct buf *fields = task_buf(rpc->task);
+    char key[SECRET_BYTES + 1];
+    secret_make(key);
+    hook_send_fields(fields, chat, key, buf_bytes(&answer->text), buf_bytes(&answer->name));
+    if (rpc_call(rpc->task, rpc->worker, command.bot, "send", buf_bytes(fields)).status == 200)
+        return 0;
+    return command_fail(rpc, FAULT_UNKNOWN, "its answer could not be shown to all", "");
 }
 
-static void list_loaded(struct room_waiter *waiter, int err)
+static int op_commands(struct rpc *rpc)
 {
-    struct reading *reading = CONTAINER_OF(waiter, struct reading, waiter);
-    struct seat *seat = reading_seat(reading);
-    struct fault fault = fault_from_err(err != 0 ? err : ERR_CANCELED);
-    if (err != 0 || seat == NULL ||
-        !right_held(RIGHT_COMMANDS, seat->room, reading_user(reading), &fault)) {
-        call_fault(&reading->call, &fault);
-        reading_close(reading);
-        return;
-    }
-    reading->request = (struct client_query){
-        .query = {.kind = STORE_ATTRIBUTES,
-                  .stream = slice_str(HOOKS_STREAM),
-                  .prefix = command_key(reading->key, reading_chat(reading), (struct slice){"", 0}),
-                  .limit_count = COMMANDS_MAX,
-                  .limit_bytes = 256 * 1024},
-        .done = listed};
-    client_query(reading->call.worker->client, &reading->request);
-}
+    struct slice chat = arg_text(rpc->args, "c"), rows;
+    struct slice prefix = command_key(rpc->task, chat, slice_str(""));
+    struct room *room;
+    int err = rpc_enter_chat(rpc, chat);
+    if (err == 0) err = rpc_permit(rpc, &room);
+    if (err == 0) err = db_list(rpc->task, slice_str(HOOKS_STREAM), prefix, COMMANDS_MAX, &rows);
+    if (err != 0) return err;
+    room = rpc_room(rpc);
+    if (room == NULL) return ERR_CANCELED;
 
-static void op_commands(struct session *session, struct op *op, struct args *args)
-{
-    struct reading *reading = mem_zero(sizeof(*reading));
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    if (reading_begin(reading, session, op, args, chat)) reading_wait(reading, list_loaded);
+    out_key(rpc->reply, "commands");
+    out_array(rpc->reply);
+    for (struct item_view item; next_item(&rows, &item);) {
+        struct slash command;
+        if (command_decode(item.value, &command) != 0) continue;
+        if (room_role(room, command.bot) == ROLE_NONE) continue; /* Its bot was removed. */
+        out_object(rpc->reply);
+        out_key_string(rpc->reply, "name", slice_from(item.key, prefix.len));
+        out_key_string(rpc->reply, "help", command.help);
+        out_object_end(rpc->reply);
+    }
+    out_array_end(rpc->reply);
+    return 0;
 }
 
 const struct op_row COMMAND_OPS[] = {
     {.name = "command",
-     .start = op_command,
+     .run = op_command,
+     .precheck = command_precheck,
+     .pool = POOL_OUTGOING,
      .allow = ALLOW(MEMBER, ADMIN, NOBODY, "your role does not write here"),
      .flags = OP_SPEAKS,
-     .does =
-         "Asks the server of a slash command, as `/deploy web` does in the web client. It has 3 s.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the group"),
-                      REQUIRED("name", STRING, "which command, without the slash",
-                               .max = COMMAND_NAME_BYTES_MAX),
-                      OPTIONAL("text", STRING, "what stands behind it", .max = BODY_BYTES_MAX)),
-     .answers = FIELDS(MAYBE(
-         "text", "string",
-         "the answer, for the asker alone; one for everybody is a message of the command's bot")),
+     .does = "Runs a slash command, as `/deploy web` does in the web client. The command's server "
+             "has 3 s to answer.",
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the group"),
+         REQUIRED("name", STRING, "the command, without the slash", .max = COMMAND_NAME_BYTES_MAX),
+         OPTIONAL("text", STRING, "the text after the name", .max = BODY_BYTES_MAX)),
+     .answers = FIELDS(MAYBE("text", "string",
+                             "an answer for the caller only; the command's bot posts an answer "
+                             "for everybody as a message")),
      .example = "{\"c\":\"<GROUP>\",\"name\":\"deploy\",\"text\":\"web\"}",
      .answer = "{\"text\":\"web is on its way\"}"},
 
     {.name = "commands",
-     .start = op_commands,
+     .run = op_commands,
      .allow = ALLOW_GROUP_MEMBERS,
      .does = "Lists the slash commands of a group.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the group")),
-     .answers = FIELDS(ALWAYS("commands", "offer[]", "by name")),
+     .answers = FIELDS(ALWAYS("commands", "offer[]", "sorted by name")),
      .example = "{\"c\":\"<GROUP>\"}",
-     .answer = "{\"commands\":[{\"name\":\"deploy\",\"help\":\"SERVICE: brings out its latest "
-               "build\"}]}"},
+     .answer =
+         "{\"commands\":[{\"name\":\"deploy\",\"help\":\"SERVICE: deploys its latest build\"}]}"},
     {0},
 };

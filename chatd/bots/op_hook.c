@@ -1,138 +1,71 @@
-/* chatd/bots/op_hook.c -- hook.new: an address by which tools write into a group.
+/* chatd/bots/op_hook.c -- hook.new: create an incoming webhook, a URL that posts to a group.
  *
- * Its bot is made first, and then added in the user's name: so what they may do is judged where all
- * additions are, and whoever may not leaves nothing behind. */
-#include <stdio.h>
-
+ * Its bot is created first, and then added with chat.add in the user's name. That applies the same
+ * rules as to any new member. If it is refused, the bot is deactivated again. */
+#include "chatd/accounts/account.h"
 #include "chatd/accounts/text.h"
 #include "chatd/bots/bot.h"
 #include "chatd/bots/incoming.h"
 #include "chatd/live/sight.h"
-#include "chatd/live/visit.h"
-#include "chatd/proto/out.h"
-#include "chatd/rpc/reading.h"
-#include "chatd/rpc/rights.h"
-#include "chatd/worker.h"
-#include "log/base/bytes.h"
+#include "chatd/rpc/rpc.h"
 
-struct hooking {
-    struct reading reading;
-    struct bot_act act;
-    struct errand errand;
-    struct fault fault; /* Why its bot is removed. */
-    char name[ACCOUNT_NAME_BYTES_MAX];
-    uint8_t name_len;
-};
-
-static void hook_refuse(struct hooking *hooking, const struct fault *fault)
+static int add_to_group(struct rpc *rpc, const struct bot *bot)
 {
-    call_fault(&hooking->reading.call, fault);
-    reading_close(&hooking->reading);
+    struct buf *fields = task_buf(rpc->task);
+    out_object(fields);
+    out_key_string(fields, "c", bot->chat);
+    out_key(fields, "users");
+    out_array(fields);
+    out_string(fields, bot->id);
+    out_array_end(fields);
+    out_object_end(fields);
+    struct reply reply = rpc_call(rpc->task, rpc->worker, rpc->user, "chat.add", buf_bytes(fields));
+    if (reply.status == 200) return 0;
+    if (reply.status == 403) return rpc_refuse(rpc, (struct fault){.kind = FAULT_DENIED});
+    if (reply.status != 429) return ERR_NO_LEADER;
+    if (reply.after_ms > 0) return ERR_BUSY;
+    return rpc_fail(rpc, FAULT_QUOTA, "the group has as many bots or members as it may");
 }
 
-static void removed(struct bot_act *act, int err)
+static int op_hook_new(struct rpc *rpc)
 {
-    struct hooking *hooking = CONTAINER_OF(act, struct hooking, act);
-    (void)err; /* Nobody knows its secret. */
-    hook_refuse(hooking, &hooking->fault);
-}
+    struct bot bot = {.name = text_trim(arg_text(rpc->args, "name")),
+                      .owner = rpc->user,
+                      .chat = arg_text(rpc->args, "c")};
+    struct fault fault = {0};
+    struct room *room;
+    if (bot.name.len == 0) return rpc_bad_field(rpc, "name", "must not be blank");
+    if (!sight_beyond_groups(rpc_session(rpc), &fault)) return rpc_refuse(rpc, fault);
+    int err = rpc_enter_chat(rpc, bot.chat);
+    if (err == 0) err = rpc_permit(rpc, &room);
+    if (err != 0) return err;
+    if (!quota_webhook(rpc->worker, rpc->user, &fault)) return rpc_refuse(rpc, fault);
 
-static void added(struct errand *errand, const struct reply *reply)
-{
-    struct hooking *hooking = CONTAINER_OF(errand, struct hooking, errand);
-    struct worker *worker = hooking->reading.call.worker;
-    struct buf ok = {0}, path = {0};
-    if (reply->status != 200) {
-        hooking->fault.kind = reply->status == 403 ? FAULT_DENIED : FAULT_NOLEADER;
-        if (reply->status == 429 && reply->after_ms > 0) hooking->fault = fault_from_err(ERR_BUSY);
-        if (reply->status == 429 && reply->after_ms == 0)
-            (void)fault_set(&hooking->fault, FAULT_QUOTA,
-                            "the group has as many bots or members as it may");
-        hooking->act.done = removed;
-        bot_remove(&hooking->act, worker->client, worker->env, slice_str(hooking->act.user));
-        return;
-    }
-    buf_str(&path, HOOK_PATH);
-    buf_str(&path, hooking->act.token);
-    out_object(&ok);
-    out_key_string(&ok, "u", slice_str(hooking->act.user));
-    out_key_string(&ok, "path", buf_bytes(&path));
-    out_object_end(&ok);
-    buf_free(&path);
-    call_ok(&hooking->reading.call, &ok);
-    reading_close(&hooking->reading);
-}
-
-static void made(struct bot_act *act, int err)
-{
-    struct hooking *hooking = CONTAINER_OF(act, struct hooking, act);
-    struct buf fields = {0};
+    err = bot_create(rpc->task, &bot);
+    if (err != 0) return err;
+    err = add_to_group(rpc, &bot);
     if (err != 0) {
-        struct fault fault = fault_from_err(err);
-        hook_refuse(hooking, &fault);
-        return;
+        (void)!bot_deactivate(rpc->task, bot.id); /* If this fails too, nobody has its secret. */
+        return err;
     }
-    out_object(&fields);
-    out_key_string(&fields, "c", reading_chat(&hooking->reading));
-    out_key(&fields, "users");
-    out_array(&fields);
-    out_string(&fields, slice_str(act->user));
-    out_array_end(&fields);
-    out_object_end(&fields);
-    hooking->errand.done = added;
-    visit_errand(hooking->reading.call.worker, &hooking->errand, reading_user(&hooking->reading),
-                 "chat.add", buf_bytes(&fields));
-    buf_free(&fields);
-}
-
-static void loaded(struct room_waiter *waiter, int err)
-{
-    struct hooking *hooking = CONTAINER_OF(waiter, struct hooking, reading.waiter);
-    struct reading *reading = &hooking->reading;
-    struct worker *worker = reading->call.worker;
-    struct seat *seat = reading_seat(reading);
-    struct fault fault = fault_from_err(err != 0 ? err : ERR_CANCELED);
-    if (err != 0 || seat == NULL ||
-        !right_held(RIGHT_HOOK, seat->room, reading_user(reading), &fault) ||
-        !quota_webhook(worker, reading_user(reading), &fault)) {
-        hook_refuse(hooking, &fault);
-        return;
-    }
-    const struct bot bot = {.name = {hooking->name, hooking->name_len},
-                            .by = reading_user(reading),
-                            .chat = reading_chat(reading)};
-    hooking->act.done = made;
-    bot_make(&hooking->act, worker->client, worker->env, &bot);
-}
-
-static void op_hook_new(struct session *session, struct op *op, struct args *args)
-{
-    struct hooking *hooking = mem_zero(sizeof(*hooking));
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    struct slice name = arg_string(args, "name", ARG_REQUIRED, ACCOUNT_NAME_BYTES_MAX);
-    if (!args_failed(args) && text_trim(name).len == 0)
-        args_refuse(args, "name", "must not be blank");
-    if (!args_failed(args) && !sight_beyond_groups(session, &args->fault)) args->failed = true;
-    if (!reading_begin(&hooking->reading, session, op, args, chat)) return;
-    name = text_trim(name);
-    memcpy(hooking->name, name.data, name.len);
-    hooking->name_len = (uint8_t)name.len;
-    reading_wait(&hooking->reading, loaded);
+    out_key_string(rpc->reply, "u", bot.id);
+    out_key_string(rpc->reply, "path", db_name(rpc->task, HOOK_PATH, bot.token));
+    return 0;
 }
 
 const struct op_row HOOK_OPS[] = {
     {.name = "hook.new",
-     .start = op_hook_new,
-     .allow = ALLOW_GROUP_ADMINS("owners and admins make webhooks"),
+     .run = op_hook_new,
+     .allow = ALLOW_GROUP_ADMINS(WHY_HOOK_ADMIN),
      .flags = OP_SPEAKS,
-     .does =
-         "Makes a webhook: a bot of the group, and an address by which tools write there as it.",
+     .does = "Creates an incoming webhook: a bot in the group, and a URL through which other tools "
+             "post as that bot.",
      .fields =
          FIELDS(REQUIRED("c", CHAT, "the group"),
-                REQUIRED("name", STRING, "what its bot is called", .max = ACCOUNT_NAME_BYTES_MAX)),
-     .answers = FIELDS(
-         ALWAYS("u", "user", "its bot: removed from the group, it writes no more"),
-         ALWAYS("path", "string", "the address, behind that of the server; it is told this once")),
+                REQUIRED("name", STRING, "the bot's display name", .max = ACCOUNT_NAME_BYTES_MAX)),
+     .answers =
+         FIELDS(ALWAYS("u", "user", "the bot; removing it from the group disables the webhook"),
+                ALWAYS("path", "string", "the path of the URL on this server, returned only once")),
      .example = "{\"c\":\"<GROUP>\",\"name\":\"Monitoring\"}",
      .answer = "{\"u\":\"bot:abcdefghijklmno\",\"path\":\"/hooks/abcdefghijklmno.SECRET\"}"},
     {0},

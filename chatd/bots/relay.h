@@ -1,15 +1,14 @@
-/* chatd/bots/relay.h -- outgoing webhooks: what happens in a group is posted to an address.
+/* chatd/bots/relay.h -- outgoing webhooks: the events of a group are posted to a URL.
  *
- * Each is a bot of the group, so members see who reads there, and taking it out ends it. Its
- * events go one by one in their order, each until a 2xx answers it: at least once, with an id that
- * tells doubles. Of all front-ends the one that holds its lease does so; the others take over when
- * that runs out.
- * Format:  attributes of the stream "hooks": "o/<bot>" (struct relay_to), "w/<bot>" how far it is:
- *          u64 who has the lease, u64 until when, varint the last event that was taken, u64 since
- *          when nothing is; times in milliseconds.
- *          Requests are those of Standard Webhooks: webhook-id, -timestamp, -signature.
- * Thread:  the worker's. Bounds: RELAYS_MAX; RELAY_GIVE_UP_MS for one event.
- * Tests:   hooks_test */
+ * Each webhook is a bot in the group, so members see that it reads there, and removing the bot ends
+ * it. Events are posted one at a time and in order, each until the server answers 2xx. Delivery is
+ * at least once, with an id that identifies duplicates (chatd/bots/signature.h). The front-end that
+ * holds the webhook's lease delivers; another takes over when the lease expires.
+ * Format: HOOKS_TARGET is a struct relay_to. HOOKS_PROGRESS is u64 the lease's holder, u64 its
+ *         expiry, varint the last delivered event, u64 since when deliveries fail.
+ * Thread: the worker's.
+ * Bounds: RELAYS_MAX webhooks, each with at most one task; RELAY_GIVE_UP_MS for one event.
+ * Tests:  hooks_test. */
 #ifndef CHATD_BOTS_RELAY_H_
 #define CHATD_BOTS_RELAY_H_
 
@@ -25,13 +24,13 @@ enum {
 };
 
 struct relay_to {
-    struct slice chat, url, secret; /* secret: of secret_sign. */
-    seq_t from;                     /* Events behind it. */
+    struct slice chat, url, secret; /* secret: for secret_sign. */
+    seq_t from;                     /* Only later events are posted. */
 };
 void relay_encode(const struct relay_to *to, struct buf *out);
 /* Borrows from value. ERR_CORRUPT. */
 MUST_CHECK int relay_decode(struct slice value, struct relay_to *out);
 
-extern const struct job RELAY_JOB; /* chatd/worker.h */
+extern const struct job RELAY_JOB; /* See chatd/worker.h. */
 
 #endif /* CHATD_BOTS_RELAY_H_ */

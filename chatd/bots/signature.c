@@ -3,24 +3,23 @@
 
 #include <stdio.h>
 
-#include "log/base/codec.h"
+#include "log/base/bytes.h"
 
-/* The signature is over id, time and body, with points between them. */
-void signed_fill(struct signed_head *head, const char *id, int64_t now_ms, struct slice key,
-                 struct slice body)
+void sign_request(struct signed_headers *headers, const char *id, int64_t now_ms, struct slice key,
+                  struct slice body)
 {
     static const char TYPE[] = "Content-Type: application/json";
-    char begin[SIGNED_ID_BYTES_MAX + 32], signature[SECRET_SIGNATURE_BYTES + 1];
+    char signature[SECRET_SIGNATURE_BYTES + 1];
     long long now_s = now_ms / 1000;
     struct buf text = {0};
     CHECK(strlen(id) <= SIGNED_ID_BYTES_MAX);
-    buf_put(&text, begin, (size_t)snprintf(begin, sizeof(begin), "%s.%lld.", id, now_s));
-    buf_put(&text, body.data, body.len);
+    buf_printf(&text, "%s.%lld.", id, now_s);
+    buf_append(&text, body);
     secret_sign(key, buf_bytes(&text), signature);
     buf_free(&text);
-    snprintf(head->id, sizeof(head->id), "webhook-id: %s", id);
-    snprintf(head->time, sizeof(head->time), "webhook-timestamp: %lld", now_s);
-    snprintf(head->signature, sizeof(head->signature), "webhook-signature: %s", signature);
-    const char *const lines[] = {TYPE, head->id, head->time, head->signature, NULL};
-    memcpy(head->lines, lines, sizeof(lines));
+    snprintf(headers->id, sizeof(headers->id), "webhook-id: %s", id);
+    snprintf(headers->time, sizeof(headers->time), "webhook-timestamp: %lld", now_s);
+    snprintf(headers->signature, sizeof(headers->signature), "webhook-signature: %s", signature);
+    const char *const lines[] = {TYPE, headers->id, headers->time, headers->signature, NULL};
+    memcpy(headers->lines, lines, sizeof(lines));
 }

@@ -432,3 +432,10 @@ void slack_plain(struct slice text, struct slack_message *out)
         i += put_char(&out->text, text, i);
     cut(&out->text);
 }
+
+void slack_free(void *data)
+{
+    struct slack_message *message = data;
+    buf_free(&message->text);
+    buf_free(&message->name);
+}

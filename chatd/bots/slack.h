@@ -18,7 +18,7 @@ enum {
 };
 
 struct slack_message {
-    struct buf text, name; /* The caller frees them. name may be empty. */
+    struct buf text, name; /* name may be empty. */
     bool all;              /* An answer to a command is for everybody: `response_type`. */
 };
 
@@ -28,5 +28,7 @@ MUST_CHECK int slack_read(struct slice body, struct slack_message *out);
 
 /* Text that is of no format, as a message; likewise. It may be empty. */
 void slack_plain(struct slice text, struct slack_message *out);
+
+void slack_free(void *message); /* Frees what a struct slack_message holds. */
 
 #endif /* CHATD_BOTS_SLACK_H_ */

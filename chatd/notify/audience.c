@@ -1,12 +1,28 @@
-/* chatd/notify/audience.c -- see audience.h. Calls the log client. */
+/* chatd/notify/audience.c -- see audience.h. */
 #include "chatd/notify/audience.h"
 
 #include <stdlib.h>
+#include <uthash.h>
 #include <utlist.h>
 
-#include "log/base/pack.h"
+#include "chatd/db/chat_codec.h"
+#include "chatd/db/rows.h"
 
-enum { PAGE_ROWS = 1000, PAGE_BYTES = 256 * 1024 };
+enum { PAGE_ROWS = 1000 };
+
+struct audience {
+    UT_hash_handle hh;
+    struct audiences *all;
+    struct client_query query;
+    struct buf members; /* For each a slice with the id, and a varint with the seq of the join. */
+    struct buf subscribers; /* The subscribers among them, in the same format. */
+    uint64_t additions;     /* That counter of struct subscribers when they were picked. */
+    struct buf title;
+    bool stale; /* The group changed while it was being read. */
+    struct audience_ask *asks;
+    char chat[CHAT_BYTES_MAX];
+    uint8_t chat_len;
+};
 
 static struct slice audience_chat(const struct audience *audience)
 {
@@ -19,26 +35,26 @@ static void audience_free(struct audience *audience)
     HASH_DEL(audience->all->by_chat, audience);
     buf_free(&audience->query.query.rows);
     buf_free(&audience->members);
-    buf_free(&audience->takers);
+    buf_free(&audience->subscribers);
     buf_free(&audience->title);
     free(audience);
 }
 
-/* Of the members: it takes some ns each, and only when there is a new one among the takers. */
-static void find_takers(struct audience *audience)
+/* This takes a few ns per member, and is repeated only after a user has subscribed. */
+static void pick_subscribers(struct audience *audience)
 {
-    const struct takers *takers = audience->all->takers;
+    const struct subscribers *subscribers = audience->all->subscribers;
     struct reader r = reader_of(buf_bytes(&audience->members));
-    if (audience->takers_news == takers->news) return;
-    audience->takers_news = takers->news;
-    audience->takers.len = 0;
+    if (audience->additions == subscribers->additions) return;
+    audience->additions = subscribers->additions;
+    audience->subscribers.len = 0;
     while (reader_left(&r) > 0) {
         struct slice user = read_slice(&r, ID_BYTES_MAX);
         seq_t joined = read_varint(&r);
         CHECK(!r.failed);
-        if (!takers_have(takers, user)) continue;
-        buf_slice(&audience->takers, user);
-        buf_varint(&audience->takers, joined);
+        if (!subscribers_have(subscribers, user)) continue;
+        buf_slice(&audience->subscribers, user);
+        buf_varint(&audience->subscribers, joined);
     }
 }
 
@@ -46,15 +62,15 @@ static void answer(struct audience *audience, int err)
 {
     struct audience_ask *asks = audience->asks, *ask, *next;
     audience->asks = NULL;
-    if (err == 0) find_takers(audience);
+    if (err == 0) pick_subscribers(audience);
     LL_FOREACH_SAFE(asks, ask, next)
     {
-        ask->done(ask, err, buf_bytes(&audience->takers), buf_bytes(&audience->title));
+        ask->done(ask, err, buf_bytes(&audience->subscribers), buf_bytes(&audience->title));
     }
 }
 
-/* Others have to go when there are too many; not those that are being read. */
-static void make_room(struct audience *audience)
+/* Groups that are being read are not evicted. */
+static void evict_others(struct audience *audience)
 {
     struct audiences *all = audience->all;
     struct audience *other, *next;
@@ -66,19 +82,26 @@ static void make_room(struct audience *audience)
     }
 }
 
-static void audience_read(struct audience *audience, struct slice prefix, struct slice after,
-                          void (*done)(struct client_query *, int));
+/* after may point into the previous page. */
+static void read_page(struct audience *audience, const char *prefix, struct slice after,
+                      void (*done)(struct client_query *, int))
+{
+    struct buf previous = audience->query.query.rows;
+    audience->query = (struct client_query){
+        .query = query_attributes(audience_chat(audience), slice_str(prefix), PAGE_ROWS),
+        .done = done};
+    audience->query.query.after = after;
+    client_query(audience->all->client, &audience->query);
+    buf_free(&previous);
+}
 
 static void title_read(struct client_query *query, int err)
 {
     struct audience *audience = CONTAINER_OF(query, struct audience, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item = {.key = {NULL, 0}};
-    if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
-    if (!r.failed && slice_equal(item.key, slice_str(CHAT_TITLE)))
-        buf_keep(&audience->title, item.value);
+    struct slice rows = buf_bytes(&query->query.rows);
+    if (err == 0) buf_keep(&audience->title, find_item(rows, slice_str(CHAT_TITLE)).value);
     buf_free(&query->query.rows);
-    make_room(audience);
+    evict_others(audience);
     answer(audience, err);
     if (err != 0 || audience->stale) audience_free(audience);
 }
@@ -86,44 +109,20 @@ static void title_read(struct client_query *query, int err)
 static void members_read(struct client_query *query, int err)
 {
     struct audience *audience = CONTAINER_OF(query, struct audience, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item = {.key = {NULL, 0}};
-    char after[CHAT_KEY_BYTES];
-    while (err == 0 && reader_left(&r) > 0) {
+    struct slice rows = buf_bytes(&query->query.rows), last = {0}, user;
+    for (struct item_view item; err == 0 && next_item(&rows, &item); last = item.key) {
         struct member_value value;
-        struct slice user;
-        item_decode(&r, &item);
-        if (r.failed || !key_strip(item.key, CHAT_MEMBER, &user)) break;
-        if (member_decode(item.value, &value) != 0) continue;
+        if (!key_strip(item.key, CHAT_MEMBER, &user) || member_decode(item.value, &value) != 0)
+            continue;
         buf_slice(&audience->members, user);
         buf_varint(&audience->members, value.joined);
     }
-    bool more = err == 0 && query->query.more && item.key.len <= sizeof(after);
-    if (more) memcpy(after, item.key.data, item.key.len);
-    struct slice last = {after, item.key.len};
-    buf_free(&query->query.rows);
-    if (more) {
-        audience_read(audience, slice_str(CHAT_MEMBER), last, members_read);
-    } else if (err == 0) {
-        audience_read(audience, slice_str(CHAT_TITLE), (struct slice){NULL, 0}, title_read);
-    } else {
-        make_room(audience);
-        answer(audience, err);
-        audience_free(audience);
-    }
-}
-
-static void audience_read(struct audience *audience, struct slice prefix, struct slice after,
-                          void (*done)(struct client_query *, int))
-{
-    audience->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                                      .stream = audience_chat(audience),
-                                                      .prefix = prefix,
-                                                      .after = after,
-                                                      .limit_count = PAGE_ROWS,
-                                                      .limit_bytes = PAGE_BYTES},
-                                            .done = done};
-    client_query(audience->all->client, &audience->query);
+    if (err != 0)
+        title_read(query, err);
+    else if (query->query.more)
+        read_page(audience, CHAT_MEMBER, last, members_read);
+    else
+        read_page(audience, CHAT_TITLE, (struct slice){0}, title_read);
 }
 
 void audience_ask(struct audiences *all, struct slice chat, struct audience_ask *ask)
@@ -134,20 +133,20 @@ void audience_ask(struct audiences *all, struct slice chat, struct audience_ask 
     if (audience == NULL) {
         audience = mem_zero(sizeof(*audience));
         audience->all = all;
-        audience->takers_news = UINT64_MAX;
+        audience->additions = UINT64_MAX;
         memcpy(audience->chat, chat.data, chat.len);
         audience->chat_len = (uint8_t)chat.len;
         HASH_ADD_KEYPTR(hh, all->by_chat, audience->chat, audience->chat_len, audience);
-        audience_read(audience, slice_str(CHAT_MEMBER), (struct slice){NULL, 0}, members_read);
+        read_page(audience, CHAT_MEMBER, (struct slice){0}, members_read);
     }
     LL_PREPEND(audience->asks, ask);
     if (!known) return;
-    HASH_DEL(all->by_chat, audience); /* The latest one is the last. */
+    HASH_DEL(all->by_chat, audience); /* It becomes the most recently used. */
     HASH_ADD_KEYPTR(hh, all->by_chat, audience->chat, audience->chat_len, audience);
     answer(audience, 0);
 }
 
-/* What is being read is given to those who wait, and not kept. */
+/* A read that is under way still answers those who wait for it, but is not cached. */
 static void forget(struct audience *audience)
 {
     audience->stale = true;

@@ -1,17 +1,17 @@
-/* chatd/notify/delivery.h -- notices on their way to providers: WebPush services, APNs, FCM.
+/* chatd/notify/delivery.h -- notifications on their way to providers: Web Push services, APNs, FCM.
  *
- * A post is what one device is to be told of one chat: in order, one notice at a time.
+ * A delivery carries the notifications of one chat to one device, in order and one at a time.
  *
- *     QUEUED --its turn--> ASKED --taken or refused--> the next notice, or the end
- *        ^      `-> TOKEN ---^ |                       (TOKEN: FCM's is being fetched)
- *        `------- PAUSED <-----' busy or not there: longer each time, POST_TRIES at most
+ *     QUEUED --its turn--> SENDING --accepted or refused--> the next notification, or the end
+ *        ^      `-> TOKEN ----^ |                           (TOKEN: FCM's is being fetched)
+ *        `------- PAUSED <------' busy or unreachable: exponential backoff
  *
  * Every attempt begins with a permit (chatd/live/permit.h) for the device and the message, so a
  * retry never reaches someone who lost access meanwhile, and never carries a deleted message.
- * Of a chat a device needs the latest notice alone: one that is paused gives way to a later one,
- * here and at the provider (struct notice's topic).
- * Thread: the worker's. Bounds: POSTS_MAX, of which services that are down get half, and one
- * recipient POSTS_USER_MAX; others are dropped, and counted. */
+ * A device needs only the latest notification of a chat, so a later one replaces one that is
+ * paused, both here and at the provider (see `topic` in struct notice). Thread: the worker's.
+ * Bounds: DELIVERIES_MAX, half of that for services that are down, and DELIVERIES_USER_MAX for one
+ *         user. Further ones are dropped, and counted. */
 #ifndef CHATD_NOTIFY_DELIVERY_H_
 #define CHATD_NOTIFY_DELIVERY_H_
 
@@ -21,42 +21,46 @@
 #include "chatd/notify/unread.h"
 
 enum {
-    POSTS_MAX = 20000, /* 3 KiB each. */
-    POSTS_USER_MAX = POSTS_MAX / 10,
+    DELIVERIES_MAX = 20000, /* 3 KiB each. */
+    DELIVERIES_USER_MAX = DELIVERIES_MAX / 10,
     /* Requests at a time for one recipient. Users choose their push services, and slow ones must
      * not take up all outgoing requests. */
-    POSTS_USER_ASKED_MAX = 2 * SERVICE_ASKED_MAX,
+    DELIVERIES_USER_ASKED_MAX = 2 * SERVICE_ASKED_MAX,
 };
 
-struct takers;
+struct subscribers;
 struct worker;
 
-struct posts {
+struct deliveries {
     struct worker *worker;
-    const struct takers *takers;
-    struct post *by_topic;
-    struct recipient *recipients; /* By user. */
+    const struct subscribers *subscribers;
+    struct delivery *by_topic;
+    struct user_share *shares; /* By user. */
     struct services services;
     struct apns apns;
     struct fcm_access fcm;
-    struct post *for_token; /* A list: those that wait for fcm. */
+    struct delivery *for_token; /* Those that wait for FCM's token. */
     struct env_timer turn;
-    uint64_t quiet_ms[NOTICE_WAYS]; /* Until then the log says no more of refusals. */
+    uint64_t quiet_ms[NOTICE_WAYS]; /* No further refusal is logged until then. */
     bool stopped;
 };
 
-void posts_open(struct posts *posts, struct worker *worker, const struct takers *takers);
-void posts_stop(struct posts *posts);  /* Before outgoing_destroy: nothing new is asked. */
-void posts_close(struct posts *posts); /* After it. */
+void deliveries_open(struct deliveries *deliveries, struct worker *worker,
+                     const struct subscribers *subscribers);
+void deliveries_stop(
+    struct deliveries *deliveries); /* Before outgoing_destroy. No new request starts. */
+void deliveries_close(struct deliveries *deliveries); /* After it. */
 
-/* A device of a user; all copied. */
+/* A device of a user. Everything is copied. */
 struct addressee {
     struct slice user, device;
-    struct unread *unread; /* Used until the end: the badge is that of the moment of asking. */
-    struct slice value;    /* Of its subscription's attribute, a good one; */
-    uint64_t version;      /* that is dropped when the provider knows the device no more. */
+    struct unread *unread; /* Retained, so that the badge is current at each attempt. */
+    struct slice value;    /* Its subscription, which is valid. */
+    uint64_t
+        version; /* Of that attribute, which is dropped if the provider has forgotten the device. */
 };
-/* Tell it of news. Their batch waits for the provider's first answer, unless that is down. */
-void post_send(struct posts *posts, const struct addressee *to, struct news *news);
+/* Notify the device. The news's batch waits for the provider's first answer, unless the provider is
+ * down. */
+void delivery_send(struct deliveries *deliveries, const struct addressee *to, struct news *news);
 
 #endif /* CHATD_NOTIFY_DELIVERY_H_ */

@@ -1,12 +1,7 @@
-/* chatd/notify/digest.c -- see digest.h. Calls waiters, away, excerpt, summary_text, letter and
- * the log client.
+/* chatd/notify/digest.c -- see digest.h.
  *
- * Invariant: whoever is in the list has an alarm, or is the one under way: each ends with setting
- * it.
- */
+ * Invariant: every user in the queue has a timer, or has the task, which ends by setting it. */
 #include "chatd/notify/digest.h"
-
-#include <stdlib.h>
 
 #include "chatd/accounts/email.h"
 #include "chatd/notify/digest_due.h"
@@ -17,298 +12,198 @@
 #include "log/base/pack.h"
 
 enum {
-    CLAIM_MS = 5 * 60000, /* At most, and for the first try; twice that for the next. */
-    AGAIN_MS = 1000,      /* Something is not known yet, or another front-end was faster. */
-    WRITE_TRIES = 6,      /* That it was sent; each takes up to CLIENT_DEADLINE_MS. */
+    TRIES_MAX = 6,
+    CHATS_MAX = 20,       /* With an excerpt. Further chats are only counted. */
+    CLAIM_MS = 5 * 60000, /* At most, for the first try. It doubles with each further one. */
+    RETRY_MS = 1000,      /* Something is not known yet, or another front-end was faster. */
+    WRITE_TRIES = 6,      /* To record the result. Each takes up to CLIENT_DEADLINE_MS. */
 };
 
-struct summary {
-    struct summaries *all;
-    char user[ID_BYTES_MAX + 1], stream[USER_STREAM_BYTES];
-    uint64_t listed_version;
-    int64_t looked_ms;
-    unsigned step; /* Of the queries; then of the chats; then of the last write's tries. */
-    struct client_query query;
-    struct client_txn txn;
-    struct excerpt excerpt;
-    struct permit permit;
-    struct buf rows;
-    struct away away; /* In them. */
-    struct summary_text text;
+struct pending_digest {
+    struct digests *all;
+    struct worker *worker;
+    char user[ID_BYTES_MAX + 1];
+    uint64_t queued_version;
+    int64_t active_ms; /* When this worker last saw the user active. */
+    struct away state;
 };
 
-static int64_t after_of(const struct summaries *all)
+/* How long a user must have been away. */
+static int64_t delay_ms(const struct worker *worker)
 {
-    uint64_t after_s = all->worker->front->config->mail.after_s;
+    uint64_t after_s = worker->front->config->mail.after_s;
     return (int64_t)(after_s > 0 ? after_s : MAIL_AFTER_S_DEFAULT) * 1000;
 }
 
-static int64_t now_of(const struct summary *summary)
+/* A claim succeeds only if nobody has written the attribute since it was read. */
+static int write_progress(struct task *task, struct pending_digest *digest, bool claim)
 {
-    return env_wall_ms(summary->all->worker->env);
+    struct slice key = slice_str(USER_DIGEST_SENT);
+    struct buf *value = task_buf(task);
+    mailed_encode(&digest->state.mailed, value);
+    struct db_txn *txn = db_txn(task, db_name(task, USER_STREAM, slice_str(digest->user)));
+    if (claim) db_if_version(txn, key, digest->state.mailed_version);
+    db_set(txn, key, buf_bytes(value));
+    return db_commit(txn);
 }
 
-static void summary_next(void *arg);
-
-/* The user is looked at again at that time, if they are in the list then. */
-static void summary_end(struct summary *summary, int64_t again_ms)
+/* Record that the chats which are unread now need no further digest. */
+static void finish(struct task *task, struct pending_digest *digest, bool sent)
 {
-    struct summaries *all = summary->all;
-    waiters_alarm(&all->waiters, slice_str(summary->user), again_ms);
-    buf_free(&summary->query.query.rows);
-    buf_free(&summary->rows);
-    summary_text_free(&summary->text);
-    free(summary);
-    all->busy = NULL;
-    summary_next(all);
+    struct away *state = &digest->state;
+    state->mailed =
+        (struct mailed){.version = state->chats_version,
+                        .sent_ms = sent ? env_wall_ms(task->env) : state->mailed.sent_ms};
+    for (unsigned i = 0; i < WRITE_TRIES; i++)
+        if (write_progress(task, digest, false) == 0) break;
 }
 
-/* False: it has ended. */
-static bool goes_on(struct summary *summary, int err)
+/* ERR_NOT_FOUND: everything has been read or deleted meanwhile. */
+static int write_body(struct task *task, struct pending_digest *digest, const char *site,
+                      struct slice link, struct buf *body)
 {
-    if (err == 0 && !summary->all->stopped) return true;
-    summary_end(summary, now_of(summary) + AGAIN_MS);
-    return false;
-}
-
-/* A claim holds only if nobody wrote the attribute since it was read. */
-static void mailed_write(struct summary *summary, bool claim)
-{
-    struct buf value = {0};
-    mailed_encode(&summary->away.mailed, &value);
-    const struct txn_check check = {.kind = TXN_IF_VERSION,
-                                    .key = slice_str(USER_DIGEST_SENT),
-                                    .number = summary->away.mailed_version};
-    const struct txn_set set = {.key = check.key, .value = buf_bytes(&value)};
-    const struct txn txn = {.stream = user_stream(summary->stream, slice_str(summary->user)),
-                            .checks = &check,
-                            .checks_count = claim,
-                            .sets = &set,
-                            .sets_count = 1};
-    summary->txn.txn = &txn;
-    client_txn(summary->all->worker->client, &summary->txn);
-    buf_free(&value);
-}
-
-/* ---- it is dealt with ---- */
-
-static void settled(struct client_txn *txn, int err, const struct outcome *outcome,
-                    uint32_t after_ms)
-{
-    struct summary *summary = CONTAINER_OF(txn, struct summary, txn);
-    (void)outcome;
-    (void)after_ms;
-    if (err != 0 && !summary->all->stopped && ++summary->step < WRITE_TRIES)
-        mailed_write(summary, false);
-    else
-        summary_end(summary, now_of(summary) + AGAIN_MS);
-}
-
-static void settle(struct summary *summary, bool sent)
-{
-    struct away *away = &summary->away;
-    away->mailed = (struct mailed){.version = away->chats_version,
-                                   .sent_ms = sent ? now_of(summary) : away->mailed.sent_ms};
-    summary->step = 0;
-    summary->txn = (struct client_txn){.done = settled};
-    mailed_write(summary, false);
-}
-
-/* ---- the mail ---- */
-
-static void posted(void *arg, bool sent)
-{
-    struct summary *summary = arg;
-    summary->all->worker->stats.notices.ways[NOTICE_MAIL]
-        .ends[sent ? NOTICE_SENT : NOTICE_SERVER]++;
-    if (sent)
-        settle(summary, true);
-    else
-        summary_end(summary, summary->away.mailed.claimed_ms);
-}
-
-/* The same in each try. */
-static uint64_t id_of(const struct summary *summary)
-{
-    struct buf text = {0};
-    buf_slice(&text, summary->away.secret);
-    buf_slice(&text, summary->away.chats[0].name);
-    buf_varint(&text, summary->away.chats[0].first.seq);
-    uint64_t id = hash64(buf_bytes(&text));
-    buf_free(&text);
-    return id;
-}
-
-static void post(struct summary *summary)
-{
-    struct buf link = {0};
-    unsubscribe_link(summary->text.page, slice_str(summary->user), summary->away.secret, &link);
-    const struct email email = {
-        .user = slice_str(summary->user),
-        .to = summary->away.address,
-        .subject = SUMMARY_SUBJECT,
-        .text = summary_text_end(&summary->text, summary->away.chats_count - summary->step,
-                                 buf_bytes(&link)),
-        .unsubscribe = buf_bytes(&link),
-        .id = id_of(summary),
-        .done = posted,
-        .arg = summary};
-    email_post(summary->all->worker, &email);
-    buf_free(&link);
-}
-
-/* Asked last, just before the email leaves. */
-static void permit_judged(struct permit *permit, int err)
-{
-    struct summary *summary = CONTAINER_OF(permit, struct summary, permit);
-    struct worker *worker = summary->all->worker;
-    permit_end(permit);
-    if (err == 0 && worker->front->config->mail.server == NULL) err = ERR_CANCELED;
-    if (err == ERR_PERM && !summary->all->stopped)
-        settle(summary, false);
-    else if (goes_on(summary, err))
-        post(summary);
-}
-
-static void excerpt_next(struct summary *summary);
-
-static void excerpt_done(struct excerpt *excerpt, int err, const struct news *news)
-{
-    struct summary *summary = CONTAINER_OF(excerpt, struct summary, excerpt);
-    if (!goes_on(summary, err)) return;
-    if (news != NULL) summary_text_add(&summary->text, news, excerpt->unread_count);
-    summary->step++;
-    excerpt_next(summary);
-}
-
-static void excerpt_next(struct summary *summary)
-{
-    struct worker *worker = summary->all->worker;
-    if (summary->step < summary->away.chats_count &&
-        summary->text.chats_count < SUMMARY_CHATS_MAX) {
-        const struct away_chat *chat = &summary->away.chats[summary->step];
-        summary->excerpt = (struct excerpt){.client = worker->client,
-                                            .user = slice_str(summary->user),
-                                            .chat = chat->name,
-                                            .from = chat->first.seq,
-                                            .shown = worker->org.notices,
-                                            .done = excerpt_done};
-        excerpt_ask(&summary->excerpt);
-    } else if (summary->text.chats_count == 0) {
-        settle(summary, false); /* All was read meanwhile, or deleted. */
-    } else {
-        summary->permit = (struct permit){.done = permit_judged, .credential.kind = CREDENTIAL_ANY};
-        permit_ask(&summary->permit, worker, slice_str(summary->user));
+    const struct away *state = &digest->state;
+    struct buf *paragraphs = task_buf(task);
+    const struct task_block *mark = task_mark(task);
+    unsigned read = 0, shown = 0;
+    for (; read < state->chats_count && shown < CHATS_MAX; read++, task_free_since(task, mark)) {
+        struct excerpt excerpt = {.user = slice_str(digest->user),
+                                  .chat = state->chats[read].name,
+                                  .from = state->chats[read].first.seq,
+                                  .shown = digest->worker->org.notices};
+        int err = excerpt_read(task, &excerpt);
+        if (err != 0) return err;
+        if (excerpt.news == NULL) continue;
+        digest_write_chat(paragraphs, site, excerpt.news, excerpt.unread_count);
+        shown++;
     }
+    digest_write(body, site, buf_bytes(paragraphs), shown + state->chats_count - read, link);
+    return shown == 0 ? ERR_NOT_FOUND : 0;
 }
 
-/* ---- whether it is due ---- */
-
-static void claimed(struct client_txn *txn, int err, const struct outcome *outcome,
-                    uint32_t after_ms)
+/* It is the same for every try. */
+static uint64_t message_id(struct task *task, const struct away *state)
 {
-    struct summary *summary = CONTAINER_OF(txn, struct summary, txn);
-    (void)after_ms;
-    if (!goes_on(summary, err != 0 ? err : outcome->status)) return;
-    summary->step = 0;
-    excerpt_next(summary);
+    struct buf *text = task_buf(task);
+    buf_slice(text, state->secret);
+    buf_slice(text, state->chats[0].name);
+    buf_varint(text, state->chats[0].first.seq);
+    return hash64(buf_bytes(text));
 }
 
-static void judge(struct summary *summary)
+static void email_done(void *task, bool sent)
 {
-    struct summaries *all = summary->all;
-    struct away *away = &summary->away;
-    int64_t now_ms = now_of(summary), after_ms = after_of(all);
-    away_read(buf_bytes(&summary->rows), away);
-    if (away->seen_ms < summary->looked_ms) away->seen_ms = summary->looked_ms;
-    int64_t due_ms = away_due_ms(away, after_ms, now_ms);
+    task_wake(task, sent ? 0 : ERR_IO);
+}
+
+/* False: the mail server did not accept the email. */
+static bool send_digest(struct task *task, struct pending_digest *digest)
+{
+    struct worker *worker = digest->worker;
+    struct slice user = slice_str(digest->user);
+    const char *site = worker->front->config->origins[0];
+    struct slice link = unsubscribe_link(task, site, digest->user, digest->state.secret);
+    struct buf *body = task_buf(task);
+    struct permit permit = {.credential.kind = CREDENTIAL_ANY};
+    int err = write_body(task, digest, site, link, body);
+    /* Access is checked last, just before the email leaves. */
+    if (err == 0) err = permit_await(task, &permit, worker, user);
+    if (err == ERR_NOT_FOUND || err == ERR_PERM) finish(task, digest, false);
+    if (err != 0 || task->scheduler->stopped || worker->front->config->mail.server == NULL)
+        return true;
+
+    email_post(worker, &(struct email){.user = user,
+                                       .to = digest->state.address,
+                                       .subject = DIGEST_SUBJECT,
+                                       .text = buf_bytes(body),
+                                       .unsubscribe = link,
+                                       .id = message_id(task, &digest->state),
+                                       .done = email_done,
+                                       .arg = task});
+    bool sent = task_wait(task) == 0;
+    worker->stats.notices.ways[NOTICE_MAIL].ends[sent ? NOTICE_SENT : NOTICE_SERVER]++;
+    if (sent) finish(task, digest, true);
+    return sent;
+}
+
+/* Returns when to look at the user again, or 0 for after RETRY_MS. */
+static int64_t send_if_due(struct task *task, struct pending_digest *digest)
+{
+    struct away *state = &digest->state;
+    struct slice user = slice_str(digest->user);
+    if (away_read(task, user, state) != 0) return 0;
+    if (state->seen_ms < digest->active_ms) state->seen_ms = digest->active_ms;
+    int64_t now_ms = env_wall_ms(task->env), after_ms = delay_ms(digest->worker);
+    int64_t due_ms = away_due_ms(state, after_ms, now_ms);
     if (due_ms == AWAY_NEVER) {
-        waiters_drop(&all->waiters, slice_str(summary->user), summary->listed_version);
-        summary_end(summary, now_ms + after_ms);
-    } else if (due_ms > now_ms) {
-        summary_end(summary, due_ms);
-    } else if (away->mailed.tries >= SUMMARY_TRIES) {
-        all->worker->stats.notices.ways[NOTICE_MAIL].dropped++;
-        settle(summary, false);
-    } else {
-        away->mailed.claimed_ms =
-            now_ms + ((after_ms < CLAIM_MS ? after_ms : CLAIM_MS) << away->mailed.tries++);
-        summary->txn = (struct client_txn){.done = claimed};
-        mailed_write(summary, true);
+        digest_queue_drop(&digest->all->queue, user, digest->queued_version);
+        return now_ms + after_ms;
     }
+    if (due_ms > now_ms) return due_ms;
+    if (state->mailed.tries >= TRIES_MAX) {
+        digest->worker->stats.notices.ways[NOTICE_MAIL].dropped++;
+        finish(task, digest, false);
+        return 0;
+    }
+    state->mailed.claimed_ms =
+        now_ms + ((after_ms < CLAIM_MS ? after_ms : CLAIM_MS) << state->mailed.tries++);
+    if (write_progress(task, digest, true) != 0) return 0;
+    return send_digest(task, digest) ? 0 : state->mailed.claimed_ms;
 }
 
-static void rows_ask(struct summary *summary);
+static void start_next(void *arg);
 
-static void rows_read(struct client_query *query, int err)
+static void digest_main(struct task *task, void *arg)
 {
-    struct summary *summary = CONTAINER_OF(query, struct summary, query);
-    if (!goes_on(summary, err == ERR_NO_STREAM ? 0 : err)) return;
-    buf_put(&summary->rows, query->query.rows.data, query->query.rows.len);
-    buf_free(&query->query.rows);
-    summary->step++;
-    rows_ask(summary);
+    struct pending_digest *digest = arg;
+    int64_t again_ms = send_if_due(task, digest);
+    digest_queue_schedule(&digest->all->queue, slice_str(digest->user),
+                          again_ms != 0 ? again_ms : env_wall_ms(task->env) + RETRY_MS);
+    digest->all->busy = false;
+    start_next(digest->all);
 }
 
-static void rows_ask(struct summary *summary)
+static void start_next(void *arg)
 {
-    summary->query = (struct client_query){.done = rows_read};
-    if (away_query(summary->step, user_stream(summary->stream, slice_str(summary->user)),
-                   &summary->query.query))
-        client_query(summary->all->worker->client, &summary->query);
-    else
-        judge(summary);
-}
-
-/* ---- alarms ---- */
-
-static void summary_next(void *arg)
-{
-    struct summaries *all = arg;
+    struct digests *all = arg;
     struct worker *worker = all->worker;
-    const struct front_config *config = worker->front->config;
-    char user[ID_BYTES_MAX + 1];
-    uint64_t version;
-    while (all->busy == NULL && !worker->stop.under_way &&
-           waiters_next(&all->waiters, user, &version)) {
-        int64_t looked_ms = 0;
-        bool mails = config->mail.server != NULL;
-        if (!mails || !worker->org.known ||
-            !hearer_looked(all->hearers, slice_str(user), &looked_ms)) {
-            waiters_alarm(&all->waiters, slice_str(user),
-                          env_wall_ms(worker->env) + (mails ? AGAIN_MS : after_of(all)));
-            continue;
+    struct pending_digest next = {.all = all, .worker = worker};
+    while (!all->busy && !worker->stop.under_way &&
+           digest_queue_next(&all->queue, next.user, &next.queued_version)) {
+        struct slice user = slice_str(next.user);
+        bool can_send = worker->front->config->mail.server != NULL;
+        all->busy = can_send && worker->org.known &&
+                    recipient_last_active(all->recipients, user, &next.active_ms);
+        if (all->busy) {
+            struct task *task = task_create(&worker->scheduler);
+            task_start(task, digest_main,
+                       memcpy(task_alloc(task, sizeof(next)), &next, sizeof(next)));
+        } else {
+            int64_t wait_ms = can_send ? RETRY_MS : delay_ms(worker);
+            digest_queue_schedule(&all->queue, user, env_wall_ms(worker->env) + wait_ms);
         }
-        struct summary *summary = all->busy = mem_zero(sizeof(*summary));
-        summary->all = all;
-        memcpy(summary->user, user, sizeof(user));
-        summary->listed_version = version;
-        summary->looked_ms = looked_ms;
-        summary->text.page = config->origins[0];
-        rows_ask(summary);
     }
 }
 
-/* From now on this worker sees whether they look at a device. */
-static void listed(void *arg, struct slice user, int64_t listed_ms)
+/* From now on, this worker watches whether the user is active. */
+static void user_queued(void *arg, struct slice user, int64_t queued_ms)
 {
-    struct summaries *all = arg;
-    int64_t looked_ms;
+    struct digests *all = arg;
+    int64_t active_ms;
     if (all->worker->front->config->mail.server != NULL)
-        (void)hearer_looked(all->hearers, user, &looked_ms);
-    waiters_alarm(&all->waiters, user, listed_ms + after_of(all));
+        (void)recipient_last_active(all->recipients, user, &active_ms);
+    digest_queue_schedule(&all->queue, user, queued_ms + delay_ms(all->worker));
 }
 
-void summaries_open(struct summaries *all, struct worker *worker, struct hearers *hearers)
+void digests_open(struct digests *all, struct worker *worker, struct recipients *recipients)
 {
-    static const struct waiters_calls CALLS = {.listed = listed, .rang = summary_next};
-    *all = (struct summaries){.worker = worker, .hearers = hearers};
-    hearers->waiters = &all->waiters;
-    waiters_open(&all->waiters, worker, &CALLS, all);
+    static const struct digest_queue_handlers QUEUE = {.added = user_queued, .due = start_next};
+    *all = (struct digests){.worker = worker, .recipients = recipients};
+    recipients->digests = &all->queue;
+    digest_queue_open(&all->queue, worker->env, worker->client, &QUEUE, all);
 }
 
-void summaries_stop(struct summaries *all)
+void digests_stop(struct digests *all)
 {
-    all->stopped = true;
-    waiters_stop(&all->waiters);
+    digest_queue_stop(&all->queue);
 }

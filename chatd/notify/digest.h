@@ -1,32 +1,27 @@
-/* chatd/notify/digest.h -- who has been away for a while, and wants it, gets one mail with what
- * they have not read.
+/* chatd/notify/digest.h -- email digests: one email with the unread messages of a user who has been
+ * away for a while, and has asked for it.
  *
- *     alarm -> read their attributes -> claim -> an excerpt of each chat -> send -> write that
- *
- * Every front-end has the alarm (digest_queue.h); the one whose claim is written sends. If that one
- * dies, or the mail server does not take it, the claim runs out and it is tried again,
- * SUMMARY_TRIES times. A mail that was taken just before a death comes twice, with the same
- * Message-ID. Owns:   its requests. Borrows: the worker and hearers. Thread: the worker's. Bounds:
- * one at a time. */
+ * Every front-end has a timer for each user in the queue (digest_queue.h), and the one that writes
+ * its claim first sends the email. If it dies, or the mail server refuses, the claim expires and
+ * the digest is retried. An email that was accepted just before a crash is sent twice, with the
+ * same Message-ID. Borrows: the worker and the recipients. Thread: the worker's. Bounds: one task
+ * at a time. */
 #ifndef CHATD_NOTIFY_DIGEST_H_
 #define CHATD_NOTIFY_DIGEST_H_
 
 #include "chatd/notify/recipient.h"
 
-enum { SUMMARY_TRIES = 6 };
-
 /* Private. */
-struct summaries {
+struct digests {
     struct worker *worker;
-    struct hearers *hearers;
-    struct waiters waiters;
-    struct summary *busy;
-    bool stopped;
+    struct recipients *recipients;
+    struct digest_queue queue;
+    bool busy;
 };
 
-/* hearers lists people in summaries->waiters from now on. */
-void summaries_open(struct summaries *summaries, struct worker *worker, struct hearers *hearers);
-/* Before client_destroy, which ends the one under way. No mail is on its way. */
-void summaries_stop(struct summaries *summaries);
+/* From now on, recipients adds users to digests->queue. */
+void digests_open(struct digests *digests, struct worker *worker, struct recipients *recipients);
+/* Call it before client_destroy, which ends the task. No email may be on its way. */
+void digests_stop(struct digests *digests);
 
 #endif /* CHATD_NOTIFY_DIGEST_H_ */

@@ -3,9 +3,9 @@
 
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"
-#include "chatd/db/user_codec.h"
+#include "log/base/bytes.h"
 
-enum { QUIET_AGAIN_MS = 15 * 60000 }; /* In their quiet hours: then it is asked again. */
+enum { QUIET_AGAIN_MS = 15 * 60000 }; /* During quiet hours, check again after this. */
 
 void mailed_encode(const struct mailed *mailed, struct buf *out)
 {
@@ -25,28 +25,7 @@ static struct mailed mailed_of(struct slice value)
     return r.failed ? (struct mailed){0} : mailed;
 }
 
-bool away_query(unsigned at, struct slice stream, struct store_query *out)
-{
-    static const struct {
-        const char *prefix;
-        uint32_t count;
-    } PARTS[] = {{USER_DIGEST_SENT, 1}, /* First: the chats are judged by it. */
-                 {USER_UNREAD, 2 * UNREAD_CHATS_MAX},
-                 {USER_PUSH, 2}, /* And USER_DIGEST, which is the next key. */
-                 {LOGIN_STREAMS, LOGIN_ROWS_MAX},
-                 {USER_SEEN, 1},
-                 {USER_OFF, 1},
-                 {USER_QUIET, 1}};
-    if (at >= ARRAY_COUNT(PARTS)) return false;
-    *out = (struct store_query){.kind = STORE_ATTRIBUTES,
-                                .stream = stream,
-                                .prefix = slice_str(PARTS[at].prefix),
-                                .limit_count = PARTS[at].count,
-                                .limit_bytes = VALUE_BYTES_MAX};
-    return true;
-}
-
-static void chat_read(struct away *away, struct slice name, const struct item_view *item)
+static void add_chat(struct away *away, struct slice name, const struct item_view *item)
 {
     struct away_chat chat = {.name = name};
     if (unread_decode(item->value, &chat.first) != 0) return;
@@ -62,32 +41,32 @@ static void chat_read(struct away *away, struct slice name, const struct item_vi
     away->chats[at] = chat;
 }
 
-void away_read(struct slice rows, struct away *out)
+int away_read(struct task *task, struct slice user, struct away *out)
 {
-    struct reader r = reader_of(rows);
-    *out = (struct away){.address = email_address(rows)};
-    while (reader_left(&r) > 0) {
-        struct item_view item;
-        struct slice name;
-        item_decode(&r, &item);
-        if (r.failed) break;
-        if (key_strip(item.key, USER_UNREAD, &name)) {
-            chat_read(out, name, &item);
-        } else if (slice_equal(item.key, slice_str(USER_DIGEST_SENT))) {
-            out->mailed = mailed_of(item.value);
-            out->mailed_version = item.version;
-        } else if (slice_equal(item.key, slice_str(USER_PUSH))) {
-            (void)!wish_decode(item.value, &out->wish);
-        } else if (slice_equal(item.key, slice_str(USER_DIGEST))) {
-            out->secret = item.value;
-        } else if (slice_equal(item.key, slice_str(USER_SEEN))) {
-            out->seen_ms = wish_time(item.value);
-        } else if (slice_equal(item.key, slice_str(USER_QUIET))) {
-            out->quiet_ms = wish_time(item.value);
-        } else if (slice_equal(item.key, slice_str(USER_OFF))) {
-            out->off = true;
-        }
-    }
+    struct slice stream = db_name(task, USER_STREAM, user), unread, push, logins, name;
+    struct item_view sent, seen, off, quiet;
+    /* This is read first, because the unread chats are compared with it. */
+    int err = db_get(task, stream, slice_str(USER_DIGEST_SENT), &sent);
+    if (err == 0)
+        err = db_list(task, stream, slice_str(USER_UNREAD), 2 * UNREAD_CHATS_MAX, &unread);
+    if (err == 0)
+        err = db_list(task, stream, slice_str(USER_PUSH), 2, &push); /* And USER_DIGEST. */
+    if (err == 0) err = db_list(task, stream, slice_str(LOGIN_STREAMS), LOGIN_ROWS_MAX, &logins);
+    if (err == 0) err = db_get(task, stream, slice_str(USER_SEEN), &seen);
+    if (err == 0) err = db_get(task, stream, slice_str(USER_OFF), &off);
+    if (err == 0) err = db_get(task, stream, slice_str(USER_QUIET), &quiet);
+    if (err != 0) return err;
+    *out = (struct away){.address = email_address(logins),
+                         .secret = find_item(push, slice_str(USER_DIGEST)).value,
+                         .off = off.version != 0,
+                         .wish = wish_of(find_item(push, slice_str(USER_PUSH)).value),
+                         .quiet_ms = slice_integer(quiet.value),
+                         .seen_ms = slice_integer(seen.value),
+                         .mailed = mailed_of(sent.value),
+                         .mailed_version = sent.version};
+    for (struct item_view item; next_item(&unread, &item);)
+        if (key_strip(item.key, USER_UNREAD, &name)) add_chat(out, name, &item);
+    return 0;
 }
 
 static int64_t later(int64_t a_ms, int64_t b_ms)
@@ -97,7 +76,7 @@ static int64_t later(int64_t a_ms, int64_t b_ms)
 
 int64_t away_due_ms(const struct away *away, int64_t after_ms, int64_t now_ms)
 {
-    /* An app that asks over HTTP is never seen, but it reads. */
+    /* An app that uses only HTTP is never online, but it does mark chats as read. */
     bool back = away->seen_ms >= away->mailed.sent_ms || !away->mailed_unread;
     if (away->off || away->address.len == 0 || away->secret.len == 0) return AWAY_NEVER;
     if (away->chats_count == 0 || !back) return AWAY_NEVER;

@@ -1,50 +1,48 @@
-/* chatd/notify/digest_due.h -- whether a user is to get a summary by mail, and when, as the
- * attributes of their stream tell it.
+/* chatd/notify/digest_due.h -- whether a user's email digest is due, and when.
  *
- * A summary is due when a chat has been unread (unread.h) for a while in which they were not there.
- * It covers the chats whose unread attribute was written since the last one. After it there is no
- * other until they have been back.
- * Thread: any; no state.
- * Format: "mailed" is varint version, sent, claimed, tries. Later builds may append to it. */
+ * A digest is due when a chat has been unread (unread.h) for a while, and the user was away all
+ * that time. It covers the chats whose unread attribute was written since the previous digest.
+ * There is no further digest until the user has been back. Format: USER_DIGEST_SENT is varint
+ * version, sent_ms, claimed_ms, tries. Readers ignore the rest. */
 #ifndef CHATD_NOTIFY_DIGEST_DUE_H_
 #define CHATD_NOTIFY_DIGEST_DUE_H_
 
+#include "chatd/db/db.h"
 #include "chatd/notify/preferences.h"
 #include "chatd/notify/unread.h"
 
 enum { AWAY_NEVER = -1 };
 
 struct mailed {
-    uint64_t version;   /* Of their stream: chats that were unread by then are dealt with. */
-    int64_t sent_ms;    /* Of the last summary; 0: there was none. */
-    int64_t claimed_ms; /* Until then one worker sends the next one, and no other tries. */
-    unsigned tries;     /* Of that one. */
+    uint64_t version;   /* Chats that were unread at this version of the user's stream are done. */
+    int64_t sent_ms;    /* Of the last digest; 0: there was none. */
+    int64_t claimed_ms; /* Until then one worker is sending the next, and no other tries. */
+    unsigned tries;     /* Of that next digest. */
 };
 void mailed_encode(const struct mailed *mailed, struct buf *out);
 
-/* Borrows from the rows that it was read from. */
+/* Its slices are in the task's memory. */
 struct away {
-    struct slice address, secret; /* Empty: none is confirmed; they want no mail. */
-    bool off;                     /* The account is deactivated. */
+    struct slice address; /* Empty: none is confirmed. */
+    struct slice secret;  /* Empty: the user wants no digests. */
+    bool off;             /* The account is deactivated. */
     struct wish wish;
-    int64_t quiet_ms, seen_ms; /* Do not disturb until then; when they were there last. */
+    int64_t quiet_ms; /* Notifications are paused until then. */
+    int64_t seen_ms;  /* When the user was last online. */
     struct mailed mailed;
     uint64_t mailed_version; /* Of that attribute. */
-    bool mailed_unread;      /* A chat that is dealt with is unread still. */
+    bool mailed_unread;      /* A chat from an earlier digest is still unread. */
     struct away_chat {
         struct slice name;
         struct unread_value first;
-    } chats[UNREAD_CHATS_MAX]; /* The others, the one that waits longest first. */
+    } chats[UNREAD_CHATS_MAX]; /* The other unread chats, oldest first. */
     unsigned chats_count;
-    uint64_t chats_version; /* The latest of their attributes. */
+    uint64_t chats_version; /* The highest version of their attributes. */
 };
+MUST_CHECK int away_read(struct task *task, struct slice user, struct away *out);
 
-/* The queries whose rows away_read wants, one after the other: number `at`. False: there is none.
- */
-bool away_query(unsigned at, struct slice stream, struct store_query *out);
-void away_read(struct slice rows, struct away *out);
-
-/* When to send it, or to ask again; AWAY_NEVER: there is nothing to send. after_ms: that while. */
+/* When to send the digest, or to check again. AWAY_NEVER: there is nothing to send.
+ * after_ms: how long the user must have been away. */
 int64_t away_due_ms(const struct away *away, int64_t after_ms, int64_t now_ms);
 
 #endif /* CHATD_NOTIFY_DIGEST_DUE_H_ */

@@ -1,173 +1,134 @@
-/* chatd/notify/digest_queue.c -- see digest_queue.h. Calls the log client. */
+/* chatd/notify/digest_queue.c -- see digest_queue.h. */
 #include "chatd/notify/digest_queue.h"
 
 #include <stdlib.h>
+#include <uthash.h>
 #include <utlist.h>
 
-#include "chatd/notify/preferences.h"
 #include "chatd/proto/out.h"
-#include "chatd/worker.h"
+#include "log/base/bytes.h"
 
-enum { RETRY_MS = 1000 };
-
-struct waiter {
+struct queued_user {
     UT_hash_handle hh;
-    struct waiters *all;
-    struct waiter *prev, *next; /* Of those whose alarm rang; prev NULL: it is none of them. */
+    struct digest_queue *queue;
+    struct queued_user *prev, *next; /* In queue->due. Otherwise prev is NULL. */
     uint64_t version;
-    struct env_timer alarm;
+    struct env_timer timer;
     char user[ID_BYTES_MAX + 1];
 };
 
-static struct waiter *waiter_find(const struct waiters *all, struct slice user)
+static struct queued_user *find(const struct digest_queue *queue, struct slice user)
 {
-    struct waiter *waiter;
-    HASH_FIND(hh, all->by_user, user.data, user.len, waiter);
-    return waiter;
+    struct queued_user *entry;
+    HASH_FIND(hh, queue->by_user, user.data, user.len, entry);
+    return entry;
 }
 
-static void waiter_silence(struct waiter *waiter)
+bool digest_queue_has(const struct digest_queue *queue, struct slice user)
 {
-    env_timer_stop(waiter->all->env, &waiter->alarm);
-    if (waiter->prev != NULL) DL_DELETE(waiter->all->rung, waiter);
-    waiter->prev = NULL;
+    return find(queue, user) != NULL;
 }
 
-static void waiter_free(struct waiter *waiter)
+/* ---- timers ---- */
+
+static void unschedule(struct queued_user *entry)
 {
-    waiter_silence(waiter);
-    HASH_DEL(waiter->all->by_user, waiter);
-    free(waiter);
+    env_timer_stop(entry->queue->watch.env, &entry->timer);
+    if (entry->prev != NULL) DL_DELETE(entry->queue->due, entry);
+    entry->prev = NULL;
 }
 
-bool waiters_have(const struct waiters *all, struct slice user)
+static void timer_fired(struct env_timer *timer)
 {
-    return waiter_find(all, user) != NULL;
+    struct queued_user *entry = CONTAINER_OF(timer, struct queued_user, timer);
+    DL_APPEND(entry->queue->due, entry);
+    entry->queue->handlers->due(entry->queue->arg);
 }
 
-/* ---- alarms ---- */
-
-static void alarm_rang(struct env_timer *timer)
+void digest_queue_schedule(struct digest_queue *queue, struct slice user, int64_t at_ms)
 {
-    struct waiter *waiter = CONTAINER_OF(timer, struct waiter, alarm);
-    DL_APPEND(waiter->all->rung, waiter);
-    waiter->all->calls->rang(waiter->all->arg);
+    struct queued_user *entry = find(queue, user);
+    int64_t wait_ms = at_ms - env_wall_ms(queue->watch.env);
+    if (entry == NULL) return;
+    unschedule(entry);
+    env_timer_start(queue->watch.env, &entry->timer, wait_ms > 0 ? (uint64_t)wait_ms : 0);
 }
 
-void waiters_alarm(struct waiters *all, struct slice user, int64_t at_ms)
+bool digest_queue_next(struct digest_queue *queue, char user[ID_BYTES_MAX + 1], uint64_t *version)
 {
-    struct waiter *waiter = waiter_find(all, user);
-    int64_t wait_ms = at_ms - env_wall_ms(all->env);
-    if (waiter == NULL) return;
-    waiter_silence(waiter);
-    env_timer_start(all->env, &waiter->alarm, wait_ms > 0 ? (uint64_t)wait_ms : 0);
-}
-
-bool waiters_next(struct waiters *all, char user[ID_BYTES_MAX + 1], uint64_t *version)
-{
-    struct waiter *waiter = all->rung;
-    if (waiter == NULL) return false;
-    waiter_silence(waiter);
-    memcpy(user, waiter->user, sizeof(waiter->user));
-    *version = waiter->version;
+    struct queued_user *entry = queue->due;
+    if (entry == NULL) return false;
+    unschedule(entry);
+    memcpy(user, entry->user, sizeof(entry->user));
+    *version = entry->version;
     return true;
 }
 
 /* ---- writing ---- */
 
-struct listing_write {
-    struct client_txn txn;
-    struct batch *batch;
-};
-
-/* What failed is done with the user's next message, or their next alarm. */
-static void written(struct client_txn *txn, int err, const struct outcome *outcome,
-                    uint32_t after_ms)
-{
-    struct listing_write *write = CONTAINER_OF(txn, struct listing_write, txn);
-    (void)err;
-    (void)outcome;
-    (void)after_ms;
-    if (write->batch != NULL) batch_release(write->batch);
-    free(write);
-}
-
-static void list_write(struct waiters *all, struct txn txn, struct batch *batch)
-{
-    struct listing_write *write = mem_zero(sizeof(*write));
-    txn.stream = slice_str(WAITERS_STREAM);
-    *write = (struct listing_write){.txn = {.txn = &txn, .done = written}, .batch = batch};
-    if (batch != NULL) batch_use(batch);
-    client_txn(all->client, &write->txn);
-}
-
-void waiters_add(struct waiters *all, struct slice user, struct batch *batch)
+void digest_queue_add(struct digest_queue *queue, struct slice user, struct batch *batch)
 {
     char now[NUMBER_BYTES_MAX];
-    const struct txn_set set = {.key = user,
-                                .value = number_text((uint64_t)env_wall_ms(all->env), 10, now)};
-    list_write(all, (struct txn){.sets = &set, .sets_count = 1}, batch);
+    const struct txn_set set = {
+        .key = user, .value = number_text((uint64_t)env_wall_ms(queue->watch.env), 10, now)};
+    batch_write(batch, queue->watch.client, queue->watch.stream, NULL, set);
 }
 
-void waiters_drop(struct waiters *all, struct slice user, uint64_t version)
+void digest_queue_drop(struct digest_queue *queue, struct slice user, uint64_t version)
 {
-    const struct txn_check check = {.kind = TXN_IF_VERSION, .key = user, .number = version};
-    const struct txn_set set = {.key = user, .flags = TXN_SET_DROP};
-    list_write(all,
-               (struct txn){.checks = &check, .checks_count = 1, .sets = &set, .sets_count = 1},
-               NULL);
+    batch_write(NULL, queue->watch.client, queue->watch.stream,
+                &(struct txn_check){.kind = TXN_IF_VERSION, .key = user, .number = version},
+                (struct txn_set){.key = user, .flags = TXN_SET_DROP});
 }
 
-/* ---- the tail ---- */
+/* ---- watching ---- */
 
-static void list_item(void *arg, const struct item_view *item)
+static void entry_free(struct queued_user *entry)
 {
-    struct waiters *all = arg;
-    struct waiter *waiter = waiter_find(all, item->key);
-    if (waiter != NULL) {
-        waiter->version = item->version;
-        if (item->dropped) waiter_free(waiter);
+    unschedule(entry);
+    HASH_DEL(entry->queue->by_user, entry);
+    free(entry);
+}
+
+static void list_item(void *watch, const struct item_view *item)
+{
+    struct digest_queue *queue = CONTAINER_OF(watch, struct digest_queue, watch);
+    struct queued_user *entry = find(queue, item->key);
+    if (entry != NULL) {
+        entry->version = item->version;
+        if (item->dropped) entry_free(entry);
     } else if (!item->dropped && id_valid(item->key)) {
-        waiter = mem_zero(sizeof(*waiter));
-        *waiter = (struct waiter){.all = all, .version = item->version};
-        env_timer_init(&waiter->alarm, alarm_rang);
-        memcpy(waiter->user, item->key.data, item->key.len);
-        HASH_ADD_KEYPTR(hh, all->by_user, waiter->user, item->key.len, waiter);
-        all->calls->listed(all->arg, item->key, wish_time(item->value));
+        entry = mem_zero(sizeof(*entry));
+        *entry = (struct queued_user){.queue = queue, .version = item->version};
+        env_timer_init(&entry->timer, timer_fired);
+        memcpy(entry->user, item->key.data, item->key.len);
+        HASH_ADD_KEYPTR(hh, queue->by_user, entry->user, item->key.len, entry);
+        queue->handlers->added(queue->arg, item->key, slice_integer(item->value));
     }
 }
 
-void waiters_stop(struct waiters *all)
+void digest_queue_stop(struct digest_queue *queue)
 {
-    struct waiter *waiter, *next;
-    env_timer_stop(all->env, &all->retry);
-    if (all->tail != NULL) client_tail_close(all->tail);
-    all->tail = NULL;
-    HASH_ITER(hh, all->by_user, waiter, next) waiter_free(waiter);
+    struct queued_user *entry, *next;
+    db_watch_stop(&queue->watch);
+    HASH_ITER(hh, queue->by_user, entry, next) entry_free(entry);
 }
 
-static void list_ended(void *arg, int err)
+static void list_ended(void *watch, int err)
 {
-    struct waiters *all = arg;
-    (void)err;
-    waiters_stop(all);
-    env_timer_start(all->env, &all->retry, RETRY_MS);
+    digest_queue_stop(CONTAINER_OF(watch, struct digest_queue, watch));
+    db_watch_retry(watch, err);
 }
 
-static void list_follow(struct env_timer *timer)
+void digest_queue_open(struct digest_queue *queue, struct env *env, struct client *client,
+                       const struct digest_queue_handlers *handlers, void *arg)
 {
-    static const struct tail_handlers TAIL = {.item = list_item, .ended = list_ended};
-    struct waiters *all = CONTAINER_OF(timer, struct waiters, retry);
-    const struct tail_position from = {0, 0};
-    all->tail =
-        client_tail_open(all->client, slice_str(WAITERS_STREAM), TAIL_ALL, from, false, &TAIL, all);
-}
-
-void waiters_open(struct waiters *all, struct worker *worker, const struct waiters_calls *calls,
-                  void *arg)
-{
-    *all =
-        (struct waiters){.env = worker->env, .client = worker->client, .calls = calls, .arg = arg};
-    env_timer_init(&all->retry, list_follow);
-    list_follow(&all->retry);
+    static const struct tail_handlers LIST = {.item = list_item, .ended = list_ended};
+    *queue = (struct digest_queue){.watch = {.env = env,
+                                             .client = client,
+                                             .stream = slice_str(WAITERS_STREAM),
+                                             .handlers = &LIST},
+                                   .handlers = handlers,
+                                   .arg = arg};
+    db_watch_start(&queue->watch);
 }

@@ -1,54 +1,39 @@
 /* chatd/notify/digest_text.c -- see digest_text.h. */
 #include "chatd/notify/digest_text.h"
 
-#include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
 static void put(struct buf *out, const char *before, struct slice text)
 {
     buf_str(out, before);
-    buf_put(out, text.data, text.len);
+    buf_append(out, text);
 }
 
-/* A chat's id may name people: without names there is no link either. */
-void summary_text_add(struct summary_text *text, const struct news *news, uint64_t unread_count)
+void digest_write_chat(struct buf *out, const char *site, const struct news *news,
+                       uint64_t unread_count)
 {
-    struct buf *out = &text->chats;
-    char number[NUMBER_BYTES_MAX];
-    text->chats_count++;
+    /* A chat's id may name users, so there is no link either when names are hidden. */
     if (news->name.len == 0) return;
     put(out, "From ", buf_bytes(&news->name));
     if (news->title.len > 0) put(out, " in ", buf_bytes(&news->title));
-    if (unread_count > 1) put(out, ", unread messages: ", number_text(unread_count, 10, number));
+    if (unread_count > 1)
+        buf_printf(out, ", unread messages: %llu", (unsigned long long)unread_count);
     for (size_t i = 0; i < news->text.len; i++) {
         uint8_t byte = news->text.data[i];
-        if (i == 0 || byte == '\n') buf_put(out, "\n> ", 3);
+        if (i == 0 || byte == '\n') buf_str(out, "\n> ");
         if (byte != '\n') buf_u8(out, byte);
     }
-    put(out, "\n", slice_str(text->page));
-    put(out, "/#chat=", news_chat(news));
-    put(out, "&s=", number_text(news->seq, 10, number));
-    buf_put(out, "\n\n", 2);
+    buf_printf(out, "\n%s/#chat=%.*s&s=%llu\n\n", site, (int)news->chat_len, news->chat,
+               (unsigned long long)news->seq);
 }
 
-struct slice summary_text_end(struct summary_text *text, unsigned more_count,
-                              struct slice unsubscribe)
+void digest_write(struct buf *out, const char *site, struct slice paragraphs, unsigned chats_count,
+                  struct slice unsubscribe_link)
 {
-    struct buf *out = &text->whole;
-    char number[NUMBER_BYTES_MAX];
-    unsigned count = text->chats_count + more_count;
-    put(out, "While you were away, there were messages for you in ",
-        number_text(count, 10, number));
-    put(out, count == 1 ? " chat at\n" : " chats at\n", slice_str(text->page));
-    put(out, "\n\n", buf_bytes(&text->chats));
+    buf_printf(out, "While you were away, there were messages for you in %u %s at\n%s\n\n",
+               chats_count, chats_count == 1 ? "chat" : "chats", site);
+    buf_append(out, paragraphs);
     put(out, "-- \nThere is no other summary until you have been back. To get none at all:\n",
-        unsubscribe);
+        unsubscribe_link);
     buf_u8(out, '\n');
-    return buf_bytes(out);
-}
-
-void summary_text_free(struct summary_text *text)
-{
-    buf_free(&text->chats);
-    buf_free(&text->whole);
 }

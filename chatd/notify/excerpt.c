@@ -1,167 +1,106 @@
-/* chatd/notify/excerpt.c -- see excerpt.h. Calls news, unread and the log client.
- *
- *     read mark -> messages after it -> what refers to the first -> its last edit -> title -> name
- */
+/* chatd/notify/excerpt.c -- see excerpt.h. */
 #include "chatd/notify/excerpt.h"
 
-#include "chatd/db/user_codec.h"
 #include "chatd/notify/unread.h"
 
-enum { PAGE_RECORDS = 50, PAGE_BYTES = 256 * 1024 };
+enum { PAGE_RECORDS = 50 };
 
-static void excerpt_end(struct excerpt *excerpt, int err)
+struct positions {
+    struct replies_query query;
+    struct task *task;
+};
+
+static void positions_loaded(struct replies_query *query, int err)
 {
-    struct news *news = excerpt->news;
-    excerpt->news = NULL;
-    buf_free(&excerpt->query.query.rows);
-    buf_free(&excerpt->title);
-    replies_query_free(&excerpt->unread);
-    excerpt->done(excerpt, err, err == 0 ? news : NULL);
-    if (news != NULL) news_release(news);
+    task_wake(CONTAINER_OF(query, struct positions, query)->task, err);
 }
 
-/* NULL: it has ended. */
-static struct excerpt *answered(struct client_query *query, int err)
+static void positions_free(void *positions)
 {
-    struct excerpt *excerpt = CONTAINER_OF(query, struct excerpt, query);
-    if (err == 0) return excerpt;
-    excerpt_end(excerpt, err);
-    return NULL;
+    replies_query_free(&((struct positions *)positions)->query);
 }
 
-static void ask(struct excerpt *excerpt, struct store_query query,
-                void (*done)(struct client_query *query, int err))
+static void release(void *news)
 {
-    buf_free(&excerpt->query.query.rows);
-    if (query.stream.len == 0) query.stream = excerpt->chat;
-    query.limit_bytes = PAGE_BYTES;
-    excerpt->query = (struct client_query){.query = query, .done = done};
-    client_query(excerpt->client, &excerpt->query);
+    news_release(news);
 }
 
-/* Empty: it is not there. */
-static struct slice value_of(const struct client_query *query, const char *key)
+/* The event at `from` was a message. A later one is shown only if that was deleted or read. */
+static int find_message(struct task *task, struct excerpt *excerpt)
 {
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item;
-    item_decode(&r, &item);
-    return !r.failed && slice_equal(item.key, slice_str(key)) ? item.value : slice_str("");
-}
+    struct positions *positions = task_alloc_with(task, sizeof(*positions), positions_free);
+    struct replies_query *unread = &positions->query;
+    if (task->scheduler->stopped) return ERR_CANCELED;
+    *positions = (struct positions){{.client = task->client,
+                                     .chat = excerpt->chat,
+                                     .user = excerpt->user,
+                                     .brief = true,
+                                     .done = positions_loaded},
+                                    task};
+    replies_ask(unread);
+    int err = task_wait(task);
+    if (err != 0) return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
 
-static void name_read(struct client_query *query, int err)
-{
-    struct excerpt *excerpt = answered(query, err == ERR_NO_STREAM ? 0 : err);
-    if (excerpt == NULL) return;
-    news_write(excerpt->news, excerpt->shown, value_of(query, USER_NAME),
-               buf_bytes(&excerpt->title));
-    excerpt_end(excerpt, 0);
-}
-
-static void title_read(struct client_query *query, int err)
-{
-    struct excerpt *excerpt = answered(query, err);
-    char stream[USER_STREAM_BYTES];
-    if (excerpt == NULL) return;
-    buf_keep(&excerpt->title, value_of(query, CHAT_TITLE));
-    ask(excerpt,
-        (struct store_query){.kind = STORE_ATTRIBUTES,
-                             .stream = user_stream(stream, news_by(excerpt->news)),
-                             .prefix = slice_str(USER_NAME),
-                             .limit_count = 1},
-        name_read);
-}
-
-static void title_ask(struct excerpt *excerpt)
-{
-    ask(excerpt,
-        (struct store_query){
-            .kind = STORE_ATTRIBUTES, .prefix = slice_str(CHAT_TITLE), .limit_count = 1},
-        title_read);
-}
-
-static void edit_read(struct client_query *query, int err)
-{
-    struct excerpt *excerpt = answered(query, err);
-    struct record_view edit;
-    if (excerpt == NULL) return;
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    record_decode(&r, &edit);
-    if (!r.failed) news_edit(excerpt->news, &edit);
-    title_ask(excerpt);
-}
-
-static void pick(struct excerpt *excerpt, enum store_query_kind kind, seq_t seq,
-                 void (*done)(struct client_query *query, int err))
-{
-    uint8_t picks[sizeof(uint64_t)];
-    put_u64(picks, seq);
-    ask(excerpt,
-        (struct store_query){
-            .kind = kind, .picks = {picks, sizeof(picks)}, .limit_count = ERASE_DEPENDENTS_MAX + 1},
-        done);
-}
-
-static void refs_read(struct client_query *query, int err)
-{
-    struct excerpt *excerpt = answered(query, err);
-    seq_t edit = 0;
-    if (excerpt == NULL) return;
-    for (struct reader r = reader_of(buf_bytes(&query->query.rows)); reader_left(&r) > 0;) {
-        struct ref_view ref;
-        ref_decode(&r, &ref);
-        if (r.failed) break;
-        if (ref.count == 0 && ref.kind == EVENT_EDIT) edit = ref.seq;
-    }
-    if (edit == 0)
-        title_ask(excerpt);
-    else
-        pick(excerpt, STORE_PICKED, edit, edit_read);
-}
-
-/* The first one was a message: it is another one only if that was deleted, or read. */
-static void records_read(struct client_query *query, int err)
-{
-    struct excerpt *excerpt = answered(query, err);
-    if (excerpt == NULL) return;
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    while (reader_left(&r) > 0 && excerpt->news == NULL) {
-        struct record_view record;
-        record_decode(&r, &record);
-        if (r.failed) break;
-        bool read = (record.flags & RECORD_LISTED) != 0 &&
-                    record.seq <= thread_reads_of(&excerpt->unread.reads, record.ref);
-        if (!read) excerpt->news = news_make(excerpt->chat, &record);
-    }
-    if (excerpt->news == NULL)
-        excerpt_end(excerpt, 0);
-    else
-        pick(excerpt, STORE_ABOUT, excerpt->news->seq, refs_read);
-}
-
-static void marks_read(struct replies_query *unread, int err)
-{
-    struct excerpt *excerpt = CONTAINER_OF(unread, struct excerpt, unread);
-    const struct stream_head head = unread->head;
     seq_t read = unread->reads.channel, mention = unread_thread_mention(unread);
     seq_t from = excerpt->from > read ? excerpt->from : read + 1;
     if (mention != 0 && mention < from) from = mention;
-    if (from < head.first) from = head.first;
-    if (err != 0 || from > head.last) {
-        excerpt_end(excerpt, err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err);
-        return;
+    if (from < unread->head.first) from = unread->head.first;
+    if (from > unread->head.last) return 0;
+    excerpt->unread_count = unread->head.ordinal - unread->read_ordinal;
+
+    struct store_query page = query_records(excerpt->chat, from, PAGE_RECORDS);
+    err = db_query(task, &page);
+    struct slice rows = buf_bytes(&page.rows);
+    for (struct record_view record;
+         err == 0 && excerpt->news == NULL && next_record(&rows, &record);) {
+        bool read_in_thread = (record.flags & RECORD_LISTED) != 0 &&
+                              record.seq <= thread_reads_of(&unread->reads, record.ref);
+        if (!read_in_thread) excerpt->news = news_make(excerpt->chat, &record);
     }
-    excerpt->unread_count = head.ordinal - unread->read_ordinal;
-    ask(excerpt,
-        (struct store_query){.kind = STORE_RECORDS, .from = from, .limit_count = PAGE_RECORDS},
-        records_read);
+    if (excerpt->news != NULL) task_defer(task, release, excerpt->news);
+    return err;
 }
 
-void excerpt_ask(struct excerpt *excerpt)
+/* Run a query about one event. */
+static int pick(struct task *task, enum store_query_kind kind, struct slice chat, seq_t seq,
+                struct slice *rows)
 {
-    excerpt->unread = (struct replies_query){.client = excerpt->client,
-                                             .chat = excerpt->chat,
-                                             .user = excerpt->user,
-                                             .brief = true,
-                                             .done = marks_read};
-    replies_ask(&excerpt->unread);
+    uint8_t picks[sizeof(uint64_t)];
+    put_u64(picks, seq);
+    struct store_query query = query_page(kind, chat, ERASE_DEPENDENTS_MAX + 1);
+    query.picks = (struct slice){picks, sizeof(picks)};
+    int err = db_query(task, &query);
+    *rows = buf_bytes(&query.rows);
+    return err;
+}
+
+static int apply_last_edit(struct task *task, struct news *news)
+{
+    struct slice rows;
+    struct record_view edit;
+    seq_t seq = 0;
+    int err = pick(task, STORE_ABOUT, news_chat(news), news->seq, &rows);
+    for (struct reader r = reader_of(rows); reader_left(&r) > 0;) {
+        struct ref_view ref;
+        ref_decode(&r, &ref);
+        if (r.failed) break;
+        if (ref.count == 0 && ref.kind == EVENT_EDIT) seq = ref.seq;
+    }
+    if (err != 0 || seq == 0) return err;
+    err = pick(task, STORE_PICKED, news_chat(news), seq, &rows);
+    if (err == 0 && next_record(&rows, &edit)) news_edit(news, &edit);
+    return err;
+}
+
+int excerpt_read(struct task *task, struct excerpt *excerpt)
+{
+    struct item_view title, name;
+    int err = find_message(task, excerpt);
+    if (err != 0 || excerpt->news == NULL) return err;
+    struct slice sender = db_name(task, USER_STREAM, news_by(excerpt->news));
+    err = apply_last_edit(task, excerpt->news);
+    if (err == 0) err = db_get(task, excerpt->chat, slice_str(CHAT_TITLE), &title);
+    if (err == 0) err = db_get(task, sender, slice_str(USER_NAME), &name);
+    if (err == 0) news_write(excerpt->news, excerpt->shown, name.value, title.value);
+    return err;
 }

@@ -1,10 +1,11 @@
-/* chatd/notify/news.c -- see news.h. Calls jansson. */
+/* chatd/notify/news.c -- see news.h. */
 #include "chatd/notify/news.h"
 
 #include <jansson.h>
 #include <stdlib.h>
 
 #include "chatd/proto/out.h"
+#include "raft/client/client.h"
 
 void batch_release(struct batch *batch)
 {
@@ -13,8 +14,38 @@ void batch_release(struct batch *batch)
     free(batch);
 }
 
-/* At most max bytes, and no part of a letter. Control characters become spaces, but for the ends of
- * lines where there may be several: in JSON each would take six bytes. */
+struct batch_write {
+    struct client_txn request;
+    struct batch *batch;
+};
+
+static void write_done(struct client_txn *request, int err, const struct outcome *outcome,
+                       uint32_t after_ms)
+{
+    struct batch_write *write = CONTAINER_OF(request, struct batch_write, request);
+    (void)err;
+    (void)outcome;
+    (void)after_ms;
+    if (write->batch != NULL) batch_release(write->batch);
+    free(write);
+}
+
+void batch_write(struct batch *batch, struct client *client, struct slice stream,
+                 const struct txn_check *check, struct txn_set set)
+{
+    const struct txn txn = {.stream = stream,
+                            .checks = check,
+                            .checks_count = check != NULL,
+                            .sets = &set,
+                            .sets_count = 1};
+    struct batch_write *write = mem_alloc(sizeof(*write));
+    *write = (struct batch_write){{.txn = &txn, .done = write_done}, batch};
+    if (batch != NULL) batch_use(batch);
+    client_txn(client, &write->request);
+}
+
+/* Append at most max bytes of whole characters. Control characters become spaces, because each
+ * would take six bytes in JSON. With `lines`, newlines are kept. */
 static void put_text(struct buf *out, struct slice text, size_t max, bool lines)
 {
     if (text.len > max) text.len = max;
@@ -23,7 +54,7 @@ static void put_text(struct buf *out, struct slice text, size_t max, bool lines)
         buf_u8(out, at[i] >= ' ' || (lines && at[i] == '\n') ? at[i] : ' ');
 }
 
-/* What was said, or the name of the first file. */
+/* The message's text, or else the name of its first file. */
 static void read_text(struct news *news, const struct record_view *record)
 {
     struct slice body = event_body(record), media = {"", 0};

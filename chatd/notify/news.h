@@ -1,5 +1,5 @@
-/* chatd/notify/news.h -- a message that somebody may want to be told of, from the feed until the
- * last provider has it or does not want it.
+/* chatd/notify/news.h -- a message that users may be notified of, from the feed until the last
+ * provider has accepted or refused it.
  *
  * Thread: the worker's. */
 #ifndef CHATD_NOTIFY_NEWS_H_
@@ -8,13 +8,16 @@
 #include "chatd/db/chat_codec.h"
 #include "chatd/db/schema.h"
 
-/* In JSON they take twice that at most: with the rest less than the 4 KB of a notice. */
+struct client;
+
+/* Escaped as JSON they at most double, so a notification stays under its limit of 4 KB. */
 enum {
-    NEWS_TEXT_BYTES_MAX = 1000, /* Of what was said: notices show less. */
-    NEWS_NAME_BYTES_MAX = 256,  /* Of a name, and of a title. */
+    NEWS_TEXT_BYTES_MAX = 1000, /* Devices show less than this. */
+    NEWS_NAME_BYTES_MAX = 256,  /* For a name, and for a title. */
 };
 
-/* What the feed gave together: once everybody was told, or could not be at first, more comes. */
+/* The messages that the feed delivered together. The feed goes on once the first attempt has been
+ * made for every recipient. */
 struct batch {
     unsigned uses;
     void (*over)(void *arg);
@@ -25,17 +28,21 @@ static inline void batch_use(struct batch *batch)
     batch->uses++;
 }
 void batch_release(struct batch *batch);
+/* Commit one change to stream, and ignore the result. batch waits for it. batch and check may be
+ * NULL. Everything is copied. */
+void batch_write(struct batch *batch, struct client *client, struct slice stream,
+                 const struct txn_check *check, struct txn_set set);
 
 struct news {
     unsigned uses;
     struct batch *batch;
-    struct news *prev, *next; /* Of those that the feed gave together. */
-    bool withdrawal;          /* No message: the chat was read up to seq. It has no batch. */
+    struct news *prev, *next; /* In its batch. */
+    bool withdrawal;          /* Not a message: the chat was read up to seq. It has no batch. */
     seq_t seq;
     int64_t time_ms;
-    struct buf tags;              /* As struct record_view has them. */
-    struct buf name, title, text; /* Who said where what; empty: it is not shown. */
-    struct buf notice;            /* What browsers are told: JSON text. */
+    struct buf tags;              /* As in struct record_view. */
+    struct buf name, title, text; /* Sender, group and text. Empty: not shown. */
+    struct buf notice;            /* The JSON that browsers get. */
     char chat[CHAT_BYTES_MAX], by[ID_BYTES_MAX];
     uint8_t chat_len, by_len;
 };
@@ -49,9 +56,9 @@ static inline struct slice news_by(const struct news *news)
     return (struct slice){news->by, news->by_len};
 }
 
-/* NULL: a record that is no news: no message, an erased one, or one that was imported. */
+/* NULL: the record is not a message, or it was erased or imported. */
 struct news *news_make(struct slice chat, const struct record_view *record);
-/* It says what this edit of it says. Before news_write. */
+/* Replace the text with that of an edit. Call it before news_write. */
 void news_edit(struct news *news, const struct record_view *edit);
 struct news *news_withdrawal(struct slice chat, seq_t seq);
 static inline void news_use(struct news *news)
@@ -59,10 +66,10 @@ static inline void news_use(struct news *news)
     news->uses++;
 }
 void news_release(struct news *news);
-/* It mentions user, or everybody. */
+/* Whether it mentions user, or everybody. */
 bool news_mentions(const struct news *news, struct slice user);
 
-/* Write the notice, once. name: the author's; title: the group's; empty: there is none. */
+/* Write the notification, once. name: the sender's. title: the group's. Both may be empty. */
 void news_write(struct news *news, enum org_notices shown, struct slice name, struct slice title);
 
 #endif /* CHATD_NOTIFY_NEWS_H_ */

@@ -1,21 +1,10 @@
-/* chatd/notify/preferences.c -- see preferences.h. Calls ICU, which knows the zones. */
+/* chatd/notify/preferences.c -- see preferences.h. ICU knows the time zones. */
 #include "chatd/notify/preferences.h"
 
-#include <stdlib.h>
 #include <unicode/ucal.h>
 #include <unicode/ustring.h>
 
-#include "chatd/proto/out.h"
-#include "log/base/bytes.h"
-
 const char *const WISH_RULE_NAMES[WISH_RULES] = {"all", "mentions", "nothing"};
-
-struct slice wish_device_key(char out[WISH_KEY_BYTES], struct slice device)
-{
-    memcpy(out, USER_PUSH_DEVICE, strlen(USER_PUSH_DEVICE));
-    memcpy(out + strlen(USER_PUSH_DEVICE), device.data, device.len);
-    return (struct slice){out, strlen(USER_PUSH_DEVICE) + device.len};
-}
 
 bool wish_way_open(const struct front_apps *apps, enum notice_way way)
 {
@@ -40,11 +29,11 @@ int subscription_decode(struct slice value, struct subscription *out)
 {
     struct reader r = reader_of(value);
     struct subscription made = {.made_ms = (int64_t)read_u64(&r)};
-    struct reader behind = r;
-    uint64_t first = read_bounded(&behind, WISH_ADDRESS_BYTES_MAX + NOTICE_FCM);
+    struct reader after = r;
+    uint64_t first = read_bounded(&after, WISH_ADDRESS_BYTES_MAX + NOTICE_FCM);
     if (first > WISH_ADDRESS_BYTES_MAX) {
         made.way = (enum notice_way)(first - WISH_ADDRESS_BYTES_MAX);
-        r = behind;
+        r = after;
     }
     made.address = read_slice(&r, WISH_ADDRESS_BYTES_MAX);
     made.browser = read_slice(&r, ID_BYTES_MAX);
@@ -83,9 +72,10 @@ int wish_decode(struct slice value, struct wish *out)
     return 0;
 }
 
-int64_t wish_time(struct slice value)
+struct wish wish_of(struct slice value)
 {
-    return slice_integer(value);
+    struct wish wish;
+    return wish_decode(value, &wish) == 0 ? wish : (struct wish){0};
 }
 
 /* In UTC when there is no such zone. */

@@ -1,12 +1,10 @@
-/* chatd/notify/preferences.h -- what people want to be told of while they look at no device of
- * theirs, and where: how that lies in their stream, and what follows from it.
+/* chatd/notify/preferences.h -- a user's notification preferences and push subscriptions: how
+ * they are stored, and what follows from them.
  *
- * "push/<device>" is the subscription of a browser or a native app, "push" what holds for all of
- * them. Who has a subscription stands in the stream PUSH_STREAM, too, as u/<user> with the time
- * when they last said so: a message in a group of thousands looks only at those. Whose unread chats
- * are counted (unread.h) stands there as n/<user> besides. Its "vapid" is the key pair by which
- * push services know this cluster. Thread: any; no state. Format: below; later builds may append to
- * values. */
+ * USER_PUSH holds the preferences for all devices, and USER_PUSH_DEVICE the subscription of one
+ * browser or native app. Users with a subscription are also listed in PUSH_STREAM, so that a
+ * message to a group of thousands looks only at those (chatd/db/schema.h). Thread: any; no state.
+ * Format: see the structs. Readers ignore bytes after the last field. */
 #ifndef CHATD_NOTIFY_PREFERENCES_H_
 #define CHATD_NOTIFY_PREFERENCES_H_
 
@@ -18,31 +16,27 @@
 #include "chatd/proto/ids.h"
 
 enum {
-    WISH_ADDRESS_BYTES_MAX = 1024, /* Of a push service: they have some 200. */
+    WISH_ADDRESS_BYTES_MAX = 1024, /* The URLs of push services have about 200. */
     WISH_SITE_BYTES_MAX = 256,
     WISH_KEYS_BYTES_MAX = 512,
-    WISH_DEVICES_MAX = 50, /* As many as are remembered (chatd/live/access.h). */
-    WISH_KEY_BYTES = 5 + ID_BYTES_MAX,
+    WISH_DEVICES_MAX = 50, /* As many as chatd/live/access.h remembers. */
+
     WISH_ZONE_BYTES_MAX = 64,
     DAY_MINUTES = 24 * 60,
 };
 
-/* A key push/<device>; borrowed from out. */
-struct slice wish_device_key(char out[WISH_KEY_BYTES], struct slice device);
-
-/* Whether a front-end with these settings can push notices this way. */
+/* Whether a front-end with these settings can use this provider. */
 bool wish_way_open(const struct front_apps *apps, enum notice_way way);
 
-/* Of a browser: i64 made_ms, address, browser, site (slices), point, auth.
- * Of an app: i64 made_ms, varint WISH_ADDRESS_BYTES_MAX + way, address, browser (slices). A build
- * that knows only browsers finds an address that is too long there, and leaves it alone. */
+/* Stored for a browser: i64 made_ms, slices address, browser and site, then point and auth. For an
+ * app: i64 made_ms, varint WISH_ADDRESS_BYTES_MAX + way, slices address and browser. A version that
+ * knows only browsers reads that as an address that is too long, and ignores it. */
 struct subscription {
     enum notice_way way;
     int64_t made_ms;
-    struct slice address; /* Of the push service, https://...; or the app's token. */
-    struct slice
-        browser; /* The mark of its secret, if it is signed in by one: the two end together. */
-    struct slice site; /* Where the page was: https://HOST. */
+    struct slice address; /* The push service's URL, or the app's token. */
+    struct slice browser; /* The hash of the browser session that it ends with, if any. */
+    struct slice site;    /* The page's origin: https://HOST. */
     struct webpush_keys keys;
 };
 void subscription_encode(const struct subscription *subscription, struct buf *out);
@@ -52,22 +46,20 @@ MUST_CHECK int subscription_decode(struct slice value, struct subscription *out)
 enum wish_rule { WISH_ALL, WISH_MENTIONS, WISH_NOTHING, WISH_RULES };
 extern const char *const WISH_RULE_NAMES[WISH_RULES];
 
-/* u8 rule, u16 from, u16 to, slice zone. All zeroes: nothing was said. */
+/* Stored as u8 rule, u16 from, u16 to, slice zone. All zeroes are the defaults. */
 struct wish {
     enum wish_rule rule;
-    /* Not from then to then: minutes of their day. Equal: there is no such time. */
+    /* Quiet hours, in minutes of the local day. Equal: there are none. */
     uint16_t from, to;
-    char zone[WISH_ZONE_BYTES_MAX + 1]; /* Where they are, "Europe/London"; empty: UTC. */
+    char zone[WISH_ZONE_BYTES_MAX + 1]; /* Such as "Europe/London". Empty: UTC. */
 };
 void wish_encode(const struct wish *wish, struct buf *out);
 MUST_CHECK int wish_decode(struct slice value, struct wish *out); /* ERR_CORRUPT. */
+struct wish wish_of(struct slice value); /* The defaults if it is empty or damaged. */
 
-/* Of an attribute that is a time, in decimal digits; 0: it is dropped. */
-int64_t wish_time(struct slice value);
-
-/* Whether now_ms, since 1970, is a time at which they want to hear nothing. */
+/* Whether the wall-clock time now_ms is in the user's quiet hours. */
 bool wish_quiet(const struct wish *wish, int64_t now_ms);
-/* Whether they hear of a message. rule: the chat's own; muted: the chat is. */
+/* Whether a message notifies the user. rule and muted are their settings for its chat. */
 bool wish_tells(const struct wish *wish, enum mine_rule rule, bool muted, bool mentioned,
                 bool direct);
 

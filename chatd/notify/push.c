@@ -1,15 +1,14 @@
-/* chatd/notify/push.c -- see push.h. Calls takers, audience, hearer, reads, summary, post and the
- * log client.
+/* chatd/notify/push.c -- see push.h.
  *
- * What the feed gave together is a batch. It is over when each provider that is not down has
- * answered, or after HOLD_MS: what takes longer goes on beside the next one, and would be lost if
- * this worker died. Large groups are told some people in each turn of the loop. */
+ * The feed delivers messages in batches. A batch is over when every provider that is not down has
+ * answered, or after HOLD_MS. What takes longer goes on alongside the next batch, and is lost if
+ * this worker dies. A large group is notified over several turns of the loop. */
 #include "chatd/notify/push.h"
 
 #include <stdlib.h>
 #include <utlist.h>
 
-#include "chatd/db/user_codec.h"
+#include "chatd/db/rows.h"
 #include "chatd/notify/audience.h"
 #include "chatd/notify/digest.h"
 #include "chatd/notify/reads.h"
@@ -17,15 +16,15 @@
 
 enum {
     READY_MS = 60000,
-    HOLD_MS = 1000, /* A provider that begins to hang holds up this partition once, for so long. */
-    TELL_TURN = 100,
-    GIVEN_SLOTS = 1024, /* 16 KiB a partition. */
+    HOLD_MS = 1000, /* A provider that starts to hang delays a partition once, by this much. */
+    TURN_USERS = 100,
+    SEEN_SLOTS = 1024, /* 16 KiB a partition. */
 };
 
 struct push;
 
-/* A feed gives the last messages of a chat again when it goes on there. */
-struct given {
+/* The feed repeats the last messages of a chat when it resumes there. */
+struct seen {
     uint64_t chat; /* Its hash. */
     seq_t seq;
 };
@@ -33,154 +32,151 @@ struct given {
 struct push_part {
     struct push *push;
     struct client_feed *feed;
-    struct news *news;   /* Given, and not begun. */
+    struct news *news;   /* Received from the feed, and not started yet. */
     struct batch *batch; /* NULL: none is under way. */
     struct env_timer hold;
-    struct given given[GIVEN_SLOTS];
+    struct seen seen[SEEN_SLOTS];
 };
 
 struct push {
     struct worker *worker;
     bool stopped;
-    struct takers takers;
+    struct subscribers subscribers;
     struct audiences audiences;
-    struct hearers hearers;
+    struct recipients recipients;
     struct reads reads;
-    struct summaries summaries;
-    struct posts posts;
-    struct telling *tellings;
+    struct digests digests;
+    struct deliveries deliveries;
+    struct fanout *fanouts;
     unsigned parts_count;
     struct push_part *parts;
 };
 
 /* ---- one message ---- */
 
-/* From the question who is in the chat until all of them were told. */
-struct telling {
-    struct telling *prev, *next;
+/* A message, from looking up its audience until all of them are notified. */
+struct fanout {
+    struct fanout *prev, *next;
     struct push *push;
     struct news *news;
     struct batch *batch;
     struct audience_ask ask;
     struct client_query query; /* For the author's name. */
-    struct buf users, title;   /* Slice user, varint seq of their join. */
-    bool written;              /* The notice is. */
-    size_t told_bytes;
+    struct buf users, title;   /* users: as in struct audience_ask. */
+    bool written;              /* The notification's text is ready. */
+    size_t done_bytes;
     struct env_timer turn;
 };
 
-/* The messages of a chat stand together, and are told in their order: a device shows the last. */
-static void telling_begin(struct telling *telling)
+/* The messages of a chat are adjacent in the list. They are sent in order, because a device shows
+ * the last one. */
+static void fanout_begin(struct fanout *fanout)
 {
-    if (telling == NULL || !telling->written || env_timer_started(&telling->turn)) return;
-    if (telling == telling->push->tellings ||
-        !slice_equal(news_chat(telling->prev->news), news_chat(telling->news)))
-        env_timer_start(telling->push->worker->env, &telling->turn, 0);
+    if (fanout == NULL || !fanout->written || env_timer_started(&fanout->turn)) return;
+    if (fanout == fanout->push->fanouts ||
+        !slice_equal(news_chat(fanout->prev->news), news_chat(fanout->news)))
+        env_timer_start(fanout->push->worker->env, &fanout->turn, 0);
 }
 
-static void telling_end(struct telling *telling)
+static void fanout_end(struct fanout *fanout)
 {
-    struct telling *next = telling->next;
-    env_timer_stop(telling->push->worker->env, &telling->turn);
-    DL_DELETE(telling->push->tellings, telling);
-    telling_begin(next);
-    buf_free(&telling->query.query.rows);
-    buf_free(&telling->users);
-    buf_free(&telling->title);
-    news_release(telling->news);
-    batch_release(telling->batch);
-    free(telling);
+    struct fanout *next = fanout->next;
+    env_timer_stop(fanout->push->worker->env, &fanout->turn);
+    DL_DELETE(fanout->push->fanouts, fanout);
+    fanout_begin(next);
+    buf_free(&fanout->query.query.rows);
+    buf_free(&fanout->users);
+    buf_free(&fanout->title);
+    news_release(fanout->news);
+    batch_release(fanout->batch);
+    free(fanout);
 }
 
-static void tell_some(struct env_timer *timer)
+static void notify_some(struct env_timer *timer)
 {
-    struct telling *telling = CONTAINER_OF(timer, struct telling, turn);
-    struct reader r = reader_of(buf_bytes(&telling->users));
-    r.at += telling->told_bytes;
-    for (unsigned i = 0; i < TELL_TURN && reader_left(&r) > 0; i++) {
+    struct fanout *fanout = CONTAINER_OF(timer, struct fanout, turn);
+    struct reader r = reader_of(buf_bytes(&fanout->users));
+    r.at += fanout->done_bytes;
+    for (unsigned i = 0; i < TURN_USERS && reader_left(&r) > 0; i++) {
         struct slice user = read_slice(&r, ID_BYTES_MAX);
         seq_t joined = read_varint(&r);
         CHECK(!r.failed);
-        if (joined <= telling->news->seq && !slice_equal(user, news_by(telling->news)))
-            hearer_tell(&telling->push->hearers, user, telling->news);
+        if (joined <= fanout->news->seq && !slice_equal(user, news_by(fanout->news)))
+            recipient_notify(&fanout->push->recipients, user, fanout->news);
     }
-    telling->told_bytes = telling->users.len - reader_left(&r);
+    fanout->done_bytes = fanout->users.len - reader_left(&r);
     if (reader_left(&r) > 0)
-        env_timer_start(telling->push->worker->env, timer, 0);
+        env_timer_start(fanout->push->worker->env, timer, 0);
     else
-        telling_end(telling);
+        fanout_end(fanout);
 }
 
-/* Without a name the id is one. */
+/* Without a name, the sender's id is shown. */
 static void name_read(struct client_query *query, int err)
 {
-    struct telling *telling = CONTAINER_OF(query, struct telling, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item = {.value = {NULL, 0}};
-    if (telling->push->stopped) {
-        telling_end(telling);
+    struct fanout *fanout = CONTAINER_OF(query, struct fanout, query);
+    struct slice rows = err == 0 ? buf_bytes(&query->query.rows) : (struct slice){0};
+    if (fanout->push->stopped) {
+        fanout_end(fanout);
         return;
     }
-    if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
-    news_write(telling->news, telling->push->worker->org.notices, item.value,
-               buf_bytes(&telling->title));
-    telling->written = true;
-    telling_begin(telling);
+    news_write(fanout->news, fanout->push->worker->org.notices,
+               find_item(rows, slice_str(USER_NAME)).value, buf_bytes(&fanout->title));
+    fanout->written = true;
+    fanout_begin(fanout);
 }
 
-static void audience_known(struct audience_ask *ask, int err, struct slice takers,
+static void audience_known(struct audience_ask *ask, int err, struct slice subscribers,
                            struct slice title)
 {
-    struct telling *telling = CONTAINER_OF(ask, struct telling, ask);
+    struct fanout *fanout = CONTAINER_OF(ask, struct fanout, ask);
     char stream[USER_STREAM_BYTES];
-    if (err != 0 || takers.len == 0 || telling->push->stopped) {
-        telling_end(telling);
+    if (err != 0 || subscribers.len == 0 || fanout->push->stopped) {
+        fanout_end(fanout);
         return;
     }
-    buf_put(&telling->users, takers.data, takers.len);
-    buf_put(&telling->title, title.data, title.len);
-    telling->query =
-        (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                        .stream = user_stream(stream, news_by(telling->news)),
-                                        .prefix = slice_str(USER_NAME),
-                                        .limit_count = 1},
+    buf_put(&fanout->users, subscribers.data, subscribers.len);
+    buf_put(&fanout->title, title.data, title.len);
+    fanout->query =
+        (struct client_query){.query = query_attributes(user_stream(stream, news_by(fanout->news)),
+                                                        slice_str(USER_NAME), 1),
                               .done = name_read};
-    client_query(telling->push->worker->client, &telling->query);
+    client_query(fanout->push->worker->client, &fanout->query);
 }
 
-/* Who is in a direct chat stands in its name. */
-static void tell_other(struct telling *telling, struct slice a, struct slice b)
+/* The id of a direct chat names its members. */
+static void direct_audience(struct fanout *fanout, struct slice a, struct slice b)
 {
-    struct slice other = slice_equal(a, news_by(telling->news)) ? b : a;
-    struct buf takers = {0};
-    if (takers_have(&telling->push->takers, other)) {
-        buf_slice(&takers, other);
-        buf_varint(&takers, 0);
+    struct slice other = slice_equal(a, news_by(fanout->news)) ? b : a;
+    struct buf subscribers = {0};
+    if (subscribers_have(&fanout->push->subscribers, other)) {
+        buf_slice(&subscribers, other);
+        buf_varint(&subscribers, 0);
     }
-    audience_known(&telling->ask, 0, buf_bytes(&takers), (struct slice){NULL, 0});
-    buf_free(&takers);
+    audience_known(&fanout->ask, 0, buf_bytes(&subscribers), (struct slice){NULL, 0});
+    buf_free(&subscribers);
 }
 
-static void tell(struct push *push, struct news *news, struct batch *batch)
+static void fanout_create(struct push *push, struct news *news, struct batch *batch)
 {
-    struct telling *telling = mem_zero(sizeof(*telling));
+    struct fanout *fanout = mem_zero(sizeof(*fanout));
     struct slice a, b;
-    telling->push = push;
-    telling->news = news;
-    telling->batch = news->batch = batch;
+    fanout->push = push;
+    fanout->news = news;
+    fanout->batch = news->batch = batch;
     batch_use(batch);
-    env_timer_init(&telling->turn, tell_some);
-    telling->ask.done = audience_known;
-    DL_APPEND(push->tellings, telling);
+    env_timer_init(&fanout->turn, notify_some);
+    fanout->ask.done = audience_known;
+    DL_APPEND(push->fanouts, fanout);
     if (chat_parse(news_chat(news), &a, &b) == CHAT_DIRECT)
-        tell_other(telling, a, b);
+        direct_audience(fanout, a, b);
     else
-        audience_ask(&push->audiences, news_chat(news), &telling->ask);
+        audience_ask(&push->audiences, news_chat(news), &fanout->ask);
 }
 
 /* ---- the feed ---- */
 
-/* Others may have dealt with groups whose members changed meanwhile. */
+/* Another worker had the feed, so changes of members may have been missed. */
 static void part_held(void *arg, bool held)
 {
     if (held) audiences_forget(&((struct push_part *)arg)->push->audiences);
@@ -191,20 +187,21 @@ static bool part_wanted(void *arg, struct slice stream, const struct stream_head
     struct push *push = ((struct push_part *)arg)->push;
     if (chat_parse(stream, NULL, NULL) == CHAT_INVALID) return false;
     reads_changed(&push->reads, stream, head->version);
-    if (push->takers.users.count > 0 &&
+    if (push->subscribers.users.count > 0 &&
         head->time_ms + PUSH_OLD_MS > env_wall_ms(push->worker->env))
         return true;
-    audience_changed(&push->audiences, stream); /* If it did, nobody will say so. */
+    audience_changed(&push->audiences,
+                     stream); /* Its records are skipped, so a change would go unnoticed. */
     return false;
 }
 
-/* Whether it is given for the first time, as far as that is remembered. */
+/* Whether the message is new, as far as this worker remembers. */
 static bool part_first(struct push_part *part, struct slice chat, seq_t seq)
 {
     uint64_t hash = hash64(chat);
-    struct given *given = &part->given[hash % GIVEN_SLOTS];
-    if (given->chat == hash && seq <= given->seq) return false;
-    *given = (struct given){hash, seq};
+    struct seen *seen = &part->seen[hash % SEEN_SLOTS];
+    if (seen->chat == hash && seq <= seen->seq) return false;
+    *seen = (struct seen){hash, seq};
     return true;
 }
 
@@ -245,7 +242,7 @@ static void part_batch(void *arg)
     DL_FOREACH_SAFE(news, each, next)
     {
         DL_DELETE(news, each);
-        tell(part->push, each, batch);
+        fanout_create(part->push, each, batch);
     }
     batch_release(batch);
 }
@@ -253,7 +250,7 @@ static void part_batch(void *arg)
 static const struct feed_handlers FEED = {
     .held = part_held, .wanted = part_wanted, .record = part_record, .batch = part_batch};
 
-/* ---- life ---- */
+/* ---- starting and stopping ---- */
 
 static void push_wait(struct push *push);
 
@@ -285,12 +282,13 @@ static void *push_begin(struct worker *worker)
 {
     struct push *push = mem_zero(sizeof(*push));
     push->worker = worker;
-    takers_open(&push->takers, worker->env, worker->client);
-    posts_open(&push->posts, worker, &push->takers);
-    push->audiences = (struct audiences){.takers = &push->takers, .client = worker->client};
-    push->hearers.posts = &push->posts;
-    summaries_open(&push->summaries, worker, &push->hearers);
-    reads_open(&push->reads, &push->takers, &push->hearers);
+    subscribers_open(&push->subscribers, worker->env, worker->client);
+    deliveries_open(&push->deliveries, worker, &push->subscribers);
+    push->audiences =
+        (struct audiences){.subscribers = &push->subscribers, .client = worker->client};
+    push->recipients.deliveries = &push->deliveries;
+    digests_open(&push->digests, worker, &push->recipients);
+    reads_open(&push->reads, &worker->scheduler, &push->subscribers, &push->recipients);
     push_wait(push);
     return push;
 }
@@ -303,26 +301,26 @@ static void push_stop(void *state)
         env_timer_stop(push->worker->env, &push->parts[i].hold);
         client_feed_close(push->parts[i].feed);
     }
-    summaries_stop(&push->summaries);
+    digests_stop(&push->digests);
     reads_stop(&push->reads);
-    hearers_stop(&push->hearers);
-    posts_stop(&push->posts);
-    takers_stop(&push->takers);
+    recipients_stop(&push->recipients);
+    deliveries_stop(&push->deliveries);
+    subscribers_stop(&push->subscribers);
 }
 
 static void push_end(void *state)
 {
     struct push *push = state;
-    struct telling *telling, *next;
-    DL_FOREACH_SAFE(push->tellings, telling, next) telling_end(telling);
+    struct fanout *fanout, *next;
+    DL_FOREACH_SAFE(push->fanouts, fanout, next) fanout_end(fanout);
     for (unsigned i = 0; i < push->parts_count; i++) {
         struct news *news, *after;
         DL_FOREACH_SAFE(push->parts[i].news, news, after) news_release(news);
     }
     reads_close(&push->reads);
-    posts_close(&push->posts);
+    deliveries_close(&push->deliveries);
     audiences_close(&push->audiences);
-    takers_close(&push->takers);
+    subscribers_close(&push->subscribers);
     free(push->parts);
     free(push);
 }

@@ -1,12 +1,13 @@
-/* chatd/notify/push.h -- people who look at no device of theirs are told of messages.
+/* chatd/notify/push.h -- the background job that notifies users who have no active device.
  *
- * A feed of all that happens gives every message to one worker of the cluster. It finds who is in
- * the chat and has a subscription (audience.h), whether they want to hear of it now (recipient.h),
- * and asks their providers to tell them (delivery.h). Their apps show how many chats wait
- * (unread.h), and withdraw what is read elsewhere (reads.h); what stays unread may be mailed
- * (digest.h). A worker that dies in between leaves the rest to another, which may tell some of it
- * again: by its topic and its seq providers and devices know that. Thread: the worker's. Bounds:
- * those of the parts. Messages older than PUSH_OLD_MS are no news. */
+ * A feed gives each message to one worker of the cluster. That worker finds the members who have a
+ * subscription (audience.h), checks whether they want to be notified now (recipient.h), and sends
+ * to their providers (delivery.h). Apps show the number of unread chats (unread.h), and withdraw
+ * notifications that were read elsewhere (reads.h). What stays unread may be emailed (digest.h).
+ *
+ * If the worker dies, another takes over and may repeat some notifications. Providers and devices
+ * recognize those by their topic and seq.
+ * Thread: the worker's. Bounds: those of the parts. Messages older than PUSH_OLD_MS are skipped. */
 #ifndef CHATD_NOTIFY_PUSH_H_
 #define CHATD_NOTIFY_PUSH_H_
 

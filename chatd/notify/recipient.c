@@ -1,5 +1,4 @@
-/* chatd/notify/recipient.c -- see recipient.h. Calls post, unread, waiters, wish, the log client,
- * and what mine.h knows of chats that are muted. */
+/* chatd/notify/recipient.c -- see recipient.h. */
 #include "chatd/notify/recipient.h"
 
 #include <stdlib.h>
@@ -11,16 +10,13 @@
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
 
-enum {
-    RETRY_MS = 1000,
-    /* A new leader says only after 15 s that it knows all sessions, but front-ends claim theirs as
-     * soon as they find it. If one is later than this, somebody gets a notice they do not need. */
-    SESSIONS_MS = 1000,
-};
+/* A new leader reports only after 15 s that it knows all sessions, but front-ends claim theirs as
+ * soon as they find it. If one takes longer than this, a user gets a needless notification. */
+enum { SESSIONS_MS = 1000 };
 
-/* An attribute, or a session: its key's name and what it says. */
-struct fact {
-    struct fact *next;
+/* A subscription or a session, by the id of its device. */
+struct device_entry {
+    struct device_entry *next;
     struct buf key, value;
     uint64_t version;
 };
@@ -31,62 +27,58 @@ struct waiting {
     struct batch *batch;
 };
 
-struct hearer {
+struct recipient {
     UT_hash_handle hh;
-    struct hearers *all;
-    struct client_tail *tail;
-    struct env_timer retry, sessions_told;
-    struct env_task settle; /* What came is judged at the end of the turn, when it is whole. */
-    bool loaded, seen;      /* The attributes are known; and which devices are there. */
-    struct fact *places;    /* Subscriptions, by device. */
-    struct fact *sessions;  /* By device. */
+    struct recipients *all;
+    struct db_watch watch;
+    struct env_timer sessions_timer;
+    struct env_task
+        settle; /* Changes are acted on at the end of the turn, when they are complete. */
+    bool loaded, sessions_known; /* Whether the attributes, and the sessions, are known. */
+    struct device_entry *subscriptions;
+    struct device_entry *sessions;
     struct unread *unread;
     struct mines mines;
     struct wish wish;
-    bool mail;         /* They want summaries. */
-    int64_t looked_ms; /* When they stopped looking. */
-    int64_t quiet_ms;  /* Do not disturb until then. */
+    bool wants_digests; /* The user wants email digests. */
+    int64_t active_ms;  /* When the user was last active. */
+    int64_t quiet_ms;   /* Notifications are paused until then. */
     struct waiting *waiting;
     unsigned waiting_count;
-    char user[ID_BYTES_MAX];
-    uint8_t user_len;
+    struct slice user; /* In stream. */
+    char stream[USER_STREAM_BYTES];
 };
 
-static struct slice hearer_user(const struct hearer *hearer)
+/* ---- lists of devices ---- */
+
+static void entry_free(struct device_entry **at)
 {
-    return (struct slice){hearer->user, hearer->user_len};
+    struct device_entry *entry = *at;
+    *at = entry->next;
+    buf_free(&entry->key);
+    buf_free(&entry->value);
+    free(entry);
 }
 
-/* ---- facts ---- */
-
-static void fact_free(struct fact **at)
+static void list_free(struct device_entry **list)
 {
-    struct fact *fact = *at;
-    *at = fact->next;
-    buf_free(&fact->key);
-    buf_free(&fact->value);
-    free(fact);
+    while (*list != NULL)
+        entry_free(list);
 }
 
-static void facts_free(struct fact **facts)
+static struct device_entry **list_find(struct device_entry **list, struct slice key)
 {
-    while (*facts != NULL)
-        fact_free(facts);
+    while (*list != NULL && !slice_equal(buf_bytes(&(*list)->key), key))
+        list = &(*list)->next;
+    return list;
 }
 
-static struct fact **fact_find(struct fact **facts, struct slice key)
+static void list_set(struct device_entry **list, struct slice key, struct slice value,
+                     uint64_t version, bool present)
 {
-    while (*facts != NULL && !slice_equal(buf_bytes(&(*facts)->key), key))
-        facts = &(*facts)->next;
-    return facts;
-}
-
-static void fact_set(struct fact **facts, struct slice key, struct slice value, uint64_t version,
-                     bool there)
-{
-    struct fact **at = fact_find(facts, key);
-    if (!there) {
-        if (*at != NULL) fact_free(at);
+    struct device_entry **at = list_find(list, key);
+    if (!present) {
+        if (*at != NULL) entry_free(at);
         return;
     }
     if (*at == NULL) {
@@ -97,72 +89,78 @@ static void fact_set(struct fact **facts, struct slice key, struct slice value, 
     (*at)->version = version;
 }
 
-/* ---- judging ---- */
+/* ---- deciding whether to notify ---- */
 
-static bool looks(const struct hearer *hearer)
+static bool is_active(const struct recipient *recipient)
 {
-    for (const struct fact *device = hearer->sessions; device != NULL; device = device->next)
+    for (const struct device_entry *device = recipient->sessions; device != NULL;
+         device = device->next)
         if (claim_looked(buf_bytes(&device->value)) != LOOKED_AWAY) return true;
     return false;
 }
 
-static bool wants(const struct hearer *hearer, const struct news *news, int64_t now_ms)
+static bool wants(const struct recipient *recipient, const struct news *news, int64_t now_ms)
 {
-    const struct mine mine = mine_find(&hearer->mines, news_chat(news));
+    const struct mine mine = mine_find(&recipient->mines, news_chat(news));
     bool muted = mine.muted && (mine.until_ms == 0 || mine.until_ms > now_ms);
     bool direct = chat_parse(news_chat(news), NULL, NULL) == CHAT_DIRECT;
-    return !looks(hearer) && wish_tells(&hearer->wish, mine.rule, muted,
-                                        news_mentions(news, hearer_user(hearer)), direct);
+    return !is_active(recipient) && wish_tells(&recipient->wish, mine.rule, muted,
+                                               news_mentions(news, recipient->user), direct);
 }
 
-/* NOTICE_WAYS: the subscription is damaged. post.c decides whether it may be served. */
-static enum notice_way place_way(const struct fact *place)
+/* NOTICE_WAYS: the subscription is damaged. delivery.c checks whether it is still valid. */
+static enum notice_way provider_of(const struct device_entry *entry)
 {
     struct subscription subscription;
-    bool good = subscription_decode(buf_bytes(&place->value), &subscription) == 0;
+    bool good = subscription_decode(buf_bytes(&entry->value), &subscription) == 0;
     return good ? subscription.way : NOTICE_WAYS;
 }
 
-static bool has_app(struct hearer *hearer)
+static bool has_app(struct recipient *recipient)
 {
-    for (const struct fact *place = hearer->places; place != NULL; place = place->next) {
-        enum notice_way way = place_way(place);
+    for (const struct device_entry *entry = recipient->subscriptions; entry != NULL;
+         entry = entry->next) {
+        enum notice_way way = provider_of(entry);
         if (way == NOTICE_APNS || way == NOTICE_FCM) return true;
     }
     return false;
 }
 
-/* Browsers get no withdrawal: Safari ends a subscription whose pushes show nothing. */
-static void send_all(struct hearer *hearer, struct news *news)
+/* Browsers get no withdrawals, because Safari ends a subscription whose pushes show nothing. */
+static void send_all(struct recipient *recipient, struct news *news)
 {
-    for (const struct fact *place = hearer->places; place != NULL; place = place->next) {
-        enum notice_way way = place_way(place);
-        const struct addressee to = {.user = hearer_user(hearer),
-                                     .device = buf_bytes(&place->key),
-                                     .unread = hearer->unread,
-                                     .value = buf_bytes(&place->value),
-                                     .version = place->version};
+    for (const struct device_entry *entry = recipient->subscriptions; entry != NULL;
+         entry = entry->next) {
+        enum notice_way way = provider_of(entry);
+        const struct addressee to = {.user = recipient->user,
+                                     .device = buf_bytes(&entry->key),
+                                     .unread = recipient->unread,
+                                     .value = buf_bytes(&entry->value),
+                                     .version = entry->version};
         if (way != NOTICE_WAYS && (way != NOTICE_WEBPUSH || !news->withdrawal))
-            post_send(hearer->all->posts, &to, news);
+            delivery_send(recipient->all->deliveries, &to, news);
     }
 }
 
-static void added(void *arg, struct batch *batch)
+static void queue_digest(void *arg, struct batch *batch)
 {
-    struct hearer *hearer = arg;
-    if (hearer->mail) waiters_add(hearer->all->waiters, hearer_user(hearer), batch);
+    struct recipient *recipient = arg;
+    if (recipient->wants_digests) digest_queue_add(recipient->all->digests, recipient->user, batch);
 }
 
-/* What comes while they want quiet is counted all the same. */
-static void tell(struct hearer *hearer, struct news *news)
+/* A message that arrives during quiet hours still counts as unread. */
+static void notify(struct recipient *recipient, struct news *news)
 {
-    int64_t now_ms = env_wall_ms(hearer->all->posts->worker->env);
-    if (!wants(hearer, news, now_ms)) return;
-    bool written = (hearer->mail || has_app(hearer)) && unread_add(hearer->unread, news);
-    /* Their chat may be in no summary yet: the worker that wrote it died, or they were not back. */
-    if (!written && !waiters_have(hearer->all->waiters, hearer_user(hearer)))
-        added(hearer, news->batch);
-    if (hearer->quiet_ms <= now_ms && !wish_quiet(&hearer->wish, now_ms)) send_all(hearer, news);
+    int64_t now_ms = env_wall_ms(recipient->watch.env);
+    if (!wants(recipient, news, now_ms)) return;
+    bool written =
+        (recipient->wants_digests || has_app(recipient)) && unread_add(recipient->unread, news);
+    /* No digest may cover the chat yet: the worker that wrote it died, or the user had not been
+     * back. */
+    if (!written && !digest_queue_has(recipient->all->digests, recipient->user))
+        queue_digest(recipient, news->batch);
+    if (recipient->quiet_ms <= now_ms && !wish_quiet(&recipient->wish, now_ms))
+        send_all(recipient, news);
 }
 
 static void withdrawn(void *arg, struct slice chat, seq_t seq)
@@ -172,10 +170,10 @@ static void withdrawn(void *arg, struct slice chat, seq_t seq)
     news_release(news);
 }
 
-static void waiting_free(struct hearer *hearer, struct waiting *waiting)
+static void waiting_free(struct recipient *recipient, struct waiting *waiting)
 {
-    LL_DELETE(hearer->waiting, waiting);
-    hearer->waiting_count--;
+    LL_DELETE(recipient->waiting, waiting);
+    recipient->waiting_count--;
     news_release(waiting->news);
     batch_release(waiting->batch);
     free(waiting);
@@ -183,202 +181,187 @@ static void waiting_free(struct hearer *hearer, struct waiting *waiting)
 
 static void settle(struct env_task *task)
 {
-    struct hearer *hearer = CONTAINER_OF(task, struct hearer, settle);
-    if (hearer->loaded) unread_check(hearer->unread);
-    while (hearer->loaded && hearer->seen && hearer->waiting != NULL) {
-        tell(hearer, hearer->waiting->news);
-        waiting_free(hearer, hearer->waiting);
+    struct recipient *recipient = CONTAINER_OF(task, struct recipient, settle);
+    if (recipient->loaded) unread_check(recipient->unread);
+    while (recipient->loaded && recipient->sessions_known && recipient->waiting != NULL) {
+        notify(recipient, recipient->waiting->news);
+        waiting_free(recipient, recipient->waiting);
     }
 }
 
-/* ---- what the tail brings ---- */
+/* ---- watching the user's stream ---- */
 
-static void hearer_item(void *arg, const struct item_view *item)
+static void recipient_item(void *watch, const struct item_view *item)
 {
-    struct hearer *hearer = arg;
+    struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
     struct slice name;
     if (item->cursor) return;
-    unread_item(hearer->unread, item);
+    unread_item(recipient->unread, item);
     if (key_strip(item->key, USER_CHAT_PREFS, &name)) {
-        mine_item(&hearer->mines, name, item);
+        mine_item(&recipient->mines, name, item);
     } else if (slice_after(item->key, USER_PUSH_DEVICE, &name)) {
-        fact_set(&hearer->places, name, item->value, item->version, !item->dropped);
+        list_set(&recipient->subscriptions, name, item->value, item->version, !item->dropped);
     } else if (slice_equal(item->key, slice_str(USER_PUSH))) {
-        if (wish_decode(item->value, &hearer->wish) != 0) hearer->wish = (struct wish){0};
+        recipient->wish = wish_of(item->value);
     } else if (slice_equal(item->key, slice_str(USER_DIGEST))) {
-        hearer->mail = !item->dropped;
+        recipient->wants_digests = !item->dropped;
     } else if (slice_equal(item->key, slice_str(USER_QUIET))) {
-        hearer->quiet_ms = wish_time(item->value);
+        recipient->quiet_ms = slice_integer(item->value);
     }
 }
 
-static void hearer_head(void *arg, const struct stream_head *head)
+static void recipient_head(void *watch, const struct stream_head *head)
 {
-    struct hearer *hearer = arg;
+    struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
     (void)head;
-    hearer->loaded = true;
-    env_defer(hearer->all->posts->worker->env, &hearer->settle);
+    recipient->loaded = true;
+    env_defer(recipient->watch.env, &recipient->settle);
 }
 
-/* What was set before comes next, and ends with the head; if nothing was, that never comes. */
-static void hearer_started(void *arg, const struct stream_head *head)
+/* The existing attributes come next, followed by a head. If present are none, no head comes. */
+static void recipient_started(void *watch, const struct stream_head *head)
 {
-    struct hearer *hearer = arg;
-    if (!hearer->seen)
-        env_timer_start(hearer->all->posts->worker->env, &hearer->sessions_told, SESSIONS_MS);
-    if (head->version == 0) hearer_head(arg, head);
+    struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
+    if (!recipient->sessions_known)
+        env_timer_start(recipient->watch.env, &recipient->sessions_timer, SESSIONS_MS);
+    if (head->version == 0) recipient_head(watch, head);
 }
 
-static void looked_note(struct hearer *hearer)
+static void note_activity(struct recipient *recipient)
 {
-    if (looks(hearer)) hearer->looked_ms = env_wall_ms(hearer->all->posts->worker->env);
+    if (is_active(recipient)) recipient->active_ms = env_wall_ms(recipient->watch.env);
 }
 
-static void hearer_session(void *arg, struct slice key, struct slice payload, bool present)
+static void recipient_session(void *watch, struct slice key, struct slice payload, bool present)
 {
-    struct hearer *hearer = arg;
-    looked_note(hearer);
-    fact_set(&hearer->sessions, key, payload, 0, present);
+    struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
+    note_activity(recipient);
+    list_set(&recipient->sessions, key, payload, 0, present);
 }
 
-static void hearer_seen(struct hearer *hearer)
+static void sessions_loaded(struct recipient *recipient)
 {
-    hearer->seen = true;
-    env_defer(hearer->all->posts->worker->env, &hearer->settle);
+    recipient->sessions_known = true;
+    env_defer(recipient->watch.env, &recipient->settle);
 }
 
-static void sessions_told(struct env_timer *timer)
+static void sessions_overdue(struct env_timer *timer)
 {
-    hearer_seen(CONTAINER_OF(timer, struct hearer, sessions_told));
+    sessions_loaded(CONTAINER_OF(timer, struct recipient, sessions_timer));
 }
 
-/* Those that are there come next, in the same turn. */
-static void hearer_reset(void *arg)
+/* The present sessions come next, in the same turn. */
+static void recipient_reset(void *watch)
 {
-    struct hearer *hearer = arg;
-    looked_note(hearer);
-    facts_free(&hearer->sessions);
-    hearer_seen(hearer);
+    struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
+    note_activity(recipient);
+    list_free(&recipient->sessions);
+    sessions_loaded(recipient);
 }
 
-static void hearer_begin(struct hearer *hearer);
-
-static void hearer_ended(void *arg, int err)
+static void recipient_ended(void *watch, int err)
 {
-    struct hearer *hearer = arg;
-    (void)err;
-    client_tail_close(hearer->tail);
-    hearer->tail = NULL;
-    hearer->loaded = hearer->seen = false;
-    unread_reset(hearer->unread);
-    env_timer_start(hearer->all->posts->worker->env, &hearer->retry, RETRY_MS);
+    struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
+    recipient->loaded = recipient->sessions_known = false;
+    unread_reset(recipient->unread);
+    db_watch_retry(&recipient->watch, err);
 }
 
-static void hearer_begin(struct hearer *hearer)
+/* ---- the cache ---- */
+
+static void recipient_free(struct recipient *recipient)
 {
-    static const struct tail_handlers TAIL = {.started = hearer_started,
-                                              .head = hearer_head,
-                                              .item = hearer_item,
-                                              .session = hearer_session,
-                                              .session_reset = hearer_reset,
-                                              .ended = hearer_ended};
-    const struct tail_position from = {0, 0};
-    char stream[USER_STREAM_BYTES];
-    hearer->tail = client_tail_open(hearer->all->posts->worker->client,
-                                    user_stream(stream, hearer_user(hearer)), TAIL_ALL, from, true,
-                                    &TAIL, hearer);
+    struct env *env = recipient->watch.env;
+    while (recipient->waiting != NULL)
+        waiting_free(recipient, recipient->waiting);
+    db_watch_stop(&recipient->watch);
+    env_timer_stop(env, &recipient->sessions_timer);
+    env_undefer(env, &recipient->settle);
+    HASH_DEL(recipient->all->by_user, recipient);
+    list_free(&recipient->subscriptions);
+    list_free(&recipient->sessions);
+    mines_free(&recipient->mines);
+    unread_close(recipient->unread);
+    free(recipient);
 }
 
-static void hearer_again(struct env_timer *timer)
+static struct recipient *recipient_create(struct recipients *all, struct slice user)
 {
-    hearer_begin(CONTAINER_OF(timer, struct hearer, retry));
+    static const struct unread_calls CALLS = {.added = queue_digest, .withdrawn = withdrawn};
+    static const struct tail_handlers TAIL = {.started = recipient_started,
+                                              .head = recipient_head,
+                                              .item = recipient_item,
+                                              .session = recipient_session,
+                                              .session_reset = recipient_reset,
+                                              .ended = recipient_ended};
+    struct worker *worker = all->deliveries->worker;
+    struct recipient *recipient = mem_zero(sizeof(*recipient));
+    if (HASH_COUNT(all->by_user) >= RECIPIENTS_MAX) recipient_free(all->by_user);
+    recipient->all = all;
+    recipient->unread = unread_open(worker->client, user, &CALLS, recipient);
+    env_task_init(&recipient->settle, ENV_PHASE_WORK, settle);
+    env_timer_init(&recipient->sessions_timer, sessions_overdue);
+    recipient->watch = (struct db_watch){.env = worker->env,
+                                         .client = worker->client,
+                                         .stream = user_stream(recipient->stream, user),
+                                         .handlers = &TAIL,
+                                         .sessions = true};
+    recipient->user = slice_from(recipient->watch.stream, strlen(USER_STREAM));
+    db_watch_start(&recipient->watch);
+    return recipient;
 }
 
-/* ---- coming and going ---- */
-
-static void hearer_free(struct hearer *hearer)
+static struct recipient *recipient_of(struct recipients *all, struct slice user)
 {
-    struct env *env = hearer->all->posts->worker->env;
-    while (hearer->waiting != NULL)
-        waiting_free(hearer, hearer->waiting);
-    if (hearer->tail != NULL) client_tail_close(hearer->tail);
-    env_timer_stop(env, &hearer->retry);
-    env_timer_stop(env, &hearer->sessions_told);
-    env_undefer(env, &hearer->settle);
-    HASH_DEL(hearer->all->by_user, hearer);
-    facts_free(&hearer->places);
-    facts_free(&hearer->sessions);
-    mines_free(&hearer->mines);
-    unread_close(hearer->unread);
-    free(hearer);
-}
-
-static struct hearer *hearer_make(struct hearers *all, struct slice user)
-{
-    static const struct unread_calls CALLS = {.added = added, .withdrawn = withdrawn};
-    struct hearer *hearer = mem_zero(sizeof(*hearer));
-    if (HASH_COUNT(all->by_user) >= HEARERS_MAX) hearer_free(all->by_user);
-    hearer->all = all;
-    hearer->unread = unread_open(all->posts->worker->client, user, &CALLS, hearer);
-    env_task_init(&hearer->settle, ENV_PHASE_WORK, settle);
-    env_timer_init(&hearer->retry, hearer_again);
-    env_timer_init(&hearer->sessions_told, sessions_told);
-    memcpy(hearer->user, user.data, user.len);
-    hearer->user_len = (uint8_t)user.len;
-    hearer_begin(hearer);
-    return hearer;
-}
-
-static struct hearer *hearer_of(struct hearers *all, struct slice user)
-{
-    struct hearer *hearer;
-    HASH_FIND(hh, all->by_user, user.data, user.len, hearer);
-    if (hearer != NULL)
-        HASH_DEL(all->by_user, hearer); /* The latest one is the last. */
+    struct recipient *recipient;
+    HASH_FIND(hh, all->by_user, user.data, user.len, recipient);
+    if (recipient != NULL)
+        HASH_DEL(all->by_user, recipient); /* It becomes the most recently used. */
     else
-        hearer = hearer_make(all, user);
-    HASH_ADD_KEYPTR(hh, all->by_user, hearer->user, hearer->user_len, hearer);
-    return hearer;
+        recipient = recipient_create(all, user);
+    HASH_ADD_KEYPTR(hh, all->by_user, recipient->user.data, recipient->user.len, recipient);
+    return recipient;
 }
 
-/* One that is not loaded yet looks at all its chats when it is. */
-void hearer_read(struct hearers *all, struct slice user, struct slice chat, seq_t seq)
+/* A recipient that is still loading checks all its chats once it is loaded. */
+void recipient_read(struct recipients *all, struct slice user, struct slice chat, seq_t seq)
 {
     if (all->stopped) return;
-    struct hearer *hearer = hearer_of(all, user);
-    if (hearer->loaded) unread_read(hearer->unread, chat, seq);
+    struct recipient *recipient = recipient_of(all, user);
+    if (recipient->loaded) unread_read(recipient->unread, chat, seq);
 }
 
-bool hearer_looked(struct hearers *all, struct slice user, int64_t *looked_ms)
+bool recipient_last_active(struct recipients *all, struct slice user, int64_t *active_ms)
 {
     if (all->stopped) return false;
-    struct hearer *hearer = hearer_of(all, user);
-    looked_note(hearer);
-    *looked_ms = hearer->looked_ms;
-    return hearer->loaded && hearer->seen;
+    struct recipient *recipient = recipient_of(all, user);
+    note_activity(recipient);
+    *active_ms = recipient->active_ms;
+    return recipient->loaded && recipient->sessions_known;
 }
 
-void hearer_tell(struct hearers *all, struct slice user, struct news *news)
+void recipient_notify(struct recipients *all, struct slice user, struct news *news)
 {
     if (all->stopped) return;
-    struct hearer *hearer = hearer_of(all, user);
-    if (hearer->loaded && hearer->seen && hearer->waiting == NULL) {
-        tell(hearer, news);
+    struct recipient *recipient = recipient_of(all, user);
+    if (recipient->loaded && recipient->sessions_known && recipient->waiting == NULL) {
+        notify(recipient, news);
         return;
     }
-    if (hearer->waiting_count == HEARER_WAITING_MAX) waiting_free(hearer, hearer->waiting);
+    if (recipient->waiting_count == RECIPIENT_WAITING_MAX)
+        waiting_free(recipient, recipient->waiting);
     struct waiting *waiting = mem_zero(sizeof(*waiting));
     waiting->news = news;
     waiting->batch = news->batch;
     news_use(news);
     batch_use(news->batch);
-    LL_APPEND(hearer->waiting, waiting);
-    hearer->waiting_count++;
+    LL_APPEND(recipient->waiting, waiting);
+    recipient->waiting_count++;
 }
 
-void hearers_stop(struct hearers *all)
+void recipients_stop(struct recipients *all)
 {
-    struct hearer *hearer, *next;
+    struct recipient *recipient, *next;
     all->stopped = true;
-    HASH_ITER(hh, all->by_user, hearer, next) hearer_free(hearer);
+    HASH_ITER(hh, all->by_user, recipient, next) recipient_free(recipient);
 }

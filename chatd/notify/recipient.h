@@ -1,10 +1,10 @@
-/* chatd/notify/recipient.h -- people with subscriptions, as this worker knows them: where they are
- * to be told, of what, and whether they look at a device now.
+/* chatd/notify/recipient.h -- what this worker knows of a user with subscriptions: their devices,
+ * their preferences, and whether they are active now.
  *
- * One tail on u/<user> brings all of it, from when there are first news for them until others need
- * the room. News wait until it is known.
- * Owns:   its tails. Borrows: waiters; posts, whose worker's client and env it uses. Thread: the
- * worker's. Bounds: HEARERS_MAX, HEARER_WAITING_MAX news for each. */
+ * One tail on the user's stream provides all of it, from their first notification until the cache
+ * evicts them. Messages wait until it is loaded.
+ * Borrows: deliveries, with its worker, and the digest queue. Thread: the worker's.
+ * Bounds: RECIPIENTS_MAX users, and RECIPIENT_WAITING_MAX waiting messages for each. */
 #ifndef CHATD_NOTIFY_RECIPIENT_H_
 #define CHATD_NOTIFY_RECIPIENT_H_
 
@@ -14,24 +14,24 @@
 #include "chatd/notify/digest_queue.h"
 
 enum {
-    HEARERS_MAX = 10000, /* Some KB each, and a tail. */
-    HEARER_WAITING_MAX = 64,
+    RECIPIENTS_MAX = 10000, /* A few KB and a tail each. */
+    RECIPIENT_WAITING_MAX = 64,
 };
 
-struct hearers {
-    struct posts *posts;
-    struct waiters *waiters;
-    struct hearer *by_user; /* Who was told longest ago is the first. */
+struct recipients {
+    struct deliveries *deliveries;
+    struct digest_queue *digests;
+    struct recipient *by_user; /* The least recently used is first. */
     bool stopped;
 };
 
-/* Tell user of news, if they want that now. */
-void hearer_tell(struct hearers *hearers, struct slice user, struct news *news);
-/* They have read chat up to seq: their apps withdraw its notices. */
-void hearer_read(struct hearers *hearers, struct slice user, struct slice chat, seq_t seq);
-/* When they looked at a device last, since this worker knows them; 0: not at all. False: whether
- * they do now is not known yet. */
-bool hearer_looked(struct hearers *hearers, struct slice user, int64_t *looked_ms);
-void hearers_stop(struct hearers *hearers); /* Before client_destroy. Frees all. */
+/* Notify user of news, if they want that now. */
+void recipient_notify(struct recipients *recipients, struct slice user, struct news *news);
+/* The user has read chat up to seq, so their apps withdraw its notifications. */
+void recipient_read(struct recipients *recipients, struct slice user, struct slice chat, seq_t seq);
+/* When the user was last active since this worker began to watch them, or 0. False: it is not known
+ * yet whether they are active now. */
+bool recipient_last_active(struct recipients *recipients, struct slice user, int64_t *active_ms);
+void recipients_stop(struct recipients *recipients); /* Before client_destroy. Frees everything. */
 
 #endif /* CHATD_NOTIFY_RECIPIENT_H_ */

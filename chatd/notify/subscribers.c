@@ -1,32 +1,29 @@
-/* chatd/notify/subscribers.c -- see subscribers.h. Calls the log client. */
+/* chatd/notify/subscribers.c -- see subscribers.h. */
 #include "chatd/notify/subscribers.h"
 
 #include <stdlib.h>
 
-#include "chatd/db/chat_codec.h"
-#include "chatd/notify/preferences.h"
+#include "chatd/db/schema.h"
 #include "log/base/pack.h"
 
-enum { RETRY_MS = 1000 };
-
-bool takers_have(const struct takers *takers, struct slice user)
+bool subscribers_have(const struct subscribers *all, struct slice user)
 {
-    return table_find(&takers->users, hash64(user)) != NULL;
+    return table_find(&all->users, hash64(user)) != NULL;
 }
 
-bool takers_count_unread(const struct takers *takers, struct slice user)
+bool subscribers_count_unread(const struct subscribers *all, struct slice user)
 {
-    return table_find(&takers->counted, hash64(user)) != NULL;
+    return table_find(&all->counted, hash64(user)) != NULL;
 }
 
-/* Whether they are new there. */
-static bool users_set(struct table *users, struct slice user, bool there)
+/* Returns whether the user was added. */
+static bool users_set(struct table *users, struct slice user, bool present)
 {
     struct table_link *link = table_find(users, hash64(user));
-    if (!there && link != NULL) {
+    if (!present && link != NULL) {
         table_remove(users, link);
         free(link);
-    } else if (there && link == NULL) {
+    } else if (present && link == NULL) {
         table_add(users, mem_zero(sizeof(*link)), hash64(user));
         return true;
     }
@@ -43,61 +40,36 @@ static void users_free(struct table *users)
     table_free(users);
 }
 
-static void takers_item(void *arg, const struct item_view *item)
+static void list_item(void *watch, const struct item_view *item)
 {
-    struct takers *takers = arg;
+    struct subscribers *all = CONTAINER_OF(watch, struct subscribers, watch);
     struct slice user;
     if (slice_equal(item->key, slice_str(PUSH_VAPID)) && !item->dropped) {
-        vapid_close(takers->vapid);
-        takers->vapid = vapid_open(item->value);
+        vapid_close(all->vapid);
+        all->vapid = vapid_open(item->value);
     }
     if (key_strip(item->key, PUSH_SUBSCRIBER, &user))
-        takers->news += users_set(&takers->users, user, !item->dropped);
-    if (key_strip(item->key, PUSH_COUNTED, &user))
-        users_set(&takers->counted, user, !item->dropped);
+        all->additions += users_set(&all->users, user, !item->dropped);
+    if (key_strip(item->key, PUSH_COUNTED, &user)) users_set(&all->counted, user, !item->dropped);
 }
 
-static void takers_begin(struct takers *takers);
-
-static void takers_ended(void *arg, int err)
+void subscribers_open(struct subscribers *all, struct env *env, struct client *client)
 {
-    struct takers *takers = arg;
-    (void)err;
-    client_tail_close(takers->tail);
-    takers->tail = NULL;
-    env_timer_start(takers->env, &takers->retry, RETRY_MS);
+    static const struct tail_handlers LIST = {.item = list_item, .ended = db_watch_retry};
+    *all = (struct subscribers){
+        .watch = {
+            .env = env, .client = client, .stream = slice_str(PUSH_STREAM), .handlers = &LIST}};
+    db_watch_start(&all->watch);
 }
 
-static void takers_begin(struct takers *takers)
+void subscribers_stop(struct subscribers *all)
 {
-    static const struct tail_handlers TAIL = {.item = takers_item, .ended = takers_ended};
-    const struct tail_position from = {0, 0};
-    takers->tail = client_tail_open(takers->client, slice_str(PUSH_STREAM), TAIL_ALL, from, false,
-                                    &TAIL, takers);
+    db_watch_stop(&all->watch);
 }
 
-static void takers_again(struct env_timer *timer)
+void subscribers_close(struct subscribers *all)
 {
-    takers_begin(CONTAINER_OF(timer, struct takers, retry));
-}
-
-void takers_open(struct takers *takers, struct env *env, struct client *client)
-{
-    *takers = (struct takers){.env = env, .client = client};
-    env_timer_init(&takers->retry, takers_again);
-    takers_begin(takers);
-}
-
-void takers_stop(struct takers *takers)
-{
-    env_timer_stop(takers->env, &takers->retry);
-    if (takers->tail != NULL) client_tail_close(takers->tail);
-    takers->tail = NULL;
-}
-
-void takers_close(struct takers *takers)
-{
-    users_free(&takers->users);
-    users_free(&takers->counted);
-    vapid_close(takers->vapid);
+    users_free(&all->users);
+    users_free(&all->counted);
+    vapid_close(all->vapid);
 }

@@ -1,31 +1,27 @@
-/* chatd/notify/subscribers.h -- who wants to be told while they are away, as this worker knows it:
- * those of the list in PUSH_STREAM.
+/* chatd/notify/subscribers.h -- this worker's copy of PUSH_STREAM: which users have asked for
+ * notifications.
  *
- * Owns:   its tail. Borrows: env and client. Thread: the worker's.
- * Bounds: 48 bytes for each person with a subscription. */
+ * Thread: the worker's. Bounds: 48 bytes for each user with a subscription. */
 #ifndef CHATD_NOTIFY_SUBSCRIBERS_H_
 #define CHATD_NOTIFY_SUBSCRIBERS_H_
 
+#include "chatd/db/watch.h"
 #include "chatd/notify/webpush.h"
-#include "raft/client/client.h"
 #include "raft/program/table.h"
 
-struct takers {
-    struct env *env;
-    struct client *client;
-    struct client_tail *tail;
-    struct env_timer retry;
-    struct table users;   /* Their hashes. */
-    uint64_t news;        /* Raised when there is another one. */
-    struct table counted; /* Those of them whose unread chats are counted. */
-    struct vapid *vapid;  /* NULL: nobody asked for it yet. */
+struct subscribers {
+    struct db_watch watch;
+    struct table users;   /* The hashes of their ids. */
+    uint64_t additions;   /* How often a user was added to those. */
+    struct table counted; /* Those whose unread chats are counted. */
+    struct vapid *vapid;  /* NULL: nobody has asked for the key yet. */
 };
 
-void takers_open(struct takers *takers, struct env *env, struct client *client);
-void takers_stop(struct takers *takers); /* Before client_destroy. */
-void takers_close(struct takers *takers);
-/* Of two people with one hash both are said to be: what is asked next tells. */
-bool takers_have(const struct takers *takers, struct slice user);
-bool takers_count_unread(const struct takers *takers, struct slice user);
+void subscribers_open(struct subscribers *all, struct env *env, struct client *client);
+void subscribers_stop(struct subscribers *all); /* Before client_destroy. */
+void subscribers_close(struct subscribers *all);
+/* A hash collision gives a false positive, which the next lookup resolves. */
+bool subscribers_have(const struct subscribers *all, struct slice user);
+bool subscribers_count_unread(const struct subscribers *all, struct slice user);
 
 #endif /* CHATD_NOTIFY_SUBSCRIBERS_H_ */

@@ -1,8 +1,8 @@
-/* chatd/notify/unread.c -- see unread.h. Calls replies and the log client.
+/* chatd/notify/unread.c -- see unread.h.
  *
- * What is written counts here at once, and comes back by the tail. Whatever comes by the tail is
- * compared with the chat's read cursor once: it may have been read before it was written, or while
- * no worker looked. */
+ * A write counts here at once, and later comes back through the tail. Every chat from the tail is
+ * compared with its read cursor once, because it may have been read before it was written, or while
+ * no worker was watching. */
 #include "chatd/notify/unread.h"
 
 #include <stdlib.h>
@@ -30,7 +30,7 @@ struct unread {
 };
 
 /* A request about one chat. */
-struct errand {
+struct chat_request {
     struct unread *unread;
     struct batch *batch;
     seq_t seq;
@@ -93,7 +93,7 @@ void unread_item(struct unread *unread, const struct item_view *item)
 {
     struct unread_value first;
     struct slice name;
-    if (key_strip(item->key, USER_CHAT, &name)) { /* They may have left it. */
+    if (key_strip(item->key, USER_CHAT, &name)) { /* The user may have left it. */
         struct unread_chat *chat = chat_find(unread, name);
         if (chat != NULL) chat->checked = false;
     } else if (key_strip(item->key, USER_UNREAD, &name) && name.len <= CHAT_BYTES_MAX) {
@@ -114,62 +114,62 @@ void unread_item(struct unread *unread, const struct item_view *item)
 
 /* ---- writing ---- */
 
-static struct errand *errand_make(struct unread *unread, struct slice chat)
+static struct chat_request *request_create(struct unread *unread, struct slice chat)
 {
-    struct errand *errand = mem_zero(sizeof(*errand));
-    errand->unread = unread;
+    struct chat_request *request = mem_zero(sizeof(*request));
+    request->unread = unread;
     unread_use(unread);
-    memcpy(errand->chat, chat.data, chat.len);
-    errand->chat_len = (uint8_t)chat.len;
-    return errand;
+    memcpy(request->chat, chat.data, chat.len);
+    request->chat_len = (uint8_t)chat.len;
+    return request;
 }
 
-static struct slice errand_chat(const struct errand *errand)
+static struct slice request_chat(const struct chat_request *request)
 {
-    return (struct slice){errand->chat, errand->chat_len};
+    return (struct slice){request->chat, request->chat_len};
 }
 
-static void errand_free(struct errand *errand)
+static void request_free(struct chat_request *request)
 {
-    if (errand->batch != NULL) batch_release(errand->batch);
-    unread_release(errand->unread);
-    replies_query_free(&errand->query);
-    free(errand);
+    if (request->batch != NULL) batch_release(request->batch);
+    unread_release(request->unread);
+    replies_query_free(&request->query);
+    free(request);
 }
 
-/* Set the chat's attribute to first; or drop it, if it is that still. */
-static void errand_write(struct errand *errand, struct unread_value first, bool drop)
+/* Set the chat's attribute to first, or drop it if it still has that value. */
+static void request_write(struct chat_request *request, struct unread_value first, bool drop)
 {
     char stream[USER_STREAM_BYTES], key[CHAT_KEY_BYTES];
     struct buf value = {0};
     buf_varint(&value, first.seq);
     buf_varint(&value, (uint64_t)first.time_ms);
     const struct txn_check same = {.kind = TXN_IF_EQUALS,
-                                   .key = KEY_IN(key, USER_UNREAD, errand_chat(errand)),
+                                   .key = KEY_IN(key, USER_UNREAD, request_chat(request)),
                                    .value = buf_bytes(&value)};
     const struct txn_set set = {.key = same.key, .value = same.value},
                          unset = {.key = same.key, .flags = TXN_SET_DROP};
-    const struct txn txn = {.stream = user_stream(stream, user_of(errand->unread)),
+    const struct txn txn = {.stream = user_stream(stream, user_of(request->unread)),
                             .checks = &same,
                             .checks_count = drop,
                             .sets = drop ? &unset : &set,
                             .sets_count = 1};
-    errand->txn.txn = &txn;
-    client_txn(errand->unread->client, &errand->txn);
+    request->txn.txn = &txn;
+    client_txn(request->unread->client, &request->txn);
     buf_free(&value);
 }
 
-/* What failed is written with the chat's next message. */
+/* A failed write is repeated for the chat's next message. */
 static void added(struct client_txn *txn, int err, const struct outcome *outcome, uint32_t after_ms)
 {
-    struct errand *errand = CONTAINER_OF(txn, struct errand, txn);
-    struct unread *unread = errand->unread;
+    struct chat_request *request = CONTAINER_OF(txn, struct chat_request, txn);
+    struct unread *unread = request->unread;
     (void)after_ms;
     if (err != 0 || outcome->status != 0)
-        chat_remove(unread, chat_find(unread, errand_chat(errand)));
+        chat_remove(unread, chat_find(unread, request_chat(request)));
     else if (unread->arg != NULL)
-        unread->calls->added(unread->arg, errand->batch);
-    errand_free(errand);
+        unread->calls->added(unread->arg, request->batch);
+    request_free(request);
 }
 
 /* Writing the attribute makes the chat new for the next digest. batch: may be NULL. */
@@ -178,12 +178,12 @@ static void chat_write(struct unread *unread, struct unread_chat *chat, seq_t fi
 {
     chat->first = (struct unread_value){first, chat->last_ms};
     chat->held = false;
-    chat->checked = true; /* Until it comes back. */
-    struct errand *errand = errand_make(unread, (struct slice){chat->name, chat->len});
-    errand->batch = batch;
+    chat->checked = true; /* Until the tail reports the write. */
+    struct chat_request *request = request_create(unread, (struct slice){chat->name, chat->len});
+    request->batch = batch;
     if (batch != NULL) batch_use(batch);
-    errand->txn.done = added;
-    errand_write(errand, chat->first, false);
+    request->txn.done = added;
+    request_write(request, chat->first, false);
 }
 
 bool unread_add(struct unread *unread, struct news *news)
@@ -200,30 +200,30 @@ bool unread_add(struct unread *unread, struct news *news)
     return write;
 }
 
-/* A chat that is unread again has a later notice. What failed is found when the tail begins anew.
- */
+/* If the chat is unread again, a later notification replaces the withdrawal. A failed drop is
+ * noticed when the tail starts over. */
 static void dropped(struct client_txn *txn, int err, const struct outcome *outcome,
                     uint32_t after_ms)
 {
-    struct errand *errand = CONTAINER_OF(txn, struct errand, txn);
-    struct unread *unread = errand->unread;
+    struct chat_request *request = CONTAINER_OF(txn, struct chat_request, txn);
+    struct unread *unread = request->unread;
     (void)after_ms;
     if (err == 0 && outcome->status == 0 && unread->arg != NULL &&
-        chat_find(unread, errand_chat(errand)) == NULL)
-        unread->calls->withdrawn(unread->arg, errand_chat(errand), errand->seq);
-    errand_free(errand);
+        chat_find(unread, request_chat(request)) == NULL)
+        unread->calls->withdrawn(unread->arg, request_chat(request), request->seq);
+    request_free(request);
 }
 
 static void chat_withdraw(struct unread *unread, struct unread_chat *chat, seq_t seq)
 {
-    struct errand *errand = errand_make(unread, (struct slice){chat->name, chat->len});
-    errand->seq = seq;
-    errand->txn.done = dropped;
-    errand_write(errand, chat->first, true);
+    struct chat_request *request = request_create(unread, (struct slice){chat->name, chat->len});
+    request->seq = seq;
+    request->txn.done = dropped;
+    request_write(request, chat->first, true);
     chat_remove(unread, chat);
 }
 
-/* ---- how far they have read ---- */
+/* ---- checking read positions ---- */
 
 seq_t unread_thread_mention(const struct replies_query *loaded)
 {
@@ -250,9 +250,10 @@ static bool chat_is_read(const struct unread_chat *chat, const struct replies_qu
 
 static void checked(struct replies_query *query, int err)
 {
-    struct errand *errand = CONTAINER_OF(query, struct errand, query);
-    struct unread *unread = errand->unread;
-    struct unread_chat *chat = unread->arg == NULL ? NULL : chat_find(unread, errand_chat(errand));
+    struct chat_request *request = CONTAINER_OF(query, struct chat_request, query);
+    struct unread *unread = request->unread;
+    struct unread_chat *chat =
+        unread->arg == NULL ? NULL : chat_find(unread, request_chat(request));
     bool left = err == ERR_REJECTED || err == ERR_NO_STREAM;
     seq_t read = query->reads.channel;
     if (chat != NULL && (left || (err == 0 && chat_is_read(chat, query))))
@@ -263,20 +264,20 @@ static void checked(struct replies_query *query, int err)
         chat->held = true;
     else if (chat != NULL && read >= chat->first.seq)
         chat_write(unread, chat, read + 1, NULL); /* A newer message overtook the read mark. */
-    errand_free(errand);
+    request_free(request);
 }
 
 static void chat_check(struct unread *unread, struct unread_chat *chat)
 {
-    struct errand *errand = errand_make(unread, (struct slice){chat->name, chat->len});
+    struct chat_request *request = request_create(unread, (struct slice){chat->name, chat->len});
     chat->checked = true;
-    errand->query = (struct replies_query){.client = unread->client,
-                                           .chat = errand_chat(errand),
-                                           .user = user_of(unread),
-                                           .brief = true,
-                                           .probe = chat->last,
-                                           .done = checked};
-    replies_ask(&errand->query);
+    request->query = (struct replies_query){.client = unread->client,
+                                            .chat = request_chat(request),
+                                            .user = user_of(unread),
+                                            .brief = true,
+                                            .probe = chat->last,
+                                            .done = checked};
+    replies_ask(&request->query);
 }
 
 void unread_read(struct unread *unread, struct slice name, seq_t seq)
@@ -291,7 +292,7 @@ void unread_check(struct unread *unread)
         if (!chat->checked) chat_check(unread, chat);
 }
 
-/* ---- life ---- */
+/* ---- opening and closing ---- */
 
 struct unread *unread_open(struct client *client, struct slice user,
                            const struct unread_calls *calls, void *arg)

@@ -1,13 +1,13 @@
-/* chatd/notify/unread.h -- the chats with a message that a user was to be told of, and has not
- * read. Their number is the badge of the user's apps, and a summary by mail tells of them.
+/* chatd/notify/unread.h -- the chats with a notification that the user has not read. Their number
+ * is the badge of the user's apps, and an email digest lists them.
  *
- * Each is an attribute n/<chat> of the user's stream, written with the first such message and
- * dropped when the user has read the last, or left. Only the first is stored: a worker that did not
- * tell the others itself goes by that one. An unread mention in a thread keeps the attribute.
- * It is written again when its message is read and a later one is not.
- * Owns:   its requests. It is freed with its last use. Thread: the worker's.
- * Bounds: UNREAD_CHATS_MAX; more are not counted.
- * Format: varint seq, varint time of the first message. Later builds may append to it. */
+ * Each is a USER_UNREAD attribute. It is written for the first such message, and dropped when the
+ * user has read the last one or has left the chat. Only the first is stored, so a worker that did
+ * not send the later ones goes by that. The attribute is rewritten when its message is read and a
+ * later one is not. An unread mention in a thread keeps it.
+ * Owns:   its requests. It is reference-counted. Thread: the worker's.
+ * Bounds: UNREAD_CHATS_MAX; further chats are not counted.
+ * Format: varint seq and varint time of the first message. Readers ignore the rest. */
 #ifndef CHATD_NOTIFY_UNREAD_H_
 #define CHATD_NOTIFY_UNREAD_H_
 
@@ -32,14 +32,14 @@ struct unread_value {
 MUST_CHECK int unread_decode(struct slice value, struct unread_value *out);
 
 struct unread_calls {
-    /* One more chat is written. batch: of its message, not over yet; or NULL. */
+    /* A chat's attribute was written. batch: that of its message, still open, or NULL. */
     void (*added)(void *arg, struct batch *batch);
-    /* The user has read chat up to seq. Of all workers one hears that. */
+    /* The user has read chat up to seq. Only one worker of the cluster reports this. */
     void (*withdrawn)(void *arg, struct slice chat, seq_t seq);
 };
 
 struct unread;
-/* With one use, which unread_close ends: then no call is made any more. user: copied. */
+/* unread_close releases this first reference, and ends the callbacks. user: copied. */
 struct unread *unread_open(struct client *client, struct slice user,
                            const struct unread_calls *calls, void *arg);
 void unread_close(struct unread *unread);
@@ -47,14 +47,13 @@ void unread_use(struct unread *unread);
 void unread_release(struct unread *unread);
 unsigned unread_count(const struct unread *unread);
 
-/* From the tail of the user's stream: any attribute; and that all will come anew. */
+/* From the tail on the user's stream: any attribute, and that the tail starts over. */
 void unread_item(struct unread *unread, const struct item_view *item);
 void unread_reset(struct unread *unread);
-/* All attributes have come: look whether the chats that are new here were read already. */
+/* The tail has caught up: check whether the chats that are new here were read already. */
 void unread_check(struct unread *unread);
 
-/* The user is to be told of news. Their batch waits until that is written. False: there is nothing
- * to write. */
+/* Count news as unread. Its batch waits for the write. False: there is nothing to write. */
 bool unread_add(struct unread *unread, struct news *news);
 /* The user has read chat up to seq. */
 void unread_read(struct unread *unread, struct slice chat, seq_t seq);

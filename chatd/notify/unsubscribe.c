@@ -1,20 +1,17 @@
-/* chatd/notify/unsubscribe.c -- see unsubscribe.h. Calls the log client. */
+/* chatd/notify/unsubscribe.c -- see unsubscribe.h. */
 #include "chatd/notify/unsubscribe.h"
 
-#include <stdlib.h>
-
+#include "chatd/db/user_codec.h"
 #include "chatd/net/http_head.h"
-#include "chatd/notify/preferences.h"
 #include "chatd/proto/secret.h"
-#include "chatd/worker.h"
-#include "log/base/bytes.h"
+#include "chatd/rpc/rpc.h"
 
 #define PAGE(words)                                                          \
     "<!doctype html><html lang=en><meta charset=utf-8><title>Parley</title>" \
     "<meta name=viewport content='width=device-width'><h1>Parley</h1>" words "\n"
 
-/* A form without an action is posted to the address of its page, with the code. */
-static const char ASKS[] = PAGE(
+/* A form without an action is posted to the URL of its page, which includes the code. */
+static const char CONFIRM[] = PAGE(
     "<form method=post><p>Do you want no more mails about unread "
     "messages?</p><button>Unsubscribe</button></form>");
 static const char DONE[] = PAGE(
@@ -24,73 +21,30 @@ static const char WRONG[] = PAGE(
     "in Parley.");
 static const char LATER[] = PAGE("<p>The server cannot do that right now. Try again in a moment.");
 
-struct leaving {
-    struct worker *worker;
-    struct request *request;
-    struct client_txn txn;
+static int show(struct rpc *rpc, int status, const char *page)
+{
+    request_reply(rpc_take_request(rpc), status, "text/html; charset=utf-8", slice_str(page));
+    return 0;
+}
+
+static int route_unsubscribe(struct rpc *rpc)
+{
+    struct slice query = rpc->http->query, key = slice_str(USER_DIGEST), user, secret;
+    struct buf *name = task_buf(rpc->task), *code = task_buf(rpc->task);
+    if (!http_query_next(&query, name, code) || !cookie_read(buf_bytes(code), &user, &secret))
+        return show(rpc, 404, WRONG);
+    if (!rpc->http->post) return show(rpc, 200, CONFIRM);
+
+    struct db_txn *txn = db_txn(rpc->task, db_name(rpc->task, USER_STREAM, user));
+    db_if_present(txn, key); /* If this check fails, the user has unsubscribed already. */
+    db_if_equals(txn, key, secret);
+    db_drop(txn, key);
+    int err = db_commit(txn);
+    if (err == ERR_REJECTED && txn->outcome.failed > 0) return show(rpc, 404, WRONG);
+    return err == txn->outcome.status ? show(rpc, 200, DONE) : show(rpc, 503, LATER);
+}
+
+const struct op_row UNSUBSCRIBE_ROUTES[] = {
+    {.name = UNSUBSCRIBE_PATH, .run = route_unsubscribe, .flags = OP_ANY_METHOD},
+    {0},
 };
-
-void unsubscribe_link(const char *page, struct slice user, struct slice secret, struct buf *out)
-{
-    static const char QUERY[] = UNSUBSCRIBE_PATH "?code=";
-    buf_str(out, page);
-    buf_str(out, QUERY);
-    buf_put(out, user.data, user.len);
-    buf_u8(out, '.');
-    buf_put(out, secret.data, secret.len);
-}
-
-static void show(struct request *request, int status, const char *page)
-{
-    request_reply(request, status, "text/html; charset=utf-8", slice_str(page));
-}
-
-/* The first check fails when it was done before. */
-static void written(struct client_txn *txn, int err, const struct outcome *outcome,
-                    uint32_t after_ms)
-{
-    struct leaving *leaving = CONTAINER_OF(txn, struct leaving, txn);
-    (void)after_ms;
-    if (err != 0)
-        show(leaving->request, 503, LATER);
-    else if (outcome->status == ERR_REJECTED && outcome->failed > 0)
-        show(leaving->request, 404, WRONG);
-    else
-        show(leaving->request, 200, DONE);
-    leaving->worker->signins.open--;
-    free(leaving);
-}
-
-static void leave(struct worker *worker, struct request *request, struct slice user,
-                  struct slice secret)
-{
-    char stream[USER_STREAM_BYTES];
-    struct leaving *leaving = mem_zero(sizeof(*leaving));
-    const struct txn_set set = {.key = slice_str(USER_DIGEST), .flags = TXN_SET_DROP};
-    const struct txn_check checks[] = {{.kind = TXN_IF_PRESENT, .key = set.key},
-                                       {.kind = TXN_IF_EQUALS, .key = set.key, .value = secret}};
-    const struct txn txn = {.stream = user_stream(stream, user),
-                            .checks = checks,
-                            .checks_count = ARRAY_COUNT(checks),
-                            .sets = &set,
-                            .sets_count = 1};
-    *leaving = (struct leaving){worker, request, {.txn = &txn, .done = written}};
-    worker->signins.open++;
-    client_txn(worker->client, &leaving->txn);
-}
-
-bool unsubscribe_request(struct worker *worker, struct request *request, const struct asked *asked)
-{
-    if (strcmp(request_path(request), UNSUBSCRIBE_PATH) != 0) return false;
-    struct slice query = asked->query, user, secret;
-    struct buf name = {0}, code = {0};
-    if (!http_query_next(&query, &name, &code) || !cookie_read(buf_bytes(&code), &user, &secret))
-        show(request, 404, WRONG);
-    else if (asked->post)
-        leave(worker, request, user, secret);
-    else
-        show(request, 200, ASKS);
-    buf_free(&name);
-    buf_free(&code);
-    return true;
-}

@@ -162,6 +162,12 @@ int rpc_audit(struct rpc *rpc, struct slice on, struct slice how)
     return task_wait(rpc->task);
 }
 
+void rpc_audit_end(struct rpc *rpc, int err)
+{
+    audit_end(rpc_impl(rpc)->audit, err, NULL, NULL);
+    rpc_impl(rpc)->audit = NULL;
+}
+
 struct internal_call {
     struct errand errand;
     struct task *task;
