@@ -10,7 +10,6 @@ target_sources(parley PRIVATE
   replace.c
   resize.c
   senders.c
-  
   setup.c
   slow.c
   status.c
