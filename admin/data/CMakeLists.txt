@@ -6,7 +6,7 @@ target_sources(parley PRIVATE
   erase.c
   erase_chat.c
   export.c
-  export_chat.c
+  export_events.c
   forget.c
   in_bucket.c
   keep.c

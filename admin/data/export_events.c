@@ -1,4 +1,4 @@
-/* admin/data/export_chat.c -- one chat of an export, event by event: see export.h. */
+/* admin/data/export_events.c -- one chat of an export, event by event: see export.h. */
 #include <inttypes.h>
 #include <stdlib.h>
 
