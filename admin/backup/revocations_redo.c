@@ -234,7 +234,7 @@ static int64_t erased_ms(const struct revocation *one)
 
 static int access_redo(struct redoing *redoing, const struct revocation *one)
 {
-    struct erasure erasure = {.link = redoing->link, .progress.quiet = output_is_json()};
+    struct erasure erasure = {.link = redoing->link};
     struct buf restored = {0};
     unsigned count = 0;
     CHECK(access_stream_is(one->stream, &erasure.user));

@@ -1,8 +1,12 @@
-# admin/data/: the commands that list, export, expire and erase what people wrote.
+# admin/data/: the commands that list, export, expire and erase what users wrote.
 target_sources(parley PRIVATE
+  batch.c
   bytes.c
   chat.c
+  chat_export.c
   chat_list.c
+  chat_post.c
+  chat_tail.c
   erase.c
   erase_chat.c
   export.c
@@ -14,4 +18,5 @@ target_sources(parley PRIVATE
   org_keep.c
   outdir.c
   page.c
+  user_erase.c
   user_export.c)

@@ -1,137 +1,128 @@
-/* admin/data/chat_list.c -- parley chat list: which chats there are, so that an operator finds the
- * id of one.
+/* admin/data/chat_list.c -- parley chat list: find the id of a chat.
  *
- * No index has the titles of all chats: they are read one by one, until a page is full. Those of
- * one person stand in their own list. */
-#include <inttypes.h>
-#include <stdlib.h>
-
+ * No index has the titles of all chats, so they are read one by one until the page is full. */
 #include "admin/cli/dates.h"
-#include "admin/cli/progress.h"
 #include "admin/cli/sync.h"
-#include "admin/cli/table.h"
-#include "admin/cli/terminal.h"
+#include "admin/data/batch.h"
 #include "admin/data/names.h"
 #include "admin/users/people.h"
-#include "chatd/db/user_codec.h"
-#include "chatd/proto/out.h"
 
-enum { LIMIT_DEFAULT = 1000, PAGE_FULL = 1 /* It ends a walk, and is no error. */ };
+enum { PAGE_FULL = 1 }; /* Ends the walk, and is not an error. */
 
-struct chat_list {
-    const struct cli *cli;
-    struct cli_link *link;
-    struct words wanted;
-    struct names names;
-    struct progress progress;
-    struct table table;
-    struct buf title, json;
-    uint64_t read_count, count;
-    char last[CHAT_BYTES_MAX + 1]; /* That is listed. */
+struct chat_list_options {
+    const char *who, *after;
+    uint64_t limit;
 };
 
-static bool title_wanted(const struct chat_list *list)
+static const struct command_option OPTIONS[] = {
+    {"who", "USER", "List only the chats that USER is or was a member of",
+     OPTION_NONEMPTY(chat_list_options, who)},
+    {"limit", "N", "List at most N chats",
+     OPTION_NUMBER(chat_list_options, limit, 1, 100000, "chats", 1000)},
+    {"after", "CHAT", "Continue after CHAT, the last one of the previous list",
+     OPTION_TEXT(chat_list_options, after)},
+    {0},
+};
+
+struct chat_list {
+    const struct chat_list_options *options;
+    struct task *task;
+    struct words wanted;
+    struct names names;
+    struct output_table table;
+    uint64_t read_count, count;
+    char last[CHAT_BYTES_MAX + 1]; /* The last chat that was listed. */
+};
+
+static bool title_matches(struct slice title, const struct words *wanted)
 {
     struct words words;
     unsigned first;
     bool all = true;
-    words_of(buf_bytes(&list->title), &words);
-    for (unsigned i = 0; i < list->wanted.count && all; i++)
-        all = words_begin(&words, list->wanted.at[i], &first);
+    words_of(title, &words);
+    for (unsigned i = 0; i < wanted->count && all; i++)
+        all = words_begin(&words, wanted->at[i], &first);
     words_free(&words);
     return all;
 }
 
-static void row_put(struct chat_list *list, const struct stream_head *head)
-{
-    static const char *const HEADS[] = {"chat", "events", "last one", "title"};
-    char events[24], time[DATE_TEXT_BYTES], *title = mem_string(buf_bytes(&list->title));
-    snprintf(events, sizeof(events), "%" PRIu64, head->last + 1 - head->first);
-    date_text(head->time_ms, time);
-    const char *const cells[] = {list->last, events, time, title};
-    list->table.columns = ARRAY_COUNT(cells);
-    for (size_t i = 0; i < ARRAY_COUNT(cells) && list->count == 0; i++)
-        table_put(&list->table, HEADS[i]);
-    for (size_t i = 0; i < ARRAY_COUNT(cells); i++)
-        table_put(&list->table, cells[i]);
-    free(title);
-}
-
-static void json_put(struct chat_list *list, const struct stream_head *head)
-{
-    out_object(&list->json);
-    out_key_string(&list->json, "c", slice_str(list->last));
-    out_key_string(&list->json, "title", buf_bytes(&list->title));
-    out_key_uint(&list->json, "events", head->last + 1 - head->first);
-    out_key_uint(&list->json, "ts", (uint64_t)head->time_ms);
-    out_object_end(&list->json);
-}
-
-static int chat_take(void *arg, struct slice chat)
+static int list_chat(void *arg, struct slice chat)
 {
     struct chat_list *list = arg;
+    struct buf *title = task_buf(list->task);
     struct stream_head head;
-    progress_tell(&list->progress, "listing: %" PRIu64 " chats read", list->read_count++);
-    int err = names_of_chat(&list->names, chat, &list->title);
-    if (err != 0 || !title_wanted(list)) return err;
-    if (list->count == (list->cli->limit == 0 ? LIMIT_DEFAULT : list->cli->limit)) return PAGE_FULL;
-    err = sync_head(list->link, chat, &head);
+    char time[DATE_TEXT_BYTES];
+    output_progress("listing: %" PRIu64 " chats read", list->read_count++);
+    int err = names_of_chat(&list->names, chat, title);
+    if (err != 0 || !title_matches(buf_bytes(title), &list->wanted)) return err;
+    if (list->count == list->options->limit) return PAGE_FULL;
+    err = db_head(list->task, chat, &head);
     if (err != 0 || head.version == 0) return err;
+
+    uint64_t events = head.last + 1 - head.first;
     snprintf(list->last, sizeof(list->last), "%.*s", (int)chat.len, (const char *)chat.data);
-    (list->cli->json ? json_put : row_put)(list, &head);
-    list->count++;
+    if (list->count++ == 0) output_row(&list->table, NULL, "chat\tevents\tlast one\ttitle");
+    json_t *json =
+        json_pack("{s:s, s:o, s:o, s:I}", "c", list->last, "title", json_of_text(buf_bytes(title)),
+                  "events", json_of_uint(events), "ts", (json_int_t)head.time_ms);
+    output_row(&list->table, json, "%s\t%" PRIu64 "\t%s\t%.*s", list->last, events,
+               date_text(head.time_ms, time), (int)title->len, (const char *)title->data);
     return 0;
 }
 
-static int listing_take(void *arg, const struct item_view *item)
+static int list_chats_of(struct chat_list *list, struct slice user)
 {
-    const struct chat_list *list = arg;
-    struct slice chat;
-    bool wanted = key_strip(item->key, USER_CHAT, &chat) &&
-                  chat_parse(chat, NULL, NULL) != CHAT_INVALID &&
-                  slice_compare(chat, slice_str(list->cli->after)) > 0;
-    return wanted ? chat_take(arg, chat) : 0;
+    struct task *task = list->task;
+    struct db_scan *scan = scan_attributes(task, db_name(task, USER_STREAM, user), USER_CHAT);
+    const struct task_block *mark = task_mark(task);
+    int err = 0;
+    for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
+        struct slice chat;
+        if (key_strip(item.key, USER_CHAT, &chat) && chat_parse(chat, NULL, NULL) != CHAT_INVALID &&
+            slice_compare(chat, slice_str(list->options->after)) > 0)
+            err = list_chat(list, chat);
+        task_free_since(task, mark);
+    }
+    return err != 0 ? err : scan->err;
 }
 
-/* user: empty for the chats of all. */
-static int list_print(const struct cli *cli, struct cli_link *link, struct slice user)
+static int run(struct cli *cli)
 {
-    struct chat_list list = {
-        .cli = cli, .link = link, .names.link = link, .progress.quiet = cli->json};
-    char own[USER_STREAM_BYTES];
+    const struct chat_list_options *options = cli->options;
+    struct slice after = slice_str(options->after);
+    struct person_view person = {.id = ""};
+    if (after.len > 0 && chat_parse(after, NULL, NULL) == CHAT_INVALID)
+        return cli_fail(EXIT_USAGE, "--after %.80s: the last chat of the list before",
+                        options->after);
+    int rv = cli_connect(cli);
+    if (rv == 0 && options->who[0] != '\0')
+        rv = people_find(cli->link, options->who, false, &person);
+    people_free(&person, 1); /* Only the id is needed. */
+    if (rv != 0) return rv;
+
+    struct chat_list list = {.options = options, .task = cli->link->task, .names.link = cli->link};
     words_of(slice_str(cli->words[0] == NULL ? "" : cli->words[0]), &list.wanted);
-    out_array(&list.json);
-    int err = user.len > 0
-                  ? sync_attributes(link, user_stream(own, user), USER_CHAT, listing_take, &list)
-                  : sync_chats_after(link, slice_str(cli->after), chat_take, &list);
-    out_array_end(&list.json);
-    if (cli->json && err >= 0) {
-        terminal_json_text(buf_bytes(&list.json));
-        putchar('\n');
-    }
-    if (!cli->json && list.count > 0) table_print(&list.table);
-    if (!cli->json && list.count == 0 && err == 0) printf("no chats\n");
-    fflush(stdout);
-    if (err == PAGE_FULL && !cli->json)
-        fprintf(stderr, "parley: there are others: --after '%s' goes on\n", list.last);
+    int err = person.id[0] != '\0' ? list_chats_of(&list, slice_str(person.id))
+                                   : sync_chats_after(cli->link, after, list_chat, &list);
     names_end(&list.names, NULL);
     words_free(&list.wanted);
-    buf_free(&list.title);
-    buf_free(&list.json);
+    json_t *rows = output_table_finish(&list.table);
+    if (err >= 0) output_json(json_incref(rows));
+    json_decref(rows);
+    if (list.count == 0 && err == 0) output_text("no chats\n");
+    fflush(stdout);
+    if (err == PAGE_FULL)
+        output_note("parley: there are others: --after '%s' goes on\n", list.last);
     return err >= 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s", err_text(err));
 }
 
-int command_chat_list(struct cli *cli)
-{
-    struct cli_link link;
-    struct person_view person = {.id = ""};
-    if (cli->after[0] != '\0' && chat_parse(slice_str(cli->after), NULL, NULL) == CHAT_INVALID)
-        return cli_fail(EXIT_USAGE, "--after %.80s: the last chat of the list before", cli->after);
-    int rv = cli_open(cli, &link, true);
-    if (rv != 0) return rv;
-    if (cli->who[0] != '\0') rv = people_find(&link, cli->who, false, &person);
-    if (rv == 0) rv = list_print(cli, &link, slice_str(person.id));
-    people_free(&person, 1);
-    cli_close(&link);
-    return rv;
-}
+const struct command COMMAND_CHAT_LIST = {
+    .name = "chat list",
+    .arguments = "[WORDS]",
+    .summary = "List chats, or search their titles",
+    .details = "A chat matches if each of WORDS starts a word of its title.",
+    .example = "parley chat list 'release plan' --who ana",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(chat_list_options, OPTIONS),
+    .run = run,
+};

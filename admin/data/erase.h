@@ -1,32 +1,31 @@
-/* admin/data/erase.h -- `parley user erase`, as the files that take part in it see it.
+/* admin/data/erase.h -- erasing a user's data, for `parley user erase` and after a restore.
  *
- *     deactivated -> each chat (erase_chat.c) -> reports -> files -> their own streams
+ *     deactivate -> each chat (erase_chat.c) -> reports -> files -> the user's own streams
  *
- * Each step finds out what is left to do, so another run goes on where one ended; and the name,
- * by which an operator finds them, goes last.
+ * Each step finds out what is left to do, so another run continues an interrupted one. The name is
+ * erased last, because the operator finds the user by it.
  * Thread: runs the link's loop. Errors: 0, or an ERR_*. */
 #ifndef ADMIN_DATA_ERASE_H_
 #define ADMIN_DATA_ERASE_H_
 
-#include "admin/cli/progress.h"
+#include "admin/cli/cli.h"
 
 struct erasure {
     struct cli_link *link;
     struct slice user;
-    struct progress progress;
-    uint64_t chats_count; /* That were read. */
+    uint64_t chats_count; /* Chats that were read. */
     uint64_t messages_count, reactions_count, files_count;
-    uint64_t pins_left; /* That the cluster's level does not allow to delete. */
+    uint64_t pins_left; /* Pins that the cluster's level does not allow to delete. */
 };
 
-/* All of it. link and user are set. */
+/* Run all steps. The caller sets link and user. */
 MUST_CHECK int erase_all(struct erasure *erasure);
 
-/* They leave it, if it is a group. Their messages are deleted, and the copies that others forwarded
- * there; so are their calls, reactions and pins. erasure: the struct. */
-MUST_CHECK int erase_chat(void *erasure, struct slice chat);
+/* Remove the user from the chat if it is a group. Delete their messages, calls, reactions and pins,
+ * and the copies of their messages that others forwarded there. arg: the erasure. */
+MUST_CHECK int erase_chat(void *arg, struct slice chat);
 
-/* Whether the member `key` of an object, as JSON text, is the user. */
+/* Whether the member `key` of a JSON object is the user's id. */
 bool erase_names(const struct erasure *erasure, struct slice object, const char *key);
 
 #endif /* ADMIN_DATA_ERASE_H_ */

@@ -1,142 +1,117 @@
-/* admin/data/erase_chat.c -- one person's part of one chat goes: see erase.h.
+/* admin/data/erase_chat.c -- erase one user's data from one chat: see erase.h.
  *
- * Each event of theirs gets a `del`, as if they had deleted it: by that, clients and search indexes
- * forget their copies. */
-#include <inttypes.h>
-
+ * Each of the user's events gets a `del`, as if they had deleted it. That makes clients and search
+ * indexes drop their copies. */
 #include "admin/cli/sync.h"
+#include "admin/data/batch.h"
 #include "admin/data/erase.h"
 #include "chatd/db/chat_codec.h"
-#include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
+#include "log/base/bytes.h"
 #include "log/base/level.h"
 
-enum { BATCH_MAX = 100 }; /* Of one transaction: it takes a replica some ms. */
-
-struct batch {
-    struct erasure *erasure;
-    struct slice chat;
-    seq_t first;                   /* The oldest record that is kept. */
-    struct buf notices[BATCH_MAX]; /* The payloads of the deletions. */
-    bool reactions;                /* Some are of reactions. */
-    seq_t erases[BATCH_MAX];
-    struct txn_record deletions[BATCH_MAX];
-    unsigned count;
-};
+enum { DELETIONS_MAX = 100 }; /* In one transaction, which then takes a replica a few ms. */
 
 /* No id has a character that JSON escapes. */
 bool erase_names(const struct erasure *erasure, struct slice object, const char *key)
 {
     struct slice value;
     return scan_member(object, key, &value) && value.len >= 2 &&
-           slice_equal((struct slice){(const char *)value.data + 1, value.len - 2}, erasure->user);
+           slice_equal(slice_range(value, 1, value.len - 1), erasure->user);
 }
 
-static int batch_write(struct batch *batch)
+static void append_notice(struct db_txn *txn, struct slice user, struct txn_record record,
+                          struct slice body)
 {
-    const struct txn_set erased = {.key = slice_str(CHAT_REACTIONS_ERASED)};
-    const struct txn txn = {.stream = batch->chat,
-                            .sets = &erased,
-                            .sets_count = batch->reactions,
-                            .erases = batch->erases,
-                            .erases_count = batch->count,
-                            .records = batch->deletions,
-                            .records_count = batch->count};
-    batch->count = 0;
-    batch->reactions = false;
-    return txn.erases_count == 0 ? 0 : sync_txn(batch->erasure->link, &txn);
+    struct buf *payload = task_buf(txn->task);
+    notice_encode(payload, user, body);
+    record.payload = buf_bytes(payload);
+    db_append(txn, record);
 }
 
-static void deletion_add(struct batch *batch, const struct record_view *record)
+static int leave_group(struct task *task, struct slice chat, struct slice user)
 {
-    struct buf *notice = &batch->notices[batch->count], body = {0};
-    deletion_body_write(&body, record);
-    notice->len = 0;
-    notice_encode(notice, batch->erasure->user, body.len > 0 ? buf_bytes(&body) : slice_str("{}"));
-    buf_free(&body);
-    batch->erases[batch->count] = record->seq;
-    batch->deletions[batch->count++] =
-        (struct txn_record){.kind = EVENT_DEL, .ref = record->seq, .payload = buf_bytes(notice)};
-    batch->reactions |= record->kind == EVENT_REACT;
-}
-
-/* An edit goes with its message, unless retention has removed that. */
-static int record_take(void *arg, const struct record_view *record)
-{
-    struct batch *batch = arg;
-    struct erasure *erasure = batch->erasure;
-    struct slice origin;
-    bool message = record->kind == EVENT_MSG;
-    progress_tell(&erasure->progress,
-                  "erasing: %" PRIu64 " chats read, %" PRIu64 " messages so far",
-                  erasure->chats_count, erasure->messages_count);
-    if (batch->first == 0) batch->first = record->seq;
-    if ((record->flags & RECORD_ERASED) || !event_posted(record)) return 0;
-    if (record->kind == EVENT_EDIT && record->ref >= batch->first) return 0;
-    if (!slice_equal(producer_user(record->producer), erasure->user) &&
-        !(message && event_beside(record, "fwd", &origin) && erase_names(erasure, origin, "u")))
-        return 0;
-    /* An older front-end takes a message whose pin is erased for deleted. */
-    if (record->kind == EVENT_PIN && client_level(erasure->link->client) < LEVEL_DELETE_ANY) {
-        erasure->pins_left++;
-        return 0;
-    }
-    erasure->messages_count += message;
-    erasure->reactions_count += record->kind == EVENT_REACT;
-    deletion_add(batch, record);
-    return batch->count == BATCH_MAX ? batch_write(batch) : 0;
-}
-
-static int leave(struct erasure *erasure, struct slice chat)
-{
-    char name[CHAT_KEY_BYTES];
-    struct buf body = {0}, payload = {0};
-    struct slice key = KEY_IN(name, CHAT_MEMBER, erasure->user);
-    int err = sync_attribute(erasure->link, chat, key, NULL);
-    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
-    out_object(&body);
-    out_key(&body, "users");
-    out_array(&body);
-    out_string(&body, erasure->user);
-    out_array_end(&body);
-    out_object_end(&body);
-    notice_encode(&payload, erasure->user, buf_bytes(&body));
-    const struct txn_check check = {.kind = TXN_IF_PRESENT, .key = key};
-    const struct txn_set drop = {.key = key, .flags = TXN_SET_DROP};
-    const struct txn_record record = {.kind = EVENT_LEAVE, .payload = buf_bytes(&payload)};
-    err = sync_txn(erasure->link, &(struct txn){.stream = chat,
-                                                .checks = &check,
-                                                .checks_count = 1,
-                                                .sets = &drop,
-                                                .sets_count = 1,
-                                                .records = &record,
-                                                .records_count = 1});
-    buf_free(&body);
-    buf_free(&payload);
+    struct slice key = db_name(task, CHAT_MEMBER, user);
+    struct item_view member;
+    int err = db_get(task, chat, key, &member);
+    if (err != 0 || member.version == 0) return err;
+    struct db_txn *txn = db_txn(task, chat);
+    db_if_present(txn, key);
+    db_drop(txn, key);
+    append_notice(txn, user, (struct txn_record){.kind = EVENT_LEAVE},
+                  task_format(task, "{\"users\":[\"%.*s\"]}", (int)user.len, (char *)user.data));
+    err = sync_commit(txn);
     return err == ERR_REJECTED ? 0 : err;
 }
 
-/* How far they had read each thread. */
-static int positions_drop(struct erasure *erasure, struct slice chat)
+static int drop_thread_reads(struct task *task, struct slice chat, struct slice user)
 {
-    char name[CHAT_KEY_BYTES];
-    const struct txn_set drop = {.key = KEY_IN(name, CHAT_THREAD_READS, erasure->user),
-                                 .flags = TXN_SET_DROP};
-    int err = sync_attribute(erasure->link, chat, drop.key, NULL);
-    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
-    return sync_txn(erasure->link, &(struct txn){.stream = chat, .sets = &drop, .sets_count = 1});
+    struct item_view reads;
+    int err = db_get(task, chat, db_name(task, CHAT_THREAD_READS, user), &reads);
+    if (err != 0 || reads.version == 0) return err;
+    struct db_txn *txn = db_txn(task, chat);
+    db_drop(txn, reads.key);
+    return sync_commit(txn);
 }
 
-/* They leave first: nothing of theirs comes behind what is read. */
-int erase_chat(void *erasure, struct slice chat)
+/* first: the oldest record that the chat still has. An edit is erased together with its message,
+ * so it needs a `del` of its own only if retention has removed that. */
+static bool needs_deletion(const struct erasure *erasure, const struct record_view *record,
+                           seq_t first)
 {
-    struct batch batch = {.erasure = erasure, .chat = chat};
-    int err = chat_parse(chat, NULL, NULL) == CHAT_GROUP ? leave(erasure, chat) : 0;
-    if (err == 0) err = positions_drop(erasure, chat);
-    if (err == 0) err = sync_records(batch.erasure->link, chat, record_take, &batch);
-    if (err == 0) err = batch_write(&batch);
-    batch.erasure->chats_count++;
-    for (unsigned i = 0; i < BATCH_MAX; i++)
-        buf_free(&batch.notices[i]);
+    struct slice origin;
+    if ((record->flags & RECORD_ERASED) || !event_posted(record)) return false;
+    if (record->kind == EVENT_EDIT && record->ref >= first) return false;
+    return slice_equal(producer_user(record->producer), erasure->user) ||
+           (record->kind == EVENT_MSG && event_beside(record, "fwd", &origin) &&
+            erase_names(erasure, origin, "u"));
+}
+
+static void add_deletion(struct db_txn *txn, struct slice user, const struct record_view *record)
+{
+    struct buf *body = task_buf(txn->task);
+    deletion_body_write(body, record);
+    db_erase(txn, record->seq);
+    append_notice(txn, user, (struct txn_record){.kind = EVENT_DEL, .ref = record->seq},
+                  body->len > 0 ? buf_bytes(body) : slice_str("{}"));
+    if (record->kind == EVENT_REACT && txn->txn.sets_count == 0)
+        db_set(txn, slice_str(CHAT_REACTIONS_ERASED), slice_str(""));
+}
+
+static int delete_events(struct erasure *erasure, struct slice chat)
+{
+    struct db_scan *scan = scan_records(erasure->link->task, chat);
+    struct batch batch = batch_begin(erasure->link->task, chat);
+    seq_t first = 0;
+    int err = 0;
+    for (struct record_view record; err == 0 && scan_next_record(scan, &record);) {
+        output_progress("erasing: %" PRIu64 " chats read, %" PRIu64 " messages so far",
+                        erasure->chats_count, erasure->messages_count);
+        if (first == 0) first = record.seq;
+        if (!needs_deletion(erasure, &record, first)) continue;
+        /* An older front-end treats a message as deleted if its pin is erased. */
+        if (record.kind == EVENT_PIN && client_level(erasure->link->client) < LEVEL_DELETE_ANY) {
+            erasure->pins_left++;
+            continue;
+        }
+        erasure->messages_count += record.kind == EVENT_MSG;
+        erasure->reactions_count += record.kind == EVENT_REACT;
+        add_deletion(batch.txn, erasure->user, &record);
+        if (batch.txn->txn.erases_count == DELETIONS_MAX) err = batch_flush(&batch);
+    }
+    if (err == 0) err = scan->err;
+    return err != 0 ? err : batch_flush(&batch);
+}
+
+/* The user leaves first, so that they cannot add events after the ones that are read. */
+int erase_chat(void *arg, struct slice chat)
+{
+    struct erasure *erasure = arg;
+    struct task *task = erasure->link->task;
+    bool group = chat_parse(chat, NULL, NULL) == CHAT_GROUP;
+    int err = group ? leave_group(task, chat, erasure->user) : 0;
+    if (err == 0) err = drop_thread_reads(task, chat, erasure->user);
+    if (err == 0) err = delete_events(erasure, chat);
+    erasure->chats_count++;
     return err;
 }

@@ -1,73 +1,53 @@
 /* admin/data/forget.c -- see forget.h.
  *
- * An attribute that is not newer than the stream's version at the beginning was there all the time,
- * so a walk meets it. It is set on condition that nobody changed it since; whoever did has made it
- * newer, and the others of its transaction are left for another walk. */
+ * An attribute that is not newer than the stream's version at the start has been there all along,
+ * so a scan finds it. It is rewritten on condition that it has not changed. If it has, it is newer
+ * already, and the others of its batch are left for the next scan. */
 #include "admin/data/forget.h"
 
 #include "admin/cli/sync.h"
+#include "admin/data/batch.h"
 
 enum {
-    BATCH_MAX = 200, /* Attributes of a transaction; each has a check and a set. */
+    BATCH_MAX = 200, /* Attributes in one transaction; each has a check and a set. */
     BATCH_BYTES = TXN_BYTES_MAX / 8,
-    WALKS_MAX = 20, /* Each leaves only batches in which somebody wrote at that moment. */
+    SCANS_MAX = 20, /* Each leaves only the batches that met a concurrent write. */
 };
 
-struct renewal {
-    struct cli_link *link;
-    struct slice stream;
-    uint64_t version; /* Attributes up to it are set anew. */
-    struct buf items;
-    unsigned count;
-    bool left; /* Some were not. */
-};
-
-static int batch_write(struct renewal *renewal)
+/* Rewrite the attributes up to this version. ERR_REJECTED: some are left. */
+static int rewrite_attributes(struct task *task, struct slice stream, uint64_t version)
 {
-    struct txn_check checks[BATCH_MAX];
-    struct txn_set sets[BATCH_MAX];
-    struct reader r = reader_of(buf_bytes(&renewal->items));
-    unsigned count = renewal->count;
-    if (count == 0) return 0;
-    for (unsigned i = 0; i < count; i++) {
+    struct db_scan *scan = scan_attributes(task, stream, "");
+    struct batch batch = batch_begin(task, stream);
+    bool left = false;
+    for (bool more = true; more;) {
         struct item_view item;
-        item_decode(&r, &item);
-        checks[i] =
-            (struct txn_check){.kind = TXN_IF_VERSION, .key = item.key, .number = item.version};
-        sets[i] = (struct txn_set){.key = item.key, .value = item.value};
+        for (size_t bytes = 0; batch.txn->txn.sets_count < BATCH_MAX && bytes < BATCH_BYTES;) {
+            more = db_next_item(scan, &item);
+            if (!more) break;
+            if (item.version > version) continue;
+            struct slice key = task_copy(task, item.key);
+            db_if_version(batch.txn, key, item.version);
+            db_set(batch.txn, key, task_copy(task, item.value));
+            bytes += key.len + item.value.len;
+        }
+        int err = scan->err != 0 ? scan->err : batch_flush(&batch);
+        if (err != 0 && err != ERR_REJECTED) return err;
+        left |= err == ERR_REJECTED;
     }
-    int err = sync_txn(renewal->link, &(struct txn){.stream = renewal->stream,
-                                                    .checks = checks,
-                                                    .checks_count = count,
-                                                    .sets = sets,
-                                                    .sets_count = count});
-    renewal->items.len = renewal->count = 0;
-    renewal->left |= err == ERR_REJECTED;
-    return err == ERR_REJECTED ? 0 : err;
+    return left ? ERR_REJECTED : 0;
 }
 
-static int attribute_take(void *arg, const struct item_view *item)
-{
-    struct renewal *renewal = arg;
-    if (item->version > renewal->version) return 0;
-    item_encode(item, &renewal->items);
-    bool full = ++renewal->count == BATCH_MAX || renewal->items.len >= BATCH_BYTES;
-    return full ? batch_write(renewal) : 0;
-}
-
-int forget_past(struct cli_link *link, struct slice stream)
+int forget_past(struct task *task, struct slice stream)
 {
     struct stream_head head;
-    int err = sync_head(link, stream, &head);
+    int err = db_head(task, stream, &head);
     if (err != 0 || head.version == 0) return err;
-    struct renewal renewal = {
-        .link = link, .stream = stream, .version = head.version, .left = true};
-    for (unsigned i = 0; i < WALKS_MAX && err == 0 && renewal.left; i++) {
-        renewal.left = false;
-        err = sync_attributes(link, stream, "", attribute_take, &renewal);
-        if (err == 0) err = batch_write(&renewal);
-    }
-    buf_free(&renewal.items);
-    if (err == 0 && renewal.left) err = ERR_BUSY;
-    return err != 0 ? err : sync_txn(link, &(struct txn){.stream = stream, .forget = head.version});
+    err = ERR_REJECTED;
+    for (unsigned i = 0; i < SCANS_MAX && err == ERR_REJECTED; i++)
+        err = rewrite_attributes(task, stream, head.version);
+    if (err != 0) return err == ERR_REJECTED ? ERR_BUSY : err;
+    struct db_txn *txn = db_txn(task, stream);
+    txn->txn.forget = head.version;
+    return sync_commit(txn);
 }

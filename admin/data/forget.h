@@ -1,15 +1,16 @@
-/* admin/data/forget.h -- what a stream's attributes were before leaves the disks: earlier values,
- * and the keys of those that were dropped.
+/* admin/data/forget.h -- purge the history of a stream's attributes from the disks: their earlier
+ * values, and the keys of dropped ones.
  *
- * Thread: runs the link's loop. Errors: 0, or an ERR_*; the attributes are as they were then.
+ * Thread: runs the task's loop. Errors: 0, or an ERR_*; the values never change.
  * Tests: erase_test, traces_test. */
 #ifndef ADMIN_DATA_FORGET_H_
 #define ADMIN_DATA_FORGET_H_
 
-#include "admin/cli/cli.h"
+#include "chatd/db/db.h"
 
-/* Each attribute is set anew to its value, while others write, and the store forgets all that is
- * older (struct txn). So their versions rise. Not for streams whose attributes have stamps. */
-MUST_CHECK int forget_past(struct cli_link *link, struct slice stream);
+/* Rewrite each attribute with its own value, which raises its version, and then make the store
+ * forget everything older (struct txn). Others may write meanwhile. Do not use it on streams with
+ * stamped attributes. */
+MUST_CHECK int forget_past(struct task *task, struct slice stream);
 
 #endif /* ADMIN_DATA_FORGET_H_ */

@@ -1,10 +1,6 @@
 /* admin/data/in_bucket.c -- see in_bucket.h. */
 #include "admin/data/in_bucket.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-
-#include "admin/cli/sync.h"
 #include "chatd/net/outgoing.h"
 #include "raft/program/small_file.h"
 
@@ -13,6 +9,16 @@ enum {
     RANGE_MS = 120 * 1000,
     LINK_S = 15 * 60, /* Stores let clocks differ as much. */
     TRIES_MAX = 3,
+};
+
+const struct command_option IN_BUCKET_OPTIONS[] = {
+    {"s3", "URL", "Read files from this S3 bucket, the one that chatd uses",
+     OPTION_NONEMPTY(in_bucket_options, url)},
+    {"s3-region", "NAME", "Name the bucket's region (default: us-east-1)",
+     OPTION_NONEMPTY(in_bucket_options, region)},
+    {"s3-login", "FILE", "Read the bucket's KEY-ID:SECRET from FILE",
+     OPTION_NONEMPTY(in_bucket_options, login)},
+    {0},
 };
 
 int in_bucket_login(struct bucket *bucket, const char *region, const char *login)
@@ -26,14 +32,15 @@ int in_bucket_login(struct bucket *bucket, const char *region, const char *login
                     "--s3-login names a file with one line, KEY-ID:SECRET, that you can read");
 }
 
-int in_bucket_open(struct in_bucket *in, const struct cli *cli, struct cli_link *link)
+int in_bucket_open(struct in_bucket *in, const struct in_bucket_options *options,
+                   struct cli_link *link)
 {
     *in = (struct in_bucket){.link = link};
-    if (cli->s3[0] == '\0') return 0;
-    if (bucket_set_url(&in->bucket, cli->s3) != 0)
+    if (options->url[0] == '\0') return 0;
+    if (bucket_set_url(&in->bucket, options->url) != 0)
         return cli_fail(EXIT_USAGE, "--s3: a bucket is https://HOST/BUCKET or https://BUCKET.HOST");
     in->outgoing = outgoing_create(link->env);
-    return in_bucket_login(&in->bucket, cli->s3_region, cli->s3_login);
+    return in_bucket_login(&in->bucket, options->region, options->login);
 }
 
 void in_bucket_close(struct in_bucket *in)
@@ -42,38 +49,27 @@ void in_bucket_close(struct in_bucket *in)
     bucket_free(&in->bucket);
 }
 
-struct asking {
-    struct outgoing_request request;
-    struct sync sync;
-};
-
-static void answered(struct outgoing_request *request)
-{
-    sync_done(&CONTAINER_OF(request, struct asking, request)->sync, 0);
-}
-
 static int range_read(struct in_bucket *in, const char *url, uint64_t from, uint64_t bytes,
                       struct buf *out)
 {
     char range[64];
     const char *const headers[] = {range, NULL};
     snprintf(range, sizeof(range), "Range: bytes=%" PRIu64 "-%" PRIu64, from, from + bytes - 1);
-    struct asking asking = {.request = {.reach = &REACH_ALL,
-                                        .url = url,
-                                        .headers = headers,
-                                        .limit_ms = RANGE_MS,
-                                        .bytes_max = RANGE_BYTES,
-                                        .done = answered}};
-    int err = outgoing_ask(in->outgoing, &asking.request);
-    if (err == 0) err = sync_wait(in->link, &asking.sync);
-    buf_free(out);
-    *out = asking.request.answer;
-    if (err != 0 || (asking.request.status / 100 == 2 && out->len == bytes)) return err;
-    if (asking.request.status < 0)
-        snprintf(in->why, sizeof(in->why), "the S3 store does not answer: %s", asking.request.why);
+    struct outgoing_request request = {.reach = &REACH_ALL,
+                                       .url = url,
+                                       .headers = headers,
+                                       .limit_ms = RANGE_MS,
+                                       .bytes_max = RANGE_BYTES};
+    const struct task_block *mark = task_mark(in->link->task);
+    int err = outgoing_fetch(in->link->task, in->outgoing, &request);
+    buf_keep(out, buf_bytes(&request.answer));
+    task_free_since(in->link->task, mark);
+    if (err != 0 || (request.status / 100 == 2 && out->len == bytes)) return err;
+    if (request.status < 0)
+        snprintf(in->why, sizeof(in->why), "the S3 store does not answer: %s", request.why);
     else
         snprintf(in->why, sizeof(in->why), "the S3 store does not give a file: status %d",
-                 asking.request.status);
+                 request.status);
     return ERR_IO;
 }
 

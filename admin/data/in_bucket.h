@@ -16,9 +16,14 @@ struct in_bucket {
     char why[320]; /* After ERR_IO: for the operator. */
 };
 
-/* As cli's --s3 and its siblings name it. 0, or an exit code after its message; close it in both
- * cases, before the link. */
-MUST_CHECK int in_bucket_open(struct in_bucket *in, const struct cli *cli, struct cli_link *link);
+struct in_bucket_options {
+    const char *url, *region, *login;
+};
+extern const struct command_option IN_BUCKET_OPTIONS[];
+
+/* Returns 0, or an exit code after its message. Close it in both cases, before the link. */
+MUST_CHECK int in_bucket_open(struct in_bucket *in, const struct in_bucket_options *options,
+                              struct cli_link *link);
 void in_bucket_close(struct in_bucket *in);
 /* Apply --s3-region and --s3-login. 0, or an exit code after its message. */
 MUST_CHECK int in_bucket_login(struct bucket *bucket, const char *region, const char *login);

@@ -1,92 +1,29 @@
-/* admin/data/keep.c -- parley keep: how long a stream's records stay. */
-#include <inttypes.h>
-#include <stdio.h>
-
+/* admin/data/keep.c -- parley keep: show or set the retention policy of a stream. */
 #include "admin/cli/audit.h"
 #include "admin/cli/survey.h"
 #include "admin/data/org_keep.h"
+#include "log/base/bytes.h"
 #include "log/base/level.h"
-#include "raft/part/keep.h"
 
-enum { WAIT_MS = 15000, DAY_MS = 24 * 3600 * 1000 };
-
-struct keeping {
-    struct cli *cli;
-    struct cli_link link;
-    struct client_query query;
-    struct client_txn txn;
-    bool done;
-    int err;
+struct keep_options {
+    uint64_t days, bytes;
+    bool forever, as_all;
 };
 
-static void query_done(struct client_query *query, int err)
-{
-    struct keeping *keeping = CONTAINER_OF(query, struct keeping, query);
-    keeping->err = err;
-    keeping->done = true;
-}
+static const struct command_option OPTIONS[] = {
+    {"days", "N", "Keep the records of the last N days",
+     OPTION_NUMBER(keep_options, days, 1, KEEP_DAYS_MAX, "days", 0)},
+    {"bytes", "N", "Keep the last N bytes of records; with --days, both limits apply",
+     OPTION_NUMBER(keep_options, bytes, 1, UINT64_MAX / 16, "bytes", 0)},
+    {"forever", NULL, "Keep all records from now on", OPTION_FLAG(keep_options, forever)},
+    {"as-all", NULL, "Use the default for this kind of chat, set by `parley org keep`",
+     OPTION_FLAG(keep_options, as_all)},
+    {0},
+};
 
-static void txn_done(struct client_txn *txn, int err, const struct outcome *outcome,
-                     uint32_t after_ms)
-{
-    struct keeping *keeping = CONTAINER_OF(txn, struct keeping, txn);
-    (void)after_ms;
-    keeping->err = err != 0 ? err : outcome->status;
-    keeping->done = true;
-}
-
-static void policy_read(struct keeping *keeping)
-{
-    keeping->done = false;
-    keeping->query.query = (struct store_query){.kind = STORE_ATTRIBUTES,
-                                                .stream = slice_str(keeping->cli->words[0]),
-                                                .prefix = slice_str(KEEP_PREFIX),
-                                                .limit_count = 16,
-                                                .limit_bytes = VALUE_BYTES_MAX};
-    keeping->query.done = query_done;
-    client_query(keeping->link.client, &keeping->query);
-    if (!cli_run(&keeping->link, &keeping->done, WAIT_MS)) keeping->err = ERR_TIMEOUT;
-}
-
-static struct txn_set number_set(const char *key, uint64_t number, char text[24])
-{
-    struct txn_set set = {.key = slice_str(key), .flags = TXN_SET_DROP};
-    if (number == 0) return set;
-    snprintf(text, 24, "%" PRIu64, number);
-    return (struct txn_set){.key = slice_str(key), .value = slice_str(text)};
-}
-
-/* 0, or an exit code after its message; keeping->err tells how it ended. */
-static int policy_write(struct keeping *keeping)
-{
-    const struct cli *cli = keeping->cli;
-    char ms[24], bytes[24];
-    struct txn_set sets[] = {number_set(KEEP_MS, cli->days * DAY_MS, ms),
-                             number_set(KEEP_BYTES, cli->bytes, bytes)};
-    if (cli->forever)
-        sets[0] = (struct txn_set){.key = slice_str(KEEP_MS), .value = slice_str("0")};
-    struct txn txn = {
-        .stream = slice_str(cli->words[0]), .sets = sets, .sets_count = ARRAY_COUNT(sets)};
-    struct audit *audit;
-    char how[96] = "forever", days[48] = "";
-    if (cli->as_all) snprintf(how, sizeof(how), "as all chats");
-    if (cli->days > 0) snprintf(days, sizeof(days), "%" PRIu64 " day%s ", PLURAL(cli->days));
-    if (cli->bytes > 0)
-        snprintf(how, sizeof(how), "%s%" PRIu64 " bytes", days, cli->bytes);
-    else if (cli->days > 0)
-        snprintf(how, sizeof(how), "%" PRIu64 " day%s", PLURAL(cli->days));
-    int rv = record_begin(cli, &keeping->link, "keep", cli->words[0], how, &audit);
-    if (rv != 0) return rv;
-    keeping->done = false;
-    keeping->txn = (struct client_txn){.txn = &txn, .done = txn_done};
-    client_txn(keeping->link.client, &keeping->txn);
-    if (!cli_run(&keeping->link, &keeping->done, WAIT_MS)) keeping->err = ERR_TIMEOUT;
-    record_end(&keeping->link, audit, keeping->err);
-    return 0;
-}
-
-/* Below LEVEL_TRIM nobody would trim anything. 0: there is no cluster, which cli_open tells. */
-static int level_check(struct cli *cli)
+/* Below LEVEL_TRIM no node would apply the policy. Level 0 means that there is no cluster, which
+ * cli_connect reports. */
+static int check_level(struct cli *cli)
 {
     struct survey survey;
     int rv = survey_make(cli, &survey);
@@ -97,69 +34,90 @@ static int level_check(struct cli *cli)
     return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(ERR_LEVEL));
 }
 
-/* What the attribute says. False: it is not there. */
-static bool policy_find(const struct keeping *keeping, const char *key, uint64_t *number)
+/* The policy in words, for the audit log. */
+static const char *describe(struct task *task, const struct keep_options *options)
 {
-    struct reader r = reader_of(buf_bytes(&keeping->query.query.rows));
-    while (reader_left(&r) > 0 && !r.failed) {
-        struct item_view item;
-        item_decode(&r, &item);
-        if (r.failed || !slice_equal(item.key, slice_str(key))) continue;
-        *number = keep_number(item.value);
-        return true;
-    }
-    return false;
+    if (options->forever || options->as_all) return options->forever ? "forever" : "as all chats";
+    struct buf *text = task_buf(task);
+    if (options->days > 0) buf_printf(text, "%" PRIu64 " day%s", PLURAL(options->days));
+    if (options->bytes > 0)
+        buf_printf(text, "%s%" PRIu64 " bytes", text->len > 0 ? " " : "", options->bytes);
+    return task_copy(task, buf_bytes(text)).data;
 }
 
-static void policy_print(struct keeping *keeping)
+static int write_policy(struct task *task, struct slice stream, const struct keep_options *options)
 {
-    const struct stream_head *head = &keeping->query.query.head;
-    uint64_t ms = 0, bytes = 0;
-    bool own = policy_find(keeping, KEEP_MS, &ms);
-    (void)policy_find(keeping, KEEP_BYTES, &bytes);
-    if (!own) keeping->err = org_keep_of(&keeping->link, slice_str(keeping->cli->words[0]), &ms);
-    if (keeping->err != 0) return;
-    if (keeping->cli->json) {
-        printf("{\"first\":%" PRIu64 ",\"last\":%" PRIu64, head->first, head->last);
-        if (ms > 0) printf(",\"keep_ms\":%" PRIu64, ms);
-        if (bytes > 0) printf(",\"keep_bytes\":%" PRIu64, bytes);
-        printf("}\n");
-        return;
-    }
+    struct db_txn *txn = db_txn(task, stream);
+    /* An explicit "0" overrides the organization's default. */
+    db_set_or_drop(txn, slice_str(KEEP_MS),
+                   options->forever ? slice_str("0") : keep_value(task, options->days * DAY_MS));
+    db_set_or_drop(txn, slice_str(KEEP_BYTES), keep_value(task, options->bytes));
+    return db_commit(txn);
+}
+
+/* policy: the stream's attributes under KEEP_PREFIX. */
+static int print_policy(struct cli_link *link, const struct store_query *policy)
+{
+    const struct stream_head *head = &policy->head;
+    struct item_view own = find_item(buf_bytes(&policy->rows), slice_str(KEEP_MS));
+    uint64_t ms = keep_number(own.value);
+    uint64_t bytes = keep_number(find_item(buf_bytes(&policy->rows), slice_str(KEEP_BYTES)).value);
+    int err = own.version == 0 ? org_keep_of(link, policy->stream, &ms) : 0;
+    if (err != 0) return err;
+    output_json(json_pack("{s:o, s:o, s:o*, s:o*}", "first", json_of_uint(head->first), "last",
+                          json_of_uint(head->last), "keep_ms", ms > 0 ? json_of_uint(ms) : NULL,
+                          "keep_bytes", bytes > 0 ? json_of_uint(bytes) : NULL));
     if (head->first > head->last)
-        printf("no records; kept:");
+        output_text("no records; kept:");
     else
-        printf("records %" PRIu64 " to %" PRIu64 "; kept:", head->first, head->last);
+        output_text("records %" PRIu64 " to %" PRIu64 "; kept:", head->first, head->last);
     if (ms > 0)
-        printf(" %g day%s%s", (double)ms / DAY_MS, ms == DAY_MS ? "" : "s",
-               own ? "" : " as all of its kind");
-    if (bytes > 0) printf("%s the last %" PRIu64 " bytes", ms > 0 ? "," : "", bytes);
-    printf(ms + bytes > 0 ? "\n" : " all\n");
+        output_text(" %g day%s%s", (double)ms / DAY_MS, ms == DAY_MS ? "" : "s",
+                    own.version != 0 ? "" : " as all of its kind");
+    if (bytes > 0) output_text("%s the last %" PRIu64 " bytes", ms > 0 ? "," : "", bytes);
+    output_text(ms + bytes > 0 ? "\n" : " all\n");
+    return 0;
 }
 
-int command_keep(struct cli *cli)
+static int run(struct cli *cli)
 {
-    struct keeping keeping = {.cli = cli};
-    bool limits = cli->days > 0 || cli->bytes > 0, writes = limits || cli->forever || cli->as_all;
-    if (cli->forever && limits)
+    const struct keep_options *options = cli->options;
+    struct slice stream = slice_str(cli->words[0]);
+    bool limits = options->days > 0 || options->bytes > 0;
+    bool writes = limits || options->forever || options->as_all;
+    if (options->forever && limits)
         return cli_fail(EXIT_USAGE, "--forever is without --days and --bytes");
-    if (cli->as_all && (limits || cli->forever))
+    if (options->as_all && (limits || options->forever))
         return cli_fail(EXIT_USAGE, "--as-all is without --days, --bytes and --forever");
-    if (strlen(cli->words[0]) > STREAM_NAME_BYTES_MAX || cli->words[0][0] == '\0')
+    if (stream.len == 0 || stream.len > STREAM_NAME_BYTES_MAX)
         return cli_fail(EXIT_USAGE, "a stream's name has 1 to %d bytes", STREAM_NAME_BYTES_MAX);
     int rv = writes ? cli_acts(cli) : 0;
-    if (rv == 0 && writes) rv = level_check(cli);
-    if (rv == 0) rv = cli_open(cli, &keeping.link, true);
+    if (rv == 0 && writes) rv = check_level(cli);
+    if (rv == 0) rv = cli_connect(cli);
     if (rv != 0) return rv;
-    policy_read(&keeping);
-    if (keeping.err == 0 && writes) {
-        buf_free(&keeping.query.query.rows);
-        rv = policy_write(&keeping);
-        if (rv == 0 && keeping.err == 0) policy_read(&keeping);
+
+    struct task *task = cli->link->task;
+    struct store_query policy = query_attributes(stream, slice_str(KEEP_PREFIX), 16);
+    int err = db_query(task, &policy); /* Read first: a write would create a missing stream. */
+    if (err == 0 && writes) {
+        struct audit *audit;
+        rv = record_begin(cli, cli->link, "keep", cli->words[0], describe(task, options), &audit);
+        if (rv != 0) return rv;
+        err = write_policy(task, stream, options);
+        record_end(cli->link, audit, err);
+        if (err == 0) err = db_query(task, &policy);
     }
-    if (rv == 0 && keeping.err == 0) policy_print(&keeping);
-    buf_free(&keeping.query.query.rows);
-    cli_close(&keeping.link);
-    if (rv != 0 || keeping.err == 0) return rv;
-    return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(keeping.err));
+    if (err == 0) err = print_policy(cli->link, &policy);
+    return err == 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
 }
+
+const struct command COMMAND_KEEP = {
+    .name = "keep",
+    .arguments = "STREAM",
+    .summary = "Show or set the retention policy of a chat or another stream",
+    .details = "A new policy replaces the old one. Records outside it are deleted permanently.",
+    .example = "parley keep d/ana/bob --days 90",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(keep_options, OPTIONS),
+    .run = run,
+};

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <uthash.h>
 
-#include "admin/cli/sync.h"
 #include "admin/users/people.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 struct named {
     UT_hash_handle hh;
@@ -21,7 +21,9 @@ struct slice names_of(struct names *names, struct slice user)
     if (named == NULL) {
         named = mem_zero(sizeof(*named));
         memcpy(named->person.id, user.data, user.len);
+        const struct task_block *mark = task_mark(names->link->task);
         if (names->err == 0) names->err = people_read(names->link, &named->person, 1);
+        task_free_since(names->link->task, mark);
         HASH_ADD_KEYPTR(hh, names->by_id, named->person.id, user.len, named);
     }
     return slice_str(named->person.name != NULL ? named->person.name : named->person.id);
@@ -30,19 +32,23 @@ struct slice names_of(struct names *names, struct slice user)
 int names_of_chat(struct names *names, struct slice chat, struct buf *title)
 {
     struct slice users[2];
-    int err = 0;
-    title->len = 0;
     if (chat_parse(chat, &users[0], &users[1]) == CHAT_DIRECT) {
-        for (unsigned i = 0; i < 2; i++) {
-            struct slice name = names_of(names, users[i]);
-            buf_put(title, ", ", i == 0 ? 0 : 2);
-            buf_put(title, name.data, name.len);
-        }
-    } else {
-        err = sync_attribute(names->link, chat, slice_str(CHAT_TITLE), title);
+        buf_keep(title, names_of(names, users[0]));
+        buf_str(title, ", ");
+        buf_append(title, names_of(names, users[1]));
+        return names->err;
     }
-    if (title->len == 0) buf_keep(title, chat);
-    return err == 0 || err == ERR_NOT_FOUND ? names->err : err;
+    struct item_view item;
+    int err = db_get(names->link->task, chat, slice_str(CHAT_TITLE), &item);
+    buf_keep(title, item.value.len > 0 ? item.value : chat);
+    return err != 0 ? err : names->err;
+}
+
+int names_check_chat(const char *chat)
+{
+    if (chat_parse(slice_str(chat), NULL, NULL) != CHAT_INVALID) return 0;
+    return cli_fail(EXIT_USAGE, "%.80s is no chat: c/<id>, or d/<a>/<b> for two users in order",
+                    chat);
 }
 
 static void line_put(const struct person_view *person, struct buf *out)

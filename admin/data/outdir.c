@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -15,7 +14,6 @@
 enum {
     NAME_BYTES_MAX = 200,
     ENDING_BYTES_MAX = 16, /* Of a name that is cut they stay. */
-    DEPTH_MAX = 8,
 };
 
 int outdir_begin(struct outdir *outdir, const char *path)
@@ -40,20 +38,13 @@ static void note(struct outdir *outdir, bool done)
     if (!done && outdir->error == 0) outdir->error = errno;
 }
 
-static int remove_one(const char *path, const struct stat *about, int kind, struct FTW *where)
-{
-    (void)about, (void)kind, (void)where;
-    return remove(path);
-}
-
 /* Some file systems tell that they are full only when it is synced. */
 int outdir_end(struct outdir *outdir, bool keep)
 {
     if (keep && outdir->error == 0) note(outdir, syncfs(outdir->fd) == 0);
     if (keep && outdir->error == 0) note(outdir, rename(outdir->partial, outdir->path) == 0);
     close(outdir->fd);
-    if (!keep || outdir->error != 0)
-        (void)nftw(outdir->partial, remove_one, DEPTH_MAX, FTW_DEPTH | FTW_PHYS);
+    if (!keep || outdir->error != 0) (void)cli_remove_tree(outdir->partial);
     if (outdir->error == 0) return 0;
     return cli_fail(EXIT_FAILED, "%s was not written: %s", outdir->path, strerror(outdir->error));
 }
@@ -77,10 +68,15 @@ bool outdir_has(const struct outdir *outdir, const char *name)
     return faccessat(outdir->fd, name, F_OK, 0) == 0;
 }
 
+void outdir_append(struct outdir *outdir, FILE *file, struct slice bytes)
+{
+    if (outdir->error == 0 && bytes.len > 0)
+        note(outdir, fwrite(bytes.data, bytes.len, 1, file) == 1);
+}
+
 void outdir_write(struct outdir *outdir, FILE *file, struct buf *text)
 {
-    if (outdir->error == 0 && text->len > 0)
-        note(outdir, fwrite(text->data, text->len, 1, file) == 1);
+    outdir_append(outdir, file, buf_bytes(text));
     text->len = 0;
 }
 
@@ -101,6 +97,13 @@ void outdir_write_json(struct outdir *outdir, FILE *file, struct buf *lines)
 void outdir_close(struct outdir *outdir, FILE *file)
 {
     if (file != NULL) note(outdir, fclose(file) == 0);
+}
+
+void outdir_save_json(struct outdir *outdir, const char *name, struct buf *lines)
+{
+    FILE *file = outdir_create(outdir, name);
+    outdir_write_json(outdir, file, lines);
+    outdir_close(outdir, file);
 }
 
 void outdir_name(struct slice called, struct buf *out)

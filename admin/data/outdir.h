@@ -27,11 +27,14 @@ MUST_CHECK int outdir_end(struct outdir *outdir, bool keep);
  * error, which the functions below take. */
 FILE *outdir_create(struct outdir *outdir, const char *name);
 bool outdir_has(const struct outdir *outdir, const char *name);
+void outdir_append(struct outdir *outdir, FILE *file, struct slice bytes);
 /* Append text to a file; text is emptied. */
 void outdir_write(struct outdir *outdir, FILE *file, struct buf *text);
 /* The same for JSON Lines, each ended by a newline. They are escaped for reading in a terminal. */
 void outdir_write_json(struct outdir *outdir, FILE *file, struct buf *lines);
 void outdir_close(struct outdir *outdir, FILE *file);
+/* Create a file, call outdir_write_json, and close it. */
+void outdir_save_json(struct outdir *outdir, const char *name, struct buf *lines);
 
 /* Append what somebody called a file, as one name that every system takes. */
 void outdir_name(struct slice called, struct buf *out);

@@ -85,14 +85,11 @@ void page_link(const char *path, struct slice label, const char *note, struct bu
 
 static void put_ref(struct buf *out, const struct page_event *event)
 {
-    char html[160];
     unsigned long long ref = event->record->ref;
     if (ref >= event->linked)
-        snprintf(html, sizeof(html), " <a href=\"" PAGE_FILE "#s%llu\">#%llu</a>", page_of(ref),
-                 ref, ref);
+        buf_printf(out, " <a href=\"" PAGE_FILE "#s%llu\">#%llu</a>", page_of(ref), ref, ref);
     else
-        snprintf(html, sizeof(html), " #%llu", ref);
-    buf_str(out, html);
+        buf_printf(out, " #%llu", ref);
 }
 
 static void put_users(struct buf *out, struct names *names, const json_t *body)
@@ -147,20 +144,17 @@ static void put_said(struct buf *out, const struct record_view *record, const js
 
 void page_event(struct names *names, const struct page_event *event, struct buf *out)
 {
-    char html[160], time[DATE_TEXT_BYTES];
+    char time[DATE_TEXT_BYTES];
     const struct record_view *record = event->record;
     struct slice text = event_body(record);
     if (record->kind == EVENT_TOLD) return;
     json_t *body = json_loadb(text.data, text.len, JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL, NULL);
-    snprintf(html, sizeof(html), "<p id=\"s%llu\"><b>", (unsigned long long)record->seq);
-    buf_str(out, html);
+    buf_printf(out, "<p id=\"s%" PRIu64 "\"><b>", record->seq);
     put_name(out, names_of(names, event_user(record)));
     buf_str(out, "</b>");
     put_deed(out, names, event, body);
-    date_text(event->time_ms, time);
-    snprintf(html, sizeof(html), " <small>%s, #%llu</small></p>\n", time,
-             (unsigned long long)record->seq);
-    buf_str(out, html);
+    buf_printf(out, " <small>%s, #%" PRIu64 "</small></p>\n", date_text(event->time_ms, time),
+               record->seq);
     put_said(out, record, body);
     json_decref(body);
 }

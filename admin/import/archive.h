@@ -11,17 +11,16 @@
 
 #include <stdio.h>
 
-#include "admin/cli/progress.h"
+#include "admin/cli/output.h"
 #include "admin/import/stage.h"
 
 struct archive {
     struct stage *stage;
     const char *path; /* As it was named. */
     struct zip *zip;  /* NULL: it is none. */
-    struct progress progress;
 };
 
-/* stage, path and progress are set. beside: a folder with more files; "": none. Close it also when
+/* stage and path are set. beside: a folder with more files; "": none. Close it also when
  * it has failed. */
 MUST_CHECK int archive_open(struct archive *archive, const char *beside);
 void archive_close(struct archive *archive);

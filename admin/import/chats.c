@@ -1,51 +1,49 @@
-/* admin/import/chats.c -- the chats of an archive, one after the other: see import.h.
+/* admin/import/chats.c -- import the chats of an archive, one at a time: see import.h.
  *
- *     made, with CHAT_IMPORT -> members -> events -> read marks -> CHAT_IMPORT_WHOLE -> lists,
- * directory -> CHAT_IMPORT_LISTED
+ *     create, with CHAT_IMPORT -> members -> events -> read receipts -> CHAT_IMPORT_WHOLE
+ *         -> chat lists and directory -> CHAT_IMPORT_LISTED
  *
- * Until a chat is whole it is in nobody's list, has no kind and is not open; a direct chat, whose
- * id its two users know, has no members. So nobody sees half of it or writes in between. */
-#include <inttypes.h>
-
+ * Until a chat is complete, it is in nobody's list, has no kind and is not open. A direct chat,
+ * whose id its two users know, has no members until then. So nobody sees half of a chat, or writes
+ * to it during the import. */
 #include "admin/cli/sync.h"
 #include "admin/import/import.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/lists.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
 
 enum {
-    MEMBERS_MAX = 500, /* Of one transaction. */
+    MEMBERS_MAX = 500, /* In one transaction. */
     TITLE_BYTES_MAX = 256,
     HOUR_MS = 3600 * 1000,
 };
 
-struct chat {
+struct imported_chat {
     struct import *import;
+    struct task *task;
     const char *key;
     enum staged_kind kind;
     bool titled, archived;
-    struct buf title;
-    struct slice id; /* In memory. */
-    char memory[CHAT_BYTES_MAX];
-    uint8_t from[16];
-    seq_t count; /* Of its events. */
+    struct slice title; /* Also a C string. */
+    struct slice id;    /* Points into id_bytes. */
+    char id_bytes[CHAT_BYTES_MAX];
+    uint8_t origin[16]; /* The value of CHAT_IMPORT. */
+    seq_t events_count;
 };
 
-static int chat_txn(struct chat *chat, struct txn_check check, const struct txn_set sets[],
-                    unsigned count)
+/* A rejection means that an earlier run has already done this step. */
+static int commit_once(struct db_txn *txn)
 {
-    return sync_txn(&chat->import->link, &(struct txn){.stream = chat->id,
-                                                       .checks = &check,
-                                                       .checks_count = 1,
-                                                       .sets = sets,
-                                                       .sets_count = count});
+    int err = sync_commit(txn);
+    return err == ERR_REJECTED ? 0 : err;
 }
 
-/* ---- its plan ---- */
+/* ---- the plan: the chat's events in order ---- */
 
-static void plan_make(struct chat *chat)
+static void make_plan(struct imported_chat *chat)
 {
     struct stage *stage = &chat->import->stage;
     uint64_t hash = 0;
@@ -59,15 +57,17 @@ static void plan_make(struct chat *chat)
                   "SELECT printf('%d %d %s %s', e.at, kind, person, about) FROM plan"
                   " CROSS JOIN events e ON e.rowid = event ORDER BY seq",
                   "");
-    for (; stage_row(stage, row); chat->count++)
+    for (; stage_row(stage, row); chat->events_count++)
         hash = hash64_seed(sql_text(row, 0), hash);
-    put_u64(chat->from, hash64_pair(slice_str(chat->import->source->name), slice_str(chat->key)));
-    put_u64(chat->from + 8, hash);
+    put_u64(chat->origin, hash64_pair(slice_str(chat->import->source->name), slice_str(chat->key)));
+    put_u64(chat->origin + 8, hash);
 }
 
-/* The value of KEEP_TIMES, in pieces of an hour, or as many hours as it takes to fit. */
-static void times_make(struct stage *stage, struct buf *out)
+/* The value of KEEP_TIMES, in pieces of one hour, or of as many hours as it takes to fit. */
+static struct slice encode_times(struct imported_chat *chat)
 {
+    struct stage *stage = &chat->import->stage;
+    struct buf *out = task_buf(chat->task);
     for (int64_t width_ms = HOUR_MS; width_ms == HOUR_MS || out->len > VALUE_BYTES_MAX;
          width_ms *= 2) {
         struct keep_time before = {0};
@@ -79,12 +79,14 @@ static void times_make(struct stage *stage, struct buf *out)
                           (struct keep_time){.last = (seq_t)sqlite3_column_int64(row, 0),
                                              .time_ms = (uint64_t)sqlite3_column_int64(row, 1)});
     }
+    return buf_bytes(out);
 }
 
-/* ---- its members ---- */
+/* ---- members ---- */
 
-/* Rows of id and name, the owner first. Bots stay in direct chats alone. */
-static sqlite3_stmt *members_ask(struct chat *chat)
+/* Rows of id, name and whether they lead, with the owner first. Only direct chats keep their bots.
+ */
+static sqlite3_stmt *select_members(struct imported_chat *chat)
 {
     return stage_ask(&chat->import->stage,
                      "SELECT id, name, max(leads) FROM members CROSS JOIN people ON key = person"
@@ -93,240 +95,215 @@ static sqlite3_stmt *members_ask(struct chat *chat)
                      "si", chat->key, (int64_t)(chat->kind == STAGED_DIRECT));
 }
 
-struct members {
+struct member_batch {
     unsigned count;
-    struct slice users[MEMBERS_MAX];
+    struct list_entry entries[MEMBERS_MAX];
     enum role roles[MEMBERS_MAX];
-    char ids[MEMBERS_MAX][ID_BYTES_MAX], keys[2 * MEMBERS_MAX][CHAT_KEY_BYTES];
 };
 
-/* Call each for all of them, some at a time. */
-static int members_each(struct chat *chat, int (*each)(struct chat *chat, struct members *members))
+/* Call write for all members, one batch at a time. */
+static int write_members(struct imported_chat *chat,
+                         int (*write)(struct imported_chat *, const struct member_batch *))
 {
-    struct members members = {.count = 0};
-    sqlite3_stmt *row = members_ask(chat);
+    const struct task_block *mark = task_mark(chat->task);
+    struct member_batch batch = {.count = 0};
+    sqlite3_stmt *row = select_members(chat);
     int err = 0;
     for (bool first = true; err == 0 && stage_row(&chat->import->stage, row); first = false) {
-        struct slice id = sql_text(row, 0);
-        unsigned i = members.count++;
-        members.users[i] = (struct slice){memcpy(members.ids[i], id.data, id.len), id.len};
-        members.roles[i] = first                        ? ROLE_OWNER
-                           : sqlite3_column_int(row, 2) ? ROLE_ADMIN
-                                                        : ROLE_MEMBER;
-        if (members.count < MEMBERS_MAX) continue;
-        err = each(chat, &members);
-        members.count = 0;
+        enum role role = sqlite3_column_int(row, 2) ? ROLE_ADMIN : ROLE_MEMBER;
+        batch.roles[batch.count] = first ? ROLE_OWNER : role;
+        batch.entries[batch.count++] = (struct list_entry){
+            .user = task_copy(chat->task, sql_text(row, 0)), .listing.member = true};
+        if (batch.count < MEMBERS_MAX) continue;
+        err = write(chat, &batch);
+        batch.count = 0;
+        task_free_since(chat->task, mark);
     }
     if (err == 0) err = chat->import->stage.err;
-    return err == 0 && members.count > 0 ? each(chat, &members) : err;
+    return err == 0 && batch.count > 0 ? write(chat, &batch) : err;
 }
 
-/* Before the first event, so that they read all. */
-static int members_join(struct chat *chat, struct members *members)
+/* Members join before the first event, so that they can read all events. */
+static int join(struct imported_chat *chat, const struct member_batch *batch)
 {
-    struct txn_set sets[MEMBERS_MAX];
-    for (unsigned i = 0; i < members->count; i++)
-        sets[i] = (struct txn_set){.key = KEY_IN(members->keys[i], CHAT_MEMBER, members->users[i]),
-                                   .value = slice_str(role_name(members->roles[i])),
-                                   .flags = TXN_SET_STAMP};
-    int err = chat_txn(chat, (struct txn_check){.kind = TXN_IF_LAST}, sets, members->count);
-    return err == ERR_REJECTED ? 0 : err; /* An earlier run went on from here. */
+    struct db_txn *txn = db_txn(chat->task, chat->id);
+    db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = 0});
+    for (unsigned i = 0; i < batch->count; i++)
+        db_put(txn, (struct txn_set){db_name(chat->task, CHAT_MEMBER, batch->entries[i].user),
+                                     slice_str(role_name(batch->roles[i])), TXN_SET_STAMP});
+    return commit_once(txn);
 }
 
-static int members_read(struct chat *chat, struct members *members)
+static int mark_read(struct imported_chat *chat, const struct member_batch *batch)
 {
-    struct txn_advance advances[2 * MEMBERS_MAX];
-    for (unsigned i = 0; i < 2 * members->count; i++)
-        advances[i] =
-            (struct txn_advance){.key = KEY_IN(members->keys[i], i % 2 ? CHAT_READ : CHAT_DELIVERED,
-                                               members->users[i / 2]),
-                                 .flags = TXN_ADVANCE_WRITTEN};
-    return sync_txn(&chat->import->link, &(struct txn){.stream = chat->id,
-                                                       .advances = advances,
-                                                       .advances_count = 2 * members->count});
-}
-
-static int members_list(struct chat *chat, struct members *members)
-{
-    struct list_entry entries[MEMBERS_MAX];
-    struct sync sync = {0};
-    for (unsigned i = 0; i < members->count; i++)
-        entries[i] = (struct list_entry){.user = members->users[i], .listing.member = true};
-    lists_write(chat->import->link.client, chat->id, entries, members->count, sync_done, &sync);
-    return sync_wait(&chat->import->link, &sync);
-}
-
-/* ---- which chat it is here ---- */
-
-static void title_of_members(struct chat *chat)
-{
-    sqlite3_stmt *row = members_ask(chat);
-    while (stage_row(&chat->import->stage, row) && chat->title.len < TITLE_BYTES_MAX) {
-        buf_put(&chat->title, ", ", chat->title.len > 0 ? 2 : 0);
-        buf_put(&chat->title, stage_text(row, 1), strlen(stage_text(row, 1)));
+    struct db_txn *txn = db_txn(chat->task, chat->id);
+    for (unsigned i = 0; i < 2 * batch->count; i++) {
+        const char *cursor = i % 2 ? CHAT_READ : CHAT_DELIVERED;
+        struct slice key = db_name(chat->task, cursor, batch->entries[i / 2].user);
+        db_advance(txn, (struct txn_advance){.key = key, .flags = TXN_ADVANCE_WRITTEN});
     }
-    if (chat->title.len > TITLE_BYTES_MAX) chat->title.len = TITLE_BYTES_MAX;
-    chat->title.len = utf8_valid_bytes(buf_bytes(&chat->title));
+    return sync_commit(txn);
 }
 
-/* False: it has no members, or more than two. */
-static bool direct_name(struct chat *chat)
+static int add_to_lists(struct imported_chat *chat, const struct member_batch *batch)
 {
-    char ids[3][ID_BYTES_MAX + 1];
+    lists_write(chat->task->client, chat->id, batch->entries, batch->count, task_wake, chat->task);
+    return task_wait(chat->task);
+}
+
+/* ---- choosing the chat's id ---- */
+
+static struct slice title_from_members(struct imported_chat *chat)
+{
+    struct buf *title = task_buf(chat->task);
+    sqlite3_stmt *row = select_members(chat);
+    while (stage_row(&chat->import->stage, row) && title->len < TITLE_BYTES_MAX)
+        buf_printf(title, "%s%s", title->len > 0 ? ", " : "", stage_text(row, 1));
+    if (title->len > TITLE_BYTES_MAX) title->len = TITLE_BYTES_MAX;
+    title->len = utf8_valid_bytes(buf_bytes(title));
+    return buf_bytes(title);
+}
+
+/* False: the chat has no members, or more than two. */
+static bool set_direct_id(struct imported_chat *chat)
+{
+    struct slice users[3];
     unsigned count = 0;
-    sqlite3_stmt *row = members_ask(chat);
+    sqlite3_stmt *row = select_members(chat);
     while (count < 3 && stage_row(&chat->import->stage, row))
-        snprintf(ids[count++], sizeof(ids[0]), "%s", stage_text(row, 0));
+        users[count++] = task_copy(chat->task, sql_text(row, 0));
     if (count == 0 || count == 3) return false;
-    chat->id = chat_direct(slice_str(ids[0]), slice_str(ids[count - 1]), chat->memory);
+    chat->id = chat_direct(users[0], users[count - 1], chat->id_bytes);
     return true;
 }
 
-/* Make the chat unless it is there, and read whose it is; from stays empty when it is nobody's. */
-static int chat_make(struct chat *chat, struct buf *from)
+/* Create the chat unless it exists, and read its CHAT_IMPORT, which is empty if it has none. */
+static int create_chat(struct imported_chat *chat, struct item_view *stored)
 {
-    struct txn_set sets[3] = {
-        {.key = slice_str(CHAT_IMPORT), .value = {chat->from, sizeof(chat->from)}}};
-    unsigned count = 1;
+    struct db_txn *txn = db_txn(chat->task, chat->id);
+    db_check(txn, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT});
+    db_set(txn, slice_str(CHAT_IMPORT), (struct slice){chat->origin, sizeof(chat->origin)});
     if (chat->kind != STAGED_DIRECT && chat->title.len > 0)
-        sets[count++] =
-            (struct txn_set){.key = slice_str(CHAT_TITLE), .value = buf_bytes(&chat->title)};
-    if (chat->titled)
-        sets[count++] = (struct txn_set){.key = slice_str(CHAT_SETTINGS),
-                                         .value = slice_str("{\"history\":\"all\"}")};
-    from->len = 0;
-    int err = chat_txn(chat, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT}, sets, count);
-    if (err == 0 || err == ERR_REJECTED)
-        err = sync_attribute(&chat->import->link, chat->id, slice_str(CHAT_IMPORT), from);
-    return err == ERR_NOT_FOUND ? 0 : err;
+        db_set(txn, slice_str(CHAT_TITLE), chat->title);
+    if (chat->titled) db_set(txn, slice_str(CHAT_SETTINGS), slice_str("{\"history\":\"all\"}"));
+    int err = commit_once(txn);
+    return err != 0 ? err : db_get(chat->task, chat->id, slice_str(CHAT_IMPORT), stored);
 }
 
-/* Two who have a direct chat already get what they said elsewhere as a group. ERR_EXISTS: it was
- * imported before, with other events. */
-static int chat_claim(struct chat *chat)
+/* If two users already have a direct chat, their imported one becomes a group. ERR_EXISTS: the chat
+ * was imported before, with other events. */
+static int claim_chat(struct imported_chat *chat)
 {
-    struct buf from = {0};
-    bool direct = chat->kind == STAGED_DIRECT && direct_name(chat);
-    int err = direct ? chat_make(chat, &from) : 0;
-    if (err == 0 && (from.len != sizeof(chat->from) || get_u64(from.data) != get_u64(chat->from))) {
+    struct slice origin = {chat->origin, sizeof(chat->origin)};
+    struct item_view stored = {.version = 0};
+    bool direct = chat->kind == STAGED_DIRECT && set_direct_id(chat);
+    int err = direct ? create_chat(chat, &stored) : 0;
+    if (err != 0) return err;
+    if (stored.value.len != origin.len || get_u64(stored.value.data) != get_u64(chat->origin)) {
         if (chat->kind == STAGED_DIRECT) chat->kind = STAGED_PRIVATE;
-        /* No user's id begins with ~, so none of them makes this group. */
-        chat->id = chat_group(slice_str("~import"), (struct slice){chat->from, 8}, chat->memory);
+        /* No user id starts with ~, so no user can create this group. */
+        chat->id = chat_group(slice_str("~import"), slice_range(origin, 0, 8), chat->id_bytes);
         if (direct)
-            stage_do(&chat->import->stage, "INSERT INTO regrouped VALUES(?)", "b",
-                     buf_bytes(&chat->title));
-        err = chat_make(chat, &from);
+            stage_do(&chat->import->stage, "INSERT INTO regrouped VALUES(?)", "b", chat->title);
+        err = create_chat(chat, &stored);
     }
-    if (err == 0 && !slice_equal(buf_bytes(&from), (struct slice){chat->from, sizeof(chat->from)}))
-        err = ERR_EXISTS;
-    buf_free(&from);
-    return err;
+    return err == 0 && !slice_equal(stored.value, origin) ? ERR_EXISTS : err;
 }
 
-/* ---- writing it ---- */
+/* ---- writing the chat ---- */
 
-/* Members of a direct chat come now, and read from its beginning: with a stamp of zeroes. */
-static int chat_open(struct chat *chat)
+/* The members of a direct chat join only now. A stamp of zeroes lets them read from the start. */
+static int complete_chat(struct imported_chat *chat)
 {
     static const char MEMBER[] = "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0member";
-    char keys[2][CHAT_KEY_BYTES], settings[64];
-    struct buf times = {0};
+    struct db_txn *txn = db_txn(chat->task, chat->id);
     struct slice users[2];
     bool direct = chat_parse(chat->id, &users[0], &users[1]) == CHAT_DIRECT;
     const char *kind = direct ? KIND_DIRECT : chat->archived ? KIND_QUIET : KIND_GROUP;
-    times_make(&chat->import->stage, &times);
-    struct txn_set sets[6] = {{.key = slice_str(CHAT_IMPORT_WHOLE)},
-                              {.key = slice_str(CHAT_KIND), .value = slice_str(kind)},
-                              {.key = slice_str(KEEP_TIMES), .value = buf_bytes(&times)}};
-    unsigned count = 3;
-    snprintf(settings, sizeof(settings), "{\"history\":\"all\"%s%s}",
-             chat->kind == STAGED_OPEN ? ",\"join\":\"open\"" : "",
-             chat->archived ? ",\"send\":\"admins\"" : "");
+    db_if_absent(txn, slice_str(CHAT_IMPORT_WHOLE));
+    db_set(txn, slice_str(CHAT_IMPORT_WHOLE), slice_str(""));
+    db_set(txn, slice_str(CHAT_KIND), slice_str(kind));
+    db_set(txn, slice_str(KEEP_TIMES), encode_times(chat));
     if (chat->titled)
-        sets[count++] =
-            (struct txn_set){.key = slice_str(CHAT_SETTINGS), .value = slice_str(settings)};
+        db_set(txn, slice_str(CHAT_SETTINGS),
+               task_format(chat->task, "{\"history\":\"all\"%s%s}",
+                           chat->kind == STAGED_OPEN ? ",\"join\":\"open\"" : "",
+                           chat->archived ? ",\"send\":\"admins\"" : ""));
     for (unsigned i = 0; i < 2 && direct; i++)
-        sets[count++] = (struct txn_set){.key = KEY_IN(keys[i], CHAT_MEMBER, users[i]),
-                                         .value = {MEMBER, sizeof(MEMBER) - 1}};
-    int err = chat->import->stage.err;
-    if (err == 0)
-        err = chat_txn(
-            chat, (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(CHAT_IMPORT_WHOLE)},
-            sets, count);
-    buf_free(&times);
-    return err == ERR_REJECTED ? 0 : err;
+        db_set(txn, db_name(chat->task, CHAT_MEMBER, users[i]),
+               (struct slice){MEMBER, sizeof(MEMBER) - 1});
+    return chat->import->stage.err != 0 ? chat->import->stage.err : commit_once(txn);
 }
 
-static int chat_fill(struct chat *chat)
+static int fill_chat(struct imported_chat *chat)
 {
-    int err = chat->kind == STAGED_DIRECT ? 0 : members_each(chat, members_join);
-    if (err == 0) err = events_write(chat->import, chat->id, chat->count);
-    if (err == 0) err = members_each(chat, members_read);
-    return err == 0 ? chat_open(chat) : err;
+    int err = chat->kind == STAGED_DIRECT ? 0 : write_members(chat, join);
+    if (err == 0) err = events_write(chat->import, chat->id, chat->events_count);
+    if (err == 0) err = write_members(chat, mark_read);
+    return err == 0 ? complete_chat(chat) : err;
 }
 
-static int chat_list(struct chat *chat)
+static int list_chat(struct imported_chat *chat)
 {
-    const struct txn_set listed = {.key = slice_str(CHAT_IMPORT_LISTED)};
-    struct sync sync = {0};
-    int err = members_each(chat, members_list);
+    int err = write_members(chat, add_to_lists);
     if (err == 0 && chat->kind == STAGED_OPEN) {
-        directory_update(chat->import->link.client, chat->id, sync_done, &sync);
-        err = sync_wait(&chat->import->link, &sync);
+        directory_update(chat->task->client, chat->id, task_wake, chat->task);
+        err = task_wait(chat->task);
     }
     if (err != 0) return err;
-    return chat_txn(chat,
-                    (struct txn_check){.kind = TXN_IF_PRESENT, .key = slice_str(CHAT_IMPORT_WHOLE)},
-                    &listed, 1);
+    struct db_txn *txn = db_txn(chat->task, chat->id);
+    db_if_present(txn, slice_str(CHAT_IMPORT_WHOLE));
+    db_set(txn, slice_str(CHAT_IMPORT_LISTED), slice_str(""));
+    return sync_commit(txn);
 }
 
-static int chat_write(struct chat *chat)
+static int write_chat(struct imported_chat *chat)
 {
-    struct import *import = chat->import;
-    int err = chat_claim(chat);
-    if (err == 0)
-        err = sync_attribute(&import->link, chat->id, slice_str(CHAT_IMPORT_LISTED), NULL);
-    import->count.chats_before += err == 0;
-    if (err != ERR_NOT_FOUND) return err;
-    err = sync_attribute(&import->link, chat->id, slice_str(CHAT_IMPORT_WHOLE), NULL);
-    if (err == ERR_NOT_FOUND) err = chat_fill(chat);
-    if (err == 0) err = chat_list(chat);
-    import->count.chats_new += err == 0;
+    struct slice steps; /* CHAT_IMPORT, CHAT_IMPORT_LISTED and CHAT_IMPORT_WHOLE. */
+    int err = claim_chat(chat);
+    if (err == 0) err = db_list(chat->task, chat->id, slice_str(CHAT_IMPORT), 3, &steps);
+    if (err != 0) return err;
+    if (find_item(steps, slice_str(CHAT_IMPORT_LISTED)).version != 0) {
+        chat->import->count.chats_before++;
+        return 0;
+    }
+    if (find_item(steps, slice_str(CHAT_IMPORT_WHOLE)).version == 0) err = fill_chat(chat);
+    if (err == 0) err = list_chat(chat);
+    chat->import->count.chats_new += err == 0;
     return err;
 }
 
-/* row: of the table `chats`. People who never wrote to each other get no chat. */
-static int chat_take(struct import *import, sqlite3_stmt *row)
+/* row: from the table `chats`. Users who never wrote to each other get no chat. */
+static int import_chat(struct import *import, sqlite3_stmt *row)
 {
-    struct chat chat = {.import = import,
-                        .key = stage_text(row, 0),
-                        .kind = (enum staged_kind)sqlite3_column_int(row, 1),
-                        .titled = sql_text(row, 2).len > 0,
-                        .archived = sql_text(row, 2).len > 0 && sqlite3_column_int(row, 3) != 0};
-    plan_make(&chat);
-    buf_keep(&chat.title, sql_text(row, 2));
-    if (!chat.titled) title_of_members(&chat);
+    struct slice title = sql_text(row, 2);
+    struct imported_chat chat = {.import = import,
+                                 .task = import->task,
+                                 .key = stage_text(row, 0),
+                                 .kind = (enum staged_kind)sqlite3_column_int(row, 1),
+                                 .titled = title.len > 0,
+                                 .archived = title.len > 0 && sqlite3_column_int(row, 3) != 0};
+    make_plan(&chat);
+    chat.title = task_copy(import->task, chat.titled ? title : title_from_members(&chat));
     int err = import->stage.err;
-    if (err == 0 && (chat.titled || chat.count > 0)) err = chat_write(&chat);
-    if (err == ERR_EXISTS) {
-        buf_u8(&chat.title, 0);
-        stage_left_out(&import->stage, "chats that exist already, with other messages",
-                       (const char *)chat.title.data);
-        import->count.chats_other++;
-    }
-    buf_free(&chat.title);
-    return err == ERR_EXISTS ? 0 : err;
+    if (err == 0 && (chat.titled || chat.events_count > 0)) err = write_chat(&chat);
+    if (err != ERR_EXISTS) return err;
+    stage_left_out(&import->stage, "chats that exist already, with other messages",
+                   chat.title.data);
+    import->count.chats_other++;
+    return 0;
 }
 
 int chats_write(struct import *import)
 {
+    const struct task_block *mark = task_mark(import->task);
     int err = 0;
     sqlite3_stmt *row = stage_ask(&import->stage, "SELECT * FROM chats ORDER BY rowid", "");
     while (err == 0 && stage_row(&import->stage, row)) {
-        err = chat_take(import, row);
-        progress_tell(&import->archive.progress,
-                      "writing: %" PRIu64 " chats, %" PRIu64 " messages so far",
-                      import->count.chats_new, import->count.messages);
+        err = import_chat(import, row);
+        task_free_since(import->task, mark);
+        output_progress("writing: %" PRIu64 " chats, %" PRIu64 " messages so far",
+                        import->count.chats_new, import->count.messages);
     }
     return err;
 }

@@ -1,14 +1,21 @@
 /* admin/import/import.c -- parley import: see import.h. */
 #include "admin/import/import.h"
 
-#include <inttypes.h>
-
 #include "admin/cli/audit.h"
-#include "admin/cli/terminal.h"
-#include "chatd/proto/out.h"
-#include "log/base/bytes.h"
-#include "log/base/escape.h"
 #include "log/base/level.h"
+
+struct import_options {
+    const char *files;
+    bool unconfirmed;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"files", "FOLDER", "Look in FOLDER for attachments that are not in the archive",
+     OPTION_NONEMPTY(import_options, files)},
+    {"unconfirmed", NULL, "Also match accounts by email addresses that are not confirmed",
+     OPTION_FLAG(import_options, unconfirmed)},
+    {0},
+};
 
 static int stage_fail(const struct import *import)
 {
@@ -16,11 +23,11 @@ static int stage_fail(const struct import *import)
                     err_text(import->stage.err));
 }
 
-static int archive_read(struct import *import)
+static int read_archive(struct import *import, const char *files)
 {
     static const struct source *const SOURCES[] = {&SOURCE_SLACK, &SOURCE_MATTERMOST};
     struct archive *archive = &import->archive;
-    int rv = archive_open(archive, import->cli->files);
+    int rv = archive_open(archive, files);
     for (size_t i = 0; i < ARRAY_COUNT(SOURCES) && rv == 0 && import->source == NULL; i++)
         if (SOURCES[i]->knows(archive)) import->source = SOURCES[i];
     if (import->source != NULL) rv = import->source->read(archive);
@@ -31,83 +38,67 @@ static int archive_read(struct import *import)
                         "Mattermost, which has import.jsonl");
 }
 
-/* ---- what became of it ---- */
-
-/* One line for each kind of thing, with how many and the first few. */
-static void remarks_write(struct import *import, struct buf *out)
+/* Print one line for each kind of thing that was skipped or changed, with a count and examples.
+ * Returns the same as JSON. */
+static json_t *print_remarks(struct stage *stage)
 {
+    json_t *remarks = json_array();
     sqlite3_stmt *row = stage_ask(
-        &import->stage,
+        stage,
         "WITH remarks(how, what, which) AS (SELECT 'left out', * FROM left_out UNION ALL"
         "  SELECT 'made groups', 'direct chats of two who have one here already', * FROM regrouped)"
         " SELECT how, what, count(*), (SELECT group_concat(which, '; ') FROM (SELECT DISTINCT which"
         "  FROM remarks WHERE what = r.what AND which != '' LIMIT 5)) FROM remarks r GROUP BY 1, 2",
         "");
-    while (stage_row(&import->stage, row)) {
-        char line[160];
-        if (import->cli->json) {
-            out_object(out);
-            out_key_string(out, "how", sql_text(row, 0));
-            out_key_string(out, "what", sql_text(row, 1));
-            out_key_raw(out, "count", sql_text(row, 2));
-            out_key_string(out, "first", sql_text(row, 3));
-            out_object_end(out);
-            continue;
-        }
-        snprintf(line, sizeof(line), "%s: %s: %s%s", stage_text(row, 0), stage_text(row, 1),
-                 stage_text(row, 2), sql_text(row, 3).len > 0 ? ", such as " : "");
-        buf_str(out, line);
-        escape_text(slice_str(stage_text(row, 3)), out);
-        buf_u8(out, '\n');
+    while (stage_row(stage, row)) {
+        const char *how = stage_text(row, 0), *what = stage_text(row, 1);
+        json_int_t count = sqlite3_column_int64(row, 2);
+        struct slice first = sql_text(row, 3);
+        json_array_append_new(remarks, json_pack("{s:s, s:s, s:I, s:o}", "how", how, "what", what,
+                                                 "count", count, "first", json_of_text(first)));
+        output_text("%s: %s: %lld%s", how, what, count, first.len > 0 ? ", such as " : "");
+        output_escaped(first);
+        output_text("\n");
     }
+    return remarks;
 }
 
-static void tell(struct import *import)
+static void print_result(struct import *import)
 {
-    struct buf remarks = {0};
-    remarks_write(import, &remarks);
-    buf_u8(&remarks, 0);
-    if (import->cli->json) {
-        printf("{\"source\":\"%s\",\"chats\":%" PRIu64 ",\"messages\":%" PRIu64
-               ",\"files\":%" PRIu64 ",\"accounts\":%" PRIu64 ",\"chats_before\":%" PRIu64
-               ",\"accounts_before\":%" PRIu64 ",\"remarks\":[",
-               import->source->name, import->count.chats_new, import->count.messages,
-               import->count.files, import->count.people_new, import->count.chats_before,
-               import->count.people_known);
-        terminal_json_text(slice_str((const char *)remarks.data));
-        puts("]}");
-    } else {
-        printf("imported from %s: %" PRIu64 " chat%s, %" PRIu64 " message%s, %" PRIu64
-               " file%s, %" PRIu64 " account%s\nhere before: %" PRIu64 " chat%s, %" PRIu64
-               " account%s\n%s",
-               import->source->name, PLURAL(import->count.chats_new),
-               PLURAL(import->count.messages), PLURAL(import->count.files),
-               PLURAL(import->count.people_new), PLURAL(import->count.chats_before),
-               PLURAL(import->count.people_known), (const char *)remarks.data);
-    }
-    buf_free(&remarks);
+    output_text(
+        "imported from %s: %" PRIu64 " chat%s, %" PRIu64 " message%s, %" PRIu64 " file%s, %" PRIu64
+        " account%s\nhere before: %" PRIu64 " chat%s, %" PRIu64 " account%s\n",
+        import->source->name, PLURAL(import->count.chats_new), PLURAL(import->count.messages),
+        PLURAL(import->count.files), PLURAL(import->count.people_new),
+        PLURAL(import->count.chats_before), PLURAL(import->count.people_known));
+    output_json(json_pack(
+        "{s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "source", import->source->name, "chats",
+        json_of_uint(import->count.chats_new), "messages", json_of_uint(import->count.messages),
+        "files", json_of_uint(import->count.files), "accounts",
+        json_of_uint(import->count.people_new), "chats_before",
+        json_of_uint(import->count.chats_before), "accounts_before",
+        json_of_uint(import->count.people_known), "remarks", print_remarks(&import->stage)));
 }
 
-/* ---- the command ---- */
-
-static int cluster_write(struct import *import)
+static int write_cluster(struct cli *cli, struct import *import, bool unconfirmed)
 {
     struct audit *audit;
-    if (client_level(import->link.client) < LEVEL_LISTS)
+    import->link = cli->link;
+    import->task = cli->link->task;
+    if (client_level(cli->link->client) < LEVEL_LISTS)
         return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
-    int rv = accounts_match(import);
+    int rv = accounts_match(import, unconfirmed);
     if (rv == 0 && import->stage.err != 0) rv = stage_fail(import);
-    if (rv == 0)
-        rv = record_begin(import->cli, &import->link, "import", "", import->source->name, &audit);
+    if (rv == 0) rv = record_begin(cli, cli->link, "import", "", import->source->name, &audit);
     if (rv != 0) return rv;
     int err = accounts_make(import);
     if (err == 0) err = chats_write(import);
-    record_end(&import->link, audit, err != 0 ? err : import->stage.err);
+    record_end(cli->link, audit, err != 0 ? err : import->stage.err);
     if (import->stage.err != 0) return stage_fail(import);
     if (err != 0)
         return cli_fail(EXIT_FAILED, "the import is not whole, run it again to go on: %s",
                         err_text(err));
-    tell(import);
+    print_result(import);
     if (import->count.chats_other == 0) return EXIT_FINE;
     return cli_fail(EXIT_FAILED,
                     "%" PRIu64
@@ -115,21 +106,30 @@ static int cluster_write(struct import *import)
                     import->count.chats_other);
 }
 
-int command_import(struct cli *cli)
+static int run(struct cli *cli)
 {
-    struct import import = {.cli = cli};
+    const struct import_options *options = cli->options;
+    struct import import = {.archive = {.stage = &import.stage, .path = cli->words[0]}};
     int rv = cli_acts(cli);
     if (rv != 0) return rv;
     stage_open(&import.stage);
-    import.archive = (struct archive){
-        .stage = &import.stage, .path = cli->words[0], .progress.quiet = cli->json};
-    rv = archive_read(&import);
-    if (rv == 0) rv = cli_open(cli, &import.link, true);
-    if (rv == 0) {
-        rv = cluster_write(&import);
-        cli_close(&import.link);
-    }
+    rv = read_archive(&import, options->files);
+    if (rv == 0) rv = cli_connect(cli);
+    if (rv == 0) rv = write_cluster(cli, &import, options->unconfirmed);
     archive_close(&import.archive);
     stage_close(&import.stage);
     return rv;
 }
+
+const struct command COMMAND_IMPORT = {
+    .name = "import",
+    .arguments = "ARCHIVE",
+    .summary = "Import users and chats from a Slack or Mattermost export",
+    .details =
+        "ARCHIVE is a zip file, an unpacked folder, or Mattermost's .jsonl file. Users are matched "
+        "to existing accounts by email address. If the command is interrupted, run it again.",
+    .example = "parley import slack-export.zip",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(import_options, OPTIONS),
+    .run = run,
+};

@@ -105,8 +105,8 @@ int values_each(struct archive *archive, const char *path, int (*each)(void *arg
             rv = (values.depth > 0 ? take_inside : take_between)(&values, chunk[i]);
             values.line += chunk[i] == '\n';
         }
-        progress_tell(&archive->progress, "reading the archive: %" PRId64 " entries so far",
-                      (int64_t)sqlite3_total_changes64(archive->stage->db));
+        output_progress("reading the archive: %" PRId64 " entries so far",
+                        (int64_t)sqlite3_total_changes64(archive->stage->db));
     }
     if (rv == 0 && got < 0) rv = archive_fail(archive, path, entry.why);
     if (rv == 0 && (values.depth > 0 || values.in_array || !values.any))

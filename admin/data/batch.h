@@ -1,0 +1,35 @@
+/* admin/data/batch.h -- reading and changing streams of any size in bounded memory.
+ *
+ * Thread: runs the task's loop. Errors: those of chatd/db/db.h. */
+#ifndef ADMIN_DATA_BATCH_H_
+#define ADMIN_DATA_BATCH_H_
+
+#include "chatd/db/db.h"
+
+enum { SCAN_PAGE_ROWS = 1000 };
+
+static inline struct db_scan *scan_attributes(struct task *task, struct slice stream,
+                                              const char *prefix)
+{
+    return db_scan(task, query_attributes(stream, slice_str(prefix), SCAN_PAGE_ROWS));
+}
+
+static inline struct db_scan *scan_records(struct task *task, struct slice stream)
+{
+    return db_scan(task, query_records(stream, 0, SCAN_PAGE_ROWS));
+}
+/* Like db_next_record, but it skips what retention removes during the scan, and it ends at the
+ * record that was the last when the scan began. */
+bool scan_next_record(struct db_scan *scan, struct record_view *record);
+
+/* A series of transactions on one stream, each of which may safely be applied twice. */
+struct batch {
+    struct db_txn *txn;            /* The one that is being built. */
+    const struct task_block *mark; /* Private. */
+};
+struct batch batch_begin(struct task *task, struct slice stream);
+/* Commit txn unless it neither sets nor erases anything, and start the next one. This frees all
+ * that the task has allocated since batch_begin. */
+MUST_CHECK int batch_flush(struct batch *batch);
+
+#endif /* ADMIN_DATA_BATCH_H_ */

@@ -1,0 +1,64 @@
+/* admin/data/chat_export.c -- parley chat export: one chat, or all of them (export.h). */
+#include "admin/cli/dates.h"
+#include "admin/cli/sync.h"
+#include "admin/data/export.h"
+
+struct chat_export_options {
+    struct in_bucket_options bucket;
+    int64_t since_ms, until_ms;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"since", "DATE", "Start at DATE, in UTC: 2026-12-24 or '2026-12-24 18:30'",
+     OPTION_DATE(chat_export_options, since_ms)},
+    {"until", "DATE", "Stop just before DATE", OPTION_DATE(chat_export_options, until_ms)},
+    {OPTION_GROUP(chat_export_options, bucket, IN_BUCKET_OPTIONS)},
+    {0},
+};
+
+static int export_one(struct export *export)
+{
+    return export_chat(export, slice_str(export->cli->words[0]));
+}
+
+static int export_all(struct export *export)
+{
+    return sync_chats(export->cli->link, export_chat, export);
+}
+
+static int run(struct cli *cli)
+{
+    const struct chat_export_options *options = cli->options;
+    struct stream_head head = {.version = 1};
+    const char *chat = cli->words[0];
+    bool all = strcmp(chat, "all") == 0;
+    if (!all && chat_parse(slice_str(chat), NULL, NULL) == CHAT_INVALID)
+        return cli_fail(EXIT_USAGE,
+                        "%.80s is no chat: c/<id>, d/<a>/<b> for two users in order, or all", chat);
+    if (options->until_ms != 0 && options->until_ms <= options->since_ms)
+        return cli_fail(EXIT_USAGE,
+                        "--until is not after --since: it names the first moment that is left out");
+    int rv = cli_connect(cli);
+    if (rv != 0) return rv;
+    int err = all ? 0 : db_head(cli->link->task, slice_str(chat), &head);
+    if (err != 0 || head.version == 0)
+        return cli_fail(EXIT_FAILED, "%s: %s", chat,
+                        err != 0 ? err_text(err) : "no such chat; `parley chat list` tells them");
+    struct export export = {.cli = cli,
+                            .bucket = &options->bucket,
+                            .since_ms = options->since_ms,
+                            .until_ms = options->until_ms,
+                            .fill = all ? export_all : export_one};
+    return export_run(&export, "chat.export", all ? "" : chat);
+}
+
+const struct command COMMAND_CHAT_EXPORT = {
+    .name = "chat export",
+    .arguments = "CHAT|all FOLDER",
+    .summary = "Export chats and their files to a new folder",
+    .details = "The folder has the events as JSON Lines, and as web pages: open its index.html.",
+    .example = "parley chat export all ./export --since 2026-01-01",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(chat_export_options, OPTIONS),
+    .run = run,
+};

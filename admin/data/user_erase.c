@@ -1,0 +1,74 @@
+/* admin/data/user_erase.c -- parley user erase. The steps are in erase.h. */
+#include <stdlib.h>
+
+#include "admin/cli/audit.h"
+#include "admin/cli/dates.h"
+#include "admin/data/erase.h"
+#include "admin/users/people.h"
+#include "log/base/level.h"
+
+enum { PURGE_MS = 24 * 3600 * 1000 }; /* Erased payloads leave the disks within this time. */
+
+static void print_result(const struct erasure *erasure, const struct person_view *person)
+{
+    char until[DATE_TEXT_BYTES], *who = person_text(person);
+    int64_t until_ms = env_wall_ms(erasure->link->env) + PURGE_MS;
+    output_result(json_pack("{s:s, s:o, s:o, s:o, s:I}", "user", person->id, "messages",
+                            json_of_uint(erasure->messages_count), "reactions",
+                            json_of_uint(erasure->reactions_count), "files",
+                            json_of_uint(erasure->files_count), "until", (json_int_t)until_ms),
+                  "%s is erased: %" PRIu64 " message%s, %" PRIu64 " reaction%s, %" PRIu64
+                  " file%s, profile and log-ins\noff the disks of all nodes that run by %s; "
+                  "backups and exports keep what they have\n",
+                  who, PLURAL(erasure->messages_count), PLURAL(erasure->reactions_count),
+                  PLURAL(erasure->files_count), date_text(until_ms, until));
+    free(who);
+    if (erasure->pins_left == 0) return;
+    /* This warning is printed with --json too. */
+    fprintf(stderr,
+            "parley: %" PRIu64
+            " pin%s cannot be erased below cluster level %d: run `parley cluster upgrade`, then "
+            "`parley user erase %s` again\n",
+            PLURAL(erasure->pins_left), LEVEL_DELETE_ANY, person->id);
+}
+
+static int erase_person(struct cli *cli, const struct person_view *person)
+{
+    struct erasure erasure = {.link = cli->link, .user = slice_str(person->id)};
+    struct audit *audit;
+    if (id_is_bot(erasure.user) && !person->off)
+        return cli_fail(EXIT_FAILED, "%s is a bot: remove it first", person->id);
+    if (client_level(cli->link->client) < LEVEL_FORGET)
+        return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
+    int rv = record_begin(cli, cli->link, "user.erase", person->id, "", &audit);
+    if (rv != 0) return rv;
+    int err = erase_all(&erasure);
+    record_end(cli->link, audit, err);
+    if (err != 0)
+        return cli_fail(EXIT_FAILED, "not all is erased, `parley user erase %s` goes on: %s",
+                        person->id, err_text(err));
+    print_result(&erasure, person);
+    return EXIT_FINE;
+}
+
+static int run(struct cli *cli)
+{
+    struct person_view person = {.id = ""};
+    int rv = cli_connect_to_change(cli);
+    if (rv == 0) rv = people_find(cli->link, cli->words[0], false, &person);
+    if (rv == 0) rv = erase_person(cli, &person);
+    people_free(&person, 1);
+    return rv;
+}
+
+const struct command COMMAND_USER_ERASE = {
+    .name = "user erase",
+    .arguments = "USER",
+    .summary = "Permanently erase a user's messages, files and account",
+    .details =
+        "The data leaves the disks of running nodes within 24 hours. Existing backups and exports "
+        "keep it. If the command is interrupted, run it again.",
+    .example = "parley user erase ana@example.org",
+    .shared = CLI_CLUSTER,
+    .run = run,
+};
