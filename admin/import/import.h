@@ -29,8 +29,10 @@ struct import {
  * unconfirmed: also match accounts whose email address is not confirmed. This writes nothing to the
  * cluster. Returns 0, or an exit code after its message. */
 MUST_CHECK int accounts_match(struct import *import, bool unconfirmed);
+/* Create the accounts that are missing. */
 MUST_CHECK int accounts_make(struct import *import);
 
+/* Write all staged chats, and add them to their members' chat lists. */
 MUST_CHECK int chats_write(struct import *import);
 
 /* Append those of the count events in the stage's `plan` that the chat lacks. ERR_EXISTS: the chat
