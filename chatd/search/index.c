@@ -13,32 +13,35 @@ struct index {
     struct tls *tls;
     struct diag diag;
     struct client *client;
-    struct gather *gather;
+    struct indexer_config indexer_config;
+    struct indexer *indexer;
+    unsigned ended_count; /* Of the client and the indexer. */
     uv_async_t stop;
     struct lookers lookers;
 };
 
 /* ---- its thread ---- */
 
-static void client_closed(void *arg)
+static void part_ended(void *arg)
 {
     struct index *index = arg;
-    gather_destroy(index->gather);
-    env_uv_stop(index->uv);
+    if (++index->ended_count == 2) env_uv_stop(index->uv);
 }
 
 static void stop_asked(uv_async_t *async)
 {
     struct index *index = CONTAINER_OF(async, struct index, stop);
-    gather_stop(index->gather);
-    client_destroy(index->client, client_closed, index);
+    indexer_stop(index->indexer);
+    client_destroy(index->client, part_ended, index);
     uv_close((uv_handle_t *)async, NULL);
 }
 
 static void index_main(void *arg)
 {
     struct index *index = arg;
+    index->indexer = indexer_create(&index->indexer_config);
     env_uv_run(index->uv);
+    indexer_destroy(index->indexer);
     env_uv_destroy(index->uv);
     tls_destroy(index->tls);
 }
@@ -54,13 +57,14 @@ int index_create(const struct index_config *config, struct index **out)
     index->tls = tls_create(index->uv, config->keys, &index->diag);
     err = client_create(tls_env(index->tls, index->uv), &nodes, &index->client);
     if (err != 0) goto destroy_env;
-    struct gather_config gather = {.env = env,
-                                   .client = index->client,
-                                   .diag = &index->diag,
-                                   .lookers = &index->lookers,
-                                   .memory_bytes = config->memory_bytes};
+    index->indexer_config = (struct indexer_config){.env = env,
+                                                    .client = index->client,
+                                                    .diag = &index->diag,
+                                                    .lookers = &index->lookers,
+                                                    .memory_bytes = config->memory_bytes,
+                                                    .ended = part_ended,
+                                                    .arg = index};
     lookers_init(&index->lookers, config->folder);
-    index->gather = gather_create(&gather);
     CHECK(uv_async_init(env_uv_loop(index->uv), &index->stop, stop_asked) == 0);
     CHECK(uv_thread_create(&index->thread, index_main, index) == 0);
     *out = index;

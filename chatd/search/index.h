@@ -4,7 +4,7 @@
  * It holds what everybody wrote, in a folder of its own that can be deleted at any time: all in it
  * comes from the cluster. Front-ends share nothing: each that has one has a whole one.
  *
- *     gather (its thread) -> shelf (a lane) -> the file -> look (workers of whoever searches)
+ *     indexer (its thread) -> shelf (a lane) -> the file -> look (workers of whoever searches)
  *
  * Owns:   its thread, with a loop and a client of the log store; the folder. Borrows: the config,
  *         while it lives.
