@@ -113,6 +113,12 @@ static inline bool args_failed(const struct args *a)
     return a->failed;
 }
 
+/* All fields, as the JSON text that was sent. */
+static inline struct slice args_json(const struct args *a)
+{
+    return a->object->text;
+}
+
 /* Refuse a name of the request's "must" that is not among the fields. */
 void args_must(struct args *a, const struct op *op);
 

@@ -1,86 +1,45 @@
-/* chatd/search/find_remote.c -- see find_remote.h. Calls outgoing, visit and the log client.
+/* chatd/search/find_remote.c -- see find_remote.h.
  *
- * Both sides read the key for each request: so there is nothing to keep or to renew. The first one
- * that asks makes it. */
+ * Both sides read the key for each request, so there is nothing to cache or renew. The first
+ * front-end that needs it creates it. */
 #include "chatd/search/find_remote.h"
 
 #include <jansson.h>
-#include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/live/visit.h"
-#include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 #define PATH "/v1/index"
 
 enum {
-    FIELDS_BYTES_MAX = 16 * 1024, /* Those that find knows take 8 KiB at most. */
-    ASK_MS = 4000,                /* A search takes a second at most; clients wait for 10. */
-    FRESH_MS = 5 * 60 * 1000,     /* Clocks may differ so much. */
-    QUIET_MS = 60 * 1000,
-    KEY_TRIES = 3,
+    REQUEST_MS = 4000,        /* A search takes a second at most; clients wait for 10. */
+    FRESH_MS = 5 * 60 * 1000, /* The allowed clock skew. */
+    QUIET_MS = 60 * 1000,     /* Between warnings. */
+    KEY_ATTEMPTS_MAX = 3,
 };
 
-static void key_ask(struct client *client, struct client_query *query,
-                    void (*done)(struct client_query *query, int err))
+/* ---- the front-end without an index ---- */
+
+static int get_or_create_key(struct task *task, struct slice *key)
 {
-    buf_free(&query->query.rows);
-    *query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                             .stream = slice_str(INDEX_STREAM),
-                                             .prefix = slice_str(INDEX_KEY),
-                                             .limit_count = 1,
-                                             .limit_bytes = VALUE_BYTES_MAX},
-                                   .done = done};
-    client_query(client, query);
+    for (unsigned attempt = 0;; attempt++) {
+        struct item_view item;
+        int err = db_get(task, slice_str(INDEX_STREAM), slice_str(INDEX_KEY), &item);
+        *key = item.value;
+        if (err != 0 || key->len > 0) return err;
+        if (attempt == KEY_ATTEMPTS_MAX) return ERR_BUSY;
+
+        char secret[SECRET_BYTES + 1];
+        secret_make(secret);
+        struct db_txn *txn = db_txn(task, slice_str(INDEX_STREAM));
+        db_if_absent(txn, slice_str(INDEX_KEY));
+        db_set(txn, slice_str(INDEX_KEY), slice_str(secret));
+        err = db_commit(txn);
+        if (err != 0 && err != ERR_REJECTED) return err; /* Another front-end may be first. */
+    }
 }
 
-/* Borrowed from query; empty: there is none. */
-static struct slice key_of(const struct client_query *query)
-{
-    struct reader rows = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item;
-    item_decode(&rows, &item);
-    return rows.failed ? slice_str("") : item.value;
-}
-
-/* ---- the one that asks ---- */
-
-struct remote {
-    struct call call;
-    struct queued queued;
-    struct client_query key;
-    struct client_txn txn;
-    struct outgoing_request request;
-    struct buf plain, sealed;
-    unsigned key_tries, asked_count;
-    unsigned index; /* Of the settings' addresses. */
-    char url[sizeof(((struct env_address *)NULL)->host) + 32];
-};
-
-static void remote_drop(struct queued *queued)
-{
-    struct remote *remote = CONTAINER_OF(queued, struct remote, queued);
-    call_end(&remote->call);
-    buf_free(&remote->key.query.rows);
-    buf_free(&remote->request.answer);
-    buf_free(&remote->plain);
-    buf_free(&remote->sealed);
-    free(remote);
-}
-
-/* Answers by fault, or else by ok. */
-static void remote_end(struct remote *remote, const struct fault *fault, struct buf *ok)
-{
-    struct session *session = remote->call.session;
-    if (fault != NULL)
-        call_fault(&remote->call, fault);
-    else
-        call_ok(&remote->call, ok);
-    remote_drop(&remote->queued);
-    if (session != NULL) queue_next(session);
-}
-
-static struct fault fault_read(struct slice text)
+static struct fault read_fault(struct slice text)
 {
     struct fault fault = {.kind = FAULT_BUG};
     json_t *err = json_loadb(text.data, text.len, 0, NULL);
@@ -93,139 +52,74 @@ static struct fault fault_read(struct slice text)
     return fault;
 }
 
-/* With 409 the other one tells why. */
-static void complain(struct remote *remote)
+/* Pass on the other front-end's answer or refusal. */
+static int relay(struct rpc *rpc, struct slice answer)
 {
-    struct worker *worker = remote->call.worker;
-    const struct outgoing_request *request = &remote->request;
+    struct reader r = reader_of(answer);
+    bool ok = read_u16(&r) == 200;
+    struct slice body = read_bytes(&r, reader_left(&r));
+    if (!ok || body.len < 2) return rpc_refuse(rpc, read_fault(body));
+    buf_append(rpc->reply, slice_range(body, 1, body.len - 1)); /* Its members. */
+    return 0;
+}
+
+/* The body of a 409 is the reason. */
+static void warn(struct worker *worker, const struct outgoing_request *request)
+{
     struct slice why =
         request->status == 409 ? buf_bytes(&request->answer) : slice_str(request->why);
     if (env_now_ms(worker->env) < worker->jobs.index_quiet_ms) return;
     worker->jobs.index_quiet_ms = env_now_ms(worker->env) + QUIET_MS;
     diag_warn(&worker->diag, "search", "an index does not answer at=%s status=%d reason=\"%.*s\"",
-              remote->url, request->status, why.len < 200 ? (int)why.len : 200,
+              request->url, request->status, why.len < 200 ? (int)why.len : 200,
               (const char *)why.data);
 }
 
-static void ask_next(struct remote *remote);
-
-static void answered(struct outgoing_request *request)
+static const char *url_of(struct rpc *rpc, const struct env_address *at)
 {
-    struct remote *remote = CONTAINER_OF(request, struct remote, request);
-    struct worker *worker = remote->call.worker;
-    struct buf text = {0}, ok = {0};
-    if (request->status != 200 || !secret_open(key_of(&remote->key), buf_bytes(&remote->sealed),
-                                               buf_bytes(&request->answer), &text)) {
-        complain(remote);
-        worker->jobs.index_next = remote->index + 1;
-        ask_next(remote);
-        return;
+    bool tls = rpc->worker->front->https != NULL, ipv6 = strchr(at->host, ':') != NULL;
+    return task_format(rpc->task, "http%s://%s%s%s:%u" PATH, tls ? "s" : "", ipv6 ? "[" : "",
+                       at->host, ipv6 ? "]" : "", at->port)
+        .data;
+}
+
+int find_remote(struct rpc *rpc)
+{
+    struct worker *worker = rpc->worker;
+    const struct front_index *index = &worker->front->config->index;
+    struct buf *plain = task_buf(rpc->task), *sealed = task_buf(rpc->task);
+    struct slice key;
+    int err = get_or_create_key(rpc->task, &key);
+    if (err != 0) return err;
+    buf_u64(plain, (uint64_t)env_wall_ms(worker->env));
+    buf_slice(plain, rpc->user);
+    buf_append(plain, args_json(rpc->args));
+    secret_seal(key, slice_str(""), buf_bytes(plain), sealed);
+
+    /* The front-end that answered last is tried first. */
+    for (unsigned tried = 0; tried < index->others_count; tried++) {
+        unsigned other = worker->jobs.index_next %= index->others_count;
+        struct outgoing_request request = {.reach = &REACH_ALL,
+                                           .url = url_of(rpc, &index->others[other]),
+                                           .body = buf_bytes(sealed),
+                                           .limit_ms = REQUEST_MS,
+                                           .bytes_max = SERVER_FRAME_BYTES_MAX,
+                                           .sealed = true};
+        if (outgoing_fetch(rpc->task, worker->jobs.outgoing, &request) != 0) break;
+        struct buf *answer = task_buf(rpc->task);
+        if (request.status == 200 &&
+            secret_open(key, buf_bytes(sealed), buf_bytes(&request.answer), answer))
+            return relay(rpc, buf_bytes(answer));
+        warn(worker, &request);
+        worker->jobs.index_next = other + 1;
     }
-    struct reader r = reader_of(buf_bytes(&text));
-    bool good = read_u16(&r) == 200;
-    struct slice body = read_bytes(&r, reader_left(&r));
-    struct fault fault = good ? (struct fault){0} : fault_read(body);
-    if (good) buf_put(&ok, body.data, body.len);
-    buf_free(&text);
-    remote_end(remote, good ? NULL : &fault, &ok);
+    return rpc_fail(rpc, FAULT_NOLEADER, "no server with a search index answers, try again");
 }
 
-/* Who answered last is asked first. */
-static void ask_next(struct remote *remote)
-{
-    struct worker *worker = remote->call.worker;
-    const struct front *front = worker->front;
-    const struct front_index *index = &front->config->index;
-    struct fault fault = {0};
-    if (remote->asked_count++ < index->others_count) {
-        remote->index = worker->jobs.index_next %= index->others_count;
-        const struct env_address *at = &index->others[remote->index];
-        bool six = strchr(at->host, ':') != NULL;
-        snprintf(remote->url, sizeof(remote->url), "http%s://%s%s%s:%u" PATH,
-                 front->https != NULL ? "s" : "", six ? "[" : "", at->host, six ? "]" : "",
-                 at->port);
-        buf_free(&remote->request.answer);
-        remote->request = (struct outgoing_request){.reach = &REACH_ALL,
-                                                    .url = remote->url,
-                                                    .body = buf_bytes(&remote->sealed),
-                                                    .limit_ms = ASK_MS,
-                                                    .bytes_max = SERVER_FRAME_BYTES_MAX,
-                                                    .sealed = true,
-                                                    .done = answered};
-        if (outgoing_ask(worker->jobs.outgoing, &remote->request) == 0) return;
-    }
-    (void)fault_set(&fault, FAULT_NOLEADER, "no server with a search index answers, try again");
-    fault.after_ms = FAULT_AFTER_MS;
-    remote_end(remote, &fault, NULL);
-}
-
-static void key_read(struct client_query *query, int err);
-
-/* It may be another one's. */
-static void key_made(struct client_txn *txn, int err, const struct outcome *outcome,
-                     uint32_t after_ms)
-{
-    struct remote *remote = CONTAINER_OF(txn, struct remote, txn);
-    (void)outcome, (void)after_ms;
-    if (err != 0)
-        key_read(&remote->key, err);
-    else
-        key_ask(remote->call.worker->client, &remote->key, key_read);
-}
-
-static void key_make(struct remote *remote)
-{
-    char secret[SECRET_BYTES + 1];
-    secret_make(secret);
-    const struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(INDEX_KEY)};
-    const struct txn_set set = {.key = slice_str(INDEX_KEY), .value = slice_str(secret)};
-    const struct txn txn = {.stream = slice_str(INDEX_STREAM),
-                            .checks = &check,
-                            .checks_count = 1,
-                            .sets = &set,
-                            .sets_count = 1};
-    remote->txn = (struct client_txn){.txn = &txn, .done = key_made};
-    client_txn(remote->call.worker->client, &remote->txn);
-}
-
-static void key_read(struct client_query *query, int err)
-{
-    struct remote *remote = CONTAINER_OF(query, struct remote, key);
-    if (err == 0 && key_of(query).len == 0) err = ERR_NO_STREAM;
-    if (err == ERR_NO_STREAM && remote->key_tries++ < KEY_TRIES) {
-        key_make(remote);
-    } else if (err != 0) {
-        struct fault fault = fault_from_err(err == ERR_NO_STREAM ? ERR_BUSY : err);
-        remote_end(remote, &fault, NULL);
-    } else {
-        secret_seal(key_of(query), slice_str(""), buf_bytes(&remote->plain), &remote->sealed);
-        ask_next(remote);
-    }
-}
-
-static void remote_begin(struct queued *queued)
-{
-    struct remote *remote = CONTAINER_OF(queued, struct remote, queued);
-    key_ask(remote->call.worker->client, &remote->key, key_read);
-}
-
-void find_remote(struct session *session, const struct op *op)
-{
-    if (op->args->text.len > FIELDS_BYTES_MAX) {
-        session_refuse(session, op->id, &(struct fault){.kind = FAULT_BIG},
-                       (struct slice){NULL, 0});
-        return;
-    }
-    struct remote *remote = mem_zero(sizeof(*remote));
-    call_begin(&remote->call, session, op->id);
-    buf_u64(&remote->plain, (uint64_t)env_wall_ms(session->worker->env));
-    buf_slice(&remote->plain, session_user(session));
-    buf_put(&remote->plain, op->args->text.data, op->args->text.len);
-    remote->queued = (struct queued){.begin = remote_begin, .drop = remote_drop};
-    queue_add(session, &remote->queued);
-}
-
-/* ---- the one that has an index ---- */
+/* ---- the front-end with an index ----
+ *
+ * This is not a route of chatd/rpc/rpc.h, because those are charged to the client's address, and
+ * here one address searches for many users. Each user pays for their own search. */
 
 struct serving {
     struct worker *worker;
@@ -234,6 +128,12 @@ struct serving {
     struct errand errand;
     struct buf sealed;
 };
+
+/* Empty if there is none. */
+static struct slice key_of(const struct client_query *query)
+{
+    return find_item(buf_bytes(&query->query.rows), slice_str(INDEX_KEY)).value;
+}
 
 static void serving_end(struct serving *serving, int status, struct slice body)
 {
@@ -286,6 +186,8 @@ bool find_serve(struct worker *worker, struct request *request, const struct ask
     serving->worker = worker;
     serving->request = request;
     buf_put(&serving->sealed, asked->body.data, asked->body.len);
-    key_ask(worker->client, &serving->key, serve);
+    serving->key = (struct client_query){
+        .query = query_attributes(slice_str(INDEX_STREAM), slice_str(INDEX_KEY), 1), .done = serve};
+    client_query(worker->client, &serving->key);
     return true;
 }

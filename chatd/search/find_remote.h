@@ -1,19 +1,21 @@
-/* chatd/search/find_remote.h -- a front-end without a search index has another one answer `find`.
+/* chatd/search/find_remote.h -- a front-end without a search index passes `find` on to another one.
  *
- * It posts the user and the request's fields to /v1/index there, and that one asks as the user
- * would. Request and answer are encrypted by a key that lies in the cluster: whoever cannot read
- * that can neither ask nor listen, also where the front-ends speak plain HTTP.
- * Format: secret_seal of u64 time, slice user, the fields; and of u16 status, the ok or the err,
- *         bound to the request.
+ * It posts the user and the request's fields to /v1/index, and the other front-end runs the search
+ * as that user. The request and the answer are encrypted with a key that is stored in the cluster.
+ * Without that key nobody can search or listen in, even if the front-ends speak plain HTTP.
+ * Format: the request is secret_seal of u64 time, slice user and the fields. The answer is
+ *         secret_seal of u16 status and the ok or err, bound to the request.
  * Thread: the worker's. Tests: search_test. */
 #ifndef CHATD_SEARCH_FIND_REMOTE_H_
 #define CHATD_SEARCH_FIND_REMOTE_H_
 
-#include "chatd/live/session.h"
+#include "chatd/rpc/rpc.h"
 
-/* Answers op, by the front-ends that the settings name, one after the other. */
-void find_remote(struct session *session, const struct op *op);
-/* False: it is no such request of another front-end. */
+enum { FIND_REMOTE_BYTES_MAX = 16 * 1024 }; /* Of the fields. The known ones take 8 KiB at most. */
+
+/* Answer a `find` by trying the configured front-ends in turn. */
+MUST_CHECK int find_remote(struct rpc *rpc);
+/* Returns false if the request is not for /v1/index. */
 bool find_serve(struct worker *worker, struct request *request, const struct asked *asked);
 
 #endif /* CHATD_SEARCH_FIND_REMOTE_H_ */

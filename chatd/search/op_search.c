@@ -1,496 +1,36 @@
-/* chatd/search/op_search.c -- find: messages of all the user's chats, by their words.
+/* chatd/search/op_search.c -- find: full-text search in the messages of all the user's chats.
  *
- * The index of this front-end (chatd/search/index.h) tells candidates, on another thread. Before
- * that the directory tells whom names mean, and the user's own list which chats they are in.
- * Afterwards each chat that has hits is asked whether the user is a member now, what they may read
- * there, and whether the messages are still there: the index may be a moment behind.
- *
- *     names -> chats -> look -> judge -> answer */
+ * The directory resolves the names in the query, and the user's list gives their chats. The index
+ * of this front-end (chatd/search/index.h) then finds candidates, on another thread. The index may
+ * lag by a moment, so each chat with hits is finally asked whether the user is still a member, what
+ * they may read there, and whether the messages still exist. */
 #include <stdlib.h>
 
 #include "chatd/db/directory.h"
-#include "chatd/proto/out.h"
-#include "chatd/rpc/ops.h"
 #include "chatd/search/find_remote.h"
 #include "chatd/search/lookers.h"
-#include "chatd/worker.h"
+#include "log/base/bytes.h"
 #include "log/env/env_uv_cpu.h"
 
 enum {
     LIMIT_DEFAULT = 20,
-    SEARCHES_MAX = 64,    /* Of a worker at a time; 4 of them run. */
-    SEARCH_COST_KIB = 20, /* It counts as so many requests. */
-    LATE_MS = 1000,       /* Then it answers with what it found. */
-    NAMES_READ = 50,      /* People that a name may mean. */
-    CHATS_READ = 5000,    /* In one read of the list. */
-    CHATS_READS_MAX = 20, /* As many as chatd/live/person.h knows of a user. */
-    READ_BYTES = 256 * 1024,
-    ZONE_MAX = 14 * 60, /* Minutes; Kiribati. */
-    NEXT_BYTES = 2 * 21 + CHAT_BYTES_MAX + 1,
+    SEARCHES_MAX = 64,    /* On one worker at a time; 4 of them run. */
+    SEARCH_COST_KIB = 20, /* For the rate limit, a search counts as this many requests. */
+    TIME_LIMIT_MS = 1000, /* Then it answers with what it has found. */
+    NAME_USERS_MAX = 50,  /* The users that one name may stand for. */
+    CHATS_PER_READ = 5000,
+    CHATS_MAX = 20 * CHATS_PER_READ, /* As many as chatd/live/person.h knows of a user. */
+    ZONE_MAX = 14 * 60,              /* Minutes; Kiribati. */
+    CURSOR_BYTES_MAX = 2 * 21 + CHAT_BYTES_MAX,
 };
-
-struct search;
-
-/* A chat that has hits. */
-struct judged {
-    struct search *search;
-    struct slice chat; /* In its first hit. */
-    struct client_query member, picked, settings;
-    struct txn_check check;
-    char key[CHAT_KEY_BYTES];
-    uint64_t picks[LOOK_HITS_MAX]; /* As bytes of the format: little endian. */
-    bool good;                     /* They are a member. */
-    bool all;                      /* And read what was before they joined. */
-    seq_t joined;
-};
-
-struct search {
-    struct call call;
-    struct queued queued;
-    struct budget_waiter place; /* A user runs one search at a time. */
-    uint64_t work_ns;
-    struct client_query query;
-    struct env_work work;
-    struct env_timer late;
-    char user[ID_BYTES_MAX], stream[USER_STREAM_BYTES], key[CHAT_KEY_BYTES];
-    char prefix[DIRECTORY_KEY_BYTES], after[CHAT_KEY_BYTES];
-    uint8_t user_len, after_len;
-    unsigned name;  /* Being looked up. */
-    unsigned reads; /* Of the list. */
-    int err;
-    struct judged *judged;
-    unsigned judged_count, pending_count;
-    struct look look;
-};
-
-static void search_free(struct search *search)
-{
-    call_end(&search->call);
-    budget_leave(&search->place);
-    for (unsigned i = 0; i < search->judged_count; i++) {
-        buf_free(&search->judged[i].member.query.rows);
-        buf_free(&search->judged[i].picked.query.rows);
-        buf_free(&search->judged[i].settings.query.rows);
-    }
-    free(search->judged);
-    buf_free(&search->query.query.rows);
-    look_free(&search->look);
-    free(search);
-}
-
-static void search_drop(struct queued *queued)
-{
-    search_free(CONTAINER_OF(queued, struct search, queued));
-}
-
-/* It is answered: the next one of the connection may begin. */
-static void search_end(struct search *search, struct session *session)
-{
-    search_free(search);
-    if (session != NULL) queue_next(session);
-}
-
-/* Whether it goes on after a step; otherwise it has ended. */
-static bool goes_on(struct search *search, int err)
-{
-    struct session *session = search->call.session;
-    if (err == 0 && session != NULL) return true;
-    if (err != 0) call_err(&search->call, err);
-    search_end(search, session);
-    return false;
-}
-
-static struct slice search_user(const struct search *search)
-{
-    return (struct slice){search->user, search->user_len};
-}
-
-/* ---- the answer ---- */
-
-static void hit_write(const struct look_hit *hit, struct buf *ok)
-{
-    out_object(ok);
-    out_key_string(ok, "c", (struct slice){hit->place.chat, hit->place.chat_len});
-    out_key_uint(ok, "s", hit->place.seq);
-    out_key_uint(ok, "ts", (uint64_t)hit->place.time_ms);
-    out_key_string(ok, "u", (struct slice){hit->user, hit->user_len});
-    if (hit->thread != 0) out_key_uint(ok, "th", hit->thread);
-    out_key_raw(ok, "text", buf_bytes(&hit->excerpt));
-    out_object_end(ok);
-}
-
-static void next_write(const struct look *look, struct buf *ok)
-{
-    const struct look_place *last = &look->hits[look->hits_count - 1].place;
-    char next[NEXT_BYTES];
-    int len = snprintf(next, sizeof(next), "%lld/%llu/%.*s", (long long)last->time_ms,
-                       (unsigned long long)last->seq, last->chat_len, last->chat);
-    out_key_string(ok, "next", (struct slice){next, (size_t)len});
-}
-
-static const struct judged *judged_of(const struct search *search, const struct look_hit *hit)
-{
-    for (unsigned i = 0; i < search->judged_count; i++)
-        if (slice_equal(search->judged[i].chat,
-                        (struct slice){hit->place.chat, hit->place.chat_len}))
-            return &search->judged[i];
-    return NULL;
-}
-
-/* Whether the user may read it, and it is there. */
-static bool hit_good(const struct search *search, const struct look_hit *hit)
-{
-    const struct judged *judged = judged_of(search, hit);
-    if (judged == NULL || !judged->good) return false;
-    if (!judged->all && hit->place.seq < judged->joined) return false;
-    struct reader r = reader_of(buf_bytes(&judged->picked.query.rows));
-    while (reader_left(&r) > 0) {
-        struct record_view record;
-        record_decode(&r, &record);
-        if (r.failed) break;
-        if (record.seq == hit->place.seq) return (record.flags & RECORD_ERASED) == 0;
-    }
-    return false;
-}
-
-static void search_answer(struct search *search)
-{
-    const struct look *look = &search->look;
-    struct session *session = search->call.session;
-    struct buf ok = {0};
-    out_object(&ok);
-    out_key(&ok, "hits");
-    out_array(&ok);
-    for (unsigned i = 0; i < look->hits_count; i++)
-        if (hit_good(search, &look->hits[i])) hit_write(&look->hits[i], &ok);
-    out_array_end(&ok);
-    bool more = look->more && !look->best;
-    if (more) next_write(look, &ok);
-    out_key_bool(&ok, "more", more);
-    out_key_bool(&ok, "whole", look->whole);
-    out_object_end(&ok);
-    call_ok(&search->call, &ok);
-    search_end(search, session);
-}
-
-/* ---- judge ---- */
-
-static void judged_done(struct judged *judged, int err)
-{
-    struct search *search = judged->search;
-    if (err == ERR_REJECTED || err == ERR_NO_STREAM)
-        judged->good = false;
-    else if (err != 0)
-        search->err = err;
-    if (--search->pending_count == 0 && goes_on(search, search->err)) search_answer(search);
-}
-
-static void settings_read(struct client_query *query, int err)
-{
-    struct judged *judged = CONTAINER_OF(query, struct judged, settings);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    if (err == 0 && reader_left(&r) > 0) {
-        struct item_view item;
-        item_decode(&r, &item);
-        char *text = mem_string(item.value);
-        judged->all = chat_rules_of(text).history_all;
-        free(text);
-    }
-    judged_done(judged, err);
-}
-
-static void judged_read(struct judged *judged, struct client_query *query, struct slice prefix,
-                        void (*done)(struct client_query *query, int err))
-{
-    *query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                             .stream = judged->chat,
-                                             .prefix = prefix,
-                                             .limit_count = 1,
-                                             .limit_bytes = BODY_BYTES_MAX},
-                                   .done = done};
-    client_query(judged->search->call.worker->client, query);
-}
-
-static void member_read(struct client_query *query, int err)
-{
-    struct judged *judged = CONTAINER_OF(query, struct judged, member);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct member_value value = {.role = ROLE_NONE};
-    struct item_view item = {.key = {NULL, 0}};
-    if (reader_left(&r) > 0) item_decode(&r, &item);
-    if (err == 0 &&
-        (!slice_equal(item.key, judged->check.key) || member_decode(item.value, &value) != 0))
-        err = ERR_REJECTED;
-    judged->joined = value.joined;
-    if (err == 0 && get_u64((const uint8_t *)judged->picks) < value.joined)
-        judged_read(judged, &judged->settings, slice_str(CHAT_SETTINGS), settings_read);
-    else
-        judged_done(judged, err);
-}
-
-static void picked_read(struct client_query *query, int err)
-{
-    judged_done(CONTAINER_OF(query, struct judged, picked), err);
-}
-
-static int by_seq(const void *a, const void *b)
-{
-    uint64_t one = get_u64(a), other = get_u64(b);
-    return (one > other) - (one < other);
-}
-
-static void judged_ask(struct judged *judged)
-{
-    struct search *search = judged->search;
-    const struct look *look = &search->look;
-    unsigned count = 0;
-    for (unsigned i = 0; i < look->hits_count; i++)
-        if (judged_of(search, &look->hits[i]) == judged)
-            put_u64((uint8_t *)&judged->picks[count++], look->hits[i].place.seq);
-    qsort(judged->picks, count, sizeof(judged->picks[0]), by_seq);
-    judged->good = true;
-    judged->check = (struct txn_check){
-        .kind = TXN_IF_PRESENT, .key = KEY_IN(judged->key, CHAT_MEMBER, search_user(search))};
-    search->pending_count += 2;
-    judged_read(judged, &judged->member, judged->check.key, member_read);
-    judged->picked =
-        (struct client_query){.query = {.kind = STORE_PICKED,
-                                        .stream = judged->chat,
-                                        .checks = &judged->check,
-                                        .checks_count = 1,
-                                        .picks = {judged->picks, count * sizeof(judged->picks[0])},
-                                        .limit_count = LOOK_HITS_MAX,
-                                        .limit_bytes = SERVER_FRAME_BYTES_MAX - PAYLOAD_BYTES_MAX},
-                              .done = picked_read};
-    client_query(search->call.worker->client, &judged->picked);
-}
-
-static void search_judge(struct search *search)
-{
-    const struct look *look = &search->look;
-    search->judged = mem_zero((look->hits_count + 1) * sizeof(search->judged[0]));
-    for (unsigned i = 0; i < look->hits_count; i++) {
-        const struct look_place *place = &look->hits[i].place;
-        if (judged_of(search, &look->hits[i]) != NULL) continue;
-        struct judged *judged = &search->judged[search->judged_count++];
-        judged->search = search;
-        judged->chat = (struct slice){place->chat, place->chat_len};
-    }
-    for (unsigned i = 0; i < search->judged_count; i++)
-        judged_ask(&search->judged[i]);
-    if (search->judged_count == 0) search_answer(search);
-}
-
-/* ---- look ---- */
-
-static void look_work(struct env_work *work)
-{
-    struct search *search = CONTAINER_OF(work, struct search, work);
-    uint64_t before_ns = env_uv_thread_cpu_ns();
-    search->err = lookers_look(search->call.worker->front->index, &search->look);
-    search->work_ns = env_uv_thread_cpu_ns() - before_ns;
-}
-
-static void look_done(struct env_work *work)
-{
-    struct search *search = CONTAINER_OF(work, struct search, work);
-    struct worker *worker = search->call.worker;
-    env_timer_stop(worker->env, &search->late);
-    worker->stop.searching--;
-    budget_charge(search->place.budget, search->work_ns);
-    struct budget *before = budgets_switch(&worker->budgets, search->place.budget);
-    if (goes_on(search, search->err)) search_judge(search);
-    (void)budgets_switch(&worker->budgets, before);
-}
-
-static void look_late(struct env_timer *timer)
-{
-    CONTAINER_OF(timer, struct search, late)->look.late = true;
-}
-
-static void search_look(struct search *search)
-{
-    struct worker *worker = search->call.worker;
-    if (worker->stop.searching >= SEARCHES_MAX) {
-        (void)goes_on(search, ERR_BUSY);
-        return;
-    }
-    worker->stop.searching++;
-    env_timer_init(&search->late, look_late);
-    env_timer_start(worker->env, &search->late, LATE_MS);
-    search->work = (struct env_work){.work = look_work, .done = look_done, .class = ENV_CLASS_READ};
-    env_work_submit(worker->env, NULL, &search->work);
-}
-
-/* ---- chats ---- */
-
-static void chats_read(struct search *search);
-
-static void chats_done(struct client_query *query, int err)
-{
-    struct search *search = CONTAINER_OF(query, struct search, query);
-    struct look *look = &search->look;
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    if (!goes_on(search, err == ERR_NO_STREAM ? 0 : err)) return;
-    buf_put(&look->chats, query->query.rows.data, query->query.rows.len);
-    if (query->query.more && search->reads < CHATS_READS_MAX) {
-        struct item_view last = {.key = {NULL, 0}};
-        while (reader_left(&r) > 0 && !r.failed)
-            item_decode(&r, &last);
-        search->after_len = (uint8_t)(last.key.len < sizeof(search->after) ? last.key.len : 0);
-        memcpy(search->after, last.key.data, search->after_len);
-        chats_read(search);
-    } else {
-        search_look(search);
-    }
-}
-
-static void chats_read(struct search *search)
-{
-    search->reads++;
-    buf_free(&search->query.query.rows);
-    search->query =
-        (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                        .stream = user_stream(search->stream, search_user(search)),
-                                        .prefix = slice_str(USER_CHAT),
-                                        .after = {search->after, search->after_len},
-                                        .limit_count = CHATS_READ,
-                                        .limit_bytes = READ_BYTES},
-                              .done = chats_done};
-    client_query(search->call.worker->client, &search->query);
-}
-
-/* The chat itself says whether they are a member: what the list would say goes into its place. */
-static void only_done(struct client_query *query, int err)
-{
-    struct search *search = CONTAINER_OF(query, struct search, query);
-    struct look *look = &search->look;
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item = {.key = {NULL, 0}};
-    struct member_value member;
-    if (!goes_on(search, err == ERR_NO_STREAM ? 0 : err)) return;
-    if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
-    if (!slice_equal(item.key, KEY_IN(search->key, CHAT_MEMBER, search_user(search))) ||
-        member_decode(item.value, &member) != 0) {
-        struct session *session = search->call.session;
-        call_fault(&search->call, &(struct fault){.kind = FAULT_NOCHAT});
-        search_end(search, session);
-        return;
-    }
-    char key[CHAT_KEY_BYTES];
-    uint8_t listing[LISTING_BYTES];
-    item = (struct item_view){
-        .key = KEY_IN(key, USER_CHAT, (struct slice){look->only, look->only_len}),
-        .value = listing_encode((struct listing){true, member.joined}, listing)};
-    item_encode(&item, &look->chats);
-    search_look(search);
-}
-
-static void only_read(struct search *search)
-{
-    const struct look *look = &search->look;
-    buf_free(&search->query.query.rows);
-    search->query = (struct client_query){
-        .query = {.kind = STORE_ATTRIBUTES,
-                  .stream = {look->only, look->only_len},
-                  .prefix = KEY_IN(search->key, CHAT_MEMBER, search_user(search)),
-                  .limit_count = 1,
-                  .limit_bytes = BODY_BYTES_MAX},
-        .done = only_done};
-    client_query(search->call.worker->client, &search->query);
-}
-
-/* ---- names ---- */
-
-static void names_read(struct search *search);
-
-static void user_add(struct search *search, struct slice user)
-{
-    struct look *look = &search->look;
-    if (!id_valid(user) || look->users_count == LOOK_USERS_MAX) return;
-    struct look_user *one = &look->users[look->users_count++];
-    *one = (struct look_user){.name = (uint8_t)search->name, .len = (uint8_t)user.len};
-    memcpy(one->user, user.data, user.len);
-}
-
-/* People who are called so; all words of a name count. */
-static void names_done(struct client_query *query, int err)
-{
-    struct search *search = CONTAINER_OF(query, struct search, query);
-    const struct sift_name *name = &search->look.sift.names[search->name];
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct words asked;
-    if (!goes_on(search, err == ERR_NO_STREAM ? 0 : err)) return;
-    words_of((struct slice){name->text, name->len}, &asked);
-    while (reader_left(&r) > 0) {
-        struct item_view item;
-        struct directory_entry entry;
-        struct words title;
-        unsigned first;
-        item_decode(&r, &item);
-        if (r.failed) break;
-        if (directory_decode(&item, &entry) != 0 || entry.subject.len < 3) continue;
-        words_of(entry.title, &title);
-        bool called = true;
-        for (unsigned i = 0; i < asked.count && called; i++)
-            called = words_begin(&title, asked.at[i], &first);
-        words_free(&title);
-        if (called)
-            user_add(search,
-                     (struct slice){(const char *)entry.subject.data + 2, entry.subject.len - 2});
-    }
-    words_free(&asked);
-    search->name++;
-    names_read(search);
-}
-
-static void names_read(struct search *search)
-{
-    const struct sift *sift = &search->look.sift;
-    if (search->name == sift->names_count) {
-        if (search->look.only_len > 0)
-            only_read(search);
-        else
-            chats_read(search);
-        return;
-    }
-    const struct sift_name *name = &sift->names[search->name];
-    struct slice text = {name->text, name->len};
-    struct words words;
-    words_of(text, &words);
-    struct slice word = words.count > 0 ? words.at[0] : (struct slice){"-", 1}; /* Nobody's. */
-    struct slice prefix = directory_prefix(search->prefix, word);
-    words_free(&words);
-    user_add(search, slice_equal(text, slice_str("me")) ? search_user(search) : text);
-    buf_free(&search->query.query.rows);
-    search->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                                    .stream = slice_str(DIRECTORY_PEOPLE),
-                                                    .prefix = prefix,
-                                                    .limit_count = NAMES_READ,
-                                                    .limit_bytes = READ_BYTES},
-                                          .done = names_done};
-    client_query(search->call.worker->client, &search->query);
-}
 
 /* ---- the request ---- */
 
-static void search_placed(struct budget_waiter *place)
+/* A cursor is <time>/<seq>/<chat>. */
+static void read_cursor(struct args *args, struct look_place *after)
 {
-    struct search *search = CONTAINER_OF(place, struct search, place);
-    if (goes_on(search, 0)) names_read(search);
-}
-
-static void search_begin(struct queued *queued)
-{
-    struct search *search = CONTAINER_OF(queued, struct search, queued);
-    budget_wait(search->call.session->budget, POOL_SEARCH, &search->place, search_placed);
-}
-
-/* `next` of the page before: time, seq and chat. */
-static void arg_next(struct args *args, struct look_place *after)
-{
-    char text[NEXT_BYTES] = "";
-    struct slice next = arg_string(args, "next", ARG_OPTIONAL, NEXT_BYTES - 1);
+    char text[CURSOR_BYTES_MAX + 1] = "";
+    struct slice next = arg_text(args, "next");
     if (next.len == 0) return;
     memcpy(text, next.data, next.len);
     char *end = text, *chat = text;
@@ -505,94 +45,351 @@ static void arg_next(struct args *args, struct look_place *after)
     after->chat_len = (uint8_t)len;
 }
 
-static void arg_query(struct args *args, struct look *look)
+static int read_request(struct rpc *rpc, struct look *look)
 {
-    static const char *const HAS[] = {"link", "file"}; /* As SIFT_LINK, SIFT_FILE. */
+    struct args *args = rpc->args;
     struct sift *sift = &look->sift;
-    struct slice query = arg_string(args, "q", ARG_OPTIONAL, SIFT_QUERY_BYTES_MAX);
-    int zone_min = (int)arg_int_or(args, "zone", -ZONE_MAX, ZONE_MAX, 0);
-    if (args_failed(args)) return;
-    if (sift_parse(query, zone_min, sift) != 0)
+    look->only_len = (uint8_t)KEY_IN(look->only, "", arg_text(args, "c")).len;
+    look->by_len = (uint8_t)KEY_IN(look->by, "", arg_text(args, "u")).len;
+    look->limit = (unsigned)arg_number(args, "limit");
+    look->best = arg_flag(args, "best");
+    read_cursor(args, &look->after);
+    if (sift_parse(arg_text(args, "q"), (int)arg_number(args, "zone"), sift) != 0)
         args_refuse(args, "q", "has at most 32 words or phrases, of 64 words in all, and 8 names");
-    int64_t from_ms = arg_int_or(args, "from", 0, INT_MAX_53 - 1, 0);
-    int64_t to_ms = arg_int_or(args, "to", 0, INT_MAX_53 - 1, INT_MAX_53);
+    int64_t from_ms = arg_number(args, "from"), to_ms = arg_number(args, "to");
     if (from_ms > sift->from_ms) sift->from_ms = from_ms;
     if (to_ms < sift->to_ms) sift->to_ms = to_ms;
-    sift->has |= arg_words(args, "has", HAS, ARRAY_COUNT(HAS), 0);
+    sift->has |= arg_choices(args, "has");
     if (!sift_has_words(sift) && sift->names_count == 0 && sift->has == 0 && look->by_len == 0 &&
         sift->from_ms <= 0 && sift->to_ms >= INT_MAX_53)
         args_refuse(args, "q", "must have a word to look for");
+    return args_failed(args) ? rpc_refuse(rpc, args->fault) : 0;
 }
 
-static void op_search(struct session *session, struct op *op, struct args *args)
+static int precheck_find(struct rpc *rpc)
 {
-    struct search *search = mem_zero(sizeof(*search));
-    struct look *look = &search->look;
-    struct slice user = session_user(session);
-    struct slice only = arg_chat(args, "c", ARG_OPTIONAL), by = arg_user(args, "u", ARG_OPTIONAL);
-    call_begin(&search->call, session, op->id);
-    call_holds(&search->call, sizeof(*search));
-    search->user_len = (uint8_t)user.len;
-    memcpy(search->user, user.data, user.len);
-    if (only.len > 0) memcpy(look->only, only.data, only.len);
-    look->only_len = (uint8_t)only.len;
-    if (by.len > 0) memcpy(look->by, by.data, by.len);
-    look->by_len = (uint8_t)by.len;
-    look->limit = (unsigned)arg_int_or(args, "limit", 1, LOOK_HITS_MAX, LIMIT_DEFAULT);
-    look->best = arg_bool(args, "best", ARG_OPTIONAL);
-    arg_next(args, &look->after);
-    arg_query(args, look);
-    struct fault fault = args->fault;
-    bool failed = args_failed(args);
-    const struct front *front = session->worker->front;
-    if (!failed && front->index == NULL && front->config->index.others_count == 0)
-        failed = fault_set(&fault, FAULT_OP, "this server has no search index") != 0;
-    if (!failed) failed = !rate_copy(session, SEARCH_COST_KIB * 1024, &fault);
-    if (failed) {
-        call_fault(&search->call, &fault);
-        search_free(search);
-        return;
-    }
-    if (front->index == NULL) {
-        search_free(search);
-        find_remote(session, op);
-        return;
-    }
-    search->queued = (struct queued){.begin = search_begin, .drop = search_drop};
-    queue_add(session, &search->queued);
+    const struct front *front = rpc->worker->front;
+    struct fault fault = {0};
+    int err = read_request(rpc, &(struct look){0});
+    if (err != 0) return err;
+    if (front->index == NULL && front->config->index.others_count == 0)
+        return rpc_fail(rpc, FAULT_OP, "this server has no search index");
+    if (!rate_copy(rpc_session(rpc), SEARCH_COST_KIB * 1024, &fault)) return rpc_refuse(rpc, fault);
+    if (front->index == NULL && args_json(rpc->args).len > FIND_REMOTE_BYTES_MAX)
+        return ERR_TOO_BIG;
+    return 0;
 }
+
+/* ---- the users and chats to search ---- */
+
+static void add_user(struct look *look, unsigned name, struct slice user)
+{
+    if (!id_valid(user) || look->users_count == LOOK_USERS_MAX) return;
+    struct look_user *one = &look->users[look->users_count++];
+    *one = (struct look_user){.name = (uint8_t)name, .len = (uint8_t)user.len};
+    memcpy(one->user, user.data, user.len);
+}
+
+static bool has_all_words(struct slice text, const struct words *wanted)
+{
+    struct words words;
+    unsigned position;
+    bool all = true;
+    words_of(text, &words);
+    for (unsigned i = 0; i < wanted->count && all; i++)
+        all = words_begin(&words, wanted->at[i], &position);
+    words_free(&words);
+    return all;
+}
+
+/* A name stands for the user with that id, and for the users whose names have all its words. */
+static int resolve_name(struct rpc *rpc, struct look *look, unsigned name)
+{
+    struct slice text = {look->sift.names[name].text, look->sift.names[name].len}, rows, user;
+    char prefix[DIRECTORY_KEY_BYTES];
+    struct words words;
+    add_user(look, name, slice_is(text, "me") ? rpc->user : text);
+    words_of(text, &words);
+    struct slice word = words.count > 0 ? words.at[0] : slice_str("-"); /* No name has that. */
+    int err = db_list(rpc->task, slice_str(DIRECTORY_PEOPLE), directory_prefix(prefix, word),
+                      NAME_USERS_MAX, &rows);
+    struct directory_entry entry;
+    for (struct item_view item; next_item(&rows, &item);)
+        if (directory_decode(&item, &entry) == 0 && key_strip(entry.subject, USER_STREAM, &user) &&
+            has_all_words(entry.title, &words))
+            add_user(look, name, user);
+    words_free(&words);
+    return err;
+}
+
+static int list_chats(struct rpc *rpc, struct buf *out)
+{
+    struct db_scan *scan = db_scan(
+        rpc->task, query_attributes(rpc->user_stream, slice_str(USER_CHAT), CHATS_PER_READ));
+    struct item_view item;
+    for (unsigned count = 0; count < CHATS_MAX && db_next_item(scan, &item); count++)
+        item_encode(&item, out);
+    return scan->err;
+}
+
+/* For a search in one chat, the list entry is made from the membership in the chat itself. */
+static int list_one_chat(struct rpc *rpc, struct slice chat, struct buf *out)
+{
+    struct item_view item;
+    struct member_value member;
+    uint8_t listing[LISTING_BYTES];
+    int err = db_get(rpc->task, chat, KEY(CHAT_MEMBER, rpc->user), &item);
+    if (err != 0) return err;
+    if (item.version == 0 || member_decode(item.value, &member) != 0) return ERR_NO_STREAM;
+    item =
+        (struct item_view){.key = KEY(USER_CHAT, chat),
+                           .value = listing_encode((struct listing){true, member.joined}, listing)};
+    item_encode(&item, out);
+    return 0;
+}
+
+/* ---- the index ---- */
+
+struct index_search {
+    struct lookers *lookers;
+    struct look *look;
+    struct env_timer time_limit;
+    uint64_t cpu_ns;
+    int err;
+};
+
+/* On another thread. */
+static void run_search(void *arg)
+{
+    struct index_search *search = arg;
+    uint64_t before_ns = env_uv_thread_cpu_ns();
+    search->err = lookers_look(search->lookers, search->look);
+    search->cpu_ns = env_uv_thread_cpu_ns() - before_ns;
+}
+
+static void time_is_up(struct env_timer *timer)
+{
+    CONTAINER_OF(timer, struct index_search, time_limit)->look->late = true;
+}
+
+static int search_index(struct rpc *rpc, struct look *look)
+{
+    struct worker *worker = rpc->worker;
+    struct index_search search = {.lookers = worker->front->index, .look = look};
+    if (rpc_session(rpc) == NULL) return ERR_CANCELED;
+    if (worker->stop.searching >= SEARCHES_MAX) return ERR_BUSY;
+    worker->stop.searching++;
+    env_timer_init(&search.time_limit, time_is_up);
+    env_timer_start(worker->env, &search.time_limit, TIME_LIMIT_MS);
+    task_offload(rpc->task, NULL, ENV_CLASS_READ, run_search, &search);
+    env_timer_stop(worker->env, &search.time_limit);
+    worker->stop.searching--;
+    budget_charge(budgets_payer(&worker->budgets), search.cpu_ns);
+    return search.err == 0 && rpc_session(rpc) == NULL ? ERR_CANCELED : search.err;
+}
+
+/* ---- checking the hits ---- */
+
+/* A chat that has hits. */
+struct hit_chat {
+    struct slice name;
+    struct buf *seqs;     /* Of its hits: u64 each, in ascending order. */
+    struct slice records; /* Those hits as they are now; empty if the user is not a member. */
+    seq_t first_visible;
+};
+
+struct hit_chats {
+    struct hit_chat all[LOOK_HITS_MAX + 1];
+    unsigned count;
+};
+
+static struct hit_chat *chat_of(struct hit_chats *chats, const struct look_hit *hit)
+{
+    struct slice name = {hit->place.chat, hit->place.chat_len};
+    for (unsigned i = 0; i < chats->count; i++)
+        if (slice_equal(chats->all[i].name, name)) return &chats->all[i];
+    chats->all[chats->count].name = name;
+    return &chats->all[chats->count++];
+}
+
+static int seq_order(const void *a, const void *b)
+{
+    uint64_t one = get_u64(a), other = get_u64(b);
+    return (one > other) - (one < other);
+}
+
+/* Run the queries in parallel. One that finds no chat or no membership just has no rows. */
+static int query_chats(struct task *task, struct store_query queries[], size_t count)
+{
+    int errs[2 * (LOOK_HITS_MAX + 1)];
+    db_query_all(task, queries, errs, count);
+    for (size_t i = 0; i < count; i++)
+        if (errs[i] != 0 && errs[i] != ERR_REJECTED && errs[i] != ERR_NO_STREAM) return errs[i];
+    return 0;
+}
+
+static int read_hits(struct rpc *rpc, struct hit_chats *chats)
+{
+    struct txn_check member = {.kind = TXN_IF_PRESENT, .key = KEY(CHAT_MEMBER, rpc->user)};
+    struct store_query(*queries)[2] = task_alloc(rpc->task, chats->count * sizeof(*queries));
+    for (unsigned i = 0; i < chats->count; i++) {
+        struct hit_chat *chat = &chats->all[i];
+        qsort(chat->seqs->data, chat->seqs->len / sizeof(seq_t), sizeof(seq_t), seq_order);
+        queries[i][0] = query_attributes(chat->name, member.key, 1);
+        queries[i][1] =
+            (struct store_query){.kind = STORE_PICKED,
+                                 .stream = chat->name,
+                                 .checks = &member,
+                                 .checks_count = 1,
+                                 .picks = buf_bytes(chat->seqs),
+                                 .limit_count = LOOK_HITS_MAX,
+                                 .limit_bytes = SERVER_FRAME_BYTES_MAX - PAYLOAD_BYTES_MAX};
+    }
+    int err = query_chats(rpc->task, (struct store_query *)queries, 2 * (size_t)chats->count);
+    for (unsigned i = 0; i < chats->count && err == 0; i++) {
+        struct item_view item = find_item(buf_bytes(&queries[i][0].rows), member.key);
+        struct member_value value;
+        if (item.version == 0 || member_decode(item.value, &value) != 0) continue;
+        chats->all[i].records = buf_bytes(&queries[i][1].rows);
+        chats->all[i].first_visible = value.joined;
+    }
+    return err;
+}
+
+/* Where a hit predates the user's join, the chat's settings decide whether they may read it. */
+static int apply_history_settings(struct task *task, struct hit_chats *chats)
+{
+    struct store_query queries[LOOK_HITS_MAX + 1];
+    struct hit_chat *asked[LOOK_HITS_MAX + 1];
+    size_t count = 0;
+    for (struct hit_chat *chat = chats->all; chat < chats->all + chats->count; chat++) {
+        if (get_u64(chat->seqs->data) >= chat->first_visible) continue;
+        asked[count] = chat;
+        queries[count++] = query_attributes(chat->name, slice_str(CHAT_SETTINGS), 1);
+    }
+    int err = query_chats(task, queries, count);
+    for (size_t i = 0; i < count && err == 0; i++) {
+        struct item_view item = find_item(buf_bytes(&queries[i].rows), slice_str(CHAT_SETTINGS));
+        if (item.version != 0 && chat_rules_of(task_copy(task, item.value).data).history_all)
+            asked[i]->first_visible = 0;
+    }
+    return err;
+}
+
+static int check_hits(struct rpc *rpc, const struct look *look, struct hit_chats *chats)
+{
+    for (unsigned i = 0; i < look->hits_count; i++) {
+        struct hit_chat *chat = chat_of(chats, &look->hits[i]);
+        if (chat->seqs == NULL) chat->seqs = task_buf(rpc->task);
+        buf_u64(chat->seqs, look->hits[i].place.seq);
+    }
+    int err = read_hits(rpc, chats);
+    return err != 0 ? err : apply_history_settings(rpc->task, chats);
+}
+
+static bool is_readable(const struct hit_chat *chat, seq_t seq)
+{
+    struct slice rows = chat->records;
+    for (struct record_view record; seq >= chat->first_visible && next_record(&rows, &record);)
+        if (record.seq == seq) return (record.flags & RECORD_ERASED) == 0;
+    return false;
+}
+
+/* ---- the answer ---- */
+
+static void write_answer(struct rpc *rpc, const struct look *look, struct hit_chats *chats)
+{
+    struct buf *out = rpc->reply;
+    out_key(out, "hits");
+    out_array(out);
+    for (const struct look_hit *hit = look->hits; hit < look->hits + look->hits_count; hit++) {
+        const struct hit_chat *chat = chat_of(chats, hit);
+        if (!is_readable(chat, hit->place.seq)) continue;
+        out_object(out);
+        out_key_string(out, "c", chat->name);
+        out_key_uint(out, "s", hit->place.seq);
+        out_key_uint(out, "ts", (uint64_t)hit->place.time_ms);
+        out_key_string(out, "u", (struct slice){hit->user, hit->user_len});
+        if (hit->thread != 0) out_key_uint(out, "th", hit->thread);
+        out_key_raw(out, "text", buf_bytes(&hit->excerpt));
+        out_object_end(out);
+    }
+    out_array_end(out);
+    bool more = look->more && !look->best;
+    if (more) {
+        const struct look_place *last = &look->hits[look->hits_count - 1].place;
+        out_key_string(out, "next",
+                       task_format(rpc->task, "%lld/%llu/%.*s", (long long)last->time_ms,
+                                   (unsigned long long)last->seq, last->chat_len, last->chat));
+    }
+    out_key_bool(out, "more", more);
+    out_key_bool(out, "whole", look->whole);
+}
+
+static void free_look(void *look)
+{
+    look_free(look);
+}
+
+static int op_find(struct rpc *rpc)
+{
+    if (rpc->worker->front->index == NULL) {
+        rpc_leave_pool(rpc); /* The other front-end limits the user's searches. */
+        return find_remote(rpc);
+    }
+    struct look *look = task_alloc_with(rpc->task, sizeof(*look), free_look);
+    struct hit_chats chats = {0};
+    call_holds(rpc->call, sizeof(*look));
+    int err = read_request(rpc, look);
+    for (unsigned i = 0; i < look->sift.names_count && err == 0; i++)
+        err = resolve_name(rpc, look, i);
+    if (err != 0) return err;
+    err = look->only_len > 0 ? list_one_chat(rpc, arg_text(rpc->args, "c"), &look->chats)
+                             : list_chats(rpc, &look->chats);
+    if (err == 0) err = search_index(rpc, look);
+    if (err == 0) err = check_hits(rpc, look, &chats);
+    if (err == 0) write_answer(rpc, look, &chats);
+    return err;
+}
+
+static const char *const CONTENTS[] = {"link", "file"}; /* The bits SIFT_LINK and SIFT_FILE. */
 
 const struct op_row SEARCH_OPS[] = {
     {.name = "find",
-     .start = op_search,
-     .does = "Finds messages in all chats of the user, the latest first: as they are now, within a "
-             "second. See [Search](#search) for what `q` may say. A server without an index does "
-             "not name `find` in `feat`.",
+     .precheck = precheck_find,
+     .run = op_find,
+     .flags = OP_LARGE,
+     .pool = POOL_SEARCH,
+     .does = "Searches the messages of all the user's chats, and returns the latest first. New "
+             "messages and changes are found within a second. See [Search](#search) for the syntax "
+             "of `q`. A server without an index does not list `find` in `feat`.",
      .fields = FIELDS(
-         OPTIONAL("q", STRING,
-                  "what to look for; may be left out where another field narrows it down",
+         OPTIONAL("q", STRING, "what to search for; optional if another field narrows the search",
                   .max = SIFT_QUERY_BYTES_MAX),
-         OPTIONAL("c", CHAT, "only in this chat"), OPTIONAL("u", USER, "only what this user wrote"),
+         OPTIONAL("c", CHAT, "only in this chat"),
+         OPTIONAL("u", USER, "only messages by this user"),
          OPTIONAL("from", TIME, "only from this time on"),
-         OPTIONAL("to", TIME, "only before this time"),
-         OPTIONAL("has", CUSTOM("string[]"), "only messages with all of these: `link`, `file`"),
-         OPTIONAL("zone", INT,
-                  "minutes that the user's clock is ahead of UTC, for days and months in `q`",
-                  .max = 14 * 60),
+         OPTIONAL("to", TIME, "only before this time", .absent = INT_MAX_53),
+         OPTIONAL("has", CHOICES, "only messages with all of these: `link`, `file`",
+                  CHOICES(CONTENTS)),
+         OPTIONAL(
+             "zone", INT,
+             "the minutes by which the user's clock is ahead of UTC, for days and months in `q`",
+             .min = -ZONE_MAX, .max = ZONE_MAX),
          OPTIONAL("best", BOOL,
-                  "`true`: of the latest 1000 those that fit best, the best first, on one page"),
-         OPTIONAL("next", STRING, "`next` of the page before"),
-         OPTIONAL("limit", INT, "messages in the answer; default 20", .max = LOOK_HITS_MAX)),
-     .answers =
-         FIELDS(ALWAYS("hits", "hit[]",
-                       "a page of messages; it may be short where some were deleted this moment"),
-                MAYBE("next", "string", "if there are more: `next` of the next page"),
-                ALWAYS("more", "bool", "whether there are more"),
-                ALWAYS("whole", "bool",
-                       "`false`: others may be missing, since the index is still being made, or "
-                       "looking took more than a second")),
+                  "`true`: one page with the best matches among the latest 1000, the best first"),
+         OPTIONAL("next", STRING, "`next` of the previous page", .max = CURSOR_BYTES_MAX),
+         OPTIONAL("limit", INT, "messages per page; default 20", .min = 1, .max = LOOK_HITS_MAX,
+                  .absent = LIMIT_DEFAULT)),
+     .answers = FIELDS(
+         ALWAYS("hits", "hit[]", "a page of messages; it may be short if some were just deleted"),
+         MAYBE("next", "string", "if there are more: `next` of the next page"),
+         ALWAYS("more", "bool", "whether there are more"),
+         ALWAYS("whole", "bool",
+                "`false`: matches may be missing, because the index is still being built or the "
+                "search took more than a second")),
      .example = "{\"q\":\"hello\"}",
-     .answer = "{\"hits\":[{\"c\":\"d/alice/bob\",\"s\":1,\"ts\":1790000000123,\"u\":\"alice\","
-               "\n           \"text\":[\"\",\"hello\",\"\"]}],\"more\":false,\"whole\":true}"},
+     .answer = "{\"hits\":[{\"c\":\"d/alice/bob\",\"s\":1,\"ts\":1790000000123,\"u\":\"alice\",\n"
+               "           \"text\":[\"\",\"hello\",\"\"]}],\"more\":false,\"whole\":true}"},
     {0},
 };
