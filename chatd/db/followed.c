@@ -7,20 +7,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum {
-    DROP_EVERY = 64, /* Changes. */
-    ROWS_BYTES = 256 * 1024,
-    STREAM_BYTES = 3 + ID_BYTES_MAX,
-    KEY_BYTES = CHAT_BYTES_MAX + 22,
-};
+#include "chatd/db/rows.h"
 
-static struct slice followed_stream(char out[STREAM_BYTES], struct slice user)
+enum { DROP_EVERY = 64 }; /* Changes. */
+
+static struct slice followed_stream(char out[FOLLOWED_STREAM_BYTES], struct slice user)
 {
-    return key_join(out, STREAM_BYTES, FOLLOWED_STREAM, user);
+    return key_join(out, FOLLOWED_STREAM_BYTES, FOLLOWED_STREAM, user);
 }
 
 /* thread: 0, what all keys of the chat begin with. */
-static struct slice followed_key(char out[KEY_BYTES], struct slice chat, seq_t thread)
+static struct slice followed_key(char out[FOLLOWED_KEY_BYTES], struct slice chat, seq_t thread)
 {
     char number[24] = "";
     CHECK(chat.len <= CHAT_BYTES_MAX);
@@ -65,17 +62,19 @@ int followed_order(const struct followed *a, const struct followed *b)
     return a->thread > b->thread ? -1 : a->thread < b->thread;
 }
 
+struct store_query followed_query(struct followed_names *names, struct slice user,
+                                  struct slice chat)
+{
+    return query_attributes(followed_stream(names->stream, user),
+                            chat.len > 0 ? followed_key(names->prefix, chat, 0) : chat,
+                            FOLLOWED_ROWS_MAX);
+}
+
 void followed_read(struct client *client, struct client_query *query, struct slice user,
                    struct slice chat, void (*done)(struct client_query *query, int err))
 {
-    char stream[STREAM_BYTES], prefix[KEY_BYTES];
-    *query = (struct client_query){
-        .query = {.kind = STORE_ATTRIBUTES,
-                  .stream = followed_stream(stream, user),
-                  .prefix = chat.len > 0 ? followed_key(prefix, chat, 0) : chat,
-                  .limit_count = FOLLOWED_ROWS_MAX,
-                  .limit_bytes = ROWS_BYTES},
-        .done = done};
+    struct followed_names names;
+    *query = (struct client_query){.query = followed_query(&names, user, chat), .done = done};
     client_query(client, query);
 }
 
@@ -125,17 +124,13 @@ static int row_order(const void *a, const void *b)
 static void old_drop(struct client_query *query, int err)
 {
     struct writing *writing = CONTAINER_OF(query, struct writing, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
+    struct slice page = err == 0 ? buf_bytes(&query->query.rows) : slice_str("");
     struct row rows[FOLLOWED_ROWS_MAX];
     struct txn_set sets[FOLLOWED_ROWS_MAX];
-    char stream[STREAM_BYTES];
+    char stream[FOLLOWED_STREAM_BYTES];
     unsigned count = 0, old = 0;
-    while (err == 0 && reader_left(&r) > 0 && count < FOLLOWED_ROWS_MAX) {
-        struct item_view item;
-        item_decode(&r, &item);
-        if (r.failed) break;
+    for (struct item_view item; count < FOLLOWED_ROWS_MAX && next_item(&page, &item);)
         if (followed_decode(&item, &rows[count].thread) == 0) rows[count++].key = item.key;
-    }
     if (count <= FOLLOWED_MAX) {
         writing_end(writing, 0);
         return;
@@ -167,7 +162,7 @@ void followed_write(struct client *client, struct slice user, const struct follo
     bool drop = change == FOLLOWED_DROP;
     struct writing *writing = mem_zero(sizeof(*writing));
     struct buf value = {0};
-    char stream[STREAM_BYTES], key[KEY_BYTES];
+    char stream[FOLLOWED_STREAM_BYTES], key[FOLLOWED_KEY_BYTES];
     writing->client = client;
     writing->done = done;
     writing->arg = arg;

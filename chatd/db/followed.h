@@ -17,6 +17,8 @@
 enum {
     FOLLOWED_MAX = 200,
     FOLLOWED_ROWS_MAX = 4 * FOLLOWED_MAX, /* Older ones are dropped long before. */
+    FOLLOWED_STREAM_BYTES = 3 + ID_BYTES_MAX,
+    FOLLOWED_KEY_BYTES = CHAT_BYTES_MAX + 22,
 };
 
 /* A thread, and what was said there last. */
@@ -35,8 +37,14 @@ MUST_CHECK bool followed_key_read(struct slice key, struct followed *out);
 /* Those where something was said last come first. */
 int followed_order(const struct followed *a, const struct followed *b);
 
-/* Read the user's list, or with chat not empty what it has of that chat; both copied. done frees
- * query.rows. */
+/* A query for the user's list, or for one chat's part of it if chat is not empty. It borrows names.
+ */
+struct followed_names {
+    char stream[FOLLOWED_STREAM_BYTES], prefix[FOLLOWED_KEY_BYTES];
+};
+struct store_query followed_query(struct followed_names *names, struct slice user,
+                                  struct slice chat);
+/* Send that query. done frees query.rows. */
 void followed_read(struct client *client, struct client_query *query, struct slice user,
                    struct slice chat, void (*done)(struct client_query *query, int err));
 

@@ -14,7 +14,8 @@ target_sources(parley_chat PRIVATE
   op_thread.c
   op_threads.c
   permissions.c
-  quote.c
+  send.c
+  send_checks.c
   send_commit.c
   send_prepare.c
   send_reply.c)

@@ -7,18 +7,10 @@
 
 #include <stdlib.h>
 
+#include "chatd/db/rows.h"
 #include "chatd/proto/out.h"
 
 /* ---- the events of the page ---- */
-
-struct reader fold_page(struct fold *fold, struct buf *rows)
-{
-    CHECK(fold->pages_count < FOLD_PAGES_MAX);
-    struct buf *page = &fold->pages[fold->pages_count++];
-    *page = *rows;
-    *rows = (struct buf){0};
-    return reader_of(buf_bytes(page));
-}
 
 void fold_add(struct fold *fold, const struct record_view *record)
 {
@@ -31,16 +23,12 @@ void fold_add(struct fold *fold, const struct record_view *record)
 
 void fold_free(struct fold *fold)
 {
-    for (unsigned i = 0; i < fold->pages_count; i++)
-        buf_free(&fold->pages[i]);
     for (unsigned i = 0; i < fold->count; i++)
         reactions_release(fold->events[i].counted);
     free(fold->events);
     free(fold->reactions);
     buf_free(&fold->seqs);
-    buf_free(&fold->about);
     free(fold->records);
-    *fold = (struct fold){.head = fold->head, .back = fold->back};
 }
 
 static int event_order(const void *a, const void *b)
@@ -203,18 +191,13 @@ static void reactions_add_up(const struct fold *fold, struct fold_event *event,
     reactions_keep(known, &of, event->counted);
 }
 
-void fold_records(struct fold *fold, struct buf *rows, uint32_t rows_count, bool more,
+void fold_records(struct fold *fold, struct slice rows, uint32_t rows_count, bool more,
                   struct reactions_known *known, struct slice chat)
 {
-    fold->about = *rows;
-    *rows = (struct buf){0};
-    struct reader r = reader_of(buf_bytes(&fold->about));
     fold->records = mem_alloc((rows_count + 1) * sizeof(fold->records[0]));
-    while (reader_left(&r) > 0 && fold->records_count < rows_count) {
-        record_decode(&r, &fold->records[fold->records_count]);
-        if (r.failed) break;
+    while (fold->records_count < rows_count &&
+           next_record(&rows, &fold->records[fold->records_count]))
         fold->records_count++;
-    }
     seq_t last = fold->records_count == 0 ? 0 : fold->records[fold->records_count - 1].seq;
     for (unsigned i = 0; i < fold->count && more; i++)
         if (reads_above(fold, &fold->events[i], last)) fold->events[i].known = false;

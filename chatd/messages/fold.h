@@ -1,12 +1,12 @@
 /* chatd/messages/fold.h -- messages of a page as they are now: each with its latest text, its
  * reactions, whether it is pinned, and how long its thread is.
  *
- * The caller reads, in this order: the page's events (fold_page, fold_add), what refers to them
+ * The caller reads, in this order: the page's events (fold_add), what refers to them
  * (fold_seqs, fold_refs), and of that the records that matter (fold_picks, fold_records). Then
  * fold_write tells what it came to.
  * A page with more about its messages than may be read for it is cut: so each costs about the same.
  *
- * Owns:   the rows that it is given. Thread: any, one at a time.
+ * Borrows: the records and rows that it is given. Thread: any, one at a time.
  * Errors: damaged rows are left out. */
 #ifndef CHATD_MESSAGES_FOLD_H_
 #define CHATD_MESSAGES_FOLD_H_
@@ -14,14 +14,13 @@
 #include "chatd/chat/reactions.h"
 
 enum {
-    FOLD_PAGES_MAX = 12,          /* Reads for one page. */
     FOLD_RECORDS_MAX = 2000,      /* Edits, reactions and pins that are read for one page. */
     FOLD_TEXT_BYTES = 320 * 1024, /* A page: less than half of what waits for a socket. */
 };
 
 /* An event of the page, and what refers to it. */
 struct fold_event {
-    struct record_view record;              /* Borrows from a page. */
+    struct record_view record;
     struct ref_view thread;                 /* count 0: none. */
     seq_t edit, pin;                        /* The latest ones; 0: none. */
     unsigned reactions_at, reactions_count; /* In fold->reactions. */
@@ -36,20 +35,15 @@ struct fold {
     uint64_t erased; /* As in struct reactions_of, from before the reactions are read. */
 
     /* Private. */
-    struct buf pages[FOLD_PAGES_MAX];
-    unsigned pages_count;
     struct fold_event *events; /* In order of seq, from fold_seqs on. */
     unsigned count, room;
     seq_t *reactions; /* Those about one event lie together. */
     unsigned reactions_count, reactions_room;
-    struct buf seqs, about;
-    struct record_view *records; /* About the events, in order of seq; borrow from `about`. */
+    struct buf seqs;
+    struct record_view *records; /* About the events, in order of seq. */
     unsigned records_count;
 };
 
-/* Take over the rows of a read: what is decoded from the reader given back may be added. At most
- * FOLD_PAGES_MAX times. */
-struct reader fold_page(struct fold *fold, struct buf *rows);
 void fold_add(struct fold *fold, const struct record_view *record); /* In any order. */
 void fold_free(struct fold *fold);
 
@@ -61,8 +55,8 @@ void fold_refs(struct fold *fold, struct slice rows, bool more, const struct rea
                struct slice chat);
 /* The records to be read, for STORE_PICKED; likewise borrowed. Empty: none. */
 struct slice fold_picks(struct fold *fold);
-/* Take over what that answered; more: those behind the last row are missing. */
-void fold_records(struct fold *fold, struct buf *rows, uint32_t rows_count, bool more,
+/* What that answered; more: those behind the last row are missing. */
+void fold_records(struct fold *fold, struct slice rows, uint32_t rows_count, bool more,
                   struct reactions_known *known, struct slice chat);
 
 /* What is left of a page that was cut. */

@@ -1,192 +1,105 @@
-/* chatd/messages/followers.c -- see threads.h. */
+/* chatd/messages/followers.c -- see followers.h. */
 #include "chatd/messages/followers.h"
 
-#include <stdio.h>
-#include <stdlib.h>
+#include "log/base/bytes.h"
 
 enum {
-    ASKED_MAX = 500, /* Of a thread: those who follow, and those who do not want to. */
-    ASKED_BYTES = 64 * 1024,
-    TRIES_MAX = TAKING_PART_MAX + 10, /* Each that is rejected rules out one of those who join. */
-    STORED_MS = 1000,                 /* The sender waits for it, and the message is stored. */
+    ROWS_MAX = 500, /* Of a thread: its followers, and the users who have unfollowed it. */
+    ROWS_BYTES = 64 * 1024,
+    ATTEMPTS_MAX = RECORD_TAGS_MAX + 12, /* Each rejected one rules out one of the joining users. */
 };
 
-struct slice threads_stream(char out[THREADS_STREAM_BYTES], struct slice chat)
+static struct slice stream_of(struct task *task, struct thread_id thread)
 {
-    return key_join(out, THREADS_STREAM_BYTES, THREADS_STREAM, chat);
+    return db_name(task, THREADS_STREAM, thread.chat);
 }
 
-struct slice threads_key(char out[THREADS_KEY_BYTES], seq_t thread, struct slice user)
+/* Without a user, this is the prefix of all keys of the thread. */
+static struct slice key_of(struct task *task, struct thread_id thread, struct slice user)
 {
-    char number[24];
-    size_t len = (size_t)snprintf(number, sizeof(number), "%llu/", (unsigned long long)thread);
-    CHECK(len + user.len <= THREADS_KEY_BYTES);
-    memcpy(out, number, len);
-    if (user.len > 0) memcpy(out + len, user.data, user.len);
-    return (struct slice){out, len + user.len};
+    return task_format(task, "%llu/%.*s", (unsigned long long)thread.root, (int)user.len,
+                       (const char *)user.data);
 }
 
-bool threads_item(const struct item_view *item, struct slice *user, bool *follows)
+static struct slice user_of(const struct item_view *item)
 {
-    const char *text = item->key.data, *slash = memchr(text, '/', item->key.len);
-    if (slash == NULL) return false;
-    *user = (struct slice){slash + 1, (size_t)(text + item->key.len - slash - 1)};
-    *follows = slice_equal(item->value, slice_str("1"));
-    return user->len > 0;
+    struct slice key = item->key;
+    (void)slice_split(&key, '/');
+    return key;
 }
 
-void followers_add(struct followers *followers, struct slice user)
+int follower_get(struct task *task, struct thread_id thread, struct slice user, bool *follows)
 {
-    for (unsigned i = 0; i < followers->count; i++)
-        if (slice_equal(followers->taking_part[i], user)) return;
-    CHECK(followers->count < TAKING_PART_MAX);
-    followers->taking_part[followers->count++] = user;
+    struct item_view item;
+    int err = db_get(task, stream_of(task, thread), key_of(task, thread, user), &item);
+    *follows = slice_is(item.value, "1");
+    return err;
 }
 
-static void followers_ask(struct followers *followers);
-static unsigned joining_find(const struct followers *followers, struct slice out[TAKING_PART_MAX]);
-
-/* One who was to join has an attribute already. Reading again may not show it: only the first
- * ASKED_MAX are read. */
-static void joining_rejected(struct followers *followers, unsigned place)
+int follower_set(struct task *task, struct thread_id thread, struct slice user, bool follows,
+                 int64_t *time_ms)
 {
-    struct slice joining[TAKING_PART_MAX];
-    if (place >= joining_find(followers, joining)) return;
-    for (unsigned i = 0; i < followers->count; i++)
-        followers->stated[i] |= slice_equal(followers->taking_part[i], joining[place]);
+    struct db_txn *txn = db_txn(task, stream_of(task, thread));
+    db_set(txn, key_of(task, thread, user), slice_str(follows ? "1" : "0"));
+    int err = db_commit(txn);
+    *time_ms = txn->outcome.time_ms;
+    return err;
 }
 
-static void joining_done(struct client_txn *request, int err, const struct outcome *outcome,
-                         uint32_t after_ms)
+int followers_read(struct task *task, struct thread_id thread, struct slice *rows)
 {
-    struct followers *followers = CONTAINER_OF(request, struct followers, joining);
-    (void)after_ms;
-    followers->joined = err == 0 && outcome->status == 0;
-    if (err == 0 && outcome->status == ERR_REJECTED) joining_rejected(followers, outcome->failed);
-    if (err == 0 || err == ERR_UNKNOWN)
-        followers_ask(followers); /* Others may have come at the same time, or were it. */
-    else
-        followers->told(followers, err);
+    struct store_query query =
+        query_attributes(stream_of(task, thread), key_of(task, thread, slice_str("")), ROWS_MAX);
+    query.limit_bytes = ROWS_BYTES;
+    int err = db_query(task, &query);
+    *rows = buf_bytes(&query.rows);
+    return err == ERR_NO_STREAM ? 0 : err;
 }
 
-static void joining_write(struct followers *followers, const struct slice users[], unsigned count)
+/* Remove the users who have a row, and return how many are left. */
+static unsigned remove_known(struct slice rows, struct slice users[], unsigned count)
 {
-    char keys[TAKING_PART_MAX][THREADS_KEY_BYTES];
-    struct txn_check checks[TAKING_PART_MAX];
-    struct txn_set sets[TAKING_PART_MAX];
-    for (unsigned i = 0; i < count; i++) {
-        struct slice key = threads_key(keys[i], followers->thread, users[i]);
-        checks[i] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = key};
-        sets[i] = (struct txn_set){.key = key, .value = slice_str("1")};
-    }
-    struct txn txn = {.stream = {followers->stream, followers->stream_len},
-                      .checks = checks,
-                      .checks_count = count,
-                      .sets = sets,
-                      .sets_count = count};
-    followers->joining = (struct client_txn){.txn = &txn, .done = joining_done};
-    client_txn(followers->client, &followers->joining);
-}
-
-/* Who takes part and is not among those asked for: they never said whether they follow. */
-static unsigned joining_find(const struct followers *followers, struct slice out[TAKING_PART_MAX])
-{
-    const struct store_query *query = &followers->request.query;
-    struct reader r = reader_of(buf_bytes(&query->rows));
-    unsigned count = 0;
-    for (unsigned i = 0; i < followers->count; i++)
-        if (!followers->stated[i]) out[count++] = followers->taking_part[i];
-    for (uint32_t i = 0; i < query->rows_count && !r.failed; i++) {
-        struct item_view item;
-        struct slice user;
-        bool follows;
-        item_decode(&r, &item);
-        if (r.failed || !threads_item(&item, &user, &follows)) continue;
-        /* From the end: what takes its place was seen. */
-        for (unsigned k = count; k-- > 0;)
-            if (slice_equal(out[k], user)) out[k] = out[--count];
-    }
+    for (struct item_view item; next_item(&rows, &item);)
+        for (unsigned i = count; i-- > 0;)
+            if (slice_equal(users[i], user_of(&item))) users[i] = users[--count];
     return count;
 }
 
-unsigned followers_all(const struct followers *followers, struct slice out[FOLLOWERS_MAX + 1])
+int followers_join(struct task *task, struct thread_id thread, struct slice users[], unsigned count,
+                   struct slice *rows)
 {
-    const struct store_query *query = &followers->request.query;
-    struct reader r = reader_of(buf_bytes(&query->rows));
+    const struct task_block *mark = task_mark(task);
+    for (unsigned attempt = 0;; attempt++) {
+        /* Read again even after a success, because others may have joined at the same time. */
+        task_free_since(task, mark);
+        int err = followers_read(task, thread, rows);
+        count = remove_known(*rows, users, count);
+        if (err != 0 || count == 0) return err;
+        if (attempt == ATTEMPTS_MAX) return ERR_BUSY;
+
+        struct db_txn *txn = db_txn(task, stream_of(task, thread));
+        for (unsigned i = 0; i < count; i++) {
+            struct slice key = key_of(task, thread, users[i]);
+            db_if_absent(txn, key);
+            db_set(txn, key, slice_str("1"));
+        }
+        err = db_commit(txn);
+        if (err == 0)
+            count = 0;
+        else if (err == ERR_REJECTED && txn->outcome.failed < count)
+            users[txn->outcome.failed] = users[--count]; /* Their row may be beyond ROWS_MAX. */
+        else if (err != ERR_UNKNOWN && err != txn->outcome.status)
+            return err;
+    }
+}
+
+unsigned followers_list(struct slice rows, struct slice sender, struct slice out[FOLLOWERS_MAX + 1])
+{
     unsigned count = 0, others = 0;
-    for (uint32_t i = 0; i < query->rows_count && !r.failed; i++) {
-        struct item_view item;
-        struct slice user;
-        bool follows;
-        item_decode(&r, &item);
-        if (r.failed || !threads_item(&item, &user, &follows) || !follows) continue;
-        bool other = !slice_equal(user, followers->taking_part[0]);
-        if (!other || others++ < FOLLOWERS_MAX) out[count++] = user;
+    for (struct item_view item; next_item(&rows, &item);) {
+        struct slice user = user_of(&item);
+        if (user.len == 0 || !slice_is(item.value, "1")) continue;
+        if (slice_equal(user, sender) || others++ < FOLLOWERS_MAX) out[count++] = user;
     }
     return count;
-}
-
-static void mentions_follow(struct followers *followers)
-{
-    struct slice users[FOLLOWERS_MAX + 1];
-    unsigned count = followers_all(followers, users);
-    for (unsigned i = 0; i < count; i++)
-        if (!slice_equal(users[i], followers->taking_part[0]))
-            mentions_add(followers->mentions, users[i]);
-}
-
-static void followers_known(struct client_query *request, int err)
-{
-    struct followers *followers = CONTAINER_OF(request, struct followers, request);
-    struct slice joining[TAKING_PART_MAX];
-    if (err != 0 && err != ERR_NO_STREAM) {
-        followers->told(followers, err);
-        return;
-    }
-    unsigned count = joining_find(followers, joining);
-    if (count == 0 || followers->joined) {
-        mentions_follow(followers);
-        followers->told(followers, 0);
-    } else if (followers->tries_count++ < TRIES_MAX) {
-        joining_write(followers, joining, count);
-    } else {
-        followers->told(followers, ERR_BUSY);
-    }
-}
-
-static void followers_ask(struct followers *followers)
-{
-    struct client_query *request = &followers->request;
-    buf_free(&request->query.rows);
-    *request = (struct client_query){
-        .query = {.kind = STORE_ATTRIBUTES,
-                  .stream = {followers->stream, followers->stream_len},
-                  .prefix = threads_key(followers->key, followers->thread, (struct slice){NULL, 0}),
-                  .limit_count = ASKED_MAX,
-                  .limit_bytes = ASKED_BYTES},
-        .deadline_ms = followers->stored ? STORED_MS : 0,
-        .done = followers_known,
-    };
-    client_query(followers->client, request);
-}
-
-void followers_tell(struct followers *followers, struct slice chat, seq_t thread)
-{
-    followers->stream_len = (uint8_t)threads_stream(followers->stream, chat).len;
-    followers->thread = thread;
-    followers_ask(followers);
-}
-
-void followers_again(struct followers *followers)
-{
-    followers->before = followers->request.query.rows;
-    followers->request.query.rows = (struct buf){0};
-    followers->joined = followers->stored = true;
-    followers_ask(followers);
-}
-
-void followers_free(struct followers *followers)
-{
-    buf_free(&followers->before);
-    buf_free(&followers->request.query.rows);
 }

@@ -3,42 +3,21 @@
 
 #include <stdio.h>
 
-#include "chatd/messages/attach.h"
-#include "chatd/messages/quote.h"
-#include "chatd/proto/out.h"
+#include "chatd/messages/fetch.h"
 #include "chatd/proto/scan.h"
 
-struct forward {
-    struct quote quote;
-    struct send *send;
-};
-
-struct chat_pos forward_arg(const struct op *op, struct args *args)
+/* Write who wrote the original, and when. A copy that was forwarded itself passes its origin on,
+ * unless it has been edited: then its text is the editor's. */
+static void write_origin(struct send *send, const struct message_fetch *original)
 {
-    const struct value *fwd = value_member(op->args, "fwd"), *chat = value_member(fwd, "c");
-    struct chat_pos original = {.chat = value_string(chat)};
-    int64_t seq = value_integer(value_member(fwd, "s"));
-    if (!arg_given(args, "fwd")) return original;
-    if (seq <= 0 || chat_parse(original.chat, NULL, NULL) == CHAT_INVALID)
-        args_refuse(args, "fwd", "must name a message by its chat c and its seq s");
-    else if (arg_given(args, "b") || arg_given(args, "media"))
-        args_refuse(args, "fwd", "stands in place of b and media");
-    original.seq = (uint64_t)seq;
-    return original;
-}
-
-/* Whose it is, and when it was written. A copy that was forwarded itself passes that on, unless it
- * has been edited: then its text is the editor's. */
-static void origin_write(const struct quote *quote, struct send *send)
-{
-    const struct record_view *message = &quote->message;
+    const struct record_view *message = &original->message;
     struct buf *out = &send->payload;
     struct slice origin = {"", 0};
-    if (event_beside(message, "fwd", &origin) && quote->edit.seq == 0) {
+    if (event_beside(message, "fwd", &origin) && original->edit.seq == 0) {
         out_key_raw(out, "fwd", origin);
         return;
     }
-    snprintf(send->look.unedited_origin, sizeof(send->look.unedited_origin), "%.*s",
+    snprintf(send->original.unedited_origin, sizeof(send->original.unedited_origin), "%.*s",
              (int)origin.len, (const char *)origin.data);
     out_key(out, "fwd");
     out_object(out);
@@ -47,82 +26,53 @@ static void origin_write(const struct quote *quote, struct send *send)
     out_object_end(out);
 }
 
-/* What the sender said beside it goes on behind it. */
-static void text_write(const struct quote *quote, struct send *send)
+/* The sender's own metadata stays, after the copy. */
+static void write_payload(struct send *send, const struct message_fetch *original)
 {
-    struct buf *payload = &send->payload;
-    const struct record_view *text = quote->edit.seq != 0 ? &quote->edit : &quote->message;
-    struct slice body = event_body(text), media;
-    struct buf beside = *payload;
+    struct buf *payload = &send->payload, metadata = *payload;
+    struct slice body = event_body(original->edit.seq != 0 ? &original->edit : &original->message);
+    struct slice media;
     *payload = (struct buf){0};
     buf_put(payload, body.data, scan_value(body));
-    if (event_beside(&quote->message, "media", &media)) out_key_raw(payload, "media", media);
-    origin_write(quote, send);
-    if (beside.len > 0) out_raw(payload, buf_bytes(&beside));
-    buf_free(&beside);
+    if (event_beside(&original->message, "media", &media)) out_key_raw(payload, "media", media);
+    write_origin(send, original);
+    if (metadata.len > 0) out_raw(payload, buf_bytes(&metadata));
+    buf_free(&metadata);
 }
 
-/* That the original is gone, or not the sender's to read, is refused at the commit point: a number
- * that was used before keeps its outcome. */
-static void forwarded(struct send *send, const struct fault *refusal)
+int forward_copy(struct task *task, struct send *send, struct fault *fault)
 {
-    struct seat *seat = send_seat(send);
-    struct fault fault = {0};
-    if (refusal != NULL && refusal->kind == FAULT_GONE) {
-        send->may.refused = SEND_NO_ORIGINAL;
-        send_ready(send);
-    } else if (refusal != NULL && refusal->kind == FAULT_NOCHAT) {
-        send->may.refused = SEND_NOT_READ;
-        send_ready(send);
-    } else if (refusal != NULL || seat == NULL) {
-        fault = refusal != NULL ? *refusal : fault_from_err(ERR_CANCELED);
-        send_refuse(send, &fault, false);
-    } else if (!rate_copy(send->call.session, send->payload.len, &fault) ||
-               !rate_bytes(send->call.session, send->payload.len, &fault)) {
-        send_refuse(send, &fault, false);
-    } else {
-        attach_begin(send, seat);
-    }
-}
-
-static void original_told(struct quote *quote, const struct fault *refusal)
-{
-    struct forward *forward = CONTAINER_OF(quote, struct forward, quote);
-    struct send *send = forward->send;
-    struct fault fault = {0};
-    if (refusal != NULL)
-        fault = *refusal;
+    struct call call; /* It holds the seat in the original's chat. */
+    struct message_fetch original = {.call = &call,
+                                     .chat = {send->original.chat, send->original.chat_len},
+                                     .user = send_user(send),
+                                     .seq = send->original.seq,
+                                     .field = "fwd.s"};
+    bool found = false;
+    call_begin(&call, send->call.session, (struct op_id){0});
+    if (call_seat(&call, original.chat) != NULL)
+        found = message_fetch(task, &original, fault);
     else
-        text_write(quote, send);
-    bool there = refusal == NULL;
-    quote_close(quote);
-    forwarded(send, there ? NULL : &fault);
-}
+        (void)fault_set(fault, FAULT_QUOTA, "%d chats are in use on this connection", SEATS_MAX);
+    call_end(&call);
 
-bool forward_begin(struct send *send, struct chat_pos original)
-{
-    struct forward *forward = mem_zero(sizeof(*forward));
-    struct quote *quote = &forward->quote;
-    forward->send = send;
-    quote->seq = original.seq;
-    quote->field = "fwd.s";
-    quote->told = original_told;
-    reading_init(&quote->reading, send->call.session, (struct op_id){0}, original.chat);
-    if (call_seat(&quote->reading.call, original.chat) == NULL) {
-        quote_close(quote);
-        return false;
+    if (!found) {
+        if (fault->kind == FAULT_GONE) send->refused = SEND_NO_ORIGINAL;
+        if (fault->kind == FAULT_NOCHAT) send->refused = SEND_NOT_READ;
+        return send->refused != 0 ? 0 : -1;
     }
-    quote_ask(quote);
-    return true;
+    write_payload(send, &original);
+    struct session *session = send->call.session;
+    size_t bytes = send->payload.len;
+    return rate_copy(session, bytes, fault) && rate_bytes(session, bytes, fault) ? 0 : -1;
 }
 
-bool forward_is(const struct send *send, const struct record_view *record)
+bool forward_matches(const struct send *send, const struct record_view *record)
 {
-    struct record_view mine = {.producer = send_producer(send),
-                               .payload = buf_bytes(&send->payload)};
-    struct slice there, here;
+    struct record_view own = send_record(send);
+    struct slice stored, origin;
     if (record->flags & RECORD_ERASED) return true;
-    if (!event_beside(record, "fwd", &there)) return false;
-    return !event_beside(&mine, "fwd", &here) || slice_equal(there, here) ||
-           slice_equal(there, slice_str(send->look.unedited_origin));
+    if (!event_beside(record, "fwd", &stored)) return false;
+    return !event_beside(&own, "fwd", &origin) || slice_equal(stored, origin) ||
+           slice_equal(stored, slice_str(send->original.unedited_origin));
 }

@@ -1,449 +1,312 @@
-/* chatd/messages/hist_fold.c -- hist with `fold`: messages as they are now; and with `th`: a
- * thread.
+/* chatd/messages/hist_fold.c -- see hist_fold.h.
  *
- * Reads follow each other: the events, some at a time until there are as many as asked for; what
- * refers to them; and of that the records that matter. A page costs EVENTS_PASSED_MAX events to
- * each side at most, and what chatd/messages/fold.h allows: where that is not enough it has fewer
- * messages, and tells where to go on. */
-#include <stdlib.h>
+ * A page is read in three steps: its events, the references to them, and the edits, reactions and
+ * pins among those that matter. It may scan EVENTS_SCANNED_MAX events in each direction, and read
+ * what fold.h allows. If that is not enough, it has fewer messages and says where to continue. */
+#include "chatd/messages/hist_fold.h"
 
 #include "chatd/messages/fold.h"
-#include "chatd/messages/hist_fold.h"
-#include "chatd/proto/out.h"
-#include "chatd/rpc/reading.h"
-#include "chatd/worker.h"
 
 enum {
-    EVENTS_PASSED_MAX = 4000,
+    EVENTS_SCANNED_MAX = 4000,
+    READS_MAX = 12, /* Of events, for one page. */
     READ_EVENTS_MAX = 1000,
     READ_BYTES = 256 * 1024,
-    PAGE_BYTES = 192 * 1024, /* Of events: what is about them comes on top. */
+    PAGE_BYTES = 192 * 1024, /* Of events, not counting what is folded into them. */
     REFS_MAX = 4096,
     REFS_BYTES = 256 * 1024,
-    RECORDS_BYTES = 768 * 1024, /* Edits, reactions and pins. */
+    RECORDS_BYTES = 768 * 1024, /* Of edits, reactions and pins. */
 };
 
-/* A page of a chat goes by seqs, one of a thread by places in it: 1, 2, 3 ... */
-struct span {
-    uint64_t low, high;   /* What lies between was read: these are the next ones to both sides. */
-    uint64_t bottom, top; /* All there is for this user. */
-};
-
-struct folding {
-    struct reading reading;
-    struct queued queued;
+/* Positions are seqs in a chat, and the numbers of the replies (1, 2, 3 ...) in a thread. */
+struct page {
+    struct rpc *rpc;
+    struct hist_request *request;
     struct fold fold;
-    struct hist_asked asked; /* Its chat is the reading's. */
-    int64_t at_ms;           /* As asked, until the first read told the seq. */
-
-    bool downwards; /* The present read. */
-    unsigned goal;  /* So many events, then it turns round or ends. */
-    struct span span;
-    seq_t first; /* The first event that the user may see. */
-    unsigned passed;
+    uint64_t low, high;   /* The nearest positions on both sides that have not been read. */
+    uint64_t bottom, top; /* The first and the last position that the user can get. */
+    seq_t first;          /* The first event that the user may see. */
+    int64_t at_ms;        /* As requested, until the first read has found its seq. */
+    unsigned reads;
     size_t bytes;
-    uint64_t replies; /* Of the thread. */
 };
 
-static void folding_begin(struct queued *queued);
-
-static void folding_drop(struct queued *queued)
+static void page_free(void *data)
 {
-    struct folding *f = CONTAINER_OF(queued, struct folding, queued);
-    fold_free(&f->fold);
-    reading_close(&f->reading);
+    fold_free(&((struct page *)data)->fold);
 }
 
-/* Whether a read went well, and the session is there; otherwise the request has ended. */
-static bool goes_on(struct folding *f, int err)
+static int read_chat(struct page *page, struct store_query *query)
 {
-    struct session *session = f->reading.call.session;
-    if (err == 0 && reading_seat(&f->reading) != NULL) return true;
-    fold_free(&f->fold);
-    reading_err(&f->reading, err != 0 ? err : ERR_CANCELED);
-    if (session != NULL) queue_next(session);
-    return false;
+    query->stream = page->request->chat;
+    int err = rpc_read_chat(page->rpc, query);
+    return err == 0 && rpc_room(page->rpc) == NULL ? ERR_CANCELED : err;
 }
 
-/* The next read. That the user is still a member is checked by each. */
-static void ask(struct folding *f, const struct store_query *query,
-                void (*done)(struct client_query *request, int err))
+/* What the user may see is known once the room has caught up with the read. */
+static int find_first_visible(struct page *page, const struct stream_head *head)
 {
-    struct client_query *request = &f->reading.request;
-    buf_free(&request->query.rows);
-    request->query = *query;
-    request->query.stream = reading_chat(&f->reading);
-    request->query.checks = &f->reading.check;
-    request->query.checks_count = 1;
-    request->done = done;
-    client_query(f->reading.call.worker->client, request);
-}
-
-static struct folding *folding_of(struct client_query *request)
-{
-    return CONTAINER_OF(request, struct folding, reading.request);
-}
-
-/* ---- the answer ---- */
-
-/* What was left out of the page is for the next one. */
-static void span_cut(struct folding *f, const struct fold_told *told)
-{
-    unsigned left_out = f->fold.count - told->count;
-    if (left_out == 0) return;
-    if (f->asked.thread != 0 && f->fold.back)
-        f->span.low += left_out - (f->span.low == 0); /* The message itself has no place. */
-    else if (f->asked.thread != 0)
-        f->span.high -= left_out;
-    else if (f->fold.back)
-        f->span.low = told->first - 1;
-    else
-        f->span.high = told->last + 1;
-}
-
-static void page_answer(struct folding *f, const struct buf *events)
-{
-    const struct span *span = &f->span;
-    struct buf ok = {0};
-    bool before = span->low >= span->bottom, after = span->high <= span->top;
-    out_object(&ok);
-    out_key(&ok, "ev");
-    out_array(&ok);
-    if (events->len > 0) out_raw(&ok, buf_bytes(events));
-    out_array_end(&ok);
-    out_key_uint(&ok, "next", span->high);
-    if (before) out_key_uint(&ok, "prev", span->low);
-    if (f->asked.thread != 0) out_key_uint(&ok, "count", f->replies);
-    out_key_uint(&ok, "first", f->first);
-    out_key_uint(&ok, "head", f->fold.head);
-    out_key_bool(&ok, "more", f->asked.back ? before : after);
-    out_object_end(&ok);
-    struct session *session = f->reading.call.session;
-    call_ok(&f->reading.call, &ok);
-    folding_drop(&f->queued);
-    queue_next(session);
-}
-
-static void answer_ready(struct room_waiter *waiter, int err)
-{
-    struct folding *f = CONTAINER_OF(waiter, struct folding, reading.waiter);
-    if (!goes_on(f, err)) return;
-    struct session *session = f->reading.call.session;
-    if (conn_blocked(session->conn)) {
-        queue_again(session, &f->queued);
-        return;
-    }
-    struct buf events = {0};
-    struct fold_told told = fold_write(&f->fold, reading_chat(&f->reading),
-                                       reading_user(&f->reading), f->asked.fold, &events);
-    if (f->asked.around != 0 && told.last < f->asked.around && told.count < f->fold.count &&
-        f->asked.limit > 1) {
-        f->asked.limit /= 2; /* What stands before that event took all the room. */
-        folding_begin(&f->queued);
-    } else {
-        span_cut(f, &told);
-        page_answer(f, &events);
-    }
-    buf_free(&events);
-}
-
-/* ---- what is about the messages ---- */
-
-static void records_done(struct client_query *request, int err)
-{
-    struct folding *f = folding_of(request);
-    if (!goes_on(f, err)) return;
-    fold_records(&f->fold, &request->query.rows, request->query.rows_count, request->query.more,
-                 &f->reading.call.worker->rooms.reactions, reading_chat(&f->reading));
-    answer_ready(&f->reading.waiter, 0);
-}
-
-static void refs_done(struct client_query *request, int err)
-{
-    struct folding *f = folding_of(request);
-    if (!goes_on(f, err)) return;
-    f->fold.erased = reading_seat(&f->reading)->room->reactions_erased;
-    fold_refs(&f->fold, buf_bytes(&request->query.rows), request->query.more,
-              &f->reading.call.worker->rooms.reactions, reading_chat(&f->reading));
-    struct store_query query = {.kind = STORE_PICKED,
-                                .picks = fold_picks(&f->fold),
-                                .limit_count = QUERY_PICKS_MAX,
-                                .limit_bytes = RECORDS_BYTES};
-    if (query.picks.len > 0)
-        ask(f, &query, records_done);
-    else
-        answer_ready(&f->reading.waiter, 0);
-}
-
-static void page_read(struct folding *f)
-{
-    struct store_query query = {.kind = STORE_ABOUT,
-                                .picks = fold_seqs(&f->fold),
-                                .limit_count = REFS_MAX,
-                                .limit_bytes = REFS_BYTES};
-    if (f->asked.fold && query.picks.len > 0)
-        ask(f, &query, refs_done);
-    else
-        answer_ready(&f->reading.waiter, 0);
+    struct room *room;
+    int err = rpc_await_room(page->rpc, head->version, &room);
+    if (err != 0) return err;
+    page->first = room_first_visible(room, page->rpc->user);
+    if (page->first < head->first) page->first = head->first;
+    return 0;
 }
 
 /* ---- the events of a chat ---- */
 
-static void events_done(struct client_query *request, int err);
-
-/* First some more than are missing, for there are reactions between messages. Where that was not
- * enough there may be very many. */
-static void events_read(struct folding *f)
+/* Changes to a message and the replies in its thread are folded into that message. Replies are
+ * listed only if the user cannot read it, because it predates their join or has expired. */
+static bool is_listed(const struct record_view *record, seq_t first)
 {
-    static const uint8_t changes[] = {EVENT_EDIT, 0,         EVENT_DEL, 0,          EVENT_REACT,
-                                      0,          EVENT_PIN, 0,         EVENT_TOLD, 0};
-    unsigned count = f->passed == 0 ? 2 * f->goal + 16 : READ_EVENTS_MAX;
-    struct store_query query = {.kind = STORE_RECORDS,
-                                .from = f->downwards ? f->span.low : f->span.high,
-                                .backwards = f->downwards,
-                                .prefix = {changes, sizeof(changes)},
-                                .limit_count = count,
-                                .limit_bytes = READ_BYTES};
-    if (f->at_ms > 0) {
-        query.kind = STORE_RECORDS_AT;
-        query.from = (uint64_t)f->at_ms;
-        query.prefix.len = 0;
-    }
-    f->passed += count;
-    ask(f, &query, events_done);
+    bool folded = (record->flags & RECORD_LISTED) != 0 && record->ref >= first;
+    return !event_changes(record->kind) && !folded && event_name(record->kind) != NULL;
 }
 
-/* Not those about a message, nor what is said in its thread: the message tells of both. If the user
- * cannot read that message, as it was before they joined or is no longer kept, nothing else does.
- */
-static bool event_wanted(const struct record_view *record, seq_t first)
+/* Add an event to the page, or skip it. Returns whether the page wants more. */
+static bool take_event(struct page *page, const struct record_view *record, bool down,
+                       unsigned goal)
 {
-    bool told = (record->flags & RECORD_LISTED) != 0 && record->ref >= first;
-    return !event_changes(record->kind) && !told && event_name(record->kind) != NULL;
-}
-
-/* Take one event into the page, or pass it. False: the page has what it wants. */
-static bool event_take(struct folding *f, const struct record_view *record)
-{
-    struct span *span = &f->span;
-    if (!f->downwards && record->seq > span->top) return false; /* For the next page. */
-    if (f->downwards)
-        span->low = record->seq - 1;
+    if (!down && record->seq > page->top) return false; /* It belongs to the next page. */
+    if (down)
+        page->low = record->seq - 1;
     else
-        span->high = record->seq + 1;
-    if (record->seq < span->bottom || record->seq > span->top) return true;
-    if (!event_wanted(record, span->bottom)) return true;
-    fold_add(&f->fold, record);
-    f->bytes += record->payload.len;
-    return f->fold.count < f->goal &&
-           f->bytes < PAGE_BYTES / (f->downwards && f->asked.around ? 2 : 1);
+        page->high = record->seq + 1;
+    if (record->seq < page->bottom || record->seq > page->top || !is_listed(record, page->bottom))
+        return true;
+    fold_add(&page->fold, record);
+    page->bytes += record->payload.len;
+    return page->fold.count < goal &&
+           page->bytes < PAGE_BYTES / (down && page->request->around != 0 ? 2 : 1);
 }
 
-/* The first read tells where the chat ends: the page is of this moment. */
-static void span_begin(struct folding *f, const struct stream_head *head)
+/* Take the events of one read. Returns whether the page wants more. */
+static bool take_events(struct page *page, const struct store_query *query, unsigned goal)
 {
-    struct span *span = &f->span;
-    f->fold.head = head->last;
-    span->top = f->asked.to != 0 && f->asked.to < head->last ? f->asked.to : head->last;
-    if (f->downwards && (span->low == 0 || span->low > span->top)) {
-        span->low = span->top;
-        span->high = span->top + 1;
-    }
-}
-
-static void events_ready(struct room_waiter *waiter, int err)
-{
-    struct folding *f = CONTAINER_OF(waiter, struct folding, reading.waiter);
-    struct store_query *query = &f->reading.request.query;
-    struct span *span = &f->span;
-    struct record_view record;
-    bool room = true;
-    if (!goes_on(f, err)) return;
-    if (f->fold.head == 0) span_begin(f, &query->head);
-    f->first = room_first_visible(reading_seat(&f->reading)->room, reading_user(&f->reading));
-    if (f->first < query->head.first) f->first = query->head.first;
-    span->bottom = f->first;
-    struct reader r = fold_page(&f->fold, &query->rows);
-    if (f->at_ms > 0) { /* Nothing is of that time yet: behind the last event. */
-        span->high = query->head.last + 1;
-        span->low = query->head.last;
-    }
-    while (reader_left(&r) > 0 && room) {
-        record_decode(&r, &record);
-        if (r.failed) break;
-        if (f->at_ms > 0) {
-            span->low = record.seq - 1;
-            span->high = record.seq;
+    bool down = query->backwards, hungry = true;
+    seq_t last = query->head.last, to = page->request->to;
+    if (page->fold.head == 0) { /* The page shows the chat as of its first read. */
+        page->fold.head = last;
+        page->top = to != 0 && to < last ? to : last;
+        if (down && (page->low == 0 || page->low > page->top)) {
+            page->low = page->top;
+            page->high = page->top + 1;
         }
-        f->at_ms = 0;
-        room = event_take(f, &record);
     }
-    f->at_ms = 0;
-    if (room && f->downwards && query->number < span->low) span->low = query->number;
-    if (room && !f->downwards && query->number > span->high) span->high = query->number;
-    if (span->high < span->bottom) span->high = span->bottom;
-    unsigned pages = f->fold.pages_count * (f->asked.around != 0 && f->downwards ? 2 : 1);
-    bool over = f->downwards ? span->low < span->bottom : span->high > span->top;
-    if (room && !over && f->passed < EVENTS_PASSED_MAX && pages < FOLD_PAGES_MAX) {
-        events_read(f);
-    } else if (f->asked.around != 0 && f->downwards && span->high <= span->top &&
-               f->fold.count < f->asked.limit) {
-        f->downwards = false;
-        f->goal = f->asked.limit;
-        f->passed = 0;
-        events_read(f);
-    } else {
-        page_read(f);
+    page->bottom = page->first;
+    struct slice rows = buf_bytes(&query->rows), peek = rows;
+    struct record_view record;
+    if (page->at_ms > 0) { /* If no event is that recent, the page begins after the last one. */
+        page->high = next_record(&peek, &record) ? record.seq : last + 1;
+        page->low = page->high - 1;
+        page->at_ms = 0;
     }
+    while (hungry && next_record(&rows, &record))
+        hungry = take_event(page, &record, down, goal);
+    if (hungry && down && query->number < page->low) page->low = query->number;
+    if (hungry && !down && query->number > page->high) page->high = query->number;
+    if (page->high < page->bottom) page->high = page->bottom;
+    return hungry && (down ? page->low >= page->bottom : page->high <= page->top);
 }
 
-/* What the user may see is known once the room is as new as the read. */
-static void events_done(struct client_query *request, int err)
+/* Read in one direction until the page has goal events, or a limit is reached. */
+static int scan_events(struct page *page, bool down, unsigned goal)
 {
-    struct folding *f = folding_of(request);
-    if (err == ERR_RESET) { /* Retention took them. */
-        if (!f->downwards) f->span.high = request->query.head.first;
-        err = 0;
+    static const uint8_t SKIPPED_KINDS[] = {EVENT_EDIT, 0, EVENT_DEL,  0, EVENT_REACT, 0,
+                                            EVENT_PIN,  0, EVENT_TOLD, 0};
+    unsigned reads_max = down && page->request->around != 0 ? READS_MAX / 2 : READS_MAX;
+    for (unsigned scanned = 0; scanned < EVENTS_SCANNED_MAX && page->reads < reads_max;) {
+        /* The first read allows for some reactions. If that is not enough, there may be many. */
+        struct store_query query = {.kind = STORE_RECORDS,
+                                    .from = down ? page->low : page->high,
+                                    .backwards = down,
+                                    .prefix = {SKIPPED_KINDS, sizeof(SKIPPED_KINDS)},
+                                    .limit_count = scanned == 0 ? 2 * goal + 16 : READ_EVENTS_MAX,
+                                    .limit_bytes = READ_BYTES};
+        if (page->at_ms > 0) {
+            query.kind = STORE_RECORDS_AT;
+            query.from = (uint64_t)page->at_ms;
+            query.prefix.len = 0;
+        }
+        scanned += query.limit_count;
+        page->reads++;
+        int err = read_chat(page, &query);
+        if (err == ERR_RESET && !down) page->high = query.head.first; /* Those have expired. */
+        if (err == 0 || err == ERR_RESET) err = find_first_visible(page, &query.head);
+        if (err != 0 || !take_events(page, &query, goal)) return err;
     }
-    if (!goes_on(f, err)) return;
-    f->reading.waiter.ready = events_ready;
-    room_when_changed(reading_seat(&f->reading)->room, request->query.head.version,
-                      &f->reading.waiter);
+    return 0;
+}
+
+static int read_events(struct page *page, seq_t visible)
+{
+    const struct hist_request *request = page->request;
+    page->at_ms = request->at_ms;
+    if (!request->back && request->around == 0) {
+        page->high = request->from > visible ? request->from : visible;
+        page->low = page->high - 1;
+        return scan_events(page, false, request->limit);
+    }
+    page->low = request->back ? request->from : request->around;
+    page->high = page->low + 1;
+    if (request->back) return scan_events(page, true, request->limit);
+    int err = scan_events(page, true, request->limit / 2 + 1);
+    if (err != 0 || page->high > page->top || page->fold.count >= request->limit) return err;
+    return scan_events(page, false, request->limit);
 }
 
 /* ---- a thread ---- */
 
-static void thread_read(struct folding *f);
-
-/* The reads of the thread's messages are done. */
-static void thread_ready(struct room_waiter *waiter, int err)
+/* Write the seqs of the page to picks, in ascending order. The root precedes the first reply. */
+static int list_replies(struct page *page, struct buf *picks)
 {
-    struct folding *f = CONTAINER_OF(waiter, struct folding, reading.waiter);
-    struct store_query *query = &f->reading.request.query;
-    struct record_view record;
-    if (!goes_on(f, err)) return;
-    f->first = room_first_visible(reading_seat(&f->reading)->room, reading_user(&f->reading));
-    if (f->first < query->head.first) f->first = query->head.first;
-    f->fold.head = query->head.last;
-    struct reader r = fold_page(&f->fold, &query->rows);
-    while (reader_left(&r) > 0) {
-        record_decode(&r, &record);
-        if (r.failed) break;
-        if (record.seq >= f->first) fold_add(&f->fold, &record);
+    const struct hist_request *request = page->request;
+    struct store_query query = {.kind = STORE_LISTED,
+                                .from = request->from,
+                                .to = request->thread,
+                                .backwards = request->back,
+                                .limit_count = request->limit,
+                                .limit_bytes = READ_BYTES};
+    int err = read_chat(page, &query);
+    if (err != 0) return err;
+    uint64_t from = request->from, count = query.rows_count;
+    page->bottom = 1;
+    page->top = query.number;
+    if (request->back)
+        page->low = (from != 0 && from < page->top ? from : page->top) - count;
+    else
+        page->low = from == 0 ? 0 : from - 1;
+    page->high = page->low + count + 1;
+
+    if (page->low == 0) buf_u64(picks, request->thread);
+    uint8_t *seqs = buf_grow(picks, count * sizeof(seq_t));
+    struct slice rows = buf_bytes(&query.rows);
+    struct item_view item;
+    for (uint64_t i = 0; i < count; i++) {
+        (void)next_item(&rows, &item);
+        put_u64(seqs + sizeof(seq_t) * (request->back ? count - 1 - i : i), item.seq);
     }
-    page_read(f);
+    return 0;
 }
 
-static void thread_records(struct client_query *request, int err)
+static int read_thread(struct page *page)
 {
-    struct folding *f = folding_of(request);
-    if (!goes_on(f, err)) return;
-    if (request->query.more) { /* So many are too long: fewer. */
-        f->asked.limit = request->query.rows_count < f->asked.limit ? request->query.rows_count
-                                                                    : (f->asked.limit + 1) / 2;
-        thread_read(f);
-        return;
+    struct task *task = page->rpc->task;
+    const struct task_block *mark = task_mark(task);
+    unsigned *limit = &page->request->limit;
+    struct store_query query;
+    for (;;) {
+        struct buf *picks = task_buf(task);
+        buf_reserve(picks, (*limit + 1) * sizeof(seq_t));
+        int err = list_replies(page, picks);
+        query = (struct store_query){.kind = STORE_PICKED,
+                                     .picks = buf_bytes(picks),
+                                     .limit_count = QUERY_PICKS_MAX,
+                                     .limit_bytes = PAGE_BYTES};
+        if (err == 0) err = read_chat(page, &query);
+        if (err != 0) return err;
+        if (!query.more) break;
+        /* That many replies are too long for one page. */
+        *limit = query.rows_count < *limit ? query.rows_count : (*limit + 1) / 2;
+        task_free_since(task, mark);
     }
-    f->reading.waiter.ready = thread_ready;
-    room_when_changed(reading_seat(&f->reading)->room, request->query.head.version,
-                      &f->reading.waiter);
+    int err = find_first_visible(page, &query.head);
+    page->fold.head = query.head.last;
+    struct slice rows = buf_bytes(&query.rows);
+    for (struct record_view record; err == 0 && next_record(&rows, &record);)
+        if (record.seq >= page->first) fold_add(&page->fold, &record);
+    return err;
 }
 
-/* The message comes before its first answer. */
-static void thread_listed(struct client_query *request, int err)
+/* ---- the page ---- */
+
+static int read_changes(struct page *page, struct slice seqs)
 {
-    struct folding *f = folding_of(request);
-    const struct store_query *query = &request->query;
-    struct span *span = &f->span;
-    struct buf picks = {0};
-    if (!goes_on(f, err)) return;
-    seq_t *seqs = mem_alloc((query->rows_count + 1) * sizeof(*seqs));
-    struct reader r = reader_of(buf_bytes(&query->rows));
-    unsigned count = 0;
-    while (count < query->rows_count) {
-        struct item_view item;
-        item_decode(&r, &item);
-        seqs[count++] = item.seq;
-    }
-    f->replies = span->top = query->number;
-    span->bottom = 1;
-    uint64_t from = f->asked.from;
-    if (f->asked.back) {
-        span->high = (from != 0 && from < span->top ? from : span->top) + 1;
-        span->low = span->high - 1 - count;
-    } else {
-        span->low = from == 0 ? 0 : from - 1;
-        span->high = span->low + 1 + count;
-    }
-    if (span->low == 0) buf_u64(&picks, f->asked.thread);
-    for (unsigned i = 0; i < count; i++)
-        buf_u64(&picks, seqs[f->asked.back ? count - 1 - i : i]);
-    free(seqs);
-    ask(f,
-        &(struct store_query){.kind = STORE_PICKED,
-                              .picks = buf_bytes(&picks),
-                              .limit_count = QUERY_PICKS_MAX,
-                              .limit_bytes = PAGE_BYTES},
-        thread_records);
-    buf_free(&picks);
+    struct reactions_known *known = &page->rpc->worker->rooms.reactions;
+    struct slice chat = page->request->chat;
+    struct store_query query = {
+        .kind = STORE_ABOUT, .picks = seqs, .limit_count = REFS_MAX, .limit_bytes = REFS_BYTES};
+    int err = read_chat(page, &query);
+    if (err != 0) return err;
+    page->fold.erased = rpc_room(page->rpc)->reactions_erased;
+    fold_refs(&page->fold, buf_bytes(&query.rows), query.more, known, chat);
+
+    query = (struct store_query){.kind = STORE_PICKED,
+                                 .picks = fold_picks(&page->fold),
+                                 .limit_count = QUERY_PICKS_MAX,
+                                 .limit_bytes = RECORDS_BYTES};
+    if (query.picks.len == 0) return 0;
+    err = read_chat(page, &query);
+    if (err != 0) return err;
+    fold_records(&page->fold, buf_bytes(&query.rows), query.rows_count, query.more, known, chat);
+    return 0;
 }
 
-static void thread_read(struct folding *f)
+static int read_page(struct page *page)
 {
-    ask(f,
-        &(struct store_query){.kind = STORE_LISTED,
-                              .from = f->asked.from,
-                              .to = f->asked.thread,
-                              .backwards = f->asked.back,
-                              .limit_count = f->asked.limit,
-                              .limit_bytes = READ_BYTES},
-        thread_listed);
+    const struct hist_request *request = page->request;
+    struct room *room;
+    int err = rpc_await_room(page->rpc, 0, &room);
+    if (err != 0) return err;
+    err = request->thread != 0 ? read_thread(page)
+                               : read_events(page, hist_first_to_read(room, page->rpc->user));
+    if (err != 0) return err;
+    struct slice seqs = fold_seqs(&page->fold);
+    return request->fold && seqs.len > 0 ? read_changes(page, seqs) : 0;
 }
 
-/* ---- the request ---- */
-
-static void room_ready(struct room_waiter *waiter, int err)
+/* The events that did not fit are left for the next page. */
+static void exclude_unwritten(struct page *page, const struct fold_told *written)
 {
-    struct folding *f = CONTAINER_OF(waiter, struct folding, reading.waiter);
-    const struct hist_asked *asked = &f->asked;
-    if (!goes_on(f, err)) return;
-    seq_t visible = hist_first_to_read(reading_seat(&f->reading)->room, reading_user(&f->reading));
-    if (asked->thread != 0) {
-        thread_read(f);
-        return;
+    unsigned left_out = page->fold.count - written->count;
+    if (left_out == 0) return;
+    if (page->request->thread != 0 && page->fold.back)
+        page->low += left_out - (page->low == 0); /* The root has no position. */
+    else if (page->request->thread != 0)
+        page->high -= left_out;
+    else if (page->fold.back)
+        page->low = written->first - 1;
+    else
+        page->high = written->last + 1;
+}
+
+static void write_answer(const struct page *page, const struct buf *events, struct buf *out)
+{
+    bool before = page->low >= page->bottom, after = page->high <= page->top;
+    out_key(out, "ev");
+    out_array(out);
+    if (events->len > 0) out_raw(out, buf_bytes(events));
+    out_array_end(out);
+    out_key_uint(out, "next", page->high);
+    if (before) out_key_uint(out, "prev", page->low);
+    if (page->request->thread != 0) out_key_uint(out, "count", page->top);
+    out_key_uint(out, "first", page->first);
+    out_key_uint(out, "head", page->fold.head);
+    out_key_bool(out, "more", page->request->back ? before : after);
+}
+
+int hist_fold(struct rpc *rpc, struct hist_request request)
+{
+    for (const struct task_block *mark = task_mark(rpc->task);; task_free_since(rpc->task, mark)) {
+        struct page *page = task_alloc_with(rpc->task, sizeof(*page), page_free);
+        *page = (struct page){.rpc = rpc, .request = &request, .fold.back = request.back};
+        bool waited;
+        int err = read_page(page);
+        if (err == 0) err = rpc_await_reader(rpc, &waited);
+        if (err != 0) return err;
+        if (waited) continue; /* The page and the user's access may have changed. */
+
+        struct buf *events = task_buf(rpc->task);
+        struct fold_told written =
+            fold_write(&page->fold, request.chat, rpc->user, request.fold, events);
+        bool missed = written.last < request.around && written.count < page->fold.count;
+        if (missed && request.limit > 1) {
+            request.limit /= 2; /* The events before `around` have filled the page. */
+            continue;
+        }
+        exclude_unwritten(page, &written);
+        write_answer(page, events, rpc->reply);
+        return 0;
     }
-    f->downwards = asked->back || asked->around != 0;
-    f->goal = asked->around != 0 ? asked->limit / 2 + 1 : asked->limit;
-    f->at_ms = asked->at_ms;
-    if (f->downwards) {
-        f->span.low = asked->around != 0 ? asked->around : asked->from;
-        f->span.high = f->span.low + 1;
-    } else {
-        f->span.high = asked->from > visible ? asked->from : visible;
-        f->span.low = f->span.high - 1;
-    }
-    events_read(f);
-}
-
-/* From the beginning, also when it began before. */
-static void folding_begin(struct queued *queued)
-{
-    struct folding *f = CONTAINER_OF(queued, struct folding, queued);
-    fold_free(&f->fold);
-    f->fold = (struct fold){.back = f->asked.back};
-    f->span = (struct span){0};
-    f->passed = 0;
-    f->bytes = 0;
-    reading_wait(&f->reading, room_ready);
-}
-
-void hist_fold(struct session *session, struct op *op, struct args *args,
-               const struct hist_asked *asked)
-{
-    struct folding *f = mem_zero(sizeof(*f));
-    if (!reading_begin(&f->reading, session, op, args, asked->chat)) return;
-    f->asked = *asked;
-    f->asked.chat = (struct slice){NULL, 0};
-    f->queued = (struct queued){.begin = folding_begin, .drop = folding_drop};
-    queue_add(session, &f->queued);
 }

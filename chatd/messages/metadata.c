@@ -62,7 +62,7 @@ static void media_read(struct args *args, const struct value *list, struct buf *
         args_refuse(args, "media", "must be an array of at most 10 objects, 16384 bytes in all");
 }
 
-struct mentions beside_read(struct op *op, struct args *args, struct buf *out)
+struct mentions metadata_read(struct op *op, struct args *args, struct buf *out)
 {
     struct mentions mentions = {0};
     const struct value *ment = value_member(op->args, "ment"),

@@ -1,7 +1,7 @@
-/* chatd/messages/metadata.h -- what stands beside the body of a message: who is mentioned, and
+/* chatd/messages/metadata.h -- the fields that are stored after a message's body: mentions and
  * media.
  *
- * Servers understand these fields; the body they need not, so that clients may encrypt it.
+ * The server reads these, so that it need not read the body, which clients may encrypt.
  * Thread: any; no state. */
 #ifndef CHATD_MESSAGES_METADATA_H_
 #define CHATD_MESSAGES_METADATA_H_
@@ -11,24 +11,24 @@
 
 enum {
     MEDIA_MAX = 10,
-    MEDIA_BYTES_MAX = 16 * 1024, /* It makes one record with the largest body. */
+    MEDIA_BYTES_MAX = 16 * 1024, /* So it fits into one record with the largest body. */
 };
-/* Like MENTION_ALL, but for clients: they disturb only who is online. */
+/* The server treats it as MENTION_ALL. Clients notify only users who are online. */
 #define MENTION_HERE "@here"
 
-/* Who it concerns; borrowed from the op. */
+/* The users that a message notifies. They are borrowed. */
 struct mentions {
     struct slice tags[RECORD_TAGS_MAX]; /* Users, each once. */
     unsigned count;
     bool all; /* And everybody else. */
 };
 
-/* Unless it is there, or RECORD_TAGS_MAX are. tag: borrowed. */
+/* Add tag, unless it is there already or the list is full. */
 void mentions_add(struct mentions *mentions, struct slice tag);
 void mentions_drop(struct mentions *mentions, struct slice tag); /* If it is there. */
 
-/* Append to out, where the body stands, `ment` and `media` as they go on behind it. What is wrong
- * is refused in args. b.mentions counts as well. */
-struct mentions beside_read(struct op *op, struct args *args, struct buf *out);
+/* Validate `ment` and `media`, and append them to out, which holds the body. The result includes
+ * b.mentions. */
+struct mentions metadata_read(struct op *op, struct args *args, struct buf *out);
 
 #endif /* CHATD_MESSAGES_METADATA_H_ */

@@ -1,155 +1,83 @@
-/* chatd/messages/op_pins.c -- pins: the messages that are pinned in a chat.
+/* chatd/messages/op_pins.c -- pins: the pinned messages of a chat.
  *
- * Each pin, and each that takes one back, has the tag PIN_TAG, and the log store knows the last
- * TAG_SEQS_MAX of them. Of each message the latest counts. What is erased with a message says
- * nothing any more. */
+ * Every pin and unpin has the tag PIN_TAG, of which the log store remembers the last TAG_SEQS_MAX.
+ * The latest one for each message counts, unless it was erased with that message. */
 #include "chatd/chat/reactions.h"
-#include "chatd/proto/out.h"
-#include "chatd/rpc/reading.h"
-#include "chatd/worker.h"
+#include "chatd/rpc/rpc.h"
 
-struct pins {
-    struct reading reading;
-    struct queued queued; /* Bodies may be long: one after the other. */
-};
-
-static struct pins *pins_of(struct client_query *request)
+/* Read the tagged records. query->rows are empty if there are none. */
+static int read_pins(struct rpc *rpc, struct slice chat, struct store_query *query)
 {
-    return CONTAINER_OF(request, struct pins, reading.request);
+    *query = (struct store_query){.kind = STORE_TAG,
+                                  .stream = chat,
+                                  .prefix = slice_str(PIN_TAG),
+                                  .limit_count = TAG_SEQS_MAX,
+                                  .limit_bytes = BODY_BYTES_MAX};
+    int err = rpc_read_chat(rpc, query);
+    struct buf *picks = task_buf(rpc->task);
+    struct slice rows = buf_bytes(&query->rows);
+    for (struct item_view item; next_item(&rows, &item);)
+        buf_u64(picks, item.seq);
+    if (err != 0 || picks->len == 0) return err;
+    *query = (struct store_query){.kind = STORE_PICKED,
+                                  .stream = chat,
+                                  .picks = buf_bytes(picks),
+                                  .limit_count = TAG_SEQS_MAX,
+                                  .limit_bytes = FRAME_BYTES_MAX - PAYLOAD_BYTES_MAX};
+    return rpc_read_chat(rpc, query);
 }
 
-static void pins_drop(struct queued *queued)
+/* Write the latest first, and leave out the messages before first. */
+static void write_pins(struct slice rows, seq_t first, struct buf *out)
 {
-    reading_close(&CONTAINER_OF(queued, struct pins, queued)->reading);
-}
-
-/* Whether a read went well, and the session is there; otherwise the request has ended. */
-static bool goes_on(struct pins *pins, int err)
-{
-    struct session *session = pins->reading.call.session;
-    if (err == 0 && reading_seat(&pins->reading) != NULL) return true;
-    reading_err(&pins->reading, err != 0 ? err : ERR_CANCELED);
-    if (session != NULL) queue_next(session);
-    return false;
-}
-
-/* The latest first; those of messages that the user may not read are left out. */
-static void pins_write(const struct record_view records[], unsigned count, seq_t first,
-                       struct buf *ok)
-{
+    struct record_view pins[TAG_SEQS_MAX];
+    unsigned count = 0;
+    while (count < TAG_SEQS_MAX && next_record(&rows, &pins[count]))
+        count++;
     for (unsigned i = count; i-- > 0;) {
-        const struct record_view *pin = &records[i];
-        bool last = true;
-        for (unsigned later = i + 1; later < count && last; later++)
-            last = records[later].ref != pin->ref;
-        if (!last || pin->ref < first || (pin->flags & RECORD_ERASED) != 0 ||
+        const struct record_view *pin = &pins[i];
+        bool latest = true;
+        for (unsigned later = i + 1; later < count && latest; later++)
+            latest = pins[later].ref != pin->ref;
+        if (!latest || pin->ref < first || (pin->flags & RECORD_ERASED) != 0 ||
             !reaction_on(event_body(pin)))
             continue;
-        out_object(ok);
-        out_key_uint(ok, "s", pin->ref);
-        out_key_uint(ok, "ts", (uint64_t)pin->time_ms);
-        out_key_string(ok, "u", event_user(pin));
-        out_object_end(ok);
+        out_object(out);
+        out_key_uint(out, "s", pin->ref);
+        out_key_uint(out, "ts", (uint64_t)pin->time_ms);
+        out_key_string(out, "u", event_user(pin));
+        out_object_end(out);
     }
 }
 
-static void pins_ready(struct room_waiter *waiter, int err)
+static int op_pins(struct rpc *rpc)
 {
-    struct pins *pins = CONTAINER_OF(waiter, struct pins, reading.waiter);
-    struct reading *reading = &pins->reading;
-    struct record_view records[TAG_SEQS_MAX];
-    unsigned count = 0;
-    struct buf ok = {0};
-    if (!goes_on(pins, err)) return;
-    struct session *session = reading->call.session;
-    seq_t first = room_first_visible(reading_seat(reading)->room, reading_user(reading));
-    struct reader r = reader_of(buf_bytes(&reading->request.query.rows));
-    while (reader_left(&r) > 0 && count < TAG_SEQS_MAX) {
-        record_decode(&r, &records[count]);
-        if (r.failed) break;
-        count++;
+    struct slice chat = arg_text(rpc->args, "c");
+    struct store_query query;
+    int err = rpc_enter_chat(rpc, chat);
+    if (err == 0) err = read_pins(rpc, chat, &query);
+    if (err != 0) return err;
+    out_key(rpc->reply, "pins");
+    out_array(rpc->reply);
+    if (query.rows_count > 0) {
+        struct room *room;
+        err = rpc_await_room(rpc, query.head.version, &room);
+        if (err != 0) return err;
+        write_pins(buf_bytes(&query.rows), room_first_visible(room, rpc->user), rpc->reply);
     }
-    out_object(&ok);
-    out_key(&ok, "pins");
-    out_array(&ok);
-    pins_write(records, count, first, &ok);
-    out_array_end(&ok);
-    out_object_end(&ok);
-    call_ok(&reading->call, &ok);
-    reading_close(reading);
-    queue_next(session);
-}
-
-static void records_read(struct client_query *request, int err)
-{
-    struct pins *pins = pins_of(request);
-    if (!goes_on(pins, err)) return;
-    pins->reading.waiter.ready = pins_ready;
-    room_when_changed(reading_seat(&pins->reading)->room, request->query.head.version,
-                      &pins->reading.waiter);
-}
-
-static void tag_read(struct client_query *request, int err)
-{
-    struct pins *pins = pins_of(request);
-    struct reader r = reader_of(buf_bytes(&request->query.rows));
-    struct buf picks = {0};
-    if (!goes_on(pins, err)) return;
-    while (reader_left(&r) > 0) {
-        struct item_view item;
-        item_decode(&r, &item);
-        if (r.failed) break;
-        buf_u64(&picks, item.seq);
-    }
-    if (picks.len == 0) {
-        pins_ready(&pins->reading.waiter, 0);
-        return;
-    }
-    buf_free(&request->query.rows);
-    *request = (struct client_query){.query = {.kind = STORE_PICKED,
-                                               .stream = reading_chat(&pins->reading),
-                                               .checks = &pins->reading.check,
-                                               .checks_count = 1,
-                                               .picks = buf_bytes(&picks),
-                                               .limit_count = TAG_SEQS_MAX,
-                                               .limit_bytes = FRAME_BYTES_MAX - PAYLOAD_BYTES_MAX},
-                                     .done = records_read};
-    client_query(pins->reading.call.worker->client, request);
-    buf_free(&picks);
-}
-
-static void pins_begin(struct queued *queued)
-{
-    struct pins *pins = CONTAINER_OF(queued, struct pins, queued);
-    struct reading *reading = &pins->reading;
-    reading->request = (struct client_query){.query = {.kind = STORE_TAG,
-                                                       .stream = reading_chat(reading),
-                                                       .prefix = slice_str(PIN_TAG),
-                                                       .checks = &reading->check,
-                                                       .checks_count = 1,
-                                                       .limit_count = TAG_SEQS_MAX,
-                                                       .limit_bytes = BODY_BYTES_MAX},
-                                             .done = tag_read};
-    client_query(reading->call.worker->client, &reading->request);
-}
-
-static void op_pins(struct session *session, struct op *op, struct args *args)
-{
-    struct pins *pins = mem_zero(sizeof(*pins));
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    if (!reading_begin(&pins->reading, session, op, args, chat)) return;
-    pins->queued = (struct queued){.begin = pins_begin, .drop = pins_drop};
-    queue_add(session, &pins->queued);
+    out_array_end(rpc->reply);
+    return 0;
 }
 
 const struct op_row PINS_OPS[] = {
     {.name = "pins",
-     .start = op_pins,
+     .run = op_pins,
+     .flags = OP_LARGE, /* The bodies of the pins may be long. */
      .allow = ALLOW_MEMBERS,
-     .does = "Lists the messages that are pinned in a chat, the latest first: what the last 99 "
-             "pins come to.",
+     .does = "Lists the pinned messages of a chat, the most recently pinned first. Only the last "
+             "99 pins and unpins count.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat")),
-     .answers = FIELDS(ALWAYS("pins", "pinned[]", "them")),
+     .answers = FIELDS(ALWAYS("pins", "pinned[]", "the pinned messages")),
      .example = "{\"c\":\"<CHAT>\"}",
      .answer = "{\"pins\":[{\"s\":1,\"ts\":1790000000000,\"u\":\"alice\"}]}"},
     {0},

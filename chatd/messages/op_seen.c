@@ -1,136 +1,76 @@
-/* chatd/messages/op_seen.c -- seen: who has received a message, and who has read it.
+/* chatd/messages/op_seen.c -- seen: the members who have received a message, and who have read it.
  *
- * Members come in pages, as the store has them; their marks are those of the room, once it is as
- * new as the page. So a page costs the same in every group, however large. */
-#include "chatd/proto/out.h"
-#include "chatd/rpc/reading.h"
-#include "chatd/worker.h"
+ * A page of members is read from the log store, and their receipts come from the room once it has
+ * caught up with that read. So a page costs the same however large the group is. */
+#include "chatd/rpc/rpc.h"
 
-enum {
-    SEEN_PAGE_MAX = 500,
-    SEEN_PAGE_DEFAULT = 100,
-    PAGE_BYTES = 256 * 1024,
-};
+enum { SEEN_PAGE_MAX = 500, SEEN_PAGE_DEFAULT = 100 };
 
-struct seen {
-    struct reading reading;
-    seq_t seq;
-    char after[CHAT_KEY_BYTES];
-};
-
-/* Those of the page who can read the message. */
-static void page_write(const struct seen *seen, struct room *room, struct buf *ok)
+/* Write the members of the page who can read the event. */
+static void write_page(const struct store_query *page, struct room *room, seq_t seq,
+                       struct buf *out)
 {
-    struct reader r = reader_of(buf_bytes(&seen->reading.request.query.rows));
-    struct slice user = {NULL, 0};
+    struct slice rows = buf_bytes(&page->rows), user = {NULL, 0};
     unsigned received = 0, read = 0;
-    out_object(ok);
-    out_key(ok, "users");
-    out_array(ok);
-    while (reader_left(&r) > 0) {
-        struct item_view item;
-        item_decode(&r, &item);
-        if (r.failed || !key_strip(item.key, CHAT_MEMBER, &user)) break;
+    out_key(out, "users");
+    out_array(out);
+    for (struct item_view item;
+         next_item(&rows, &item) && key_strip(item.key, CHAT_MEMBER, &user);) {
         const struct room_member *member = room_member_find(room, user);
-        if (member == NULL || !member->member || room_first_visible(room, user) > seen->seq)
-            continue;
-        out_object(ok);
-        out_key_string(ok, "u", user);
-        out_key_bool(ok, "recv", member->recv >= seen->seq);
-        out_key_bool(ok, "read", member->read >= seen->seq);
-        out_object_end(ok);
-        received += member->recv >= seen->seq;
-        read += member->read >= seen->seq;
+        if (member == NULL || !member->member || room_first_visible(room, user) > seq) continue;
+        out_object(out);
+        out_key_string(out, "u", user);
+        out_key_bool(out, "recv", member->recv >= seq);
+        out_key_bool(out, "read", member->read >= seq);
+        out_object_end(out);
+        received += member->recv >= seq;
+        read += member->read >= seq;
     }
-    out_array_end(ok);
-    out_key_uint(ok, "recv", received);
-    out_key_uint(ok, "read", read);
-    out_key_bool(ok, "more", seen->reading.request.query.more);
-    if (seen->reading.request.query.more) out_key_string(ok, "next", user);
-    out_object_end(ok);
+    out_array_end(out);
+    out_key_uint(out, "recv", received);
+    out_key_uint(out, "read", read);
+    out_key_bool(out, "more", page->more);
+    if (page->more) out_key_string(out, "next", user);
 }
 
-static void seen_known(struct room_waiter *waiter, int err)
+static int op_seen(struct rpc *rpc)
 {
-    struct seen *seen = CONTAINER_OF(waiter, struct seen, reading.waiter);
-    struct reading *reading = &seen->reading;
-    struct seat *seat = reading_seat(reading);
-    struct buf ok = {0};
-    if (err != 0 || seat == NULL) {
-        reading_err(reading, err != 0 ? err : ERR_CANCELED);
-        return;
-    }
-    struct room *room = seat->room;
-    if (room_role(room, reading_user(reading)) == ROLE_NONE) {
-        reading_err(reading, ERR_REJECTED); /* Removed since the read. */
-        return;
-    }
-    if (seen->seq > room->head.last ||
-        seen->seq < room_first_visible(room, reading_user(reading))) {
-        struct fault fault = {0};
-        (void)fault_set(&fault, FAULT_FIELD, "s must be the seq of an event that you can read");
-        call_fault(&reading->call, &fault);
-        reading_close(reading);
-        return;
-    }
-    page_write(seen, room, &ok);
-    call_ok(&reading->call, &ok);
-    reading_close(reading);
-}
-
-static void seen_read(struct client_query *request, int err)
-{
-    struct reading *reading = CONTAINER_OF(request, struct reading, request);
-    struct seat *seat = reading_seat(reading);
-    if (err != 0 || seat == NULL) {
-        reading_err(reading, err != 0 ? err : ERR_CANCELED);
-        return;
-    }
-    reading->waiter.ready = seen_known;
-    room_when_changed(seat->room, request->query.head.version, &reading->waiter);
-}
-
-static void op_seen(struct session *session, struct op *op, struct args *args)
-{
-    struct slice chat = arg_chat(args, "c", ARG_REQUIRED);
-    int64_t seq = arg_int(args, "s", 1, INT_MAX_53 - 1);
-    struct slice from = arg_user(args, "from", ARG_OPTIONAL);
-    int64_t limit = arg_int_or(args, "limit", 1, SEEN_PAGE_MAX, SEEN_PAGE_DEFAULT);
-    struct seen *seen = mem_zero(sizeof(*seen));
-    struct reading *reading = &seen->reading;
-    if (!reading_begin(reading, session, op, args, chat)) return;
-    seen->seq = (seq_t)seq;
-    reading->request = (struct client_query){
-        .query = {.kind = STORE_ATTRIBUTES,
-                  .stream = reading_chat(reading),
-                  .prefix = slice_str(CHAT_MEMBER),
-                  .checks = &reading->check,
-                  .checks_count = 1,
-                  .limit_count = (uint32_t)limit,
-                  .limit_bytes = PAGE_BYTES},
-        .done = seen_read,
-    };
-    if (from.len > 0) reading->request.query.after = KEY_IN(seen->after, CHAT_MEMBER, from);
-    client_query(session->worker->client, &reading->request);
+    struct slice chat = arg_text(rpc->args, "c"), from = arg_text(rpc->args, "from");
+    seq_t seq = (seq_t)arg_number(rpc->args, "s");
+    struct store_query page =
+        query_attributes(chat, slice_str(CHAT_MEMBER), (uint32_t)arg_number(rpc->args, "limit"));
+    if (from.len > 0) page.after = db_name(rpc->task, CHAT_MEMBER, from);
+    struct room *room;
+    int err = rpc_enter_chat(rpc, chat);
+    if (err == 0) err = rpc_read_chat(rpc, &page);
+    if (err == 0) err = rpc_await_room(rpc, page.head.version, &room);
+    if (err != 0) return err;
+    if (room_role(room, rpc->user) == ROLE_NONE) return ERR_NO_STREAM; /* Removed since the read. */
+    if (seq > room->head.last || seq < room_first_visible(room, rpc->user))
+        return rpc_bad_field(rpc, "s", "must be the seq of an event that you can read");
+    write_page(&page, room, seq, rpc->reply);
+    return 0;
 }
 
 const struct op_row SEEN_OPS[] = {
     {.name = "seen",
-     .start = op_seen,
+     .run = op_seen,
      .allow = ALLOW_MEMBERS,
-     .does = "Tells which members have received and read an event, in byte order of their ids.",
-     .fields = FIELDS(
-         REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the event"),
-         OPTIONAL("from", USER, "begin after this user: `next` of the page before"),
-         OPTIONAL("limit", INT, "members looked at for the answer; default 100", .max = 500)),
-     .answers = FIELDS(ALWAYS("users", "receipt[]",
-                              "a page of members: those who can read the event, its author too"),
-                       ALWAYS("recv", "int", "how many of them have received it"),
-                       ALWAYS("read", "int", "how many have read it"),
-                       ALWAYS("more", "bool", "whether there are more"),
-                       MAYBE("next", "user", "if so: `from` of the next page")),
+     .does = "Lists which members have received and read an event, in byte order of their ids.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the event", .min = 1),
+                      OPTIONAL("from", USER, "begin after this user: `next` of the previous page"),
+                      OPTIONAL("limit", INT, "members examined for this page; default 100",
+                               .min = 1, .max = SEEN_PAGE_MAX, .absent = SEEN_PAGE_DEFAULT)),
+     .answers =
+         FIELDS(ALWAYS("users", "receipt[]",
+                       "the members of the page who can read the event, including its author"),
+                ALWAYS("recv", "int", "how many of them have received it"),
+                ALWAYS("read", "int", "how many of them have read it"),
+                ALWAYS("more", "bool", "whether there are more members"),
+                MAYBE("next", "user", "if so, `from` of the next page")),
      .example = "{\"c\":\"<CHAT>\",\"s\":1}",
-     .answer = "{\"users\":[{\"u\":\"alice\",\"recv\":true,\"read\":true},{\"u\":\"bob\",\"recv\":"
-               "true,\"read\":false}],\"recv\":2,\"read\":1,\"more\":false}"},
+     .answer =
+         "{\"users\":[{\"u\":\"alice\",\"recv\":true,\"read\":true},"
+         "{\"u\":\"bob\",\"recv\":true,\"read\":false}],\"recv\":2,\"read\":1,\"more\":false}"},
     {0},
 };

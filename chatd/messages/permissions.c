@@ -1,72 +1,56 @@
-/* chatd/messages/permissions.c -- see about.h. */
+/* chatd/messages/permissions.c -- see permissions.h. */
 #include "chatd/messages/permissions.h"
 
-#include "chatd/chat/reactions.h"
-
-/* Whether the sender may, as things are; *role is set when that rests on their role. */
-static bool may(enum event_kind kind, const struct about_facts *facts, enum role *role)
+const struct permission *send_permission(enum event_kind kind)
 {
-    *role = ROLE_NONE;
-    if (facts->kind != EVENT_MSG && !facts->deletable) return false;
-    if (kind == EVENT_MSG) return !facts->threaded; /* Also where they read the answers alone. */
-    if (!facts->readable) return false;
-    if (kind == EVENT_EDIT) return facts->own;
-    if (kind != EVENT_DEL || facts->own) return true;
-    *role = facts->role;
-    return facts->role >= ROLE_ADMIN;
+    /* The roles are for a group, for an announcement group and for a direct chat. */
+    static const struct permission BY_KIND[] = {
+        [EVENT_MSG] = ALLOW_WRITERS,
+        [EVENT_EDIT] = ALLOW_WRITERS,
+        [EVENT_DEL] = ALLOW_MEMBERS,
+        [EVENT_REACT] = ALLOW(MEMBER, MEMBER, MEMBER, "readers do not react"),
+        [EVENT_PIN] = ALLOW(MEMBER, ADMIN, MEMBER, "your role does not pin here"),
+        [EVENT_CALL] = ALLOW(MEMBER, ADMIN, MEMBER, "your role does not call here"),
+        [EVENT_NONE] = ALLOW_MEMBERS,
+    };
+    return &BY_KIND[kind];
 }
 
-void about_checks(enum event_kind kind, seq_t re, const struct about_facts *facts,
-                  struct slice member, struct txn_check checks[ABOUT_CHECKS])
+bool may_mention_all(enum role role, size_t members_count)
 {
-    enum role role;
-    checks[ABOUT_HEAD] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = member};
-    checks[ABOUT_THERE] = (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = re};
-    /* Of what they may not read they do not learn whether it is deleted, but for a thread of it. */
-    if (!facts->readable && kind != EVENT_MSG) checks[ABOUT_THERE] = checks[ABOUT_HEAD];
-    if (!may(kind, facts, &role)) /* Never holds: a member's stream is there. */
-        checks[ABOUT_MAY] = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};
-    else if (role != ROLE_NONE)
-        checks[ABOUT_MAY] = (struct txn_check){
-            .kind = TXN_IF_EQUALS, .key = member, .value = slice_str(role_name(role))};
-    else
-        checks[ABOUT_MAY] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = member};
+    return role >= ROLE_ADMIN || members_count <= MENTION_ALL_MEMBERS_MAX;
 }
 
-struct fault about_fault(enum event_kind kind, unsigned failed)
+enum verdict target_verdict(enum event_kind kind, enum role role, const struct target *target)
 {
-    struct fault fault = {0};
-    if (failed == ABOUT_MEMBER)
-        fault.kind = FAULT_NOCHAT;
-    else if (failed == ABOUT_THERE)
-        fault.kind = FAULT_GONE;
-    else if (failed == ABOUT_HEAD)
-        fault.kind = FAULT_HEAD;
-    else if (kind == EVENT_MSG)
-        (void)fault_set(&fault, FAULT_FIELD,
-                        "th must be the seq of a message that is in no thread itself");
-    else if (failed != ABOUT_MAY)
-        (void)fault_set(&fault, FAULT_BIG, "a message has %d edits, reactions and pins at most",
-                        ERASE_DEPENDENTS_MAX);
-    else if (kind == EVENT_EDIT)
-        (void)fault_set(&fault, FAULT_DENIED, "only messages are edited, by their authors");
-    else if (kind == EVENT_DEL)
-        (void)fault_set(
-            &fault, FAULT_DENIED,
-            "only what a member sent can be deleted, by its author, an owner or an admin");
-    else
-        (void)fault_set(&fault, FAULT_DENIED, "only messages take reactions and pins");
-    return fault;
+    if (target->kind != EVENT_MSG && !target->deletable) return VERDICT_DENIED;
+    /* Threads do not nest. A member who joined after a message may still reply in its thread. */
+    if (kind == EVENT_MSG) return target->threaded ? VERDICT_DENIED : VERDICT_ALLOWED;
+    if (!target->readable) return VERDICT_DENIED;
+    if (target->own) return VERDICT_ALLOWED;
+    /* Only the author may edit a message. The author, owners and admins may delete it. */
+    if (kind == EVENT_EDIT) return VERDICT_DENIED;
+    if (kind == EVENT_DEL) return role >= ROLE_ADMIN ? VERDICT_BY_ROLE : VERDICT_DENIED;
+    return VERDICT_ALLOWED;
 }
 
-/* {"e":"...","on":true}; `on` may be left out. */
-void about_body(enum event_kind kind, const struct op *op, struct args *args)
+struct fault target_fault(enum event_kind kind)
 {
-    const struct value *body = value_member(op->args, "b");
-    const struct value *emoji = value_member(body, "e"), *on = value_member(body, "on");
-    bool reaction = kind == EVENT_REACT;
-    if (!reaction && kind != EVENT_PIN) return;
-    if (reaction && (value_string(emoji).len == 0 || value_string(emoji).len > REACTION_BYTES_MAX))
-        args_refuse(args, "b.e", "must be an emoji, 1 to 64 bytes");
-    if (on != NULL && !value_is_bool(on)) args_refuse(args, "b.on", "must be true or false");
+    switch (kind) {
+        case EVENT_MSG:
+            return (struct fault){
+                .kind = FAULT_FIELD,
+                .msg = "th must be the seq of a message that is in no thread itself"};
+        case EVENT_EDIT:
+            return (struct fault){.kind = FAULT_DENIED,
+                                  .msg = "only messages are edited, by their authors"};
+        case EVENT_DEL:
+            return (struct fault){
+                .kind = FAULT_DENIED,
+                .msg =
+                    "only what a member sent can be deleted, by its author, an owner or an admin"};
+        default:
+            return (struct fault){.kind = FAULT_DENIED,
+                                  .msg = "only messages take reactions and pins"};
+    }
 }

@@ -1,38 +1,36 @@
-/* chatd/messages/permissions.h -- sends that are about a message: edits, deletions, reactions,
- * pins, and what is said in its thread.
+/* chatd/messages/permissions.h -- who may send, edit, delete, react to and pin a message.
  *
- * Who wrote the message never changes, so it is looked up before. What can change until the commit
- * point is checked there: that the message is not deleted, and that the sender still has the role.
- * One who may not is refused there as well: so the number has one outcome, whoever asks again.
- * Thread: any; no state. */
+ * This file only decides. send_checks.c enforces its decisions at the commit point.
+ * Thread: any; no state. Tests: rights_test, about_test. */
 #ifndef CHATD_MESSAGES_PERMISSIONS_H_
 #define CHATD_MESSAGES_PERMISSIONS_H_
 
-#include "chatd/db/chat_codec.h"
-#include "chatd/proto/args.h"
-#include "chatd/proto/error.h"
+#include "chatd/rpc/permission.h"
 
-/* What is known of the message, and of the sender. */
-struct about_facts {
-    enum role role; /* The sender's. */
-    bool own;       /* They wrote it. */
-    bool readable;  /* They may read it: it came after they joined. */
-    bool threaded;  /* It is in a thread itself. */
-    bool deletable; /* It is no message, but a member sent it, and `del` may erase it. */
-    uint16_t kind;  /* The event's: 0 when it is deleted, trimmed or to come. */
+/* The lowest role that may send an event of this kind. EVENT_NONE is `void`. */
+const struct permission *send_permission(enum event_kind kind);
+
+/* In a larger group, only owners and admins may mention everybody. */
+enum { MENTION_ALL_MEMBERS_MAX = 100 };
+bool may_mention_all(enum role role, size_t members_count);
+
+/* The event that a send changes, or in whose thread it replies. */
+struct target {
+    uint16_t kind;  /* 0 if it is deleted, has expired or does not exist. */
+    bool own;       /* The sender wrote it. */
+    bool readable;  /* The chat's history setting lets the sender read it. */
+    bool threaded;  /* It is a reply in a thread. */
+    bool deletable; /* It is not a message, but a member sent it, so `del` applies to it. */
 };
 
-/* The transaction's checks, in this order; the number of the one that failed is stored. */
-enum about_check { ABOUT_MEMBER, ABOUT_THERE, ABOUT_MAY, ABOUT_HEAD, ABOUT_CHECKS };
-
-/* Fill in all behind ABOUT_MEMBER; ABOUT_HEAD holds, unless the caller puts a check of the head in
- * its place. member: the key of the sender's membership; borrowed. */
-void about_checks(enum event_kind kind, seq_t re, const struct about_facts *facts,
-                  struct slice member, struct txn_check checks[ABOUT_CHECKS]);
-/* Why it was rejected; failed: of its outcome. */
-struct fault about_fault(enum event_kind kind, unsigned failed);
-
-/* Refuse a body that is not as PROTOCOL.md says. */
-void about_body(enum event_kind kind, const struct op *op, struct args *args);
+enum verdict {
+    VERDICT_DENIED,
+    VERDICT_ALLOWED,
+    VERDICT_BY_ROLE, /* Allowed, provided that the sender still has the role. */
+};
+/* Whether a sender who has send_permission may apply kind to this target. */
+enum verdict target_verdict(enum event_kind kind, enum role role, const struct target *target);
+/* The refusal for VERDICT_DENIED. */
+struct fault target_fault(enum event_kind kind);
 
 #endif /* CHATD_MESSAGES_PERMISSIONS_H_ */

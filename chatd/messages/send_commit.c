@@ -1,253 +1,211 @@
-/* chatd/messages/send_commit.c -- what became of a send, in the protocol's words.
+/* chatd/messages/send_commit.c -- see send_commit.h.
  *
- * used tells whether the number has its outcome, n the last one that is known to be used. A
- * duplicate gets the answer that it got the first time. */
-#include "chatd/live/block.h"
+ * A send is one transaction. It appends the event, and a message also raises the sender's own
+ * receipts to it. The log store remembers the outcome of each number, so a duplicate gets the
+ * answer that it got the first time. */
+#include "chatd/messages/send_commit.h"
+
 #include "chatd/messages/forward.h"
-#include "chatd/messages/send.h"
-#include "chatd/proto/out.h"
+#include "chatd/messages/send_checks.h"
+#include "chatd/messages/send_reply.h"
+#include "log/base/level.h"
 
-enum { SEND_KEY_TRIES_MAX = 8 }; /* Each but the last met a refusal under the same key. */
+enum { KEY_ATTEMPTS_MAX = 8 }; /* Each but the last has met an earlier refusal of the same key. */
 
-/* Its answer is in reply. fault NULL: that is an ok. */
-static void send_decided(struct send *send, const struct fault *fault)
+static void committed(struct client_txn *request, int err, const struct outcome *outcome,
+                      uint32_t after_ms);
+
+/* ---- the transaction ---- */
+
+/* The record's tags, by priority: its files, the users it names, a reply's mention tags for those,
+ * and the thread's other followers. Followers who do not fit get a `told` event (send_reply.c).
+ * memory: for the mention tags. */
+static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX],
+                            char memory[RECORD_TAGS_MAX / 2][CHAT_KEY_BYTES])
+{
+    const struct slice *users = send->mentions.tags;
+    unsigned count = 0, tagged = 0;
+    for (struct reader files = reader_of(buf_bytes(&send->file_tags)); reader_left(&files) > 0;)
+        tags[count++] = read_slice(&files, KEY_BYTES_MAX);
+    CHECK(count + send->named_count <= RECORD_TAGS_MAX);
+    while (tagged < send->named_count)
+        tags[count++] = users[tagged++];
+    if (send->thread != 0 && client_level(send->call.worker->client) >= LEVEL_THREAD_READS)
+        for (unsigned i = 0; i < tagged && count < RECORD_TAGS_MAX; i++)
+            tags[count++] = reply_mention_tag(memory[i], users[i]);
+    while (tagged < send->mentions.count && count < RECORD_TAGS_MAX)
+        tags[count++] = users[tagged++];
+    send->tagged_count = tagged;
+    return count;
+}
+
+static uint8_t record_flags(const struct send *send)
+{
+    if (send->thread != 0) return RECORD_LISTED; /* The chat's message count leaves replies out. */
+    if (send->kind == EVENT_MSG) return RECORD_COUNTED;
+    /* The start of a call counts as unread, like a message. Its end does not. */
+    if (send->kind == EVENT_CALL) return send->re == 0 ? RECORD_COUNTED : 0;
+    return send->kind == EVENT_DEL ? 0 : RECORD_DEPENDENT;
+}
+
+static void propose(struct sending *sending)
+{
+    struct send *send = CONTAINER_OF(sending, struct send, sending);
+    char member[CHAT_KEY_BYTES], delivered[CHAT_KEY_BYTES], read[CHAT_KEY_BYTES];
+    char tag_memory[RECORD_TAGS_MAX / 2][CHAT_KEY_BYTES];
+    struct slice user = send_user(send), tags[RECORD_TAGS_MAX];
+    struct txn_check checks[SEND_REFUSED_END];
+    bool deletion = send->kind == EVENT_DEL;
+    struct txn_record record = {.kind = (uint16_t)send->kind,
+                                .flags = record_flags(send),
+                                .ref = send->thread != 0 ? send->thread : send->re,
+                                .payload = buf_bytes(&send->payload),
+                                .tags = tags,
+                                .tags_count = record_tags(send, tags, tag_memory)};
+    struct txn_advance receipts[] = {
+        {.key = KEY_IN(delivered, CHAT_DELIVERED, user), .flags = TXN_ADVANCE_WRITTEN},
+        {.key = KEY_IN(read, CHAT_READ, user), .flags = TXN_ADVANCE_WRITTEN},
+    };
+    struct txn_set touch = {.key = slice_str(deletion ? CHAT_REACTIONS_ERASED : CHAT_MENTIONS_ALL)};
+    struct txn txn = {.stream = send_chat(send),
+                      .producer = send_producer(send),
+                      .n = send->n,
+                      .checks = checks,
+                      .checks_count = send_checks(send, KEY_IN(member, CHAT_MEMBER, user), checks),
+                      .sets = &touch,
+                      .sets_count = send->mentions.all || send->deletes_reaction,
+                      .advances = receipts,
+                      .advances_count = record.flags == RECORD_COUNTED ? ARRAY_COUNT(receipts) : 0,
+                      .erases = &send->re,
+                      .erases_count = deletion,
+                      .records = &record,
+                      .records_count = send->kind != EVENT_NONE};
+    if (send->kind == EVENT_NONE || send->original.seq != 0 || send->refused == SEND_NO_FILE)
+        txn.flags = TXN_ANY_CONTENT;
+    send->proposed_us = env_now_us(send->call.worker->env);
+    send->commit = (struct client_txn){.txn = &txn, .done = committed};
+    client_txn(send->call.worker->client, &send->commit);
+}
+
+void send_commit(struct send *send)
 {
     struct seat *seat = send_seat(send);
-    const struct answered answered = {.id = send->call.id,
-                                      .chat = send_chat(send),
-                                      .fault = fault,
-                                      .begun_us = send->call.begun_us,
-                                      .proposed_us = send->end.proposed_us};
-    if (send->call.session != NULL) journal_answered(send->call.session, &answered);
-    sends_decided(seat == NULL ? NULL : &seat->sends, &send->sending);
+    send->sending.go = propose;
+    sends_ready(seat == NULL ? NULL : &seat->sends, &send->sending);
 }
 
-void send_refuse(struct send *send, const struct fault *fault, bool used)
-{
-    struct seat *seat = send_seat(send);
-    struct buf more = {0};
-    if (send->paced && seat != NULL)
-        pace_forget(seat->room, send_user(send), send_producer(send), send->n);
-    /* Not known: at least what came before this one was used, or is under way. */
-    uint64_t before = send->n > 0 ? send->n - 1 : 0; /* 0: n itself could not be read. */
-    uint64_t n = seat != NULL && seat->sends.n > 0 ? seat->sends.n : before;
-    if (send->end.judged) n = send->end.outcome.last_n;
-    if (send->key_tries == 0) {
-        out_key_bool(&more, "used", used);
-        out_key_uint(&more, "n", n);
-    }
-    reply_err(&send->reply, send->call.id, fault, buf_bytes(&more));
-    buf_free(&more);
-    send_decided(send, fault);
-}
+/* ---- its outcome ---- */
 
-void send_ok(struct send *send)
-{
-    const struct outcome *outcome = &send->end.outcome;
-    struct buf ok = {0};
-    out_object(&ok);
-    if (outcome->last != 0) out_key_uint(&ok, "s", outcome->last);
-    if (outcome->last != 0 && !send->end.trimmed) {
-        char h[CHAIN_TEXT_BYTES];
-        chain_text(outcome->chain, h);
-        out_key_uint(&ok, "o", outcome->ordinal);
-        out_key_uint(&ok, "ts", (uint64_t)outcome->time_ms);
-        out_key_string(&ok, "h", (struct slice){h, sizeof(h)});
-    }
-    if (outcome->duplicate) out_key_bool(&ok, "dup", true);
-    out_object_end(&ok);
-    if (send->call.id.given) reply_ok(&send->reply, send->call.id, buf_bytes(&ok));
-    buf_free(&ok);
-    send_decided(send, NULL);
-}
-
-static void send_reused(struct send *send)
+static void refuse_reused(struct send *send)
 {
     struct fault fault = {.kind = FAULT_REUSED};
-    if (send->key_tries > 0)
+    if (send->key_attempts > 0)
         (void)fault_set(&fault, FAULT_REUSED, "key was used before, for another message");
     send_refuse(send, &fault, true);
 }
 
-/* A duplicate tells the same as the first time: its record knows. */
-static void again_done(struct client_query *request, int err)
+/* The outcome of a duplicate has only the seq. The rest of the answer comes from its record. */
+static void duplicate_read(struct client_query *request, int err)
 {
-    struct send *send = CONTAINER_OF(request, struct send, again);
-    struct reader r = reader_of(buf_bytes(&request->query.rows));
+    struct send *send = CONTAINER_OF(request, struct send, query);
+    struct slice rows = buf_bytes(&request->query.rows);
     struct record_view record;
+    bool found = err == 0 && next_record(&rows, &record);
     if (err == ERR_RESET) {
-        send->end.trimmed = true;
+        send->trimmed = true;
         send_ok(send);
-        return;
-    }
-    if (err == 0) record_decode(&r, &record);
-    if (err == 0 && !r.failed && send->look.forwards && !forward_is(send, &record)) {
-        send_reused(send);
-        return;
-    }
-    if (err == 0 && !r.failed && record.seq == send->end.outcome.last) {
-        send->end.outcome.ordinal = record.ordinal;
-        send->end.outcome.time_ms = record.time_ms;
-        memcpy(send->end.outcome.chain, record.chain, sizeof(record.chain));
+    } else if (found && send->original.seq != 0 && !forward_matches(send, &record)) {
+        refuse_reused(send);
+    } else if (!found || record.seq != send->outcome.last) {
+        send_fail(send, ERR_UNKNOWN); /* The client will send it again. */
+    } else {
+        send->outcome.ordinal = record.ordinal;
+        send->outcome.time_ms = record.time_ms;
+        memcpy(send->outcome.chain, record.chain, sizeof(record.chain));
         /* The first attempt may have been cut off before it stored the read position. */
         if (record.kind == EVENT_MSG && (record.flags & RECORD_LISTED) != 0)
-            send_reply_ok(send, record.ref);
+            reply_acknowledge(send, record.ref);
         else
             send_ok(send);
-        return;
     }
-    struct fault fault = fault_from_err(ERR_UNKNOWN); /* Sent again, it is answered again. */
-    send_refuse(send, &fault, false);
 }
 
-static void again_ask(struct send *send)
+/* A user who is not a member is told so, whichever number they use. */
+static void gap_checked(struct client_query *request, int err)
 {
-    buf_free(&send->again.query.rows);
-    send->again = (struct client_query){
-        .query = {.kind = STORE_RECORDS,
-                  .stream = send_chat(send),
-                  .from = send->end.outcome.last,
-                  .limit_count = 1,
-                  .limit_bytes = PAYLOAD_BYTES_MAX},
-        .done = again_done,
-    };
-    client_query(send->call.worker->client, &send->again);
+    bool member = err != ERR_REJECTED && err != ERR_NO_STREAM;
+    send_refuse(CONTAINER_OF(request, struct send, query),
+                &(struct fault){.kind = member ? FAULT_GAP : FAULT_NOCHAT}, false);
 }
 
-/* Who blocked whom is told to who did it alone. */
-struct fault send_block_fault(const struct send *send)
+static void read_chat(struct send *send, struct store_query query,
+                      void (*done)(struct client_query *request, int err))
 {
-    const struct session *session = send->call.session;
-    struct fault fault = {0};
-    struct slice a, b;
-    CHECK(chat_parse(send_chat(send), &a, &b) == CHAT_DIRECT);
-    if (session != NULL && session->person != NULL &&
-        (block_known(session->person, a) || block_known(session->person, b)))
-        (void)fault_set(&fault, FAULT_DENIED, "you have blocked this user: unblock them to write");
-    else
-        (void)fault_set(&fault, FAULT_DENIED, "you cannot write to this user");
-    return fault;
+    query.stream = send_chat(send);
+    send->query = (struct client_query){.query = query, .done = done};
+    client_query(send->call.worker->client, &send->query);
 }
 
-static struct fault refused_fault(const struct send *send, enum send_refused refused)
+static void answer(struct send *send)
 {
-    struct fault fault = {.kind = FAULT_MUTED, .until_ms = send->may.silent_ms};
-    if (refused == SEND_NO_ORIGINAL)
-        (void)fault_set(&fault, FAULT_GONE, "the message to be forwarded is deleted");
-    if (refused == SEND_NOT_READ)
-        (void)fault_set(&fault, FAULT_NOCHAT, "you cannot read the message to be forwarded");
-    if (refused == SEND_NO_EVENT)
-        (void)fault_set(&fault, FAULT_FIELD, "re must be the seq of a message");
-    if (refused == SEND_NO_THREAD)
-        (void)fault_set(&fault, FAULT_FIELD, "th must be the seq of a message");
-    if (refused == SEND_NO_FILE)
-        (void)fault_set(&fault, FAULT_FIELD,
-                        "media names a file that is not there, not whole, or not of this chat");
-    return fault;
+    const struct outcome *outcome = &send->outcome;
+    if (outcome->status == ERR_REJECTED) {
+        struct fault fault = send_check_fault(send, outcome->failed);
+        send_refuse(send, &fault, true);
+    } else if (outcome->status == ERR_GAP) {
+        struct txn_check member = {TXN_IF_PRESENT, .key = KEY(CHAT_MEMBER, send_user(send))};
+        read_chat(send,
+                  (struct store_query){.kind = STORE_HEAD, .checks = &member, .checks_count = 1},
+                  gap_checked);
+    } else if (outcome->status == ERR_REUSED) {
+        refuse_reused(send);
+    } else if (outcome->status != 0) { /* ERR_NO_STREAM: a void for a chat that does not exist. */
+        send_refuse(send, &(struct fault){.kind = FAULT_NOCHAT}, false);
+    } else if (!outcome->duplicate && send->joined_thread) {
+        send_run(send, reply_finish);
+    } else if (outcome->duplicate && !outcome->details) {
+        send_refuse(send, &(struct fault){.kind = FAULT_USED}, true);
+    } else if (outcome->duplicate && outcome->last != 0) {
+        read_chat(send,
+                  (struct store_query){.kind = STORE_RECORDS,
+                                       .from = outcome->last,
+                                       .limit_count = 1,
+                                       .limit_bytes = PAYLOAD_BYTES_MAX},
+                  duplicate_read);
+    } else if (outcome->duplicate && send->original.seq != 0) { /* A void had this number. */
+        refuse_reused(send);
+    } else {
+        send_ok(send);
+    }
 }
 
-static void send_rejected(struct send *send)
+/* A key is a producer of its own, and its message is number 1. A refusal must not last, so the next
+ * number is tried after it. Only a sender who has seen the refusal does that, so a key still has at
+ * most one message. */
+static bool retry_key(struct send *send, const struct outcome *outcome)
 {
-    struct fault fault = {.kind = FAULT_NOCHAT};
-    unsigned failed = send->end.outcome.failed;
-    if (failed >= SEND_SILENCED && failed < SEND_REFUSED_END)
-        fault = refused_fault(send, failed);
-    else if (send->may.at != 0 && failed >= send->may.at &&
-             failed < send->may.at + send->may.count && !send_is_direct(send))
-        fault = right_fault(send->may.right);
-    else if (send->may.at != 0 && failed == send->may.at && send_is_direct(send))
-        fault = send_block_fault(send);
-    else if (send_about(send) != 0)
-        fault = about_fault(send->kind, failed);
-    else if (failed == SEND_CHECK_HEAD) /* Perhaps of an earlier try, to which a void belongs. */
-        fault.kind = FAULT_HEAD;
-    else if (failed != SEND_CHECK_MEMBER && send->kind == EVENT_NONE)
-        (void)fault_set(&fault, FAULT_GONE, "what was sent under this number was refused");
-    else if (failed != SEND_CHECK_MEMBER)
-        (void)fault_set(&fault, FAULT_FIELD, "re must be the seq of an event");
-    if (fault.kind == FAULT_HEAD && send->head_given)
-        (void)fault_set(&fault, FAULT_HEAD, "the chat's head is not %llu any more",
-                        (unsigned long long)send->if_head);
-    send_refuse(send, &fault, true);
-}
-
-/* A key is a producer of its own, and its message number 1. A refusal does not last: after it comes
- * the next number, which nobody tries who does not know of the refusal. So there is one message. */
-static bool send_key_again(struct send *send, const struct outcome *outcome)
-{
-    bool refused = outcome->duplicate && outcome->status == ERR_REJECTED;
-    if (send->key_tries == 0 || send->key_tries == SEND_KEY_TRIES_MAX) return false;
-    if (outcome->last_n <= send->n && !refused) return false;
-    send->key_tries++;
+    bool refused_before = outcome->duplicate && outcome->status == ERR_REJECTED;
+    if (send->key_attempts == 0 || send->key_attempts == KEY_ATTEMPTS_MAX) return false;
+    if (outcome->last_n <= send->n && !refused_before) return false;
+    send->key_attempts++;
     send->n = outcome->last_n > send->n ? outcome->last_n : send->n + 1;
-    send_go(&send->sending);
+    propose(&send->sending);
     return true;
 }
 
-/* Who is no member hears that, whatever number they use. */
-static void gap_known(struct client_query *request, int err)
+static void committed(struct client_txn *request, int err, const struct outcome *outcome,
+                      uint32_t after_ms)
 {
-    struct send *send = CONTAINER_OF(request, struct send, again);
-    struct fault fault = {.kind = FAULT_GAP};
-    if (err == ERR_REJECTED || err == ERR_NO_STREAM) fault.kind = FAULT_NOCHAT;
-    send_refuse(send, &fault, false);
-}
-
-static void gap_ask(struct send *send)
-{
-    char member[CHAT_KEY_BYTES];
-    struct txn_check check = {.kind = TXN_IF_PRESENT,
-                              .key = KEY_IN(member, CHAT_MEMBER, send_user(send))};
-    buf_free(&send->again.query.rows);
-    send->again = (struct client_query){.query = {.kind = STORE_HEAD,
-                                                  .stream = send_chat(send),
-                                                  .checks = &check,
-                                                  .checks_count = 1},
-                                        .done = gap_known};
-    client_query(send->call.worker->client, &send->again);
-}
-
-void send_done(struct client_txn *request, int err, const struct outcome *outcome,
-               uint32_t after_ms)
-{
-    struct send *send = CONTAINER_OF(request, struct send, request);
-    struct seat *seat = send_seat(send);
-    struct fault fault = {0};
+    struct send *send = CONTAINER_OF(request, struct send, commit);
     if (err != 0) {
-        fault = fault_from_err(err);
+        struct fault fault = fault_from_err(err);
         if (after_ms > 0) fault.after_ms = after_ms;
         send_refuse(send, &fault, false);
-        return;
-    }
-    if (send_key_again(send, outcome)) return;
-    send->end.outcome = *outcome;
-    send->end.judged = true;
-    if (seat != NULL && send->key_tries == 0) sends_used(&seat->sends, outcome->last_n);
-    switch (outcome->status) {
-        case 0:
-            if (outcome->duplicate && !outcome->details) {
-                fault.kind = FAULT_USED;
-                send_refuse(send, &fault, true);
-            } else if (outcome->duplicate && outcome->last != 0)
-                again_ask(send);
-            else if (outcome->duplicate && send->look.forwards) /* A void. */
-                send_reused(send);
-            else if (!outcome->duplicate && send->look.followers.client != NULL)
-                send_said(send);
-            else
-                send_ok(send);
-            return;
-        case ERR_REJECTED:
-            send_rejected(send);
-            return;
-        case ERR_GAP:
-            gap_ask(send);
-            return;
-        case ERR_REUSED:
-            send_reused(send);
-            return;
-        default:
-            fault.kind = FAULT_NOCHAT; /* ERR_NO_STREAM: a void into nothing. */
-            send_refuse(send, &fault, false);
+    } else if (!retry_key(send, outcome)) {
+        struct seat *seat = send_seat(send);
+        send->outcome = *outcome;
+        send->has_outcome = true;
+        if (seat != NULL && send->key_attempts == 0) sends_used(&seat->sends, outcome->last_n);
+        answer(send);
     }
 }

@@ -1,89 +1,145 @@
-/* chatd/messages/send_reply.c -- what comes after a message in a thread, once that is stored.
+/* chatd/messages/send_reply.c -- see send_reply.h.
  *
- * Two people who write there for the first time, at the same moment, may each have looked for
- * followers before the other one was any. So it is looked again: whoever came meanwhile is told by
- * an event of its own. Then the thread comes first in the lists of all who follow it
- * (chatd/db/followed.h), which nobody waits for: if a front-end dies in between, the next
- * message there does it. The answer does wait for the sender's own read position, which nothing
- * would repair later. */
+ * Two users who reply for the first time at the same moment may each read the followers before the
+ * other is one. So the followers are read again after the commit, and a separate event notifies the
+ * new ones. Then the thread moves to the top of its followers' lists (chatd/db/followed.h). The
+ * answer does not wait for that, because the next reply repairs it if this front-end dies. It does
+ * wait for the sender's own read position, which nothing would repair. */
+#include "chatd/messages/send_reply.h"
+
 #include "chatd/db/followed.h"
-#include "chatd/messages/send.h"
+#include "chatd/messages/followers.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
-/* The reply is stored, so it is acknowledged even if the position could not be. */
-static void position_stored(void *arg, int err)
+enum { REREAD_MS = 1000 }; /* Short, because the sender is waiting and the reply is stored. */
+
+static struct thread_id thread_of(const struct send *send)
 {
-    (void)err;
-    send_ok(arg);
+    return (struct thread_id){send_chat(send), send->thread};
 }
 
-void send_reply_ok(struct send *send, seq_t thread)
+static struct slice author_of(const struct send *send)
+{
+    return (struct slice){send->author, send->author_len};
+}
+
+static void mention_followers(const struct send *send, struct slice rows, struct mentions *mentions)
+{
+    struct slice users[FOLLOWERS_MAX + 1];
+    unsigned count = followers_list(rows, send_user(send), users);
+    for (unsigned i = 0; i < count; i++)
+        if (!slice_equal(users[i], send_user(send))) mentions_add(mentions, users[i]);
+}
+
+/* ---- before the commit ---- */
+
+bool reply_names_members(const struct send *send, struct room *room)
+{
+    for (unsigned i = 0; i < send->named_count; i++)
+        if (room_role(room, send->mentions.tags[i]) == ROLE_NONE) return false;
+    return room_role(room, author_of(send)) != ROLE_NONE;
+}
+
+/* Record once from where on the chat's replies are no longer read with the channel. */
+static int stamp_first_reply(struct task *task, struct slice chat)
+{
+    struct db_txn *txn = db_txn(task, chat);
+    db_if_absent(txn, slice_str(CHAT_REPLIES));
+    db_put(txn, (struct txn_set){.key = slice_str(CHAT_REPLIES), .flags = TXN_SET_STAMP});
+    int err = db_commit(txn);
+    return err == txn->outcome.status ? 0 : err; /* If it is rejected, another reply was first. */
+}
+
+int reply_prepare(struct task *task, struct send *send, struct room *room)
+{
+    struct slice users[RECORD_TAGS_MAX + 2] = {send_user(send)}, rows;
+    unsigned count = 1;
+    if (!send->target.own && room_role(room, author_of(send)) != ROLE_NONE)
+        users[count++] = author_of(send);
+    for (unsigned i = 0; i < send->named_count; i++) {
+        struct slice user = send->mentions.tags[i];
+        send->named_is_member[i] = room_role(room, user) != ROLE_NONE;
+        if (send->named_is_member[i] && !slice_in(user, users, count)) users[count++] = user;
+    }
+
+    int err = 0;
+    if (room->replies_since == 0 && client_level(task->client) >= LEVEL_THREAD_READS)
+        err = stamp_first_reply(task, send_chat(send));
+    if (err == 0) err = followers_join(task, thread_of(send), users, count, &rows);
+    if (err != 0) return err;
+    send->joined_thread = true;
+    buf_append(&send->followers, rows);
+    mention_followers(send, buf_bytes(&send->followers), &send->mentions);
+    return 0;
+}
+
+/* ---- after the commit ---- */
+
+static void update_thread_lists(const struct send *send, struct slice rows)
+{
+    struct client *client = send->call.worker->client;
+    struct slice users[FOLLOWERS_MAX + 1];
+    unsigned count = followers_list(rows, send_user(send), users);
+    struct followed thread = {.chat = send_chat(send),
+                              .thread = send->thread,
+                              .seq = send->outcome.last,
+                              .time_ms = send->outcome.time_ms,
+                              .by = send_user(send)};
+    for (unsigned i = 0; i < count; i++)
+        followed_write(client, users[i], &thread, FOLLOWED_PUT, NULL, NULL);
+    /* A member who is mentioned must be able to find the thread, even after unfollowing it. */
+    for (unsigned i = 0; i < send->named_count; i++)
+        if (send->named_is_member[i] && !slice_in(send->mentions.tags[i], users, count))
+            followed_write(client, send->mentions.tags[i], &thread, FOLLOWED_PUT, NULL, NULL);
+}
+
+/* If this fails, those followers are notified of the next reply. */
+static void notify_untagged(struct task *task, const struct send *send, struct slice rows)
+{
+    struct mentions all = send->mentions;
+    mention_followers(send, rows, &all);
+    if (all.count == send->tagged_count) return;
+    struct buf *payload = task_buf(task);
+    struct db_txn *txn = db_txn(task, send_chat(send));
+    notice_encode(payload, send_user(send), slice_str("{}"));
+    db_append(txn, (struct txn_record){.kind = EVENT_TOLD,
+                                       .ref = send->outcome.last,
+                                       .payload = buf_bytes(payload),
+                                       .tags = all.tags + send->tagged_count,
+                                       .tags_count = all.count - send->tagged_count});
+    (void)db_commit_all(&txn, NULL, 1);
+}
+
+void reply_finish(struct task *task, struct send *send)
+{
+    struct slice rows;
+    task->deadline_ms = REREAD_MS;
+    if (followers_read(task, thread_of(send), &rows) != 0) rows = slice_str("");
+    task->deadline_ms = 0;
+    update_thread_lists(send, rows);
+    notify_untagged(task, send, rows);
+    reply_acknowledge(send, send->thread);
+}
+
+/* The reply is stored, so it is acknowledged even if the position could not be. */
+static void position_stored(void *send, int err)
+{
+    (void)err;
+    send_ok(send);
+}
+
+void reply_acknowledge(struct send *send, seq_t thread)
 {
     struct worker *worker = send->call.worker;
     const struct thread_mark mark = {.chat = send_chat(send),
                                      .user = send_user(send),
                                      .thread = thread,
-                                     .read = send->end.outcome.last,
+                                     .read = send->outcome.last,
                                      .done = position_stored,
                                      .arg = send};
     if (client_level(worker->client) >= LEVEL_THREAD_READS)
         thread_reads_raise(&worker->rooms.thread_writers, worker->client, &mark);
     else
         send_ok(send);
-}
-
-/* If it failed, they hear of the next message. */
-static void late_done(struct client_txn *request, int err, const struct outcome *outcome,
-                      uint32_t after_ms)
-{
-    struct send *send = CONTAINER_OF(request, struct send, request);
-    (void)err, (void)outcome, (void)after_ms;
-    send_reply_ok(send, send->thread);
-}
-
-static void late_tell(struct send *send)
-{
-    struct buf payload = {0};
-    notice_encode(&payload, send_user(send), slice_str("{}"));
-    struct txn_record record = {.kind = EVENT_TOLD,
-                                .ref = send->end.outcome.last,
-                                .payload = buf_bytes(&payload),
-                                .tags = send->mentions.tags + send->end.told_count,
-                                .tags_count = send->mentions.count - send->end.told_count};
-    struct txn txn = {.stream = send_chat(send), .records = &record, .records_count = 1};
-    send->request = (struct client_txn){.txn = &txn, .done = late_done};
-    client_txn(send->call.worker->client, &send->request);
-    buf_free(&payload);
-}
-
-static void said_known(struct followers *followers, int err)
-{
-    struct send *send = CONTAINER_OF(followers, struct send, look.followers);
-    struct slice users[FOLLOWERS_MAX + 1];
-    unsigned count = err == 0 ? followers_all(followers, users) : 0;
-    struct followed thread = {.chat = send_chat(send),
-                              .thread = send->thread,
-                              .seq = send->end.outcome.last,
-                              .time_ms = send->end.outcome.time_ms,
-                              .by = send_user(send)};
-    for (unsigned i = 0; i < count; i++)
-        followed_write(followers->client, users[i], &thread, FOLLOWED_PUT, NULL, NULL);
-    /* A member who is mentioned must be able to find the thread, even after unfollowing it. */
-    for (unsigned i = 0; i < send->look.named_count; i++) {
-        struct slice user = send->mentions.tags[i];
-        if (!slice_in(user, users, count) &&
-            slice_in(user, followers->taking_part, followers->count))
-            followed_write(followers->client, user, &thread, FOLLOWED_PUT, NULL, NULL);
-    }
-    if (send->mentions.count > send->end.told_count)
-        late_tell(send);
-    else
-        send_reply_ok(send, send->thread);
-}
-
-void send_said(struct send *send)
-{
-    send->look.followers.told = said_known;
-    followers_again(&send->look.followers);
 }

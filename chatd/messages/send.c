@@ -1,0 +1,142 @@
+/* chatd/messages/send.c -- creating a send, running its slow steps, and answering it. */
+#include "chatd/messages/send.h"
+
+#include <stdlib.h>
+
+/* The last step of every send. */
+static void deliver_answer(struct sending *sending)
+{
+    struct send *send = CONTAINER_OF(sending, struct send, sending);
+    if (send->call.session != NULL && send->answer.len > 0)
+        session_say(send->call.session, &send->answer);
+    call_end(&send->call);
+    buf_free(&send->query.query.rows);
+    buf_free(&send->answer);
+    buf_free(&send->payload);
+    buf_free(&send->file_tags);
+    buf_free(&send->followers);
+    free(send);
+}
+
+struct send *send_create(struct session *session, struct op_id id, const struct buf *payload,
+                         const struct mentions *mentions)
+{
+    size_t bytes = 0;
+    for (unsigned i = 0; i < mentions->count; i++)
+        bytes += mentions->tags[i].len;
+    struct send *send = mem_alloc(sizeof(*send) + bytes);
+    memset(send, 0, sizeof(*send));
+    call_begin(&send->call, session, id);
+    send->sending.tell = deliver_answer;
+    send->internal = session->errand;
+    send->user_len = session->who.user_len;
+    send->producer_len = (uint8_t)session_producer(session, send->producer).len;
+    send->payload = *payload;
+    send->mentions = *mentions;
+    send->named_count = mentions->count;
+    char *at = send->names;
+    for (unsigned i = 0; i < mentions->count; i++) {
+        send->mentions.tags[i].data = memcpy(at, mentions->tags[i].data, mentions->tags[i].len);
+        at += mentions->tags[i].len;
+    }
+    return send;
+}
+
+/* ---- slow steps ---- */
+
+struct step {
+    struct budget_waiter place;
+    struct task *task;
+    struct send *send;
+    void (*run)(struct task *task, struct send *send);
+};
+
+static void step_free(void *data)
+{
+    budget_leave(&((struct step *)data)->place);
+}
+
+static void step_main(struct task *task, void *arg)
+{
+    struct step *step = arg;
+    step->run(task, step->send);
+}
+
+static void step_placed(struct budget_waiter *place)
+{
+    struct step *step = CONTAINER_OF(place, struct step, place);
+    task_start(step->task, step_main, step);
+}
+
+/* A step never waits for an earlier send, which may itself be waiting for a stack. */
+void send_run(struct send *send, void (*run)(struct task *task, struct send *send))
+{
+    struct worker *worker = send->call.worker;
+    struct task *task = task_create(&worker->scheduler);
+    struct step *step = task_alloc_with(task, sizeof(*step), step_free);
+    *step = (struct step){.task = task, .send = send, .run = run};
+    task->nested = send->internal;
+    budget_take(send->internal ? NULL : budgets_payer(&worker->budgets), POOL_REQUESTS,
+                &step->place, step_placed);
+}
+
+/* ---- answering ---- */
+
+/* fault: NULL for an ok. */
+static void queue_answer(struct send *send, const struct fault *fault)
+{
+    struct seat *seat = send_seat(send);
+    const struct answered answered = {.id = send->call.id,
+                                      .chat = send_chat(send),
+                                      .fault = fault,
+                                      .begun_us = send->call.begun_us,
+                                      .proposed_us = send->proposed_us};
+    if (send->call.session != NULL) journal_answered(send->call.session, &answered);
+    sends_decided(seat == NULL ? NULL : &seat->sends, &send->sending);
+}
+
+void send_ok(struct send *send)
+{
+    const struct outcome *outcome = &send->outcome;
+    struct buf ok = {0};
+    out_object(&ok);
+    if (outcome->last != 0) out_key_uint(&ok, "s", outcome->last);
+    if (outcome->last != 0 && !send->trimmed) {
+        char h[CHAIN_TEXT_BYTES];
+        chain_text(outcome->chain, h);
+        out_key_uint(&ok, "o", outcome->ordinal);
+        out_key_uint(&ok, "ts", (uint64_t)outcome->time_ms);
+        out_key_string(&ok, "h", (struct slice){h, sizeof(h)});
+    }
+    if (outcome->duplicate) out_key_bool(&ok, "dup", true);
+    out_object_end(&ok);
+    if (send->call.id.given) reply_ok(&send->answer, send->call.id, buf_bytes(&ok));
+    buf_free(&ok);
+    queue_answer(send, NULL);
+}
+
+void send_refuse(struct send *send, const struct fault *fault, bool used)
+{
+    struct seat *seat = send_seat(send);
+    struct buf more = {0};
+    if (send->paced && seat != NULL)
+        pace_forget(seat->room, send_user(send), send_producer(send), send->n);
+    /* If nothing better is known, the previous number is used or in flight. n is 0 if the field
+     * was invalid. */
+    uint64_t n = send->n > 0 ? send->n - 1 : 0;
+    if (seat != NULL && seat->sends.n > 0) n = seat->sends.n;
+    if (send->has_outcome) n = send->outcome.last_n;
+    if (send->key_attempts == 0) {
+        out_key_bool(&more, "used", used);
+        out_key_uint(&more, "n", n);
+    }
+    reply_err(&send->answer, send->call.id, fault, buf_bytes(&more));
+    buf_free(&more);
+    queue_answer(send, fault);
+}
+
+void send_fail(struct send *send, int err)
+{
+    struct fault fault = fault_from_err(err);
+    send_refuse(send, &fault, false);
+}

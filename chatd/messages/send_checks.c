@@ -1,0 +1,121 @@
+/* chatd/messages/send_checks.c -- see send_checks.h. */
+#include "chatd/messages/send_checks.h"
+
+#include "chatd/live/block.h"
+#include "log/base/level.h"
+
+/* The positions of the checks without a target and with one. The checks of the role follow. The
+ * position that failed is stored: never change them. */
+enum { PLAIN_MEMBER, PLAIN_HEAD, PLAIN_CHECKS };
+enum { TARGET_MEMBER, TARGET_EXISTS, TARGET_ALLOWED, TARGET_HEAD, TARGET_CHECKS };
+
+/* No chat has the attribute CHAT_REFUSED, so only the last check fails. */
+static unsigned refused_checks(enum send_refused refused, struct txn_check checks[])
+{
+    struct slice key = slice_str(CHAT_REFUSED);
+    for (unsigned i = 0; i < refused; i++)
+        checks[i] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = key};
+    checks[refused] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = key};
+    return refused + 1;
+}
+
+static void target_checks(const struct send *send, struct slice member, struct txn_check checks[])
+{
+    enum verdict verdict = target_verdict(send->kind, send->role, &send->target);
+    /* A user who may not read a message learns that it is deleted only by replying to it. */
+    if (send->target.readable || send->kind == EVENT_MSG)
+        checks[TARGET_EXISTS] =
+            (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = send_target(send)};
+    if (verdict == VERDICT_DENIED) /* This fails, because the stream of a member exists. */
+        checks[TARGET_ALLOWED] = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};
+    if (verdict == VERDICT_BY_ROLE)
+        checks[TARGET_ALLOWED] = (struct txn_check){
+            .kind = TXN_IF_EQUALS, .key = member, .value = slice_str(role_name(send->role))};
+}
+
+unsigned send_checks(struct send *send, struct slice member,
+                     struct txn_check checks[SEND_REFUSED_END])
+{
+    if (send->refused != 0) return refused_checks(send->refused, checks);
+    bool has_target = send_target(send) != 0;
+    unsigned fixed = has_target ? TARGET_CHECKS : PLAIN_CHECKS;
+    /* A position that is not needed repeats the membership check. */
+    for (unsigned i = 0; i < fixed; i++)
+        checks[i] = (struct txn_check){.kind = TXN_IF_PRESENT, .key = member};
+    if (has_target) target_checks(send, member, checks);
+    if (send->if_head >= 0)
+        checks[has_target ? TARGET_HEAD : PLAIN_HEAD] =
+            (struct txn_check){.kind = TXN_IF_LAST, .number = (seq_t)send->if_head};
+
+    /* Neither a role nor a block keeps a member from taking something back. */
+    if (send->kind == EVENT_NONE || send->kind == EVENT_DEL ||
+        (!send_is_direct(send) && client_level(send->call.worker->client) < LEVEL_DIFFERS))
+        return has_target || send->if_head >= 0 ? fixed : 1;
+    send->role_checks_at = fixed;
+    if (send_is_direct(send)) {
+        checks[fixed] = BLOCK_CHECK;
+        send->role_checks_count = 1;
+    } else {
+        send->role_checks_count = permission_checks(send_permission(send->kind), send->role,
+                                                    send->announcements, member, checks + fixed);
+    }
+    return fixed + send->role_checks_count;
+}
+
+/* Only the user who made the block learns whose it is. */
+struct fault send_block_fault(const struct send *send)
+{
+    const struct session *session = send->call.session;
+    struct slice a, b;
+    CHECK(chat_parse(send_chat(send), &a, &b) == CHAT_DIRECT);
+    if (session != NULL && session->person != NULL &&
+        (block_known(session->person, a) || block_known(session->person, b)))
+        return (struct fault){.kind = FAULT_DENIED,
+                              .msg = "you have blocked this user: unblock them to write"};
+    return (struct fault){.kind = FAULT_DENIED, .msg = "you cannot write to this user"};
+}
+
+static struct fault refused_fault(const struct send *send, enum send_refused refused)
+{
+    static const struct fault FAULTS[] = {
+        [SEND_NO_ORIGINAL] = {FAULT_GONE, .msg = "the message to be forwarded is deleted"},
+        [SEND_NOT_READ] = {FAULT_NOCHAT, .msg = "you cannot read the message to be forwarded"},
+        [SEND_NO_EVENT] = {FAULT_FIELD, .msg = "re must be the seq of a message"},
+        [SEND_NO_THREAD] = {FAULT_FIELD, .msg = "th must be the seq of a message"},
+        [SEND_NO_FILE] = {FAULT_FIELD,
+                          .msg = "media names a file that is not there, not whole, or not of "
+                                 "this chat"},
+    };
+    if (refused != SEND_SILENCED) return FAULTS[refused];
+    return (struct fault){.kind = FAULT_MUTED, .until_ms = send->silenced_until_ms};
+}
+
+struct fault send_check_fault(const struct send *send, unsigned failed)
+{
+    struct fault fault = {.kind = FAULT_NOCHAT};
+    bool has_target = send_target(send) != 0;
+    if (failed >= SEND_SILENCED && failed < SEND_REFUSED_END) return refused_fault(send, failed);
+    if (failed >= send->role_checks_at && failed < send->role_checks_at + send->role_checks_count)
+        return send_is_direct(send) ? send_block_fault(send)
+                                    : permission_fault(send_permission(send->kind));
+    if (failed == (has_target ? TARGET_MEMBER : PLAIN_MEMBER)) return fault;
+    if (failed == (has_target ? TARGET_HEAD : PLAIN_HEAD)) {
+        /* The check may be that of an earlier attempt, which this one repeats as a void. */
+        fault.kind = FAULT_HEAD;
+        if (send->if_head >= 0)
+            (void)fault_set(&fault, FAULT_HEAD, "the chat's head is not %lld any more",
+                            (long long)send->if_head);
+    } else if (send->kind == EVENT_NONE) {
+        (void)fault_set(&fault, FAULT_GONE, "what was sent under this number was refused");
+    } else if (!has_target) {
+        (void)fault_set(&fault, FAULT_FIELD, "re must be the seq of an event");
+    } else if (failed == TARGET_EXISTS) {
+        fault.kind = FAULT_GONE;
+    } else if (failed == TARGET_ALLOWED || send->kind == EVENT_MSG) {
+        fault = target_fault(send->kind);
+    } else {
+        (void)fault_set(&fault, FAULT_BIG, "a message has %d edits, reactions and pins at most",
+                        ERASE_DEPENDENTS_MAX);
+    }
+    return fault;
+}
