@@ -2,7 +2,6 @@
 target_sources(parley PRIVATE
   batch.c
   bytes.c
-  chat.c
   chat_export.c
   chat_list.c
   chat_post.c

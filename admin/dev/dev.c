@@ -469,17 +469,17 @@ static int print_login(const struct dev *dev, const char *user, uint64_t front)
  * used up, or lost. */
 static int print_invitation(const struct dev *dev)
 {
-    struct cli_link link;
-    char code[SECRET_BYTES + 1];
-    int rv = cli_open(dev->cli, &link, true);
-    if (rv != 0) return rv;
-    dev->cli->admin = true;
-    rv = invite_link(dev->cli, &link, code);
-    cli_close(&link);
-    if (rv != 0) return rv;
-    printf("come in: %s/#join=%s\n", dev->cluster.page, code);
-    printf("         type your name there, once, and you are an administrator\n");
-    return 0;
+    const struct invite_options options = {.uses = 1, .admin = true, .group = ""};
+    struct slice code;
+    int rv = cli_connect(dev->cli);
+    if (rv == 0) rv = invite_issue(dev->cli, &options, &code);
+    if (rv == 0)
+        output_text(
+            "come in: %s/#join=%s\n         type your name there, once, and you are an "
+            "administrator\n",
+            dev->cluster.page, (const char *)code.data);
+    cli_disconnect(dev->cli);
+    return rv;
 }
 
 static int print_where(const struct dev *dev)

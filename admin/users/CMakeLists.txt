@@ -2,11 +2,23 @@
 target_sources(parley PRIVATE
   audit.c
   audit_text.c
-  bot.c
+  bot_add.c
+  bot_list.c
+  bot_setup.c
+  bot_token.c
+  command_add.c
+  hook_add.c
   invite.c
   org.c
+  page_url.c
   people.c
+  token.c
   trace.c
-  user.c
-  user_link.c
-  user_list.c)
+  user_activate.c
+  user_change.c
+  user_format.c
+  user_list.c
+  user_reset.c
+  user_role.c
+  user_show.c
+  user_silence.c)

@@ -1,128 +1,93 @@
-/* admin/users/invite.c -- parley invite: a link that lets people in who have no account yet. */
-#include <stdio.h>
+/* admin/users/invite.c -- parley invite. */
+#include "admin/users/invite.h"
 
 #include "admin/cli/audit.h"
-#include "admin/users/invite.h"
+#include "admin/users/page_url.h"
 #include "chatd/accounts/invite.h"
 #include "chatd/db/chat_codec.h"
 #include "log/base/level.h"
 
-enum { DAY_MS = 24 * 3600 * 1000, WAIT_MS = 15000 };
+enum { DAY_MS = 24 * 3600 * 1000 };
 
-struct inviting {
-    struct client_query members;
-    struct buf owner; /* The group's. */
-    bool done;
-    int err;
+static const struct command_option OPTIONS[] = {
+    {"uses", "N", "Let N people join with the link",
+     OPTION_NUMBER(invite_options, uses, 1, INVITE_USES_MAX, "people", 1)},
+    {"days", "N", "Expire after N days (default 7, or 1 with --admin)",
+     OPTION_NUMBER(invite_options, days, 1, INVITE_DAYS_MAX, "days", 0)},
+    {"admin", NULL, "Make them administrators of the organization",
+     OPTION_FLAG(invite_options, admin)},
+    {"guest", NULL, "Make them guests, who see only the groups they are added to",
+     OPTION_FLAG(invite_options, guest)},
+    {"group", "CHAT", "Add them to this group", OPTION_TEXT(invite_options, group)},
+    PAGE_URL_OPTION(invite_options),
+    {0},
 };
 
-/* In a group's owner's name people enter it. */
-static void members_known(struct client_query *query, int err)
+/* New users are added to the group in its owner's name. */
+static int find_owner(struct task *task, const char *group, struct slice *owner)
 {
-    struct inviting *inviting = CONTAINER_OF(query, struct inviting, members);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
+    if (chat_parse(slice_str(group), NULL, NULL) != CHAT_GROUP)
+        return cli_fail(EXIT_USAGE, "%.80s is no group: c/<id>", group);
+    struct db_scan *scan =
+        db_scan(task, query_attributes(slice_str(group), slice_str(CHAT_MEMBER), 1000));
     struct member_value member;
-    struct item_view item;
-    struct slice user;
-    while (err == 0 && reader_left(&r) > 0) {
-        item_decode(&r, &item);
-        if (r.failed) break;
-        if (key_strip(item.key, CHAT_MEMBER, &user) && member_decode(item.value, &member) == 0 &&
+    for (struct item_view item; db_next_item(scan, &item);)
+        if (key_strip(item.key, CHAT_MEMBER, owner) && member_decode(item.value, &member) == 0 &&
             member.role == ROLE_OWNER)
-            buf_keep(&inviting->owner, user);
-    }
-    buf_free(&query->query.rows);
-    inviting->err = err == 0 && inviting->owner.len == 0 ? ERR_NOT_FOUND : err;
-    inviting->done = true;
+            return 0;
+    return cli_fail(EXIT_FAILED, "%s: no such group, or it has no owner", group);
 }
 
-static int find_owner(struct cli *cli, struct cli_link *link, struct inviting *inviting)
+int invite_issue(struct cli *cli, const struct invite_options *options, struct slice *code)
 {
-    struct slice chat = slice_str(cli->group);
-    if (chat_parse(chat, NULL, NULL) != CHAT_GROUP)
-        return cli_fail(EXIT_USAGE, "%.80s is no group: c/<id>", cli->group);
-    inviting->done = false;
-    inviting->members = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                                        .stream = chat,
-                                                        .prefix = slice_str(CHAT_MEMBER),
-                                                        .limit_count = 10000,
-                                                        .limit_bytes = 1024 * 1024},
-                                              .done = members_known};
-    client_query(link->client, &inviting->members);
-    (void)cli_run(link, &inviting->done, WAIT_MS);
-    if (inviting->err == 0) return 0;
-    return cli_fail(EXIT_FAILED, "%s: no such group, or it has no owner", cli->group);
-}
-
-int invite_link(struct cli *cli, struct cli_link *link, char code[SECRET_BYTES + 1])
-{
-    struct inviting inviting = {0};
-    struct slice made;
-    struct audit *audit;
-    char how[INVITE_WORDS_BYTES];
-    int64_t now_ms = env_wall_ms(link->env);
-    uint64_t days = cli->days != 0 ? cli->days : cli->admin ? INVITE_DAYS_ADMIN : INVITE_DAYS;
-    if (days > INVITE_DAYS_MAX) return cli_fail(EXIT_USAGE, "--days: 1 to 365");
-    if (cli->admin && cli->guest) return cli_fail(EXIT_USAGE, "give --admin or --guest, not both");
-    if (cli->guest && client_level(link->client) < LEVEL_GUESTS)
+    struct cli_link *link = cli->link;
+    if (options->admin && options->guest)
+        return cli_fail(EXIT_USAGE, "give --admin or --guest, not both");
+    if (options->guest && client_level(link->client) < LEVEL_GUESTS)
         return cli_fail(EXIT_FAILED, "--guest: %s", err_text(ERR_LEVEL));
-    int rv = cli->group[0] == '\0' ? 0 : find_owner(cli, link, &inviting);
+    uint64_t days = options->admin ? INVITE_DAYS_ADMIN : INVITE_DAYS;
+    if (options->days != 0) days = options->days;
+    struct invite invite = {.made_ms = env_wall_ms(link->env),
+                            .left = options->uses,
+                            .by_operator = true,
+                            .chat = slice_str(options->group),
+                            .rank = slice_str(options->admin   ? RANK_ADMIN
+                                              : options->guest ? RANK_GUEST
+                                                               : "")};
+    invite.until_ms = invite.made_ms + (int64_t)days * DAY_MS;
+    int rv = invite.chat.len > 0 ? find_owner(link->task, options->group, &invite.by) : 0;
     if (rv != 0) return rv;
-    const struct invite invite = {.made_ms = now_ms,
-                                  .until_ms = now_ms + (int64_t)days * DAY_MS,
-                                  .left = cli->uses == 0 ? 1 : cli->uses,
-                                  .by_operator = true,
-                                  .by = buf_bytes(&inviting.owner),
-                                  .chat = slice_str(cli->group),
-                                  .rank = slice_str(cli->admin   ? RANK_ADMIN
-                                                    : cli->guest ? RANK_GUEST
-                                                                 : "")};
-    invite_words(&invite, how);
-    rv = record_begin(cli, link, "invite.new", cli->group, how, &audit);
-    if (rv == 0) {
-        inviting.err = invite_create(link->task, &invite, &made);
-        record_end(link, audit, inviting.err);
-    }
-    buf_free(&inviting.owner);
+
+    struct audit *audit;
+    char details[INVITE_WORDS_BYTES];
+    invite_words(&invite, details);
+    rv = record_begin(cli, link, "invite.new", options->group, details, &audit);
     if (rv != 0) return rv;
-    if (inviting.err != 0)
-        return cli_fail(EXIT_FAILED, "no invitation: %s", err_text(inviting.err));
-    memcpy(code, made.data, SECRET_BYTES + 1);
-    return 0;
+    int err = invite_create(link->task, &invite, code);
+    record_end(link, audit, err);
+    return err == 0 ? 0 : cli_fail(EXIT_FAILED, "no invitation: %s", err_text(err));
 }
 
-int invite_page(struct cli *cli, char out[CLI_PATH_BYTES])
+static int run(struct cli *cli)
 {
-    if (cli->url[0] != '\0') {
-        size_t len = strlen(cli->url);
-        while (len > 0 && cli->url[len - 1] == '/')
-            len--;
-        snprintf(out, CLI_PATH_BYTES, "%.*s", (int)len, cli->url);
-        return 0;
-    }
-    int rv = cli_find_nodes(cli);
-    if (rv == 0 && cli->dir[0] == '\0' && cli->port == 0 && !cli->guessed)
-        return cli_fail(EXIT_USAGE, "--url https://... is needed: where people open the page");
-    struct cli_cluster cluster;
-    if (rv == 0) rv = cli_cluster_find(cli, &cluster);
-    if (rv == 0) memcpy(out, cluster.page, sizeof(cluster.page));
-    return rv;
+    const struct invite_options *options = cli->options;
+    char page[CLI_PATH_BYTES];
+    struct slice code;
+    int rv = page_url(cli, options->url, page);
+    if (rv == 0) rv = cli_connect_to_change(cli);
+    if (rv == 0) rv = invite_issue(cli, options, &code);
+    if (rv != 0) return rv;
+    struct slice url = task_format(cli->link->task, "%s/#join=%s", page, (const char *)code.data);
+    return output_result(json_pack("{s:o, s:s}", "url", json_of_text(url), "code", code.data),
+                         "%s\n", (const char *)url.data);
 }
 
-int command_invite(struct cli *cli)
-{
-    struct cli_link link;
-    char code[SECRET_BYTES + 1], page[CLI_PATH_BYTES];
-    int rv = invite_page(cli, page);
-    if (rv == 0) rv = cli_open(cli, &link, true);
-    if (rv != 0) return rv;
-    rv = cli_acts(cli);
-    if (rv == 0) rv = invite_link(cli, &link, code);
-    cli_close(&link);
-    if (rv != 0) return rv;
-    if (cli->json)
-        printf("{\"url\":\"%s/#join=%s\",\"code\":\"%s\"}\n", page, code, code);
-    else
-        printf("%s/#join=%s\n", page, code);
-    return EXIT_FINE;
-}
+const struct command COMMAND_INVITE = {
+    .name = "invite",
+    .summary = "Print a link with which people create an account",
+    .example =
+        "parley invite --admin --url https://chat.example.org\nparley invite --uses 20 --days 3",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(invite_options, OPTIONS),
+    .run = run,
+};

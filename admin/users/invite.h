@@ -1,15 +1,18 @@
-/* admin/users/invite.h -- invitations that operators make. */
+/* admin/users/invite.h -- creating an invitation, for `parley invite` and `parley dev`. */
 #ifndef ADMIN_USERS_INVITE_H_
 #define ADMIN_USERS_INVITE_H_
 
 #include "admin/cli/cli.h"
-#include "chatd/proto/secret.h"
 
-/* Make one, as cli's options say. 0, or an exit code after its message. */
-MUST_CHECK int invite_link(struct cli *cli, struct cli_link *link, char code[SECRET_BYTES + 1]);
+struct invite_options {
+    uint64_t uses, days; /* 0 days: the default for the role. */
+    bool admin, guest;
+    const char *group, *url; /* Empty: none. */
+};
 
-/* Where people open the page, without a slash behind: where --url says, else at the first front-end
- * of `parley dev`. 0, or an exit code after its message. */
-MUST_CHECK int invite_page(struct cli *cli, char out[CLI_PATH_BYTES]);
+/* cli is connected, and *code is in its task's memory. Returns 0, or an exit code after its
+ * message. */
+MUST_CHECK int invite_issue(struct cli *cli, const struct invite_options *options,
+                            struct slice *code);
 
 #endif /* ADMIN_USERS_INVITE_H_ */

@@ -1,127 +1,92 @@
-/* admin/users/org.c -- parley org ...: what holds for the whole organisation. */
-#include <stdio.h>
-
+/* admin/users/org.c -- parley org people and org notices: settings of the whole organization. */
 #include "admin/cli/audit.h"
-#include "chatd/db/schema.h"
+#include "log/base/bytes.h"
 
-enum { WAIT_MS = 15000 };
-
-struct org_asking {
-    struct client_query query;
-    struct client_txn txn;
-    bool done;
-    int err;
-};
-
-static void query_done(struct client_query *query, int err)
-{
-    struct org_asking *asking = CONTAINER_OF(query, struct org_asking, query);
-    asking->err = err == ERR_NO_STREAM ? 0 : err; /* Nothing was ever set. */
-    asking->done = true;
-}
-
-static void txn_done(struct client_txn *txn, int err, const struct outcome *outcome,
-                     uint32_t after_ms)
-{
-    struct org_asking *asking = CONTAINER_OF(txn, struct org_asking, txn);
-    (void)after_ms;
-    asking->err = err != 0 ? err : outcome->status;
-    asking->done = true;
-}
-
-/* A setting, and what each of its values means; the first one is that without the attribute. */
+/* A setting, and what each of its values means. The first value is the default. */
 struct org_setting {
-    const char *key, *act;
-    struct {
-        const char *value, *means;
-    } values[3];
+    const char *key, *action, *allowed;
+    struct org_value {
+        const char *name, *meaning;
+    } values[4];
 };
-static const struct org_setting PEOPLE = {
-    ORG_PEOPLE,
-    "org.people",
-    {{PEOPLE_ALL, "people see everybody in the organisation"},
-     {PEOPLE_SHARED, "people see those with whom they share a group"}}};
-static const struct org_setting NOTICES = {
-    ORG_NOTICES,
-    "org.notices",
-    {{NOTICES_TEXT, "notices on people's devices tell who says what"},
-     {NOTICES_NAME, "notices on people's devices tell who wrote, and in which chat"},
-     {NOTICES_NONE, "notices on people's devices tell that there is a message"}}};
 
-/* The place of value among the setting's; -1: it is none of them. */
-static int value_find(const struct org_setting *setting, struct slice value)
+static const struct org_value *find_value(const struct org_setting *setting, struct slice name)
 {
-    for (int i = 0; i < (int)ARRAY_COUNT(setting->values); i++)
-        if (setting->values[i].value != NULL &&
-            slice_equal(value, slice_str(setting->values[i].value)))
-            return i;
-    return -1;
+    for (const struct org_value *value = setting->values; value->name != NULL; value++)
+        if (slice_is(name, value->name)) return value;
+    return NULL;
 }
 
-/* Both: 0, or an exit code after its message. */
-static int setting_write(struct cli *cli, struct cli_link *link, const struct org_setting *setting,
-                         const char *value)
+static int store(struct cli *cli, const struct org_setting *setting, const char *name)
 {
-    struct org_asking asking = {.err = ERR_TIMEOUT};
-    const struct txn_set set = {.key = slice_str(setting->key), .value = slice_str(value)};
-    const struct txn txn = {.stream = slice_str(ORG_STREAM), .sets = &set, .sets_count = 1};
     struct audit *audit;
-    int rv = record_begin(cli, link, setting->act, "", value, &audit);
+    if (find_value(setting, slice_str(name)) == NULL)
+        return cli_fail(EXIT_USAGE, "%.80s: %s", name, setting->allowed);
+    int rv = cli_connect_to_change(cli);
+    if (rv == 0) rv = record_begin(cli, cli->link, setting->action, "", name, &audit);
     if (rv != 0) return rv;
-    asking.txn = (struct client_txn){.txn = &txn, .done = txn_done};
-    client_txn(link->client, &asking.txn);
-    (void)cli_run(link, &asking.done, WAIT_MS);
-    record_end(link, audit, asking.err);
-    return asking.err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(asking.err));
+    struct db_txn *txn = db_txn(cli->link->task, slice_str(ORG_STREAM));
+    db_set(txn, slice_str(setting->key), slice_str(name));
+    int err = db_commit(txn);
+    record_end(cli->link, audit, err);
+    return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(err));
 }
 
-static int setting_tell(const struct cli *cli, struct cli_link *link,
-                        const struct org_setting *setting)
+static int show_or_set(struct cli *cli, const struct org_setting *setting)
 {
-    struct org_asking asking = {.err = ERR_TIMEOUT,
-                                .query = {.query = {.kind = STORE_ATTRIBUTES,
-                                                    .stream = slice_str(ORG_STREAM),
-                                                    .prefix = slice_str(setting->key),
-                                                    .limit_count = 1,
-                                                    .limit_bytes = VALUE_BYTES_MAX},
-                                          .done = query_done}};
-    client_query(link->client, &asking.query);
-    (void)cli_run(link, &asking.done, WAIT_MS);
-    struct reader r = reader_of(buf_bytes(&asking.query.query.rows));
-    struct item_view item = {.value = {NULL, 0}};
-    if (asking.err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
-    int at = value_find(setting, item.value);
-    if (at < 0) at = 0;
-    buf_free(&asking.query.query.rows);
-    if (asking.err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(asking.err));
-    if (cli->json)
-        printf("{\"%s\":\"%s\"}\n", setting->key, setting->values[at].value);
-    else
-        puts(setting->values[at].means);
-    return 0;
-}
-
-static int setting_command(struct cli *cli, const struct org_setting *setting, const char *allowed)
-{
-    const char *value = cli->words[0];
-    struct cli_link link;
-    if (value != NULL && value_find(setting, slice_str(value)) < 0)
-        return cli_fail(EXIT_USAGE, "%.80s: %s", value, allowed);
-    int rv = value == NULL ? 0 : cli_acts(cli);
-    if (rv == 0) rv = cli_open(cli, &link, true);
+    struct item_view item;
+    int rv = cli->words[0] == NULL ? cli_connect(cli) : store(cli, setting, cli->words[0]);
     if (rv != 0) return rv;
-    if (value != NULL) rv = setting_write(cli, &link, setting, value);
-    if (rv == 0) rv = setting_tell(cli, &link, setting);
-    cli_close(&link);
-    return rv;
+    int err = db_get(cli->link->task, slice_str(ORG_STREAM), slice_str(setting->key), &item);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
+    const struct org_value *value = find_value(setting, item.value);
+    if (value == NULL) value = setting->values;
+    return output_result(json_pack("{s:s}", setting->key, value->name), "%s\n", value->meaning);
 }
 
-int command_org_people(struct cli *cli)
+static int run_people(struct cli *cli)
 {
-    return setting_command(cli, &PEOPLE, "all or shared");
+    static const struct org_setting PEOPLE = {
+        ORG_PEOPLE,
+        "org.people",
+        "all or shared",
+        {{PEOPLE_ALL, "people see everybody in the organisation"},
+         {PEOPLE_SHARED, "people see those with whom they share a group"}}};
+    return show_or_set(cli, &PEOPLE);
 }
 
-int command_org_notices(struct cli *cli)
+static int run_notices(struct cli *cli)
 {
-    return setting_command(cli, &NOTICES, "text, name or none");
+    static const struct org_setting NOTICES = {
+        ORG_NOTICES,
+        "org.notices",
+        "text, name or none",
+        {{NOTICES_TEXT, "notices on people's devices tell who says what"},
+         {NOTICES_NAME, "notices on people's devices tell who wrote, and in which chat"},
+         {NOTICES_NONE, "notices on people's devices tell that there is a message"}}};
+    return show_or_set(cli, &NOTICES);
 }
+
+const struct command COMMAND_ORG_PEOPLE = {
+    .name = "org people",
+    .arguments = "[all|shared]",
+    .summary = "Show or set which other users a user can see",
+    .details =
+        "With `all`, the default, they see everybody. With `shared`, they see only those with whom "
+        "they share a group.",
+    .example = "parley org people shared",
+    .shared = CLI_CLUSTER,
+    .run = run_people,
+};
+
+const struct command COMMAND_ORG_NOTICES = {
+    .name = "org notices",
+    .arguments = "[text|name|none]",
+    .summary = "Show or set how much of a message push notifications reveal",
+    .details =
+        "With `text`, the default, they show the sender and the text. With `name`, they show the "
+        "sender and the chat. With `none`, they say only that there is a message.",
+    .example = "parley org notices name",
+    .shared = CLI_CLUSTER,
+    .run = run_notices,
+};

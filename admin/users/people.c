@@ -12,137 +12,72 @@
 #include "log/base/escape.h"
 
 enum {
-    WAIT_MS = 60000, /* The client's own deadline ends it sooner. */
     PAGE_PEOPLE = 100,
-    PAGE_BYTES = 256 * 1024,
     NEAR_MAX = 5,     /* Told, of those who may be meant. */
     DEVICES_MAX = 50, /* As many as a user has. */
 };
 
-static const struct slice NONE = {"", 0};
-
 /* ---- what is known of them ---- */
 
-static void take_name(struct person_view *person, struct slice value)
-{
-    if (value.len > 0) person->name = mem_string(value);
-}
-
-static void take_login(struct person_view *person, struct slice value)
-{
-    person->login = mem_string(value);
-}
-
-static void take_rank(struct person_view *person, struct slice value)
-{
-    person->admin = slice_equal(value, slice_str(RANK_ADMIN));
-}
-
-static void take_guest(struct person_view *person, struct slice value)
-{
-    (void)value;
-    person->guest = true;
-}
-
-static void take_off(struct person_view *person, struct slice value)
-{
-    (void)value;
-    person->off = true;
-}
-
-static int64_t time_of(struct slice value)
-{
-    struct reader r = reader_of(value);
-    return (int64_t)read_u64(&r);
-}
-
-static void take_joined(struct person_view *person, struct slice value)
-{
-    person->joined_ms = time_of(value);
-}
-
-static void take_silence(struct person_view *person, struct slice value)
-{
-    person->silent_ms = time_of(value);
-}
-
-static void take_seen(struct person_view *person, struct slice value)
-{
-    int64_t left_ms = slice_integer(value);
-    if (left_ms > person->seen_ms) person->seen_ms = left_ms;
-}
-
-/* Who is here now may have never left. */
-static void take_device(struct person_view *person, struct slice value)
-{
-    struct device_value device;
-    if (device_decode(value, &device) == 0 && device.last_ms > person->seen_ms)
-        person->seen_ms = device.last_ms;
-}
-
-/* The first `count` attributes whose key is, or begins with, this one. */
+/* The attributes that a view is made of, each with the number of rows to read. */
 static const struct {
-    const char *key;
+    const char *prefix;
     uint32_t count;
-    void (*take)(struct person_view *person, struct slice value);
-} PARTS[] = {{USER_NAME, 1, take_name},       {LOGIN_NAMES, 1, take_login},
-             {USER_RANK, 1, take_rank},       {USER_GUEST, 1, take_guest},
-             {USER_OFF, 1, take_off},         {USER_ACCOUNT, 1, take_joined},
-             {USER_SILENCE, 1, take_silence}, {USER_DEVICE, DEVICES_MAX, take_device},
-             {"seen", 1, take_seen}};
+} PARTS[] = {{USER_NAME, 1},    {LOGIN_NAMES, 1}, {USER_RANK, 1},
+             {USER_GUEST, 1},   {USER_OFF, 1},    {USER_ACCOUNT, 1},
+             {USER_SILENCE, 1}, {USER_SEEN, 1},   {USER_DEVICE, DEVICES_MAX}};
 
-struct people_reading {
-    unsigned pending;
-    int err;
-    bool done;
-};
-
-struct part_reading {
-    struct client_query query;
-    struct people_reading *people;
-    struct person_view *person;
-    void (*take)(struct person_view *person, struct slice value);
-    char stream[USER_STREAM_BYTES];
-};
-
-static void part_read(struct client_query *query, int err)
+static void take_item(struct person_view *person, const struct item_view *item)
 {
-    struct part_reading *part = CONTAINER_OF(query, struct part_reading, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item;
-    if (err == 0) part->person->known = true;
-    while (err == 0 && reader_left(&r) > 0) {
-        item_decode(&r, &item);
-        if (r.failed) break;
-        part->take(part->person, item.value);
-    }
-    if (err != 0 && err != ERR_NO_STREAM) part->people->err = err;
-    part->people->done = --part->people->pending == 0;
-    buf_free(&query->query.rows);
+    struct reader reader = reader_of(item->value);
+    int64_t time_ms = (int64_t)read_u64(&reader), seen_ms = 0;
+    struct device_value device;
+    if (slice_is(item->key, USER_NAME) && item->value.len > 0)
+        person->name = mem_string(item->value);
+    if (slice_starts(item->key, LOGIN_NAMES)) person->login = mem_string(item->value);
+    if (slice_is(item->key, USER_RANK)) person->admin = slice_is(item->value, RANK_ADMIN);
+    if (slice_is(item->key, USER_GUEST)) person->guest = true;
+    if (slice_is(item->key, USER_OFF)) person->off = true;
+    if (slice_is(item->key, USER_ACCOUNT)) person->joined_ms = time_ms;
+    if (slice_is(item->key, USER_SILENCE)) person->silent_ms = time_ms;
+    if (slice_is(item->key, USER_SEEN)) seen_ms = slice_integer(item->value);
+    /* A user who is online may never have left. */
+    if (slice_starts(item->key, USER_DEVICE) && device_decode(item->value, &device) == 0)
+        seen_ms = device.last_ms;
+    if (seen_ms > person->seen_ms) person->seen_ms = seen_ms;
 }
 
 int people_read(struct cli_link *link, struct person_view *people, unsigned count)
 {
-    struct people_reading reading = {.pending = count * ARRAY_COUNT(PARTS), .done = count == 0};
-    struct part_reading *parts = mem_zero((reading.pending + 1) * sizeof(*parts)), *part = parts;
-    for (unsigned i = 0; i < count; i++) {
-        for (size_t k = 0; k < ARRAY_COUNT(PARTS); k++, part++) {
-            part->people = &reading;
-            part->person = &people[i];
-            part->take = PARTS[k].take;
-            part->query = (struct client_query){
-                .query = {.kind = STORE_ATTRIBUTES,
-                          .stream = user_stream(part->stream, slice_str(people[i].id)),
-                          .prefix = slice_str(PARTS[k].key),
-                          .limit_count = PARTS[k].count,
-                          .limit_bytes = VALUE_BYTES_MAX},
-                .done = part_read};
-            client_query(link->client, &part->query);
-        }
+    enum { EACH = ARRAY_COUNT(PARTS) };
+    struct task *task = link->task;
+    const struct task_block *mark = task_mark(task);
+    size_t total = (size_t)count * EACH;
+    struct store_query *queries = task_alloc(task, total * sizeof(*queries));
+    int *errs = task_alloc(task, total * sizeof(*errs)), err = 0;
+    for (size_t i = 0; i < total; i++)
+        queries[i] = query_attributes(db_name(task, USER_STREAM, slice_str(people[i / EACH].id)),
+                                      slice_str(PARTS[i % EACH].prefix), PARTS[i % EACH].count);
+    db_query_all(task, queries, errs, total);
+    for (size_t i = 0; i < total; i++) {
+        struct slice rows = buf_bytes(&queries[i].rows);
+        if (errs[i] == 0) people[i / EACH].known = true;
+        if (errs[i] != 0 && errs[i] != ERR_NO_STREAM) err = errs[i];
+        for (struct item_view item; next_item(&rows, &item);)
+            take_item(&people[i / EACH], &item);
     }
-    CHECK(cli_run(link, &reading.done, WAIT_MS));
-    free(parts);
-    return reading.err;
+    task_free_since(task, mark);
+    return err;
+}
+
+static void person_free(void *person)
+{
+    people_free(person, 1);
+}
+
+struct person_view *person_new(struct task *task)
+{
+    return task_alloc_with(task, sizeof(struct person_view), person_free);
 }
 
 void people_free(struct person_view *people, unsigned count)
@@ -193,12 +128,9 @@ static void page_begin(struct page *page, struct slice words, bool no_others)
 
 static void page_take(struct page *page, struct slice rows)
 {
-    struct reader r = reader_of(rows);
     struct directory_entry entry;
-    struct item_view item;
-    while (reader_left(&r) > 0 && page->count < PAGE_PEOPLE) {
-        item_decode(&r, &item);
-        if (r.failed || item.key.len > sizeof(page->after)) break;
+    for (struct item_view item; page->count < PAGE_PEOPLE && next_item(&rows, &item);) {
+        if (item.key.len > sizeof(page->after)) break;
         memcpy(page->after, item.key.data, item.key.len);
         page->after_len = item.key.len;
         char *key = page->keys[page->count].bytes;
@@ -214,20 +146,16 @@ static void page_take(struct page *page, struct slice rows)
 /* Read it, and what is known of those in it; people_free them. */
 static int page_read(struct cli_link *link, struct page *page)
 {
-    struct client_query query;
+    const struct task_block *mark = task_mark(link->task);
+    struct store_query query = query_attributes(
+        slice_str(DIRECTORY_PEOPLE), (struct slice){page->prefix, page->prefix_len}, PAGE_PEOPLE);
+    query.after = (struct slice){page->after, page->after_len};
     memset(page->people, 0, sizeof(page->people));
     page->count = 0;
-    int err = cli_ask(link,
-                      &(struct store_query){.kind = STORE_ATTRIBUTES,
-                                            .stream = slice_str(DIRECTORY_PEOPLE),
-                                            .prefix = {page->prefix, page->prefix_len},
-                                            .after = {page->after, page->after_len},
-                                            .limit_count = PAGE_PEOPLE,
-                                            .limit_bytes = PAGE_BYTES},
-                      &query);
-    if (err == 0) page_take(page, buf_bytes(&query.query.rows));
-    page->more = err == 0 && query.query.more;
-    buf_free(&query.query.rows);
+    int err = db_query(link->task, &query);
+    page_take(page, buf_bytes(&query.rows));
+    page->more = query.more;
+    task_free_since(link->task, mark);
     if (err == ERR_NO_STREAM) return 0; /* Nobody has a name so far. */
     return err == 0 ? people_read(link, page->people, page->count) : err;
 }
@@ -328,18 +256,10 @@ int people_list(struct cli_link *link, const struct people_wanted *wanted,
 static int add_login(struct cli_link *link, const char *typed, struct page *page)
 {
     char name[LOGIN_STREAM_BYTES];
-    struct item_view item = {.value = NONE};
-    struct client_query query;
+    struct item_view item;
     struct slice stream;
     if (!login_typed(slice_str(typed), name, &stream)) return 0;
-    int err = cli_ask(link,
-                      &(struct store_query){.kind = STORE_ATTRIBUTES,
-                                            .stream = stream,
-                                            .prefix = slice_str(LOGIN_USER),
-                                            .limit_count = 1},
-                      &query);
-    struct reader r = reader_of(buf_bytes(&query.query.rows));
-    if (err == 0 && reader_left(&r) > 0) item_decode(&r, &item);
+    int err = db_get(link->task, stream, slice_str(LOGIN_USER), &item);
     bool there = !id_valid(item.value);
     for (unsigned i = 0; i < page->count; i++)
         there |= slice_equal(slice_str(page->people[i].id), item.value);
@@ -348,8 +268,7 @@ static int add_login(struct cli_link *link, const char *typed, struct page *page
         memcpy(person->id, item.value.data, item.value.len);
         err = people_read(link, person, 1);
     }
-    buf_free(&query.query.rows);
-    return err == ERR_NO_STREAM ? 0 : err;
+    return err;
 }
 
 static int refuse(const char *typed, const char *why, const struct page *page)

@@ -8,6 +8,8 @@
 #include "chatd/db/directory.h"
 #include "chatd/proto/ids.h"
 
+#define USER_ARGUMENT_HELP "USER is an id, a login name or a display name; u/ID means only that id."
+
 struct person_view {
     char id[ID_BYTES_MAX + 1];
     char *name, *login; /* As they are typed and shown; NULL: none. */
@@ -21,6 +23,7 @@ struct person_view {
 /* Fill in count of them, whose ids are set. 0, or an ERR_*. */
 MUST_CHECK int people_read(struct cli_link *link, struct person_view *people, unsigned count);
 void people_free(struct person_view *people, unsigned count); /* What they hold. */
+struct person_view *person_new(struct task *task); /* An empty one that the task frees. */
 
 /* Who is meant by typed: an id, a log-in name, or what they are called, without regard to case,
  * accents and blanks; u/ID means that id and nothing else. new_too: it may be the id of somebody

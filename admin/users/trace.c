@@ -1,160 +1,155 @@
-/* admin/users/trace.c -- parley trace: one person's requests as front-ends answer them, with times.
+/* admin/users/trace.c -- parley trace.
  *
- * The command names the person in the organisation's settings, for LEASE_MS at a time: so it ends
- * by itself when the command is killed. Front-ends tell each request by a signal
+ * The command names the user in the organization's settings for LEASE_MS at a time, so tracing ends
+ * by itself if the command is killed. Front-ends report each request with a signal
  * (chatd/live/journal.h). */
-#include <jansson.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <time.h>
 
 #include "admin/cli/audit.h"
-#include "admin/cli/terminal.h"
 #include "admin/users/people.h"
-#include "chatd/db/schema.h"
 #include "chatd/proto/json.h"
 
 enum {
-    SECONDS_DEFAULT = 600,
-    WAIT_MS = 15000,
+    LISTEN_MS = 15000,
     LEASE_MS = 5 * 60 * 1000, /* The clocks of front-ends may be ahead by most of it. */
     RENEW_MS = 20 * 1000,
 };
 
-struct tracing {
-    const struct cli *cli;
-    struct cli_link link;
-    const char *user;
-    struct client_txn txn;
-    int err;
-    bool done, listens, over;
+struct trace_options {
+    uint64_t seconds;
 };
 
-static double number_of(json_t *tree, const char *key)
+static const struct command_option OPTIONS[] = {
+    {"seconds", "S", "Stop after S seconds, or at Ctrl-C",
+     OPTION_NUMBER(trace_options, seconds, 1, 3600, "seconds", 600)},
+    {0},
+};
+
+struct trace {
+    struct cli_link *link;
+    const char *user;
+    bool listening, over;
+};
+
+static double number_of(json_t *request, const char *key)
 {
-    return json_number_value(json_object_get(tree, key));
+    return json_number_value(json_object_get(request, key));
 }
 
-static void line_print(json_t *told)
+static void print_line(json_t *request)
 {
     char clock[16];
     struct tm parts;
-    int64_t ms = json_integer_value(json_object_get(told, "ts"));
+    int64_t ms = json_integer_value(json_object_get(request, "ts"));
     time_t seconds = (time_t)(ms / 1000);
     CHECK(gmtime_r(&seconds, &parts) != NULL && strftime(clock, sizeof(clock), "%T", &parts) > 0);
-    printf("%s.%03d  %-12s %.0f %-8s %8.1f ms  %s  ", clock, (int)(ms % 1000),
-           json_member_text(told, "op"), number_of(told, "code"), json_member_text(told, "t"),
-           number_of(told, "us") / 1000, json_member_text(told, "front"));
-    terminal_text(slice_str(json_member_text(told, "d")));
-    if (json_object_get(told, "c") != NULL) {
-        fputs("  ", stdout);
-        terminal_text(slice_str(json_member_text(told, "c")));
-        printf(" in partition %.0f", number_of(told, "part"));
+    output_text("%s.%03d  %-12s %.0f %-8s %8.1f ms  %s  ", clock, (int)(ms % 1000),
+                json_member_text(request, "op"), number_of(request, "code"),
+                json_member_text(request, "t"), number_of(request, "us") / 1000,
+                json_member_text(request, "front"));
+    output_escaped(json_member_slice(request, "d"));
+    if (json_object_get(request, "c") != NULL) {
+        output_text("  ");
+        output_escaped(json_member_slice(request, "c"));
+        output_text(" in partition %.0f", number_of(request, "part"));
     }
-    if (json_object_get(told, "commit_us") != NULL)
-        printf(", whose leader took %.1f ms", number_of(told, "commit_us") / 1000);
+    if (json_object_get(request, "commit_us") != NULL)
+        output_text(", whose leader took %.1f ms", number_of(request, "commit_us") / 1000);
+    output_text("\n");
 }
 
-static void heard(void *arg, struct slice payload)
+static void on_signal(void *arg, struct slice payload)
 {
-    struct tracing *tracing = arg;
-    json_t *told = json_loadb(payload.data, payload.len, 0, NULL);
-    const char *chat = json_member_text(told, "c");
-    if (chat[0] != '\0')
-        json_object_set_new(
-            told, "part", json_integer(client_partition_of(tracing->link.client, slice_str(chat))));
-    if (strcmp(json_member_text(told, "u"), tracing->user) == 0) {
-        if (tracing->cli->json)
-            terminal_json(told);
-        else
-            line_print(told);
-        if (putchar('\n') == EOF || fflush(stdout) != 0) tracing->over = true;
+    struct trace *trace = arg;
+    json_t *request = json_loadb(payload.data, payload.len, 0, NULL);
+    struct slice chat = json_member_slice(request, "c");
+    if (chat.len > 0)
+        json_object_set_new(request, "part",
+                            json_integer(client_partition_of(trace->link->client, chat)));
+    if (strcmp(json_member_text(request, "u"), trace->user) == 0) {
+        print_line(request);
+        output_json(json_incref(request));
+        if (fflush(stdout) != 0 || ferror(stdout)) trace->over = true;
     }
-    json_decref(told);
+    json_decref(request);
 }
 
-static void started(void *arg, const struct stream_head *head)
+static void on_started(void *arg, const struct stream_head *head)
 {
     (void)head;
-    ((struct tracing *)arg)->listens = true;
+    ((struct trace *)arg)->listening = true;
 }
 
-static void named(struct client_txn *txn, int err, const struct outcome *outcome, uint32_t after_ms)
+static void on_interrupt(void *arg)
 {
-    struct tracing *tracing = CONTAINER_OF(txn, struct tracing, txn);
-    (void)after_ms;
-    tracing->err = err != 0 ? err : outcome->status;
-    tracing->done = true;
+    ((struct trace *)arg)->over = true;
 }
 
-/* Tell front-ends to trace the user, or no longer. 0, or an ERR_*. */
-static int name(struct tracing *tracing, bool on)
+/* Tell the front-ends to trace the user for another LEASE_MS, or to stop. */
+static int set_lease(struct trace *trace, bool on)
 {
-    struct buf value = {0};
-    buf_u64(&value, (uint64_t)env_wall_ms(tracing->link.env) + LEASE_MS);
-    buf_slice(&value, slice_str(tracing->user));
-    const struct txn_set set = {.key = slice_str(ORG_TRACE),
-                                .value = on ? buf_bytes(&value) : slice_str(""),
-                                .flags = on ? 0 : TXN_SET_DROP};
-    const struct txn txn = {.stream = slice_str(ORG_STREAM), .sets = &set, .sets_count = 1};
-    tracing->done = false;
-    tracing->txn = (struct client_txn){.txn = &txn, .done = named};
-    client_txn(tracing->link.client, &tracing->txn);
-    buf_free(&value);
-    return cli_run(&tracing->link, &tracing->done, WAIT_MS) ? tracing->err : ERR_TIMEOUT;
+    struct task *task = trace->link->task;
+    struct buf *value = task_buf(task);
+    if (on) {
+        buf_u64(value, (uint64_t)env_wall_ms(task->env) + LEASE_MS);
+        buf_slice(value, slice_str(trace->user));
+    }
+    struct db_txn *txn = db_txn(task, slice_str(ORG_STREAM));
+    db_set_or_drop(txn, slice_str(ORG_TRACE), buf_bytes(value));
+    return db_commit(txn);
 }
 
-static void interrupted(void *arg)
+/* A failed renewal does not end it: a cluster in trouble is when a trace is wanted. */
+static int follow(struct trace *trace, uint64_t seconds)
 {
-    ((struct tracing *)arg)->over = true;
-}
-
-/* It goes on while the cluster has trouble: that is when people want it. */
-static int follow(struct tracing *tracing)
-{
-    static const struct tail_handlers HANDLERS = {.started = started, .signal = heard};
-    struct cli_link *link = &tracing->link;
-    uint64_t seconds = tracing->cli->seconds > 0 ? tracing->cli->seconds : SECONDS_DEFAULT;
+    static const struct tail_handlers HANDLERS = {.started = on_started, .signal = on_signal};
+    struct cli_link *link = trace->link;
     struct client_tail *tail =
         client_tail_open(link->client, slice_str(TRACE_STREAM), TAIL_HEADS,
-                         (struct tail_position){0, 0}, false, &HANDLERS, tracing);
-    int err = env_uv_on_term(link->uv, interrupted, tracing);
+                         (struct tail_position){0, 0}, false, &HANDLERS, trace);
+    int err = env_uv_on_term(link->uv, on_interrupt, trace);
     if (err == 0)
-        err = cli_run(link, &tracing->listens, WAIT_MS) ? name(tracing, true) : ERR_TIMEOUT;
-    if (err == 0 && !tracing->cli->json)
-        fprintf(stderr, "parley: follows %s for %llu s; times are UTC\n", tracing->user,
-                (unsigned long long)seconds);
+        err = cli_run(link, &trace->listening, LISTEN_MS) ? set_lease(trace, true) : ERR_TIMEOUT;
+    if (err == 0)
+        output_note("parley: follows %s for %" PRIu64 " s; times are UTC\n", trace->user, seconds);
     uint64_t now_ms = env_now_ms(link->env), until_ms = now_ms + seconds * 1000;
     for (; err == 0 && now_ms < until_ms; now_ms = env_now_ms(link->env)) {
-        if (cli_run(link, &tracing->over,
-                    until_ms - now_ms < RENEW_MS ? until_ms - now_ms : RENEW_MS))
-            break;
-        (void)name(tracing, true);
+        uint64_t left_ms = until_ms - now_ms;
+        if (cli_run(link, &trace->over, left_ms < RENEW_MS ? left_ms : RENEW_MS)) break;
+        (void)set_lease(trace, true);
     }
-    if (err == 0) (void)name(tracing, false);
+    if (err == 0) (void)set_lease(trace, false);
     client_tail_close(tail);
     return err;
 }
 
-int command_trace(struct cli *cli)
+static int run(struct cli *cli)
 {
-    struct tracing tracing = {.cli = cli};
-    struct person_view person;
+    const struct trace_options *options = cli->options;
     struct audit *audit;
-    int rv = cli_open(cli, &tracing.link, true);
+    int rv = cli_connect(cli);
     if (rv != 0) return rv;
-    rv = people_find_any(&tracing.link, cli->words[0], &person);
-    if (rv == 0 && !person.known && !cli->json)
-        fprintf(stderr, "parley: %s is nobody in `parley user list`, and is taken for an id\n",
-                person.id);
-    tracing.user = person.id;
-    if (rv == 0) rv = record_begin(cli, &tracing.link, "trace", person.id, "", &audit);
-    if (rv == 0) {
-        int err = follow(&tracing);
-        record_end(&tracing.link, audit, err);
-        if (err != 0) rv = cli_fail(EXIT_FAILED, "%s", err_text(err));
-    }
-    people_free(&person, 1);
-    cli_close(&tracing.link);
-    return rv;
+    struct person_view *user = person_new(cli->link->task);
+    rv = people_find_any(cli->link, cli->words[0], user);
+    if (rv == 0 && !user->known)
+        output_note("parley: %s is nobody in `parley user list`, and is taken for an id\n",
+                    user->id);
+    if (rv == 0) rv = record_begin(cli, cli->link, "trace", user->id, "", &audit);
+    if (rv != 0) return rv;
+    struct trace *trace = task_alloc(cli->link->task, sizeof(*trace)); /* A signal may come late. */
+    *trace = (struct trace){.link = cli->link, .user = user->id};
+    int err = follow(trace, options->seconds);
+    record_end(cli->link, audit, err);
+    return err == 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s", err_text(err));
 }
+
+const struct command COMMAND_TRACE = {
+    .name = "trace",
+    .arguments = "USER",
+    .summary = "Print a user's requests as they are answered, with their latencies",
+    .details = USER_ARGUMENT_HELP,
+    .example = "parley trace anna@example.org --seconds 60",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(trace_options, OPTIONS),
+    .run = run,
+};

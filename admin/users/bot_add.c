@@ -1,0 +1,26 @@
+/* admin/users/bot_add.c -- parley bot add. */
+#include "admin/users/bot_setup.h"
+
+static const struct command_option OPTIONS[] = {BOT_CHAT_OPTION("Add the bot to this group"), {0}};
+
+static int run(struct cli *cli)
+{
+    struct bot_setup setup = {.action = "bot.add"};
+    int rv = bot_setup_begin(cli, &setup);
+    if (rv == 0) rv = bot_setup_finish(cli, &setup);
+    if (rv != 0) return rv;
+    const char *token = setup.bot.token.data;
+    return output_result(json_pack("{s:s, s:s}", "user", setup.bot.id.data, "token", token), "%s\n",
+                         token);
+}
+
+const struct command COMMAND_BOT_ADD = {
+    .name = "bot add",
+    .arguments = "NAME",
+    .summary = "Create a bot, and print its token",
+    .details = "The token is shown only once. `parley bot token` replaces it.",
+    .example = "parley bot add Deployer --chat c/5d0c2e7b9a1f4638c7e2d1b0a9f83746",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(bot_options, OPTIONS),
+    .run = run,
+};

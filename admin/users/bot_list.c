@@ -1,0 +1,51 @@
+/* admin/users/bot_list.c -- parley bot list. */
+#include "admin/users/user_format.h"
+
+enum { PAGE_BOTS = 100 };
+
+/* Add the next bots of the scan to the table. Returns how many were read, or an ERR_*. */
+static int list_page(struct cli_link *link, struct db_scan *scan, struct output_table *table)
+{
+    struct person_view bots[PAGE_BOTS] = {0};
+    unsigned count = 0;
+    struct slice id;
+    for (struct item_view item; count < PAGE_BOTS && db_next_item(scan, &item);)
+        if (key_strip(item.key, DIRECTORY_SUBJECT USER_STREAM, &id) && id.len <= ID_BYTES_MAX)
+            memcpy(bots[count++].id, id.data, id.len);
+    int err = scan->err != 0 ? scan->err : people_read(link, bots, count);
+    for (const struct person_view *bot = bots; bot < bots + count && err == 0; bot++) {
+        char seen[CERT_DATE_BYTES];
+        if (bot->off || bot->name == NULL) continue;
+        json_t *json = json_pack("{s:s, s:s, s:o*}", "user", bot->id, "name", bot->name, "seen",
+                                 bot->seen_ms > 0 ? json_integer(bot->seen_ms) : NULL);
+        output_row(table, json, "%s\t%s\t%s", bot->name, bot->id, user_last_seen(bot, seen));
+    }
+    people_free(bots, count);
+    return err != 0 ? err : (int)count;
+}
+
+static int run(struct cli *cli)
+{
+    struct output_table table = {0};
+    int rv = cli_connect(cli);
+    if (rv != 0) return rv;
+    /* The directory has an entry for each, by id. */
+    struct db_scan *scan =
+        db_scan(cli->link->task,
+                query_attributes(slice_str(DIRECTORY_PEOPLE),
+                                 slice_str(DIRECTORY_SUBJECT USER_STREAM BOT_ID), PAGE_BOTS));
+    output_row(&table, NULL, "name\tid\tlast here");
+    int count = PAGE_BOTS;
+    while (count == PAGE_BOTS)
+        count = list_page(cli->link, scan, &table);
+    output_table_print(&table);
+    return count >= 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s", err_text(count));
+}
+
+const struct command COMMAND_BOT_LIST = {
+    .name = "bot list",
+    .summary = "List the bots, including those of webhooks and slash commands",
+    .example = "parley bot list",
+    .shared = CLI_CLUSTER,
+    .run = run,
+};

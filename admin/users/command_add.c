@@ -1,0 +1,96 @@
+/* admin/users/command_add.c -- parley command add. */
+#include "admin/users/bot_setup.h"
+#include "chatd/bots/command.h"
+#include "chatd/proto/out.h"
+
+static const struct command_option OPTIONS[] = {
+    BOT_CHAT_OPTION("The group (required)"),
+    {"to", "URL", "The server that handles the command (required)", OPTION_TEXT(bot_options, to)},
+    PAGE_URL_OPTION(bot_options),
+    {0},
+};
+
+static struct slice help_of(const struct cli *cli)
+{
+    return slice_str(cli->words[1] == NULL ? "" : cli->words[1]);
+}
+
+/* Delete the first command in rows whose bot has left the group. Returns whether there was one. */
+static bool drop_orphan(struct task *task, struct slice group, struct slice rows)
+{
+    struct slash command;
+    for (struct item_view item, member; next_item(&rows, &item);) {
+        if (command_decode(item.value, &command) != 0) return false;
+        if (db_get(task, group, KEY(CHAT_MEMBER, command.bot), &member) != 0 || member.version != 0)
+            continue;
+        struct db_txn *txn = db_txn(task, slice_str(HOOKS_STREAM));
+        db_drop(txn, item.key);
+        return db_commit(txn) == 0;
+    }
+    return false;
+}
+
+static int make_room(struct task *task, struct slice group)
+{
+    struct slice rows;
+    bool full;
+    int rv =
+        bot_count_hooks(task, command_key(task, group, slice_str("")), COMMANDS_MAX, &rows, &full);
+    if (!full || drop_orphan(task, group, rows)) return rv;
+    return cli_fail(EXIT_FAILED, "there are %d of them: no more are allowed", COMMANDS_MAX);
+}
+
+static void store_command(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn)
+{
+    const struct bot_options *options = cli->options;
+    const struct slash command = {.bot = setup->bot.id,
+                                  .url = slice_str(options->to),
+                                  .key = slice_str(setup->secret),
+                                  .help = help_of(cli)};
+    struct buf *value = task_buf(txn->task);
+    command_encode(&command, value);
+    db_set(txn, command_key(txn->task, setup->bot.chat, slice_str(cli->words[0])),
+           buf_bytes(value));
+}
+
+static int run(struct cli *cli)
+{
+    const struct bot_options *options = cli->options;
+    struct slice help = help_of(cli);
+    char page[CLI_PATH_BYTES];
+    int rv = bot_check_options(cli, true);
+    if (rv != 0) return rv;
+    if (!command_named(slice_str(cli->words[0])))
+        return cli_fail(EXIT_USAGE, "a command has small letters, digits, - and _: deploy");
+    if (help.len > COMMAND_HELP_BYTES_MAX || utf8_valid_bytes(help) != help.len)
+        return cli_fail(EXIT_USAGE, "its help has at most %d bytes of UTF-8",
+                        COMMAND_HELP_BYTES_MAX);
+
+    struct bot_setup setup = {.action = "command.add",
+                              .bot.chat = slice_str(options->groups.ids[0]),
+                              .configure = store_command};
+    rv = page_url(cli, options->url, page);
+    if (rv == 0) rv = bot_setup_begin(cli, &setup);
+    if (rv == 0) rv = make_room(cli->link->task, setup.bot.chat);
+    if (rv == 0) rv = bot_setup_finish(cli, &setup);
+    if (rv != 0) return rv;
+    struct slice url =
+        task_format(cli->link->task, "%s/hooks/%s", page, (const char *)setup.bot.token.data);
+    return output_result(json_pack("{s:s, s:s, s:o}", "user", setup.bot.id.data, "secret",
+                                   setup.secret, "url", json_of_text(url)),
+                         "%s\n%s\n", setup.secret, (const char *)url.data);
+}
+
+const struct command COMMAND_COMMAND_ADD = {
+    .name = "command add",
+    .arguments = "NAME [HELP]",
+    .summary = "Add the slash command /NAME to a group",
+    .details =
+        "This prints the secret that signs the requests to the server, and then the URL to which "
+        "the server may post later answers. HELP is shown while a user types the command.",
+    .example =
+        "parley command add deploy SERVICE --chat c/5d0c2e7b --to https://ci.example.org/deploy",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(bot_options, OPTIONS),
+    .run = run,
+};

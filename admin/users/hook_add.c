@@ -1,0 +1,75 @@
+/* admin/users/hook_add.c -- parley hook add. */
+#include "admin/users/bot_setup.h"
+#include "chatd/bots/relay.h"
+
+static const struct command_option OPTIONS[] = {
+    BOT_CHAT_OPTION("The group (required)"),
+    {"to", "URL", "Create an outgoing webhook, which posts the group's events to URL",
+     OPTION_TEXT(bot_options, to)},
+    PAGE_URL_OPTION(bot_options),
+    {0},
+};
+
+static int add_incoming(struct cli *cli, const struct bot_options *options)
+{
+    struct bot_setup setup = {.action = "hook.add", .bot.chat = slice_str(options->groups.ids[0])};
+    char page[CLI_PATH_BYTES];
+    int rv = page_url(cli, options->url, page);
+    if (rv == 0) rv = bot_setup_begin(cli, &setup);
+    if (rv == 0) rv = bot_setup_finish(cli, &setup);
+    if (rv != 0) return rv;
+    struct slice url =
+        task_format(cli->link->task, "%s/hooks/%s", page, (const char *)setup.bot.token.data);
+    return output_result(
+        json_pack("{s:s, s:o}", "user", setup.bot.id.data, "url", json_of_text(url)), "%s\n",
+        (const char *)url.data);
+}
+
+static void store_target(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn)
+{
+    const struct bot_options *options = cli->options;
+    const struct relay_to target = {.chat = slice_str(options->groups.ids[0]),
+                                    .url = slice_str(options->to),
+                                    .secret = slice_str(setup->secret),
+                                    .from = setup->joined};
+    struct buf *value = task_buf(txn->task);
+    relay_encode(&target, value);
+    db_set(txn, db_name(txn->task, HOOKS_TARGET, setup->bot.id), buf_bytes(value));
+}
+
+static int add_outgoing(struct cli *cli)
+{
+    struct bot_setup setup = {.action = "hook.add", .configure = store_target};
+    struct slice rows;
+    bool full = false;
+    int rv = bot_setup_begin(cli, &setup);
+    if (rv == 0)
+        rv = bot_count_hooks(cli->link->task, slice_str(HOOKS_TARGET), RELAYS_MAX, &rows, &full);
+    if (full) return cli_fail(EXIT_FAILED, "there are %d of them: no more are allowed", RELAYS_MAX);
+    if (rv == 0) rv = bot_setup_finish(cli, &setup);
+    if (rv != 0) return rv;
+    return output_result(json_pack("{s:s, s:s}", "user", setup.bot.id.data, "secret", setup.secret),
+                         "%s\n", setup.secret);
+}
+
+static int run(struct cli *cli)
+{
+    const struct bot_options *options = cli->options;
+    bool outgoing = options->to[0] != '\0';
+    int rv = bot_check_options(cli, outgoing);
+    if (rv != 0) return rv;
+    return outgoing ? add_outgoing(cli) : add_incoming(cli, options);
+}
+
+const struct command COMMAND_HOOK_ADD = {
+    .name = "hook add",
+    .arguments = "NAME",
+    .summary = "Create an incoming or outgoing webhook for a group",
+    .details =
+        "For an incoming webhook, this prints the URL that tools post to, in Slack's format. With "
+        "--to, it prints the secret that signs the outgoing requests.",
+    .example = "parley hook add Alerts --chat c/5d0c2e7b9a1f4638c7e2d1b0a9f83746",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(bot_options, OPTIONS),
+    .run = run,
+};

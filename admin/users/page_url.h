@@ -1,0 +1,20 @@
+/* admin/users/page_url.h -- the address of the web client, which the links that commands print
+ * start with. */
+#ifndef ADMIN_USERS_PAGE_URL_H_
+#define ADMIN_USERS_PAGE_URL_H_
+
+#include "admin/cli/cli.h"
+
+/* The --url row of a command whose options struct has `const char *url`. */
+int page_url_check(void *field, const char *value, const char **why);
+#define PAGE_URL_OPTION(tag)                                                         \
+    {                                                                                \
+        "url", "URL", "Address of the web client, such as https://chat.example.org", \
+            OPTION_NONEMPTY(tag, url), .set = page_url_check                         \
+    }
+
+/* Write the address without a trailing slash: url or, if that is empty, that of the first front-end
+ * of `parley dev`. Returns 0, or an exit code after its message. */
+MUST_CHECK int page_url(struct cli *cli, const char *url, char out[CLI_PATH_BYTES]);
+
+#endif /* ADMIN_USERS_PAGE_URL_H_ */

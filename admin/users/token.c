@@ -1,0 +1,69 @@
+/* admin/users/token.c -- parley token. */
+#include <stdlib.h>
+
+#include "admin/cli/cli.h"
+#include "chatd/client/auth.h"
+
+struct token_options {
+    char dir[CLI_PATH_BYTES];
+    const char *secret, *issuer, *audience;
+    uint64_t ttl_s;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"dir", "D", "Sign with the secret of the cluster of `parley dev --dir D` (default: data)",
+     OPTION_DIR(token_options, dir)},
+    {"secret", "FILE", "Sign with the secret in FILE (HS256)", OPTION_TEXT(token_options, secret)},
+    {"key", "FILE", "Sign with the PEM private key in FILE: RSA (RS256) or P-256 (ES256)",
+     OPTION_TEXT(token_options, secret)},
+    {"issuer", "TEXT", "Set the issuer, if chatd requires one", OPTION_TEXT(token_options, issuer)},
+    {"audience", "TEXT", "Set the audience, if chatd requires one",
+     OPTION_TEXT(token_options, audience)},
+    {"ttl", "SECONDS", "Expire after this many seconds",
+     OPTION_NUMBER(token_options, ttl_s, 1, 365 * 86400, "seconds", 86400)},
+    {0},
+};
+
+static int print_token(struct task *task, const struct token_options *options, const char *user,
+                       struct slice secret)
+{
+    int64_t now_ms = env_wall_ms(task->env);
+    const struct auth_grant grant = {
+        .user = slice_str(user),
+        .exp_ms = now_ms + (int64_t)options->ttl_s * 1000,
+        .iat_ms = now_ms,
+        .issuer = options->issuer[0] == '\0' ? NULL : options->issuer,
+        .audience = options->audience[0] == '\0' ? NULL : options->audience,
+        .jti = task_format(task, "%" PRIx64, env_random(task->env)).data};
+    struct buf *token = task_buf(task);
+    if (auth_sign(&grant, secret, token) != 0)
+        return cli_fail(EXIT_USAGE,
+                        "a user id is 1-64 of A-Za-z0-9._@+=|:~-, the first a letter or digit");
+    output_text("%.*s\n", (int)token->len, (const char *)token->data);
+    return EXIT_FINE;
+}
+
+static int run(struct cli *cli)
+{
+    struct token_options options = *(const struct token_options *)cli->options;
+    const char *source = options.secret[0] == '\0' ? options.dir : options.secret, *why;
+    char *secret;
+    if (source[0] == '\0' && cli_set_dir(options.dir, "data", &why) != 0)
+        return cli_fail(EXIT_USAGE, "%s", why);
+    int rv = cli_start_loop(cli);
+    if (rv == 0) rv = cli_read_secret(options.secret, options.dir, &secret);
+    if (rv != 0) return rv;
+    task_defer(cli->link->task, free, secret);
+    why = auth_judge_secret(slice_str(secret));
+    if (why != NULL) return cli_fail(EXIT_USAGE, "%s: %s", source, why);
+    return print_token(cli->link->task, &options, cli->words[0], slice_str(secret));
+}
+
+const struct command COMMAND_TOKEN = {
+    .name = "token",
+    .arguments = "USER",
+    .summary = "Print a JWT with which a client connects as USER",
+    .example = "parley token carol\nparley token carol --key private.pem --ttl 3600",
+    COMMAND_OPTIONS(token_options, OPTIONS),
+    .run = run,
+};

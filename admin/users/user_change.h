@@ -1,0 +1,22 @@
+/* admin/users/user_change.h -- change attributes of one user, for the commands that do. */
+#ifndef ADMIN_USERS_USER_CHANGE_H_
+#define ADMIN_USERS_USER_CHANGE_H_
+
+#include "admin/users/people.h"
+
+struct user_change {
+    const char *action, *details; /* For the audit log. */
+    struct txn_set sets[2];       /* The second is optional. */
+    unsigned level;               /* The cluster level that it needs. */
+    bool new_too;                 /* The user need not have logged in yet. */
+    bool restricts;               /* See people_find_to_restrict. */
+    const char *result;           /* Printed after the user's name. */
+    const char *json_key;         /* With --json, printed beside their id. */
+    json_t *json_value;           /* Taken. */
+};
+
+/* Find the user that the first argument names, record the change, make it, and print the result.
+ * cli is connected. Returns the exit code. */
+int user_change(struct cli *cli, const struct user_change *change);
+
+#endif /* ADMIN_USERS_USER_CHANGE_H_ */

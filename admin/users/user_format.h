@@ -1,0 +1,20 @@
+/* admin/users/user_format.h -- how `user list` and `user show` print a user. */
+#ifndef ADMIN_USERS_USER_FORMAT_H_
+#define ADMIN_USERS_USER_FORMAT_H_
+
+#include "admin/users/people.h"
+
+/* The user as --json prints them. */
+json_t *user_json(const struct person_view *user, int64_t now_ms);
+/* What sets them apart, such as "administrator, silenced until ..."; or "". It borrows out. */
+enum { USER_STATE_BYTES = 128 };
+const char *user_state(const struct person_view *user, int64_t now_ms, char out[USER_STATE_BYTES]);
+/* When they were last online, or "never". */
+const char *user_last_seen(const struct person_view *user, char out[CERT_DATE_BYTES]);
+
+static inline const char *or_dash(const char *text)
+{
+    return text == NULL ? "-" : text;
+}
+
+#endif /* ADMIN_USERS_USER_FORMAT_H_ */

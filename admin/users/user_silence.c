@@ -1,0 +1,48 @@
+/* admin/users/user_silence.c -- parley user silence. */
+#include "admin/users/user_change.h"
+
+enum { HOUR_MS = 3600 * 1000 };
+
+struct silence_options {
+    uint64_t hours;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"hours", "N", "Silence the user for N hours from now; 0 ends it (required)",
+     OPTION_NUMBER(silence_options, hours, 0, 876000, "hours", OPTION_UNSET)},
+    {0},
+};
+
+static int run(struct cli *cli)
+{
+    uint64_t hours = ((const struct silence_options *)cli->options)->hours;
+    if (hours == OPTION_UNSET)
+        return cli_fail(EXIT_USAGE, "--hours N is needed: for how long; 0 ends it");
+    int rv = cli_connect_to_change(cli);
+    if (rv != 0) return rv;
+    struct task *task = cli->link->task;
+    struct user_change change = {
+        .action = "user.silence",
+        .details = "no longer",
+        .sets = {{.key = slice_str(USER_SILENCE), .value = db_time(task, 0)}},
+        .result = "may write again",
+        .json_key = "hours",
+        .json_value = json_of_uint(hours)};
+    if (hours > 0) {
+        change.sets[0].value = db_time(task, env_wall_ms(task->env) + (int64_t)hours * HOUR_MS);
+        change.details = task_format(task, "for %" PRIu64 " hour%s", PLURAL(hours)).data;
+        change.result = task_format(task, "is silenced %s", change.details).data;
+    }
+    return user_change(cli, &change);
+}
+
+const struct command COMMAND_USER_SILENCE = {
+    .name = "user silence",
+    .arguments = "USER",
+    .summary = "Stop a user from writing, reacting and calling for a while",
+    .details = USER_ARGUMENT_HELP,
+    .example = "parley user silence mallory --hours 24",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(silence_options, OPTIONS),
+    .run = run,
+};
