@@ -99,9 +99,7 @@ int bot_adopt(struct task *task, struct bot *bot)
 int bot_deactivate(struct task *task, struct slice id)
 {
     struct db_txn *txn = active_bot_txn(task, id);
-    struct buf *now = task_buf(task);
-    buf_u64(now, (uint64_t)env_wall_ms(task->env));
-    db_set(txn, slice_str(USER_OFF), buf_bytes(now));
+    db_set(txn, slice_str(USER_OFF), db_time(task, env_wall_ms(task->env)));
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
     int err = commit_and_revoke_tokens(txn);
     if (err == 0) update_directory(txn);

@@ -1,8 +1,10 @@
 /* chatd/bots/incoming.c -- see incoming.h.
  *
- * The route's handler authenticates the request, and the send runs on callbacks. A send can wait
- * long for its bot's budget, and a handler that waited with it would hold one of the stacks that
- * logins and other webhooks from the same address need. */
+ *     parse the request -> look up the webhook -> send as its bot, with retries -> respond
+ *
+ * Only the first step runs in the route's handler, and the rest on callbacks. They can wait long,
+ * for a partition or for the bot's budget, and a handler that waited would hold one of the stacks
+ * that logins and other webhooks from the same address need. */
 #include "chatd/bots/incoming.h"
 
 #include <stdlib.h>
@@ -33,116 +35,109 @@ void hook_send_fields(struct buf *out, struct slice chat, const char *key, struc
     out_object_end(out);
 }
 
-/* Respond as Slack would to a send that ended with this status. */
-static void respond(struct request *request, int status)
-{
-    const char *text = status == 200                    ? "ok"
-                       : status == 403 || status == 423 ? "action_prohibited"
-                       : status == 404                  ? "no_service"
-                       : status == 409                  ? "idempotency_key_reused"
-                       : status == 429                  ? "rate_limited"
-                                                        : NULL;
-    if (text == NULL)
-        request_reply(request, 503, "text/plain", slice_str("try_again"));
-    else
-        request_reply(request, status == 423 ? 403 : status, "text/plain", slice_str(text));
-}
-
-/* ---- sending ---- */
-
-struct hook_send {
+struct hook_request {
     struct worker *worker;
     struct request *request;
-    struct errand errand;
+    struct slack_message message;
+    struct client_query lookup;
+    struct errand send;
+    struct buf fields; /* Of the send. */
     struct env_timer retry;
-    struct buf fields;
     unsigned attempts_count;
-    char bot[BOT_ID_BYTES + 1];
+    char bot[BOT_ID_BYTES + 1], hash[SECRET_MARK_BYTES + 1], key[SECRET_BYTES + 1];
 };
+
+static void finish(struct hook_request *hook, int status, const char *text)
+{
+    request_reply(hook->request, status, "text/plain", slice_str(text));
+    hook->worker->signins.open--;
+    slack_free(&hook->message);
+    buf_free(&hook->lookup.query.rows);
+    buf_free(&hook->fields);
+    free(hook);
+}
 
 static void send_attempt(struct env_timer *timer)
 {
-    struct hook_send *send = CONTAINER_OF(timer, struct hook_send, retry);
-    send->attempts_count++;
-    visit_errand(send->worker, &send->errand, slice_str(send->bot), "send",
-                 buf_bytes(&send->fields));
+    struct hook_request *hook = CONTAINER_OF(timer, struct hook_request, retry);
+    hook->attempts_count++;
+    visit_errand(hook->worker, &hook->send, slice_str(hook->bot), "send", buf_bytes(&hook->fields));
 }
 
 /* A send whose outcome is unknown is retried with the same key, so the tool gets a reliable answer
  * and the message is not posted twice. */
 static void send_done(struct errand *errand, const struct reply *reply)
 {
-    struct hook_send *send = CONTAINER_OF(errand, struct hook_send, errand);
-    struct worker *worker = send->worker;
+    struct hook_request *hook = CONTAINER_OF(errand, struct hook_request, send);
     bool temporary = reply->status == 503 || reply->status == 504;
-    if (temporary && send->attempts_count < ATTEMPTS_MAX && !worker->stop.under_way) {
-        env_timer_start(worker->env, &send->retry, RETRY_MS);
-        return;
-    }
-    respond(send->request, reply->status);
-    worker->signins.open--;
-    buf_free(&send->fields);
-    free(send);
-}
-
-static void send_start(struct rpc *rpc, const char bot[BOT_ID_BYTES + 1], struct slice chat,
-                       const struct slack_message *message)
-{
-    struct slice idempotency_key = http_head_field(rpc->http->head, HTTP_ONCE);
-    char key[SECRET_BYTES + 1];
-    if (idempotency_key.len > 0)
-        secret_mark(idempotency_key, key);
+    if (temporary && hook->attempts_count < ATTEMPTS_MAX && !hook->worker->stop.under_way)
+        env_timer_start(hook->worker->env, &hook->retry, RETRY_MS);
+    else if (reply->status == 200)
+        finish(hook, 200, "ok");
+    else if (reply->status == 403 || reply->status == 423)
+        finish(hook, 403, "action_prohibited");
+    else if (reply->status == 404) /* The bot was removed from the group. */
+        finish(hook, 404, "no_service");
+    else if (reply->status == 409)
+        finish(hook, 409, "idempotency_key_reused");
+    else if (reply->status == 429)
+        finish(hook, 429, "rate_limited");
     else
-        secret_make(key);
-
-    struct hook_send *send = mem_alloc(sizeof(*send));
-    *send = (struct hook_send){
-        .worker = rpc->worker, .request = rpc_take_request(rpc), .errand.done = send_done};
-    memcpy(send->bot, bot, sizeof(send->bot));
-    hook_send_fields(&send->fields, chat, key, buf_bytes(&message->text),
-                     buf_bytes(&message->name));
-    env_timer_init(&send->retry, send_attempt);
-    rpc->worker->signins.open++;
-    send_attempt(&send->retry);
+        finish(hook, 503, "try_again");
 }
 
-/* ---- the route ---- */
-
-/* Returns an HTTP status. With 200, *chat is the group of the webhook. */
-static int authenticate(struct rpc *rpc, struct slice bot, const char *hash, struct slice *chat)
+static void lookup_done(struct client_query *lookup, int err)
 {
-    struct slice key = slice_str(USER_HOOK), stored_hash;
+    struct hook_request *hook = CONTAINER_OF(lookup, struct hook_request, lookup);
+    struct item_view item = find_item(buf_bytes(&lookup->query.rows), slice_str(USER_HOOK));
     struct fault fault = {0};
-    struct store_query query = query_attributes(db_name(rpc->task, USER_STREAM, bot), key, 1);
-    query.checks = &(struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)};
-    query.checks_count = 1;
-    int err = db_query(rpc->task, &query);
-    if (err != 0) return err == ERR_REJECTED || err == ERR_NO_STREAM ? 404 : 503;
-    struct slice value = find_item(buf_bytes(&query.rows), key).value;
-    if (hook_decode(value, &stored_hash, chat) != 0 || !slice_is(stored_hash, hash)) return 404;
-    return rate_hook(rpc->worker, bot, &fault) ? 200 : 429;
+    struct slice hash, chat;
+    if (err != 0 && err != ERR_REJECTED && err != ERR_NO_STREAM) {
+        finish(hook, 503, "try_again");
+    } else if (err != 0 || hook_decode(item.value, &hash, &chat) != 0 ||
+               !slice_is(hash, hook->hash)) {
+        finish(hook, 404, "no_service");
+    } else if (!rate_hook(hook->worker, slice_str(hook->bot), &fault)) {
+        finish(hook, 429, "rate_limited");
+    } else {
+        hook_send_fields(&hook->fields, chat, hook->key, buf_bytes(&hook->message.text),
+                         buf_bytes(&hook->message.name));
+        env_timer_init(&hook->retry, send_attempt);
+        send_attempt(&hook->retry);
+    }
+}
+
+static void lookup_start(struct hook_request *hook)
+{
+    static const struct txn_check ACTIVE = {.kind = TXN_IF_ABSENT,
+                                            .key = {USER_OFF, sizeof(USER_OFF) - 1}};
+    hook->lookup = (struct client_query){
+        .query = query_attributes(KEY(USER_STREAM, slice_str(hook->bot)), slice_str(USER_HOOK), 1),
+        .done = lookup_done};
+    hook->lookup.query.checks = &ACTIVE;
+    hook->lookup.query.checks_count = 1;
+    client_query(hook->worker->client, &hook->lookup);
 }
 
 static int route_hook(struct rpc *rpc)
 {
-    struct slice token = slice_str(request_path(rpc->request) + strlen(HOOK_PATH)), chat;
-    struct slack_message *message = task_alloc_with(rpc->task, sizeof(*message), slack_free);
-    char bot[BOT_ID_BYTES + 1], hash[SECRET_MARK_BYTES + 1];
-    if (!hook_parse(token, bot, hash)) {
-        respond(rpc_take_request(rpc), 404);
-        return 0;
-    }
-    int err = slack_read(rpc->http->body, message);
-    if (err != 0) {
-        request_reply(rpc_take_request(rpc), 400, "text/plain",
-                      slice_str(err == ERR_NOT_FOUND ? "no_text" : "invalid_payload"));
-        return 0;
-    }
-    int status = authenticate(rpc, slice_str(bot), hash, &chat);
-    if (status == 200)
-        send_start(rpc, bot, chat, message);
+    struct slice token = slice_str(request_path(rpc->request) + strlen(HOOK_PATH));
+    struct slice idempotency_key = http_head_field(rpc->http->head, HTTP_ONCE);
+    struct hook_request *hook = mem_alloc(sizeof(*hook));
+    *hook = (struct hook_request){
+        .worker = rpc->worker, .request = rpc_take_request(rpc), .send.done = send_done};
+    rpc->worker->signins.open++;
+    if (idempotency_key.len > 0)
+        secret_mark(idempotency_key, hook->key);
     else
-        respond(rpc_take_request(rpc), status);
+        secret_make(hook->key);
+    int err = slack_read(rpc->http->body, &hook->message);
+    if (!hook_parse(token, hook->bot, hook->hash))
+        finish(hook, 404, "no_service");
+    else if (err != 0)
+        finish(hook, 400, err == ERR_NOT_FOUND ? "no_text" : "invalid_payload");
+    else
+        lookup_start(hook);
     return 0;
 }
 
