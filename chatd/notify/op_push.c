@@ -18,11 +18,7 @@ enum {
 /* Read USER_PUSH, USER_DIGEST and the subscriptions, which all start alike. */
 static int read_rows(struct rpc *rpc, struct slice *rows)
 {
-    struct store_query query = query_attributes(rpc->user_stream, slice_str(USER_PUSH), ROWS_MAX);
-    query.limit_bytes = VALUE_BYTES_MAX;
-    int err = db_query(rpc->task, &query);
-    *rows = buf_bytes(&query.rows);
-    return err == ERR_NO_STREAM ? 0 : err;
+    return db_list(rpc->task, rpc->user_stream, slice_str(USER_PUSH), ROWS_MAX, rows);
 }
 
 static bool wants_digests(struct slice rows)

@@ -185,3 +185,11 @@ test('an organisation may keep what is said from the screens of phones', LIMIT, 
     }
     assert.deepEqual(Object.keys(notice), ['c', 's', 'ts']);
 });
+
+test('push.get finds a subscription that is stored after 16 KiB of others', LIMIT, async () => {
+    const mia = await Person.make('mia');
+    const subscription = service.subscribe(`/mia/${'x'.repeat(950)}`).toJSON();
+    const devices = Array.from({ length: 20 }, (_, i) => `device-${10 + i}`);
+    for (const device of devices) await mia.ask('push.add', subscription, device);
+    assert.equal((await mia.ask('push.get', {}, devices.at(-1))).on, true);
+});
