@@ -405,7 +405,7 @@ static struct delivery *delivery_create(struct deliveries *deliveries, struct sl
 {
     const struct front_apps *apps = &deliveries->worker->front->config->apps;
     unsigned count = HASH_COUNT(deliveries->by_topic);
-    if (count >= DELIVERIES_MAX || !wish_way_open(apps, to->way)) return NULL;
+    if (count >= DELIVERIES_MAX || !provider_enabled(apps, to->way)) return NULL;
     struct user_share *share;
     HASH_FIND(hh, deliveries->shares, user.data, user.len, share);
     if (share == NULL) {

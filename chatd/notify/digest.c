@@ -25,7 +25,7 @@ struct pending_digest {
     char user[ID_BYTES_MAX + 1];
     uint64_t queued_version;
     int64_t active_ms; /* When this worker last saw the user active. */
-    struct away state;
+    struct digest_state state;
 };
 
 /* How long a user must have been away. */
@@ -40,9 +40,9 @@ static int write_progress(struct task *task, struct pending_digest *digest, bool
 {
     struct slice key = slice_str(USER_DIGEST_SENT);
     struct buf *value = task_buf(task);
-    mailed_encode(&digest->state.mailed, value);
+    digest_progress_encode(&digest->state.progress, value);
     struct db_txn *txn = db_txn(task, db_name(task, USER_STREAM, slice_str(digest->user)));
-    if (claim) db_if_version(txn, key, digest->state.mailed_version);
+    if (claim) db_if_version(txn, key, digest->state.progress_version);
     db_set(txn, key, buf_bytes(value));
     return db_commit(txn);
 }
@@ -50,10 +50,10 @@ static int write_progress(struct task *task, struct pending_digest *digest, bool
 /* Record that the chats which are unread now need no further digest. */
 static void finish(struct task *task, struct pending_digest *digest, bool sent)
 {
-    struct away *state = &digest->state;
-    state->mailed =
-        (struct mailed){.version = state->chats_version,
-                        .sent_ms = sent ? env_wall_ms(task->env) : state->mailed.sent_ms};
+    struct digest_state *state = &digest->state;
+    state->progress = (struct digest_progress){
+        .version = state->chats_version,
+        .sent_ms = sent ? env_wall_ms(task->env) : state->progress.sent_ms};
     for (unsigned i = 0; i < WRITE_TRIES; i++)
         if (write_progress(task, digest, false) == 0) break;
 }
@@ -62,7 +62,7 @@ static void finish(struct task *task, struct pending_digest *digest, bool sent)
 static int write_body(struct task *task, struct pending_digest *digest, const char *site,
                       struct slice link, struct buf *body)
 {
-    const struct away *state = &digest->state;
+    const struct digest_state *state = &digest->state;
     struct buf *paragraphs = task_buf(task);
     const struct task_block *mark = task_mark(task);
     unsigned read = 0, shown = 0;
@@ -82,7 +82,7 @@ static int write_body(struct task *task, struct pending_digest *digest, const ch
 }
 
 /* It is the same for every try. */
-static uint64_t message_id(struct task *task, const struct away *state)
+static uint64_t message_id(struct task *task, const struct digest_state *state)
 {
     struct buf *text = task_buf(task);
     buf_slice(text, state->secret);
@@ -129,26 +129,26 @@ static bool send_digest(struct task *task, struct pending_digest *digest)
 /* Returns when to look at the user again, or 0 for after RETRY_MS. */
 static int64_t send_if_due(struct task *task, struct pending_digest *digest)
 {
-    struct away *state = &digest->state;
+    struct digest_state *state = &digest->state;
     struct slice user = slice_str(digest->user);
-    if (away_read(task, user, state) != 0) return 0;
+    if (digest_state_read(task, user, state) != 0) return 0;
     if (state->seen_ms < digest->active_ms) state->seen_ms = digest->active_ms;
     int64_t now_ms = env_wall_ms(task->env), after_ms = delay_ms(digest->worker);
-    int64_t due_ms = away_due_ms(state, after_ms, now_ms);
-    if (due_ms == AWAY_NEVER) {
+    int64_t due_ms = digest_due_ms(state, after_ms, now_ms);
+    if (due_ms == DIGEST_NEVER) {
         digest_queue_drop(&digest->all->queue, user, digest->queued_version);
         return now_ms + after_ms;
     }
     if (due_ms > now_ms) return due_ms;
-    if (state->mailed.tries >= TRIES_MAX) {
+    if (state->progress.tries >= TRIES_MAX) {
         digest->worker->stats.notices.ways[NOTICE_MAIL].dropped++;
         finish(task, digest, false);
         return 0;
     }
-    state->mailed.claimed_ms =
-        now_ms + ((after_ms < CLAIM_MS ? after_ms : CLAIM_MS) << state->mailed.tries++);
+    state->progress.claimed_ms =
+        now_ms + ((after_ms < CLAIM_MS ? after_ms : CLAIM_MS) << state->progress.tries++);
     if (write_progress(task, digest, true) != 0) return 0;
-    return send_digest(task, digest) ? 0 : state->mailed.claimed_ms;
+    return send_digest(task, digest) ? 0 : state->progress.claimed_ms;
 }
 
 static void start_next(void *arg);

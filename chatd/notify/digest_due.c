@@ -7,41 +7,41 @@
 
 enum { QUIET_AGAIN_MS = 15 * 60000 }; /* During quiet hours, check again after this. */
 
-void mailed_encode(const struct mailed *mailed, struct buf *out)
+void digest_progress_encode(const struct digest_progress *progress, struct buf *out)
 {
-    buf_varint(out, mailed->version);
-    buf_varint(out, (uint64_t)mailed->sent_ms);
-    buf_varint(out, (uint64_t)mailed->claimed_ms);
-    buf_varint(out, mailed->tries);
+    buf_varint(out, progress->version);
+    buf_varint(out, (uint64_t)progress->sent_ms);
+    buf_varint(out, (uint64_t)progress->claimed_ms);
+    buf_varint(out, progress->tries);
 }
 
-static struct mailed mailed_of(struct slice value)
+static struct digest_progress progress_of(struct slice value)
 {
     struct reader r = reader_of(value);
-    struct mailed mailed = {.version = read_varint(&r)};
-    mailed.sent_ms = (int64_t)read_bounded(&r, INT64_MAX);
-    mailed.claimed_ms = (int64_t)read_bounded(&r, INT64_MAX);
-    mailed.tries = (unsigned)read_bounded(&r, UINT8_MAX);
-    return r.failed ? (struct mailed){0} : mailed;
+    struct digest_progress progress = {.version = read_varint(&r)};
+    progress.sent_ms = (int64_t)read_bounded(&r, INT64_MAX);
+    progress.claimed_ms = (int64_t)read_bounded(&r, INT64_MAX);
+    progress.tries = (unsigned)read_bounded(&r, UINT8_MAX);
+    return r.failed ? (struct digest_progress){0} : progress;
 }
 
-static void add_chat(struct away *away, struct slice name, const struct item_view *item)
+static void add_chat(struct digest_state *state, struct slice name, const struct item_view *item)
 {
-    struct away_chat chat = {.name = name};
+    struct digest_chat chat = {.name = name};
     if (unread_decode(item->value, &chat.first) != 0) return;
-    if (item->version <= away->mailed.version) {
-        away->mailed_unread = true;
+    if (item->version <= state->progress.version) {
+        state->earlier_unread = true;
         return;
     }
-    if (away->chats_version < item->version) away->chats_version = item->version;
-    if (away->chats_count == UNREAD_CHATS_MAX) return;
-    unsigned at = away->chats_count++;
-    for (; at > 0 && away->chats[at - 1].first.time_ms > chat.first.time_ms; at--)
-        away->chats[at] = away->chats[at - 1];
-    away->chats[at] = chat;
+    if (state->chats_version < item->version) state->chats_version = item->version;
+    if (state->chats_count == UNREAD_CHATS_MAX) return;
+    unsigned at = state->chats_count++;
+    for (; at > 0 && state->chats[at - 1].first.time_ms > chat.first.time_ms; at--)
+        state->chats[at] = state->chats[at - 1];
+    state->chats[at] = chat;
 }
 
-int away_read(struct task *task, struct slice user, struct away *out)
+int digest_state_read(struct task *task, struct slice user, struct digest_state *out)
 {
     struct slice stream = db_name(task, USER_STREAM, user), unread, push, logins, name;
     struct item_view sent, seen, off, quiet;
@@ -56,14 +56,14 @@ int away_read(struct task *task, struct slice user, struct away *out)
     if (err == 0) err = db_get(task, stream, slice_str(USER_OFF), &off);
     if (err == 0) err = db_get(task, stream, slice_str(USER_QUIET), &quiet);
     if (err != 0) return err;
-    *out = (struct away){.address = email_address(logins),
-                         .secret = find_item(push, slice_str(USER_DIGEST)).value,
-                         .off = off.version != 0,
-                         .wish = wish_of(find_item(push, slice_str(USER_PUSH)).value),
-                         .quiet_ms = slice_integer(quiet.value),
-                         .seen_ms = slice_integer(seen.value),
-                         .mailed = mailed_of(sent.value),
-                         .mailed_version = sent.version};
+    *out = (struct digest_state){.address = email_address(logins),
+                                 .secret = find_item(push, slice_str(USER_DIGEST)).value,
+                                 .off = off.version != 0,
+                                 .prefs = prefs_of(find_item(push, slice_str(USER_PUSH)).value),
+                                 .quiet_ms = slice_integer(quiet.value),
+                                 .seen_ms = slice_integer(seen.value),
+                                 .progress = progress_of(sent.value),
+                                 .progress_version = sent.version};
     for (struct item_view item; next_item(&unread, &item);)
         if (key_strip(item.key, USER_UNREAD, &name)) add_chat(out, name, &item);
     return 0;
@@ -74,15 +74,15 @@ static int64_t later(int64_t a_ms, int64_t b_ms)
     return a_ms > b_ms ? a_ms : b_ms;
 }
 
-int64_t away_due_ms(const struct away *away, int64_t after_ms, int64_t now_ms)
+int64_t digest_due_ms(const struct digest_state *state, int64_t after_ms, int64_t now_ms)
 {
     /* An app that uses only HTTP is never online, but it does mark chats as read. */
-    bool back = away->seen_ms >= away->mailed.sent_ms || !away->mailed_unread;
-    if (away->off || away->address.len == 0 || away->secret.len == 0) return AWAY_NEVER;
-    if (away->chats_count == 0 || !back) return AWAY_NEVER;
-    int64_t due_ms = later(away->chats[0].first.time_ms, away->seen_ms) + after_ms;
-    due_ms = later(due_ms, away->mailed.claimed_ms);
+    bool back = state->seen_ms >= state->progress.sent_ms || !state->earlier_unread;
+    if (state->off || state->address.len == 0 || state->secret.len == 0) return DIGEST_NEVER;
+    if (state->chats_count == 0 || !back) return DIGEST_NEVER;
+    int64_t due_ms = later(state->chats[0].first.time_ms, state->seen_ms) + after_ms;
+    due_ms = later(due_ms, state->progress.claimed_ms);
     if (due_ms > now_ms) return due_ms;
-    bool quiet = away->quiet_ms > now_ms || wish_quiet(&away->wish, now_ms);
+    bool quiet = state->quiet_ms > now_ms || prefs_quiet_now(&state->prefs, now_ms);
     return quiet ? now_ms + QUIET_AGAIN_MS : due_ms;
 }

@@ -11,38 +11,38 @@
 #include "chatd/notify/preferences.h"
 #include "chatd/notify/unread.h"
 
-enum { AWAY_NEVER = -1 };
+enum { DIGEST_NEVER = -1 };
 
-struct mailed {
+struct digest_progress {
     uint64_t version;   /* Chats that were unread at this version of the user's stream are done. */
     int64_t sent_ms;    /* Of the last digest; 0: there was none. */
     int64_t claimed_ms; /* Until then one worker is sending the next, and no other tries. */
     unsigned tries;     /* Of that next digest. */
 };
-void mailed_encode(const struct mailed *mailed, struct buf *out);
+void digest_progress_encode(const struct digest_progress *progress, struct buf *out);
 
 /* Its slices are in the task's memory. */
-struct away {
+struct digest_state {
     struct slice address; /* Empty: none is confirmed. */
     struct slice secret;  /* Empty: the user wants no digests. */
     bool off;             /* The account is deactivated. */
-    struct wish wish;
+    struct prefs prefs;
     int64_t quiet_ms; /* Notifications are paused until then. */
     int64_t seen_ms;  /* When the user was last online. */
-    struct mailed mailed;
-    uint64_t mailed_version; /* Of that attribute. */
-    bool mailed_unread;      /* A chat from an earlier digest is still unread. */
-    struct away_chat {
+    struct digest_progress progress;
+    uint64_t progress_version; /* Of that attribute. */
+    bool earlier_unread;       /* A chat from an earlier digest is still unread. */
+    struct digest_chat {
         struct slice name;
         struct unread_value first;
     } chats[UNREAD_CHATS_MAX]; /* The other unread chats, oldest first. */
     unsigned chats_count;
     uint64_t chats_version; /* The highest version of their attributes. */
 };
-MUST_CHECK int away_read(struct task *task, struct slice user, struct away *out);
+MUST_CHECK int digest_state_read(struct task *task, struct slice user, struct digest_state *out);
 
-/* When to send the digest, or to check again. AWAY_NEVER: there is nothing to send.
+/* When to send the digest, or to check again. DIGEST_NEVER: there is nothing to send.
  * after_ms: how long the user must have been away. */
-int64_t away_due_ms(const struct away *away, int64_t after_ms, int64_t now_ms);
+int64_t digest_due_ms(const struct digest_state *state, int64_t after_ms, int64_t now_ms);
 
 #endif /* CHATD_NOTIFY_DIGEST_DUE_H_ */

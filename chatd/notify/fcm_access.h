@@ -1,8 +1,8 @@
-/* chatd/notify/fcm_access.h -- the access token that FCM wants: fetched with the key of a service
- * account when it is first needed, and kept until shortly before it ends.
+/* chatd/notify/fcm_access.h -- the OAuth access token for FCM. It is fetched with the key of a
+ * service account when it is first needed, and kept until shortly before it expires.
  *
  * Owns:   the token, and one request. Borrows: the worker. Thread: the worker's.
- * Format: RFC 7523, as Google's "Using OAuth 2.0 for server to server applications" has it. */
+ * Format: RFC 7523, as in Google's "Using OAuth 2.0 for server to server applications". */
 #ifndef CHATD_NOTIFY_FCM_ACCESS_H_
 #define CHATD_NOTIFY_FCM_ACCESS_H_
 
@@ -14,7 +14,7 @@ struct worker;
 
 struct fcm_access {
     struct worker *worker;
-    /* A fetch ended. NOTICE_SENT: there is a token; else why there is none. */
+    /* A fetch has ended. NOTICE_SENT: there is a token. Any other value is why there is none. */
     void (*fetched)(struct fcm_access *access, enum notice_end end,
                     const struct outgoing_request *request);
     const struct front_fcm *config; /* Private, as the rest: what the token is for. */
@@ -26,11 +26,11 @@ struct fcm_access {
 /* After outgoing_destroy. */
 void fcm_access_close(struct fcm_access *access);
 
-/* 0: *token is borrowed until the next turn. ERR_BUSY: ask again when fetched has run. ERR_IO: it
- * cannot be fetched now. config: borrowed as long as access lives. */
+/* 0: *token is borrowed until the next turn. ERR_BUSY: call again after `fetched` has run. ERR_IO:
+ * it cannot be fetched now. config: borrowed as long as access lives. */
 MUST_CHECK int fcm_access_get(struct fcm_access *access, const struct front_fcm *config,
                               struct slice *token);
-/* FCM refused the token with which this header ends. */
+/* FCM refused the token at the end of this header. */
 void fcm_access_refused(struct fcm_access *access, const char *header);
 
 #endif /* CHATD_NOTIFY_FCM_ACCESS_H_ */

@@ -12,7 +12,7 @@
 enum {
     ATTEMPTS_MAX = 5, /* One fails only if another device writes at the same moment. */
     QUIET_BYTES = 11, /* 22:00-07:00 */
-    ROWS_MAX = 2 * WISH_DEVICES_MAX,
+    ROWS_MAX = 2 * SUBSCRIPTIONS_MAX,
 };
 
 /* Read USER_PUSH, USER_DIGEST and the subscriptions, which all start alike. */
@@ -59,7 +59,7 @@ static int parse_time(const char *text)
     return hour < 24 && minute < 60 ? hour * 60 + minute : -1;
 }
 
-static int parse_quiet_hours(struct rpc *rpc, struct wish *prefs)
+static int parse_quiet_hours(struct rpc *rpc, struct prefs *prefs)
 {
     struct slice quiet = arg_text(rpc->args, "quiet");
     const char *text = quiet.data;
@@ -76,7 +76,7 @@ static int parse_quiet_hours(struct rpc *rpc, struct wish *prefs)
 }
 
 /* Change the fields that were given. ERR_REJECTED: the preferences changed in the meantime. */
-static int write_prefs(struct rpc *rpc, const struct wish *quiet_hours, struct slice address)
+static int write_prefs(struct rpc *rpc, const struct prefs *quiet_hours, struct slice address)
 {
     struct args *args = rpc->args;
     struct slice key = slice_str(USER_PUSH), rows;
@@ -88,11 +88,11 @@ static int write_prefs(struct rpc *rpc, const struct wish *quiet_hours, struct s
                              "needs a confirmed address, and a server that sends mails");
 
     struct item_view stored = find_item(rows, key);
-    struct wish before = wish_of(stored.value);
-    struct wish after = arg_given(args, "quiet") ? *quiet_hours : before;
-    after.rule = arg_given(args, "rule") ? (enum wish_rule)arg_choice(args, "rule") : before.rule;
+    struct prefs before = prefs_of(stored.value);
+    struct prefs after = arg_given(args, "quiet") ? *quiet_hours : before;
+    after.rule = arg_given(args, "rule") ? (enum prefs_rule)arg_choice(args, "rule") : before.rule;
     struct buf *value = task_buf(rpc->task);
-    wish_encode(&after, value);
+    prefs_encode(&after, value);
 
     struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
     char secret[SECRET_BYTES + 1] = ""; /* For the unsubscribe link. */
@@ -107,7 +107,7 @@ static int write_prefs(struct rpc *rpc, const struct wish *quiet_hours, struct s
 static int op_push_set(struct rpc *rpc)
 {
     struct args *args = rpc->args;
-    struct wish quiet_hours = {0};
+    struct prefs quiet_hours = {0};
     struct slice address;
     if (!arg_given(args, "rule") && !arg_given(args, "quiet") && !arg_given(args, "mail"))
         return rpc_bad_field(rpc, "rule", "or quiet, mail must be given");
@@ -148,7 +148,7 @@ static int parse_browser(struct rpc *rpc, struct subscription *out)
 
 static int parse_app(struct rpc *rpc, struct subscription *out)
 {
-    if (!wish_way_open(&rpc->worker->front->config->apps, out->way))
+    if (!provider_enabled(&rpc->worker->front->config->apps, out->way))
         return rpc_bad_field(rpc, "provider",
                              "is not set up on this server: push.get tells which are");
     out->address = arg_text(rpc->args, "token");
@@ -177,7 +177,7 @@ static void drop_oldest(struct db_txn *txn, struct slice rows, struct slice key)
         others[count].key = item.key;
         others[count++].made_ms = other.made_ms;
     }
-    for (; count >= WISH_DEVICES_MAX; count--) {
+    for (; count >= SUBSCRIPTIONS_MAX; count--) {
         unsigned oldest = 0;
         for (unsigned i = 1; i < count; i++)
             if (others[i].made_ms < others[oldest].made_ms) oldest = i;
@@ -238,18 +238,18 @@ static int op_push_get(struct rpc *rpc)
     if (err == 0) err = read_rows(rpc, &rows);
     if (err != 0) return err;
 
-    struct wish prefs = wish_of(find_item(rows, slice_str(USER_PUSH)).value);
+    struct prefs prefs = prefs_of(find_item(rows, slice_str(USER_PUSH)).value);
     out_key_string(reply, "key", buf_bytes(key));
     out_key(reply, "providers");
     out_array(reply);
     for (enum notice_way way = 0; way < NOTICE_WAYS; way++)
-        if (wish_way_open(&rpc->worker->front->config->apps, way))
+        if (provider_enabled(&rpc->worker->front->config->apps, way))
             out_string(reply, slice_str(NOTICE_WAY_NAMES[way]));
     out_array_end(reply);
     out_key_bool(reply, "on", find_item(rows, KEY(USER_PUSH_DEVICE, rpc->device)).version != 0);
     out_key_bool(reply, "mail", wants_digests(rows));
     out_key_string(reply, "to", address);
-    out_key_string(reply, "rule", slice_str(WISH_RULE_NAMES[prefs.rule]));
+    out_key_string(reply, "rule", slice_str(PREFS_RULE_NAMES[prefs.rule]));
     if (prefs.from == prefs.to) return 0;
     out_key_string(reply, "quiet",
                    task_format(rpc->task, "%02u:%02u-%02u:%02u", prefs.from / 60U, prefs.from % 60U,
@@ -274,11 +274,11 @@ const struct op_row PUSH_OPS[] = {
          OPTIONAL("rule", CHOICE,
                   "`all` (default); `mentions`: only mentions of the user, and direct chats; "
                   "`nothing`. In a muted chat, only mentions notify",
-                  CHOICES(WISH_RULE_NAMES)),
+                  CHOICES(PREFS_RULE_NAMES)),
          OPTIONAL("quiet", STRING, "quiet hours without notifications; empty: none",
                   .max = QUIET_BYTES),
-         OPTIONAL("tz", STRING, "the time zone of `quiet`; default UTC", .max = WISH_ZONE_BYTES_MAX,
-                  .on_demand = true),
+         OPTIONAL("tz", STRING, "the time zone of `quiet`; default UTC",
+                  .max = PREFS_ZONE_BYTES_MAX, .on_demand = true),
          OPTIONAL("mail", BOOL,
                   "`true`: after an hour away, the user gets one email digest of their unread "
                   "notifications. It requires a `to` in `push.get`. Each digest has a link that "
@@ -305,13 +305,13 @@ const struct op_row PUSH_OPS[] = {
                   .choices = NOTICE_WAY_NAMES, .choices_count = NOTICE_FCM + 1),
          OPTIONAL("token", STRING,
                   "required for an app: the token from its provider; for APNs, in hex digits",
-                  .max = WISH_ADDRESS_BYTES_MAX),
+                  .max = SUBSCRIPTION_ADDRESS_BYTES_MAX),
          OPTIONAL("endpoint", STRING, "required for a browser: the URL of its push service",
-                  .max = WISH_ADDRESS_BYTES_MAX, .on_demand = true),
+                  .max = SUBSCRIPTION_ADDRESS_BYTES_MAX, .on_demand = true),
          OPTIONAL("keys", OBJECT, "required for a browser: `p256dh` and `auth`",
-                  .max = WISH_KEYS_BYTES_MAX, .on_demand = true),
+                  .max = SUBSCRIPTION_KEYS_BYTES_MAX, .on_demand = true),
          OPTIONAL("site", STRING, "the page's origin, which some push services want as a contact",
-                  .max = WISH_SITE_BYTES_MAX, .on_demand = true)),
+                  .max = SUBSCRIPTION_SITE_BYTES_MAX, .on_demand = true)),
      .answers = NO_FIELDS,
      .example =
          "{\"endpoint\":\"https://push.example.net/wpush/v2/gAAAAAB...\",\n"

@@ -4,9 +4,9 @@
 #include <unicode/ucal.h>
 #include <unicode/ustring.h>
 
-const char *const WISH_RULE_NAMES[WISH_RULES] = {"all", "mentions", "nothing"};
+const char *const PREFS_RULE_NAMES[PREFS_RULES] = {"all", "mentions", "nothing"};
 
-bool wish_way_open(const struct front_apps *apps, enum notice_way way)
+bool provider_enabled(const struct front_apps *apps, enum notice_way way)
 {
     if (way == NOTICE_APNS) return apps->apns.server != NULL;
     return way == NOTICE_FCM ? apps->fcm.server != NULL : way == NOTICE_WEBPUSH;
@@ -16,7 +16,7 @@ void subscription_encode(const struct subscription *subscription, struct buf *ou
 {
     buf_u64(out, (uint64_t)subscription->made_ms);
     if (subscription->way != NOTICE_WEBPUSH)
-        buf_varint(out, WISH_ADDRESS_BYTES_MAX + subscription->way);
+        buf_varint(out, SUBSCRIPTION_ADDRESS_BYTES_MAX + subscription->way);
     buf_slice(out, subscription->address);
     buf_slice(out, subscription->browser);
     if (subscription->way != NOTICE_WEBPUSH) return;
@@ -30,15 +30,15 @@ int subscription_decode(struct slice value, struct subscription *out)
     struct reader r = reader_of(value);
     struct subscription made = {.made_ms = (int64_t)read_u64(&r)};
     struct reader after = r;
-    uint64_t first = read_bounded(&after, WISH_ADDRESS_BYTES_MAX + NOTICE_FCM);
-    if (first > WISH_ADDRESS_BYTES_MAX) {
-        made.way = (enum notice_way)(first - WISH_ADDRESS_BYTES_MAX);
+    uint64_t first = read_bounded(&after, SUBSCRIPTION_ADDRESS_BYTES_MAX + NOTICE_FCM);
+    if (first > SUBSCRIPTION_ADDRESS_BYTES_MAX) {
+        made.way = (enum notice_way)(first - SUBSCRIPTION_ADDRESS_BYTES_MAX);
         r = after;
     }
-    made.address = read_slice(&r, WISH_ADDRESS_BYTES_MAX);
+    made.address = read_slice(&r, SUBSCRIPTION_ADDRESS_BYTES_MAX);
     made.browser = read_slice(&r, ID_BYTES_MAX);
     if (made.way == NOTICE_WEBPUSH) {
-        made.site = read_slice(&r, WISH_SITE_BYTES_MAX);
+        made.site = read_slice(&r, SUBSCRIPTION_SITE_BYTES_MAX);
         struct slice point = read_bytes(&r, WEBPUSH_POINT_BYTES);
         struct slice auth = read_bytes(&r, WEBPUSH_AUTH_BYTES);
         if (r.failed) return ERR_CORRUPT;
@@ -50,38 +50,38 @@ int subscription_decode(struct slice value, struct subscription *out)
     return 0;
 }
 
-void wish_encode(const struct wish *wish, struct buf *out)
+void prefs_encode(const struct prefs *prefs, struct buf *out)
 {
-    buf_u8(out, (uint8_t)wish->rule);
-    buf_u16(out, wish->from);
-    buf_u16(out, wish->to);
-    buf_slice(out, slice_str(wish->zone));
+    buf_u8(out, (uint8_t)prefs->rule);
+    buf_u16(out, prefs->from);
+    buf_u16(out, prefs->to);
+    buf_slice(out, slice_str(prefs->zone));
 }
 
-int wish_decode(struct slice value, struct wish *out)
+int prefs_decode(struct slice value, struct prefs *out)
 {
     struct reader r = reader_of(value);
-    struct wish made = {.rule = read_u8(&r)};
+    struct prefs made = {.rule = read_u8(&r)};
     made.from = read_u16(&r);
     made.to = read_u16(&r);
-    struct slice zone = read_slice(&r, WISH_ZONE_BYTES_MAX);
-    if (r.failed || made.rule >= WISH_RULES || made.from >= DAY_MINUTES || made.to >= DAY_MINUTES)
+    struct slice zone = read_slice(&r, PREFS_ZONE_BYTES_MAX);
+    if (r.failed || made.rule >= PREFS_RULES || made.from >= DAY_MINUTES || made.to >= DAY_MINUTES)
         return ERR_CORRUPT;
     memcpy(made.zone, zone.data, zone.len);
     *out = made;
     return 0;
 }
 
-struct wish wish_of(struct slice value)
+struct prefs prefs_of(struct slice value)
 {
-    struct wish wish;
-    return wish_decode(value, &wish) == 0 ? wish : (struct wish){0};
+    struct prefs prefs;
+    return prefs_decode(value, &prefs) == 0 ? prefs : (struct prefs){0};
 }
 
 /* In UTC when there is no such zone. */
 static unsigned minute_of_day(const char *zone, int64_t now_ms)
 {
-    UChar name[WISH_ZONE_BYTES_MAX + 1];
+    UChar name[PREFS_ZONE_BYTES_MAX + 1];
     UErrorCode code = U_ZERO_ERROR;
     int32_t len = 0;
     u_strFromUTF8(name, ARRAY_COUNT(name), &len, zone, -1, &code);
@@ -97,19 +97,19 @@ static unsigned minute_of_day(const char *zone, int64_t now_ms)
     return (unsigned)(hour * 60 + minute);
 }
 
-bool wish_quiet(const struct wish *wish, int64_t now_ms)
+bool prefs_quiet_now(const struct prefs *prefs, int64_t now_ms)
 {
-    if (wish->from == wish->to) return false;
-    unsigned minute = minute_of_day(wish->zone, now_ms);
-    if (wish->from < wish->to) return minute >= wish->from && minute < wish->to;
-    return minute >= wish->from || minute < wish->to; /* Over midnight. */
+    if (prefs->from == prefs->to) return false;
+    unsigned minute = minute_of_day(prefs->zone, now_ms);
+    if (prefs->from < prefs->to) return minute >= prefs->from && minute < prefs->to;
+    return minute >= prefs->from || minute < prefs->to; /* Over midnight. */
 }
 
-bool wish_tells(const struct wish *wish, enum mine_rule rule, bool muted, bool mentioned,
-                bool direct)
+bool prefs_notify(const struct prefs *prefs, enum mine_rule rule, bool muted, bool mentioned,
+                  bool direct)
 {
-    if (rule == MINE_DEFAULT && wish->rule == WISH_NOTHING) return false;
+    if (rule == MINE_DEFAULT && prefs->rule == PREFS_NOTHING) return false;
     if (rule == MINE_NOTHING) return false;
     if (muted || rule == MINE_MENTIONS) return mentioned;
-    return mentioned || direct || rule == MINE_ALL || wish->rule == WISH_ALL;
+    return mentioned || direct || rule == MINE_ALL || prefs->rule == PREFS_ALL;
 }

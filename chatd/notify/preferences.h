@@ -16,21 +16,21 @@
 #include "chatd/proto/ids.h"
 
 enum {
-    WISH_ADDRESS_BYTES_MAX = 1024, /* The URLs of push services have about 200. */
-    WISH_SITE_BYTES_MAX = 256,
-    WISH_KEYS_BYTES_MAX = 512,
-    WISH_DEVICES_MAX = 50, /* As many as chatd/live/access.h remembers. */
+    SUBSCRIPTION_ADDRESS_BYTES_MAX = 1024, /* The URLs of push services have about 200. */
+    SUBSCRIPTION_SITE_BYTES_MAX = 256,
+    SUBSCRIPTION_KEYS_BYTES_MAX = 512,
+    SUBSCRIPTIONS_MAX = 50, /* As many as chatd/live/access.h remembers. */
 
-    WISH_ZONE_BYTES_MAX = 64,
+    PREFS_ZONE_BYTES_MAX = 64,
     DAY_MINUTES = 24 * 60,
 };
 
 /* Whether a front-end with these settings can use this provider. */
-bool wish_way_open(const struct front_apps *apps, enum notice_way way);
+bool provider_enabled(const struct front_apps *apps, enum notice_way way);
 
 /* Stored for a browser: i64 made_ms, slices address, browser and site, then point and auth. For an
- * app: i64 made_ms, varint WISH_ADDRESS_BYTES_MAX + way, slices address and browser. A version that
- * knows only browsers reads that as an address that is too long, and ignores it. */
+ * app: i64 made_ms, varint SUBSCRIPTION_ADDRESS_BYTES_MAX + way, slices address and browser. A
+ * version that knows only browsers reads that as an address that is too long, and ignores it. */
 struct subscription {
     enum notice_way way;
     int64_t made_ms;
@@ -43,24 +43,24 @@ void subscription_encode(const struct subscription *subscription, struct buf *ou
 /* Borrows from value. ERR_CORRUPT. */
 MUST_CHECK int subscription_decode(struct slice value, struct subscription *out);
 
-enum wish_rule { WISH_ALL, WISH_MENTIONS, WISH_NOTHING, WISH_RULES };
-extern const char *const WISH_RULE_NAMES[WISH_RULES];
+enum prefs_rule { PREFS_ALL, PREFS_MENTIONS, PREFS_NOTHING, PREFS_RULES };
+extern const char *const PREFS_RULE_NAMES[PREFS_RULES];
 
 /* Stored as u8 rule, u16 from, u16 to, slice zone. All zeroes are the defaults. */
-struct wish {
-    enum wish_rule rule;
+struct prefs {
+    enum prefs_rule rule;
     /* Quiet hours, in minutes of the local day. Equal: there are none. */
     uint16_t from, to;
-    char zone[WISH_ZONE_BYTES_MAX + 1]; /* Such as "Europe/London". Empty: UTC. */
+    char zone[PREFS_ZONE_BYTES_MAX + 1]; /* Such as "Europe/London". Empty: UTC. */
 };
-void wish_encode(const struct wish *wish, struct buf *out);
-MUST_CHECK int wish_decode(struct slice value, struct wish *out); /* ERR_CORRUPT. */
-struct wish wish_of(struct slice value); /* The defaults if it is empty or damaged. */
+void prefs_encode(const struct prefs *prefs, struct buf *out);
+MUST_CHECK int prefs_decode(struct slice value, struct prefs *out); /* ERR_CORRUPT. */
+struct prefs prefs_of(struct slice value); /* The defaults if it is empty or damaged. */
 
 /* Whether the wall-clock time now_ms is in the user's quiet hours. */
-bool wish_quiet(const struct wish *wish, int64_t now_ms);
+bool prefs_quiet_now(const struct prefs *prefs, int64_t now_ms);
 /* Whether a message notifies the user. rule and muted are their settings for its chat. */
-bool wish_tells(const struct wish *wish, enum mine_rule rule, bool muted, bool mentioned,
-                bool direct);
+bool prefs_notify(const struct prefs *prefs, enum mine_rule rule, bool muted, bool mentioned,
+                  bool direct);
 
 #endif /* CHATD_NOTIFY_PREFERENCES_H_ */

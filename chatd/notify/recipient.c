@@ -39,7 +39,7 @@ struct recipient {
     struct device_entry *sessions;
     struct unread *unread;
     struct mines mines;
-    struct wish wish;
+    struct prefs prefs;
     bool wants_digests; /* The user wants email digests. */
     int64_t active_ms;  /* When the user was last active. */
     int64_t quiet_ms;   /* Notifications are paused until then. */
@@ -104,8 +104,8 @@ static bool wants(const struct recipient *recipient, const struct news *news, in
     const struct mine mine = mine_find(&recipient->mines, news_chat(news));
     bool muted = mine.muted && (mine.until_ms == 0 || mine.until_ms > now_ms);
     bool direct = chat_parse(news_chat(news), NULL, NULL) == CHAT_DIRECT;
-    return !is_active(recipient) && wish_tells(&recipient->wish, mine.rule, muted,
-                                               news_mentions(news, recipient->user), direct);
+    return !is_active(recipient) && prefs_notify(&recipient->prefs, mine.rule, muted,
+                                                 news_mentions(news, recipient->user), direct);
 }
 
 /* NOTICE_WAYS: the subscription is damaged. delivery.c checks whether it is still valid. */
@@ -159,7 +159,7 @@ static void notify(struct recipient *recipient, struct news *news)
      * back. */
     if (!written && !digest_queue_has(recipient->all->digests, recipient->user))
         queue_digest(recipient, news->batch);
-    if (recipient->quiet_ms <= now_ms && !wish_quiet(&recipient->wish, now_ms))
+    if (recipient->quiet_ms <= now_ms && !prefs_quiet_now(&recipient->prefs, now_ms))
         send_all(recipient, news);
 }
 
@@ -202,7 +202,7 @@ static void recipient_item(void *watch, const struct item_view *item)
     } else if (slice_after(item->key, USER_PUSH_DEVICE, &name)) {
         list_set(&recipient->subscriptions, name, item->value, item->version, !item->dropped);
     } else if (slice_equal(item->key, slice_str(USER_PUSH))) {
-        recipient->wish = wish_of(item->value);
+        recipient->prefs = prefs_of(item->value);
     } else if (slice_equal(item->key, slice_str(USER_DIGEST))) {
         recipient->wants_digests = !item->dropped;
     } else if (slice_equal(item->key, slice_str(USER_QUIET))) {

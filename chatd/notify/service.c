@@ -15,8 +15,8 @@ struct service {
     bool in_ring;
     struct service_place *queue;
     unsigned uses, asked_count;
-    bool unanswered;               /* Its last request was. */
-    uint64_t heard_ms;             /* Its last answer, or when it got something to do. */
+    bool unanswered;
+    uint64_t heard_ms;             /* When it last answered, or stopped being idle. */
     char name[1 + URL_HOST_BYTES]; /* A digit for the provider, and the host. */
 };
 

@@ -1,7 +1,7 @@
-/* chatd/notify/service.h -- the servers that notices go to, each with its own queue. They take
- * turns, so that one that is slow or down delays its own notices alone.
+/* chatd/notify/service.h -- the servers that notifications go to, each with its own queue. They
+ * take turns, so one that is slow or down delays only its own notifications.
  *
- * A service is a provider at one host. It is there while a notice is for it.
+ * A service is one host of a provider. It exists as long as a delivery uses it.
  * Thread: the worker's. Bounds: SERVICE_ASKED_MAX requests to each; the others wait in its queue.
  */
 #ifndef CHATD_NOTIFY_SERVICE_H_
@@ -11,40 +11,40 @@
 #include "log/base/base.h"
 
 enum {
-    SERVICE_ASKED_MAX = 64,   /* Twice what is under way to a host: its connection is never idle. */
-    SERVICE_SILENT_MS = 1000, /* Without an answer for so long, it counts as down. */
+    SERVICE_ASKED_MAX = 64, /* Twice OUTGOING_HOST_TOGETHER_MAX, so the connection is never idle. */
+    SERVICE_SILENT_MS = 1000, /* After this long without an answer, it counts as down. */
 };
 
 struct service;
 struct services {
     struct service *by_name;
-    struct service *ring; /* Those that have something to ask, and may. */
+    struct service *ring; /* Those that have a queue and may start a request. */
 };
 
-/* A notice's place at its service; embedded in it. Private. */
+/* A delivery's place at its service, embedded in the delivery. Private. */
 struct service_place {
     struct service *service;
     struct service_place *prev, *next;
 };
 
-/* url: tells the host; empty where the provider has but one. */
+/* url names the host. It is empty for a provider that has only one. */
 void service_join(struct services *all, struct service_place *place, enum notice_way way,
                   const char *url);
-void service_leave(struct services *all, struct service_place *place); /* It is in no queue. */
+void service_leave(struct services *all, struct service_place *place); /* It must not be queued. */
 
-/* It waits for its turn. */
+/* Wait for a turn. */
 void service_queue(struct services *all, struct service_place *place, uint64_t now_ms);
-/* Whose turn it is; it counts as asked until service_ended. NULL: nobody's. */
+/* The place whose turn it is, or NULL. It counts as a request until service_ended. */
 struct service_place *service_next(struct services *all);
-/* answered: false when the server could not be reached, or said nothing in time. */
+/* answered is false if the server was unreachable or timed out. */
 void service_ended(struct services *all, struct service_place *place, bool answered,
                    uint64_t now_ms);
-/* Instead of service_ended: it had its turn, and made no request after all. */
+/* Instead of service_ended, if the turn passed without a request. */
 void service_unasked(struct services *all, struct service_place *place);
-/* Take it out of its queue, unasked. */
+/* Leave the queue without a turn. */
 void service_cancel(struct services *all, struct service_place *place);
 
-/* Whether its last request had no answer, or it has been silent while it was asked. */
+/* Whether its last request got no answer, or it has been silent while it had requests. */
 bool service_down(const struct service_place *place, uint64_t now_ms);
 
 #endif /* CHATD_NOTIFY_SERVICE_H_ */

@@ -12,63 +12,64 @@
 enum { HOUR_MS = 3600000 };
 static const int64_t NOON_MS = 1782907200000; /* 1 July 2026, 12:00 UTC. */
 
-Test(wish, of_muted_chats_only_what_mentions_them_counts_and_of_nothing_nothing)
+Test(prefs, of_muted_chats_only_what_mentions_them_counts_and_of_nothing_nothing)
 {
     static const struct {
-        enum wish_rule rule;
+        enum prefs_rule rule;
         bool muted, mentioned, direct, told;
     } CASES[] = {
-        {WISH_ALL, false, false, false, true},     {WISH_ALL, true, false, true, false},
-        {WISH_ALL, true, true, false, true},       {WISH_MENTIONS, false, false, false, false},
-        {WISH_MENTIONS, false, true, false, true}, {WISH_MENTIONS, false, false, true, true},
-        {WISH_NOTHING, false, true, true, false},
+        {PREFS_ALL, false, false, false, true},     {PREFS_ALL, true, false, true, false},
+        {PREFS_ALL, true, true, false, true},       {PREFS_MENTIONS, false, false, false, false},
+        {PREFS_MENTIONS, false, true, false, true}, {PREFS_MENTIONS, false, false, true, true},
+        {PREFS_NOTHING, false, true, true, false},
     };
     for (size_t i = 0; i < ARRAY_COUNT(CASES); i++) {
-        const struct wish wish = {.rule = CASES[i].rule};
+        const struct prefs prefs = {.rule = CASES[i].rule};
         cr_expect_eq(
-            wish_tells(&wish, MINE_DEFAULT, CASES[i].muted, CASES[i].mentioned, CASES[i].direct),
+            prefs_notify(&prefs, MINE_DEFAULT, CASES[i].muted, CASES[i].mentioned, CASES[i].direct),
             CASES[i].told, "case %zu", i);
     }
 }
 
-Test(wish, the_rule_of_a_chat_takes_the_place_of_the_users_own_and_mute_holds_besides)
+Test(prefs, the_rule_of_a_chat_takes_the_place_of_the_users_own_and_mute_holds_besides)
 {
-    const struct wish all = {.rule = WISH_ALL}, nothing = {.rule = WISH_NOTHING};
-    cr_expect(wish_tells(&nothing, MINE_ALL, false, false, false));
-    cr_expect_not(wish_tells(&nothing, MINE_ALL, true, false, false), "muted");
-    cr_expect(wish_tells(&nothing, MINE_MENTIONS, false, true, false));
-    cr_expect_not(wish_tells(&all, MINE_MENTIONS, false, false, true), "in a direct chat, too");
-    cr_expect_not(wish_tells(&all, MINE_NOTHING, false, true, true));
+    const struct prefs all = {.rule = PREFS_ALL}, nothing = {.rule = PREFS_NOTHING};
+    cr_expect(prefs_notify(&nothing, MINE_ALL, false, false, false));
+    cr_expect_not(prefs_notify(&nothing, MINE_ALL, true, false, false), "muted");
+    cr_expect(prefs_notify(&nothing, MINE_MENTIONS, false, true, false));
+    cr_expect_not(prefs_notify(&all, MINE_MENTIONS, false, false, true), "in a direct chat, too");
+    cr_expect_not(prefs_notify(&all, MINE_NOTHING, false, true, true));
 }
 
 /* From 22:00 to 7:00 in summer: London is an hour ahead of UTC, New York four behind. */
-Test(wish, the_night_is_that_of_the_place_where_they_are)
+Test(prefs, the_night_is_that_of_the_place_where_they_are)
 {
-    struct wish wish = {.from = 22 * 60, .to = 7 * 60, .zone = "Europe/London"};
-    cr_expect_not(wish_quiet(&wish, NOON_MS));
-    cr_expect_not(wish_quiet(&wish, NOON_MS + 9 * HOUR_MS - 1), "21:59");
-    cr_expect(wish_quiet(&wish, NOON_MS + 9 * HOUR_MS), "22:00");
-    cr_expect(wish_quiet(&wish, NOON_MS + 18 * HOUR_MS - 1), "6:59");
-    cr_expect_not(wish_quiet(&wish, NOON_MS + 18 * HOUR_MS), "7:00");
-    wish = (struct wish){.from = 22 * 60, .to = 7 * 60, .zone = "America/New_York"};
-    cr_expect(wish_quiet(&wish, NOON_MS - 2 * HOUR_MS), "6:00 there");
-    cr_expect_not(wish_quiet(&wish, NOON_MS + 9 * HOUR_MS));
-    wish.to = wish.from;
-    cr_expect_not(wish_quiet(&wish, NOON_MS + 14 * HOUR_MS), "there is no such time");
+    struct prefs prefs = {.from = 22 * 60, .to = 7 * 60, .zone = "Europe/London"};
+    cr_expect_not(prefs_quiet_now(&prefs, NOON_MS));
+    cr_expect_not(prefs_quiet_now(&prefs, NOON_MS + 9 * HOUR_MS - 1), "21:59");
+    cr_expect(prefs_quiet_now(&prefs, NOON_MS + 9 * HOUR_MS), "22:00");
+    cr_expect(prefs_quiet_now(&prefs, NOON_MS + 18 * HOUR_MS - 1), "6:59");
+    cr_expect_not(prefs_quiet_now(&prefs, NOON_MS + 18 * HOUR_MS), "7:00");
+    prefs = (struct prefs){.from = 22 * 60, .to = 7 * 60, .zone = "America/New_York"};
+    cr_expect(prefs_quiet_now(&prefs, NOON_MS - 2 * HOUR_MS), "6:00 there");
+    cr_expect_not(prefs_quiet_now(&prefs, NOON_MS + 9 * HOUR_MS));
+    prefs.to = prefs.from;
+    cr_expect_not(prefs_quiet_now(&prefs, NOON_MS + 14 * HOUR_MS), "there is no such time");
 }
 
-Test(wish, what_is_stored_is_read_again_and_damage_is_told)
+Test(prefs, what_is_stored_is_read_again_and_damage_is_told)
 {
-    const struct wish wish = {.rule = WISH_MENTIONS, .from = 1, .to = 1439, .zone = "Asia/Tokyo"};
-    struct wish read;
+    const struct prefs prefs = {
+        .rule = PREFS_MENTIONS, .from = 1, .to = 1439, .zone = "Asia/Tokyo"};
+    struct prefs read;
     struct buf value = {0};
-    wish_encode(&wish, &value);
-    cr_assert_eq(wish_decode(buf_bytes(&value), &read), 0);
-    cr_expect_eq(read.rule, WISH_MENTIONS);
+    prefs_encode(&prefs, &value);
+    cr_assert_eq(prefs_decode(buf_bytes(&value), &read), 0);
+    cr_expect_eq(read.rule, PREFS_MENTIONS);
     cr_expect_eq(read.to, 1439);
     cr_expect_str_eq(read.zone, "Asia/Tokyo");
     for (size_t len = 0; len < value.len; len++)
-        cr_expect_eq(wish_decode((struct slice){value.data, len}, &read), ERR_CORRUPT);
+        cr_expect_eq(prefs_decode((struct slice){value.data, len}, &read), ERR_CORRUPT);
     buf_free(&value);
 }
 
@@ -114,47 +115,47 @@ Test(news, the_longest_notice_fits_what_a_push_service_takes)
 /* ---- summaries ---- */
 
 /* Somebody who wants mail, and has not read a message that came at noon. */
-static struct away away_since_noon(void)
+static struct digest_state unread_since_noon(void)
 {
-    return (struct away){.address = slice_str("zoe@example.org"),
-                         .secret = slice_str("x"),
-                         .chats = {{.first = {1, NOON_MS}}},
-                         .chats_count = 1};
+    return (struct digest_state){.address = slice_str("zoe@example.org"),
+                                 .secret = slice_str("x"),
+                                 .chats = {{.first = {1, NOON_MS}}},
+                                 .chats_count = 1};
 }
 
-Test(away, a_summary_waits_an_hour_from_the_message_and_from_their_last_visit)
+Test(digest, a_summary_waits_an_hour_from_the_message_and_from_their_last_visit)
 {
-    struct away away = away_since_noon();
-    cr_expect_eq(away_due_ms(&away, HOUR_MS, NOON_MS), NOON_MS + HOUR_MS);
-    away.seen_ms = NOON_MS + 5;
-    cr_expect_eq(away_due_ms(&away, HOUR_MS, NOON_MS + HOUR_MS), NOON_MS + HOUR_MS + 5);
-    away.mailed.claimed_ms = NOON_MS + 2 * HOUR_MS;
-    cr_expect_eq(away_due_ms(&away, HOUR_MS, NOON_MS + HOUR_MS), NOON_MS + 2 * HOUR_MS,
+    struct digest_state state = unread_since_noon();
+    cr_expect_eq(digest_due_ms(&state, HOUR_MS, NOON_MS), NOON_MS + HOUR_MS);
+    state.seen_ms = NOON_MS + 5;
+    cr_expect_eq(digest_due_ms(&state, HOUR_MS, NOON_MS + HOUR_MS), NOON_MS + HOUR_MS + 5);
+    state.progress.claimed_ms = NOON_MS + 2 * HOUR_MS;
+    cr_expect_eq(digest_due_ms(&state, HOUR_MS, NOON_MS + HOUR_MS), NOON_MS + 2 * HOUR_MS,
                  "another worker sends it");
-    away.wish = (struct wish){.from = 14 * 60, .to = 16 * 60};
-    cr_expect_gt(away_due_ms(&away, HOUR_MS, NOON_MS + 3 * HOUR_MS), NOON_MS + 3 * HOUR_MS,
+    state.prefs = (struct prefs){.from = 14 * 60, .to = 16 * 60};
+    cr_expect_gt(digest_due_ms(&state, HOUR_MS, NOON_MS + 3 * HOUR_MS), NOON_MS + 3 * HOUR_MS,
                  "quiet hours");
-    away.off = true;
-    cr_expect_eq(away_due_ms(&away, HOUR_MS, NOON_MS), AWAY_NEVER);
+    state.off = true;
+    cr_expect_eq(digest_due_ms(&state, HOUR_MS, NOON_MS), DIGEST_NEVER);
 }
 
-Test(away, after_a_summary_there_is_no_other_until_they_were_back_or_have_read_it)
+Test(digest, after_a_summary_there_is_no_other_until_they_were_back_or_have_read_it)
 {
-    struct away away = away_since_noon();
-    away.mailed.sent_ms = NOON_MS - HOUR_MS;
-    away.mailed_unread = true;
-    cr_expect_eq(away_due_ms(&away, HOUR_MS, NOON_MS), AWAY_NEVER);
-    away.seen_ms = NOON_MS - 1;
-    cr_expect_eq(away_due_ms(&away, HOUR_MS, NOON_MS), NOON_MS + HOUR_MS);
-    away.seen_ms = 0;
-    away.mailed_unread = false;
-    cr_expect_eq(away_due_ms(&away, HOUR_MS, NOON_MS), NOON_MS + HOUR_MS);
+    struct digest_state state = unread_since_noon();
+    state.progress.sent_ms = NOON_MS - HOUR_MS;
+    state.earlier_unread = true;
+    cr_expect_eq(digest_due_ms(&state, HOUR_MS, NOON_MS), DIGEST_NEVER);
+    state.seen_ms = NOON_MS - 1;
+    cr_expect_eq(digest_due_ms(&state, HOUR_MS, NOON_MS), NOON_MS + HOUR_MS);
+    state.seen_ms = 0;
+    state.earlier_unread = false;
+    cr_expect_eq(digest_due_ms(&state, HOUR_MS, NOON_MS), NOON_MS + HOUR_MS);
 }
 
 /* ---- providers ---- */
 
 /* As builds do that know browsers alone: they would take the token for an address. */
-Test(wish, an_apps_subscription_is_none_of_a_browser)
+Test(prefs, an_apps_subscription_is_none_of_a_browser)
 {
     const struct subscription app = {.way = NOTICE_FCM, .address = slice_str("token")};
     struct subscription read;
@@ -164,7 +165,7 @@ Test(wish, an_apps_subscription_is_none_of_a_browser)
     cr_expect(read.way == NOTICE_FCM && slice_equal(read.address, app.address));
     struct reader r = reader_of(buf_bytes(&value));
     (void)read_u64(&r);
-    (void)read_slice(&r, WISH_ADDRESS_BYTES_MAX);
+    (void)read_slice(&r, SUBSCRIPTION_ADDRESS_BYTES_MAX);
     cr_expect(r.failed);
     buf_free(&value);
 }
