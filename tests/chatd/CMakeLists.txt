@@ -31,8 +31,8 @@ parley_test(value_test parley_chat
   proto/value_test.c)
 parley_test(mail_test parley_chat
   net/mail_test.c)
-parley_test(wish_test parley_chat
-  notify/wish_test.c)
+parley_test(notify_test parley_chat
+  notify/notify_test.c)
 parley_test(reach_test parley_chat
   net/reach_test.c)
 parley_test(outgoing_test parley_chat

@@ -1,4 +1,4 @@
-/* tests/chatd/notify/wish_test.c -- of what people are told while they are away, and when. */
+/* tests/chatd/notify/notify_test.c -- which messages notify a user who is away, and when. */
 #include "chatd/notify/preferences.h"
 
 #include <criterion/criterion.h>
