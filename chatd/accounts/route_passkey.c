@@ -52,7 +52,8 @@ static int route_passkey(struct rpc *rpc)
 
     struct item_view item;
     struct passkey passkey;
-    err = db_get(task, KEY(USER_STREAM, user), passkey_key(arg_text(rpc->args, "id"), key), &item);
+    struct slice id = arg_text(rpc->args, "id");
+    err = db_get(task, KEY(USER_STREAM, user), passkey_key(id, key), &item);
     if (err != 0) return err;
     if (passkey_decode(item.value, &passkey) != 0 ||
         !passkey_signed(&passkey, client, arg_text(rpc->args, "data"),

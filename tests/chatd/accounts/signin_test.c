@@ -44,6 +44,36 @@ Test(signin, a_stranger_gets_nowhere)
     cr_expect_eq(post(&b, 1, "join", "{\"name\":\"Eve\"}"), 422);
 }
 
+/* Wait until front-end 1 reports this count. It updates its metrics once a second. */
+static bool logins_refused_is(const char *labels, int count)
+{
+    char line[128];
+    bool found = false;
+    snprintf(line, sizeof(line), "\nchatd_logins_refused_total{%s} %d\n", labels, count);
+    for (int waited_ms = 0; !found && waited_ms < WS_WAIT_MS; waited_ms += 100) {
+        struct buf page = {0};
+        if (waited_ms > 0) nanosleep(&(struct timespec){.tv_nsec = 100000000}, NULL);
+        cr_assert_eq(http_get((uint16_t)(cluster.port + 1101), "/metrics", &page), 200);
+        buf_u8(&page, 0);
+        found = strstr((const char *)page.data, line) != NULL;
+        buf_free(&page);
+    }
+    return found;
+}
+
+/* A body that is not JSON is no attempt to log in, and neither is a request to another route. */
+Test(signin, refused_logins_are_counted_by_reason)
+{
+    cr_expect_eq(post(&b, 1, "login", "{\"login\":}"), 400);
+    cr_expect_eq(post(&b, 1, "reset", "{}"), 422);
+    cr_expect_eq(post(&b, 1, "login", "{\"login\":\"eve\"}"), 422);
+    cr_expect_eq(post(&b, 1, "passkey", "{}"), 422);
+    cr_expect_eq(login(&b, 1, "eve", "correct horse"), 401);
+    cr_expect(logins_refused_is("code=\"401\",t=\"AUTH\"", 1));
+    cr_expect(logins_refused_is("code=\"422\",t=\"FIELD\"", 2));
+    cr_expect(logins_refused_is("code=\"400\",t=\"FRAME\"", 0));
+}
+
 Test(signin, a_page_learns_how_one_may_sign_in)
 {
     cr_assert_eq(post(&b, 1, "ways", ""), 200);
