@@ -10,7 +10,6 @@
 
 #include "chatd/live/attend.h"
 #include "chatd/live/direct.h"
-#include "chatd/live/sight.h"
 #include "chatd/live/stream.h"
 #include "chatd/net/outgoing.h"
 #include "chatd/proto/out.h"
@@ -158,7 +157,6 @@ static void worker_end(struct worker *worker)
         worker->jobs.list[i]->stop(worker->jobs.states[i]);
     outgoing_destroy(worker->jobs.outgoing);
     worker->jobs.outgoing = worker->jobs.s3.outgoing = NULL;
-    sights_stop(worker);
     org_close(worker);
     scheduler_stop(&worker->scheduler);
     client_destroy(worker->client, client_closed, worker);

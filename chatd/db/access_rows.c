@@ -10,13 +10,6 @@ enum {
     PAGE_BYTES = 96 * 1024,
 };
 
-bool access_row_next(struct reader *r, struct item_view *item)
-{
-    if (reader_left(r) == 0) return false;
-    item_decode(r, item);
-    return !r->failed;
-}
-
 bool access_row_find(struct slice rows, const char *prefix, struct slice name,
                      struct item_view *out)
 {
@@ -95,14 +88,6 @@ void access_rows_read(struct client *client, struct client_query *query)
     pager->stream_len = (uint8_t)query->query.stream.len;
     memcpy(pager->stream, query->query.stream.data, pager->stream_len);
     page_read(pager, query->query);
-}
-
-void access_read(struct client *client, struct slice stream, uint32_t deadline_ms,
-                 struct client_query *query, void (*done)(struct client_query *query, int err))
-{
-    *query = (struct client_query){
-        .query = {.stream = stream}, .deadline_ms = deadline_ms, .done = done};
-    access_rows_read(client, query);
 }
 
 struct waiting_read {

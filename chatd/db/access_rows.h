@@ -21,15 +21,11 @@ enum {
  * The caller sets stream, checks (both copied), deadline_ms and done, and frees query.rows. The
  * answer's head is that of the first page. */
 void access_rows_read(struct client *client, struct client_query *query);
-/* The same without checks; query is overwritten. */
-void access_read(struct client *client, struct slice stream, uint32_t deadline_ms,
-                 struct client_query *query, void (*done)(struct client_query *query, int err));
 /* The same for a task. head may be NULL. ERR_NO_STREAM: the user has never signed in. */
 MUST_CHECK int access_rows_get(struct task *task, struct slice stream, struct slice *rows,
                                struct stream_head *head);
 
-/* The next row, or the row <prefix><name>; both borrow from the rows. False if there is none. */
-bool access_row_next(struct reader *r, struct item_view *item);
+/* Find the row <prefix><name>; it borrows from rows. False if there is none. */
 bool access_row_find(struct slice rows, const char *prefix, struct slice name,
                      struct item_view *out);
 int64_t access_row_ms(const struct item_view *item); /* The time that every value begins with. */

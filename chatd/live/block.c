@@ -69,196 +69,13 @@ void blocks_settle(struct person *person)
 
 enum { SIDES = 2 }; /* In the order of the chat's name. */
 
-/* Value of the attribute "block". */
+/* Value of the attribute CHAT_BLOCKS. */
 struct sides {
     struct {
         seq_t seq; /* Of the other's list; 0: it never said anything of this one. */
         bool blocked;
     } of[SIDES];
 };
-
-struct block {
-    struct client_query query;
-    struct client_txn txn;
-    struct client *client;
-    void (*done)(void *arg, int err);
-    void *arg;
-    unsigned attempts_count;
-    bool blocked;
-    seq_t seq;
-    unsigned side; /* Of the user who is, or is not any more. */
-    char chat[CHAT_BYTES_MAX];
-    uint8_t chat_len;
-};
-
-static void block_read(struct block *block);
-
-static void block_end(struct block *block, int err)
-{
-    buf_free(&block->query.query.rows);
-    block->done(block->arg, err);
-    free(block);
-}
-
-static void txn_done(struct client_txn *txn, int err, const struct outcome *outcome,
-                     uint32_t after_ms)
-{
-    struct block *block = CONTAINER_OF(txn, struct block, txn);
-    (void)after_ms;
-    if (err == ERR_UNKNOWN || (err == 0 && outcome->status == ERR_REJECTED))
-        block_read(block);
-    else
-        block_end(block, err != 0 ? err : outcome->status);
-}
-
-/* version: of the attribute as read; 0: there is none. there: the chat is. One that is not is made,
- * and stands in nobody's list until somebody may write there (chatd/live/direct.c). */
-static void block_send(struct block *block, const struct sides *sides, bool there, uint64_t version)
-{
-    char keys[SIDES][CHAT_KEY_BYTES];
-    struct slice chat = {block->chat, block->chat_len}, users[SIDES];
-    struct slice role = slice_str(role_name(ROLE_MEMBER)), key = slice_str(CHAT_BLOCKS);
-    struct buf value = {0};
-    bool any = false;
-    CHECK(chat_parse(chat, &users[0], &users[1]) == CHAT_DIRECT);
-    for (unsigned i = 0; i < SIDES; i++) {
-        buf_u64(&value, sides->of[i].seq);
-        buf_u8(&value, sides->of[i].blocked);
-        any |= sides->of[i].blocked;
-    }
-    struct txn_check check = {.kind = TXN_IF_VERSION, .key = key, .number = version};
-    if (!there) check = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};
-    struct txn_set sets[] = {
-        {.key = key, .value = buf_bytes(&value)},
-        {.key = slice_str(CHAT_BLOCKED),
-         .value = slice_str(any ? VALUE_SET : ""),
-         .flags = any ? 0 : TXN_SET_DROP},
-        {.key = slice_str(CHAT_KIND), .value = slice_str(KIND_DIRECT)},
-        {.key = KEY_IN(keys[0], CHAT_MEMBER, users[0]), .value = role, .flags = TXN_SET_STAMP},
-        {.key = KEY_IN(keys[1], CHAT_MEMBER, users[1]), .value = role, .flags = TXN_SET_STAMP},
-    };
-    struct txn txn = {.stream = chat,
-                      .checks = &check,
-                      .checks_count = 1,
-                      .sets = sets,
-                      .sets_count = there ? 2 : ARRAY_COUNT(sets)};
-    block->txn = (struct client_txn){.txn = &txn, .done = txn_done};
-    client_txn(block->client, &block->txn);
-    buf_free(&value);
-}
-
-static void query_done(struct client_query *query, int err)
-{
-    struct block *block = CONTAINER_OF(query, struct block, query);
-    struct reader r = reader_of(buf_bytes(&query->query.rows));
-    struct item_view item = {.version = 0};
-    struct sides sides = {0};
-    if (err != 0 && err != ERR_NO_STREAM) {
-        block_end(block, err);
-        return;
-    }
-    if (reader_left(&r) > 0) item_decode(&r, &item);
-    struct reader value = reader_of(item.value);
-    for (unsigned i = 0; i < SIDES && reader_left(&value) > 0; i++) {
-        sides.of[i].seq = read_u64(&value);
-        sides.of[i].blocked = read_u8(&value) != 0;
-    }
-    if (sides.of[block->side].seq >= block->seq) {
-        block_end(block, 0);
-        return;
-    }
-    sides.of[block->side].seq = block->seq;
-    sides.of[block->side].blocked = block->blocked;
-    block_send(block, &sides, err == 0, item.version);
-}
-
-static void block_read(struct block *block)
-{
-    if (++block->attempts_count > ATTEMPTS_MAX) {
-        block_end(block, ERR_BUSY);
-        return;
-    }
-    buf_free(&block->query.query.rows);
-    block->query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                                   .stream = {block->chat, block->chat_len},
-                                                   .prefix = slice_str(CHAT_BLOCKS),
-                                                   .limit_count = 1},
-                                         .done = query_done};
-    client_query(block->client, &block->query);
-}
-
-void block_write(struct client *client, struct slice by, struct slice user, bool blocked, seq_t seq,
-                 void (*done)(void *arg, int err), void *arg)
-{
-    struct block *block = mem_zero(sizeof(*block));
-    CHECK(!slice_equal(by, user) && seq > 0);
-    block->client = client;
-    block->done = done;
-    block->arg = arg;
-    block->blocked = blocked;
-    block->seq = seq;
-    block->side = slice_compare(by, user) < 0;
-    block->chat_len = (uint8_t)chat_direct(by, user, block->chat).len;
-    block_read(block);
-}
-
-/* ---- who has blocked somebody ---- */
-
-struct block_question {
-    struct client_query query;
-    struct block_asked *asked;
-    char stream[USER_STREAM_BYTES];
-};
-
-struct block_asked {
-    void (*done)(void *arg, int err, const bool blocked[]);
-    void *arg;
-    size_t pending_count;
-    int err;
-    char key[CHAT_KEY_BYTES];
-    struct txn_check check; /* That the list names them. */
-    bool *blocked;
-    struct block_question questions[];
-};
-
-/* Rejected: the list does not. */
-static void question_done(struct client_query *query, int err)
-{
-    struct block_question *question = CONTAINER_OF(query, struct block_question, query);
-    struct block_asked *asked = question->asked;
-    asked->blocked[question - asked->questions] = err == 0;
-    if (err != 0 && err != ERR_REJECTED && err != ERR_NO_STREAM) asked->err = err;
-    if (--asked->pending_count > 0) return;
-    asked->done(asked->arg, asked->err, asked->blocked);
-    free(asked->blocked);
-    free(asked);
-}
-
-void block_ask(struct client *client, struct slice by, const struct slice users[], size_t count,
-               void (*done)(void *arg, int err, const bool blocked[]), void *arg)
-{
-    struct block_asked *asked = mem_zero(sizeof(*asked) + count * sizeof(asked->questions[0]));
-    CHECK(count > 0);
-    asked->done = done;
-    asked->arg = arg;
-    asked->pending_count = count;
-    asked->check =
-        (struct txn_check){.kind = TXN_IF_PRESENT, .key = KEY_IN(asked->key, USER_BLOCK, by)};
-    asked->blocked = mem_zero(count * sizeof(bool));
-    for (size_t i = 0; i < count; i++) {
-        struct block_question *question = &asked->questions[i];
-        question->asked = asked;
-        question->query =
-            (struct client_query){.query = {.kind = STORE_HEAD,
-                                            .stream = user_stream(question->stream, users[i]),
-                                            .checks = &asked->check,
-                                            .checks_count = 1},
-                                  .done = question_done};
-        client_query(client, &question->query);
-    }
-}
-
-/* ---- the direct chat, from a task ---- */
 
 /* version is that of CHAT_BLOCKS. A chat that does not exist is created, but is in nobody's list
  * until somebody may write there (chatd/live/direct.c). */
@@ -316,6 +133,8 @@ int block_apply(struct task *task, struct slice by, struct slice user, bool bloc
     }
     return ERR_BUSY;
 }
+
+/* ---- who has blocked somebody ---- */
 
 int block_check(struct task *task, struct slice by, const struct slice users[], size_t count,
                 bool blocked[])

@@ -33,16 +33,6 @@ void blocks_free(struct person *person);
 void blocks_stale(struct person *person);
 void blocks_settle(struct person *person);
 
-/* Make the direct chat of both as record seq of by's list says. by and user: copied. done runs
- * once, on a later turn. */
-void block_write(struct client *client, struct slice by, struct slice user, bool blocked, seq_t seq,
-                 void (*done)(void *arg, int err), void *arg);
-
-/* Which of users (copied, as by is) have blocked by: they are not added to groups by them. done
- * runs once, on a later turn; blocked: one for each user, borrowed until it returns. */
-void block_ask(struct client *client, struct slice by, const struct slice users[], size_t count,
-               void (*done)(void *arg, int err, const bool blocked[]), void *arg);
-
 /* Bring the direct chat of the two users up to date with record seq of by's block list. ERR_BUSY:
  * too many attempts failed. */
 MUST_CHECK int block_apply(struct task *task, struct slice by, struct slice user, bool blocked,

@@ -13,10 +13,9 @@
 #include "log/env/env.h"
 
 struct client_tail;
-struct sight_asked;
 struct worker;
 
-/* Written by org.c, but for waiting. */
+/* Written by org.c. */
 struct org {
     struct client_tail *tail;
     struct env_timer retry;
@@ -25,7 +24,6 @@ struct org {
     int64_t trace_ms; /* Until then this user is traced; 0: nobody. */
     char traced[ID_BYTES_MAX];
     uint8_t traced_len;
-    struct sight_asked *waiting; /* sight.c's. */
 };
 
 void org_open(struct worker *worker);

@@ -26,16 +26,9 @@ bool sight_open(const struct session *session);
 /* Whether the session's user is no guest. False: *fault says that guests may not do this. */
 MUST_CHECK bool sight_beyond_groups(const struct session *session, struct fault *fault);
 
-/* Unless sight_open says that it need not be asked: which of users (1 at least; copied, as by
- * is) a person whose session is here may see. done runs once, on a later turn. err: it is not
- * known, for a reason of the cluster's. seen: one for each user, borrowed until it returns. */
-void sight_ask(struct worker *worker, struct slice by, const struct slice users[], size_t count,
-               enum sight sight, void (*done)(void *arg, int err, const bool seen[]), void *arg);
 /* Set seen[i] to whether `by`, who has a session on this worker, may see users[i]. Callers can skip
  * this if sight_open is true. ERR_CANCELED: the user's last session has ended. */
 MUST_CHECK int sight_check(struct task *task, struct worker *worker, struct slice by,
                            const struct slice users[], size_t count, enum sight sight, bool seen[]);
-/* The worker stops: who waits ends with ERR_CANCELED. Before client_destroy. */
-void sights_stop(struct worker *worker);
 
 #endif /* CHATD_LIVE_SIGHT_H_ */
