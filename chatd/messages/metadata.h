@@ -20,7 +20,9 @@ enum {
 struct mentions {
     struct slice tags[RECORD_TAGS_MAX]; /* Users, each once. */
     unsigned count;
-    bool all; /* And everybody else. */
+    unsigned
+        named_count; /* The first ones are named in the message. The others follow its thread. */
+    bool all;        /* And everybody else. */
 };
 
 /* Add tag, unless it is there already or the list is full. */

@@ -86,7 +86,7 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     if (key.len > 0) {
         send->producer_len =
             (uint8_t)producer_keyed(send->producer, session_user(session), key).len;
-        send->key_attempts = 1;
+        send->commit.key_attempts = 1;
     }
     if (kind == EVENT_MSG && original.seq != 0) {
         send->original.seq = original.seq;
@@ -137,7 +137,7 @@ static void op_send(struct session *session, struct op *op, struct args *args)
     session->worker->stats.sends++;
     if (send->kind != EVENT_NONE && send->kind != EVENT_DEL && !silence_over(session, &fault)) {
         send->refused = SEND_SILENCED;
-        send->silenced_until_ms = fault.until_ms;
+        send->sender.silenced_until_ms = fault.until_ms;
     }
     send_prepare(send, seat);
 }

@@ -21,6 +21,7 @@ struct target {
     bool readable;  /* The chat's history setting lets the sender read it. */
     bool threaded;  /* It is a reply in a thread. */
     bool deletable; /* It is not a message, but a member sent it, so `del` applies to it. */
+    bool reaction;  /* It is deletable, and a reaction. */
 };
 
 enum verdict {

@@ -10,11 +10,11 @@ static void deliver_answer(struct sending *sending)
     if (send->call.session != NULL && send->answer.len > 0)
         session_say(send->call.session, &send->answer);
     call_end(&send->call);
-    buf_free(&send->query.query.rows);
+    buf_free(&send->commit.query.query.rows);
     buf_free(&send->answer);
     buf_free(&send->payload);
     buf_free(&send->file_tags);
-    buf_free(&send->followers);
+    buf_free(&send->reply.followers);
     free(send);
 }
 
@@ -28,12 +28,12 @@ struct send *send_create(struct session *session, struct op_id id, const struct 
     memset(send, 0, sizeof(*send));
     call_begin(&send->call, session, id);
     send->sending.tell = deliver_answer;
-    send->internal = session->errand;
+    send->sender.internal = session->errand;
     send->user_len = session->who.user_len;
     send->producer_len = (uint8_t)session_producer(session, send->producer).len;
     send->payload = *payload;
     send->mentions = *mentions;
-    send->named_count = mentions->count;
+    send->mentions.named_count = mentions->count;
     char *at = send->names;
     for (unsigned i = 0; i < mentions->count; i++) {
         send->mentions.tags[i].data = memcpy(at, mentions->tags[i].data, mentions->tags[i].len);
@@ -75,8 +75,8 @@ void send_run(struct send *send, void (*run)(struct task *task, struct send *sen
     struct task *task = task_create(&worker->scheduler);
     struct step *step = task_alloc_with(task, sizeof(*step), step_free);
     *step = (struct step){.task = task, .send = send, .run = run};
-    task->nested = send->internal;
-    budget_take(send->internal ? NULL : budgets_payer(&worker->budgets), POOL_REQUESTS,
+    task->nested = send->sender.internal;
+    budget_take(send->sender.internal ? NULL : budgets_payer(&worker->budgets), POOL_REQUESTS,
                 &step->place, step_placed);
 }
 
@@ -90,18 +90,18 @@ static void queue_answer(struct send *send, const struct fault *fault)
                                       .chat = send_chat(send),
                                       .fault = fault,
                                       .begun_us = send->call.begun_us,
-                                      .proposed_us = send->proposed_us};
+                                      .proposed_us = send->commit.proposed_us};
     if (send->call.session != NULL) journal_answered(send->call.session, &answered);
     sends_decided(seat == NULL ? NULL : &seat->sends, &send->sending);
 }
 
 void send_ok(struct send *send)
 {
-    const struct outcome *outcome = &send->outcome;
+    const struct outcome *outcome = &send->commit.outcome;
     struct buf ok = {0};
     out_object(&ok);
     if (outcome->last != 0) out_key_uint(&ok, "s", outcome->last);
-    if (outcome->last != 0 && !send->trimmed) {
+    if (outcome->last != 0 && !send->commit.trimmed) {
         char h[CHAIN_TEXT_BYTES];
         chain_text(outcome->chain, h);
         out_key_uint(&ok, "o", outcome->ordinal);
@@ -119,14 +119,14 @@ void send_refuse(struct send *send, const struct fault *fault, bool used)
 {
     struct seat *seat = send_seat(send);
     struct buf more = {0};
-    if (send->paced && seat != NULL)
+    if (send->sender.paced && seat != NULL)
         pace_forget(seat->room, send_user(send), send_producer(send), send->n);
     /* If nothing better is known, the previous number is used or in flight. n is 0 if the field
      * was invalid. */
     uint64_t n = send->n > 0 ? send->n - 1 : 0;
     if (seat != NULL && seat->sends.n > 0) n = seat->sends.n;
-    if (send->has_outcome) n = send->outcome.last_n;
-    if (send->key_attempts == 0) {
+    if (send->commit.has_outcome) n = send->commit.outcome.last_n;
+    if (send->commit.key_attempts == 0) {
         out_key_bool(&more, "used", used);
         out_key_uint(&more, "n", n);
     }

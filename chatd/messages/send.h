@@ -32,60 +32,73 @@ enum send_refused {
     SEND_REFUSED_END
 };
 
+struct send_sender {
+    enum role role;
+    bool announcements; /* Only owners and admins write in the chat. */
+    bool paced;         /* This send counts against the group's slow mode. */
+    bool internal;      /* It is the server itself, and a task may be waiting for the answer. */
+    int64_t silenced_until_ms;
+};
+
+/* The message that a forward copies. */
+struct send_original {
+    seq_t seq; /* 0 unless the send is a forward. */
+    char chat[CHAT_BYTES_MAX];
+    uint8_t chat_len;
+    /* If the original is an edited forward: the `fwd` that the copy had before the edit. */
+    char unedited_origin[ID_BYTES_MAX + 40];
+};
+
+/* For a reply in a thread. */
+struct send_reply {
+    char author[ID_BYTES_MAX]; /* Of the root. */
+    uint8_t author_len;
+    bool joined; /* reply_prepare has succeeded. */
+    bool named_is_member[RECORD_TAGS_MAX];
+    struct buf followers; /* The rows that the mentions of followers point into. */
+};
+
+struct send_commit {
+    struct client_txn request;
+    struct client_query query;                  /* Afterwards, for a duplicate or a gap. */
+    unsigned role_checks_at, role_checks_count; /* Their place among the checks. */
+    unsigned tagged_count;                      /* The mentions that fitted into the record. */
+    unsigned key_attempts;                      /* 0 unless it has a key in place of n. */
+    uint64_t proposed_us;
+    bool has_outcome;
+    bool trimmed; /* It is a duplicate whose record has expired. */
+    struct outcome outcome;
+};
+
 struct send {
     struct call call;
     struct sending sending;
     struct direct_waiter direct;
     struct room_waiter room_waiter;
-    struct client_txn commit;
-    struct client_query query; /* After the commit: for a duplicate or a gap. */
 
     /* The request. */
     char chat[CHAT_BYTES_MAX], producer[PRODUCER_BYTES_MAX];
     uint8_t chat_len, producer_len, user_len;
-    bool internal;        /* The server itself sends it, and a task may be waiting for it. */
     enum event_kind kind; /* EVENT_NONE for `void`. */
     uint64_t n;
-    unsigned key_attempts; /* 0 unless it has a key in place of n. */
-    int64_t if_head;       /* -1 if it is not given. */
-    seq_t re;              /* The event that it changes or answers, or 0. */
-    seq_t thread;          /* The root of its thread, or 0. */
-    struct buf payload;    /* The body, followed by the metadata. */
-    struct {
-        seq_t seq; /* 0 unless it is a forward. */
-        char chat[CHAT_BYTES_MAX];
-        uint8_t chat_len;
-        /* If the original is an edited forward: the `fwd` that this had before the edit. */
-        char unedited_origin[ID_BYTES_MAX + 40];
-    } original;
+    int64_t if_head;    /* -1 if it is not given. */
+    seq_t re;           /* The event that it changes or answers, or 0. */
+    seq_t thread;       /* The root of its thread, or 0. */
+    struct buf payload; /* The body, followed by the metadata. */
+    struct send_original original;
 
     /* What is found out before the commit. */
     enum send_refused refused; /* Or 0. */
-    int64_t silenced_until_ms;
-    enum role role;
-    bool announcements; /* Only owners and admins write in the chat. */
-    bool paced;         /* It counts against the group's slow mode. */
+    struct send_sender sender;
     struct target target;
-    char author[ID_BYTES_MAX]; /* Of the target. */
-    uint8_t author_len;
-    bool deletes_reaction;
     struct buf file_tags; /* One slice for each attached file. */
-    bool joined_thread;
-    bool named_is_member[RECORD_TAGS_MAX];
-    struct buf followers; /* The rows that the mentions of followers point into. */
+    struct send_reply reply;
 
-    /* The commit. */
-    unsigned role_checks_at, role_checks_count; /* Positions in the transaction; at 0: none. */
-    unsigned tagged_count;                      /* The mentions that fitted into the record. */
-    uint64_t proposed_us;
-    bool has_outcome;
-    bool trimmed; /* It is a duplicate whose record has expired. */
-    struct outcome outcome;
+    struct send_commit commit;
     struct buf answer;
 
-    /* First the users that it names, who are in `names`, and then the followers of its thread. */
+    /* The named users point into `names`. */
     struct mentions mentions;
-    unsigned named_count;
     char names[];
 };
 

@@ -21,7 +21,7 @@ static unsigned refused_checks(enum send_refused refused, struct txn_check check
 
 static void target_checks(const struct send *send, struct slice member, struct txn_check checks[])
 {
-    enum verdict verdict = target_verdict(send->kind, send->role, &send->target);
+    enum verdict verdict = target_verdict(send->kind, send->sender.role, &send->target);
     /* A user who may not read a message learns that it is deleted only by replying to it. */
     if (send->target.readable || send->kind == EVENT_MSG)
         checks[TARGET_EXISTS] =
@@ -30,7 +30,7 @@ static void target_checks(const struct send *send, struct slice member, struct t
         checks[TARGET_ALLOWED] = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};
     if (verdict == VERDICT_BY_ROLE)
         checks[TARGET_ALLOWED] = (struct txn_check){
-            .kind = TXN_IF_EQUALS, .key = member, .value = slice_str(role_name(send->role))};
+            .kind = TXN_IF_EQUALS, .key = member, .value = slice_str(role_name(send->sender.role))};
 }
 
 unsigned send_checks(struct send *send, struct slice member,
@@ -51,15 +51,16 @@ unsigned send_checks(struct send *send, struct slice member,
     if (send->kind == EVENT_NONE || send->kind == EVENT_DEL ||
         (!send_is_direct(send) && client_level(send->call.worker->client) < LEVEL_DIFFERS))
         return has_target || send->if_head >= 0 ? fixed : 1;
-    send->role_checks_at = fixed;
+    send->commit.role_checks_at = fixed;
     if (send_is_direct(send)) {
         checks[fixed] = BLOCK_CHECK;
-        send->role_checks_count = 1;
+        send->commit.role_checks_count = 1;
     } else {
-        send->role_checks_count = permission_checks(send_permission(send->kind), send->role,
-                                                    send->announcements, member, checks + fixed);
+        send->commit.role_checks_count =
+            permission_checks(send_permission(send->kind), send->sender.role,
+                              send->sender.announcements, member, checks + fixed);
     }
-    return fixed + send->role_checks_count;
+    return fixed + send->commit.role_checks_count;
 }
 
 /* Only the user who made the block learns whose it is. */
@@ -87,7 +88,7 @@ static struct fault refused_fault(const struct send *send, enum send_refused ref
                                  "this chat"},
     };
     if (refused != SEND_SILENCED) return FAULTS[refused];
-    return (struct fault){.kind = FAULT_MUTED, .until_ms = send->silenced_until_ms};
+    return (struct fault){.kind = FAULT_MUTED, .until_ms = send->sender.silenced_until_ms};
 }
 
 struct fault send_check_fault(const struct send *send, unsigned failed)
@@ -95,7 +96,8 @@ struct fault send_check_fault(const struct send *send, unsigned failed)
     struct fault fault = {.kind = FAULT_NOCHAT};
     bool has_target = send_target(send) != 0;
     if (failed >= SEND_SILENCED && failed < SEND_REFUSED_END) return refused_fault(send, failed);
-    if (failed >= send->role_checks_at && failed < send->role_checks_at + send->role_checks_count)
+    if (failed >= send->commit.role_checks_at &&
+        failed < send->commit.role_checks_at + send->commit.role_checks_count)
         return send_is_direct(send) ? send_block_fault(send)
                                     : permission_fault(send_permission(send->kind));
     if (failed == (has_target ? TARGET_MEMBER : PLAIN_MEMBER)) return fault;

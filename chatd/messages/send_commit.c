@@ -27,15 +27,15 @@ static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX
     unsigned count = 0, tagged = 0;
     for (struct reader files = reader_of(buf_bytes(&send->file_tags)); reader_left(&files) > 0;)
         tags[count++] = read_slice(&files, KEY_BYTES_MAX);
-    CHECK(count + send->named_count <= RECORD_TAGS_MAX);
-    while (tagged < send->named_count)
+    CHECK(count + send->mentions.named_count <= RECORD_TAGS_MAX);
+    while (tagged < send->mentions.named_count)
         tags[count++] = users[tagged++];
     if (send->thread != 0 && client_level(send->call.worker->client) >= LEVEL_THREAD_READS)
         for (unsigned i = 0; i < tagged && count < RECORD_TAGS_MAX; i++)
             tags[count++] = reply_mention_tag(memory[i], users[i]);
     while (tagged < send->mentions.count && count < RECORD_TAGS_MAX)
         tags[count++] = users[tagged++];
-    send->tagged_count = tagged;
+    send->commit.tagged_count = tagged;
     return count;
 }
 
@@ -73,7 +73,7 @@ static void propose(struct sending *sending)
                       .checks = checks,
                       .checks_count = send_checks(send, KEY_IN(member, CHAT_MEMBER, user), checks),
                       .sets = &touch,
-                      .sets_count = send->mentions.all || send->deletes_reaction,
+                      .sets_count = send->mentions.all || send->target.reaction,
                       .advances = receipts,
                       .advances_count = record.flags == RECORD_COUNTED ? ARRAY_COUNT(receipts) : 0,
                       .erases = &send->re,
@@ -82,9 +82,9 @@ static void propose(struct sending *sending)
                       .records_count = send->kind != EVENT_NONE};
     if (send->kind == EVENT_NONE || send->original.seq != 0 || send->refused == SEND_NO_FILE)
         txn.flags = TXN_ANY_CONTENT;
-    send->proposed_us = env_now_us(send->call.worker->env);
-    send->commit = (struct client_txn){.txn = &txn, .done = committed};
-    client_txn(send->call.worker->client, &send->commit);
+    send->commit.proposed_us = env_now_us(send->call.worker->env);
+    send->commit.request = (struct client_txn){.txn = &txn, .done = committed};
+    client_txn(send->call.worker->client, &send->commit.request);
 }
 
 void send_commit(struct send *send)
@@ -99,7 +99,7 @@ void send_commit(struct send *send)
 static void refuse_reused(struct send *send)
 {
     struct fault fault = {.kind = FAULT_REUSED};
-    if (send->key_attempts > 0)
+    if (send->commit.key_attempts > 0)
         (void)fault_set(&fault, FAULT_REUSED, "key was used before, for another message");
     send_refuse(send, &fault, true);
 }
@@ -107,21 +107,21 @@ static void refuse_reused(struct send *send)
 /* The outcome of a duplicate has only the seq. The rest of the answer comes from its record. */
 static void duplicate_read(struct client_query *request, int err)
 {
-    struct send *send = CONTAINER_OF(request, struct send, query);
+    struct send *send = CONTAINER_OF(request, struct send, commit.query);
     struct slice rows = buf_bytes(&request->query.rows);
     struct record_view record;
     bool found = err == 0 && next_record(&rows, &record);
     if (err == ERR_RESET) {
-        send->trimmed = true;
+        send->commit.trimmed = true;
         send_ok(send);
     } else if (found && send->original.seq != 0 && !forward_matches(send, &record)) {
         refuse_reused(send);
-    } else if (!found || record.seq != send->outcome.last) {
+    } else if (!found || record.seq != send->commit.outcome.last) {
         send_fail(send, ERR_UNKNOWN); /* The client will send it again. */
     } else {
-        send->outcome.ordinal = record.ordinal;
-        send->outcome.time_ms = record.time_ms;
-        memcpy(send->outcome.chain, record.chain, sizeof(record.chain));
+        send->commit.outcome.ordinal = record.ordinal;
+        send->commit.outcome.time_ms = record.time_ms;
+        memcpy(send->commit.outcome.chain, record.chain, sizeof(record.chain));
         /* The first attempt may have been cut off before it stored the read position. */
         if (record.kind == EVENT_MSG && (record.flags & RECORD_LISTED) != 0)
             reply_acknowledge(send, record.ref);
@@ -134,7 +134,7 @@ static void duplicate_read(struct client_query *request, int err)
 static void gap_checked(struct client_query *request, int err)
 {
     bool member = err != ERR_REJECTED && err != ERR_NO_STREAM;
-    send_refuse(CONTAINER_OF(request, struct send, query),
+    send_refuse(CONTAINER_OF(request, struct send, commit.query),
                 &(struct fault){.kind = member ? FAULT_GAP : FAULT_NOCHAT}, false);
 }
 
@@ -142,13 +142,13 @@ static void read_chat(struct send *send, struct store_query query,
                       void (*done)(struct client_query *request, int err))
 {
     query.stream = send_chat(send);
-    send->query = (struct client_query){.query = query, .done = done};
-    client_query(send->call.worker->client, &send->query);
+    send->commit.query = (struct client_query){.query = query, .done = done};
+    client_query(send->call.worker->client, &send->commit.query);
 }
 
 static void answer(struct send *send)
 {
-    const struct outcome *outcome = &send->outcome;
+    const struct outcome *outcome = &send->commit.outcome;
     if (outcome->status == ERR_REJECTED) {
         struct fault fault = send_check_fault(send, outcome->failed);
         send_refuse(send, &fault, true);
@@ -161,7 +161,7 @@ static void answer(struct send *send)
         refuse_reused(send);
     } else if (outcome->status != 0) { /* ERR_NO_STREAM: a void for a chat that does not exist. */
         send_refuse(send, &(struct fault){.kind = FAULT_NOCHAT}, false);
-    } else if (!outcome->duplicate && send->joined_thread) {
+    } else if (!outcome->duplicate && send->reply.joined) {
         send_run(send, reply_finish);
     } else if (outcome->duplicate && !outcome->details) {
         send_refuse(send, &(struct fault){.kind = FAULT_USED}, true);
@@ -185,9 +185,10 @@ static void answer(struct send *send)
 static bool retry_key(struct send *send, const struct outcome *outcome)
 {
     bool refused_before = outcome->duplicate && outcome->status == ERR_REJECTED;
-    if (send->key_attempts == 0 || send->key_attempts == KEY_ATTEMPTS_MAX) return false;
+    if (send->commit.key_attempts == 0 || send->commit.key_attempts == KEY_ATTEMPTS_MAX)
+        return false;
     if (outcome->last_n <= send->n && !refused_before) return false;
-    send->key_attempts++;
+    send->commit.key_attempts++;
     send->n = outcome->last_n > send->n ? outcome->last_n : send->n + 1;
     propose(&send->sending);
     return true;
@@ -196,16 +197,17 @@ static bool retry_key(struct send *send, const struct outcome *outcome)
 static void committed(struct client_txn *request, int err, const struct outcome *outcome,
                       uint32_t after_ms)
 {
-    struct send *send = CONTAINER_OF(request, struct send, commit);
+    struct send *send = CONTAINER_OF(request, struct send, commit.request);
     if (err != 0) {
         struct fault fault = fault_from_err(err);
         if (after_ms > 0) fault.after_ms = after_ms;
         send_refuse(send, &fault, false);
     } else if (!retry_key(send, outcome)) {
         struct seat *seat = send_seat(send);
-        send->outcome = *outcome;
-        send->has_outcome = true;
-        if (seat != NULL && send->key_attempts == 0) sends_used(&seat->sends, outcome->last_n);
+        send->commit.outcome = *outcome;
+        send->commit.has_outcome = true;
+        if (seat != NULL && send->commit.key_attempts == 0)
+            sends_used(&seat->sends, outcome->last_n);
         answer(send);
     }
 }

@@ -28,8 +28,8 @@ static bool has_permission(const struct send *send, struct room *room)
 
 static void note_sender(struct send *send, struct room *room)
 {
-    send->role = room_role(room, send_user(send));
-    send->announcements = room->about.rules.admins_write;
+    send->sender.role = room_role(room, send_user(send));
+    send->sender.announcements = room->about.rules.admins_write;
     send->target.readable = send_target(send) >= room_first_visible(room, send_user(send));
 }
 
@@ -38,8 +38,8 @@ static void note_target(struct send *send, uint16_t kind, bool threaded, struct 
     send->target.kind = kind;
     send->target.threaded = threaded;
     send->target.own = slice_equal(author, send_user(send));
-    if (author.len > 0) memcpy(send->author, author.data, author.len);
-    send->author_len = (uint8_t)author.len;
+    if (author.len > 0) memcpy(send->reply.author, author.data, author.len);
+    send->reply.author_len = (uint8_t)author.len;
 }
 
 /* ---- the target, and the followers of a thread ---- */
@@ -82,7 +82,7 @@ static int read_target(struct task *task, struct send *send, struct stream_head 
     /* This ignores whether the event is erased: a repeated `del` must have the same content. */
     if (deletes_other) {
         send->target.deletable = true;
-        send->deletes_reaction = record.kind == EVENT_REACT;
+        send->target.reaction = record.kind == EVENT_REACT;
         deletion_body_write(&send->payload, &record);
     }
     if (!(record.flags & RECORD_ERASED))
@@ -105,7 +105,7 @@ static void look_up(struct task *task, struct send *send)
         return;
     }
     note_sender(send, room);
-    if (send->role != ROLE_NONE && (send->re > head.last || send->thread > head.last)) {
+    if (send->sender.role != ROLE_NONE && (send->re > head.last || send->thread > head.last)) {
         send->refused = send->thread > head.last ? SEND_NO_THREAD : SEND_NO_EVENT;
         send_commit(send);
     } else {
@@ -118,14 +118,14 @@ static void look_up(struct task *task, struct send *send)
 /* The limits on mentioning everybody and on slow mode, from which owners and admins are exempt. */
 static int check_limits(struct send *send, struct room *room, struct fault *fault)
 {
-    if (send->mentions.all && !may_mention_all(send->role, room->members_count))
+    if (send->mentions.all && !may_mention_all(send->sender.role, room->members_count))
         return fault_set(fault, FAULT_DENIED,
                          "owners and admins mention everybody in groups of over %d members",
                          MENTION_ALL_MEMBERS_MAX);
-    if (send->kind != EVENT_MSG || send->role >= ROLE_ADMIN) return 0;
+    if (send->kind != EVENT_MSG || send->sender.role >= ROLE_ADMIN) return 0;
     uint32_t after_ms = pace_ask(room, send_user(send), send_producer(send), send->n);
-    send->paced = after_ms == 0;
-    if (send->paced) return 0;
+    send->sender.paced = after_ms == 0;
+    if (send->sender.paced) return 0;
     (void)fault_set(fault, FAULT_RATE, "members write once in %u s here", room->about.rules.pace_s);
     fault->after_ms = after_ms;
     return -1;
@@ -139,7 +139,7 @@ static bool find_target(struct send *send, struct room *room)
     bool deleted = event->kind == EVENT_MSG && event->text.len == event->brief_bytes + 1;
     note_target(send, deleted ? 0 : event->kind, event->threaded, event->user);
 
-    if (send->role == ROLE_NONE || !send->target.readable || send->re > room->head.last)
+    if (send->sender.role == ROLE_NONE || !send->target.readable || send->re > room->head.last)
         return false;
     if (send->kind == EVENT_DEL) return send->target.own && send->target.kind == EVENT_MSG;
     if (send->kind == EVENT_EDIT) return send->target.own;
@@ -161,7 +161,7 @@ static void room_loaded(struct room_waiter *waiter, int err)
         return;
     }
     bool target_known = send_target(send) == 0 || find_target(send, seat->room);
-    if (!target_known || (send->announcements && !has_permission(send, seat->room)))
+    if (!target_known || (send->sender.announcements && !has_permission(send, seat->room)))
         send_run(send, look_up);
     else if (send->thread != 0)
         send_run(send, join_thread);

@@ -21,7 +21,7 @@ static struct thread_id thread_of(const struct send *send)
 
 static struct slice author_of(const struct send *send)
 {
-    return (struct slice){send->author, send->author_len};
+    return (struct slice){send->reply.author, send->reply.author_len};
 }
 
 static void mention_followers(const struct send *send, struct slice rows, struct mentions *mentions)
@@ -36,7 +36,7 @@ static void mention_followers(const struct send *send, struct slice rows, struct
 
 bool reply_names_members(const struct send *send, struct room *room)
 {
-    for (unsigned i = 0; i < send->named_count; i++)
+    for (unsigned i = 0; i < send->mentions.named_count; i++)
         if (room_role(room, send->mentions.tags[i]) == ROLE_NONE) return false;
     return room_role(room, author_of(send)) != ROLE_NONE;
 }
@@ -57,10 +57,10 @@ int reply_prepare(struct task *task, struct send *send, struct room *room)
     unsigned count = 1;
     if (!send->target.own && room_role(room, author_of(send)) != ROLE_NONE)
         users[count++] = author_of(send);
-    for (unsigned i = 0; i < send->named_count; i++) {
+    for (unsigned i = 0; i < send->mentions.named_count; i++) {
         struct slice user = send->mentions.tags[i];
-        send->named_is_member[i] = room_role(room, user) != ROLE_NONE;
-        if (send->named_is_member[i] && !slice_in(user, users, count)) users[count++] = user;
+        send->reply.named_is_member[i] = room_role(room, user) != ROLE_NONE;
+        if (send->reply.named_is_member[i] && !slice_in(user, users, count)) users[count++] = user;
     }
 
     int err = 0;
@@ -68,9 +68,9 @@ int reply_prepare(struct task *task, struct send *send, struct room *room)
         err = stamp_first_reply(task, send_chat(send));
     if (err == 0) err = followers_join(task, thread_of(send), users, count, &rows);
     if (err != 0) return err;
-    send->joined_thread = true;
-    buf_append(&send->followers, rows);
-    mention_followers(send, buf_bytes(&send->followers), &send->mentions);
+    send->reply.joined = true;
+    buf_append(&send->reply.followers, rows);
+    mention_followers(send, buf_bytes(&send->reply.followers), &send->mentions);
     return 0;
 }
 
@@ -83,14 +83,14 @@ static void update_thread_lists(const struct send *send, struct slice rows)
     unsigned count = followers_list(rows, send_user(send), users);
     struct followed thread = {.chat = send_chat(send),
                               .thread = send->thread,
-                              .seq = send->outcome.last,
-                              .time_ms = send->outcome.time_ms,
+                              .seq = send->commit.outcome.last,
+                              .time_ms = send->commit.outcome.time_ms,
                               .by = send_user(send)};
     for (unsigned i = 0; i < count; i++)
         followed_write(client, users[i], &thread, FOLLOWED_PUT, NULL, NULL);
     /* A member who is mentioned must be able to find the thread, even after unfollowing it. */
-    for (unsigned i = 0; i < send->named_count; i++)
-        if (send->named_is_member[i] && !slice_in(send->mentions.tags[i], users, count))
+    for (unsigned i = 0; i < send->mentions.named_count; i++)
+        if (send->reply.named_is_member[i] && !slice_in(send->mentions.tags[i], users, count))
             followed_write(client, send->mentions.tags[i], &thread, FOLLOWED_PUT, NULL, NULL);
 }
 
@@ -99,15 +99,15 @@ static void notify_untagged(struct task *task, const struct send *send, struct s
 {
     struct mentions all = send->mentions;
     mention_followers(send, rows, &all);
-    if (all.count == send->tagged_count) return;
+    if (all.count == send->commit.tagged_count) return;
     struct buf *payload = task_buf(task);
     struct db_txn *txn = db_txn(task, send_chat(send));
     notice_encode(payload, send_user(send), slice_str("{}"));
     db_append(txn, (struct txn_record){.kind = EVENT_TOLD,
-                                       .ref = send->outcome.last,
+                                       .ref = send->commit.outcome.last,
                                        .payload = buf_bytes(payload),
-                                       .tags = all.tags + send->tagged_count,
-                                       .tags_count = all.count - send->tagged_count});
+                                       .tags = all.tags + send->commit.tagged_count,
+                                       .tags_count = all.count - send->commit.tagged_count});
     (void)db_commit_all(&txn, NULL, 1);
 }
 
@@ -135,7 +135,7 @@ void reply_acknowledge(struct send *send, seq_t thread)
     const struct thread_mark mark = {.chat = send_chat(send),
                                      .user = send_user(send),
                                      .thread = thread,
-                                     .read = send->outcome.last,
+                                     .read = send->commit.outcome.last,
                                      .done = position_stored,
                                      .arg = send};
     if (client_level(worker->client) >= LEVEL_THREAD_READS)

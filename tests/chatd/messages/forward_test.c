@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "log/base/bytes.h"
 #include "tests/chatd/lib/people.h"
 
 #define SOURCE "d/alice/bob"
@@ -170,4 +171,43 @@ Test(forward, what_the_sender_cannot_read_is_not_copied)
     refused(&bob, 1, "\"k\":\"msg\",\"fwd\":{\"c\":\"" SOURCE "\"}", 422, false);
     refused(&bob, 1, "\"k\":\"edit\",\"re\":1,\"b\":{},\"fwd\":{\"c\":\"x\",\"s\":1}", 422, false);
     (void)sends(&bob, TARGET, 1, FORWARD(1));
+}
+
+enum { BURST_CHATS = 6, BURST_SENDS = 30 }; /* In all, more than a user has stacks. */
+
+/* One frame, so that all of them start before the first has read its original. */
+static void forward_burst(struct talker *p, int first_n)
+{
+    struct buf frame = {0};
+    for (int i = 0; i < BURST_CHATS * BURST_SENDS; i++)
+        buf_printf(&frame, "{\"i\":%d,\"send\":{\"c\":\"d/bob/user%d\",\"n\":%d," FORWARD(1) "}}\n",
+                   100 + i, i % BURST_CHATS, first_n + i / BURST_CHATS);
+    say(p, "%.*s", (int)frame.len, (const char *)frame.data);
+    buf_free(&frame);
+}
+
+static void expect_burst_in_order(struct talker *p, int first_n)
+{
+    int last[BURST_CHATS] = {0};
+    for (int count = 0; count < BURST_CHATS * BURST_SENDS; count++) {
+        json_t *tree = hear(p, "i");
+        int i = (int)json_integer_value(json_object_get(tree, "i")) - 100;
+        cr_assert_eq(i / BURST_CHATS, last[i % BURST_CHATS]++, "answer %d", i);
+        cr_assert_eq(member(tree, "ok", "s"), first_n + i / BURST_CHATS, "answer %d", i);
+        json_decref(tree);
+    }
+}
+
+Test(forward, forwards_that_wait_for_a_stack_keep_their_order)
+{
+    (void)sends(&alice, SOURCE, 1, "\"k\":\"msg\",\"b\":{}");
+    forward_burst(&bob, 1);
+    expect_burst_in_order(&bob, 1);
+
+    /* The connection closes while some still wait. Sent again, each is stored once. */
+    forward_burst(&bob, 1 + BURST_SENDS);
+    ws_close(&bob.ws);
+    connect_as(&bob, &cluster, "bob", "phone", 1);
+    forward_burst(&bob, 1 + BURST_SENDS);
+    expect_burst_in_order(&bob, 1 + BURST_SENDS);
 }
