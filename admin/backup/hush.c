@@ -2,10 +2,9 @@
 #include "admin/backup/hush.h"
 
 #include "admin/cli/sync.h"
+#include "admin/data/batch.h"
 #include "chatd/bots/relay.h"
 #include "raft/client/restored.h"
-
-enum { PAGE_ROWS = 1000 };
 
 static int push_hush(struct cli_link *link, part_t part)
 {
@@ -22,7 +21,7 @@ static int for_attributes(struct task *task, struct slice stream, const char *pr
                           int (*each)(struct task *task, struct slice stream,
                                       const struct item_view *item))
 {
-    struct db_scan *scan = db_scan(task, query_attributes(stream, slice_str(prefix), PAGE_ROWS));
+    struct db_scan *scan = scan_attributes(task, stream, prefix);
     const struct task_block *mark = task_mark(task);
     for (struct item_view item; db_next_item(scan, &item); task_free_since(task, mark)) {
         int err = each(task, stream, &item);

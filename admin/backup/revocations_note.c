@@ -6,10 +6,9 @@
 
 #include "admin/backup/revocations.h"
 #include "admin/cli/sync.h"
+#include "admin/data/batch.h"
 #include "chatd/proto/json.h"
 #include "log/base/level.h"
-
-enum { PAGE_ROWS = 1000 };
 
 struct noting {
     struct cli_link *link;
@@ -34,7 +33,7 @@ static struct revocation *entry_touch(struct noting *noting, enum revocation_kin
 
 int access_gather(struct cli_link *link, struct slice stream, struct buf *out)
 {
-    struct db_scan *scan = db_scan(link->task, query_page(STORE_ATTRIBUTES, stream, PAGE_ROWS));
+    struct db_scan *scan = scan_attributes(link->task, stream, "");
     for (struct item_view item; db_next_item(scan, &item);) {
         enum access_rule rule = access_rule_of(stream, item.key);
         if (rule == ACCESS_NO_RULE) continue;
@@ -136,7 +135,7 @@ static int events_note(struct noting *noting, seq_t last)
     query.from = (uint64_t)noting->since_ms;
     int err = page_note(noting, &query);
     query.kind = STORE_RECORDS;
-    query.limit_count = PAGE_ROWS;
+    query.limit_count = SCAN_PAGE_ROWS;
     query.to = last;
     if (client_level(noting->link->client) >= LEVEL_LISTS)
         query.prefix = (struct slice){said, sizeof(said)};
