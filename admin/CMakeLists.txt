@@ -1,6 +1,5 @@
 # admin/: the operators' command. Sees raft/client/client.h and what chatd/ says of chats and tokens.
 add_executable(parley
-  legacy.c
   parley.c)
 target_link_libraries(parley PRIVATE
   parley_chat

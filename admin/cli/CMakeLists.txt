@@ -8,11 +8,8 @@ target_sources(parley PRIVATE
   link.c
   output.c
   output_table.c
-  progress.c
   survey_ask.c
-  sync.c
-  table.c
-  terminal.c)
+  sync.c)
 target_sources(parley_status PRIVATE
   survey.c)
 

@@ -60,9 +60,7 @@ int cli_set_nodes(void *arg, const char *value, const char **why)
 
 static int set_json(void *arg, const char *value, const char **why)
 {
-    (void)value;
-    (void)why;
-    ((struct cli *)arg)->json = true;
+    (void)arg, (void)value, (void)why;
     output_use_json();
     return 0;
 }

@@ -54,7 +54,7 @@ int cli_acts(struct cli *cli)
                      "no cluster is named, and the one at %s:%u is not of `parley dev`: name it by "
                      "--nodes, PARLEY_NODES or " CLI_FILE,
                      cli->nodes[0].host, cli->nodes[0].port);
-    else if (nodes != NULL && !cli->json)
+    else if (nodes != NULL && !output_is_json())
         say(nodes, cluster);
     survey_free(&survey);
     return rv;

@@ -4,7 +4,7 @@
 #include "admin/cli/cli.h"
 #include "raft/client/restored.h"
 
-enum { READY_MS = 5000, ASK_MS = 60000 };
+enum { READY_MS = 5000 };
 
 struct deadline {
     struct env_timer timer;
@@ -80,28 +80,6 @@ int cli_open(struct cli *cli, struct cli_link *link, bool wait)
     rv = client_open(cli, link, wait);
     if (rv != 0) cli_close(link);
     return rv;
-}
-
-struct asking {
-    struct client_query query;
-    bool done;
-    int err;
-};
-
-static void answered(struct client_query *query, int err)
-{
-    struct asking *asking = CONTAINER_OF(query, struct asking, query);
-    asking->err = err;
-    asking->done = true;
-}
-
-int cli_ask(struct cli_link *link, const struct store_query *query, struct client_query *out)
-{
-    struct asking asking = {.query = {.query = *query, .done = answered}};
-    client_query(link->client, &asking.query);
-    CHECK(cli_run(link, &asking.done, ASK_MS));
-    *out = asking.query;
-    return asking.err;
 }
 
 static void link_closed(void *arg)

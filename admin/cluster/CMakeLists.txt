@@ -1,7 +1,6 @@
 # admin/cluster/: the commands that create a cluster, show its state, and change its nodes.
 target_sources(parley PRIVATE
   bootstrap.c
-  commands.c
   init.c
   map.c
   move.c

@@ -3,6 +3,7 @@ import json
 import os
 import pty
 import re
+import shlex
 import subprocess
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -46,6 +47,13 @@ class Every(unittest.TestCase):
         for words in ([], ["user"], ["user", "erase"]):
             self.assertEqual({run(*words, "-h").stdout, run("help", *words).stdout},
                              {run(*words, "--help").stdout})
+
+    def test_every_command_has_an_example_whose_options_are_valid(self):
+        for words, done in HELP[1:len(COMMANDS) + 1]:
+            examples = re.findall(rf"^    .*?parley ({' '.join(words)}\b[^;|>)\n]*)", done.stdout, re.M)
+            self.assertTrue(examples, words)
+            parsed = run(*shlex.split(examples[0]), "--help")
+            self.assertEqual(parsed.stdout, done.stdout, parsed)
 
     def test_an_option_takes_its_value_behind_an_equals_sign(self):
         options = {left: words for words, done in HELP for left in entries(done.stdout)
