@@ -131,6 +131,7 @@ static void front_make(struct daemon *d, struct settings *settings)
                                      .keys = d->keys,
                                      .index = index_lookers(d->index),
                                      .alt = (const char *)settings->alt.data,
+                                     .operations = ops_announced(),
                                      .conns_max = d->conns_max,
                                      .ledger = d->ledger,
                                      .hashing = &d->hashing};

@@ -34,6 +34,7 @@ int front_in_lockstep(struct lockstep *lockstep, int argc, char **argv)
     *front = (struct front){.config = config,
                             .auth = auth,
                             .alt = "[]",
+                            .operations = ops_announced(),
                             .conns_max = LOCKSTEP_CONNS_MAX,
                             .ledger = ledger_create(),
                             .lockstep = lockstep};

@@ -4,6 +4,7 @@
 #include <pthread.h>
 
 #include "chatd/rpc/dispatch.h"
+#include "chatd/sync/features.h"
 
 /* The table of each op_*.c file. A lookup goes through them in this order, so the most frequent
  * come first. reference_test runs their examples in this order too. */
@@ -61,6 +62,7 @@ static struct {
     pthread_once_t once;
     struct op_row rows[ROWS_MAX];
     size_t count;
+    struct buf announced;
 } joined = {.once = PTHREAD_ONCE_INIT};
 
 static void join_tables(void)
@@ -70,6 +72,7 @@ static void join_tables(void)
             CHECK(joined.count < ROWS_MAX);
             joined.rows[joined.count++] = *row;
         }
+    features_of_operations(joined.rows, joined.count, &joined.announced);
 }
 
 const struct op_row *op_rows(size_t *count)
@@ -86,6 +89,12 @@ const struct op_row *op_row_find(const char *name)
     for (size_t i = 0; i < count; i++)
         if (strcmp(rows[i].name, name) == 0) return &rows[i];
     return NULL;
+}
+
+struct slice ops_announced(void)
+{
+    CHECK(pthread_once(&joined.once, join_tables) == 0);
+    return buf_bytes(&joined.announced);
 }
 
 void ops_reference(struct buf *out)

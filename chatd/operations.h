@@ -8,6 +8,8 @@
 /* All operations, in the order of the reference; and the one with this name, or NULL. */
 const struct op_row *op_rows(size_t *count);
 const struct op_row *op_row_find(const char *name);
+/* The operations that hello always announces (chatd/sync/features.h), in static storage. */
+struct slice ops_announced(void);
 /* Append the last chapters of PROTOCOL.md. */
 void ops_reference(struct buf *out);
 

@@ -41,6 +41,7 @@ struct front {
     const struct webroot *files; /* NULL: no web client. */
     struct https *https;         /* NULL: clients speak HTTP. */
     const char *alt;             /* JSON text of hello's alt: the other front-ends. */
+    struct slice operations;     /* From ops_announced. */
     unsigned conns_max;          /* Clients of one worker. */
     uv_sem_t *hashing;           /* How many passwords may be hashed at the same time. */
     struct oidc *oidc;           /* The company's identity provider; NULL: none. Shared. */

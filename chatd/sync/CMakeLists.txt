@@ -1,4 +1,5 @@
 target_sources(parley_chat PRIVATE
+  features.c
   op_follow.c
   op_hello.c
   op_inbox.c

@@ -11,34 +11,15 @@
 
 #include "chatd/proto/out.h"
 #include "chatd/rpc/ops.h"
+#include "chatd/sync/features.h"
 #include "chatd/sync/op_follow.h"
 #include "chatd/worker.h"
-#include "log/base/level.h"
 
 enum {
     PROTOCOL_VERSION = 1,
     VERSIONS_MAX = 1000,
     HELLO_LATE_MS = 6000, /* With ACCESS_MS, less than clients give a server for its answer. */
 };
-
-/* What this build has beyond the first: kinds of send, and operations. */
-#define FEATURES                                                                                  \
-    "[\"edit\",\"del\",\"react\",\"pin\",\"chat.role\",\"chat.owner\",\"key\",\"http\","          \
-    "\"settings.pace\","                                                                          \
-    "\"stream\",\"chat.ban\",\"chat.bans\",\"chat.find\",\"chat.join\",\"chat.mine\",\"reader\"," \
-    "\"settings.send\",\"me.set\",\"me.get\",\"user.get\",\"user.find\",\"me.devices\",\"me."     \
-    "device.drop\","                                                                              \
-    "\"ment\",\"media\",\"seen\",\"me.block\",\"me.unblock\",\"me.blocks\",\"note.to\",\"turn\"," \
-    "\"signin\",\"me.password\",\"me.sessions\",\"me.session.end\",\"invite.new\","               \
-    "\"invites\",\"invite.end\","                                                                 \
-    "\"me.passkey.new\",\"me.passkeys\",\"me.passkey.drop\","                                     \
-    "\"pres.set\",\"call\",\"call.join\",\"call.leave\",\"user.silence\",\"user.reset\","         \
-    "\"audit\",\"files\",\"file.new\",\"file.get\",\"me.files\",\"push\",\"command\","            \
-    "\"commands\",\"hook.new\",\"bot.add\",\"bot.remove\",\"bot.adopt\"]"
-/* What it has once the cluster's level allows them. */
-#define FEATURES_LISTS                                                                      \
-    "\"fold\",\"th\",\"chat.thread\",\"threads\",\"pins\",\"report\",\"reports\",\"report." \
-    "close\",\"fwd\""
 
 struct hello;
 
@@ -111,14 +92,6 @@ static void out_alt(const struct hello *hello, const struct session *session, st
         if (strncasecmp(at, host.data, host.len) == 0 && strchr(":/", at[host.len]) != NULL)
             out_string(ok, slice_str(front->config->alts[i]));
     }
-    out_array_end(ok);
-}
-
-/* One more, in the array that was just written. */
-static void out_feature(struct buf *ok, const char *name)
-{
-    ok->len--;
-    out_string(ok, slice_str(name));
     out_array_end(ok);
 }
 
@@ -199,21 +172,8 @@ static void hello_answer(struct hello *hello)
     out_alt(hello, session, &ok);
     out_key_uint(&ok, "back_ms", SESSION_BACK_MS);
     out_limits(front, &ok);
-    out_key_raw(&ok, "feat", slice_str(FEATURES));
-    if (client_level(session->worker->client) >= LEVEL_LISTS) {
-        ok.len--; /* They go into the same array. */
-        out_raw(&ok, slice_str(FEATURES_LISTS));
-        out_array_end(&ok);
-        if (front->index != NULL || front->config->index.others_count > 0) out_feature(&ok, "find");
-    }
-    if (client_level(session->worker->client) >= LEVEL_GUESTS) out_feature(&ok, "guests");
-    if (client_level(session->worker->client) >= LEVEL_THREAD_READS)
-        out_feature(&ok, "thread.mark");
-    if (client_level(session->worker->client) >= LEVEL_DELETE_ANY) out_feature(&ok, "del.any");
-    if (front->config->files.in_s3) out_feature(&ok, "file.put");
-    if (!front->config->no_previews) out_feature(&ok, "link.get");
-    if (front->oidc != NULL) out_feature(&ok, "oidc.link");
-    if (front->config->mail.server != NULL) out_feature(&ok, "confirm");
+    out_key(&ok, "feat");
+    features_write(session->worker, &ok);
     out_object_end(&ok);
     call_ok(&hello->call, &ok);
     if (hello->admitted) {

@@ -1,0 +1,87 @@
+/* chatd/sync/features.c -- see features.h. */
+#include "chatd/sync/features.h"
+
+#include "chatd/proto/out.h"
+#include "chatd/worker.h"
+#include "log/base/level.h"
+
+/* Operations that every server has had, or that are announced under another name. */
+static const char *const UNANNOUNCED[] = {
+    "hello",      "auth",     "send",         "open",       "close",        "hist",
+    "mark",       "note",     "inbox",        "pres.watch", "pres.unwatch", "chat.new",
+    "chat.get",   "chat.set", "chat.members", "chat.add",   "chat.kick",    "chat.leave",
+    "chat.unban", "push.get", "push.add",     "push.drop",  "push.set"};
+
+/* Kinds of send, fields, roles, settings and transports. */
+#define EXTENSIONS                                                                             \
+    "\"edit\",\"del\",\"react\",\"pin\",\"call\",\"key\",\"ment\",\"media\",\"note.to\","      \
+    "\"reader\",\"settings.pace\",\"settings.send\",\"http\",\"stream\",\"signin\",\"files\"," \
+    "\"push\""
+
+static bool has_search(const struct front *front)
+{
+    return front->index != NULL || front->config->index.others_count > 0;
+}
+
+static bool has_bucket(const struct front *front)
+{
+    return front->config->files.in_s3;
+}
+
+static bool has_previews(const struct front *front)
+{
+    return !front->config->no_previews;
+}
+
+static bool has_sso(const struct front *front)
+{
+    return front->oidc != NULL;
+}
+
+static bool has_email(const struct front *front)
+{
+    return front->config->mail.server != NULL;
+}
+
+/* Operations and extensions that need a cluster level, or a setting of the front-end. */
+static const struct {
+    const char *name;
+    unsigned level;
+    bool (*enabled)(const struct front *front);
+} CONDITIONAL[] = {
+    {"fold", LEVEL_LISTS, NULL},         {"th", LEVEL_LISTS, NULL},
+    {"chat.thread", LEVEL_LISTS, NULL},  {"threads", LEVEL_LISTS, NULL},
+    {"pins", LEVEL_LISTS, NULL},         {"report", LEVEL_LISTS, NULL},
+    {"reports", LEVEL_LISTS, NULL},      {"report.close", LEVEL_LISTS, NULL},
+    {"fwd", LEVEL_LISTS, NULL},          {"find", LEVEL_LISTS, has_search},
+    {"guests", LEVEL_GUESTS, NULL},      {"thread.mark", LEVEL_THREAD_READS, NULL},
+    {"del.any", LEVEL_DELETE_ANY, NULL}, {"file.put", 0, has_bucket},
+    {"link.get", 0, has_previews},       {"oidc.link", 0, has_sso},
+    {"confirm", 0, has_email},
+};
+
+void features_of_operations(const struct op_row rows[], size_t count, struct buf *out)
+{
+    for (const struct op_row *row = rows; row < rows + count; row++) {
+        bool always = true;
+        for (size_t i = 0; i < ARRAY_COUNT(UNANNOUNCED); i++)
+            always &= strcmp(row->name, UNANNOUNCED[i]) != 0;
+        for (size_t i = 0; i < ARRAY_COUNT(CONDITIONAL); i++)
+            always &= strcmp(row->name, CONDITIONAL[i].name) != 0;
+        if (always) out_string(out, slice_str(row->name));
+    }
+}
+
+void features_write(const struct worker *worker, struct buf *out)
+{
+    const struct front *front = worker->front;
+    unsigned level = client_level(worker->client);
+    out_array(out);
+    out_raw(out, slice_str(EXTENSIONS));
+    if (front->operations.len > 0) out_raw(out, front->operations);
+    for (size_t i = 0; i < ARRAY_COUNT(CONDITIONAL); i++)
+        if (level >= CONDITIONAL[i].level &&
+            (CONDITIONAL[i].enabled == NULL || CONDITIONAL[i].enabled(front)))
+            out_string(out, slice_str(CONDITIONAL[i].name));
+    out_array_end(out);
+}

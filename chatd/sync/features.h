@@ -1,0 +1,16 @@
+/* chatd/sync/features.h -- `feat` in the answer to hello: what this server can do beyond the first
+ * version of the protocol.
+ *
+ * A new operation is announced under its name, unless features.c lists it as an exception.
+ * Thread: any; no state. */
+#ifndef CHATD_SYNC_FEATURES_H_
+#define CHATD_SYNC_FEATURES_H_
+
+#include "chatd/rpc/ops.h"
+
+/* Append the names of those rows that are always announced, as items of a JSON array. */
+void features_of_operations(const struct op_row rows[], size_t count, struct buf *out);
+/* Append the whole array. */
+void features_write(const struct worker *worker, struct buf *out);
+
+#endif /* CHATD_SYNC_FEATURES_H_ */
