@@ -4,7 +4,7 @@
  * server makes in a user's name, each attempt to deliver a notification or a digest, webhooks and
  * slash commands. The answer comes from linearizable reads of the user's stream
  * (chatd/db/schema.h), so all front-ends agree. A read that fails grants nothing. What a member
- * may do inside a chat is the table in chatd/rpc/rights.h.
+ * may do inside a chat is in chatd/rpc/permission.h.
  *
  *     the user's access rows -> a bot's owner, by the same rules -> membership of the chat
  *

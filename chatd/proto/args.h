@@ -1,9 +1,9 @@
-/* chatd/proto/args.h -- the fields of an operation, read and checked by kind.
+/* chatd/proto/args.h -- the fields of a request: how they are declared, validated and read.
  *
- * Works like struct reader of log/base/codec.h: the first field that is not as it must be sets the
- * fault, naming the field and what is allowed; later reads give zeroes. So an operation reads all
- * its fields, then asks args_failed once. A null counts as absent.
- * Borrows: the op, until the last read; what the reads return is borrowed from the op as well.
+ * Reading works like struct reader of log/base/codec.h: the first invalid field sets the fault,
+ * which names the field and what is allowed, and all later reads return zeroes. A null counts as
+ * absent.
+ * Borrows: the op, until the last read. What the reads return is borrowed from it too.
  * Thread: any, one at a time. */
 #ifndef CHATD_PROTO_ARGS_H_
 #define CHATD_PROTO_ARGS_H_
@@ -139,42 +139,12 @@ size_t arg_choice(struct args *a, const char *field);    /* Its position; 0 when
 uint32_t arg_choices(struct args *a, const char *field); /* One bit for each position. */
 /* Write each user once to out, which has room for the declared max, and return how many. */
 size_t arg_user_list(struct args *a, const char *field, struct slice out[]);
+/* The same for an object that maps chats to seqs. */
+size_t arg_positions(struct args *a, const char *field, struct chat_pos out[]);
 /* The value itself, unchecked. NULL: it is absent, which is refused if it is required. */
 const struct value *arg_value(struct args *a, const char *field);
 
-/* ---- with limits from the caller, for a field whose limits depend on another ---- */
-
-/* An id by the alphabet of chatd/proto/ids.h, or a chat's. */
-struct slice arg_user(struct args *a, const char *field, enum presence presence);
-struct slice arg_device(struct args *a, const char *field, enum presence presence);
-struct slice arg_chat(struct args *a, const char *field, enum presence presence);
-
-/* A string of at most bytes_max bytes of UTF-8, without \u0000. Required ones are not empty. */
-struct slice arg_string(struct args *a, const char *field, enum presence presence,
-                        size_t bytes_max);
-
-/* An integer in min .. max, which stay within +-2^53; absent when optional: absent. */
-int64_t arg_int(struct args *a, const char *field, int64_t min, int64_t max);
-int64_t arg_int_or(struct args *a, const char *field, int64_t min, int64_t max, int64_t absent);
-bool arg_bool(struct args *a, const char *field, enum presence presence);
-
-/* One of words[0 .. count): its place; 0 when absent. */
-size_t arg_word(struct args *a, const char *field, enum presence presence,
-                const char *const words[], size_t count);
-
-/* An array of some of words (count <= 32), as a set of bits; absent_bits when absent. */
-uint32_t arg_words(struct args *a, const char *field, const char *const words[], size_t count,
-                   uint32_t absent_bits);
-
-/* An array of at most max user ids into out, each once; returns how many. None: only when optional.
- */
-size_t arg_users(struct args *a, const char *field, enum presence presence, struct slice out[],
-                 size_t max);
-
-/* An object of chat -> seq with at most max members into out; returns how many. Optional. */
-size_t arg_positions(struct args *a, const char *field, struct chat_pos out[], size_t max);
-
-/* An object as it was sent, byte for byte. Larger than bytes_max: fault BIG. */
-struct slice arg_raw(struct args *a, const char *field, enum presence presence, size_t bytes_max);
+/* As arg_text, for an object whose limit depends on another field. */
+struct slice arg_object_within(struct args *a, const char *field, size_t bytes_max);
 
 #endif /* CHATD_PROTO_ARGS_H_ */

@@ -1,5 +1,5 @@
-/* chatd/rpc/reading.h -- a request that reads a chat: open, hist, mark, note, chat.get,
- * chat.members.
+/* chatd/rpc/reading.h -- the base of the hot requests that read a chat and stay on callbacks:
+ * open, mark, note and plain hist. Other requests use rpc.h.
  *
  * That the user is a member is checked at the read point: the query takes the check to the log
  * store. Owns: the call. Borrows: the session's seat, which may go meanwhile.

@@ -390,7 +390,7 @@ static void op_hello(struct session *session, struct op *op, struct args *args)
     struct slice agent = arg_text(args, "ua");
     struct slice iv = arg_text(args, "iv");
     uint64_t said = (uint64_t)arg_number(args, "epoch");
-    size_t count = arg_positions(args, "pos", pos, SESSION_POS_MAX);
+    size_t count = arg_positions(args, "pos", pos);
     if (session->open || session->calls.count > 0) args_refuse(args, "hello", "is said once");
     bool browser = !arg_given(args, "tok");
     enum close_code code = 0;

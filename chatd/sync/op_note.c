@@ -201,7 +201,8 @@ static void op_note(struct session *session, struct op *op, struct args *args)
     const struct value *to = value_member(op->args, "to");
     bool given = arg_given(args, "to");
     struct slice user = id_in(to, "u");
-    (void)arg_raw(args, "to", kind == KIND_TYPING ? ARG_OPTIONAL : ARG_REQUIRED, BODY_BYTES_MAX);
+    if (!given && kind != KIND_TYPING) args_refuse(args, "to", "is missing");
+    (void)arg_text(args, "to");
     const struct value *device = value_member(to, "dev");
     note.to = id_in(to, "dev");
     if (given && (user.len == 0 || (note.to.len == 0 && value_given(device))))
@@ -211,7 +212,7 @@ static void op_note(struct session *session, struct op *op, struct args *args)
     note.re = (seq_t)arg_number(args, "re");
     if (kind == KIND_OFFER && note.re == 0)
         args_refuse(args, "re", "must be the event of the call: send that first");
-    note.body = given ? arg_raw(args, "b", ARG_OPTIONAL, NOTE_BODY_BYTES_MAX) : arg_text(args, "b");
+    note.body = given ? arg_object_within(args, "b", NOTE_BODY_BYTES_MAX) : arg_text(args, "b");
     if (given)
         tell_member(session, op, args, &note, user, kind == KIND_OFFER);
     else
@@ -239,7 +240,8 @@ const struct op_row NOTE_OPS[] = {
                   .max = FOLLOWERS_BYTES_MAX),
          OPTIONAL("to", OBJECT,
                   "`{\"u\":USER}`: to all devices of this member. `{\"u\":USER,\"dev\":DEVICE}`: "
-                  "to one")),
+                  "to one",
+                  .max = BODY_BYTES_MAX)),
      .answers = NO_FIELDS,
      .example = "{\"c\":\"<CHAT>\",\"k\":\"typing\"}",
      .answer = "{}"},

@@ -23,20 +23,25 @@ static bool any(void *arg, const char *name)
     return true;
 }
 
-static const struct field FIELDS[] = {
-    {.name = "c"}, {.name = "u"}, {.name = "d"},      {.name = "t"},    {.name = "n"},
-    {.name = "y"}, {.name = "k"}, {.name = "w"},      {.name = "m"},    {.name = "p"},
-    {.name = "b"}, {.name = "a"}, {.name = "absent"}, {.name = "none"}, {0},
-};
+static struct field fields[2] = {{.name = "n"}};
+
+/* Make field the one that is declared. */
+static struct args *declare(struct field field)
+{
+    fields[0] = field;
+    return &a;
+}
+#define DECLARE(...) declare((struct field)__VA_ARGS__)
+#define READ(read, presence, name, ...) read(DECLARE(presence(name, __VA_ARGS__)), name)
 
 /* a reads the fields of this object from here on. */
-static void given(const char *fields)
+static void given(const char *object)
 {
     static char line[4096]; /* Each test runs in its own process. */
     op_free(&op);
-    snprintf(line, sizeof(line), "{\"i\":1,\"op\":%s}", fields);
+    snprintf(line, sizeof(line), "{\"i\":1,\"op\":%s}", object);
     cr_assert_eq(op_parse(slice_str(line), any, NULL, &op, &fault), 0, "%s", line);
-    a = args_of(&op, FIELDS);
+    a = args_of(&op, fields);
 }
 
 static bool text_is(struct slice text, const char *expected)
@@ -53,34 +58,36 @@ static bool refused(const char *field)
 Test(args, what_is_as_it_must_be_is_read)
 {
     given("{\"c\":\"d/a/b\",\"u\":\"bob\",\"t\":\"\xc3\xa9\",\"n\":9007199254740991,\"y\":true}");
-    cr_expect(text_is(arg_chat(&a, "c", ARG_REQUIRED), "d/a/b"));
-    cr_expect(text_is(arg_user(&a, "u", ARG_REQUIRED), "bob"));
-    cr_expect(text_is(arg_string(&a, "t", ARG_REQUIRED, 2), "\xc3\xa9"));
-    cr_expect_eq(arg_int(&a, "n", 1, INT_MAX_53 - 1), INT_MAX_53 - 1);
-    cr_expect(arg_bool(&a, "y", ARG_REQUIRED));
+    cr_expect(text_is(READ(arg_text, REQUIRED, "c", CHAT, ""), "d/a/b"));
+    cr_expect(text_is(READ(arg_text, REQUIRED, "u", USER, ""), "bob"));
+    cr_expect(text_is(READ(arg_text, REQUIRED, "t", STRING, "", .max = 2), "\xc3\xa9"));
+    cr_expect_eq(READ(arg_number, REQUIRED, "n", INT, "", .min = 1, .max = INT_MAX_53 - 1),
+                 INT_MAX_53 - 1);
+    cr_expect(READ(arg_flag, REQUIRED, "y", BOOL, ""));
     cr_expect_not(args_failed(&a));
 }
 
 Test(args, what_is_absent_or_null_reads_as_nothing)
 {
     given("{\"n\":null}");
-    cr_expect_eq(arg_chat(&a, "c", ARG_OPTIONAL).len, 0);
-    cr_expect_eq(arg_string(&a, "t", ARG_OPTIONAL, 9).len, 0);
-    cr_expect_eq(arg_int_or(&a, "n", 1, 9, 5), 5);
-    cr_expect_not(arg_bool(&a, "y", ARG_OPTIONAL));
-    cr_expect_eq(arg_raw(&a, "b", ARG_OPTIONAL, 9).len, 0);
-    cr_expect_not_null(arg_raw(&a, "b", ARG_OPTIONAL, 9).data, "it may be copied");
+    cr_expect_eq(READ(arg_text, OPTIONAL, "c", CHAT, "").len, 0);
+    cr_expect_eq(READ(arg_text, OPTIONAL, "t", STRING, "", .max = 9).len, 0);
+    cr_expect_eq(READ(arg_number, OPTIONAL, "n", INT, "", .min = 1, .max = 9, .absent = 5), 5);
+    cr_expect_not(READ(arg_flag, OPTIONAL, "y", BOOL, ""));
+    cr_expect_eq(READ(arg_text, OPTIONAL, "b", OBJECT, "", .max = 9).len, 0);
+    cr_expect_not_null(READ(arg_text, OPTIONAL, "b", OBJECT, "", .max = 9).data,
+                       "it may be copied");
     cr_expect_not(args_failed(&a));
-    arg_int(&a, "n", 1, 9);
+    READ(arg_number, REQUIRED, "n", INT, "", .min = 1, .max = 9);
     cr_expect(refused("n is missing"));
 }
 
 Test(args, the_first_fault_is_told_and_all_later_reads_give_nothing)
 {
     given("{\"c\":\"x\",\"u\":7,\"n\":3}");
-    arg_chat(&a, "c", ARG_REQUIRED);
-    cr_expect_eq(arg_user(&a, "u", ARG_REQUIRED).len, 0);
-    cr_expect_eq(arg_int_or(&a, "n", 1, 9, 5), 0);
+    READ(arg_text, REQUIRED, "c", CHAT, "");
+    cr_expect_eq(READ(arg_text, REQUIRED, "u", USER, "").len, 0);
+    cr_expect_eq(READ(arg_number, OPTIONAL, "n", INT, "", .min = 1, .max = 9, .absent = 5), 0);
     cr_expect(refused("c must be the id of a chat"), "%s", fault_text(&a.fault));
 }
 
@@ -96,29 +103,54 @@ Test(args, every_kind_refuses_what_it_must)
     const char *const words[] = {"msg", "void"};
     struct slice users[2];
     struct chat_pos pos[1];
-    EXPECT_REFUSED("{\"u\":\"a\\u0000\"}", arg_user(&a, "u", ARG_REQUIRED), "u must be a user id");
-    EXPECT_REFUSED("{\"d\":\"\"}", arg_device(&a, "d", ARG_REQUIRED), "d must be a device id");
-    EXPECT_REFUSED("{\"t\":\"abc\"}", arg_string(&a, "t", ARG_REQUIRED, 2), "t must be a string");
-    EXPECT_REFUSED("{\"t\":\"\"}", arg_string(&a, "t", ARG_REQUIRED, 2), "t must be a string of 1");
-    EXPECT_REFUSED("{\"t\":\"\\u0000\"}", arg_string(&a, "t", ARG_OPTIONAL, 2), "t must be");
-    EXPECT_REFUSED("{\"n\":0}", arg_int(&a, "n", 1, 9), "n must be an integer from 1 to 9");
-    EXPECT_REFUSED("{\"n\":10}", arg_int(&a, "n", 1, 9), "n must be an integer");
-    EXPECT_REFUSED("{\"n\":1.0}", arg_int(&a, "n", 1, 9), "n must be an integer");
-    EXPECT_REFUSED("{\"n\":\"1\"}", arg_int_or(&a, "n", 1, 9, 1), "n must be an integer");
-    EXPECT_REFUSED("{\"y\":1}", arg_bool(&a, "y", ARG_REQUIRED), "y must be true or false");
-    EXPECT_REFUSED("{\"k\":\"x\"}", arg_word(&a, "k", ARG_REQUIRED, words, 2),
+    EXPECT_REFUSED("{\"u\":\"a\\u0000\"}", READ(arg_text, REQUIRED, "u", USER, ""),
+                   "u must be a user id");
+    EXPECT_REFUSED("{\"d\":\"\"}", READ(arg_text, REQUIRED, "d", DEVICE, ""),
+                   "d must be a device id");
+    EXPECT_REFUSED("{\"t\":\"abc\"}", READ(arg_text, REQUIRED, "t", STRING, "", .max = 2),
+                   "t must be a string");
+    EXPECT_REFUSED("{\"t\":\"\"}", READ(arg_text, REQUIRED, "t", STRING, "", .max = 2),
+                   "t must be a string of 1");
+    EXPECT_REFUSED("{\"t\":\"\\u0000\"}", READ(arg_text, OPTIONAL, "t", STRING, "", .max = 2),
+                   "t must be");
+    EXPECT_REFUSED("{\"n\":0}", READ(arg_number, REQUIRED, "n", INT, "", .min = 1, .max = 9),
+                   "n must be an integer from 1 to 9");
+    EXPECT_REFUSED("{\"n\":10}", READ(arg_number, REQUIRED, "n", INT, "", .min = 1, .max = 9),
+                   "n must be an integer");
+    EXPECT_REFUSED("{\"n\":1.0}", READ(arg_number, REQUIRED, "n", INT, "", .min = 1, .max = 9),
+                   "n must be an integer");
+    EXPECT_REFUSED("{\"n\":\"1\"}",
+                   READ(arg_number, OPTIONAL, "n", INT, "", .min = 1, .max = 9, .absent = 1),
+                   "n must be an integer");
+    EXPECT_REFUSED("{\"y\":1}", READ(arg_flag, REQUIRED, "y", BOOL, ""), "y must be true or false");
+    EXPECT_REFUSED("{\"k\":\"x\"}", READ(arg_choice, REQUIRED, "k", CHOICE, "", CHOICES(words)),
                    "k must be one of: msg, void");
-    EXPECT_REFUSED("{\"k\":[\"msg\",7]}", arg_words(&a, "k", words, 2, 0), "k must be an array");
-    EXPECT_REFUSED("{\"k\":\"msg\"}", arg_words(&a, "k", words, 2, 0), "k must be an array");
-    EXPECT_REFUSED("{\"m\":[]}", arg_users(&a, "m", ARG_REQUIRED, users, 2), "m must be an array");
-    EXPECT_REFUSED("{\"m\":[\"a\",\"/\"]}", arg_users(&a, "m", ARG_REQUIRED, users, 2),
+    EXPECT_REFUSED("{\"k\":[\"msg\",7]}",
+                   READ(arg_choices, OPTIONAL, "k", CHOICES, "", CHOICES(words), .absent = 0),
+                   "k must be an array");
+    EXPECT_REFUSED("{\"k\":\"msg\"}",
+                   READ(arg_choices, OPTIONAL, "k", CHOICES, "", CHOICES(words), .absent = 0),
+                   "k must be an array");
+    EXPECT_REFUSED("{\"m\":[]}",
+                   arg_user_list(DECLARE(REQUIRED("m", USERS, "", .max = 2)), "m", users),
+                   "m must be an array");
+    EXPECT_REFUSED("{\"m\":[\"a\",\"/\"]}",
+                   arg_user_list(DECLARE(REQUIRED("m", USERS, "", .max = 2)), "m", users),
                    "m[1] must");
-    EXPECT_REFUSED("{\"m\":[\"a\",\"b\",\"c\"]}", arg_users(&a, "m", ARG_REQUIRED, users, 2),
+    EXPECT_REFUSED("{\"m\":[\"a\",\"b\",\"c\"]}",
+                   arg_user_list(DECLARE(REQUIRED("m", USERS, "", .max = 2)), "m", users),
                    "m must be an array of 1 to 2");
-    EXPECT_REFUSED("{\"p\":{\"c/1\":-1}}", arg_positions(&a, "p", pos, 1), "p must map");
-    EXPECT_REFUSED("{\"p\":{\"x\":1}}", arg_positions(&a, "p", pos, 1), "p must map");
-    EXPECT_REFUSED("{\"p\":{\"c/1\":1,\"c/2\":1}}", arg_positions(&a, "p", pos, 1), "p must be");
-    EXPECT_REFUSED("{\"b\":[]}", arg_raw(&a, "b", ARG_REQUIRED, 9), "b must be a JSON object");
+    EXPECT_REFUSED("{\"p\":{\"c/1\":-1}}",
+                   arg_positions(DECLARE(OPTIONAL("p", CUSTOM(""), "", .max = 1)), "p", pos),
+                   "p must map");
+    EXPECT_REFUSED("{\"p\":{\"x\":1}}",
+                   arg_positions(DECLARE(OPTIONAL("p", CUSTOM(""), "", .max = 1)), "p", pos),
+                   "p must map");
+    EXPECT_REFUSED("{\"p\":{\"c/1\":1,\"c/2\":1}}",
+                   arg_positions(DECLARE(OPTIONAL("p", CUSTOM(""), "", .max = 1)), "p", pos),
+                   "p must be");
+    EXPECT_REFUSED("{\"b\":[]}", READ(arg_text, REQUIRED, "b", OBJECT, "", .max = 9),
+                   "b must be a JSON object");
 }
 
 Test(args, words_lists_and_positions_are_read)
@@ -129,13 +161,16 @@ Test(args, words_lists_and_positions_are_read)
     given(
         "{\"k\":\"mark\",\"w\":[\"note\",\"ev\"],\"m\":[\"a\",\"b\",\"a\"],\"p\":{\"c/1\":5},"
         "\"none\":[]}");
-    cr_expect_eq(arg_word(&a, "k", ARG_REQUIRED, words, 3), 1);
-    cr_expect_eq(arg_words(&a, "w", words, 3, 1), 5);
-    cr_expect_eq(arg_words(&a, "absent", words, 3, 1), 1);
-    cr_expect_eq(arg_users(&a, "m", ARG_REQUIRED, users, 3), 2, "each once");
+    cr_expect_eq(READ(arg_choice, REQUIRED, "k", CHOICE, "", CHOICES(words)), 1);
+    cr_expect_eq(READ(arg_choices, OPTIONAL, "w", CHOICES, "", CHOICES(words), .absent = 1), 5);
+    cr_expect_eq(READ(arg_choices, OPTIONAL, "absent", CHOICES, "", CHOICES(words), .absent = 1),
+                 1);
+    cr_expect_eq(arg_user_list(DECLARE(REQUIRED("m", USERS, "", .max = 3)), "m", users), 2,
+                 "each once");
     cr_expect(text_is(users[1], "b"));
-    cr_expect_eq(arg_users(&a, "none", ARG_OPTIONAL, users, 3), 0, "a group of one's own");
-    cr_expect_eq(arg_positions(&a, "p", pos, 2), 1);
+    cr_expect_eq(arg_user_list(DECLARE(OPTIONAL("none", USERS, "", .max = 3)), "none", users), 0,
+                 "a group of one's own");
+    cr_expect_eq(arg_positions(DECLARE(OPTIONAL("p", CUSTOM(""), "", .max = 2)), "p", pos), 1);
     cr_expect(text_is(pos[0].chat, "c/1"));
     cr_expect_eq(pos[0].seq, 5);
     cr_expect_not(args_failed(&a));
@@ -144,9 +179,9 @@ Test(args, words_lists_and_positions_are_read)
 Test(args, a_body_is_what_was_sent_and_bounded)
 {
     given("{\"a\":{\"b\":0}, \"b\" : { \"t\":\"\\u0000\",  \"x\": 1.0 } }");
-    struct slice body = arg_raw(&a, "b", ARG_REQUIRED, 64);
+    struct slice body = READ(arg_text, REQUIRED, "b", OBJECT, "", .max = 64);
     cr_expect(text_is(body, "{ \"t\":\"\\u0000\",  \"x\": 1.0 }"));
-    arg_raw(&a, "b", ARG_REQUIRED, body.len - 1);
+    READ(arg_text, REQUIRED, "b", OBJECT, "", .max = body.len - 1);
     cr_expect(args_failed(&a));
     cr_expect_eq(a.fault.kind, FAULT_BIG);
 }
@@ -161,9 +196,18 @@ Test(args, what_must_be_understood_is_or_is_refused)
     cr_expect(refused("fold is not understood"), "%s", fault_text(&a.fault));
 }
 
+Test(args, all_fields_are_validated_in_order_except_those_on_demand)
+{
+    given("{\"a\":1,\"b\":1,\"c\":1}");
+    a = args_of(&op, FIELDS(OPTIONAL("a", BOOL, "", .on_demand = true), OPTIONAL("c", CHAT, ""),
+                            OPTIONAL("b", BOOL, "")));
+    args_validate(&a);
+    cr_expect(refused("c must be the id of a chat"), "%s", fault_text(&a.fault));
+}
+
 /* So no operation can have a field that the reference lacks. */
 Test(args, what_is_no_field_of_the_operation_is_a_bug_to_read, .signal = SIGABRT)
 {
     given("{}");
-    (void)arg_int_or(&a, "fold", 0, 1, 0);
+    (void)arg_number(&a, "fold");
 }

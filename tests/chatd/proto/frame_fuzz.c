@@ -29,26 +29,20 @@ static void check_members(const struct op *op)
 static void read_all(const struct op *op)
 {
     static const char *const words[] = {"msg", "void"};
-    static const struct field fields[] = {{.name = "c"},
-                                          {.name = "n"},
-                                          {.name = "k"},
-                                          {.name = "u"},
-                                          {.name = "pos"},
-                                          {.name = "b"},
-                                          {0}};
-    struct slice users[8];
+    static const struct field kinds[] = {REQUIRED("c", CHAT, ""),
+                                         OPTIONAL("c", USER, ""),
+                                         REQUIRED("c", STRING, "", .max = 9),
+                                         REQUIRED("n", INT, "", .min = 1),
+                                         REQUIRED("k", CHOICE, "", CHOICES(words)),
+                                         OPTIONAL("k", CHOICES, "", CHOICES(words)),
+                                         REQUIRED("u", USERS, "", .max = 8),
+                                         REQUIRED("b", OBJECT, "", .max = 20),
+                                         OPTIONAL("pos", CUSTOM(""), "", .max = 8)};
     struct chat_pos pos[8];
-    for (int kind = 0; kind < 9; kind++) {
-        struct args a = args_of(op, fields);
-        if (kind == 0) arg_chat(&a, "c", ARG_REQUIRED);
-        if (kind == 1) arg_user(&a, "c", ARG_OPTIONAL);
-        if (kind == 2) arg_string(&a, "c", ARG_REQUIRED, 9);
-        if (kind == 3) arg_int(&a, "n", 1, INT_MAX_53);
-        if (kind == 4) arg_word(&a, "k", ARG_REQUIRED, words, 2);
-        if (kind == 5) arg_words(&a, "k", words, 2, 0);
-        if (kind == 6) arg_users(&a, "u", ARG_REQUIRED, users, 8);
-        if (kind == 7) arg_positions(&a, "pos", pos, 8);
-        if (kind == 8) arg_raw(&a, "b", ARG_REQUIRED, 20);
+    for (size_t i = 0; i < ARRAY_COUNT(kinds); i++) {
+        struct args a = args_of(op, FIELDS(kinds[i]));
+        args_validate(&a);
+        if (kinds[i].kind == FIELD_CUSTOM) (void)arg_positions(&a, "pos", pos);
         args_must(&a, op);
     }
 }

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 
 #include "chatd/operations.h"
-#include "chatd/rpc/rights.h"
 #include "tests/chatd/lib/people.h"
 
 enum asker { OUTSIDER, LEFT, REMOVED, BANNED, READER, MEMBER, ADMIN, OWNER, VICTIM, PEOPLE };
@@ -299,21 +298,17 @@ Test(rights, no_other_rank_makes_an_administrator)
 
 TestSuite(rights_table);
 
-/* Whoever adds an operation says in the table who may, and here what that means. */
-Test(rights_table, each_operation_has_a_line_there_and_here)
+/* An operation that is restricted by a role must be tried above with every role. */
+Test(rights_table, each_restricted_operation_has_a_line_here)
 {
     size_t count;
     const struct op_row *rows = op_rows(&count);
-    for (size_t i = 0; i < count; i++) {
-        size_t len = strlen(rows[i].name), there = 0, here = 0;
-        for (enum right right = 0; right < RIGHTS; right++) {
-            const char *name = right_operation(right);
-            there += strcspn(name, " ") == len && strncmp(name, rows[i].name, len) == 0;
-        }
+    for (const struct op_row *row = rows; row < rows + count; row++) {
+        size_t len = strlen(row->name), lines = 0;
         for (size_t k = 0; k < ARRAY_COUNT(LINES); k++)
-            here += strcspn(LINES[k].operation, " ") == len &&
-                    strncmp(LINES[k].operation, rows[i].name, len) == 0;
-        cr_expect_gt(there, 0, "%s has no line in chatd/rpc/rights.h", rows[i].name);
-        cr_expect_eq(here, there, "%s: %zu lines here, %zu there", rows[i].name, here, there);
+            lines += strcspn(LINES[k].operation, " ") == len &&
+                     strncmp(LINES[k].operation, row->name, len) == 0;
+        if (row->allow.group != ROLE_NONE || (row->flags & OP_ORG_ADMIN))
+            cr_expect_gt(lines, 0, "%s has no line in LINES", row->name);
     }
 }
