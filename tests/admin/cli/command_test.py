@@ -8,11 +8,13 @@ import subprocess
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
+from pathlib import Path
 from time import gmtime, strftime, time as now
 
 from rig import HERE, PORT, WORK, User, command, parley, until, zipped
 
 NOWHERE = f"127.0.0.1:{PORT + 8}"  # Nobody listens there.
+COMPLETION = Path(__file__).resolve().parents[3] / "admin/package/completion"
 
 
 def run(*words, **how):
@@ -54,6 +56,16 @@ class Every(unittest.TestCase):
             self.assertTrue(examples, words)
             parsed = run(*shlex.split(examples[0]), "--help")
             self.assertEqual(parsed.stdout, done.stdout, parsed)
+
+    def test_the_shell_completes_commands_and_options(self):
+        def completed(*words):
+            script = '. "$0"; COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _parley; echo "${COMPREPLY[*]}"'
+            path = os.path.dirname(os.environ["RELEASE"]) + os.pathsep + os.environ["PATH"]
+            return subprocess.check_output(["bash", "-c", script, COMPLETION, "parley", *words], text=True,
+                                           env={**os.environ, "PATH": path}).split()
+
+        self.assertEqual(completed("cert", ""), ["new", "show"])
+        self.assertEqual(completed("backup", "--s"), ["--s3-endpoint", "--s3-region", "--s3-login"])
 
     def test_an_option_takes_its_value_behind_an_equals_sign(self):
         options = {left: words for words, done in HELP for left in entries(done.stdout)
