@@ -130,11 +130,11 @@ enum { SIGNINS_ASKING_MAX = 64 }; /* The provider answers some tens a second. */
 
 /* Who signs in. */
 struct worker_signins {
-    unsigned open;          /* Requests without an answer: form.c and oidc_signin.c write it. */
+    unsigned open;          /* Routes that have not answered yet. */
     unsigned hashing;       /* Passwords that wait for their hash. */
     unsigned mailing;       /* Mails on their way, or being prepared. */
     struct env_lane *mails; /* Where they are sent; NULL: none was. */
-    /* Who waits for an answer of the identity provider: whence. oidc_signin.c writes them. */
+    /* The addresses that wait for the identity provider. sso/oidc_call.c writes them. */
     uint64_t asking[SIGNINS_ASKING_MAX];
     unsigned asking_count;
     uint64_t quiet_ms; /* Until then the log says no more of them. */
@@ -161,7 +161,7 @@ struct worker {
     struct transport *transport;
     struct rooms rooms;
     struct person *people;    /* By user. */
-    struct table bells;       /* Chats of their lists. bell.c writes them. */
+    struct table bells;       /* Chats of their lists. seating.c writes them. */
     struct session *sessions; /* All connections. */
     struct rate *rates;       /* rates.c writes them. */
     struct budgets budgets;
