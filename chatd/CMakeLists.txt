@@ -55,3 +55,11 @@ add_subdirectory(js)
 # What it serves: `parley dev` finds it beside the programs.
 add_subdirectory(web)
 add_dependencies(chatd web)
+
+# `ninja protocol` regenerates the reference that ends PROTOCOL.md.
+add_custom_target(protocol
+  COMMAND sh -c "{ sed '/^## Operations$/q' PROTOCOL.md && echo && \"$0\" --protocol; } >PROTOCOL.new && mv PROTOCOL.new PROTOCOL.md"
+    $<TARGET_FILE:chatd>
+  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
+  DEPENDS chatd
+  VERBATIM)

@@ -31,7 +31,7 @@ Test(reference, the_page_ends_with_what_the_table_says)
     const char *chapter = strstr(page, "## Operations\n\n");
     cr_assert_not_null(chapter);
     chapter += strlen("## Operations\n\n");
-    cr_expect_eq(strlen(chapter), text.len, "chatd --protocol prints the chapters anew");
+    cr_expect_eq(strlen(chapter), text.len, "regenerate it with `ninja -C build protocol`");
     cr_expect(strncmp(chapter, (const char *)text.data, text.len) == 0);
     buf_free(&text);
     free(page);
