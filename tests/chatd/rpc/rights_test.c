@@ -312,3 +312,19 @@ Test(rights_table, each_restricted_operation_has_a_line_here)
             cr_expect_gt(lines, 0, "%s has no line in LINES", row->name);
     }
 }
+
+Test(rights_table, each_kind_of_send_has_a_line_here)
+{
+    const struct field *kind = op_row_find("send")->fields;
+    while (strcmp(kind->name, "k") != 0)
+        kind++;
+    cr_assert_gt(kind->choices_count, 0);
+    for (size_t i = 0; i < kind->choices_count; i++) {
+        char name[32];
+        size_t lines = 0;
+        snprintf(name, sizeof(name), "send %s", kind->choices[i]);
+        for (size_t k = 0; k < ARRAY_COUNT(LINES); k++)
+            lines += strcmp(LINES[k].operation, name) == 0;
+        cr_expect_eq(lines, 1, "%s", name);
+    }
+}
