@@ -1,4 +1,4 @@
-/* chatd/messages/metadata.c -- see beside.h. */
+/* chatd/messages/metadata.c -- see metadata.h. */
 #include "chatd/messages/metadata.h"
 
 #include "chatd/proto/ids.h"

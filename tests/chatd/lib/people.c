@@ -208,7 +208,7 @@ void expect_fields(json_t *object, const struct field fields[], const char *wher
         field_hear(field);
         expect_type(value, slice_str(field->type), place);
     }
-    cr_expect_eq(json_object_size(object), count, "%s has more than chatd/rpc/ops.c tells: %s",
+    cr_expect_eq(json_object_size(object), count, "%s has more than chatd/operations.c tells: %s",
                  where, text);
     free(text);
 }
