@@ -118,9 +118,9 @@ static void rpc_main(struct task *task, void *arg)
     struct rpc_impl *impl = arg;
     struct rpc *rpc = &impl->rpc;
     (void)task;
-    int err = rpc->op->flags & OP_ORG_ADMIN ? require_admin(rpc) : 0;
-    /* The connection may have closed while the request waited. */
-    if (err == 0 && rpc->http == NULL && rpc_session(rpc) == NULL) err = ERR_CANCELED;
+    /* The connection may have closed while the request waited for a stack. */
+    int err = rpc->http == NULL && rpc_session(rpc) == NULL ? ERR_CANCELED : 0;
+    if (err == 0 && (rpc->op->flags & OP_ORG_ADMIN)) err = require_admin(rpc);
     finish(impl, err != 0 ? err : rpc->op->run(rpc));
 }
 

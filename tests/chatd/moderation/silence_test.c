@@ -3,6 +3,7 @@
  *
  * Method: one node, two front-ends; what people say and hear is text, as on the wire. */
 #include <criterion/criterion.h>
+#include <signal.h>
 #include <stdlib.h>
 
 #include "tests/chatd/lib/people.h"
@@ -137,4 +138,17 @@ Test(silence, administrators_are_silenced_by_operators_alone)
     parley(0, "user silence alice --hours 0", "alice may write");
     await(&alice, 0);
     parley(2, "user silence alice", "--hours");
+}
+
+/* The node is paused, so the connection closes while the administrator's role is being read. */
+Test(silence, a_request_goes_on_after_the_administrator_disconnects)
+{
+    pid_t node = cluster_pid(&cluster, "logd", 1);
+    cr_assert_eq(kill(node, SIGSTOP), 0);
+    say(&alice, "{\"user.silence\":{\"user\":\"mallory\",\"until\":" LATE "}}");
+    ws_send_frame(&alice.ws, WS_CLOSE, true, slice_str("\x03\xe8"));
+    cr_expect(ws_ended(&alice.ws));
+    cr_assert_eq(kill(node, SIGCONT), 0);
+    for (int tries = 0; code_of(&phone, "chat.new", "\"key\":\"the same\"") != 423; tries++)
+        cr_assert_lt(tries, 1000);
 }
