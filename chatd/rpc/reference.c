@@ -7,6 +7,7 @@ static void put_type(struct buf *out, const struct field *field)
 {
     bool bytes = strcmp(field->type, "string") == 0 || strcmp(field->type, "object") == 0;
     buf_printf(out, "%s", field->type);
+    if (field->min != 0) buf_printf(out, ", at least %lld", (long long)field->min);
     if (field->max > 0)
         buf_printf(out, ", at most %llu%s", (unsigned long long)field->max, bytes ? " bytes" : "");
 }
