@@ -10,12 +10,17 @@
 
 enum { PUT_COST_KIB = 50 }; /* For the rate limit, it counts as this many requests. */
 
+static int precheck_rate(struct rpc *rpc)
+{
+    struct fault fault = {0};
+    bool allowed = rate_copy(rpc_session(rpc), (size_t)PUT_COST_KIB * 1024, &fault);
+    return allowed ? 0 : rpc_refuse(rpc, fault);
+}
+
 static int may_upload(struct rpc *rpc, struct slice id)
 {
     static const struct permission UPLOAD = ALLOW_UPLOADERS;
     struct fault fault = {0};
-    if (!rate_copy(rpc_session(rpc), (size_t)PUT_COST_KIB * 1024, &fault))
-        return rpc_refuse(rpc, fault);
     if (!file_id_valid(id)) return ERR_NOT_FOUND;
     struct file_wanted wanted = {.user = rpc->user, .id = id, .upload = true};
     int status = file_get_call(rpc->task, rpc->worker, &wanted).status;
@@ -94,6 +99,8 @@ static int op_file_put(struct rpc *rpc)
 const struct op_row FILE_PUT_OPS[] = {
     {.name = "file.put",
      .run = op_file_put,
+     .precheck = precheck_rate,
+     .pool = POOL_BUCKET, /* A store that hangs must not hold all of the user's stacks. */
      .does = "Returns where to upload the bytes of a file that the user has created, on a server "
              "that stores files in a bucket; see Files. Repeat it until the answer is `done`.",
      .fields = FIELDS(REQUIRED("id", STRING, "the file", .max = FILE_ID_BYTES)),

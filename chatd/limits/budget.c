@@ -127,8 +127,13 @@ struct budget *budgets_switch(struct budgets *budgets, struct budget *budget)
 static bool has_place(const struct budget *budget, enum pool pool)
 {
     static const unsigned SHARES[POOLS] = {
-        [POOL_SEARCH] = 1, [POOL_PASSWORD] = 1, [POOL_OUTGOING] = 8,
-        [POOL_BLOCKS] = 1, [POOL_MAIL] = 1,     [POOL_REQUESTS] = POOL_REQUESTS_MAX};
+        [POOL_SEARCH] = 1,
+        [POOL_PASSWORD] = 1,
+        [POOL_OUTGOING] = 8,
+        [POOL_BLOCKS] = 1,
+        [POOL_MAIL] = 1,
+        [POOL_BUCKET] = 32, /* As many as one host gets at a time. */
+        [POOL_REQUESTS] = POOL_REQUESTS_MAX};
     const struct worker *worker = budget->worker;
     unsigned share = pool == POOL_TRANSFER ? worker->memory.plan.user_transfers : SHARES[pool];
     return pool == POOL_NONE || budget->pools[pool].running_count < share ||

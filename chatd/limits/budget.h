@@ -35,6 +35,7 @@ enum pool {
     POOL_SEARCH,
     POOL_PASSWORD,
     POOL_TRANSFER,
+    POOL_BUCKET,   /* Steps of uploads to the S3 store. */
     POOL_OUTGOING, /* Link previews and slash commands. */
     POOL_BLOCKS,   /* Changes of the block list, which are counted one at a time. */
     POOL_MAIL,

@@ -208,7 +208,8 @@ target_compile_definitions(trace_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DI
 parley_test(files_test parley_chat
   files/files_rig.c
   files/files_test.c
-  lib/people.c)
+  lib/people.c
+  lib/receiver.c)
 target_compile_definitions(files_test PRIVATE
   PARLEY_SOURCE="${CMAKE_SOURCE_DIR}"
   PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")

@@ -11,8 +11,10 @@
 #include <unistd.h>
 
 #include "chatd/files/lease.h"
+#include "chatd/limits/budget.h"
 #include "log/base/sha.h"
 #include "tests/chatd/files/files_rig.h"
+#include "tests/chatd/lib/receiver.h"
 
 #define NONE "f00000000000000000000000000000000"
 #define SEND "{\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",\"b\":{},\"media\":[{\"id\":\"%s\"}]}"
@@ -511,4 +513,38 @@ Test(files, what_is_too_much_or_wrong_is_refused_and_leaves_nothing)
     look_in((int64_t)25 * HOUR_MS, id); /* Nobody finished it. */
     announce(ALICE, 1000, NOTE, other);
     buf_free(&bytes);
+}
+
+/* The store never answers, so the front-end also has to stop while these requests wait. */
+Test(files, a_store_that_hangs_does_not_hold_up_other_requests)
+{
+    enum { FILES = POOL_REQUESTS_MAX, NEW = 2, PUT = 3, OTHER = 4 };
+    char options[256], ids[FILES][64];
+    struct receiver store;
+    struct talker alice;
+    receiver_open(&store);
+    dir_put(&cluster.dir, "s3-login", 0, slice_str("id:secret\n"));
+    snprintf(options, sizeof(options),
+             "--limit-user 0 --files s3 --s3 http://127.0.0.1:%u/chat --s3-login %s/s3-login",
+             store.port, cluster.dir.path);
+    restart_front(&cluster, 1, options);
+    connect_as(&alice, &cluster, "alice", "d1", 1);
+    for (int i = 0; i < FILES; i++) {
+        say(&alice, "{\"i\":%d,\"file.new\":{\"c\":\"" CHAT "\",\"size\":1}}", NEW);
+        json_t *tree = answer(&alice, NEW);
+        snprintf(ids[i], sizeof(ids[i]), "%s",
+                 json_string_value(json_object_get(json_object_get(tree, "ok"), "id")));
+        json_decref(tree);
+    }
+    for (int i = 0; i < FILES; i++)
+        say(&alice, "{\"i\":%d,\"file.put\":{\"id\":\"%s\"}}", PUT, ids[i]);
+    receiver_take(&store);
+
+    say(&alice, "{\"i\":%d,\"me.files\":{}}", OTHER);
+    json_t *first = hear(&alice, "i");
+    cr_expect_eq(json_integer_value(json_object_get(first, "i")), OTHER);
+    json_decref(first);
+    ws_close(&alice.ws);
+    cluster_kill(&cluster, "chatd", 1, SIGTERM);
+    receiver_close(&store);
 }
