@@ -56,9 +56,9 @@ add_subdirectory(js)
 add_subdirectory(web)
 add_dependencies(chatd web)
 
-# `ninja protocol` regenerates the reference that ends PROTOCOL.md.
+# `ninja protocol` regenerates REFERENCE.md below its introduction.
 add_custom_target(protocol
-  COMMAND sh -c "{ sed '/^## Operations$/q' PROTOCOL.md && echo && \"$0\" --protocol; } >PROTOCOL.new && mv PROTOCOL.new PROTOCOL.md"
+  COMMAND sh -c "{ sed '/^## Operations$/q' REFERENCE.md && echo && \"$0\" --protocol; } >REFERENCE.new && mv REFERENCE.new REFERENCE.md"
     $<TARGET_FILE:chatd>
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
   DEPENDS chatd

@@ -10,7 +10,7 @@ const struct op_row *op_rows(size_t *count);
 const struct op_row *op_row_find(const char *name);
 /* The operations that hello always announces (chatd/sync/features.h), in static storage. */
 struct slice ops_announced(void);
-/* Append the last chapters of PROTOCOL.md. */
+/* Append the generated part of REFERENCE.md. */
 void ops_reference(struct buf *out);
 
 /* For worker_create: serve a line of a client's frame, and an HTTP request (routes.c). */

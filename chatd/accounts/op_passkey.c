@@ -126,7 +126,8 @@ const struct op_row PASSKEY_OPS[] = {
     {.name = "me.passkey.new",
      .run = op_me_passkey_new,
      .does = "Adds a passkey that the browser has created for the host of its page, with a "
-             "`challenge` from `/v1/challenge`: see [Signing in](#signing-in). A user who is "
+             "`challenge` from `/v1/challenge`: see [Signing in](PROTOCOL.md#signing-in). A user "
+             "who is "
              "authenticated by another application's token has no account here: 403.",
      .fields =
          FIELDS(REQUIRED("name", STRING, "a label for the passkey", .max = PASSKEY_NAME_BYTES_MAX),

@@ -93,7 +93,7 @@ const struct op_row BOT_OPS[] = {
      .run = op_bot_add,
      .precheck = check_name,
      .flags = OP_ORG_ADMIN,
-     .does = "Creates a [bot](#bots). For administrators of the organization.",
+     .does = "Creates a [bot](PROTOCOL.md#bots). For administrators of the organization.",
      .fields = FIELDS(REQUIRED("name", STRING, "its display name", .max = ACCOUNT_NAME_BYTES_MAX)),
      .answers = FIELDS(ALWAYS("u", "user", "the bot"),
                        ALWAYS("token", "string", "its token, returned only once")),
@@ -114,7 +114,8 @@ const struct op_row BOT_OPS[] = {
     {.name = "bot.adopt",
      .run = op_bot_adopt,
      .precheck = check_bot_id,
-     .does = "Takes over a [suspended](#bots) webhook or bot, and replaces its secret. Owners and "
+     .does = "Takes over a [suspended](PROTOCOL.md#bots) webhook or bot, and replaces its secret. "
+             "Owners and "
              "admins of a group adopt its webhooks; administrators of the organization adopt other "
              "bots.",
      .fields = FIELDS(REQUIRED("user", USER, "the bot"),

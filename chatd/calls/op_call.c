@@ -84,7 +84,8 @@ const struct op_row CALL_OPS[] = {
      .run = op_call_join,
      .allow = ALLOW(MEMBER, ADMIN, NOBODY, "your role does not call here"),
      .flags = OP_SPEAKS | OP_WEBSOCKET,
-     .does = "Joins a group's [call](#calls) with this device. The first device starts the call, "
+     .does = "Joins a group's [call](PROTOCOL.md#calls) with this device. The first device starts "
+             "the call, "
              "and `call` pushes list the participants. Repeating the request changes nothing, and "
              "a client repeats it after each `hello`. It replaces the user's other device, if that "
              "is in the call.",

@@ -47,7 +47,8 @@ const struct op_row TURN_OPS[] = {
     {.name = "turn",
      .run = op_turn,
      .flags = OP_INSTANT,
-     .does = "Returns the TURN relays for [calls](#calls), with credentials for the caller that "
+     .does = "Returns the TURN relays for [calls](PROTOCOL.md#calls), with credentials for the "
+             "caller that "
              "are valid for a day.",
      .fields = NO_FIELDS,
      .answers = FIELDS(ALWAYS("servers", "object[]",

@@ -6,7 +6,7 @@
  * What cannot be recorded is not done. How it ended is written with the whole record once more,
  * which takes the place of the first: so each record tells all of an act. One without an end is
  * under way, or nobody knows what became of it.
- * Records are objects `act` of PROTOCOL.md as JSON text, but for `id`, their seq, and `ts`. They
+ * Records are objects `act` of REFERENCE.md as JSON text, but for `id`, their seq, and `ts`. They
  * lie in the partition of the cluster map: what operators change there can be recorded whenever it
  * can be changed. Thread: the loop's of the client. Bounds: AUDIT_KEEP_MS and AUDIT_KEEP_BYTES,
  * until operators set others (`parley keep`). Tests: audit_test. */

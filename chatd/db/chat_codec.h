@@ -72,7 +72,7 @@ struct slice producer_keyed(char out[PRODUCER_BYTES_MAX], struct slice user, str
 void notice_encode(struct buf *out, struct slice actor, struct slice body);
 MUST_CHECK int notice_decode(struct slice payload, struct slice *actor, struct slice *body);
 
-/* Append {"c":..,"s":..,...} of a record, as section Events of PROTOCOL.md says; with the device
+/* Append {"c":..,"s":..,...} of a record, an object `event` of REFERENCE.md; with the device
  * when own is true: for the author's own connections. False, and nothing is appended, for a kind
  * this build does not know. */
 bool event_write(struct buf *out, struct slice chat, const struct record_view *record, bool own);

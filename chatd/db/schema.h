@@ -314,12 +314,12 @@ enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE }; /* The same thr
 
 #define TRACE_STREAM "sys/trace" /* Stores nothing: front-ends send trace lines as signals. */
 
-/* Reported messages. A payload is an object `report` of PROTOCOL.md without `id` and `ts`. Closing
+/* Reported messages. A payload is an object `report` of REFERENCE.md without `id` and `ts`. Closing
  * a report erases its record and appends one that says who closed it. */
 #define REPORTS_STREAM "sys/reports"
 enum report_kind { REPORT_MADE = 1, REPORT_CLOSED = 2 };
 
-/* The audit log. A payload is an object `act` of PROTOCOL.md (chatd/db/audit.h). */
+/* The audit log. A payload is an object `act` of REFERENCE.md (chatd/db/audit.h). */
 #define AUDIT_STREAM "sys/audit"
 enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 

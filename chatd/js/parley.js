@@ -28,7 +28,7 @@ const WHY = {
 };
 
 /**
- * Something that happened in a chat: `event` in PROTOCOL.md.
+ * Something that happened in a chat: `event` in REFERENCE.md.
  * @typedef {object} ChatEvent
  * @property {string} c - the chat
  * @property {number} s - its number there
@@ -202,7 +202,7 @@ export class Parley {
     }
 
     /**
-     * Ask for any operation of PROTOCOL.md, until there is an answer that counts. Repeating is harmless:
+     * Ask for any operation of REFERENCE.md, until there is an answer that counts. Repeating is harmless:
      * what was done is not done twice. Not for `send` with `n`.
      * @param {string} op
      * @param {object} [fields]

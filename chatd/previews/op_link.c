@@ -126,7 +126,8 @@ const struct op_row LINK_OPS[] = {
      .run = op_link_get,
      .precheck = admit_link,
      .pool = POOL_OUTGOING,
-     .does = "Returns a preview of a web page: see [Files](#files). The answer is empty if the "
+     .does = "Returns a preview of a web page: see [Link previews](PROTOCOL.md#link-previews). The "
+             "answer is empty if the "
              "page does not describe itself, or cannot be loaded within 8 s. A user may request 30 "
              "previews a minute.",
      .fields = FIELDS(REQUIRED("url", STRING, "the page's address", .max = LINK_BYTES_MAX)),

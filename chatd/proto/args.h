@@ -37,10 +37,10 @@ enum field_kind {
 };
 
 /* A field of a request, an answer or a push. It is validated from this, and is a line in the tables
- * of PROTOCOL.md. */
+ * of REFERENCE.md. */
 struct field {
     const char *name; /* NULL ends a list. */
-    const char *type; /* As PROTOCOL.md says: "chat", "event[]". */
+    const char *type; /* As REFERENCE.md says: "chat", "event[]". */
     uint64_t max; /* The largest number, most bytes or most members. For a number 0 is 2^53-1. */
     enum presence presence; /* In an answer or a push: whether it is always there. */
     const char *means;

@@ -106,7 +106,7 @@ class Parley:
         return self.request("send", c=chat, key=key or uuid.uuid4().hex, k="msg", b=body, **more)
 
     def request(self, op, **fields):
-        """Any operation of PROTOCOL.md, until there is an answer that counts. Repeating is harmless: what was
+        """Any operation of REFERENCE.md, until there is an answer that counts. Repeating is harmless: what was
         done is not done twice."""
         return self._insist(lambda: self._post(op, fields))
 

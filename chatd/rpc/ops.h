@@ -1,8 +1,8 @@
 /* chatd/rpc/ops.h -- how an operation or an HTTP route is declared.
  *
  * Each op_*.c file of a feature ends with a table of rows, which chatd/operations.c lists. A row is
- * all that the server knows about an operation: its fields are validated from it, and the reference
- * in PROTOCOL.md is written from it. Tests: reference_test, rights_test. */
+ * all that the server knows about an operation: its fields are validated from it, and
+ * REFERENCE.md is written from it. Tests: reference_test, rights_test. */
 #ifndef CHATD_RPC_OPS_H_
 #define CHATD_RPC_OPS_H_
 
@@ -62,7 +62,7 @@ struct op_object {
 };
 const struct op_object *op_objects(size_t *count);
 
-/* Append the last chapters of PROTOCOL.md. */
+/* Append the generated part of REFERENCE.md. */
 void reference_write(struct buf *out, const struct op_row rows[], size_t count);
 
 #endif /* CHATD_RPC_OPS_H_ */

@@ -1,4 +1,4 @@
-/* chatd/rpc/reference.c -- the reference in PROTOCOL.md, written from the rows of ops.h. */
+/* chatd/rpc/reference.c -- the text of REFERENCE.md, written from the rows of ops.h. */
 #include "chatd/rpc/ops.h"
 #include "log/base/bytes.h"
 

@@ -361,7 +361,8 @@ const struct op_row SEARCH_OPS[] = {
      .flags = OP_LARGE,
      .pool = POOL_SEARCH,
      .does = "Searches the messages of all the user's chats, and returns the latest first. New "
-             "messages and changes are found within a second. See [Search](#search) for the syntax "
+             "messages and changes are found within a second. See [Search](PROTOCOL.md#search) for "
+             "the syntax "
              "of `q`. A server without an index does not list `find` in `feat`.",
      .fields = FIELDS(
          OPTIONAL("q", STRING, "what to search for; optional if another field narrows the search",

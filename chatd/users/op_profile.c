@@ -101,7 +101,7 @@ static const struct field PROFILE_FIELDS[] = {
     MAYBE("tz", "string", "their time zone"),
     MAYBE("dnd", "time", "do not disturb until then"),
     MAYBE("rank", "string", "in `me.get`: the user's role in the organization, `admin` or `guest`"),
-    MAYBE("suspended", "bool", "`true` for a bot that is [suspended](#bots)"),
+    MAYBE("suspended", "bool", "`true` for a bot that is [suspended](PROTOCOL.md#bots)"),
     ALWAYS("ver", "int", "the version of the profile; 0 if it was never set"),
     {0}};
 

@@ -235,7 +235,7 @@ class Tree:
         routes = set(self.wanted_of("route"))
         if self.recording:
             paths = re.findall(r'["` ](/(?:v1/[a-z./]*[a-z]|hooks/|ws\b|healthz|readyz))',
-                               self.text(r".*\.[ch]|PROTOCOL\.md", ["chatd"]))
+                               self.text(r".*\.[ch]|(PROTOCOL|REFERENCE)\.md", ["chatd"]))
             paths += ["/v1/" + name.split()[1] for name in self.protocol() if name.startswith("operation ")]
             routes = {f"{method} {path}" for path in paths for method in ("GET", "POST")}
         unknown = {(method, under): reaction(method, under + "unknown")

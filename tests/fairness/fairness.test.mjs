@@ -30,12 +30,12 @@ const operations = [...(await chatd('--protocol')).matchAll(/^### `(.+)`$/gm)].m
 );
 const subjectOf = (name) => name.split(':')[0];
 
-/* The routes that PROTOCOL.md or the source names, without those of operations. */
+/* The routes that the protocol pages or the source name, without those of operations. */
 async function routes() {
     const folder = new URL('../../chatd/', import.meta.url);
     const found = new Set(['/', '/ws', '/healthz', '/readyz', '/hooks/']);
     for (const name of await readdir(folder, { recursive: true })) {
-        if (!/\.[ch]$|^PROTOCOL/.test(name) || name.includes('node_modules')) continue;
+        if (!/\.[ch]$|^PROTOCOL|^REFERENCE/.test(name) || name.includes('node_modules')) continue;
         const text = await readFile(new URL(name, folder), 'utf8');
         for (const [, route] of text.matchAll(/["` ](\/v1\/[a-z/]*[a-z])["`? ]/g))
             found.add(route);

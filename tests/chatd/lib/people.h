@@ -24,7 +24,7 @@ void connect_as(struct talker *p, const struct cluster *cluster, const char *use
 void say(struct talker *p, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* The next object that has member key; others are skipped. The caller decrefs. All that is heard is
- * compared with the tables of PROTOCOL.md. */
+ * compared with the tables of REFERENCE.md. */
 json_t *hear(struct talker *p, const char *key);
 /* The answer to request i: its ok or err; the caller decrefs the tree. */
 json_t *answer(struct talker *p, int i);

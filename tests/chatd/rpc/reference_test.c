@@ -1,5 +1,5 @@
-/* tests/chatd/rpc/reference_test.c -- PROTOCOL.md says what the operation table says, and the table
- * says what a real cluster takes, answers and pushes. */
+/* tests/chatd/rpc/reference_test.c -- REFERENCE.md says what the operation table says, and the
+ * table says what a real cluster takes, answers and pushes. */
 #include <criterion/criterion.h>
 #include <poll.h>
 #include <signal.h>
@@ -13,9 +13,9 @@
 
 TestSuite(reference, .timeout = 120);
 
-static char *page_read(void)
+static char *page_read(const char *path)
 {
-    FILE *file = fopen(PARLEY_SOURCE "/chatd/PROTOCOL.md", "re");
+    FILE *file = fopen(path, "re");
     cr_assert_not_null(file);
     char *text = mem_zero(1 << 17);
     cr_assert_lt(fread(text, 1, (1 << 17) - 1, file), (1 << 17) - 1);
@@ -25,7 +25,7 @@ static char *page_read(void)
 
 Test(reference, the_page_ends_with_what_the_table_says)
 {
-    char *page = page_read();
+    char *page = page_read(PARLEY_SOURCE "/chatd/REFERENCE.md");
     struct buf text = {0};
     ops_reference(&text);
     const char *chapter = strstr(page, "## Operations\n\n");
@@ -39,7 +39,7 @@ Test(reference, the_page_ends_with_what_the_table_says)
 
 Test(reference, the_page_tells_each_error_and_whether_to_retry)
 {
-    char *page = page_read(), row[64];
+    char *page = page_read(PARLEY_SOURCE "/chatd/PROTOCOL.md"), row[64];
     for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++) {
         snprintf(row, sizeof(row), "\n| %d `%s` | %s |", fault_code(kind), fault_name(kind),
                  fault_retry(kind) ? "yes" : "no");
