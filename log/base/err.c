@@ -14,7 +14,7 @@ const char *err_text(int err)
             ERR_TABLE(X)
 #undef X
         default:
-            return "an error without a name";
+            return "unknown error";
     }
 }
 

@@ -8,47 +8,46 @@
 
 #include <stdbool.h>
 
-#define ERR_TABLE(X)                                                                             \
-    X(1, ERR_INVAL, "a value is out of its range")                                               \
-    X(2, ERR_IO, "input or output failed")                                                       \
-    X(3, ERR_CORRUPT, "damaged: a checksum or a form that must hold does not")                   \
-    X(4, ERR_NO_SPACE, "no space left on the disk")                                              \
-    X(5, ERR_EXISTS, "exists already")                                                           \
-    X(6, ERR_NOT_FOUND, "not found")                                                             \
-    X(7, ERR_BUSY, "overloaded, try again after the delay given")                                \
-    X(8, ERR_TIMEOUT, "took too long")                                                           \
-    X(9, ERR_CLOSED, "closed")                                                                   \
-    X(10, ERR_CONNECT, "no connection")                                                          \
-    X(11, ERR_VERSION, "the other side speaks another version")                                  \
-    X(12, ERR_FOREIGN, "belongs to another cluster")                                             \
-    X(13, ERR_LOCKED, "in use by another process")                                               \
-    X(14, ERR_NO_LEADER, "the partition has no leader, nothing was done, try again")             \
-    X(15, ERR_NOT_LEADER, "another node leads the partition, nothing was done")                  \
-    X(16, ERR_UNKNOWN, "the outcome is unknown: it may be done, send the same again")            \
-    X(17, ERR_REJECTED, "a check did not hold")                                                  \
-    X(18, ERR_GAP, "the producer's number is beyond its last + 1, nothing was done")             \
-    X(19, ERR_REUSED, "the producer's number was used before with other content")                \
-    X(20, ERR_NO_STREAM, "the stream does not exist")                                            \
-    X(21, ERR_TOO_BIG, "larger than the limit")                                                  \
-    X(22, ERR_RESET, "the position is too old to continue from, start anew")                     \
-    X(23, ERR_PERM, "permission denied")                                                         \
-    X(24, ERR_ADDR_IN_USE, "the address is in use")                                              \
-    X(25, ERR_CANCELED, "given up before it was done")                                           \
-    X(26, ERR_NOT_FORMED, "the node belongs to no cluster yet")                                  \
-    X(27, ERR_DIVERGED, "the replica's history differs from the majority's, it stopped")         \
-    X(28, ERR_ADDRESS, "this machine has no such address")                                       \
-    X(29, ERR_NOT_DIR, "not a folder")                                                           \
-    X(30, ERR_FILES, "too many files are open")                                                  \
-    X(31, ERR_NAME, "the name does not resolve")                                                 \
-    X(32, ERR_NOT_NODE, "something else than a node answers clients there")                      \
-    X(33, ERR_LEVEL, "all nodes must know it first: parley cluster upgrade")                     \
-    X(34, ERR_TLS, "the connection could not be encrypted")                                      \
-    X(35, ERR_TLS_OFF, "the other side does not encrypt: its cluster-tls is off")                \
-    X(36, ERR_TLS_ONLY, "only encrypted connections are taken: set cluster-cert and cluster-ca") \
-    X(37, ERR_CERT,                                                                              \
-      "a certificate is not taken: for another role, or see cluster-ca on both sides")           \
-    X(38, ERR_CERT_TIME, "a certificate has ended or not begun, or a clock is wrong")            \
-    X(39, ERR_ROLE, "the role in this certificate does not allow it")
+#define ERR_TABLE(X)                                                                            \
+    X(1, ERR_INVAL, "a value is invalid or out of range")                                       \
+    X(2, ERR_IO, "I/O error")                                                                   \
+    X(3, ERR_CORRUPT, "data is damaged: bad checksum or invalid format")                        \
+    X(4, ERR_NO_SPACE, "no space left on the disk")                                             \
+    X(5, ERR_EXISTS, "already exists")                                                          \
+    X(6, ERR_NOT_FOUND, "not found")                                                            \
+    X(7, ERR_BUSY, "overloaded; try again after the suggested delay")                           \
+    X(8, ERR_TIMEOUT, "timed out")                                                              \
+    X(9, ERR_CLOSED, "closed")                                                                  \
+    X(10, ERR_CONNECT, "no connection")                                                         \
+    X(11, ERR_VERSION, "incompatible protocol or format version")                               \
+    X(12, ERR_FOREIGN, "belongs to another cluster")                                            \
+    X(13, ERR_LOCKED, "in use by another process")                                              \
+    X(14, ERR_NO_LEADER, "the partition has no leader and nothing was done; try again")         \
+    X(15, ERR_NOT_LEADER, "another node leads the partition; nothing was done")                 \
+    X(16, ERR_UNKNOWN, "the request may or may not have been applied; resend it unchanged")     \
+    X(17, ERR_REJECTED, "a precondition failed")                                                \
+    X(18, ERR_GAP, "the producer skipped a sequence number; nothing was done")                  \
+    X(19, ERR_REUSED, "the producer reused a sequence number with different content")           \
+    X(20, ERR_NO_STREAM, "the stream does not exist")                                           \
+    X(21, ERR_TOO_BIG, "exceeds the size limit")                                                \
+    X(22, ERR_RESET, "the position is too old to resume from; start over")                      \
+    X(23, ERR_PERM, "permission denied")                                                        \
+    X(24, ERR_ADDR_IN_USE, "the address is in use")                                             \
+    X(25, ERR_CANCELED, "canceled before it finished")                                          \
+    X(26, ERR_NOT_FORMED, "the node has not joined a cluster yet")                              \
+    X(27, ERR_DIVERGED, "the replica stopped because its history differs from the majority's")  \
+    X(28, ERR_ADDRESS, "this machine has no such address")                                      \
+    X(29, ERR_NOT_DIR, "not a directory")                                                       \
+    X(30, ERR_FILES, "too many open files")                                                     \
+    X(31, ERR_NAME, "the name does not resolve")                                                \
+    X(32, ERR_NOT_NODE, "the service at that address is not a logd client port")                \
+    X(33, ERR_LEVEL, "this requires a higher cluster level: run `parley cluster upgrade`")      \
+    X(34, ERR_TLS, "the connection could not be encrypted")                                     \
+    X(35, ERR_TLS_OFF, "the peer does not use TLS: its cluster-tls setting is off")             \
+    X(36, ERR_TLS_ONLY, "only TLS connections are accepted: set cluster-cert and cluster-ca")   \
+    X(37, ERR_CERT, "a certificate was rejected: check its role, and cluster-ca on both sides") \
+    X(38, ERR_CERT_TIME, "a certificate has expired or is not yet valid, or a clock is wrong")  \
+    X(39, ERR_ROLE, "the certificate's role does not allow this operation")
 
 enum {
 #define X(number, name, text) name = -(number),
