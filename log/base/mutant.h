@@ -16,32 +16,32 @@
 /* Name, and what it does wrong. */
 #define MUTANTS(X)                                                                          \
     X(sync_skipped, "a batch of the write-ahead log counts as durable before it is synced") \
-    X(sync_error_ignored, "a failed sync of the write-ahead log is taken for done")         \
-    X(dir_unsynced, "a manifest is renamed and its folder not synced")                      \
-    X(wal_unchecked, "the write-ahead log's batches are read without their checksum")       \
-    X(run_unchecked, "blocks of a run are read without their checksum")                     \
-    X(erased_stays, "runs with payloads that were erased are not written anew")             \
+    X(sync_error_ignored, "a failed sync of the write-ahead log is treated as successful")  \
+    X(dir_unsynced, "a manifest is renamed without syncing its directory")                  \
+    X(wal_unchecked, "write-ahead log batches are read without verifying checksums")        \
+    X(run_unchecked, "blocks of a run are read without verifying checksums")                \
+    X(erased_stays, "runs that contain erased payloads are not rewritten")                  \
     X(erased_first_only, "an erased payload is removed from only one of its runs")          \
-    X(delta_short, "what brings a replica up to date lacks the rows of its first entry")    \
-    X(duplicate_admitted, "a producer's number that was used is taken once more")           \
-    X(checks_skipped, "checks of a transaction are not judged where it is applied")         \
-    X(cursor_last_wins, "a cursor goes where the last advance says, also back")             \
-    X(apply_unstable, "what is applied depends on when checkpoints were made")              \
-    X(dependents_again, "each erase of a record reads anew what depends on it")             \
-    X(dependents_searched, "what an erase needs is searched among all that the entry does") \
-    X(pins_walked, "each row that is cached makes the loop pass all that are pinned")       \
-    X(members_walked, "each message makes the loop pass all members of its chat")           \
-    X(round_skipped, "a leader answers reads without asking whether it still leads")        \
+    X(delta_short, "a catch-up delta omits the rows of its first entry")                    \
+    X(duplicate_admitted, "a producer's sequence number is accepted twice")                 \
+    X(checks_skipped, "a transaction is applied without checking its preconditions")        \
+    X(cursor_last_wins, "a cursor follows the latest advance, even backward")               \
+    X(apply_unstable, "the applied state depends on when checkpoints were taken")           \
+    X(dependents_again, "each erase of a record rereads its dependents")                    \
+    X(dependents_searched, "an erase scans the whole entry for its dependents")             \
+    X(pins_walked, "caching a row scans all pinned rows")                                   \
+    X(members_walked, "each message scans all members of its chat")                         \
+    X(round_skipped, "a leader serves reads without confirming its leadership")             \
     X(read_early, "a new leader answers reads before it committed anything")                \
-    X(resume_skips, "a subscriber that comes back misses a record")                         \
-    X(session_unrenewed, "a session ends though it is claimed again and again")             \
-    X(session_unsettled, "a new leader tells who is gone before all could claim")           \
+    X(resume_skips, "a subscriber that reconnects misses a record")                         \
+    X(session_unrenewed, "a session expires although it is being renewed")                  \
+    X(session_unsettled, "a new leader expires sessions before they can be renewed")        \
     X(signal_doubled, "subscribers get a signal twice")                                     \
-    X(feed_skips, "a feed goes on behind the moment that it had come to")                   \
+    X(feed_skips, "a feed resumes later than the position it had reached")                  \
     X(old_log_kept, "entries from before an install are replayed after it")                 \
     X(incarnation_reused, "a node that lost its disk comes back under its old name")        \
-    X(past_votes, "a node whose folder was put back from a backup votes as if it were not") \
-    X(copy_believed, "a node is believed to be who it says, whatever its address")          \
+    X(past_votes, "a node that was restored from an older copy still votes")                \
+    X(copy_believed, "a node's identity is trusted regardless of its address")              \
     X(relay_off, "a client waits for a leader that only other nodes can reach")             \
     X(late_votes_lost, "a candidate discards votes that arrive after its election timeout") \
     X(election_interrupted, "voters start another election while votes are being synced")   \
@@ -49,14 +49,14 @@
     X(slow_disk_stalled, "a disk that is only slow counts as one that hangs")               \
     X(handover_unapplied, "leadership goes to a replica that has not applied its log")      \
     X(map_saved_on_loop, "a new cluster map is synced on the event loop")                   \
-    X(folder_unchecked, "a node starts with the folder of another one")
+    X(folder_unchecked, "a node starts with another node's data directory")
 
 /* Of front-ends and `parley`, which the simulator has none of: `parley-jepsen selftest` plants
  * them. */
-#define MUTANTS_OF_FRONTS(X)                                                      \
-    X(slow_skipped, "who reads slowly misses what does not fit, and is not told") \
-    X(backup_behind, "the newest backup in a folder is passed over")              \
-    X(removed_follows, "who is removed from a chat follows it still")
+#define MUTANTS_OF_FRONTS(X)                                        \
+    X(slow_skipped, "a slow reader silently misses messages")       \
+    X(backup_behind, "the newest backup in a directory is skipped") \
+    X(removed_follows, "a removed member still receives a chat's messages")
 
 /* Bugs that need a history or a load that random seeds do not produce. Each has a test that plants
  * it and expects its own check to fail. */
@@ -65,7 +65,7 @@
     X(erased_mark_kept, "the result of a search below cluster level 7 is trusted")     \
     X(erasure_first, "erasure takes both compaction slots, however many runs wait")    \
     X(tails_unpaced, "a leader change ends and reopens all tails in a single turn")    \
-    X(copy_unnoticed, "a copied data folder starts as if it were the original")        \
+    X(copy_unnoticed, "a copied data directory starts as if it were the original")     \
     X(overwritten_dropped, "entries that a restored node caused to be lost are not kept")
 
 #ifdef PARLEY_MUTANTS

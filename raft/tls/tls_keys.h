@@ -26,15 +26,16 @@ struct tls_settings {
 };
 
 /* The same options for every program; the setters get its own config. */
-#define TLS_OPTIONS(set_cert, set_ca, set_mode)                                                    \
-    {"cluster-cert", "FILE", "this machine's certificate and key: encrypts within the cluster",    \
-     set_cert},                                                                                    \
-        {"cluster-ca", "FILE", "the authorities whose certificates are taken there", set_ca},      \
-    {                                                                                              \
-        "cluster-tls", "MODE",                                                                     \
-            "off, accept (both kinds), own (without only for programs of this machine's user) or " \
-            "require; default require with a cert",                                                \
-            set_mode                                                                               \
+#define TLS_OPTIONS(set_cert, set_ca, set_mode)                                                 \
+    {"cluster-cert", "FILE", "encrypt cluster traffic with this certificate and private key",   \
+     set_cert},                                                                                 \
+        {"cluster-ca", "FILE", "trust the certificate authorities in FILE for cluster traffic", \
+         set_ca},                                                                               \
+    {                                                                                           \
+        "cluster-tls", "MODE",                                                                  \
+            "set the TLS mode: off, accept (TLS or plaintext), own (plaintext only for local "  \
+            "processes of the same user) or require (default with a certificate)",              \
+            set_mode                                                                            \
     }
 /* For those setters. -1: *why says what is allowed. */
 MUST_CHECK int tls_set_path(char out[512], const char *value, const char **why);
