@@ -24,11 +24,13 @@ enum op_flags {
     OP_LARGE = 1 << 3,
     /* The handler never waits. It runs at once without a stack, so nothing can overtake it. */
     OP_INSTANT = 1 << 4,
-    OP_HELLO = 1 << 5,      /* It opens the session. */
-    OP_OWN_RATE = 1 << 6,   /* The handler applies the rate limit itself. */
-    OP_GET = 1 << 7,        /* A route that takes GET instead of POST. */
-    OP_ANY_METHOD = 1 << 8, /* A route that looks at the method itself. */
-    OP_LOGIN = 1 << 9,      /* A route whose refusals count as refused logins. */
+    /* The handler needs no session, so a request that waits goes on if its connection closes. */
+    OP_DETACHED = 1 << 5,
+    OP_HELLO = 1 << 6,      /* It opens the session. */
+    OP_OWN_RATE = 1 << 7,   /* The handler applies the rate limit itself. */
+    OP_GET = 1 << 8,        /* A route that takes GET instead of POST. */
+    OP_ANY_METHOD = 1 << 9, /* A route that looks at the method itself. */
+    OP_LOGIN = 1 << 10,     /* A route whose refusals count as refused logins. */
 };
 
 /* A table ends with a row of zeroes. A route needs only a name and a handler; with fields, its body

@@ -119,7 +119,8 @@ static void rpc_main(struct task *task, void *arg)
     struct rpc *rpc = &impl->rpc;
     (void)task;
     /* The connection may have closed while the request waited for a stack. */
-    int err = rpc->http == NULL && rpc_session(rpc) == NULL ? ERR_CANCELED : 0;
+    bool needs_session = rpc->http == NULL && !(rpc->op->flags & OP_DETACHED);
+    int err = needs_session && rpc_session(rpc) == NULL ? ERR_CANCELED : 0;
     if (err == 0 && (rpc->op->flags & OP_ORG_ADMIN)) err = require_admin(rpc);
     finish(impl, err != 0 ? err : rpc->op->run(rpc));
 }

@@ -14,11 +14,11 @@
  * If it returns 0, the client gets `reply`. Otherwise it gets the refusal set by rpc_fail, or the
  * one for that error (fault_from_err). Then all memory of the request is freed.
  *
- * A handler starts with a live session, except with OP_ORG_ADMIN, which waits for the user's role
- * first. If the connection closes, the handler goes on and its answer is dropped.
- * Thread: the worker's.
- * Bounds: a user, or an address that is not logged in, runs POOL_REQUESTS_MAX handlers at a time.
- *         Further requests wait without a stack, up to SESSION_CALLS_MAX per connection. */
+ * A handler starts with a live session, except with OP_DETACHED, and with OP_ORG_ADMIN, which waits
+ * for the user's role first. If the connection closes, the handler goes on and its answer is
+ * dropped. Thread: the worker's. Bounds: a user, or an address that is not logged in, runs
+ * POOL_REQUESTS_MAX handlers at a time. Further requests wait without a stack, up to
+ * SESSION_CALLS_MAX per connection. */
 #ifndef CHATD_RPC_RPC_H_
 #define CHATD_RPC_RPC_H_
 

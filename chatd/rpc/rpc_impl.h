@@ -18,6 +18,7 @@ struct rpc_impl {
 
     /* The rest is unused on a route. */
     struct call call;
+    struct budget *budget; /* The user's. The task retains it, as its payer. */
     struct queued queued;
     bool has_turn; /* In the connection's queue of large answers. */
 };

@@ -6,11 +6,16 @@
  */
 #include "chatd/rpc/rpc_impl.h"
 
-enum { STACK_USED_BYTES = 12 * 1024 }; /* What a waiting handler typically has touched. */
+enum {
+    STACK_USED_BYTES = 12 * 1024, /* What a waiting handler typically has touched. */
+    DETACHED_BYTES_MAX =
+        8 * 1024, /* No connection is charged for it, so a larger one is dropped. */
+};
 
 static void respond(struct rpc_impl *impl, const struct fault *fault)
 {
     if (impl->has_turn && impl->call.session != NULL) queue_next(impl->call.session);
+    if (args_failed(&impl->args)) impl->rpc.worker->stats.refusals++;
     if (fault == NULL)
         call_ok(&impl->call, &impl->reply);
     else
@@ -19,10 +24,16 @@ static void respond(struct rpc_impl *impl, const struct fault *fault)
 
 /* ---- waiting to start ---- */
 
+static bool detached(const struct rpc_impl *impl)
+{
+    return (impl->rpc.op->flags & OP_DETACHED) && impl->call.bytes <= DETACHED_BYTES_MAX;
+}
+
 /* The user's access may have ended while the request waited; that closes the connection. */
 static bool still_open(struct rpc_impl *impl)
 {
-    if (impl->call.session != NULL && conn_is_open(impl->call.session->conn)) return true;
+    const struct session *session = impl->call.session;
+    if (detached(impl) || (session != NULL && conn_is_open(session->conn))) return true;
     rpc_end(impl, ERR_CANCELED);
     return false;
 }
@@ -31,16 +42,13 @@ static void stack_granted(struct budget_waiter *place)
 {
     struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, stack_place);
     if (!still_open(impl)) return;
-    call_holds(&impl->call, STACK_USED_BYTES);
+    if (impl->call.session != NULL) call_holds(&impl->call, STACK_USED_BYTES);
     rpc_run(impl);
 }
 
 static void wait_for_stack(struct rpc_impl *impl)
 {
-    struct session *session = impl->call.session;
-    /* An internal call must not wait for the handler that made it. */
-    impl->rpc.task->nested = session->errand;
-    budget_take(session->errand ? NULL : session->budget, POOL_REQUESTS, &impl->stack_place,
+    budget_take(impl->rpc.task->nested ? NULL : impl->budget, POOL_REQUESTS, &impl->stack_place,
                 stack_granted);
 }
 
@@ -52,7 +60,7 @@ static void pool_granted(struct budget_waiter *place)
 
 static void wait_for_pool(struct rpc_impl *impl)
 {
-    struct budget *budget = impl->call.session->budget;
+    struct budget *budget = impl->budget;
     enum pool pool = impl->rpc.op->pool;
     if (pool == POOL_NONE)
         wait_for_stack(impl);
@@ -80,8 +88,8 @@ static void turn_dropped(struct queued *queued)
 static void orphaned(struct call *call)
 {
     struct rpc_impl *impl = CONTAINER_OF(call, struct rpc_impl, call);
-    if (budget_waiting(&impl->pool_place) || budget_waiting(&impl->stack_place))
-        rpc_end(impl, ERR_CANCELED);
+    bool waiting = budget_waiting(&impl->pool_place) || budget_waiting(&impl->stack_place);
+    if (waiting && !detached(impl)) rpc_end(impl, ERR_CANCELED);
 }
 
 void rpc_start(struct session *session, const struct op_row *op, struct op_id id, struct slice line)
@@ -95,6 +103,9 @@ void rpc_start(struct session *session, const struct op_row *op, struct op_id id
     rpc->device = task_copy(rpc->task, session_device(session));
     rpc->user_stream = db_name(rpc->task, USER_STREAM, rpc->user);
     rpc->call = &impl->call;
+    /* An internal call must not wait for the handler that made it. */
+    rpc->task->nested = session->errand;
+    impl->budget = session->budget;
     call_begin(&impl->call, session, id);
     impl->call.orphaned = orphaned;
     int err = rpc_parse(impl, op->name, buf_bytes(copy));

@@ -96,6 +96,7 @@ static int op_me_blocks(struct rpc *rpc)
 const struct op_row BLOCK_OPS[] = {
     {.name = "me.block",
      .run = op_me_block,
+     .flags = OP_DETACHED,
      .pool = POOL_BLOCKS,
      .does = "Blocks another user, who is not told. Neither can write in their direct chat (403). "
              "The blocked user's notes do not arrive, they cannot see whether the caller is "
@@ -107,6 +108,7 @@ const struct op_row BLOCK_OPS[] = {
 
     {.name = "me.unblock",
      .run = op_me_unblock,
+     .flags = OP_DETACHED,
      .pool = POOL_BLOCKS,
      .does = "Removes a block.",
      .fields = FIELDS(REQUIRED("user", USER, "the user to unblock")),

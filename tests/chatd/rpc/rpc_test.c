@@ -4,6 +4,7 @@
  * Method: the only node is paused, so every handler that reads from it keeps its stack. The
  * tear-down fails a test if the front-end leaked memory or failed a check. */
 #include <criterion/criterion.h>
+#include <poll.h>
 #include <signal.h>
 
 #include "chatd/limits/budget.h"
@@ -83,6 +84,30 @@ Test(rpc, a_request_that_has_not_started_ends_with_its_connection)
     cr_expect_not_null(json_object_get(tree, "ok"));
     cr_expect_eq(member(tree, "ok", "ver"), 0);
     json_decref(tree);
+    ws_close(&again.ws);
+}
+
+Test(rpc, blocks_that_wait_are_applied_after_the_connection_has_closed)
+{
+    enum { BLOCKS = 3, POLLS_MAX = 5000 };
+    struct talker again;
+    for (int i = 0; i < BLOCKS; i++)
+        say(&mallory, "{\"me.block\":{\"user\":\"user%d\"}}", i);
+    barrier(&mallory);
+    ws_close(&mallory.ws);
+    barrier(&bob);
+    signal_node(SIGCONT);
+
+    connect_as(&again, &cluster, "mallory", "d1", 1);
+    size_t blocked = 0;
+    for (int polls = 0; blocked < BLOCKS; polls++) {
+        cr_assert_lt(polls, POLLS_MAX, "%zu users are blocked", blocked);
+        say(&again, "{\"i\":%d,\"me.blocks\":{}}", LAST);
+        json_t *tree = answer(&again, LAST);
+        blocked = json_array_size(json_object_get(json_object_get(tree, "ok"), "users"));
+        json_decref(tree);
+        poll(NULL, 0, 2);
+    }
     ws_close(&again.ws);
 }
 
