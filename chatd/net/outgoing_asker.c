@@ -113,7 +113,10 @@ static void errand_ask(struct asker *asker, struct errand *errand)
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     /* A name server that hangs must not hold up this thread when the time is over. */
     curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);
-    curl_easy_setopt(curl, CURLOPT_PIPEWAIT, 1L); /* For a connection that all can share. */
+    /* Wait for an HTTP/2 connection that all can share. Without TLS, curl would wait until the
+     * first request to that host is answered, which may be never. */
+    curl_easy_setopt(curl, CURLOPT_PIPEWAIT,
+                     (long)slice_starts_nocase(slice_str(request->url), "https:"));
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS,
                      request->limit_ms > 0 ? (long)request->limit_ms : (long)OUTGOING_MS);
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);

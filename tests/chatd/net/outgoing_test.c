@@ -185,6 +185,19 @@ Test(outgoing, no_redirect_is_followed_and_a_long_answer_is_cut)
     buf_free(&long_one.request.answer);
 }
 
+Test(outgoing, a_request_that_hangs_does_not_hold_up_the_next_to_its_host)
+{
+    static struct question hanging;
+    struct question next = {0};
+    wanted = 1;
+    cr_assert_eq(ask(&hanging, HERE, "/hang"), 0);
+    cr_assert_eq(ask(&next, HERE, "/echo"), 0);
+    env_uv_run(uv);
+    cr_expect_eq(next.request.status, 200, "%s", next.request.why);
+    cr_expect_not(hanging.done);
+    buf_free(&next.request.answer);
+}
+
 /* More requests than one host may have under way hang there; then another host is asked. What hangs
  * is given up in tear_down, with the answers that it owes. */
 Test(outgoing, a_host_that_hangs_holds_up_nobody_else)
