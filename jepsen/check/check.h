@@ -1,7 +1,7 @@
 /* jepsen/check/check.h -- judges a history: what was promised, and what contradicts it.
  *
- * Each check has a row in CHECK_TABLE, a file of its own, and the guarantees (README, "What is
- * guaranteed") that it protects. A finding names its witnesses: the operations that cannot both be
+ * Each check has a row in CHECK_TABLE, a file of its own, and the guarantees that it protects
+ * (admin/docs/architecture.md). A finding names its witnesses: the operations that cannot both be
  * true. What could not be looked at is said, never called lost.
  *
  * Owns:   a verdict borrows its history until verdict_free.
@@ -16,7 +16,7 @@
 #include "jepsen/check/history.h"
 #include "log/base/codec.h"
 
-/* What a check protects. G1 .. G11 as in README. */
+/* What a check protects. G1 .. G11 as in admin/docs/architecture.md. */
 #define GUARANTEE(n) (1u << (n))
 #define ALIVE GUARANTEE(12)    /* G13: it works whenever a majority does. */
 #define PRESENCE GUARANTEE(13) /* Best effort: right once all is quiet. */
