@@ -335,6 +335,7 @@ static void set_up(void)
     worker.env = sim_node_env(sim_node_create(world, "front", NULL, NULL));
     worker.rooms =
         (struct rooms){.env = worker.env, .calls = &SESSION_ROOM_CALLS, .budgets = &worker.budgets};
+    worker.scheduler = (struct scheduler){.env = worker.env, .stacks_max = POOL_REQUESTS_MAX};
     worker.line = ops_line;
     worker.front = &front;
     session = (struct session){
