@@ -174,6 +174,11 @@ export async function writeTo(page, user) {
     await page.getByRole('button', { name: 'New chat' }).click();
     await page.locator('input[name=people]').fill(user);
     await page.getByRole('button', { name: 'Start chat' }).click();
+    // The dialog looks the user up first. Until it closes, the composer is the previous chat's.
+    await page.waitForFunction(() => {
+        const form = document.querySelector('dialog[open] input[name=people]')?.form;
+        return !form || form.querySelector('.why')?.textContent;
+    });
 }
 
 /* Make a group of oneself and others, and open it. */
