@@ -4,6 +4,7 @@ add_library(parley_raft STATIC
   program/cert_watch.c
   program/command_options.c
   program/commands.c
+  program/typo.c
   program/device.c
   program/logging.c
   program/ops.c

@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "raft/program/typo.h"
+
 void command_options_init(const struct command_option *table, void *config)
 {
     for (const struct command_option *row = table; row != NULL && row->name != NULL; row++) {
@@ -24,8 +26,33 @@ const struct command_option *command_options_find(const struct command_option *t
         const struct command_option *found = command_options_find(row->group, *field, flag, field);
         if (found != NULL) return found;
         if (row->kind != OPTION_IS_GROUP && slice_equal(name, slice_str(row->name))) return row;
+        if (row->alias != NULL && slice_equal(name, slice_str(row->alias))) return row;
     }
     return NULL;
+}
+
+/* Set *best to each option that is closer to typed than *distance, and lower that. */
+static void find_closest(const struct command_option *table, struct slice typed, const char **best,
+                         unsigned *distance)
+{
+    for (const struct command_option *row = table; row != NULL && row->name != NULL; row++) {
+        const char *names[] = {row->name, row->alias};
+        find_closest(row->group, typed, best, distance);
+        for (size_t i = 0; i < ARRAY_COUNT(names) && row->kind != OPTION_IS_GROUP; i++) {
+            if (names[i] == NULL || typo_distance(typed, slice_str(names[i])) >= *distance)
+                continue;
+            *distance = typo_distance(typed, slice_str(names[i]));
+            *best = row->name;
+        }
+    }
+}
+
+const char *command_options_suggest(const struct command_option *table, const char *flag)
+{
+    const char *best = NULL;
+    unsigned distance = TYPO_UNRELATED;
+    find_closest(table, (struct slice){flag + 2, strcspn(flag + 2, "=")}, &best, &distance);
+    return best;
 }
 
 static int parse(const struct command_option *option, void *field, const char *value,
@@ -35,7 +62,7 @@ static int parse(const struct command_option *option, void *field, const char *v
     if (option->kind == OPTION_IS_NUMBER)
         return option_number(value, option->min, option->max, field, why);
     if (option->kind == OPTION_IS_TEXT || option->kind == OPTION_IS_NONEMPTY) {
-        *why = value[0] == '\0' ? "it is empty" : "this is too long";
+        *why = value[0] == '\0' ? "the value is empty" : "the value is too long";
         if (option->kind == OPTION_IS_NONEMPTY && value[0] == '\0') return -1;
         if (strlen(value) >= OPTION_TEXT_BYTES) return -1;
         *(const char **)field = value;
@@ -43,16 +70,17 @@ static int parse(const struct command_option *option, void *field, const char *v
     return option->set == NULL ? 0 : option->set(field, value, why);
 }
 
-int command_option_set(const struct command_option *option, void *field, const char *value,
-                       char why[OPTIONS_WHY_BYTES])
+int command_option_set(const struct command_option *option, const char *flag, void *field,
+                       const char *value, char why[OPTIONS_WHY_BYTES])
 {
     const char *allowed = NULL;
+    int flag_bytes = (int)strcspn(flag, "=");
     if (parse(option, field, value, &allowed) == 0) return 0;
     if (option->kind == OPTION_IS_NUMBER)
-        snprintf(why, OPTIONS_WHY_BYTES, "--%s %.80s: %" PRIu64 " to %" PRIu64 " %s", option->name,
-                 value, option->min, option->max, option->unit);
+        snprintf(why, OPTIONS_WHY_BYTES, "%.*s %.80s: expected %" PRIu64 " to %" PRIu64 " %s",
+                 flag_bytes, flag, value, option->min, option->max, option->unit);
     else
-        snprintf(why, OPTIONS_WHY_BYTES, "--%s %.80s: %s", option->name, value ? value : "",
+        snprintf(why, OPTIONS_WHY_BYTES, "%.*s %.80s: %s", flag_bytes, flag, value ? value : "",
                  allowed);
     return -1;
 }
@@ -67,6 +95,7 @@ void command_options_print(const struct command_option *table)
         printf("  %-26s  %s", left, row->help);
         if (row->fallback != 0 && row->fallback != OPTION_UNSET)
             printf(" (default: %" PRIu64 ")", row->fallback);
+        if (row->alias != NULL) printf(" (alias: --%s)", row->alias);
         putchar('\n');
     }
 }

@@ -28,6 +28,7 @@ struct command_option {
     uint64_t min, max, fallback;
     const char *unit;
     const struct command_option *group;
+    const char *alias; /* Another name that is accepted; may be NULL. */
 };
 
 /* The rest of a row, after its name, value and help. tag and field name a struct member, whose type
@@ -56,9 +57,11 @@ void command_options_init(const struct command_option *table, void *config);
 /* Find the option of flag, "--name" or "--name=value", and its field. NULL: there is none. */
 const struct command_option *command_options_find(const struct command_option *table, void *config,
                                                   const char *flag, void **field);
-/* Store value (NULL for a flag) in field. Returns 0, or -1 with the message in why. */
-MUST_CHECK int command_option_set(const struct command_option *option, void *field,
-                                  const char *value, char why[OPTIONS_WHY_BYTES]);
+/* The name of the option that flag most resembles, or NULL if none is close. */
+const char *command_options_suggest(const struct command_option *table, const char *flag);
+/* Store value (NULL for a flag) in field. Returns 0, or -1 with a message about flag in why. */
+MUST_CHECK int command_option_set(const struct command_option *option, const char *flag,
+                                  void *field, const char *value, char why[OPTIONS_WHY_BYTES]);
 /* Print "  --name VALUE  help" for each option. */
 void command_options_print(const struct command_option *table);
 

@@ -8,8 +8,9 @@
 #include <stdlib.h>
 
 #include "log/base/escape.h"
+#include "raft/program/typo.h"
 
-enum { HELP_COLUMNS = 80 };
+enum { HELP_COLUMNS = 80, HINT_BYTES = 96 };
 
 /* A program and what it was asked. */
 struct asked {
@@ -69,11 +70,16 @@ PRINTF_LIKE(2, 3) static int refuse(const struct asked *asked, const char *forma
     return EXIT_USAGE;
 }
 
-/* Whether the command's name has several words, and begins with this one. */
-static bool in_group(const struct command *command, const char *group)
+static bool name_in_group(const char *name, const char *group)
 {
     size_t bytes = strlen(group);
-    return strncmp(command->name, group, bytes) == 0 && command->name[bytes] == ' ';
+    return name != NULL && strncmp(name, group, bytes) == 0 && name[bytes] == ' ';
+}
+
+/* Whether the command's name or alias has several words, and begins with this one. */
+static bool in_group(const struct command *command, const char *group)
+{
+    return name_in_group(command->name, group) || name_in_group(command->alias, group);
 }
 
 /* The program's nth command, or NULL after the last one. */
@@ -121,10 +127,10 @@ static void usage(const struct commands *commands, const char *group, FILE *out)
     fprintf(out, "\nexit codes: %s\n", commands->exits);
 }
 
-/* How many of argv's words name this command; 0: they do not. */
-static int command_match(const struct command *command, int argc, char **argv)
+/* The number of argv's words that make up this name, which may be NULL; 0: they do not. */
+static int name_match(const char *name, int argc, char **argv)
 {
-    const char *words = command->name;
+    const char *words = name == NULL ? "" : name;
     int used = 0;
     while (*words != '\0') {
         size_t bytes = strcspn(words, " ");
@@ -135,6 +141,46 @@ static int command_match(const struct command *command, int argc, char **argv)
         words += bytes + (words[bytes] == ' ');
     }
     return used;
+}
+
+/* How far the typed words are from name. If only the first word resembles it, *whole is false and
+ * the distance is higher, so that a complete command is preferred to its group. */
+static unsigned name_distance(const struct asked *asked, const char *name, bool *whole)
+{
+    enum { GROUP_PENALTY = 10 };
+    size_t bytes = strcspn(name, " ");
+    unsigned first = typo_distance(slice_str(asked->argv[1]), (struct slice){name, bytes});
+    unsigned second = name[bytes] == '\0' ? 0 : TYPO_UNRELATED;
+    if (name[bytes] != '\0' && asked->argc > 2)
+        second = typo_distance(slice_str(asked->argv[2]), slice_str(name + bytes + 1));
+    *whole = second < TYPO_UNRELATED;
+    if (*whole) return first + second == 0 ? TYPO_UNRELATED : first + second;
+    return first == 0 ? TYPO_UNRELATED : first + GROUP_PENALTY;
+}
+
+/* Write "; did you mean ...?" if the words resemble a command (of group, unless that is NULL), and
+ * otherwise "". Returns hint. */
+static const char *command_hint(const struct asked *asked, const char *group, char hint[HINT_BYTES])
+{
+    static const struct command BUILT_IN[] = {{.name = "help"}, {.name = "version"}};
+    unsigned best = TYPO_UNRELATED;
+    hint[0] = '\0';
+    for (size_t i = 0;; i++) {
+        const struct command *command =
+            i < ARRAY_COUNT(BUILT_IN) ? &BUILT_IN[i]
+                                      : command_at(asked->commands, i - ARRAY_COUNT(BUILT_IN));
+        if (command == NULL) return hint;
+        if (group != NULL && !in_group(command, group)) continue;
+        const char *names[] = {command->name, command->alias};
+        for (size_t n = 0; n < ARRAY_COUNT(names) && names[n] != NULL; n++) {
+            bool whole;
+            unsigned distance = name_distance(asked, names[n], &whole);
+            if (distance >= best) continue;
+            best = distance;
+            snprintf(hint, HINT_BYTES, "; did you mean `%s %.*s`?", asked->commands->program,
+                     (int)strcspn(command->name, whole ? "" : " "), command->name);
+        }
+    }
 }
 
 static bool asks_help(const char *word)
@@ -165,6 +211,7 @@ static int command_usage(const struct commands *commands, const struct command *
         putchar('\n');
         print_wrapped("", command->details, HELP_COLUMNS);
     }
+    if (command->alias != NULL) printf("\nAlias: `%s %s`.\n", commands->program, command->alias);
     if (has_options) printf("\noptions:\n");
     command_options_print(command->options);
     command_options_print(command->shared);
@@ -201,6 +248,19 @@ static void arguments_count(const struct command *command, unsigned *min, unsign
     }
 }
 
+static void describe_unknown_option(const struct command *command, const char *flag,
+                                    char why[OPTIONS_WHY_BYTES])
+{
+    const struct command_option all[] = {{"", .kind = OPTION_IS_GROUP, .group = command->options},
+                                         {"", .kind = OPTION_IS_GROUP, .group = command->shared},
+                                         {"help", .kind = OPTION_IS_FLAG},
+                                         {0}};
+    const char *closest = command_options_suggest(all, flag);
+    char hint[HINT_BYTES] = "";
+    if (closest != NULL) snprintf(hint, sizeof(hint), "; did you mean --%s?", closest);
+    snprintf(why, OPTIONS_WHY_BYTES, "unknown option %.80s%s (see --help)", flag, hint);
+}
+
 /* Store the option at argv[*at], and advance *at if the next word is its value. */
 static int option_read(const struct asked *asked, const struct command *command, void *options,
                        int *at, char why[OPTIONS_WHY_BYTES])
@@ -212,16 +272,30 @@ static int option_read(const struct asked *asked, const struct command *command,
         command_options_find(command->options, options, flag, &field);
     if (option == NULL)
         option = command_options_find(command->shared, asked->commands->cli, flag, &field);
-    if (option == NULL || (option->value == NULL && value != NULL)) {
-        snprintf(why, OPTIONS_WHY_BYTES, "%.80s is no option (see --help)", flag);
+    if (option == NULL) {
+        describe_unknown_option(command, flag, why);
+        return -1;
+    }
+    if (option->value == NULL && value != NULL) {
+        snprintf(why, OPTIONS_WHY_BYTES, "%.*s does not take a value", (int)(equals - flag), flag);
         return -1;
     }
     if (option->value != NULL && value == NULL) {
-        snprintf(why, OPTIONS_WHY_BYTES, "--%s needs %s", option->name, option->value);
+        snprintf(why, OPTIONS_WHY_BYTES, "%s needs %s", flag, option->value);
         if (*at + 1 == asked->argc) return -1;
         value = asked->argv[++*at];
     }
-    return command_option_set(option, field, value, why);
+    return command_option_set(option, flag, field, value, why);
+}
+
+/* In "backup lsit FOLDER", the argument that is too many follows a mistyped subcommand. */
+static int refuse_argument(const struct asked *asked, const struct command *command,
+                           const char *extra)
+{
+    char hint[HINT_BYTES];
+    return refuse(asked, "unexpected argument \"%.80s\": %s takes %s%s", extra, command->name,
+                  command->arguments == NULL ? "only options" : command->arguments,
+                  command_hint(asked, command->name, hint));
 }
 
 /* Sort what follows the command's name into arguments and options, then run the command. */
@@ -241,13 +315,12 @@ static int command_run(const struct asked *asked, const struct command *command,
         } else if (!options_ended && asks_help(argv[i])) {
             return command_usage(commands, command);
         } else if (options_ended || !is_option(argv[i])) {
-            if (count == max)
-                return refuse(asked, "%s takes %s: what is %s?", command->name,
-                              max == 0 ? "options alone" : command->arguments, argv[i]);
+            if (count == max) return refuse_argument(asked, command, argv[i]);
             commands->words[count++] = argv[i];
         } else if (option_read(asked, command, options, &i, why) != 0) {
             bool is_text = count < min && strstr(command->arguments, "TEXT") != NULL;
-            return refuse(asked, "%s%s", why, is_text ? "; a text may follow `--`" : "");
+            return refuse(asked, "%s%s", why,
+                          is_text ? "; to send it as text, put `--` before it" : "");
         }
     }
     if (count < min) return refuse(asked, "%s needs %s", command->name, command->arguments);
@@ -255,8 +328,8 @@ static int command_run(const struct asked *asked, const struct command *command,
     return command->run(commands->cli);
 }
 
-/* The words name no command; they may name a group. People get the list, programs one line.
- * That comes last: the list is longer than a terminal. */
+/* The words name no command; they may name a group. The list of commands is printed unless there
+ * is a suggestion or --json. The error comes last, because the list is longer than a terminal. */
 static int none_matches(const struct asked *asked, bool help)
 {
     int argc = asked->argc;
@@ -267,11 +340,13 @@ static int none_matches(const struct asked *asked, bool help)
         usage(asked->commands, group, stdout);
         return EXIT_FINE;
     }
-    if (!asks_json(asked)) usage(asked->commands, group, stderr);
+    char hint[HINT_BYTES] = "";
+    if (next < argc && !is_option(argv[next])) command_hint(asked, group, hint);
+    if (!asks_json(asked) && hint[0] == '\0') usage(asked->commands, group, stderr);
     if (next >= argc) return EXIT_USAGE;
-    return refuse(asked, "%s%s%s is no command%s", group != NULL ? group : "",
+    return refuse(asked, "unknown command \"%s%s%.80s\"%s", group != NULL ? group : "",
                   group != NULL ? " " : "", argv[next],
-                  is_option(argv[next]) ? ": options come after the command" : "");
+                  is_option(argv[next]) ? ": options come after the command" : hint);
 }
 
 static int run(struct asked asked)
@@ -288,7 +363,8 @@ static int run(struct asked asked)
         *best = NULL; /* The longest match: "backup list", not "backup". */
     int used = 0;
     for (size_t i = 0; (command = command_at(commands, i)) != NULL; i++) {
-        int words = command_match(command, asked.argc, asked.argv);
+        int words = name_match(command->name, asked.argc, asked.argv);
+        if (words == 0) words = name_match(command->alias, asked.argc, asked.argv);
         if (words <= used) continue;
         best = command;
         used = words;
@@ -311,8 +387,8 @@ int commands_run(const struct commands *commands, int argc, char **argv)
     if (fflush(stdout) == 0 && ferror(stdout) == 0) return rv;
     int error = errno;
     if (rv == EXIT_FINE) rv = EXIT_FAILED;
-    snprintf(text, sizeof(text), "the output is not whole: %s",
-             error != 0 ? strerror(error) : "it could not be written");
+    snprintf(text, sizeof(text), "the output is incomplete: %s",
+             error != 0 ? strerror(error) : "write error");
     if (error != EPIPE) commands_fail(commands->program, asks_json(&asked), rv, text);
     return rv;
 }

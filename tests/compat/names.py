@@ -117,7 +117,8 @@ class Tree:
         def reaction(flag):
             # If the flag takes a value, the second --help still keeps the command from running.
             result = run(self.build / program, *words, flag, "--help", "--help")
-            return (result.stdout + result.stderr).replace(flag, "FLAG")
+            # A suggestion does not mean that the flag was accepted.
+            return re.sub(r"; did you mean [^?]*\?", "", result.stdout + result.stderr).replace(flag, "FLAG")
 
         unlisted = {"--" + flag for flag in (name[len(command) + 3:] for name in self.wanted_of("flag")
                                              if name.startswith(command + " --"))} - listed
