@@ -306,12 +306,13 @@ static const struct command_option OPTIONS[] = {
 };
 
 const struct command COMMAND_BENCH_FAN = {
-    .name = "bench fan",
+    .name = "bench fanout",
+    .alias = "bench fan",
     .summary = "Measure how fast a group's messages reach all its members",
     .details =
         "It sends one message at a time, then eight, and compares both with writing the same bytes "
         "to raw sockets.",
-    .example = "parley bench fan --dir data --users 2000",
+    .example = "parley bench fanout --dir data --users 2000",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bench_options, OPTIONS),
     .run = run,

@@ -16,8 +16,8 @@ static int set_fronts(void *field, const char *value, const char **why)
 }
 
 const struct command_option FRONT_OPTIONS[] = {
-    {"fronts", "HOST:PORT,...", "Use these front-ends; needed with --nodes",
-     OPTION_CUSTOM(front_options, fronts, set_fronts)},
+    {"frontends", "HOST:PORT,...", "Use these front-ends; needed with --nodes",
+     OPTION_CUSTOM(front_options, fronts, set_fronts), .alias = "fronts"},
     {"tls", NULL, "Connect to the front-ends with TLS", OPTION_FLAG(front_options, https)},
     {"ca", "FILE", "Trust the authorities in FILE for that, instead of the system's",
      OPTION_TEXT(front_options, ca)},

@@ -334,12 +334,13 @@ static const struct command_option BACK_OPTIONS[] = {
 };
 
 const struct command COMMAND_BENCH_BACK = {
-    .name = "bench back",
+    .name = "bench reconnect",
+    .alias = "bench back",
     .summary = "Measure how soon users reconnect after a front-end is killed",
     .details =
         "It needs a cluster of `parley dev` with at least two front-ends, and restarts the ones "
         "that it kills.",
-    .example = "parley bench back --dir data",
+    .example = "parley bench reconnect --dir data",
     .shared = BENCH_DEV_CLUSTER,
     COMMAND_OPTIONS(bench_options, BACK_OPTIONS),
     .run = run,

@@ -4,6 +4,7 @@ target_sources(parley PRIVATE
   cli.c
   confirm.c
   dates.c
+  find_chat.c
   installed.c
   link.c
   output.c

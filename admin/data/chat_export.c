@@ -1,5 +1,6 @@
 /* admin/data/chat_export.c -- parley chat export: one chat, or all of them (export.h). */
 #include "admin/cli/dates.h"
+#include "admin/cli/find_chat.h"
 #include "admin/cli/sync.h"
 #include "admin/data/export.h"
 
@@ -18,7 +19,7 @@ static const struct command_option OPTIONS[] = {
 
 static int export_one(struct export *export)
 {
-    return export_chat(export, slice_str(export->cli->words[0]));
+    return export_chat(export, slice_str(export->chat));
 }
 
 static int export_all(struct export *export)
@@ -32,19 +33,20 @@ static int run(struct cli *cli)
     struct stream_head head = {.version = 1};
     const char *chat = cli->words[0];
     bool all = strcmp(chat, "all") == 0;
-    if (!all && chat_parse(slice_str(chat), NULL, NULL) == CHAT_INVALID)
-        return cli_fail(EXIT_USAGE,
-                        "%.80s is no chat: c/<id>, d/<a>/<b> for two users in order, or all", chat);
+    int rv = all ? 0 : find_chat_check(chat, FIND_CHAT);
+    if (rv != 0) return rv;
     if (options->until_ms != 0 && options->until_ms <= options->since_ms)
         return cli_fail(EXIT_USAGE,
                         "--until is not after --since: it names the first moment that is left out");
-    int rv = cli_connect(cli);
+    rv = cli_connect(cli);
+    if (rv == 0 && !all) rv = find_chat(cli->link, chat, FIND_CHAT, &chat);
     if (rv != 0) return rv;
     int err = all ? 0 : db_head(cli->link->task, slice_str(chat), &head);
     if (err != 0 || head.version == 0)
         return cli_fail(EXIT_FAILED, "%s: %s", chat,
                         err != 0 ? err_text(err) : "no such chat; `parley chat list` tells them");
     struct export export = {.cli = cli,
+                            .chat = chat,
                             .bucket = &options->bucket,
                             .since_ms = options->since_ms,
                             .until_ms = options->until_ms,
@@ -56,7 +58,9 @@ const struct command COMMAND_CHAT_EXPORT = {
     .name = "chat export",
     .arguments = "CHAT|all FOLDER",
     .summary = "Export chats and their files to a new folder",
-    .details = "The folder has the events as JSON Lines, and as web pages: open its index.html.",
+    .details =
+        "The folder has the events as JSON Lines, and as web pages: open its "
+        "index.html. " CHAT_ARGUMENT_HELP,
     .example = "parley chat export all ./export --since 2026-01-01",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(chat_export_options, OPTIONS),

@@ -2,6 +2,7 @@
  *
  * No index has the titles of all chats, so they are read one by one until the page is full. */
 #include "admin/cli/dates.h"
+#include "admin/cli/find_chat.h"
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "admin/data/names.h"
@@ -15,8 +16,8 @@ struct chat_list_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"who", "USER", "List only the chats that USER is or was a member of",
-     OPTION_NONEMPTY(chat_list_options, who)},
+    {"user", "USER", "List only the chats that USER is or was a member of",
+     OPTION_NONEMPTY(chat_list_options, who), .alias = "who"},
     {"limit", "N", "List at most N chats",
      OPTION_NUMBER(chat_list_options, limit, 1, 100000, "chats", 1000)},
     {"after", "CHAT", "Continue after CHAT, the last one of the previous list",
@@ -34,18 +35,6 @@ struct chat_list {
     char last[CHAT_BYTES_MAX + 1]; /* The last chat that was listed. */
 };
 
-static bool title_matches(struct slice title, const struct words *wanted)
-{
-    struct words words;
-    unsigned first;
-    bool all = true;
-    words_of(title, &words);
-    for (unsigned i = 0; i < wanted->count && all; i++)
-        all = words_begin(&words, wanted->at[i], &first);
-    words_free(&words);
-    return all;
-}
-
 static int list_chat(void *arg, struct slice chat)
 {
     struct chat_list *list = arg;
@@ -54,7 +43,7 @@ static int list_chat(void *arg, struct slice chat)
     char time[DATE_TEXT_BYTES];
     output_progress("listing: %" PRIu64 " chats read", list->read_count++);
     int err = names_of_chat(&list->names, chat, title);
-    if (err != 0 || !title_matches(buf_bytes(title), &list->wanted)) return err;
+    if (err != 0 || !title_has_words(buf_bytes(title), &list->wanted)) return err;
     if (list->count == list->options->limit) return PAGE_FULL;
     err = db_head(list->task, chat, &head);
     if (err != 0 || head.version == 0) return err;
@@ -121,7 +110,7 @@ const struct command COMMAND_CHAT_LIST = {
     .arguments = "[WORDS]",
     .summary = "List chats, or search their titles",
     .details = "A chat matches if each of WORDS starts a word of its title.",
-    .example = "parley chat list 'release plan' --who ana",
+    .example = "parley chat list 'release plan' --user ana",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(chat_list_options, OPTIONS),
     .run = run,

@@ -1,20 +1,22 @@
 /* admin/data/chat_post.c -- parley chat post: send a message as the operator. */
 #include "admin/cli/audit.h"
-#include "admin/data/names.h"
+#include "admin/cli/find_chat.h"
 #include "chatd/db/chat_codec.h"
 #include "chatd/proto/out.h"
 
 static int run(struct cli *cli)
 {
-    struct slice chat = slice_str(cli->words[0]), text = slice_str(cli->words[1]);
+    const char *chat = cli->words[0];
+    struct slice text = slice_str(cli->words[1]);
     struct audit *audit;
     if (utf8_valid_bytes(text) != text.len) return cli_fail(EXIT_USAGE, "the text is not UTF-8");
-    int rv = names_check_chat(cli->words[0]);
+    int rv = find_chat_check(chat, FIND_CHAT);
     if (rv == 0) rv = cli_connect_to_change(cli);
-    if (rv == 0) rv = record_begin(cli, cli->link, "chat.post", cli->words[0], "", &audit);
+    if (rv == 0) rv = find_chat(cli->link, chat, FIND_CHAT, &chat);
+    if (rv == 0) rv = record_begin(cli, cli->link, "chat.post", chat, "", &audit);
     if (rv != 0) return rv;
 
-    struct db_txn *txn = db_txn(cli->link->task, chat);
+    struct db_txn *txn = db_txn(cli->link->task, slice_str(chat));
     struct buf *body = task_buf(txn->task), *payload = task_buf(txn->task);
     out_object(body);
     out_key_string(body, "text", text);
@@ -35,8 +37,10 @@ const struct command COMMAND_CHAT_POST = {
     .name = "chat post",
     .arguments = "CHAT TEXT",
     .summary = "Send a message to a chat as the operator",
-    .details = "The sender is \"operator\", and the message is unread for every member.",
-    .example = "parley chat post d/ana/bob 'Maintenance starts at 18:00.'",
+    .details =
+        "The sender is \"operator\", and the message is unread for every "
+        "member. " CHAT_ARGUMENT_HELP,
+    .example = "parley chat post General 'Maintenance starts at 18:00.'",
     .shared = CLI_CLUSTER,
     .run = run,
 };

@@ -3,8 +3,8 @@
 #include <unistd.h>
 
 #include "admin/cli/audit.h"
+#include "admin/cli/find_chat.h"
 #include "admin/data/batch.h"
-#include "admin/data/names.h"
 #include "chatd/db/chat_codec.h"
 #include "log/base/bytes.h"
 #include "log/base/escape.h"
@@ -88,13 +88,15 @@ static void follow(struct cli_link *link, struct chat_tail *tail, struct tail_po
 static int run(struct cli *cli)
 {
     const struct chat_tail_options *options = cli->options;
-    struct chat_tail tail = {.chat = slice_str(cli->words[0])};
+    const char *chat = cli->words[0];
     struct stream_head head;
     struct audit *audit;
-    int rv = names_check_chat(cli->words[0]);
+    int rv = find_chat_check(chat, FIND_CHAT);
     if (rv == 0) rv = cli_connect(cli);
-    if (rv == 0) rv = record_begin(cli, cli->link, "chat.tail", cli->words[0], "", &audit);
+    if (rv == 0) rv = find_chat(cli->link, chat, FIND_CHAT, &chat);
+    if (rv == 0) rv = record_begin(cli, cli->link, "chat.tail", chat, "", &audit);
     if (rv != 0) return rv;
+    struct chat_tail tail = {.chat = slice_str(chat)};
     struct buf *latest = task_buf(cli->link->task);
     tail.err = read_latest(cli->link->task, tail.chat, options->limit, &head, latest);
     record_end(cli->link, audit, tail.err);
@@ -112,7 +114,7 @@ const struct command COMMAND_CHAT_TAIL = {
     .name = "chat tail",
     .arguments = "CHAT",
     .summary = "Print the latest events of a chat",
-    .details = "The audit log records that the chat was read. `parley chat list` shows chat ids.",
+    .details = "The audit log records that the chat was read. " CHAT_ARGUMENT_HELP,
     .example = "parley chat tail d/ana/bob --limit 5 --follow",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(chat_tail_options, OPTIONS),

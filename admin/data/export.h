@@ -11,7 +11,8 @@
 
 struct export
 {
-    struct cli *cli; /* Connected. Its second argument is the folder. */
+    struct cli *cli;  /* Connected. Its second argument is the folder. */
+    const char *chat; /* The chat's id, if only one is exported. */
     const struct in_bucket_options *bucket;
     int64_t since_ms, until_ms; /* Export the events in [since, until). 0: no limit. */
     struct slice user;          /* Export only this user's events, and no members. Empty: all. */

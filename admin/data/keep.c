@@ -1,5 +1,6 @@
-/* admin/data/keep.c -- parley keep: show or set the retention policy of a stream. */
+/* admin/data/keep.c -- parley retention: show or set the retention policy of a stream. */
 #include "admin/cli/audit.h"
+#include "admin/cli/find_chat.h"
 #include "admin/cli/survey.h"
 #include "admin/data/org_keep.h"
 #include "log/base/bytes.h"
@@ -16,8 +17,8 @@ static const struct command_option OPTIONS[] = {
     {"bytes", "N", "Keep the last N bytes of records; with --days, both limits apply",
      OPTION_NUMBER(keep_options, bytes, 1, UINT64_MAX / 16, "bytes", 0)},
     {"forever", NULL, "Keep all records from now on", OPTION_FLAG(keep_options, forever)},
-    {"as-all", NULL, "Use the default for this kind of chat, set by `parley org keep`",
-     OPTION_FLAG(keep_options, as_all)},
+    {"default", NULL, "Use the default for this kind of chat, set by `parley org retention`",
+     OPTION_FLAG(keep_options, as_all), .alias = "as-all"},
     {0},
 };
 
@@ -82,26 +83,28 @@ static int print_policy(struct cli_link *link, const struct store_query *policy)
 static int run(struct cli *cli)
 {
     const struct keep_options *options = cli->options;
-    struct slice stream = slice_str(cli->words[0]);
+    const char *name = cli->words[0];
     bool limits = options->days > 0 || options->bytes > 0;
     bool writes = limits || options->forever || options->as_all;
     if (options->forever && limits)
         return cli_fail(EXIT_USAGE, "--forever is without --days and --bytes");
     if (options->as_all && (limits || options->forever))
         return cli_fail(EXIT_USAGE, "--as-all is without --days, --bytes and --forever");
-    if (stream.len == 0 || stream.len > STREAM_NAME_BYTES_MAX)
+    if (name[0] == '\0' || strlen(name) > STREAM_NAME_BYTES_MAX)
         return cli_fail(EXIT_USAGE, "a stream's name has 1 to %d bytes", STREAM_NAME_BYTES_MAX);
     int rv = writes ? cli_acts(cli) : 0;
     if (rv == 0 && writes) rv = check_level(cli);
     if (rv == 0) rv = cli_connect(cli);
+    if (rv == 0) rv = find_chat(cli->link, name, FIND_STREAM, &name);
     if (rv != 0) return rv;
 
+    struct slice stream = slice_str(name);
     struct task *task = cli->link->task;
     struct store_query policy = query_attributes(stream, slice_str(KEEP_PREFIX), 16);
     int err = db_query(task, &policy); /* Read first: a write would create a missing stream. */
     if (err == 0 && writes) {
         struct audit *audit;
-        rv = record_begin(cli, cli->link, "keep", cli->words[0], describe(task, options), &audit);
+        rv = record_begin(cli, cli->link, "keep", name, describe(task, options), &audit);
         if (rv != 0) return rv;
         err = write_policy(task, stream, options);
         record_end(cli->link, audit, err);
@@ -112,11 +115,15 @@ static int run(struct cli *cli)
 }
 
 const struct command COMMAND_KEEP = {
-    .name = "keep",
+    .name = "retention",
+    .alias = "keep",
     .arguments = "STREAM",
     .summary = "Show or set the retention policy of a chat or another stream",
-    .details = "A new policy replaces the old one. Records outside it are deleted permanently.",
-    .example = "parley keep d/ana/bob --days 90",
+    .details =
+        "A new policy replaces the old one. Records outside it are deleted permanently. STREAM is "
+        "a chat id, the name of another stream such as sys/audit, or a group's exact title. An id "
+        "or a name takes precedence over a title.",
+    .example = "parley retention d/ana/bob --days 90",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(keep_options, OPTIONS),
     .run = run,

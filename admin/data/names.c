@@ -44,13 +44,6 @@ int names_of_chat(struct names *names, struct slice chat, struct buf *title)
     return err != 0 ? err : names->err;
 }
 
-int names_check_chat(const char *chat)
-{
-    if (chat_parse(slice_str(chat), NULL, NULL) != CHAT_INVALID) return 0;
-    return cli_fail(EXIT_USAGE, "%.80s is no chat: c/<id>, or d/<a>/<b> for two users in order",
-                    chat);
-}
-
 static void line_put(const struct person_view *person, struct buf *out)
 {
     out_object(out);

@@ -19,8 +19,6 @@ struct slice names_of(struct names *names, struct slice user);
 /* What a chat is called, in place of what title holds: a direct one after its two users, a group
  * without a title by its id. 0, or an ERR_*. */
 MUST_CHECK int names_of_chat(struct names *names, struct slice chat, struct buf *title);
-/* Validate a chat id from the command line. Returns 0, or an exit code after its message. */
-MUST_CHECK int names_check_chat(const char *chat);
 /* Append a line of JSON for each who was asked for, unless out is NULL, and forget them. */
 void names_end(struct names *names, struct buf *out);
 

@@ -1,4 +1,4 @@
-/* admin/data/org_keep.c -- parley org keep: see org_keep.h. */
+/* admin/data/org_keep.c -- parley org retention: see org_keep.h. */
 #include "admin/data/org_keep.h"
 
 #include "admin/cli/audit.h"
@@ -109,11 +109,13 @@ static int run(struct cli *cli)
 }
 
 const struct command COMMAND_ORG_KEEP = {
-    .name = "org keep",
+    .name = "org retention",
+    .alias = "org keep",
     .arguments = "[groups|direct]",
     .summary = "Show or set the default retention of chats",
-    .details = "Without an argument, it sets both kinds. `parley keep` overrides it for one chat.",
-    .example = "parley org keep direct --days 365",
+    .details =
+        "Without an argument, it sets both kinds. `parley retention` overrides it for one chat.",
+    .example = "parley org retention direct --days 365",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(org_keep_options, OPTIONS),
     .run = run,

@@ -55,8 +55,8 @@ static int set_nodes(void *field, const char *value, const char **why)
 static const struct command_option OPTIONS[] = {
     {"nodes", "1|3|5", "Run this many logd (default: 3)",
      OPTION_CUSTOM(dev_options, nodes, set_nodes)},
-    {"fronts", "N", "Run N chatd (default: 2)",
-     OPTION_NUMBER(dev_options, fronts, 1, CLI_FRONTS_MAX, "front-ends", 0)},
+    {"frontends", "N", "Run N chatd (default: 2)",
+     OPTION_NUMBER(dev_options, fronts, 1, CLI_FRONTS_MAX, "front-ends", 0), .alias = "fronts"},
     {"partitions", "N", "Give a new cluster N partitions (default: 16)",
      OPTION_NUMBER(dev_options, partitions, 1, PARTITIONS_MAX, "partitions", 0)},
     {"detach", NULL, "Leave the cluster running in the background",

@@ -23,10 +23,10 @@ struct audit_options {
 static const struct command_option OPTIONS[] = {
     {"since", "DATE", "Start at this time, in UTC (default: 30 days ago)",
      OPTION_DATE(audit_options, since_ms)},
-    {"who", "NAME", "Show only what this user did or had done to them, by name or id",
-     OPTION_NONEMPTY(audit_options, who)},
-    {"what", "ACTION", "Show only one action, such as user.role, or one family, such as user",
-     OPTION_TEXT(audit_options, what)},
+    {"user", "NAME", "Show only what this user did or had done to them, by name or id",
+     OPTION_NONEMPTY(audit_options, who), .alias = "who"},
+    {"action", "ACTION", "Show only one action, such as user.role, or one family, such as user",
+     OPTION_TEXT(audit_options, what), .alias = "what"},
     {0},
 };
 
@@ -160,7 +160,7 @@ const struct command COMMAND_AUDIT = {
     .name = "audit",
     .summary = "Print the audit log: what administrators and operators did",
     .details = "With --json, each entry is one line of JSON.",
-    .example = "parley audit --since '2026-12-24 18:30' --what user",
+    .example = "parley audit --since '2026-12-24 18:30' --action user",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(audit_options, OPTIONS),
     .run = run,

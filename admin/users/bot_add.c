@@ -1,7 +1,8 @@
 /* admin/users/bot_add.c -- parley bot add. */
 #include "admin/users/bot_setup.h"
 
-static const struct command_option OPTIONS[] = {BOT_CHAT_OPTION("Add the bot to this group"), {0}};
+static const struct command_option OPTIONS[] = {
+    BOT_CHAT_OPTION("Add the bot to the group with this id or title"), {0}};
 
 static int run(struct cli *cli)
 {
@@ -19,7 +20,7 @@ const struct command COMMAND_BOT_ADD = {
     .arguments = "NAME",
     .summary = "Create a bot, and print its token",
     .details = "The token is shown only once. `parley bot token` replaces it.",
-    .example = "parley bot add Deployer --chat c/5d0c2e7b9a1f4638c7e2d1b0a9f83746",
+    .example = "parley bot add Deployer --chat Operations",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bot_options, OPTIONS),
     .run = run,

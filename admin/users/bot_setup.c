@@ -2,6 +2,7 @@
 #include "admin/users/bot_setup.h"
 
 #include "admin/cli/audit.h"
+#include "admin/cli/find_chat.h"
 #include "admin/users/display_name.h"
 #include "chatd/bots/membership.h"
 #include "chatd/bots/relay.h"
@@ -12,7 +13,7 @@ int bot_groups_add(void *field, const char *value, const char **why)
     struct bot_groups *groups = field;
     *why = "32 groups at most";
     if (groups->count == BOT_GROUPS_MAX) return -1;
-    groups->ids[groups->count++] = value;
+    groups->names[groups->count++] = value;
     return 0;
 }
 
@@ -32,10 +33,10 @@ int bot_setup_begin(struct cli *cli, struct bot_setup *setup)
     int rv = display_name(cli->words[0], &setup->bot.name);
     if (rv == 0) rv = cli_connect_to_change(cli);
     for (unsigned i = 0; i < groups->count && rv == 0; i++) {
-        const char *id = groups->ids[i];
         struct stream_head head;
-        if (chat_parse(slice_str(id), NULL, NULL) != CHAT_GROUP)
-            return cli_fail(EXIT_USAGE, "%.80s is no group: c/<id>", id);
+        rv = find_chat(cli->link, groups->names[i], FIND_GROUP, &setup->groups[i]);
+        if (rv != 0) return rv;
+        const char *id = setup->groups[i];
         int err = db_head(cli->link->task, slice_str(id), &head);
         if (head.version == 0)
             return cli_fail(EXIT_FAILED, "%s: %s", id, err == 0 ? "no such group" : err_text(err));
@@ -59,15 +60,15 @@ int bot_setup_finish(struct cli *cli, struct bot_setup *setup)
     const struct bot_groups *groups = &((const struct bot_options *)cli->options)->groups;
     struct task *task = cli->link->task;
     struct audit *audit;
-    const char *target = strcmp(setup->action, "bot.add") == 0 ? "" : groups->ids[0];
+    const char *target = strcmp(setup->action, "bot.add") == 0 ? "" : setup->groups[0];
     int rv = record_begin(cli, cli->link, setup->action, target,
                           task_copy(task, setup->bot.name).data, &audit);
     if (rv != 0) return rv;
     secret_key_make(setup->secret);
     int err = bot_create(task, &setup->bot);
     for (unsigned i = 0; i < groups->count && err == 0; i++)
-        err = bot_join_group(task, slice_str(groups->ids[i]), setup->bot.id, slice_str("operator"),
-                             &setup->joined);
+        err = bot_join_group(task, slice_str(setup->groups[i]), setup->bot.id,
+                             slice_str("operator"), &setup->joined);
     if (err == 0 && setup->configure != NULL) {
         struct db_txn *txn = db_txn(task, slice_str(HOOKS_STREAM));
         setup->configure(cli, setup, txn);

@@ -10,7 +10,7 @@ enum { BOT_GROUPS_MAX = 32 };
 
 struct bot_options {
     struct bot_groups {
-        const char *ids[BOT_GROUPS_MAX];
+        const char *names[BOT_GROUPS_MAX]; /* Ids or titles. */
         unsigned count;
     } groups;
     const char *to, *url;
@@ -27,8 +27,9 @@ struct bot_setup {
     struct bot bot;     /* Its name comes from the first argument. */
     /* Optional: store an attribute of HOOKS_STREAM once the bot is a member. */
     void (*configure)(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn);
-    seq_t joined;                      /* The event by which it joined the last group. */
-    char secret[SECRET_KEY_BYTES + 1]; /* Signs the requests to its server. */
+    const char *groups[BOT_GROUPS_MAX]; /* Their ids, set by bot_setup_begin. */
+    seq_t joined;                       /* The event by which it joined the last group. */
+    char secret[SECRET_KEY_BYTES + 1];  /* Signs the requests to its server. */
 };
 
 /* All of these return 0, or an exit code after its message. cli's options are struct bot_options.
@@ -36,7 +37,7 @@ struct bot_setup {
 
 /* Refuse unless exactly one group is given, and a server if it is needed. */
 MUST_CHECK int bot_check_options(const struct cli *cli, bool needs_server);
-/* Check the name, connect, and check that the groups exist. */
+/* Check the name, connect, and find the groups. */
 MUST_CHECK int bot_setup_begin(struct cli *cli, struct bot_setup *setup);
 /* Read the keys of HOOKS_STREAM with this prefix. *full tells whether there are max already. */
 MUST_CHECK int bot_count_hooks(struct task *task, struct slice prefix, unsigned max,

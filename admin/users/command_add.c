@@ -4,7 +4,7 @@
 #include "chatd/proto/out.h"
 
 static const struct command_option OPTIONS[] = {
-    BOT_CHAT_OPTION("The group (required)"),
+    BOT_CHAT_OPTION("The group's id or title (required)"),
     {"to", "URL", "The server that handles the command (required)", OPTION_TEXT(bot_options, to)},
     PAGE_URL_OPTION(bot_options),
     {0},
@@ -66,12 +66,12 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE, "its help has at most %d bytes of UTF-8",
                         COMMAND_HELP_BYTES_MAX);
 
-    struct bot_setup setup = {.action = "command.add",
-                              .bot.chat = slice_str(options->groups.ids[0]),
-                              .configure = store_command};
+    struct bot_setup setup = {.action = "command.add", .configure = store_command};
     rv = page_url(cli, options->url, page);
     if (rv == 0) rv = bot_setup_begin(cli, &setup);
-    if (rv == 0) rv = make_room(cli->link->task, setup.bot.chat);
+    if (rv != 0) return rv;
+    setup.bot.chat = slice_str(setup.groups[0]);
+    rv = make_room(cli->link->task, setup.bot.chat);
     if (rv == 0) rv = bot_setup_finish(cli, &setup);
     if (rv != 0) return rv;
     struct slice url =
@@ -89,7 +89,7 @@ const struct command COMMAND_COMMAND_ADD = {
         "This prints the secret that signs the requests to the server, and then the URL to which "
         "the server may post later answers. HELP is shown while a user types the command.",
     .example =
-        "parley command add deploy SERVICE --chat c/5d0c2e7b --to https://ci.example.org/deploy",
+        "parley command add deploy SERVICE --chat Operations --to https://ci.example.org/deploy",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bot_options, OPTIONS),
     .run = run,

@@ -1,9 +1,9 @@
-/* admin/users/hook_add.c -- parley hook add. */
+/* admin/users/hook_add.c -- parley webhook add. */
 #include "admin/users/bot_setup.h"
 #include "chatd/bots/relay.h"
 
 static const struct command_option OPTIONS[] = {
-    BOT_CHAT_OPTION("The group (required)"),
+    BOT_CHAT_OPTION("The group's id or title (required)"),
     {"to", "URL", "Create an outgoing webhook, which posts the group's events to URL",
      OPTION_TEXT(bot_options, to)},
     PAGE_URL_OPTION(bot_options),
@@ -12,11 +12,13 @@ static const struct command_option OPTIONS[] = {
 
 static int add_incoming(struct cli *cli, const struct bot_options *options)
 {
-    struct bot_setup setup = {.action = "hook.add", .bot.chat = slice_str(options->groups.ids[0])};
+    struct bot_setup setup = {.action = "hook.add"};
     char page[CLI_PATH_BYTES];
     int rv = page_url(cli, options->url, page);
     if (rv == 0) rv = bot_setup_begin(cli, &setup);
-    if (rv == 0) rv = bot_setup_finish(cli, &setup);
+    if (rv != 0) return rv;
+    setup.bot.chat = slice_str(setup.groups[0]);
+    rv = bot_setup_finish(cli, &setup);
     if (rv != 0) return rv;
     struct slice url =
         task_format(cli->link->task, "%s/hooks/%s", page, (const char *)setup.bot.token.data);
@@ -28,7 +30,7 @@ static int add_incoming(struct cli *cli, const struct bot_options *options)
 static void store_target(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn)
 {
     const struct bot_options *options = cli->options;
-    const struct relay_to target = {.chat = slice_str(options->groups.ids[0]),
+    const struct relay_to target = {.chat = slice_str(setup->groups[0]),
                                     .url = slice_str(options->to),
                                     .secret = slice_str(setup->secret),
                                     .from = setup->joined};
@@ -62,13 +64,14 @@ static int run(struct cli *cli)
 }
 
 const struct command COMMAND_HOOK_ADD = {
-    .name = "hook add",
+    .name = "webhook add",
+    .alias = "hook add",
     .arguments = "NAME",
     .summary = "Create an incoming or outgoing webhook for a group",
     .details =
         "For an incoming webhook, this prints the URL that tools post to, in Slack's format. With "
         "--to, it prints the secret that signs the outgoing requests.",
-    .example = "parley hook add Alerts --chat c/5d0c2e7b9a1f4638c7e2d1b0a9f83746",
+    .example = "parley webhook add Alerts --chat Operations",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bot_options, OPTIONS),
     .run = run,

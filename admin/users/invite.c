@@ -2,6 +2,7 @@
 #include "admin/users/invite.h"
 
 #include "admin/cli/audit.h"
+#include "admin/cli/find_chat.h"
 #include "admin/users/page_url.h"
 #include "chatd/accounts/invite.h"
 #include "chatd/db/chat_codec.h"
@@ -18,7 +19,8 @@ static const struct command_option OPTIONS[] = {
      OPTION_FLAG(invite_options, admin)},
     {"guest", NULL, "Make them guests, who see only the groups they are added to",
      OPTION_FLAG(invite_options, guest)},
-    {"group", "CHAT", "Add them to this group", OPTION_TEXT(invite_options, group)},
+    {"group", "CHAT", "Add them to the group with this id or title",
+     OPTION_TEXT(invite_options, group)},
     PAGE_URL_OPTION(invite_options),
     {0},
 };
@@ -26,8 +28,6 @@ static const struct command_option OPTIONS[] = {
 /* New users are added to the group in its owner's name. */
 static int find_owner(struct task *task, const char *group, struct slice *owner)
 {
-    if (chat_parse(slice_str(group), NULL, NULL) != CHAT_GROUP)
-        return cli_fail(EXIT_USAGE, "%.80s is no group: c/<id>", group);
     struct db_scan *scan =
         db_scan(task, query_attributes(slice_str(group), slice_str(CHAT_MEMBER), 1000));
     struct member_value member;
@@ -45,23 +45,26 @@ int invite_issue(struct cli *cli, const struct invite_options *options, struct s
         return cli_fail(EXIT_USAGE, "give --admin or --guest, not both");
     if (options->guest && client_level(link->client) < LEVEL_GUESTS)
         return cli_fail(EXIT_FAILED, "--guest: %s", err_text(ERR_LEVEL));
+    const char *group = options->group;
+    int rv = group[0] == '\0' ? 0 : find_chat(link, group, FIND_GROUP, &group);
+    if (rv != 0) return rv;
     uint64_t days = options->admin ? INVITE_DAYS_ADMIN : INVITE_DAYS;
     if (options->days != 0) days = options->days;
     struct invite invite = {.made_ms = env_wall_ms(link->env),
                             .left = options->uses,
                             .by_operator = true,
-                            .chat = slice_str(options->group),
+                            .chat = slice_str(group),
                             .rank = slice_str(options->admin   ? RANK_ADMIN
                                               : options->guest ? RANK_GUEST
                                                                : "")};
     invite.until_ms = invite.made_ms + (int64_t)days * DAY_MS;
-    int rv = invite.chat.len > 0 ? find_owner(link->task, options->group, &invite.by) : 0;
+    rv = invite.chat.len > 0 ? find_owner(link->task, group, &invite.by) : 0;
     if (rv != 0) return rv;
 
     struct audit *audit;
     char details[INVITE_WORDS_BYTES];
     invite_words(&invite, details);
-    rv = record_begin(cli, link, "invite.new", options->group, details, &audit);
+    rv = record_begin(cli, link, "invite.new", group, details, &audit);
     if (rv != 0) return rv;
     int err = invite_create(link->task, &invite, code);
     record_end(link, audit, err);

@@ -1,4 +1,4 @@
-/* admin/users/org.c -- parley org people and org notices: settings of the whole organization. */
+/* admin/users/org.c -- parley org visibility and org notifications: organization-wide settings. */
 #include "admin/cli/audit.h"
 #include "log/base/bytes.h"
 
@@ -68,25 +68,27 @@ static int run_notices(struct cli *cli)
 }
 
 const struct command COMMAND_ORG_PEOPLE = {
-    .name = "org people",
+    .name = "org visibility",
+    .alias = "org people",
     .arguments = "[all|shared]",
     .summary = "Show or set which other users a user can see",
     .details =
         "With `all`, the default, they see everybody. With `shared`, they see only those with whom "
         "they share a group.",
-    .example = "parley org people shared",
+    .example = "parley org visibility shared",
     .shared = CLI_CLUSTER,
     .run = run_people,
 };
 
 const struct command COMMAND_ORG_NOTICES = {
-    .name = "org notices",
+    .name = "org notifications",
+    .alias = "org notices",
     .arguments = "[text|name|none]",
     .summary = "Show or set how much of a message push notifications reveal",
     .details =
         "With `text`, the default, they show the sender and the text. With `name`, they show the "
         "sender and the chat. With `none`, they say only that there is a message.",
-    .example = "parley org notices name",
+    .example = "parley org notifications name",
     .shared = CLI_CLUSTER,
     .run = run_notices,
 };

@@ -65,6 +65,7 @@ class Every(unittest.TestCase):
                                            env={**os.environ, "PATH": path}).split()
 
         self.assertEqual(completed("cert", ""), ["new", "show"])
+        self.assertEqual(completed("org", ""), ["visibility", "notifications", "retention"])
         self.assertEqual(completed("backup", "--s"), ["--s3-endpoint", "--s3-region", "--s3-login"])
 
     def test_an_option_takes_its_value_behind_an_equals_sign(self):
@@ -83,7 +84,7 @@ class Every(unittest.TestCase):
     def test_the_last_line_names_what_was_mistyped(self):
         export, backup = ["chat", "export", "all", "out", *HERE], ["backup", *HERE]
         for words, cause in [
-                (["stauts"], "stauts is no command"),
+                (["stauts"], '"stauts"'),
                 (["--nodes", NOWHERE, "status"], "options come after the command"),
                 (["cluster", "add", f"{NOWHERE},{NOWHERE}"], "without commas"),
                 (["bench", "chat", "--nodes", NOWHERE], "--fronts HOST:PORT,... is needed"),
@@ -92,12 +93,41 @@ class Every(unittest.TestCase):
                 (["invite", *HERE, "--url", "chat.example"], "begins with https://"),
                 ([*export, "--until", "2026-02-30"], "no such day"),
                 ([*export, "--since", "24-12-26"], "the year first"),
-                ([*backup, "open", "--key", ""], "it is empty"),
+                ([*backup, "open", "--key", ""], "the value is empty"),
                 ([*backup, ""], "is empty"),
-                (["chat", "list", *HERE, "--who="], "it is empty")]:
+                (["chat", "list", *HERE, "--who="], "the value is empty")]:
             with self.subTest(words):
                 done = run(*words)
                 self.assertEqual((done.returncode, cause in done.stderr.splitlines()[-1]), (2, True), done)
+
+    def test_a_typo_gets_a_suggestion(self):
+        for typed, meant in [
+                ("stauts", "`parley status`"), ("STATUS", "`parley status`"), ("part", "`parley partitions`"),
+                ("user lsit", "`parley user list`"), ("usr list", "`parley user list`"),
+                ("clustr", "`parley cluster`"), ("help bakup", "`parley backup`"), ("hlep", "`parley help`"),
+                ("kepe", "`parley retention`"), ("backup lsit folder", "`parley backup list`"),
+                ("status --jsno", "--json"), ("audit --snce=1d", "--since"), ("audit --waht", "--action"),
+                ("status --cluster-crt x", "--cluster-cert"), ("status --hlep", "--help"),
+                ("frobnicate", None), ("user zap", None), ("user stauts", None), ("status extra", None),
+                ("status --zap", None), ("x" * 300, None), ("status --" + "x" * 300, None)]:
+            with self.subTest(typed):
+                done = run(*typed.split())
+                self.assertEqual((done.returncode, re.findall(r"did you mean (.*)\?", done.stderr)),
+                                 (2, [meant] if meant else []))
+
+    def test_the_help_teaches_the_name_and_the_alias_works_too(self):
+        for name, alias in [("retention", "keep"), ("org retention", "org keep"), ("webhook add", "hook add"),
+                            ("org notifications", "org notices"), ("org visibility", "org people"),
+                            ("bench reconnect", "bench back"), ("bench fanout", "bench fan")]:
+            self.assertEqual((name.split() in COMMANDS, alias.split() in COMMANDS), (True, False))
+            self.assertIn(f"usage: parley {name} ", run(*alias.split(), "--help").stdout)
+        self.assertIn("webhook add", run("hook", "--help").stdout)
+        for words, name, alias in [("audit", "--user=a", "--who=a"), ("audit", "--action=a", "--what=a"),
+                                   ("chat list", "--user=a", "--who=a"), ("retention", "--default", "--as-all"),
+                                   ("dev", "--frontends=1", "--fronts=1")]:
+            usage = run(*words.split(), name, alias, "--help").stdout
+            listed = [left.split()[0] for left in entries(usage)]
+            self.assertEqual([flag.split("=")[0] in listed for flag in (name, alias)], [True, False])
 
     def test_a_time_may_be_written_in_the_usual_ways(self):
         for time in ("2028-02-29", "2026-12-24 18:30:05", "2026-12-24 18:30 utc", "2026-12-24T18:30:05Z"):
@@ -119,7 +149,7 @@ class OnACluster(unittest.TestCase):
         chat, url = self.chat, ["--url", "https://chat.example"]
         hook = ["--chat", chat, *url]
         archive = zipped(f"{new}.zip", {"users.json": [], "channels.json": []})
-        looking = [["status"], ["partitions"], ["keep", chat], ["user", "list"],
+        looking = [["status"], ["partitions"], ["retention", chat], ["user", "list"],
                    ["user", "show", "alice"], ["bot", "list"], ["org", "people"], ["org", "notices"],
                    ["org", "keep"], ["audit"], ["chat", "list"], ["chat", "tail", chat],
                    ["chat", "export", chat, f"{new}-chat"], ["user", "export", "alice", f"{new}-user"],
@@ -172,10 +202,57 @@ class OnACluster(unittest.TestCase):
         texts = ["--- failed ---", "--force was used", "-1", "--\nsigned", "--json", "-h"]
         for text in texts[:4]:
             parley("chat", "post", self.chat, text)
-        self.assertIn("a text may follow `--`", parley("chat", "post", self.chat, "--jsno", code=2))
+        self.assertIn("put `--` before it", parley("chat", "post", self.chat, "--jsno", code=2))
         for text in texts[4:]:
             self.assertEqual(run("chat", "post", *HERE, self.chat, "--", text).returncode, 0)
         self.assertEqual([event["b"]["text"] for event in self.alice.events(self.chat)[-6:]], texts)
+
+    def test_every_chat_argument_may_be_a_title(self):
+        title, url = "Café / Q3 plans", ["--url", "https://chat.example"]
+        chat = self.alice.ask("chat.new", key="titled", title=title)["c"]
+        for words in [["chat", "post", title, "by title"], ["chat", "tail", title],
+                      ["chat", "export", title, "titled"], ["retention", title, "--days", 9],
+                      ["invite", "--group", title, *url], ["bot", "add", "titled", "--chat", title],
+                      ["webhook", "add", "in", "--chat", title, *url],
+                      ["command", "add", "titled", "--to", "https://bot.example", "--chat", title, *url]]:
+            self.assertEqual(run(*words, *HERE).returncode, 0, words)
+        events = self.alice.events(chat)
+        self.assertIn("by title", json.dumps(events))
+        self.assertEqual(json.dumps(events).count('"users": ["bot:'), 3)
+        self.assertEqual(json.loads(run("retention", chat, *HERE, "--json").stdout)["keep_ms"], 9 * 86400_000)
+        audited = [json.loads(line) for line in run("audit", *HERE, "--json").stdout.splitlines()]
+        self.assertEqual({entry["what"] for entry in audited if entry.get("on") == chat},
+                         {"chat.post", "chat.tail", "chat.export", "keep", "invite.new", "hook.add", "command.add"})
+
+    def test_a_title_is_never_guessed_and_an_id_wins(self):
+        def new(key, title):
+            return self.alice.ask("chat.new", key=key, title=title)["c"]
+
+        def post(name):
+            return run("chat", "post", name, "which one?", *HERE)
+
+        twins, other = [new("twin1", "Twins"), new("twin2", "Twins")], new("other", "Harbor news")
+        impostors = [new("impostor1", other), new("impostor2", "d/bob/alice"), new("impostor3", "u/alice")]
+        for name, candidates in [("Twins", twins), ("harbor news", [other]), ("Harbor", [other]),
+                                 ("Unheard of", []), ("d/bob/alice", []), ("", [])]:
+            done = post(name)
+            self.assertEqual((done.returncode, sorted(re.findall(r"c/[0-9a-f]{32}", done.stderr))),
+                             (2, sorted(candidates)), done)
+        self.assertEqual(run("retention", "Twins", "--days", 1, *HERE).returncode, 1)
+        self.assertEqual(post(other).returncode, 0)
+        self.assertEqual([chat for chat in [*twins, other, *impostors]
+                          if "which one?" in json.dumps(self.alice.events(chat))], [other])
+        stream = run("retention", "u/alice", *HERE)
+        self.assertEqual((stream.returncode, impostors[2] in stream.stderr), (0, False))
+
+    def test_a_title_is_found_among_more_groups_than_one_batch(self):
+        channels = [{"id": f"C{n}", "name": f"many-{n}", "members": ["U1"]} for n in range(70)]
+        archive = zipped("many.zip", {"users.json": [{"id": "U1", "name": "many"}], "channels.json": channels})
+        self.assertEqual(run("import", archive, *HERE).returncode, 0)
+        listed = json.loads(run("chat", "list", "many", *HERE, "--json").stdout)
+        self.assertEqual(len(listed), 70)
+        for chat in (listed[0], listed[63], listed[-1]):
+            self.assertIn(chat["c"], run("retention", chat["title"], *HERE).stderr)
 
     def test_trace_takes_a_log_in_name_and_tells_of_one_that_is_nobodys(self):
         zoe = User.joined("Zoe Miller", "z.miller")
