@@ -233,7 +233,7 @@ static int node_begin(struct age *age, bool told)
     int err = node_create(age->env, &config, &age->diag, &age->node, why, sizeof(why));
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", why);
     if (!run_until(age, all_lead, READY_MS))
-        return cli_fail(EXIT_FAILED, "the node does not lead its partitions");
+        return cli_fail(EXIT_FAILED, "the node did not become the leader of its partitions");
     if (!told) return 0;
     tell_real(age, "start_s", (double)(env_now_us(age->env) - begin_us) / 1e6);
     tell_real(age, "start_cpu_s", cpu_s() - cpu_begin_s);
@@ -465,7 +465,7 @@ static int pages_read(struct age *age, uint64_t seed, const char *name)
     }
     tell_real(age, name, (double)latency_at(latency, 0.5) / 1e3);
 
-    return age->err == 0 ? 0 : cli_fail(EXIT_FAILED, "a page: %s", err_text(age->err));
+    return age->err == 0 ? 0 : cli_fail(EXIT_FAILED, "cannot read a page: %s", err_text(age->err));
 }
 
 /* ---- the folder ---- */
@@ -536,7 +536,7 @@ static int run(struct cli *cli)
         .options = options, .task = link->task, .uv = link->uv, .env = link->env, .chance = 1};
     snprintf(age->dir, sizeof(age->dir), "%s/parley-age-XXXXXX", dir);
     if (mkdtemp(age->dir) == NULL)
-        return cli_fail(EXIT_FAILED, "%s: no folder can be made there", dir);
+        return cli_fail(EXIT_FAILED, "cannot create a folder in %s", dir);
     diag_init(&age->diag, DIAG_ERROR, age->env, NULL, NULL);
     (void)!env_uv_on_term(age->uv, asked, age);
     load_make(age);

@@ -15,7 +15,7 @@ struct bench_options {
 };
 /* The end of their rows, by default value: the ranges are the same in all benchmarks. */
 #define BENCH_USERS(n) OPTION_NUMBER(bench_options, users, 2, 10000, "users", n)
-#define BENCH_RATE(n) OPTION_NUMBER(bench_options, rate, 1, 1000000, "a second", n)
+#define BENCH_RATE(n) OPTION_NUMBER(bench_options, rate, 1, 1000000, "per second", n)
 #define BENCH_INFLIGHT(n) OPTION_NUMBER(bench_options, inflight, 1, 100000, "at once", n)
 #define BENCH_SIZE(n) OPTION_NUMBER(bench_options, size, 1, PAYLOAD_BYTES_MAX, "bytes", n)
 #define BENCH_SECONDS(n) OPTION_NUMBER(bench_options, seconds, 1, 3600, "seconds", n)

@@ -175,7 +175,8 @@ static int measure(struct bench *bench)
 static int run(struct cli *cli)
 {
     const struct bench_options *options = cli->options;
-    if (options->users % 2 != 0) return cli_fail(EXIT_USAGE, "users come in pairs: an even number");
+    if (options->users % 2 != 0)
+        return cli_fail(EXIT_USAGE, "--users must be even, because users chat in pairs");
     return bench_main(cli, (struct benchmark){sizeof(struct people), measure, told, lost});
 }
 

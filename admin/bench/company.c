@@ -285,7 +285,7 @@ static void event(struct person *person, const struct value *ev)
     uint64_t seq = (uint64_t)value_integer(value_member(ev, "s"));
     const struct value *due = value_member(value_member(ev, "b"), "due");
     if (!person->follows || strcmp(chat, person->here->chat) != 0) return;
-    if (seq != person->seen + 1) failed(company, person, "an event came twice, or never");
+    if (seq != person->seen + 1) failed(company, person, "an event was duplicated or lost");
     person->seen = seq;
     if (strcmp(kind, "msg") == 0) person->message = seq;
     if (value_member(ev, "d") != NULL) return; /* Its own. */
@@ -427,7 +427,7 @@ static void lost(struct crowd_user *as, int err, int code)
         make_next(company);
     } else {
         char why[64];
-        snprintf(why, sizeof(why), "closed: %s %d", err_text(err), code);
+        snprintf(why, sizeof(why), "a connection was closed: %s %d", err_text(err), code);
         failed(company, person, why);
     }
 }
@@ -453,7 +453,7 @@ static int work(struct company *company)
     env_timer_stop(bench->env, &company->end);
 
     struct result result = {
-        .what = BENCH_TEXT(bench, "company: %" PRIu64 " people, %" PRIu64 " s of work",
+        .what = BENCH_TEXT(bench, "company: %" PRIu64 " users, %" PRIu64 " s of work",
                            options->users, options->seconds),
         .rate_per_s = (double)company->deeds * 1e6 / (double)length_us,
         .latencies = {{"write", &company->took[DEED_write]}, {"deliver", &company->took[DEEDS]}},
@@ -466,7 +466,7 @@ static int work(struct company *company)
                 (struct latency_named){DEED_FACTS[i].name, &company->took[i]};
     result_print(&result, &bench->cpu);
     if (bench->crowd.errors == 0) return EXIT_FINE;
-    return cli_fail(EXIT_FAILED, "%u deeds had no answer", company->open_count);
+    return cli_fail(EXIT_FAILED, "%u actions got no response", company->open_count);
 }
 
 static int measure(struct bench *bench)
@@ -483,7 +483,7 @@ static int measure(struct bench *bench)
     for (unsigned i = 0; i < JOINING_MAX; i++)
         make_next(company);
     if (!cli_run(bench->cli->link, &company->ready, READY_MS))
-        return cli_fail(EXIT_FAILED, "%u of %u people could prepare their chats",
+        return cli_fail(EXIT_FAILED, "%u of %u users could prepare their chats",
                         company->made_count, users);
     int rv = work(company);
     for (unsigned i = 0; i < users; i++) {
@@ -496,7 +496,8 @@ static int measure(struct bench *bench)
 static int run(struct cli *cli)
 {
     const struct bench_options *options = cli->options;
-    if (options->users % TEAM != 0) return cli_fail(EXIT_USAGE, "people come in teams of %d", TEAM);
+    if (options->users % TEAM != 0)
+        return cli_fail(EXIT_USAGE, "--users must be a multiple of %d, the size of a team", TEAM);
     return bench_main(cli, (struct benchmark){sizeof(struct company), measure, told, lost});
 }
 

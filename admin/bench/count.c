@@ -122,7 +122,8 @@ static int callgrind_run(char *dir)
     int rv = posix_spawnp(&pid, argv[0], &actions, NULL, argv, environ);
     posix_spawn_file_actions_destroy(&actions);
     if (rv != 0)
-        return cli_fail(EXIT_FAILED, "valgrind: %s; `apt install valgrind` brings it",
+        return cli_fail(EXIT_FAILED,
+                        "cannot run valgrind: %s; install it with `apt install valgrind`",
                         strerror(rv));
     if (waitpid(pid, &status, 0) == pid && status == 0) return 0;
     return cli_fail(EXIT_FAILED, "nothing was counted");

@@ -351,14 +351,14 @@ static int cluster_begin(struct count *count)
         addresses[2 + 2 * i] = &map.nodes[i].peer;
     }
     int rv = ports_find(count->link.env, addresses, ARRAY_COUNT(addresses));
-    if (rv != 0) return cli_fail(EXIT_FAILED, "no port of 127.0.0.1: %s", err_text(rv));
+    if (rv != 0) return cli_fail(EXIT_FAILED, "cannot open a port on 127.0.0.1: %s", err_text(rv));
     for (unsigned i = 0; i < NODES && rv == 0; i++) {
         rv = node_begin(count, &map, i);
         count->addresses[i] = map.nodes[i].client;
     }
     for (unsigned ms = 0; rv == 0 && !leaders_settled(count); ms += REST_MS) {
         rest(count, REST_MS);
-        if (ms > WAIT_MS) rv = cli_fail(EXIT_FAILED, "the nodes find no leaders");
+        if (ms > WAIT_MS) rv = cli_fail(EXIT_FAILED, "the nodes did not elect leaders");
     }
     if (rv != 0) return rv;
     struct client_config nodes = {count->addresses, NODES};
@@ -377,11 +377,11 @@ static int front_begin(struct count *count)
     snprintf(node, sizeof(node), "127.0.0.1:%u", count->addresses[0].port);
     FILE *file = fopen(path, "we");
     if (file == NULL || fputs(secret, file) < 0 || fclose(file) != 0)
-        return cli_fail(EXIT_FAILED, "%s: cannot be written", path);
+        return cli_fail(EXIT_FAILED, "cannot write %s", path);
     char *argv[] = {"chatd", "--listen", listen,        "--nodes", node,
                     "--key", key,        "--log-level", "error"};
     int err = front_in_lockstep(count->lockstep, ARRAY_COUNT(argv), argv);
-    if (err != 0) return cli_fail(EXIT_FAILED, "no front-end: %s", err_text(err));
+    if (err != 0) return cli_fail(EXIT_FAILED, "cannot start the front-end: %s", err_text(err));
     count->crowd =
         (struct crowd){.fronts = count->crowd.fronts, .secret = secret, .told = told, .lost = lost};
     crowd_begin(&count->crowd, &count->link, TEXT_BYTES);

@@ -137,26 +137,28 @@ static int run_round(struct failover *f, unsigned round)
         target.number = i + 1;
     }
     if (!target_find(&target))
-        return cli_fail(EXIT_FAILED, "no leader's process is known in %s", f->cli->dir);
+        return cli_fail(EXIT_FAILED, "cannot find a leader's process id in %s", f->cli->dir);
     f->done = false;
     f->waiting_count = leader.leads_count;
     f->killed_us = uv_hrtime() / 1000;
-    if (!target_kill(&target)) return cli_fail(EXIT_FAILED, "logd %u is gone", target.number);
+    if (!target_kill(&target))
+        return cli_fail(EXIT_FAILED, "logd %u is not running", target.number);
     /* What the leader acknowledged before it died may still wait to be read; nobody else leads
      * within so short a time. */
     cli_sleep(f->link, BURIED_MS);
     for (unsigned p = 0; p < PARTITIONS_MAX; p++)
         f->writers[p].orphaned = leader.leads[p];
     if (!cli_run(f->link, &f->done, HEAL_MS))
-        return cli_fail(EXIT_FAILED, "%u partitions take no write since logd %u was killed",
+        return cli_fail(EXIT_FAILED,
+                        "%u partitions have accepted no writes since logd %u was killed",
                         f->waiting_count, target.number);
     for (unsigned ms = 0; process_alive(target.pid, "logd") && ms < HEAL_MS; ms += POLL_MS)
         cli_sleep(f->link, POLL_MS);
     target_restart(&target);
-    if (!wait_ready(f)) return cli_fail(EXIT_FAILED, "logd %u did not come back", target.number);
+    if (!wait_ready(f)) return cli_fail(EXIT_FAILED, "logd %u did not restart", target.number);
     cli_sleep(f->link, CALM_MS);
     output_text(
-        "round %u: the leader of %u partitions killed, the last of them wrote again after %" PRIu64
+        "round %u: killed the leader of %u partitions; all accepted writes again after %" PRIu64
         " ms\n",
         round, leader.leads_count, f->last_us / 1000);
     return 0;
@@ -167,7 +169,7 @@ static int measure(struct failover *f, unsigned rounds)
     uint64_t *worst_us = task_alloc(f->link->task, rounds * sizeof(*worst_us));
     if (!wait_ready(f))
         return cli_fail(EXIT_UNHEALTHY,
-                        "a node is down, or a partition has no leader: nothing is killed");
+                        "a node is down or a partition has no leader, so nothing was killed");
     writers_start(f);
     for (unsigned i = 0; i < rounds; i++) {
         int rv = run_round(f, i + 1);
@@ -189,7 +191,9 @@ static int run(struct cli *cli)
 {
     const struct bench_options *options = cli->options;
     if (cli->dir[0] == '\0')
-        return cli_fail(EXIT_USAGE, "--dir D is needed: only processes of `parley dev` are killed");
+        return cli_fail(
+            EXIT_USAGE,
+            "--dir D is required, because this benchmark kills only processes of `parley dev`");
     (void)signal(SIGCHLD, SIG_IGN); /* Nobody waits for the nodes that are started again. */
     int rv = cli_connect(cli);
     if (rv != 0) return rv;

@@ -271,7 +271,7 @@ static int measure(struct bench *bench)
     for (unsigned i = 0; i < WAYS && fan->open_count == 0; i++)
         deliver(fan, write_event, AT_ONCE[i], &ours[i]);
     if (fan->open_count > 0)
-        return cli_fail(EXIT_FAILED, "a message of %" PRIu64 " bytes did not come to everybody",
+        return cli_fail(EXIT_FAILED, "a message of %" PRIu64 " bytes did not reach every user",
                         options->size);
     bare_run(fan, bare);
     for (unsigned i = 0; i < WAYS; i++) {
@@ -289,7 +289,7 @@ static int measure(struct bench *bench)
         result_print(&result, &ours[i].cpu);
     }
     if (bench->crowd.errors == 0) return EXIT_FINE;
-    return cli_fail(EXIT_FAILED, "not every message came to everybody once");
+    return cli_fail(EXIT_FAILED, "not every message reached every user exactly once");
 }
 
 static int run(struct cli *cli)

@@ -174,9 +174,9 @@ static int measure(struct bench *bench)
     env_timer_stop(bench->env, &files->timer);
     struct result result = {
         .what = BENCH_TEXT(bench,
-                           "files: %" PRIu64 " at once, %.1f MB/s in pieces of %" PRIu64
-                           " bytes, %" PRIu64 " of each on the way; %" PRIu64
-                           " messages/s, alone and beside them",
+                           "files: %" PRIu64 " at once, %.1f MB/s in chunks of %" PRIu64
+                           " bytes, %" PRIu64 " in flight per file; %" PRIu64
+                           " messages/s, without and with the files",
                            options->streams, rate_per_s * (double)options->size / 1e6,
                            options->size, options->inflight, options->rate),
         .rate_per_s = rate_per_s,
@@ -186,7 +186,7 @@ static int measure(struct bench *bench)
         .sync_us = disk_sync_us(bench->env, bench->cli->dir)};
     result_print(&result, &bench->cpu);
     if (answered && files->errors == 0) return EXIT_FINE;
-    return cli_fail(EXIT_FAILED, "%" PRIu64 " failed, %" PRIu64 " without an answer; the last: %s",
+    return cli_fail(EXIT_FAILED, "%" PRIu64 " failed, %" PRIu64 " unanswered; last error: %s",
                     files->errors, files->open_count,
                     files->last_err == 0 ? "no answer" : err_text(files->last_err));
 }
@@ -199,8 +199,8 @@ static int run(struct cli *cli)
 /* The default for K, about 1 MiB, is what a front-end has in flight for one file. */
 static const struct command_option OPTIONS[] = {
     {"streams", "N", "Store N files at once", BENCH_STREAMS(1)},
-    {"inflight", "K", "Keep K pieces of each file in flight", BENCH_INFLIGHT(16)},
-    {"size", "BYTES", "Write pieces of BYTES bytes", BENCH_SIZE(60 * 1024)},
+    {"inflight", "K", "Keep K chunks of each file in flight", BENCH_INFLIGHT(16)},
+    {"size", "BYTES", "Write chunks of BYTES bytes", BENCH_SIZE(60 * 1024)},
     {"rate", "N", "Send N messages a second", BENCH_RATE(1000)},
     {"seconds", "S", "Run for S seconds without files, then with them", BENCH_SECONDS(10)},
     {0},

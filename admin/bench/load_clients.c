@@ -33,7 +33,9 @@ static int fronts_find(struct cli *cli, struct front_list *out, bool *https)
     struct cli_cluster cluster;
     int rv = cli_find_nodes(cli);
     if (rv == 0 && cli->dir[0] == '\0' && cli->port == 0 && !cli->guessed)
-        return cli_fail(EXIT_USAGE, "--fronts HOST:PORT,... is needed: where its front-ends are");
+        return cli_fail(
+            EXIT_USAGE,
+            "--frontends HOST:PORT,... is required: the addresses of the cluster's front-ends");
     if (rv == 0) rv = cli_cluster_find(cli, &cluster);
     if (rv != 0) return rv;
     for (uint64_t j = 1; j <= cluster.fronts_count; j++)
@@ -169,7 +171,8 @@ void crowd_group(struct crowd_user *user, uint64_t id, struct crowd_group group)
 void crowd_report_lost(struct crowd_user *user, int err, int code)
 {
     user->crowd->errors++;
-    (void)cli_fail(EXIT_FAILED, "%s was closed: %s %d", user->name, err_text(err), code);
+    (void)cli_fail(EXIT_FAILED, "the connection of %s was closed: %s %d", user->name, err_text(err),
+                   code);
 }
 
 static void ws_opened(void *arg)

@@ -168,7 +168,8 @@ static void lost(struct crowd_user *as, int err, int code)
     struct env *env = back->bench.env;
     bool logs_in = back->phase == PHASE_LOGIN || back->phase == PHASE_AGAIN;
     if (logs_in && back->lost_count++ == 0)
-        (void)cli_fail(EXIT_FAILED, "%s was closed: %s %d", as->name, err_text(err), code);
+        (void)cli_fail(EXIT_FAILED, "the connection of %s was closed: %s %d", as->name,
+                       err_text(err), code);
     if (back->phase != PHASE_BACK) {
         person_done(person);
         return;
@@ -207,13 +208,13 @@ static int back_round(struct back *back, unsigned number)
     unsigned gone_count = back->left_count;
     struct kill_target target = {back->bench.cli->dir, "chatd", .number = front + 1};
     if (!target_find(&target) || !target_kill(&target))
-        return cli_fail(EXIT_FAILED, "chatd %u is not there to be killed", front + 1);
+        return cli_fail(EXIT_FAILED, "cannot kill chatd %u: it is not running", front + 1);
     (void)bench_wait(&back->bench, END_MS);
     target_restart(&target);
     if (back->left_count > 0)
-        return cli_fail(EXIT_FAILED, "%u of %u people did not come back", back->left_count,
+        return cli_fail(EXIT_FAILED, "%u of %u users did not reconnect", back->left_count,
                         gone_count);
-    output_text("round %u: a front-end with %u people killed; half were back after %" PRIu64
+    output_text("round %u: killed a front-end with %u users; half reconnected after %" PRIu64
                 " ms, 99 %% after %" PRIu64 " ms, all after %" PRIu64 " ms\n",
                 number, gone_count, latency_at(round, 0.5) / 1000, latency_at(round, 0.99) / 1000,
                 round->max_us / 1000);
@@ -228,14 +229,14 @@ static int logins(struct back *back, enum phase phase, const char *name, struct 
     cli_sleep(bench->cli->link, AWAY_MS);
     bench_start(bench);
     if (!phase_run(back, phase) || back->lost_count > 0)
-        return cli_fail(EXIT_FAILED, "%u people could not log in",
+        return cli_fail(EXIT_FAILED, "%u users could not log in",
                         back->left_count + back->lost_count);
     *result = (struct result){.rate_per_s = (double)users / bench_stop(bench),
                               .latencies = {{"login", &back->took[phase]}},
                               .done = users,
                               .verified = back->took[phase].count};
     result->what =
-        BENCH_TEXT(bench, "%s of %" PRIu64 " people, each in %d groups, %" PRIu64 " at once", name,
+        BENCH_TEXT(bench, "%s of %" PRIu64 " users, each in %d groups, %" PRIu64 " at once", name,
                    users, CHATS, bench->options.inflight);
     return 0;
 }
@@ -249,23 +250,24 @@ static void print(const struct back *back, struct result *result)
 static int login_twice(struct back *back)
 {
     struct result result;
-    int rv = logins(back, PHASE_LOGIN, "login: first log-ins", &result);
+    int rv = logins(back, PHASE_LOGIN, "login: first logins", &result);
     if (rv != 0) return rv;
     print(back, &result);
     if (!phase_run(back, PHASE_LEAVE))
-        return cli_fail(EXIT_FAILED, "%u people could not leave", back->left_count);
-    rv = logins(back, PHASE_AGAIN, "login: second log-ins", &result);
+        return cli_fail(EXIT_FAILED, "%u users could not disconnect", back->left_count);
+    rv = logins(back, PHASE_AGAIN, "login: second logins", &result);
     if (rv != 0) return rv;
     print(back, &result);
     if (result.errors == 0) return EXIT_FINE;
-    return cli_fail(EXIT_FAILED, "%" PRIu64 " were refused, %" PRIu64 " answers were wrong",
+    return cli_fail(EXIT_FAILED,
+                    "%" PRIu64 " requests were refused, %" PRIu64 " answers were wrong",
                     back->refusals, back->bench.crowd.errors);
 }
 
 static int kill_fronts(struct back *back)
 {
     struct result result;
-    int rv = logins(back, PHASE_LOGIN, "back: log-ins", &result);
+    int rv = logins(back, PHASE_LOGIN, "reconnect: logins", &result);
     if (rv != 0) return rv;
     for (unsigned i = 0; i < back->bench.options.rounds && rv == 0; i++)
         rv = back_round(back, i + 1);
@@ -285,7 +287,9 @@ static int measure(struct bench *bench)
     struct back *back = CONTAINER_OF(bench, struct back, bench);
     bool kills = bench->options.rounds > 0; /* Only `bench back` has --rounds. */
     if (kills && bench->crowd.fronts.count < 2)
-        return cli_fail(EXIT_USAGE, "there is one front-end: nobody could come back elsewhere");
+        return cli_fail(
+            EXIT_USAGE,
+            "this benchmark needs at least two front-ends, so that users can reconnect to another");
     if (kills) bench->options.inflight = COMING_DEFAULT;
     back->people = bench_alloc(bench, bench->options.users * sizeof(back->people[0]));
     for (unsigned i = 0; i < bench->options.users; i++) {
@@ -297,7 +301,7 @@ static int measure(struct bench *bench)
     }
     int rv = phase_run(back, PHASE_GROUPS)
                  ? (kills ? kill_fronts : login_twice)(back)
-                 : cli_fail(EXIT_FAILED, "%u groups could not be made", back->left_count);
+                 : cli_fail(EXIT_FAILED, "%u groups could not be created", back->left_count);
     for (unsigned i = 0; i < bench->options.users; i++)
         env_timer_stop(bench->env, &back->people[i].again);
     return rv;
@@ -307,7 +311,7 @@ static int run(struct cli *cli)
 {
     const struct bench_options *options = cli->options;
     if (options->users < CHATS)
-        return cli_fail(EXIT_USAGE, "--users: at least %d, the size of a group", CHATS);
+        return cli_fail(EXIT_USAGE, "--users must be at least %d, the size of a group", CHATS);
     return bench_main(cli, (struct benchmark){sizeof(struct back), measure, told, lost});
 }
 

@@ -234,7 +234,7 @@ static int measure(struct bench *bench)
     search->random = env_random(bench->env) | 1;
     crowd_join(&bench->crowd, &search->user, 0);
     if (!bench_wait(bench, JOIN_MS) || bench->crowd.errors > 0)
-        return cli_fail(EXIT_FAILED, "the user who searches could not log in");
+        return cli_fail(EXIT_FAILED, "the searching user could not log in");
     bench_start(bench);
     write_more(search);
     if (!bench_wait(bench, FILL_MS)) bench->crowd.errors++;
@@ -259,7 +259,8 @@ static int measure(struct bench *bench)
     for (unsigned i = 0; i < KINDS; i++)
         result.latencies[i] = (struct latency_named){KIND_NAMES[i], &search->times[i]};
     result_print(&result, &bench->cpu);
-    return bench->crowd.errors == 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "something went wrong");
+    return bench->crowd.errors == 0 ? EXIT_FINE
+                                    : cli_fail(EXIT_FAILED, "a write or a search failed");
 }
 
 static int run(struct cli *cli)

@@ -59,8 +59,9 @@ int record_begin(const struct cli *cli, struct cli_link *link, const char *what,
         return 0;
     }
     audit_end(audit, err, NULL, NULL);
-    return cli_fail(EXIT_FAILED, "nothing was done, for it cannot be recorded: %s%s", err_text(err),
-                    err == ERR_NO_LEADER ? "; `parley status` says what to do" : "");
+    return cli_fail(EXIT_FAILED,
+                    "nothing was changed, because the audit log cannot be written: %s%s",
+                    err_text(err), err == ERR_NO_LEADER ? "; run `parley status` for advice" : "");
 }
 
 void record_end(struct cli_link *link, struct audit *audit, int err)

@@ -16,7 +16,7 @@ enum { SECRET_BYTES_MAX = 8192, DEV_NODES_SEEDS = 3 };
 int cli_set_dir(void *field, const char *value, const char **why)
 {
     char *dir = field, here[CLI_PATH_BYTES / 2] = "";
-    *why = "this path is too long";
+    *why = "the path is too long";
     bool absolute = value[0] == '/';
     if (!absolute && getcwd(here, sizeof(here)) == NULL) return -1;
     int length = snprintf(dir, CLI_PATH_BYTES, "%s%s%s", here, absolute ? "" : "/", value);
@@ -46,14 +46,14 @@ int cli_set_port(void *arg, const char *value, const char **why)
 {
     int rv = option_number(value, 1, UINT16_MAX - CLI_FRONT_OPS_OFFSET - CLI_FRONTS_MAX,
                            &((struct cli *)arg)->port, why);
-    *why = "a port from 1 to 64400: those up to P+1100 are used";
+    *why = "expected a port from 1 to 64400, because ports up to P+1100 are used";
     return rv;
 }
 
 int cli_set_nodes(void *arg, const char *value, const char **why)
 {
     struct cli *cli = arg;
-    *why = "this option is given twice: one list names all, with commas between";
+    *why = "the option was given twice; list all nodes in one, separated by commas";
     if (cli->nodes_count > 0) return -1;
     return option_addresses(value, cli->nodes, NODES_MAX, &cli->nodes_count, why);
 }
@@ -170,12 +170,12 @@ int cli_cluster_find(const struct cli *cli, struct cli_cluster *cluster)
     if (cli->dir[0] == '\0') return 0;
     int err = cli_cluster_read(cli->dir, cluster);
     if (err == 0 && cli->port != 0 && cli->port != cluster->port)
-        return cli_fail(EXIT_USAGE, "%s holds a cluster at port %llu, not at %llu", cli->dir,
+        return cli_fail(EXIT_USAGE, "the cluster in %s uses port %llu, not %llu", cli->dir,
                         (unsigned long long)cluster->port, (unsigned long long)cli->port);
     if (err == 0) return 0;
     return cli_fail(
         EXIT_USAGE, "%s: %s", cli->dir,
-        err == ERR_NOT_FOUND ? "no cluster of `parley dev` is here" : "dev.json is damaged");
+        err == ERR_NOT_FOUND ? "this folder has no `parley dev` cluster" : "dev.json is damaged");
 }
 
 /* What the file says, where no option does. */
@@ -248,13 +248,14 @@ int cli_read_secret(const char *path, const char *dir, char **secret)
 {
     char of_dev[CLI_PATH_BYTES + 16], text[SECRET_BYTES_MAX];
     if (path[0] == '\0' && dir[0] == '\0')
-        return cli_fail(EXIT_USAGE, "--secret FILE or --dir D is needed to sign a token");
+        return cli_fail(EXIT_USAGE, "signing a token requires --secret FILE or --dir D");
     snprintf(of_dev, sizeof(of_dev), "%s/secret", dir);
     if (path[0] == '\0') path = of_dev;
     struct slice content;
     if (!small_file_secret(path, text, sizeof(text), &content))
-        return cli_fail(EXIT_FAILED, "%s: cannot be read%s", path,
-                        path == of_dev ? "; --secret FILE names another" : "");
+        return cli_fail(
+            EXIT_FAILED, "cannot read %s%s", path,
+            path == of_dev ? "; use --secret FILE to read the secret from another file" : "");
     *secret = mem_string(content);
     return 0;
 }

@@ -32,7 +32,7 @@ static void say(const json_t *nodes, const char *cluster)
 {
     size_t i;
     json_t *node;
-    fprintf(stderr, "parley: acts on cluster %s of", cluster);
+    fprintf(stderr, "parley: using cluster %s at", cluster);
     json_array_foreach(nodes, i, node)
     {
         fprintf(stderr, "%s %s", i == 0 ? "" : ",",
@@ -49,11 +49,10 @@ int cli_acts(struct cli *cli)
     if (rv != 0) return rv;
     const json_t *nodes = nodes_known(&survey, &cluster);
     if (nodes != NULL && cli->guessed && !all_local(nodes))
-        rv =
-            cli_fail(EXIT_USAGE,
-                     "no cluster is named, and the one at %s:%u is not of `parley dev`: name it by "
-                     "--nodes, PARLEY_NODES or " CLI_FILE,
-                     cli->nodes[0].host, cli->nodes[0].port);
+        rv = cli_fail(EXIT_USAGE,
+                      "no cluster was specified, and the one at %s:%u was not started by `parley "
+                      "dev`; specify it with --nodes, PARLEY_NODES or " CLI_FILE,
+                      cli->nodes[0].host, cli->nodes[0].port);
     else if (nodes != NULL && !output_is_json())
         say(nodes, cluster);
     survey_free(&survey);

@@ -37,17 +37,17 @@ bool cli_run(struct cli_link *link, const bool *done, uint64_t ms)
 
 int cli_no_node(const struct cli *cli, int err)
 {
-    return cli_fail(EXIT_NO_NODE, "no node of a cluster answers at %s:%u%s: %s%s",
-                    cli->nodes[0].host, cli->nodes[0].port,
-                    cli->nodes_count > 1 ? " and the others" : "", err_text(err),
-                    cli->guessed ? "; --nodes, PARLEY_NODES or " CLI_FILE " names another" : "");
+    return cli_fail(
+        EXIT_NO_NODE, "cannot reach a cluster at %s:%u%s: %s%s", cli->nodes[0].host,
+        cli->nodes[0].port, cli->nodes_count > 1 ? " or the other addresses" : "", err_text(err),
+        cli->guessed ? "; to use another cluster, set --nodes, PARLEY_NODES or " CLI_FILE : "");
 }
 
 static int loop_open(struct cli_link *link)
 {
     *link = (struct cli_link){0};
     if (env_uv_create(NULL, &link->uv) != 0)
-        return cli_fail(EXIT_FAILED, "the system gives no event loop");
+        return cli_fail(EXIT_FAILED, "cannot create an event loop");
     link->env = env_uv_env(link->uv);
     link->scheduler = (struct scheduler){
         .env = link->env, .stacks_max = 256, .run_loop = run_once, .run_loop_arg = link->uv};
@@ -63,7 +63,8 @@ static int client_open(struct cli *cli, struct cli_link *link, bool wait)
     link->tls = tls_create(link->uv, link->keys, NULL);
     struct client_config config = {cli->nodes, cli->nodes_count};
     int err = client_create(tls_env(link->tls, link->uv), &config, &link->client);
-    if (err != 0) return cli_fail(EXIT_FAILED, "client: %s", err_text(err));
+    if (err != 0)
+        return cli_fail(EXIT_FAILED, "cannot create the cluster client: %s", err_text(err));
     link->task->client = link->scheduler.client = link->client;
     client_pin_cluster(link->client, cli->pinned);
     if (!wait) return 0;

@@ -37,14 +37,14 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     if (options->until_ms != 0 && options->until_ms <= options->since_ms)
         return cli_fail(EXIT_USAGE,
-                        "--until is not after --since: it names the first moment that is left out");
+                        "--until must be later than --since; the export stops just before --until");
     rv = cli_connect(cli);
     if (rv == 0 && !all) rv = find_chat(cli->link, chat, FIND_CHAT, &chat);
     if (rv != 0) return rv;
     int err = all ? 0 : db_head(cli->link->task, slice_str(chat), &head);
     if (err != 0 || head.version == 0)
         return cli_fail(EXIT_FAILED, "%s: %s", chat,
-                        err != 0 ? err_text(err) : "no such chat; `parley chat list` tells them");
+                        err != 0 ? err_text(err) : "no such chat; see `parley chat list`");
     struct export export = {.cli = cli,
                             .chat = chat,
                             .bucket = &options->bucket,

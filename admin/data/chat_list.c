@@ -50,7 +50,7 @@ static int list_chat(void *arg, struct slice chat)
 
     uint64_t events = head.last + 1 - head.first;
     snprintf(list->last, sizeof(list->last), "%.*s", (int)chat.len, (const char *)chat.data);
-    if (list->count++ == 0) output_row(&list->table, NULL, "chat\tevents\tlast one\ttitle");
+    if (list->count++ == 0) output_row(&list->table, NULL, "chat\tevents\tlast event\ttitle");
     json_t *json =
         json_pack("{s:s, s:o, s:o, s:I}", "c", list->last, "title", json_of_text(buf_bytes(title)),
                   "events", json_of_uint(events), "ts", (json_int_t)head.time_ms);
@@ -81,7 +81,8 @@ static int run(struct cli *cli)
     struct slice after = slice_str(options->after);
     struct person_view person = {.id = ""};
     if (after.len > 0 && chat_parse(after, NULL, NULL) == CHAT_INVALID)
-        return cli_fail(EXIT_USAGE, "--after %.80s: the last chat of the list before",
+        return cli_fail(EXIT_USAGE,
+                        "--after %.80s: expected the id of the last chat in the previous list",
                         options->after);
     int rv = cli_connect(cli);
     if (rv == 0 && options->who[0] != '\0')
@@ -101,7 +102,7 @@ static int run(struct cli *cli)
     if (list.count == 0 && err == 0) output_text("no chats\n");
     fflush(stdout);
     if (err == PAGE_FULL)
-        output_note("parley: there are others: --after '%s' goes on\n", list.last);
+        output_note("parley: there are more chats; continue with --after '%s'\n", list.last);
     return err >= 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s", err_text(err));
 }
 

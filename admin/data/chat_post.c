@@ -9,7 +9,8 @@ static int run(struct cli *cli)
     const char *chat = cli->words[0];
     struct slice text = slice_str(cli->words[1]);
     struct audit *audit;
-    if (utf8_valid_bytes(text) != text.len) return cli_fail(EXIT_USAGE, "the text is not UTF-8");
+    if (utf8_valid_bytes(text) != text.len)
+        return cli_fail(EXIT_USAGE, "the text is not valid UTF-8");
     int rv = find_chat_check(chat, FIND_CHAT);
     if (rv == 0) rv = cli_connect_to_change(cli);
     if (rv == 0) rv = find_chat(cli->link, chat, FIND_CHAT, &chat);

@@ -29,7 +29,7 @@ int in_bucket_login(struct bucket *bucket, const char *region, const char *login
     if (small_file_read(login, text, sizeof(text), &line) && bucket_set_login(bucket, line) == 0)
         return 0;
     return cli_fail(EXIT_USAGE,
-                    "--s3-login names a file with one line, KEY-ID:SECRET, that you can read");
+                    "--s3-login must name a readable file with one line, KEY-ID:SECRET");
 }
 
 int in_bucket_open(struct in_bucket *in, const struct in_bucket_options *options,
@@ -38,7 +38,7 @@ int in_bucket_open(struct in_bucket *in, const struct in_bucket_options *options
     *in = (struct in_bucket){.link = link};
     if (options->url[0] == '\0') return 0;
     if (bucket_set_url(&in->bucket, options->url) != 0)
-        return cli_fail(EXIT_USAGE, "--s3: a bucket is https://HOST/BUCKET or https://BUCKET.HOST");
+        return cli_fail(EXIT_USAGE, "--s3: expected https://HOST/BUCKET or https://BUCKET.HOST");
     in->outgoing = outgoing_create(link->env);
     return in_bucket_login(&in->bucket, options->region, options->login);
 }
@@ -66,9 +66,9 @@ static int range_read(struct in_bucket *in, const char *url, uint64_t from, uint
     task_free_since(in->link->task, mark);
     if (err != 0 || (request.status / 100 == 2 && out->len == bytes)) return err;
     if (request.status < 0)
-        snprintf(in->why, sizeof(in->why), "the S3 store does not answer: %s", request.why);
+        snprintf(in->why, sizeof(in->why), "cannot reach the S3 store: %s", request.why);
     else
-        snprintf(in->why, sizeof(in->why), "the S3 store does not give a file: status %d",
+        snprintf(in->why, sizeof(in->why), "cannot read a file from the S3 store: status %d",
                  request.status);
     return ERR_IO;
 }
@@ -80,7 +80,7 @@ int in_bucket_read(struct in_bucket *in, const struct file *file, uint64_t from,
     int err = ERR_IO;
     if (in->bucket.origin == NULL) {
         snprintf(in->why, sizeof(in->why),
-                 "files lie in an S3 bucket: name it by --s3 and --s3-login, as for chatd");
+                 "files are stored in an S3 bucket; pass the --s3 and --s3-login that chatd uses");
         return err;
     }
     bucket_link(&in->bucket,

@@ -69,14 +69,14 @@ static int print_policy(struct cli_link *link, const struct store_query *policy)
                           json_of_uint(head->last), "keep_ms", ms > 0 ? json_of_uint(ms) : NULL,
                           "keep_bytes", bytes > 0 ? json_of_uint(bytes) : NULL));
     if (head->first > head->last)
-        output_text("no records; kept:");
+        output_text("no records; retention:");
     else
-        output_text("records %" PRIu64 " to %" PRIu64 "; kept:", head->first, head->last);
+        output_text("records %" PRIu64 " to %" PRIu64 "; retention:", head->first, head->last);
     if (ms > 0)
         output_text(" %g day%s%s", (double)ms / DAY_MS, ms == DAY_MS ? "" : "s",
-                    own.version != 0 ? "" : " as all of its kind");
+                    own.version != 0 ? "" : " (the organization's default)");
     if (bytes > 0) output_text("%s the last %" PRIu64 " bytes", ms > 0 ? "," : "", bytes);
-    output_text(ms + bytes > 0 ? "\n" : " all\n");
+    output_text(ms + bytes > 0 ? "\n" : " forever\n");
     return 0;
 }
 
@@ -87,11 +87,13 @@ static int run(struct cli *cli)
     bool limits = options->days > 0 || options->bytes > 0;
     bool writes = limits || options->forever || options->as_all;
     if (options->forever && limits)
-        return cli_fail(EXIT_USAGE, "--forever is without --days and --bytes");
+        return cli_fail(EXIT_USAGE, "--forever cannot be used with --days or --bytes");
     if (options->as_all && (limits || options->forever))
-        return cli_fail(EXIT_USAGE, "--as-all is without --days, --bytes and --forever");
+        return cli_fail(EXIT_USAGE,
+                        "--default (--as-all) cannot be used with --days, --bytes or --forever");
     if (name[0] == '\0' || strlen(name) > STREAM_NAME_BYTES_MAX)
-        return cli_fail(EXIT_USAGE, "a stream's name has 1 to %d bytes", STREAM_NAME_BYTES_MAX);
+        return cli_fail(EXIT_USAGE, "a stream name must be 1 to %d bytes long",
+                        STREAM_NAME_BYTES_MAX);
     int rv = writes ? cli_acts(cli) : 0;
     if (rv == 0 && writes) rv = check_level(cli);
     if (rv == 0) rv = cli_connect(cli);

@@ -63,7 +63,8 @@ static int set_rules(struct cli *cli, const struct keep_rule *only, uint64_t day
     }
     record_end(link, audit, err);
     if (err == 0) return 0;
-    return cli_fail(EXIT_FAILED, "it may hold for some chats only, run it again: %s",
+    return cli_fail(EXIT_FAILED,
+                    "the policy may have been set for only some chats; run the command again: %s",
                     err_text(err));
 }
 
@@ -77,7 +78,7 @@ static int print_rules(struct cli_link *link)
             if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
             if (part > 0 && other != ms[i])
                 return cli_fail(EXIT_FAILED,
-                                "what %s keep was set for some of them only: set it again",
+                                "the retention of %s was set for only some of them; set it again",
                                 RULES[i].name);
         }
     }
@@ -85,9 +86,9 @@ static int print_rules(struct cli_link *link)
                           json_of_uint(ms[1])));
     for (size_t i = 0; i < ARRAY_COUNT(RULES); i++) {
         if (ms[i] == 0)
-            output_text("%s keep all\n", RULES[i].name);
+            output_text("%s: forever\n", RULES[i].name);
         else
-            output_text("%s keep %" PRIu64 " day%s\n", RULES[i].name, PLURAL(ms[i] / DAY_MS));
+            output_text("%s: %" PRIu64 " day%s\n", RULES[i].name, PLURAL(ms[i] / DAY_MS));
     }
     return EXIT_FINE;
 }
@@ -100,9 +101,10 @@ static int run(struct cli *cli)
     for (size_t i = 0; i < ARRAY_COUNT(RULES) && cli->words[0] != NULL; i++)
         if (strcmp(cli->words[0], RULES[i].argument) == 0) only = &RULES[i];
     if (cli->words[0] != NULL && only == NULL)
-        return cli_fail(EXIT_USAGE, "%.80s is no kind of chat: groups or direct", cli->words[0]);
+        return cli_fail(EXIT_USAGE, "unknown kind of chat \"%.80s\": expected groups or direct",
+                        cli->words[0]);
     if (options->days > 0 && options->forever)
-        return cli_fail(EXIT_USAGE, "--forever is without --days");
+        return cli_fail(EXIT_USAGE, "--forever cannot be used with --days");
     int rv = writes ? cli_connect_to_change(cli) : cli_connect(cli);
     if (rv == 0 && writes) rv = set_rules(cli, only, options->days);
     return rv != 0 ? rv : print_rules(cli->link);

@@ -25,9 +25,9 @@ int outdir_begin(struct outdir *outdir, const char *path)
         len--;
     if (len == 0 || snprintf(outdir->partial, sizeof(outdir->partial), "%.*s.partial-XXXXXX", len,
                              path) >= CLI_PATH_BYTES)
-        return cli_fail(EXIT_USAGE, "the folder's path is empty, or too long");
+        return cli_fail(EXIT_USAGE, "the folder's path is empty or too long");
     if (lstat(path, &about) == 0)
-        return cli_fail(EXIT_FAILED, "%s is there already: name a new folder", path);
+        return cli_fail(EXIT_FAILED, "%s already exists; choose a new folder", path);
     if (mkdtemp(outdir->partial) != NULL)
         outdir->fd = open(outdir->partial, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     return outdir->fd >= 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", path, strerror(errno));
@@ -46,7 +46,7 @@ int outdir_end(struct outdir *outdir, bool keep)
     close(outdir->fd);
     if (!keep || outdir->error != 0) (void)cli_remove_tree(outdir->partial);
     if (outdir->error == 0) return 0;
-    return cli_fail(EXIT_FAILED, "%s was not written: %s", outdir->path, strerror(outdir->error));
+    return cli_fail(EXIT_FAILED, "cannot write %s: %s", outdir->path, strerror(outdir->error));
 }
 
 FILE *outdir_create(struct outdir *outdir, const char *name)

@@ -25,18 +25,18 @@ static const struct deed {
     const char *words, *off;
 } DEEDS[] = {{EVENT_EDIT, "edited", NULL},
              {EVENT_DEL, "deleted", NULL},
-             {EVENT_REACT, "reacted to", "took back a reaction to"},
+             {EVENT_REACT, "reacted to", "removed a reaction from"},
              {EVENT_PIN, "pinned", "unpinned"},
-             {EVENT_JOIN, "brought in", NULL},
+             {EVENT_JOIN, "added", NULL},
              {EVENT_LEAVE, "left", NULL},
              {EVENT_KICK, "removed", NULL},
              {EVENT_TITLE, "changed the title", NULL},
              {EVENT_SETTINGS, "changed the settings", NULL},
              {EVENT_ROLE, "changed the role of", NULL},
-             {EVENT_OWNER, "handed the group over to", NULL},
+             {EVENT_OWNER, "transferred ownership to", NULL},
              {EVENT_BAN, "banned", NULL},
-             {EVENT_UNBAN, "ended the ban of", NULL},
-             {EVENT_CALL, "called", NULL}};
+             {EVENT_UNBAN, "unbanned", NULL},
+             {EVENT_CALL, "started a call", NULL}};
 
 static void put_text(struct buf *out, struct slice text)
 {
@@ -108,7 +108,7 @@ static void put_deed(struct buf *out, struct names *names, const struct page_eve
     const struct record_view *record = event->record;
     struct slice origin;
     const char *words = (record->flags & RECORD_LISTED)        ? "in the thread of"
-                        : record->ref != 0                     ? "answered"
+                        : record->ref != 0                     ? "replied to"
                         : event_beside(record, "fwd", &origin) ? "forwarded"
                                                                : "";
     for (size_t i = 0; i < ARRAY_COUNT(DEEDS); i++)
@@ -117,7 +117,7 @@ static void put_deed(struct buf *out, struct names *names, const struct page_eve
                         ? DEEDS[i].off
                         : DEEDS[i].words;
     if (record->kind == EVENT_EDIT && json_object_get(body, "link") != NULL)
-        words = "set the link preview or the text of";
+        words = "updated the link preview or the text of";
     buf_str(out, " <span class=\"deed\">");
     buf_str(out, record->kind == EVENT_CALL && record->ref != 0 ? "ended the call" : words);
     if (record->ref != 0) put_ref(out, event);
@@ -163,7 +163,7 @@ void page_file(const char *path, struct slice name, struct slice mime, struct bu
 {
     static const char *const PICTURES[] = {"image/png", "image/jpeg", "image/gif", "image/webp"};
     if (path == NULL) {
-        buf_str(out, "<div class=\"deed\">(a file that is gone)</div>\n");
+        buf_str(out, "<div class=\"deed\">(file no longer available)</div>\n");
         return;
     }
     buf_str(out, "<div><a download href=\"../");

@@ -17,9 +17,9 @@ static void print_result(const struct erasure *erasure, const struct person_view
                             json_of_uint(erasure->messages_count), "reactions",
                             json_of_uint(erasure->reactions_count), "files",
                             json_of_uint(erasure->files_count), "until", (json_int_t)until_ms),
-                  "%s is erased: %" PRIu64 " message%s, %" PRIu64 " reaction%s, %" PRIu64
-                  " file%s, profile and log-ins\noff the disks of all nodes that run by %s; "
-                  "backups and exports keep what they have\n",
+                  "erased %s: %" PRIu64 " message%s, %" PRIu64 " reaction%s, %" PRIu64
+                  " file%s, profile and logins\nrunning nodes will remove the data from their "
+                  "disks by %s; existing backups and exports still contain it\n",
                   who, PLURAL(erasure->messages_count), PLURAL(erasure->reactions_count),
                   PLURAL(erasure->files_count), date_text(until_ms, until));
     free(who);
@@ -37,7 +37,7 @@ static int erase_person(struct cli *cli, const struct person_view *person)
     struct erasure erasure = {.link = cli->link, .user = slice_str(person->id)};
     struct audit *audit;
     if (id_is_bot(erasure.user) && !person->off)
-        return cli_fail(EXIT_FAILED, "%s is a bot: remove it first", person->id);
+        return cli_fail(EXIT_FAILED, "%s is a bot; run `parley bot remove` first", person->id);
     if (client_level(cli->link->client) < LEVEL_FORGET)
         return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
     int rv = record_begin(cli, cli->link, "user.erase", person->id, "", &audit);
@@ -45,8 +45,10 @@ static int erase_person(struct cli *cli, const struct person_view *person)
     int err = erase_all(&erasure);
     record_end(cli->link, audit, err);
     if (err != 0)
-        return cli_fail(EXIT_FAILED, "not all is erased, `parley user erase %s` goes on: %s",
-                        person->id, err_text(err));
+        return cli_fail(
+            EXIT_FAILED,
+            "the erasure is incomplete; run `parley user erase %s` again to continue: %s",
+            person->id, err_text(err));
     print_result(&erasure, person);
     return EXIT_FINE;
 }

@@ -48,14 +48,14 @@ struct dev_options {
 static int set_nodes(void *field, const char *value, const char **why)
 {
     int rv = option_number(value, 1, 5, field, why);
-    *why = "a cluster has 1, 3 or 5 nodes";
+    *why = "expected 1, 3 or 5 nodes";
     return rv == 0 && *(uint64_t *)field % 2 == 1 ? 0 : -1;
 }
 
 static const struct command_option OPTIONS[] = {
-    {"nodes", "1|3|5", "Run this many logd (default: 3)",
+    {"nodes", "1|3|5", "Run this many logd nodes (default: 3)",
      OPTION_CUSTOM(dev_options, nodes, set_nodes)},
-    {"frontends", "N", "Run N chatd (default: 2)",
+    {"frontends", "N", "Run N chatd front-ends (default: 2)",
      OPTION_NUMBER(dev_options, fronts, 1, CLI_FRONTS_MAX, "front-ends", 0), .alias = "fronts"},
     {"partitions", "N", "Give a new cluster N partitions (default: 16)",
      OPTION_NUMBER(dev_options, partitions, 1, PARTITIONS_MAX, "partitions", 0)},
@@ -281,21 +281,27 @@ static int folder_open(struct dev *dev)
     struct cli_cluster old;
     if (cli_cluster_read(cli->dir, &old) == 0) {
         if (options->nodes != 0 && options->nodes != old.nodes_count)
-            return cli_fail(EXIT_USAGE, "%s holds a cluster of %llu nodes; --fresh forgets it",
-                            cli->dir, (unsigned long long)old.nodes_count);
+            return cli_fail(
+                EXIT_USAGE,
+                "the cluster in %s has %llu nodes; use --fresh to delete it and start over",
+                cli->dir, (unsigned long long)old.nodes_count);
         dev->cluster.nodes_count = old.nodes_count;
         if (options->partitions != 0 && old.partitions_count != 0 &&
             options->partitions != old.partitions_count)
-            return cli_fail(EXIT_USAGE, "%s holds a cluster of %llu partitions; --fresh forgets it",
-                            cli->dir, (unsigned long long)old.partitions_count);
+            return cli_fail(
+                EXIT_USAGE,
+                "the cluster in %s has %llu partitions; use --fresh to delete it and start over",
+                cli->dir, (unsigned long long)old.partitions_count);
         dev->cluster.partitions_count = old.partitions_count;
         dev->cluster.port = old.port;
         if (cli->port != 0 && cli->port != old.port)
-            return cli_fail(EXIT_USAGE, "%s holds a cluster at port %llu; --fresh forgets it",
-                            cli->dir, (unsigned long long)old.port);
+            return cli_fail(
+                EXIT_USAGE,
+                "the cluster in %s uses port %llu; use --fresh to delete it and start over",
+                cli->dir, (unsigned long long)old.port);
         if (options->fronts == 0) dev->cluster.fronts_count = old.fronts_count;
     } else if (!folder_empty(cli->dir)) {
-        return cli_fail(EXIT_USAGE, "%s holds files, but no cluster of `parley dev`", cli->dir);
+        return cli_fail(EXIT_USAGE, "%s is not empty, and has no `parley dev` cluster", cli->dir);
     }
     return 0;
 }
@@ -311,7 +317,7 @@ static int folder_write(struct dev *dev)
                   "partitions", (json_int_t)cluster->partitions_count, "page", cluster->page);
     size_t bytes = json_dumpb(tree, text, sizeof(text) - 2, JSON_COMPACT);
     json_decref(tree);
-    if (bytes == 0) return cli_fail(EXIT_USAGE, "--host %s: not UTF-8", dev->options->host);
+    if (bytes == 0) return cli_fail(EXIT_USAGE, "--host %s: not valid UTF-8", dev->options->host);
     memcpy(text + bytes, "\n", 2);
     int rv = file_write(path, text, 0644);
     return rv != 0 ? rv : folder_secret(dev);
@@ -328,7 +334,7 @@ static int folder_fresh(struct dev *dev)
     for (size_t k = 0; k < ARRAY_COUNT(FILES); k++)
         for (uint64_t i = 1; i <= CLI_FRONTS_MAX; i++) {
             process_path(dev->dir, path, FILES[k][0], i, FILES[k][1]);
-            if (!cli_remove_tree(path)) return cli_fail(EXIT_FAILED, "%s: cannot be removed", path);
+            if (!cli_remove_tree(path)) return cli_fail(EXIT_FAILED, "cannot remove %s", path);
         }
     snprintf(path, sizeof(path), "%s/dev.json", dev->dir);
     (void)unlink(path);
@@ -343,7 +349,7 @@ static int died(const struct dev *dev, const char *name, uint64_t number)
     (void)waitpid(-1, NULL, WNOHANG);
     if (process_running(dev->dir, name, number) != 0) return 0;
     process_last_line(dev->dir, name, number, line);
-    return cli_fail(EXIT_FAILED, "%s %llu ended: %s", name, (unsigned long long)number, line);
+    return cli_fail(EXIT_FAILED, "%s %llu exited: %s", name, (unsigned long long)number, line);
 }
 
 /* 0, or an exit code after its message: a logd ended. */
@@ -368,7 +374,7 @@ static int wait_nodes(const struct dev *dev, struct cli_link *link)
         else if (died(dev, "logd", i) != 0)
             return EXIT_FAILED;
         else if (env_now_ms(link->env) > until)
-            return cli_fail(EXIT_FAILED, "logd %llu does not answer", (unsigned long long)i);
+            return cli_fail(EXIT_FAILED, "logd %llu is not responding", (unsigned long long)i);
         else
             cli_sleep(link, POLL_MS);
     }
@@ -411,7 +417,7 @@ static bool listens(uint64_t port)
 static int port_free(uint64_t port)
 {
     if (!listens(port)) return 0;
-    return cli_fail(EXIT_USAGE, "port %llu is in use; --port P takes others",
+    return cli_fail(EXIT_USAGE, "port %llu is in use; choose other ports with --port P",
                     (unsigned long long)port);
 }
 
@@ -442,7 +448,7 @@ static int start_fronts(struct dev *dev)
              waited += POLL_MS) {
             rv = died(dev, "chatd", j);
             if (rv == 0 && waited > UP_MS)
-                rv = cli_fail(EXIT_FAILED, "chatd %llu does not listen", (unsigned long long)j);
+                rv = cli_fail(EXIT_FAILED, "chatd %llu is not listening", (unsigned long long)j);
             (void)poll(NULL, 0, POLL_MS);
         }
     return rv;
@@ -457,7 +463,7 @@ static int print_login(const struct dev *dev, const char *user, uint64_t front)
     struct auth_grant grant = {
         .user = slice_str(user), .exp_ms = now_ms + TOKEN_DAYS * 86400000LL, .iat_ms = now_ms};
     if (auth_sign(&grant, slice_str(dev->secret), &token) != 0)
-        return cli_fail(EXIT_FAILED, "no token could be signed");
+        return cli_fail(EXIT_FAILED, "cannot sign a token");
     printf("  %-6s http%s://%s:%llu/#token=%.*s\n", user, dev->options->https ? "s" : "",
            host_or(dev, "127.0.0.1"), front_port(dev, front), (int)token.len,
            (const char *)token.data);
@@ -475,8 +481,8 @@ static int print_invitation(const struct dev *dev)
     if (rv == 0) rv = invite_issue(dev->cli, &options, &code);
     if (rv == 0)
         output_text(
-            "come in: %s/#join=%s\n         type your name there, once, and you are an "
-            "administrator\n",
+            "join:    %s/#join=%s\n         open this single-use link and enter your name to "
+            "become an administrator\n",
             dev->cluster.page, (const char *)code.data);
     cli_disconnect(dev->cli);
     return rv;
@@ -490,12 +496,13 @@ static int print_where(const struct dev *dev)
     int rv = print_invitation(dev);
     printf("page:    %s/\n", dev->cluster.page);
     if (dev->options->https) dev_https_explain(dev->dir);
-    printf("or log in by token (click one in each of two browsers, or a private window):\n");
+    printf(
+        "or log in as a test user (open each link in a different browser or a private window):\n");
     if (rv == 0) rv = print_login(dev, "alice", 1);
     if (rv == 0) rv = print_login(dev, "bob", fronts > 1 ? 2 : 1);
     printf("more:    %s/parley invite --uses 9 --dir %s\n", dev->bin, dev->dir);
     if (dev->options->host[0] == '\0')
-        printf("         started with --tls --host NAME, others in this network come in, too\n");
+        printf("         to let others on your network join, start with --tls --host NAME\n");
     printf("         %s/parley token USER --dir %s\n", dev->bin, dev->dir);
     printf("         %s/parley status --dir %s\n", dev->bin, dev->dir);
     if (dev->options->detach)
@@ -540,7 +547,7 @@ static void life_ended(const struct dev *dev, struct life *life, int status)
         snprintf(line, sizeof(line), "killed by signal %d", WTERMSIG(status));
     else
         process_last_line(dev->dir, life->name, life->number, line);
-    printf("%s %llu ended (%s), starts again in %lld s\n", life->name,
+    printf("%s %llu exited (%s), restarting in %lld s\n", life->name,
            (unsigned long long)life->number, line, (long long)life->pause_ms / 1000);
     fflush(stdout);
 }
@@ -592,7 +599,7 @@ static int wait_for_end(const struct dev *dev)
     process_signals(SIG_BLOCK, &set);
     int rv = process_note(dev->dir, "parley", 1, getpid()); /* For --stop in another terminal. */
     process_path(dev->dir, path, "parley", 1, ".pid");
-    printf("Ctrl-C ends it\n");
+    printf("press Ctrl-C to stop\n");
     fflush(stdout);
     if (rv == 0) keep_alive(dev, &set);
     printf("stopping\n");
@@ -616,7 +623,8 @@ static int dev_start(struct dev *dev)
     int rv = folder_open(dev);
     if (rv != 0) return rv;
     if (anything_runs(dev))
-        return cli_fail(EXIT_FAILED, "%s: a cluster runs already; --stop ends it", dev->dir);
+        return cli_fail(EXIT_FAILED, "a cluster is already running in %s; stop it with --stop",
+                        dev->dir);
     page_set(dev);
     rv = ports_free(dev);
     if (rv == 0) rv = folder_write(dev);
@@ -636,9 +644,10 @@ static int run(struct cli *cli)
     struct dev dev = {.cli = cli, .options = options, .dir = cli->dir};
     const char *why;
     if (cli->dir[0] == '\0' && cli_set_dir(cli->dir, "data", &why) != 0)
-        return cli_fail(EXIT_USAGE, "this folder's path is too long");
+        return cli_fail(EXIT_USAGE, "the current folder's path is too long");
     if (strpbrk(options->host, ",: ") != NULL)
-        return cli_fail(EXIT_USAGE, "--host %s: one name or IPv4 address of this machine",
+        return cli_fail(EXIT_USAGE,
+                        "--host %s: expected one host name or IPv4 address of this machine",
                         options->host);
     int rv = find_programs(&dev);
     if (rv != 0) return rv;
@@ -650,7 +659,7 @@ static int run(struct cli *cli)
             stop_all(&dev);
         }
         if (options->stop) {
-            printf("%s: %s\n", cli->dir, ran ? "stopped" : "nothing runs");
+            printf("%s: %s\n", cli->dir, ran ? "stopped" : "not running");
             return EXIT_FINE;
         }
         rv = folder_fresh(&dev);
@@ -667,7 +676,7 @@ const struct command COMMAND_DEV = {
     .summary = "Run a complete cluster on this machine",
     .details =
         "It starts logd and chatd on loopback, prints a link to the chat, and restarts any process "
-        "that ends until you press Ctrl-C. The data is kept for the next start.",
+        "that exits until you press Ctrl-C. The data is kept for the next start.",
     .example =
         "parley dev\n"
         "parley dev --detach --nodes 1 --dir scratch\n"

@@ -83,11 +83,12 @@ int dev_https_make(const char *dir, const char *host)
 
 void dev_https_explain(const char *dir)
 {
-    printf("trust:   browsers warn until their machine takes %s/https/ca.pem as an authority:\n",
-           dir);
     printf(
-        "         in the browser's settings, Certificates, Authorities, Import; for programs on\n");
+        "trust:   browsers show a warning until you trust the certificate authority "
+        "%s/https/ca.pem\n",
+        dir);
+    printf("         in a browser: Settings, Certificates, Authorities, Import\n");
     printf(
-        "         Debian into /usr/local/share/ca-certificates/parley.crt, and "
+        "         on Debian: copy it to /usr/local/share/ca-certificates/parley.crt and run "
         "update-ca-certificates\n");
 }

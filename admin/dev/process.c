@@ -139,7 +139,7 @@ void process_last_line(const char *dir, const char *name, uint64_t number, char 
 {
     char path[PATH_BYTES], line[256];
     process_path(dir, path, name, number, ".log");
-    snprintf(out, 256, "it said nothing");
+    snprintf(out, 256, "it printed no message");
     FILE *file = fopen(path, "re");
     if (file == NULL) return;
     while (fgets(line, sizeof(line), file) != NULL) {

@@ -75,16 +75,17 @@ int accounts_match(struct import *import, bool unconfirmed)
             if (refused->len > 0) buf_str(refused, ", ");
             escape_text(sql_text(person, MAIL), refused);
         }
-        output_progress("looking for people: %" PRIu64 " so far",
+        output_progress("matching users: %" PRIu64 " so far",
                         import->count.people_new + import->count.people_known);
     }
     if (refused_count == 0) return 0;
-    return cli_fail(EXIT_FAILED,
-                    "nothing was imported: %" PRIu64
-                    " accounts log in by an address of the archive, and have not confirmed that "
-                    "it is theirs: %.*s%s. If it is, --unconfirmed gives them those people's chats",
-                    refused_count, (int)refused->len, (const char *)refused->data,
-                    refused_count > UNCONFIRMED_SHOWN_MAX ? " ..." : "");
+    return cli_fail(
+        EXIT_FAILED,
+        "nothing was imported: %" PRIu64
+        " accounts have an unconfirmed email address that appears in the archive: %.*s%s. If they "
+        "really own those addresses, use --unconfirmed to give them the matching users' chats",
+        refused_count, (int)refused->len, (const char *)refused->data,
+        refused_count > UNCONFIRMED_SHOWN_MAX ? " ..." : "");
 }
 
 /* ---- new accounts ---- */
@@ -147,7 +148,7 @@ int accounts_make(struct import *import)
     for (uint64_t count = 1; err == 0 && stage_row(&import->stage, person); count++) {
         err = write_person(import, person);
         task_free_since(import->task, mark);
-        output_progress("making accounts: %" PRIu64 " so far", count);
+        output_progress("creating accounts: %" PRIu64 " so far", count);
     }
     return err;
 }

@@ -74,7 +74,8 @@ static int list_zip(struct archive *archive)
 {
     int code;
     archive->zip = zip_open(archive->path, ZIP_RDONLY, &code);
-    if (archive->zip == NULL) return archive_fail(archive, "", "this zip is damaged, or not whole");
+    if (archive->zip == NULL)
+        return archive_fail(archive, "", "the zip file is damaged or incomplete");
     for (zip_int64_t i = 0; i < zip_get_num_entries(archive->zip, 0); i++) {
         const char *name = zip_get_name(archive->zip, (zip_uint64_t)i, 0);
         if (name != NULL && !is_link(archive->zip, (zip_uint64_t)i)) list(archive, name, i, NULL);
@@ -83,7 +84,7 @@ static int list_zip(struct archive *archive)
         stage_ask(archive->stage,
                   "SELECT path FROM entries WHERE path GLOB '/*' OR '/' || path GLOB '*/../*'", "");
     if (!stage_row(archive->stage, odd)) return 0;
-    return archive_fail(archive, stage_text(odd, 0), "no export has a path that leads out of it");
+    return archive_fail(archive, stage_text(odd, 0), "this path points outside the archive");
 }
 
 static int list_file(struct archive *archive)
@@ -95,7 +96,7 @@ static int list_file(struct archive *archive)
     fclose(file);
     if (begins && memcmp(magic, "PK", 2) == 0) return list_zip(archive);
     if (begins && memcmp(magic, "\x1f\x8b", 2) == 0)
-        return archive_fail(archive, "", "it is packed with gzip: unpack it first");
+        return archive_fail(archive, "", "the file is compressed with gzip; decompress it first");
     const char *slash = strrchr(archive->path, '/');
     list(archive, slash == NULL ? archive->path : slash + 1, -1, archive->path);
     return 0;

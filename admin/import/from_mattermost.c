@@ -75,7 +75,7 @@ static int user_take(struct mattermost *from, json_t *user)
     const char *username = json_member_text(user, "username");
     size_t i, k;
     const json_t *team, *channel;
-    if (username[0] == '\0') return fail(from, "a user without a username");
+    if (username[0] == '\0') return fail(from, "a user has no username");
     snprintf(name, sizeof(name), "%s %s", json_member_text(user, "first_name"),
              json_member_text(user, "last_name"));
     bool guest = strstr(json_member_text(user, "roles"), "system_guest") != NULL;
@@ -118,7 +118,7 @@ static int direct_stage(struct mattermost *from, const json_t *members, char key
     const char *names[DIRECT_MEMBERS_MAX];
     size_t count = json_array_size(members), len = 0;
     if (count == 0 || count > DIRECT_MEMBERS_MAX)
-        return fail(from, "a direct chat without members, or with more than 8");
+        return fail(from, "a direct chat has no members, or more than 8");
     for (size_t i = 0; i < count; i++) {
         const json_t *member = json_array_get(members, i);
         names[i] = json_is_string(member) ? json_string_value(member)
@@ -193,7 +193,7 @@ static int message_take(struct mattermost *from, json_t *post, const char *chat,
              hash64_pair(slice_str(json_member_text(post, "message")),
                          slice_str(json_member_text(json_array_get(files, 0), "path"))));
     if (staged.at_ms <= 0 || staged.person[0] == '\0')
-        return fail(from, "a post without a user or a time (create_at)");
+        return fail(from, "a post has no user or no timestamp (create_at)");
     if (starts_with(json_member_text(post, "type"), "system_")) {
         stage_left_out(from->stage, LEFT_NOTICES, "");
         return 0;
@@ -258,8 +258,9 @@ static int line_take(void *arg, json_t *line)
     const char *type = json_member_text(line, "type");
     if (!from->versioned) {
         from->versioned = json_integer_value(json_object_get(line, "version")) == 1;
-        return from->versioned ? 0
-                               : fail(from, "no export of Mattermost: those begin with version 1");
+        return from->versioned
+                   ? 0
+                   : fail(from, "not a Mattermost export, which must start with version 1");
     }
     for (size_t i = 0; i < ARRAY_COUNT(TYPES); i++)
         if (strcmp(type, TYPES[i].type) == 0)

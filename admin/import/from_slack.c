@@ -69,7 +69,7 @@ static int chat_take(void *arg, json_t *chat)
     size_t i;
     json_t *member;
     if (key[0] == '\0' || json_member_text(chat, slack->list->folder)[0] == '\0')
-        return archive_fail(slack->archive, slack->list->path, "a chat without an id or a name");
+        return archive_fail(slack->archive, slack->list->path, "a chat has no id or no name");
     if (kind == STAGED_OPEN && is_true(chat, "is_private")) kind = STAGED_PRIVATE;
     stage_chat(slack->stage, key, kind, slack->list->titled ? json_member_text(chat, "name") : "",
                is_true(chat, "is_archived"));
@@ -199,7 +199,7 @@ static int message_take(void *arg, json_t *message)
         return 0;
     }
     if (time_of(ts) == 0)
-        return archive_fail(slack->archive, slack->day, "a message without a time (ts)");
+        return archive_fail(slack->archive, slack->day, "a message has no timestamp (ts)");
     struct staged_message staged = {.chat = slack->chat,
                                     .key = ts,
                                     .person = author_take(slack, message),

@@ -19,7 +19,7 @@ static const struct command_option OPTIONS[] = {
 
 static int stage_fail(const struct import *import)
 {
-    return cli_fail(EXIT_FAILED, "the temporary file, in TMPDIR or /var/tmp: %s",
+    return cli_fail(EXIT_FAILED, "cannot use the temporary file in TMPDIR or /var/tmp: %s",
                     err_text(import->stage.err));
 }
 
@@ -34,8 +34,30 @@ static int read_archive(struct import *import, const char *files)
     if (import->stage.err != 0) return stage_fail(import);
     if (rv != 0 || import->source != NULL) return rv;
     return archive_fail(archive, "",
-                        "no export of Slack, which has users.json and channels.json, nor of "
-                        "Mattermost, which has import.jsonl");
+                        "not a Slack export (no users.json and channels.json) or a Mattermost "
+                        "export (no import.jsonl)");
+}
+
+/* The values in --json stay as programs know them; this is how they are shown to people. */
+static const char *remark_text(const char *value)
+{
+    static const char *const TEXTS[][2] = {
+        {"left out", "skipped"},
+        {"made groups", "imported as groups"},
+        {"direct chats of two who have one here already",
+         "direct chats between users who already have one"},
+        {"mail addresses that two people have", "email addresses shared by two users"},
+        {"chats that exist already, with other messages",
+         "chats that already exist with different messages"},
+        {"days of chats that the archive does not list",
+         "message files of chats that the archive does not list"},
+        {"pictures of custom emoji", "custom emoji images"},
+        {"reactions beyond 900 to one message", "reactions over the limit of 900 per message"},
+        {LEFT_NOTICES, "system messages (joins and the like)"},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(TEXTS); i++)
+        if (strcmp(value, TEXTS[i][0]) == 0) return TEXTS[i][1];
+    return value;
 }
 
 /* Print one line for each kind of thing that was skipped or changed, with a count and examples.
@@ -56,7 +78,8 @@ static json_t *print_remarks(struct stage *stage)
         struct slice first = sql_text(row, 3);
         json_array_append_new(remarks, json_pack("{s:s, s:s, s:I, s:o}", "how", how, "what", what,
                                                  "count", count, "first", json_of_text(first)));
-        output_text("%s: %s: %lld%s", how, what, count, first.len > 0 ? ", such as " : "");
+        output_text("%s: %s: %lld%s", remark_text(how), remark_text(what), count,
+                    first.len > 0 ? ", such as " : "");
         output_escaped(first);
         output_text("\n");
     }
@@ -67,7 +90,7 @@ static void print_result(struct import *import)
 {
     output_text(
         "imported from %s: %" PRIu64 " chat%s, %" PRIu64 " message%s, %" PRIu64 " file%s, %" PRIu64
-        " account%s\nhere before: %" PRIu64 " chat%s, %" PRIu64 " account%s\n",
+        " account%s\nalready present: %" PRIu64 " chat%s, %" PRIu64 " account%s\n",
         import->source->name, PLURAL(import->count.chats_new), PLURAL(import->count.messages),
         PLURAL(import->count.files), PLURAL(import->count.people_new),
         PLURAL(import->count.chats_before), PLURAL(import->count.people_known));
@@ -96,13 +119,13 @@ static int write_cluster(struct cli *cli, struct import *import, bool unconfirme
     record_end(cli->link, audit, err != 0 ? err : import->stage.err);
     if (import->stage.err != 0) return stage_fail(import);
     if (err != 0)
-        return cli_fail(EXIT_FAILED, "the import is not whole, run it again to go on: %s",
+        return cli_fail(EXIT_FAILED, "the import is incomplete; run it again to continue: %s",
                         err_text(err));
     print_result(import);
     if (import->count.chats_other == 0) return EXIT_FINE;
     return cli_fail(EXIT_FAILED,
                     "%" PRIu64
-                    " chats were imported from another archive before: they stay as they are",
+                    " chats were already imported from another archive, and were left unchanged",
                     import->count.chats_other);
 }
 

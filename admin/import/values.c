@@ -62,7 +62,7 @@ static int object_end(struct values *values)
 static int take_inside(struct values *values, uint8_t c)
 {
     if (values->text.len >= (size_t)VALUE_MIB_MAX << 20)
-        return fail_at(values, values->text_line, "an object of more than 64 MiB");
+        return fail_at(values, values->text_line, "an object is larger than 64 MiB");
     buf_u8(&values->text, c);
     if (values->escaped)
         values->escaped = false;
@@ -82,12 +82,12 @@ static int take_between(struct values *values, uint8_t c)
     bool first = !values->any;
     if (c == ' ' || c == '\n' || c == '\r' || c == '\t') return 0;
     if (first && (c == 0xef || c == 0xbb || c == 0xbf)) return 0; /* The byte order mark. */
-    if (first && c >= 0xfe) return fail_at(values, 1, "it is UTF-16: save it as UTF-8");
+    if (first && c >= 0xfe) return fail_at(values, 1, "the file is UTF-16; save it as UTF-8");
     values->any = true;
     values->text_line = values->line;
     if (c == '{') return take_inside(values, c);
     if (!(first ? c == '[' : values->in_array && (c == ',' || c == ']')))
-        return fail_at(values, values->line, "a JSON object was expected");
+        return fail_at(values, values->line, "expected a JSON object");
     values->in_array = c != ']';
     return 0;
 }
@@ -110,7 +110,7 @@ int values_each(struct archive *archive, const char *path, int (*each)(void *arg
     }
     if (rv == 0 && got < 0) rv = archive_fail(archive, path, entry.why);
     if (rv == 0 && (values.depth > 0 || values.in_array || !values.any))
-        rv = fail_at(&values, values.line, "the file ends too early");
+        rv = fail_at(&values, values.line, "unexpected end of file");
     archived_close(&entry);
     buf_free(&values.text);
     return rv;

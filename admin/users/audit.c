@@ -23,7 +23,7 @@ struct audit_options {
 static const struct command_option OPTIONS[] = {
     {"since", "DATE", "Start at this time, in UTC (default: 30 days ago)",
      OPTION_DATE(audit_options, since_ms)},
-    {"user", "NAME", "Show only what this user did or had done to them, by name or id",
+    {"user", "NAME", "Show only actions by or on this user, given by name or id",
      OPTION_NONEMPTY(audit_options, who), .alias = "who"},
     {"action", "ACTION", "Show only one action, such as user.role, or one family, such as user",
      OPTION_TEXT(audit_options, what), .alias = "what"},
@@ -81,7 +81,7 @@ static void print_row(struct audit_log *log, int64_t time_ms, const json_t *entr
               json_member_text(entry, "how"), text);
     if (from[0] != '\0') buf_printf(text, ", from %s", from);
     if (strcmp(end, "done") != 0)
-        buf_printf(text, ": %s", end[0] == '\0' ? "no end is known" : end);
+        buf_printf(text, ": %s", end[0] == '\0' ? "outcome unknown" : end);
     buf_u8(text, 0);
     char date[CERT_DATE_BYTES];
     cert_date(time_ms, date);

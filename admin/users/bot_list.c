@@ -34,7 +34,7 @@ static int run(struct cli *cli)
         db_scan(cli->link->task,
                 query_attributes(slice_str(DIRECTORY_PEOPLE),
                                  slice_str(DIRECTORY_SUBJECT USER_STREAM BOT_ID), PAGE_BOTS));
-    output_row(&table, NULL, "name\tid\tlast here");
+    output_row(&table, NULL, "name\tid\tlast seen");
     int count = PAGE_BOTS;
     while (count == PAGE_BOTS)
         count = list_page(cli->link, scan, &table);

@@ -11,7 +11,7 @@
 int bot_groups_add(void *field, const char *value, const char **why)
 {
     struct bot_groups *groups = field;
-    *why = "32 groups at most";
+    *why = "at most 32 groups are allowed";
     if (groups->count == BOT_GROUPS_MAX) return -1;
     groups->names[groups->count++] = value;
     return 0;
@@ -20,10 +20,11 @@ int bot_groups_add(void *field, const char *value, const char **why)
 int bot_check_options(const struct cli *cli, bool needs_server)
 {
     const struct bot_options *options = cli->options;
-    if (options->groups.count != 1) return cli_fail(EXIT_USAGE, "--chat CHAT is needed: one group");
+    if (options->groups.count != 1)
+        return cli_fail(EXIT_USAGE, "--chat CHAT is required, exactly once");
     bool web = starts_with(options->to, "https://") || starts_with(options->to, "http://");
     if (needs_server && (!web || strlen(options->to) > RELAY_URL_BYTES_MAX))
-        return cli_fail(EXIT_USAGE, "--to https://... is needed: the address of a server");
+        return cli_fail(EXIT_USAGE, "--to is required, with the server's http:// or https:// URL");
     return 0;
 }
 

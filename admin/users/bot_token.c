@@ -15,7 +15,7 @@ static int change_bot(struct cli *cli, const char *action, struct bot *bot,
     if (rv != 0) return rv;
     bot->id = slice_str(user->id);
     if (!id_is_bot(bot->id))
-        return cli_fail(EXIT_USAGE, "%s is no bot: `parley bot list` tells them", cli->words[0]);
+        return cli_fail(EXIT_USAGE, "%s is not a bot; see `parley bot list`", cli->words[0]);
     rv = record_begin(cli, cli->link, action, user->id, "", &audit);
     if (rv != 0) return rv;
     int err = change(cli->link->task, bot);
@@ -53,7 +53,7 @@ static int run_remove(struct cli *cli)
     int rv = change_bot(cli, "bot.remove", &bot, remove_bot);
     if (rv != 0) return rv;
     const char *id = bot.id.data;
-    return output_result(json_pack("{s:s}", "user", id), "%s is removed\n", id);
+    return output_result(json_pack("{s:s}", "user", id), "removed %s\n", id);
 }
 
 const struct command COMMAND_BOT_TOKEN = {

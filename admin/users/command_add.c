@@ -37,7 +37,8 @@ static int make_room(struct task *task, struct slice group)
     int rv =
         bot_count_hooks(task, command_key(task, group, slice_str("")), COMMANDS_MAX, &rows, &full);
     if (!full || drop_orphan(task, group, rows)) return rv;
-    return cli_fail(EXIT_FAILED, "there are %d of them: no more are allowed", COMMANDS_MAX);
+    return cli_fail(EXIT_FAILED, "the group already has %d commands, which is the limit",
+                    COMMANDS_MAX);
 }
 
 static void store_command(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn)
@@ -61,9 +62,11 @@ static int run(struct cli *cli)
     int rv = bot_check_options(cli, true);
     if (rv != 0) return rv;
     if (!command_named(slice_str(cli->words[0])))
-        return cli_fail(EXIT_USAGE, "a command has small letters, digits, - and _: deploy");
+        return cli_fail(
+            EXIT_USAGE,
+            "a command name may contain only lowercase letters, digits, - and _, such as deploy");
     if (help.len > COMMAND_HELP_BYTES_MAX || utf8_valid_bytes(help) != help.len)
-        return cli_fail(EXIT_USAGE, "its help has at most %d bytes of UTF-8",
+        return cli_fail(EXIT_USAGE, "the help text must be valid UTF-8 of at most %d bytes",
                         COMMAND_HELP_BYTES_MAX);
 
     struct bot_setup setup = {.action = "command.add", .configure = store_command};

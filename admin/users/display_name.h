@@ -14,7 +14,8 @@ static inline int display_name(const char *typed, struct slice *name)
     if (name->len > 0 && name->len <= ACCOUNT_NAME_BYTES_MAX &&
         utf8_valid_bytes(*name) == name->len)
         return 0;
-    return cli_fail(EXIT_USAGE, "a name has 1 to %d bytes of UTF-8", ACCOUNT_NAME_BYTES_MAX);
+    return cli_fail(EXIT_USAGE, "a name must be 1 to %d bytes of valid UTF-8",
+                    ACCOUNT_NAME_BYTES_MAX);
 }
 
 #endif /* ADMIN_USERS_DISPLAY_NAME_H_ */

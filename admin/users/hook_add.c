@@ -47,7 +47,9 @@ static int add_outgoing(struct cli *cli)
     int rv = bot_setup_begin(cli, &setup);
     if (rv == 0)
         rv = bot_count_hooks(cli->link->task, slice_str(HOOKS_TARGET), RELAYS_MAX, &rows, &full);
-    if (full) return cli_fail(EXIT_FAILED, "there are %d of them: no more are allowed", RELAYS_MAX);
+    if (full)
+        return cli_fail(EXIT_FAILED, "there are already %d outgoing webhooks, which is the limit",
+                        RELAYS_MAX);
     if (rv == 0) rv = bot_setup_finish(cli, &setup);
     if (rv != 0) return rv;
     return output_result(json_pack("{s:s, s:s}", "user", setup.bot.id.data, "secret", setup.secret),

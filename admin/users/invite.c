@@ -42,7 +42,7 @@ int invite_issue(struct cli *cli, const struct invite_options *options, struct s
 {
     struct cli_link *link = cli->link;
     if (options->admin && options->guest)
-        return cli_fail(EXIT_USAGE, "give --admin or --guest, not both");
+        return cli_fail(EXIT_USAGE, "--admin and --guest cannot be used together");
     if (options->guest && client_level(link->client) < LEVEL_GUESTS)
         return cli_fail(EXIT_FAILED, "--guest: %s", err_text(ERR_LEVEL));
     const char *group = options->group;
@@ -68,7 +68,7 @@ int invite_issue(struct cli *cli, const struct invite_options *options, struct s
     if (rv != 0) return rv;
     int err = invite_create(link->task, &invite, code);
     record_end(link, audit, err);
-    return err == 0 ? 0 : cli_fail(EXIT_FAILED, "no invitation: %s", err_text(err));
+    return err == 0 ? 0 : cli_fail(EXIT_FAILED, "cannot create the invitation: %s", err_text(err));
 }
 
 static int run(struct cli *cli)
@@ -87,7 +87,7 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_INVITE = {
     .name = "invite",
-    .summary = "Print a link with which people create an account",
+    .summary = "Print an invitation link that lets people create an account",
     .example =
         "parley invite --admin --url https://chat.example.org\nparley invite --uses 20 --days 3",
     .shared = CLI_CLUSTER,

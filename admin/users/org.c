@@ -49,9 +49,9 @@ static int run_people(struct cli *cli)
     static const struct org_setting PEOPLE = {
         ORG_PEOPLE,
         "org.people",
-        "all or shared",
-        {{PEOPLE_ALL, "people see everybody in the organisation"},
-         {PEOPLE_SHARED, "people see those with whom they share a group"}}};
+        "expected all or shared",
+        {{PEOPLE_ALL, "users see everyone in the organization"},
+         {PEOPLE_SHARED, "users see only people who share a group with them"}}};
     return show_or_set(cli, &PEOPLE);
 }
 
@@ -60,10 +60,10 @@ static int run_notices(struct cli *cli)
     static const struct org_setting NOTICES = {
         ORG_NOTICES,
         "org.notices",
-        "text, name or none",
-        {{NOTICES_TEXT, "notices on people's devices tell who says what"},
-         {NOTICES_NAME, "notices on people's devices tell who wrote, and in which chat"},
-         {NOTICES_NONE, "notices on people's devices tell that there is a message"}}};
+        "expected text, name or none",
+        {{NOTICES_TEXT, "push notifications show the sender and the text"},
+         {NOTICES_NAME, "push notifications show the sender and the chat"},
+         {NOTICES_NONE, "push notifications say only that there is a message"}}};
     return show_or_set(cli, &NOTICES);
 }
 

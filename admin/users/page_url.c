@@ -7,7 +7,7 @@ int page_url_check(void *field, const char *value, const char **why)
 {
     (void)field;
     *why =
-        "where people open the page begins with https:// or http://, and has no blanks or quotes";
+        "the web client's URL must start with https:// or http://, and contain no spaces or quotes";
     if (strncasecmp(value, "https://", 8) != 0 && strncasecmp(value, "http://", 7) != 0) return -1;
     return strpbrk(value, " \t\r\n\"\\") == NULL ? 0 : -1;
 }
@@ -23,7 +23,7 @@ int page_url(struct cli *cli, const char *url, char out[CLI_PATH_BYTES])
     }
     int rv = cli_find_nodes(cli);
     if (rv == 0 && cli->dir[0] == '\0' && cli->port == 0 && !cli->guessed)
-        return cli_fail(EXIT_USAGE, "--url https://... is needed: where people open the page");
+        return cli_fail(EXIT_USAGE, "--url https://... is required: the address of the web client");
     struct cli_cluster cluster;
     if (rv == 0) rv = cli_cluster_find(cli, &cluster);
     if (rv == 0) memcpy(out, cluster.page, sizeof(cluster.page));

@@ -309,12 +309,13 @@ static int find_named(struct cli_link *link, const char *typed, enum newcomer ne
     }
     words_free(&words);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
-    if (exact > 1) return refuse(typed, "is what several are called: give the id", page);
+    if (exact > 1) return refuse(typed, "matches several users; use one of their ids", page);
     if (exact == 1 && may_come && newcomer == NEWCOMER_NOT_NAME)
-        return refuse(typed, "is nobody's id. Give that of", page);
-    if (exact == 0 && page->count > 0) return refuse(typed, "is nobody. There is", page);
+        return refuse(typed, "is not a user id; use the id of this user", page);
+    if (exact == 0 && page->count > 0)
+        return refuse(typed, "matches no user exactly; similar users", page);
     if (exact == 0 && !may_come)
-        return cli_fail(EXIT_FAILED, "%.80s is nobody: no id, no log-in name, and nobody's name",
+        return cli_fail(EXIT_FAILED, "no user matches \"%.80s\" (searched ids, logins and names)",
                         typed);
     if (exact == 1) {
         *out = page->people[0];
@@ -339,7 +340,7 @@ static int find_rivals(struct cli_link *link, struct page *page, const struct pe
     for (unsigned i = 0; i < page->count; i++)
         rivals |= strcmp(page->people[i].id, known->id) != 0;
     snprintf(why, sizeof(why),
-             "is ambiguous. Write u/%s for the user with this id, or give the id of", known->id);
+             "is ambiguous; write u/%s for the user with this id, or use the id of", known->id);
     return rivals ? refuse(known->id, why, page) : 0;
 }
 

@@ -38,7 +38,8 @@ static int print_token(struct task *task, const struct token_options *options, c
     struct buf *token = task_buf(task);
     if (auth_sign(&grant, secret, token) != 0)
         return cli_fail(EXIT_USAGE,
-                        "a user id is 1-64 of A-Za-z0-9._@+=|:~-, the first a letter or digit");
+                        "a user id has 1 to 64 characters from A-Za-z0-9._@+=|:~-, and starts with "
+                        "a letter or digit");
     output_text("%.*s\n", (int)token->len, (const char *)token->data);
     return EXIT_FINE;
 }
@@ -62,7 +63,7 @@ static int run(struct cli *cli)
 const struct command COMMAND_TOKEN = {
     .name = "token",
     .arguments = "USER",
-    .summary = "Print a JWT with which a client connects as USER",
+    .summary = "Print a JWT that lets a client connect as USER",
     .example = "parley token carol\nparley token carol --key private.pem --ttl 3600",
     COMMAND_OPTIONS(token_options, OPTIONS),
     .run = run,

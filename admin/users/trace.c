@@ -111,7 +111,7 @@ static int follow(struct trace *trace, uint64_t seconds)
     if (err == 0)
         err = cli_run(link, &trace->listening, LISTEN_MS) ? set_lease(trace, true) : ERR_TIMEOUT;
     if (err == 0)
-        output_note("parley: follows %s for %" PRIu64 " s; times are UTC\n", trace->user, seconds);
+        output_note("parley: tracing %s for %" PRIu64 " s; times are UTC\n", trace->user, seconds);
     uint64_t now_ms = env_now_ms(link->env), until_ms = now_ms + seconds * 1000;
     for (; err == 0 && now_ms < until_ms; now_ms = env_now_ms(link->env)) {
         uint64_t left_ms = until_ms - now_ms;
@@ -132,7 +132,7 @@ static int run(struct cli *cli)
     struct person_view *user = person_new(cli->link->task);
     rv = people_find_any(cli->link, cli->words[0], user);
     if (rv == 0 && !user->known)
-        output_note("parley: %s is nobody in `parley user list`, and is taken for an id\n",
+        output_note("parley: no user matches %s in `parley user list`; treating it as an id\n",
                     user->id);
     if (rv == 0) rv = record_begin(cli, cli->link, "trace", user->id, "", &audit);
     if (rv != 0) return rv;

@@ -12,7 +12,7 @@ static int deactivate(struct cli *cli)
         .details = "",
         .sets = {{.key = slice_str(USER_OFF), .value = db_time(task, env_wall_ms(task->env))},
                  reset_links_cut(task)},
-        .result = "is deactivated: nobody signs in as them",
+        .result = "is deactivated and can no longer log in",
         .json_key = "active",
         .json_value = json_false()};
     return user_change(cli, &change);
@@ -24,7 +24,7 @@ static int activate(struct cli *cli)
         .action = "user.activate",
         .details = "",
         .sets = {{.key = slice_str(USER_OFF), .flags = TXN_SET_DROP}},
-        .result = "may sign in",
+        .result = "is active and can log in",
         .json_key = "active",
         .json_value = json_true()};
     int rv = cli_connect_to_change(cli);

@@ -39,7 +39,7 @@ int user_change(struct cli *cli, const struct user_change *change)
         char *name = person_text(user);
         rv = output_result(
             json_pack("{s:s, s:O}", "user", user->id, change->json_key, change->json_value),
-            "%s %s%s\n", name, change->result, user->known ? "" : "; they never signed in so far");
+            "%s %s%s\n", name, change->result, user->known ? "" : "; they have never logged in");
         free(name);
     }
     json_decref(change->json_value);

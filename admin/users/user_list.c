@@ -9,7 +9,7 @@ struct list_options {
 static const struct command_option OPTIONS[] = {
     {"limit", "N", "List at most N users",
      OPTION_NUMBER(list_options, limit, 1, 100000, "users", 1000)},
-    {"after", "KEY", "Continue a list, from the key that it ended with",
+    {"after", "KEY", "Continue after KEY, which the previous list printed",
      OPTION_TEXT(list_options, after)},
     {0},
 };
@@ -24,7 +24,7 @@ static void add_row(void *arg, const struct person_view *user)
 {
     struct listing_users *list = arg;
     char seen[CERT_DATE_BYTES], state[USER_STATE_BYTES];
-    if (!list->any) output_row(&list->table, NULL, "name\tlogs in as\tid\tlast here\t");
+    if (!list->any) output_row(&list->table, NULL, "name\tlogin\tid\tlast seen\t");
     list->any = true;
     output_row(&list->table, user_json(user, list->now_ms), "%s\t%s\t%s\t%s\t%s",
                or_dash(user->name), or_dash(user->login), user->id, user_last_seen(user, seen),
@@ -46,7 +46,8 @@ static int run(struct cli *cli)
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
     fflush(stdout);
     /* The key has no quotes in it. Scripts need this line too, so --json does not hide it. */
-    if (next[0] != '\0') fprintf(stderr, "parley: there are others: --after '%s' goes on\n", next);
+    if (next[0] != '\0')
+        fprintf(stderr, "parley: there are more users; continue with --after '%s'\n", next);
     return EXIT_FINE;
 }
 

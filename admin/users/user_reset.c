@@ -40,7 +40,7 @@ static int user_reset(struct cli *cli)
     if (err == 0) return print_link(task, page, &link);
     return cli_fail(
         EXIT_FAILED, "%s: %s", cli->words[0],
-        err == ERR_NOT_FOUND ? "has no account here, or it is deactivated" : err_text(err));
+        err == ERR_NOT_FOUND ? "the user has no account, or it is deactivated" : err_text(err));
 }
 
 static int user_add(struct cli *cli)
@@ -72,7 +72,7 @@ static int user_add(struct cli *cli)
 const struct command COMMAND_USER_RESET = {
     .name = "user reset",
     .arguments = "USER",
-    .summary = "Print a link with which a user sets a new password",
+    .summary = "Print a password reset link for a user",
     .details = "The link is valid for a day. " USER_ARGUMENT_HELP,
     .example = "parley user reset anna@example.org --url https://chat.example.org",
     .shared = CLI_CLUSTER,
@@ -83,7 +83,7 @@ const struct command COMMAND_USER_RESET = {
 const struct command COMMAND_USER_ADD = {
     .name = "user add",
     .arguments = "NAME",
-    .summary = "Create an account, and print a link with which its owner sets a password",
+    .summary = "Create an account, and print a link for setting its password",
     .details = "The link is valid for a week.",
     .example = "parley user add 'Anna Berg' --url https://chat.example.org",
     .shared = CLI_CLUSTER,

@@ -13,11 +13,11 @@ static int run(struct cli *cli)
 
     if (user->joined_ms > 0) cert_date(user->joined_ms, joined);
     const char *const rows[][2] = {{"name", or_dash(user->name)},
-                                   {"logs in as", or_dash(user->login)},
+                                   {"login", or_dash(user->login)},
                                    {"id", user->id},
                                    {"joined", joined},
-                                   {"last here", user_last_seen(user, seen)},
-                                   {"is", user_state(user, now_ms, state)}};
+                                   {"last seen", user_last_seen(user, seen)},
+                                   {"status", user_state(user, now_ms, state)}};
     struct output_table table = {0};
     for (size_t i = 0; i < ARRAY_COUNT(rows); i++)
         if (rows[i][1][0] != '\0') output_row(&table, NULL, "%s\t%s", rows[i][0], rows[i][1]);

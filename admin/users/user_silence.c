@@ -17,7 +17,7 @@ static int run(struct cli *cli)
 {
     uint64_t hours = ((const struct silence_options *)cli->options)->hours;
     if (hours == OPTION_UNSET)
-        return cli_fail(EXIT_USAGE, "--hours N is needed: for how long; 0 ends it");
+        return cli_fail(EXIT_USAGE, "--hours N is required; use 0 to unsilence the user");
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct task *task = cli->link->task;
@@ -25,7 +25,7 @@ static int run(struct cli *cli)
         .action = "user.silence",
         .details = "no longer",
         .sets = {{.key = slice_str(USER_SILENCE), .value = db_time(task, 0)}},
-        .result = "may write again",
+        .result = "is no longer silenced",
         .json_key = "hours",
         .json_value = json_of_uint(hours)};
     if (hours > 0) {

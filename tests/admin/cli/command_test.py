@@ -87,10 +87,10 @@ class Every(unittest.TestCase):
                 (["stauts"], '"stauts"'),
                 (["--nodes", NOWHERE, "status"], "options come after the command"),
                 (["cluster", "add", f"{NOWHERE},{NOWHERE}"], "without commas"),
-                (["bench", "chat", "--nodes", NOWHERE], "--fronts HOST:PORT,... is needed"),
+                (["bench", "chat", "--nodes", NOWHERE], "--frontends HOST:PORT,..."),
                 (["setup", "a,b,c"], "alone, without"),
                 (["setup", "a", "--host", "https://chat.example"], "alone, without https://"),
-                (["invite", *HERE, "--url", "chat.example"], "begins with https://"),
+                (["invite", *HERE, "--url", "chat.example"], "start with https://"),
                 ([*export, "--until", "2026-02-30"], "no such day"),
                 ([*export, "--since", "24-12-26"], "the year first"),
                 ([*backup, "open", "--key", ""], "the value is empty"),
@@ -169,7 +169,7 @@ class OnACluster(unittest.TestCase):
     def test_what_changes_a_cluster_says_which(self):
         for words, changes in self.table("plain"):
             done = run(*words, *HERE)
-            said = re.search(f"acts on cluster [0-9a-f]{{16}} of 127.0.0.1:{PORT + 1}\n", done.stderr)
+            said = re.search(f"using cluster [0-9a-f]{{16}} at 127.0.0.1:{PORT + 1}\n", done.stderr)
             self.assertEqual((done.returncode, bool(said)), (0, changes), done)
 
     def test_programs_get_json_and_nothing_else(self):
@@ -256,8 +256,8 @@ class OnACluster(unittest.TestCase):
 
     def test_trace_takes_a_log_in_name_and_tells_of_one_that_is_nobodys(self):
         zoe = User.joined("Zoe Miller", "z.miller")
-        self.assertIn(f"follows {zoe.id} ", run("trace", "z.miller", "--seconds", 1, *HERE).stderr)
-        self.assertIn("zoey is nobody", run("trace", "zoey", "--seconds", 1, *HERE).stderr)
+        self.assertIn(f"tracing {zoe.id} ", run("trace", "z.miller", "--seconds", 1, *HERE).stderr)
+        self.assertIn("no user matches zoey", run("trace", "zoey", "--seconds", 1, *HERE).stderr)
 
     def test_a_node_whose_number_nobody_knows_has_none(self):
         logd = [os.path.join(os.path.dirname(os.environ["RELEASE"]), "logd"), "--node", "1", "--dir",

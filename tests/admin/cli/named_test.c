@@ -136,5 +136,5 @@ Test(named, the_cluster_is_told)
     cr_redirect_stderr();
     cr_expect_eq(act_on(host), 0);
     fflush(stderr);
-    cr_assert_stderr_eq_str("parley: acts on cluster 00000000000000aa of 127.0.0.1:7001\n");
+    cr_assert_stderr_eq_str("parley: using cluster 00000000000000aa at 127.0.0.1:7001\n");
 }

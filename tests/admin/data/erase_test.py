@@ -123,15 +123,15 @@ class Many(unittest.TestCase):
         dave.send(group, "new")
         helper("keep", held, "--forever")
         self.assertEqual(parley("org", "keep", "groups", "--days", 30),
-                         "groups keep 30 days\ndirect chats keep all\n")
-        until(lambda: "records 3 to 3; kept: 30 days as all" in helper("keep", group))
-        self.assertIn("records 1 to 1; kept: all", helper("keep", direct(carol, dave)))
-        self.assertIn("records 1 to 2; kept: all", helper("keep", held))
-        self.assertIn("30 days as all", parley("keep", held, "--as-all"))
+                         "groups: 30 days\ndirect chats: forever\n")
+        until(lambda: "records 3 to 3; retention: 30 days (the organization's default)" in helper("keep", group))
+        self.assertIn("records 1 to 1; retention: forever", helper("keep", direct(carol, dave)))
+        self.assertIn("records 1 to 2; retention: forever", helper("keep", held))
+        self.assertIn("30 days (the organization's default)", parley("keep", held, "--as-all"))
         parley("org", "keep", "--days", 40)
         until(lambda: "no records" in helper("keep", direct(carol, dave)))
         until(lambda: "no records" in helper("keep", held))
-        self.assertEqual(parley("org", "keep", "--forever"), "groups keep all\ndirect chats keep all\n")
+        self.assertEqual(parley("org", "keep", "--forever"), "groups: forever\ndirect chats: forever\n")
 
 
 unittest.main()

@@ -124,13 +124,13 @@ class Export(unittest.TestCase):
                 ["unshare", "--map-root-user", "--mount", "sh", "-c",
                  f'mount -t tmpfs -o {room} none "$0" || exit; "$@"; echo "exit $?"; ls -A "$0"', disk,
                  *command("chat", "export", self.group, disk / "out")], capture_output=True, text=True)
-            self.assertIn("out was not written: No space left on device", done.stderr)
+            self.assertIn("out: No space left on device", done.stderr)
             self.assertEqual(done.stdout, "exit 1\n")
 
     def test_what_is_asked_for_wrongly_leaves_nothing(self):
         self.assertIn("no such chat", parley("chat", "export", "c/none", WORK / "full", code=1))
         self.assertEqual(list(WORK.glob("full*")), [])
-        self.assertIn("there already", parley("chat", "export", "all", WORK, code=1))
+        self.assertIn("already exists", parley("chat", "export", "all", WORK, code=1))
 
 
 @unittest.skipUnless(MINIO.exists(), "admin/install brings it where there is micromamba")
@@ -154,7 +154,7 @@ class InBucket(unittest.TestCase):
 
         until(brought)
         carol.send(chat, "in the bucket", media=[{"id": file}])
-        self.assertIn("name it by --s3", parley("chat", "export", chat, WORK / "s3-out", code=1))
+        self.assertIn("pass the --s3", parley("chat", "export", chat, WORK / "s3-out", code=1))
         parley("chat", "export", chat, WORK / "s3-out", *bucket)
         self.assertTrue((WORK / "s3-out/files" / file / "large").read_bytes() == content)
 

@@ -79,7 +79,7 @@ class Slack(unittest.TestCase):
         self.assertIn("Slack: 4 chats, 10 messages, 1 file, 3 accounts", self.told)
         self.assertIn("files that are not in the archive: 1, such as lost.pdf", self.told)
         self.assertIn("stray/2017-07-14.json", self.told)
-        self.assertIn("imported an archive of Slack", helper("audit"))
+        self.assertIn("imported an archive from Slack", helper("audit"))
 
     def test_messages_come_in_the_order_of_their_times_with_all_about_them(self):
         first, picture, bot = self.alice.events(self.cafe, fold=True)
@@ -124,7 +124,7 @@ class Slack(unittest.TestCase):
         self.assertIn("0 chats, 0 messages, 0 files, 0 accounts",
                       parley("import", unpacked("one", self.files)))
         later = {**self.files, "caf\u00e9/2017-07-15.json": [said("Uonea", 90000, "later")]}
-        self.assertIn("exist already, with other messages: 1, such as caf\u00e9",
+        self.assertIn("already exist with different messages: 1, such as caf\u00e9",
                       parley("import", zipped("later.zip", later), code=1))
         self.assertEqual(self.alice.events(self.cafe), before)
 
@@ -179,13 +179,13 @@ class Guards(unittest.TestCase):
         (WORK / "changed.zip").write_bytes(whole.replace(b"its bytes", b"bad bytes"))
         before = people_count()
         for archive, why in [
-                (WORK / "nowhere", "No such file"), (WORK / "cut.zip", "not whole"),
+                (WORK / "nowhere", "No such file"), (WORK / "cut.zip", "incomplete"),
                 (WORK / "changed.zip", "CRC"),
-                (zipped("foreign.zip", {"a.txt": b"a"}), "no export of Slack"),
-                (zipped("lines.zip", {"a.jsonl": {"a": 1}}), "no export of Mattermost"),
-                (zipped("odd.zip", {**good, "../a": b"a"}), "../a: no export has a path"),
+                (zipped("foreign.zip", {"a.txt": b"a"}), "not a Slack export"),
+                (zipped("lines.zip", {"a.jsonl": {"a": 1}}), "not a Mattermost export"),
+                (zipped("odd.zip", {**good, "../a": b"a"}), "../a: this path points outside"),
                 (zipped("json.zip", {**good, day: b'[\n{"ts":1 2}]'}), f"{day}: line 2"),
-                (zipped("half.zip", {**good, day: b"["}), "ends too early"),
+                (zipped("half.zip", {**good, day: b"["}), "unexpected end"),
                 (zipped("wide.zip", {**good, day: "[]".encode("utf-16")}), "UTF-16")]:
             self.assertIn(why, parley("import", archive, code=1))
         self.assertEqual(people_count(), before)
@@ -200,7 +200,7 @@ class Guards(unittest.TestCase):
         before = people_count()
         self.assertIn("alice@here.example, bob@here.example", parley("import", archive, code=1))
         self.assertEqual(people_count(), before)
-        self.assertIn("made groups", parley("import", archive, "--unconfirmed"))
+        self.assertIn("imported as groups", parley("import", archive, "--unconfirmed"))
         self.assertEqual(texts(bob.events(direct(alice, bob))), ["said here"])
         (event,) = alice.events(until(lambda: alice.chats().get("alice here, bob here"))["c"])
         self.assertEqual((event["u"], event["b"]["text"]), (bob.id, "said there"))

@@ -338,8 +338,8 @@ Test(account, an_operator_adds_somebody_who_then_comes_by_the_link)
     operate(0, "show max", user_of(b.cookie));
     operate(0, "show zoe", "administrator");
     operate(1, "show zo", "Zoë (");
-    operate(1, "show carol", "is nobody");
-    operate(0, "role carol admin", "never signed in");
+    operate(1, "show carol", "no user matches");
+    operate(0, "role carol admin", "never logged in");
     operate(1, "role zoe admin", "Zoë (");
     free(out);
 }
@@ -375,7 +375,7 @@ Test(account, who_is_deactivated_is_out_at_once_and_back_when_that_is_taken_back
     snprintf(fields, sizeof(fields), "reset %s", user_of(max));
     operate(1, fields, "deactivated");
     snprintf(fields, sizeof(fields), "activate %s", user_of(max));
-    operate(0, fields, "may sign in");
+    operate(0, fields, "can log in");
     cr_expect_eq(found(), 2);
     cr_expect_eq(ask(max, "me.get", "{}"), 200);
     cr_expect_eq(login(&b, 1, "max", "correct horse"), 200);

@@ -145,7 +145,7 @@ Test(acts, log_ins_of_administrators_are_told)
 Test(acts, are_told_in_words)
 {
     char *out = NULL, *save, *code = invite(&b, "--uses 2");
-    static const char *const WORDS[] = {"invited people: 2 uses until ", "made Ben (u",
+    static const char *const WORDS[] = {"created an invitation: 2 uses until ", "made Ben (u",
                                         "silenced Ben (u"};
     size_t i = 0;
     cr_assert_eq(join(&b, code, "Ben", ""), 200);
@@ -155,7 +155,7 @@ Test(acts, are_told_in_words)
     free(out);
     cr_assert_eq(cluster_parley(&cluster, &out, "audit"), 0);
     for (char *line = strtok_r(out, "\n", &save); line; line = strtok_r(NULL, "\n", &save)) {
-        if (strstr(line, "invited people: 1 use") != NULL) continue; /* `parley dev` did. */
+        if (strstr(line, "created an invitation: 1 use") != NULL) continue; /* `parley dev` did. */
         cr_assert_lt(i, ARRAY_COUNT(WORDS));
         cr_assert_not_null(strstr(line, WORDS[i]), "%s: %s", WORDS[i], line);
         cr_expect_not_null(strstr(line, "  operator"), "%s", line);

@@ -113,19 +113,19 @@ Test(me, an_operator_appoints_and_dismisses_administrators)
 {
     struct talker alice;
     connect_as(&alice, &cluster, "alice", "desk", 2);
-    expect_parley(0, "user show alice", "last here   20"); /* She still is. */
+    expect_parley(0, "user show alice", "last seen  20"); /* She still is. */
     expect_rank("alice", "");
     say(&alice, "{\"i\":2,\"inbox\":{}}"); /* Its user's list is there: what comes next is news. */
     expect_ok(&alice, 2);
-    expect_parley(0, "user role alice admin", "alice is an administrator");
+    expect_parley(0, "user role alice admin", "alice is now an administrator");
     json_decref(hear(&alice, "me"));
     expect_rank("alice", "admin");
     expect_rank("bob", "");
-    expect_parley(0, "user role alice member", "alice is a member");
+    expect_parley(0, "user role alice member", "alice is now a regular member");
     expect_rank("alice", "");
-    expect_parley(0, "user role alcie admin", "never signed in");
+    expect_parley(0, "user role alcie admin", "never logged in");
     expect_parley(2, "user role alice owner", "admin, member or guest");
-    expect_parley(1, "user role al/ice admin", "is nobody");
+    expect_parley(1, "user role al/ice admin", "no user matches");
     ws_close(&alice.ws);
 }
 

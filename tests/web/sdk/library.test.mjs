@@ -84,7 +84,7 @@ test('parley dev starts again what was killed, and says so', async () => {
     process.kill(Number(before), 'SIGKILL');
     await until('another process', async () => (await pid()) !== before || before);
     await cluster.ready(1);
-    const said = /chatd 1 ended \(killed by signal 9\), starts again in 1 s/;
+    const said = /chatd 1 exited \(killed by signal 9\), restarting in 1 s/;
     await until('a line about it', () => said.test(cluster.output) || cluster.output);
 });
 
