@@ -24,7 +24,7 @@ static int set_dir(void *arg, const char *value, const char **why)
     if (value[0] != '/' && getcwd(here, sizeof(here)) == NULL) here[0] = '\0';
     int len = snprintf(config->dir, sizeof(config->dir), "%s%s%s", here, value[0] == '/' ? "" : "/",
                        value);
-    *why = "a folder is a path of 1 to 255 bytes, without ~";
+    *why = "the path must be 1 to 255 bytes long and must not start with ~";
     bool good = value[0] != '\0' && value[0] != '~' && strlen(value) < 256 && len > 0 &&
                 (size_t)len < sizeof(config->dir);
     return good ? 0 : -1;
@@ -34,7 +34,7 @@ static int set_node(void *arg, const char *value, const char **why)
 {
     struct config *config = arg;
     int rv = option_number(value, 1, IDENTITY_NODE_MAX, &config->node, why);
-    *why = "a node's number is 1 to 255";
+    *why = "the node number must be from 1 to 255";
     return rv;
 }
 
@@ -44,7 +44,9 @@ static int address_of_ours(const char *value, struct env_address *out, const cha
     struct env_address address;
     int rv = option_address(value, &address, why);
     if (rv != 0) return rv;
-    *why = "others are told this address: name the one at which they reach this machine";
+    *why =
+        "this address is advertised to other machines, so it must be one that they can reach, not "
+        "a wildcard";
     if (address.host[strspn(address.host, "0.:")] == '\0') return -1;
     *out = address;
     return 0;
@@ -67,7 +69,7 @@ static int set_zone(void *arg, const char *value, const char **why)
 {
     struct config *config = arg;
     size_t len = 0;
-    *why = "a zone's name has up to 32 letters a to z, digits, spaces and - _ .";
+    *why = "a zone name can have up to 32 characters: letters a to z, digits, spaces and - _ .";
     for (const char *c = value; *c != '\0'; c++) {
         if (*c == ' ' && (len == 0 || c[1] == ' ' || c[1] == '\0')) continue;
         if (len + 1 == sizeof(config->zone)) return -1;
@@ -103,7 +105,7 @@ static int set_memory(void *arg, const char *value, const char **why)
     struct config *config = arg;
     int rv =
         option_number(value, NODE_MEMORY_BYTES_MIN, (uint64_t)1 << 40, &config->memory_bytes, why);
-    *why = "memory is a number of bytes, at least 33554432";
+    *why = "expected a number of bytes, at least 33554432 (32 MiB)";
     return rv;
 }
 
@@ -142,19 +144,25 @@ static int set_version(void *arg, const char *value, const char **why)
 }
 
 static const struct option rows[] = {
-    {"config", "FILE", "read these options from section [logd] of FILE first", set_config},
-    {"node", "NUMBER", "this node's number in its cluster, 1 to 255", set_node},
-    {"dir", "DIR", "folder of its data, made when absent", set_dir},
-    {"client", "HOST:PORT", "where clients reach it; listens there", set_client},
-    {"peer", "HOST:PORT", "where other nodes reach it; listens there", set_peer},
-    {"zone", "NAME", "its rack or site: a partition's replicas go to different ones", set_zone},
-    {"ops", "HOST:PORT", "where /metrics, /healthz and /readyz are served; none without", set_ops},
+    {"config", "FILE", "read options from the [logd] section of FILE; flags override them",
+     set_config},
+    {"node", "NUMBER", "set this node's number in the cluster, from 1 to 255 (required)", set_node},
+    {"dir", "DIR", "store data in DIR, which is created if necessary (required)", set_dir},
+    {"client", "HOST:PORT", "listen for clients on this address, and advertise it (required)",
+     set_client},
+    {"peer", "HOST:PORT", "listen for other nodes on this address, and advertise it (required)",
+     set_peer},
+    {"zone", "NAME",
+     "name this node's rack or site; a partition's replicas are spread across zones", set_zone},
+    {"ops", "HOST:PORT", "serve /metrics, /healthz and /readyz on this address (default off)",
+     set_ops},
     TLS_OPTIONS(set_cluster_cert, set_cluster_ca, set_cluster_tls),
-    {"memory", "BYTES", "for logs, rows and caches; default 268435456", set_memory},
+    {"memory", "BYTES",
+     "limit the memory for logs, rows and caches (default 268435456, or 256 MiB)", set_memory},
     LOGGING_OPTIONS(set_level, set_format),
-    {"check", NULL, "only check the configuration", set_check},
-    {"help", NULL, "say this", set_help},
-    {"version", NULL, "say the version", set_version},
+    {"check", NULL, "check the configuration and exit", set_check},
+    {"help", NULL, "show this help and exit", set_help},
+    {"version", NULL, "show the version and exit", set_version},
 };
 
 static bool same_address(const struct env_address *a, const struct env_address *b)
@@ -170,14 +178,14 @@ static int config_whole(struct config *config, char why[OPTIONS_WHY_BYTES])
     if (config->client.port == 0) missing = "--client HOST:PORT";
     if (config->peer.port == 0) missing = "--peer HOST:PORT";
     if (missing != NULL) {
-        snprintf(why, OPTIONS_WHY_BYTES, "%s is needed (or its line in the file; see --help)",
-                 missing);
+        snprintf(why, OPTIONS_WHY_BYTES,
+                 "%s is required, as a flag or in the configuration file (see --help)", missing);
         return -1;
     }
     if (!same_address(&config->client, &config->peer) &&
         !same_address(&config->client, &config->ops) && !same_address(&config->peer, &config->ops))
         return tls_settings_whole(&config->tls, why);
-    snprintf(why, OPTIONS_WHY_BYTES, "client, peer and ops need an address each");
+    snprintf(why, OPTIONS_WHY_BYTES, "client, peer and ops must each have a different address");
     return -1;
 }
 
@@ -207,7 +215,8 @@ const char *config_fixed(const struct config *old, const struct config *new)
 void config_usage(void)
 {
     printf(
-        "usage: logd [--config FILE] --node NUMBER --dir DIR --client HOST:PORT "
-        "--peer HOST:PORT ...\nOne node of a cluster that keeps streams.\n\n");
+        "usage: logd [--config FILE] --node NUMBER --dir DIR --client HOST:PORT --peer HOST:PORT "
+        "...\nRun one node of Parley's replicated log store.\nExample: logd --node 1 --dir "
+        "/var/lib/parley --client 192.0.2.1:7001 --peer 192.0.2.1:7101\n\n");
     options_usage(rows, ARRAY_COUNT(rows));
 }

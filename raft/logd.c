@@ -88,14 +88,16 @@ static void daemon_reload(void *arg)
         rv = tls_keys_renew(daemon->keys, &config.tls, env_wall_ms(env_uv_env(daemon->uv)),
                             daemon->why);
     if (rv != 0) {
-        diag_error(&daemon->diag, "logd", "the settings stay as they were: %s", daemon->why);
+        diag_error(&daemon->diag, "logd", "reload failed, keeping the current configuration: %s",
+                   daemon->why);
         return;
     }
     const char *fixed = config_fixed(&daemon->config, &config);
     if (fixed != NULL)
-        diag_warn(&daemon->diag, "logd", "an option changes with a restart only option=%s", fixed);
+        diag_warn(&daemon->diag, "logd", "changing this option requires a restart option=%s",
+                  fixed);
     daemon->config.logging.level = daemon->diag.level = config.logging.level;
-    diag_info(&daemon->diag, "logd", "the settings were read again");
+    diag_info(&daemon->diag, "logd", "configuration reloaded");
     cert_watch_set(&daemon->cert, tls_keys_until_ms(daemon->keys));
 }
 
@@ -160,7 +162,7 @@ static int daemon_start(struct daemon *daemon)
     daemon->tls = tls_create(daemon->uv, daemon->keys, &daemon->diag);
     cert_watch_init(&daemon->cert, env_uv_env(daemon->uv), &daemon->diag, "cluster-cert");
     cert_watch_set(&daemon->cert, tls_keys_until_ms(daemon->keys));
-    snprintf(daemon->why, sizeof(daemon->why), "signals cannot be taken");
+    snprintf(daemon->why, sizeof(daemon->why), "cannot install signal handlers");
     int err = env_uv_on_term(daemon->uv, daemon_asked, daemon); /* First: who sees that it listens
                                                                    may send one. */
     if (err == 0) err = env_uv_on_hup(daemon->uv, daemon_reload, daemon);
@@ -174,7 +176,7 @@ static int daemon_start(struct daemon *daemon)
 static int daemon_run(struct daemon *daemon)
 {
     raise_files_limit();
-    if (env_uv_create(NULL, &daemon->uv) != 0) return fail("the event loop cannot be made");
+    if (env_uv_create(NULL, &daemon->uv) != 0) return fail("cannot create the event loop");
     logging_open(&daemon->config.logging, env_uv_env(daemon->uv), &daemon->diag);
     (void)start_warn_hidden(&daemon->diag, "client", &daemon->config.client);
     (void)start_warn_hidden(&daemon->diag, "peer", &daemon->config.peer);
@@ -194,7 +196,7 @@ static int daemon_run(struct daemon *daemon)
 static int daemon_check(struct daemon *daemon)
 {
     struct identity identity;
-    if (env_uv_create(NULL, &daemon->uv) != 0) return fail("the event loop cannot be made");
+    if (env_uv_create(NULL, &daemon->uv) != 0) return fail("cannot create the event loop");
     int err = daemon_read_keys(daemon);
     if (err == 0 && access(daemon->config.dir, F_OK) == 0) /* Else it will be made. */
         err =

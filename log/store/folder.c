@@ -94,7 +94,7 @@ int folder_open(struct store *store, const struct store_config *config, const ch
     if (err != 0) return err;
     if (folder->manifest.owner != config->owner || folder->manifest.part != config->part)
         return ERR_FOREIGN;
-    *what = fresh ? "manifest (missing beside runs)" : "folder";
+    *what = fresh ? "manifest (missing, but run files exist)" : "directory";
     /* Who renamed it may have died before that was durable, and log and runs go for it now. */
     if (!fresh) err = env_dir_sync(store->env, folder->path);
     if (err == 0) err = files_tidy(store, fresh);

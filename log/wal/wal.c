@@ -193,7 +193,7 @@ static void make_done(struct env_work *work)
         return;
     }
     if (!made && wal->making.err != ERR_NO_SPACE)
-        stop_unless_ok(wal, wal->making.err, wal->making.number, "cannot be made");
+        stop_unless_ok(wal, wal->making.err, wal->making.number, "cannot create the file");
     if (made && wal->waits) env_defer(wal->env, &wal->commit_task);
     space_tell(wal, wal->making.low);
 }
@@ -258,7 +258,7 @@ static void drop_done(struct env_work *work)
 {
     struct wal *wal = CONTAINER_OF(work, struct wal, dropping.work);
     if (wal->dropping.err != ERR_FILES) /* Then it is gone, for good with the next file's name. */
-        stop_unless_ok(wal, wal->dropping.err, wal->dropping.number, "cannot be deleted");
+        stop_unless_ok(wal, wal->dropping.err, wal->dropping.number, "cannot delete the file");
     wal->dropping.running = false;
     trim(wal);
 }
@@ -336,7 +336,7 @@ static void write_finish(struct wal *wal)
 {
     struct writing *writing = &wal->writing;
     struct wal_batch *batch = writing->batch;
-    stop_unless_ok(wal, writing->err, writing->number, "cannot be written");
+    stop_unless_ok(wal, writing->err, writing->number, "cannot write to the file");
     CHECK(batch->number == wal->durable + 1);
     wal->durable = batch->number;
     wal_state_last_file(&wal->state)->settled = true;

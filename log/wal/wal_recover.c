@@ -128,10 +128,13 @@ static int head_check(struct recovery *rec, const struct image *image, const cha
                     "belongs to another node (owner %016" PRIx64 ", not %016" PRIx64 ")",
                     head->owner, rec->config->owner);
     if (head->parts_count != rec->config->parts_count)
-        return fail(rec, ERR_INVAL, path, "has %u partitions, the configuration %u",
-                    head->parts_count, rec->config->parts_count);
+        return fail(rec, ERR_INVAL, path,
+                    "the file has %u partitions, but the configuration has %u", head->parts_count,
+                    rec->config->parts_count);
     if (head->number != image->number)
-        return fail(rec, ERR_CORRUPT, path, "offset 0: is file %" PRIu64 " by its head",
+        return fail(rec, ERR_CORRUPT, path,
+                    "offset 0: the header identifies this as file %" PRIu64
+                    ", which does not match its name",
                     head->number);
     return 0;
 }
@@ -149,7 +152,7 @@ static int image_read(struct recovery *rec, struct image *image)
     wal_file_close(&file);
     if (err != 0) return fail_io(rec, err, file.path);
     err = wal_head_decode((struct slice){image->head_bytes, bytes}, &image->head);
-    if (err == ERR_VERSION) return fail(rec, err, file.path, "is of another version");
+    if (err == ERR_VERSION) return fail(rec, err, file.path, "unsupported format version");
     image->used = err == 0;
     return image->used ? head_check(rec, image, file.path) : 0;
 }
@@ -163,16 +166,16 @@ static int chain_check(struct recovery *rec)
     for (size_t i = 0; i < rec->used_count; i++) {
         const struct image *image = &rec->images[i];
         wal_path(path, rec->config->dir, image->number);
-        if (!image->used) return fail(rec, ERR_CORRUPT, path, "offset 0: the head is damaged");
+        if (!image->used) return fail(rec, ERR_CORRUPT, path, "offset 0: the header is damaged");
         if (i == 0) continue;
         if (image->number != image[-1].number + 1 || image->head.prev_number != image[-1].number)
-            return fail(rec, ERR_CORRUPT, path, "offset 0: the file before it is missing");
+            return fail(rec, ERR_CORRUPT, path, "offset 0: the previous file is missing");
         if (image->head.salt != image[-1].head.salt)
-            return fail(rec, ERR_CORRUPT, path, "offset 0: is of another log");
+            return fail(rec, ERR_CORRUPT, path, "offset 0: the file belongs to a different log");
     }
     if (rec->used_count > 0 || rec->images_count == 0) return 0;
     wal_path(path, rec->config->dir, rec->images[0].number);
-    return fail(rec, ERR_CORRUPT, path, "offset 0: no file has a valid head");
+    return fail(rec, ERR_CORRUPT, path, "offset 0: no file has a valid header");
 }
 
 static int images_find(struct recovery *rec)
@@ -199,7 +202,7 @@ static int refuse_proof(struct recovery *rec, struct wal_file *file, uint64_t of
     if (err != 0) return fail_io(rec, err, file->path);
     if (head.batch == 0) return 0;
     return fail(rec, ERR_CORRUPT, file->path,
-                "offset %" PRIu64 ": batch %" PRIu64 " is here, so batch %" PRIu64
+                "offset %" PRIu64 ": batch %" PRIu64 " is present, so batch %" PRIu64
                 " was durable, but it is damaged or missing",
                 place, head.batch, last + 1);
 }
@@ -219,7 +222,7 @@ static int end_walk(struct recovery *rec, struct wal_file *file, const struct wa
         if (err != 0) return err;
         if (found == WAL_FOUND_NOTHING) return refuse_proof(rec, file, offset, last);
         if (batch.batch != last + 1 || batch.number != file->number)
-            return damage(rec, file, offset, "a batch of another place");
+            return damage(rec, file, offset, "the batch has the wrong batch number or file number");
         /* Behind the head of a torn batch: it is no proof of itself. */
         if (found == WAL_FOUND_TORN) return refuse_proof(rec, file, offset + WAL_ALIGN, last);
         rec->end = offset;
@@ -242,7 +245,7 @@ static int end_recovered(struct recovery *rec, struct wal_file *file, const stru
     int err = batch_at(rec, file, rec->end, file->size, &found, &batch, &body);
     if (err != 0) return err;
     if (found != WAL_FOUND_BATCH)
-        return damage(rec, file, rec->end, "the batch that was copied here is damaged");
+        return damage(rec, file, rec->end, "the batch copied here during recovery is damaged");
     rec->end += batch.bytes;
     rec->end_last++;
     return 0;
@@ -279,7 +282,7 @@ static int end_before(struct recovery *rec)
     if (rec->end_last + (rec->copy_bytes > 0) == image->head.prev_last) return 0;
     return fail(rec, ERR_CORRUPT, path,
                 "offset %" PRIu64 ": the batches end before batch %" PRIu64
-                ", which the next file's head proves",
+                ", which the next file's header says was written",
                 rec->end + rec->copy_bytes, image->head.prev_last);
 }
 
@@ -320,7 +323,7 @@ static int replay_batch(struct recovery *rec, const struct wal_file *file, uint6
     bool end;
     for (;;) {
         int err = wal_record_decode(&reader, rec->config->parts_count, &record, &end);
-        if (err != 0) return damage(rec, file, offset, "the batch holds what is not a record");
+        if (err != 0) return damage(rec, file, offset, "the batch contains an invalid record");
         if (end) return 0;
         replay_record(rec, &record, batch);
     }
@@ -349,14 +352,14 @@ static int replay_batches(struct recovery *rec, struct wal_file *file, uint64_t 
         if (err != 0) return err;
         if (found != WAL_FOUND_BATCH) return damage(rec, file, offset, "a batch is damaged");
         if (batch.batch != rec->last + 1 || batch.number != file->number)
-            return damage(rec, file, offset, "a batch of another place");
+            return damage(rec, file, offset, "the batch has the wrong batch number or file number");
         err = replay_batch(rec, file, offset, batch.batch, body);
         if (err != 0) return err;
         rec->last = batch.batch;
         offset += batch.bytes;
     }
     if (offset == end && rec->last == last) return 0;
-    return damage(rec, file, offset, "the batches end elsewhere than the next file says");
+    return damage(rec, file, offset, "the last batch does not match the next file's header");
 }
 
 /* Replay terms and votes of a file's head, then its batches. */
@@ -400,7 +403,7 @@ static int copy_batch(struct recovery *rec, wal_number_t number, struct buf *out
     if (err != 0) return err;
     err = batch_at(rec, &file, rec->end, file.size, &found, &batch, &body);
     if (err == 0 && (found != WAL_FOUND_BATCH || batch.bytes != rec->copy_bytes))
-        err = damage(rec, &file, rec->end, "reads differently every time");
+        err = damage(rec, &file, rec->end, "repeated reads return different data");
     if (err == 0) {
         struct buf copy = {0};
         wal_batch_begin(&copy);

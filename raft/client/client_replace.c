@@ -83,9 +83,9 @@ static void txn_told(struct client_txn *txn, int err, const struct outcome *outc
     struct replacing *r = CONTAINER_OF(txn, struct replacing, txn);
     (void)after_ms;
     if (err != 0)
-        say(r, err, "cluster map not changed");
+        say(r, err, "cannot update the cluster map");
     else if (outcome->status != 0)
-        end(r, ERR_BUSY, "somebody else changed the cluster map");
+        end(r, ERR_BUSY, "another command changed the cluster map at the same time");
     else
         map_give(r);
 }
@@ -131,7 +131,9 @@ static bool others_lead(struct replacing *r)
         if (replicas_find(&r->map.placement.parts[p], r->req->node) == NULL) continue;
         if (route->leader != r->req->node && route_node(route) != NULL) continue;
         snprintf(r->why, sizeof(r->why),
-                 "partition %u has no leader without it: bring its other nodes back first", p);
+                 "partition %u has no leader without this node: bring the partition's other nodes "
+                 "back first",
+                 p);
         return false;
     }
     return true;
@@ -146,14 +148,15 @@ static void node_admit(struct replacing *r, const json_t *said)
     uint64_t folder = text == NULL ? 0 : strtoull(text, NULL, 16);
     if (folder == 0 || !address_parse(said, "client", &client) ||
         !address_parse(said, "peer", &peer)) {
-        end(r, ERR_BUSY, "it is starting; should that last, its log says why");
+        end(r, ERR_BUSY, "it is still starting; if this persists, check its log");
         return;
     }
     if (r->map.level > LEVEL_FIRST &&
         json_integer_value(json_object_get(said, "level_max")) < (json_int_t)r->map.level) {
-        snprintf(r->why, sizeof(r->why),
-                 "its build does not know level %u, which the cluster is at: install the newer one",
-                 r->map.level);
+        snprintf(
+            r->why, sizeof(r->why),
+            "its version does not support the current cluster level (%u): install a newer version",
+            r->map.level);
         end(r, ERR_VERSION, r->why);
         return;
     }
@@ -163,7 +166,7 @@ static void node_admit(struct replacing *r, const json_t *said)
         return;
     }
     if (r->runs) { /* Who died without a word is missed a few seconds later. */
-        end(r, ERR_BUSY, "it still runs elsewhere, as a member: stop it first");
+        end(r, ERR_BUSY, "it is still running as a member at another address: stop it first");
         return;
     }
     if (!others_lead(r)) {
@@ -206,7 +209,9 @@ static void node_count(struct replacing *r, const json_t *said)
     json_array_foreach(json_object_get(said, "partitions"), i, part)
     {
         if (json_is_string(json_object_get(part, "stopped"))) {
-            end(r, ERR_EXISTS, "a replica of it stopped: stop it, empty the folder, start it");
+            end(r, ERR_EXISTS,
+                "one of its replicas has stopped: stop logd, empty its data directory and start it "
+                "again");
             return;
         }
         if (i < r->map.parts_count && replicas_stay(&r->map.placement.parts[i], r->req->node) &&
@@ -225,21 +230,25 @@ static void node_said(struct replacing *r, const json_t *said)
     json_int_t number = json_integer_value(json_object_get(said, "node"));
     json_int_t incarnation = json_integer_value(json_object_get(said, "incarnation"));
     if (number != r->req->node) {
-        snprintf(r->why, sizeof(r->why), "node %d answers there", (int)number);
+        snprintf(r->why, sizeof(r->why), "the logd at that address is node %d", (int)number);
         end(r, ERR_EXISTS, r->why);
     } else if (owner != NULL && strtoull(owner, NULL, 16) != r->map.cluster) {
-        snprintf(r->why, sizeof(r->why), "its folder belongs to another cluster, %s", owner);
+        snprintf(r->why, sizeof(r->why), "its data directory belongs to another cluster, %s",
+                 owner);
         end(r, ERR_EXISTS, r->why);
     } else if (cluster == NULL) {
         node_admit(r, said);
     } else if (json_is_integer(json_object_get(said, "past"))) { /* Voter lists still name it. */
-        end(r, ERR_BUSY, "its folder was put back from the past, and is being closed");
+        end(r, ERR_BUSY, "its data directory was restored from an older copy and is being closed");
     } else if (incarnation < node->incarnation) {
-        end(r, ERR_EXISTS, "its folder was replaced before: stop it, empty the folder, start it");
+        end(r, ERR_EXISTS,
+            "its data directory has already been replaced: stop logd, empty the directory and "
+            "start it again");
     } else if (incarnation > node->incarnation) {
         end(r, ERR_BUSY, "the cluster map is being changed");
     } else if (json_is_true(json_object_get(said, "moved"))) {
-        end(r, ERR_EXISTS, "it has its data, at another address: `parley cluster move`");
+        end(r, ERR_EXISTS,
+            "it still has its data, but at a different address: run `parley cluster move`");
     } else {
         node_count(r, said);
     }
@@ -249,8 +258,8 @@ static void no_answer(struct replacing *r, int err)
 {
     char address[IDENTITY_ADDRESS_BYTES] = "";
     if (r->node != NULL) identity_address_text(&r->node->address, address);
-    snprintf(r->why, sizeof(r->why), "no logd with an empty folder answers at %s: %s", address,
-             err_text(err));
+    snprintf(r->why, sizeof(r->why), "no logd with an empty data directory responds at %s: %s",
+             address, err_text(err));
     end(r, err == 0 ? ERR_CORRUPT : err, r->why);
 }
 
@@ -302,14 +311,14 @@ static void member_told(struct client_status *status, int err, struct slice text
         return;
     }
     if (err != 0) {
-        say(r, err, "no member of the cluster answers");
+        say(r, err, "no member of the cluster responds");
         return;
     }
     const struct identity_node *node = identity_find(&r->map, r->req->node);
     if (node == NULL || node->leaving) {
         end(r, ERR_NOT_FOUND,
-            node == NULL ? "the cluster has no node of this number"
-                         : "it is being removed, which needs none of its data");
+            node == NULL ? "the cluster has no node with this number"
+                         : "it is being removed, and the removal does not need its data");
         return;
     }
     r->node = node_find(r);

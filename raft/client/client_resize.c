@@ -47,7 +47,7 @@ static void form_told(struct client_form *form, int err, struct slice text)
     struct resizing *r = CONTAINER_OF(form, struct resizing, form);
     if (text.len == 0) text = slice_str(err_text(err));
     if (err != 0)
-        snprintf(r->step.why, sizeof(r->step.why), "node %u does not take the map: %.*s",
+        snprintf(r->step.why, sizeof(r->step.why), "node %u did not accept the cluster map: %.*s",
                  (unsigned)r->req->numbers[r->step.to], (int)text.len, (const char *)text.data);
     end(r, err == 0 ? 0 : ERR_BUSY); /* It may be another process by now: the next call sees. */
 }
@@ -58,7 +58,8 @@ static void txn_told(struct client_txn *txn, int err, const struct outcome *outc
     struct resizing *r = CONTAINER_OF(txn, struct resizing, txn);
     (void)after_ms;
     if (err != 0) {
-        snprintf(r->step.why, sizeof(r->step.why), "cluster map not changed: %s", err_text(err));
+        snprintf(r->step.why, sizeof(r->step.why), "cannot update the cluster map: %s",
+                 err_text(err));
     } else if (outcome->status != 0) {
         snprintf(r->step.why, sizeof(r->step.why), "the cluster map is being changed");
         err = ERR_BUSY;

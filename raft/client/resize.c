@@ -58,9 +58,10 @@ static int wish_note(struct roll *roll, struct client_resize *req, struct resize
     for (unsigned i = 0; i < map->nodes_count && req->kind != RESIZE_REMOVE; i++) {
         unsigned number = map->nodes[i].number;
         if (map->nodes[i].leaving)
-            return resize_refuse(step, ERR_EXISTS,
-                                 "node %u is leaving: `parley cluster remove %u` ends that first",
-                                 number, number);
+            return resize_refuse(
+                step, ERR_EXISTS,
+                "node %u is being removed: finish that first with `parley cluster remove %u`",
+                number, number);
     }
     switch (req->kind) {
         case RESIZE_ADD:
@@ -92,19 +93,18 @@ static int counts_check(const struct identity *map, const struct client_resize *
         usable_count += is_usable(&map->nodes[i]);
     if (req->nodes_count == 0) return resize_refuse(step, ERR_INVAL, "no node would be left");
     if (req->nodes_count == 2)
-        return resize_refuse(
-            step, ERR_INVAL,
-            "the cluster would have 2 nodes, and stop when either does: go between "
-            "1 and 3 with one command");
+        return resize_refuse(step, ERR_INVAL,
+                             "the cluster would have 2 nodes and could not survive losing either: "
+                             "go from 1 to 3 nodes, or from 3 to 1, in one command");
     if (req->kind == RESIZE_REPLICAS && usable_count < map->replicas_count)
         return resize_refuse(step, ERR_INVAL,
-                             "%u replicas need as many nodes that are not drained, there are %u",
+                             "%u replicas need that many undrained nodes, but the cluster has %u",
                              map->replicas_count, usable_count);
     if (req->kind != RESIZE_DRAIN) wanted_count = 3;
     if (usable_count < req->nodes_count && usable_count < wanted_count)
         return resize_refuse(
             step, ERR_INVAL,
-            "%u nodes are needed that are not drained, there would be %u: undrain or add one first",
+            "the cluster needs %u undrained nodes, but would have %u: undrain or add a node first",
             wanted_count, usable_count);
     return 0;
 }
@@ -134,7 +134,7 @@ static int others_vote(const struct roll *roll, const struct client_resize *req,
         for (unsigned p = 0; p < roll->map.parts_count && is_usable(node); p++)
             if (replicas_stay(&roll->map.placement.parts[p], node->number) &&
                 !roll_votes(roll, node, p))
-                return resize_refuse(step, ERR_BUSY, "node %u does not vote in partition %u yet",
+                return resize_refuse(step, ERR_BUSY, "node %u is not yet a voter in partition %u",
                                      (unsigned)node->number, p);
     }
     return 0;
@@ -200,7 +200,7 @@ static int room_check(const struct roll *roll, const struct client_resize *req,
                 bytes += plan->spread.parts[p].bytes;
         if (json_is_integer(room) && bytes > (uint64_t)json_integer_value(room))
             return resize_refuse(step, ERR_NO_SPACE,
-                                 "node %u would get %llu MiB, and has %llu free",
+                                 "node %u would receive %llu MiB, but has only %llu MiB free",
                                  (unsigned)node->number, (unsigned long long)(bytes >> 20) + 1,
                                  (unsigned long long)json_integer_value(room) >> 20);
     }
@@ -219,8 +219,9 @@ static int map_check(const struct identity *map, bool grows, struct resize_step 
     int err = identity_parse_map(buf_bytes(&text), &next, step->why, sizeof(step->why));
     buf_free(&text);
     if (fits) return err;
-    return resize_refuse(step, ERR_INVAL,
-                         "the cluster map would be too long: `parley cluster replicas 3` first");
+    return resize_refuse(
+        step, ERR_INVAL,
+        "the cluster map would be too large: run `parley cluster replicas 3` first");
 }
 
 /* A drained node is the spare for one that is down: it must be usable before that one is drained or
@@ -253,7 +254,7 @@ static int change_begin(struct roll *roll, struct client_resize *req, struct res
     if (err == 0) err = others_vote(roll, req, step);
     if (err != 0) return err;
     if (map->version + 1 >= REPLICA_VACANT)
-        return resize_refuse(step, ERR_INVAL, "the cluster map was changed too often");
+        return resize_refuse(step, ERR_INVAL, "the cluster map has been changed too many times");
     if (plan->version != map->version) {
         spread_read(roll, req, &plan->spread);
         plan->from = map->placement;

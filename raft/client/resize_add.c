@@ -26,8 +26,8 @@ static bool members_encrypt(const struct roll *roll)
 static int uncertified_refuse(struct resize_step *step, const char *at)
 {
     return resize_refuse(step, ERR_INVAL,
-                         "the logd at %s has no certificate, and the other nodes have: make one "
-                         "(`parley cert new`), and set its cluster-cert and cluster-ca",
+                         "the logd at %s has no certificate, but the other nodes do: create one "
+                         "with `parley cert new`, then set its cluster-cert and cluster-ca",
                          at);
 }
 
@@ -43,14 +43,14 @@ static int newcomer_read(const struct roll *roll, struct client_resize *req, uns
                                   .folder = roll_hex(said, "folder")};
     if (roll->errs[i] == ERR_TLS_OFF && members_encrypt(roll)) return uncertified_refuse(step, at);
     if (roll->errs[i] != 0)
-        return resize_refuse(step, ERR_CONNECT, "no logd answers clients at %s: %s", at,
+        return resize_refuse(step, ERR_CONNECT, "no logd responds at client address %s: %s", at,
                              err_text(roll->errs[i]));
     if (out->number == 0 || !address_read(said, "client", &out->client) ||
         !address_read(said, "peer", &out->peer))
-        return resize_refuse(step, ERR_CONNECT, "no logd answers at %s", at);
+        return resize_refuse(step, ERR_CONNECT, "no logd responds at %s", at);
     if (memchr(req->numbers, out->number, i) != NULL)
         return resize_refuse(step, ERR_EXISTS,
-                             "two of them are node %u: each needs a number of its own",
+                             "two of the new nodes have the number %u: give each a unique number",
                              (unsigned)out->number);
     req->numbers[i] = out->number;
     const struct identity_node *known = identity_find(map, out->number);
@@ -61,20 +61,19 @@ static int newcomer_read(const struct roll *roll, struct client_resize *req, uns
     }
     if (roll_hex(said, "cluster") != 0 || roll_number(said, "past") != 0)
         return resize_refuse(step, ERR_EXISTS,
-                             "the folder at %s is not empty: if its data may be lost, stop its "
-                             "logd, empty it, start it",
+                             "the data directory of %s is not empty: if you do not need its data, "
+                             "stop logd, empty the directory and start it again",
                              at);
     if (json_object_get(said, "cert_days") == NULL && members_encrypt(roll))
         return uncertified_refuse(step, at);
     if (roll_number(said, "level_max") < map->level)
-        return resize_refuse(
-            step, ERR_VERSION,
-            "the build at %s does not know level %u, which the cluster is at: install "
-            "the newer one",
-            at, map->level);
+        return resize_refuse(step, ERR_VERSION,
+                             "the logd at %s does not support the current cluster level (%u): "
+                             "install a newer version",
+                             at, map->level);
     if (out->folder == 0)
         return resize_refuse(step, ERR_BUSY,
-                             "node %u is starting; should that last, its log says why",
+                             "node %u is still starting; if this persists, check its log",
                              (unsigned)out->number);
     /* Incarnation 1 would bootstrap. A logd that was restarted before it got the map has drawn
      * another number for its folder. */
@@ -98,11 +97,10 @@ static int number_check(const struct roll *roll, const struct identity_node *kno
         if (roll_listed(leader, "voters", node->number) != 0) votes = true;
     }
     if (there && !votes && !known->drained) return 0;
-    return resize_refuse(
-        step, ERR_EXISTS,
-        "the cluster has a node %u: give the new one another number; if it takes the "
-        "place of a lost one, `parley cluster replace %u`",
-        (unsigned)node->number, (unsigned)node->number);
+    return resize_refuse(step, ERR_EXISTS,
+                         "the cluster already has a node %u: give the new node a different number, "
+                         "or run `parley cluster replace %u` if it replaces a lost node",
+                         (unsigned)node->number, (unsigned)node->number);
 }
 
 /* In the order of their numbers. */
@@ -124,7 +122,7 @@ static int newcomer_admit(struct roll *roll, const struct identity_node *node,
     const struct identity_node *known = identity_find(&roll->map, node->number);
     if (known != NULL && known->incarnation == node->incarnation) return 0;
     if (known == NULL && roll->map.nodes_count == NODES_MAX)
-        return resize_refuse(step, ERR_INVAL, "a cluster has %u nodes at most",
+        return resize_refuse(step, ERR_INVAL, "a cluster can have at most %u nodes",
                              (unsigned)NODES_MAX);
     int err = known == NULL ? 0 : number_check(roll, known, node, step);
     if (err != 0) return err;

@@ -34,7 +34,7 @@ int roll_read_map(struct roll *roll, uint64_t cluster, char why[ROLL_WHY_BYTES])
         if (roll_hex(said, "cluster") == cluster && map_version(said) > map_version(newest))
             newest = said;
     }
-    snprintf(why, ROLL_WHY_BYTES, "no member of the cluster answers");
+    snprintf(why, ROLL_WHY_BYTES, "no member of the cluster responds");
     char *text = json_dumps(json_object_get(newest, "map"), JSON_COMPACT);
     if (text == NULL) return ERR_NOT_FORMED;
     int err = identity_parse_map(slice_str(text), &roll->map, why, ROLL_WHY_BYTES);
@@ -124,7 +124,7 @@ bool roll_unwell(const struct roll *roll, const struct identity_node *node,
     const json_t *said = roll_member(roll, node);
     unsigned number = node->number, missed = node_missed(roll, said);
     if (said == NULL)
-        snprintf(why, ROLL_WHY_BYTES, "node %u is down, or has no data", number);
+        snprintf(why, ROLL_WHY_BYTES, "node %u is down or has no data", number);
     else if (json_is_true(json_object_get(said, "disk_low")))
         snprintf(why, ROLL_WHY_BYTES, "the disk of node %u is full", number);
     else if (map_version(said) < roll->map.version)

@@ -110,7 +110,8 @@ static void fetch_fail(struct fetch *fetch, const char *why)
 {
     struct install *install = fetch->install;
     bool repairs = fetch->repairs;
-    diag_warn(install->diag, "install", "fetch ended part=%u from=%u offset=%llu reason=\"%s\"",
+    diag_warn(install->diag, "install",
+              "snapshot transfer aborted part=%u from=%u offset=%llu reason=\"%s\"",
               (unsigned)fetch->part, (unsigned)(fetch->from & 0xff),
               (unsigned long long)fetch->offset, why);
     fetch_reset(fetch);
@@ -159,7 +160,7 @@ void install_repair(struct install *install, part_t part, uint64_t from, index_t
     index_t base, to;
     if (fetch->phase != FETCH_NONE || install->closing || store == NULL) return;
     if (!store_damaged(store, &base, &to)) return;
-    diag_warn(install->diag, "install", "damaged rows are fetched anew part=%u from=%u",
+    diag_warn(install->diag, "install", "fetching a replacement for damaged rows part=%u from=%u",
               (unsigned)part, (unsigned)(from & 0xff));
     fetch->from = from;
     fetch->wanted = index > to ? index : to;
@@ -195,7 +196,7 @@ static void repair_tick(struct fetch *fetch)
         fetch->staged = NULL;
         fetch_reset(fetch);
     } else if (env_now_ms(fetch->install->env) - fetch->asked_ms > INSTALL_STAGED_MS) {
-        fetch_fail(fetch, "its rows are newer than ours");
+        fetch_fail(fetch, "the sender's rows are newer than this replica's");
     } else if (store_facts(store)->index >= fetch->staged_index) {
         host->checkpoint(host->arg, fetch->part);
     }
@@ -207,7 +208,7 @@ static void fetch_finished(void *arg, int err)
     struct install *install = fetch->install;
     struct store_install *staged = fetch->staged;
     if (err != 0 || fetch->staged_index < fetch->wanted) {
-        fetch_fail(fetch, err == 0 ? "a later snapshot is wanted" : err_text(err));
+        fetch_fail(fetch, err == 0 ? "a newer snapshot is needed" : err_text(err));
         return;
     }
     if (fetch->repairs) {
@@ -324,7 +325,7 @@ static void fetch_tick(struct fetch *fetch, uint64_t now_ms)
     if (fetch->phase == FETCH_STAGED) repair_tick(fetch);
     if (fetch->phase < FETCH_OPENING || fetch->phase >= FETCH_FINISHING) return;
     if (fetch->tries > (fetch->phase == FETCH_OPENING ? OPEN_TRIES_MAX : READ_TRIES_MAX))
-        fetch_fail(fetch, "no answer");
+        fetch_fail(fetch, "no response");
     else if (fetch->asked && now_ms - fetch->asked_ms >= INSTALL_AGAIN_MS)
         fetch_ask(fetch);
     else if (!fetch->asked)

@@ -59,11 +59,11 @@ const char *link_conn_impostor(const struct link_conn *c, uint8_t node,
     char who[CERT_TEXT_BYTES];
     unsigned number;
     if (!env_conn_certificate(c->links->env, c->conn, &x509)) return NULL;
-    if (x509 == NULL) return "does not encrypt, as cluster-tls wants it here";
+    if (x509 == NULL) return "the peer does not use TLS, which cluster-tls requires";
     if (cert_role(x509, &number) == CERT_NODE && number == node) return NULL;
     cert_text(x509, who);
-    snprintf(text, LINK_REASON_BYTES_MAX, "says it is node %u, and has the certificate of %s",
-             (unsigned)node, who);
+    snprintf(text, LINK_REASON_BYTES_MAX,
+             "the peer claims to be node %u, but has the certificate of %s", (unsigned)node, who);
     return text;
 }
 
@@ -297,7 +297,8 @@ int links_create(struct env *env, const struct links_config *config, struct link
         return err;
     }
     if (seen_is_copy(links->seen) && links->peers_count > 0)
-        diag_warn(links->diag, "links", "the data folder is a copy; waiting for all other nodes");
+        diag_warn(links->diag, "links",
+                  "the data directory is a copy; waiting for all other nodes");
     *out = links;
     links_tick(links);
     return 0;

@@ -34,7 +34,7 @@ static void in_refuse_for(struct link_conn *c, const char *reason, batch_t beyon
     if (links->accepting.refusal_ms == 0 ||
         now_ms - links->accepting.refusal_ms >= REFUSAL_LOG_MS) {
         links->accepting.refusal_ms = now_ms;
-        diag_warn(links->diag, "links", "refused from=%s reason=\"%s\"",
+        diag_warn(links->diag, "links", "peer connection refused from=%s reason=\"%s\"",
                   env_conn_peer(links->env, c->conn), reason);
     }
     struct buf *out = env_conn_out(links->env, c->conn);
@@ -56,35 +56,39 @@ static void frame_say_id(struct buf *out, enum link_frame kind, uint64_t id)
     frame_end(out, at);
 }
 
-static const char in_older[] = "a newer connection was seen already";
+static const char in_older[] = "a newer connection from the same node has replaced this one";
 
 /* Why this HELLO is refused; NULL: it is not. text: memory for the reason. */
 static const char *in_objection(struct links *links, const struct link_hello *hello, char *text,
                                 size_t text_bytes)
 {
     if (hello->cluster != links->self.cluster) {
-        snprintf(text, text_bytes, "belongs to cluster %016llx, this node to %016llx",
+        snprintf(text, text_bytes,
+                 "the connecting node belongs to cluster %016llx, but the receiving node belongs "
+                 "to %016llx",
                  (unsigned long long)hello->cluster, (unsigned long long)links->self.cluster);
         return text;
     }
     if (hello->to != node_of(links->self.id)) {
-        snprintf(text, text_bytes, "wants node %u, this is node %u", (unsigned)hello->to,
-                 (unsigned)node_of(links->self.id));
+        snprintf(text, text_bytes, "the connecting node expected node %u, but reached node %u",
+                 (unsigned)hello->to, (unsigned)node_of(links->self.id));
         return text;
     }
     const struct link_peer *peer = link_peer_find(links, node_of(hello->from));
-    if (peer == NULL) return "is not in this cluster's map";
+    if (peer == NULL) return "the connecting node is not in this cluster's map";
     unsigned level = level_of(links->self.level);
     unsigned knows = hello->level_max != 0 ? hello->level_max : link_out_knows(peer);
     if (hello->level > links->self.level_max) {
-        snprintf(text, text_bytes, "its cluster is at level %u, this node's build knows up to %u",
+        snprintf(text, text_bytes,
+                 "the connecting node is at cluster level %u, but the receiving node supports only "
+                 "up to level %u",
                  (unsigned)hello->level, links->self.level_max);
         return text;
     }
     if (level > LEVEL_FIRST && knows < level) {
         snprintf(text, text_bytes,
-                 "the cluster is at level %u, which its build does not know or "
-                 "has yet to be told",
+                 "the cluster is at level %u, which the connecting node does not support or has "
+                 "not yet learned of",
                  level);
         return text;
     }
@@ -98,9 +102,10 @@ static bool in_forgotten(struct link_conn *c, const struct link_hello *hello)
     char text[LINK_REASON_BYTES_MAX / 2];
     struct seen_place last;
     if (!seen_beyond(c->links->seen, hello->from, hello->start, hello->boot, &last)) return false;
-    snprintf(text, sizeof text,
-             "its folder is of the past: the log ends before batch %llu, and was seen at %llu",
-             (unsigned long long)hello->boot, (unsigned long long)last.batch);
+    snprintf(
+        text, sizeof text,
+        "restored from an older copy: the log ends before batch %llu, but had reached batch %llu",
+        (unsigned long long)hello->boot, (unsigned long long)last.batch);
     in_refuse_for(c, text, last.batch);
     return true;
 }
@@ -209,7 +214,7 @@ static void in_judge(struct link_conn *c)
         in_believe(c);
     } else if (answered) {
         snprintf(text, sizeof text,
-                 "another node %u answers at %s:%u, where the cluster map has it",
+                 "a different process responds as node %u at %s:%u, its address in the cluster map",
                  (unsigned)node_of(hello->from), peer->who.address.host,
                  (unsigned)peer->who.address.port);
         in_drop(c, text);
@@ -240,7 +245,8 @@ static void in_time_out(struct link_conn *c)
     if (in_waits(c)) {
         uint8_t node = node_of(c->caller.hello.from);
         const struct link_peer *peer = link_peer_find(c->links, node);
-        snprintf(text, sizeof text, "nobody answers at %s:%u, where the cluster map has node %u",
+        snprintf(text, sizeof text,
+                 "no response from %s:%u, the address of node %u in the cluster map",
                  peer->who.address.host, (unsigned)peer->who.address.port, (unsigned)node);
         in_refuse(c, text);
     }
@@ -276,7 +282,7 @@ static int in_hello(struct link_conn *c, struct slice body)
     char text[LINK_REASON_BYTES_MAX];
     if (err == 0 && links->self.level_max == LEVEL_FIRST && hello.level > LEVEL_FIRST)
         err = ERR_VERSION;
-    if (err == ERR_VERSION) in_refuse(c, "speaks another version of the links' protocol");
+    if (err == ERR_VERSION) in_refuse(c, "incompatible version of the peer protocol");
     if (err != 0) return err;
     const char *objection = link_conn_impostor(c, node_of(hello.from), text);
     if (objection != NULL) {
@@ -478,7 +484,7 @@ static void in_received(struct env_conn *conn, void *arg, struct slice bytes)
         diag_warn(links->diag, "links", "connection closed from=%u reason=\"%s\"",
                   (unsigned)node_of(c->caller.hello.from), err_text(err));
     else if (err != ERR_FOREIGN && err != ERR_VERSION)
-        in_refuse(c, "says something that is no greeting");
+        in_refuse(c, "invalid handshake");
     link_conn_close(c);
 }
 

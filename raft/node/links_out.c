@@ -318,7 +318,7 @@ static void out_looks_up(const struct link_conn *c, uint64_t now_ms)
     if (out->slow_told || now_ms - out->since_ms < LINK_LOOKUP_MS) return;
     out->slow_told = true;
     if (out->class == LINK_MESSAGES)
-        diag_warn(links->diag, "links", "waiting for the look-up of a name peer=%u host=%s",
+        diag_warn(links->diag, "links", "waiting for a DNS lookup peer=%u host=%s",
                   (unsigned)node_of(who->id), who->address.host);
 }
 

@@ -129,8 +129,8 @@ static void say_way_out(const struct node *node, char *why, size_t why_bytes)
 {
     size_t len = strlen(why);
     snprintf(why + len, why_bytes - len,
-             "; the other nodes have its data: empty the folder, start again, then `parley cluster "
-             "replace %u`",
+             "; the other nodes have its data: empty the directory, restart logd, then run `parley "
+             "cluster replace %u`",
              (unsigned)node->config.node);
 }
 
@@ -183,7 +183,7 @@ int node_create(struct env *env, const struct node_config *config, struct diag *
         return err;
     }
     if (node->state == NODE_ALONE && !past_is(node))
-        diag_info(diag, "node", "started node=%u, of no cluster yet: it waits to be formed",
+        diag_info(diag, "node", "started node=%u, waiting to join a cluster",
                   (unsigned)node->config.node);
     env_timer_start(env, &node->tick, NODE_HEARTBEAT_MS);
     *out = node;

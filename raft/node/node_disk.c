@@ -221,7 +221,7 @@ static void low_tick(struct node *node)
     bool low = disk_full(node);
     if (low == node->disk.low) return;
     node->disk.low = low;
-    diag_warn(node->diag, "node", low ? "disk nearly full" : "disk has room again");
+    diag_warn(node->diag, "node", low ? "disk nearly full" : "disk has enough free space again");
     if (node->member.links != NULL) links_set_flags(node->member.links, node_flags(node));
 }
 
@@ -239,8 +239,9 @@ static void scarce_tick(struct node *node)
     spare_bytes += NODE_SPARE_FILES * node->config.wal_file_bytes;
     bool scarce = node_disk_room(node) < spare_bytes;
     if (scarce != node->disk.scarce)
-        diag_warn(node->diag, "node",
-                  scarce ? "disk fills up, no files are taken" : "files are taken again");
+        diag_warn(
+            node->diag, "node",
+            scarce ? "disk space is low, rejecting file uploads" : "accepting file uploads again");
     node->disk.scarce = scarce;
 }
 
@@ -286,7 +287,9 @@ static void press_tick(struct node *node)
                     wal_oldest_pin(node->member.wal, &pin) &&
                     part_can_checkpoint(node->member.parts[pin]);
     if (long_log != node->disk.long_log)
-        diag_warn(node->diag, "node", long_log ? "log too long, writes wait" : "log short again");
+        diag_warn(node->diag, "node",
+                  long_log ? "write-ahead log is too long, delaying writes"
+                           : "write-ahead log is back to normal size");
     node->disk.long_log = long_log;
     bool pressed = node->disk.low || long_log || rows_full(node);
     if (pressed == node->disk.pressed) return;

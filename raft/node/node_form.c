@@ -16,18 +16,19 @@ static int map_admits(const struct node *node, struct identity *map, char *why, 
     const struct identity_node *self = identity_find(map, node->config.node);
     const struct identity *past = past_is(node) ? &node->identity : NULL;
     if (self == NULL) {
-        snprintf(why, why_bytes, "the map has no node %u, which this is",
+        snprintf(why, why_bytes, "this node (%u) is not in the cluster map",
                  (unsigned)node->config.node);
         return ERR_INVAL;
     }
     /* One incarnation is one folder's: this one may have been emptied once more since. */
     if (self->incarnation > 1 && self->folder != node->map.folder) {
-        snprintf(why, why_bytes, "the map admits another folder than the one that is here now");
+        snprintf(why, why_bytes, "the cluster map expects a different data directory on this node");
         return ERR_INVAL;
     }
     if (past != NULL && past->cluster != map->cluster) { /* Its old files are not ours to delete. */
         snprintf(why, why_bytes,
-                 "%s: belongs to another cluster, %016llx: stop it, empty the folder, start it",
+                 "%s: belongs to another cluster, %016llx: stop logd, empty the directory and "
+                 "start it again",
                  node->dir, (unsigned long long)past->cluster);
         return ERR_EXISTS;
     }
@@ -48,7 +49,7 @@ int form_asked(void *arg, struct slice map, struct buf *text)
     struct identity identity;
     if (node->state == NODE_RUNNING && map_redirect(node, map)) return 0;
     int err = node->state == NODE_ALONE ? 0 : ERR_EXISTS;
-    snprintf(why, sizeof(why), "this node belongs to cluster %016llx already",
+    snprintf(why, sizeof(why), "this node already belongs to cluster %016llx",
              (unsigned long long)node->identity.cluster);
     if (err == 0) err = identity_parse_map(map, &identity, why, sizeof(why));
     if (err == 0 && identity.formed) {
@@ -78,7 +79,7 @@ int form_asked(void *arg, struct slice map, struct buf *text)
 static void form_later(struct node *node, const char *why)
 {
     form_after(node, NODE_FORM_AGAIN_MS);
-    diag_error(node->diag, "node", "cannot take part yet, trying again: %s", why);
+    diag_error(node->diag, "node", "cannot join the cluster yet, retrying: %s", why);
 }
 
 /* The links open only now: before, the node could have promised what a crash takes back. */
@@ -98,7 +99,7 @@ static void form_end(struct node *node)
     node_identify(node, &formed);
     node_move(node, NODE_RUNNING);
     node_clients_join(node);
-    diag_info(node->diag, "node", "formed");
+    diag_info(node->diag, "node", "joined the cluster");
 }
 
 void form_after(struct node *node, uint32_t ms)

@@ -50,16 +50,15 @@ bool map_is_past(const struct node *node, char *why, size_t why_bytes)
     const struct identity_node *self = identity_find(map, map->node);
     if (self != NULL && self->incarnation <= map->incarnation) return false;
     if (self == NULL)
-        snprintf(
-            why, why_bytes,
-            "%s: node %u was removed from the cluster, this folder is never used again: delete "
-            "it; with an empty one the machine can be added anew",
-            node->dir, (unsigned)map->node);
+        snprintf(why, why_bytes,
+                 "%s: node %u was removed from the cluster, so this directory can no longer be "
+                 "used: delete it; the machine can be added again with an empty directory",
+                 node->dir, (unsigned)map->node);
     else
         snprintf(
             why, why_bytes,
-            "%s: node %u lives on as incarnation %u, this folder is of %u and never used again: "
-            "empty it, start again, then `parley cluster replace %u`",
+            "%s: node %u was replaced by incarnation %u, so this directory (incarnation %u) can no "
+            "longer be used: empty it, restart logd, then run `parley cluster replace %u`",
             node->dir, (unsigned)map->node, (unsigned)self->incarnation, (unsigned)map->incarnation,
             (unsigned)map->node);
     return true;
@@ -131,7 +130,7 @@ static void save_done(struct job *job)
     if (save->err == 0 && save->map.version > node->identity.version) map_adopt(node, &save->map);
     if (save->err != 0) {
         node->map.again_ms = env_now_ms(node->env) + AGAIN_MS;
-        diag_error(node->diag, "node", "cluster map not kept, trying again: %s",
+        diag_error(node->diag, "node", "cannot save the cluster map, retrying: %s",
                    err_text(save->err));
     }
     /* If the file does not record the replacement, the next start is told again. */
@@ -194,8 +193,10 @@ static void map_hear(struct node *node, const struct identity *map)
     if (identity_follows(map, &node->identity))
         node->map.heard = *map;
     else
-        diag_error(node->diag, "node", "cluster map refused, it does not follow ours version=%llu",
-                   (unsigned long long)map->version);
+        diag_error(
+            node->diag, "node",
+            "rejected a cluster map that is not a valid successor of the current one version=%llu",
+            (unsigned long long)map->version);
     if (map_awaits_level(node)) map_keep(node); /* Other maps can wait for the tick. */
 }
 
@@ -207,7 +208,7 @@ int map_receive(struct node *node, struct slice bytes)
     if (err == 0)
         map_hear(node, &map);
     else
-        diag_error(node->diag, "node", "cluster map not understood: %s", why);
+        diag_error(node->diag, "node", "invalid cluster map: %s", why);
     return err;
 }
 
@@ -237,7 +238,7 @@ bool map_redirect(struct node *node, struct slice bytes)
     unsigned count = map_peers(&map, peers);
     links_set_peers(node->member.links, peers, count);
     node->map.told_ms = env_now_ms(node->env);
-    diag_info(node->diag, "node", "told where the other nodes are now");
+    diag_info(node->diag, "node", "received new addresses for the other nodes");
     return true;
 }
 
@@ -261,8 +262,8 @@ static void map_compare(struct node *node)
     identity_address_text(&config->client, client);
     identity_address_text(&config->peer, peer);
     diag_warn(node->diag, "node",
-              "the cluster map has other addresses for this node than client=%s peer=%s: `parley "
-              "cluster move` tells the others",
+              "this node's addresses differ from the cluster map client=%s peer=%s: run `parley "
+              "cluster move` to update the map",
               client, peer);
 }
 

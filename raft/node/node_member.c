@@ -59,7 +59,8 @@ static int log_open(struct node *node, char *why, size_t why_bytes)
     int err = wal_open(node->env, &config, &handlers, &node->member.wal, why, why_bytes);
     if (err == 0) node->member.boot = wal_next(node->member.wal);
     if (err != 0 || node->member.replay_err == 0) return err;
-    snprintf(why, why_bytes, "%s: partition %u: the log does not continue its manifest", dir,
+    snprintf(why, why_bytes,
+             "%s: partition %u: the log does not continue from where the manifest ends", dir,
              (unsigned)node->member.replay_part);
     return ERR_CORRUPT;
 }

@@ -75,8 +75,8 @@ bool past_is(const struct node *node)
 void past_say(const struct node *node, char *why, size_t why_bytes)
 {
     snprintf(why, why_bytes,
-             "%s: put back from the past: its log was seen at batch %llu, which it has no more; "
-             "run `parley cluster replace %u`",
+             "%s: restored from an older copy: its log had reached batch %llu, which is now "
+             "missing; run `parley cluster replace %u`",
              node->dir, (unsigned long long)seen_condemned(node->past.seen),
              (unsigned)node->identity.node);
 }
@@ -86,9 +86,9 @@ void past_told(struct node *node, uint8_t by, batch_t batch)
     char why[PATH_BYTES + 256];
     int err = seen_condemn(node->past.seen, batch);
     past_say(node, why, sizeof(why));
-    diag_error(node->diag, "node", "%s, says node %u", why, (unsigned)by);
+    diag_error(node->diag, "node", "%s (reported by node %u)", why, (unsigned)by);
     if (err != 0) /* The next start is told again. */
-        diag_warn(node->diag, "node", "file `peers` not written: %s", err_text(err));
+        diag_warn(node->diag, "node", "cannot write the `peers` file: %s", err_text(err));
     if (node->state < NODE_LEAVING) node_leave(node);
 }
 
@@ -164,7 +164,7 @@ static void clearing_done(struct job *job)
     int err = c->err == 0 ? seen_pardon(node->past.seen) : c->err;
     form_after(node, err == 0 ? 0 : AGAIN_MS);
     if (err != 0)
-        diag_error(node->diag, "node", "old files not deleted, trying again: %s", err_text(err));
+        diag_error(node->diag, "node", "cannot delete old files, retrying: %s", err_text(err));
 }
 
 static void clearing_release(struct job *job)

@@ -52,7 +52,7 @@ static void step_ended(struct node *node, int err)
     seeding->busy = false;
     seeding->err = err;
     if (err != 0)
-        diag_error(node->diag, "node", "backup not taken part=%u reason=\"%s\"",
+        diag_error(node->diag, "node", "cannot restore the backup part=%u reason=\"%s\"",
                    (unsigned)seeding->part, err_text(err));
 }
 
@@ -74,7 +74,7 @@ static int part_begin(struct node *node, const struct seed *seed)
                                   .budget = &node->budget,
                                   .level = &seeding->level};
     err = store_open(node->env, &config, &seeding->store, why, sizeof(why));
-    if (err != 0) diag_error(node->diag, "node", "backup not taken: %s", why);
+    if (err != 0) diag_error(node->diag, "node", "cannot restore the backup: %s", why);
     return err;
 }
 

@@ -270,7 +270,7 @@ static void links_received(void *arg, uint64_t from, enum link_class class, uint
                                  : item_receive(node, from, kind, bytes);
     /* The frame's checksum held, so this is a bug of the other side, not damage. */
     if (err != 0)
-        diag_error(node->diag, "node", "message not understood from=%u kind=%u",
+        diag_error(node->diag, "node", "invalid message from=%u kind=%u",
                    (unsigned)identity_node_of(from), (unsigned)kind);
 }
 

@@ -56,7 +56,7 @@ static int folder_check(struct env *env, const char *dir, char *why, size_t why_
     if (err == 0 && !found) err = ERR_NOT_FOUND;
     if (err != 0)
         snprintf(why, why_bytes, "%s: %s", dir,
-                 err == ERR_NOT_FOUND ? "no folder of a node of a cluster" : err_text(err));
+                 err == ERR_NOT_FOUND ? "not the data directory of a cluster node" : err_text(err));
     return err;
 }
 
@@ -70,8 +70,9 @@ int offline_open(struct env *env, const char *dir, struct offline *out, char *wh
     if (err != 0) return err;
     err = env_dir_lock(env, dir, &out->lock);
     if (err != 0) {
-        snprintf(why, why_bytes, "%s: %s", dir,
-                 err == ERR_LOCKED ? "its logd runs: stop it first" : err_text(err));
+        snprintf(
+            why, why_bytes, "%s: %s", dir,
+            err == ERR_LOCKED ? "logd is running on this directory: stop it first" : err_text(err));
         return err;
     }
     err = identity_load(env, dir, 0, &out->identity, why, why_bytes);

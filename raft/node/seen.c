@@ -105,7 +105,7 @@ static int file_read(struct seen *seen)
     for (unsigned i = 0; i < SLOTS; i++)
         slot_decode(seen, slots + (size_t)i * SLOT_BYTES);
     if (seen->number == 0 && (slots[0] != 0 || slots[SLOT_BYTES] != 0))
-        diag_warn(seen->diag, "seen", "file `peers` is damaged, begun anew");
+        diag_warn(seen->diag, "seen", "the `peers` file is damaged, starting a new one");
     return 0;
 }
 
@@ -165,7 +165,7 @@ static void save_done(struct env_work *work)
     seen->saving = false;
     if (err != 0) seen->saved_version = 0; /* Tried again. */
     if (err != 0 && seen->err == 0)
-        diag_warn(seen->diag, "seen", "file `peers` not written, trying again: %s", err_text(err));
+        diag_warn(seen->diag, "seen", "cannot write the `peers` file, retrying: %s", err_text(err));
     seen->err = err;
 }
 

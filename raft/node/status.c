@@ -53,16 +53,17 @@ uint8_t status_copy_awaits(const struct node_view *view)
 
 const char *status_unready(const struct node_view *view)
 {
-    if (view->past != 0) return "its folder was put back from the past";
-    if (view->identity == NULL) return "belongs to no cluster";
-    if (status_copy_awaits(view) != 0) return "its folder is a copy, and waits for all other nodes";
+    if (view->past != 0) return "the data directory was restored from an older copy";
+    if (view->identity == NULL) return "not a member of a cluster";
+    if (status_copy_awaits(view) != 0)
+        return "the data directory is a copy; waiting for all other nodes";
     if (view->low) return "disk full";
     for (unsigned i = 0; i < view->identity->parts_count; i++) {
         struct part_stats stats;
         part_stats(view->parts[i], &stats);
-        if (stats.stopped != 0) return "a partition stopped here";
+        if (stats.stopped != 0) return "a replica on this node has stopped";
         if (!replicas_stay(&view->identity->placement.parts[i], view->identity->node)) continue;
-        if (stats.fetch_err != 0) return "a partition waits for its disk";
+        if (stats.fetch_err != 0) return "a replica is waiting for the disk";
         if (part_leader_node(view->parts[i]) == 0) return "a partition has no leader";
     }
     return NULL;

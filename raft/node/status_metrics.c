@@ -124,32 +124,38 @@ static uint64_t value_stopped(struct part *part, const struct part_stats *stats)
 }
 
 static const struct part_metric part_metrics[] = {
-    {"parley_logd_part_leads", "gauge", "1 while this node leads the partition", value_leads},
-    {"parley_logd_part_has_leader", "gauge", "1 while a leader is known", value_has_leader},
-    {"parley_logd_part_term", "gauge", "The raft term", value_term},
-    {"parley_logd_part_applied_index", "gauge", "The last entry applied here", value_applied},
-    {"parley_logd_part_commit_index", "gauge", "The last entry known to be committed",
+    {"parley_logd_part_leads", "gauge", "1 if this node leads the partition.", value_leads},
+    {"parley_logd_part_has_leader", "gauge", "1 if this node knows the partition's leader.",
+     value_has_leader},
+    {"parley_logd_part_term", "gauge", "Current Raft term.", value_term},
+    {"parley_logd_part_applied_index", "gauge", "Index of the last entry applied on this node.",
+     value_applied},
+    {"parley_logd_part_commit_index", "gauge", "Index of the last entry known to be committed.",
      value_commit},
-    {"parley_logd_part_txns_total", "counter", "Transactions applied", value_txns},
-    {"parley_logd_part_entries_total", "counter", "Entries applied", value_entries},
-    {"parley_logd_part_reads_total", "counter", "Linearizable reads answered", value_reads},
-    {"parley_logd_part_busy_total", "counter", "Requests refused for want of room", value_busy},
-    {"parley_logd_part_queued_bytes", "gauge", "Transactions not proposed yet", value_queued},
-    {"parley_logd_part_log_bytes", "gauge", "The raft log in memory", value_log},
-    {"parley_logd_part_dirty_bytes", "gauge", "Rows not yet in a run", value_dirty},
-    {"parley_logd_part_runs", "gauge", "Files of rows", value_runs},
+    {"parley_logd_part_txns_total", "counter", "Transactions applied.", value_txns},
+    {"parley_logd_part_entries_total", "counter", "Raft entries applied.", value_entries},
+    {"parley_logd_part_reads_total", "counter", "Linearizable reads served.", value_reads},
+    {"parley_logd_part_busy_total", "counter",
+     "Requests rejected because the partition was overloaded.", value_busy},
+    {"parley_logd_part_queued_bytes", "gauge", "Size of the transactions waiting to be proposed.",
+     value_queued},
+    {"parley_logd_part_log_bytes", "gauge", "Size of the Raft log held in memory.", value_log},
+    {"parley_logd_part_dirty_bytes", "gauge",
+     "Size of the rows not yet flushed to a run (data file).", value_dirty},
+    {"parley_logd_part_runs", "gauge", "Number of runs (sorted data files).", value_runs},
     {"parley_logd_part_erased_ms", "gauge",
-     "For so long, at most, an erased payload may still be in a file", value_erased},
-    {"parley_logd_part_damaged_runs", "gauge", "Files of rows with damage, not replaced yet",
+     "Upper bound on how long an erased payload has remained on disk, in milliseconds.",
+     value_erased},
+    {"parley_logd_part_damaged_runs", "gauge", "Damaged runs that have not been replaced yet.",
      value_damaged},
     {"parley_logd_part_scrubbed_seconds", "gauge",
-     "Unix time when every block had been read and checked; 0: not since the start",
+     "Unix time when the last scrub of all blocks finished; 0 if none has since startup.",
      value_scrubbed},
     {"parley_logd_part_no_room", "gauge",
-     "1 while files of rows wait for room to be merged, or to lose erased payloads", value_no_room},
-    {"parley_logd_part_slowed", "gauge", "1 while writes are slowed, for merging is behind",
+     "1 if compaction or the removal of erased payloads is waiting for disk space.", value_no_room},
+    {"parley_logd_part_slowed", "gauge", "1 if writes are throttled because compaction is behind.",
      value_slowed},
-    {"parley_logd_part_stopped", "gauge", "1 when this replica serves no more", value_stopped},
+    {"parley_logd_part_stopped", "gauge", "1 if this replica has stopped serving.", value_stopped},
 };
 
 /* Of a partition that this node has no replica of, only that it does not lead: it knows no leader,
@@ -176,25 +182,30 @@ static void times_metrics(const struct node_view *view, struct buf *out)
     for (unsigned i = 0; i < view->identity->parts_count; i++)
         part_times_add(view->parts[i], &times);
     ops_histogram(out, "parley_logd_queue_seconds",
-                  "From a transaction's arrival until its entry is proposed", &times.queued);
+                  "Time from the arrival of a transaction until it is proposed.", &times.queued);
     ops_histogram(out, "parley_logd_commit_seconds",
-                  "From then until it is on disk at a majority, and applied", &times.committed);
+                  "Time from proposing an entry until it is durable on a majority and applied.",
+                  &times.committed);
 }
 
 static void wal_metrics(const struct wal *wal, struct buf *out)
 {
     struct wal_stats stats;
     wal_stats(wal, &stats);
-    metric(out, "parley_logd_wal_live_bytes", "gauge", "Log files still needed",
-           wal_live_bytes(wal));
-    metric(out, "parley_logd_wal_batches_total", "counter", "Batches written", stats.batches_count);
-    metric(out, "parley_logd_wal_bytes_total", "counter", "Bytes written", stats.bytes);
-    metric(out, "parley_logd_wal_sync_us_last", "gauge", "The last write with its fdatasync",
+    metric(out, "parley_logd_wal_live_bytes", "gauge",
+           "Size of the write-ahead log files that are still needed.", wal_live_bytes(wal));
+    metric(out, "parley_logd_wal_batches_total", "counter",
+           "Batches written to the write-ahead log.", stats.batches_count);
+    metric(out, "parley_logd_wal_bytes_total", "counter", "Bytes written to the write-ahead log.",
+           stats.bytes);
+    metric(out, "parley_logd_wal_sync_us_last", "gauge",
+           "Duration of the last write-ahead log write and fdatasync, in microseconds.",
            stats.sync_us_last);
-    metric(out, "parley_logd_wal_sync_us_max", "gauge", "The slowest one since the start",
+    metric(out, "parley_logd_wal_sync_us_max", "gauge",
+           "Slowest write-ahead log write and fdatasync since startup, in microseconds.",
            stats.sync_us_max);
-    ops_histogram(out, "parley_logd_wal_sync_seconds", "A write to the log with its fdatasync",
-                  &stats.syncs);
+    ops_histogram(out, "parley_logd_wal_sync_seconds",
+                  "Duration of write-ahead log writes, including fdatasync.", &stats.syncs);
 }
 
 void status_metrics(const struct node_view *view, struct buf *out)
@@ -202,44 +213,51 @@ void status_metrics(const struct node_view *view, struct buf *out)
     struct serve_stats serve;
     serve_stats(view->serve, &serve);
     metric(out, "parley_logd_healthy", "gauge",
-           "1 when every partition has a leader and none stopped here", status_healthy(view));
-    metric(out, "parley_logd_disk_low", "gauge", "1 while the disk is full", view->low);
-    metric(out, "parley_logd_disk_tight", "gauge", "1 while it is full or about to be",
+           "1 if every partition has a leader and no replica on this node has stopped.",
+           status_healthy(view));
+    metric(out, "parley_logd_disk_low", "gauge", "1 if the disk is full.", view->low);
+    metric(out, "parley_logd_disk_tight", "gauge", "1 if the disk is full or nearly full.",
            status_disk_tight(view));
     metric(out, "parley_logd_copy_waits", "gauge",
-           "1 while the data folder is a copy and waits for all other nodes",
+           "1 if the data directory is a copy and the node is waiting for all other nodes.",
            status_copy_awaits(view) != 0);
     metric(out, "parley_logd_possible_loss", "gauge",
-           "1 while the file `overwritten` exists: acknowledged writes may be lost",
+           "1 if acknowledged writes may have been lost (the `overwritten` file exists).",
            view->possible_loss);
     uint64_t free_bytes;
     if (env_disk_free(view->env, view->config->dir, &free_bytes) == 0)
-        metric(out, "parley_logd_disk_free_bytes", "gauge", "Free where the data lies", free_bytes);
-    metric(out, "parley_logd_memory_used_bytes", "gauge", "Counted by the budget",
-           view->budget->used_bytes);
-    metric(out, "parley_logd_clients", "gauge", "Connections of clients", serve.connections_count);
+        metric(out, "parley_logd_disk_free_bytes", "gauge",
+               "Free space on the file system of the data directory.", free_bytes);
+    metric(out, "parley_logd_memory_used_bytes", "gauge",
+           "Memory that counts toward the `memory` limit.", view->budget->used_bytes);
+    metric(out, "parley_logd_clients", "gauge", "Open client connections.",
+           serve.connections_count);
     metric(out, "parley_logd_clients_relayed", "gauge",
-           "Connections of clients that cannot reach this node directly", serve.relayed_count);
-    metric(out, "parley_logd_tails", "gauge", "Open subscriptions", serve.tails.tails_count);
-    metric(out, "parley_logd_tails_limit", "gauge", "Subscriptions that this node's memory allows",
+           "Client connections relayed through another node because they cannot reach this one.",
+           serve.relayed_count);
+    metric(out, "parley_logd_tails", "gauge", "Open subscriptions.", serve.tails.tails_count);
+    metric(out, "parley_logd_tails_limit", "gauge",
+           "Maximum number of subscriptions that the `memory` limit allows.",
            serve.tails.tails_limit);
-    metric(out, "parley_logd_tails_refused_total", "counter", "Subscriptions refused at the limit",
-           serve.tails.tails_refused);
-    metric(out, "parley_logd_sessions", "gauge", "Sessions held here", serve.tails.sessions_count);
-    metric(out, "parley_logd_sessions_refused_total", "counter", "Sessions refused at the limit",
-           serve.tails.claims_refused);
-    metric(out, "parley_logd_requests_open", "gauge", "Requests not answered yet",
-           serve.requests_open);
+    metric(out, "parley_logd_tails_refused_total", "counter",
+           "Subscriptions rejected because the limit was reached.", serve.tails.tails_refused);
+    metric(out, "parley_logd_sessions", "gauge", "Sessions held by this node.",
+           serve.tails.sessions_count);
+    metric(out, "parley_logd_sessions_refused_total", "counter",
+           "Sessions rejected because the limit was reached.", serve.tails.claims_refused);
+    metric(out, "parley_logd_requests_open", "gauge", "Requests in progress.", serve.requests_open);
     if (view->config->cert != NULL)
         cert_watch_metric(view->config->cert, "parley_logd_certificate_seconds", out);
     if (view->identity == NULL) return;
     struct links_stats links = {0};
     if (view->links != NULL) links_stats(view->links, &links);
-    metric(out, "parley_logd_links_up", "gauge", "Connections to other nodes", links.up_count);
-    metric(out, "parley_logd_links_bytes_sent_total", "counter", "Bytes to other nodes",
+    metric(out, "parley_logd_links_up", "gauge", "Open connections to other nodes.",
+           links.up_count);
+    metric(out, "parley_logd_links_bytes_sent_total", "counter", "Bytes sent to other nodes.",
            links.bytes_sent);
     metric(out, "parley_logd_backup_verified_timestamp_seconds", "gauge",
-           "Unix time of the last verified backup; 0 if there is none, or without partition 0",
+           "Unix time of the last verified backup; 0 if there is none, or if this node has no "
+           "replica of partition 0.",
            view->backup_ms / 1000);
     wal_metrics(view->wal, out);
     times_metrics(view, out);

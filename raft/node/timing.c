@@ -124,8 +124,9 @@ static void flags_set(struct node *node, uint8_t flags)
     uint8_t changed = node->timing.flags ^ flags;
     node->timing.flags = flags;
     if (changed & LINK_STATE_STALLED)
-        diag_warn(node->diag, "node",
-                  flags & LINK_STATE_STALLED ? "disk does not answer" : "disk answers again");
+        diag_warn(
+            node->diag, "node",
+            flags & LINK_STATE_STALLED ? "disk is not responding" : "disk is responding again");
     if (changed & LINK_STATE_SLOW)
         diag_warn(node->diag, "node", "disk is %s sync_ms=%u",
                   flags & LINK_STATE_SLOW ? "slow" : "fast again", (unsigned)node->timing.sync_ms);

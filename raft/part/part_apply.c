@@ -182,7 +182,7 @@ static void fetch_done(struct store_fetch *fetch, int err)
     part_defer(part); /* An install may wait for it. */
     if (fetch_waits_again(item, err)) {
         if (item == part->applying.first && item->index != part->applying.unread_index)
-            diag_warn(part->diag, "part", "rows cannot be read yet part=%u reason=\"%s\"",
+            diag_warn(part->diag, "part", "cannot read rows yet part=%u reason=\"%s\"",
                       (unsigned)part->number, err_text(err));
         part->applying.unread_index = part->applying.first->index;
         if (err != ERR_FILES) (void)part_hand_over(part); /* Others can go on. */

@@ -144,7 +144,7 @@ bool part_compact(struct part *part, uint64_t room_bytes, bool may_erase)
     if (installing_open(part) || installing_replaces(part) || moving_is(part)) return false;
     int answer = (may_erase ? store_compact : store_merge)(part->store, room_bytes);
     if (answer < 0)
-        diag_warn(part->diag, "part", "runs not merged part=%u reason=\"%s\"",
+        diag_warn(part->diag, "part", "compaction failed part=%u reason=\"%s\"",
                   (unsigned)part->number, err_text(answer));
     return answer > 0;
 }

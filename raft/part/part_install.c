@@ -107,7 +107,7 @@ void installing_commit(struct part *part, index_t index)
 static void commit_failed(struct part *part, int err)
 {
     if (disk_checkpoint_ended(part, err))
-        diag_error(part->diag, "part", "install cannot be committed yet part=%u reason=\"%s\"",
+        diag_error(part->diag, "part", "cannot commit the snapshot yet part=%u reason=\"%s\"",
                    (unsigned)part->number, err_text(err));
     installing_move(part, INSTALL_VOID); /* For a tick. */
 }
@@ -195,7 +195,8 @@ static void take_done(void *arg, int err)
     in->taken = NULL;
     part_defer(part);
     if (err != 0) {
-        diag_warn(part->diag, "part", "state not taken part=%u reason=\"%s\"",
+        diag_warn(part->diag, "part",
+                  "cannot replace damaged rows with a snapshot part=%u reason=\"%s\"",
                   (unsigned)part->number, err_text(err));
         return;
     }
@@ -204,7 +205,7 @@ static void take_done(void *arg, int err)
     disk_replaced(part);
     agree_replaced(part);
     disk_manifest_told(part);
-    diag_info(part->diag, "part", "state taken in place of damaged rows part=%u index=%llu",
+    diag_info(part->diag, "part", "installed a snapshot to replace damaged rows part=%u index=%llu",
               (unsigned)part->number, (unsigned long long)store_facts(part->store)->index);
 }
 

@@ -28,7 +28,7 @@ static void log_campaign(struct part *part)
     leading->campaign_term = gate_term(part->gate) + (asked ? 0 : 1); /* Pre-votes come first. */
     const char *reason = asked                         ? "the leader handed over"
                          : leading->logged_leader != 0 ? "no heartbeat from a leader"
-                                                       : "no leader since the start";
+                                                       : "no leader since startup";
     diag_info(election_diag(part), "election",
               "campaigning part=%u term=%llu last_leader=%u reason=\"%s\"", (unsigned)part->number,
               (unsigned long long)leading->campaign_term, (unsigned)leading->logged_leader, reason);
@@ -38,9 +38,9 @@ static void log_step_down(struct part *part)
 {
     term_t term = part->leading.logged_term;
     uint64_t heir = part->leading.logged_heir;
-    const char *reason = "another node began a later term";
+    const char *reason = "another node started a newer term";
     if (heir != 0 && gate_vote(part->gate) == heir) reason = "handed over";
-    if (gate_term(part->gate) == term) reason = "a majority did not answer";
+    if (gate_term(part->gate) == term) reason = "a majority did not respond";
     part->leading.logged_heir = 0;
     diag_info(election_diag(part), "election", "stepped down part=%u term=%llu reason=\"%s\"",
               (unsigned)part->number, (unsigned long long)term, reason);
@@ -386,7 +386,7 @@ void lead_tick(struct part *part)
     if (was == leading->no_space || leading->term == 0) return;
     part_defer(part); /* What waits is refused. */
     diag_warn(part->diag, "part", "%s part=%u full=%u gone=%u stalled=%u behind=%u voters=%u",
-              leading->no_space ? "writes refused, disks are full" : "writes taken again",
+              leading->no_space ? "rejecting writes, disks are full" : "accepting writes again",
               (unsigned)part->number, disks.full_count, leading->voters_count - disks.there_count,
               disks.stalled_count, disks.behind_count, leading->voters_count);
 }

@@ -177,7 +177,7 @@ static int step_take(struct part *part, enum step step, uint64_t id)
 
 void part_set_members(struct part *part, const struct part_members *map)
 {
-    static const char *const words[] = {"", "removed", "added", "gets the log", "votes"};
+    static const char *const words[] = {"", "removed", "added", "catching up", "promoted to voter"};
     struct group group = {.part = part, .map = map};
     enum step step = STEP_NONE;
     uint64_t on = 0;

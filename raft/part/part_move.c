@@ -77,7 +77,7 @@ static void replica_open(struct part *part)
     CHECK(part_gate_open(part, &(struct gate_boot){.term = moving->term, .vote = moving->vote}) ==
           0);
     diag_info(part->diag, "part", "replica %s part=%u",
-              generation == REPLICA_VACANT ? "deleted" : "begins", (unsigned)part->number);
+              generation == REPLICA_VACANT ? "deleted" : "created", (unsigned)part->number);
 }
 
 static void clear_done(void *arg, int err)
@@ -88,7 +88,7 @@ static void clear_done(void *arg, int err)
         return;
     }
     if (disk_checkpoint_ended(part, err))
-        diag_error(part->diag, "part", "replica cannot be deleted yet part=%u reason=\"%s\"",
+        diag_error(part->diag, "part", "cannot delete the replica yet part=%u reason=\"%s\"",
                    (unsigned)part->number, err_text(err));
     moving_move(part, MOVING_CLOSED);
 }

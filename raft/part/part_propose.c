@@ -230,7 +230,7 @@ void propose_tick(struct part *part)
     if (slowed == p->slowed) return;
     p->slowed = slowed;
     diag_warn(part->diag, "part", "%s part=%u runs=%llu",
-              slowed ? "merging is behind, writes are slowed" : "merging caught up",
+              slowed ? "compaction is behind, throttling writes" : "compaction caught up",
               (unsigned)part->number, (unsigned long long)runs);
 }
 

@@ -99,7 +99,8 @@ void part_give_up(struct part *part)
     if (!history_reached(&part->agreeing.history, voters, count, next)) return;
     struct wal_record record = {.kind = WAL_VOTE, .part = part->number, .term = PART_TERM_GONE};
     stopping->gone_batch = wal_append(part->wal, &record);
-    diag_error(part->diag, "part", "stopped replica gives up its log, replace this node part=%u",
+    diag_error(part->diag, "part",
+               "stopped replica is discarding its log; replace this node part=%u",
                (unsigned)part->number);
 }
 

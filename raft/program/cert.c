@@ -125,7 +125,7 @@ void cert_date(int64_t ms, char out[CERT_DATE_BYTES])
     time_t seconds = (time_t)(ms / 1000);
     bool good = gmtime_r(&seconds, &parts) != NULL &&
                 strftime(out, CERT_DATE_BYTES, "%Y-%m-%d %H:%M UTC", &parts) > 0;
-    if (!good) snprintf(out, CERT_DATE_BYTES, "no date");
+    if (!good) snprintf(out, CERT_DATE_BYTES, "an invalid date");
 }
 
 /* ---- whether it holds ---- */
@@ -139,17 +139,18 @@ void cert_refusal(long error, const X509 *x509, int64_t now_ms, char why[CERT_WH
     if (ended || early) {
         cert_date(ended ? cert_until_ms(x509) : cert_from_ms(x509), date);
         snprintf(why, CERT_WHY_BYTES,
-                 "the certificate of %s %s on %s, and this machine's clock says %s", who,
-                 ended ? "ended" : "begins", date, now);
+                 "the certificate of %s %s on %s; this machine's clock says %s", who,
+                 ended ? "expired" : "becomes valid", date, now);
         return;
     }
     switch (error) {
         case X509_V_ERR_CERT_HAS_EXPIRED:
         case X509_V_ERR_CERT_NOT_YET_VALID:
             snprintf(why, CERT_WHY_BYTES,
-                     "the authority that signed the certificate of %s has %s, and this machine's "
+                     "the CA certificate that signed the certificate of %s has %s; this machine's "
                      "clock says %s",
-                     who, error == X509_V_ERR_CERT_HAS_EXPIRED ? "ended" : "not begun", now);
+                     who, error == X509_V_ERR_CERT_HAS_EXPIRED ? "expired" : "not become valid yet",
+                     now);
             return;
         case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
         case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
@@ -159,7 +160,7 @@ void cert_refusal(long error, const X509 *x509, int64_t now_ms, char why[CERT_WH
         case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
             cert_issuer(x509, other);
             snprintf(why, CERT_WHY_BYTES,
-                     "the certificate of %s is of another authority (%s) than those taken here",
+                     "the certificate of %s was signed by an untrusted certificate authority (%s)",
                      who, other);
             return;
         default:
@@ -211,9 +212,9 @@ int cert_read(const char *path, STACK_OF(X509) **out, char why[CERT_WHY_BYTES])
         CHECK(sk_X509_push(found, x509) > 0);
     bool damaged = bio != NULL && ERR_GET_REASON(ERR_peek_last_error()) != PEM_R_NO_START_LINE;
     if (damaged)
-        snprintf(why, CERT_WHY_BYTES, "%.200s: a certificate in it is damaged", path);
+        snprintf(why, CERT_WHY_BYTES, "%.200s: the file contains a damaged certificate", path);
     else if (bio != NULL && sk_X509_num(found) == 0)
-        snprintf(why, CERT_WHY_BYTES, "%.200s: there is no certificate in it", path);
+        snprintf(why, CERT_WHY_BYTES, "%.200s: the file contains no certificate", path);
     BIO_free(bio);
     buf_free(&text);
     ERR_clear_error();
@@ -235,8 +236,10 @@ int cert_read_key(const char *path, EVP_PKEY **out, char why[CERT_WHY_BYTES])
     }
     EVP_PKEY *key = PEM_read_bio_PrivateKey(bio, NULL, no_passphrase, NULL);
     if (key == NULL)
-        snprintf(why, CERT_WHY_BYTES, "%.200s: there is no private key in it%s", path,
-                 strstr((char *)text.data, "ENCRYPTED") == NULL ? "" : " that needs no passphrase");
+        snprintf(why, CERT_WHY_BYTES, "%.200s: the file contains no private key%s", path,
+                 strstr((char *)text.data, "ENCRYPTED") == NULL
+                     ? ""
+                     : " that can be read without a passphrase");
     BIO_free(bio);
     OPENSSL_cleanse(text.data, text.len);
     buf_free(&text);
@@ -260,8 +263,8 @@ int cert_read_authorities(const char *path, X509_STORE *store, char why[CERT_WHY
         }
         cert_text(x509, who);
         snprintf(why, CERT_WHY_BYTES,
-                 "%.200s: the certificate of %s is no authority's (ca.pem is what belongs here)",
-                 path, who);
+                 "%.200s: the certificate of %s is not a CA certificate (use ca.pem here)", path,
+                 who);
         rv = -1;
     }
     sk_X509_pop_free(found, X509_free);
@@ -272,12 +275,13 @@ int cert_read_authorities(const char *path, X509_STORE *store, char why[CERT_WHY
 static const char *judge(const struct cert *cert)
 {
     unsigned node;
-    if (X509_check_private_key(cert->x509, cert->key) != 1) return "key and certificate do not fit";
+    if (X509_check_private_key(cert->x509, cert->key) != 1)
+        return "the private key does not match the certificate";
     if (cert_role(cert->x509, &node) == CERT_NONE)
-        return "this certificate has no role in a cluster (`parley cert new` makes one that has)";
+        return "this certificate has no cluster role (create one with `parley cert new`)";
     if (X509_check_purpose(cert->x509, X509_PURPOSE_SSL_SERVER, 0) != 1 ||
         X509_check_purpose(cert->x509, X509_PURPOSE_SSL_CLIENT, 0) != 1)
-        return "this certificate is not for both sides of TLS (serverAuth and clientAuth)";
+        return "this certificate must allow both serverAuth and clientAuth";
     return NULL;
 }
 

@@ -11,14 +11,13 @@ static void look(struct env_timer *timer)
     uint64_t left_s;
     if (!cert_watch_left(watch, &left_s)) return;
     if (left_s == 0)
-        diag_error(watch->diag, "cert",
-                   "the certificate has ended, others refuse it: put another one in its place and "
-                   "reload setting=%s",
-                   watch->setting);
+        diag_error(
+            watch->diag, "cert",
+            "the certificate has expired and will be rejected: replace it and reload setting=%s",
+            watch->setting);
     else if (left_s < (uint64_t)CERT_WARN_DAYS * DAY_S)
         diag_warn(watch->diag, "cert",
-                  "the certificate ends soon: put another one in its place and reload setting=%s "
-                  "days=%u",
+                  "the certificate expires soon: replace it and reload setting=%s days=%u",
                   watch->setting, (unsigned)(left_s / DAY_S));
     env_timer_start(watch->env, &watch->timer, (uint64_t)DAY_S * 1000);
 }
@@ -53,6 +52,6 @@ void cert_watch_metric(const struct cert_watch *watch, const char *name, struct 
 {
     uint64_t seconds;
     if (!cert_watch_left(watch, &seconds)) return;
-    ops_metric(out, name, "gauge", "Seconds until the certificate ends.");
+    ops_metric(out, name, "gauge", "Seconds until the certificate expires.");
     ops_value(out, name, NULL, seconds);
 }

@@ -8,13 +8,13 @@
 
 int logging_set_level(struct logging *logging, const char *value, const char **why)
 {
-    *why = "a level is error, warn, info or debug";
+    *why = "expected error, warn, info or debug";
     return diag_level_parse(value, &logging->level) == 0 ? 0 : -1;
 }
 
 int logging_set_format(struct logging *logging, const char *value, const char **why)
 {
-    *why = "text or json";
+    *why = "expected text or json";
     logging->json = strcasecmp(value, "json") == 0;
     return logging->json || strcasecmp(value, "text") == 0 ? 0 : -1;
 }

@@ -27,7 +27,7 @@ static enum MHD_Result reply(struct MHD_Connection *connection, unsigned status,
 
 static int not_found(void *arg, struct buf *text)
 {
-    static const char routes[] = "/metrics, /healthz or /readyz\n";
+    static const char routes[] = "not found: use /metrics, /healthz or /readyz\n";
     (void)arg;
     buf_put(text, routes, strlen(routes));
     return ERR_NOT_FOUND;
@@ -44,7 +44,7 @@ static enum MHD_Result request(void *arg, struct MHD_Connection *connection, con
     (void)upload_bytes;
     (void)state;
     if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
-        buf_put(&text, "GET alone\n", 10);
+        buf_put(&text, "method not allowed: use GET or HEAD\n", 10);
         return reply(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "text/plain", &text);
     }
     int (*answer)(void *, struct buf *) = not_found;

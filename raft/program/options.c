@@ -67,16 +67,18 @@ static int file_setting(void *arg, const struct setting *setting, char fault[SET
     struct reading *reading = arg;
     const struct option *option = option_find(reading->options, reading->count, setting->name);
     if (setting->section[0] == '\0') {
-        snprintf(fault, SETTINGS_FAULT_BYTES, "a line [%s] comes first", reading->section);
+        snprintf(fault, SETTINGS_FAULT_BYTES, "settings must come after a [%s] section header",
+                 reading->section);
         return -1;
     }
     if (strcmp(setting->section, reading->section) != 0) {
-        snprintf(fault, SETTINGS_FAULT_BYTES, "section [%.40s] is not known, only [%s]",
+        snprintf(fault, SETTINGS_FAULT_BYTES, "unknown section [%.40s]; expected [%s]",
                  setting->section, reading->section);
         return -1;
     }
     if (option == NULL || option->value == NULL || strcmp(option->name, "config") == 0) {
-        snprintf(fault, SETTINGS_FAULT_BYTES, "%.60s is no option of a file (see --help)",
+        snprintf(fault, SETTINGS_FAULT_BYTES,
+                 "%.60s is not a valid setting in a configuration file (see --help)",
                  setting->name);
         return -1;
     }
@@ -84,13 +86,14 @@ static int file_setting(void *arg, const struct setting *setting, char fault[SET
         return file_set_lines(reading, option, setting->value, fault);
     struct given *given = &reading->given[option - reading->options];
     if (given->line != 0 && strcmp(given->value, setting->value) != 0) {
-        snprintf(fault, SETTINGS_FAULT_BYTES, "%s has another value in line %u: one of them counts",
+        snprintf(fault, SETTINGS_FAULT_BYTES,
+                 "%s is already set to a different value on line %u: remove one of them",
                  option->name, given->line);
         return -1;
     }
     if (!takes(option, ",...") && strchr(setting->value, '\n') != NULL) {
         snprintf(fault, SETTINGS_FAULT_BYTES,
-                 "%s is one value, and the next line goes on with it: %.80s", option->name,
+                 "%s takes a single value, but it continues on the next line: %.80s", option->name,
                  strchr(setting->value, '\n') + 1);
         return -1;
     }
@@ -132,11 +135,12 @@ int options_flags(int argc, char **argv, const struct option options[], size_t c
         const char *allowed = NULL, *value = NULL;
         const struct option *option = flag_find(options, count, argv[i], &value);
         if (option == NULL || (option->value == NULL && value != NULL)) {
-            snprintf(why, OPTIONS_WHY_BYTES, "%.80s is no option (see --help)", argv[i]);
+            snprintf(why, OPTIONS_WHY_BYTES, "unknown option %.80s (see --help)", argv[i]);
             return -1;
         }
         if (option->value != NULL && value == NULL && i + 1 == argc) {
-            snprintf(why, OPTIONS_WHY_BYTES, "--%s needs %s", option->name, option->value);
+            snprintf(why, OPTIONS_WHY_BYTES, "--%s requires a value: %s", option->name,
+                     option->value);
             return -1;
         }
         if (option->value != NULL && value == NULL) value = argv[++i];
@@ -176,7 +180,7 @@ void options_usage(const struct option options[], size_t count)
 
 int option_number(const char *value, uint64_t min, uint64_t max, uint64_t *out, const char **why)
 {
-    *why = "this number is out of its range";
+    *why = "not a number in the allowed range";
     if (value[0] == '\0' || strspn(value, "0123456789") != strlen(value) || strlen(value) > 18)
         return -1;
     uint64_t number = strtoull(value, NULL, 10);
@@ -196,25 +200,25 @@ static const char *judge_host(const char *host)
         snprintf(number, sizeof(number), "%.*s", (int)strcspn(host, "%"), host);
         return inet_pton(AF_INET6, number, &ip) == 1
                    ? NULL
-                   : "an address is HOST:PORT, with IPv6 [::1]:7001";
+                   : "expected HOST:PORT; write an IPv6 address as [::1]:7001";
     }
     if (host[strspn(host, letters)] != '\0')
-        return "an address is HOST:PORT, the host a name or a number, without http:// or spaces";
+        return "expected HOST:PORT, where HOST is a name or an IP address, without http:// or "
+               "spaces";
     for (const char *at = host; *at != '\0'; at++)
         dots += *at == '.';
     /* Some would take 010.0.0.1 for 8.0.0.1. */
     bool number = dots == 3 && strspn(host, "0123456789.") == strlen(host);
-    return number && inet_pton(AF_INET, host, &ip) != 1 ? "these four numbers are no IPv4 address"
-                                                        : NULL;
+    return number && inet_pton(AF_INET, host, &ip) != 1 ? "not a valid IPv4 address" : NULL;
 }
 
 int option_address(const char *value, struct env_address *out, const char **why)
 {
     uint64_t port;
     const char *colon = strrchr(value, ':');
-    *why = "one address is meant here, without commas";
+    *why = "expected one address, without commas";
     if (strchr(value, ',') != NULL) return -1;
-    *why = "an address is HOST:PORT, the port 1 to 65535";
+    *why = "expected HOST:PORT, with a port from 1 to 65535";
     if (colon == NULL || colon == value) return -1;
     const char *host = value;
     size_t host_bytes = (size_t)(colon - value);
@@ -225,7 +229,7 @@ int option_address(const char *value, struct env_address *out, const char **why)
     struct env_address address = {.port = 0};
     const char *range;
     if (option_number(colon + 1, 1, UINT16_MAX, &port, &range) != 0) return -1;
-    *why = "a host is 1 to 63 bytes";
+    *why = "the host must be 1 to 63 bytes long";
     if (host_bytes == 0 || host_bytes >= sizeof(address.host)) return -1;
     memcpy(address.host, host, host_bytes);
     address.port = (uint16_t)port;
@@ -243,7 +247,8 @@ int option_addresses(const char *value, struct env_address *out, unsigned max, u
     for (value += strspn(value, between); *value != '\0'; value += strspn(value, between)) {
         char one[ADDRESS_BYTES_MAX];
         size_t bytes = strcspn(value, between);
-        *why = "addresses are HOST:PORT,HOST:PORT,... and at most as many as there may be nodes";
+        *why =
+            "expected HOST:PORT,HOST:PORT,... with no more addresses than a cluster can have nodes";
         if (found == max || bytes >= sizeof(one)) return -1;
         memcpy(one, value, bytes);
         one[bytes] = '\0';
@@ -251,7 +256,7 @@ int option_addresses(const char *value, struct env_address *out, unsigned max, u
         found++;
         value += bytes;
     }
-    *why = "one address at least";
+    *why = "expected at least one address";
     if (found == 0) return -1;
     *count = found;
     return 0;

@@ -70,8 +70,12 @@ void ops_process(struct buf *text)
     ops_metric(text, "parley_build_info", "gauge", "1; which build this is.");
     ops_value(text, "parley_build_info", "version=\"" PARLEY_VERSION "\"", 1);
     value(text, "process_cpu_seconds_total", "counter", "CPU time used.", cpu_s());
-    value(text, "process_resident_memory_bytes", "gauge", "Memory in use.", resident_bytes());
-    value(text, "process_open_fds", "gauge", "Open files and connections.", open_files());
-    value(text, "process_max_fds", "gauge", "How many there may be.", (double)files.rlim_cur);
-    value(text, "process_start_time_seconds", "gauge", "Unix time when it began.", started_s());
+    value(text, "process_resident_memory_bytes", "gauge", "Resident memory size.",
+          resident_bytes());
+    value(text, "process_open_fds", "gauge", "Open file descriptors, including connections.",
+          open_files());
+    value(text, "process_max_fds", "gauge", "Maximum number of open file descriptors.",
+          (double)files.rlim_cur);
+    value(text, "process_start_time_seconds", "gauge", "Unix time when the process started.",
+          started_s());
 }

@@ -77,7 +77,7 @@ static bool texts_wait(struct report *report, struct buf *text)
     while (report->number == number && err == 0)
         err = pthread_cond_timedwait(&report->made, &report->mutex, &until);
     if (report->number == number)
-        say(text, report->lived_s == 0 ? "it starts\n" : "the daemon's loop does not answer\n");
+        say(text, report->lived_s == 0 ? "starting\n" : "the event loop is not responding\n");
     else
         buf_put(text, report->texts.stuck.data, report->texts.stuck.len);
     return text->len == 0;
@@ -109,7 +109,7 @@ static int report_alive(void *arg, struct buf *text)
     struct report *report = arg;
     pthread_mutex_lock(&report->mutex);
     if (report->lived_s != 0 && now_s() - report->lived_s > REPORT_DEAD_S)
-        say(text, "a thread of the daemon stands still\n");
+        say(text, "a thread of the daemon is stuck\n");
     pthread_mutex_unlock(&report->mutex);
     return text->len == 0 ? 0 : ERR_BUSY;
 }

@@ -71,7 +71,7 @@ static char *quoted_end(struct parser *parser, char **text)
 {
     char *end = strchr(*text + 1, **text);
     if (end == NULL) {
-        wrong(parser, "this quote is not closed: %.80s", *text);
+        wrong(parser, "missing closing quote: %.80s", *text);
         return NULL;
     }
     char *rest = skip_space(end + 1);
@@ -90,7 +90,8 @@ static int value_add(struct parser *parser, char *text)
     parser->goes_on = false;
     if (parser->value.len > 0) buf_u8(&parser->value, '\n');
     if (strncmp(text, "\xe2\x80\x9c", 3) == 0 || strncmp(text, "\xe2\x80\x98", 3) == 0)
-        return wrong(parser, "these quotes are typographic ones; write \" or none: %.80s", text);
+        return wrong(parser, "typographic quotes are not allowed; use \" or no quotes: %.80s",
+                     text);
     char *end = text;
     if (*text == '"' || *text == '\'') {
         end = quoted_end(parser, &text);
@@ -125,7 +126,8 @@ static int setting_end(struct parser *parser)
 
 static int section_begin(struct parser *parser, char *text)
 {
-    if (!is_section(text)) return wrong(parser, "a section is [name], alone in its line");
+    if (!is_section(text))
+        return wrong(parser, "a section header must be [name] on a line of its own");
     *strchr(text, ']') = '\0';
     parser->next.section = skip_space(text + 1);
     trim_end(skip_space(text + 1));
@@ -137,7 +139,8 @@ static int line_take(struct parser *parser, char *line)
     char *text = skip_space(line);
     for (const char *at = text; *at != '\0'; at++)
         if (iscntrl((unsigned char)*at) && *at != '\t')
-            return wrong(parser, "byte 0x%02x: this is no text", (unsigned char)*at);
+            return wrong(parser, "unexpected control character 0x%02x; this must be a text file",
+                         (unsigned char)*at);
     bool inside = parser->next.name != NULL;
     if (inside && parser->goes_on) return value_add(parser, text);
     if (is_comment(text)) return 0;
@@ -146,7 +149,7 @@ static int line_take(struct parser *parser, char *line)
     if (setting_end(parser) != 0) return -1;
     if (*text == '[') return section_begin(parser, text);
     char *value = text + strcspn(text, "=:");
-    if (value == text || *value == '\0') return wrong(parser, "a line is `name = value`");
+    if (value == text || *value == '\0') return wrong(parser, "expected `name = value`");
     *value = '\0';
     trim_end(text);
     parser->next.name = text;
@@ -202,9 +205,10 @@ static const char *decode(struct slice raw, struct buf *text)
     if (from == NULL)
         buf_put(text, rest.data, rest.len);
     else if (!convert(from, rest, text))
-        return "this is neither UTF-8 nor UTF-16";
+        return "the file is neither UTF-8 nor UTF-16";
     buf_u8(text, '\0');
-    if (strlen((char *)text->data) != text->len - 1) return "byte 0x00: this is no text";
+    if (strlen((char *)text->data) != text->len - 1)
+        return "unexpected control character 0x00; this must be a text file";
     plain_text(text);
     return NULL;
 }
@@ -239,10 +243,11 @@ static int file_read(const char *path, struct buf *raw, char why[SETTINGS_WHY_BY
     if (file != NULL) raw->len = fread(raw->data, 1, SETTINGS_BYTES_MAX + 1, file);
     int number = errno, rv = -1;
     if (file == NULL || ferror(file) != 0) /* A folder can be opened, not read. */
-        snprintf(why, SETTINGS_WHY_BYTES, "%.200s: the file cannot be read: %s", path,
+        snprintf(why, SETTINGS_WHY_BYTES, "%.200s: cannot read the file: %s", path,
                  strerror(number));
     else if (raw->len > SETTINGS_BYTES_MAX)
-        snprintf(why, SETTINGS_WHY_BYTES, "%.200s: over 1 MiB is no settings file", path);
+        snprintf(why, SETTINGS_WHY_BYTES,
+                 "%.200s: a configuration file cannot be larger than 1 MiB", path);
     else
         rv = 0;
     if (file != NULL) fclose(file);

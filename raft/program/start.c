@@ -52,8 +52,8 @@ bool start_warn_hidden(struct diag *diag, const char *option, const struct env_a
     if (start_resolve(address, &local) != 0) return false;
     if (strncmp(local.host, "127.", 4) != 0 && strcmp(local.host, "::1") != 0) return false;
     diag_warn(diag, "start",
-              "other machines cannot reach us at this name, see /etc/hosts option=%s host=%s "
-              "address=%s",
+              "this host name resolves to a loopback address that other machines cannot reach; "
+              "check /etc/hosts option=%s host=%s address=%s",
               option, address->host, local.host);
     return true;
 }

@@ -78,7 +78,7 @@ void serve_bound(struct serve_conn *c)
     unread_set(c, bytes);
     if (bytes <= little_bytes) return;
     if (bytes > SERVE_BACKLOG_BYTES_MAX || !backlog_fits(c->serve, bytes))
-        (void)serve_refuse(c, ERR_BUSY, "answers were not read");
+        (void)serve_refuse(c, ERR_BUSY, "the client is not reading its responses");
 }
 
 /* ---- greeting, map and leaders ---- */
@@ -131,20 +131,24 @@ static int take_role(struct serve_conn *c)
     c->role = CERT_OPERATOR;
     if (!env_conn_certificate(c->serve->env, c->conn, &x509)) return 0;
     if (x509 == NULL)
-        return serve_refuse(c, ERR_TLS_ONLY, "it does not encrypt, as cluster-tls wants it here");
+        return serve_refuse(c, ERR_TLS_ONLY,
+                            "the client does not use TLS, which cluster-tls requires");
     c->role = cert_role(x509, &node);
-    return c->role != CERT_NONE ? 0 : serve_refuse(c, ERR_ROLE, "its certificate gives no role");
+    return c->role != CERT_NONE
+               ? 0
+               : serve_refuse(c, ERR_ROLE, "the client's certificate has no cluster role");
 }
 
 static int take_hello(struct serve_conn *c, struct slice body)
 {
     const struct serve *serve = c->serve;
     struct wire_hello m;
-    if (wire_hello_decode(body, &m) != 0) return serve_refuse(c, ERR_CORRUPT, "not a hello");
+    if (wire_hello_decode(body, &m) != 0)
+        return serve_refuse(c, ERR_CORRUPT, "invalid hello message");
     int err = c->relayed ? 0 : take_role(c);
     if (err != 0) return err;
     c->version = wire_version_common(&m, WIRE_VERSION_MIN, WIRE_VERSION_MAX);
-    if (c->version == 0) return serve_refuse(c, ERR_VERSION, "no version in common");
+    if (c->version == 0) return serve_refuse(c, ERR_VERSION, "no protocol version in common");
     if (m.cluster != 0 && serve->node != 0 && m.cluster != serve->map.cluster)
         return serve_refuse(c, ERR_FOREIGN, "this node belongs to another cluster");
     c->client = m.client;
@@ -157,7 +161,8 @@ static int take_hello(struct serve_conn *c, struct slice body)
 static int take_relay(struct serve_conn *c, struct slice body)
 {
     struct wire_relay m;
-    if (wire_relay_decode(body, &m) != 0) return serve_refuse(c, ERR_CORRUPT, "not a hello");
+    if (wire_relay_decode(body, &m) != 0)
+        return serve_refuse(c, ERR_CORRUPT, "invalid hello message");
     int err = take_role(c);
     return err != 0 ? err : serve_take_relay(c, &m);
 }
@@ -178,7 +183,8 @@ static int take_frame(void *arg, uint8_t kind, struct slice body)
     if (c->state == CONN_RELAY) return serve_conn_close(c, ERR_CORRUPT); /* It did not wait. */
     if (c->state == CONN_HELLO) {
         if (kind == WIRE_RELAY) return take_relay(c, body);
-        if (kind != WIRE_HELLO) return serve_refuse(c, ERR_CORRUPT, "hello is said first");
+        if (kind != WIRE_HELLO)
+            return serve_refuse(c, ERR_CORRUPT, "the first message must be a hello");
         return take_hello(c, body);
     }
     CHECK(c->state == CONN_OPEN);
@@ -188,7 +194,7 @@ static int take_frame(void *arg, uint8_t kind, struct slice body)
     }
     if (c->serve->node == 0 && kind == WIRE_PROBE) return say_welcome(c), 0;
     if (c->serve->node == 0)
-        return serve_refuse(c, ERR_NOT_FORMED, "this node belongs to no cluster yet");
+        return serve_refuse(c, ERR_NOT_FORMED, "this node has not joined a cluster yet");
     int err = 0;
     switch (kind) {
         case WIRE_PROBE:
@@ -222,7 +228,7 @@ static int take_frame(void *arg, uint8_t kind, struct slice body)
             err = serve_take_claims(c, body);
             break;
         default:
-            return serve_refuse(c, ERR_INVAL, "a message of unknown kind");
+            return serve_refuse(c, ERR_INVAL, "unknown message type");
     }
     return c->state == CONN_OPEN ? err : ERR_CLOSED;
 }
@@ -237,7 +243,7 @@ static void conn_received(struct env_conn *conn, void *arg, struct slice bytes)
         return;
     }
     int err = frame_feed(&c->parser, bytes, FRAME_BYTES_MAX, take_frame, c);
-    if (err != 0) (void)serve_refuse(c, err, "not a frame");
+    if (err != 0) (void)serve_refuse(c, err, "invalid frame");
 }
 
 static void conn_closed(struct env_conn *conn, void *arg, int err)
@@ -343,9 +349,9 @@ static void sweep_fired(struct env_timer *timer)
     for (struct serve_conn *c = serve->conns; c != NULL; c = c->next) {
         uint64_t silent_ms = now_ms - c->heard_ms;
         if (c->state == CONN_HELLO && silent_ms > SERVE_HELLO_MS)
-            (void)serve_refuse(c, ERR_TIMEOUT, "no hello came");
+            (void)serve_refuse(c, ERR_TIMEOUT, "timed out waiting for a hello");
         if (c->state == CONN_OPEN && silent_ms > SERVE_SILENT_MS)
-            (void)serve_refuse(c, ERR_TIMEOUT, "nothing was heard");
+            (void)serve_refuse(c, ERR_TIMEOUT, "the client was idle for too long");
         if (c->state == CONN_RELAY && silent_ms > SERVE_SILENT_MS)
             (void)serve_conn_close(c, ERR_TIMEOUT);
     }

@@ -215,7 +215,7 @@ int serve_take_txn(struct serve_conn *c, struct slice body)
     uint64_t room[TXN_ROOM_BYTES / 4];
     int err = wire_txn_decode(body, &m);
     if (err == 0) err = txn_decode_in(m.txn, &(struct txn_room){room, sizeof(room)}, &txn);
-    if (err != 0) return serve_refuse(c, err, "not a transaction");
+    if (err != 0) return serve_refuse(c, err, "invalid transaction");
     struct part *part = part_of(serve, txn.stream);
     err = request_barred(c, WIRE_TXN, txn.stream, part);
     txn_free(&txn);
@@ -278,7 +278,7 @@ int serve_take_query(struct serve_conn *c, struct slice body)
     uint64_t id;
     int err;
     struct query_request *request = query_make(body, &id, &err);
-    if (request == NULL) return serve_refuse(c, err, "not a query");
+    if (request == NULL) return serve_refuse(c, err, "invalid query");
     c->serve->stats.queries_count++;
     const struct slice stream = request->read.query.stream;
     struct part *part = part_of(c->serve, stream);
@@ -337,7 +337,7 @@ int serve_take_heads(struct serve_conn *c, struct slice body)
     if (err == 0) err = heads_streams(request, &m, &part);
     if (err != 0) {
         heads_release(&request->base);
-        return serve_refuse(c, err, "not streams of one partition");
+        return serve_refuse(c, err, "invalid request, or its streams are not all in one partition");
     }
     c->serve->stats.queries_count++;
     err = request_barred(c, WIRE_HEADS, no_stream, part);
@@ -394,7 +394,7 @@ int serve_take_changed(struct serve_conn *c, struct slice body)
     struct wire_changed m;
     int err = wire_changed_decode(body, &m);
     if (err == 0 && m.part >= c->serve->map.parts_count) err = ERR_INVAL;
-    if (err != 0) return serve_refuse(c, err, "not a question for changed streams");
+    if (err != 0) return serve_refuse(c, err, "invalid request for changed streams");
     c->serve->stats.queries_count++;
     struct part *part = c->serve->parts[m.part];
     err = request_barred(c, WIRE_CHANGED, no_stream, part);
@@ -418,7 +418,7 @@ int serve_take_ask(struct serve_conn *c, uint8_t kind, struct slice body)
     struct wire_ask m;
     struct buf text = {0};
     int err = wire_ask_decode(body, &m);
-    if (err != 0) return serve_refuse(c, err, "not a question to a node");
+    if (err != 0) return serve_refuse(c, err, "invalid node request");
     if (!rights_allow(c->role, kind, no_stream))
         err = ERR_ROLE;
     else if (kind == WIRE_STATUS)
@@ -440,14 +440,14 @@ int serve_take_rows(struct serve_conn *c, struct slice body)
     const struct serve_config *config = &c->serve->config;
     struct wire_ask m;
     int err = wire_ask_decode(body, &m);
-    if (err != 0) return serve_refuse(c, err, "not a question for rows");
+    if (err != 0) return serve_refuse(c, err, "invalid request for rows");
     if (!rights_allow(c->role, WIRE_ROWS, no_stream)) {
         answer_text(c, m.id, ERR_ROLE, (struct slice){NULL, 0});
         return 0;
     }
     c->rows_id = m.id;
     err = config->rows(config->arg, install_program(c->client), m.text);
-    return err == 0 ? 0 : serve_refuse(c, err, "not a question for rows");
+    return err == 0 ? 0 : serve_refuse(c, err, "invalid request for rows");
 }
 
 void serve_rows(struct serve *serve, uint64_t whom, uint8_t kind, struct slice item)
@@ -484,14 +484,14 @@ int serve_take_tail_open(struct serve_conn *c, struct slice body)
     if (err == 0 && !rights_allow(c->role, WIRE_TAIL_OPEN, m.stream))
         return answer_tail(c, m.tail, ERR_ROLE), 0;
     if (err == 0) err = tails_open(&c->tails, &m);
-    return err == 0 ? 0 : serve_refuse(c, err, "not a tail to open");
+    return err == 0 ? 0 : serve_refuse(c, err, "invalid subscribe request");
 }
 
 int serve_take_tail_close(struct serve_conn *c, struct slice body)
 {
     uint64_t tail;
     int err = wire_tail_close_decode(body, &tail);
-    if (err != 0) return serve_refuse(c, err, "not a tail to close");
+    if (err != 0) return serve_refuse(c, err, "invalid unsubscribe request");
     tails_close(&c->tails, tail);
     return 0;
 }
@@ -500,7 +500,7 @@ int serve_take_signal(struct serve_conn *c, struct slice body)
 {
     struct wire_signal m;
     int err = wire_signal_decode(body, &m);
-    if (err != 0) return serve_refuse(c, err, "not a signal");
+    if (err != 0) return serve_refuse(c, err, "invalid signal");
     if (!rights_allow(c->role, WIRE_SIGNAL, m.stream)) return 0; /* Signals have no answer. */
     struct part *part = part_of(c->serve, m.stream);
     if (part != NULL && part_leads(part)) tails_signal(c->serve->tails, &m);
@@ -513,7 +513,7 @@ int serve_take_claims(struct serve_conn *c, struct slice body)
     while (reader_left(&r) > 0) {
         struct wire_claim m;
         int err = wire_claim_decode(&r, &m);
-        if (err != 0) return serve_refuse(c, err, "not claims");
+        if (err != 0) return serve_refuse(c, err, "invalid session claims");
         if (!rights_allow(c->role, WIRE_CLAIMS, m.stream)) continue; /* Nor have claims. */
         tails_claim(&c->tails, &m);
     }

@@ -169,7 +169,7 @@ static void conn_say_fault(const struct tls_conn *conn)
     if (conn->fault.err == 0) return;
     if (tls->told_ms != 0 && now_ms - tls->told_ms < LOG_MS) return;
     tls->told_ms = now_ms;
-    diag_warn(tls->diag, "tls", "no encrypted connection %s=%s reason=\"%s\"",
+    diag_warn(tls->diag, "tls", "TLS connection failed %s=%s reason=\"%s\"",
               conn->dialed ? "to" : "from", env_conn_peer(tls->env, conn->wire), conn->fault.why);
 }
 

@@ -28,7 +28,7 @@ struct tls_keys {
 
 int tls_set_path(char out[512], const char *value, const char **why)
 {
-    *why = "a file's path has 1 to 511 bytes";
+    *why = "the path must be 1 to 511 bytes long";
     size_t bytes = strlen(value);
     if (bytes == 0 || bytes >= 512) return -1;
     memcpy(out, value, bytes + 1);
@@ -39,7 +39,7 @@ int tls_set_mode(enum tls_mode *out, const char *value, const char **why)
 {
     static const char *const MODES[] = {
         [TLS_OFF] = "off", [TLS_ACCEPT] = "accept", [TLS_OWN] = "own", [TLS_REQUIRE] = "require"};
-    *why = "off, accept, own or require";
+    *why = "expected off, accept, own or require";
     for (enum tls_mode mode = TLS_OFF; mode <= TLS_REQUIRE; mode++)
         if (strcmp(value, MODES[mode]) == 0) return *out = mode, 0;
     return -1;
@@ -51,7 +51,7 @@ int tls_settings_whole(struct tls_settings *settings, char why[OPTIONS_WHY_BYTES
     if (settings->mode == TLS_BY_CERT) settings->mode = cert || ca ? TLS_REQUIRE : TLS_OFF;
     if (settings->mode == TLS_OFF || (cert && ca)) return 0;
     snprintf(why, OPTIONS_WHY_BYTES,
-             "%s = FILE is missing: to encrypt takes cluster-cert and cluster-ca",
+             "%s = FILE is missing: TLS requires both cluster-cert and cluster-ca",
              cert ? "cluster-ca" : "cluster-cert");
     return -1;
 }
@@ -68,7 +68,7 @@ static int role_check(const struct tls_keys *keys, const char *path, const struc
         return 0;
     cert_text(cert->x509, who);
     if (keys->node != 0) snprintf(number, sizeof number, " %u", keys->node);
-    snprintf(why, CERT_WHY_BYTES, "%.200s: this certificate is for %s, and %s%s needs its own",
+    snprintf(why, CERT_WHY_BYTES, "%.200s: this certificate is for %s, but %s%s needs its own",
              path, who, cert_role_name(keys->role), number);
     return -1;
 }

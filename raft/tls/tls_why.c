@@ -13,21 +13,17 @@ static const struct alert {
     const char *why;
 } ALERTS[] = {
     {SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED, ERR_CERT_TIME,
-     "the other side takes this machine's certificate for one that has ended: renew it, or look at "
-     "the clocks"},
-    {SSL_R_SSLV3_ALERT_BAD_CERTIFICATE, ERR_CERT_TIME,
-     "the other side takes this machine's certificate for one that has not begun: look at the "
+     "the peer reports that this machine's certificate has expired: renew it, or check both "
      "clocks"},
+    {SSL_R_SSLV3_ALERT_BAD_CERTIFICATE, ERR_CERT_TIME,
+     "the peer reports that this machine's certificate is not yet valid: check both clocks"},
     {SSL_R_TLSV1_ALERT_UNKNOWN_CA, ERR_CERT,
-     "this machine's certificate is of an authority that the other side's cluster-ca does not "
-     "have"},
+     "this machine's certificate was signed by an authority that is not in the peer's cluster-ca"},
     {SSL_R_TLSV1_ALERT_DECRYPT_ERROR, ERR_CERT,
-     "this machine's certificate is of an authority that the other side's cluster-ca does not "
-     "have"},
+     "this machine's certificate was signed by an authority that is not in the peer's cluster-ca"},
     {SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE, ERR_CERT,
-     "the other side wants to talk to a node, and this machine's certificate is for something "
-     "else"},
-    {SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED, ERR_CERT, "the other side wants a certificate"},
+     "the peer expected a node, but this machine's certificate has a different role"},
+    {SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED, ERR_CERT, "the peer requires a certificate"},
 };
 
 static bool of_time(int error)
@@ -62,7 +58,8 @@ int tls_judge_peer(int good, X509_STORE_CTX *context)
     if (cert_role(leaf, &node) == CERT_NODE) return 1;
     struct tls_fault *fault = SSL_get_app_data(ssl);
     cert_text(leaf, who);
-    snprintf(fault->why, sizeof fault->why, "%s answers there, which is no node", who);
+    snprintf(fault->why, sizeof fault->why, "the peer has the certificate of %s, not of a node",
+             who);
     X509_STORE_CTX_set_error(context, X509_V_ERR_APPLICATION_VERIFICATION);
     fault->err = ERR_CERT;
     return 0;

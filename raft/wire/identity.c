@@ -23,8 +23,9 @@ void identity_address_text(const struct env_address *address, char out[IDENTITY_
 
 static void say_level(unsigned long long level, char *why, size_t why_bytes)
 {
-    snprintf(why, why_bytes, "the cluster is at level %llu, this build knows levels up to %u",
-             level, (unsigned)LEVEL_MAX);
+    snprintf(why, why_bytes,
+             "the cluster is at level %llu, but this version supports only levels up to %u", level,
+             (unsigned)LEVEL_MAX);
 }
 
 /* ---- JSON ---- */
@@ -96,26 +97,28 @@ static int parse_nodes(const json_t *array, struct identity *out, char *why, siz
 {
     size_t count = json_array_size(array), leaving_count = 0;
     if (count < 1 || count > NODES_MAX)
-        return say(why, why_bytes, "map: nodes: a list of 1 to 7 nodes");
+        return say(why, why_bytes, "map: nodes: expected a list of 1 to 7 nodes");
     for (size_t i = 0; i < count; i++) {
         const json_t *object = json_array_get(array, i);
         struct identity_node *node = &out->nodes[i];
         json_int_t number;
         if (!parse_integer(object, "node", 1, IDENTITY_NODE_MAX, &number))
-            return say(why, why_bytes, "map: node: a number from 1 to 255");
+            return say(why, why_bytes, "map: node: expected a number from 1 to 255");
         node->number = (uint8_t)number;
         if (i > 0 && node->number <= out->nodes[i - 1].number)
-            return say(why, why_bytes, "map: nodes: their numbers must rise");
+            return say(why, why_bytes, "map: nodes: must be in ascending order of number");
         if (!parse_address(object, "client", &node->client) ||
             !parse_address(object, "peer", &node->peer))
-            return say(why, why_bytes, "map: client, peer: HOST:PORT each");
+            return say(why, why_bytes, "map: client, peer: each must be HOST:PORT");
         if (!parse_life(object, node))
-            return say(why, why_bytes, "map: incarnation: from 1; folder: 16 hex digits");
+            return say(why, why_bytes,
+                       "map: incarnation: must be at least 1; folder: expected 16 hex digits");
         if (!parse_others(object, node_fields, node->others))
-            return say(why, why_bytes, "map: a node: too much that this build does not know");
+            return say(why, why_bytes, "map: a node has too much data in unknown fields");
         leaving_count += node->leaving;
     }
-    if (leaving_count == count) return say(why, why_bytes, "map: nodes: not all can be leaving");
+    if (leaving_count == count)
+        return say(why, why_bytes, "map: nodes: at least one must not be leaving");
     out->nodes_count = (unsigned)count;
     return 0;
 }
@@ -152,16 +155,18 @@ static int parse_placement(const json_t *object, struct identity *out, char *why
     json_int_t count = 0;
     if (json_object_get(object, "replicas") != NULL &&
         !parse_integer(object, "replicas", 3, NODES_MAX, &count))
-        return say(why, why_bytes, "map: replicas: a number from 3 to 7");
+        return say(why, why_bytes, "map: replicas: expected a number from 3 to 7");
     out->replicas_count = (unsigned)count;
     out->placement.listed = rows != NULL;
     if (rows != NULL && (out->level < LEVEL_PLACE || json_array_size(rows) != out->parts_count))
-        return say(why, why_bytes, "map: placed: from level 5 on, a row for each partition");
+        return say(why, why_bytes,
+                   "map: placed: requires cluster level 5 and one row for each partition");
     for (unsigned p = 0; p < out->parts_count; p++) {
         if (rows == NULL)
             row_derive(out, p, &out->placement.parts[p]);
         else if (!row_parse(json_array_get(rows, p), out, &out->placement.parts[p]))
-            return say(why, why_bytes, "map: placed: a row names replicas on nodes of the map");
+            return say(why, why_bytes,
+                       "map: placed: each row must list replicas on nodes that are in the map");
     }
     return 0;
 }
@@ -185,7 +190,7 @@ static int parse_level(const json_t *object, struct identity *out, char *why, si
     json_int_t level = LEVEL_FIRST;
     if (json_object_get(object, "level") != NULL &&
         !parse_integer(object, "level", LEVEL_FIRST, UINT16_MAX, &level))
-        return say(why, why_bytes, "map: level: a number from 1");
+        return say(why, why_bytes, "map: level: expected a positive number");
     out->level = (unsigned)level;
     if (out->level <= LEVEL_MAX) return 0;
     say_level(out->level, why, why_bytes);
@@ -198,23 +203,23 @@ static int parse_object(const json_t *object, struct identity *out, char *why, s
                                         "nodes",   "incarnation", "formed",  "node",
                                         "retired", "replicas",    "placed",  NULL};
     json_int_t parts, retired = 0;
-    if (!json_is_object(object)) return say(why, why_bytes, "map: no JSON object");
+    if (!json_is_object(object)) return say(why, why_bytes, "map: expected a JSON object");
     if (!parse_hex(object, "cluster", &out->cluster))
-        return say(why, why_bytes, "map: cluster: 16 hex digits, not all 0");
+        return say(why, why_bytes, "map: cluster: expected 16 hex digits, not all 0");
     int err = parse_level(object, out, why, why_bytes);
     if (err != 0) return err;
     if (!parse_version(object, &out->version))
-        return say(why, why_bytes, "map: version: a number from 1");
+        return say(why, why_bytes, "map: version: expected a positive number");
     if (!parse_integer(object, "partitions", 1, PARTITIONS_MAX, &parts))
-        return say(why, why_bytes, "map: partitions: a number from 1 to 256");
+        return say(why, why_bytes, "map: partitions: expected a number from 1 to 256");
     out->parts_count = (unsigned)parts;
     if (json_object_get(object, "retired") != NULL &&
         !parse_integer(object, "retired", 1, UINT32_MAX - 1, &retired))
-        return say(why, why_bytes, "map: retired: a number from 1");
+        return say(why, why_bytes, "map: retired: expected a positive number");
     out->retired = (uint32_t)retired;
     out->formed = json_is_true(json_object_get(object, "formed"));
     if (!parse_others(object, known, out->others))
-        return say(why, why_bytes, "map: too much that this build does not know");
+        return say(why, why_bytes, "map: too much data in unknown fields");
     err = parse_nodes(json_object_get(object, "nodes"), out, why, why_bytes);
     return err != 0 ? err : parse_placement(object, out, why, why_bytes);
 }
@@ -523,8 +528,9 @@ int identity_load(struct env *env, const char *dir, uint8_t node, struct identit
         err = env_dir_list(env, dir, name_seen, &holds);
         if (err == 0) err = holds ? ERR_FOREIGN : ERR_NOT_FOUND;
         snprintf(why, why_bytes, "%s: %s", dir,
-                 holds ? "holds files, but no identity: not a folder of logd, or a damaged one. If "
-                         "a restore was interrupted here, empty it, start logd, and restore again"
+                 holds ? "contains files but no identity file: it is damaged or not a logd data "
+                         "directory. If a restore was interrupted here, empty it, start logd, and "
+                         "restore again"
                        : err_text(err));
     } else if (err == 0) {
         struct identity got;

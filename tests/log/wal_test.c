@@ -272,7 +272,7 @@ Test(wal, another_number_of_partitions_is_refused)
     rig->config.parts_count++;
     rig_open(rig);
     cr_expect_eq(rig->err, ERR_INVAL);
-    cr_expect_not_null(strstr(rig->why, "has 3 partitions, the configuration 4"));
+    cr_expect_not_null(strstr(rig->why, "has 3 partitions, but the configuration has 4"));
 }
 
 Test(wal, a_missing_file_is_refused)
@@ -282,7 +282,7 @@ Test(wal, a_missing_file_is_refused)
     dir_remove(&dir, "wal/0000000003.wal");
     rig_open(rig);
     cr_expect_eq(rig->err, ERR_CORRUPT);
-    cr_expect_not_null(strstr(rig->why, "0000000004.wal: offset 0: the file before it is missing"),
+    cr_expect_not_null(strstr(rig->why, "0000000004.wal: offset 0: the previous file is missing"),
                        "%s", rig->why);
 }
 

@@ -59,7 +59,7 @@ Test(cert_watch, a_month_of_warnings_then_errors)
     days_pass(29);
     cr_expect_eq(lines_count, 30);
     days_pass(1);
-    cr_expect(last_has("error cert the certificate has ended"), "%s", last.data);
+    cr_expect(last_has("error cert the certificate has expired"), "%s", last.data);
     cert_watch_set(&watch, env_wall_ms(env) + 397 * DAY_MS);
     days_pass(300);
     cr_expect_eq(lines_count, 31, "a new one says nothing");

@@ -53,7 +53,7 @@ Test(config, an_address_of_everywhere_is_refused)
     static const char *const wrong[] = {"0.0.0.0:7001", "[::]:7001", "0:7001"};
     for (size_t i = 0; i < ARRAY_COUNT(wrong); i++) {
         cr_expect_eq(READ("--client", (char *)(uintptr_t)wrong[i]), -1);
-        cr_expect(strstr(why, "others are told") != NULL, "%s", why);
+        cr_expect(strstr(why, "is advertised") != NULL, "%s", why);
         cr_expect_eq(READ("--peer", (char *)(uintptr_t)wrong[i]), -1);
     }
     cr_expect_eq(READ("--node", "2", "--dir", "/data/x", "--client", "[::1]:1", "--peer", "[::1]:2",
@@ -66,7 +66,7 @@ Test(config, each_port_has_one_use)
     cr_assert_eq(READ("--node", "2", "--dir", "/data/x", "--client", "127.0.0.1:7002", "--peer",
                       "127.0.0.1:7002"),
                  -1);
-    cr_expect(strstr(why, "an address each") != NULL, "%s", why);
+    cr_expect(strstr(why, "a different address") != NULL, "%s", why);
 }
 
 Test(config, a_relative_folder_becomes_an_absolute_one)

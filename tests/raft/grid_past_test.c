@@ -83,7 +83,7 @@ static void expect_found_out(unsigned node)
     struct node_view view;
     cr_assert(world_run_until(grid.world, is_found_out, &node, 5 * SECOND_US));
     node_view(grid.nodes[node].node, &view);
-    cr_expect_str_eq(status_unready(&view), "its folder was put back from the past");
+    cr_expect_str_eq(status_unready(&view), "the data directory was restored from an older copy");
 }
 
 static bool is_replaced(void *arg)
@@ -554,7 +554,7 @@ static unsigned copy_refused;
 static void copy_line(void *arg, struct slice line)
 {
     (void)arg;
-    copy_refused += memmem(line.data, line.len, "where the cluster map has it", 28) != NULL;
+    copy_refused += memmem(line.data, line.len, "a different process responds", 28) != NULL;
 }
 
 static void copy_boot(void *arg, struct env *env)

@@ -232,7 +232,8 @@ Test(grid_place, three_nodes_are_kept_for_the_replicas)
     grid_place(&grid, RESIZE_DRAIN, 1 | 2, 0);
     cr_assert_not(world_run_until(grid.world, is_done, NULL, 200 * MS));
     cr_expect_eq(grid.resizing.err, ERR_INVAL);
-    cr_expect_not_null(strstr(grid.resizing.why, "3 nodes are needed"), "%s", grid.resizing.why);
+    cr_expect_not_null(strstr(grid.resizing.why, "needs 3 undrained nodes"), "%s",
+                       grid.resizing.why);
     writer_end();
     grid_tear_down(&grid);
 }

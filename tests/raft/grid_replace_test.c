@@ -286,7 +286,7 @@ Test(grid_replace, the_old_disk_comes_back, .timeout = 60)
     disk_swap(disk, shelf);
     grid_start(&grid, lost);
     cr_assert(world_run_until(grid.world, old_one_ended, NULL, 10 * SECOND_US));
-    cr_expect(strstr(grid.nodes[lost].why, "lives on as incarnation 2") != NULL, "%s",
+    cr_expect(strstr(grid.nodes[lost].why, "replaced by incarnation 2") != NULL, "%s",
               grid.nodes[lost].why);
     net_isolate(grid.nodes[lost].sim);
     grid_start(&grid, lost);
@@ -376,7 +376,7 @@ Test(grid_replace, a_node_that_still_runs_keeps_its_place, .timeout = 60)
     writer_wait();
     ask_second(&asking);
     cr_expect_eq(asking.err, ERR_BUSY);
-    cr_expect(strstr(asking.why, "still runs") != NULL, "%s", asking.why);
+    cr_expect(strstr(asking.why, "still running") != NULL, "%s", asking.why);
     settle();
     members_check();
 

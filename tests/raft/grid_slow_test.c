@@ -182,7 +182,7 @@ Test(grid_slow, a_leader_stays_in_office_while_its_successor_syncs)
     world_run_for(grid.world, 300 * MS);
     cr_assert(part_hand_over_planned(grid_part(&grid, leader, p)));
     writer_wait();
-    cr_expect_eq(logged_count("a majority did not answer"), 0);
+    cr_expect_eq(logged_count("a majority did not respond"), 0);
 }
 
 static index_t unapplied_max; /* On the restarted node, while it led. */
@@ -284,7 +284,7 @@ Test(grid_slow, leader_changes_are_logged_with_their_reason)
     set_up(LEVEL_MAX, 3, MEMORY);
     net_isolate(grid.nodes[1].sim);
     world_run_for(grid.world, 2 * SECOND_US);
-    cr_expect_eq(logged_count("reason=\"a majority did not answer\""), 1);
+    cr_expect_eq(logged_count("reason=\"a majority did not respond\""), 1);
     cr_expect_gt(logged_count("last_leader=2 reason=\"no heartbeat from a leader\""), 0);
     cr_expect_eq(logged_count("elected part=1"), 1);
     net_heal(grid.world);

@@ -668,7 +668,7 @@ static void fetch_heard(void *arg, const struct grid_node *node, struct slice li
 {
     (void)arg;
     (void)node;
-    fetches_ended += memmem(line.data, line.len, "fetch ended", 11) != NULL;
+    fetches_ended += memmem(line.data, line.len, "transfer aborted", 16) != NULL;
 }
 
 static void links_slow(uint64_t delay_us)

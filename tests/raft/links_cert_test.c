@@ -125,7 +125,7 @@ TestSuite(links_cert, .init = set_up, .fini = tear_down, .timeout = 60);
 Test(links_cert, another_nodes_certificate_does_not_do)
 {
     call("URI:parley:node/3");
-    cr_expect_str_eq(reason, "says it is node 2, and has the certificate of node 3");
+    cr_expect_str_eq(reason, "the peer claims to be node 2, but has the certificate of node 3");
     call("URI:parley:operator");
     cr_expect(strstr(reason, "certificate of operator") != NULL, "%s", reason);
     cr_expect_not(welcome);
@@ -137,7 +137,7 @@ Test(links_cert, who_does_not_encrypt_is_told_so)
     theirs = env_uv_env(uv);
     caller = env_connect(theirs, &to, &caller_ops, NULL);
     env_uv_run(uv);
-    cr_expect(strstr(reason, "does not encrypt") != NULL, "%s", reason);
+    cr_expect(strstr(reason, "does not use TLS") != NULL, "%s", reason);
 }
 
 Test(links_cert, its_own_does)

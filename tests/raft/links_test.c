@@ -95,7 +95,7 @@ static void node_line(void *arg, struct slice line)
 {
     struct node *node = arg;
     if (memmem(line.data, line.len, "refused", 7) != NULL) node->refused_lines++;
-    if (memmem(line.data, line.len, "look-up", 7) != NULL) node->lookup_lines++;
+    if (memmem(line.data, line.len, "DNS lookup", 10) != NULL) node->lookup_lines++;
 }
 
 static void node_boot(void *arg, struct env *env)

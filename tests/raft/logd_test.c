@@ -119,7 +119,7 @@ static void stop(pid_t pid)
 Test(logd, a_wrong_configuration_is_one_line)
 {
     expect_refused(logd("--node 0"), "1 to 255");
-    expect_refused(logd("--node 1"), "is needed");
+    expect_refused(logd("--node 1"), "is required");
     expect_refused(logd("--config /nowhere/at/all"), "/nowhere/at/all");
 }
 
@@ -153,7 +153,7 @@ Test(logd, a_folder_of_somebody_else_is_refused_and_left_alone)
     cr_assert_eq(mkdir(photos, 0700), 0);
     dir_put(&dir, "photos/sea.jpg", 0, slice_str("mine"));
     expect_refused(logd("--node 1 --dir %s --client 127.0.0.1:{0} --peer 127.0.0.1:{1}", photos),
-                   "not a folder of logd");
+                   "not a logd data directory");
     cr_expect_not(dir_has(&dir, "photos/LOCK"));
     free(photos);
 }
@@ -255,11 +255,11 @@ Test(logd, sighup_ends_nothing)
         (void)nanosleep(&(struct timespec){.tv_nsec = 100000}, NULL);
     dir_put(&dir, "logd.ini", strlen(text) - 5, slice_str("info\n"));
     cr_expect_eq(kill(pid, SIGHUP), 0);
-    while (!logged(log, "\"msg\":\"the settings were read again\""))
+    while (!logged(log, "\"msg\":\"configuration reloaded\""))
         (void)nanosleep(&(struct timespec){.tv_nsec = 100000}, NULL);
     dir_put(&dir, "logd.ini", strlen(text) - 5, slice_str("loud\n"));
     cr_expect_eq(kill(pid, SIGHUP), 0);
-    while (!logged(log, "the settings stay as they were"))
+    while (!logged(log, "reload failed"))
         (void)nanosleep(&(struct timespec){.tv_nsec = 100000}, NULL);
     cr_expect(logged(log, "logd.ini:6: log-level = loud"));
     stop(pid);

@@ -82,7 +82,7 @@ TestSuite(report, .init = set_up, .fini = tear_down, .timeout = 60);
 Test(report, who_starts_is_alive_and_not_ready)
 {
     cr_expect(says("/healthz", 200, "ok"));
-    cr_expect(says("/readyz", 503, "starts"));
+    cr_expect(says("/readyz", 503, "starting"));
 }
 
 Test(report, a_loop_that_stands_still_gives_no_metrics)
@@ -99,10 +99,10 @@ Test(report, a_loop_that_stands_still_gives_no_metrics)
     stuck = "worker 2 stands still\n";
     cr_expect(says("/metrics", 503, "worker 2"));
     pthread_mutex_lock(&held);
-    cr_expect(says("/metrics", 503, "does not answer"));
+    cr_expect(says("/metrics", 503, "not responding"));
     cr_expect(says("/healthz", 200, "ok"), "it may still come back");
     ahead_s = REPORT_DEAD_S + 2;
-    cr_expect(says("/healthz", 503, "stands still"));
+    cr_expect(says("/healthz", 503, "is stuck"));
     pause_timer.fired = stop; /* The loop waits for us: it sees this. */
     pthread_mutex_unlock(&held);
     pthread_join(thread, NULL);

@@ -101,17 +101,18 @@ Test(settings, a_line_may_be_as_long_as_anybody_types)
 
 Test(settings, what_is_wrong_is_told_with_its_line)
 {
-    EXPECT("[a]\nx\n", "it.ini:2: a line is `name = value`");
-    EXPECT("[a\nx = 1\n", "it.ini:1: a section is [name], alone in its line");
-    EXPECT("[a]\n\nx = \"1\n", "it.ini:3: this quote is not closed: \"1");
+    EXPECT("[a]\nx\n", "it.ini:2: expected `name = value`");
+    EXPECT("[a\nx = 1\n", "it.ini:1: a section header must be [name] on a line of its own");
+    EXPECT("[a]\n\nx = \"1\n", "it.ini:3: missing closing quote: \"1");
     EXPECT("[a]\nx = \"1\" 2\n", "it.ini:2: only a comment may follow the closing quote, not 2");
     EXPECT(
         "[a]\nx = \xe2\x80\x9c"
         "1\xe2\x80\x9d\n",
-        "it.ini:2: these quotes are typographic ones; write \" or none: \xe2\x80\x9c"
+        "it.ini:2: typographic quotes are not allowed; use \" or no quotes: \xe2\x80\x9c"
         "1\xe2\x80\x9d");
-    EXPECT("[a]\r\nx = 1\x01\r\n", "it.ini:2: byte 0x01: this is no text");
+    EXPECT("[a]\r\nx = 1\x01\r\n",
+           "it.ini:2: unexpected control character 0x01; this must be a text file");
     char *got = meaning((struct slice){"[a]\nx = \0", 9});
-    cr_expect_str_eq(got, "it.ini:1: byte 0x00: this is no text");
+    cr_expect_str_eq(got, "it.ini:1: unexpected control character 0x00; this must be a text file");
     free(got);
 }

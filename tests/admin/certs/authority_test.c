@@ -108,7 +108,7 @@ Test(authority, mistakes_are_told)
     want(
         2, "a name has 1 to 64 characters",
         "cert new 12345678901234567890123456789012345678901234567890123456789012345 --role viewer");
-    want(1, "ca.key: there is no certificate in it", "cert show ca.key");
+    want(1, "ca.key: the file contains no certificate", "cert show ca.key");
 }
 
 Test(authority, a_key_of_another_one_signs_nothing)

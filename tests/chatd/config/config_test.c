@@ -102,14 +102,14 @@ Test(front_config, what_is_wrong_is_named_with_its_line)
         {"alt = https://a/ws\n", "ws://HOST:PORT/ws"},
         {"workers = 0\n", "1 to 64"},
         {"key = HS256::/dev/null\n", ":6: key = HS256::/dev/null: a secret needs"},
-        {"key = RS256::/no/where\n", "cannot be read"},
+        {"key = RS256::/no/where\n", "cannot read the file"},
         {"ops = [::1]:8001\n", "an address each"},
         {"mail = https://mail.example.org\n", "smtp://HOST:PORT"},
         {"mail = smtp://mail.example.org\norigin = https://a\n", "needs mail-from"},
         {"mail = smtp://mail.example.org\nmail-from = a@b\n", "needs origin"},
         {"mail-from = A <a@b>\n", "an address like"},
         {"mail-login = /dev/null\n", "USER:PASSWORD"},
-        {"listen = a:1\n", ":6: listen has another value in line 2"},
+        {"listen = a:1\n", ":6: listen is already set to a different value on line 2"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(wrong); i++) {
         cr_expect_eq(read_more(wrong[i][0]), -1, "%s", wrong[i][0]);

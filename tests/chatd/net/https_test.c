@@ -274,7 +274,7 @@ Test(https, what_is_wrong_with_it_is_told_at_the_start)
 {
     static const char *const WRONG[][2] = {
         {"nowhere.pem\n", "nowhere.pem: "},
-        {"ca.pem\n", "ca.pem: there is no private key in it"},
+        {"ca.pem\n", "ca.pem: the file contains no private key"},
         {"first.pem\ntls-key = %s/ca.key\n", "first.pem: this certificate and the key do not"},
         {"ended.pem\n", "ended.pem: this certificate ended on "},
         {"first.pem\nacme = /tmp\n", "acme needs http = HOST:80"},
