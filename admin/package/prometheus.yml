@@ -1,4 +1,4 @@
-# For Prometheus: what it asks, and when it calls somebody. Put your machines in.
+# Prometheus scrape and alerting configuration. Replace the targets with your own machines.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -1,5 +1,5 @@
-# What promtool is told (alerts_test): each alert calls for its cause, and neither too early nor
-# for a machine that is well.
+# Rule tests for promtool (run by alerts_test): each alert fires for its cause, but not too early
+# and not for a healthy machine.
 rule_files:
   - alerts.yml
 evaluation_interval: 10m
@@ -17,7 +17,7 @@ tests:
           - exp_labels: { severity: page, instance: a, part: "3" }
             exp_annotations:
               summary: a stopped its replica of partition 3
-              description: Its log tells why. `parley cluster replace` makes it anew.
+              description: Check its log for the cause, then rebuild the node with `parley cluster replace`.
   - interval: 1h
     input_series: # 100 GB, of which 1 GB goes each hour; and another disk, where nothing changes.
       - series: parley_logd_disk_free_bytes{instance="a"}
@@ -30,7 +30,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
-              summary: The disk of a is full within a week
+              summary: The disk of a will be full within a week
   - interval: 1m
     input_series: # 100 writes a minute, a tenth of them slower than 0.4 s.
       - series: parley_logd_wal_sync_seconds_bucket{instance="a", le="0.2048"}
@@ -47,7 +47,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
-              summary: The disk of a takes 778.2ms for a write
+              summary: The disk of a takes 778.2ms per write (p99)
   - interval: 1m
     input_series:
       - series: chatd_tls_certificate_seconds{instance="a"}
@@ -62,7 +62,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
-              summary: A certificate on a ends in 11d 13h 46m 40s
+              summary: A certificate on a expires in 11d 13h 46m 40s
   - interval: 1m
     input_series: # 1 of 50 fails.
       - series: chatd_errors_total{instance="a", code="503", t="NOLEADER"}
@@ -77,7 +77,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page }
             exp_annotations:
-              summary: More than 1 request in 100 fails
+              summary: More than 1% of requests are failing
   - interval: 1m
     input_series:
       - series: up{instance="a", job="parley-logd"}
@@ -92,8 +92,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, instance: a, job: parley-logd }
             exp_annotations:
-              summary: logd on a does not answer
-              description: The others go on. Three machines bear one that is down, five bear two.
+              summary: logd on a is not responding
+              description: The other nodes keep serving. A cluster of three tolerates one failed node, and a cluster of five tolerates two.
   - interval: 1m
     input_series:
       - series: up{instance="a", job="parley-chatd"}
@@ -108,8 +108,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, instance: a, job: parley-chatd }
             exp_annotations:
-              summary: chatd on a does not answer
-              description: Its people went to the other front-ends.
+              summary: chatd on a is not responding
+              description: Its users have moved to the other front-ends.
   - interval: 1m
     input_series:
       - series: parley_logd_part_leads{instance="a", part="3"}
@@ -125,7 +125,7 @@ tests:
           - exp_labels: { severity: page, part: "3" }
             exp_annotations:
               summary: Partition 3 has no leader
-              description: Nobody reads or writes its chats. `parley status` tells which machines are missing.
+              description: Its chats cannot be read or written. Run `parley status` to see which nodes are down.
   - interval: 1m
     input_series:
       - series: chatd_log_store_reachable{instance="a"}
@@ -140,7 +140,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, instance: a }
             exp_annotations:
-              summary: chatd on a does not reach the whole log store
+              summary: chatd on a cannot reach all partitions of the log store
   - interval: 1m
     input_series: # b gets its file from another node.
       - series: parley_logd_part_damaged_runs{instance="a"}
@@ -155,8 +155,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
-              summary: Damaged files on a are not replaced
-              description: Another replica has what they held. The disk may be failing.
+              summary: Damaged files on a have not been repaired
+              description: Another replica has their data. The disk may be failing.
   - interval: 1m
     input_series:
       - series: parley_logd_disk_tight{instance="a"}
@@ -171,7 +171,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, instance: a }
             exp_annotations:
-              summary: The disk of a is full, or about to be
+              summary: The disk of a is full or nearly full
   - interval: 1m
     input_series: # A tenth of the requests takes more than 1.6 s.
       - series: chatd_request_seconds_bucket{instance="a", le="0.8192"}
@@ -190,7 +190,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page }
             exp_annotations:
-              summary: 1 request in 100 takes longer than 3.113s
+              summary: 1% of requests take longer than 3.113s
   - interval: 1m
     input_series:
       - series: chatd_logins_refused_total{instance="a", code="401", t="AUTH"}
@@ -205,8 +205,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket }
             exp_annotations:
-              summary: 2 log-ins a second are refused
-              description: Somebody guesses passwords, or a program has an old token.
+              summary: 2 logins per second are being rejected
+              description: Someone may be guessing passwords, or a program may be using an outdated token.
   - interval: 1m
     input_series: # 60 messages a minute, which stop after two hours.
       - series: chatd_sends_total{instance="a"}
@@ -219,8 +219,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page }
             exp_annotations:
-              summary: Messages fell to less than a fifth of the last hour's rate
-              description: Check that the site opens from outside, then `parley status`.
+              summary: The message rate dropped below 20% of the previous hour's
+              description: Check that the site is reachable from outside, then run `parley status`.
   - interval: 5m
     input_series: # They stopped at the same time a week before.
       - series: chatd_sends_total{instance="a"}
@@ -270,7 +270,7 @@ tests:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
               summary: Some front-ends reach a only through another node
-              description: Open its client port in the firewall. `parley status` names one of them.
+              description: Open its client port in the firewall. `parley status` shows one of the affected front-ends.
   - interval: 1m
     input_series:
       - series: chatd_index_whole{instance="a"}
@@ -285,8 +285,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
-              summary: Searches on a do not find everything
-              description: Its index is made anew, or cannot be written; its log tells.
+              summary: Searches on a return incomplete results
+              description: Its search index is being rebuilt or cannot be written. Check its log.
   - interval: 1m
     input_series: # b fails once.
       - series: chatd_s3_failures_total{instance="a"}
@@ -302,7 +302,7 @@ tests:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
               summary: a cannot use the S3 store
-              description: Files are not sent. Its log tells why, as `the S3 store fails`.
+              description: Files cannot be sent. Search its log for `S3 request failed`.
   - interval: 1m
     input_series:
       - series: parley_logd_possible_loss{instance="a"}
@@ -330,8 +330,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, instance: b }
             exp_annotations:
-              summary: b runs on a copied folder and waits for a node that is down
-              description: It does not vote meanwhile. `parley status` says what to do.
+              summary: b is running on a copied data directory and waiting for a node that is down
+              description: It does not vote while it waits. Run `parley status` for advice.
       - eval_time: 10m
         alertname: ParleySubscriptionsRefused
       - eval_time: 20m
@@ -339,8 +339,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, instance: c }
             exp_annotations:
-              summary: c has no room for more users online
-              description: Logins fail, and some users get no new messages. Raise its `memory`, or add nodes.
+              summary: c has reached its limit on online users
+              description: Logins fail, and some users get no new messages. Raise its `memory` setting, or add nodes.
   - interval: 1m
     input_series:
       - series: parley_logd_part_erased_ms{instance="a"}
@@ -355,8 +355,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
-              summary: Deleted messages are still in files of a after a day
-              description: Merging them needs free disk space.
+              summary: Deleted messages are still on the disk of a after a day
+              description: Compaction needs free disk space to remove them.
   - interval: 5m
     input_series: # The last verified backup is from hour 1. Node b has no replica of partition 0.
       - series: parley_logd_backup_verified_timestamp_seconds{instance="a"}
