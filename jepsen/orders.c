@@ -95,13 +95,13 @@ int orders_read(const char *path, uint64_t seed, struct orders **out, char why[T
             continue;
         }
         snprintf(why, TARGET_WHY_BYTES,
-                 "%.300s:%u: NAME: HOW TO DO IT => HOW TO UNDO IT, at most %d", path, number,
-                 ORDERS_MAX);
+                 "%.300s:%u: expected NAME: COMMAND => UNDO COMMAND, and at most %d faults", path,
+                 number, ORDERS_MAX);
         err = ERR_INVAL;
     }
     buf_free(&text);
     if (err == 0 && orders->count == 0) {
-        snprintf(why, TARGET_WHY_BYTES, "%.300s: tells of no fault", path);
+        snprintf(why, TARGET_WHY_BYTES, "%.300s: the file defines no faults", path);
         err = ERR_INVAL;
     }
     if (err == 0)

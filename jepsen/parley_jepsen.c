@@ -35,7 +35,7 @@ struct cli {
 static int set_workloads(void *arg, const char *value, const char **why)
 {
     struct cli *cli = arg;
-    *why = "\"all\", or names that `parley-jepsen list` tells, with commas between";
+    *why = "expected \"all\" or a comma-separated list of names from `parley-jepsen list`";
     cli->run.workloads = 0;
     while (*value != '\0') {
         size_t bytes = strcspn(value, ",");
@@ -80,7 +80,7 @@ static int set_schedule(void *arg, const char *value, const char **why)
 
 static int set_alerts(void *arg, const char *value, const char **why)
 {
-    *why = "a file of alerting rules, such as admin/package/alerts.yml";
+    *why = "expected a file of alerting rules, such as admin/package/alerts.yml";
     ((struct cli *)arg)->run.alerts = value;
     return access(value, R_OK);
 }
@@ -89,7 +89,7 @@ static int set_nodes(void *arg, const char *value, const char **why)
 {
     uint64_t nodes;
     int rv = option_number(value, 3, 5, &nodes, why);
-    *why = "3 or 5 nodes";
+    *why = "expected 3 or 5 nodes";
     if (rv != 0 || nodes % 2 == 0) return -1;
     ((struct cli *)arg)->run.nodes = (unsigned)nodes;
     return 0;
@@ -99,7 +99,7 @@ static int set_minutes(void *arg, const char *value, const char **why)
 {
     char *end;
     double minutes = strtod(value, &end);
-    *why = "minutes, 0.1 to 1440";
+    *why = "expected 0.1 to 1440 minutes";
     if (*value == '\0' || *end != '\0' || !(minutes >= 0.1 && minutes <= 1440)) return -1;
     ((struct cli *)arg)->run.seconds = minutes * 60;
     return 0;
@@ -112,9 +112,9 @@ static int set_minutes(void *arg, const char *value, const char **why)
         *why = text;                                                                  \
         return rv;                                                                    \
     }
-NUMBER_OPTION(seed, 1, INT64_MAX, "a seed is a number from 1 on")
-NUMBER_OPTION(rate, 10, 100000, "10 to 100000 messages a second")
-NUMBER_OPTION(floor, 1, 100000, "1 to 100000 messages a second")
+NUMBER_OPTION(seed, 1, INT64_MAX, "the seed must be a positive number")
+NUMBER_OPTION(rate, 10, 100000, "expected 10 to 100000 messages per second")
+NUMBER_OPTION(floor, 1, 100000, "expected 1 to 100000 messages per second")
 NUMBER_OPTION(patience, 1, 100, "1 to 100")
 
 static int set_out(void *arg, const char *value, const char **why)
@@ -142,7 +142,7 @@ static int set_fronts(void *arg, const char *value, const char **why)
 static int set_secret(void *arg, const char *value, const char **why)
 {
     struct cli *cli = arg;
-    *why = "a file with the secret that tokens are signed with (HS256), 32 bytes or more";
+    *why = "expected a file with the HS256 token secret, at least 32 bytes long";
     FILE *file = fopen(value, "re");
     if (file == NULL) return -1;
     size_t got = fread(cli->secret, 1, sizeof(cli->secret) - 1, file);
@@ -164,7 +164,7 @@ static int set_earlier(void *arg, const char *value, const char **why)
 {
     static const char *const PROGRAMS[] = {"logd", "chatd", "parley"};
     char *earlier = ((struct cli *)arg)->earlier, path[PATH_MAX + 16];
-    *why = "a folder with the programs logd, chatd and parley";
+    *why = "expected a directory that contains logd, chatd and parley";
     if (realpath(value, earlier) == NULL) return -1;
     for (size_t i = 0; i < ARRAY_COUNT(PROGRAMS); i++) {
         struct stat st;
@@ -178,54 +178,54 @@ static int set_minio(void *arg, const char *value, const char **why)
 {
     char *minio = ((struct cli *)arg)->minio;
     struct stat st;
-    *why = "the path of the program minio";
+    *why = "expected the path of the minio executable";
     if (realpath(value, minio) == NULL || stat(minio, &st) != 0) return -1;
     return S_ISREG(st.st_mode) && access(minio, X_OK) == 0 ? 0 : -1;
 }
 
-#define PATIENCE_HELP                                                                          \
-    "for a machine that is busy otherwise: clients may take N times as long, and stand still " \
-    "more "                                                                                    \
-    "often (1)"
+#define PATIENCE_HELP "on a busy machine, allow clients N times as long and more stalls (default 1)"
 
 static const struct command_option RUN[] = {
-    {"workload", "W,...", "what clients do (all)", .set = set_workloads},
-    {"faults", "F,...", "what is done to the cluster; none: nothing (all)", .set = set_faults},
+    {"workload", "W,...", "choose the client workloads (default all)", .set = set_workloads},
+    {"faults", "F,...", "choose the faults to inject, or none (default all)", .set = set_faults},
     {"schedule", "FILE", "inject the faults that FILE lists, such as a run's schedule.edn",
      .set = set_schedule},
-    {"nodes", "3|5", "how many logd (3)", .set = set_nodes},
-    {"minutes", "M", "how long faults last, fractions too (1)", .set = set_minutes},
-    {"seed", "S", "the same seed means the same run, as far as real processes can (a new one)",
+    {"nodes", "3|5", "set the number of logd nodes (default 3)", .set = set_nodes},
+    {"minutes", "M", "inject faults for this many minutes; fractions are allowed (default 1)",
+     .set = set_minutes},
+    {"seed", "S", "repeat a run, as closely as real processes allow (default random)",
      .set = set_seed},
-    {"out", "DIR", "where history, report and the nodes' logs go (jepsen-SEED)", .set = set_out},
-    {"rate", "R", "messages a second (600)", .set = set_rate},
-    {"floor", "R", "as many must be acknowledged a second, over the whole run", .set = set_floor},
+    {"out", "DIR", "write the history, report and node logs here (default jepsen-SEED)",
+     .set = set_out},
+    {"rate", "R", "send this many messages per second (default 600)", .set = set_rate},
+    {"floor", "R", "require this many acknowledged messages per second, averaged over the run",
+     .set = set_floor},
     {"patience", "N", PATIENCE_HELP, .set = set_patience},
     {"alerts", "FILE", "run Prometheus with these alerts, and check that outages page",
      .set = set_alerts},
-    {"cluster", "HOST:PORT,...", "the nodes of a cluster that runs already; no faults",
-     .set = set_cluster},
-    {"fronts", "HOST:PORT,...", "with --cluster: its front-ends", .set = set_fronts},
-    {"secret", "FILE", "with --cluster: what its tokens are signed with (HS256)",
-     .set = set_secret},
+    {"cluster", "HOST:PORT,...",
+     "test the running cluster with these nodes; injects no faults by default", .set = set_cluster},
+    {"fronts", "HOST:PORT,...", "with --cluster: connect to these front-ends", .set = set_fronts},
+    {"secret", "FILE", "with --cluster: sign tokens with this HS256 secret", .set = set_secret},
     {"hurt", "FILE",
-     "with --cluster: do what FILE tells; without it no fault is made there. Lines are "
-     "NAME: COMMAND => COMMAND THAT UNDOES IT; \"(no majority)\" behind NAME: clients must wait",
+     "with --cluster: inject the faults in FILE, one per line as NAME: COMMAND => UNDO COMMAND; "
+     "put \"(no majority)\" after NAME if clients must wait",
      .set = set_orders},
     {0},
 };
 
 static const struct command_option YEAR[] = {
-    {"minutes", "M", "the steps are spread over this time, or follow each other at once (60)",
+    {"minutes", "M",
+     "spread the steps over this many minutes, or run them back to back if they take longer "
+     "(default 60)",
      .set = set_minutes},
-    {"earlier", "DIR", "begin with the programs of an earlier build in DIR, and upgrade",
-     .set = set_earlier},
-    {"minio", "PROGRAM", "start this S3 store, and back up there instead of into a folder",
+    {"earlier", "DIR", "start with the older programs in DIR, then upgrade", .set = set_earlier},
+    {"minio", "PROGRAM", "start this S3 server and back up to it instead of a directory",
      .set = set_minio},
-    {"seed", "S", "of what clients do (a new one)", .set = set_seed},
-    {"out", "DIR", "where history, report and the machines' folders go (jepsen-SEED)",
+    {"seed", "S", "set the seed of the client workload (default random)", .set = set_seed},
+    {"out", "DIR", "write the history, report and data directories here (default jepsen-SEED)",
      .set = set_out},
-    {"rate", "R", "messages a second (600)", .set = set_rate},
+    {"rate", "R", "send this many messages per second (default 600)", .set = set_rate},
     {"patience", "N", PATIENCE_HELP, .set = set_patience},
     {0},
 };
@@ -274,12 +274,12 @@ static int run_defaults(struct cli *cli)
         return fail(EXIT_USAGE, "--cluster", "needs --fronts and --secret as well");
     if (run->cluster_count == 0 &&
         (run->fronts_count > 0 || run->secret != NULL || run->orders != NULL))
-        return fail(EXIT_USAGE, "--fronts, --secret and --hurt", "are for --cluster");
+        return fail(EXIT_USAGE, "--fronts, --secret and --hurt", "require --cluster");
     if (run->schedule != NULL && (run->faults != NULL || run->cluster_count > 0))
         return fail(EXIT_USAGE, "--schedule", "cannot be combined with --faults or --cluster");
     if (run->faults == NULL) run->faults = run->cluster_count > 0 ? "none" : "all";
     if (run->cluster_count > 0 && strcmp(run->faults, "none") != 0)
-        return fail(EXIT_USAGE, "--faults", "is for a cluster that is started here; see --hurt");
+        return fail(EXIT_USAGE, "--faults", "cannot be used with --cluster; see --hurt");
     snprintf(name, sizeof(name), "jepsen-%llu", (unsigned long long)run->seed);
     return run->dir[0] != '\0' || set_out(cli, name, &why) == 0 ? 0 : EXIT_FAILED;
 }
@@ -290,9 +290,9 @@ static int take_dir(const char *dir)
     (void)mkdir(dir, 0755);
     int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0 || access(dir, W_OK) != 0)
-        return fail(EXIT_USAGE, dir, "no folder that can be made or written to");
+        return fail(EXIT_USAGE, dir, "cannot create or write to this directory");
     if (flock(fd, LOCK_EX | LOCK_NB) == 0) return 0; /* As long as fd is open. */
-    return fail(EXIT_FAILED, dir, "another run writes there");
+    return fail(EXIT_FAILED, dir, "another run is using this directory");
 }
 
 static int command_run(struct cli *cli)
@@ -338,8 +338,8 @@ static int command_selftest(struct cli *cli)
 }
 
 static const struct command_option SELFTEST[] = {
-    {"seed", "S", "of the first run (a new one)", .set = set_seed},
-    {"out", "DIR", "where the runs are written (jepsen-SEED)", .set = set_out},
+    {"seed", "S", "set the seed of the first run (default random)", .set = set_seed},
+    {"out", "DIR", "write the runs here (default jepsen-SEED)", .set = set_out},
     {0},
 };
 
@@ -352,7 +352,8 @@ static const struct command COMMANDS[] = {
     {"check", "HISTORY", .summary = "Check a history.edn", .run = command_check},
     {"selftest", "[MUTANT]", .summary = "Plant bugs in the cluster, and check that they are found",
      .shared = SELFTEST, .run = command_selftest},
-    {"report", "DIR", .summary = "Check a run again, and write its page", .run = command_report},
+    {"report", "DIR", .summary = "Check a run again and write its HTML report",
+     .run = command_report},
 };
 
 int main(int argc, char **argv)
@@ -361,13 +362,14 @@ int main(int argc, char **argv)
     struct command_section sections[2] = {{.title = "commands"}};
     for (size_t i = 0; i < ARRAY_COUNT(COMMANDS); i++)
         sections[0].commands[i] = &COMMANDS[i];
-    const struct commands jepsen = {.program = "parley-jepsen",
-                                    .sections = sections,
-                                    .exits =
-                                        "0 all held, 1 it could not be done, 2 not understood, 11 "
-                                        "too little happened, 12 a promise was broken",
-                                    .cli = &cli,
-                                    .words = cli.words};
+    const struct commands jepsen = {
+        .program = "parley-jepsen",
+        .sections = sections,
+        .exits =
+            "0 all checks passed, 1 the run failed, 2 usage error, 11 inconclusive (too little "
+            "happened), 12 a guarantee was violated",
+        .cli = &cli,
+        .words = cli.words};
     size_t used = 0;
     for (int i = 0; i < argc && used < sizeof(cli.run.command); i++)
         used += (size_t)snprintf(cli.run.command + used, sizeof(cli.run.command) - used, "%s%s",

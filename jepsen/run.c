@@ -277,8 +277,8 @@ static void asked_to_end(void *arg)
 {
     struct run *run = arg;
     run->asked_to_end = true;
-    say(run, run->hurt ? "asked to end: faults are undone, and what happened is judged"
-                       : "asked to end: no fault was made yet, nothing is judged");
+    say(run, run->hurt ? "interrupted: undoing the faults and checking the history so far"
+                       : "interrupted before the first fault; nothing to check");
 }
 
 static void find_begin(struct run *run)
@@ -307,19 +307,21 @@ static bool close_over(struct run *run)
 static const struct phase PHASES[] = {
     {"find", find_begin, find_over, 20, "no node of a cluster answers", true},
     {"set up", set_up_begin, set_up_over, 60,
-     "the cluster makes no chats; with --cluster: are --fronts and --secret right?", true},
+     "cannot create chats; with --cluster, check --fronts and --secret", true},
     {"healthy", healthy_begin, healthy_over, 60,
-     "without any fault the clients get too little done: is the machine busy?", true},
+     "the clients make too little progress even without faults: is the machine busy?", true},
     {"faults", faults_begin, faults_over, 10, "", false},
-    {"heal", heal_begin, heal_over, 900, "faults do not end", true}, /* A replacement takes long. */
-    {"calm", NULL, calm_over, 30, "a partition has no leader though no fault is left", false},
-    {"stop", stop_begin, stop_over, 60, "a message has no outcome though no fault is left", false},
-    {"catch up", NULL, catch_up_over, 60, "clients wait for an answer or an event: workload",
+    {"heal", heal_begin, heal_over, 900, "the faults did not end",
+     true}, /* A replacement takes long. */
+    {"calm", NULL, calm_over, 30, "a partition has no leader after all faults ended", false},
+    {"stop", stop_begin, stop_over, 60, "a message has no outcome after all faults ended", false},
+    {"catch up", NULL, catch_up_over, 60,
+     "clients are still waiting for a response or an event in workload", false},
+    {"read", NULL, read_over, 300, "a chat cannot be read in full", false},
+    {"read again", again_begin, again_over, 300, "a chat cannot be read from another replica",
      false},
-    {"read", NULL, read_over, 300, "a chat cannot be read whole", false},
-    {"read again", again_begin, again_over, 300, "another replica does not give a chat", false},
-    {"leave", leave_begin, leave_over, 20, "connections do not end", true},
-    {"compare", compare_begin, compare_over, 30, "the replicas do not come to the same index",
+    {"leave", leave_begin, leave_over, 20, "connections did not close", true},
+    {"compare", compare_begin, compare_over, 30, "the replicas did not reach the same index",
      false},
 };
 
@@ -329,7 +331,7 @@ static void phase_tell(struct run *run)
 {
     uint64_t now_ms = env_now_ms(run->env), ms = now_ms - run->told_ms;
     if (ms < TELL_MS) return;
-    say(run, "%s: %llu acknowledged a second", run->phase->name,
+    say(run, "%s: %llu acknowledged per second", run->phase->name,
         (unsigned long long)((acknowledged(run) - run->told_count) * 1000 / ms));
     run->told_ms = now_ms;
     run->told_count = acknowledged(run);
@@ -376,7 +378,7 @@ static bool phase_run(struct run *run, const struct phase *phase)
     }
     if (run->asked_to_end && !run->hurt) return false;
     const char *who = run->unsettled == NULL ? "" : run->unsettled;
-    say(run, "%s: not over after %.0f s: %s %s", phase->name, (double)phase_ms(run) / 1000,
+    say(run, "%s: not finished after %.0f s: %s %s", phase->name, (double)phase_ms(run) / 1000,
         phase->late, who);
     run->hopeless = true;
     if (run->hurt) load_trouble(run->load, "%s: %s %s", phase->name, phase->late, who);
@@ -480,7 +482,7 @@ static int open_history(struct run *run)
 
 static int open_loop(struct run *run)
 {
-    if (env_uv_create(NULL, &run->uv) != 0) return fail("the system gives no event loop");
+    if (env_uv_create(NULL, &run->uv) != 0) return fail("cannot create the event loop");
     run->env = env_uv_env(run->uv);
     env_timer_init(&run->look, phase_look);
     return env_uv_on_term(run->uv, asked_to_end, run) == 0 ? 0 : EXIT_FAILED;
@@ -536,7 +538,7 @@ static void tell_troubles(struct run *run)
 static void close_load(struct run *run)
 {
     static const struct phase CLOSE = {
-        "close", close_begin, close_over, 20, "the client of the log store does not end", true};
+        "close", close_begin, close_over, 20, "the log store client did not shut down", true};
     run->asked_to_end = false; /* It was heard. Who asks again does not wait for this either. */
     bool closed = phase_run(run, &CLOSE);
     target_stop_nodes(&run->target);
@@ -559,5 +561,5 @@ int run(const struct run_config *config)
     target_close(&run.target);
     if (run.uv != NULL) env_uv_destroy(run.uv);
     int err = run.history == NULL ? 0 : history_close(run.history);
-    return err == 0 ? rv : fail("the history cannot be written: %s", err_text(err));
+    return err == 0 ? rv : fail("cannot write the history: %s", err_text(err));
 }

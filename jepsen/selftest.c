@@ -99,13 +99,13 @@ static bool caught(struct keeper *keeper, const struct row *row, const char *dir
 int selftest_knows(const char *name)
 {
 #ifndef PARLEY_MUTANTS
-    fputs("parley-jepsen: this build holds no mutants: cmake -DMUTANTS=ON makes one\n", stderr);
+    fputs("parley-jepsen: this build has no bugs to plant: configure with -DMUTANTS=ON\n", stderr);
     return EXIT_USAGE;
 #endif
     if (name == NULL) return 0;
     for (size_t i = 0; i < ARRAY_COUNT(ROWS); i++)
         if (strcmp(name, ROWS[i].mutant) == 0) return 0;
-    fprintf(stderr, "parley-jepsen: %s is none of:", name);
+    fprintf(stderr, "parley-jepsen: %s is not one of:", name);
     for (size_t i = 0; i < ARRAY_COUNT(ROWS); i++)
         fprintf(stderr, " %s", ROWS[i].mutant);
     fputc('\n', stderr);

@@ -23,33 +23,37 @@
 enum { GUARANTEES_COUNT = 14 };
 
 /* id, name, what it protects, what must hold */
-#define CHECK_TABLE(X)                                                                            \
-    X(DENSE, "dense", GUARANTEE(1), "a log has no gap, and all who read it whole found the same") \
-    X(TIME, "time", GUARANTEE(1), "time stamps never go back within a log, whatever clocks do")   \
-    X(SAME, "same", GUARANTEE(1) | GUARANTEE(10),                                                 \
-      "what was read or pushed is what stands in the log")                                        \
-    X(KEPT, "kept", GUARANTEE(2), "what was acknowledged stands in the log, where it was said")   \
-    X(ORDER, "order", GUARANTEE(3),                                                               \
-      "sends and reads of a log are linearizable: one order that agrees with time")               \
-    X(WHOLE, "whole", GUARANTEE(3), "records sent together stand together, or not at all")        \
-    X(VERSION, "version", GUARANTEE(3) | GUARANTEE(6),                                            \
-      "a compare-and-set succeeds on the version it was for, and no other")                       \
-    X(LEADER, "leader", GUARANTEE(3), "one leader a term, and no term goes back")                 \
-    X(ONCE, "once", GUARANTEE(4),                                                                 \
-      "what was sent twice stands once, and a producer's records in their order")                 \
-    X(FOLLOW, "follow", GUARANTEE(5),                                                             \
-      "a subscriber gets every record once, in order, and in the end all of them")                \
-    X(INBOX, "inbox", GUARANTEE(5),                                                               \
-      "everybody's list tells their chats, and what is unread there")                             \
-    X(MEMBER, "member", GUARANTEE(6), "nothing by or for somebody who is no member")              \
-    X(CURSOR, "cursor", GUARANTEE(7), "a cursor never goes back, nor where nobody put it")        \
-    X(HASH, "hash", GUARANTEE(9), "replicas that applied the same have the same history hash")    \
-    X(HONEST, "honest", GUARANTEE(11), "what was refused as not done is not there")               \
-    X(WORKS, "works", ALIVE, "every log takes writes again in time; nothing crashes")             \
-    X(PROGRESS, "progress", ALIVE, "in nearly every second clients that reach a majority get on") \
-    X(HEALTH, "health", ALIVE, "status, /readyz and the alerts agree with what clients see")      \
-    X(ONLINE, "online", PRESENCE, "after a quiet while all front-ends know who is online")        \
-    X(ENOUGH, "enough", 0, "the run had what a proof needs: operations, faults, retries")
+#define CHECK_TABLE(X)                                                                          \
+    X(DENSE, "dense", GUARANTEE(1), "a log has no gaps, and all complete reads of it agree")    \
+    X(TIME, "time", GUARANTEE(1),                                                               \
+      "timestamps never decrease within a log, whatever the clocks do")                         \
+    X(SAME, "same", GUARANTEE(1) | GUARANTEE(10),                                               \
+      "everything that was read or pushed matches the log")                                     \
+    X(KEPT, "kept", GUARANTEE(2),                                                               \
+      "every acknowledged record is in the log, at the acknowledged position")                  \
+    X(ORDER, "order", GUARANTEE(3),                                                             \
+      "sends and reads of a log are linearizable: one order that agrees with time")             \
+    X(WHOLE, "whole", GUARANTEE(3), "records sent together are stored together, or not at all") \
+    X(VERSION, "version", GUARANTEE(3) | GUARANTEE(6),                                          \
+      "a compare-and-set succeeds only on the expected version")                                \
+    X(LEADER, "leader", GUARANTEE(3), "each term has one leader, and terms never decrease")     \
+    X(ONCE, "once", GUARANTEE(4),                                                               \
+      "duplicates are stored once, and a producer's records stay in order")                     \
+    X(FOLLOW, "follow", GUARANTEE(5),                                                           \
+      "a subscriber gets every record once, in order, and in the end all of them")              \
+    X(INBOX, "inbox", GUARANTEE(5),                                                             \
+      "every user's inbox lists their chats with correct unread counts")                        \
+    X(MEMBER, "member", GUARANTEE(6), "nonmembers can neither send nor receive")                \
+    X(CURSOR, "cursor", GUARANTEE(7),                                                           \
+      "a cursor never moves backward or to a position that nobody set")                         \
+    X(HASH, "hash", GUARANTEE(9), "replicas at the same index have the same history hash")      \
+    X(HONEST, "honest", GUARANTEE(11), "a definitely rejected write is not in the log")         \
+    X(WORKS, "works", ALIVE, "every log accepts writes again in time, and nothing crashes")     \
+    X(PROGRESS, "progress", ALIVE,                                                              \
+      "clients that reach a majority make progress in nearly every second")                     \
+    X(HEALTH, "health", ALIVE, "status, /readyz and the alerts agree with what clients see")    \
+    X(ONLINE, "online", PRESENCE, "after a quiet period, all front-ends know who is online")    \
+    X(ENOUGH, "enough", 0, "the run had enough operations, faults and retries to be conclusive")
 
 enum check {
 #define X(id, name, guarantees, text) CHECK_##id,

@@ -28,13 +28,13 @@ static const char *const GUARANTEES[GUARANTEES_COUNT][2] = {
     [5] = {"G5", "A subscriber gets every record once, in order, without a gap"},
     [6] = {"G6", "A check that holds at commit is the truth at commit"},
     [7] = {"G7", "Cursors never move back"},
-    [8] = {"G8", "Erased payloads are gone from every file: not a matter of histories"},
-    [9] = {"G9", "Replicas that applied the same have the same history"},
+    [8] = {"G8", "Erased payloads are gone from every file (not checked from histories)"},
+    [9] = {"G9", "Replicas at the same index have the same history"},
     [10] = {"G10",
-            "Damage on disk is found, never served (looked at in runs with the fault corrupt)"},
-    [11] = {"G11", "When it cannot do what was asked it says so, and does not do it"},
+            "Damage on disk is detected and never served (checked in runs with the corrupt fault)"},
+    [11] = {"G11", "A request that cannot be carried out is rejected and has no effect"},
     [12] = {"G13", "Writes go on whenever a majority of the nodes is up, even if it is slow"},
-    [13] = {"Presence", "Who is online is right once all is quiet (best effort)"},
+    [13] = {"Presence", "Presence is correct once the cluster is quiet (best effort)"},
 };
 
 double report_seconds(int64_t time_ns)
@@ -97,12 +97,12 @@ static void put_verdict(json_t *data, const struct verdict *v)
         const char *state, *title, *summary;
     } ENDINGS[] = {
         {"held", "Everything held",
-         "What the cluster told its clients agrees with all that it promises."},
+         "The responses that clients received are consistent with every guarantee."},
         {"little", "Too little was proved",
-         "Nothing contradicts what is promised, but the run was not hard enough to say more."},
+         "No guarantee was violated, but the run was not demanding enough to be conclusive."},
         {"broken", "A promise was broken",
-         "The cluster told its clients things that cannot all be true, or left them without an "
-         "answer. The witnesses are below."},
+         "The cluster gave its clients contradictory responses, or none at all. The evidence is "
+         "below."},
     };
     int code = verdict_code(v), ending = code == 0 ? 0 : code == VERDICT_TOO_LITTLE ? 1 : 2;
     json_t *guarantees = json_array(), *lacks = json_array();
@@ -222,8 +222,8 @@ int report_judge(const char *history, const char *report)
     int err = history_read(history, &h, &line);
     if (err == ERR_CORRUPT) {
         (void)fprintf(stderr,
-                      "%s:%lu: this line has not the form of a history's, or does not fit those "
-                      "before it: a process asks, is answered, and asks again\n",
+                      "%s:%lu: this line is malformed or out of order: each process must alternate "
+                      "between requests and responses\n",
                       history, line);
         return 1;
     }

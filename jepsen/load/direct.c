@@ -201,7 +201,7 @@ static void direct_end(void *work)
 
 const struct workload WORKLOAD_DIRECT = {
     .name = "direct",
-    .help = "people who write to each other for the first time, both at once",
+    .help = "two users start a direct chat with each other at the same time",
     .begin = direct_begin,
     .stop = direct_stop,
     .settled = direct_settled,

@@ -56,7 +56,7 @@ static void follow_end(void *work)
 
 const struct workload WORKLOAD_FOLLOW = {
     .name = "follow",
-    .help = "subscribers that come back from where they were, from the beginning, or from now",
+    .help = "subscribers resume from their last position, the beginning, or the end",
     .talks = true,
     .begin = follow_begin,
     .stop = follow_stop,

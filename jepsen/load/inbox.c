@@ -402,7 +402,7 @@ static void inbox_end(void *work)
 
 const struct workload WORKLOAD_INBOX = {
     .name = "inbox",
-    .help = "lists of chats with what is unread, kept by people who come and go",
+    .help = "inboxes and unread counts of users who connect and disconnect",
     .begin = inbox_begin,
     .stop = inbox_stop,
     .settled = inbox_settled,

@@ -54,7 +54,7 @@ static void *mark_begin(struct load *load, struct rooms *rooms)
 
 const struct workload WORKLOAD_MARK = {
     .name = "mark",
-    .help = "somebody's marks, raised on two devices at once",
+    .help = "a user's read receipts, advanced on two devices at once",
     .talks = true,
     .begin = mark_begin,
     .stop = crowd_stop,

@@ -260,7 +260,7 @@ static void member_end(void *work)
 
 const struct workload WORKLOAD_MEMBER = {
     .name = "member",
-    .help = "people added, removed and leaving while they write, read and follow",
+    .help = "members are added, removed and leave while they write, read and follow",
     .begin = member_begin,
     .stop = member_stop,
     .settled = member_settled,

@@ -209,7 +209,7 @@ static void presence_end(void *work)
 
 const struct workload WORKLOAD_PRESENCE = {
     .name = "presence",
-    .help = "people coming online and going, and who is shown in the end (best effort)",
+    .help = "users go online and offline; the final presence is checked (best effort)",
     .begin = presence_begin,
     .stop = presence_stop,
     .settled = presence_settled,

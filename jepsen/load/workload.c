@@ -3,7 +3,7 @@
 
 static const struct workload WORKLOAD_SEND = {
     .name = "send",
-    .help = "numbered messages, many at once, sent again over all front-ends",
+    .help = "many concurrent numbered messages, retried through all front-ends",
     .talks = true,
 };
 

@@ -164,11 +164,11 @@ static const char *line_read(const char *line, struct blow *fault)
     (void)sscanf(line, " {:at %9u, :for %9u, :fault :%15[a-z], :how :%15[a-z-], :seed %16llu } %n",
                  &fault->at_ms, &fault->for_ms, name, fault->how, &seed, &end);
     if (end == 0 || line[end] != '\0')
-        return "a line is {:at MS, :for MS, :fault :NAME, :how :HOW, :seed N}";
+        return "expected {:at MS, :for MS, :fault :NAME, :how :HOW, :seed N}";
     fault->seed = seed;
     for (size_t i = 0; i < count; i++)
         if (strcmp(kinds[i].name, name) == 0) fault->kind = &kinds[i];
-    if (fault->kind == NULL) return "there is no such fault";
+    if (fault->kind == NULL) return "unknown fault";
     return how_known(fault->kind, fault->how) ? NULL : "this fault has no such :how";
 }
 
@@ -189,7 +189,7 @@ int schedule_read(struct slice text, struct schedule *out, char why[RIG_WHY_BYTE
         wrong = line_read(line, &fault);
         if (wrong == NULL && schedule.count > 0 &&
             schedule.faults[schedule.count - 1].at_ms > fault.at_ms)
-            wrong = "faults stand in the order of :at";
+            wrong = "faults must be sorted by :at";
         if (wrong == NULL && schedule.count == FAULTS_MAX) wrong = "too many faults";
         if (wrong == NULL) *schedule_add(&schedule) = fault;
     }

@@ -14,14 +14,14 @@ static int set_seed(void *config, const char *value, const char **why)
 static int set_seeds(void *config, const char *value, const char **why)
 {
     int rv = option_number(value, 1, UINT32_MAX, &((struct runner_options *)config)->seeds, why);
-    *why = "one run or more";
+    *why = "expected at least 1 run";
     return rv;
 }
 
 static int set_minutes(void *config, const char *value, const char **why)
 {
     int rv = option_number(value, 1, 10000, &((struct runner_options *)config)->minutes, why);
-    *why = "whole minutes, 1 to 10000";
+    *why = "expected whole minutes, from 1 to 10000";
     return rv;
 }
 
@@ -38,7 +38,7 @@ static int set_nodes(void *config, const char *value, const char **why)
 
 static int set_faults(void *config, const char *value, const char **why)
 {
-    *why = "a list of the faults below, \"all\" or \"none\"";
+    *why = "expected a list of faults (see --help), \"all\" or \"none\"";
     return faults_parse(value, &((struct runner_options *)config)->trial.faults) ? 0 : -1;
 }
 
@@ -46,14 +46,14 @@ static int set_seconds(void *config, const char *value, const char **why)
 {
     uint64_t seconds;
     int rv = option_number(value, 1, 60, &seconds, why);
-    *why = "whole seconds, 1 to 60";
+    *why = "expected whole seconds, from 1 to 60";
     if (rv == 0) ((struct runner_options *)config)->trial.faults_us = seconds * 1000000;
     return rv;
 }
 
 static int set_skip(void *config, const char *value, const char **why)
 {
-    *why = "numbers of faults as the trace has them: 1-7,9";
+    *why = "expected fault numbers from the trace, such as 1-7,9";
     return skip_parse(value, ((struct runner_options *)config)->trial.skip) ? 0 : -1;
 }
 
@@ -98,34 +98,37 @@ static int set_help(void *config, const char *value, const char **why)
 }
 
 static const struct option options[] = {
-    {"seed", "S", "run this seed alone", set_seed},
-    {"seeds", "N", "run that many fresh seeds, or those from --seed on (default 1)", set_seeds},
-    {"minutes", "M", "begin no new one after so many minutes of one core", set_minutes},
-    {"nodes", "3|5", "servers of the cluster (default 3)", set_nodes},
-    {"faults", "F,...", "draw from these alone (default all)", set_faults},
-    {"seconds", "T", "virtual seconds in which faults come, 1 to 60 (default 8)", set_seconds},
-    {"skip", "N,...", "leave out these faults of the run: --shrink finds which", set_skip},
-    {"trace", NULL, "print all that happens", set_trace},
-    {"shrink", NULL, "when it fails, find a shorter run that fails, too", set_shrink},
+    {"seed", "S", "run only this seed", set_seed},
+    {"seeds", "N", "run this many random seeds, or consecutive ones from --seed (default 1)",
+     set_seeds},
+    {"minutes", "M", "start no new run after this many CPU minutes", set_minutes},
+    {"nodes", "3|5", "set the number of nodes (default 3)", set_nodes},
+    {"faults", "F,...", "inject only these faults (default all)", set_faults},
+    {"seconds", "T", "inject faults for this many virtual seconds, 1 to 60 (default 8)",
+     set_seconds},
+    {"skip", "N,...", "skip these faults of the run; --shrink finds the ones to skip", set_skip},
+    {"trace", NULL, "print every event", set_trace},
+    {"shrink", NULL, "after a failure, find a shorter run that also fails", set_shrink},
     {"mutant", "NAME", "plant this bug", set_mutant},
-    {"selftest", NULL, "plant each bug, or the one named behind it, and find it", set_selftest},
-    {"help", NULL, "print this", set_help},
+    {"selftest", NULL, "plant each bug, or the one named next, and check that it is found",
+     set_selftest},
+    {"help", NULL, "show this help and exit", set_help},
 };
 
 static void usage(void)
 {
     printf(
-        "usage: parley-sim [--seed S] [OPTION]...\n\n"
-        "Runs a cluster, its clients and faults in one process and virtual time. All of it "
-        "follows\nfrom the seed: the same seed gives the same run.\n\n");
+        "usage: parley-sim [--seed S] [OPTION]...\n\nSimulate a cluster, its clients and faults in "
+        "one process, in virtual time.\nThe simulation is deterministic: the same seed gives the "
+        "same run.\n\n");
     options_usage(options, ARRAY_COUNT(options));
-    printf("\nFaults; each run has a random subset:\n");
+    printf("\nFaults (each run uses a random subset):\n");
     for (unsigned i = 0; i < FAULT_KINDS; i++)
         printf("  %-10s %s\n", fault_name((enum fault_kind)i), fault_what((enum fault_kind)i));
     selftest_list();
     printf(
-        "\nExit codes: 0 all held, 12 something was violated, 11 too little happened to tell, "
-        "2 usage, 1 otherwise.\n");
+        "\nExit codes: 0 all checks passed, 12 a guarantee was violated, 11 inconclusive (too "
+        "little happened), 2 usage error, 1 any other error.\n");
 }
 
 /* Each run has faults of its own: only one that is named can go without some of them. */
@@ -135,7 +138,7 @@ static bool skip_fits(const struct runner_options *o)
     unsigned last = skip_last(o->trial.skip);
     if (last == 0) return true;
     if (!o->seed_given || o->seeds != 1) {
-        fprintf(stderr, "parley-sim: --skip is for one run: name its --seed\n");
+        fprintf(stderr, "parley-sim: --skip applies to a single run: give its --seed\n");
         return false;
     }
     plan_make(&plan, o->trial.seed, o->trial.nodes_count, o->trial.faults, o->trial.faults_us);

@@ -70,7 +70,8 @@ void runner_try(struct runner *r, const struct trial_options *options,
     if (WIFEXITED(status) && WEXITSTATUS(status) == 0 && trial->end != TRIAL_OPEN) return;
     trial->end = TRIAL_VIOLATED;
     if (WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU)
-        snprintf(trial->why, sizeof(trial->why), "it does not end: %d s of CPU", CPU_S_MAX);
+        snprintf(trial->why, sizeof(trial->why), "the run did not finish within %d s of CPU time",
+                 CPU_S_MAX);
     else if (trial->why[0] == '\0')
         snprintf(trial->why, sizeof(trial->why), "the process of the run crashed");
 }
@@ -119,7 +120,7 @@ static void violation_print(const struct runner *r, const struct trial_options *
     long end = ftell(r->said);
     fseek(r->said, end > STDERR_BYTES ? end - STDERR_BYTES : 0, SEEK_SET);
     said[fread(said, 1, STDERR_BYTES, r->said)] = '\0';
-    if (said[0] != '\0') printf("--- its last words:\n%s", said);
+    if (said[0] != '\0') printf("--- its last output:\n%s", said);
     printf("--- again: ");
     command_print(o, mutant);
     fflush(stdout);

@@ -131,5 +131,5 @@ Test(schedule, a_fault_that_cannot_be_here_is_left_out_of_all_and_refused_by_nam
     cr_expect_eq(fault_choose("kill,front", 0, &chosen, why), ERR_INVAL);
     cr_expect_str_eq(why, "front needs front-ends");
     cr_expect_eq(fault_choose("kill,rain", ALL, &chosen, why), ERR_INVAL);
-    cr_expect_not_null(strstr(why, "rain is no fault; they are all, kill"));
+    cr_expect_not_null(strstr(why, "unknown fault rain; choose from all, kill"));
 }
