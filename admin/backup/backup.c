@@ -37,8 +37,8 @@ struct backup_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"rate", "MIB", "Copy at most MIB mebibytes a second",
-     OPTION_NUMBER(backup_options, rate_mib, 1, 1000000, "a second", RATE_MIB)},
+    {"rate", "MIB", "Limit the transfer rate to MIB mebibytes per second",
+     OPTION_NUMBER(backup_options, rate_mib, 1, 1000000, "MiB per second", RATE_MIB)},
     {"quick", NULL, "Check only the sizes of earlier files, instead of reading them",
      OPTION_FLAG(backup_options, quick)},
     {OPTION_GROUP(backup_options, folder, FOLDER_OPTIONS)},
@@ -202,7 +202,9 @@ static int part_back(struct backing *backing, part_t number)
     struct client_point point = {.part = number};
     int err = ask_point(backing->link->task, client_point, &point);
     index_t index = point.index, from = backup_part_end(part);
-    if (err != 0) return cli_fail(EXIT_FAILED, "partition %u: %s", (unsigned)number, err_text(err));
+    if (err != 0)
+        return cli_fail(EXIT_FAILED, "cannot back up partition %u: %s", (unsigned)number,
+                        err_text(err));
     if (index == from) return 0;
     if (index < from || part->links_count == BACKUP_LINKS_MAX) from = 0;
     for (unsigned try = 0; try < TURNS_MAX * backing->cli->nodes_count; try++) {
@@ -218,8 +220,8 @@ static int part_back(struct backing *backing, part_t number)
         if (backing->broken != NULL) return folder_fail(&backing->folder, backing->broken, err);
         if (err == ERR_ROLE) break;
     }
-    return cli_fail(EXIT_FAILED, "partition %u could not be had from any node: %s",
-                    (unsigned)number, err_text(err));
+    return cli_fail(EXIT_FAILED, "cannot copy partition %u from any node: %s", (unsigned)number,
+                    err_text(err));
 }
 
 /* ---- what is there already ---- */
@@ -277,7 +279,8 @@ static int folder_take(struct backing *backing)
     struct backup_numbers numbers;
     int err = env_dir_make(env, path);
     if (err == 0) err = env_dir_lock(env, path, &backing->lock);
-    if (err == ERR_LOCKED) return cli_fail(EXIT_FAILED, "%s: another backup is being made", path);
+    if (err == ERR_LOCKED)
+        return cli_fail(EXIT_FAILED, "%s: another backup to this folder is in progress", path);
     if (err == 0) err = backup_numbers(env, path, &numbers);
     if (err != 0) return folder_fail(&backing->folder, path, err);
     backup_tidy(env, path);
@@ -329,8 +332,8 @@ static void backup_print(const struct backing *backing)
                             (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
                             backing->written_count, "bytes", (json_int_t)backing->written_bytes),
                   "backup %" PRIu64
-                  " has everything that was acknowledged before %s\n"
-                  "%.1f MB are new, of %u of %u partitions\n",
+                  " contains every write acknowledged before %s\n"
+                  "copied %.1f MB of new data from %u of %u partitions\n",
                   backup->number, date_text(backup->time_ms, time),
                   (double)backing->written_bytes / 1e6, backing->written_count,
                   backup->parts_count);
@@ -345,7 +348,8 @@ static int nodes_check(const struct backing *backing)
     if (backing->survey.restoring) return cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE);
     for (unsigned i = 0; i < backing->cli->nodes_count; i++)
         if (node_serves(backing, i)) return 0;
-    return cli_fail(EXIT_FAILED, "no node that answers knows backups: install this build there");
+    return cli_fail(EXIT_FAILED,
+                    "none of the reachable nodes supports backups: upgrade them to this version");
 }
 
 static int run(struct cli *cli)

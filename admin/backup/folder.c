@@ -10,16 +10,16 @@
 #include "log/base/mutant.h"
 #include "raft/program/small_file.h"
 
-#define SALVAGE_HINT "restore with --salvage to get what is readable"
+#define SALVAGE_HINT "restore with --salvage to recover whatever is readable"
 
 enum { SECRET_BYTES_MAX = 64 * 1024 };
 
 const struct command_option FOLDER_OPTIONS[] = {
-    {"key", "FILE", "Encrypt and decrypt with the secret in FILE, at least 32 bytes",
+    {"key", "FILE", "Encrypt and decrypt with the secret in FILE (at least 32 bytes)",
      OPTION_NONEMPTY(folder_options, key)},
-    {"s3-endpoint", "URL", "Reach a folder s3://BUCKET/NAME at https://HOST",
+    {"s3-endpoint", "URL", "Use the S3 server at URL (https://HOST) for s3://BUCKET/NAME",
      OPTION_NONEMPTY(folder_options, s3_endpoint)},
-    {"s3-region", "NAME", "Name the bucket's region (default: us-east-1)",
+    {"s3-region", "NAME", "Set the bucket's region (default: us-east-1)",
      OPTION_NONEMPTY(folder_options, s3_region)},
     {"s3-login", "FILE", "Read the bucket's KEY-ID:SECRET from FILE",
      OPTION_NONEMPTY(folder_options, s3_login)},
@@ -29,7 +29,8 @@ const struct command_option FOLDER_OPTIONS[] = {
 int folder_foreign(const struct backup_folder *folder, uint64_t cluster)
 {
     return cli_fail(EXIT_FAILED,
-                    "%s has backups of another cluster, %016" PRIx64 ": name another folder",
+                    "%s contains backups of another cluster (%016" PRIx64
+                    "): use a different folder",
                     folder->path, cluster);
 }
 
@@ -46,8 +47,9 @@ int folder_fail(const struct backup_folder *folder, const char *path, int err)
         return cli_fail(EXIT_FAILED, "%s: %s", folder->path, remote_why(folder->remote));
     if (err == ERR_PERM && (folder->remote != NULL || is_readable(path)))
         return cli_fail(EXIT_FAILED, "%s: %s", path,
-                        folder->key.given ? "it was made with another key than --key names, or none"
-                                          : "it is encrypted: --key names the file with its key");
+                        folder->key.given ? "--key does not match: the file was encrypted with a "
+                                            "different key, or is not encrypted"
+                                          : "the file is encrypted: pass the key file with --key");
     return cli_fail(EXIT_FAILED, "%s: %s", path, err_text(err));
 }
 
@@ -73,11 +75,13 @@ static int key_read(const char *path, struct sealed_key *out)
     static char bytes[SECRET_BYTES_MAX];
     struct slice secret;
     if (!small_file_secret(path, bytes, sizeof(bytes), &secret))
-        return cli_fail(EXIT_USAGE, "%s: the key cannot be read", path);
+        return cli_fail(EXIT_USAGE, "cannot read the key file %s", path);
     int err = sealed_key_make(secret, out);
     if (err == 0) return 0;
-    return cli_fail(EXIT_USAGE, "%s: a key has at least %d bytes: `openssl rand -hex 32` makes one",
-                    path, SEALED_KEY_BYTES);
+    return cli_fail(
+        EXIT_USAGE,
+        "%s: the key must be at least %d bytes long; generate one with `openssl rand -hex 32`",
+        path, SEALED_KEY_BYTES);
 }
 
 static int remote_find(const struct folder_options *options, struct cli_link *link,
@@ -86,7 +90,8 @@ static int remote_find(const struct folder_options *options, struct cli_link *li
     size_t len = strlen(name);
     while (len > strlen(REMOTE_SCHEME) && name[len - 1] == '/')
         len--;
-    if (len >= sizeof(out->path)) return cli_fail(EXIT_USAGE, "%.80s: this name is too long", name);
+    if (len >= sizeof(out->path))
+        return cli_fail(EXIT_USAGE, "%.80s: the folder name is too long", name);
     memcpy(out->path, name, len);
     int rv = remote_open(options, link, out->path, &out->remote);
     if (rv == 0) out->env = remote_env(out->remote);
@@ -97,14 +102,15 @@ int folder_find(const struct folder_options *options, struct cli_link *link, con
                 struct backup_folder *out)
 {
     *out = (struct backup_folder){.link = link, .env = link->env};
-    if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the name of the folder is empty");
+    if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the folder name is empty");
     int rv = options->key[0] == '\0' ? 0 : key_read(options->key, &out->key);
     if (rv != 0) return rv;
     if (strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0)
         return remote_find(options, link, name, out);
     /* Who forgets the scheme would get a folder here, and believe that it is in the bucket. */
     if (strstr(name, ":/") != NULL || (options->s3_endpoint[0] != '\0' && !options->has_second))
-        return cli_fail(EXIT_USAGE, "%.200s: a folder in a bucket is s3://BUCKET/NAME", name);
+        return cli_fail(EXIT_USAGE, "%.200s: to use a bucket, write the folder as s3://BUCKET/NAME",
+                        name);
     return cli_absolute(name, out->path);
 }
 
@@ -150,7 +156,7 @@ int folder_backup(const struct backup_folder *folder, int64_t until_ms, bool sal
     if (rv != 0) return rv;
     backup_list_path(path, folder->path, damaged);
     if (damaged != 0 && (until_ms != 0 || salvage)) {
-        folder_warn(path, ERR_CORRUPT, "skipping this list");
+        folder_warn(path, ERR_CORRUPT, "skipping this backup manifest");
     } else if (damaged != 0 && out->number == 0) {
         return folder_fail_salvage(folder, path, ERR_CORRUPT);
     } else if (damaged != 0) {
@@ -162,7 +168,7 @@ int folder_backup(const struct backup_folder *folder, int64_t until_ms, bool sal
     }
     if (out->number != 0 || (salvage && until_ms == 0)) return 0;
     return cli_fail(EXIT_FAILED, "%s: no complete backup %s", folder->path,
-                    until_ms == 0 ? "is here" : "here is that old");
+                    until_ms == 0 ? "found" : "found from the --until time or earlier");
 }
 
 void folder_progress(uint64_t *total, uint64_t bytes, unsigned part, unsigned parts)

@@ -28,7 +28,7 @@ static int list_all(const struct backup_folder *folder)
     int err = backup_lists(folder->env, folder->path, &numbers, &count), rv = EXIT_FINE;
     if (err != 0) return folder_fail(folder, folder->path, err);
     json_t *rows = json_array();
-    if (count == 0) output_text("%s: no complete backup is here\n", folder->path);
+    if (count == 0) output_text("%s: no complete backup found\n", folder->path);
     for (unsigned i = 0; i < count; i++) {
         struct backup backup;
         backup_list_path(path, folder->path, numbers[i]);

@@ -21,7 +21,7 @@ static const struct command_option OPTIONS[] = {
     {"backup", "FOLDER", "Take partitions from this backup where no DIR has a newer replica",
      OPTION_NONEMPTY(recover_options, backup)},
     {"revocations", "FOLDER",
-     "Apply the revocations of this folder, or none (default: those of --backup)",
+     "Apply the revocations in FOLDER; 'none' skips them (default: those in --backup)",
      OPTION_NONEMPTY(recover_options, restore.revocations)},
     {"salvage", NULL, "Skip damaged sources, and start partitions without a source empty",
      OPTION_FLAG(recover_options, restore.salvage)},
@@ -43,11 +43,11 @@ static bool is_same_folder(const char *a, const char *b)
 static int node_open(struct restoring *restoring, const char *name)
 {
     char why[WHY_BYTES], dir[CLI_PATH_BYTES];
-    if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the name of a data folder is empty");
+    if (name[0] == '\0') return cli_fail(EXIT_USAGE, "a data folder name is empty");
     if (cli_absolute(name, dir) != 0) return EXIT_USAGE;
     for (unsigned i = 0; i < restoring->nodes_count; i++)
         if (is_same_folder(dir, restoring->nodes[i].dir))
-            return cli_fail(EXIT_USAGE, "%s is named twice", name);
+            return cli_fail(EXIT_USAGE, "%s is listed twice", name);
     struct offline *node = &restoring->nodes[restoring->nodes_count];
     if (offline_open(restoring->link.env, dir, node, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);
@@ -80,7 +80,7 @@ static int node_admit(struct restoring *restoring, const struct offline *node)
 static int damage_report(const struct restoring *restoring, const char *why)
 {
     if (!restoring->options.salvage)
-        return cli_fail(EXIT_FAILED, "%s; add --salvage to go on without it", why);
+        return cli_fail(EXIT_FAILED, "%s; add --salvage to continue without it", why);
     fprintf(stderr, "parley: warning: %s; skipping this replica\n", why);
     return 0;
 }
@@ -168,11 +168,11 @@ static int coverage_check(const struct restoring *restoring)
     for (unsigned i = 0; i < row->count; i++)
         snprintf(nodes + strlen(nodes), sizeof(nodes) - strlen(nodes), "%s%u", i == 0 ? "" : ", ",
                  (unsigned)row->at[i].node);
-    return cli_fail(EXIT_FAILED,
-                    "these folders have no replica of %u of %u partitions (partition %u was on "
-                    "nodes %s): name more folders, add --backup FOLDER, or add --salvage to start "
-                    "those partitions empty",
-                    missing_count, restoring->backup.parts_count, first, nodes);
+    return cli_fail(
+        EXIT_FAILED,
+        "%u of %u partitions have no replica in these folders (partition %u was on nodes %s): list "
+        "more folders, add --backup FOLDER, or add --salvage to start those partitions empty",
+        missing_count, restoring->backup.parts_count, first, nodes);
 }
 
 static int plan(struct restoring *restoring, const char *backup)
@@ -209,8 +209,8 @@ const struct command COMMAND_CLUSTER_RECOVER = {
     .summary = "Build a new cluster from the surviving data folders after a majority is lost",
     .details =
         "Stop the surviving nodes and move their data folders aside. Then start logd on an empty "
-        "folder on every new node, and name them all with --nodes. Writes that only the lost nodes "
-        "had are missing afterwards.",
+        "folder on every new node, and list them all in --nodes. Writes that reached only the lost "
+        "nodes cannot be recovered.",
     .example =
         "parley cluster recover /var/lib/parley.old --nodes "
         "10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",

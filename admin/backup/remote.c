@@ -90,12 +90,12 @@ static int fail(struct remote *remote, const struct s3_request *request)
 {
     const char *code = s3_text(request, "Code"), *message = s3_text(request, "Message");
     if (remote->why[0] != '\0') return ERR_IO;
-    if (message[0] == '\0') code = "", message = "is it an S3 store?";
+    if (message[0] == '\0') code = "", message = "check that this is an S3 endpoint";
     if (request->http.status < 0)
-        snprintf(remote->why, sizeof(remote->why), "%.200s does not answer: %s",
+        snprintf(remote->why, sizeof(remote->why), "%.200s is not responding: %s",
                  remote->bucket.origin, request->http.why);
     else
-        snprintf(remote->why, sizeof(remote->why), "%.200s answers %d, %.48s%s%.230s",
+        snprintf(remote->why, sizeof(remote->why), "%.200s returned %d, %.48s%s%.230s",
                  remote->bucket.origin, request->http.status, code, code[0] != '\0' ? ": " : "",
                  message);
     return ERR_IO;
@@ -471,16 +471,18 @@ static int bucket_find(struct remote *remote, const struct folder_options *optio
     size_t name_len = strcspn(name, "/");
     if (options->s3_endpoint[0] == '\0')
         return cli_fail(EXIT_USAGE,
-                        "--s3-endpoint names the store that has the bucket, such as "
+                        "--s3-endpoint is required: the URL of the bucket's S3 server, such as "
                         "https://s3.eu-central-1.amazonaws.com");
     if (bucket_set_url(&remote->bucket, options->s3_endpoint) != 0 ||
         strcmp(remote->bucket.path, "/") != 0)
-        return cli_fail(EXIT_USAGE, "--s3-endpoint is https://HOST, without the bucket");
+        return cli_fail(EXIT_USAGE,
+                        "--s3-endpoint must have the form https://HOST, without the bucket");
     snprintf(url, sizeof(url), "%s/%s", remote->bucket.origin, name);
     if (name_len == 0 || strstr(name, "//") != NULL || strstr(name, "/.") != NULL ||
         bucket_set_url(&remote->bucket, url) != 0)
         return cli_fail(EXIT_USAGE,
-                        "%s: s3://BUCKET/FOLDER has letters, digits, - _ and . between slashes",
+                        "%s: expected s3://BUCKET/FOLDER, with only letters, digits, '-', '_' and "
+                        "'.' between the slashes",
                         path);
     remote->bucket.path[name_len + 2] = '\0'; /* "/BUCKET/" */
     remote->root_len = strlen(REMOTE_SCHEME) + name_len;

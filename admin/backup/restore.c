@@ -87,7 +87,7 @@ static int node_admit(struct restoring *restoring, uint64_t node)
     }
     if (err == 0) return 0;
     return cli_fail(EXIT_UNHEALTHY,
-                    "node %" PRIu64 " has no data (%s): `parley cluster replace %" PRIu64
+                    "node %" PRIu64 " has no data (%s): run `parley cluster replace %" PRIu64
                     "`, then run this command again",
                     node, admitting.why, node);
 }
@@ -110,7 +110,7 @@ static int members_wait(struct restoring *restoring)
         if (missed != 0 && restoring->cluster == 0) rv = node_admit(restoring, missed);
         if (rv != 0) return rv;
         if (now_ms - heard_ms > SILENT_MS)
-            return cli_fail(EXIT_UNHEALTHY, "the first node does not answer any more: see its log");
+            return cli_fail(EXIT_UNHEALTHY, "the first node stopped responding: check its log");
         output_progress("%u of %u partitions are on all nodes", count,
                         restoring->backup.parts_count);
         cli_sleep(&restoring->link, LOOK_MS);
@@ -121,7 +121,8 @@ static int members_wait(struct restoring *restoring)
 
 static int cluster_fail(int err)
 {
-    return cli_fail(EXIT_FAILED, "the restore is not finished, run it again: %s", err_text(err));
+    return cli_fail(EXIT_FAILED, "the restore did not finish: %s; run the same command again",
+                    err_text(err));
 }
 
 /* Whether the attribute of RESTORE_STREAM is this cluster's, not one that came with the backup. */
@@ -189,14 +190,15 @@ static int origin_keep(struct restoring *restoring)
     if (same)
         return mark_write(&restoring->link, RESTORE_OF, (struct slice){origin, sizeof(origin)});
     if (restoring->mixed)
-        return cli_fail(EXIT_FAILED,
-                        "these nodes were filled from other sources: name the same folders and "
-                        "options as before, or stop the nodes, empty their folders and start them");
-    return cli_fail(
-        EXIT_FAILED,
-        "these nodes have another backup than %" PRIu64
-        " of this folder: name that one (--until), or stop them, empty their folders, start them",
-        restoring->backup.number);
+        return cli_fail(
+            EXIT_FAILED,
+            "these nodes hold a partial restore from other sources: use the same folders and "
+            "options as before, or stop the nodes, empty their data folders and start them again");
+    return cli_fail(EXIT_FAILED,
+                    "these nodes hold a partial restore of a different backup, not backup %" PRIu64
+                    " in this folder: select that backup with --until, or stop the nodes, empty "
+                    "their data folders and start them again",
+                    restoring->backup.number);
 }
 
 /* A surviving folder could otherwise form a majority with one old node that turns up again. */
@@ -307,20 +309,22 @@ static void result_print(const struct restoring *restoring)
     date_text(restoring->backup.time_ms, time);
     date_text(restoring->revocations.time_ms, revoked);
     if (restoring->mixed) sources_print(restoring);
-    printf("cluster %016" PRIx64 " of %" PRIu64 " node%s", client_cluster(restoring->link.client),
+    printf("cluster %016" PRIx64 " (%" PRIu64 " node%s)", client_cluster(restoring->link.client),
            PLURAL(restoring->cli->nodes_count));
     if (restoring->mixed)
         printf(" is running; writes after these times may be missing\n");
     else
-        printf(" has everything that was acknowledged before %s\n", time);
+        printf(" is running, with every write acknowledged before %s\n", time);
     if (restoring->revocations.time_ms == 0)
-        printf("what was deleted, erased or ended since then is back\n");
+        printf(
+            "no revocations were applied: anything deleted, erased or revoked since then is "
+            "back\n");
     else
-        printf("revoked again, as of %s: %" PRIu64 " messages deleted, %" PRIu64
-               " members removed or lowered, access of %" PRIu64 " users changed, %" PRIu64
-               " erased\n",
-               revoked, redone->messages_count, redone->members_count, redone->accounts_count,
-               redone->erased_count);
+        printf("reapplied revocations up to %s: %" PRIu64 " message%s deleted, %" PRIu64
+               " member%s removed or demoted, access changed for %" PRIu64 " user%s, %" PRIu64
+               " user%s erased\n",
+               revoked, PLURAL(redone->messages_count), PLURAL(redone->members_count),
+               PLURAL(redone->accounts_count), PLURAL(redone->erased_count));
     if (restoring->nodes_count > 0)
         printf(
             "next: restart the front-ends, and start a new backup folder. If a lost machine "
@@ -336,7 +340,7 @@ static int backup_guess(struct restoring *restoring)
     struct backup *backup = &restoring->backup;
     int rv = revocations_load(&restoring->folder, NULL, &known);
     if (rv == 0 && known.parts_count == 0)
-        rv = cli_fail(EXIT_FAILED, "%s: no backup is here", restoring->folder.path);
+        rv = cli_fail(EXIT_FAILED, "%s: no backup found", restoring->folder.path);
     if (rv == 0)
         *backup = (struct backup){.cluster = known.cluster,
                                   .level = LEVEL_MAX,
@@ -459,12 +463,14 @@ void restore_close(struct restoring *restoring)
 }
 
 static const struct command_option OPTIONS[] = {
-    {"until", "DATE", "Use the last backup that began by then: '2026-12-24 18:30', in UTC",
+    {"until", "DATE",
+     "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
      OPTION_DATE(restore_options, until_ms)},
     {"revocations", "FOLDER",
-     "Apply the revocations of a later folder; with none, deleted data comes back",
+     "Apply the revocations in a newer FOLDER; 'none' skips them, so deleted data comes back",
      OPTION_NONEMPTY(restore_options, revocations)},
-    {"salvage", NULL, "Restore what is readable; damaged partitions may be older, or empty",
+    {"salvage", NULL,
+     "Restore whatever is readable; damaged partitions may be out of date or empty",
      OPTION_FLAG(restore_options, salvage)},
     {OPTION_GROUP(restore_options, folder, FOLDER_OPTIONS)},
     {0},
@@ -486,9 +492,9 @@ const struct command COMMAND_RESTORE = {
     .arguments = "FOLDER",
     .summary = "Build a new cluster from a backup",
     .details =
-        "Start logd on an empty folder on every node, and name them all with --nodes. Messages "
-        "that were deleted and access that was revoked after the backup stay so. If the command is "
-        "interrupted, run it again.",
+        "Start logd on an empty folder on every node, and list them all in --nodes. Messages "
+        "deleted after the backup stay deleted, and access revoked after it stays revoked. If the "
+        "command is interrupted, run it again.",
     .example =
         "parley restore /var/backups/parley --nodes 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",
     .shared = CLI_NODES,

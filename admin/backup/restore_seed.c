@@ -48,7 +48,7 @@ static int bytes_send(struct restoring *restoring, part_t part, struct slice byt
 
 static int node_fail(part_t part, int err)
 {
-    return cli_fail(EXIT_FAILED, "the first node did not take partition %u: %s", (unsigned)part,
+    return cli_fail(EXIT_FAILED, "cannot send partition %u to the first node: %s", (unsigned)part,
                     err_text(err));
 }
 
@@ -56,7 +56,7 @@ static int node_fail(part_t part, int err)
 static int fail(const struct backup_folder *folder, const char *path, int here, int there)
 {
     if (here != 0) return folder_fail_salvage(folder, path, here);
-    return cli_fail(EXIT_FAILED, "the first node did not take %s: %s", path, err_text(there));
+    return cli_fail(EXIT_FAILED, "cannot send %s to the first node: %s", path, err_text(there));
 }
 
 static int rows_send(struct restoring *restoring, part_t part, const struct backup_link *link)
@@ -94,7 +94,7 @@ static int copy_send(struct restoring *restoring, part_t part, const struct surv
         there = bytes_send(restoring, part, (struct slice){bytes, got});
     }
     free(bytes);
-    if (here != 0) return cli_fail(EXIT_FAILED, "%s: %s", copy->dir, err_text(here));
+    if (here != 0) return cli_fail(EXIT_FAILED, "cannot read %s: %s", copy->dir, err_text(here));
     if (there == 0) there = step_finish(restoring, &(struct seed){.step = SEED_TAKE});
     return there == 0 ? 0 : node_fail(part, there);
 }

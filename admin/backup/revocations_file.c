@@ -40,14 +40,15 @@ int revocations_load(const struct backup_folder *folder, const struct backup *ba
     place_of(folder, &place);
     int err = file_read(folder, &place, out);
     if (folder_is_damage(folder, err))
-        return cli_fail(EXIT_FAILED,
-                        "%s: %s. The next backup makes it anew; `parley restore --revocations` "
-                        "names another folder of this cluster, or none",
-                        place.path, err_text(err));
+        return cli_fail(
+            EXIT_FAILED,
+            "%s: %s. The next backup recreates this file. To restore without it, use `parley "
+            "restore --revocations` with another backup folder of this cluster, or with 'none'",
+            place.path, err_text(err));
     if (err != 0) return folder_fail(folder, place.path, err);
     if (backup == NULL) return 0;
     if (out->cluster == backup->cluster && out->parts_count == backup->parts_count) return 0;
-    return cli_fail(EXIT_FAILED, "%s is of another cluster than the backup", place.path);
+    return cli_fail(EXIT_FAILED, "%s belongs to a different cluster than the backup", place.path);
 }
 
 /* ---- up to date ---- */
@@ -63,7 +64,8 @@ static int lock_take(const struct backup_folder *folder, const char *dir, bool w
         cli_sleep(folder->link, LOCK_AGAIN_MS);
         err = env_dir_lock(folder->env, dir, lock);
     }
-    if (err == ERR_LOCKED) return cli_fail(EXIT_FAILED, "%s: another process is at them", dir);
+    if (err == ERR_LOCKED)
+        return cli_fail(EXIT_FAILED, "%s: another process is updating the revocations", dir);
     return err == 0 ? 0 : folder_fail(folder, dir, err);
 }
 
@@ -103,7 +105,7 @@ static int changes_note(struct cli_link *link, struct revocations *known)
     }
     known->time_ms = time_ms;
     if (err == 0) return 0;
-    return cli_fail(EXIT_FAILED, "the cluster does not tell what was revoked: %s", err_text(err));
+    return cli_fail(EXIT_FAILED, "cannot read the revocations from the cluster: %s", err_text(err));
 }
 
 int revocations_update(const struct backup_folder *folder, enum revocations_mode mode,
@@ -147,7 +149,7 @@ static int run(struct cli *cli)
     folder_close(&folder);
     if (rv != 0) return rv;
     return output_result(json_pack("{s:I}", "revocations_ms", (json_int_t)time_ms),
-                         "what was revoked before %s does not come back with a restore\n",
+                         "a restore will preserve deletions and revocations made before %s\n",
                          date_text(time_ms, time));
 }
 

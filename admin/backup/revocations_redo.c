@@ -274,7 +274,7 @@ int revocations_redo(struct cli_link *link, const struct revocations *revocation
     for (unsigned kind = REVOKED_MESSAGES; kind < REVOKED_KINDS_END; kind++)
         for (const struct revocation *one = revocations->all; one != NULL; one = one->hh.next) {
             if (one->kind != kind || !is_later(&redoing, one)) continue;
-            output_progress("revoking again: %" PRIu64 " so far", count++);
+            output_progress("reapplying revocations: %" PRIu64 " so far", count++);
             int err = REDO[kind](&redoing, one);
             task_free_since(link->task, mark);
             if (err != 0) return err;

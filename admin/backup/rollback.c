@@ -24,7 +24,7 @@ int rollback_mark(const struct backup_folder *folder, uint64_t number, bool copi
     db_set(txn, key_of(folder, key), (struct slice){value, sizeof(value)});
     int err = sync_commit(txn);
     if (err == 0) return 0;
-    return cli_fail(EXIT_FAILED, "the cluster did not record the backup: %s", err_text(err));
+    return cli_fail(EXIT_FAILED, "cannot record the backup in the cluster: %s", err_text(err));
 }
 
 int rollback_check(const struct backup_folder *folder, bool *suspected)
@@ -38,5 +38,6 @@ int rollback_check(const struct backup_folder *folder, bool *suspected)
     uint64_t known = item.value.len == sizeof(known) ? get_u64(item.value.data) : 0;
     *suspected = numbers.any > 0 && known < mark_of(numbers.any, numbers.list == numbers.any);
     if (err == 0) return 0;
-    return cli_fail(EXIT_FAILED, "the cluster did not report its last backup: %s", err_text(err));
+    return cli_fail(EXIT_FAILED, "cannot read the cluster's record of its last backup: %s",
+                    err_text(err));
 }

@@ -42,7 +42,7 @@ static int scratch_make(struct survivor_copy *copy, const struct offline *node, 
     int err = env_dir_make(copy->link->env, copy->dir);
     if (err == 0) err = env_dir_list(copy->link->env, from, file_link, &linking);
     if (err == 0 && linking.error == 0) return 0;
-    return cli_fail(EXIT_FAILED, "%s: %s", copy->dir,
+    return cli_fail(EXIT_FAILED, "cannot prepare the temporary folder %s: %s", copy->dir,
                     err != 0 ? err_text(err) : strerror(linking.error));
 }
 

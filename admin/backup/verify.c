@@ -12,9 +12,10 @@ struct verify_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"until", "DATE", "Use the last backup that began by then: '2026-12-24 18:30', in UTC",
+    {"until", "DATE",
+     "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
      OPTION_DATE(verify_options, until_ms)},
-    {"record", NULL, "Record a success in the cluster, for its metric and alert",
+    {"record", NULL, "Record a successful check in the cluster, for the backup metric and alert",
      OPTION_FLAG(verify_options, record)},
     {OPTION_GROUP(verify_options, folder, FOLDER_OPTIONS)},
     {0},
@@ -38,13 +39,12 @@ static int files_verify(struct chain_reader *reader, unsigned *files_count, uint
         }
     }
     if (rv != 0 && !output_is_json())
-        return cli_fail(
-            rv,
-            "backup %" PRIu64
-            " cannot be restored completely. If the cluster still runs, "
-            "`parley backup` without --quick copies that data again. If not, restore an "
-            "older backup with --until, or add --salvage",
-            reader->backup->number);
+        return cli_fail(rv,
+                        "backup %" PRIu64
+                        " cannot be restored completely. If the cluster is still running, `parley "
+                        "backup` without --quick copies that data again. If not, restore an older "
+                        "backup with --until, or add --salvage",
+                        reader->backup->number);
     return rv;
 }
 
@@ -65,8 +65,8 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
                   files_count, "bytes", (json_int_t)bytes, "revocations_ms",
                   (json_int_t)revocations_ms),
         "backup %" PRIu64
-        " is whole: %u files, %.1f MB, everything that was acknowledged before %s\n"
-        "what was revoked before %s does not come back with it\n",
+        " is intact: %u files, %.1f MB, with every write acknowledged before %s\n"
+        "a restore will preserve deletions and revocations made before %s\n",
         backup->number, files_count, (double)bytes / 1e6, date_text(backup->time_ms, time),
         date_text(revocations_ms, revoked));
 }
@@ -93,8 +93,8 @@ const struct command COMMAND_BACKUP_VERIFY = {
     .arguments = "FOLDER",
     .summary = "Check that the latest backup can be restored",
     .details =
-        "It reads every byte that a restore would read, and names each damaged file. It needs no "
-        "cluster, except with --record.",
+        "The command reads every byte that a restore would read, and lists each damaged file. It "
+        "contacts the cluster only with --record.",
     .example = "parley backup verify /var/backups/parley --key /etc/parley/backup.key",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(verify_options, OPTIONS),

@@ -48,8 +48,8 @@ static int file_write(const char *path, mode_t mode, BIO *text)
     BIO_free(text);
     if (good) return 0;
     return cli_fail(
-        EXIT_FAILED, "%s: %s", path,
-        number == EEXIST ? "this file is there already, and stays as it is" : strerror(number));
+        EXIT_FAILED, "cannot write %s: %s", path,
+        number == EEXIST ? "the file already exists, and was left unchanged" : strerror(number));
 }
 
 static BIO *text_new(void)
@@ -66,7 +66,7 @@ static int judge_clock(int64_t now_ms)
     char now[CERT_DATE_BYTES];
     if (now_ms >= CLOCK_MS_MIN) return 0;
     cert_date(now_ms, now);
-    return cli_fail(EXIT_FAILED, "this machine's clock says %s: set it first", now);
+    return cli_fail(EXIT_FAILED, "this machine's clock says %s: set the correct time first", now);
 }
 
 static void extend(X509 *x509, X509 *issuer, int what, const char *value)
@@ -171,15 +171,15 @@ static int authority_judge(const X509 *x509, const char *path, int64_t now_ms)
     if (now_ms < cert_from_ms(x509)) {
         cert_date(cert_from_ms(x509), date);
         return cli_fail(EXIT_FAILED,
-                        "%s: this authority begins on %s, and this machine's clock says %s: set it "
-                        "first",
+                        "%s: this CA is not valid until %s, but this machine's clock says %s: set "
+                        "the correct time first",
                         path, date, now);
     }
     if (now_ms < cert_until_ms(x509)) return 0;
     cert_date(cert_until_ms(x509), date);
     return cli_fail(EXIT_FAILED,
-                    "%s: this authority ended on %s: make another one in a new folder (`parley ca "
-                    "init --dir DIR`)",
+                    "%s: this CA expired on %s: create a new one in another folder with `parley ca "
+                    "init --dir DIR`",
                     path, date);
 }
 
@@ -193,17 +193,17 @@ int authority_open(const char *dir, int64_t now_ms, struct authority *out)
     int rv = judge_clock(now_ms);
     if (rv != 0) return rv;
     if (access(pem_path, F_OK) != 0 || access(key_path, F_OK) != 0)
-        return cli_fail(EXIT_USAGE,
-                        "%s: not there: --dir names the folder of the authority, and `parley ca "
-                        "init` makes one",
-                        access(pem_path, F_OK) != 0 ? pem_path : key_path);
+        return cli_fail(
+            EXIT_USAGE,
+            "%s not found: pass the CA's folder with --dir, or create a CA with `parley ca init`",
+            access(pem_path, F_OK) != 0 ? pem_path : key_path);
     if (cert_read(pem_path, &all, why) != 0) return cli_fail(EXIT_FAILED, "%s", why);
     rv = cert_read_key(key_path, &found.key, why);
     if (rv != 0) rv = cli_fail(EXIT_FAILED, "%s", why);
     if (rv == 0) {
         found.x509 = authority_find(all, found.key);
         if (found.x509 == NULL)
-            rv = cli_fail(EXIT_FAILED, "%s: this key is of another authority than those in %s",
+            rv = cli_fail(EXIT_FAILED, "%s: this key does not match any CA certificate in %s",
                           key_path, pem_path);
         else
             rv = authority_judge(found.x509, pem_path, now_ms);
@@ -245,15 +245,19 @@ int authority_hosts(const char *hosts, char alt[ALT_BYTES])
         bool number =
             inet_pton(AF_INET, host, &address) == 1 || inet_pton(AF_INET6, host, &address) == 1;
         if (!number && (len > 253 || strspn(host, HOST_LETTERS) != (size_t)len))
-            return cli_fail(EXIT_USAGE,
-                            "%s: no name or address of a server, such as chat.example.org", host);
+            return cli_fail(
+                EXIT_USAGE,
+                "invalid host \"%s\": expected a host name or IP address, such as chat.example.org",
+                host);
         used += (size_t)snprintf(alt + used, ALT_BYTES - used, "%s%s:%s", used == 0 ? "" : ",",
                                  number ? "IP" : "DNS", host);
         if (used >= ALT_BYTES)
-            return cli_fail(EXIT_USAGE, "these are too many names for one server");
+            return cli_fail(EXIT_USAGE, "--host lists too many names for one certificate");
         hosts += len;
     }
-    return used > 0 ? 0 : cli_fail(EXIT_USAGE, "a server needs a name: --host chat.example.org");
+    return used > 0
+               ? 0
+               : cli_fail(EXIT_USAGE, "--host needs at least one name, such as chat.example.org");
 }
 
 int authority_sign(const struct authority *authority, const char *dir,
@@ -268,8 +272,8 @@ int authority_sign(const struct authority *authority, const char *dir,
         X509_free(x509);
         EVP_PKEY_free(key);
         return cli_fail(EXIT_USAGE,
-                        "%s: a name has 1 to 64 characters, no / and no dot at its beginning: it "
-                        "becomes a file's",
+                        "invalid name \"%s\": it is used as a file name, so it must have 1 to 64 "
+                        "characters, contain no / and not start with a dot",
                         wanted->name);
     }
     CHECK(X509_set_issuer_name(x509, X509_get_subject_name(authority->x509)) == 1);

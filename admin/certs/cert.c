@@ -23,9 +23,9 @@ static void print_one(const char *path, const X509 *x509)
     cert_date(cert_until_ms(x509), date);
     printf("%s: %s, ", path, who);
     if (left_ms < 0)
-        printf("ended %s", date);
+        printf("expired %s", date);
     else
-        printf("until %s (%lld days)", date, (long long)((left_ms + DAY_MS / 2) / DAY_MS));
+        printf("valid until %s (%lld days)", date, (long long)((left_ms + DAY_MS / 2) / DAY_MS));
     if (strcmp(who, issuer) != 0) printf(", signed by %s", issuer);
     putchar('\n');
 }
@@ -68,7 +68,10 @@ static int run_ca_init(struct cli *cli)
     const struct ca_options *options = cli->options;
     int rv = authority_create(options->dir, options->days, now_ms());
     if (rv == 0) rv = print_made(options->dir, "ca");
-    if (rv == 0) printf("ca.pem belongs on every machine; ca.key on none: keep it, and a copy\n");
+    if (rv == 0)
+        printf(
+            "Copy ca.pem to every machine. Back up ca.key, and keep it off the cluster's "
+            "machines.\n");
     return rv;
 }
 
@@ -95,7 +98,7 @@ struct cert_options {
 static int set_role(void *field, const char *value, const char **why)
 {
     enum cert_role *role = field;
-    *why = "a role is node, front-end, operator or viewer";
+    *why = "expected node, front-end, operator or viewer";
     for (*role = CERT_NODE; *role < CERT_ROLES; ++*role)
         if (strcasecmp(value, cert_role_name(*role)) == 0) return 0;
     return -1;
@@ -104,14 +107,14 @@ static int set_role(void *field, const char *value, const char **why)
 static int set_node(void *field, const char *value, const char **why)
 {
     int rv = option_number(value, 1, CERT_NODE_MAX, field, why);
-    *why = "a node's number is 1 to 255";
+    *why = "expected a node number from 1 to 255";
     return rv;
 }
 
 static const struct command_option CERT_OPTIONS[] = {
     {"role", "ROLE", "Grant the role node, front-end, operator or viewer (read-only)",
      OPTION_CUSTOM(cert_options, role, set_role)},
-    {"node", "NUMBER", "Name the node, with --role node",
+    {"node", "NUMBER", "Set the node number, for --role node",
      OPTION_CUSTOM(cert_options, node, set_node)},
     {"host", "NAME,...",
      "Issue an HTTPS certificate for these names or addresses, instead of a role",
@@ -129,14 +132,17 @@ static int alt_name(const struct cert_options *options, char out[ALT_BYTES])
     if (options->role == CERT_NONE && options->host[0] != '\0')
         return authority_hosts(options->host, out);
     if (options->role == CERT_NONE)
-        return cli_fail(EXIT_USAGE, "--role is needed: node, front-end, operator or viewer");
+        return cli_fail(EXIT_USAGE, "--role is required: node, front-end, operator or viewer");
     if (options->host[0] != '\0')
         return cli_fail(EXIT_USAGE,
-                        "--host is for what people reach, --role for the cluster: one of them");
+                        "use either --host (for an HTTPS certificate) or --role (for a cluster "
+                        "certificate), not both");
     if (options->role == CERT_NODE && options->node == 0)
-        return cli_fail(EXIT_USAGE, "--node NUMBER is needed: as in the settings of that logd");
+        return cli_fail(
+            EXIT_USAGE,
+            "--node NUMBER is required, and must match the `node` setting of that logd");
     if (options->role != CERT_NODE && options->node != 0)
-        return cli_fail(EXIT_USAGE, "--node belongs to --role node alone");
+        return cli_fail(EXIT_USAGE, "--node can only be used with --role node");
     int bytes = snprintf(out, ALT_BYTES, "URI:parley:%s", cert_role_name(options->role));
     if (options->role == CERT_NODE)
         snprintf(out + bytes, ALT_BYTES - (size_t)bytes, "/%u", (unsigned)options->node);
@@ -178,7 +184,7 @@ static int run_cert_show(struct cli *cli)
 const struct command COMMAND_CERT_SHOW = {
     .name = "cert show",
     .arguments = "FILE",
-    .summary = "Show whom a certificate is for, and when it expires",
+    .summary = "Show the subject, issuer and expiration date of a certificate",
     .example = "parley cert show /etc/parley/node1.pem",
     .run = run_cert_show,
 };

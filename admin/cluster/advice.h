@@ -8,8 +8,8 @@
 
 #include "admin/cli/survey.h"
 
-#define ADVICE_RESTORE                                                                       \
-    "a restore is unfinished, so front-ends serve nothing. If `parley restore` (or `parley " \
+#define ADVICE_RESTORE                                                                            \
+    "a restore is unfinished, so front-ends cannot serve users. If `parley restore` (or `parley " \
     "cluster recover`) is no longer running, run the same command again"
 
 enum { ADVICE_BYTES = SURVEY_CONFLICT_BYTES };

@@ -44,10 +44,11 @@ int form_send(struct cli_link *link, unsigned place, const json_t *map, uint32_t
 int form_check_nodes(const struct cli *cli)
 {
     if (cli->nodes_count == 0)
-        return cli_fail(EXIT_USAGE,
-                        "--nodes HOST:PORT,... must name every node of the new cluster");
+        return cli_fail(
+            EXIT_USAGE,
+            "--nodes HOST:PORT,... is required, and must list every node of the new cluster");
     if (cli->nodes_count % 2 == 1) return 0;
-    return cli_fail(EXIT_USAGE, "--nodes names %u nodes: a cluster has an odd number",
+    return cli_fail(EXIT_USAGE, "--nodes lists %u nodes, but a cluster needs an odd number",
                     cli->nodes_count);
 }
 
@@ -75,8 +76,8 @@ static int fresh_ask(struct cli *cli, struct cli_link *link, struct fresh *fresh
         int err;
         fresh->survey.nodes[i].tree = survey_ask_node(link, i, ASK_MS, &err);
         if (said_by(fresh, i) == NULL)
-            return cli_fail(EXIT_NO_NODE, "node at %s:%u does not answer: %s", cli->nodes[i].host,
-                            cli->nodes[i].port, err_text(err));
+            return cli_fail(EXIT_NO_NODE, "the node at %s:%u is not responding: %s",
+                            cli->nodes[i].host, cli->nodes[i].port, err_text(err));
         if (!is_member(said_by(fresh, i))) continue;
         fresh->formed_count++;
         fresh->member = said_by(fresh, i);
@@ -96,7 +97,7 @@ static int numbers_check(const struct cli *cli, const struct fresh *fresh)
         for (unsigned k = 0; k < i; k++) {
             if (number_of(said_by(fresh, i)) != number_of(said_by(fresh, k))) continue;
             return cli_fail(EXIT_FAILED,
-                            "%s:%u and %s:%u are both node %d: each needs a number of its own",
+                            "%s:%u and %s:%u are both node %d: give each node a unique number",
                             cli->nodes[k].host, cli->nodes[k].port, cli->nodes[i].host,
                             cli->nodes[i].port, number_of(said_by(fresh, i)));
         }
@@ -165,9 +166,9 @@ static int form_nodes(struct cli *cli, struct cli_link *link, const struct fresh
         if (is_member(said_by(fresh, i))) continue;
         int err = form_send(link, i, map, FORM_MS, &answer);
         if (err != 0)
-            return cli_fail(EXIT_FAILED, "node at %s:%u refused: %s%s%s", cli->nodes[i].host,
-                            cli->nodes[i].port, err_text(err), answer[0] == '\0' ? "" : ": ",
-                            answer);
+            return cli_fail(EXIT_FAILED, "the node at %s:%u refused to join the cluster: %s%s%s",
+                            cli->nodes[i].host, cli->nodes[i].port, err_text(err),
+                            answer[0] == '\0' ? "" : ": ", answer);
     }
     return 0;
 }
@@ -194,8 +195,8 @@ static int form_check(const struct cli *cli, const struct fresh *fresh)
     if (!is_ours(cli, fresh))
         return cli_fail(
             EXIT_FAILED,
-            "node %d belongs to cluster %s already, of other nodes; if that is a mistake, "
-            "stop it, empty its folder, start it",
+            "node %d already belongs to cluster %s, which has a different set of nodes; if that is "
+            "a mistake, stop the node, empty its data folder and start it again",
             number_of(fresh->member), cluster);
     /* Once it was in use, a node without data may have voted too, and has forgotten that. */
     if (fresh->formed_count == cli->nodes_count || !advice_was_in_use(&fresh->survey)) return 0;
@@ -204,8 +205,8 @@ static int form_check(const struct cli *cli, const struct fresh *fresh)
         i++;
     return cli_fail(
         EXIT_FAILED,
-        "%u of %u nodes belong to cluster %s already, which has worked: with a majority "
-        "of them, `parley cluster replace %d` gives node %d its place",
+        "%u of %u nodes already belong to cluster %s, which has been in use; with a majority of "
+        "its nodes running, use `parley cluster replace %d` to bring in node %d",
         fresh->formed_count, cli->nodes_count, cluster, number_of(said_by(fresh, i)),
         number_of(said_by(fresh, i)));
 }
@@ -236,13 +237,14 @@ static int filled_check(const struct fresh *fresh, unsigned level)
     if (fresh->member != NULL)
         return cli_fail(
             EXIT_FAILED,
-            "node %d belongs to cluster %s already. A restore needs empty folders: name other "
-            "nodes, or stop that cluster's nodes and move their folders aside",
+            "node %d already belongs to cluster %s. A restore needs empty data folders: use other "
+            "nodes, or stop that cluster's nodes and move their data folders aside",
             number_of(fresh->member), json_string_value(json_object_get(fresh->member, "cluster")));
     if (!json_is_integer(json_object_get(said_by(fresh, 0), "backup")) ||
         level_common(fresh) < level)
         return cli_fail(EXIT_FAILED,
-                        "the backup is of a newer build than some of these nodes run: install it");
+                        "the backup needs a newer version of Parley than some of these nodes run: "
+                        "upgrade them first");
     return 0;
 }
 
@@ -296,7 +298,10 @@ int form_wait_leaders(struct cli_link *link, int (*failed)(const void *arg), con
         int rv = failed == NULL ? 0 : failed(arg);
         if (rv != 0) return rv;
         if (env_now_ms(link->env) > until)
-            return cli_fail(EXIT_FAILED, "%u of %u partitions have a leader", led, partitions);
+            return cli_fail(EXIT_FAILED,
+                            "timed out waiting for leaders: only %u of %u partitions have one; see "
+                            "`parley status`",
+                            led, partitions);
         cli_sleep(link, LOOK_MS);
     }
 }

@@ -53,10 +53,10 @@ bool change_words(const struct said *said, char out[CHANGE_WORDS_BYTES])
     char next[64] = "";
     if (change.kind == CHANGE_NONE) return false;
     if (change.kind == CHANGE_LEAVING)
-        snprintf(next, sizeof(next), "; `parley cluster remove %u` ends it", change.node);
+        snprintf(next, sizeof(next), "; run `parley cluster remove %u` to finish", change.node);
     else if (said->tree != NULL && json_object_get(said->tree, "partitions") == NULL)
         snprintf(next, sizeof(next), "; run `parley cluster add` again");
-    snprintf(out, CHANGE_WORDS_BYTES, "node %u is %s partitions: it votes in %u of %u%s",
+    snprintf(out, CHANGE_WORDS_BYTES, "node %u is %s: it is a voter in %u of %u partitions%s",
              change.node, change.kind == CHANGE_LEAVING ? "leaving" : "joining",
              change.voting_count, change.partitions_count, next);
     return true;

@@ -136,15 +136,16 @@ static void silent_words(const struct said *said, char out[HEALTH_TEXT_BYTES])
                  (unsigned long long)said->cluster);
     else if (said->err == ERR_FOREIGN)
         snprintf(out, HEALTH_TEXT_BYTES,
-                 "down: its folder belongs to another cluster: start it on its own, or on none");
+                 "down: its data folder belongs to another cluster; start it on the right folder, "
+                 "or on an empty one");
     else if (said->err != 0 && survey_connected(said->survey, number))
         snprintf(out, HEALTH_TEXT_BYTES,
-                 "down: %s, but other nodes reach it. Firewall? Open its client port. "
-                 "Has it moved? parley cluster move",
+                 "down: %s, but other nodes can reach it. Open its client port in the firewall, "
+                 "or, if its address changed, run `parley cluster move`",
                  err_text(said->err));
     else
         snprintf(out, HEALTH_TEXT_BYTES, "down: %s",
-                 said->err == 0 ? "it said nothing sensible" : err_text(said->err));
+                 said->err == 0 ? "invalid response" : err_text(said->err));
 }
 
 /* Whether a flag of a partition's store is set anywhere on a node. */
@@ -219,61 +220,62 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     if (said->tree == NULL)
         silent_words(said, out);
     else if (survey_number(said->tree, "past") != 0 && most_are_past(said->survey))
-        snprintf(
-            out, HEALTH_TEXT_BYTES,
-            "was put back from the past, as most of a partition were: stop all, delete `peers` "
-            "in each folder; admin/DEPLOY.md has the order");
+        snprintf(out, HEALTH_TEXT_BYTES,
+                 "was restored from an older copy, like most replicas of a partition: stop all "
+                 "nodes, delete `peers` in each data folder, and start them in the order given in "
+                 "admin/DEPLOY.md");
     else if (survey_number(said->tree, "past") != 0)
-        snprintf(out, HEALTH_TEXT_BYTES, "was put back from the past: parley cluster replace %llu",
+        snprintf(out, HEALTH_TEXT_BYTES,
+                 "was restored from an older copy: run `parley cluster replace %llu`",
                  (unsigned long long)survey_number(said->tree, "node"));
     else if (json_object_get(said->tree, "partitions") == NULL &&
              (change_of(said).kind != CHANGE_NONE || said->survey->restoring ||
               advice_majority_lost(said->survey)))
         snprintf(out, HEALTH_TEXT_BYTES, "has no data");
     else if (json_object_get(said->tree, "partitions") == NULL && members == 0)
-        snprintf(
-            out, HEALTH_TEXT_BYTES,
-            "has no data; new: parley cluster init; lost its disk: parley cluster replace %llu",
-            (unsigned long long)survey_number(said->tree, "node"));
+        snprintf(out, HEALTH_TEXT_BYTES,
+                 "has no data: run `parley cluster init` for a new cluster, or `parley cluster "
+                 "replace %llu` if it lost its disk",
+                 (unsigned long long)survey_number(said->tree, "node"));
     else if (json_object_get(said->tree, "partitions") == NULL &&
              2 * members > needed_count(said->survey))
-        snprintf(out, HEALTH_TEXT_BYTES, "has no data: parley cluster replace %llu",
+        snprintf(out, HEALTH_TEXT_BYTES, "has no data: run `parley cluster replace %llu`",
                  (unsigned long long)survey_number(said->tree, "node"));
     else if (json_object_get(said->tree, "partitions") == NULL)
         snprintf(
-            out, HEALTH_TEXT_BYTES, "has no data; was `parley %s` interrupted? Run it again",
+            out, HEALTH_TEXT_BYTES, "has no data: if `parley %s` was interrupted, run it again",
             said->survey->map.parts_count > 0 && identity_is_restored(said->survey->map.cluster)
                 ? "restore"
                 : "cluster init");
     else if (survey_place(said) == PLACE_TWICE)
-        snprintf(out, HEALTH_TEXT_BYTES, "runs at %s, too: stop the one that is a copy",
+        snprintf(out, HEALTH_TEXT_BYTES, "is also running at %s: stop the one that is a copy",
                  json_string_value(json_object_get(said->mapped, "client")));
     else if (json_is_true(json_object_get(said->tree, "possible_loss")))
         snprintf(out, HEALTH_TEXT_BYTES,
-                 "possible loss of acknowledged writes: read the file `overwritten` in its folder "
-                 "(%llu entries) with `parley log dump`, then remove it",
+                 "possible loss of acknowledged writes: inspect the file `overwritten` in its data "
+                 "folder (%llu entries) with `parley log dump`, then delete the file",
                  (unsigned long long)survey_number(said->tree, "overwritten"));
     else if (json_is_true(json_object_get(said->tree, "disk_low"))) /* Its log waits too. */
         snprintf(out, HEALTH_TEXT_BYTES, "disk full");
     else if (stall_us > HUNG_US)
-        snprintf(out, HEALTH_TEXT_BYTES, "its disk has not answered for %llu s",
+        snprintf(out, HEALTH_TEXT_BYTES, "its disk has not responded for %llu s",
                  (unsigned long long)stall_us / 1000000);
     else if (stall_us > 0 && sync_us >= SLOW_US) /* An idle disk's last sync may be old. */
-        snprintf(out, HEALTH_TEXT_BYTES, "its disk takes %.1f s for a write",
-                 (double)sync_us / 1e6);
+        snprintf(out, HEALTH_TEXT_BYTES, "its disk takes %.1f s per write", (double)sync_us / 1e6);
     else if (json_is_true(json_object_get(said->tree, "disk_tight")))
         snprintf(out, HEALTH_TEXT_BYTES, "disk nearly full");
     else if (survey_place(said) == PLACE_MOVED)
-        snprintf(out, HEALTH_TEXT_BYTES, "not where the cluster map has it: parley cluster move");
+        snprintf(out, HEALTH_TEXT_BYTES,
+                 "its address differs from the cluster map: run `parley cluster move`");
     else if (survey_number(said->tree, "copy_awaits") != 0)
         snprintf(
             out, HEALTH_TEXT_BYTES,
-            "its folder is a copy and waits for node %llu: start that node; or, if the copy is "
-            "up to date, stop logd, delete `peers` in the folder and start logd",
+            "its data folder is a copy, so it is waiting for node %llu: start that node, or, if "
+            "the copy is up to date, stop logd, delete `peers` in the folder and start logd again",
             (unsigned long long)survey_number(said->tree, "copy_awaits"));
     else if (node_missed(said) != 0 && is_behind(said))
         snprintf(out, HEALTH_TEXT_BYTES,
-                 "looks for the others where they were: parley cluster move");
+                 "has outdated addresses for other nodes: run `parley cluster move`");
     else if (is_shut_out(said))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "other nodes cannot connect to %s: open that port in the firewall",
@@ -288,13 +290,14 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
                  relayed_from);
     else if (json_is_true(json_object_get(clients, "full")))
         snprintf(out, HEALTH_TEXT_BYTES,
-                 "refuses subscriptions or presence (limit: %llu subscriptions), so logins fail: "
-                 "raise `memory`, or add nodes",
+                 "is rejecting subscriptions or presence updates (limit: %llu subscriptions), so "
+                 "logins fail: raise `memory`, or add nodes",
                  (unsigned long long)survey_number(clients, "tails_limit"));
     else if (any_store(said->tree, "no_room"))
-        snprintf(out, HEALTH_TEXT_BYTES, "no room to merge files, erased messages may stay");
+        snprintf(out, HEALTH_TEXT_BYTES,
+                 "not enough disk space for compaction, so erased messages may remain on disk");
     else if (any_store(said->tree, "slowed"))
-        snprintf(out, HEALTH_TEXT_BYTES, "merging is behind, writes are slowed");
+        snprintf(out, HEALTH_TEXT_BYTES, "compaction is falling behind, so writes are throttled");
     else
         out[0] = '\0';
     return out;
@@ -319,7 +322,7 @@ bool status_is_unhealthy(const struct survey *survey, char why[STATUS_WHY_BYTES]
         snprintf(why, STATUS_WHY_BYTES, "partition %u: %.63s", p, views[p].words);
         return true;
     }
-    snprintf(why, STATUS_WHY_BYTES, "no node serves a partition");
+    snprintf(why, STATUS_WHY_BYTES, "no node is serving any partition");
     return count == 0;
 }
 

@@ -10,7 +10,7 @@ struct init_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"alone", NULL, "Confirm a cluster of one node, which loses everything with its disk",
+    {"alone", NULL, "Confirm a single-node cluster, which loses all data if its disk fails",
      OPTION_FLAG(init_options, alone)},
     {"partitions", "N", "Create N partitions; this cannot be changed later",
      OPTION_NUMBER(init_options, partitions, 1, PARTITIONS_MAX, "partitions", PARTITIONS_DEFAULT)},
@@ -33,24 +33,26 @@ static bool named_with_others(const struct env_address *node)
  * make a cluster of one without --alone go on working. */
 static int lone_check(const struct cli *cli)
 {
-    static const char HOW[] = "--nodes names every node of the cluster; --alone makes one of one";
+    static const char HOW[] =
+        "list every node of the cluster in --nodes, or add --alone for a single-node cluster";
     const struct env_address *node = &cli->nodes[0];
     char answer[16] = "";
     if (named_with_others(node))
         return cli_fail(EXIT_USAGE,
-                        "%s:%u is one of several nodes, says PARLEY_NODES or " CLI_FILE ": %s",
+                        "%s:%u is one of several nodes listed in PARLEY_NODES or " CLI_FILE ": %s",
                         node->host, node->port, HOW);
     if (output_is_json()) return 0;
-    fprintf(stderr, "parley: one node alone keeps no copy: all is lost with its disk. ");
+    fprintf(stderr,
+            "parley: a single node has no redundancy: if its disk fails, all data is lost. ");
     if (!isatty(STDIN_FILENO) || !isatty(STDERR_FILENO) || tcgetpgrp(STDIN_FILENO) != getpgrp()) {
-        fprintf(stderr, "`parley cluster add` brings others in.\n");
+        fprintf(stderr, "You can add nodes later with `parley cluster add`.\n");
         return 0;
     }
-    fprintf(stderr, "Go on? [y/N] ");
+    fprintf(stderr, "Continue? [y/N] ");
     if (fgets(answer, sizeof(answer), stdin) != NULL &&
         strncasecmp(answer + strspn(answer, " "), "y", 1) == 0)
         return 0;
-    return cli_fail(EXIT_USAGE, "no cluster was made: %s", HOW);
+    return cli_fail(EXIT_USAGE, "no cluster was created: %s", HOW);
 }
 
 static int run(struct cli *cli)
@@ -60,7 +62,7 @@ static int run(struct cli *cli)
     char cluster[17];
     int rv = form_check_nodes(cli);
     if (rv == 0 && cli->nodes_count > 1 && options->alone)
-        return cli_fail(EXIT_USAGE, "--alone is for one node, and --nodes names %u",
+        return cli_fail(EXIT_USAGE, "--alone requires exactly one node, but --nodes lists %u",
                         cli->nodes_count);
     if (rv == 0 && cli->nodes_count == 1 && !options->alone) rv = lone_check(cli);
     if (rv == 0) rv = cli_open(cli, &link, false);
@@ -70,14 +72,15 @@ static int run(struct cli *cli)
     cli_close(&link);
     if (rv != 0) return rv;
     return output_result(json_pack("{s:s, s:i}", "cluster", cluster, "nodes", cli->nodes_count),
-                         "cluster %s of %" PRIu64 " node%s\n", cluster, PLURAL(cli->nodes_count));
+                         "cluster %s created with %" PRIu64 " node%s\n", cluster,
+                         PLURAL(cli->nodes_count));
 }
 
 const struct command COMMAND_CLUSTER_INIT = {
     .name = "cluster init",
     .summary = "Form a new cluster from nodes that have no data yet",
     .details =
-        "--nodes must name every node, and their number must be odd. If the command is "
+        "--nodes must list every node, and the number of nodes must be odd. If the command is "
         "interrupted, run it again.",
     .example = "parley cluster init --nodes 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",
     .shared = CLI_NODES,

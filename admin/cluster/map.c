@@ -46,8 +46,10 @@ int map_write(const struct cli *cli, struct cli_link *link, json_t *map, const c
     record_end(link, audit, err);
     if (err == 0) return 0;
     if (err == ERR_REJECTED)
-        return cli_fail(EXIT_FAILED, "somebody else changed the cluster map: run this again");
-    return cli_fail(EXIT_UNHEALTHY, "cluster map not changed: %s", err_text(err));
+        return cli_fail(
+            EXIT_FAILED,
+            "the cluster map was changed by someone else in the meantime: run this command again");
+    return cli_fail(EXIT_UNHEALTHY, "cannot update the cluster map: %s", err_text(err));
 }
 
 int map_await(struct cli *cli, int (*ask)(struct cli *cli, struct survey *survey),
@@ -62,6 +64,6 @@ int map_await(struct cli *cli, int (*ask)(struct cli *cli, struct survey *survey
         if (taken) return 0;
         cli_sleep(cli->link, LOOK_MS);
     }
-    return cli_fail(EXIT_UNHEALTHY, "some nodes did not take the %s yet: see `parley status`",
-                    what);
+    return cli_fail(EXIT_UNHEALTHY,
+                    "some nodes have not applied the new %s yet: see `parley status`", what);
 }

@@ -21,15 +21,15 @@ static int members_check(const struct survey *survey)
         const struct said *said = &survey->nodes[i];
         const json_t *its = json_object_get(said->tree, "cluster");
         if (said->tree == NULL)
-            return cli_fail(EXIT_NO_NODE, "node at %s:%u does not answer: %s", at->host, at->port,
-                            err_text(said->err));
+            return cli_fail(EXIT_NO_NODE, "the node at %s:%u is not responding: %s", at->host,
+                            at->port, err_text(said->err));
         if (!json_is_string(its) || (cluster != NULL && json_equal(its, cluster) == 0))
-            return cli_fail(EXIT_FAILED, "node at %s:%u belongs to %s cluster", at->host, at->port,
-                            json_is_string(its) ? "another" : "no");
+            return cli_fail(EXIT_FAILED, "the node at %s:%u belongs to %s cluster", at->host,
+                            at->port, json_is_string(its) ? "another" : "no");
         if (survey_place(said) == PLACE_TWICE)
             return cli_fail(EXIT_FAILED,
-                            "node at %s:%u runs at %s, too, where the cluster map has it: stop the "
-                            "one that is a copy",
+                            "the node at %s:%u is also running at %s, its address in the cluster "
+                            "map: stop the one that is a copy",
                             at->host, at->port,
                             json_string_value(json_object_get(said->mapped, "client")));
         cluster = its;
@@ -80,7 +80,7 @@ static int nodes_tell(const struct survey *survey, struct cli_link *link)
         /* Where nobody moved, another reason is told below. */
         int err = node_tell(survey, link, i);
         if (err != 0)
-            return cli_fail(EXIT_FAILED, "node at %s:%u cannot be told where the others are: %s",
+            return cli_fail(EXIT_FAILED, "cannot send the new addresses to the node at %s:%u: %s",
                             survey->cli->nodes[i].host, survey->cli->nodes[i].port, err_text(err));
     }
     return form_wait_leaders(link, NULL, NULL);
@@ -115,7 +115,7 @@ static int map_move(const struct survey *survey, struct cli_link *link, unsigned
         if (rv != 0) return rv;
         err = map_read(link, survey, &map);
     }
-    if (err != 0) return cli_fail(EXIT_UNHEALTHY, "cluster map not read: %s", err_text(err));
+    if (err != 0) return cli_fail(EXIT_UNHEALTHY, "cannot read the cluster map: %s", err_text(err));
     late_tell(survey, link, map);
     *moved = map_correct(survey, map);
     int rv = *moved > 0 ? map_write(survey->cli, link, map, "cluster.move") : 0;
@@ -140,7 +140,9 @@ static int run(struct cli *cli)
     struct survey survey;
     unsigned moved = 0;
     if (cli->nodes_count == 0)
-        return cli_fail(EXIT_USAGE, "--nodes HOST:PORT,... names nodes where they are now");
+        return cli_fail(
+            EXIT_USAGE,
+            "--nodes HOST:PORT,... is required: list the nodes at their current addresses");
     int rv = cli_acts(cli);
     if (rv == 0) rv = survey_ask(cli, &survey);
     if (rv != 0) return rv;
@@ -149,20 +151,20 @@ static int run(struct cli *cli)
     if (rv == 0) rv = cli_connect(cli);
     if (rv == 0) rv = map_move(&survey, cli->link, &moved);
     survey_free(&survey);
-    if (rv == 0) rv = map_await(cli, survey_ask, is_taken, "map");
+    if (rv == 0) rv = map_await(cli, survey_ask, is_taken, "cluster map");
     if (rv != 0) return rv;
     json_t *json = json_pack("{s:i}", "moved", moved);
-    if (moved == 0) return output_result(json, "the cluster knows these addresses\n");
-    return output_result(json, "%u %s other addresses now\n", moved,
-                         moved == 1 ? "node has" : "nodes have");
+    if (moved == 0) return output_result(json, "the cluster map already has these addresses\n");
+    return output_result(json, "updated the addresses of %u %s\n", moved,
+                         moved == 1 ? "node" : "nodes");
 }
 
 const struct command COMMAND_CLUSTER_MOVE = {
     .name = "cluster move",
     .summary = "Update the cluster map after nodes changed their addresses",
     .details =
-        "Restart the nodes with their new settings first, then name them at their current "
-        "addresses with --nodes.",
+        "Restart the nodes with their new settings first, then list their current addresses in "
+        "--nodes.",
     .example = "parley cluster move --nodes 10.0.1.1:7001,10.0.1.2:7001,10.0.1.3:7001",
     .shared = CLI_NODES,
     .run = run,

@@ -34,7 +34,8 @@ static int run(struct cli *cli)
         return healthy ? EXIT_FINE : EXIT_UNHEALTHY;
     }
     if (count == 0)
-        return cli_fail(EXIT_UNHEALTHY, "no node serves a partition: `parley status` says why");
+        return cli_fail(EXIT_UNHEALTHY,
+                        "no node is serving any partition: run `parley status` to see why");
     printf("%-5s %-7s %-6s %-10s %-10s %-6s %s\n", "PART", "LEADER", "TERM", "COMMIT", "REPLICAS",
            "LAG", "STATE");
     for (unsigned p = 0; p < count; p++) {
@@ -53,7 +54,7 @@ static int run(struct cli *cli)
 const struct command COMMAND_PARTITIONS = {
     .name = "partitions",
     .summary = "Show the leader, replicas and lag of each partition",
-    .details = "It exits with 10 if a partition has a problem.",
+    .details = "The exit code is 10 if a partition has a problem.",
     .example = "parley partitions",
     .shared = CLI_CLUSTER,
     .run = run,

@@ -38,7 +38,7 @@ static uint64_t mib_of(uint64_t bytes)
 static json_t *nodes_table(const struct resize_plan *plan)
 {
     struct output_table table = {0};
-    output_row(&table, NULL, "NODE\tZONE\tCOPIES\tDELETES\tPARTITIONS\tDATA\tREQUESTS/S\tLEADS");
+    output_row(&table, NULL, "NODE\tZONE\tTO COPY\tTO DELETE\tPARTITIONS\tDATA\tREQUESTS/S\tLEADS");
     for (unsigned i = 0; i < plan->spread.nodes_count; i++) {
         const struct spread_node *node = &plan->spread.nodes[i];
         const char *zone = node->zone[0] != '\0' ? node->zone : NULL;
@@ -69,12 +69,13 @@ static void zones_print(const struct resize_plan *plan)
     }
     if (named_count == 0) return;
     if (exposed_count == 0)
-        printf("any one zone may fail%s\n",
-               named_count < usable_count ? ", if each node without a zone fails alone" : "");
+        printf("the cluster tolerates the failure of any one zone%s\n",
+               named_count < usable_count ? ", counting each node without a zone as its own zone"
+                                          : "");
     else
         printf(
-            "%u of %u partitions would stop with one zone, which has half of their replicas or "
-            "more\n",
+            "%u of %u partitions would be unavailable if one zone failed, because it holds at "
+            "least half of their replicas\n",
             exposed_count, plan->spread.parts_count);
 }
 
@@ -85,16 +86,18 @@ void plan_print(const struct client_resize *request)
     unsigned peak = spread_peak(&plan->spread, &plan->to);
     json_decref(nodes_table(plan));
     if (count == 1) {
-        printf("afterwards: 1 node, whose disk is the only copy\n");
+        printf("result: 1 node, whose disk holds the only copy of the data\n");
         return;
     }
-    printf("afterwards: %u nodes, of which %u may fail; each partition is on %u\n", count,
-           (replicas - 1) / 2, replicas);
+    printf(
+        "result: %u nodes, of which %u can fail without an outage; each partition has %u "
+        "replicas\n",
+        count, (replicas - 1) / 2, replicas);
     zones_print(plan);
     if (peak > SPREAD_PEAK_PERCENT)
         printf(
-            "one node has %.1f times the mean: its zone has fewer nodes than others, or single "
-            "partitions are too large to be evened out\n",
+            "one node has %.1f times the average share: its zone has fewer nodes than the others, "
+            "or some partitions are too large to balance\n",
             peak / 100.0);
 }
 

@@ -25,7 +25,8 @@ static int set_at(void *field, const char *value, const char **why)
 }
 
 static const struct command_option OPTIONS[] = {
-    {"at", "HOST:PORT", "Look for the new logd at this client address (default: the old one's)",
+    {"at", "HOST:PORT",
+     "Look for the new logd at this client address (default: the node's previous address)",
      OPTION_CUSTOM(replace_options, at, set_at)},
     {0},
 };
@@ -71,16 +72,17 @@ static int replace(struct cli_link *link, struct replacing *r)
         } else if (r->err == 0 && now->voting_count != voting_count) {
             voting_count = now->voting_count;
             moved_ms = now_ms;
-            output_text("node %u, incarnation %u: votes in %u of %u partitions\n", node,
+            output_text("node %u (incarnation %u) is a voter in %u of %u partitions\n", node,
                         (unsigned)now->incarnation, voting_count, now->partitions_count);
         }
         fflush(stdout);
         if (r->err != 0 && now_ms - moved_ms > REFUSED_MS) return refused(r);
         if (r->err == 0 && voting_count == now->partitions_count) return EXIT_FINE;
         if (now_ms - moved_ms > STUCK_MS)
-            return cli_fail(EXIT_UNHEALTHY,
-                            "node %u gets no further: see `parley status`, then run this again",
-                            node);
+            return cli_fail(
+                EXIT_UNHEALTHY,
+                "node %u is making no progress: check `parley status`, then run this command again",
+                node);
     }
 }
 
@@ -112,7 +114,7 @@ static int run(struct cli *cli)
     char on[16];
     const char *allowed;
     if (option_number(cli->words[0], 1, UINT8_MAX, &node, &allowed) != 0)
-        return cli_fail(EXIT_USAGE, "%s is no node: a number from 1 to 255", cli->words[0]);
+        return cli_fail(EXIT_USAGE, "invalid node number \"%s\": expected 1 to 255", cli->words[0]);
     snprintf(on, sizeof(on), "node %u", (unsigned)node);
     int rv = cli_connect_to_change(cli);
     if (rv == 0) rv = await_majority(cli, cli->link);
@@ -137,8 +139,8 @@ const struct command COMMAND_CLUSTER_REPLACE = {
     .summary = "Bring back a node that lost its disk",
     .details =
         "Start logd with the same node number on an empty folder first. The command waits until "
-        "the node has copied its data and votes in every partition. If it is interrupted, run it "
-        "again.",
+        "the node has copied its data and is a voter in every partition. If it is interrupted, run "
+        "it again.",
     .example = "parley cluster replace 2",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(replace_options, OPTIONS),

@@ -28,7 +28,7 @@ struct resize_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"plan", NULL, "Print the plan, and change nothing", OPTION_FLAG(resize_options, plan)},
+    {"plan", NULL, "Print the plan without changing anything", OPTION_FLAG(resize_options, plan)},
     {0},
 };
 
@@ -77,7 +77,7 @@ static int plan_make(struct resizing *r)
     for (step(r); r->err != 0; step(r)) {
         if (is_final(r->err) || env_now_ms(r->link->env) - since_ms > PLAN_MS)
             return cli_fail(exit_of(r->err), "nothing was done: %s%s", r->why,
-                            is_final(r->err) ? "" : "; `parley status` says what to do");
+                            is_final(r->err) ? "" : "; run `parley status` for advice");
         cli_sleep(r->link, LOOK_MS);
     }
     r->request.dry = false;
@@ -94,10 +94,10 @@ static void plan_tell(const struct resizing *r)
     printf("plan: %s%s%s%s\n", kind_words[r->request.kind], r->object[0] != '\0' ? " " : "",
            r->object,
            r->request.begun && (!r->request.over || r->request.kind == RESIZE_ADD)
-               ? ", which was begun before"
+               ? " (started earlier)"
                : "");
     plan_print(&r->request);
-    if (r->request.over) printf("nothing is to be moved\n");
+    if (r->request.over) printf("nothing needs to be moved\n");
     fflush(stdout);
 }
 
@@ -135,8 +135,8 @@ static int carry_out(struct resizing *r)
             r->why[0] != '\0' && now_ms - r->why_ms > KEPT_MS && now_ms - moved_ms > KEPT_MS;
         if (is_final(r->err) || kept || now_ms - moved_ms > STUCK_MS)
             return cli_fail(exit_of(r->err),
-                            "not finished: %s; see `parley status`, then run this again",
-                            r->why[0] != '\0' ? r->why : "it gets no further");
+                            "not finished: %s; check `parley status`, then run this command again",
+                            r->why[0] != '\0' ? r->why : "no progress is being made");
     }
 }
 
@@ -144,14 +144,18 @@ static void end_tell(const struct resizing *r)
 {
     const struct client_resize *request = &r->request;
     if (request->kind == RESIZE_ADD || request->kind == RESIZE_REMOVE)
-        printf("the cluster has %u node%s: name %s in `nodes` of chatd.ini and parley.ini\n",
-               request->nodes_count, request->nodes_count == 1 ? "" : "s",
-               request->nodes_count == 1 ? "it" : "them");
+        printf(
+            "the cluster now has %u node%s: list %s in the `nodes` setting of chatd.ini and "
+            "parley.ini\n",
+            request->nodes_count, request->nodes_count == 1 ? "" : "s",
+            request->nodes_count == 1 ? "it" : "them");
     else if (request->kind == RESIZE_DRAIN)
-        printf("%s: drained; may be stopped, removed, or undrained\n", r->object);
+        printf("%s: drained, and can now be stopped, removed or undrained\n", r->object);
     else if (request->kind == RESIZE_UNDRAIN && r->why[0] != '\0')
-        printf("%s: undrained; %s: drain or remove it, or balance when it is back\n", r->object,
-               r->why);
+        printf(
+            "%s: undrained, but %s: drain or remove that node, or run `parley cluster balance` "
+            "when it is back\n",
+            r->object, r->why);
     else
         printf("done\n");
 }
@@ -190,7 +194,7 @@ static int run_add(struct cli *cli)
     for (const char *allowed; cli->words[r.request.count] != NULL; r.request.count++) {
         const char *word = cli->words[r.request.count];
         if (option_address(word, &r.request.at[r.request.count], &allowed) != 0)
-            return cli_fail(EXIT_USAGE, "%s: %s", word, allowed);
+            return cli_fail(EXIT_USAGE, "invalid address \"%s\": %s", word, allowed);
     }
     return resize(cli, &r);
 }
@@ -201,9 +205,9 @@ const struct command COMMAND_CLUSTER_ADD = {
     .arguments_max = NODES_MAX - 1,
     .summary = "Add nodes to the cluster",
     .details =
-        "Start logd on an empty folder on each new machine, and name their client addresses. "
-        "Partitions are copied while the cluster serves. If the command is interrupted, run it "
-        "again.",
+        "Start logd on an empty folder on each new machine, and pass their client addresses. The "
+        "cluster stays available while partitions are copied. If the command is interrupted, run "
+        "it again.",
     .example = "parley cluster add 10.0.0.4:7001 10.0.0.5:7001 --plan",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(resize_options, OPTIONS),
@@ -217,9 +221,9 @@ static int resize_numbered(struct cli *cli, enum resize_kind kind)
         const char *word = cli->words[r.request.count];
         uint64_t node;
         if (option_number(word, 1, UINT8_MAX, &node, &allowed) != 0)
-            return cli_fail(EXIT_USAGE, "%s is no node: a number from 1 to 255", word);
+            return cli_fail(EXIT_USAGE, "invalid node number \"%s\": expected 1 to 255", word);
         if (memchr(r.request.numbers, (int)node, r.request.count) != NULL)
-            return cli_fail(EXIT_USAGE, "node %s is named twice", word);
+            return cli_fail(EXIT_USAGE, "node %s is listed twice", word);
         r.request.numbers[r.request.count] = (uint8_t)node;
     }
     return resize(cli, &r);
@@ -268,7 +272,7 @@ const struct command COMMAND_CLUSTER_UNDRAIN = {
     .name = "cluster undrain",
     .arguments = "NODE ...",
     .arguments_max = NODES_MAX - 1,
-    .summary = "Give drained nodes partitions again",
+    .summary = "Move partitions back onto drained nodes",
     .example = "parley cluster undrain 4",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(resize_options, OPTIONS),
@@ -281,7 +285,8 @@ static int run_replicas(struct cli *cli)
     struct resizing r = {.request = {.kind = RESIZE_REPLICAS}};
     const char *word = cli->words[0];
     if (strcmp(word, "3") != 0 && strcmp(word, "5") != 0 && strcasecmp(word, "all") != 0)
-        return cli_fail(EXIT_USAGE, "%s: each partition is on 3 nodes, on 5, or on all", word);
+        return cli_fail(EXIT_USAGE, "invalid number of replicas \"%s\": expected 3, 5 or all",
+                        word);
     r.request.replicas_count = word[1] == '\0' ? (unsigned)(word[0] - '0') : 0;
     snprintf(r.object, sizeof(r.object), "%s", word);
     return resize(cli, &r);
@@ -291,7 +296,7 @@ const struct command COMMAND_CLUSTER_REPLICAS = {
     .name = "cluster replicas",
     .arguments = "3|5|all",
     .summary = "Set the number of nodes that store each partition",
-    .details = "With 3 replicas one node may fail, and with 5 two.",
+    .details = "With 3 replicas the cluster tolerates one failed node; with 5 it tolerates two.",
     .example = "parley cluster replicas 3",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(resize_options, OPTIONS),
@@ -305,7 +310,7 @@ static int run_balance(struct cli *cli)
 
 const struct command COMMAND_CLUSTER_BALANCE = {
     .name = "cluster balance",
-    .summary = "Even out data and load, and spread replicas across zones",
+    .summary = "Rebalance data and load, and spread replicas across zones",
     .example = "parley cluster balance --plan",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(resize_options, OPTIONS),

@@ -27,7 +27,8 @@ enum {
 
 static const char FOLDER[] = "parley-setup";
 static const char ETC[] = "/etc/parley"; /* Where the machines have it. */
-static const char ALONE[] = "name or address alone, without https://, a port or commas";
+static const char ALONE[] =
+    "expected one host name or IP address, without https://, a port or commas";
 
 struct setup_options {
     const char *host;
@@ -35,7 +36,7 @@ struct setup_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"host", "NAME", "Serve browsers at https://NAME", OPTION_TEXT(setup_options, host)},
+    {"host", "NAME", "Serve the web client at https://NAME", OPTION_TEXT(setup_options, host)},
     {"dir", "D", "Create the folder D for the files (default: parley-setup)",
      OPTION_DIR(setup_options, dir)},
     {0},
@@ -65,13 +66,13 @@ static int take_machine(struct setup *setup, const char *word)
     bool bare = strchr(word, ':') != strrchr(word, ':') && word[0] != '['; /* fe80::1 */
     int bytes = snprintf(text, sizeof(text), bare ? "[%s]:%u" : "%s:%u", word, CLIENT_PORT);
     if ((strchr(word, ':') != NULL && !bare) || strpbrk(word, "/, ") != NULL)
-        return cli_fail(EXIT_USAGE, "%.80s: a machine's %s", word, ALONE);
+        return cli_fail(EXIT_USAGE, "invalid machine \"%.80s\": %s", word, ALONE);
     if (bytes >= (int)sizeof(text) || option_address(text, machine, &why) != 0)
-        return cli_fail(EXIT_USAGE, "%.80s: %s", word,
-                        bytes >= (int)sizeof(text) ? "too long" : why);
+        return cli_fail(EXIT_USAGE, "invalid machine \"%.80s\": %s", word,
+                        bytes >= (int)sizeof(text) ? "the name is too long" : why);
     for (unsigned i = 0; i < setup->count; i++)
         if (strcasecmp(setup->machines[i].host, machine->host) == 0)
-            return cli_fail(EXIT_USAGE, "%s is named twice: each machine has one node", word);
+            return cli_fail(EXIT_USAGE, "%s is listed twice: each machine runs one node", word);
     setup->count++;
     return 0;
 }
@@ -83,7 +84,7 @@ static int check_host(const char *host)
     struct env_address unused;
     const char *why;
     if (strpbrk(host, "/, ") != NULL || (host[0] != '[' && strchr(host, ':') != NULL))
-        return cli_fail(EXIT_USAGE, "--host %s: one %s", host, ALONE);
+        return cli_fail(EXIT_USAGE, "--host %s: %s", host, ALONE);
     snprintf(text, sizeof(text), "%s:443", host);
     if (host[0] == '\0' || option_address(text, &unused, &why) == 0) return 0;
     return cli_fail(EXIT_USAGE, "--host %s: %s", host, why);
@@ -94,14 +95,14 @@ static int take_machines(struct setup *setup, const char *const words[])
     char one[80];
     for (unsigned i = 0; i < COMMAND_WORDS_MAX && words[i] != NULL; i++) {
         int rv = setup->count == MACHINES_MAX
-                     ? cli_fail(EXIT_USAGE, "a cluster has five machines at most")
+                     ? cli_fail(EXIT_USAGE, "too many machines: list at most five")
                      : take_machine(setup, words[i]);
         if (rv != 0) return rv;
     }
     if (setup->count % 2 == 0)
         return cli_fail(EXIT_USAGE,
-                        "%u machines: a cluster has one, three or five, so that there "
-                        "is always a majority",
+                        "%u machines are listed, but a cluster needs one, three or five, so that a "
+                        "vote cannot be tied",
                         setup->count);
     for (unsigned i = 0; i < setup->count; i++) {
         size_t len = strlen(setup->nodes);
@@ -119,13 +120,13 @@ static int write_file(const struct setup *setup, unsigned machine, const char *n
     char path[PATH_BYTES];
     snprintf(path, sizeof(path), "%s/%u/%s", setup->dir, machine, name);
     FILE *file = fopen(path, "wx");
-    if (file == NULL) return cli_fail(EXIT_FAILED, "%s: %s", path, strerror(errno));
+    if (file == NULL) return cli_fail(EXIT_FAILED, "cannot create %s: %s", path, strerror(errno));
     va_list args;
     va_start(args, format);
     bool written = vfprintf(file, format, args) >= 0;
     va_end(args);
     written = fclose(file) == 0 && written;
-    return written ? 0 : cli_fail(EXIT_FAILED, "%s: %s", path, strerror(errno));
+    return written ? 0 : cli_fail(EXIT_FAILED, "cannot write %s: %s", path, strerror(errno));
 }
 
 static int write_settings(const struct setup *setup, unsigned i)
@@ -174,7 +175,8 @@ static int link_authority(const struct setup *setup, unsigned i)
     char from[PATH_BYTES], to[PATH_BYTES];
     snprintf(from, sizeof(from), "%s/ca.pem", setup->dir);
     snprintf(to, sizeof(to), "%s/%u/ca.pem", setup->dir, i);
-    return link(from, to) == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", to, strerror(errno));
+    return link(from, to) == 0 ? 0
+                               : cli_fail(EXIT_FAILED, "cannot create %s: %s", to, strerror(errno));
 }
 
 static int write_certificates(const struct setup *setup, const struct authority *authority,
@@ -195,8 +197,8 @@ static int make_folder(const char *dir, unsigned machine)
     char path[PATH_BYTES];
     snprintf(path, sizeof(path), machine == 0 ? "%s" : "%s/%u", dir, machine);
     if (mkdir(path, 0700) == 0) return 0;
-    return cli_fail(EXIT_FAILED, "%s: %s%s", path, strerror(errno),
-                    errno == EEXIST ? "; --dir names another folder" : "");
+    return cli_fail(EXIT_FAILED, "cannot create %s: %s%s", path, strerror(errno),
+                    errno == EEXIST ? "; choose another folder with --dir" : "");
 }
 
 static int write_all(const struct setup *setup)
@@ -221,7 +223,7 @@ static void tell(const struct setup *setup)
     const char *host = setup->host;
     const char *quote = strpbrk(setup->dir, " ()&;$") != NULL ? "'" : "";
     char page[80];
-    printf("Bring each machine its folder, and start it:\n");
+    printf("Copy the files to each machine and start its services:\n");
     for (unsigned i = 1; i <= setup->count; i++) {
         const char *machine = setup->machines[i - 1].host;
         bool ipv6 = strchr(machine, ':') != NULL;
@@ -233,15 +235,21 @@ static void tell(const struct setup *setup)
             "systemctl enable --now logd chatd'\n",
             machine, ETC);
     }
-    printf("Then once, on any of them:\n  parley cluster init --nodes %s%s\n", setup->nodes,
-           setup->count == 1 ? " --alone" : "");
+    printf(
+        "Then run these commands once, on any of the machines:\n"
+        "  parley cluster init --nodes %s%s\n",
+        setup->nodes, setup->count == 1 ? " --alone" : "");
     address(setup->machines[0].host, CHATD_PORT, page);
     printf("  parley invite --admin --url %s%s\n", host[0] == '\0' ? "http://" : "https://",
            host[0] == '\0' ? page : host);
     if (host[0] != '\0')
-        printf("Browsers reach https://%s once a proxy or `tls-cert` speaks TLS for it.\n", host);
-    printf("%s/ca.key makes certificates of this cluster: keep it, and a copy, on none of them.\n",
-           setup->dir);
+        printf(
+            "To serve https://%s, set up a reverse proxy that terminates TLS, or set `tls-cert`.\n",
+            host);
+    printf(
+        "%s/ca.key signs this cluster's certificates: back it up, and keep it off the cluster's "
+        "machines.\n",
+        setup->dir);
 }
 
 static int run(struct cli *cli)
@@ -262,7 +270,7 @@ const struct command COMMAND_SETUP = {
     .arguments = "MACHINE ...",
     .summary = "Write the settings and certificates for a new cluster",
     .details =
-        "Name one, three or five machines. Each gets a folder to copy to its /etc/parley, and the "
+        "List one, three or five machines. Each gets a folder to copy to its /etc/parley, and the "
         "command prints the remaining steps.",
     .example = "parley setup 10.0.0.1 10.0.0.2 10.0.0.3 --host chat.example.org",
     COMMAND_OPTIONS(setup_options, OPTIONS),

@@ -103,25 +103,26 @@ bool slow_why(const struct slow_node nodes[], unsigned count, unsigned place,
     bool disks = waits_for_disks(nodes, count, place);
     if (!node->known)
         snprintf(why, SLOW_WHY_BYTES,
-                 "it does not serve, or has just started: see `parley status`");
+                 "it is not serving requests, or has just started: see `parley status`");
     else if (node->full)
         snprintf(why, SLOW_WHY_BYTES, "its disk is full");
     else if (disk_us(node) >= SLOW_SYNC_US)
-        snprintf(why, SLOW_WHY_BYTES, "its disk takes up to %llu ms for a write",
+        snprintf(why, SLOW_WHY_BYTES, "its disk takes up to %llu ms per write",
                  (unsigned long long)disk_us(node) / 1000);
     else if (node->merges_late)
-        snprintf(why, SLOW_WHY_BYTES, "merging is behind, writes are slowed");
+        snprintf(why, SLOW_WHY_BYTES, "compaction is falling behind, so writes are throttled");
     else if (!disks && node->commit_us >= SLOW_US)
         snprintf(why, SLOW_WHY_BYTES,
-                 "commits take up to %llu ms although the disks are quick: look at the network and "
-                 "the processors",
+                 "commits take up to %llu ms although the disks are fast: check the network and "
+                 "the CPU load",
                  (unsigned long long)node->commit_us / 1000);
     else if (!disks && (node->queue_us >= SLOW_US || node->refused_per_s > 0))
         snprintf(why, SLOW_WHY_BYTES,
-                 "more is asked than it can do; partition %u has most writes, %llu a second",
+                 "it is overloaded; partition %u has the most writes (%llu per second)",
                  node->busiest, (unsigned long long)node->busiest_per_s);
     else if (node->elections_count > 0)
-        snprintf(why, SLOW_WHY_BYTES, "it took over %llu leaderships, which pauses their writes",
+        snprintf(why, SLOW_WHY_BYTES,
+                 "it took over as leader of %llu partitions, which briefly pauses their writes",
                  (unsigned long long)node->elections_count);
     else
         return false;

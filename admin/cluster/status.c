@@ -71,7 +71,7 @@ static void cert_words(const json_t *tree, char out[HEALTH_TEXT_BYTES])
 {
     out[0] = '\0';
     if (cert_expires_soon(tree))
-        snprintf(out, HEALTH_TEXT_BYTES, "; its certificate ends in %d days",
+        snprintf(out, HEALTH_TEXT_BYTES, "; its certificate expires in %d days",
                  (int)json_integer_value(json_object_get(tree, "cert_days")));
 }
 
@@ -129,7 +129,7 @@ static const char *number_text(const struct survey *survey, unsigned place,
 static void encrypted_print(const struct survey *survey)
 {
     char number[HEALTH_TEXT_BYTES];
-    printf("on an encrypted device:");
+    printf("disk encryption:");
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const char *said = json_string_value(json_object_get(survey->nodes[i].tree, "encrypted"));
         printf("%s node %s %s", i == 0 ? "" : ",", number_text(survey, i, number),
@@ -150,8 +150,10 @@ static void command_print(const struct survey *survey)
     }
     bool fresh = empty_count == survey->cli->nodes_count && !survey->restoring;
     if (!fresh && moved_count == 0) return;
-    printf("%s", fresh ? "if these are all nodes of a new cluster: parley cluster init --nodes"
-                       : "to update the cluster map: parley cluster move --nodes");
+    printf("%s",
+           fresh
+               ? "to form a new cluster, if these are all of its nodes: parley cluster init --nodes"
+               : "to update the cluster map: parley cluster move --nodes");
     char separator = ' ';
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         char address[IDENTITY_ADDRESS_BYTES];
@@ -163,8 +165,8 @@ static void command_print(const struct survey *survey)
     putchar('\n');
     if (fresh)
         printf(
-            "to bring back old data instead: parley restore (a backup), or parley cluster recover "
-            "(a data folder)\n");
+            "to restore existing data instead: parley restore (from a backup) or parley cluster "
+            "recover (from a data folder)\n");
 }
 
 static void status_table(const struct survey *survey, const struct part_view *views, unsigned count,
@@ -172,7 +174,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
 {
     char list[LIST_BYTES];
     unsigned led = 0;
-    printf("%-5s %-22s %-6s %-9s %-11s %s\n", "NODE", "ADDRESS", "LEADS", "UP", "DISK FREE",
+    printf("%-5s %-22s %-6s %-9s %-11s %s\n", "NODE", "ADDRESS", "LEADS", "UPTIME", "DISK FREE",
            "STATE");
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const struct said *said = &survey->nodes[i];
@@ -193,9 +195,9 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     encrypted_print(survey);
     printf("partitions: %u, %u with a leader\n", count, led);
     if (survey_level(survey) > 0)
-        printf("level: %u%s\n", survey_level(survey),
+        printf("cluster level: %u%s\n", survey_level(survey),
                survey_all_know(survey) > survey_level(survey)
-                   ? ", all nodes know a higher one: parley cluster upgrade"
+                   ? "; all nodes support a higher one: run `parley cluster upgrade`"
                    : "");
     for (unsigned p = 0; p < count; p++) {
         bool first = views[p].words[0] != '\0';
@@ -237,8 +239,8 @@ const struct command COMMAND_STATUS = {
     .name = "status",
     .summary = "Show the health of the cluster and of each node",
     .details =
-        "For each problem it says what to do. It exits with 10 if the cluster is unhealthy, so "
-        "scripts and monitors can use it.",
+        "Each problem is shown with advice on fixing it. The exit code is 10 if the cluster is "
+        "unhealthy, for use in scripts and monitoring.",
     .example = "parley status --nodes 10.0.0.1:7001",
     .shared = CLI_CLUSTER,
     .run = run,

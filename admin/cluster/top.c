@@ -17,10 +17,9 @@ struct top_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"since", "TIME", "Count who sent most since then: 12h, or '2026-12-24 18:30' in UTC",
+    {"since", "TIME", "Show the top senders since TIME: 12h, or '2026-12-24 18:30' in UTC",
      OPTION_DATE(top_options, since_ms)},
-    {"until", "TIME", "Stop counting at that time (default: now)",
-     OPTION_DATE(top_options, until_ms)},
+    {"until", "TIME", "Stop counting at TIME (default: now)", OPTION_DATE(top_options, until_ms)},
     {0},
 };
 
@@ -57,7 +56,7 @@ static void top_table(const struct survey *survey, const struct slow_node nodes[
             printf("node %u: %s\n", survey_node(survey, i), why);
         slow = true;
     }
-    if (!slow) printf("nothing is slow in the log store\n");
+    if (!slow) printf("no bottlenecks found in the log store\n");
     putchar('\n');
 }
 
@@ -66,7 +65,7 @@ static void senders_print(const struct senders *senders, const char *who_head,
                           const char *sent_head, json_t *nodes)
 {
     struct output_table table = {0};
-    if (senders->count > 0) output_row(&table, NULL, "%s\t%s\tMOST OF IT IN", who_head, sent_head);
+    if (senders->count > 0) output_row(&table, NULL, "%s\t%s\tMOST ACTIVE IN", who_head, sent_head);
     for (unsigned i = 0; i < senders->count; i++) {
         const struct sent *sent = &senders->sent[i];
         char *who = person_text(&senders->people[i]);
@@ -80,11 +79,13 @@ static void senders_print(const struct senders *senders, const char *who_head,
                           output_table_finish(&table), "senders_whole",
                           senders->err == 0 && !senders->more));
     if (senders->err != 0)
-        output_text("who sends most is not known for sure: %s\n", err_text(senders->err));
+        output_text("the list of top senders may be incomplete: %s\n", err_text(senders->err));
     else if (senders->more)
-        output_text("of a part of the chats: more changed than are read\n");
+        output_text(
+            "too many chats were active to read them all, so these counts cover only some of "
+            "them\n");
     else if (senders->count == 0)
-        output_text("nobody sent anything\n");
+        output_text("no messages were sent\n");
 }
 
 static json_t *top_json(const struct survey *survey, const struct slow_node nodes[])
@@ -109,7 +110,7 @@ static json_t *top_json(const struct survey *survey, const struct slow_node node
 static int top_since(struct cli *cli, int64_t since_ms, int64_t until_ms)
 {
     struct senders senders;
-    if (since_ms == 0) return cli_fail(EXIT_USAGE, "--until needs --since");
+    if (since_ms == 0) return cli_fail(EXIT_USAGE, "--until requires --since");
     if (until_ms != 0 && until_ms <= since_ms)
         return cli_fail(EXIT_USAGE, "--until must be later than --since");
     /* A local time east of UTC would otherwise report that nobody sent anything. */
@@ -119,7 +120,7 @@ static int top_since(struct cli *cli, int64_t since_ms, int64_t until_ms)
             "--since is in the future; times are in UTC unless they have an offset such as +02:00");
     int rv = senders_since(cli, since_ms, until_ms, &senders);
     if (rv != 0) return rv;
-    senders_print(&senders, "WHO SENT MOST", "SENT", NULL);
+    senders_print(&senders, "TOP SENDERS", "SENT", NULL);
     people_free(senders.people, senders.count);
     return senders.err == 0 ? EXIT_FINE : EXIT_FAILED;
 }
@@ -141,7 +142,7 @@ static int run(struct cli *cli)
             nodes[i] = slow_measure(before.nodes[i].tree, after.nodes[i].tree);
         senders_find(&before, WATCH_MS, &senders);
         if (!output_is_json()) top_table(&before, nodes);
-        senders_print(&senders, "WHO SENDS MOST", "IN 2 S", top_json(&before, nodes));
+        senders_print(&senders, "TOP SENDERS", "SENT IN 2 S", top_json(&before, nodes));
         people_free(senders.people, senders.count);
         survey_free(&after);
     }
@@ -151,10 +152,10 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_TOP = {
     .name = "top",
-    .summary = "Show the load on each node, what is slow, and who sends most",
+    .summary = "Show the load on each node, bottlenecks and the top senders",
     .details =
-        "It watches the cluster for two seconds. With --since it counts the senders of a past "
-        "period instead.",
+        "The command samples the cluster for two seconds. With --since, it shows the top senders "
+        "of a past period instead.",
     .example =
         "parley top\n"
         "parley top --since 12h",

@@ -16,16 +16,19 @@ static int check_nodes(const struct survey *survey)
         const struct said *said = &survey->nodes[i];
         unsigned node = survey_node(survey, i);
         if (said->tree == NULL)
-            buf_printf(&why, "; node %u does not answer (%s)", node, err_text(said->err));
+            buf_printf(&why, "; node %u is not responding (%s)", node, err_text(said->err));
         else if (survey_knows(said) < LEVEL_MAX)
-            buf_printf(&why, "; node %u runs a build that knows level %u: install a newer one",
+            buf_printf(&why,
+                       "; node %u supports only cluster level %u: install a newer version on it",
                        node, survey_knows(said));
         else if (json_object_get(said->tree, "partitions") == NULL)
-            buf_printf(&why, "; node %u serves nothing: `parley status` says why", node);
+            buf_printf(&why,
+                       "; node %u is not serving any partition: run `parley status` to see why",
+                       node);
     }
     if (why.len == 0) return 0;
-    cli_fail(EXIT_UNHEALTHY, "level %u needs every node: %.*s", (unsigned)LEVEL_MAX,
-             (int)why.len - 2, (const char *)why.data + 2);
+    cli_fail(EXIT_UNHEALTHY, "cannot upgrade to cluster level %u until every node is ready: %.*s",
+             (unsigned)LEVEL_MAX, (int)why.len - 2, (const char *)why.data + 2);
     buf_free(&why);
     return EXIT_UNHEALTHY;
 }
@@ -45,13 +48,13 @@ static int raise_level(struct cli *cli, const struct survey *survey)
     if (rv == 0) rv = cli_connect(cli);
     if (rv != 0) return rv;
     int err = map_read(cli->link, survey, &map);
-    if (err != 0) return cli_fail(EXIT_UNHEALTHY, "cluster map not read: %s", err_text(err));
+    if (err != 0) return cli_fail(EXIT_UNHEALTHY, "cannot read the cluster map: %s", err_text(err));
     if (survey_number(map, "level") < LEVEL_MAX) {
         json_object_set_new(map, "level", json_integer(LEVEL_MAX));
         rv = map_write(cli, cli->link, map, "cluster.upgrade");
     }
     json_decref(map);
-    return rv == 0 ? map_await(cli, survey_make, is_taken, "level") : rv;
+    return rv == 0 ? map_await(cli, survey_make, is_taken, "cluster level") : rv;
 }
 
 static int run(struct cli *cli)
@@ -66,12 +69,14 @@ static int run(struct cli *cli)
         level = LEVEL_MAX;
     }
     survey_free(&survey);
-    return rv != 0 ? rv : output_result(json_pack("{s:i}", "level", level), "level %u\n", level);
+    return rv != 0 ? rv
+                   : output_result(json_pack("{s:i}", "level", level), "the cluster level is %u\n",
+                                   level);
 }
 
 const struct command COMMAND_CLUSTER_UPGRADE = {
     .name = "cluster upgrade",
-    .summary = "Finish a rolling upgrade by raising the cluster version",
+    .summary = "Finish a rolling upgrade by raising the cluster level",
     .details =
         "Run it when every node has the new release. It enables that release's features and cannot "
         "be undone: older releases no longer start on the cluster's data folders.",

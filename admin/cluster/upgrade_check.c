@@ -52,9 +52,9 @@ static bool is_unsettled(const struct survey *survey, unsigned place, char why[S
         bool home = p < survey->map.parts_count &&
                     identity_home(&survey->map, (unsigned)p) == survey_number(said, "node");
         if (lagging != 0)
-            snprintf(why, STATUS_WHY_BYTES, "node %u lags in partition %zu", lagging, p);
+            snprintf(why, STATUS_WHY_BYTES, "node %u is lagging in partition %zu", lagging, p);
         else if (home && !json_is_true(json_object_get(part, "leads")))
-            snprintf(why, STATUS_WHY_BYTES, "node %u does not lead partition %zu again yet",
+            snprintf(why, STATUS_WHY_BYTES, "node %u has not resumed leading partition %zu",
                      (unsigned)survey_number(said, "node"), p);
         else
             continue;
@@ -81,10 +81,13 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     bool waits = must_wait(&survey, why);
     survey_free(&survey);
-    if (waits) return cli_fail(EXIT_UNHEALTHY, "not yet: %s", why);
+    if (waits) return cli_fail(EXIT_UNHEALTHY, "not ready: %s", why);
     if (cli->nodes_count < 3)
-        return cli_fail(EXIT_FAILED, "no node can be spared: people wait while one is stopped");
-    return output_result(json_pack("{s:b}", "ready", true), "any one node may be stopped now\n");
+        return cli_fail(
+            EXIT_FAILED,
+            "the cluster has fewer than three nodes, so stopping one interrupts service");
+    return output_result(json_pack("{s:b}", "ready", true),
+                         "it is now safe to stop any one node\n");
 }
 
 const struct command COMMAND_UPGRADE_CHECK = {
@@ -92,7 +95,7 @@ const struct command COMMAND_UPGRADE_CHECK = {
     .summary = "Check whether the next node can be stopped safely",
     .details =
         "Use it between the nodes of a rolling upgrade. It succeeds when every node is connected, "
-        "has caught up and leads its partitions again, and exits with 10 until then.",
+        "has caught up and leads its partitions again, and exits with code 10 until then.",
     .example = "until parley upgrade-check; do sleep 1; done",
     .shared = CLI_CLUSTER,
     .run = run,

@@ -260,7 +260,7 @@ static int folder_dump(struct dump *dump, struct env *env, const char *dir)
     }
     offline_close(&offline);
     if (rv != 0 || err != 0 || dump->only.len == 0 || dump->found_count > 0) return rv;
-    return cli_fail(EXIT_FAILED, "%s has nothing of the stream %s", dir,
+    return cli_fail(EXIT_FAILED, "%s contains no data for stream %s", dir,
                     (const char *)dump->only.data);
 }
 
@@ -273,7 +273,7 @@ static int file_dump(struct dump *dump, struct env *env, const char *path)
 {
     int err = overwritten_read(env, path, overwritten_print, dump);
     if (err == 0 || err == ERR_CANCELED) return EXIT_FINE;
-    return cli_fail(EXIT_FAILED, "%s: %s (expected a data folder, or its file `%s`)", path,
+    return cli_fail(EXIT_FAILED, "%s: %s (expected a data folder, or the `%s` file in one)", path,
                     err_text(err), OVERWRITTEN_FILE);
 }
 
@@ -283,7 +283,8 @@ static int run(struct cli *cli)
                         .only = slice_str(cli->words[1] == NULL ? "" : cli->words[1])};
     char path[CLI_PATH_BYTES];
     if (dump.only.len > STREAM_NAME_BYTES_MAX)
-        return cli_fail(EXIT_USAGE, "a stream's name has %d bytes at most", STREAM_NAME_BYTES_MAX);
+        return cli_fail(EXIT_USAGE, "the stream name is too long (at most %d bytes)",
+                        STREAM_NAME_BYTES_MAX);
     int rv = cli_absolute(cli->words[0], path);
     if (rv == 0) rv = cli_start_loop(cli);
     if (rv != 0) return rv;
@@ -300,7 +301,7 @@ const struct command COMMAND_LOG_DUMP = {
     .summary = "Print the streams, attributes and records of a stopped node",
     .details =
         "Transactions that are only in the write-ahead log come last, and may not have been "
-        "committed. DIR may also be a node's file `overwritten`.",
+        "committed. DIR may also be a node's `overwritten` file.",
     .example = "parley log dump /var/lib/parley u/alice",
     .shared = CLI_JSON,
     .run = run,

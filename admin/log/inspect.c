@@ -22,11 +22,12 @@ static int stat_node(struct offline *node)
 {
     const struct identity *id = &node->identity;
     json_t *parts = json_array();
-    output_text("node %u, incarnation %u, of cluster %016" PRIx64 ", level %u\n",
+    output_text("node %u, incarnation %u, of cluster %016" PRIx64 ", cluster level %u\n",
                 (unsigned)id->node, (unsigned)id->incarnation, id->cluster, id->level);
-    output_text("write-ahead log: %u files, %.1f MB, whole to its last batch %" PRIu64 "\n\n",
+    output_text("write-ahead log: %u files, %.1f MB, intact through its last batch, number %" PRIu64
+                "\n\n",
                 node->wal.files_count, (double)node->wal.bytes / 1e6, node->wal.last);
-    output_text("partition       index  written by               runs          MB\n");
+    output_text("partition       index  written through          runs          MB\n");
     for (unsigned i = 0; i < id->parts_count; i++) {
         char time[DATE_TEXT_BYTES];
         struct store_look look;
@@ -65,8 +66,8 @@ static int verify_node(struct offline *node)
     return output_result(
         json_pack("{s:i, s:i, s:I, s:I}", "partitions", count, "runs", all.runs_count, "bytes",
                   (json_int_t)all.runs_bytes, "rows", (json_int_t)all.rows_count),
-        "all is whole: %u partitions, %u runs, %.1f MB, %" PRIu64 " rows\n", count, all.runs_count,
-        (double)all.runs_bytes / 1e6, all.rows_count);
+        "no damage found: %u partitions, %u runs, %.1f MB, %" PRIu64 " rows\n", count,
+        all.runs_count, (double)all.runs_bytes / 1e6, all.rows_count);
 }
 
 static int inspect(struct cli *cli, int (*look)(struct offline *node))
@@ -106,7 +107,7 @@ const struct command COMMAND_LOG_VERIFY = {
     .name = "log verify",
     .arguments = "DIR",
     .summary = "Check every byte in the data folder of a stopped node",
-    .details = "It names each damaged partition, and exits with 1 if there is any.",
+    .details = "The command lists each damaged partition, and exits with code 1 if it finds any.",
     .example = "parley log verify /var/lib/parley",
     .shared = CLI_JSON,
     .run = run_verify,

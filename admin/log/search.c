@@ -93,7 +93,8 @@ static void found_tell(struct search *search, const char *path, const char *text
                        const char *where)
 {
     if (count == 0) return;
-    if (search->found_count++ == 0) output_row(&search->table, NULL, "text\tfile\ttimes\tfirst in");
+    if (search->found_count++ == 0)
+        output_row(&search->table, NULL, "TEXT\tFILE\tMATCHES\tFIRST FOUND IN");
     output_row(
         &search->table,
         json_pack("{s:s, s:o, s:o, s:o}", "text", text, "file", json_of_text(slice_str(path)),
@@ -103,7 +104,7 @@ static void found_tell(struct search *search, const char *path, const char *text
 
 static void failed_tell(struct search *search, const char *path, const char *why)
 {
-    (void)cli_fail(EXIT_FAILED, "%s cannot be searched: %s", path, why);
+    (void)cli_fail(EXIT_FAILED, "cannot search %s: %s", path, why);
     search->failed_count++;
 }
 
@@ -141,7 +142,7 @@ static void mapped_search(struct search *search, const char *path, struct slice 
     int err = contents_unpack(search->env, path, file, content_take, search);
     if (err != 0) failed_tell(search, path, err_text(err));
     if (slice_starts(file, "parlseal"))
-        failed_tell(search, path, "it is of a backup, which keeps what it has");
+        failed_tell(search, path, "it is part of a backup, and data is never erased from backups");
     bytes_search(search, file);
     for (struct text *text = search->texts; text < search->texts + search->texts_count; text++) {
         found_tell(search, path, text->given, text->count, text->where);
@@ -180,7 +181,7 @@ static void folder_enter(struct search *search, FTS *tree, FTSENT *folder)
     }
     search->folders_count += fd >= 0;
     if (fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) != 0) {
-        failed_tell(search, folder->fts_path, "its logd or chatd runs: stop it first");
+        failed_tell(search, folder->fts_path, "logd or chatd is using it: stop it first");
         (void)fts_set(tree, folder, FTS_SKIP);
         close(fd);
         fd = -1;
@@ -229,14 +230,14 @@ static void tree_search(struct search *search, const char *dir)
 static int print_result(struct search *search, const char *dir)
 {
     if (search->failed_count == 0 && search->folders_count == 0)
-        failed_tell(search, dir, "no folder of a node or of a search index is there");
+        failed_tell(search, dir, "it contains no data folder or search index");
     bool clean = search->found_count == 0 && search->failed_count == 0;
     json_t *found = output_table_finish(&search->table);
     output_json(json_pack("{s:b, s:o, s:o, s:o}", "clean", clean, "files",
                           json_of_uint(search->files_count), "bytes", json_of_uint(search->bytes),
                           "found", found));
     if (!clean) return EXIT_FAILED;
-    output_text("nothing is found in %" PRIu64 " file%s, %.1f MB\n", PLURAL(search->files_count),
+    output_text("no matches in %" PRIu64 " file%s, %.1f MB\n", PLURAL(search->files_count),
                 (double)search->bytes / 1e6);
     return EXIT_FINE;
 }
@@ -250,7 +251,8 @@ static int run(struct cli *cli)
         struct slice text = slice_str(given[search.texts_count]);
         if (text.len < TEXT_BYTES_MIN || text.len > TEXT_BYTES_MAX ||
             utf8_valid_bytes(text) != text.len)
-            return cli_fail(EXIT_USAGE, "%.80s: a text has %d to %d bytes of UTF-8",
+            return cli_fail(EXIT_USAGE,
+                            "invalid search text \"%.80s\": expected %d to %d bytes of UTF-8",
                             given[search.texts_count], TEXT_BYTES_MIN, TEXT_BYTES_MAX);
     }
     int rv = cli_start_loop(cli);
@@ -269,11 +271,11 @@ static int run(struct cli *cli)
 const struct command COMMAND_LOG_SEARCH = {
     .name = "log search",
     .arguments = "DIR TEXT ...",
-    .summary = "Search the files of stopped nodes and search indexes for texts",
+    .summary = "Search the files of stopped nodes and search indexes for text",
     .details =
-        "Use it to confirm that erased messages have left the disks. It ignores the case of ASCII "
-        "letters, and also looks inside compressed data. It exits with 1 if a text is found or a "
-        "file cannot be searched.",
+        "Use it to confirm that erased messages are gone from the disks. It ignores the case of "
+        "ASCII letters, and also looks inside compressed data. The exit code is 1 if there is a "
+        "match or a file cannot be searched.",
     .example = "parley log search /var/lib/parley 'my old address'",
     .shared = CLI_JSON,
     .run = run,

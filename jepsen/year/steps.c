@@ -243,8 +243,8 @@ static void three_replicas(const struct scene *scene)
 {
     until(scene->site, "parley status");
     site_do(scene->site, AGAIN_IF_BUSY("parley cluster replicas 3"));
-    site_said(scene->site, "each partition is on 3");
-    site_said(scene->site, "any one zone may fail");
+    site_said(scene->site, "each partition has 3 replicas");
+    site_said(scene->site, "tolerates the failure of any one zone");
 }
 
 /* While it is away nothing lacks a replica. */

@@ -280,7 +280,8 @@ Test(cluster, a_node_that_lost_its_disk_is_replaced_while_others_write)
         run_for(100);
     cr_assert_eq(pthread_join(thread, NULL), 0);
     cr_expect_eq(replace.exit_code, 0, "%s", replace.text);
-    cr_expect(strstr(replace.text, "incarnation 2: votes in 16 of 16") != NULL, "%s", replace.text);
+    cr_expect(strstr(replace.text, "(incarnation 2) is a voter in 16 of 16") != NULL, "%s",
+              replace.text);
     free(replace.text);
     writers_stop();
     cluster_kill(&cluster, "logd", 1, SIGKILL);

@@ -65,7 +65,7 @@ class InBucket(unittest.TestCase):
         self.addCleanup(node.kill)
         until(lambda: subprocess.run([os.environ["RELEASE"], "status", "--nodes", new],
                                      capture_output=True).returncode == 10)
-        self.assertIn("1 messages deleted", said("restore", PLACE, "--nodes", new))
+        self.assertIn("1 message deleted", said("restore", PLACE, "--nodes", new))
         subprocess.run([os.environ["RELEASE"], "chat", "export", chat, WORK / "out", "--nodes", new],
                        check=True, capture_output=True)
         self.assertTrue([path.read_bytes() for path in WORK.glob("out/files/*/*")] == [CONTENT])

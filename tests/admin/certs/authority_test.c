@@ -50,13 +50,13 @@ static unsigned mode_of(const char *name)
 Test(authority, makes_what_a_cluster_needs)
 {
     want(0, "ca.pem: Parley authority ", "ca init");
-    want(0, "m3.pem: node 3, until ", "cert new m3 --role node --node 3");
+    want(0, "m3.pem: node 3, valid until ", "cert new m3 --role node --node 3");
     want(0, "(397 days), signed by Parley authority ", "cert new chat1 --role front-end");
     want(0, "(30 days)", "cert new anna --role Operator --days 30");
-    want(0, "Jürgen B.pem: viewer Jürgen B, until ", "cert new 'Jürgen B' --role viewer");
-    want(0, "web.pem: web, until ", "cert new web --host chat.example.org,192.0.2.1,::1");
+    want(0, "Jürgen B.pem: viewer Jürgen B, valid until ", "cert new 'Jürgen B' --role viewer");
+    want(0, "web.pem: web, valid until ", "cert new web --host chat.example.org,192.0.2.1,::1");
     want(0, "ca.pem: Parley authority ", "cert show ca.pem");
-    want(0, "m3.pem: node 3, until ", "cert show m3.pem");
+    want(0, "m3.pem: node 3, valid until ", "cert show m3.pem");
     cr_expect_eq(mode_of("ca.key"), 0600);
     cr_expect_eq(mode_of("m3.pem"), 0600);
     cr_expect_eq(dir_count(&dir), 7);
@@ -68,12 +68,12 @@ Test(authority, files_that_are_there_stay)
     size_t bytes, again;
     want(0, "", "ca init");
     dir_get(&dir, "ca.key", &before, &bytes);
-    want(1, "ca.key: this file is there already", "ca init");
-    want(1, "ca.pem: this file is there already", "cert new ca --role viewer");
+    want(1, "ca.key: the file already exists", "ca init");
+    want(1, "ca.pem: the file already exists", "cert new ca --role viewer");
     dir_get(&dir, "ca.key", &after, &again);
     cr_expect(bytes == again && memcmp(before, after, bytes) == 0);
     dir_remove(&dir, "ca.key");
-    want(1, "ca.pem: this file is there already", "ca init");
+    want(1, "ca.pem: the file already exists", "ca init");
     cr_expect(!dir_has(&dir, "ca.key"), "half an authority is none");
     free(before);
     free(after);
@@ -94,19 +94,19 @@ Test(authority, what_cannot_be_written_whole_is_removed)
 
 Test(authority, mistakes_are_told)
 {
-    want(2, "ca.pem: not there: --dir names the folder", "cert new a --role viewer");
+    want(2, "ca.pem not found", "cert new a --role viewer");
     want(0, "", "ca init");
-    want(2, "--role is needed", "cert new a");
-    want(2, "a role is node, front-end, operator or viewer", "cert new a --role boss");
-    want(2, "--node NUMBER is needed", "cert new a --role node");
-    want(2, "a node's number is 1 to 255", "cert new a --role node --node 0");
-    want(2, "--node belongs to --role node", "cert new a --role viewer --node 1");
-    want(2, "a/b: no name or address of a server", "cert new a --host a.example,a/b");
-    want(2, "one of them", "cert new a --host a.example --role viewer");
-    want(2, "a/b: a name has 1 to 64 characters, no /", "cert new a/b --role viewer");
-    want(2, "a name has 1 to 64 characters", "cert new '' --role viewer");
+    want(2, "--role is required", "cert new a");
+    want(2, "expected node, front-end, operator or viewer", "cert new a --role boss");
+    want(2, "--node NUMBER is required", "cert new a --role node");
+    want(2, "a node number from 1 to 255", "cert new a --role node --node 0");
+    want(2, "--node can only be used with --role node", "cert new a --role viewer --node 1");
+    want(2, "invalid host \"a/b\"", "cert new a --host a.example,a/b");
+    want(2, "not both", "cert new a --host a.example --role viewer");
+    want(2, "invalid name \"a/b\"", "cert new a/b --role viewer");
+    want(2, "must have 1 to 64 characters", "cert new '' --role viewer");
     want(
-        2, "a name has 1 to 64 characters",
+        2, "must have 1 to 64 characters",
         "cert new 12345678901234567890123456789012345678901234567890123456789012345 --role viewer");
     want(1, "ca.key: the file contains no certificate", "cert show ca.key");
 }
@@ -119,7 +119,7 @@ Test(authority, a_key_of_another_one_signs_nothing)
     dir_remove(&dir, "ca.pem");
     want(0, "", "ca init");
     dir_copy(&dir, "old", "ca.key");
-    want(1, "ca.key: this key is of another authority than those in ca.pem",
+    want(1, "ca.key: this key does not match any CA certificate in ca.pem",
          "cert new a --role viewer");
 }
 
@@ -137,16 +137,16 @@ Test(authority, signs_nothing_while_a_clock_says_that_it_cannot)
     struct authority authority;
     cr_redirect_stderr();
     cr_expect_eq(authority_create(dir.path, 10, 3600000), 1);
-    want_said("this machine's clock says 1970-01-01 01:00 UTC: set it first");
+    want_said("this machine's clock says 1970-01-01 01:00 UTC: set the correct time first");
     cr_assert_eq(authority_create(dir.path, 10, NOW_MS), 0);
     cr_expect_eq(authority_open(dir.path, 3600000, &authority), 1);
-    want_said("this machine's clock says 1970-01-01 01:00 UTC: set it first");
+    want_said("this machine's clock says 1970-01-01 01:00 UTC: set the correct time first");
     cr_expect_eq(authority_open(dir.path, NOW_MS - DAY_MS, &authority), 1);
     want_said(
-        "this authority begins on 2027-01-15 07:00 UTC, and this machine's clock says "
+        "this CA is not valid until 2027-01-15 07:00 UTC, but this machine's clock says "
         "2027-01-14 08:00 UTC");
     cr_expect_eq(authority_open(dir.path, NOW_MS + 11 * DAY_MS, &authority), 1);
-    want_said("this authority ended on 2027-01-25 08:00 UTC: make another one");
+    want_said("this CA expired on 2027-01-25 08:00 UTC: create a new one");
 }
 
 /* Whoever warns a month before the end looks at the certificate alone. */

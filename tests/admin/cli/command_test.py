@@ -88,8 +88,8 @@ class Every(unittest.TestCase):
                 (["--nodes", NOWHERE, "status"], "options come after the command"),
                 (["cluster", "add", f"{NOWHERE},{NOWHERE}"], "without commas"),
                 (["bench", "chat", "--nodes", NOWHERE], "--frontends HOST:PORT,..."),
-                (["setup", "a,b,c"], "alone, without"),
-                (["setup", "a", "--host", "https://chat.example"], "alone, without https://"),
+                (["setup", "a,b,c"], "or commas"),
+                (["setup", "a", "--host", "https://chat.example"], "without https://"),
                 (["invite", *HERE, "--url", "chat.example"], "start with https://"),
                 ([*export, "--until", "2026-02-30"], "no such day"),
                 ([*export, "--since", "24-12-26"], "the year first"),
@@ -311,7 +311,7 @@ class OnACluster(unittest.TestCase):
         self.assertEqual(counts("--since", dusk, "--until", dawn), [("owl", 13, nest), ("lark", 1, nest)])
         self.assertEqual(counts("--since", dawn), [("lark", 1, nest)])
         self.assertIn(("owl", 13, nest), counts("--since", "12h"))
-        self.assertIn("WHO SENT MOST", parley("top", "--since", "1d"))
+        self.assertIn("TOP SENDERS", parley("top", "--since", "1d"))
         for duration in ["12 hours ago", "0h30m", "1w"]:
             self.assertIn(("owl", 13, nest), counts("--since", duration))
         for wrong in ["12", "1M", "1h30", "ago", "2026-12-24-05", "2026-12-24 18:30+99"]:
@@ -319,7 +319,7 @@ class OnACluster(unittest.TestCase):
         east = datetime.fromisoformat(dawn).replace(tzinfo=timezone.utc).astimezone(timezone(timedelta(hours=2)))
         self.assertEqual(counts("--since", east.isoformat()), [("lark", 1, nest)])
         self.assertIn("in the future", parley("top", "--since", f"{east:%F %T}", code=2))
-        self.assertIn("needs --since", parley("top", "--until", "1h", code=2))
+        self.assertIn("requires --since", parley("top", "--until", "1h", code=2))
 
 
 class LoneNode(unittest.TestCase):
@@ -331,7 +331,7 @@ class LoneNode(unittest.TestCase):
 
     def test_scripts_make_one_and_are_warned(self):
         done = self.init()
-        self.assertEqual((done.returncode, "keeps no copy" in done.stderr), (0, True))
+        self.assertEqual((done.returncode, "no redundancy" in done.stderr), (0, True))
 
     def test_one_that_the_settings_name_with_others_must_be_asked_for(self):
         named = {**os.environ, "PARLEY_NODES": f"{self.NODE},{NOWHERE},127.0.0.1:{PORT + 9}"}

@@ -55,14 +55,14 @@ Test(slow, a_slow_disk_is_told_at_its_own_node)
     expect_why(0, "the network"); /* It has a majority without that disk. */
     nodes[2].known = false;
     expect_why(0, NULL);
-    expect_why(2, "does not serve");
+    expect_why(2, "is not serving");
 }
 
 Test(slow, too_many_writes_name_their_partition)
 {
     nodes[0].queue_us = 102400;
     nodes[0].busiest = 7;
-    expect_why(0, "partition 7 has most writes");
+    expect_why(0, "partition 7 has the most writes");
     nodes[0].merges_late = true;
-    expect_why(0, "merging is behind");
+    expect_why(0, "compaction is falling behind");
 }

@@ -112,13 +112,13 @@ class Traces(unittest.TestCase):
     def test_what_cannot_be_searched_is_not_called_clean(self):
         folder = WORK / "other"
         folder.mkdir()
-        self.assertIn("not the data directory of a cluster node", search(folder, "anything")[1])
+        self.assertIn("no data folder", search(folder, "anything")[1])
         (folder / "LOCK").touch()
         search(folder, "anything", code=0)
         (folder / "stray").write_bytes(bytes((1 << 20) - 3) + b"AnyThing")  # Over two pieces.
         self.assertEqual(search(folder, "anything")[0][0]["in"], f"byte {(1 << 20) - 3}")
         (folder / "stray").write_bytes(b"parlyrun" + bytes(100))
-        self.assertIn("stray cannot be searched", search(folder, "anything")[1])
+        self.assertIn(f"cannot search {folder}/stray", search(folder, "anything")[1])
 
 
 unittest.main()

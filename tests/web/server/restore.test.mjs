@@ -169,9 +169,9 @@ test('front-ends serve nothing until an interrupted restore is finished', LIMIT,
     assert.match(await refusal(site.parley('restore', kept, ...first)), /cluster replace 3/);
     await rm(obstacle, { recursive: true });
     await site.parley('cluster', 'replace', '3');
-    assert.match(await refusal(site.parley('restore', kept)), /another backup than 2/);
+    assert.match(await refusal(site.parley('restore', kept)), /not backup 2/);
     assert.match(await ready(), /has not finished/);
-    assert.match(await site.parley('restore', kept, ...first), /again, .*, 1 erased/);
+    assert.match(await site.parley('restore', kept, ...first), /reapplied .*, 1 user erased/);
     await eventually('it serves', async () => (await ready()) === 'ready\n');
     assert.match(await refusal(site.parley('restore', kept, ...first)), /belongs to cluster/);
 });
@@ -233,7 +233,7 @@ test('those of a later folder fit an earlier backup', LIMIT, async () => {
     await remove(said.stays);
     await site.parley('backup', 'revocations', later);
     await startAnew([1]);
-    assert.match(await refusal(site.parley('restore', kept, '--revocations', later)), /another/);
-    assert.match(await site.parley('restore', earlier, '--revocations', later), / 1 messages/);
+    assert.match(await refusal(site.parley('restore', kept, '--revocations', later)), /different/);
+    assert.match(await site.parley('restore', earlier, '--revocations', later), / 1 message deleted/);
     assert.doesNotMatch(await site.parley('chat', 'tail', group), /stays/);
 });
