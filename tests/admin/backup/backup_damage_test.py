@@ -178,7 +178,7 @@ class Damage(unittest.TestCase):
         warnings = backup(place, "--quick").stderr
         self.assertIn("00000001-001.rows: not found", warnings)
         self.assertNotIn("00000001-002.rows", warnings, "--quick checks only sizes")
-        self.assertIn("00000001-002.rows: damaged", backup(place, program="PARLEY").stderr)
+        self.assertIn("00000001-002.rows: data is damaged", backup(place, program="PARLEY").stderr)
         self.assertNotIn("warning", backup(place).stderr)
 
     def test_a_damaged_list_hides_no_other_backup(self):
@@ -191,10 +191,10 @@ class Damage(unittest.TestCase):
         flip(place, "00000002.backup")
         listed = run("backup", "list", place.path, "--json", code=1)
         self.assertEqual([one["backup"] for one in json.loads(listed.stdout)], [1])
-        self.assertIn("00000002.backup: damaged", listed.stderr)
+        self.assertIn("00000002.backup: data is damaged", listed.stderr)
         with empty_node():
             refusal = run("restore", place.path, *NEW, code=1).stderr
-            advice = re.search(r"00000002.backup: damaged.*(--until) '(.*)'", refusal).groups()
+            advice = re.search(r"00000002.backup: data is damaged.*(--until) '(.*)'", refusal).groups()
             run("restore", place.path, *NEW, *advice)
             self.assertEqual(messages(NEW), first)
         place.delete("00000001.backup")

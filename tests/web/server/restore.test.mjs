@@ -221,7 +221,7 @@ test('push, mail and webhooks begin with the first new message', LIMIT, async ()
 test('without revocations it is restored only when the operator says so', LIMIT, async () => {
     await startAnew([1]);
     await writeFile(path.join(kept, 'revocations/latest'), 'damaged');
-    assert.match(await refusal(site.parley('restore', kept)), /latest: damaged.*--revocations/);
+    assert.match(await refusal(site.parley('restore', kept)), /latest: data is damaged.*--revocations/);
     assert.match(await site.parley('restore', kept, ...first, '--revocations', 'none'), /is back/);
     assert.match(await site.parley('chat', 'tail', group), /a secret/);
 });
