@@ -3,7 +3,8 @@ add_executable(parley
   parley.c)
 target_link_libraries(parley PRIVATE
   parley_chat
-  parley_status)
+  parley_status
+  parley_version)
 
 # What `parley status` concludes. The fault harness and the simulator check that very code.
 add_library(parley_status STATIC)

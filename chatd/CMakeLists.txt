@@ -49,7 +49,8 @@ target_link_libraries(parley_chat PUBLIC
 add_executable(chatd
   chatd.c)
 target_link_libraries(chatd PRIVATE
-  parley_chat)
+  parley_chat
+  parley_version)
 
 add_subdirectory(js)
 # What it serves: `parley dev` finds it beside the programs.

@@ -19,6 +19,7 @@
 #include "chatd/sso/oidc.h"
 #include "chatd/worker.h"
 #include "raft/program/start.h"
+#include "raft/program/version.h"
 
 enum {
     FILES_MAX = 20000, /* See transport.h: more costs at each close, for nothing. */
@@ -249,8 +250,8 @@ static void run(struct daemon *d)
     const struct env_address listen = d->settings->config.listen;
     for (unsigned i = 0; i < d->workers_count; i++)
         worker_start(d->workers[i]);
-    diag_info(&d->diag, "chatd", "serving address=%s:%u workers=%u version=" PARLEY_VERSION,
-              listen.host, listen.port, d->workers_count);
+    diag_info(&d->diag, "chatd", "serving address=%s:%u workers=%u version=%s", listen.host,
+              listen.port, d->workers_count, parley_version);
     env_uv_run(d->uv);
     diag_info(&d->diag, "chatd", "stopping");
 }
@@ -286,7 +287,7 @@ static bool print_requested(const struct front_config *config)
     if (config->help)
         front_config_usage();
     else if (config->version)
-        puts("chatd " PARLEY_VERSION);
+        printf("chatd %s\n", parley_version);
     else if (config->protocol)
         print_protocol();
     return config->help || config->version || config->protocol;

@@ -17,4 +17,5 @@ add_executable(parley-jepsen
   year/year.c)
 target_link_libraries(parley-jepsen PRIVATE
   parley_load
-  parley_rig)
+  parley_rig
+  parley_version)

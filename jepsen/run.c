@@ -10,6 +10,7 @@
 #include "jepsen/target.h"
 #include "log/env/env_uv.h"
 #include "raft/program/commands.h"
+#include "raft/program/version.h"
 
 enum {
     FRONTS = 3, /* Two may be dead, and a client still has somewhere to go. */
@@ -463,7 +464,7 @@ int run_history(const struct run_config *config, struct history **out)
     int err = history_create(path, out);
     if (err != 0) return fail("%s: %s", path, err_text(err));
     history_about(*out, "command", config->command);
-    history_about(*out, "version", PARLEY_VERSION);
+    history_about(*out, "version", parley_version);
     tell_number(*out, "seed", config->seed);
     tell_number(*out, "limit rate", config->floor);
     tell_number(*out, "limit patience", config->patience);

@@ -15,6 +15,7 @@ add_library(parley_raft STATIC
   program/small_file.c
   program/start.c
   program/table.c
+  program/version.c
   tls/tls.c
   tls/tls_keys.c
   tls/tls_why.c
@@ -117,7 +118,21 @@ target_link_libraries(parley_raft PUBLIC
   PkgConfig::SSL
   m)
 
+# The version and commit of a program (program/version.h).
+set(version ${PROJECT_BINARY_DIR}/version)
+add_custom_command(OUTPUT ${version}.c
+  COMMAND ${PROJECT_SOURCE_DIR}/admin/version ${PROJECT_BINARY_DIR}
+  DEPENDS ${PROJECT_SOURCE_DIR}/admin/version
+  DEPFILE ${version}.d
+  COMMENT "Checking the version"
+  VERBATIM)
+add_library(parley_version OBJECT
+  ${version}.c)
+target_link_libraries(parley_version PRIVATE
+  parley_flags)
+
 add_executable(logd
   logd.c)
 target_link_libraries(logd PRIVATE
-  parley_raft)
+  parley_raft
+  parley_version)

@@ -17,6 +17,7 @@
 #include "raft/program/device.h"
 #include "raft/program/report.h"
 #include "raft/program/start.h"
+#include "raft/program/version.h"
 #include "raft/tls/tls.h"
 
 /* In the order of construction. */
@@ -112,6 +113,7 @@ static int daemon_start_node(struct daemon *daemon)
         .wal_file_bytes = WAL_FILE_BYTES,
         .cert = &daemon->cert,
         .encrypted = device_encrypted("/sys/dev/block", daemon->config.dir),
+        .version = parley_version,
         .replaced = daemon_replaced,
         .arg = daemon};
     memcpy(config.zone, daemon->config.zone, sizeof(config.zone));
@@ -218,7 +220,7 @@ int main(int argc, char **argv)
     else if (daemon->config.help)
         config_usage();
     else if (daemon->config.version)
-        printf("logd %s\n", PARLEY_VERSION);
+        printf("logd %s\n", parley_version);
     else
         rv = daemon->config.check ? daemon_check(daemon) : daemon_run(daemon);
     free(daemon);

@@ -4,6 +4,7 @@ target_sources(parley PRIVATE
   init.c
   map.c
   move.c
+  node_version.c
   partitions.c
   plan.c
   replace.c

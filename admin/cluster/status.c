@@ -4,6 +4,7 @@
 #include "admin/cluster/advice.h"
 #include "admin/cluster/change.h"
 #include "admin/cluster/health.h"
+#include "admin/cluster/node_version.h"
 #include "raft/program/cert_watch.h"
 
 enum { LIST_BYTES = 1400 };
@@ -50,6 +51,7 @@ static void status_json(const struct survey *survey, const struct part_view *vie
                  survey->cli->nodes[i].port);
         json_t *node = json_pack("{s:s, s:b, s:s}", "address", address, "up", said->tree != NULL,
                                  "problem", health_of_node(said, words));
+        json_object_set_new(node, "version", json_pack("s?", node_version(said)));
         json_object_set_new(node, "change", change_json(said));
         if (said->tree != NULL) json_object_set(node, "status", said->tree);
         json_array_append_new(nodes, node);
@@ -105,15 +107,16 @@ static void place_print(const struct said *said, unsigned number)
 
 static void node_row(const struct said *said, const char *address, const char *words)
 {
-    char up[24], room[24], cert[HEALTH_TEXT_BYTES];
+    char up[24], room[24], version[NODE_VERSION_BYTES], cert[HEALTH_TEXT_BYTES];
     cert_words(said->tree, cert);
     snprintf(up, sizeof(up), "%llu s",
              (unsigned long long)survey_number(said->tree, "uptime_ms") / 1000);
     snprintf(room, sizeof(room), "%.1f GiB",
              (double)survey_number(said->tree, "disk_free_bytes") / (1024.0 * 1024 * 1024));
-    printf("%-5llu %-22s %-6u %-9s %-11s %s%s",
-           (unsigned long long)survey_number(said->tree, "node"), address, node_leads(said->tree),
-           up, room, words[0] == '\0' ? "ok" : words, cert);
+    printf("%-5llu %-22s %-17s %-6u %-9s %-11s %s%s",
+           (unsigned long long)survey_number(said->tree, "node"), address,
+           node_version_short(said, version), node_leads(said->tree), up, room,
+           words[0] == '\0' ? "ok" : words, cert);
 }
 
 /* Before there is a cluster, nobody knows the number of a node that does not answer. */
@@ -174,8 +177,8 @@ static void status_table(const struct survey *survey, const struct part_view *vi
 {
     char list[LIST_BYTES];
     unsigned led = 0;
-    printf("%-5s %-22s %-6s %-9s %-11s %s\n", "NODE", "ADDRESS", "LEADS", "UPTIME", "DISK FREE",
-           "STATE");
+    printf("%-5s %-22s %-17s %-6s %-9s %-11s %s\n", "NODE", "ADDRESS", "VERSION", "LEADS", "UPTIME",
+           "DISK FREE", "STATE");
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const struct said *said = &survey->nodes[i];
         char words[HEALTH_TEXT_BYTES], address[HEALTH_TEXT_BYTES], text[HEALTH_TEXT_BYTES];
@@ -184,8 +187,8 @@ static void status_table(const struct survey *survey, const struct part_view *vi
         health_of_node(said, words);
         unsigned number = survey_node(survey, i);
         if (said->tree == NULL)
-            printf("%-5s %-22s %-6s %-9s %-11s %s", number_text(survey, i, text), address, "-", "-",
-                   "-", words);
+            printf("%-5s %-22s %-17s %-6s %-9s %-11s %s", number_text(survey, i, text), address,
+                   "-", "-", "-", "-", words);
         else
             node_row(said, address, words);
         place_print(said, number);

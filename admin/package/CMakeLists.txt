@@ -61,6 +61,7 @@ foreach(header
 endforeach()
 
 set(CPACK_GENERATOR DEB)
+set(CPACK_PROJECT_CONFIG_FILE ${PROJECT_BINARY_DIR}/version.cmake) # Written by admin/version.
 set(CPACK_COMPONENTS_ALL logd chatd parley)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_COMPONENTS_GROUPING IGNORE)

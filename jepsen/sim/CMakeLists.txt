@@ -67,4 +67,5 @@ add_executable(parley-sim
   selftest.c)
 target_link_libraries(parley-sim PRIVATE
   parley_sim_raft
-  parley_sim_trial)
+  parley_sim_trial
+  parley_version)

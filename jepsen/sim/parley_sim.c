@@ -3,6 +3,7 @@
 
 #include "jepsen/sim/selftest.h"
 #include "raft/program/options.h"
+#include "raft/program/version.h"
 
 static int set_seed(void *config, const char *value, const char **why)
 {
@@ -97,6 +98,14 @@ static int set_help(void *config, const char *value, const char **why)
     return 0;
 }
 
+static int set_version(void *config, const char *value, const char **why)
+{
+    (void)value;
+    (void)why;
+    ((struct runner_options *)config)->version = true;
+    return 0;
+}
+
 static const struct option options[] = {
     {"seed", "S", "run only this seed", set_seed},
     {"seeds", "N", "run this many random seeds, or consecutive ones from --seed (default 1)",
@@ -112,6 +121,7 @@ static const struct option options[] = {
     {"mutant", "NAME", "plant this bug", set_mutant},
     {"selftest", NULL, "plant each bug, or the one named next, and check that it is found",
      set_selftest},
+    {"version", NULL, "print the version and exit", set_version},
     {"help", NULL, "show this help and exit", set_help},
 };
 
@@ -165,6 +175,10 @@ int main(int argc, char **argv)
     }
     if (o.help) {
         usage();
+        return 0;
+    }
+    if (o.version) {
+        printf("parley-sim %s\n", parley_version);
         return 0;
     }
     if (!skip_fits(&o)) return 2;

@@ -33,7 +33,7 @@ struct runner_options {
     uint64_t seeds;     /* How many. */
     uint64_t minutes;   /* Of processor time; 0: no limit. */
     const char *mutant; /* A bug to plant; NULL: none. */
-    bool shrink, selftest, help;
+    bool shrink, selftest, version, help;
 };
 
 /* Run what is asked, tell it on stdout. An exit code: the worst of all runs. */

@@ -66,6 +66,7 @@ struct node_config {
     uint64_t wal_file_bytes;         /* WAL_FILE_BYTES in the product. */
     const struct cert_watch *cert;   /* Borrowed; told to operators. NULL: no certificate. */
     const char *encrypted; /* device_encrypted of dir; told to operators. NULL: unknown. */
+    const char *version;   /* Of the program. NULL in simulations, which must not depend on it. */
     /* Another incarnation took this node's place, or it was removed from the cluster: it is of no
      * use any more, why says so in a line. Called once; the caller ends the node, now or later. */
     void (*replaced)(void *arg, const char *why);

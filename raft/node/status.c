@@ -286,7 +286,8 @@ void status_json(const struct node_view *view, struct buf *out)
     json_t *memory = json_object();
     set(memory, "limit_bytes", number(view->budget->limit_bytes));
     set(memory, "used_bytes", number(view->budget->used_bytes));
-    set(object, "version", json_string(PARLEY_VERSION));
+    const char *version = view->config->version;
+    set(object, "version", json_string(version == NULL ? "0.0.0" : version));
     set(object, "level_max", number(LEVEL_MAX));
     set(object, "backup", number(1));
     set(object, "restoring", json_boolean(view->restoring));

@@ -1,7 +1,7 @@
 /* raft/node/status.h -- what a node says of itself to operators, as JSON and as metrics.
  *
  * Thread: the loop's. Format of the JSON:
- *   {"version": "0.1.0", "node": 1, "client": "HOST:PORT", "peer": "HOST:PORT",
+ *   {"version": see admin/version, "node": 1, "client": "HOST:PORT", "peer": "HOST:PORT",
  *    "cluster": "16 hex digits" or null while it belongs to none, "incarnation": 1, "raft_id": 257,
  *    "backup": 1 (absent from builds that `parley backup` and `parley restore` cannot ask),
  *    "restoring": false (true: it has part of a restore's data, and no cluster yet),

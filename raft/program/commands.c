@@ -9,6 +9,7 @@
 
 #include "log/base/escape.h"
 #include "raft/program/typo.h"
+#include "raft/program/version.h"
 
 enum { HELP_COLUMNS = 80, HINT_BYTES = 96 };
 
@@ -355,7 +356,7 @@ static int run(struct asked asked)
     const char *first = asked.argc > 1 ? asked.argv[1] : "";
     bool help = strcmp(first, "help") == 0;
     if (strcmp(first, "version") == 0 || strcmp(first, "--version") == 0) {
-        printf("%s " PARLEY_VERSION "\n", commands->program);
+        printf("%s %s\n", commands->program, parley_version);
         return EXIT_FINE;
     }
     if (help) asked = (struct asked){commands, asked.argc - 1, asked.argv + 1};

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "raft/program/ops.h"
+#include "raft/program/version.h"
 
 static void value(struct buf *text, const char *name, const char *type, const char *help,
                   double number)
@@ -67,8 +68,11 @@ void ops_process(struct buf *text)
 {
     struct rlimit files;
     CHECK(getrlimit(RLIMIT_NOFILE, &files) == 0);
-    ops_metric(text, "parley_build_info", "gauge", "1; which build this is.");
-    ops_value(text, "parley_build_info", "version=\"" PARLEY_VERSION "\"", 1);
+    ops_metric(text, "parley_build_info", "gauge",
+               "Always 1. The labels give the version and commit.");
+    char build[128];
+    snprintf(build, sizeof(build), "version=\"%s\",commit=\"%s\"", parley_version, parley_commit);
+    ops_value(text, "parley_build_info", build, 1);
     value(text, "process_cpu_seconds_total", "counter", "CPU time used.", cpu_s());
     value(text, "process_resident_memory_bytes", "gauge", "Resident memory size.",
           resident_bytes());

@@ -23,3 +23,13 @@ set_tests_properties(levels_build PROPERTIES
   TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_SETUP release)
 parley_needs(levels_build)
 set_tests_properties(levels_test PROPERTIES SKIP_RETURN_CODE 77 FIXTURES_REQUIRED release)
+
+# The same from release 0.2. Its build includes a web client, which ccache cannot speed up.
+foreach(step build test)
+  add_test(NAME levels_0_2_${step} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/levels_test ${step} 0.2)
+  set_tests_properties(levels_0_2_${step} PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
+  parley_needs(levels_0_2_${step} release)
+  parley_soak(levels_0_2_${step})
+endforeach()
+set_tests_properties(levels_0_2_build PROPERTIES FIXTURES_SETUP release_0_2)
+set_tests_properties(levels_0_2_test PROPERTIES FIXTURES_REQUIRED release_0_2)
