@@ -16,7 +16,7 @@ endfunction()
 
 npm_packages(sdk_packages)
 add_custom_target(parley-client
-  COMMAND ${NODE} build.mjs ${CMAKE_BINARY_DIR}/parley-client
+  COMMAND ${NODE} pack/build.mjs ${CMAKE_BINARY_DIR}/parley-client
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
   COMMENT "Packing the client library")
 add_dependencies(parley-client sdk_packages)

@@ -11,7 +11,7 @@ import { build } from 'esbuild';
 const run = promisify(execFile);
 const folder = path.resolve(process.argv[2]);
 const packed = path.join(folder, 'package');
-process.chdir(fileURLToPath(new URL('.', import.meta.url)));
+process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 /** @param {string} entry @param {string} name @param {import('esbuild').BuildOptions} options */
 const bundle = (entry, name, options) =>
