@@ -9,7 +9,7 @@ add_custom_command(OUTPUT ${EMOJI}
   COMMENT "Writing the names of emoji")
 add_library(parley_emoji STATIC
   ${EMOJI})
-add_dependencies(parley_emoji web) # It fetches that package.
+add_dependencies(parley_emoji web_packages) # Not web: all of parley would wait for it.
 target_link_libraries(parley_emoji PRIVATE
   parley_flags)
 

@@ -1,7 +1,7 @@
 # The web client as browsers load it, in web/ of the build folder.
 set(PAGE ${CMAKE_BINARY_DIR}/web/index.html)
 
-npm_packages(web_packages)
+npm_packages(web_packages ${CMAKE_CURRENT_SOURCE_DIR})
 add_custom_command(OUTPUT ${PAGE}
   COMMAND ${NODE} build.mjs ${CMAKE_BINARY_DIR}/web
   DEPENDS build.mjs build_emoji.mjs build_modules.mjs package-lock.json ../js/package-lock.json

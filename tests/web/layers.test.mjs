@@ -9,7 +9,7 @@ import { test } from 'node:test';
 
 import { CHATD, sourceFiles } from './lib/sources.mjs';
 
-const { buildSync } = createRequire(path.join(CHATD, 'js/'))('esbuild');
+const { buildSync } = createRequire(path.join(CHATD, 'web/'))('esbuild');
 
 /* From the lowest up. The files directly in js/ and web/ are above their subfolders. */
 const LAYERS = ['js', 'web'].flatMap((top) => {

@@ -29,7 +29,7 @@ const bundle = (entry, name, options) =>
 
 /** The package has no dependencies: types of others are left out. @param {string} types */
 async function writeTypes(types) {
-    await run('node_modules/.bin/tsc', ['--project', '.', '--outDir', types]);
+    await run('pack/node_modules/.bin/tsc', ['--project', '.', '--outDir', types]);
     for (const name of await readdir(types, { recursive: true })) {
         if (!name.endsWith('.d.ts')) continue;
         const file = path.join(types, name);

@@ -132,6 +132,12 @@ test('packing the library first fetches the packages that it bundles', async () 
     assert.doesNotMatch(stdout, /chatd\/web/);
 });
 
+test('building the web client does not fetch the packing tools', async () => {
+    const { stdout } = await run('ninja', ['-C', path.dirname(PARLEY), '-t', 'commands', 'chatd']);
+    assert.match(stdout, /chatd\/js && .*npm ci/);
+    assert.doesNotMatch(stdout, /chatd\/js\/pack/);
+});
+
 test('every documented call works in Python', LIMIT, async () => {
     const script = path.join(folder, 'python/calls.py');
     await cp(new URL('library_calls.py', import.meta.url), script);
@@ -176,7 +182,7 @@ test('the installed types describe a program', LIMIT, async () => {
         // @ts-expect-error: the recipient is missing.
         await parley.send();`;
     await writeFile(path.join(folder, 'typed.ts'), program);
-    const tsc = path.join(top, 'chatd/js/node_modules/.bin/tsc');
+    const tsc = path.join(top, 'chatd/js/pack/node_modules/.bin/tsc');
     const flags = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2022'];
     await run(tsc, [...flags, 'typed.ts'], { cwd: folder }).catch(({ stdout }) => assert.fail(stdout));
 });
