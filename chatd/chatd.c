@@ -144,8 +144,9 @@ static int open_front(struct daemon *d)
     char line[OPTIONS_WHY_BYTES];
     int err = config->web == NULL ? 0 : webroot_load(env_uv_env(d->uv), config->web, &d->files);
     if (err != 0) {
-        snprintf(line, sizeof(line), "--web %s: %s; the page is in web/ of the build's folder",
-                 config->web, err_text(err));
+        snprintf(line, sizeof(line),
+                 "--web %s: %s; the web client is in web/ in the build directory", config->web,
+                 err_text(err));
         return refuse(line);
     }
     char why[CERT_WHY_BYTES];
@@ -186,19 +187,19 @@ static void reload(void *arg)
     struct daemon *d = arg;
     char why[OPTIONS_WHY_BYTES];
     if (settings_open(d, why) != 0) {
-        diag_error(&d->diag, "chatd", "the settings stay as they were: %s", why);
+        diag_error(&d->diag, "chatd", "reload failed, keeping the current configuration: %s", why);
         return;
     }
     const char *fixed = front_config_fixed(&d->settings->older->config, &d->settings->config);
     if (fixed != NULL)
-        diag_warn(&d->diag, "chatd", "an option changes with a restart only option=%s", fixed);
+        diag_warn(&d->diag, "chatd", "changing this option requires a restart option=%s", fixed);
     d->diag.level = d->settings->config.logging.level;
     cert_keeper_renew(&d->keeper, &d->settings->config);
     cert_watch_set(&d->cluster, tls_keys_until_ms(d->keys));
     front_make(d, d->settings);
     for (unsigned i = 0; i < d->workers_count; i++)
         worker_renew(d->workers[i], &d->settings->front);
-    diag_info(&d->diag, "chatd", "the settings were read again");
+    diag_info(&d->diag, "chatd", "configuration reloaded");
 }
 
 static int port_failed(const char *option, const struct env_address *address, int err)
@@ -302,7 +303,7 @@ int main(int argc, char **argv)
         settings_free(d.settings);
         return 0;
     }
-    if (env_uv_create(NULL, &d.uv) != 0) return refuse("the system gives no event loop");
+    if (env_uv_create(NULL, &d.uv) != 0) return refuse("cannot create the event loop");
     logging_open(&d.settings->config.logging, env_uv_env(d.uv), &d.diag);
     int rv = open_front(&d);
     if (rv != 0 || d.settings->config.check) {
@@ -311,7 +312,7 @@ int main(int argc, char **argv)
     }
     /* Whoever sees that it listens may ask it to stop. */
     if (env_uv_on_term(d.uv, asked_to_stop, &d) != 0 || env_uv_on_hup(d.uv, reload, &d) != 0)
-        return refuse("no signals here");
+        return refuse("cannot install the signal handlers");
     rv = open_index(&d);
     if (rv == 0) rv = open_workers(&d);
     if (rv == 0) rv = open_ports(&d);

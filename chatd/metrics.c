@@ -29,28 +29,31 @@ struct row {
         "chatd_" name, type, help, offsetof(struct worker_stats, field) \
     }
 static const struct row ROWS[] = {
-    ROW("sessions", "gauge", sessions, "Open WebSockets."),
-    ROW("rooms", "gauge", rooms, "Chats followed for somebody here."),
-    ROW("people", "gauge", people, "Users here or watched from here."),
-    ROW("hellos_total", "counter", hellos, "Connections that said who they are."),
-    ROW("refusals_total", "counter", refusals, "Requests and tokens refused."),
-    ROW("put_off_total", "counter", put_off, "Less important news put off or left out under load."),
+    ROW("sessions", "gauge", sessions, "Open WebSocket connections."),
+    ROW("rooms", "gauge", rooms, "Chats that clients of this front-end are subscribed to."),
+    ROW("people", "gauge", people,
+        "Users who are connected to this front-end or whose presence it watches."),
+    ROW("hellos_total", "counter", hellos, "Connections that authenticated."),
+    ROW("refusals_total", "counter", refusals, "Requests and tokens rejected."),
+    ROW("put_off_total", "counter", put_off, "Low-priority updates delayed or dropped under load."),
     ROW("limited_total", "counter", limited,
-        "Requests refused for the rate of a user, chat or address."),
+        "Requests rejected by the rate limit of a user, chat or IP address."),
     ROW("throttled_total", "counter", throttled,
         "Times that a request waited for its user's work budget or share of a pool."),
     ROW("evicted_total", "counter", evicted, "Connections closed to stay within `memory`."),
     ROW("frames_total", "counter", frames, "Frames received."),
     ROW("sends_total", "counter", sends, "Messages sent by clients."),
-    ROW("pushes_total", "counter", pushes, "Pushes to clients."),
-    ROW("lagged_total", "counter", lagged, "Followings ended because a client read too slowly."),
-    ROW("s3_failures_total", "counter", s3_failures, "Requests to the S3 store that failed."),
+    ROW("pushes_total", "counter", pushes, "Pushes sent to clients."),
+    ROW("lagged_total", "counter", lagged,
+        "Chat subscriptions closed because the client read too slowly."),
+    ROW("s3_failures_total", "counter", s3_failures, "Failed S3 requests."),
     ROW("accepted_total", "counter", transport.accepted, "Sockets accepted."),
-    ROW("refused_total", "counter", transport.refused, "Sockets and handshakes refused."),
+    ROW("refused_total", "counter", transport.refused, "Sockets and handshakes rejected."),
     ROW("connection_failures_total", "counter", transport.failed,
-        "Connections that failed their TLS handshake, or were refused before any request."),
-    ROW("stalled_total", "counter", transport.stalled, "Sockets killed for taking no byte."),
-    ROW("silent_total", "counter", transport.silent, "Connections closed for being silent."),
+        "Connections that failed the TLS handshake or were rejected before their first request."),
+    ROW("stalled_total", "counter", transport.stalled,
+        "Sockets closed because the client stopped reading."),
+    ROW("silent_total", "counter", transport.silent, "Connections closed after an idle timeout."),
     ROW("writes_total", "counter", transport.writes, "Writes to sockets."),
 };
 
@@ -110,8 +113,7 @@ static void quotas_write(const struct page *page)
         QUOTA_TABLE(X)
 #undef X
     };
-    ops_metric(page->text, "chatd_quota_refusals_total", "counter",
-               "Requests refused, by limit (LIMITS.md).");
+    ops_metric(page->text, "chatd_quota_refusals_total", "counter", "Requests rejected, by limit.");
     for (size_t kind = 0; kind < QUOTA_KINDS; kind++)
         ops_value(page->text, "chatd_quota_refusals_total", LABELS[kind],
                   TOTAL(page, quotas[kind]));
@@ -130,19 +132,20 @@ static void notices_write(const struct page *page)
     char ways[NOTICE_WAYS][32], labels[160];
     for (size_t way = 0; way < NOTICE_WAYS; way++)
         snprintf(ways[way], sizeof(ways[way]), "provider=\"%s\"", NOTICE_WAY_NAMES[way]);
-    ops_metric(text, "chatd_notices_sent_total", "counter", "Notices that providers took.");
+    ops_metric(text, "chatd_notices_sent_total", "counter", "Notifications accepted by providers.");
     for (size_t way = 0; way < NOTICE_WAYS; way++)
         ops_value(text, "chatd_notices_sent_total", ways[way],
                   TOTAL(page, notices.ways[way].ends[NOTICE_SENT]));
     ops_metric(text, "chatd_notices_refused_total", "counter",
-               "Tries that failed, by why (NOTICES.md).");
+               "Failed notification delivery attempts, by reason.");
     for (size_t way = 0; way < NOTICE_WAYS; way++)
         for (size_t end = NOTICE_SENT + 1; end < NOTICE_ENDS; end++) {
             snprintf(labels, sizeof(labels), "%s,reason=\"%s\"", ways[way], REASONS[end]);
             ops_value(text, "chatd_notices_refused_total", labels,
                       TOTAL(page, notices.ways[way].ends[end]));
         }
-    ops_metric(text, "chatd_notices_dropped_total", "counter", "Notices given up, or never tried.");
+    ops_metric(text, "chatd_notices_dropped_total", "counter",
+               "Notifications abandoned or never attempted.");
     for (size_t way = 0; way < NOTICE_WAYS; way++)
         ops_value(text, "chatd_notices_dropped_total", ways[way],
                   TOTAL(page, notices.ways[way].dropped));
@@ -157,22 +160,24 @@ static void times_write(const struct page *page)
         histogram_merge(&notices, &page->stats[w].notices.delays);
     }
     ops_histogram(page->text, "chatd_request_seconds",
-                  "From a request to its answer; without those answered at once.", &requests);
+                  "Time from a request to its response, excluding requests answered immediately.",
+                  &requests);
     ops_histogram(page->text, "chatd_event_seconds",
-                  "From an event's commit until it was handed to the connections here.", &events);
+                  "Time from an event's commit until this front-end passed it to its connections.",
+                  &events);
     ops_histogram(page->text, "chatd_notice_seconds",
-                  "From a message until a push provider took the notice of it.", &notices);
+                  "Time from a message until a push provider accepted its notification.", &notices);
 }
 
 static void index_write(struct lookers *index, struct buf *text)
 {
     if (index == NULL) return;
-    single_write(text, "chatd_index_whole", "gauge",
-                 "1 while the search index has what happened up to a moment ago.", index->whole);
-    single_write(text, "chatd_index_bytes_total", "counter", "Bytes of events taken into it.",
-                 index->bytes);
+    single_write(text, "chatd_index_whole", "gauge", "1 if the search index is up to date.",
+                 index->whole);
+    single_write(text, "chatd_index_bytes_total", "counter",
+                 "Bytes of events added to the search index.", index->bytes);
     single_write(text, "chatd_index_failures_total", "counter",
-                 "Attempts to open or write the search index that failed.", index->failures);
+                 "Failed attempts to open or write the search index.", index->failures);
 }
 
 /* A worker whose loop stands still, from 1; 0: none does. */
@@ -201,9 +206,9 @@ static void metrics_report(void *arg, struct report_texts *texts)
         reachable = reachable && page.stats[w].reachable;
     }
     sums_write(&page);
-    refusals_write(&page, "chatd_errors_total", "Requests refused, by why (PROTOCOL.md).",
+    refusals_write(&page, "chatd_errors_total", "Requests rejected, by error type.",
                    offsetof(struct worker_stats, faults));
-    refusals_write(&page, "chatd_logins_refused_total", "Log-ins refused, by why.",
+    refusals_write(&page, "chatd_logins_refused_total", "Logins rejected, by reason.",
                    offsetof(struct worker_stats, logins_refused));
     quotas_write(&page);
     notices_write(&page);
@@ -211,11 +216,11 @@ static void metrics_report(void *arg, struct report_texts *texts)
     const struct front *front = metrics->workers[0]->front;
     if (front != NULL) index_write(front->index, &texts->metrics);
     single_write(&texts->metrics, "chatd_log_store_reachable", "gauge",
-                 "1 while every partition has a leader that is known here.", reachable);
+                 "1 if this front-end knows a leader for every partition.", reachable);
     cert_watch_metric(metrics->tls, "chatd_tls_certificate_seconds", &texts->metrics);
     cert_watch_metric(metrics->cluster, "chatd_cluster_certificate_seconds", &texts->metrics);
     if (!ready) buf_str(&texts->unready, WORKER_UNREADY);
-    if (stuck != 0) buf_printf(&texts->stuck, "the loop of worker %u stands still\n", stuck);
+    if (stuck != 0) buf_printf(&texts->stuck, "the event loop of worker %u is stalled\n", stuck);
 }
 
 int metrics_create(struct env *env, const struct env_address *address,

@@ -61,11 +61,11 @@ static const struct op_row *route(const char *path, bool post, struct fault *fau
         if (strcmp(GETS[i].path, path) == 0) name = GETS[i].op;
     const struct op_row *row = name == NULL ? NULL : op_row_find(name);
     if (row != NULL && post && (row->flags & OP_WEBSOCKET)) {
-        (void)fault_set(fault, FAULT_OP, "%s needs a WebSocket", name);
+        (void)fault_set(fault, FAULT_OP, "%s requires a WebSocket connection", name);
         return NULL;
     }
     if (row == NULL && op_row_find(path) != NULL)
-        (void)fault_set(fault, FAULT_OP, "%s is asked by POST", path);
+        (void)fault_set(fault, FAULT_OP, "%s requires POST", path);
     else if (row == NULL)
         (void)fault_set(fault, FAULT_OP, "unknown operation: %.64s", path);
     return row;
@@ -182,10 +182,10 @@ void ops_request(struct worker *worker, struct request *request, const struct as
         row = route(path, asked->post && !stream, &fault);
     else
         (void)fault_set(&fault, FAULT_AUTH,
-                        "the header Authorization: Bearer TOKEN is needed, or the cookie of a "
-                        "browser that is signed in, from a page of this server");
+                        "authentication required: send the header Authorization: Bearer TOKEN, or "
+                        "a login cookie from one of this server's pages");
     if (row != NULL && put_fields(row, asked, &fields) != 0) {
-        (void)fault_set(&fault, FAULT_FRAME, "the query is malformed");
+        (void)fault_set(&fault, FAULT_FRAME, "the query string is malformed");
         row = NULL;
     }
     if (row == NULL)

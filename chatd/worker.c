@@ -49,7 +49,7 @@ static void worker_request(void *arg, struct request *request, const struct aske
     else if (strcmp(path, "/healthz") == 0)
         request_reply(request, 200, "text/plain", slice_str("ok\n"));
     else if (strcmp(path, "/readyz") != 0)
-        request_reply(request, 404, "text/plain", slice_str("nothing here\n"));
+        request_reply(request, 404, "text/plain", slice_str("not found\n"));
     else if (worker_ready(worker))
         request_reply(request, 200, "text/plain", slice_str("ready\n"));
     else if (client_restore_pending(worker->client))
@@ -84,8 +84,8 @@ static void say_unled(struct worker *worker, uint64_t now_ms)
         diag_warn(&worker->diag, "chatd", "no leader known partitions=%u of=%u%s", partitions - led,
                   partitions,
                   led > 0 ? ""
-                          : ": did the nodes move? Check `nodes`. After a restore or a recovery, "
-                            "restart this front-end");
+                          : ": if the nodes have moved, update `nodes`. After a restore or a "
+                            "recovery, restart this front-end");
 }
 
 static void worker_tick(struct env_timer *timer)
@@ -216,7 +216,8 @@ static void worker_found(void *arg, int err)
     struct worker *worker = arg;
     if (err == 0 || err == ERR_CANCELED || worker->stop.under_way) return;
     const struct front_config *config = worker->front->config;
-    diag_warn(&worker->diag, "chatd", "no node of the cluster answers node=%s:%u reason=\"%s\"",
+    diag_warn(&worker->diag, "chatd",
+              "cannot reach any node of the cluster node=%s:%u reason=\"%s\"",
               config->nodes[0].host, config->nodes[0].port, err_text(err));
     client_when_ready(worker->client, SAY_AGAIN_MS, worker_found, worker);
 }

@@ -71,7 +71,8 @@ struct worker_stats {
     bool reachable;   /* It reaches the leader of every partition. */
 };
 
-#define WORKER_UNREADY "this front-end reaches no leader for most partitions, or is stopping\n"
+#define WORKER_UNREADY \
+    "this front-end cannot reach a leader for most partitions, or is shutting down\n"
 
 struct worker;
 /* Answers a request under /v1/. */

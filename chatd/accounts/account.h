@@ -15,7 +15,7 @@ enum {
     ACCOUNT_NAME_BYTES_MAX = 128, /* The same limit as in me.set. */
 };
 
-#define WHY_NO_ACCOUNT "this user has no account here: another application signs them in"
+#define WHY_NO_ACCOUNT "this user has no Parley account: another application authenticates them"
 
 /* Write a new id as a C string. If seed is not empty, the same seed always gives the same id. */
 void account_id(struct slice seed, char out[ACCOUNT_ID_BYTES + 1]);

@@ -46,6 +46,6 @@ MUST_CHECK int browser_log_out(struct db_txn *txn, struct browser_filter which);
 enum { BROWSER_CHECKS = 3 };
 struct db_txn *browser_txn(struct rpc *rpc, struct auth_claims *claims);
 
-#define WHY_NOT_LOGGED_IN "nobody is signed in here"
+#define WHY_NOT_LOGGED_IN "you are not logged in"
 
 #endif /* CHATD_ACCOUNTS_BROWSER_SESSION_H_ */

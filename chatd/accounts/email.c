@@ -35,7 +35,7 @@ static void send_mail(struct env_work *work)
 {
     struct delivery *delivery = CONTAINER_OF(work, struct delivery, work);
     if (delivery->worker->stop.late) {
-        snprintf(delivery->why, sizeof(delivery->why), "this front-end stops");
+        snprintf(delivery->why, sizeof(delivery->why), "this front-end is shutting down");
         delivery->rv = -1;
     } else {
         delivery->rv = mail_send(&delivery->mail, delivery->why);
@@ -47,10 +47,10 @@ static void mail_sent(struct env_work *work)
     struct delivery *delivery = CONTAINER_OF(work, struct delivery, work);
     struct diag *diag = &delivery->worker->diag;
     if (delivery->rv == 0)
-        diag_info(diag, "chatd", "a mail was sent subject=\"%s\" user=%s", delivery->mail.subject,
+        diag_info(diag, "chatd", "email sent subject=\"%s\" user=%s", delivery->mail.subject,
                   delivery->user);
     else
-        diag_warn(diag, "chatd", "a mail was not sent subject=\"%s\" user=%s reason=\"%s\"",
+        diag_warn(diag, "chatd", "failed to send email subject=\"%s\" user=%s reason=\"%s\"",
                   delivery->mail.subject, delivery->user, delivery->why);
     delivery->worker->signins.mailing--;
     budget_leave(&delivery->place);

@@ -30,7 +30,7 @@ bool login_typed(struct slice typed, char out[LOGIN_STREAM_BYTES], struct slice 
 
 const char *login_validate(struct slice typed)
 {
-    return text_one_alphabet(typed) ? NULL : "must have letters of one alphabet";
+    return text_one_alphabet(typed) ? NULL : "must not mix letters from different alphabets";
 }
 
 /* ---- email addresses ---- */

@@ -24,7 +24,7 @@ static int check_invite_new(struct rpc *rpc)
     if (chat.len > 0 && chat_parse(chat, NULL, NULL) != CHAT_GROUP)
         return rpc_bad_field(rpc, "c", "must be a group");
     if (slice_is(arg_rank(rpc), RANK_GUEST) && client_level(rpc->task->client) < LEVEL_GUESTS)
-        return rpc_bad_field(rpc, "rank", "can be guest once the cluster upgrade is final");
+        return rpc_bad_field(rpc, "rank", "cannot be guest until the cluster upgrade is finalized");
     return 0;
 }
 
@@ -37,7 +37,8 @@ static int require_group_admin(struct rpc *rpc, struct slice chat)
     if (item.version == 0 || member_decode(item.value, &member) != 0 || member.role == ROLE_NONE)
         return rpc_fail(rpc, FAULT_NOCHAT, "no such chat, or you are not a member of it");
     if (member.role < ROLE_ADMIN)
-        return rpc_fail(rpc, FAULT_DENIED, "owners and admins of the group invite to it");
+        return rpc_fail(rpc, FAULT_DENIED,
+                        "only the group's owner and admins can invite people to it");
     return 0;
 }
 
@@ -60,7 +61,9 @@ static int op_invite_new(struct rpc *rpc)
     if (err != 0) return err;
     err = invite_create(rpc->task, &invite, &code);
     if (err == ERR_BUSY)
-        return rpc_fail(rpc, FAULT_QUOTA, "there are %d invitations: end some", INVITES_MAX);
+        return rpc_fail(rpc, FAULT_QUOTA,
+                        "the limit of %d invitations has been reached: revoke some first",
+                        INVITES_MAX);
     if (err != 0) return err;
     out_key_string(rpc->reply, "code", code);
     out_key_uint(rpc->reply, "until", (uint64_t)invite.until_ms);
@@ -97,7 +100,7 @@ static int op_invites(struct rpc *rpc)
 static int check_invite_end(struct rpc *rpc)
 {
     if (arg_text(rpc->args, "id").len == SECRET_MARK_BYTES) return 0;
-    return rpc_bad_field(rpc, "id", "must be that of an invitation");
+    return rpc_bad_field(rpc, "id", "must be an invitation id");
 }
 
 static int op_invite_end(struct rpc *rpc)

@@ -28,7 +28,8 @@ static int check_limit(struct rpc *rpc, uint64_t *version)
     while (next_item(&rows, &item))
         count++;
     if (count < PASSKEYS_MAX) return 0;
-    return rpc_fail(rpc, FAULT_QUOTA, "there are %d passkeys: remove one", PASSKEYS_MAX);
+    return rpc_fail(rpc, FAULT_QUOTA, "you have reached the limit of %d passkeys: remove one first",
+                    PASSKEYS_MAX);
 }
 
 static int add_passkey(struct rpc *rpc, struct slice browser, struct slice key, struct slice value)
@@ -51,12 +52,12 @@ static int add_passkey(struct rpc *rpc, struct slice browser, struct slice key, 
         case LOGGED_IN:
             return rpc_fail(rpc, FAULT_AUTH, "%s", refusal_text(REFUSAL_ENDED));
         case SAME_PASSWORD:
-            return rpc_fail(rpc, FAULT_DENIED, "the password was changed in this moment");
+            return rpc_fail(rpc, FAULT_DENIED, "the password was changed during this request");
         case SAME_COUNT:
             return rpc_fail(rpc, FAULT_RATE,
                             "another passkey was added at the same time: try again");
         default:
-            return rpc_fail(rpc, FAULT_TAKEN, "this passkey is there already");
+            return rpc_fail(rpc, FAULT_TAKEN, "this passkey is already registered");
     }
 }
 
@@ -82,7 +83,8 @@ static int op_me_passkey_new(struct rpc *rpc)
     int err = reauth_browser(rpc, &browser);
     if (err == 0) err = challenge_verify(task, challenge, challenge_id);
     if (err == ERR_NOT_FOUND)
-        return rpc_bad_field(rpc, "client", "is too old, or its challenge is none of this server");
+        return rpc_bad_field(rpc, "client",
+                             "has a challenge that has expired or was not issued by this server");
     return err != 0 ? err
                     : add_passkey(rpc, browser, passkey_key(passkey.id, key), buf_bytes(value));
 }
@@ -125,10 +127,10 @@ static int op_me_passkey_drop(struct rpc *rpc)
 const struct op_row PASSKEY_OPS[] = {
     {.name = "me.passkey.new",
      .run = op_me_passkey_new,
-     .does = "Adds a passkey that the browser has created for the host of its page, with a "
-             "`challenge` from `/v1/challenge`: see [Signing in](PROTOCOL.md#signing-in). A user "
-             "who is "
-             "authenticated by another application's token has no account here: 403.",
+     .does =
+         "Adds a passkey that the browser has created for the host of its page, with a `challenge` "
+         "from `/v1/challenge`: see [Signing in](PROTOCOL.md#signing-in). A user who is "
+         "authenticated by another application's token has no Parley account and gets 403.",
      .fields =
          FIELDS(REQUIRED("name", STRING, "a label for the passkey", .max = PASSKEY_NAME_BYTES_MAX),
                 REQUIRED("client", STRING, "`clientDataJSON`, in base64url",

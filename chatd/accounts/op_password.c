@@ -27,7 +27,8 @@ static int read_names(struct rpc *rpc, struct slice login, struct names *names)
     if (login_typed(login, task_alloc(rpc->task, LOGIN_STREAM_BYTES), &names->after))
         names->renamed = !slice_equal(names->after, names->before);
     else if (names->before.len == 0)
-        return rpc_fail(rpc, FAULT_FIELD, "login: a name to log in with must be given");
+        return rpc_fail(rpc, FAULT_FIELD,
+                        "login is required because this account has no login name yet");
     const char *why = names->renamed ? login_validate(login) : NULL;
     return why != NULL ? rpc_bad_field(rpc, "login", why) : 0;
 }
@@ -82,8 +83,9 @@ static int op_me_password(struct rpc *rpc)
 const struct op_row PASSWORD_OPS[] = {
     {.name = "me.password",
      .run = op_me_password,
-     .does = "Sets the user's login name and password, and logs out all their other browsers. A "
-             "user who is authenticated by another application's token has no account here: 403.",
+     .does =
+         "Sets the user's login name and password, and logs out all their other browsers. A user "
+         "who is authenticated by another application's token has no Parley account and gets 403.",
      .fields =
          FIELDS(OPTIONAL("old", STRING, "the current password, if there is one",
                          .max = PASSWORD_BYTES_MAX),

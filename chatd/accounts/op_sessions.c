@@ -74,14 +74,14 @@ const struct op_row SESSIONS_OPS[] = {
      .does = "Lists the browsers that are logged in. There are at most 50: one more logs out the "
              "least recently used.",
      .fields = NO_FIELDS,
-     .answers = FIELDS(
-         ALWAYS("sessions", "browser[]", "the browsers"),
-         MAYBE("login", "string", "the user's login; missing if there is no password yet"),
-         MAYBE("unconfirmed", "bool",
-               "`true`: `login` is an unconfirmed email address; see `/v1/confirm`"),
-         ALWAYS("oidc", "bool",
-                "whether the user can log in through the identity provider. A user without this, a "
-                "password or a passkey cannot get back in after logging out")),
+     .answers =
+         FIELDS(ALWAYS("sessions", "browser[]", "the browsers"),
+                MAYBE("login", "string", "the user's login; missing if there is no password yet"),
+                MAYBE("unconfirmed", "bool",
+                      "`true`: `login` is an unconfirmed email address; see `/v1/confirm`"),
+                ALWAYS("oidc", "bool",
+                       "whether the user can log in through the identity provider. A user without "
+                       "this, a password or a passkey cannot log in again after logging out")),
      .example = "{}",
      .answer = "{\"sessions\":[{\"id\":\"5feceb66ffc86f38d952786c6d696c79\",\"ua\":\"Mozilla/5.0\","
                "\n           \"first\":1790000000000,\"last\":1790000000000,\"this\":true}],"

@@ -98,10 +98,10 @@ const char *passkey_client(struct slice client, enum passkey_deed deed, struct s
     const char *given = json_string_value(json_object_get(said, "challenge"));
     if (!member_is(said, "type", slice_str(TYPES[deed])) || given == NULL ||
         strlen(given) != CHALLENGE_BYTES)
-        why = "client must be what the browser says of a passkey";
+        why = "client must be the clientDataJSON that the browser returned for the passkey";
     else if (origin.len == 0 || !member_is(said, "origin", origin) ||
              json_is_true(json_object_get(said, "crossOrigin")))
-        why = "a passkey is for the page that asks, and this one is another page's";
+        why = "the passkey's origin does not match the page that sent the request";
     else
         memcpy(challenge, given, CHALLENGE_BYTES + 1);
     json_decref(said);
@@ -153,11 +153,11 @@ static const char *take(const fido_cred_t *cred, struct slice host, struct passk
     crypto_hash_sha256(hash, host.data, host.len);
     if (host.len > HOST_BYTES_MAX ||
         memcmp(fido_cred_authdata_raw_ptr(cred), hash, sizeof(hash)) != 0)
-        return "data must be of a passkey for this host";
+        return "data must belong to a passkey for this host";
     if ((fido_cred_flags(cred) & (USER_PRESENT | USER_VERIFIED)) != (USER_PRESENT | USER_VERIFIED))
-        return "data must say that its person was asked for a finger or a code";
+        return "data must show that the user was verified, for example by fingerprint or PIN";
     if (id_bytes == 0 || id_bytes > PASSKEY_ID_BYTES_MAX / 4 * 3 || key_bytes > COSE_BYTES_MAX)
-        return "data must have an id of 1 to 1023 bytes";
+        return "data must contain a credential id of 1 to 1023 bytes";
     memory->len = 0;
     base64_encode(BASE64_URL, (struct slice){fido_cred_id_ptr(cred), id_bytes}, memory);
     size_t id_len = memory->len;
@@ -173,7 +173,7 @@ static const char *take(const fido_cred_t *cred, struct slice host, struct passk
 const char *passkey_take(struct slice data, struct slice origin, struct passkey *out,
                          struct buf *memory)
 {
-    const char *why = "data must be what the browser says of a new passkey";
+    const char *why = "data must be the authenticator data of a new passkey";
     fido_init(0);
     if (!data_of(data, memory)) return why;
     for (size_t i = 0; i < ARRAY_COUNT(ALGORITHMS); i++) {

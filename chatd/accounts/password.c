@@ -39,20 +39,21 @@ const char *password_validate(struct slice password, struct slice login)
 {
     struct buf text = {0}, name = {0};
     const char *why = NULL;
-    if (text_letters(password) < PASSWORD_LETTERS_MIN) return "must have 8 characters at least";
+    if (text_letters(password) < PASSWORD_LETTERS_MIN) return "must be at least 8 characters long";
     text_fold(password, &text);
     text_fold(text_trim(login), &name);
-    if (is_sequence(buf_bytes(&text))) why = "is one of the first that are guessed";
+    if (is_sequence(buf_bytes(&text))) why = "is too common and easy to guess";
     if (name.len > 0 && slice_equal(buf_bytes(&text), buf_bytes(&name)))
-        why = "must not be the log-in name";
+        why = "must not be the same as the login name";
     size_t word = text.len, digits_min = 12;
     while (word > 0 && text.data[word - 1] < 'a') /* Digits and signs. */
         word--;
-    if (word == 0 && text.len < digits_min) why = "is only digits and signs: make it longer";
+    if (word == 0 && text.len < digits_min)
+        why = "must be longer if it contains only digits and symbols";
     for (size_t i = 0; i < ARRAY_COUNT(COMMON); i++)
         if (slice_equal((struct slice){text.data, word}, slice_str(COMMON[i])) ||
             slice_equal(buf_bytes(&text), slice_str(COMMON[i])))
-            why = "is one of the first that are guessed";
+            why = "is too common and easy to guess";
     sodium_memzero(text.data, text.len);
     buf_free(&text);
     buf_free(&name);

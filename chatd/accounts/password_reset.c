@@ -38,11 +38,15 @@ static void email_link(struct task *task, void *arg)
                      slice_equal(login.key, forgot->login) && mail_address_good(login.value);
     if (confirmed && reset_link_create(task, &link) == 0) {
         const char *page = forgot->worker->front->config->origins[0];
-        email_printf(forgot->worker, link.user, login.value, "A new password for Parley",
-                     "Somebody, probably you, wants to set a new password for Parley at\n%s\n\n"
-                     "This link does that. It works once, within an hour:\n\n%s/#reset=%s\n\n"
-                     "If it was not you, there is nothing to do: your password stays as it is.\n",
-                     page, page, (const char *)link.code.data);
+        email_printf(
+            forgot->worker, link.user, login.value, "Reset your Parley password",
+            "We received a request to reset your password for Parley at\n"
+            "%s\n\n"
+            "Use this link to choose a new password. It works once and expires in an hour:\n\n"
+            "%s/#reset=%s\n\n"
+            "If you did not request this, you can ignore this email. Your password will not "
+            "change.\n",
+            page, page, (const char *)link.code.data);
     }
     forgot->worker->signins.mailing--;
 }
@@ -51,9 +55,9 @@ static int may_email(struct rpc *rpc)
 {
     struct fault fault = {0};
     if (rpc->worker->front->config->mail.server == NULL)
-        return rpc_fail(rpc, FAULT_OP, "no mail is sent from here: ask an administrator");
+        return rpc_fail(rpc, FAULT_OP, "this server does not send email: ask an administrator");
     if (email_queue_full(rpc->worker, slice_str("")))
-        return rpc_fail(rpc, FAULT_RATE, "many mails wait to be sent: try again");
+        return rpc_fail(rpc, FAULT_RATE, "too many emails are waiting to be sent: try again later");
     return rate_mail(rpc->worker, rpc->address, &fault) ? 0 : rpc_refuse(rpc, fault);
 }
 
@@ -92,9 +96,11 @@ static int op_user_reset(struct rpc *rpc)
     if (err == 0) err = reset_link_create(rpc->task, &link);
     audit_end(audit, err, NULL, NULL); /* Unlike rpc_audit, this records why it was refused. */
     if (err == ERR_NOT_FOUND)
-        return rpc_fail(rpc, FAULT_DENIED, "this user has no account here, or it is deactivated");
+        return rpc_fail(rpc, FAULT_DENIED,
+                        "this user has no Parley account, or the account is deactivated");
     if (err == ERR_PERM)
-        return rpc_fail(rpc, FAULT_DENIED, "operators alone do this for administrators");
+        return rpc_fail(rpc, FAULT_DENIED,
+                        "only an operator can reset an administrator's password");
     if (err != 0) return err;
     out_key_string(rpc->reply, "code", link.code);
     out_key_uint(rpc->reply, "until", (uint64_t)link.until_ms);
@@ -125,7 +131,8 @@ static int set_password(struct rpc *rpc, struct db_txn *txn, struct slice user, 
     const char *why = password_validate(password, *login);
     if (why != NULL) return rpc_bad_field(rpc, "password", why);
     if (new_login && !login_typed(*login, name, &stream))
-        return rpc_bad_field(rpc, "login", "is needed: there is no name to log in with");
+        return rpc_bad_field(rpc, "login",
+                             "is required because this account has no login name yet");
     why = new_login ? login_validate(*login) : NULL;
     if (why != NULL) return rpc_bad_field(rpc, "login", why);
 
@@ -172,7 +179,7 @@ const struct op_row RESET_ROUTES[] = {
      .run = route_reset,
      .fields = FIELDS(REQUIRED("code", STRING, "from the link", .max = COOKIE_BYTES_MAX),
                       OPTIONAL("login", STRING, "if the account has none", .max = LOGIN_BYTES_MAX),
-                      OPTIONAL("password", STRING, "the new one", .max = PASSWORD_BYTES_MAX))},
+                      OPTIONAL("password", STRING, "the new password", .max = PASSWORD_BYTES_MAX))},
     {0},
 };
 
@@ -184,7 +191,7 @@ const struct op_row RESET_OPS[] = {
          "Creates a password reset link for a user who has an account here: the page's address, "
          "then `#reset=` and the code. It works once, within a day. Only for administrators of "
          "the organization. An administrator's own account needs a link from an operator.",
-     .fields = FIELDS(REQUIRED("user", USER, "whose password to reset")),
+     .fields = FIELDS(REQUIRED("user", USER, "the user whose password to reset")),
      .answers = FIELDS(ALWAYS("code", "string", "returned only once: the server keeps a hash"),
                        ALWAYS("until", "time", "when it expires")),
      .example = "{\"user\":\"<ACCOUNT>\"}",

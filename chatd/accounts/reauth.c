@@ -10,7 +10,8 @@ int reauth_browser(struct rpc *rpc, struct slice *browser)
     const struct session *session = rpc_session(rpc);
     *browser = task_copy(rpc->task, slice_str(session->access.credential.mark));
     if (access_by_browser(&session->access)) return 0;
-    return rpc_fail(rpc, FAULT_DENIED, "a token cannot change how a user logs in");
+    return rpc_fail(rpc, FAULT_DENIED,
+                    "login methods cannot be changed from a connection that uses a token");
 }
 
 /* A user who has no stream yet has no password either. */
@@ -23,9 +24,10 @@ static int require_no_password(struct rpc *rpc, struct db_txn *txn)
     db_check(txn, absent);
     int err = db_query(rpc->task, &query);
     if (err == ERR_REJECTED)
-        return rpc_fail(rpc, FAULT_FIELD, "old: the password there is must be given");
+        return rpc_fail(rpc, FAULT_FIELD, "old is required: enter the current password");
     if (err == 0 && query.rows_count > 0 && rpc->worker->front->config->oidc.issuer != NULL)
-        return rpc_fail(rpc, FAULT_DENIED, "the company's identity provider signs this user in");
+        return rpc_fail(rpc, FAULT_DENIED,
+                        "this user's login is managed by the single sign-on provider");
     return err == ERR_NO_STREAM ? 0 : err;
 }
 
@@ -42,5 +44,6 @@ int reauthenticate(struct rpc *rpc, struct db_txn *txn, struct slice browser)
 
     db_if_equals(txn, slice_str(USER_PASSWORD), guess.hash);
     err = password_verify(rpc, guess.user, 0, password, guess.hash);
-    return err == ERR_NOT_FOUND ? rpc_fail(rpc, FAULT_DENIED, "the old password is wrong") : err;
+    return err == ERR_NOT_FOUND ? rpc_fail(rpc, FAULT_DENIED, "the current password is incorrect")
+                                : err;
 }

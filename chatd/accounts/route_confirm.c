@@ -22,9 +22,10 @@ static int may_email(struct rpc *rpc, struct slice user, int64_t sent_ms)
     struct fault fault = {0};
     int64_t wait_ms = sent_ms + PAUSE_MS - env_wall_ms(rpc->task->env);
     if (rpc->worker->front->config->mail.server == NULL)
-        return rpc_fail(rpc, FAULT_OP, "no mail is sent from here");
+        return rpc_fail(rpc, FAULT_OP, "this server does not send email");
     if (wait_ms > 0 || email_queue_full(rpc->worker, user)) {
-        (void)fault_set(&fault, FAULT_RATE, "a mail is on its way: wait a minute");
+        (void)fault_set(&fault, FAULT_RATE,
+                        "an email was requested recently: try again in a minute");
         fault.after_ms = wait_ms > 0 && wait_ms < PAUSE_MS ? (uint32_t)wait_ms : PAUSE_MS;
         return rpc_refuse(rpc, fault);
     }
@@ -48,11 +49,13 @@ static int email_link(struct rpc *rpc, struct db_txn *txn, struct slice key, str
     int err = commit(txn);
     if (err != 0) return err;
     const char *page = rpc->worker->front->config->origins[0];
-    email_printf(rpc->worker, user, address, "Your mail address for Parley",
-                 "Somebody, probably you, logs in to Parley at\n%s\nby this mail address.\n\n"
-                 "This link confirms it. It works for a day, in a browser that is logged in:\n\n"
+    email_printf(rpc->worker, user, address, "Confirm your email address for Parley",
+                 "This email address is used to log in to Parley at\n"
+                 "%s\n\n"
+                 "To confirm it, open this link in a browser where you are logged in. It expires "
+                 "in a day:\n\n"
                  "%s/#confirm=%s\n\n"
-                 "If it was not you, there is nothing to do.\n",
+                 "If this was not you, you can ignore this email.\n",
                  page, page, (const char *)code.data);
     out_key_string(rpc->reply, "to", address);
     return 0;

@@ -56,10 +56,12 @@ static int read_fields(struct rpc *rpc, struct account *account)
                                 .name = text_trim(arg_text(rpc->args, "name")),
                                 .login = text_trim(arg_text(rpc->args, "login"))};
     if (key.len > 0 && key.len < KEY_MIN)
-        return rpc_bad_field(rpc, "key", "must have 16 random letters");
+        return rpc_bad_field(rpc, "key", "must have at least 16 random characters");
     if (account->name.len == 0) return rpc_bad_field(rpc, "name", "must not be blank");
     if (account->login.len == 0)
-        return password.len > 0 ? rpc_bad_field(rpc, "login", "is needed with a password") : 0;
+        return password.len > 0
+                   ? rpc_bad_field(rpc, "login", "is required when a password is given")
+                   : 0;
     const char *why = login_validate(account->login);
     if (why != NULL) return rpc_bad_field(rpc, "login", why);
     why = password_validate(password, account->login);

@@ -102,7 +102,7 @@ static int route_login(struct rpc *rpc)
     int err = log_in(rpc, login);
     if (err != ERR_NOT_FOUND) return err;
     err = task_sleep(rpc->task, REFUSE_STEP_MS - (env_now_ms(env) - start_ms) % REFUSE_STEP_MS);
-    return err != 0 ? err : rpc_fail(rpc, FAULT_AUTH, "the log-in name or the password is wrong");
+    return err != 0 ? err : rpc_fail(rpc, FAULT_AUTH, "incorrect login name or password");
 }
 
 /* This succeeds if the browser is not logged in. It keeps its cookie, for known_browser. */
@@ -121,7 +121,7 @@ const struct op_row LOGIN_ROUTES[] = {
      .run = route_login,
      .flags = OP_LOGIN,
      .fields = FIELDS(REQUIRED("login", STRING, "a name or email address", .max = LOGIN_BYTES_MAX),
-                      REQUIRED("password", STRING, "its password", .max = PASSWORD_BYTES_MAX))},
+                      REQUIRED("password", STRING, "the password", .max = PASSWORD_BYTES_MAX))},
     {.name = "/v1/logout", .run = route_logout, .fields = NO_FIELDS},
     {0},
 };

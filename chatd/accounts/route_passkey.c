@@ -6,8 +6,8 @@
 #include "chatd/accounts/passkey.h"
 #include "chatd/rpc/rpc.h"
 
-#define WHY_UNKNOWN "this passkey opens no account here"
-#define WHY_LATE "this took too long: try again"
+#define WHY_UNKNOWN "this passkey does not belong to an account on this server"
+#define WHY_LATE "the passkey challenge has expired: try again"
 
 static int route_challenge(struct rpc *rpc)
 {

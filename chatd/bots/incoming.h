@@ -10,7 +10,7 @@
 #include "log/base/codec.h"
 
 #define HOOK_PATH "/hooks/"
-#define WHY_HOOK_ADMIN "owners and admins make webhooks"
+#define WHY_HOOK_ADMIN "only the group's owner and admins can create webhooks"
 
 /* Append the fields of a `send` of text to chat. key: the idempotency key. name: shown instead of
  * the bot's, unless it is empty. */

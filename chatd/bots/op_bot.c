@@ -41,7 +41,7 @@ static int op_bot_remove(struct rpc *rpc)
     if (err == 0) err = bot_remove(rpc->task, id, rpc->user);
     if (err != ERR_NO_STREAM) return err;
     rpc_audit_end(rpc, err);
-    return rpc_fail(rpc, FAULT_FIELD, "user is no bot");
+    return rpc_fail(rpc, FAULT_FIELD, "user must be a bot");
 }
 
 /* A webhook may be adopted by the owner and admins of its group, and any other bot by the
@@ -63,9 +63,10 @@ static int check_suspended(struct rpc *rpc, const struct bot *bot)
     int err = permit_await(rpc->task, &permit, rpc->worker, bot->id);
     if (err != 0 && err != ERR_PERM) return err;
     if (permit.refusal == REFUSAL_OFF || permit.user.version == 0)
-        return rpc_fail(rpc, FAULT_FIELD, "user is no bot, or it was removed");
+        return rpc_fail(rpc, FAULT_FIELD, "user is not a bot, or the bot was removed");
     if (permit.owner.id[0] != '\0' && !slice_is(bot->chat, permit.owner.group))
-        return rpc_bad_field(rpc, "c", "must be a webhook's group, and missing for other bots");
+        return rpc_bad_field(rpc, "c",
+                             "must be the group of a webhook, and must be omitted for other bots");
     if (permit.refusal != REFUSAL_SUSPENDED)
         return rpc_fail(rpc, FAULT_DENIED, "only a suspended bot can be adopted");
     return 0;
@@ -115,9 +116,8 @@ const struct op_row BOT_OPS[] = {
      .run = op_bot_adopt,
      .precheck = check_bot_id,
      .does = "Takes over a [suspended](PROTOCOL.md#bots) webhook or bot, and replaces its secret. "
-             "Owners and "
-             "admins of a group adopt its webhooks; administrators of the organization adopt other "
-             "bots.",
+             "Owners and admins of a group adopt its webhooks; administrators of the organization "
+             "adopt other bots.",
      .fields = FIELDS(REQUIRED("user", USER, "the bot"),
                       OPTIONAL("c", CHAT, "the group of a webhook; leave it out for other bots")),
      .answers =

@@ -18,7 +18,7 @@ enum {
     ANSWER_MS = 3000, /* A server that needs longer answers through its bot's webhook. */
 };
 
-static const char NO_COMMAND[] = "there is no such command here";
+static const char NO_COMMAND[] = "no such command in this chat";
 
 static int command_fail(struct rpc *rpc, enum fault_kind kind, const char *why, const char *detail)
 {
@@ -29,7 +29,7 @@ static int command_fail(struct rpc *rpc, enum fault_kind kind, const char *why, 
 static int command_precheck(struct rpc *rpc)
 {
     if (!command_named(arg_text(rpc->args, "name")))
-        return rpc_bad_field(rpc, "name", "is no command's");
+        return rpc_bad_field(rpc, "name", "must be a valid command name");
     if (budget_queued(rpc_session(rpc)->budget, POOL_OUTGOING) >= QUEUED_MAX) return ERR_BUSY;
     return rpc_enter_chat(rpc, arg_text(rpc->args, "c"));
 }
@@ -92,11 +92,13 @@ static int call_server(struct rpc *rpc, const struct slash *command, struct slac
     sign_request(&headers, id, env_wall_ms(rpc->task->env), command->key, request.body);
     int err = outgoing_fetch(rpc->task, rpc->worker->jobs.outgoing, &request);
     if (err == ERR_INVAL)
-        return command_fail(rpc, FAULT_UNKNOWN, "its address is that of no server", "");
+        return command_fail(rpc, FAULT_UNKNOWN, "the command's URL is invalid", "");
     if (err != 0) return err;
-    if (request.status < 0) return command_fail(rpc, FAULT_UNKNOWN, "no answer: ", request.why);
+    if (request.status < 0)
+        return command_fail(rpc, FAULT_UNKNOWN,
+                            "no response from the command's server: ", request.why);
     if (request.status < 200 || request.status > 299)
-        return command_fail(rpc, FAULT_UNKNOWN, "its server answers ",
+        return command_fail(rpc, FAULT_UNKNOWN, "the command's server returned HTTP ",
                             task_format(rpc->task, "%d", request.status).data);
     struct slice body = buf_bytes(&request.answer);
     if (slack_read(body, answer) == ERR_CORRUPT) slack_plain(body, answer);
@@ -123,7 +125,8 @@ static int op_command(struct rpc *rpc)
     hook_send_fields(fields, chat, key, buf_bytes(&answer->text), buf_bytes(&answer->name));
     if (rpc_call(rpc->task, rpc->worker, command.bot, "send", buf_bytes(fields)).status == 200)
         return 0;
-    return command_fail(rpc, FAULT_UNKNOWN, "its answer could not be shown to all", "");
+    return command_fail(rpc, FAULT_UNKNOWN,
+                        "the command's response could not be posted to the chat", "");
 }
 
 static int op_commands(struct rpc *rpc)
@@ -158,17 +161,17 @@ const struct op_row COMMAND_OPS[] = {
      .run = op_command,
      .precheck = command_precheck,
      .pool = POOL_OUTGOING,
-     .allow = ALLOW(MEMBER, ADMIN, NOBODY, "your role does not write here"),
+     .allow = ALLOW(MEMBER, ADMIN, NOBODY, "your role does not allow you to write in this chat"),
      .flags = OP_SPEAKS,
      .does = "Runs a slash command, as `/deploy web` does in the web client. The command's server "
-             "has 3 s to answer.",
+             "has 3 s to respond.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the group"),
          REQUIRED("name", STRING, "the command, without the slash", .max = COMMAND_NAME_BYTES_MAX),
          OPTIONAL("text", STRING, "the text after the name", .max = BODY_BYTES_MAX)),
      .answers = FIELDS(MAYBE("text", "string",
-                             "an answer for the caller only; the command's bot posts an answer "
-                             "for everybody as a message")),
+                             "a response that only the caller sees; a response for everyone is "
+                             "posted as a message by the command's bot")),
      .example = "{\"c\":\"<GROUP>\",\"name\":\"deploy\",\"text\":\"web\"}",
      .answer = "{\"text\":\"web is on its way\"}"},
 

@@ -24,7 +24,7 @@ static int add_to_group(struct rpc *rpc, const struct bot *bot)
     if (reply.status == 403) return rpc_refuse(rpc, (struct fault){.kind = FAULT_DENIED});
     if (reply.status != 429) return ERR_NO_LEADER;
     if (reply.after_ms > 0) return ERR_BUSY;
-    return rpc_fail(rpc, FAULT_QUOTA, "the group has as many bots or members as it may");
+    return rpc_fail(rpc, FAULT_QUOTA, "the group has reached its limit of bots or members");
 }
 
 static int op_hook_new(struct rpc *rpc)

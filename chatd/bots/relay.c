@@ -208,8 +208,10 @@ static void give_up(struct task *task, void *arg)
     struct buf *fields = task_buf(task);
     struct slice text =
         last->status > 0
-            ? task_format(task, "This webhook has ended: its server answers %d.", last->status)
-            : task_format(task, "This webhook has ended: its server is not reached (%s).",
+            ? task_format(task, "This webhook was disabled because its server returned HTTP %d.",
+                          last->status)
+            : task_format(task,
+                          "This webhook was disabled because its server could not be reached (%s).",
                           last->why);
     hook_send_fields(fields, relay->to.chat, "ended", text, slice_str(""));
     if (!relay->all->stopped)

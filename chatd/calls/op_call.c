@@ -38,7 +38,7 @@ static int check_join(struct rpc *rpc, struct change *change, struct room *room)
     if (load_call(rpc, change, room)) return CHANGE_NOT_NEEDED;
     seq_t joined = room_member_find(room, rpc->user)->value.joined;
     if (attendance_add(change->arg, rpc->user, rpc->device, joined)) return CHANGE_COMMIT;
-    return rpc_fail(rpc, FAULT_CROWDED, "%d people are in the call already", MEETING_MAX);
+    return rpc_fail(rpc, FAULT_CROWDED, "this call is full (%d participants)", MEETING_MAX);
 }
 
 static void write_join(const struct change *change, struct room *room, struct db_txn *txn)
@@ -82,13 +82,13 @@ static int op_call_leave(struct rpc *rpc)
 const struct op_row CALL_OPS[] = {
     {.name = "call.join",
      .run = op_call_join,
-     .allow = ALLOW(MEMBER, ADMIN, NOBODY, "your role does not call here"),
+     .allow =
+         ALLOW(MEMBER, ADMIN, NOBODY, "your role does not allow you to join calls in this chat"),
      .flags = OP_SPEAKS | OP_WEBSOCKET,
      .does = "Joins a group's [call](PROTOCOL.md#calls) with this device. The first device starts "
-             "the call, "
-             "and `call` pushes list the participants. Repeating the request changes nothing, and "
-             "a client repeats it after each `hello`. It replaces the user's other device, if that "
-             "is in the call.",
+             "the call, and `call` pushes list the participants. Repeating the request changes "
+             "nothing, and a client repeats it after each `hello`. It replaces the user's other "
+             "device, if that is in the call.",
      .fields = FIELDS(GROUP_FIELD),
      .answers = FIELDS(
          ALWAYS("ver", "int",

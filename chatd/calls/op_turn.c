@@ -48,8 +48,7 @@ const struct op_row TURN_OPS[] = {
      .run = op_turn,
      .flags = OP_INSTANT,
      .does = "Returns the TURN relays for [calls](PROTOCOL.md#calls), with credentials for the "
-             "caller that "
-             "are valid for a day.",
+             "caller that are valid for a day.",
      .fields = NO_FIELDS,
      .answers = FIELDS(ALWAYS("servers", "object[]",
                               "the `iceServers` for `RTCPeerConnection`; empty if the operator has "

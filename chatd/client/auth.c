@@ -41,9 +41,9 @@ static const char *check_secret(struct slice key)
     EVP_PKEY_free(public);
     if (public != NULL || contains(key, "PUBLIC KEY-----") || contains(key, "CERTIFICATE-----") ||
         contains(key, "ssh-rsa ") || contains(key, "ecdsa-sha2-"))
-        return "HS256 needs a secret, and this is a public key: use RS256 or ES256 with it";
+        return "HS256 needs a secret, but this is a public key: use RS256 or ES256 instead";
     if (contains(key, "\"kty\"")) return "HS256 needs the secret itself, not a JWK";
-    return key.len < AUTH_SECRET_BYTES_MIN ? "a secret needs at least 32 bytes" : NULL;
+    return key.len < AUTH_SECRET_BYTES_MIN ? "the secret must be at least 32 bytes long" : NULL;
 }
 
 static char *copy_or_null(const char *text)
@@ -57,26 +57,27 @@ static const char *key_load(const struct auth_key *given, struct key *out)
     bool secret = strcmp(given->alg, "HS256") == 0, rsa = strcmp(given->alg, "RS256") == 0;
     if (!secret && !rsa && strcmp(given->alg, "ES256") != 0)
         return "the algorithm must be HS256, RS256 or ES256";
-    if (given->key.len > TOKEN_BYTES_MAX) return "it is longer than any key";
+    if (given->key.len > TOKEN_BYTES_MAX) return "the file is too large to be a key";
     if (secret)
         out->jwt.secret = (struct slice){mem_copy(given->key.data, given->key.len), given->key.len};
     else if ((out->jwt.pkey = jwt_read_public_pem(given->key)) == NULL)
-        return "it is not a public key in PEM";
+        return "the file is not a public key in PEM format";
     out->jwt.id = copy_or_null(given->kid);
     out->algorithm = jwt_key_algorithm(&out->jwt);
     out->restricted = given->restricted;
     if (secret) return check_secret(given->key);
     if (out->algorithm != NULL && strcmp(out->algorithm, given->alg) == 0) return NULL;
-    if (!rsa) return "ES256 needs a key on the curve P-256";
-    return EVP_PKEY_bits(out->jwt.pkey) < JWT_RSA_BITS_MIN ? "RS256 needs at least 2048 bits"
-                                                           : "RS256 needs an RSA key";
+    if (!rsa) return "ES256 needs a key on the P-256 curve";
+    return EVP_PKEY_bits(out->jwt.pkey) < JWT_RSA_BITS_MIN
+               ? "RS256 needs a key of at least 2048 bits"
+               : "RS256 needs an RSA key";
 }
 
 int auth_create(const struct auth_config *config, struct auth **out, size_t *which,
                 const char **why)
 {
     *which = 0;
-    *why = "1 to 16 keys are needed";
+    *why = "between 1 and 16 keys are required";
     if (config->keys_count < 1 || config->keys_count > AUTH_KEYS_MAX) return ERR_INVAL;
     struct auth *auth = mem_zero(sizeof(*auth));
     auth->issuer = copy_or_null(config->issuer);
@@ -122,8 +123,8 @@ static bool is_access_token(const json_t *header)
 static const char *check_signature(const struct auth *auth, const struct jwt_parts *jwt,
                                    const json_t *header, const struct key **signer)
 {
-    if (!is_access_token(header)) return "the token's typ is not that of access";
-    if (jwt_is_critical(header)) return "the token's crit is not understood";
+    if (!is_access_token(header)) return "the token is not an access token (wrong typ header)";
+    if (jwt_is_critical(header)) return "the token's crit header is not supported";
     for (const struct key *key = auth->keys; key < auth->keys + auth->keys_count; key++) {
         if (json_is_text(json_object_get(header, "alg"), key->algorithm) &&
             jwt_may_use(header, &key->jwt) && jwt_verify(jwt, key->algorithm, &key->jwt)) {
@@ -131,7 +132,7 @@ static const char *check_signature(const struct auth *auth, const struct jwt_par
             return NULL;
         }
     }
-    return "no key of ours signed this token";
+    return "the token was not signed by any of this server's keys";
 }
 
 /* Convert seconds since 1970 to milliseconds. False if the value is not such a number. */
@@ -147,11 +148,12 @@ static const char *check_times(const json_t *claims, int64_t now_ms, struct auth
 {
     const json_t *not_before = json_object_get(claims, "nbf");
     int64_t nbf_ms = 0;
-    if (!read_time(json_object_get(claims, "exp"), &out->exp_ms)) return "the token has no exp";
+    if (!read_time(json_object_get(claims, "exp"), &out->exp_ms))
+        return "the token has no exp claim";
     if (out->exp_ms <= now_ms) return "the token has expired";
     (void)read_time(json_object_get(claims, "iat"), &out->iat_ms);
     if (not_before != NULL && !read_time(not_before, &nbf_ms))
-        return "the token's nbf is not a time";
+        return "the token's nbf claim is not a valid time";
     if (nbf_ms > now_ms + NOT_BEFORE_LEEWAY_MS) return "the token is not valid yet";
     return NULL;
 }
@@ -165,16 +167,16 @@ static const char *check_claims(const struct auth *auth, const json_t *claims, s
     const json_t *jti = json_object_get(claims, "jti");
     const char *why = check_times(claims, now_ms, out);
     if (why != NULL) return why;
-    if (!id_valid(user)) return "the token's sub is no user id";
+    if (!id_valid(user)) return "the token's sub claim is not a valid user id";
     if (auth->issuer != NULL && !json_is_text(json_object_get(claims, "iss"), auth->issuer))
-        return "the token is by another issuer";
+        return "the token is from another issuer";
     if (auth->audience != NULL && !json_is_text(aud, auth->audience) &&
         !json_contains(aud, auth->audience))
         return "the token is for another audience";
     if (dev != NULL && (!json_is_string(dev) || !slice_equal(json_slice(dev), device)))
         return "the token is for another device";
     if (jti != NULL && (!json_is_string(jti) || json_string_length(jti) > AUTH_JTI_BYTES_MAX))
-        return "the token's jti is too long";
+        return "the token's jti claim is too long";
     memcpy(out->user, user.data, user.len + 1);
     memcpy(out->jti, json_slice(jti).data, json_slice(jti).len + 1);
     return NULL;
@@ -183,7 +185,7 @@ static const char *check_claims(const struct auth *auth, const json_t *claims, s
 int auth_verify(const struct auth *auth, struct slice token, struct slice device, int64_t now_ms,
                 struct auth_claims *claims, const char **why)
 {
-    static const char MALFORMED[] = "this is not a JWT";
+    static const char MALFORMED[] = "the token is not a JWT";
     struct jwt_parts jwt;
     const struct key *signer = NULL;
     *why = MALFORMED;
@@ -225,14 +227,14 @@ bool auth_device(struct slice token, char device[ID_BYTES_MAX + 1])
 static const char *signing_key_load(struct slice secret, struct jwt_key *key)
 {
     *key = (struct jwt_key){.secret = secret};
-    if (secret.len > TOKEN_BYTES_MAX) return "it is longer than any key";
+    if (secret.len > TOKEN_BYTES_MAX) return "the file is too large to be a key";
     if (!contains(secret, "-----BEGIN ")) return check_secret(secret);
     key->pkey = jwt_read_private_pem(secret);
     if (key->pkey == NULL)
-        return "it is no private key that can be read: public ones sign nothing, and one with a "
-               "passphrase must be opened before: openssl pkey -in FILE -out PLAIN";
+        return "the file is not a readable private key. A public key cannot sign, and a key with a "
+               "passphrase must be decrypted first: openssl pkey -in FILE -out PLAIN";
     if (jwt_key_algorithm(key) != NULL) return NULL;
-    return "tokens are signed with an RSA key of 2048 bits or more, or one on the curve P-256";
+    return "the signing key must be an RSA key of at least 2048 bits or a P-256 key";
 }
 
 const char *auth_judge_secret(struct slice secret)

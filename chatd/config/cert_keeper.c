@@ -17,7 +17,7 @@ static int load(struct cert_keeper *keeper, char why[CERT_WHY_BYTES])
     if (rv != 0) return rv;
     keeper->found = true;
     cert_date(until_ms, date);
-    diag_info(keeper->diag, "tls", "a certificate is in use until=\"%s\" file=%s", date,
+    diag_info(keeper->diag, "tls", "certificate loaded until=\"%s\" file=%s", date,
               config->tls_cert);
     cert_watch_set(&keeper->watch, until_ms);
     return 0;
@@ -28,7 +28,7 @@ static void look(struct env_timer *timer)
     struct cert_keeper *keeper = CONTAINER_OF(timer, struct cert_keeper, timer);
     char why[CERT_WHY_BYTES];
     if (load(keeper, why) < 0 && keeper->found)
-        diag_error(keeper->diag, "tls", "the certificate stays as it was: %s", why);
+        diag_error(keeper->diag, "tls", "reload failed, keeping the current certificate: %s", why);
     env_timer_start(keeper->env, timer, keeper->found ? LOOK_MS : AWAIT_MS);
 }
 
@@ -42,7 +42,7 @@ int cert_keeper_open(struct cert_keeper *keeper, struct env *env, struct diag *d
     env_timer_init(&keeper->timer, look);
     if (load(keeper, why) < 0) {
         if (config->acme == NULL) return -1;
-        diag_error(diag, "tls", "nobody can log in until there is a certificate: %s", why);
+        diag_error(diag, "tls", "users cannot log in until a certificate is installed: %s", why);
     }
     env_timer_start(env, &keeper->timer, keeper->found ? LOOK_MS : AWAIT_MS);
     return 0;

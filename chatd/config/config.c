@@ -28,7 +28,7 @@ static const char *judge_origin(const char *text)
     const char *host = strstr(text, "://");
     bool good = (starts_with(text, "http://") || starts_with(text, "https://")) &&
                 host[3] != '\0' && strchr(host + 3, '/') == NULL;
-    return good ? NULL : "an origin is http://HOST:PORT or https://HOST, without a path";
+    return good ? NULL : "expected an origin without a path: http://HOST:PORT or https://HOST";
 }
 
 /* It stands in a header, between others: nothing in it may end it there. */
@@ -39,24 +39,27 @@ static const char *judge_frame(const char *text)
     const char *why = judge_origin(text);
     if (why != NULL) return why;
     const char *host = strstr(text, "://") + 3;
-    return host[strspn(host, HOST)] == '\0' ? NULL : "a host has letters, digits, dots and dashes";
+    return host[strspn(host, HOST)] == '\0'
+               ? NULL
+               : "a host name may contain only letters, digits, dots and hyphens";
 }
 
 static const char *judge_alt(const char *text)
 {
     bool good = starts_with(text, "ws://") || starts_with(text, "wss://");
-    return good ? NULL : "another front-end is ws://HOST:PORT/ws or wss://...";
+    return good ? NULL : "expected the URL of another front-end: ws://HOST:PORT/ws or wss://...";
 }
 
 static const char *judge_turn(const char *text)
 {
     bool good = starts_with(text, "turn:") || starts_with(text, "turns:");
-    return good ? NULL : "relays are a FILE with their secret, then turn:HOST:PORT or turns:...";
+    return good ? NULL
+                : "expected the FILE with the relays' secret, then turn:HOST:PORT or turns:...";
 }
 
 static const char *judge_proxy(const char *text)
 {
-    return sock_host_of(slice_str(text)) != 0 ? NULL : "a proxy is an address like 192.0.2.1";
+    return sock_host_of(slice_str(text)) != 0 ? NULL : "expected an IP address such as 192.0.2.1";
 }
 
 /* Why it verifies nothing; NULL: it does. */
@@ -88,13 +91,14 @@ static bool is_https_server(const char *url)
 
 static int parse_rate(uint64_t *rate, const char *value, const char **why)
 {
-    return config_number(rate, value, why, 0, RATE_PER_S_MAX, "0 to 1000000 requests a second");
+    return config_number(rate, value, why, 0, RATE_PER_S_MAX,
+                         "expected 0 to 1000000 requests per second");
 }
 
 static int parse_count(uint64_t *count, const char *value, const char **why)
 {
     return config_number(count, value, why, 0, COUNT_MAX,
-                         "a number up to 1000000000, or 0 for no limit");
+                         "expected a number up to 1000000000, or 0 for no limit");
 }
 
 /* ---- options that fill one field ---- */
@@ -122,7 +126,7 @@ SETTER(workers, config_number, &config->workers_count, 1, CONFIG_WORKERS_MAX, "1
 SETTER(frame, config_list, config->frames, &config->frames_count, judge_frame)
 SETTER(alt, config_list, config->alts, &config->alts_count, judge_alt)
 SETTER(proxy, config_list, config->proxies, &config->proxies_count, judge_proxy)
-SETTER(previews, config_choice, &config->no_previews, "off", "on", "on or off")
+SETTER(previews, config_choice, &config->no_previews, "off", "on", "expected on or off")
 SETTER(log_level, logging_set_level, &config->logging)
 SETTER(log_format, logging_set_format, &config->logging)
 SETTER(check, config_flag, &config->check)
@@ -133,26 +137,26 @@ SETTER(protocol, config_flag, &config->protocol)
 SETTER(issuer, config_text, &config->issuer)
 SETTER(audience, config_text, &config->audience)
 SETTER(oidc, config_checked, &config->oidc.issuer, fetch_allowed,
-       "the provider's issuer: https://HOST or https://HOST/PATH")
+       "expected the provider's issuer URL: https://HOST or https://HOST/PATH")
 SETTER(oidc_client, config_text, &config->oidc.client)
 SETTER(oidc_admins, config_text, &config->oidc.admins)
 SETTER(oidc_guests, config_text, &config->oidc.guests)
 SETTER(oidc_secret, config_secret, &config->oidc.secret,
-       "the file with the provider's secret cannot be read, or is empty")
+       "the client secret file is unreadable or empty")
 SETTER(oidc_days, config_number, &config->oidc.days, 1, OIDC_DAYS_MAX, "1 to 365 days")
 
 SETTER(mail, config_checked, &config->mail.server, mail_server_good,
-       "the server that takes mail: smtp://HOST:PORT or smtps://HOST:PORT")
+       "expected the mail server's URL: smtp://HOST:PORT or smtps://HOST:PORT")
 SETTER(mail_from, config_checked, &config->mail.from, is_mail_address,
-       "an address like chat@example.org")
+       "expected an email address such as chat@example.org")
 SETTER(mail_after, config_number, &config->mail.after_s, 1, MAIL_AFTER_S_MAX, "1 to 604800 seconds")
 SETTER(apns, config_checked, &config->apps.apns.server, is_https_server,
-       "https://api.push.apple.com, or https://api.sandbox.push.apple.com; without a path")
+       "expected https://api.push.apple.com or https://api.sandbox.push.apple.com, without a path")
 SETTER(apns_key, config_apns_key, &config->apps.apns)
 SETTER(apns_topic, config_checked, &config->apps.apns.topic, config_is_app_name,
-       "the app's bundle id, like org.example.chat")
+       "expected the app's bundle id, such as org.example.chat")
 SETTER(fcm, config_checked, &config->apps.fcm.server, is_server,
-       "https://fcm.googleapis.com, without a path")
+       "expected https://fcm.googleapis.com, without a path")
 SETTER(fcm_account, config_fcm_account, &config->apps.fcm)
 
 SETTER(limit_user, parse_rate, &config->limit_user)
@@ -165,18 +169,18 @@ SETTER(limit_groups, parse_count, &config->limits.daily_groups)
 SETTER(limit_adds, parse_count, &config->limits.daily_adds)
 SETTER(limit_webhooks, parse_count, &config->limits.daily_webhooks)
 SETTER(limit_work, config_number, &config->limits.work_ms, 0, WORK_MS_MAX,
-       "1 to 64000 milliseconds per second, or 0 for no limit")
+       "expected 1 to 64000 milliseconds per second, or 0 for no limit")
 SETTER(limit_blocks, config_number, &config->limits.blocks, 1, BLOCKS_LIMIT_MAX, "1 to 3000 users")
 SETTER(limit_message_bytes, config_number, &config->limits.daily_bytes, 0, (uint64_t)1 << 50,
-       "a number of bytes, or 0 for no limit")
+       "expected a number of bytes, or 0 for no limit")
 SETTER(memory, config_number, &config->limits.memory_bytes, MEMORY_BYTES_MIN, (uint64_t)1 << 40,
-       "memory is a number of bytes, at least 134217728")
+       "expected a number of bytes, at least 134217728")
 
 SETTER(file_bytes_max, config_number, &config->files.bytes_max, 0, FILE_LIMIT_MAX,
        "0 to 1099511627776 bytes")
-SETTER(file_quota, config_number, &config->files.quota, 0, (uint64_t)1 << 52, "a number of bytes")
-SETTER(files, config_choice, &config->files.in_s3, "s3", "cluster",
-       "files lie in the `cluster`, or in `s3`")
+SETTER(file_quota, config_number, &config->files.quota, 0, (uint64_t)1 << 52,
+       "expected a number of bytes")
+SETTER(files, config_choice, &config->files.in_s3, "s3", "cluster", "expected `cluster` or `s3`")
 SETTER(s3_region, config_text, &config->files.bucket.region)
 
 /* ---- options that need code of their own ---- */
@@ -202,11 +206,11 @@ static int set_key(void *arg, const char *value, const char **why)
     struct front_config *config = arg;
     const char *kid = strchr(value, ':');
     const char *path = kid == NULL ? NULL : strchr(kid + 1, ':');
-    *why = "a key is ALG:KID:FILE, ALG one of HS256 RS256 ES256, KID may be empty";
+    *why = "expected ALG:KID:FILE, where ALG is HS256, RS256 or ES256 and KID may be empty";
     if (path == NULL || path[1] == '\0') return -1;
-    *why = "at most 16 keys";
+    *why = "at most 16 keys are allowed";
     if (config->keys_count == AUTH_KEYS_MAX) return -1;
-    *why = "the key's file cannot be read";
+    *why = "cannot read the key file";
     size_t bytes = 0;
     char *key = config_file(path + 1, &bytes);
     if (key == NULL) return -1;
@@ -224,7 +228,7 @@ static int set_key(void *arg, const char *value, const char **why)
 static int set_restrict_key(void *arg, const char *value, const char **why)
 {
     struct front_config *config = arg;
-    *why = "at most 64 key ids";
+    *why = "at most 64 key ids are allowed";
     if (config->restricted_count == CONFIG_LIST_MAX) return -1;
     return config_text(&config->restricted[config->restricted_count++], value, why);
 }
@@ -250,7 +254,8 @@ static int set_origin(void *arg, const char *value, const char **why)
 static int set_mail_login(void *arg, const char *value, const char **why)
 {
     char **login = &((struct front_config *)arg)->mail.login;
-    int rv = config_secret(login, value, why, "a file with USER:PASSWORD for the mail server");
+    int rv = config_secret(login, value, why,
+                           "expected a file that contains USER:PASSWORD for the mail server");
     return rv == 0 && strchr(*login, ':') != NULL ? 0 : -1;
 }
 
@@ -260,7 +265,7 @@ static int set_turn(void *arg, const char *value, const char **why)
     struct front_config *config = arg;
     char *path = config_next_item(&value);
     int rv = config_secret(&config->turn_secret, path == NULL ? "" : path, why,
-                           "the file with the relays' secret cannot be read, or is empty");
+                           "the file with the relays' secret is unreadable or empty");
     free(path);
     config_list_free(config->turns, &config->turns_count);
     return rv != 0 ? rv : config_list(config->turns, value, why, &config->turns_count, judge_turn);
@@ -271,10 +276,10 @@ static int set_reach(void *arg, const char *value, const char **why)
 {
     struct reach *reach = &((struct front_config *)arg)->reach;
     int rv = -1;
-    *why = "a network is like 10.0.0.0/8 or fd00::/8, all 0 behind its first bits";
+    *why = "expected a network such as 10.0.0.0/8 or fd00::/8, with all host bits zero";
     for (char *item; (item = config_next_item(&value)) != NULL; reach->networks_count++) {
         bool full = reach->networks_count == REACH_NETWORKS_MAX;
-        if (full) *why = "at most 64 networks";
+        if (full) *why = "at most 64 networks are allowed";
         rv = full ? -1 : network_parse(item, &reach->networks[reach->networks_count]);
         free(item);
         if (rv != 0) break;
@@ -284,7 +289,7 @@ static int set_reach(void *arg, const char *value, const char **why)
 
 static int set_s3(void *arg, const char *value, const char **why)
 {
-    *why = "a bucket is https://HOST/BUCKET or https://BUCKET.HOST, perhaps with a /FOLDER";
+    *why = "expected https://HOST/BUCKET or https://BUCKET.HOST, optionally followed by /FOLDER";
     return bucket_set_url(&((struct front_config *)arg)->files.bucket, value);
 }
 
@@ -292,7 +297,7 @@ static int set_s3_login(void *arg, const char *value, const char **why)
 {
     size_t bytes = 0;
     char *text = config_file(value, &bytes);
-    *why = "a file with one line, KEY-ID:SECRET, that chatd can read";
+    *why = "expected a file that chatd can read, with one line: KEY-ID:SECRET";
     int rv =
         bucket_set_login(&((struct front_config *)arg)->files.bucket, (struct slice){text, bytes});
     free(text);
@@ -306,8 +311,7 @@ static int set_index(void *arg, const char *value, const char **why)
     *index = (struct front_index){.folder = NULL};
     if (value[0] == '/') return config_path(&index->folder, value, why);
     int rv = option_addresses(value, index->others, CONFIG_INDEXES_MAX, &index->others_count, why);
-    *why =
-        "an absolute path, which begins with /; or up to 8 front-ends that have one: HOST:PORT,...";
+    *why = "expected an absolute path, or up to 8 front-ends that have an index: HOST:PORT,...";
     return rv;
 }
 
@@ -316,10 +320,10 @@ static const struct option OPTIONS[] = {
      set_config},
     {"listen", "HOST:PORT", "serve WebSocket and HTTP clients on this address", set_listen},
     {"tls-cert", "FILE", "serve clients over TLS with this certificate chain", set_tls_cert},
-    {"tls-key", "FILE", "read its private key from FILE (default: from the certificate file)",
-     set_tls_key},
+    {"tls-key", "FILE",
+     "read the certificate's private key from FILE (default: the certificate file)", set_tls_key},
     {"http", "HOST:PORT", "with TLS: redirect plain HTTP on this address to HTTPS", set_http},
-    {"acme", "FOLDER", "answer ACME challenges on that address from certbot's webroot FOLDER",
+    {"acme", "FOLDER", "answer ACME challenges on the --http address from certbot's webroot FOLDER",
      set_acme},
     {"ops", "HOST:PORT", "serve /metrics, /healthz and /readyz on this address", set_ops},
     {"nodes", "HOST:PORT,...",
@@ -342,14 +346,17 @@ static const struct option OPTIONS[] = {
     {"oidc-days", "1-365", "end single sign-on sessions after this many days (default: 7)",
      set_oidc_days},
     {"origin", "ORIGIN ...",
-     "let pages of this origin connect; repeatable (default: this server's own)", set_origin},
-    {"frame", "ORIGIN ...", "let pages of this origin embed <parley-chat>; repeatable", set_frame},
+     "allow pages from this origin to connect; repeatable (default: this server's own)",
+     set_origin},
+    {"frame", "ORIGIN ...", "allow pages from this origin to embed <parley-chat>; repeatable",
+     set_frame},
     {"mail", "SERVER",
      "send links and digests by email: smtp://HOST:PORT (STARTTLS) or smtps://...", set_mail},
-    {"mail-from", "ADDRESS", "use this sender address", set_mail_from},
+    {"mail-from", "ADDRESS", "send email from this address", set_mail_from},
     {"mail-login", "FILE", "read USER:PASSWORD for the mail server from FILE", set_mail_login},
     {"mail-after", "SECONDS",
-     "email unread messages to a user who has been away this long (default: 3600)", set_mail_after},
+     "email a digest of unread messages to users who have been away this long (default: 3600)",
+     set_mail_after},
     {"apns", "SERVER", "send notifications to an Apple app: https://api.push.apple.com", set_apns},
     {"apns-key", "TEAM-ID:KEY-ID:FILE", "sign APNs requests with this .p8 key", set_apns_key},
     {"apns-topic", "BUNDLE-ID", "notify the app with this bundle id", set_apns_topic},
@@ -361,52 +368,60 @@ static const struct option OPTIONS[] = {
      "offer these TURN relays for calls; FILE holds their shared secret", set_turn},
     {"proxy", "ADDRESS ...", "trust X-Forwarded-For from this proxy; repeatable", set_proxy},
     {"reach", "NETWORK ...",
-     "let webhooks, push and link previews connect to this private network: 10.0.0.0/8", set_reach},
-    {"limit-user", "N", "requests per second per user and worker; 0: no limit (default: 2000)",
-     set_limit_user},
-    {"limit-chat", "N", "messages per second per chat and worker; 0: no limit (default: 4000)",
-     set_limit_chat},
+     "allow webhooks, push and link previews to connect to this private network, e.g. 10.0.0.0/8",
+     set_reach},
+    {"limit-user", "N",
+     "limit requests per second per user and worker; 0: no limit (default: 2000)", set_limit_user},
+    {"limit-chat", "N",
+     "limit messages per second per chat and worker; 0: no limit (default: 4000)", set_limit_chat},
     {"limit-address", "N",
-     "requests per second per address and worker; 0: no limit (default: 20000)", set_limit_address},
-    {"limit-work", "MS", "delay a user who causes more work per second; 0: no limit (default: 250)",
+     "limit requests per second per IP address and worker; 0: no limit (default: 20000)",
+     set_limit_address},
+    {"limit-work", "MS",
+     "throttle a user who uses more CPU time per second; 0: no limit (default: 250)",
      set_limit_work},
     {"limit-connections", "N",
-     "open connections and HTTP requests per user; 0: no limit (default: 1000)",
+     "limit open connections and HTTP requests per user; 0: no limit (default: 1000)",
      set_limit_connections},
-    {"limit-members", "N", "members per group; 0: no limit (default: 100000)", set_limit_members},
-    {"limit-bots", "N", "bots and webhooks per group; 0: no limit (default: 200)", set_limit_bots},
-    {"limit-blocks", "1-3000", "users whom one user may block (default: 1000)", set_limit_blocks},
-    {"limit-groups", "N", "groups that one user may create per day; 0: no limit (default: 10000)",
+    {"limit-members", "N", "limit members per group; 0: no limit (default: 100000)",
+     set_limit_members},
+    {"limit-bots", "N", "limit bots and webhooks per group; 0: no limit (default: 200)",
+     set_limit_bots},
+    {"limit-blocks", "1-3000", "limit how many users one user can block (default: 1000)",
+     set_limit_blocks},
+    {"limit-groups", "N", "limit groups created per user per day; 0: no limit (default: 10000)",
      set_limit_groups},
     {"limit-adds", "N",
-     "groups to which one user may add another per day; 0: no limit (default: 2500)",
+     "limit how many groups one user can add another to per day; 0: no limit (default: 2500)",
      set_limit_adds},
-    {"limit-webhooks", "N", "webhooks that one user may create per day; 0: no limit (default: 250)",
+    {"limit-webhooks", "N", "limit webhooks created per user per day; 0: no limit (default: 250)",
      set_limit_webhooks},
     {"limit-message-bytes", "BYTES",
-     "what one user may write per day, without files; 0: no limit (default: 1073741824)",
+     "limit bytes written per user per day, excluding files; 0: no limit (default: 1073741824)",
      set_limit_message_bytes},
     {"memory", "BYTES",
-     "memory for connections, caches, transfers and passwords (default: 1073741824)", set_memory},
-    {"file-bytes-max", "BYTES", "the largest file that a user may upload (default: 2147483648)",
+     "limit memory for connections, caches, transfers and password hashing (default: 1073741824)",
+     set_memory},
+    {"file-bytes-max", "BYTES", "limit the size of an uploaded file (default: 2147483648)",
      set_file_bytes_max},
-    {"file-quota", "BYTES", "the total size of one user's files (default: 21474836480)",
+    {"file-quota", "BYTES", "limit the total size of one user's files (default: 21474836480)",
      set_file_quota},
-    {"files", "cluster|s3", "store new uploads here (default: cluster)", set_files},
-    {"s3", "URL", "use this bucket, which browsers must also reach: https://HOST/BUCKET", set_s3},
+    {"files", "cluster|s3", "store new uploads in the cluster or in S3 (default: cluster)",
+     set_files},
+    {"s3", "URL",
+     "use this S3 bucket, which browsers must also be able to reach: https://HOST/BUCKET", set_s3},
     {"s3-region", "NAME", "sign S3 requests for this region (default: us-east-1)", set_s3_region},
     {"s3-login", "FILE", "read KEY-ID:SECRET for the bucket from FILE", set_s3_login},
     {"web", "FOLDER", "serve the web client from FOLDER", set_web},
     {"index", "FOLDER|HOST:PORT,...",
-     "keep a disposable search index in FOLDER, or query these front-ends (default: no search)",
+     "keep a rebuildable search index in FOLDER, or query these front-ends (default: no search)",
      set_index},
-    {"previews", "on|off", "fetch previews of the pages that messages link to (default: on)",
-     set_previews},
+    {"previews", "on|off", "fetch link previews (default: on)", set_previews},
     LOGGING_OPTIONS(set_log_level, set_log_format),
     {"check", NULL, "check the configuration and exit", set_check},
     {"help", NULL, "print this help", set_help},
     {"version", NULL, "print the version", set_version},
-    {"protocol", NULL, "print the reference of the operations", set_protocol},
+    {"protocol", NULL, "print the protocol reference", set_protocol},
 };
 
 void front_config_usage(void)
@@ -439,14 +454,15 @@ static const char *restrict_keys(struct front_config *config)
 static const char *judge_tls(const struct front_config *config)
 {
     if (config->tls_cert == NULL && config->tls_key != NULL)
-        return "tls-key is of no use without tls-cert = FILE";
+        return "tls-key requires tls-cert = FILE";
     if (config->tls_cert == NULL && config->http.port != 0)
-        return "http is the port beside TLS: it needs tls-cert = FILE (without TLS, listen is all)";
+        return "http redirects to HTTPS, so it requires tls-cert = FILE (without TLS, set only "
+               "listen)";
     if (config->http.port == 0 && config->acme != NULL)
-        return "challenges are answered at port 80: acme needs http = HOST:80";
+        return "acme requires http = HOST:80, because ACME challenges arrive on port 80";
     if (config->http.port != 0 &&
         (same_address(&config->http, &config->listen) || same_address(&config->http, &config->ops)))
-        return "http needs an address of its own";
+        return "http must use a different address from listen and ops";
     return NULL;
 }
 
@@ -456,28 +472,30 @@ static const char *judge_notices(const struct front_config *config)
     const struct front_fcm *fcm = &config->apps.fcm;
     if ((apns->server == NULL) != (apns->key == NULL) ||
         (apns->server == NULL) != (apns->topic == NULL))
-        return "apns, apns-key and apns-topic are needed together";
+        return "apns, apns-key and apns-topic must be set together";
     if ((fcm->server == NULL) != (fcm->key == NULL))
-        return "fcm and fcm-account are needed together";
+        return "fcm and fcm-account must be set together";
     if (config->mail.server == NULL) return NULL;
-    if (config->mail.from == NULL) return "mail needs mail-from = ADDRESS";
+    if (config->mail.from == NULL) return "mail requires mail-from = ADDRESS";
     /* If links used the request's Host header, an attacker could point them at another server. */
-    return config->origins_count > 0 ? NULL : "mail needs origin = https://HOST, where links lead";
+    return config->origins_count > 0
+               ? NULL
+               : "mail requires origin = https://HOST, for the links in emails";
 }
 
 static const char *judge_oidc(const struct front_oidc *oidc)
 {
     bool whole = oidc->issuer != NULL && oidc->client != NULL && oidc->secret != NULL;
     bool none = oidc->issuer == NULL && oidc->client == NULL && oidc->secret == NULL;
-    return whole || none ? NULL : "oidc, oidc-client and oidc-secret are needed together";
+    return whole || none ? NULL : "oidc, oidc-client and oidc-secret must be set together";
 }
 
 static const char *judge_files(const struct front_files *files)
 {
     if (files->in_s3 && files->bucket.origin == NULL)
-        return "files = s3 needs s3 = URL: the bucket";
+        return "files = s3 requires the bucket's URL: s3 = URL";
     bool together = (files->bucket.origin == NULL) == (files->bucket.login == NULL);
-    return together ? NULL : "s3 and s3-login are needed together";
+    return together ? NULL : "s3 and s3-login must be set together";
 }
 
 int front_config_read(int argc, char **argv, struct front_config *config,
@@ -506,9 +524,10 @@ int front_config_read(int argc, char **argv, struct front_config *config,
     if (wrong == NULL) wrong = restrict_keys(config);
     if (wrong == NULL) wrong = judge_files(&config->files);
     if (missing != NULL)
-        snprintf(why, OPTIONS_WHY_BYTES, "%s is needed, as a flag or in the file", missing);
+        snprintf(why, OPTIONS_WHY_BYTES, "%s is required, as a flag or in the configuration file",
+                 missing);
     else if (same_address(&config->listen, &config->ops))
-        snprintf(why, OPTIONS_WHY_BYTES, "listen and ops need an address each");
+        snprintf(why, OPTIONS_WHY_BYTES, "listen and ops must use different addresses");
     else if (wrong != NULL)
         snprintf(why, OPTIONS_WHY_BYTES, "%s", wrong);
     else

@@ -28,10 +28,10 @@ int config_apns_key(struct front_apns *apns, const char *value, const char **why
     const char *id = strchr(value, ':'), *path = id == NULL ? NULL : strchr(id + 1, ':');
     char curve[32] = "";
     size_t bytes = 0;
-    *why = "TEAM-ID:KEY-ID:FILE, as Apple's developer account tells them";
+    *why = "expected TEAM-ID:KEY-ID:FILE, with the ids from your Apple developer account";
     if (path == NULL || id == value || path == id + 1) return -1;
     char *pem = config_file(path + 1, &bytes);
-    *why = "the key's file cannot be read";
+    *why = "cannot read the key file";
     if (pem == NULL) return -1;
     apns_key_free(apns);
     apns->team = mem_string((struct slice){value, (size_t)(id - value)});
@@ -39,7 +39,7 @@ int config_apns_key(struct front_apns *apns, const char *value, const char **why
     apns->key = jwt_read_private_pem((struct slice){pem, bytes});
     explicit_bzero(pem, bytes);
     free(pem);
-    *why = "the file must have a private key of P-256, as Apple's .p8 does";
+    *why = "the file must contain a P-256 private key, such as Apple's .p8 file";
     if (apns->key == NULL || EVP_PKEY_get_group_name(apns->key, curve, sizeof(curve), NULL) != 1)
         return -1;
     return strcmp(curve, "prime256v1") == 0 ? 0 : -1;
@@ -70,11 +70,11 @@ int config_fcm_account(struct front_fcm *fcm, const char *value, const char **wh
         fcm->token_url = mem_string(slice_str(token_url));
     }
     json_decref(tree);
-    *why = "a file that can be read, with the JSON key of a service account as Google gives it";
+    *why = "expected a readable file with the JSON key of a Google service account";
     if (rv != 0 || !config_is_app_name(fcm->project) ||
         url_place(fcm->token_url, "http") == URL_NOWHERE)
         return -1;
-    *why = "its private_key must be one of RSA, with 2048 bits or more";
+    *why = "the file's private_key must be an RSA key of at least 2048 bits";
     return fcm->key != NULL && EVP_PKEY_is_a(fcm->key, "RSA") &&
                    EVP_PKEY_get_bits(fcm->key) >= JWT_RSA_BITS_MIN
                ? 0

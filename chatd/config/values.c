@@ -40,7 +40,7 @@ int config_address(struct env_address *address, const char *value, const char **
 
 int config_text(char **text, const char *value, const char **why)
 {
-    *why = "a text, or no such option at all";
+    *why = "the value must not be empty: set it or remove the option";
     if (value[0] == '\0') return -1;
     free(*text);
     *text = mem_string(slice_str(value));
@@ -57,7 +57,7 @@ int config_checked(char **text, const char *value, const char **why,
 /* A relative path would depend on the folder in which the daemon is started. */
 int config_path(char **path, const char *value, const char **why)
 {
-    *why = "an absolute path, which begins with /";
+    *why = "expected an absolute path (starting with /)";
     return value[0] == '/' ? config_text(path, value, why) : -1;
 }
 
@@ -86,7 +86,7 @@ int config_list(char *list[CONFIG_LIST_MAX], const char *value, const char **why
 {
     *why = check(""); /* For a value without items. */
     for (char *item; (item = config_next_item(&value)) != NULL;) {
-        *why = *count == CONFIG_LIST_MAX ? "at most 64 of these" : check(item);
+        *why = *count == CONFIG_LIST_MAX ? "at most 64 values are allowed" : check(item);
         if (*why != NULL) {
             free(item);
             return -1;

@@ -31,7 +31,7 @@ enum {
 };
 
 #define FILE_WHY_MISSING "no such file, or you cannot read it"
-#define FILE_WHY_WRONG "the file's SHA-256 is not the one that was told: it is dropped"
+#define FILE_WHY_WRONG "the file was discarded because its SHA-256 does not match the declared one"
 
 /* The first byte of FILE_S3. These numbers are on disk: never change them. */
 enum file_stage {

@@ -48,7 +48,8 @@ static void placed(struct budget_waiter *place)
     struct worker *worker = transfer->worker;
     struct fault fault;
     if (worker->visits.transfers >= worker->memory.plan.transfers) {
-        (void)fault_set(&fault, FAULT_RATE, "too many files come and go, wait a little");
+        (void)fault_set(&fault, FAULT_RATE,
+                        "too many file transfers are in progress: try again shortly");
         transfer_refuse(transfer, &fault);
         return;
     }
@@ -124,10 +125,10 @@ static int new_fields(const struct asked *asked, struct slice chat, struct buf *
 {
     uint64_t size;
     if (!slice_number(http_head_field(asked->head, HTTP_UPLOAD_LENGTH), &size))
-        return fault_set(fault, FAULT_FRAME, "Upload-Length must tell how long the file is");
+        return fault_set(fault, FAULT_FRAME, "Upload-Length must be the size of the file in bytes");
     out_object(out);
     if (!put_metadata(http_head_field(asked->head, HTTP_UPLOAD_METADATA), out))
-        return fault_set(fault, FAULT_FRAME, "Upload-Metadata must have values in base64");
+        return fault_set(fault, FAULT_FRAME, "Upload-Metadata values must be base64-encoded");
     out_key_string(out, "c", chat);
     out_key_uint(out, "size", size < (uint64_t)INT_MAX_53 ? size : (uint64_t)INT_MAX_53 - 1);
     out_object_end(out);
@@ -145,7 +146,8 @@ static int get_fields(const struct asked *asked, struct slice id, struct slice c
                          "Content-Type must be application/offset+octet-stream");
     if (asked->head->method == HTTP_PATCH &&
         !slice_number(http_head_field(asked->head, HTTP_UPLOAD_OFFSET), &offset))
-        return fault_set(fault, FAULT_FRAME, "Upload-Offset must tell where the bytes go on");
+        return fault_set(fault, FAULT_FRAME,
+                         "Upload-Offset must be the byte offset at which the upload resumes");
     bool upload = asked->head->method == HTTP_PATCH;
     file_get_fields(&(struct file_wanted){.id = id, .chat = chat, .upload = upload}, out);
     return 0;
@@ -188,8 +190,10 @@ static int check_tus(const struct asked *asked, bool new, struct fault *fault)
 {
     struct slice version = http_head_field(asked->head, HTTP_TUS_VERSION);
     if (version.data != NULL && !slice_is(version, "1.0.0"))
-        return fault_set(fault, FAULT_FRAME, "version 1.0.0 of tus is spoken here");
-    if (new != asked->post) return fault_set(fault, FAULT_OP, "files are made by POST /v1/files");
+        return fault_set(fault, FAULT_FRAME,
+                         "this server supports only version 1.0.0 of the tus protocol");
+    if (new != asked->post)
+        return fault_set(fault, FAULT_OP, "use POST /v1/files to create a file");
     return 0;
 }
 
@@ -230,7 +234,7 @@ void files_request(struct worker *worker, struct request *request, const struct 
     request_field(request, "tus-resumable", slice_str("1.0.0"));
     int rv = check_tus(asked, new, &fault);
     if (rv == 0 && !query_read(asked->query, &chat, &attach))
-        rv = fault_set(&fault, FAULT_FRAME, "the query is malformed");
+        rv = fault_set(&fault, FAULT_FRAME, "the query string is malformed");
     if (rv == 0 && new)
         rv = new_fields(asked, buf_bytes(&chat), &fields, &fault);
     else if (rv == 0)

@@ -88,7 +88,7 @@ static void send_to_bucket(struct transfer *transfer)
     struct fault fault;
     if (!s3_is_set(s3)) {
         (void)fault_set(&fault, FAULT_BUG,
-                        "the file lies in a bucket that this server does not know");
+                        "the file is stored in an S3 bucket that is not configured on this server");
         transfer_refuse(transfer, &fault);
         return;
     }
@@ -200,7 +200,8 @@ static void refuse_range(struct transfer *transfer)
     char text[64];
     int len = snprintf(text, sizeof(text), "bytes */%llu", (unsigned long long)transfer->file.size);
     request_field(transfer->request, "content-range", (struct slice){text, (size_t)len});
-    request_reply(transfer->request, 416, "text/plain", slice_str("the file has no such bytes\n"));
+    request_reply(transfer->request, 416, "text/plain",
+                  slice_str("the requested range is outside the file\n"));
     transfer_end(transfer);
 }
 

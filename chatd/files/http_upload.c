@@ -47,7 +47,8 @@ static void reply_offset(struct transfer *transfer, int status, uint64_t at)
 static void refuse_offset(struct transfer *transfer, uint64_t at)
 {
     struct fault fault;
-    (void)fault_set(&fault, FAULT_HEAD, "the upload stands at %llu: ask for it by HEAD",
+    (void)fault_set(&fault, FAULT_HEAD,
+                    "the upload is at offset %llu: send HEAD to get the current offset",
                     (unsigned long long)at);
     transfer_refuse(transfer, &fault);
 }
@@ -187,7 +188,9 @@ static void opened(void *arg, int err, uint64_t at)
     } else if (transfer->offset != at) {
         refuse_offset(transfer, at);
     } else if (transfer->bytes > file->size - at) {
-        (void)fault_set(&fault, FAULT_BIG, "the file ends at %llu", (unsigned long long)file->size);
+        (void)fault_set(&fault, FAULT_BIG,
+                        "the upload exceeds the file's declared size of %llu bytes",
+                        (unsigned long long)file->size);
         transfer_refuse(transfer, &fault);
     } else if (transfer->bytes == 0) {
         flush(transfer);
@@ -205,7 +208,9 @@ static const struct upload_calls UPLOAD_CALLS = {
 static void cancel(struct task *task, void *arg)
 {
     struct transfer *transfer = arg;
-    struct fault used = {.kind = FAULT_DENIED, .msg = "a message carries it: it goes with that"};
+    struct fault used = {
+        .kind = FAULT_DENIED,
+        .msg = "the file is attached to a message: delete the message to delete the file"};
     if (transfer->file.use_version > 0) {
         transfer_refuse(transfer, &used);
         return;

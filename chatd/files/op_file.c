@@ -69,9 +69,12 @@ static int read_new_file(struct rpc *rpc, struct file *file)
     if (file->hashed && !hex_decode(sha, file->sha, SHA_BYTES))
         return rpc_bad_field(rpc, "sha256", "must be 64 hex digits");
     if (file->mime.len == 0) file->mime = slice_str("application/octet-stream");
-    if (!is_mime(file->mime)) return rpc_bad_field(rpc, "mime", "must be a type like image/png");
+    if (!is_mime(file->mime))
+        return rpc_bad_field(rpc, "mime", "must be a media type such as image/png");
     unsigned long long max = rpc->worker->front->config->files.bytes_max;
-    return file->size <= max ? 0 : rpc_fail(rpc, FAULT_BIG, "a file may have %llu bytes", max);
+    return file->size <= max
+               ? 0
+               : rpc_fail(rpc, FAULT_BIG, "the file is larger than the limit of %llu bytes", max);
 }
 
 static int may_create(struct rpc *rpc, struct slice chat)
@@ -121,7 +124,7 @@ static int create_file(struct rpc *rpc, const struct file *file)
      * the removal fails, the file expires. */
     (void)!file_remove(task, file->id, 0);
     if (err != ERR_TOO_BIG) return err;
-    return rpc_fail(rpc, FAULT_QUOTA, "your files take as much as they may: delete some");
+    return rpc_fail(rpc, FAULT_QUOTA, "your storage quota is full: delete some files");
 }
 
 /* The ids that a file with a known SHA-256 may have, in the order in which they are tried. */
@@ -288,8 +291,8 @@ const struct op_row FILE_OPS[] = {
     {.name = "file.new",
      .run = op_file_new,
      .allow = ALLOW_UPLOADERS,
-     .does = "Creates a file in a chat. Its bytes are then uploaded over HTTP; see Files, where "
-             "`POST /v1/files` makes this request.",
+     .does = "Creates a file in a chat. Its bytes are then uploaded over HTTP; see "
+             "[Files](PROTOCOL.md#files), where `POST /v1/files` makes this request.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("size", INT, "its length in bytes"),
                       OPTIONAL("name", STRING, "the file name", .max = FILE_NAME_BYTES_MAX),
                       OPTIONAL("mime", STRING, "its type; default: `application/octet-stream`",
@@ -327,10 +330,11 @@ const struct op_row FILE_OPS[] = {
 
     {.name = "me.files",
      .run = op_me_files,
-     .does = "Returns how much of their storage quota the user's uploads take.",
+     .does = "Returns how much of their storage quota the user has used.",
      .fields = NO_FIELDS,
-     .answers = FIELDS(ALWAYS("used", "int", "the bytes of all their stored files"),
-                       ALWAYS("max", "int", "the quota; beyond it, `file.new` is 429 `QUOTA`")),
+     .answers =
+         FIELDS(ALWAYS("used", "int", "the bytes of all their stored files"),
+                ALWAYS("max", "int", "the quota; beyond it, `file.new` fails with 429 `QUOTA`")),
      .example = "{}",
      .answer = "{\"used\":1000,\"max\":21474836480}"},
     {0},

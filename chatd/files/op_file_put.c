@@ -40,7 +40,7 @@ static int run_step(struct rpc *rpc, struct slice id, struct s3_upload *upload)
     struct worker *worker = rpc->worker;
     struct putting putting, *other;
     if (!worker->front->config->files.in_s3)
-        return rpc_fail(rpc, FAULT_OP, "this server takes files by /v1/files alone");
+        return rpc_fail(rpc, FAULT_OP, "this server accepts uploads only through /v1/files");
     HASH_FIND(hh, worker->visits.puttings, id.data, FILE_ID_BYTES, other);
     if (other != NULL) return ERR_BUSY;
     HASH_ADD_KEYPTR(hh, worker->visits.puttings, id.data, FILE_ID_BYTES, &putting);
@@ -79,11 +79,11 @@ static int op_file_put(struct rpc *rpc)
     if (err == 0) err = file_read(rpc->task, id, &upload.file);
     if (err == 0 && !file->done) err = run_step(rpc, id, &upload);
     if (err == ERR_NOT_FOUND)
-        return rpc_fail(rpc, FAULT_NOCHAT, "no such file, or you have not announced it");
+        return rpc_fail(rpc, FAULT_NOCHAT, "no such file, or you did not create it");
     if (err == ERR_IO)
         return rpc_refuse(rpc, (struct fault){.kind = FAULT_UNKNOWN,
                                               .after_ms = FAULT_AFTER_MS,
-                                              .msg = "the store for files fails: ask again"});
+                                              .msg = "file storage is unavailable: try again"});
     if (err != 0) return err;
 
     out_key(rpc->reply, "parts");
@@ -102,7 +102,8 @@ const struct op_row FILE_PUT_OPS[] = {
      .precheck = precheck_rate,
      .pool = POOL_BUCKET, /* A store that hangs must not hold all of the user's stacks. */
      .does = "Returns where to upload the bytes of a file that the user has created, on a server "
-             "that stores files in a bucket; see Files. Repeat it until the answer is `done`.",
+             "that stores files in a bucket; see [Files](PROTOCOL.md#files). Repeat it until the "
+             "response has `done`.",
      .fields = FIELDS(REQUIRED("id", STRING, "the file", .max = FILE_ID_BYTES)),
      .answers = FIELDS(ALWAYS("parts", "object[]",
                               "the next missing parts, each `{from, to, url, headers}`; empty "

@@ -27,7 +27,8 @@ int change_check_outranks(struct rpc *rpc, const struct change *change, struct r
     enum role role = room_role(room, rpc->user);
     for (size_t i = 0; i < change->targets_count; i++)
         if (room_role(room, change->targets[i].user) >= role)
-            return rpc_fail(rpc, FAULT_DENIED, "this takes a higher role than theirs");
+            return rpc_fail(rpc, FAULT_DENIED,
+                            "you can do this only to members with a lower role than yours");
     return 0;
 }
 
@@ -36,7 +37,7 @@ int change_check_members(struct rpc *rpc, const struct change *change)
     for (size_t i = 0; i < change->targets_count; i++) {
         const struct change_target *target = &change->targets[i];
         if (!target->listing.member)
-            return rpc_fail(rpc, FAULT_FIELD, "%.*s is no member", (int)target->user.len,
+            return rpc_fail(rpc, FAULT_FIELD, "%.*s is not a member", (int)target->user.len,
                             (const char *)target->user.data);
     }
     return 0;
@@ -55,12 +56,12 @@ int change_check_size(struct rpc *rpc, struct change *change, const struct room 
         bots_limited || (limits->members > 0 && members + JOINING_MAX > limits->members);
     if (limits->members > 0 && members > limits->members) {
         rpc->worker->stats.quotas[QUOTA_MEMBERS]++;
-        return rpc_fail(rpc, FAULT_QUOTA, "a group may have %llu members",
+        return rpc_fail(rpc, FAULT_QUOTA, "a group can have at most %llu members",
                         (unsigned long long)limits->members);
     }
     if (bots_limited && (room == NULL ? 0 : room->usage.bots_count) + new_bots > limits->bots) {
         rpc->worker->stats.quotas[QUOTA_BOTS]++;
-        return rpc_fail(rpc, FAULT_QUOTA, "a group may have %llu bots and webhooks",
+        return rpc_fail(rpc, FAULT_QUOTA, "a group can have at most %llu bots and webhooks",
                         (unsigned long long)limits->bots);
     }
     return 0;
@@ -118,7 +119,8 @@ int change_begin(struct rpc *rpc, struct change *change, struct slice users[], s
 {
     struct session *session = rpc_session(rpc);
     if (++session->calls.changes_count > CHANGES_MAX)
-        return rpc_fail(rpc, FAULT_RATE, "%d changes of chats are not done yet", CHANGES_MAX);
+        return rpc_fail(rpc, FAULT_RATE,
+                        "%d chat changes are already in progress on this connection", CHANGES_MAX);
     /* Each target's block list and chat list are read, and the chat list is written. */
     uint32_t moved = change->kind->effect == TARGETS_STAY ? 0 : (uint32_t)count;
     struct budget_deposit *deposit = task_alloc_with(rpc->task, sizeof(*deposit), refund);

@@ -15,7 +15,7 @@
 #include "chatd/rpc/rpc.h"
 
 /* Why a value is refused while some nodes run a version that would not enforce it. */
-#define WHY_UPGRADE_PENDING "can be this after the upgrade of the cluster is final"
+#define WHY_UPGRADE_PENDING "cannot have this value until the cluster upgrade is finalized"
 
 /* What the rows of most changes have in common. */
 #define GROUP_FIELD REQUIRED("c", CHAT, "the group")

@@ -167,7 +167,7 @@ static int op_chat_bans(struct rpc *rpc)
 const struct op_row BAN_OPS[] = {
     {.name = "chat.ban",
      .run = op_chat_ban,
-     .allow = ALLOW_GROUP_ADMINS("owners and admins ban"),
+     .allow = ALLOW_GROUP_ADMINS("only the owner and admins can ban users"),
      .does = "Removes users from a group and keeps them out: they cannot join or be added until "
              "`chat.unban`. Owners and admins may ban users with a lower role. For those who were "
              "members, there is also a `kick` event.",
@@ -178,7 +178,7 @@ const struct op_row BAN_OPS[] = {
 
     {.name = "chat.bans",
      .run = op_chat_bans,
-     .allow = ALLOW_GROUP_ADMINS("owners and admins see who is banned"),
+     .allow = ALLOW_GROUP_ADMINS("only the owner and admins can list banned users"),
      .does = "Lists the users who are banned from a group, in byte order of their ids. Only owners "
              "and admins may.",
      .fields =
@@ -193,7 +193,7 @@ const struct op_row BAN_OPS[] = {
 
     {.name = "chat.unban",
      .run = op_chat_unban,
-     .allow = ALLOW_GROUP_ADMINS("owners and admins ban"),
+     .allow = ALLOW_GROUP_ADMINS("only the owner and admins can ban users"),
      .does =
          "Lifts bans, so that the users can join or be added again. Only owners and admins may.",
      .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the users to unban")),

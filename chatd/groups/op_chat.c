@@ -211,7 +211,7 @@ const struct op_row CHAT_OPS[] = {
 
     {.name = "chat.set",
      .run = op_chat_set,
-     .allow = ALLOW_GROUP_ADMINS("owners and admins change title and settings"),
+     .allow = ALLOW_GROUP_ADMINS("only the owner and admins can change the title and settings"),
      .flags = OP_SPEAKS,
      .does =
          "Changes a group's title or settings. Only owners and admins may. Members get an event.",
@@ -219,15 +219,15 @@ const struct op_row CHAT_OPS[] = {
          GROUP_FIELD,
          OPTIONAL("title", STRING, "the new title, or empty for none; give `title` or `settings`",
                   .max = TITLE_BYTES_MAX),
-         OPTIONAL("settings", OBJECT,
-                  "replaces all settings. `history` is `joined` (the default: members read from "
-                  "the point where they joined) or `all`. `join` is `added` (the default: owners "
-                  "and admins add members) or `open` (anybody can find the group by its title, and "
-                  "join). `send` is `members` (the default) or `admins` (only owners and admins "
-                  "write). `pace` is slow mode: the seconds that other members wait between two "
-                  "messages, up to a day. Clients may use other names, and other values for the "
-                  "last three, as they like",
-                  .max = SETTINGS_BYTES_MAX),
+         OPTIONAL(
+             "settings", OBJECT,
+             "replaces all settings. `history` is `joined` (the default: members read from the "
+             "point where they joined) or `all`. `join` is `added` (the default: owners and admins "
+             "add members) or `open` (anybody can find the group by its title, and join). `send` "
+             "is `members` (the default) or `admins` (only owners and admins write). `pace` is "
+             "slow mode: the seconds that other members must wait between two messages, up to a "
+             "day. Clients may store other keys, and other values for the last three",
+             .max = SETTINGS_BYTES_MAX),
          OPTIONAL("if_ver", INT, "change only if `ver` still has this value; otherwise 409 `VER`",
                   .min = 1)),
      .answers = FIELDS(ALWAYS("seq", "seq", "the change's event"),

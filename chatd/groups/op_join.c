@@ -46,7 +46,7 @@ static int check_leave(struct rpc *rpc, struct change *change, struct room *room
     int err = change_check_permission(rpc, room);
     if (err != 0) return err;
     if (room_role(room, rpc->user) == ROLE_OWNER)
-        return rpc_fail(rpc, FAULT_DENIED, "the owner hands the chat over before leaving");
+        return rpc_fail(rpc, FAULT_DENIED, "the owner must transfer ownership before leaving");
     change->targets[0].affected = true;
     return CHANGE_COMMIT;
 }

@@ -82,7 +82,7 @@ static int check_role(struct rpc *rpc, struct change *change, struct room *room)
     bool any = false;
     int err = change_check_outranks(rpc, change, room);
     if (err == 0 && *role >= room_role(room, rpc->user))
-        err = rpc_fail(rpc, FAULT_DENIED, "the owner appoints admins");
+        err = rpc_fail(rpc, FAULT_DENIED, "only the owner can appoint admins");
     if (err == 0) err = change_check_members(rpc, change);
     if (err != 0) return err;
     for (size_t i = 0; i < change->targets_count; i++) {
@@ -115,7 +115,7 @@ static int op_chat_role(struct rpc *rpc)
 const struct op_row MEMBERS_OPS[] = {
     {.name = "chat.add",
      .run = op_chat_add,
-     .allow = ALLOW_GROUP_ADMINS("owners and admins add and remove members"),
+     .allow = ALLOW_GROUP_ADMINS("only the owner and admins can add and remove members"),
      .flags = OP_SPEAKS,
      .does = "Adds members to a group. Only owners and admins may. Existing members are unchanged.",
      .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the new members")),
@@ -125,7 +125,7 @@ const struct op_row MEMBERS_OPS[] = {
 
     {.name = "chat.kick",
      .run = op_chat_kick,
-     .allow = ALLOW_GROUP_ADMINS("owners and admins add and remove members"),
+     .allow = ALLOW_GROUP_ADMINS("only the owner and admins can add and remove members"),
      .does = "Removes members from a group. Owners and admins may remove those with a lower role.",
      .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the members to remove")),
      .answers = CHANGE_ANSWERS,
@@ -134,7 +134,7 @@ const struct op_row MEMBERS_OPS[] = {
 
     {.name = "chat.role",
      .run = op_chat_role,
-     .allow = ALLOW_GROUP_ADMINS("owners and admins give roles"),
+     .allow = ALLOW_GROUP_ADMINS("only the owner and admins can change roles"),
      .does = "Changes the role of members. Owners and admins may do so for members with a lower "
              "role, and only the owner appoints admins.",
      .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the members"),

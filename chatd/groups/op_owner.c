@@ -49,7 +49,7 @@ static int check_owner(struct rpc *rpc, struct change *change, struct room *room
     if (err != 0) return err;
     if (room_role(room, successor) == ROLE_OWNER) return CHANGE_NOT_NEEDED;
     if (role != ROLE_OWNER && !owner_gone(takeover, room))
-        return rpc_fail(rpc, FAULT_DENIED, "the owner hands the chat over");
+        return rpc_fail(rpc, FAULT_DENIED, "only the owner can transfer ownership");
     err = change_check_members(rpc, change);
     if (err != 0) return err;
 
@@ -95,7 +95,7 @@ static int op_chat_owner(struct rpc *rpc)
 const struct op_row OWNER_OPS[] = {
     {.name = "chat.owner",
      .run = op_chat_owner,
-     .allow = ALLOW_GROUP_ADMINS("the owner hands the chat over"),
+     .allow = ALLOW_GROUP_ADMINS("only the owner can transfer ownership"),
      .does = "Transfers the ownership of a group to a member, and makes the former owner an admin. "
              "Normally only the owner may. If the owner's account is deactivated or erased, the "
              "group's admins may (also to themselves), and so may administrators of the "

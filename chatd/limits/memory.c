@@ -115,7 +115,7 @@ static void warn(struct worker *worker, const char *what, struct slice user)
     uint64_t now_ms = env_now_ms(worker->env);
     if (now_ms < worker->memory.quiet_ms) return;
     worker->memory.quiet_ms = now_ms + WARN_MS;
-    diag_warn(&worker->diag, "chatd", "`memory` is used up: %s user=%.*s", what, (int)user.len,
+    diag_warn(&worker->diag, "chatd", "`memory` limit reached: %s user=%.*s", what, (int)user.len,
               (const char *)user.data);
 }
 
@@ -127,7 +127,7 @@ static bool evict(struct worker *worker, struct holder holders[], size_t count, 
     qsort(holders, count, sizeof(holders[0]), by_user);
     size_t at = heaviest(holders, count, &held);
     if (held <= share) return false;
-    warn(worker, "closing connections of the user who holds the most",
+    warn(worker, "closing connections of the user who uses the most",
          holders[at].session->budget != NULL ? session_user(holders[at].session) : slice_str("-"));
     for (; freed < excess && held - freed > share; at++) {
         freed += holders[at].bytes;

@@ -35,7 +35,8 @@ bool quota_group(struct worker *worker, struct slice user, struct fault *fault)
     uint64_t max = worker->front->config->limits.daily_groups;
     if (take(worker, (struct daily){.kind = QUOTA_GROUPS, .per_day = max, .user = user}, 1) == 0)
         return true;
-    return fault_set(fault, FAULT_QUOTA, "a user may create %llu groups a day: try again later",
+    return fault_set(fault, FAULT_QUOTA,
+                     "a user can create at most %llu groups per day: try again later",
                      (unsigned long long)max) == 0;
 }
 
@@ -44,7 +45,8 @@ bool quota_webhook(struct worker *worker, struct slice user, struct fault *fault
     uint64_t max = worker->front->config->limits.daily_webhooks;
     if (take(worker, (struct daily){.kind = QUOTA_WEBHOOKS, .per_day = max, .user = user}, 1) == 0)
         return true;
-    return fault_set(fault, FAULT_QUOTA, "a user may create %llu webhooks a day: try again later",
+    return fault_set(fault, FAULT_QUOTA,
+                     "a user can create at most %llu webhooks per day: try again later",
                      (unsigned long long)max) == 0;
 }
 
@@ -52,7 +54,8 @@ bool quota_add(struct worker *worker, struct slice user, struct slice other, str
 {
     uint64_t max = worker->front->config->limits.daily_adds;
     if (take(worker, (struct daily){QUOTA_ADDS, max, user, other}, 1) == 0) return true;
-    return fault_set(fault, FAULT_QUOTA, "you may add %.*s to %llu groups a day: try again later",
+    return fault_set(fault, FAULT_QUOTA,
+                     "you can add %.*s to at most %llu groups per day: try again later",
                      (int)other.len, (const char *)other.data, (unsigned long long)max) == 0;
 }
 
@@ -63,7 +66,7 @@ bool quota_bytes(struct worker *worker, struct slice user, size_t bytes, struct 
     uint32_t after_ms =
         take(worker, (struct daily){.kind = QUOTA_BYTES, .per_day = max, .user = user}, bytes);
     if (after_ms == 0) return true;
-    (void)fault_set(fault, FAULT_RATE, "a user may write %llu bytes of messages a day",
+    (void)fault_set(fault, FAULT_RATE, "a user can write at most %llu bytes of messages per day",
                     (unsigned long long)max);
     fault->after_ms = after_ms;
     return false;

@@ -89,8 +89,9 @@ static bool take_some(struct worker *worker, char kind, struct slice name, uint6
     uint32_t after_ms = per_s == 0 ? 0
                                    : spend(worker, kind, name, count * SECOND_US / per_s,
                                            (uint64_t)RATE_BURST_S * SECOND_US);
-    return after_ms == 0 || refuse(fault, after_ms, "%s: %llu requests a second at most", what,
-                                   (unsigned long long)per_s);
+    return after_ms == 0 ||
+           refuse(fault, after_ms, "%s: the rate limit is %llu requests per second", what,
+                  (unsigned long long)per_s);
 }
 
 static bool take(struct worker *worker, char kind, struct slice name, uint64_t per_s,
@@ -103,22 +104,23 @@ static bool take(struct worker *worker, char kind, struct slice name, uint64_t p
 bool rate_address(struct worker *worker, uint64_t address, struct fault *fault)
 {
     const struct front_config *config = worker->front->config;
-    return address == 0 || take(worker, 'a', (struct slice){&address, sizeof(address)},
-                                config->limit_address, "too much from this address", fault);
+    return address == 0 ||
+           take(worker, 'a', (struct slice){&address, sizeof(address)}, config->limit_address,
+                "too many requests from this address", fault);
 }
 
 bool rate_request(struct session *session, struct fault *fault)
 {
     struct worker *worker = session->worker;
     return take(worker, 'u', session_user(session), worker->front->config->limit_user,
-                "too much of this user", fault) &&
+                "too many requests from this user", fault) &&
            rate_address(worker, conn_address(session->conn), fault);
 }
 
 bool rate_message(struct worker *worker, struct slice chat, struct fault *fault)
 {
-    return take(worker, 'c', chat, worker->front->config->limit_chat, "too much in this chat",
-                fault);
+    return take(worker, 'c', chat, worker->front->config->limit_chat,
+                "too many messages in this chat", fault);
 }
 
 bool rate_copy(struct session *session, size_t bytes, struct fault *fault)
@@ -126,8 +128,8 @@ bool rate_copy(struct session *session, size_t bytes, struct fault *fault)
     struct worker *worker = session->worker;
     uint64_t per_s = worker->front->config->limit_user, count = bytes / 1024;
     if (count > per_s) count = per_s; /* A bucket holds more than that. */
-    return take_some(worker, 'u', session_user(session), per_s, count, "too much of this user",
-                     fault);
+    return take_some(worker, 'u', session_user(session), per_s, count,
+                     "too many requests from this user", fault);
 }
 
 bool rate_bytes(struct session *session, size_t bytes, struct fault *fault)
@@ -146,27 +148,27 @@ static bool take_minute(struct session *session, char kind, unsigned per_min, co
     uint32_t after_ms =
         spend(session->worker, kind, session_user(session), minute_us / per_min, minute_us);
     return after_ms == 0 ||
-           refuse(fault, after_ms, "a user %s %u %s a minute at most", verb, per_min, noun);
+           refuse(fault, after_ms, "a user can %s at most %u %s per minute", verb, per_min, noun);
 }
 
 bool rate_report(struct session *session, struct fault *fault)
 {
-    return take_minute(session, 'r', RATE_REPORTS_PER_MIN, "reports", "messages", fault);
+    return take_minute(session, 'r', RATE_REPORTS_PER_MIN, "report", "messages", fault);
 }
 
 bool rate_call(struct session *session, struct fault *fault)
 {
-    return take_minute(session, 'j', RATE_CALLS_PER_MIN, "joins", "calls", fault);
+    return take_minute(session, 'j', RATE_CALLS_PER_MIN, "join", "calls", fault);
 }
 
 bool rate_link(struct session *session, struct fault *fault)
 {
-    return take_minute(session, 'p', RATE_LINKS_PER_MIN, "previews", "links", fault);
+    return take_minute(session, 'p', RATE_LINKS_PER_MIN, "preview", "links", fault);
 }
 
 bool rate_hook(struct worker *worker, struct slice user, struct fault *fault)
 {
-    return take(worker, 'h', user, RATE_HOOK_DEFAULT, "too much of this webhook", fault);
+    return take(worker, 'h', user, RATE_HOOK_DEFAULT, "too many requests to this webhook", fault);
 }
 
 bool rate_mail(struct worker *worker, uint64_t address, struct fault *fault)
@@ -175,7 +177,8 @@ bool rate_mail(struct worker *worker, uint64_t address, struct fault *fault)
     if (address == 0) return true;
     uint32_t after_ms = spend(worker, 'm', (struct slice){&address, sizeof(address)},
                               minute_us / RATE_MAILS_PER_MIN, minute_us);
-    return after_ms == 0 || refuse(fault, after_ms, "too many mails were asked for: wait a minute");
+    return after_ms == 0 ||
+           refuse(fault, after_ms, "too many emails were requested: try again in a minute");
 }
 
 /* A log-in name as tried from an address. */
@@ -198,7 +201,7 @@ bool rate_try(struct worker *worker, uint64_t address, struct slice name, struct
     if (after_ms == 0 && address != 0)
         after_ms = spend(worker, 'f', (struct slice){&address, sizeof(address)}, address_us,
                          RATE_ADDRESS_TRIES * address_us);
-    return after_ms == 0 || refuse(fault, after_ms, "too many log-ins failed");
+    return after_ms == 0 || refuse(fault, after_ms, "too many failed login attempts");
 }
 
 /* Whoever can log in as somebody must not make room for guesses at others by that. */

@@ -9,7 +9,7 @@
 
 enum { DAY_MS = 24 * 3600 * 1000 }; /* The list says when a device was here last, to a day. */
 
-static const char WHY_CHANGED[] = "who may come in has changed: come back";
+static const char WHY_CHANGED[] = "access rights have changed: reconnect";
 
 _Static_assert((int)SECRET_MARK_BYTES == (int)AUTH_MARK_BYTES, "either fits where the other does");
 

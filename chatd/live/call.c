@@ -18,7 +18,8 @@ void session_send(struct session *session, struct message *message)
 {
     int err = conn_send(session->conn, message);
     message_unref(message);
-    if (err == ERR_BUSY) conn_close(session->conn, CLOSE_FULL, "answers were not read");
+    if (err == ERR_BUSY)
+        conn_close(session->conn, CLOSE_FULL, "the client is reading responses too slowly");
 }
 
 void session_say(struct session *session, const struct buf *text)

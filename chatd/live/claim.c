@@ -121,7 +121,7 @@ void claim_told(struct session *session, struct slice claim)
     if (order <= 0) return;
     uint64_t waited_ms = env_now_ms(session->worker->env) - session->claim.made_ms;
     if (session->claim.heard || waited_ms > CLAIM_HEARD_MS) {
-        conn_close(session->conn, CLOSE_REPLACED, "this device connected anew");
+        conn_close(session->conn, CLOSE_REPLACED, "this device opened a new connection");
         return;
     }
     claim_outlive(session, claim);

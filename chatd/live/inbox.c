@@ -81,7 +81,7 @@ void inbox_gone(struct session *session, struct slice chat)
         seats_look(session);
     }
     if (session->inbox.gone.len > INBOX_GONE_BYTES_MAX) {
-        conn_close(session->conn, CLOSE_FULL, "changes of the list were not read");
+        conn_close(session->conn, CLOSE_FULL, "the client is reading inbox updates too slowly");
         return;
     }
     buf_slice(&session->inbox.gone, chat);

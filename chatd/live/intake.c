@@ -72,7 +72,7 @@ void intake_add(struct session *session, struct slice line)
         return;
     }
     if (session->entry.under_way && intake->bytes + line.len > INTAKE_HELLO_BYTES_MAX) {
-        conn_close(session->conn, CLOSE_FULL, "too much was asked for before hello was answered");
+        conn_close(session->conn, CLOSE_FULL, "too many requests before the response to hello");
         return;
     }
     struct intake_line *copy = mem_alloc(sizeof(*copy) + line.len);

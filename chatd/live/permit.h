@@ -37,17 +37,18 @@ struct credential {
 };
 
 /* X(name, explanation for the client, whether this credential is over for good). */
-#define REFUSAL_TABLE(X)                                                                       \
-    X(DEVICE, "this device was removed from the account", true)                                \
-    X(TOKEN, "this token was used by a device that was removed", true)                         \
-    X(CUT, "all tokens issued before were ended", true)                                        \
-    X(ENDED, "this browser is not signed in any more", true)                                   \
-    X(EXPIRED, "the log-in by the identity provider is too old: log in again", true)           \
-    X(OFF, "this account is deactivated", false)                                               \
-    X(KEY, "the key that signed this token may not sign for accounts or bots", false)          \
-    X(SUSPENDED, "this bot is suspended: its owner lost access; an admin can adopt it", false) \
-    X(CHAT, "no such chat, or the user cannot read the message", false)                        \
-    X(CHECK, "what this was for no longer exists", false)
+#define REFUSAL_TABLE(X)                                                                        \
+    X(DEVICE, "this device was removed from the account", true)                                 \
+    X(TOKEN, "this token was used by a device that has been removed", true)                     \
+    X(CUT, "all earlier tokens of this user were revoked", true)                                \
+    X(ENDED, "this browser is no longer logged in", true)                                       \
+    X(EXPIRED, "the single sign-on session has expired: log in again", true)                    \
+    X(OFF, "this account is deactivated", false)                                                \
+    X(KEY, "the key that signed this token is not allowed to sign for accounts or bots", false) \
+    X(SUSPENDED, "this bot is suspended because its owner lost access; an admin can adopt it",  \
+      false)                                                                                    \
+    X(CHAT, "no such chat, or the user cannot read the message", false)                         \
+    X(CHECK, "the target of this action no longer exists", false)
 
 enum refusal {
     REFUSAL_NONE,

@@ -68,7 +68,8 @@ bool session_authenticate(struct session *session, struct slice payer, struct fa
     /* Such a hello would time out. Refusing it stops a client that does not wait for answers. */
     bool late = budget_delay_ms(budget) > HELLO_MS && !session->errand;
     if (late)
-        (void)fault_set(fault, FAULT_RATE, "this user has caused too much work: wait a little");
+        (void)fault_set(fault, FAULT_RATE,
+                        "this user has used too much server time: try again shortly");
     if (late || (!session->visits && !budget_connect(budget, fault))) {
         budget_release(budget);
         return false;
@@ -107,7 +108,7 @@ static void session_expired(struct env_timer *timer)
 {
     struct session *session = CONTAINER_OF(timer, struct session, expiry.timer);
     if (!session->open) {
-        conn_close(session->conn, CLOSE_POLICY, "no hello within 10 s");
+        conn_close(session->conn, CLOSE_POLICY, "no hello received within 10 seconds");
         return;
     }
     int64_t left_ms = session->expiry.at_ms - env_wall_ms(session->worker->env);

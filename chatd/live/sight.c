@@ -22,7 +22,7 @@ bool sight_open(const struct session *session)
 bool sight_beyond_groups(const struct session *session, struct fault *fault)
 {
     return !session->person->guest.is ||
-           fault_set(fault, FAULT_DENIED, "guests may not do this") == 0;
+           fault_set(fault, FAULT_DENIED, "guests are not allowed to do this") == 0;
 }
 
 /* Look it up again after every wait. */

@@ -46,7 +46,8 @@ static json_t *hello_of(const struct visitor *visitor, struct slice fields, stru
     json_object_set_new(hello, "dev", json_stringn(visitor->device.data, visitor->device.len));
     json_object_set_new(hello, "ua", json_stringn(visitor->agent.data, visitor->agent.len));
     if (last.len == 0 || resume(json_object_get(hello, "pos"), last)) return hello;
-    (void)fault_set(fault, FAULT_FIELD, "Last-Event-ID is not from a stream of these fields");
+    (void)fault_set(fault, FAULT_FIELD,
+                    "Last-Event-ID does not belong to a stream with these parameters");
     json_decref(hello);
     return NULL;
 }

@@ -320,7 +320,7 @@ static int errand_admit(struct pending_errand *pending, struct fault *fault)
     struct slice payer = errand_payer(&pending->permit, buf_bytes(&pending->user));
     if (pending->budget != NULL) {
         if (slice_equal(payer, budget_owner(pending->budget))) return 0;
-        (void)fault_set(fault, FAULT_DENIED, "this webhook was adopted, and has a new secret");
+        (void)fault_set(fault, FAULT_DENIED, "this webhook was adopted and has a new secret");
         return ERR_REJECTED;
     }
     pending->budget = budget_open(pending->worker, payer);

@@ -116,7 +116,8 @@ int attach_files(struct task *task, struct send *send, struct fault *fault)
     if (event_beside(&record, "media", &media)) collect(task, media, &files);
     if (files.count == 0) return 0;
     if (send->mentions.count + files.count > RECORD_TAGS_MAX)
-        return fault_set(fault, FAULT_FIELD, "ment and media may have %d users and files in all",
+        return fault_set(fault, FAULT_FIELD,
+                         "ment and media can list at most %d users and files in total",
                          RECORD_TAGS_MAX);
 
     read_files(task, &files);
@@ -138,5 +139,5 @@ int attach_files(struct task *task, struct send *send, struct fault *fault)
         return -1;
     }
     if (send->refused != 0 || describe(send, media, &files)) return 0;
-    return fault_set(fault, FAULT_BIG, "the message and what it says of its files are too long");
+    return fault_set(fault, FAULT_BIG, "the message and its file metadata are too large");
 }

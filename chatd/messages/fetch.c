@@ -74,9 +74,9 @@ bool message_fetch(struct task *task, struct message_fetch *fetch, struct fault 
     bool other = fetch->any_kind && message->kind != EVENT_MSG && event_posted(message);
     if (fetch->seq < room_first_visible(room, fetch->user) ||
         (other && room_hides(room, fetch->user, message->kind, message->ref)))
-        return refuse(fetch, fault, FAULT_NOCHAT, "is the seq of an event that you cannot read");
+        return refuse(fetch, fault, FAULT_NOCHAT, "refers to an event that you cannot read");
     if (message->seq == 0)
-        return refuse(fetch, fault, FAULT_GONE, "is the seq of an event that is no longer kept");
+        return refuse(fetch, fault, FAULT_GONE, "refers to an event that is no longer retained");
     if (message->kind != EVENT_MSG && !other)
         return refuse(fetch, fault, FAULT_FIELD, "must be the seq of a message");
 
@@ -84,6 +84,6 @@ bool message_fetch(struct task *task, struct message_fetch *fetch, struct fault 
     if (err != 0) return fail(fault, err);
     /* If the edit is erased, the message was deleted after it was read. */
     if ((message->flags | fetch->edit.flags) & RECORD_ERASED)
-        return refuse(fetch, fault, FAULT_GONE, "is the seq of a deleted message");
+        return refuse(fetch, fault, FAULT_GONE, "refers to a deleted message");
     return true;
 }

@@ -53,7 +53,8 @@ int forward_copy(struct task *task, struct send *send, struct fault *fault)
     if (call_seat(&call, original.chat) != NULL)
         found = message_fetch(task, &original, fault);
     else
-        (void)fault_set(fault, FAULT_QUOTA, "%d chats are in use on this connection", SEATS_MAX);
+        (void)fault_set(fault, FAULT_QUOTA,
+                        "this connection has reached its limit of %d chats in use", SEATS_MAX);
     call_end(&call);
 
     if (!found) {

@@ -41,7 +41,8 @@ static void ment_read(struct args *args, const struct value *list, struct mentio
         bool all =
             slice_equal(id, slice_str(MENTION_ALL)) || slice_equal(id, slice_str(MENTION_HERE));
         if (!all && !id_valid(id)) {
-            args_refuse(args, "ment", "must have ids of users, " MENTION_ALL " or " MENTION_HERE);
+            args_refuse(args, "ment",
+                        "must contain only user ids, " MENTION_ALL " or " MENTION_HERE);
             return;
         }
         if (!all) mentions_add(mentions, id);
@@ -59,7 +60,7 @@ static void media_read(struct args *args, const struct value *list, struct buf *
     if (sound && list->text.len <= MEDIA_BYTES_MAX)
         out_key_raw(out, "media", list->text);
     else
-        args_refuse(args, "media", "must be an array of at most 10 objects, 16384 bytes in all");
+        args_refuse(args, "media", "must be an array of at most 10 objects, 16384 bytes in total");
 }
 
 struct mentions metadata_read(struct op *op, struct args *args, struct buf *out)

@@ -207,7 +207,7 @@ static int precheck_folded(struct rpc *rpc)
 {
     struct hist_request request = read_request(rpc->args);
     if (request.thread > 0 && (request.around > 0 || request.at_ms > 0 || request.to > 0))
-        return rpc_bad_field(rpc, "th", "goes with from, limit and back alone");
+        return rpc_bad_field(rpc, "th", "can be combined only with from, limit and back");
     return rpc_enter_chat(rpc, request.chat);
 }
 
@@ -224,8 +224,8 @@ const struct op_row HIST_OPS[] = {
      .run = op_hist_folded,
      .flags = OP_LARGE,
      .allow = ALLOW_MEMBERS,
-     .does = "Reads a page of a chat's events, always in the order of `s`. With `fold` it returns "
-             "the messages as they are now, see Messages.",
+     .does = "Returns a page of a chat's events, always in ascending order of `s`. With `fold`, it "
+             "returns the messages in their current state; see [History](PROTOCOL.md#history).",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          OPTIONAL("from", SEQ, "the first event to return; with `back`, the last one"),

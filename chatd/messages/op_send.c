@@ -19,9 +19,9 @@ static struct chat_pos read_original(struct args *args)
     struct slice chat = value_string(value_member(fwd, "c"));
     int64_t seq = value_integer(value_member(fwd, "s"));
     if (seq <= 0 || chat_parse(chat, NULL, NULL) == CHAT_INVALID)
-        args_refuse(args, "fwd", "must name a message by its chat c and its seq s");
+        args_refuse(args, "fwd", "must identify a message by its chat c and its seq s");
     else if (arg_given(args, "b") || arg_given(args, "media"))
-        args_refuse(args, "fwd", "stands in place of b and media");
+        args_refuse(args, "fwd", "cannot be combined with b or media");
     return args_failed(args) ? (struct chat_pos){0} : (struct chat_pos){chat, (uint64_t)seq};
 }
 
@@ -31,7 +31,7 @@ static void check_toggle(enum event_kind kind, const struct op *op, struct args 
     const struct value *body = value_member(op->args, "b"), *on = value_member(body, "on");
     struct slice emoji = value_string(value_member(body, "e"));
     if (kind == EVENT_REACT && (emoji.len == 0 || emoji.len > REACTION_BYTES_MAX))
-        args_refuse(args, "b.e", "must be an emoji, 1 to 64 bytes");
+        args_refuse(args, "b.e", "must be an emoji of 1 to 64 bytes");
     if (on != NULL && !value_is_bool(on)) args_refuse(args, "b.on", "must be true or false");
 }
 
@@ -53,7 +53,7 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
 {
     struct slice chat = arg_text(args, "c"), key = arg_text(args, "key");
     uint64_t n = key.len > 0 ? 1 : (uint64_t)arg_number(args, "n");
-    if (key.len > 0 && arg_given(args, "n")) args_refuse(args, "key", "stands in place of n");
+    if (key.len > 0 && arg_given(args, "n")) args_refuse(args, "key", "cannot be combined with n");
     enum event_kind kind = KINDS[arg_choice(args, "k")];
     seq_t re = (seq_t)arg_number(args, "re"), thread = (seq_t)arg_number(args, "th");
     struct chat_pos original = read_original(args);
@@ -62,8 +62,8 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     struct slice body = needs_body || arg_given(args, "b") ? arg_text(args, "b") : slice_str("");
     int64_t if_head = arg_number(args, "if_head");
     if (kind != EVENT_MSG && kind != EVENT_NONE) {
-        if (thread != 0) args_refuse(args, "th", "is for messages alone");
-        if (original.seq != 0) args_refuse(args, "fwd", "is for messages alone");
+        if (thread != 0) args_refuse(args, "th", "is allowed only for messages");
+        if (original.seq != 0) args_refuse(args, "fwd", "is allowed only for messages");
         if (re == 0 && kind != EVENT_CALL) args_refuse(args, "re", "must be the seq of a message");
     }
     if (kind == EVENT_REACT || kind == EVENT_PIN) check_toggle(kind, op, args);
@@ -113,7 +113,8 @@ static struct seat *admit(struct send *send, const struct args *args, struct fau
         return NULL;
     struct seat *seat = call_seat(&send->call, chat);
     if (seat == NULL) {
-        (void)fault_set(fault, FAULT_QUOTA, "%d chats are in use on this connection", SEATS_MAX);
+        (void)fault_set(fault, FAULT_QUOTA,
+                        "this connection has reached its limit of %d chats in use", SEATS_MAX);
         return NULL;
     }
     sends_add(&seat->sends, &send->sending);
@@ -146,18 +147,17 @@ const struct op_row SEND_OPS[] = {
     {.name = "send",
      .start = op_send,
      .flags = OP_OWN_RATE,
-     .does = "Sends a message, or changes the one that `re` names with `edit`, `del`, `react` or "
-             "`pin`. `ok` means that a majority has it on disk. The first message to `d/<a>/<b>` "
-             "creates that chat.",
+     .does = "Sends a message, or changes the message `re` with `edit`, `del`, `react` or `pin`. "
+             "`ok` means that a majority of the replicas have it on disk. The first message to "
+             "`d/<a>/<b>` creates that chat.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          REQUIRED("n", INT, "this device's next number in this chat: 1, 2, 3 ...", .min = 1),
-         OPTIONAL(
-             "key", STRING,
-             "in place of `n`, for programs that keep no numbers: any text that identifies the "
-             "message. A user's sends with the same `key` in a chat are one message, from "
-             "whichever device",
-             .max = SEND_KEY_BYTES_MAX),
+         OPTIONAL("key", STRING,
+                  "an idempotency key, instead of `n`, for programs that keep no counter: any text "
+                  "that identifies the message. A user's sends with the same `key` in a chat count "
+                  "as one message, from any device",
+                  .max = SEND_KEY_BYTES_MAX),
          REQUIRED("k", CHOICE,
                   "`msg`, `edit`, `del`, `react`, `pin`, `call`, or `void`, which stores nothing "
                   "but uses up the number",
@@ -170,8 +170,8 @@ const struct op_row SEND_OPS[] = {
                   "`void`",
                   .max = BODY_BYTES_MAX),
          OPTIONAL("re", SEQ,
-                  "the message that it changes or answers; `del` also takes a call, reaction, pin "
-                  "or edit",
+                  "the message that it changes or replies to; `del` also accepts a call, reaction, "
+                  "pin or edit",
                   .min = 1),
          OPTIONAL("th", SEQ, "reply in the thread of this message, which is not itself in a thread",
                   .min = 1),
@@ -182,19 +182,20 @@ const struct op_row SEND_OPS[] = {
              "and admins may use them",
              .max = RECORD_TAGS_MAX),
          OPTIONAL("media", CUSTOM("object[]"),
-                  "what a `msg` shows beside its text, 16 KiB in all; a file is named by its `id`, "
-                  "see Files",
+                  "the attachments of a `msg`, 16 KiB in total; refer to a file by its `id`, see "
+                  "[Files](PROTOCOL.md#files)",
                   .max = MEDIA_MAX),
          OPTIONAL("fwd", CUSTOM("object"),
-                  "in place of `b` and `media`: copy the text and media of a message that the user "
-                  "can read, `{\"c\":\"<CHAT>\",\"s\":1}`"),
+                  "instead of `b` and `media`: forward the text and media of a message that the "
+                  "user can read, `{\"c\":\"<CHAT>\",\"s\":1}`"),
          OPTIONAL("if_head", SEQ, "send only if this is the chat's last event", .absent = -1)),
-     .answers =
-         FIELDS(MAYBE("s", "seq", "its event; missing for `void`"),
-                MAYBE("o", "int", "`o` of the event; missing if the event is no longer kept"),
-                MAYBE("ts", "time", "`ts` of the event; missing if `o` is"),
-                MAYBE("h", "string", "hash of the chat up to the event; missing if `o` is"),
-                MAYBE("dup", "bool", "`true`: it was sent before, and this was the outcome")),
+     .answers = FIELDS(
+         MAYBE("s", "seq", "its event; missing for `void`"),
+         MAYBE("o", "int", "`o` of the event; missing if the event is no longer retained"),
+         MAYBE("ts", "time", "`ts` of the event; missing if `o` is"),
+         MAYBE("h", "string", "hash of the chat up to the event; missing if `o` is"),
+         MAYBE("dup", "bool",
+               "`true`: this is a duplicate, and the response is that of the original send")),
      .example = "{\"c\":\"<CHAT>\",\"n\":1,\"k\":\"msg\",\"b\":{\"text\":\"hello\"}}",
      .answer = "{\"s\":1,\"o\":1,\"ts\":1790000000123,\"h\":\"9c41d6a01b2c3d4e\"}"},
     {0},

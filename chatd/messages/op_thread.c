@@ -25,7 +25,7 @@ static int find_thread(struct rpc *rpc, bool may_be_expired, struct thread_id *t
     if (next_record(&rows, &root) && root.seq == thread->root && root.kind == EVENT_MSG &&
         (root.flags & RECORD_LISTED) == 0)
         return 0;
-    return rpc_bad_field(rpc, "th", "must be the seq of a message that is in no thread itself");
+    return rpc_bad_field(rpc, "th", "must be the seq of a message that is not itself in a thread");
 }
 
 static int mark_read(struct rpc *rpc, struct thread_id thread, seq_t read)
@@ -76,7 +76,7 @@ static int op_thread_mark(struct rpc *rpc)
     if (client_level(rpc->task->client) < LEVEL_THREAD_READS) return ERR_LEVEL;
     int err = find_thread(rpc, true, &thread, &head);
     if (err != 0) return err;
-    if (read > head) return rpc_bad_field(rpc, "read", "must not be above the chat's head");
+    if (read > head) return rpc_bad_field(rpc, "read", "must not be greater than the chat's head");
     return mark_read(rpc, thread, read);
 }
 

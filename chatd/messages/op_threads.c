@@ -28,7 +28,7 @@ static int read_cursor(struct rpc *rpc, struct followed *after)
     *after = (struct followed){0};
     if (from.len == 0) return 0;
     if (time_ms <= 0 || *end != '/' || !followed_key_read(slice_str(end + 1), after))
-        return rpc_bad_field(rpc, "from", "must be next of the page before");
+        return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
     after->time_ms = time_ms;
     return 0;
 }

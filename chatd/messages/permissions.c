@@ -8,9 +8,11 @@ const struct permission *send_permission(enum event_kind kind)
         [EVENT_MSG] = ALLOW_WRITERS,
         [EVENT_EDIT] = ALLOW_WRITERS,
         [EVENT_DEL] = ALLOW_MEMBERS,
-        [EVENT_REACT] = ALLOW(MEMBER, MEMBER, MEMBER, "readers do not react"),
-        [EVENT_PIN] = ALLOW(MEMBER, ADMIN, MEMBER, "your role does not pin here"),
-        [EVENT_CALL] = ALLOW(MEMBER, ADMIN, MEMBER, "your role does not call here"),
+        [EVENT_REACT] = ALLOW(MEMBER, MEMBER, MEMBER, "readers cannot add reactions"),
+        [EVENT_PIN] = ALLOW(MEMBER, ADMIN, MEMBER,
+                            "your role does not allow you to pin messages in this chat"),
+        [EVENT_CALL] =
+            ALLOW(MEMBER, ADMIN, MEMBER, "your role does not allow you to join calls in this chat"),
         [EVENT_NONE] = ALLOW_MEMBERS,
     };
     return &BY_KIND[kind];
@@ -40,17 +42,17 @@ struct fault target_fault(enum event_kind kind)
         case EVENT_MSG:
             return (struct fault){
                 .kind = FAULT_FIELD,
-                .msg = "th must be the seq of a message that is in no thread itself"};
+                .msg = "th must be the seq of a message that is not itself in a thread"};
         case EVENT_EDIT:
             return (struct fault){.kind = FAULT_DENIED,
-                                  .msg = "only messages are edited, by their authors"};
+                                  .msg = "you can edit only messages, and only your own"};
         case EVENT_DEL:
-            return (struct fault){
-                .kind = FAULT_DENIED,
-                .msg =
-                    "only what a member sent can be deleted, by its author, an owner or an admin"};
+            return (struct fault){.kind = FAULT_DENIED,
+                                  .msg =
+                                      "only something that a member sent can be deleted, and only "
+                                      "by its author, the owner or an admin"};
         default:
             return (struct fault){.kind = FAULT_DENIED,
-                                  .msg = "only messages take reactions and pins"};
+                                  .msg = "only messages can have reactions or be pinned"};
     }
 }

@@ -72,20 +72,19 @@ struct fault send_block_fault(const struct send *send)
     if (session != NULL && session->person != NULL &&
         (block_known(session->person, a) || block_known(session->person, b)))
         return (struct fault){.kind = FAULT_DENIED,
-                              .msg = "you have blocked this user: unblock them to write"};
-    return (struct fault){.kind = FAULT_DENIED, .msg = "you cannot write to this user"};
+                              .msg = "you have blocked this user: unblock them to send a message"};
+    return (struct fault){.kind = FAULT_DENIED, .msg = "you cannot send messages to this user"};
 }
 
 static struct fault refused_fault(const struct send *send, enum send_refused refused)
 {
     static const struct fault FAULTS[] = {
-        [SEND_NO_ORIGINAL] = {FAULT_GONE, .msg = "the message to be forwarded is deleted"},
-        [SEND_NOT_READ] = {FAULT_NOCHAT, .msg = "you cannot read the message to be forwarded"},
+        [SEND_NO_ORIGINAL] = {FAULT_GONE, .msg = "the message to forward has been deleted"},
+        [SEND_NOT_READ] = {FAULT_NOCHAT, .msg = "you cannot read the message to forward"},
         [SEND_NO_EVENT] = {FAULT_FIELD, .msg = "re must be the seq of a message"},
         [SEND_NO_THREAD] = {FAULT_FIELD, .msg = "th must be the seq of a message"},
-        [SEND_NO_FILE] = {FAULT_FIELD,
-                          .msg = "media names a file that is not there, not whole, or not of "
-                                 "this chat"},
+        [SEND_NO_FILE] = {FAULT_FIELD, .msg = "media refers to a file that does not exist, is not "
+                                              "fully uploaded, or belongs to another chat"},
     };
     if (refused != SEND_SILENCED) return FAULTS[refused];
     return (struct fault){.kind = FAULT_MUTED, .until_ms = send->sender.silenced_until_ms};
@@ -105,10 +104,10 @@ struct fault send_check_fault(const struct send *send, unsigned failed)
         /* The check may be that of an earlier attempt, which this one repeats as a void. */
         fault.kind = FAULT_HEAD;
         if (send->if_head >= 0)
-            (void)fault_set(&fault, FAULT_HEAD, "the chat's head is not %lld any more",
+            (void)fault_set(&fault, FAULT_HEAD, "the chat's head is no longer %lld",
                             (long long)send->if_head);
     } else if (send->kind == EVENT_NONE) {
-        (void)fault_set(&fault, FAULT_GONE, "what was sent under this number was refused");
+        (void)fault_set(&fault, FAULT_GONE, "the earlier send with this number was rejected");
     } else if (!has_target) {
         (void)fault_set(&fault, FAULT_FIELD, "re must be the seq of an event");
     } else if (failed == TARGET_EXISTS) {
@@ -116,7 +115,8 @@ struct fault send_check_fault(const struct send *send, unsigned failed)
     } else if (failed == TARGET_ALLOWED || send->kind == EVENT_MSG) {
         fault = target_fault(send->kind);
     } else {
-        (void)fault_set(&fault, FAULT_BIG, "a message has %d edits, reactions and pins at most",
+        (void)fault_set(&fault, FAULT_BIG,
+                        "a message can have at most %d edits, reactions and pins",
                         ERASE_DEPENDENTS_MAX);
     }
     return fault;

@@ -100,7 +100,7 @@ static void refuse_reused(struct send *send)
 {
     struct fault fault = {.kind = FAULT_REUSED};
     if (send->commit.key_attempts > 0)
-        (void)fault_set(&fault, FAULT_REUSED, "key was used before, for another message");
+        (void)fault_set(&fault, FAULT_REUSED, "key was already used for a different message");
     send_refuse(send, &fault, true);
 }
 

@@ -119,14 +119,16 @@ static void look_up(struct task *task, struct send *send)
 static int check_limits(struct send *send, struct room *room, struct fault *fault)
 {
     if (send->mentions.all && !may_mention_all(send->sender.role, room->members_count))
-        return fault_set(fault, FAULT_DENIED,
-                         "owners and admins mention everybody in groups of over %d members",
-                         MENTION_ALL_MEMBERS_MAX);
+        return fault_set(
+            fault, FAULT_DENIED,
+            "only the owner and admins can mention everyone in a group of more than %d members",
+            MENTION_ALL_MEMBERS_MAX);
     if (send->kind != EVENT_MSG || send->sender.role >= ROLE_ADMIN) return 0;
     uint32_t after_ms = pace_ask(room, send_user(send), send_producer(send), send->n);
     send->sender.paced = after_ms == 0;
     if (send->sender.paced) return 0;
-    (void)fault_set(fault, FAULT_RATE, "members write once in %u s here", room->about.rules.pace_s);
+    (void)fault_set(fault, FAULT_RATE, "slow mode is on: members can send one message every %u s",
+                    room->about.rules.pace_s);
     fault->after_ms = after_ms;
     return -1;
 }

@@ -95,7 +95,7 @@ static int op_report_close(struct rpc *rpc)
         err = db_commit(txn);
         if (err != ERR_REJECTED) return err; /* Otherwise another administrator was faster. */
     }
-    return rpc_fail(rpc, FAULT_GONE, "no report has this id, or it is closed");
+    return rpc_fail(rpc, FAULT_GONE, "no such report, or it is already closed");
 }
 
 static const struct field PAGE_FIELDS[] = {

@@ -25,7 +25,7 @@ static int op_user_silence(struct rpc *rpc)
     db_set(txn, slice_str(USER_SILENCE), (struct slice){value, sizeof(value)});
     err = db_commit(txn);
     if (err != ERR_REJECTED) return err;
-    return rpc_fail(rpc, FAULT_DENIED, "operators alone silence administrators");
+    return rpc_fail(rpc, FAULT_DENIED, "only an operator can silence an administrator");
 }
 
 const struct op_row SILENCE_OPS[] = {

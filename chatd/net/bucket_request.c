@@ -100,14 +100,15 @@ static void report_failure(struct s3 *s3, int status, const char *why, const cha
     s3->failures++;
     if (env_now_ms(s3->env) < s3->quiet_ms) return;
     s3->quiet_ms = env_now_ms(s3->env) + QUIET_MS;
-    diag_warn(s3->diag, "files", "the S3 store fails status=%d reason=\"%.200s%s%.200s\"", status,
+    diag_warn(s3->diag, "files", "S3 request failed status=%d reason=\"%.200s%s%.200s\"", status,
               why, more[0] != '\0' ? ": " : "", more);
 }
 
 bool s3_is_set(struct s3 *s3)
 {
     if (s3->bucket->origin == NULL)
-        report_failure(s3, 0, "files lie in a bucket, and s3 = URL is not set here", "");
+        report_failure(
+            s3, 0, "files are stored in a bucket, but s3 = URL is not set on this front-end", "");
     return s3->bucket->origin != NULL;
 }
 

@@ -84,7 +84,8 @@ int fetch_ask(struct fetch *fetch, const struct fetch_request *request, struct b
     curl_off_t took_us = 0;
     if (!fetch_allowed(request->url) || fetch->left_ms <= 0) {
         snprintf(why, FETCH_WHY_BYTES, "%s",
-                 fetch->left_ms > 0 ? "neither https nor on this machine" : "it took too long");
+                 fetch->left_ms > 0 ? "the URL must use https or point to this machine"
+                                    : "the request timed out");
         return -1;
     }
     fetch->body = body;
@@ -97,7 +98,7 @@ int fetch_ask(struct fetch *fetch, const struct fetch_request *request, struct b
     fetch->left_ms -= (long)(took_us / 1000);
     if (code == CURLE_OK) return (int)status;
     snprintf(why, FETCH_WHY_BYTES, "%s",
-             code == CURLE_WRITE_ERROR ? "the answer is too long"
+             code == CURLE_WRITE_ERROR ? "the response is too large"
              : reason[0] != '\0'       ? reason
                                        : curl_easy_strerror(code));
     return -1;

@@ -93,9 +93,9 @@ const char *http_head_stranger(struct slice text)
 {
     const char *bytes = text.data;
     if (text.len == 0 || is_token_char(bytes[0])) return NULL;
-    if (bytes[0] == 0x16) return "this port speaks HTTP without TLS";
-    if (bytes[0] == 0) return "the PROXY protocol is not expected here";
-    return "this is not HTTP";
+    if (bytes[0] == 0x16) return "this port serves plain HTTP, not TLS";
+    if (bytes[0] == 0) return "this port does not accept the PROXY protocol";
+    return "this is not an HTTP request";
 }
 
 /* ---- the request line ---- */
@@ -162,9 +162,9 @@ static int read_request_line(struct slice line, struct http_head *head, const ch
     const char *text = line.data;
     const char *first = memchr(text, ' ', line.len);
     const char *last = memrchr(text, ' ', line.len);
-    *why = "the PROXY protocol is not expected here";
+    *why = "this port does not accept the PROXY protocol";
     if (slice_starts(line, "PROXY ")) return 400;
-    *why = "the first line is not that of a request";
+    *why = "the request line is malformed";
     if (first == NULL || first == last) return 400;
     struct slice method = slice_range(line, 0, (size_t)(first - text));
     struct slice version = slice_range(line, (size_t)(last + 1 - text), line.len);
@@ -172,11 +172,11 @@ static int read_request_line(struct slice line, struct http_head *head, const ch
     if (!is_token(method) || version.len != 8 || memcmp(digits, "HTTP/", 5) != 0 ||
         !is_digit(digits[5]) || digits[6] != '.' || !is_digit(digits[7]))
         return 400;
-    *why = "HTTP/1.1 is spoken here";
+    *why = "this server requires HTTP/1.1";
     if (digits[5] != '1') return 505;
     head->http_1_0 = digits[7] == '0';
     head->method = method_of(method);
-    *why = "the request's target is malformed";
+    *why = "the request target is malformed";
     return read_target(slice_range(line, (size_t)(first + 1 - text), (size_t)(last - text)), head)
                ? 0
                : 400;
@@ -208,7 +208,7 @@ static bool is_host(struct slice host)
 static int keep_field(struct http_head *head, enum http_name name, struct slice value,
                       const char **why)
 {
-    *why = "a header is there twice";
+    *why = "duplicate header";
     if (KINDS[name].once && http_head_field(head, name).data != NULL) return 400;
     *why = "too many headers";
     if (head->fields_count == HTTP_FIELDS_MAX) return 431;
@@ -238,11 +238,11 @@ static int judge_fields(struct http_head *head, const char **why)
 {
     struct slice host = http_head_field(head, HTTP_HOST);
     struct slice length = http_head_field(head, HTTP_CONTENT_LENGTH);
-    *why = "HTTP/1.1 needs one valid Host";
+    *why = "HTTP/1.1 requires exactly one valid Host header";
     if (host.data == NULL && !head->http_1_0) return 400;
     if (host.data != NULL && !is_host(host)) return 400;
     if (head->host.data == NULL) head->host = host;
-    *why = "the length of the body is malformed";
+    *why = "the Content-Length header is malformed";
     if (length.data == NULL) return 0;
     if (length.len == 0 || !is_digits(length)) return 400;
     /* Two lengths: whoever chose the other one would see another request (section 6.3). */

@@ -47,11 +47,11 @@ static const char *judge(const X509 *x509, int64_t now_ms, char date[CERT_DATE_B
 {
     date[0] = '\0';
     if (X509_check_purpose((X509 *)(uintptr_t)x509, X509_PURPOSE_SSL_SERVER, 0) != 1)
-        return "this certificate is not for servers";
+        return "this is not a server certificate";
     if (now_ms >= cert_from_ms(x509) && now_ms < cert_until_ms(x509)) return NULL;
     bool ended = now_ms >= cert_until_ms(x509);
     cert_date(ended ? cert_until_ms(x509) : cert_from_ms(x509), date);
-    return ended ? "this certificate ended on " : "this certificate begins on ";
+    return ended ? "this certificate expired on " : "this certificate is not valid until ";
 }
 
 /* ---- the connections ---- */
@@ -107,7 +107,7 @@ int https_load(struct https *https, const char *cert_path, const char *key_path,
     int rv = cert_read(cert_path, &chain, why);
     if (rv == 0) rv = cert_read_key(key_path, &key, why);
     if (rv != 0) goto free_files;
-    if (!order(chain, key)) wrong = "this certificate and the key do not belong together";
+    if (!order(chain, key)) wrong = "this certificate does not match the private key";
     if (wrong == NULL) wrong = judge(sk_X509_value(chain, 0), now_ms, date);
     if (wrong == NULL) {
         *until_ms = cert_until_ms(sk_X509_value(chain, 0));

@@ -161,7 +161,7 @@ static void errand_end(struct asker *asker, struct errand *errand, CURLcode code
         request->why[0] = '\0';
     else if (errand->refused)
         snprintf(request->why, sizeof(request->why),
-                 "the address is not on the public internet, or not https; see reach");
+                 "the URL is not https or not on the public internet; see the reach option");
     else if (request->why[0] == '\0')
         snprintf(request->why, sizeof(request->why), "%s", curl_easy_strerror(code));
     DL_DELETE(asker->under_way, errand);

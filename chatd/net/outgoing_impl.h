@@ -8,7 +8,7 @@
 
 #include "chatd/net/outgoing.h"
 
-#define OUTGOING_STOPS "this front-end stops" /* Why a request was given up. */
+#define OUTGOING_STOPS "this front-end is shutting down" /* Why a request was given up. */
 
 /* A request under way, or one that waits. */
 struct errand {

@@ -79,13 +79,15 @@ static enum MHD_Result send_on(const struct plain *plain, struct MHD_Connection 
     const char *host =
         MHD_lookup_connection_value(connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_HOST);
     int bytes = host == NULL ? 0 : host_bytes(host);
-    if (bytes == 0) return refuse(connection, MHD_HTTP_BAD_REQUEST, "one valid Host is needed\n");
+    if (bytes == 0)
+        return refuse(connection, MHD_HTTP_BAD_REQUEST,
+                      "exactly one valid Host header is required\n");
     if (plain->tls_port != 443) snprintf(port, sizeof(port), ":%u", plain->tls_port);
     int len = snprintf(location, sizeof(location), "https://%.*s%s%s", bytes, host, port,
                        target[0] == '/' ? target : "/");
     if ((size_t)len >= sizeof(location))
-        return refuse(connection, MHD_HTTP_URI_TOO_LONG, "this address is too long\n");
-    return reply(connection, MHD_HTTP_PERMANENT_REDIRECT, location, "https, please\n", 14);
+        return refuse(connection, MHD_HTTP_URI_TOO_LONG, "the URL is too long\n");
+    return reply(connection, MHD_HTTP_PERMANENT_REDIRECT, location, "redirecting to https\n", 14);
 }
 
 /* The target as it was sent: what MHD hands on later is decoded, and has no query. */

@@ -71,7 +71,7 @@ static void judge_silence(struct conn *conn, uint64_t now_ms)
     bool ask = silent_ms >= ping_ms && !conn->times.pinged;
     if (silent_ms >= t->limits.silent_ms) {
         t->stats.silent++;
-        conn_close(conn, CLOSE_SILENT, "nothing heard");
+        conn_close(conn, CLOSE_SILENT, "idle timeout");
     } else if (ask || now_ms - conn->times.said_ms >= t->limits.ping_ms) {
         conn->times.pinged = conn_send(conn, t->ping) == 0; /* Full: next time. */
     }
@@ -118,7 +118,7 @@ static void drain_some(struct transport *t, unsigned tick_ms)
     for (struct conn *conn = t->conns.first; conn != NULL && t->drain.credit >= 1000;
          conn = conn->next) {
         if (conn->phase != CONN_OPEN) continue;
-        conn_close(conn, CLOSE_DRAIN, "moving on");
+        conn_close(conn, CLOSE_DRAIN, "the server is shutting down");
         t->drain.credit -= 1000;
     }
     if (t->drain.credit > 1000) t->drain.credit = 1000; /* Nobody left to spend it on. */

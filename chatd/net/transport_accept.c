@@ -90,10 +90,10 @@ static void refuse(struct transport *t, int fd, const char *status)
 static int judge(struct conn *conn, const char **why)
 {
     const struct transport *t = conn->t;
-    *why = "no room for more connections";
+    *why = "too many connections";
     if (t->conns.sockets - t->door.refusals > t->limits.conns_max)
         return 503; /* conn is in sockets. */
-    *why = "too many unfinished requests of one address";
+    *why = "too many unfinished requests from this address";
     return handshake_begin(conn) ? 0 : 429;
 }
 

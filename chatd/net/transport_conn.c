@@ -281,7 +281,7 @@ void conn_close(struct conn *conn, enum close_code code, const char *reason)
 void conn_abort(struct conn *conn)
 {
     conn_drop_queue(conn);
-    conn_close(conn, CLOSE_FULL, "this user's connections hold too much memory");
+    conn_close(conn, CLOSE_FULL, "this user's connections use too much memory");
     if (conn->inner != NULL) return;
     (void)!conn_flush(conn); /* A client that is reading learns why. */
     conn_destroy(conn);
@@ -326,7 +326,7 @@ void conn_received(struct conn *conn, struct slice piece, bool last, uint64_t re
     if (conn->phase != CONN_OPEN) return; /* After our close frame nothing counts. */
     if (remaining > CLIENT_FRAME_BYTES_MAX ||
         conn->rx.len + piece.len + remaining > CLIENT_FRAME_BYTES_MAX) {
-        conn_close(conn, CLOSE_TOO_BIG, "a frame may have 64 KiB");
+        conn_close(conn, CLOSE_TOO_BIG, "a frame must not exceed 64 KiB");
         return;
     }
     if (last && conn->rx.len == 0) {

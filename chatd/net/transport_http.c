@@ -37,7 +37,7 @@ void http_refuse(struct conn *conn, int status, const char *why)
 void http_late(struct conn *conn)
 {
     if (conn->rx.len > 0)
-        http_refuse(conn, 408, "the request took too long");
+        http_refuse(conn, 408, "the request timed out");
     else
         conn_destroy(conn); /* Browsers open sockets that they may never need. */
 }
@@ -51,7 +51,7 @@ unsigned http_limit_ms(const struct conn *conn)
 
 /* ---- upgrades ---- */
 
-static const char WHY_ORIGIN[] = "this origin is not allowed: chatd's origin names those that are";
+static const char WHY_ORIGIN[] = "this origin is not allowed: add it to chatd's origin option";
 
 /* A browser says on whose page the script runs that asks; other programs say nothing. */
 static bool origin_allowed(const struct transport *t, const struct http_head *head)
@@ -90,11 +90,11 @@ static bool is_ws_key(struct slice key)
 static int judge_websocket(const struct transport *t, const struct http_head *head,
                            const char **why)
 {
-    *why = "going away, connect elsewhere";
+    *why = "this server is shutting down: connect to another one";
     if (t->drain.on) return 503;
-    *why = "WebSockets are at /ws";
+    *why = "the WebSocket endpoint is /ws";
     if (strcmp(head->path, "/ws") != 0) return 404;
-    *why = "the version of WebSockets must be 13";
+    *why = "Sec-WebSocket-Version must be 13";
     if (!slice_equal(http_head_field(head, HTTP_WS_VERSION), slice_str("13"))) return 426;
     *why = "Sec-WebSocket-Key must be 16 bytes in base64";
     if (!is_ws_key(http_head_field(head, HTTP_WS_KEY))) return 400;
@@ -146,12 +146,14 @@ static int judge_form(const struct http_head *head, const char **why)
     bool post = head->method == HTTP_POST && (is_api(head) || is_hook(head));
     bool patch = head->method == HTTP_PATCH && is_files(head);
     bool drop = head->method == HTTP_DELETE && is_files(head);
-    *why = "only GET and HEAD; POST under /v1/ and /hooks/, PATCH and DELETE under /v1/files/";
+    *why =
+        "method not allowed: use GET or HEAD, POST under /v1/ and /hooks/, or PATCH and DELETE "
+        "under /v1/files/";
     if (head->method > HTTP_OPTIONS && !post && !patch && !drop) return 405;
-    *why = "no transfer encodings";
+    *why = "Transfer-Encoding is not supported";
     if (http_head_field(head, HTTP_TRANSFER_ENCODING).data != NULL) return 501;
     if (patch) return 0;
-    *why = post ? "a body may have 64 KiB" : "no bodies";
+    *why = post ? "the request body must not exceed 64 KiB" : "this request must not have a body";
     return body_bytes(head) > (post ? CLIENT_FRAME_BYTES_MAX : 0) ? 413 : 0;
 }
 
@@ -159,7 +161,9 @@ static int judge_request(const struct transport *t, const struct http_head *head
 {
     *why = WHY_ORIGIN;
     if (is_api(head) && !origin_allowed(t, head)) return 403;
-    *why = "a WebSocket: behind a proxy, HTTP/1.1, Upgrade and Connection must be passed on";
+    *why =
+        "expected a WebSocket upgrade: a proxy must use HTTP/1.1 and forward the Upgrade and "
+        "Connection headers";
     return head->method != HTTP_OPTIONS && strcmp(head->path, "/ws") == 0 ? 426 : 0;
 }
 
@@ -320,7 +324,7 @@ static void send_to_tls(struct conn *conn, const struct http_head *head)
     struct slice host = head->host.data == NULL ? slice_str("") : head->host;
     buf_printf(&conn->http->fields, "location: https://%.*s/\r\n", (int)host.len,
                (const char *)host.data);
-    http_refuse(conn, host.len > 0 ? 308 : 400, "https is spoken here");
+    http_refuse(conn, host.len > 0 ? 308 : 400, "this port requires https");
 }
 
 static void head_received(struct conn *conn)
@@ -401,7 +405,7 @@ static void receive_body(struct conn *conn)
     buf_put(&conn->rx, t->scratch, (size_t)got);
     t->conns.rx_bytes += (size_t)got;
     if (got == 0)
-        http_refuse(conn, 400, "the request ends within its body");
+        http_refuse(conn, 400, "the request body is incomplete");
     else if ((size_t)got == left)
         body_received(conn);
     else if (t->conns.rx_bytes > TRANSPORT_RX_BYTES_MAX)
@@ -420,7 +424,7 @@ static void receive_head(struct conn *conn)
     if (conn->rx.len == 0 && conn->http->again) {
         conn->times.since_ms = transport_now_ms(t);
         if (!conn->from.counted && !handshake_begin(conn)) {
-            http_refuse(conn, 429, "too many unfinished requests of one address");
+            http_refuse(conn, 429, "too many unfinished requests from this address");
             return;
         }
     }
@@ -430,11 +434,11 @@ static void receive_head(struct conn *conn)
     if (stranger != NULL)
         http_refuse(conn, 400, stranger);
     else if (got == 0)
-        http_refuse(conn, 400, "the request ends within its head");
+        http_refuse(conn, 400, "the request headers are incomplete");
     else if (text.len > HTTP_HEAD_BYTES_MAX && memchr(text.data, '\n', HTTP_HEAD_BYTES_MAX) == NULL)
-        http_refuse(conn, 414, "the request's target is too long");
+        http_refuse(conn, 414, "the request target is too long");
     else if (text.len > HTTP_HEAD_BYTES_MAX)
-        http_refuse(conn, 431, "the headers may have 40 KiB");
+        http_refuse(conn, 431, "the request headers must not exceed 40 KiB");
     else if (whole)
         head_received(conn);
     else if (t->conns.rx_bytes > TRANSPORT_RX_BYTES_MAX)

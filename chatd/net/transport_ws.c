@@ -85,7 +85,8 @@ static int http_callback(struct lws *wsi, enum lws_callback_reasons reason, void
 static void received(struct conn *conn, struct slice piece)
 {
     struct lws *wsi = conn->websocket->wsi;
-    if (lws_frame_is_binary(wsi)) conn_close(conn, CLOSE_UNSUPPORTED, "text frames only");
+    if (lws_frame_is_binary(wsi))
+        conn_close(conn, CLOSE_UNSUPPORTED, "only text frames are supported");
     struct websocket *ws = conn->websocket;
     struct transport *t = conn->t;
     ws->cut = lws_remaining_packet_payload(wsi) > 0;
@@ -246,7 +247,7 @@ static void first_frame(struct conn *conn)
     if (ws->tunnel == NULL)
         link_close(conn); /* What went wrong the library finds out for itself. */
     if (got == sizeof(head) && (head[1] & MASKED) == 0)
-        conn_close(conn, CLOSE_PROTOCOL, "frames of clients must be masked");
+        conn_close(conn, CLOSE_PROTOCOL, "client frames must be masked");
     (void)!lws_rx_flow_control(ws->wsi, 1);
 }
 

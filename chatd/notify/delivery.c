@@ -219,7 +219,7 @@ static void log_refusal(struct deliveries *deliveries, enum notice_way way,
     }
     (void)url_host(request->url, "http", host);
     diag_warn(&deliveries->worker->diag, "chatd",
-              "a push provider did not take a notice provider=%s host=%s status=%d reason=\"%s\"",
+              "push notification delivery failed provider=%s host=%s status=%d reason=\"%s\"",
               NOTICE_WAY_NAMES[way], host, request->status,
               request->status < 0 ? request->why : answer);
 }

@@ -30,10 +30,11 @@ void digest_write_chat(struct buf *out, const char *site, const struct news *new
 void digest_write(struct buf *out, const char *site, struct slice paragraphs, unsigned chats_count,
                   struct slice unsubscribe_link)
 {
-    buf_printf(out, "While you were away, there were messages for you in %u %s at\n%s\n\n",
-               chats_count, chats_count == 1 ? "chat" : "chats", site);
+    buf_printf(out, "While you were away, you received messages in %u %s at\n%s\n\n", chats_count,
+               chats_count == 1 ? "chat" : "chats", site);
     buf_append(out, paragraphs);
-    put(out, "-- \nThere is no other summary until you have been back. To get none at all:\n",
+    put(out,
+        "-- \nYou will not get another digest until you have been back online. To unsubscribe:\n",
         unsubscribe_link);
     buf_u8(out, '\n');
 }

@@ -67,7 +67,7 @@ static int parse_quiet_hours(struct rpc *rpc, struct prefs *prefs)
     bool shaped = quiet.len == QUIET_BYTES && text[5] == '-';
     int from = shaped ? parse_time(text) : -1, to = shaped ? parse_time(text + 6) : -1;
     if (from < 0 || to < 0)
-        return rpc_bad_field(rpc, "quiet", "must be like 22:00-07:00, or empty");
+        return rpc_bad_field(rpc, "quiet", "must be a time range such as 22:00-07:00, or empty");
     prefs->from = (uint16_t)from;
     prefs->to = (uint16_t)to;
     struct slice zone = arg_text(rpc->args, "tz");
@@ -85,7 +85,7 @@ static int write_prefs(struct rpc *rpc, const struct prefs *quiet_hours, struct 
     if (err != 0) return err;
     if (digests && address.len == 0)
         return rpc_bad_field(rpc, "mail",
-                             "needs a confirmed address, and a server that sends mails");
+                             "requires a confirmed email address and a server that sends email");
 
     struct item_view stored = find_item(rows, key);
     struct prefs before = prefs_of(stored.value);
@@ -110,7 +110,7 @@ static int op_push_set(struct rpc *rpc)
     struct prefs quiet_hours = {0};
     struct slice address;
     if (!arg_given(args, "rule") && !arg_given(args, "quiet") && !arg_given(args, "mail"))
-        return rpc_bad_field(rpc, "rule", "or quiet, mail must be given");
+        return rpc_bad_field(rpc, "rule", "or quiet or mail must be given");
     int err = parse_quiet_hours(rpc, &quiet_hours);
     if (err == 0) err = read_address(rpc, &address);
     if (err != 0) return err;
@@ -135,22 +135,23 @@ static int parse_browser(struct rpc *rpc, struct subscription *out)
     (void)arg_text(rpc->args, "keys");
     if (args_failed(rpc->args)) return rpc_refuse(rpc, rpc->args->fault);
     if (!is_web_url(rpc->task, out->address))
-        return rpc_bad_field(rpc, "endpoint", "must be the address of a push service: https://...");
+        return rpc_bad_field(rpc, "endpoint", "must be the URL of a push service: https://...");
     /* The site is passed on to push services. */
     if (out->site.len > 0 && !is_web_url(rpc->task, out->site))
-        return rpc_bad_field(rpc, "site", "must be where the page is: https://HOST");
+        return rpc_bad_field(rpc, "site", "must be the page's origin: https://HOST");
     const struct value *keys = arg_value(rpc->args, "keys");
     if (!webpush_keys_read(value_string(value_member(keys, "p256dh")),
                            value_string(value_member(keys, "auth")), &out->keys))
-        return rpc_bad_field(rpc, "keys", "must have p256dh and auth, as the Push API gives them");
+        return rpc_bad_field(rpc, "keys", "must contain p256dh and auth from the Push API");
     return 0;
 }
 
 static int parse_app(struct rpc *rpc, struct subscription *out)
 {
     if (!provider_enabled(&rpc->worker->front->config->apps, out->way))
-        return rpc_bad_field(rpc, "provider",
-                             "is not set up on this server: push.get tells which are");
+        return rpc_bad_field(
+            rpc, "provider",
+            "is not configured on this server: push.get lists the available providers");
     out->address = arg_text(rpc->args, "token");
     const uint8_t *token = out->address.data;
     bool valid = out->address.len > 0;
@@ -159,7 +160,7 @@ static int parse_app(struct rpc *rpc, struct subscription *out)
         valid = out->way == NOTICE_APNS ? isxdigit(token[i]) : isgraph(token[i]);
     if (valid) return 0;
     return rpc_bad_field(rpc, "token",
-                         "must be what the provider gave the app; of APNs in hex digits");
+                         "must be the app's token from the provider (in hex for APNs)");
 }
 
 /* Make room for the subscription under key, by dropping the oldest of the others. */

@@ -12,14 +12,16 @@
 
 /* A form without an action is posted to the URL of its page, which includes the code. */
 static const char CONFIRM[] = PAGE(
-    "<form method=post><p>Do you want no more mails about unread "
+    "<form method=post><p>Stop receiving emails about unread "
     "messages?</p><button>Unsubscribe</button></form>");
 static const char DONE[] = PAGE(
-    "<p>You get no more mails about unread messages. Your settings in Parley turn them on again.");
+    "<p>You will no longer receive emails about unread messages. You can turn them back on in your "
+    "Parley settings.");
 static const char WRONG[] = PAGE(
-    "<p>This link is not whole, or no longer good. Use that of the latest mail, or your settings "
-    "in Parley.");
-static const char LATER[] = PAGE("<p>The server cannot do that right now. Try again in a moment.");
+    "<p>This link is incomplete or has expired. Use the link in the latest email, or your Parley "
+    "settings.");
+static const char LATER[] =
+    PAGE("<p>The server is temporarily unavailable. Try again in a moment.");
 
 static int show(struct rpc *rpc, int status, const char *page)
 {

@@ -94,7 +94,7 @@ static int admit_link(struct rpc *rpc)
 {
     struct fault fault = {0};
     if (rpc->worker->front->config->no_previews)
-        return rpc_fail(rpc, FAULT_OP, "this server makes no previews of links");
+        return rpc_fail(rpc, FAULT_OP, "link previews are disabled on this server");
     if (rpc->worker->jobs.links >= LINKS_MAX) return ERR_BUSY;
     return rate_link(rpc_session(rpc), &fault) ? 0 : rpc_refuse(rpc, fault);
 }
@@ -127,14 +127,13 @@ const struct op_row LINK_OPS[] = {
      .precheck = admit_link,
      .pool = POOL_OUTGOING,
      .does = "Returns a preview of a web page: see [Link previews](PROTOCOL.md#link-previews). The "
-             "answer is empty if the "
-             "page does not describe itself, or cannot be loaded within 8 s. A user may request 30 "
-             "previews a minute.",
+             "response is empty if the page does not describe itself, or cannot be loaded within 8 "
+             "s. A user may request 30 previews a minute.",
      .fields = FIELDS(REQUIRED("url", STRING, "the page's address", .max = LINK_BYTES_MAX)),
      .answers =
          FIELDS(MAYBE("title", "string", "its title"), MAYBE("text", "string", "its description"),
                 MAYBE("site", "string", "the name of its site"),
-                MAYBE("image", "string", "its picture, of up to 512 KiB, as a `data:` URL")),
+                MAYBE("image", "string", "its image, of up to 512 KiB, as a `data:` URL")),
      .example = "{\"url\":\"https://example.org/ferry\"}",
      .answer = "{\"title\":\"Ferry times\",\"text\":\"Every hour.\",\"site\":\"Harbour\","
                "\"image\":\"data:image/png;base64,iVBO...\"}"},

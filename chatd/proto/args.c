@@ -47,7 +47,7 @@ static void must_list(struct args *a, const struct value *must)
     for (const struct value *name = NULL; (name = value_next(must, name)) != NULL;) {
         const char *text = value_is(name, VALUE_STRING) ? value_string(name).data : "must";
         if (!value_is(name, VALUE_STRING) || !known(a, text))
-            args_refuse(a, text, "is not understood here, though it must be");
+            args_refuse(a, text, "is listed in must, but this server does not support it");
     }
 }
 
@@ -95,7 +95,8 @@ const struct value *arg_value(struct args *a, const char *name)
 
 /* ---- strings, ids and objects ---- */
 
-#define ID_ALPHABET "1 to 64 of A-Z a-z 0-9 . _ @ + = | : ~ - that begin with a letter or digit"
+#define ID_ALPHABET \
+    "1 to 64 characters from A-Z a-z 0-9 . _ @ + = | : ~ -, starting with a letter or digit"
 
 static struct slice object_of(struct args *a, const char *name, const struct value *value,
                               size_t bytes_max)
@@ -103,8 +104,8 @@ static struct slice object_of(struct args *a, const char *name, const struct val
     if (value_is(value, VALUE_OBJECT) && value->text.len <= bytes_max) return value->text;
     if (value_is(value, VALUE_OBJECT)) {
         a->failed = true;
-        fault_set(&a->fault, FAULT_BIG, "%.64s has %zu bytes, %zu are allowed", name,
-                  value->text.len, bytes_max);
+        fault_set(&a->fault, FAULT_BIG, "%.64s is %zu bytes long, but at most %zu are allowed",
+                  name, value->text.len, bytes_max);
     } else if (value != NULL) {
         args_refuse(a, name, "must be a JSON object");
     }
@@ -133,7 +134,7 @@ struct slice arg_text(struct args *a, const char *name)
             return EMPTY;
         case FIELD_CHAT:
             if (chat_parse(text, NULL, NULL) != CHAT_INVALID) return text;
-            args_refuse(a, name, "must be the id of a chat: c/<id>, or d/<a>/<b> with a <= b");
+            args_refuse(a, name, "must be a chat id: c/<id>, or d/<a>/<b> with a <= b");
             return EMPTY;
         default:
             CHECK(field->kind == FIELD_TEXT);
@@ -213,7 +214,7 @@ uint32_t arg_choices(struct args *a, const char *name)
         if (valid) bits |= (uint32_t)1 << choice;
     }
     if (valid) return bits;
-    refuse_choice(a, field, "must be an array of some of:");
+    refuse_choice(a, field, "must be an array of values from:");
     return 0;
 }
 
@@ -253,14 +254,15 @@ size_t arg_positions(struct args *a, const char *name, struct chat_pos out[])
     size_t count = 0;
     if (value == NULL) return 0;
     if (!value_is(value, VALUE_OBJECT) || value_count(value) > field->max) {
-        refuse(a, name, "must be an object of at most %zu chats and their seq", (size_t)field->max);
+        refuse(a, name, "must be an object that maps at most %zu chats to a seq",
+               (size_t)field->max);
         return 0;
     }
     for (const struct value *item = NULL; (item = value_next(value, item)) != NULL;) {
         int64_t seq = value_is(item, VALUE_INTEGER) ? value_integer(item) : -1;
         if (chat_parse(slice_str(item->key), NULL, NULL) == CHAT_INVALID || seq < 0 ||
             seq >= INT_MAX_53) {
-            args_refuse(a, name, "must map the ids of chats to integers from 0 to 2^53 - 1");
+            args_refuse(a, name, "must map chat ids to integers from 0 to 2^53 - 1");
             return 0;
         }
         out[count++] = (struct chat_pos){slice_str(item->key), (uint64_t)seq};

@@ -51,14 +51,14 @@ struct fault fault_from_err(int err)
         {ERR_NAME, FAULT_NOLEADER, ""},
         {ERR_NOT_NODE, FAULT_NOLEADER, ""},
         {ERR_NOT_FORMED, FAULT_NOLEADER, ""},
-        {ERR_BUSY, FAULT_RATE, "the servers have too much to do, wait a little"},
+        {ERR_BUSY, FAULT_RATE, "the servers are overloaded: try again shortly"},
         {ERR_NO_SPACE, FAULT_FULL, ""},
         {ERR_GAP, FAULT_GAP, ""},
         {ERR_REUSED, FAULT_REUSED, ""},
         {ERR_NO_STREAM, FAULT_NOCHAT, ""},
         {ERR_TOO_BIG, FAULT_BIG, ""},
         {ERR_RESET, FAULT_TRIM, ""},
-        {ERR_LEVEL, FAULT_OP, "the cluster can do this after its upgrade is final"},
+        {ERR_LEVEL, FAULT_OP, "this is not available until the cluster upgrade is finalized"},
     };
     struct fault fault = {.kind = FAULT_BUG, .after_ms = FAULT_AFTER_MS};
     CHECK(err < 0);

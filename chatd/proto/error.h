@@ -9,33 +9,34 @@
 #include "log/base/base.h"
 
 /* X(code, name, retry, text used when nothing better is known). */
-#define FAULT_TABLE(X)                                                                             \
-    X(400, FRAME, false, "this is not a request")                                                  \
-    X(401, AUTH, false, "the token is not accepted")                                               \
-    X(403, DENIED, false, "your role does not allow this")                                         \
-    X(404, NOCHAT, false, "no such chat, or you are not a member of it")                           \
-    X(405, OP, false, "unknown operation")                                                         \
-    X(409, GAP, false, "n is beyond the last number + 1")                                          \
-    X(409, REUSED, false, "n was used before with other content")                                  \
-    X(409, USED, false, "n was used long ago; what became of it is not known any more")            \
-    X(409, HEAD, false, "the chat has moved on")                                                   \
-    X(409, VER, false, "the version has changed")                                                  \
-    X(409, GONE, false, "the message is deleted")                                                  \
-    X(409, DEVS, false, "the list of devices has changed")                                         \
-    X(409, TAKEN, false, "somebody else logs in with this name, or is called so")                  \
-    X(409, CROWDED, false, "as many people are in the call as it may have")                        \
-    X(410, INVITE, false, "this invitation is used up or has ended")                               \
-    X(410, RESET, false, "this link was used or has ended: ask for a new one")                     \
-    X(410, TRIM, false, "no longer kept")                                                          \
-    X(413, BIG, false, "larger than the limit")                                                    \
-    X(422, FIELD, false, "a field is not as it must be")                                           \
-    X(423, MUTED, false, "an administrator has silenced you: you cannot write for now")            \
-    X(429, RATE, true, "too many requests, wait a little")                                         \
-    X(429, QUOTA, false, "as many as there may be")                                                \
-    X(500, BUG, true, "the server failed")                                                         \
-    X(503, NOLEADER, true, "nothing was done: the cluster has no leader for this chat, try again") \
-    X(504, UNKNOWN, true, "it may be done or not: send the same again, unchanged")                 \
-    X(507, FULL, true, "nothing was done: the disks of the cluster are full")
+#define FAULT_TABLE(X)                                                                          \
+    X(400, FRAME, false, "malformed request")                                                   \
+    X(401, AUTH, false, "the token was rejected")                                               \
+    X(403, DENIED, false, "your role does not allow this")                                      \
+    X(404, NOCHAT, false, "no such chat, or you are not a member of it")                        \
+    X(405, OP, false, "unknown operation")                                                      \
+    X(409, GAP, false, "n skips a number: it must be the last number + 1")                      \
+    X(409, REUSED, false, "n was already used with different content")                          \
+    X(409, USED, false, "n was used too long ago for its result to be known")                   \
+    X(409, HEAD, false, "the chat has newer events")                                            \
+    X(409, VER, false, "the version has changed")                                               \
+    X(409, GONE, false, "the message has been deleted")                                         \
+    X(409, DEVS, false, "the list of devices has changed")                                      \
+    X(409, TAKEN, false, "this login or name is already taken")                                 \
+    X(409, CROWDED, false, "this call is full")                                                 \
+    X(410, INVITE, false, "this invitation has been used up or has expired")                    \
+    X(410, RESET, false, "this link was already used or has expired: request a new one")        \
+    X(410, TRIM, false, "the data is no longer retained")                                       \
+    X(413, BIG, false, "the size limit was exceeded")                                           \
+    X(422, FIELD, false, "a field is invalid")                                                  \
+    X(423, MUTED, false, "an administrator has silenced you: you cannot send messages for now") \
+    X(429, RATE, true, "too many requests: try again shortly")                                  \
+    X(429, QUOTA, false, "the quota has been reached")                                          \
+    X(500, BUG, true, "internal server error")                                                  \
+    X(503, NOLEADER, true,                                                                      \
+      "nothing was changed because the cluster has no leader for this chat: try again")         \
+    X(504, UNKNOWN, true, "the outcome is unknown: send the same request again, unchanged")     \
+    X(507, FULL, true, "nothing was changed because the cluster's disks are full")
 
 enum fault_kind {
 #define X(code, name, retry, text) FAULT_##name,

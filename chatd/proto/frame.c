@@ -21,7 +21,8 @@ int frame_split(struct slice text, struct slice lines[FRAME_LINES_MAX], size_t *
         struct slice line = slice_split(&text, '\n');
         if (scan_blank(line)) continue;
         if (found == FRAME_LINES_MAX)
-            return fault_set(fault, FAULT_FRAME, "more than %d objects in one frame: none is done",
+            return fault_set(fault, FAULT_FRAME,
+                             "a frame must not contain more than %d objects: none was processed",
                              FRAME_LINES_MAX);
         lines[found++] = line;
     }
@@ -36,15 +37,15 @@ static int refuse_text(struct slice text, struct fault *fault)
     json_t *tree = json_loadb(text.data, text.len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, &error);
     if (tree != NULL) { /* jansson 2.14 overlooks one behind a number or a word. */
         json_decref(tree);
-        return fault_set(fault, FAULT_FRAME, "not JSON: it holds a zero byte");
+        return fault_set(fault, FAULT_FRAME, "invalid JSON: it contains a NUL byte");
     }
     switch (json_error_code(&error)) {
         case json_error_duplicate_key:
-            return fault_set(fault, FAULT_FIELD, "an object has the same key twice");
+            return fault_set(fault, FAULT_FIELD, "an object has a duplicate key");
         case json_error_numeric_overflow:
             return fault_set(fault, FAULT_FIELD, "a number is too large");
         case json_error_null_byte_in_key:
-            return fault_set(fault, FAULT_FIELD, "a key holds \\u0000");
+            return fault_set(fault, FAULT_FIELD, "a key contains \\u0000");
         case json_error_invalid_utf8:
             return fault_set(fault, FAULT_FIELD, "the text is not valid UTF-8");
         default:
@@ -52,8 +53,8 @@ static int refuse_text(struct slice text, struct fault *fault)
     }
     /* jansson has no code of its own for a lone surrogate, only this text (2.14, lex_unescape). */
     if (strstr(error.text, "invalid Unicode") != NULL)
-        return fault_set(fault, FAULT_FIELD, "a string holds half a surrogate pair");
-    return fault_set(fault, FAULT_FRAME, "not JSON at byte %d", error.position);
+        return fault_set(fault, FAULT_FIELD, "a string contains an unpaired surrogate");
+    return fault_set(fault, FAULT_FRAME, "invalid JSON at byte %d", error.position);
 }
 
 static struct op_id id_of(int64_t i)
@@ -91,7 +92,7 @@ static int find_op(const struct value *line, op_known_cb known, void *arg, struc
     }
     if (op->name != NULL) return 0;
     if (unknown != NULL) return fault_set(fault, FAULT_OP, "unknown operation: %.64s", unknown);
-    if (op->id.given) return fault_set(fault, FAULT_FRAME, "an object without an operation");
+    if (op->id.given) return fault_set(fault, FAULT_FRAME, "the object contains no operation");
     return 0; /* {}: a sign of life. */
 }
 
@@ -99,7 +100,7 @@ static int read_op(const struct value *line, op_known_cb known, void *arg, struc
                    struct fault *fault)
 {
     if (!value_is(line, VALUE_OBJECT))
-        return fault_set(fault, FAULT_FRAME, "a line must be a JSON object");
+        return fault_set(fault, FAULT_FRAME, "each line must be a JSON object");
     const struct value *i = value_member(line, "i");
     if (value_is(i, VALUE_INTEGER)) op->id = id_of(value_integer(i));
     if (i != NULL && !op->id.given)
@@ -119,8 +120,8 @@ static const struct value *load(struct slice text, unsigned around, struct value
     const struct value *value = values_read(text, JSON_DEPTH_MAX - around, values);
     if (value != NULL) return value;
     if (scan_depth(text) + around > JSON_DEPTH_MAX)
-        (void)fault_set(fault, FAULT_FIELD, "more than %d objects and arrays within each other",
-                        JSON_DEPTH_MAX);
+        (void)fault_set(fault, FAULT_FIELD,
+                        "objects and arrays are nested more than %d levels deep", JSON_DEPTH_MAX);
     else
         (void)refuse_text(text, fault);
     return NULL;
@@ -157,7 +158,7 @@ int frame_line(uint64_t i, const char *name, struct slice fields, struct buf *li
     values_free(&values);
     if (!object) return fault_set(fault, FAULT_FRAME, "the body must be a JSON object");
     if (fields.len + strlen(name) + LINE_BYTES > CLIENT_FRAME_BYTES_MAX)
-        return fault_set(fault, FAULT_BIG, "a request may have 64 KiB");
+        return fault_set(fault, FAULT_BIG, "a request must not exceed 64 KiB");
     out_object(line);
     out_key_uint(line, "i", i);
     out_key_raw(line, name, fields);

@@ -47,7 +47,7 @@ void dispatch_line(struct session *session, struct slice line, op_finder find)
     if (args_failed(&args))
         refuse(session, line, op.id, &args.fault);
     else if (!session->open && !(row->flags & OP_HELLO))
-        conn_close(session->conn, CLOSE_HELLO, "hello comes first");
+        conn_close(session->conn, CLOSE_HELLO, "the first request must be hello");
     else if (session->open && !session->admitted) {
         fault = fault_from_err(ERR_NO_LEADER);
         refuse(session, line, op.id, &fault);

@@ -13,7 +13,7 @@
 
 struct rpc;
 
-#define WHY_ORG_ADMIN "this is for administrators of the organisation"
+#define WHY_ORG_ADMIN "only administrators of the organization can do this"
 
 enum op_flags {
     /* Only administrators of the organization may. Their role is read again for each request. */

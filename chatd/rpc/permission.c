@@ -13,8 +13,9 @@ bool permission_held(const struct permission *permission, struct room *room, str
     if (role == ROLE_NONE)
         *fault = (struct fault){.kind = FAULT_NOCHAT};
     else if (direct)
-        (void)fault_set(fault, FAULT_DENIED,
-                        "a direct chat has two members for ever, no title and no settings");
+        (void)fault_set(
+            fault, FAULT_DENIED,
+            "a direct chat always has the same two members, and has no title or settings");
     else
         *fault = permission_fault(permission);
     return false;

@@ -25,7 +25,8 @@ struct permission {
     }
 #define ALLOW_MEMBERS ALLOW(READER, READER, MEMBER, "")
 #define ALLOW_GROUP_MEMBERS ALLOW(READER, READER, NOBODY, "")
-#define ALLOW_WRITERS ALLOW(MEMBER, ADMIN, MEMBER, "your role does not write here")
+#define ALLOW_WRITERS \
+    ALLOW(MEMBER, ADMIN, MEMBER, "your role does not allow you to write in this chat")
 #define ALLOW_GROUP_ADMINS(why) ALLOW(ADMIN, ADMIN, NOBODY, why)
 
 /* Whether user has the permission, as the chat is now. If not, *fault is the refusal. */

@@ -21,8 +21,8 @@ bool reading_begin(struct reading *reading, struct session *session, struct op *
     reading_init(reading, session, op->id, chat);
     if (!args_failed(args)) {
         if (call_seat(&reading->call, chat) != NULL) return true;
-        (void)fault_set(&args->fault, FAULT_QUOTA, "%d chats are in use on this connection",
-                        SEATS_MAX);
+        (void)fault_set(&args->fault, FAULT_QUOTA,
+                        "this connection has reached its limit of %d chats in use", SEATS_MAX);
     }
     call_fault(&reading->call, &args->fault);
     free(reading);

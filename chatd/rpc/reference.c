@@ -15,7 +15,7 @@ static void put_type(struct buf *out, const struct field *field)
 static void put_fields(struct buf *out, const char *title, const struct field *field)
 {
     if (field->name == NULL) return;
-    buf_printf(out, "| %s | type | |\n|---|---|---|\n", title);
+    buf_printf(out, "| %s | type | description |\n|---|---|---|\n", title);
     for (; field->name != NULL; field++) {
         buf_printf(out, "| `%s%s` | ", field->name, field->presence == ARG_OPTIONAL ? "?" : "");
         put_type(out, field);

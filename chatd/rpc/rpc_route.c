@@ -77,7 +77,7 @@ static void turn_came(struct budget_waiter *place)
     budget_charge(budgets_payer(&rpc->worker->budgets),
                   (uint64_t)WORK_HTTP_US * 1000 + rpc->http->body.len * WORK_INPUT_NS);
     if (rpc->op->fields != NULL && rpc->worker->stop.under_way)
-        err = rpc_fail(rpc, FAULT_NOLEADER, "this server is stopping: try again");
+        err = rpc_fail(rpc, FAULT_NOLEADER, "this server is shutting down: try again");
     else if (rpc->op->fields != NULL)
         err = parse_body(impl);
     if (err == 0)

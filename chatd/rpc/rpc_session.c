@@ -155,7 +155,8 @@ int rpc_enter_chat(struct rpc *rpc, struct slice chat)
     struct rpc_impl *impl = rpc_impl(rpc);
     if (rpc_session(rpc) == NULL) return ERR_CANCELED;
     if (call_seat(&impl->call, chat) != NULL) return 0;
-    return rpc_fail(rpc, FAULT_QUOTA, "%d chats are in use on this connection", SEATS_MAX);
+    return rpc_fail(rpc, FAULT_QUOTA, "this connection has reached its limit of %d chats in use",
+                    SEATS_MAX);
 }
 
 static struct room *call_room(const struct call *call)

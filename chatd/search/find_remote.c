@@ -70,7 +70,7 @@ static void warn(struct worker *worker, const struct outgoing_request *request)
         request->status == 409 ? buf_bytes(&request->answer) : slice_str(request->why);
     if (env_now_ms(worker->env) < worker->jobs.index_quiet_ms) return;
     worker->jobs.index_quiet_ms = env_now_ms(worker->env) + QUIET_MS;
-    diag_warn(&worker->diag, "search", "an index does not answer at=%s status=%d reason=\"%.*s\"",
+    diag_warn(&worker->diag, "search", "remote index query failed at=%s status=%d reason=\"%.*s\"",
               request->url, request->status, why.len < 200 ? (int)why.len : 200,
               (const char *)why.data);
 }
@@ -113,7 +113,7 @@ int find_remote(struct rpc *rpc)
         warn(worker, &request);
         worker->jobs.index_next = other + 1;
     }
-    return rpc_fail(rpc, FAULT_NOLEADER, "no server with a search index answers, try again");
+    return rpc_fail(rpc, FAULT_NOLEADER, "no server with a search index is responding: try again");
 }
 
 /* ---- the front-end with an index ----
@@ -170,9 +170,9 @@ static void serve(struct client_query *query, int err)
     else if (!ours || r.failed)
         serving_end(serving, 403, slice_str(""));
     else if (serving->worker->front->index == NULL)
-        serving_end(serving, 409, slice_str("it has no index = FOLDER"));
+        serving_end(serving, 409, slice_str("that front-end has no index = FOLDER setting"));
     else if (age_ms > FRESH_MS || age_ms < -FRESH_MS)
-        serving_end(serving, 409, slice_str("the two clocks differ by minutes"));
+        serving_end(serving, 409, slice_str("the clocks of the two front-ends differ by minutes"));
     else
         visit_errand(serving->worker, &serving->errand, user, "find",
                      read_bytes(&r, reader_left(&r)));

@@ -81,7 +81,8 @@ static void report_completeness(struct indexer *indexer)
     for (unsigned i = 0; i < indexer->partitions_count; i++)
         whole &= indexer->partitions[i].entry > 0;
     if (whole && !lookers->whole)
-        diag_info(indexer->config.diag, "search", "the index is whole folder=%s", lookers->folder);
+        diag_info(indexer->config.diag, "search", "the index is up to date folder=%s",
+                  lookers->folder);
     lookers->whole = whole;
 }
 
@@ -260,7 +261,7 @@ static uint64_t disk_failed(struct partition *partition, int err)
     }
     if (!is_failing(partition->indexer))
         diag_warn(config->diag, "search",
-                  "the index cannot be written, retrying with backoff folder=%s reason=\"%s\"",
+                  "cannot write the index, retrying with backoff folder=%s reason=\"%s\"",
                   config->lookers->folder, err_text(err));
     config->lookers->whole = false;
     partition->backoff_ms = partition->backoff_ms == 0 ? BACKOFF_MS_MIN : 2 * partition->backoff_ms;
@@ -334,7 +335,7 @@ static bool open_index(struct task *task, struct indexer *indexer)
     struct lookers *lookers = indexer->config.lookers;
     if (indexer->scheduler.stopped) return false;
     if (lookers->damaged) {
-        diag_warn(indexer->config.diag, "search", "the index is damaged and made anew folder=%s",
+        diag_warn(indexer->config.diag, "search", "the index is corrupt, rebuilding it folder=%s",
                   lookers->folder);
         lookers->whole = false;
     }
@@ -345,8 +346,9 @@ static bool open_index(struct task *task, struct indexer *indexer)
         if (indexer->open_err == 0) return !indexer->scheduler.stopped;
         lookers->failures++;
         if (indexer->open_err != logged)
-            diag_error(indexer->config.diag, "search", "no index folder=%s reason=\"%s\"",
-                       lookers->folder, err_text(indexer->open_err));
+            diag_error(indexer->config.diag, "search",
+                       "cannot open the index folder=%s reason=\"%s\"", lookers->folder,
+                       err_text(indexer->open_err));
         if (task_sleep(task, REOPEN_MS) != 0) return false;
     }
 }

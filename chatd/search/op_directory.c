@@ -248,7 +248,7 @@ static int find(struct rpc *rpc, bool users)
                               .limit = (unsigned)arg_number(rpc->args, "limit")};
     words_of(text, &search->words);
     if (!read_cursor(search, arg_text(rpc->args, "from")))
-        return rpc_bad_field(rpc, "from", "must be `next` of the previous page");
+        return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
 
     /* Guests find no groups, and a query like "..." has no word that could match. */
     bool hopeless =

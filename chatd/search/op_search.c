@@ -38,7 +38,7 @@ static void read_cursor(struct args *args, struct look_place *after)
     if (*end == '/') after->seq = strtoull(end + 1, &chat, 10);
     size_t len = *chat == '/' ? strlen(chat + 1) : 0;
     if (after->time_ms <= 0 || len == 0 || len > sizeof(after->chat)) {
-        args_refuse(args, "next", "must be next of the page before");
+        args_refuse(args, "next", "must be the value of next from the previous page");
         return;
     }
     memcpy(after->chat, chat + 1, len);
@@ -55,14 +55,15 @@ static int read_request(struct rpc *rpc, struct look *look)
     look->best = arg_flag(args, "best");
     read_cursor(args, &look->after);
     if (sift_parse(arg_text(args, "q"), (int)arg_number(args, "zone"), sift) != 0)
-        args_refuse(args, "q", "has at most 32 words or phrases, of 64 words in all, and 8 names");
+        args_refuse(args, "q",
+                    "must have at most 32 words or phrases, 64 words in total, and 8 names");
     int64_t from_ms = arg_number(args, "from"), to_ms = arg_number(args, "to");
     if (from_ms > sift->from_ms) sift->from_ms = from_ms;
     if (to_ms < sift->to_ms) sift->to_ms = to_ms;
     sift->has |= arg_choices(args, "has");
     if (!sift_has_words(sift) && sift->names_count == 0 && sift->has == 0 && look->by_len == 0 &&
         sift->from_ms <= 0 && sift->to_ms >= INT_MAX_53)
-        args_refuse(args, "q", "must have a word to look for");
+        args_refuse(args, "q", "must contain a word to search for");
     return args_failed(args) ? rpc_refuse(rpc, args->fault) : 0;
 }
 
@@ -362,8 +363,7 @@ const struct op_row SEARCH_OPS[] = {
      .pool = POOL_SEARCH,
      .does = "Searches the messages of all the user's chats, and returns the latest first. New "
              "messages and changes are found within a second. See [Search](PROTOCOL.md#search) for "
-             "the syntax "
-             "of `q`. A server without an index does not list `find` in `feat`.",
+             "the syntax of `q`. A server without an index does not list `find` in `feat`.",
      .fields = FIELDS(
          OPTIONAL("q", STRING, "what to search for; optional if another field narrows the search",
                   .max = SIFT_QUERY_BYTES_MAX),

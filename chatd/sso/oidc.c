@@ -80,8 +80,8 @@ static enum oidc_end refused(struct oidc_talk *talk, const json_t *answer)
     if (strcmp(error, "invalid_grant") == 0) end = OIDC_LATE;
     if (strcmp(error, "invalid_client") == 0 || strcmp(error, "unauthorized_client") == 0)
         end = OIDC_CLIENT;
-    return talk_fail(talk, end, "the provider refuses%s: %.64s: %.160s",
-                     end == OIDC_CLIENT ? " oidc-client with oidc-secret" : "", error,
+    return talk_fail(talk, end, "the provider rejected %s: %.64s: %.160s",
+                     end == OIDC_CLIENT ? "oidc-client and oidc-secret" : "the request", error,
                      json_member_text(answer, "error_description"));
 }
 
@@ -150,7 +150,8 @@ static enum oidc_end profile_ask(struct oidc_talk *talk, const json_t *tokens,
     if (request.url[0] == '\0') return OIDC_IN;
     enum oidc_end end = talk_ask(talk, &request, NULL, &claims);
     if (end == OIDC_IN && strcmp(json_member_text(claims, "sub"), person->subject) != 0)
-        end = talk_fail(talk, OIDC_ODD, "%.128s: it tells of somebody else", request.url);
+        end = talk_fail(talk, OIDC_ODD, "%.128s: the response describes a different user",
+                        request.url);
     if (end == OIDC_IN)
         oidc_claims_profile(claims, talk->settings->admins, talk->settings->guests, person);
     json_decref(claims);

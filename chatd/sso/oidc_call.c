@@ -11,8 +11,9 @@ struct oidc_call *oidc_call_create(struct rpc *rpc)
     const struct front *front = rpc->worker->front;
     const struct asked *http = rpc->http;
     if (front->oidc == NULL) {
-        request_reply(rpc_take_request(rpc), 404, "text/plain",
-                      slice_str("chatd has no setting oidc\n"));
+        request_reply(
+            rpc_take_request(rpc), 404, "text/plain",
+            slice_str("single sign-on is not configured: chatd's oidc option is not set\n"));
         return NULL;
     }
     struct oidc_call *call = task_alloc(rpc->task, sizeof(*call));

@@ -34,7 +34,7 @@ static bool judge_time(const json_t *claims, int64_t now_ms, char why[OIDC_WHY_B
     int64_t late_ms = now_ms - signed_ms;
     if (late_ms < CLOCK_MS && late_ms > -CLOCK_MS && until_ms > now_ms - CLOCK_MS) return true;
     snprintf(why, OIDC_WHY_BYTES,
-             "the clock here is %lld minutes %s that of the provider: set both by NTP",
+             "this server's clock is %lld minutes %s the provider's: synchronize both with NTP",
              (long long)(late_ms < 0 ? -late_ms : late_ms) / MINUTE_MS,
              late_ms < 0 ? "behind" : "ahead of");
     return false;
@@ -47,14 +47,14 @@ static const char *judge_parties(const json_t *claims, const struct oidc_expecte
     const json_t *events = json_object_get(claims, "events");
     const json_t *nonce = json_object_get(claims, "nonce");
     if (!json_is_text(json_object_get(claims, "iss"), expected->issuer))
-        return "another issuer made it";
+        return "it is from another issuer";
     if (!names(json_object_get(claims, "aud"), expected->client)) return "it is for another client";
     if (party != NULL && !json_is_text(party, expected->client))
-        return "another client asked for it";
+        return "it was requested by another client";
     if (expected->nonce != NULL && !json_is_text(nonce, expected->nonce))
-        return "it is not for this browser: its nonce is another";
+        return "its nonce does not match this browser's";
     if (expected->nonce == NULL && (nonce != NULL || json_object_get(events, LOGOUT) == NULL))
-        return "it is no logout token";
+        return "it is not a logout token";
     return NULL;
 }
 
@@ -67,9 +67,9 @@ enum oidc_end oidc_claims_judge(const json_t *claims, const struct oidc_expected
     bool named = subject != NULL || expected->nonce != NULL || !json_is_string(session);
     const char *wrong = judge_parties(claims, expected);
     if (wrong == NULL && named && (bytes == 0 || bytes > OIDC_SUBJECT_BYTES_MAX))
-        wrong = "it has no sub of 1 to 255 bytes";
+        wrong = "its sub claim must be 1 to 255 bytes long";
     if (wrong != NULL) {
-        snprintf(why, OIDC_WHY_BYTES, "a token of the provider is not accepted: %s", wrong);
+        snprintf(why, OIDC_WHY_BYTES, "a token from the provider was rejected: %s", wrong);
         return OIDC_ODD;
     }
     if (!judge_time(claims, expected->now_ms, why)) return OIDC_CLOCK;

@@ -39,10 +39,10 @@ static const char *check_signature(const struct oidc_keys *keys, const struct jw
                                    const json_t *header, bool *unknown)
 {
     const char *algorithm = json_member_text(header, "alg");
-    if (jwt_is_critical(header)) return "its crit is not understood";
+    if (jwt_is_critical(header)) return "its crit header is not supported";
     if (!starts_with(algorithm, "RS") && !starts_with(algorithm, "PS") &&
         !starts_with(algorithm, "ES"))
-        return "it is signed by an algorithm that we do not take";
+        return "its signature algorithm is not supported";
     bool tried = false;
     for (size_t i = 0; i < keys->count; i++) {
         if (!jwt_may_use(header, &keys->all[i])) continue;
@@ -51,7 +51,7 @@ static const char *check_signature(const struct oidc_keys *keys, const struct jw
     }
     /* If we have the key that the token names, fetching the keys again would not help. */
     *unknown = !tried || !json_is_string(json_object_get(header, "kid"));
-    return "none of the provider's keys signed it";
+    return "it was not signed by any of the provider's keys";
 }
 
 json_t *oidc_keys_verify(const struct oidc_keys *keys, struct slice token, bool *unknown,
@@ -59,13 +59,13 @@ json_t *oidc_keys_verify(const struct oidc_keys *keys, struct slice token, bool 
 {
     struct jwt_parts jwt;
     *unknown = false;
-    *why = "it is no signed token";
+    *why = "it is not a signed JWT";
     if (token.len > OIDC_TOKEN_BYTES_MAX || !jwt_split(token, true, &jwt)) return NULL;
     json_t *header = jwt_header(&jwt);
     if (header != NULL) *why = check_signature(keys, &jwt, header, unknown);
     json_decref(header);
     if (*why != NULL) return NULL;
     json_t *claims = jwt_claims(&jwt);
-    if (claims == NULL) *why = "what it says is no JSON object";
+    if (claims == NULL) *why = "its payload is not a JSON object";
     return claims;
 }

@@ -30,7 +30,7 @@ static int route_link(struct rpc *rpc)
     int err = begin(rpc, &claims, &txn, &logins);
     if (err != 0) return err;
     if (logins.len > 0)
-        return rpc_fail(rpc, FAULT_TAKEN, "an account of the identity provider is linked already");
+        return rpc_fail(rpc, FAULT_TAKEN, "a single sign-on account is already linked");
     err = reauthenticate(rpc, txn, slice_str(claims.mark));
     if (err != 0) return err;
 
@@ -98,7 +98,7 @@ static int route_unlink(struct rpc *rpc)
     if (err == 0) err = account_commit(txn);
     audit_end(audit, err == ERR_NOT_FOUND ? ERR_REJECTED : err, NULL, NULL);
     if (err == ERR_NOT_FOUND && txn->outcome.failed == BROWSER_CHECKS)
-        return rpc_fail(rpc, FAULT_DENIED, "there is no other way in: choose a password before");
+        return rpc_fail(rpc, FAULT_DENIED, "this is your only login method: set a password first");
     while (err == 0 && next_item(&logins, &item))
         login_release(rpc->task, item.key, act.by);
     return refuse(rpc, err);
@@ -107,7 +107,8 @@ static int route_unlink(struct rpc *rpc)
 static int require_provider(struct rpc *rpc)
 {
     if (rpc->worker->front->oidc != NULL) return 0;
-    return rpc_fail(rpc, FAULT_OP, "chatd has no setting oidc");
+    return rpc_fail(rpc, FAULT_OP,
+                    "single sign-on is not configured: chatd's oidc option is not set");
 }
 
 #define OLD_FIELD \

@@ -61,7 +61,7 @@ static void log_failure(struct worker *worker, char *why)
     worker->signins.quiet_ms = now_ms + LOG_PAUSE_MS;
     for (char *quote = why; (quote = strchr(quote, '"')) != NULL;)
         *quote = '\''; /* The text may come from the provider. */
-    diag_warn(&worker->diag, "chatd", "nobody signs in by the provider reason=\"%s\"", why);
+    diag_warn(&worker->diag, "chatd", "single sign-on failed reason=\"%s\"", why);
 }
 
 static void return_to_page(struct oidc_call *call, const struct trip *trip, enum oidc_end end)
@@ -172,7 +172,8 @@ static enum oidc_end admit(struct oidc_call *call, const char *linker)
     const struct oidc_person *person = &call->person;
     char name[LOGIN_STREAM_BYTES];
     if (person->guest && client_level(call->rpc->task->client) < LEVEL_GUESTS) {
-        snprintf(call->why, sizeof(call->why), "guests can sign in after `parley cluster upgrade`");
+        snprintf(call->why, sizeof(call->why),
+                 "guests cannot log in until you run `parley cluster upgrade`");
         return OIDC_ODD;
     }
     struct account account = {
@@ -204,8 +205,8 @@ static enum oidc_end identify(struct oidc_call *call, struct trip *trip)
     if (strcmp(expected, state) != 0) return OIDC_LATE;
     if (error != NULL && strcmp(error, "access_denied") == 0) return OIDC_DENIED;
     if (code == NULL) {
-        snprintf(call->why, sizeof(call->why), "the provider refuses: %.64s",
-                 error == NULL ? "it sends no code" : error);
+        snprintf(call->why, sizeof(call->why), "the provider returned an error: %.64s",
+                 error == NULL ? "the provider sent no authorization code" : error);
         return OIDC_ODD;
     }
     buf_str(call->text, code);

@@ -73,7 +73,7 @@ enum oidc_end talk_ask(struct oidc_talk *talk, const struct fetch_request *reque
     *out = NULL;
     if (got < 0) return talk_fail(talk, OIDC_AWAY, "%.128s: %.160s", request->url, why);
     return talk_fail(talk, got >= 500 ? OIDC_AWAY : OIDC_ODD, "%.128s: status %d%s", request->url,
-                     got, got == 200 ? ", but no JSON object" : "");
+                     got, got == 200 ? ", but the body is not a JSON object" : "");
 }
 
 /* ---- what the provider says of itself ---- */
@@ -84,11 +84,11 @@ static const char *judge_document(const json_t *known, const char *issuer)
     static const char *const NEEDED[] = {"authorization_endpoint", "token_endpoint", "jwks_uri"};
     size_t len = oidc_issuer(issuer).len;
     if (!slice_equal(oidc_issuer(json_member_text(known, "issuer")), (struct slice){issuer, len}))
-        return "it names another issuer: set oidc to that one";
+        return "it names a different issuer: set oidc to that issuer";
     for (size_t i = 0; i < ARRAY_COUNT(NEEDED); i++) {
         const char *url = json_member_text(known, NEEDED[i]);
         if (!fetch_allowed(url) || strncmp(url, issuer, 5) != 0)
-            return "it lacks an address that is needed";
+            return "a required endpoint is missing";
     }
     return NULL;
 }
@@ -181,5 +181,5 @@ enum oidc_end talk_verify(struct oidc_talk *talk, struct slice token, json_t **o
     }
     pthread_mutex_unlock(&oidc->mutex);
     if (end != OIDC_IN || *out != NULL) return end;
-    return talk_fail(talk, OIDC_ODD, "a token of the provider is not accepted: %s", wrong);
+    return talk_fail(talk, OIDC_ODD, "a token from the provider was rejected: %s", wrong);
 }

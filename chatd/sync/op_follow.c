@@ -140,7 +140,8 @@ static void op_open(struct session *session, struct op *op, struct args *args)
     int64_t from = arg_number(args, "from");
     uint32_t what = arg_choices(args, "what");
     if (!args_failed(args) && session->following_count >= SESSION_FOLLOW_MAX) {
-        (void)fault_set(&args->fault, FAULT_QUOTA, "%d chats are followed already",
+        (void)fault_set(&args->fault, FAULT_QUOTA,
+                        "this connection has reached its limit of %d followed chats",
                         SESSION_FOLLOW_MAX);
         args->failed = true;
     }
@@ -198,7 +199,8 @@ static void mark_done(struct client_txn *request, int err, const struct outcome 
     if (err != 0)
         fault = fault_from_err(err);
     else if (outcome->status == ERR_REJECTED && outcome->failed > 0)
-        (void)fault_set(&fault, FAULT_FIELD, "recv and read are at most the chat's head");
+        (void)fault_set(&fault, FAULT_FIELD,
+                        "recv and read must not be greater than the chat's head");
     if (reading->call.id.given) call_fault(&reading->call, &fault);
     reading_close(reading);
 }
@@ -293,7 +295,7 @@ static void op_mark(struct session *session, struct op *op, struct args *args)
     int64_t recv = arg_number(args, "recv");
     int64_t read = arg_number(args, "read");
     if (!args_failed(args) && recv == 0 && read == 0)
-        args_refuse(args, "recv", "or read: a seq of the chat");
+        args_refuse(args, "recv", "or read must be given, as a seq of the chat");
     struct marking *marking = mem_zero(sizeof(*marking));
     marking->read = (seq_t)read;
     marking->recv = (seq_t)(read > recv ? read : recv); /* What was read was received. */
@@ -308,21 +310,22 @@ const struct op_row FOLLOW_OPS[] = {
      .start = op_open,
      .allow = ALLOW_MEMBERS,
      .flags = OP_WEBSOCKET,
-     .does = "Follows a chat: its events, marks and notes come as pushes, after the answer.",
-     .fields = FIELDS(
-         REQUIRED("c", CHAT, "the chat"),
-         OPTIONAL(
-             "from", INT,
-             "the last event that the client has, 0 for none; -1, the default: new events only",
-             .min = -1, .absent = -1),
-         OPTIONAL("what", CHOICES, "some of `ev`, `mark`, `note`; default: all", CHOICES(WHAT),
-                  .absent = FOLLOW_EV | FOLLOW_MARK | FOLLOW_NOTE)),
-     .answers =
-         FIELDS(ALWAYS("head", "seq", "the chat's last event"),
-                ALWAYS("first", "seq", "the first event that the user can read"),
-                ALWAYS("n", "int", "the last number that this device used in the chat"),
-                ALWAYS("marks", "mark[]", "of each member; empty in chats of over 256 members"),
-                ALWAYS("mine", "mark", "the user's own")),
+     .does = "Follows (subscribes to) a chat. After the response, the server pushes the chat's "
+             "events, read receipts and notes.",
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"),
+                      OPTIONAL("from", INT,
+                               "the last event that the client has, or 0 for none; the default, "
+                               "-1, means new events only",
+                               .min = -1, .absent = -1),
+                      OPTIONAL("what", CHOICES,
+                               "which pushes to send: any of `ev`, `mark` and `note`; default: all",
+                               CHOICES(WHAT), .absent = FOLLOW_EV | FOLLOW_MARK | FOLLOW_NOTE)),
+     .answers = FIELDS(ALWAYS("head", "seq", "the chat's last event"),
+                       ALWAYS("first", "seq", "the first event that the user can read"),
+                       ALWAYS("n", "int", "the last number that this device used in the chat"),
+                       ALWAYS("marks", "mark[]",
+                              "each member's positions; empty in chats of more than 256 members"),
+                       ALWAYS("mine", "mark", "the user's own positions")),
      .example = "{\"c\":\"<CHAT>\",\"from\":0}",
      .answer = "{\"head\":1,\"first\":1,\"n\":1,\"marks\":[{\"u\":\"alice\",\"recv\":1,\"read\":1}]"
                ",\"mine\":{\"recv\":1,\"read\":1}}"},
@@ -339,10 +342,11 @@ const struct op_row FOLLOW_OPS[] = {
     {.name = "mark",
      .start = op_mark,
      .allow = ALLOW_MEMBERS,
-     .does = "Tells how far the user has received and read a chat. Marks never go back.",
+     .does =
+         "Reports how far the user has received and read a chat. These positions never move back.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat"),
-                      OPTIONAL("recv", SEQ, "received up to here; `recv` or `read` must be given"),
-                      OPTIONAL("read", SEQ, "received and read up to here")),
+                      OPTIONAL("recv", SEQ, "the last event received; give `recv` or `read`"),
+                      OPTIONAL("read", SEQ, "the last event read, which also counts as received")),
      .answers = NO_FIELDS,
      .example = "{\"c\":\"<CHAT>\",\"read\":1}",
      .answer = "{}"},

@@ -352,7 +352,7 @@ static const char *token_verify(struct session *session, struct slice token, str
     *kept = id_is_bot(token) && access_cookie(token, claims);
     if (*kept) return NULL;
     const struct auth *auth = session->worker->front->auth;
-    const char *why = "this server takes no tokens: its key is not set";
+    const char *why = "this server does not accept tokens because no key is configured";
     int64_t now_ms = env_wall_ms(session->worker->env);
     int err = auth == NULL ? ERR_PERM : auth_verify(auth, token, device, now_ms, claims, &why);
     if (err == 0) return NULL;
@@ -365,7 +365,7 @@ static const char *cookie_verify(struct session *session, struct auth_claims *cl
 {
     if (access_cookie(conn_cookie(session->conn), claims)) return NULL;
     session->worker->stats.refusals++;
-    return "nobody is signed in here: tok is needed, or the cookie of a browser that is";
+    return "you are not logged in: send tok or a login cookie";
 }
 
 /* v: the first and last version the client speaks. */
@@ -381,7 +381,7 @@ static bool versions_meet(struct op *op)
 
 static void op_hello(struct session *session, struct op *op, struct args *args)
 {
-    static const char WHY_VERSION[] = "this server speaks version 1 of the protocol";
+    static const char WHY_VERSION[] = "this server supports only version 1 of the protocol";
     struct chat_pos pos[SESSION_POS_MAX];
     struct auth_claims claims;
     struct fault fault = {0};
@@ -391,7 +391,8 @@ static void op_hello(struct session *session, struct op *op, struct args *args)
     struct slice iv = arg_text(args, "iv");
     uint64_t said = (uint64_t)arg_number(args, "epoch");
     size_t count = arg_positions(args, "pos", pos);
-    if (session->open || session->calls.count > 0) args_refuse(args, "hello", "is said once");
+    if (session->open || session->calls.count > 0)
+        args_refuse(args, "hello", "can be sent only once per connection");
     bool browser = !arg_given(args, "tok");
     enum close_code code = 0;
     const char *why;
@@ -482,7 +483,7 @@ static void op_auth(struct session *session, struct op *op, struct args *args)
                           : token_verify(session, token, session_device(session), &claims, &kept);
     if (!args_failed(args) && why == NULL &&
         !slice_equal(slice_str(claims.user), session_user(session)))
-        why = "the token is another user's";
+        why = "the token belongs to another user";
     if (args_failed(args) || why != NULL) {
         struct fault fault = args->fault;
         if (why != NULL) (void)fault_set(&fault, FAULT_AUTH, "%s", why);
@@ -502,37 +503,40 @@ const struct op_row HELLO_OPS[] = {
     {.name = "hello",
      .start = op_hello,
      .flags = OP_WEBSOCKET | OP_HELLO | OP_OWN_RATE,
-     .does = "Authenticates and follows again the chats followed before. It is the first request; "
-             "a refusal closes the connection.",
+     .does = "Authenticates the connection and resumes following chats. It must be the first "
+             "request. If it fails, the server closes the connection.",
      .fields = FIELDS(
          REQUIRED("v", CUSTOM("int[]"),
-                  "lowest and highest version that the client speaks: `[1,1]`"),
-         OPTIONAL("tok", STRING,
-                  "the user's token; a page leaves it out where the browser is signed in",
+                  "the lowest and highest protocol versions that the client supports: `[1,1]`"),
+         OPTIONAL("tok", STRING, "the user's token; omit it in a browser that is logged in",
                   .max = TOKEN_BYTES_MAX),
-         REQUIRED("dev", DEVICE, "this installation of the client, the same each time"),
-         OPTIONAL("ua", STRING, "name and version of the client", .max = AGENT_BYTES_MAX),
-         OPTIONAL("epoch", INT, "`epoch` of the last `hello`"),
+         REQUIRED("dev", DEVICE, "a stable id for this installation of the client"),
+         OPTIONAL("ua", STRING, "the client's name and version", .max = AGENT_BYTES_MAX),
+         OPTIONAL("epoch", INT, "the `epoch` that the previous `hello` returned"),
          OPTIONAL("pos", CUSTOM("{chat: seq}"),
-                  "chats to follow, each with the last event that the client has: like `open`, but "
-                  "without an answer, and the marks come as pushes",
+                  "chats to follow, each with the last event that the client has. This works like "
+                  "`open`, except that there is no response per chat and the read receipts arrive "
+                  "as pushes",
                   .max = SESSION_POS_MAX),
-         OPTIONAL("iv", STRING, "the last `iv` that `inbox` answered: `inbox` pushes begin there",
+         OPTIONAL("iv", STRING,
+                  "the last `iv` that `inbox` returned; `inbox` pushes start from there",
                   .max = POSITION_BYTES_MAX)),
      .answers = FIELDS(
-         ALWAYS("v", "int", "the version to speak"), ALWAYS("user", "user", "who it is"),
+         ALWAYS("v", "int", "the protocol version to use"),
+         ALWAYS("user", "user", "the authenticated user"),
          MAYBE("rank", "string", "the user's role in the organization: `admin` or `guest`"),
-         ALWAYS("sid", "string", "an id of this connection"),
+         ALWAYS("sid", "string", "the id of this connection"),
          ALWAYS("epoch", "int", "changes when the cluster is restored from a backup"),
          ALWAYS("now", "time", "the server's clock"),
          ALWAYS("n", "{chat: int}",
                 "the last number that this device used, for each chat of `pos`"),
          ALWAYS("alt", "string[]", "addresses of other front-ends"),
-         ALWAYS("back_ms", "int", "after a loss, reconnect at a random moment within this time"),
-         ALWAYS("lim", "limits", "what this server allows"),
+         ALWAYS("back_ms", "int",
+                "after losing the connection, reconnect after a random delay of up to this much"),
+         ALWAYS("lim", "limits", "the server's limits"),
          ALWAYS("feat", "string[]",
-                "what this server knows beyond the first release: kinds of `send`, operations, "
-                "roles and settings")),
+                "the features that this server supports beyond version 0.1: kinds of `send`, "
+                "operations, roles and settings")),
      .example = "{\"v\":[1,1],\"tok\":\"<JWT>\",\"dev\":\"phone\",\"ua\":\"web/1\",\"pos\":{}}",
      .answer =
          "{\"v\":1,\"user\":\"alice\",\"rank\":\"admin\",\"sid\":\"00000002-019b4e0f2a51-"
@@ -548,9 +552,9 @@ const struct op_row HELLO_OPS[] = {
     {.name = "auth",
      .start = op_auth,
      .flags = OP_WEBSOCKET,
-     .does = "Renews the token of the connection.",
+     .does = "Renews the connection's token.",
      .fields =
-         FIELDS(REQUIRED("tok", STRING, "a newer token of the same user", .max = TOKEN_BYTES_MAX)),
+         FIELDS(REQUIRED("tok", STRING, "a newer token for the same user", .max = TOKEN_BYTES_MAX)),
      .answers = NO_FIELDS,
      .example = "{\"tok\":\"<JWT>\"}",
      .answer = "{}"},

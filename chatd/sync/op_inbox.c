@@ -514,9 +514,10 @@ static void op_inbox(struct session *session, struct op *op, struct args *args)
     call_begin(&inbox->call, session, op->id);
     env_timer_init(&inbox->deadline, inbox_late);
     if (iv.len > 0 && position_read(iv, &inbox->from) != 0)
-        args_refuse(args, "iv", "must be what an inbox said before");
+        args_refuse(args, "iv", "must be a value that an earlier inbox request returned");
     if (!args_failed(args) && waiting_full(session)) {
-        (void)fault_set(&args->fault, FAULT_RATE, "%d are not answered yet", WAITING_MAX);
+        (void)fault_set(&args->fault, FAULT_RATE,
+                        "%d inbox requests are already pending on this connection", WAITING_MAX);
         args->failed = true;
     }
     if (args_failed(args)) {
@@ -540,22 +541,23 @@ static void op_inbox(struct session *session, struct op *op, struct args *args)
 const struct op_row INBOX_OPS[] = {
     {.name = "inbox",
      .start = op_inbox,
-     .does = "Lists the user's chats with what is unread. With `iv`: those that changed since. "
-             "Without: all, the latest first.",
+     .does = "Lists the user's chats with their unread counts. With `iv`, it returns the chats "
+             "that have changed since then. Without `iv`, it returns all chats, the most recently "
+             "active first.",
      .fields = FIELDS(
-         OPTIONAL("iv", STRING, "the last `iv` answered", .max = POSITION_BYTES_MAX),
-         OPTIONAL(
-             "limit", INT,
-             "chats in the answer; default 50. The first page of all has the pinned ones besides",
-             .min = 1, .max = INBOX_PAGE_MAX, .absent = INBOX_PAGE_DEFAULT),
-         OPTIONAL("before", INT, "without `iv`: `before` of the last page")),
+         OPTIONAL("iv", STRING, "the last `iv` that `inbox` returned", .max = POSITION_BYTES_MAX),
+         OPTIONAL("limit", INT,
+                  "chats per page; default 50. The first page of the full list also includes the "
+                  "pinned chats",
+                  .min = 1, .max = INBOX_PAGE_MAX, .absent = INBOX_PAGE_DEFAULT),
+         OPTIONAL("before", INT, "without `iv`: `before` of the previous page")),
      .answers =
          FIELDS(ALWAYS("chats", "entry[]", "a page of chats"),
-                ALWAYS("gone", "chat[]", "with `iv`: chats that the user is no member of any more"),
+                ALWAYS("gone", "chat[]", "with `iv`: chats that the user is no longer a member of"),
                 ALWAYS("iv", "string",
-                       "how far the client knows its list: for the next `inbox` or `hello`"),
-                MAYBE("before", "int", "without `iv`: for the next page"),
-                ALWAYS("more", "bool", "whether there are more: ask with `iv`, or with `before`")),
+                       "a sync cursor for the chat list; pass it to the next `inbox` or `hello`"),
+                MAYBE("before", "int", "without `iv`: `before` of the next page"),
+                ALWAYS("more", "bool", "whether there are more; fetch them with `iv` or `before`")),
      .example = "{\"limit\":50}",
      .answer = "{\"chats\":[{\"c\":\"d/alice/bob\",\"head\":1,\"last\":{\"c\":\"d/alice/"
                "bob\",\"s\":1,\"ts\":1790000000123,"

@@ -60,10 +60,10 @@ static int read_fields(struct rpc *rpc, struct mine *want)
                           .rule = (enum mine_rule)arg_choice(args, "rule")};
     if (mute != NULL && !value_is_bool(mute) &&
         (want->until_ms <= 0 || want->until_ms >= INT_MAX_53))
-        return rpc_bad_field(rpc, "mute", "must be true, false, or the time when it ends");
+        return rpc_bad_field(rpc, "mute", "must be true, false, or the time when the mute expires");
     for (const struct field *field = rpc->op->fields; field->name != NULL; field++)
         if (field->presence == ARG_OPTIONAL && arg_given(args, field->name)) return 0;
-    return rpc_bad_field(rpc, "mute", "or rule, pin, hide, unseen must be given");
+    return rpc_bad_field(rpc, "mute", "or rule, pin, hide or unseen must be given");
 }
 
 static bool pin_fits(const struct person *person, struct slice chat)
@@ -85,7 +85,8 @@ static int op_chat_mine(struct rpc *rpc)
     if (err == 0) err = rpc_permit(rpc, &room);
     if (err != 0) return err;
     if (want.pinned && !pin_fits(rpc_session(rpc)->person, chat))
-        return rpc_fail(rpc, FAULT_QUOTA, "%d chats are pinned already", MINE_PINS_MAX);
+        return rpc_fail(rpc, FAULT_QUOTA, "you have reached the limit of %d pinned chats",
+                        MINE_PINS_MAX);
     if (want.hidden) { /* It stays hidden until the chat goes past this point. */
         want.ordinal = query.head.ordinal;
         want.seq = query.head.last;
@@ -111,9 +112,9 @@ const struct op_row MINE_OPS[] = {
          "push. Fields that are not given keep their values. Leaving the chat clears all of them.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
-         OPTIONAL(
-             "mute", CUSTOM("bool or time"),
-             "`true`, or until when: no sounds or notifications, except for mentions of the user"),
+         OPTIONAL("mute", CUSTOM("bool or time"),
+                  "`true`, or the time when the mute expires: no sounds or notifications, except "
+                  "for mentions of the user"),
          OPTIONAL("rule", CHOICE,
                   "which messages cause notifications, instead of the `rule` of `push.set`: `all`, "
                   "`mentions` or `nothing`; `default` removes it. `mute` still applies",
@@ -125,7 +126,7 @@ const struct op_row MINE_OPS[] = {
                   "hide it until the next message, or an unread reply in a thread that the user "
                   "follows"),
          OPTIONAL("unseen", BOOL, "mark it as unread until the user reads further")),
-     .answers = FIELDS(ALWAYS("iv", "string", "the last `iv` that `inbox` answered")),
+     .answers = FIELDS(ALWAYS("iv", "string", "the last `iv` that `inbox` returned")),
      .example = "{\"c\":\"<CHAT>\",\"mute\":true}",
      .answer = "{\"iv\":\"2.7\"}"},
     {0},

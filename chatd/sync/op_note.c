@@ -82,7 +82,7 @@ static void telling_asked(struct client_query *request, int err)
         telling->fault = fault_from_err(err);
     else if (err != 0 || (telling->rings && !is_call(&request->query))) {
         telling->refused = true;
-        (void)fault_set(&telling->fault, FAULT_FIELD, "re must be the event of the call");
+        (void)fault_set(&telling->fault, FAULT_FIELD, "re must be the seq of the call's event");
     }
     sends_decided(seat == NULL ? NULL : &seat->notes, &telling->sending);
 }
@@ -121,7 +121,7 @@ static void tell_member(struct session *session, struct op *op, struct args *arg
     struct reading *reading = &telling->reading;
     uint32_t wait_ms = args_failed(args) ? 0 : note_spend(session, note->body.len);
     if (wait_ms > 0) {
-        (void)fault_set(&args->fault, FAULT_RATE, "too many notes, wait a little");
+        (void)fault_set(&args->fault, FAULT_RATE, "too many notes: try again shortly");
         args->fault.after_ms = wait_ms;
         args->failed = true;
     }
@@ -211,7 +211,7 @@ static void op_note(struct session *session, struct op *op, struct args *args)
     note.kind = slice_str(KINDS[kind]);
     note.re = (seq_t)arg_number(args, "re");
     if (kind == KIND_OFFER && note.re == 0)
-        args_refuse(args, "re", "must be the event of the call: send that first");
+        args_refuse(args, "re", "must be the seq of the call's event: send that event first");
     note.body = given ? arg_object_within(args, "b", NOTE_BODY_BYTES_MAX) : arg_text(args, "b");
     if (given)
         tell_member(session, op, args, &note, user, kind == KIND_OFFER);
@@ -226,21 +226,21 @@ const struct op_row NOTE_OPS[] = {
      .flags = OP_SPEAKS,
      .does = "Tells other members something that is not stored: that the user is typing, or how a "
              "[call](PROTOCOL.md#calls) is set up. With `to` it reaches a member's devices "
-             "whatever they follow; "
-             "without, those who follow the chat, and of a device at most one in 3 s is passed on.",
+             "whatever they follow; without, those who follow the chat, and of a device at most "
+             "one in 3 s is passed on.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          REQUIRED("k", CHOICE, "`typing`; with `to` also `offer`, `answer`, `ice`, `busy`, `end`",
                   CHOICES(KINDS)),
          OPTIONAL(
              "re", SEQ,
-             "of an `offer` the event of its call, which is sent before; others may name it, too",
+             "for an `offer`: the call's event, which must be sent first; optional for other kinds",
              .min = 1),
-         OPTIONAL("b", OBJECT, "anything to pass on with it; with `to` at most 32768 bytes",
+         OPTIONAL("b", OBJECT, "any payload; with `to`, at most 32768 bytes",
                   .max = FOLLOWERS_BYTES_MAX),
          OPTIONAL("to", OBJECT,
-                  "`{\"u\":USER}`: to all devices of this member. `{\"u\":USER,\"dev\":DEVICE}`: "
-                  "to one",
+                  "`{\"u\":USER}` for all of a member's devices, or `{\"u\":USER,\"dev\":DEVICE}` "
+                  "for one of them",
                   .max = BODY_BYTES_MAX)),
      .answers = NO_FIELDS,
      .example = "{\"c\":\"<CHAT>\",\"k\":\"typing\"}",

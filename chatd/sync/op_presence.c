@@ -21,7 +21,9 @@ static int op_pres_watch(struct rpc *rpc)
         struct person *person;
         if (room_role(room, users[i]) == ROLE_NONE) continue;
         if (person_watch(seat, users[i]) != 0)
-            return rpc_fail(rpc, FAULT_QUOTA, "%d users are watched already", SESSION_WATCH_MAX);
+            return rpc_fail(rpc, FAULT_QUOTA,
+                            "this connection has reached its limit of %d watched users",
+                            SESSION_WATCH_MAX);
         HASH_FIND(hh, rpc->worker->people, users[i].data, users[i].len, person);
         person_write(person, rpc->user, rpc->reply); /* Nothing, if the state is not known yet. */
     }

@@ -25,7 +25,8 @@ static int check_limit(struct rpc *rpc, struct slice key, struct stream_head *he
     bool full = list.rows_count >= max || list.more;
     if (!full || find_item(buf_bytes(&list.rows), key).version != 0) return 0;
     rpc->worker->stats.quotas[QUOTA_BLOCKS]++;
-    return rpc_fail(rpc, FAULT_QUOTA, "%llu users are blocked already", (unsigned long long)max);
+    return rpc_fail(rpc, FAULT_QUOTA, "you have reached the limit of %llu blocked users",
+                    (unsigned long long)max);
 }
 
 /* *seq is the record of the change. ERR_REJECTED: the list changed in the meantime. */
@@ -57,7 +58,7 @@ static int write_list(struct rpc *rpc, struct slice user, bool block, seq_t *seq
 static int set_blocked(struct rpc *rpc, bool block)
 {
     struct slice user = arg_text(rpc->args, "user");
-    if (slice_equal(user, rpc->user)) return rpc_bad_field(rpc, "user", "must be somebody else");
+    if (slice_equal(user, rpc->user)) return rpc_bad_field(rpc, "user", "must not be yourself");
     seq_t seq = 0;
     int err = ERR_REJECTED;
     for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_REJECTED; i++)
@@ -98,8 +99,8 @@ const struct op_row BLOCK_OPS[] = {
      .run = op_me_block,
      .flags = OP_DETACHED,
      .pool = POOL_BLOCKS,
-     .does = "Blocks another user, who is not told. Neither can write in their direct chat (403). "
-             "The blocked user's notes do not arrive, they cannot see whether the caller is "
+     .does = "Blocks another user, who is not notified. Neither can write in their direct chat "
+             "(403). The blocked user's notes do not arrive, they cannot see whether the caller is "
              "online, and they cannot add the caller to groups.",
      .fields = FIELDS(REQUIRED("user", USER, "the user to block; a list holds at most 1000")),
      .answers = NO_FIELDS,

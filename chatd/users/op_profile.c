@@ -70,7 +70,7 @@ static int op_me_set(struct rpc *rpc)
     struct slice avatar = arg_text(rpc->args, "avatar"), rest;
     /* Pages display it, so an address that runs code there is not allowed. */
     if (avatar.len > 0 && !(slice_after(avatar, "https://", &rest) && rest.len > 0))
-        return rpc_bad_field(rpc, "avatar", "must be the address of a picture: https://...");
+        return rpc_bad_field(rpc, "avatar", "must be the URL of an image: https://...");
     struct db_txn *txn = db_txn(task, rpc->user_stream);
     for (size_t i = 0; i < ARRAY_COUNT(TEXTS); i++)
         if (arg_given(rpc->args, TEXTS[i].name))
@@ -96,10 +96,10 @@ static int op_me_set(struct rpc *rpc)
 static const struct field PROFILE_FIELDS[] = {
     ALWAYS("u", "user", "the user"),
     MAYBE("name", "string", "their display name; two users may have the same"),
-    MAYBE("avatar", "string", "the URL of their picture"),
+    MAYBE("avatar", "string", "the URL of their profile photo"),
     MAYBE("status", "string", "their status text"),
     MAYBE("tz", "string", "their time zone"),
-    MAYBE("dnd", "time", "do not disturb until then"),
+    MAYBE("dnd", "time", "when do not disturb ends"),
     MAYBE("rank", "string", "in `me.get`: the user's role in the organization, `admin` or `guest`"),
     MAYBE("suspended", "bool", "`true` for a bot that is [suspended](PROTOCOL.md#bots)"),
     ALWAYS("ver", "int", "the version of the profile; 0 if it was never set"),
@@ -110,12 +110,12 @@ const struct op_row PROFILE_OPS[] = {
      .run = op_me_set,
      .does = "Changes the user's profile. At least one field must be given, and an empty string "
              "clears a field.",
-     .fields =
-         FIELDS(OPTIONAL("name", STRING, "the display name", .max = 128),
-                OPTIONAL("avatar", STRING, "the URL of a picture, `https://...`", .max = 2048),
-                OPTIONAL("status", STRING, "any text", .max = 256),
-                OPTIONAL("tz", STRING, "a time zone, such as `Europe/London`", .max = 64),
-                OPTIONAL("dnd", TIME, "do not disturb until then; 0 clears it")),
+     .fields = FIELDS(
+         OPTIONAL("name", STRING, "the display name", .max = 128),
+         OPTIONAL("avatar", STRING, "the URL of a profile photo, `https://...`", .max = 2048),
+         OPTIONAL("status", STRING, "any text", .max = 256),
+         OPTIONAL("tz", STRING, "a time zone, such as `Europe/London`", .max = 64),
+         OPTIONAL("dnd", TIME, "do not disturb until then; 0 clears it")),
      .answers = FIELDS(ALWAYS("ver", "int", "the version of the profile")),
      .example = "{\"name\":\"Alice Liddell\",\"avatar\":\"https://example.com/alice.png\","
                 "\"status\":\"on holiday\",\"tz\":\"Europe/London\",\"dnd\":4000000000000}",
@@ -134,7 +134,7 @@ const struct op_row PROFILE_OPS[] = {
     {.name = "user.get",
      .run = op_user_get,
      .does = "Returns a user's profile. For a user who does not exist, or whom the caller may not "
-             "see, it has only `u` and a `ver` of 0. `pres.watch` tells whether members of a "
+             "see, it has only `u` and a `ver` of 0. `pres.watch` reports whether members of a "
              "common chat are online.",
      .fields = FIELDS(REQUIRED("user", USER, "the user")),
      .answers = PROFILE_FIELDS,

@@ -151,14 +151,14 @@ Test(chatd, sighup_reads_the_keys_again)
 
     settings("localhost:{2}", "new");
     kill(chatd, SIGHUP);
-    wait_log("read again");
+    wait_log("configuration reloaded");
     cr_expect(welcome(NEW));
     cr_expect_not(welcome(OLD));
-    cr_expect(logged("with a restart only option=listen"));
+    cr_expect(logged("requires a restart option=listen"));
 
     settings("localhost:{0}", "nowhere");
     kill(chatd, SIGHUP);
-    wait_log("the settings stay as they were");
+    wait_log("keeping the current configuration");
     cr_expect(logged("chatd.ini:5: key = "));
     cr_expect(welcome(NEW));
     kill(chatd, SIGTERM);

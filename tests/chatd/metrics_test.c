@@ -47,7 +47,7 @@ Test(metrics, a_worker_that_hangs_is_told)
     second.told.stats.tick_ms = 0;
     uv_mutex_unlock(&second.told.mutex);
     cr_expect_eq(http_get(ports_get(0), "/metrics", &answer), 503);
-    cr_expect(memmem(answer.data, answer.len, "worker 2 stands still", 21) != NULL);
+    cr_expect(memmem(answer.data, answer.len, "worker 2 is stalled", 19) != NULL);
     buf_free(&answer);
     kill(getpid(), SIGTERM);
     pthread_join(thread, NULL);

@@ -148,7 +148,7 @@ Test(account, a_session_is_ended_from_another_one)
     cr_expect_eq(ask(zoe, "me.session.end", fields), 200);
     cr_expect_eq(ws_close_code(&tab.ws), 4501);
     expect_out(phone);
-    cr_expect_str_eq(said(&b, "msg"), "this browser is not signed in any more");
+    cr_expect_str_eq(said(&b, "msg"), "this browser is no longer logged in");
     cr_expect_eq(ask(zoe, "me.session.end", "{\"all\":true}"), 200);
     cr_expect_eq(ask(zoe, "me.get", "{}"), 200, "all others");
     free(own);

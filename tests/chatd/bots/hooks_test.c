@@ -349,7 +349,7 @@ Test(hooks, what_happens_in_a_group_is_posted_in_order_until_it_is_taken)
         tree = event("msg");
     }
     cr_expect_str_eq(text_of(json_object_get(json_object_get(tree, "ev"), "b"), "text"),
-                     "This webhook has ended: its server answers 410.");
+                     "This webhook was disabled because its server returned HTTP 410.");
     json_decref(tree);
     free(first);
     free(again);

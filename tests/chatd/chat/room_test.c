@@ -532,9 +532,9 @@ Test(room, a_cluster_of_an_earlier_level_has_no_readers)
     session.person = &bob;
     level = LEVEL_DIFFERS - 1;
     ask("{\"i\":1,\"chat.role\":{\"c\":\"c/g\",\"users\":[\"alice\"],\"role\":\"reader\"}}");
-    cr_expect(heard("role can be this after the upgrade"));
+    cr_expect(heard("role cannot have this value until"));
     ask("{\"i\":1,\"chat.set\":{\"c\":\"c/g\",\"settings\":{\"send\":\"admins\"}}}");
-    cr_expect(heard("settings.send can be this after the upgrade"));
+    cr_expect(heard("settings.send cannot have this value until"));
     session.person = NULL;
 }
 

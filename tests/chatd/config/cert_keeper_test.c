@@ -77,11 +77,11 @@ Test(cert_keeper, is_looked_at_every_hour)
     make();
     said.len = 0;
     world_run_for(world, 61 * MINUTE_US);
-    cr_expect(was_said("a certificate is in use"));
+    cr_expect(was_said("certificate loaded"));
     cr_expect(in_use());
     dir_remove(&dir, "web.pem");
     world_run_for(world, 61 * MINUTE_US);
-    cr_expect(was_said("the certificate stays as it was: "));
+    cr_expect(was_said("keeping the current certificate: "));
 }
 
 Test(cert_keeper, that_is_still_to_come_is_found_within_seconds)
@@ -92,5 +92,5 @@ Test(cert_keeper, that_is_still_to_come_is_found_within_seconds)
     cr_assert_eq(cert_keeper_open(&keeper, env, &diag, &config, why), 0);
     make();
     world_run_for(world, MINUTE_US / 4);
-    cr_expect(was_said("a certificate is in use"));
+    cr_expect(was_said("certificate loaded"));
 }

@@ -210,7 +210,7 @@ Test(https, another_certificate_counts_for_who_comes_next)
 
     settings("ended.pem\n");
     kill(chatd, SIGHUP);
-    wait_log("the certificate stays as it was: .*ended.pem: this certificate ended on ");
+    wait_log("keeping the current certificate: .*ended.pem: this certificate expired on ");
     want_name("second");
     cr_expect(lives(ssl));
     close_ws(ssl);
@@ -275,10 +275,10 @@ Test(https, what_is_wrong_with_it_is_told_at_the_start)
     static const char *const WRONG[][2] = {
         {"nowhere.pem\n", "nowhere.pem: "},
         {"ca.pem\n", "ca.pem: the file contains no private key"},
-        {"first.pem\ntls-key = %s/ca.key\n", "first.pem: this certificate and the key do not"},
-        {"ended.pem\n", "ended.pem: this certificate ended on "},
-        {"first.pem\nacme = /tmp\n", "acme needs http = HOST:80"},
-        {"first.pem\nhttp = localhost:{0}\n", "http needs an address of its own"},
+        {"first.pem\ntls-key = %s/ca.key\n", "first.pem: this certificate does not match"},
+        {"ended.pem\n", "ended.pem: this certificate expired on "},
+        {"first.pem\nacme = /tmp\n", "acme requires http = HOST:80"},
+        {"first.pem\nhttp = localhost:{0}\n", "http must use a different address"},
     };
     make("ended", 3);
     for (size_t i = 0; i < ARRAY_COUNT(WRONG); i++) {
@@ -301,7 +301,7 @@ Test(https, the_plain_port_sends_people_on_and_answers_challenges)
     snprintf(more, sizeof(more), "later.pem\nhttp = localhost:{1}\nacme = %s/web\n", dir.path);
     settings(more);
     start();
-    wait_log("nobody can log in until there is a certificate");
+    wait_log("users cannot log in until a certificate");
     wait_log("serving");
     run("mkdir -p web/.well-known/acme-challenge && echo proof "
         ">web/.well-known/acme-challenge/a-_1");
@@ -313,7 +313,7 @@ Test(https, the_plain_port_sends_people_on_and_answers_challenges)
     want("HTTP/1.1 404", "curl -sSi http://localhost:{1}/.well-known/acme-challenge/%2e%2e%2fa");
     make("later", 0);
     kill(chatd, SIGHUP); /* As certbot's hook does. */
-    wait_log("a certificate is in use");
+    wait_log("certificate loaded");
     want("HTTP/1.1 308 ", "curl -sSi http://localhost:{1}/");
     want("Location: https://localhost:{0}/a%20b?c=%64\r\n",
          "curl -sSi 'http://localhost:{1}/a%20b?c=%64'");

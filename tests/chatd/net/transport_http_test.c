@@ -367,7 +367,7 @@ Test(transport_http, a_refusal_says_what_would_be_right)
     cr_expect(answered("\r\nupgrade: websocket\r\n"));
     buf_free(&answer);
     cr_expect_eq(http_exchange(f.port, proxy, &answer), 400);
-    cr_expect(answered("the PROXY protocol is not expected"));
+    cr_expect(answered("PROXY protocol"));
 }
 
 /* nginx passes 33 KiB as it comes, and asks another server when it gets no answer. */

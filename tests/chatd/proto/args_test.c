@@ -88,7 +88,7 @@ Test(args, the_first_fault_is_told_and_all_later_reads_give_nothing)
     READ(arg_text, REQUIRED, "c", CHAT, "");
     cr_expect_eq(READ(arg_text, REQUIRED, "u", USER, "").len, 0);
     cr_expect_eq(READ(arg_number, OPTIONAL, "n", INT, "", .min = 1, .max = 9, .absent = 5), 0);
-    cr_expect(refused("c must be the id of a chat"), "%s", fault_text(&a.fault));
+    cr_expect(refused("c must be a chat id"), "%s", fault_text(&a.fault));
 }
 
 #define EXPECT_REFUSED(fields, read, field)                                \
@@ -193,7 +193,7 @@ Test(args, what_must_be_understood_is_or_is_refused)
     cr_expect_not(args_failed(&a));
     given("{\"must\":[\"n\",\"fold\"]}");
     args_must(&a, &op);
-    cr_expect(refused("fold is not understood"), "%s", fault_text(&a.fault));
+    cr_expect(refused("fold is listed in must"), "%s", fault_text(&a.fault));
 }
 
 Test(args, all_fields_are_validated_in_order_except_those_on_demand)
@@ -202,7 +202,7 @@ Test(args, all_fields_are_validated_in_order_except_those_on_demand)
     a = args_of(&op, FIELDS(OPTIONAL("a", BOOL, "", .on_demand = true), OPTIONAL("c", CHAT, ""),
                             OPTIONAL("b", BOOL, "")));
     args_validate(&a);
-    cr_expect(refused("c must be the id of a chat"), "%s", fault_text(&a.fault));
+    cr_expect(refused("c must be a chat id"), "%s", fault_text(&a.fault));
 }
 
 /* So no operation can have a field that the reference lacks. */

@@ -142,7 +142,7 @@ Test(frame, a_zero_byte_is_refused)
 {
     static const char line[] = "{\"i\":7,\"send\":{\"b\":{\"x\":1\0}}}";
     cr_assert_eq(op_parse((struct slice){line, sizeof(line) - 1}, known, NULL, &op, &fault), -1);
-    cr_expect_str_eq(fault_text(&fault), "not JSON: it holds a zero byte");
+    cr_expect_str_eq(fault_text(&fault), "invalid JSON: it contains a NUL byte");
     cr_expect_eq(op.id.i, 7);
 }
 
@@ -192,7 +192,7 @@ Test(frame, answers_are_text_of_their_request)
     fault = (struct fault){.kind = FAULT_GONE};
     reply_err(&out, none, &fault, slice_str(""));
     cr_expect(
-        out_is("{\"err\":{\"code\":409,\"t\":\"GONE\",\"msg\":\"the message is deleted\","
+        out_is("{\"err\":{\"code\":409,\"t\":\"GONE\",\"msg\":\"the message has been deleted\","
                "\"retry\":false}}"));
 }
 

@@ -99,8 +99,8 @@ after(async () => {
 });
 
 test('summaries go to a confirmed address alone', LIMIT, async () => {
-    assert.match(await anna.refusal('push.set', { mail: true }), /confirmed address/);
-    assert.match(await zoe.refusal('push.set', { mail: true }), /confirmed address/);
+    assert.match(await anna.refusal('push.set', { mail: true }), /confirmed email/);
+    assert.match(await zoe.refusal('push.set', { mail: true }), /confirmed email/);
     await subscribe(zoe);
     await zoe.ask('push.set', { rule: 'all' });
     const { mail, to } = await zoe.ask('push.get');
@@ -139,7 +139,7 @@ test('one mail tells what is unread, as it is now, to who is away', LIMIT, async
     assert.equal(mail.headers['List-Unsubscribe-Post'], 'List-Unsubscribe=One-Click');
     assert.equal(mail.headers.Bcc, undefined);
     assert.deepEqual(mail.text.split('\n\n').slice(0, 4), [
-        `While you were away, there were messages for you in 3 chats at\n${site.origin()}`,
+        `While you were away, you received messages in 3 chats at\n${site.origin()}`,
         `From Аня  Bcc: x@example.org, unread messages: 2\n${long.replace(/^/gm, '> ')}\n` +
             `${site.origin()}/#chat=${c}&s=${s}`,
         'From Аня  Bcc: x@example.org in 野餐, unread messages: 2\n> Bread?\n' +
