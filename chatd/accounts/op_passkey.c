@@ -129,7 +129,7 @@ const struct op_row PASSKEY_OPS[] = {
      .run = op_me_passkey_new,
      .does =
          "Adds a passkey that the browser has created for the host of its page, with a `challenge` "
-         "from `/v1/challenge`: see [Signing in](PROTOCOL.md#signing-in). A user who is "
+         "from `/v1/challenge`: see [Logging in](PROTOCOL.md#logging-in). A user who is "
          "authenticated by another application's token has no Parley account and gets 403.",
      .fields =
          FIELDS(REQUIRED("name", STRING, "a label for the passkey", .max = PASSKEY_NAME_BYTES_MAX),

@@ -1,5 +1,5 @@
 /* chatd/accounts/route_login.c -- POST /v1/ways, /v1/login and /v1/logout: listing the login
- * methods, logging in with a password, and logging out. PROTOCOL.md describes them under "Signing
+ * methods, logging in with a password, and logging out. PROTOCOL.md describes them under "Logging
  * in".
  *
  * A refusal must not reveal whether an account exists. So an unknown login, an account without a
