@@ -41,8 +41,7 @@ target_compile_options(parley_flags INTERFACE
   -fno-omit-frame-pointer
   -iquote ${PROJECT_SOURCE_DIR})
 target_compile_definitions(parley_flags INTERFACE
-  _GNU_SOURCE
-  PARLEY_VERSION="${PROJECT_VERSION}")
+  _GNU_SOURCE)
 if(SANITIZE)
   target_compile_options(parley_flags INTERFACE -fsanitize=${SANITIZE} -fno-sanitize-recover=all)
   target_link_options(parley_flags INTERFACE -fsanitize=${SANITIZE})
