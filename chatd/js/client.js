@@ -470,7 +470,7 @@ export class Client {
     title(c) {
         if (!isDirect(c)) return this.titles.of(c);
         const peer = peerOf(c, this.me);
-        return peer === this.me ? t('Notes to yourself') : this.people.name(peer);
+        return peer === this.me ? t('Notes to self') : this.people.name(peer);
     }
 
     // ---- Making and changing chats ---------------------------------------------------------

@@ -99,10 +99,10 @@ async function expectChatDialog(item, { name }) {
 
 /* Opens what else shows the lane's events. */
 const LOOKS = {
-    files: (lane) => expectChatDialog('Pictures and files', lane),
+    files: (lane) => expectChatDialog('Photos and files', lane),
     pins: (lane) => expectChatDialog('Pinned messages', lane),
     details: () => reader.click('.thread .bar [aria-label="Members"]'),
-    person: () => reader.click('.thread .bar [aria-label="About this person"]'),
+    person: () => reader.click('.thread .bar [aria-label="User profile"]'),
     async thread({ name, accepted }) {
         await reader.click('.thread .replies-count');
         await reader.expectCount(name, '.replies .row.msg', accepted + 1);

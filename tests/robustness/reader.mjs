@@ -43,7 +43,7 @@ export class Reader {
         assert.ok(this.errors.length === 0, `${what}: ${this.errors[0]}`);
         assert.equal(GARBLED.exec(text)?.[0], undefined, what);
         assert.ok(!text.includes(UNSHOWABLE), `${what}: validation let a bad value through`);
-        assert.ok(!text.includes('That did not work'), what);
+        assert.ok(!text.includes('Something went wrong'), what);
     }
 
     expectCount(what, selector, count) {
@@ -84,7 +84,7 @@ export class Reader {
             const dialog = document.querySelector('dialog[open]');
             const loaded = dialog && !dialog.textContent.includes('Loading\u2026');
             const more = [...(dialog?.querySelectorAll('button.link:not([hidden])') ?? [])].find(
-                ({ textContent }) => textContent === 'Show older ones',
+                ({ textContent }) => textContent === 'Show older',
             );
             const lines = dialog?.querySelectorAll('li, .media-cell').length;
             if (loaded && more && more.asked !== lines) more.click();

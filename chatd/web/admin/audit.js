@@ -28,12 +28,12 @@ export const mayAudit = ({ rank, feat }) => rank === 'admin' && feat.has('audit'
 
 /** @param {import('../../js/client.js').Client} client */
 export function auditDialog(client, show = sheet) {
-    const list = h('ul.members', { 'aria-label': t('Acts') });
-    return showPagedList(show, t('Who did what'), list, async (before) => {
+    const list = h('ul.members', { 'aria-label': t('Audit events') });
+    return showPagedList(show, t('Audit log'), list, async (before) => {
         const reply = await client.session.request('audit', { limit: PAGE, before });
         await client.people.load(reply.acts.flatMap((act) => [act.by, userOn(act)]));
         const rows = reply.acts.map((act) => line(client, act));
-        return { ...reply, rows, emptyText: t('Nobody did anything yet.') };
+        return { ...reply, rows, emptyText: t('No events yet.') };
     });
 }
 
@@ -49,7 +49,7 @@ function line(client, act) {
     const { ts, by, operator, from, what, on = '', how = '', end } = act;
     const who = by ? nameAndId(client, by) : operatorText(operator);
     const whom = userOn(act) ? nameAndId(client, on) : on;
-    const ended = end === 'done' ? '' : (end ?? t('no end is known'));
+    const ended = end === 'done' ? '' : (end ?? t('outcome unknown'));
     const told = [exactTime(ts), who, from, ended].filter(Boolean).join(', ');
     return h(
         'li.member',

@@ -6,10 +6,10 @@ import { t } from '../i18n/i18n.js';
 function roleText({ on, how: said }) {
     const [rank, how] = said.split(', ');
     if (how && rank === 'admin') return t('Became an administrator {how}', { how });
-    if (how) return t('Became a member like others {how}', { how });
+    if (how) return t('Became a regular member {how}', { how });
     if (rank === 'admin') return t('Made {on} an administrator', { on });
     if (rank === 'guest') return t('Made {on} a guest', { on });
-    return t('Made {on} a member like others', { on });
+    return t('Made {on} a regular member', { on });
 }
 
 /**
@@ -17,61 +17,56 @@ function roleText({ on, how: said }) {
  * @type {Map<string, (about: {on: string, how: string}) => string>}
  */
 const WORDS = new Map([
-    ['user.add', ({ on }) => t('Made an account for {on}', { on })],
+    ['user.add', ({ on }) => t('Created an account for {on}', { on })],
     ['user.deactivate', ({ on }) => t('Deactivated {on}', { on })],
-    ['user.activate', ({ on }) => t('Let {on} sign in again', { on })],
-    ['user.reset', ({ on }) => t('Made a link by which {on} sets a new password', { on })],
+    ['user.activate', ({ on }) => t('Reactivated {on}', { on })],
+    ['user.reset', ({ on }) => t('Created a password reset link for {on}', { on })],
     ['login', ({ how }) => t('Logged in {how}', { how })],
-    ['oidc.link', ({ how }) => t('Linked the company account {how}', { how })],
-    ['oidc.unlink', ({ how }) => t('Unlinked the company account {how}', { how })],
+    ['oidc.link', ({ how }) => t('Linked the single sign-on account {how}', { how })],
+    ['oidc.unlink', ({ how }) => t('Unlinked the single sign-on account {how}', { how })],
     ['user.role', roleText],
     [
         'user.silence',
         ({ on, how }) =>
-            how === 'no longer'
-                ? t('Let {on} write again', { on })
-                : t('Silenced {on} {how}', { on, how }),
+            how === 'no longer' ? t('Unmuted {on}', { on }) : t('Muted {on} {how}', { on, how }),
     ],
     [
         'invite.new',
         ({ on, how }) =>
             on === ''
                 ? t('Invited people: {how}', { how })
-                : t('Invited people into {on}: {how}', { on, how }),
+                : t('Invited people to {on}: {how}', { on, how }),
     ],
-    ['invite.end', () => t('Ended an invitation')],
-    ['bot.add', ({ how }) => t('Made the bot {how}', { how })],
-    ['bot.adopt', ({ on }) => t('Took over {on}', { on })],
+    ['invite.end', () => t('Revoked an invitation')],
+    ['bot.add', ({ how }) => t('Created the bot {how}', { how })],
+    ['bot.adopt', ({ on }) => t('Took ownership of {on}', { on })],
     ['bot.remove', ({ on }) => t('Removed {on}', { on })],
     ['report.close', ({ on }) => t('Closed {on}', { on })],
-    ['chat.owner', ({ on, how }) => t('Handed {on} over {how}', { on, how })],
-    [
-        'chat.export',
-        ({ on }) => (on === '' ? t('Exported all chats') : t('Exported {on}', { on })),
-    ],
-    ['user.export', ({ on }) => t('Exported the data of {on}', { on })],
+    ['chat.owner', ({ on, how }) => t('Transferred ownership of {on} {how}', { on, how })],
+    ['chat.export', ({ on }) => (on === '' ? t('Exported all chats') : t('Exported {on}', { on }))],
+    ['user.export', ({ on }) => t('Exported data for {on}', { on })],
     ['user.erase', ({ on }) => t('Erased {on}', { on })],
-    ['trace', ({ on }) => t('Traced the requests of {on}', { on })],
+    ['trace', ({ on }) => t('Traced requests from {on}', { on })],
     ['import', ({ how }) => t('Imported an archive of {how}', { how })],
-    ['org.keep', ({ how }) => t('Set what all chats keep: {how}', { how })],
+    ['org.keep', ({ how }) => t('Set the retention policy for all chats: {how}', { how })],
     ['chat.tail', ({ on }) => t('Read {on}', { on })],
-    ['chat.post', ({ on }) => t('Wrote in {on}', { on })],
-    ['keep', ({ on, how }) => t('Set what {on} keeps: {how}', { on, how })],
+    ['chat.post', ({ on }) => t('Posted in {on}', { on })],
+    ['keep', ({ on, how }) => t('Set the retention policy for {on}: {how}', { on, how })],
     [
         'org.people',
         ({ how }) =>
             how === 'all'
-                ? t('Let people see everybody')
-                : t('Let people see those alone with whom they share a group'),
+                ? t('Allowed users to see everyone')
+                : t('Limited users to seeing people who share a group with them'),
     ],
-    ['org.notices', ({ how }) => t('Set what notices tell: {how}', { how })],
+    ['org.notices', ({ how }) => t('Set notification content: {how}', { how })],
     ['cluster.add', ({ on }) => t('Added {on} to the cluster', { on })],
     ['cluster.remove', ({ on }) => t('Removed {on} from the cluster', { on })],
     ['cluster.replace', ({ on }) => t('Replaced {on}', { on })],
-    ['cluster.move', () => t('Told the cluster where its nodes are')],
-    ['cluster.upgrade', () => t('Kept a newer build')],
-    ['cluster.backup', () => t('Made a backup')],
-    ['cluster.restore', ({ how }) => t('Restored the backup of {how}', { how })],
+    ['cluster.move', () => t('Updated the cluster\u2019s node addresses')],
+    ['cluster.upgrade', () => t('Finalized an upgrade')],
+    ['cluster.backup', () => t('Created a backup')],
+    ['cluster.restore', ({ how }) => t('Restored the backup from {how}', { how })],
 ]);
 
 /**

@@ -20,13 +20,13 @@ export function botsDialog(client, show = sheet) {
     const made = madeLink(t('Token'));
     const input = field(t('Name'), { name: 'name', required: true });
     limited(input, NAME_BYTES_MAX);
-    const body = form([input], t('Make a bot'), async ({ name }) => {
+    const body = form([input], t('Create bot'), async ({ name }) => {
         const { token } = await client.session.request('bot.add', { name });
         made.show(token);
         body.reset(); // A second click makes no second one.
     });
     const about = t(
-        'A bot is a program that reads and writes as people do. Give it its token, which is shown only once, and add it to groups by its name. To remove it, open a chat with it and look at its details.',
+        'A bot is a program that reads and sends messages like any other user. Copy its token, which is shown only once, and add the bot to groups by name. To remove a bot, open a direct message with it and go to its profile.',
     );
     show(t('Bots'), h('p.quiet-text', {}, about), body, made.root);
 }
@@ -34,7 +34,9 @@ export function botsDialog(client, show = sheet) {
 /** @param {import('../../js/client.js').Client} client @param {string} user */
 export async function removeBot(client, user) {
     const who = client.people.name(user);
-    const asked = t('Remove {who}? Its token ends, and it leaves its groups.', { who });
+    const asked = t('Remove {who}? Its token will be revoked and it will leave all its groups.', {
+        who,
+    });
     if (!(await confirmDialog(asked, t('Remove')))) return;
     await client.session.request('bot.remove', { user }).then(
         () => toast(t('Removed {on}', { on: who })),
@@ -62,15 +64,19 @@ export const mayAdoptBot = (client, user, group) =>
  */
 export async function adoptBot(client, user, c) {
     const who = client.people.name(user);
-    const asked = t('Take over {who}? It will run under your account, with a new secret.', { who });
-    if (!(await chooseDialog(asked, t('Take over'), t('Cancel')))) return;
+    const asked = t('Take ownership of {who}? It will run under your account, with a new secret.', {
+        who,
+    });
+    if (!(await chooseDialog(asked, t('Take ownership'), t('Cancel')))) return;
     const adopt = (fields) => client.session.request('bot.adopt', { user, ...fields });
     // Only the server knows whether it is a webhook: it refuses `c` for a bot with a token.
     const asBot = (refusal) => (c && refusal.t === 'FIELD' ? adopt({}) : Promise.reject(refusal));
     try {
         const { token, path } = await adopt({ c }).catch(asBot);
         const made = madeLink(token ? t('Token') : t('Link'));
-        const about = t('The new secret is shown only once. Give it to the program that uses it.');
+        const about = t(
+            'The new secret is shown only once. Copy it into the program that uses it.',
+        );
         sheet(who, h('p.quiet-text', {}, about), made.root);
         made.show(token ?? `${location.origin}${path}`);
     } catch (refusal) {

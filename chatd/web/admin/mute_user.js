@@ -18,19 +18,19 @@ export function silenceMenu(client, user, event) {
     const set = (until) => async () => {
         try {
             await client.session.request('user.silence', { user, until });
-            toast(until > 0 ? t('They cannot write now.') : t('They can write.'));
+            toast(
+                until > 0
+                    ? t('User muted. They cannot send messages.')
+                    : t('User unmuted. They can send messages again.'),
+            );
         } catch (refusal) {
             toast(whyNot(refusal));
         }
     };
-    const labels = [
-        t('Silence them for an hour'),
-        t('Silence them for 8 hours'),
-        t('Silence them until tomorrow morning'),
-    ];
+    const labels = [t('Mute for 1 hour'), t('Mute for 8 hours'), t('Mute until tomorrow morning')];
     const items = pauses(client.now(), labels).map(({ label, until }) => ({
         label,
         act: set(until),
     }));
-    showMenu(t('Silence'), event, [...items, { label: t('Let them write'), act: set(0) }]);
+    showMenu(t('Mute user'), event, [...items, { label: t('Allow posting'), act: set(0) }]);
 }

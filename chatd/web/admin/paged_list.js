@@ -21,7 +21,7 @@ import { whyNot } from '../ui/errors.js';
  */
 export async function showPagedList(show, title, list, loadPage) {
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
-    const more = h('button.link', { type: 'button', hidden: true }, t('Show older ones'));
+    const more = h('button.link', { type: 'button', hidden: true }, t('Show older'));
     show(title, note, list, more);
     let before;
     const load = async () => {

@@ -26,7 +26,7 @@ export function reportsDialog(client, show = sheet) {
         const reply = await client.reports.page(before);
         await client.people.load(reply.reports.flatMap(({ by, u }) => [by, u]));
         const rows = reply.reports.map((report) => line(client, report));
-        return { ...reply, rows, emptyText: reply.more ? '' : t('Nothing is open.') };
+        return { ...reply, rows, emptyText: reply.more ? '' : t('No open reports.') };
     });
 }
 

@@ -111,7 +111,8 @@ export class App {
         if (what === 'news') this.notify(detail);
         if (what === 'inbox') this.pushed();
         if (what === 'refused') toast(whyNot(detail));
-        if (what === 'expiring') toast(t('Your log-in ends soon. Open a new link to stay.'));
+        if (what === 'expiring')
+            toast(t('Your session expires soon. Open a new login link to stay logged in.'));
         this.schedule();
     }
 
@@ -138,7 +139,8 @@ export class App {
         const { people, store } = this.client;
         const rule = this.client.inbox.rows.get(ev.c)?.rule;
         const quiet = this.quiet(ev.c) || rule === 'mentions';
-        if (this.list.bell.quiet || rule === 'nothing' || (quiet && !this.client.mentioned(ev))) return;
+        if (this.list.bell.quiet || rule === 'nothing' || (quiet && !this.client.mentioned(ev)))
+            return;
         const name = this.client.title(ev.c) ?? people.name(ev.u);
         const text = previewOf(ev, '', isDirect(ev.c), (user) => people.name(user));
         const { push } = this.list.bell;

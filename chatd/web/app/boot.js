@@ -62,7 +62,7 @@
         var isSecond = kept.getItem('reloaded');
         if (isSecond) kept.removeItem('reloaded');
         else kept.setItem('reloaded', 'yes');
-        if (isSecond) say(t('Parley cannot be loaded now. Try again in a minute.'));
+        if (isSecond) say(t('Parley could not be loaded. Try again in a minute.'));
         else location.reload();
     }
 
@@ -101,13 +101,13 @@
     if (!isNewEnough())
         say(
             t(
-                'This browser is too old. Parley runs in Chrome and Edge 110, Firefox 115 and Safari 16.4, and later.',
+                'This browser is too old. Parley requires at least Chrome 110, Edge 110, Firefox 115 or Safari 16.4.',
             ),
         );
     else if (!kept)
         say(
             t(
-                'This browser keeps nothing for this page. Allow it cookies and site data, and load it again.',
+                'This browser is blocking storage for this site. Allow cookies and site data, then reload the page.',
             ),
         );
     else if (hasStyles()) start();

@@ -13,6 +13,7 @@ export async function post(path, fields) {
     const request = { method: 'POST', body: JSON.stringify(fields) };
     const reply = await fetch(`/v1/${path}`, request).catch(() => null);
     const body = await reply?.json().catch(() => null);
-    if (!reply?.ok) throw body ?? { msg: t('The server does not answer. Try again in a moment.') };
+    if (!reply?.ok)
+        throw body ?? { msg: t('The server is not responding. Try again in a moment.') };
     return body;
 }

@@ -9,8 +9,8 @@ import { post } from './api.js';
 export async function confirmAddress(fields = {}) {
     try {
         const { to } = await post('confirm', fields);
-        const text = t('Open the link that is on its way to {to}. It works for a day.', { to });
-        toast(to ? text : t('Your mail address is confirmed.'));
+        const text = t('We sent a confirmation link to {to}. It expires in 24 hours.', { to });
+        toast(to ? text : t('Your email address is confirmed.'));
     } catch (refusal) {
         toast(whyNot(refusal));
     }

@@ -26,10 +26,15 @@ export async function devicesDialog(client, show = sheet) {
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
     const tell = () => {
         const alone = list.children.length < 2;
-        if (alone) note.textContent = t('You are signed in nowhere else.');
+        if (alone) note.textContent = t('You are not logged in on any other device.');
         else if (own)
-            note.textContent = t('If you sign out a device here, you have to log in there again.');
-        else note.textContent = t('If you sign out a device here, it needs a new link.');
+            note.textContent = t(
+                'If you log out a device, you will need to log in again to use it.',
+            );
+        else
+            note.textContent = t(
+                'If you log out a device, you will need a new login link to use it.',
+            );
         const focused = document.activeElement === all;
         all.hidden = own && alone;
         if (focused && all.hidden) all.closest('dialog')?.querySelector('button')?.focus();
@@ -46,9 +51,9 @@ export async function devicesDialog(client, show = sheet) {
         }
     };
     const end = own ? () => endOthers(client).then(load) : () => dropAll(client);
-    const everywhere = own ? t('Sign out everywhere else') : t('Sign out everywhere');
+    const everywhere = own ? t('Log out all other devices') : t('Log out all devices');
     const all = h('button.danger', { type: 'button', hidden: own, onclick: end }, everywhere);
-    show(t('Where you are signed in'), note, list, all);
+    show(t('Logged-in devices'), note, list, all);
     await load();
 }
 
@@ -57,7 +62,7 @@ async function browsers({ session }) {
     const { sessions } = await session.request('me.sessions', {});
     return sessions.map(({ id, ua = '', last, this: here = false }) => ({
         id,
-        name: browserOf(ua) || t('Another browser'),
+        name: browserOf(ua) || t('Unknown browser'),
         last,
         on: false, // Not told.
         here,
@@ -92,10 +97,10 @@ function line(client, { id, name, last, on, here, end }, gone) {
     };
     const attributes = {
         type: 'button',
-        'aria-label': t('Sign out {name}', { name }),
+        'aria-label': t('Log out {name}', { name }),
         onclick: () => busy(button, drop),
     };
-    const button = h('button.link', { ...attributes, hidden: here }, t('Sign out'));
+    const button = h('button.link', { ...attributes, hidden: here }, t('Log out'));
     const seen = here ? t('now') : on ? t('connected') : lastUsed(last, client.now());
     const root = h(
         'li.member',
@@ -120,8 +125,8 @@ async function endOthers(client) {
 }
 
 async function dropAll(client) {
-    const asked = t('Sign out on all devices, this one too?');
-    if (!(await confirmDialog(asked, t('Sign out everywhere')))) return;
+    const asked = t('Log out on all devices, including this one?');
+    if (!(await confirmDialog(asked, t('Log out all devices')))) return;
     try {
         await client.session.request('me.device.drop', { all: true });
     } catch (refusal) {

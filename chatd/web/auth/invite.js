@@ -28,7 +28,7 @@ export const mayInvite = ({ rank, feat }) => rank === 'admin' && feat.has('invit
 /** @param {import('../../js/client.js').Client} client @param {string | null} c - a group that they enter */
 export async function inviteDialog(client, c = null, show = sheet) {
     const made = madeLink();
-    const list = h('ul.members', { 'aria-label': t('Open invitations') });
+    const list = h('ul.members', { 'aria-label': t('Active invitations') });
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
     const load = async () => {
         try {
@@ -36,7 +36,7 @@ export async function inviteDialog(client, c = null, show = sheet) {
             const shown = invites.filter((one) => c === null || one.c === c);
             shown.sort((a, b) => b.made - a.made);
             list.replaceChildren(...shown.map((one) => line(client, one, c)));
-            note.textContent = shown.length > 0 ? t('Open invitations') : '';
+            note.textContent = shown.length > 0 ? t('Active invitations') : '';
         } catch (refusal) {
             note.textContent = whyNot(refusal);
         }
@@ -106,7 +106,9 @@ function line(client, invite, here) {
         root.remove();
     };
     const time = untilTime(until, client.now());
-    const text = tn('For {n} person, until {time}', 'For {n} people, until {time}', left, { time });
+    const text = tn('For {n} person, expires {time}', 'For {n} people, expires {time}', left, {
+        time,
+    });
     const maker = by ? t('by {who}', { who: client.people.name(by) }) : t('by an operator');
     const about = [
         by === client.me ? '' : maker,
@@ -115,7 +117,11 @@ function line(client, invite, here) {
         rank === 'guest' ? t('as guests') : '',
         note,
     ];
-    const button = h('button.link', { type: 'button', onclick: () => busy(button, end) }, t('End'));
+    const button = h(
+        'button.link',
+        { type: 'button', onclick: () => busy(button, end) },
+        t('Revoke'),
+    );
     const root = h(
         'li.member',
         {},

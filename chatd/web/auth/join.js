@@ -12,9 +12,9 @@ import { askWithCard, card, refusedLinkCard } from './signin.js';
 /* Who is signed in and opens an invitation has mostly opened an old link again. */
 export function askAnother() {
     return chooseDialog(
-        t('You are signed in here already. Make another account with this invitation?'),
-        t('Make another account'),
-        t('Go on as before'),
+        t('You are already logged in. Create another account with this invitation?'),
+        t('Create another account'),
+        t('Keep current account'),
     );
 }
 
@@ -24,28 +24,28 @@ export async function join(invitation) {
     const found = await post('invitation', { code: invitation.code }).catch((why) => why);
     return askWithCard((enter) => {
         const leave = { type: 'button', onclick: () => enter(null) };
-        const back = h('button', leave, t('I have an account'));
+        const back = h('button', leave, t('I already have an account'));
         if (!found.msg) return nameCard(found, invitation, enter, back);
         const text = t(
-            'It was used, or is too old. If you used it yourself, log in; else ask for a new link.',
+            'It has expired or has already been used. If you used it yourself, log in. Otherwise, ask for a new link.',
         );
-        return refusedLinkCard(found, t('This invitation does not work any more'), text, back);
+        return refusedLinkCard(found, t('This invitation is no longer valid'), text, back);
     });
 }
 
 /* by, title: who invites, and to which group, where that is known. */
 function greeting(by, title) {
     const said = { who: by ?? '', group: title ?? '' };
-    if (by && title) return t('{who} invites you to \u201c{group}\u201d. What is your name?', said);
-    if (by) return t('{who} invites you. What is your name?', said);
-    if (title) return t('You are invited to \u201c{group}\u201d. What is your name?', said);
-    return t('You are invited. What is your name?');
+    if (by && title) return t('{who} invited you to \u201c{group}\u201d. What is your name?', said);
+    if (by) return t('{who} invited you. What is your name?', said);
+    if (title) return t('You have been invited to \u201c{group}\u201d. What is your name?', said);
+    return t('You have been invited. What is your name?');
 }
 
 function nameCard({ by, title }, invitation, enter, back) {
     const name = field(t('Your name'), { name: 'name', autocomplete: 'name', required: true });
     limited(name, NAME_BYTES_MAX);
-    const names = form([name], t('Come in'), async (fields) => {
+    const names = form([name], t('Join'), async (fields) => {
         const { user } = await post('join', { ...invitation, ...fields });
         enter(user);
     });

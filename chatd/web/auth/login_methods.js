@@ -14,7 +14,7 @@ import { forgotForm } from './password_reset.js';
 /* The browser goes to the company's identity provider, and comes back to this page. */
 function companyButton() {
     const go = () => location.assign('/v1/oidc/login');
-    return h('button.primary', { type: 'button', onclick: go }, t('Use your company account'));
+    return h('button.primary', { type: 'button', onclick: go }, t('Use single sign-on'));
 }
 
 /** @type {Map<string, (enter: Enter, way: Way) => HTMLElement | null>} null: not here. */

@@ -20,7 +20,9 @@ export function passkeyForm(enter) {
         const said = await usePasskey(challenge);
         const { user } = await post('passkey', said).catch((refusal) => {
             if (refusal.t !== 'AUTH') throw refusal;
-            const msg = t('This passkey opens no account here, or it took too long. Try again.');
+            const msg = t(
+                'This passkey does not match an account, or the request timed out. Try again.',
+            );
             throw { msg };
         });
         enter(user);
@@ -36,9 +38,7 @@ export function mayAddPasskey(client) {
 /** @param {import('../../js/client.js').Client} client */
 export async function passkeysDialog(client, show = sheet) {
     const list = h('ul.members', { 'aria-label': t('Passkeys') });
-    const text = t(
-        'With a passkey you log in by your finger, your face or the code of your device.',
-    );
+    const text = t('A passkey lets you log in with your fingerprint, face or device PIN.');
     /** @type {string[]} */
     let known = [];
     const load = async () => {

@@ -13,7 +13,7 @@ const LETTERS_MIN = 8; // As the server takes them.
 const SAME_MAX = 100; // People looked through for those who are called as I am.
 
 export function loginField(attributes = {}) {
-    const input = field(t('Name or mail address'), {
+    const input = field(t('Username or email'), {
         name: 'login',
         autocomplete: 'username',
         autocapitalize: 'off',
@@ -30,7 +30,7 @@ export const passwordField = (label, attributes) =>
 
 /* For one that is chosen now. */
 export const newPasswordField = () =>
-    passwordField(t('New password, at least {n} characters', { n: LETTERS_MIN }), {
+    passwordField(t('New password (at least {n} characters)', { n: LETTERS_MIN }), {
         autocomplete: 'new-password',
     });
 
@@ -38,7 +38,7 @@ export const newPasswordField = () =>
 export function checkLength(password) {
     if ([...password].length < LETTERS_MIN)
         throw {
-            msg: t('This password is too short: it needs {n} characters.', { n: LETTERS_MIN }),
+            msg: t('Your password must be at least {n} characters long.', { n: LETTERS_MIN }),
         };
 }
 
@@ -48,7 +48,7 @@ export async function withOld(request) {
         await request;
     } catch (refusal) {
         const wrong = refusal.t === 'DENIED';
-        throw wrong ? { msg: t('The old password is not right.') } : refusal;
+        throw wrong ? { msg: t('Your current password is incorrect.') } : refusal;
     }
 }
 
@@ -77,10 +77,10 @@ async function ask(client, { title, texts, yes, more = [] }, show = sheet) {
     return new Promise((resolve) => {
         let saved = false;
         const old = { name: 'old', autocomplete: 'current-password' };
-        const label = t('What you log in with: a name, or your mail address');
+        const label = t('Choose a username, or use your email address');
         const name = loginField({ value, 'aria-label': label });
         const passwords = [
-            ...(login ? [passwordField(t('Old password'), old)] : []),
+            ...(login ? [passwordField(t('Current password'), old)] : []),
             newPasswordField(),
         ];
         const inputs = [h('label.field', {}, h('span', {}, label), name), ...passwords];
@@ -99,21 +99,21 @@ async function ask(client, { title, texts, yes, more = [] }, show = sheet) {
 /* What I log in with, or null, told to the person, when the server does not say. */
 async function known(client) {
     const login = await client.account.ask();
-    if (login === null) toast(t('The server does not answer. Try again in a moment.'));
+    if (login === null) toast(t('The server is not responding. Try again in a moment.'));
     return login;
 }
 
 /** @param {import('../../js/client.js').Client} client */
 export async function passwordDialog(client, show = sheet) {
     if ((await known(client)) === null) return;
-    const texts = [t('With these you log in on another phone or computer.')];
+    const texts = [t('Use these to log in on another phone or computer.')];
     if (await client.account.isElsewhere())
-        texts.push(t('Other browsers are signed out when you save.'));
+        texts.push(t('Saving will log you out of other browsers.'));
     const confirm = { type: 'button', onclick: () => confirmAddress() };
     const more = client.account.unconfirmed
-        ? [h('button.link', confirm, t('Confirm your mail address'))]
+        ? [h('button.link', confirm, t('Confirm your email address'))]
         : [];
-    const asked = { title: t('Log-in and password'), texts, yes: t('Save'), more };
+    const asked = { title: t('Login and password'), texts, yes: t('Save'), more };
     const saved = await ask(client, asked, show);
     if (saved && client.account.unconfirmed) await confirmAddress();
     else if (saved) toast(t('Saved.'));
@@ -125,14 +125,14 @@ export async function canReturn(client) {
     if (!client.account.stranded) return login !== null;
     const text = passkeysWork()
         ? t(
-              'Choose what you log in with next time: without it you could not come back. Or close this, and add a passkey in your profile.',
+              'Set a username and password first, or you will not be able to log back in. You can also close this dialog and add a passkey in Settings.',
           )
-        : t('Choose what you log in with next time: without it you could not come back.');
-    return ask(client, { title: t('Sign out'), texts: [text], yes: t('Sign out') });
+        : t('Set a username and password first, or you will not be able to log back in.');
+    return ask(client, { title: t('Log out'), texts: [text], yes: t('Log out') });
 }
 
 /** For the list of chats, while there is no way back. @param {import('../../js/client.js').Client} client */
 export function passwordReminder(client) {
     const attributes = { type: 'button', hidden: true, onclick: () => passwordDialog(client) };
-    return h('button.notice', attributes, t('Choose a password to log in elsewhere'));
+    return h('button.notice', attributes, t('Set a password to log in elsewhere'));
 }

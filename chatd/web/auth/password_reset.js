@@ -16,14 +16,14 @@ import { askWithCard, card, refusedLinkCard } from './signin.js';
  * good or allowed(user, name) says no. */
 export async function setPassword(code, allowed) {
     const found = await post('reset', { code }).catch((why) => why);
-    if (found.user && !(await allowed(found.user, found.login ?? t('somebody else')))) return null;
+    if (found.user && !(await allowed(found.user, found.login ?? t('someone else')))) return null;
     return askWithCard((enter) => {
         if (found.user) return passwordCard(code, found.login, enter);
-        const back = h('button', { type: 'button', onclick: () => enter(null) }, t('Go on'));
+        const back = h('button', { type: 'button', onclick: () => enter(null) }, t('Continue'));
         const text = t(
-            'It was used, or is too old. Log in with the password that you chose, or ask for a new link.',
+            'It has expired or has already been used. Log in with the password you chose, or ask for a new link.',
         );
-        return refusedLinkCard(found, t('This link is not good any more'), text, back);
+        return refusedLinkCard(found, t('This link is no longer valid'), text, back);
     });
 }
 
@@ -35,9 +35,9 @@ function passwordCard(code, login, enter) {
     });
     const text = login
         ? t(
-              'Choose a new password. Other browsers are signed out, and passkeys of this account end.',
+              'Choose a new password. This will log you out of other browsers and remove your passkeys.',
           )
-        : t('Choose what you log in with next time.');
+        : t('Choose a username and password for your next login.');
     return card(t('Welcome to Parley'), text, body);
 }
 
@@ -48,11 +48,11 @@ export function forgotForm() {
         body.querySelector('input').focus();
     };
     const link = h('button.link', { type: 'button', onclick: open }, t('Forgot your password?'));
-    const address = field(t('Mail address'), { type: 'email', name: 'login', required: true });
-    const body = form([address], t('Send me a link'), async (fields) => {
+    const address = field(t('Email address'), { type: 'email', name: 'login', required: true });
+    const body = form([address], t('Send reset link'), async (fields) => {
         await post('forgot', fields);
         const text = t(
-            'If somebody logs in by {address} and has confirmed it, a link is on its way there. It works for an hour.',
+            'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.',
             { address: String(fields.login) },
         );
         body.replaceWith(h('p', { role: 'status' }, text));
@@ -69,17 +69,20 @@ export function resetDialog(client, user) {
     const name = client.people.name(user);
     const made = madeLink();
     const note = h('p.quiet-text', { role: 'status' });
-    const text = t('Whoever opens the link is {who} from then on: give it to nobody else.', {
-        who: name,
-    });
+    const text = t(
+        'Anyone who opens this link can log in as {who}. Do not share it with anyone else.',
+        {
+            who: name,
+        },
+    );
     const body = form([], t('Create link'), async () => {
         const { code, until } = await client.session.request('user.reset', { user });
         const time = untilTime(until, client.now());
-        note.textContent = t('It works once, until {time}.', { time });
+        note.textContent = t('The link can be used once and expires {time}.', { time });
         made.show(`${location.origin}/#reset=${code}`);
     });
     sheet(
-        t('A new password for {who}', { who: name }),
+        t('Reset password for {who}', { who: name }),
         h('p.quiet-text', {}, text),
         body,
         made.root,

@@ -35,8 +35,8 @@ export function leaving(client, login, tab) {
             location.reload();
             return;
         }
-        const asked = t('What you wrote but did not send is deleted when you sign out.');
-        if (isUnsent(store) && !(await confirmDialog(asked, t('Sign out')))) return;
+        const asked = t('Logging out will delete your drafts and unsent messages.');
+        if (isUnsent(store) && !(await confirmDialog(asked, t('Log out')))) return;
         if (login.token(me) === '' && !(await signOut(client, login))) return;
         tabs.postMessage('left');
         go();

@@ -9,39 +9,40 @@ import { whyNot } from '../ui/errors.js';
 /* May the link's user replace this tab's? */
 export function askSwitch(user, other) {
     return chooseDialog(
-        t('You are {user} here, and this link is for {other}. Go on as {other} in this tab?', {
-            user,
-            other,
-        }),
-        t('Go on as {who}', { who: other }),
-        t('Stay {who}', { who: user }),
+        t(
+            'You are logged in as {user}, but this link is for {other}. Continue as {other} in this tab?',
+            {
+                user,
+                other,
+            },
+        ),
+        t('Continue as {who}', { who: other }),
+        t('Stay logged in as {who}', { who: user }),
     );
 }
 
 /* How it went at the company's identity provider. @returns {Record<string, string>} */
 const answers = () => ({
-    away: t('The log-in of your company does not answer. Try again in a moment.'),
-    busy: t('Too many people log in at the moment. Try again.'),
+    away: t('Your single sign-on provider is not responding. Try again in a moment.'),
+    busy: t('Too many people are logging in right now. Try again.'),
     clock: t(
-        'The clock of this server or that of your company\u2019s log-in is wrong. Tell whoever runs this server.',
+        'The clock on this server or at your single sign-on provider is wrong. Contact your administrator.',
     ),
-    client: t(
-        'The log-in of your company does not accept this server. Tell whoever runs this server.',
-    ),
-    denied: t('The log-in of your company did not let you in.'),
-    linked: t('Your company account logs you in from now on, too.'),
-    taken: t('Somebody else logs in here with that company account.'),
-    late: t('That log-in was used already, or took too long. Log in again.'),
-    off: t('Your account is deactivated. Ask whoever runs this server.'),
+    client: t('Your single sign-on provider rejected this server. Contact your administrator.'),
+    denied: t('Your single sign-on provider denied access.'),
+    linked: t('You can now also log in with single sign-on.'),
+    taken: t('That single sign-on account is already linked to another user.'),
+    late: t('That login attempt has expired or was already used. Log in again.'),
+    off: t('Your account has been deactivated. Contact your administrator.'),
 });
 
 /** @param {{tok?: string, confirm?: string, signin?: string} | null} link */
 export function signInText(link) {
-    if (link?.tok) return t('The link you opened is damaged. Ask for a new one.');
-    if (link?.confirm) return t('Log in to confirm your mail address.');
-    if (!link?.signin) return t('Log in.');
+    if (link?.tok) return t('The link you opened is invalid. Ask for a new one.');
+    if (link?.confirm) return t('Log in to confirm your email address.');
+    if (!link?.signin) return t('Log in to continue.');
     const why = new Map(Object.entries(answers())).get(link.signin);
-    return why ?? t('The log-in of your company failed. Tell whoever runs this server.');
+    return why ?? t('Single sign-on failed. Contact your administrator.');
 }
 
 /* Nobody is logged in. link: what the page was opened with, which lets nobody in; null: nothing.
@@ -57,29 +58,29 @@ export function showSignIn(link, ways) {
 /* Why a session is over: in short, and what that means. @returns {Record<string, [string, string]>} */
 const ends = () => ({
     token: [
-        t('Your log-in has ended'),
+        t('Your session has expired'),
         t(
-            'Open a new link to go on, or paste it here. What you had not sent is still in this browser.',
+            'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.',
         ),
     ],
     signin: [
-        t('You are signed out here'),
+        t('You have been logged out'),
         t(
-            'Your log-in has ended, or was ended from another device. What you had not sent is still in this browser.',
+            'Your session expired or was ended from another device. Your unsent messages are still saved in this browser.',
         ),
     ],
     banned: [
-        t('This device was shut out'),
-        t('It may not connect any more. Ask whoever runs this server.'),
+        t('This device has been blocked'),
+        t('It can no longer connect. Contact your administrator.'),
     ],
     version: [
         t('Parley is out of date'),
-        t('The server speaks a newer version. Load the page again.'),
+        t('The server is running a newer version. Reload the page.'),
     ],
     replaced: [
-        t('Parley went on elsewhere'),
+        t('Parley is open somewhere else'),
         t(
-            'Another browser has connected as this very device. What you had not sent is still in this browser.',
+            'Another browser has connected as this device. Your unsent messages are still saved in this browser.',
         ),
     ],
 });
@@ -88,7 +89,7 @@ const ends = () => ({
 export function overView(why, signOut) {
     const known = ends();
     const [title, text] = known[why === 'token' && !signOut ? 'signin' : why] ?? known.banned;
-    const again = { replaced: t('Use Parley here'), version: t('Load again') }[why];
+    const again = { replaced: t('Use Parley here'), version: t('Reload') }[why];
     const buttons = [];
     if (why === 'token' && signOut) buttons.push(linkForm());
     if (again)
@@ -99,7 +100,7 @@ export function overView(why, signOut) {
     if (why === 'signin')
         buttons.push(h('button.primary', { type: 'button', onclick: signOut }, t('Log in')));
     else if (why !== 'replaced')
-        buttons.push(h('button', { type: 'button', onclick: signOut }, t('Sign out')));
+        buttons.push(h('button', { type: 'button', onclick: signOut }, t('Log out')));
     return card(title, text, ...buttons);
 }
 
@@ -175,7 +176,7 @@ function linkForm() {
         'form.link-form',
         { onsubmit: submit },
         input,
-        h('button.primary', { type: 'submit' }, t('Go on')),
+        h('button.primary', { type: 'submit' }, t('Continue')),
         why,
     );
 }

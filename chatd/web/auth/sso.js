@@ -13,29 +13,29 @@ export const mayLink = ({ account, feat }) => account.chooses && feat.has('oidc.
 /** @param {import('../../js/client.js').Client} client @param {import('../settings/preferences.js').Show} show */
 export function companyDialog({ account }, show) {
     const text = account.provided
-        ? t('Your company account logs you in here.')
+        ? t('You can log in with single sign-on.')
         : t(
-              'Your company account can log you in here, too. You choose it on a page of your company.',
+              'Link an account to also log in with single sign-on. You will choose the account on your provider\u2019s login page.',
           );
     const body = account.provided ? unlinkForm(account, () => dialog.close()) : linkForm(account);
-    const dialog = show(t('Company account'), h('p.quiet-text', {}, text), body);
+    const dialog = show(t('Single sign-on'), h('p.quiet-text', {}, text), body);
 }
 
 /** The browser goes to the company, and comes back to this page. */
 function linkForm({ login }) {
     const old = { name: 'old', autocomplete: 'current-password' };
     const inputs = login ? [passwordField(t('Your password'), old)] : [];
-    return form(inputs, t('Link my company account'), async (fields) => {
+    return form(inputs, t('Link account'), async (fields) => {
         await withOld(post('oidc/link', fields));
         location.assign('/v1/oidc/login?link=1');
     });
 }
 
 function unlinkForm(account, close) {
-    return form([], t('Unlink it'), async () => {
+    return form([], t('Unlink account'), async () => {
         await post('oidc/unlink', {});
         account.provided = false;
         close();
-        toast(t('Your company account does not log you in any more.'));
+        toast(t('Your single sign-on account has been unlinked.'));
     });
 }

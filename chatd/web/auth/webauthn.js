@@ -28,7 +28,7 @@ async function ask(does) {
         const there = error.name === 'InvalidStateError';
         throw {
             msg: there
-                ? t('There is a passkey here already.')
+                ? t('This device already has a passkey.')
                 : t('No passkey was used. Try again.'),
         };
     }

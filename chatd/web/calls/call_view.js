@@ -16,24 +16,24 @@ import { Ring } from './ringtone.js';
 
 /** How far a call is. @returns {Record<string, string>} */
 const phases = () => ({
-    asking: t('Waiting for your microphone\u2026'),
+    asking: t('Waiting for microphone access\u2026'),
     ringing: t('Ringing\u2026'),
     joining: t('Connecting\u2026'),
-    lost: t('Connection lost, trying again\u2026'),
+    lost: t('Connection lost. Reconnecting\u2026'),
 });
 
 /** Why it is over. @returns {Record<string, string>} */
 export const ends = () => ({
-    busy: t('They are in another call.'),
-    refused: t('They cannot talk now.'),
+    busy: t('They are on another call.'),
+    refused: t('They cannot talk right now.'),
     unanswered: t('No answer.'),
     missed: t('Missed call.'),
-    declined: t('Declined.'),
-    elsewhere: t('Taken on another device.'),
+    declined: t('Call declined.'),
+    elsewhere: t('Answered on another device.'),
     ended: t('Call ended.'),
     lost: t('The connection was lost.'),
     unconnected: t(
-        'No connection came about. The network may need a relay: ask whoever runs this server.',
+        'The call could not connect. Your network may need a relay (TURN) server. Contact your administrator.',
     ),
     ...microphoneErrors(),
 });
@@ -55,7 +55,7 @@ export class CallView {
             icon('phone'),
             h('span', {}, t('Answer')), // Phones have no room for it.
         );
-        this.film = iconButton('video', t('Answer with camera'), () => calls.take(true));
+        this.film = iconButton('video', t('Answer with video'), () => calls.take(true));
         this.controls = new CallControls(this, () => calls.call?.peer);
         this.end = iconButton('hangup', t('Hang up'), () => calls.hangUp(), 'call-end');
         this.remote = h('video', { autoplay: true, playsinline: true });
@@ -126,15 +126,17 @@ export class CallView {
     textOf(call) {
         if (call.phase === 'over') return ends()[call.why] ?? call.why;
         if (call.phase !== 'called') return phases()[call.phase] ?? '';
-        if (!canCall()) return t('calls you. {why}', { why: insecurePageText() });
-        return call.video ? t('calls you, with picture') : t('calls you');
+        if (!canCall()) return t('Incoming call. {why}', { why: insecurePageText() });
+        return call.video ? t('Incoming video call') : t('Incoming call');
     }
 
     announce(call, name) {
         const { app } = this;
-        app.say(t('{who} calls you. Press F6 to answer.', { who: name }));
+        app.say(t('{who} is calling. Press F6 to answer.', { who: name }));
         if (app.quiet(call.c)) return;
-        this.notice = notify(call.c, name, t('calls you'), app.client.store, () => app.go(call.c));
+        this.notice = notify(call.c, name, t('Incoming call'), app.client.store, () =>
+            app.go(call.c),
+        );
     }
 
     drawButtons({ phase, peer }) {
@@ -177,6 +179,6 @@ export function callMenu(event, start) {
     }
     showMenu(t('Call'), event, [
         { label: t('Call'), act: () => start(false) },
-        { label: t('Call with camera'), act: () => start(true) },
+        { label: t('Start video call'), act: () => start(true) },
     ]);
 }

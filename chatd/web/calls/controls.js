@@ -22,8 +22,8 @@ export class CallControls {
         this.devices = devices;
         this.mute = iconButton('mic', t('Microphone'), () => this.toggleMute());
         this.camera = iconButton('video', t('Camera'), () => this.toggle('camera'));
-        this.screen = iconButton('screen', t('Show your screen'), () => this.toggle('screen'));
-        this.large = iconButton('large', t('Larger'), () => this.toggleLarge());
+        this.screen = iconButton('screen', t('Share screen'), () => this.toggle('screen'));
+        this.large = iconButton('large', t('Expand'), () => this.toggleLarge());
         this.buttons = [this.mute, this.camera, this.screen, this.large];
     }
 
@@ -48,7 +48,7 @@ export class CallControls {
             await devices.show(devices.shows === what ? '' : what);
         } catch {
             // Screen sharing fails when the user cancels the picker, which needs no message.
-            if (what === 'camera') toast(t('The browser gives this page no camera.'));
+            if (what === 'camera') toast(t('Could not access your camera.'));
         }
         this.camera.disabled = this.screen.disabled = false;
         this.view.draw();

@@ -36,7 +36,7 @@ export class MeetingView {
         this.text = h('span', { role: 'status' });
         this.time = h('span.call-time', { role: 'timer' });
         this.controls = new kit.CallControls(this, () => this.meeting);
-        this.end = iconButton('hangup', t('Leave the call'), () => this.leave(), 'call-end');
+        this.end = iconButton('hangup', t('Leave call'), () => this.leave(), 'call-end');
         const says = h('div.call-state', {}, this.text, this.time);
         const buttons = [...this.controls.buttons, this.end];
         this.root = h(
@@ -124,9 +124,9 @@ export class MeetingView {
     textOf({ phase, why }, others) {
         const { t, ends } = this.kit;
         if (phase === 'over') return ends()[why] ?? why;
-        if (phase === 'asking') return t('Waiting for your microphone\u2026');
+        if (phase === 'asking') return t('Waiting for microphone access\u2026');
         if (phase === 'joining') return t('Connecting\u2026');
-        return others.length === 0 ? t('Nobody else is here yet.') : '';
+        return others.length === 0 ? t('No one else is here yet.') : '';
     }
 
     /* Who comes and goes, to those who listen to the page. */
@@ -169,7 +169,7 @@ export class MeetingView {
         tile.classList.toggle('has-picture', shown);
         tile.classList.toggle('is-camera', Boolean(one.own) && meeting.shows === 'camera');
         setText(name, one.own ? t('You') : this.app.client.people.name(one.user));
-        const texts = { joining: t('Connecting\u2026'), lost: t('Connection lost, trying again\u2026') }; // prettier-ignore
+        const texts = { joining: t('Connecting\u2026'), lost: t('Connection lost. Reconnecting\u2026') }; // prettier-ignore
         setText(state, texts[phase] ?? '');
         return tile;
     }

@@ -31,12 +31,17 @@ export function chatMenu(app, c, event) {
         client.threads.readAll(c).catch((refusal) => toast(whyNot(refusal)));
     };
     showMenu(client.title(c) ?? t('Chat'), event, [
-        { label: row.pin ? t('Unpin') : t('Pin to the top'), act: set({ pin: !row.pin }) },
+        { label: row.pin ? t('Unpin') : t('Pin to top'), act: set({ pin: !row.pin }) },
         muted
             ? { label: t('Unmute'), act: set({ mute: false }) }
             : { label: t('Mute\u2026'), act: (chosen) => muteMenu(client, c, chosen) },
         ...(client.feat.has('push')
-            ? [{ label: t('Notify me of\u2026'), act: (chosen) => ruleMenu(client, row, chosen) }]
+            ? [
+                  {
+                      label: t('Notify me about\u2026'),
+                      act: (chosen) => ruleMenu(client, row, chosen),
+                  },
+              ]
             : []),
         unread
             ? { label: t('Mark as read'), act: readAll }
@@ -48,7 +53,7 @@ export function chatMenu(app, c, event) {
             ? [{ label: t('Pinned messages'), act: () => pinsDialog(app, c) }]
             : []),
         ...(client.uploads.able
-            ? [{ label: t('Pictures and files'), act: () => filesDialog(app, c) }]
+            ? [{ label: t('Photos and files'), act: () => filesDialog(app, c) }]
             : []),
         { label: t('Hide until the next message'), act: away({ hide: true }) },
     ]);
@@ -56,7 +61,7 @@ export function chatMenu(app, c, event) {
 
 function muteMenu(client, c, event) {
     const mute = (value) => () => change(client, c, { mute: value });
-    const labels = [t('For an hour'), t('For 8 hours'), t('Until tomorrow morning')];
+    const labels = [t('For 1 hour'), t('For 8 hours'), t('Until tomorrow morning')];
     const items = pauses(client.now(), labels).map(({ label, until }) => ({
         label,
         act: mute(until),
@@ -66,7 +71,7 @@ function muteMenu(client, c, event) {
 
 function ruleMenu(client, { c, rule: now = 'default' }, event) {
     const rules = [
-        ['default', t('As in my settings')],
+        ['default', t('Use my default')],
         ['all', t('All messages')],
         ['mentions', t('Mentions')],
         ['nothing', t('Nothing')],

@@ -67,7 +67,7 @@ export class ThreadView {
             'div.nothing',
             {},
             icon('bubble'),
-            h('p', {}, t('Choose a chat, or start a new one.')),
+            h('p', {}, t('Select a chat or start a new one.')),
         );
         this.root = h('main.thread', {}, this.pane, this.empty);
         composer.tray.listen(this.pane, () => composer.takesFiles);
@@ -80,7 +80,7 @@ export class ThreadView {
         this.title = h('h1.bar-title', { dir: 'auto' });
         this.sub = h('div.bar-sub');
         this.infoButton = iconButton('people', t('Members'), () => app.toggleDetails());
-        this.aboutButton = iconButton('info', t('About this person'), () => app.toggleDetails());
+        this.aboutButton = iconButton('info', t('User profile'), () => app.toggleDetails());
         this.callButton = iconButton('phone', t('Call'), (event) =>
             callMenu(event, (video) => this.call(video)),
         );
@@ -88,7 +88,7 @@ export class ThreadView {
         this.head = h(
             'header.bar',
             {},
-            iconButton('back', t('Back to the chats'), () => app.back(), 'back'),
+            iconButton('back', t('Back to chats'), () => app.back(), 'back'),
             this.face,
             h('div.bar-text', {}, this.title, this.sub),
             this.callButton,

@@ -7,7 +7,7 @@ import { h, setText } from '../ui/dom.js';
 export function troubleText({ trouble }) {
     if (trouble === 'offline') return t('You are offline.');
     if (trouble === 'busy') return t('The server is busy.');
-    return trouble && t('The server is out of reach.');
+    return trouble && t('Cannot reach the server.');
 }
 
 /* Above the list, where the state alone tells that this computer is offline. */

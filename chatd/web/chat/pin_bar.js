@@ -16,7 +16,7 @@ export class PinBar {
         this.asOf = -1; // The event that may have changed the pins last; -1: they were not asked for.
         this.text = h('span.pin-text', { dir: 'auto' });
         const go = () => this.app.thread.goTo(this.s);
-        const label = { type: 'button', title: t('Go to the pinned message'), onclick: go };
+        const label = { type: 'button', title: t('Go to pinned message'), onclick: go };
         const all = () => pinsDialog(app, this.one.c);
         this.all = iconButton('more', t('Pinned messages'), all);
         this.root = h('div.pin-bar', { hidden: true }, h('button', label, icon('pin'), this.text));

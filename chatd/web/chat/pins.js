@@ -29,7 +29,7 @@ export async function pinsDialog(app, c) {
                     : t('pinned by {who}, {time}', said);
             list.append(line(textOf(message?.b, message?.media), told, exactTime(ts), '', open(s)));
         }
-        note.textContent = pins.length > 0 ? '' : t('Nothing is pinned here.');
+        note.textContent = pins.length > 0 ? '' : t('No pinned messages.');
     } catch (refusal) {
         note.textContent = whyNot(refusal);
     }

@@ -21,9 +21,9 @@ export class Tray {
         this.reading = 0; // Files that are being made ready.
         /** @type {Map<Attachment, HTMLElement>} */
         this.elements = new Map();
-        this.list = h('ul.tray', { 'aria-label': t('Files to send') });
+        this.list = h('ul.tray', { 'aria-label': t('Attachments') });
         this.whole = h('input', { type: 'checkbox' });
-        this.wholeLine = h('label.tray-whole', {}, this.whole, t('Send pictures in full size'));
+        this.wholeLine = h('label.tray-whole', {}, this.whole, t('Send photos at full size'));
         this.root = h('div', { hidden: true }, this.list, this.wholeLine);
         this.input = h('input', { type: 'file', multiple: true, hidden: true });
         this.input.addEventListener('change', () => {
@@ -53,7 +53,7 @@ export class Tray {
         for (const file of files) {
             if (file.size > max) {
                 const said = { name: file.name, size: sizeText(max) };
-                toast(t('{name} is too large: a file may have {size}.', said));
+                toast(t('{name} is too large. The maximum file size is {size}.', said));
                 continue;
             }
             this.reading++;
@@ -61,9 +61,9 @@ export class Tray {
             const made = await attach(file).catch(() => null);
             this.reading--;
             const there = this.places.get(place) ?? [];
-            if (!made) toast(t('{name} cannot be read.', { name: file.name }));
+            if (!made) toast(t('Could not read {name}.', { name: file.name }));
             else if (there.length < FILES_MAX) this.places.set(place, [...there, made]);
-            else toast(t('A message has room for {n} files.', { n: FILES_MAX }));
+            else toast(t('You can attach up to {n} files to a message.', { n: FILES_MAX }));
         }
         this.draw();
     }

@@ -81,7 +81,9 @@ export class Commands {
             if (this.composer.one === one) this.show(said);
         } catch (refusal) {
             const unknown = refusal.t === 'FIELD';
-            toast(unknown ? t('There is no command /{name} here.', { name }) : whyNot(refusal));
+            toast(
+                unknown ? t('/{name} is not a command in this chat.', { name }) : whyNot(refusal),
+            );
             this.composer.giveBack(one, typed);
         }
     }

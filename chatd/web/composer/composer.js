@@ -27,12 +27,14 @@ const byTouch = () => matchMedia('(hover: none) and (pointer: coarse)').matches;
 /** Why the outbox did not take a message. @param {string} why */
 export function notTaken(why) {
     return why === 'full'
-        ? t('Too many messages are waiting. Wait for the connection.')
-        : t('This browser has no room to keep the message until it is sent.');
+        ? t('Too many messages are waiting to be sent. Try again once you are connected.')
+        : t('There is not enough browser storage to save this message until it is sent.');
 }
 
 const notKept = () =>
-    t('This browser has no room for the files: leave this page open until they are sent.');
+    t(
+        'There is not enough browser storage for these files. Keep this page open until they are sent.',
+    );
 
 /* Why one cannot write in a conversation; '' when one can. */
 export function whyClosed(one) {
@@ -41,7 +43,9 @@ export function whyClosed(one) {
         return t('You have blocked this person.');
     if (one.phase === 'gone') return t('You are no longer a member of this chat.');
     if (one.writes) return '';
-    return one.info.role === 'reader' ? t('You may only read here.') : t('Only admins write here.');
+    return one.info.role === 'reader'
+        ? t('You have read-only access to this chat.')
+        : t('Only admins can post here.');
 }
 
 /* What waits, for the message that is sent or for the next one, and how long; '' when nothing does.
@@ -52,12 +56,12 @@ function waitOf(one) {
     const left = freeAt(one) - now;
     if (held > 0 && one.outbox.items.some(({ k }) => k === 'msg'))
         return {
-            text: t('Your message is sent in {time}.', { time: duration(held) }),
+            text: t('Your message will be sent in {time}.', { time: duration(held) }),
             free: left <= 0,
         };
     if (left <= 0) return { text: '', free: true };
     const time = duration(left);
-    return { text: t('Slow mode: you can write again in {time}.', { time }), free: false };
+    return { text: t('Slow mode: you can post again in {time}.', { time }), free: false };
 }
 
 export class Composer {
@@ -84,7 +88,7 @@ export class Composer {
         this.mentions = new Mentions(this);
         this.commands = new Commands(this);
         const sources = [this.commands.source, this.mentions.source, emojiSource(app)];
-        this.completion = new Completion(this.area, t('Proposals'), sources);
+        this.completion = new Completion(this.area, t('Suggestions'), sources);
         this.emoji = iconButton('smile', t('Emoji'), (event) =>
             pickEmoji(this.app, event, (emoji) => insert(this.area, emoji)),
         );
@@ -119,7 +123,7 @@ export class Composer {
         this.editing = h(
             'div.editing',
             { hidden: true },
-            h('span', {}, t('Editing a message')),
+            h('span', {}, t('Editing message')),
             h('button.link', { type: 'button', onclick: () => this.editEnd() }, t('Cancel')),
         );
         this.waiting = h('div.editing', { hidden: true, role: 'timer' });
@@ -194,7 +198,7 @@ export class Composer {
         const { text, free } = this.one ? waitOf(this.one) : { text: '', free: true };
         this.waiting.hidden = text === '' || this.edited !== null || closed !== '';
         setText(this.waiting, text);
-        if (free && !this.free) this.app.say(t('You can write again.'));
+        if (free && !this.free) this.app.say(t('You can post again.'));
         this.free = free;
         const says = isVisible(this.area.value);
         this.tray.root.hidden = this.tray.files.length === 0 || this.edited !== null;
@@ -248,7 +252,7 @@ export class Composer {
         const { mentions, ment } = this.mentions.read(this.one, text);
         const b = mentions.length > 0 ? { text, mentions } : { text };
         if (bytesOf(b) > limits.body) {
-            toast(t('This message is too long. Please send it in parts.'));
+            toast(t('This message is too long. Split it into shorter messages.'));
             return;
         }
         if (files.length === 0 && this.commands.take(text)) {

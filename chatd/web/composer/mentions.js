@@ -99,10 +99,10 @@ export class Mentions {
     }
 
     tell(one, wanted, users, show) {
-        const all = this.mayAll(one) && namedLike(`all ${t('everybody here')}`, wanted);
+        const all = this.mayAll(one) && namedLike(`all ${t('everyone in this chat')}`, wanted);
         const proposals = users.map((user) => this.proposal(one, user));
         const sign = h('span.emoji-sign', {}, icon('people'));
-        const everybody = [sign, h('span', {}, '@all'), about(t('everybody here'))];
+        const everybody = [sign, h('span', {}, '@all'), about(t('everyone in this chat'))];
         if (all) proposals.push({ text: '@all', label: everybody });
         // Who has typed all of it wants to go on, and Enter sends.
         const [first, second] = proposals;

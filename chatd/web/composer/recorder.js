@@ -29,9 +29,9 @@ export class Recorder {
         /** @type {MediaRecorder | null} */
         this.recorder = null;
         this.began = 0;
-        this.level = h('meter', { max: '0.4', 'aria-label': t('Loudness') });
+        this.level = h('meter', { max: '0.4', 'aria-label': t('Microphone level') });
         this.time = h('span.player-time', { role: 'timer' });
-        this.stop = iconButton('bin', t('Do not send'), () => this.end(false));
+        this.stop = iconButton('bin', t('Discard'), () => this.end(false));
         this.done = iconButton('send', t('Send'), () => this.end(true), 'accent');
         this.root = h('div.recorder', {}, this.time, this.level, this.stop, this.done);
         this.button = iconButton(

@@ -22,8 +22,8 @@ export class DetailsView {
         this.title = h('h2', { dir: 'auto' });
         this.count = h('p.quiet-text');
         this.names = new NamesField(app, 'add-names', {
-            placeholder: t('Add someone by name or id'),
-            'aria-label': t('Add someone by name or id'),
+            placeholder: t('Add someone by name or ID'),
+            'aria-label': t('Add someone by name or ID'),
         });
         this.form = h(
             'form.add',
@@ -31,12 +31,12 @@ export class DetailsView {
             this.names.input,
             iconButton('plus', t('Add'), null, 'accent'),
         );
-        this.renameButton = iconButton('pen', t('Rename the group'), () => this.rename());
+        this.renameButton = iconButton('pen', t('Rename group'), () => this.rename());
         this.closeButton = iconButton('close', t('Close'), () => app.toggleDetails());
         this.leaveButton = h(
             'button.danger',
             { type: 'button', onclick: () => this.leave() },
-            t('Leave the group'),
+            t('Leave group'),
         );
         const addHook = () => hookDialog(app.client, app.active.c);
         this.hook = h('button.link', { type: 'button', onclick: addHook }, t('Add a webhook'));
@@ -97,7 +97,7 @@ export class DetailsView {
         if (!members) return t('Loading\u2026');
         const count = tn('{n} member', '{n} members', members.length);
         const open = info?.settings.join === 'open';
-        return open ? `${count} \u00b7 ${t('open to everybody')}` : count;
+        return open ? `${count} \u00b7 ${t('open to everyone')}` : count;
     }
 
     async add(event) {
@@ -115,7 +115,7 @@ export class DetailsView {
     async rename() {
         const { client, active } = this.app;
         const before = client.title(active.c) ?? '';
-        const title = await textDialog(t('Name of the group'), before, t('Rename'));
+        const title = await textDialog(t('Group name'), before, t('Rename'));
         if (title === null || title === before) return;
         try {
             await client.groups.rename(active.c, title);
@@ -128,7 +128,7 @@ export class DetailsView {
         const one = this.app.active;
         if (
             !(await confirmDialog(
-                t('Leave this group? You will get no more of its messages.'),
+                t('Leave this group? You will no longer receive its messages.'),
                 t('Leave'),
             ))
         )

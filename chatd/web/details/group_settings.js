@@ -13,21 +13,21 @@ import { PaceView } from './slow_mode_setting.js';
 const SETTINGS = [
     {
         name: 'join',
-        text: () => t('Everybody may find and join it'),
+        text: () => t('Anyone can find and join this group'),
         feat: 'chat.join',
         on: 'open',
         off: 'added',
     },
     {
         name: 'send',
-        text: () => t('Only admins write'),
+        text: () => t('Only admins can post'),
         feat: 'settings.send',
         on: 'admins',
         off: 'members',
     },
     {
         name: 'history',
-        text: () => t('New members see what was written before'),
+        text: () => t('New members can see earlier messages'),
         feat: null,
         on: 'all',
         off: 'joined',
@@ -52,7 +52,7 @@ export class SettingsView {
         );
         this.root = h(
             'fieldset.settings',
-            { 'aria-label': t('Settings of the group') },
+            { 'aria-label': t('Group settings') },
             ...this.switches.map(({ root }) => root),
             this.pace.root,
             this.invite,
@@ -101,7 +101,7 @@ async function bansDialog(client, c) {
             root.remove();
         };
         const attributes = { type: 'button', onclick: () => busy(button, unban) };
-        const button = h('button.link', attributes, t('Lift the ban'));
+        const button = h('button.link', attributes, t('Unban'));
         const root = h(
             'li.member',
             {},
@@ -114,7 +114,8 @@ async function bansDialog(client, c) {
     try {
         const users = await client.groups.bans(c);
         list.append(...users.map(line));
-        note.textContent = users.length > 0 ? t('They cannot join, nor be added.') : t('Nobody.');
+        note.textContent =
+            users.length > 0 ? t('Banned users cannot join or be added.') : t('No banned users.');
     } catch (refusal) {
         note.textContent = whyNot(refusal);
     }

@@ -14,7 +14,7 @@ import { drawDot, presenceOf } from '../users/presence.js';
 const RANK = { owner: 0, admin: 1, member: 2, reader: 3 };
 
 /** @returns {Record<string, string>} */
-const roles = () => ({ owner: t('owner'), admin: t('admin'), reader: t('reads only') });
+const roles = () => ({ owner: t('owner'), admin: t('admin'), reader: t('read-only') });
 
 export class MembersView {
     /** @param {import('../app/app.js').App} app */
@@ -50,7 +50,7 @@ export class MembersView {
             part.drawn = JSON.stringify(face);
             part.face.replaceChildren(avatar(face), part.online);
             setText(part.name, face.name);
-            part.more.setAttribute('aria-label', t('More about {who}', { who: face.name }));
+            part.more.setAttribute('aria-label', t('More actions for {who}', { who: face.name }));
         }
         const presence = presenceOf(client, u);
         const about = u === client.me ? t('You') : presence.text;
@@ -87,7 +87,9 @@ export class MembersView {
         const { client } = app;
         const one = app.active;
         const role = one.members.find(({ u }) => u === user)?.role;
-        const items = [{ label: t('Write to them'), act: () => app.go(client.direct(user)) }];
+        const items = [
+            { label: t('Send a direct message'), act: () => app.go(client.direct(user)) },
+        ];
         for (const { label, may, ask, act, danger } of deeds(client, one, { user, role })) {
             if (!may) continue;
             const doIt = async () => {
@@ -118,12 +120,12 @@ function deeds(client, one, { user, role }) {
             act: setRole('admin'),
         },
         {
-            label: role === 'admin' ? t('No longer admin') : t('Let them write'),
+            label: role === 'admin' ? t('Remove admin role') : t('Allow posting'),
             may: below && role !== 'member' && feat.has('chat.role'),
             act: setRole('member'),
         },
         {
-            label: t('Let them only read'),
+            label: t('Make read-only'),
             may: below && role === 'member' && feat.has('reader'),
             act: setRole('reader'),
         },
@@ -131,18 +133,21 @@ function deeds(client, one, { user, role }) {
             label: t('Make owner'),
             may: (owner || orphaned) && feat.has('chat.owner'),
             ask: owner
-                ? t('Hand the group over to {who}? You will be an admin.', { who })
-                : t('Hand the group over to {who}?', { who }),
+                ? t('Transfer ownership of this group to {who}? You will become an admin.', { who })
+                : t('Transfer ownership of this group to {who}?', { who }),
             act: () => groups.handOver(one.c, user),
         },
         {
-            label: t('Take the group over'),
+            label: t('Become owner'),
             may: mine === 'admin' && role === 'owner' && feat.has('chat.owner'),
-            ask: t('Become the owner? You can when the account of {who} is deactivated.', { who }),
+            ask: t(
+                'Become the owner of this group? This is only possible if {who} has been deactivated.',
+                { who },
+            ),
             act: () => groups.handOver(one.c, client.me),
         },
         {
-            label: t('Take over'),
+            label: t('Take ownership'),
             may: mayAdoptBot(client, user, one),
             act: () => adoptBot(client, user, one.c),
         },
@@ -156,7 +161,7 @@ function deeds(client, one, { user, role }) {
         {
             label: t('Ban'),
             may: below && feat.has('chat.ban'),
-            ask: t('Remove {who} from the group, and keep them out?', { who }),
+            ask: t('Remove {who} from the group and prevent them from rejoining?', { who }),
             act: () => groups.ban(one.c, user),
             danger: true,
         },

@@ -30,31 +30,27 @@ export class PersonView {
         this.silence = h(
             'button.danger',
             { type: 'button', 'aria-haspopup': 'menu' },
-            t('Silence\u2026'),
+            t('Mute user\u2026'),
         );
         this.silence.addEventListener('click', (event) =>
             silenceMenu(app.client, peerOf(app.active.c, app.client.me), event),
         );
         const reset = () => resetDialog(app.client, peerOf(app.active.c, app.client.me));
-        this.reset = h(
-            'button.danger',
-            { type: 'button', onclick: reset },
-            t('Let them set a new password'),
-        );
+        this.reset = h('button.danger', { type: 'button', onclick: reset }, t('Reset password'));
         const remove = () => removeBot(app.client, peerOf(app.active.c, app.client.me));
         this.remove = h('button.danger', { type: 'button', onclick: remove }, t('Remove this bot'));
         const adopt = () => adoptBot(app.client, peerOf(app.active.c, app.client.me));
-        this.adopt = h('button.link', { type: 'button', onclick: adopt }, t('Take over'));
+        this.adopt = h('button.link', { type: 'button', onclick: adopt }, t('Take ownership'));
         this.files = filesButton(app);
         this.root = h(
             'aside.details',
-            { 'aria-label': t('About this person') },
+            { 'aria-label': t('User profile') },
             paneHeader(t('About'), this.closeButton),
             h(
                 'div.scroll',
                 {},
                 h('div.details-head', {}, this.face, this.name, this.presence, this.status),
-                h('dl.facts', {}, h('div', {}, h('dt', {}, t('Id')), this.id), this.timeLine),
+                h('dl.facts', {}, h('div', {}, h('dt', {}, t('User ID')), this.id), this.timeLine),
                 this.files,
                 this.adopt,
                 this.block,
@@ -102,9 +98,12 @@ export class PersonView {
         const user = peerOf(active.c, client.me);
         const on = !client.blocks.users.has(user);
         const who = client.people.name(user);
-        const asked = t('Block {who}? Neither of you can write here then. They are not told.', {
-            who,
-        });
+        const asked = t(
+            'Block {who}? You will not be able to send each other direct messages. They will not be notified.',
+            {
+                who,
+            },
+        );
         if (on && !(await confirmDialog(asked, t('Block')))) return;
         try {
             await client.blocks.set(user, on);

@@ -44,8 +44,8 @@ function option(seconds) {
 }
 
 function say(seconds) {
-    if (seconds % HOUR === 0) return tn('Once in {n} hour', 'Once in {n} hours', seconds / HOUR);
+    if (seconds % HOUR === 0) return tn('Once every hour', 'Once every {n} hours', seconds / HOUR);
     if (seconds % MINUTE === 0)
-        return tn('Once in {n} minute', 'Once in {n} minutes', seconds / MINUTE);
-    return tn('Once in {n} second', 'Once in {n} seconds', seconds);
+        return tn('Once every minute', 'Once every {n} minutes', seconds / MINUTE);
+    return tn('Once every second', 'Once every {n} seconds', seconds);
 }

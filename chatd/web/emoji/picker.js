@@ -15,7 +15,7 @@ const HAND = { emoji: '\u270b', toned: true };
 
 /* In the order of build_emoji.mjs. */
 const groupNames = () => [
-    t('Smileys and feelings'),
+    t('Smileys and emotion'),
     t('People and gestures'),
     t('Animals and nature'),
     t('Food and drink'),
@@ -124,7 +124,7 @@ class Picker {
             this.groups = await loadEmoji();
             setText(this.note, '');
         } catch {
-            setText(this.note, t('The emoji cannot be loaded now. Try again in a minute.'));
+            setText(this.note, t('Could not load emoji. Try again in a minute.'));
         }
         this.draw();
     }
@@ -139,7 +139,7 @@ class Picker {
         this.list.replaceChildren(...parts);
         this.list.scrollTop = 0;
         if (this.groups.length > 0)
-            setText(this.note, this.lines.length === 0 ? t('Nothing found') : '');
+            setText(this.note, this.lines.length === 0 ? t('No results') : '');
         this.mark(wanted === '' ? undefined : this.lines[0]?.[0]);
     }
 
@@ -151,7 +151,7 @@ class Picker {
             return { emoji, name: known.get(emoji) ?? emoji, toned: false };
         });
         const groups = this.groups.map((group, at) => this.group(names[at], group));
-        return used.length > 0 ? [this.group(t('Used last'), used), ...groups] : groups;
+        return used.length > 0 ? [this.group(t('Recently used'), used), ...groups] : groups;
     }
 
     /** @param {string} name @param {{emoji: string, name: string, toned: boolean}[]} all */

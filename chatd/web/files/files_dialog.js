@@ -19,7 +19,7 @@ export const filesButton = (app) =>
     h(
         'button.link.files-way',
         { type: 'button', onclick: () => filesDialog(app, app.active.c) },
-        t('Pictures and files'),
+        t('Photos and files'),
     );
 
 /** @param {import('../app/app.js').App} app @param {string} c */
@@ -36,8 +36,8 @@ export async function filesDialog(app, c) {
     const grid = h('div.media-grid.all-pictures');
     const list = h('ul.all-files', { 'aria-label': t('Files') });
     const note = h('p.quiet-text', { role: 'status' });
-    const more = h('button.link', { type: 'button', onclick: () => load() }, t('Show older ones'));
-    sheet(t('Pictures and files'), grid, list, note, more);
+    const more = h('button.link', { type: 'button', onclick: () => load() }, t('Show older'));
+    sheet(t('Photos and files'), grid, list, note, more);
 
     let from;
     const page = async () => {
@@ -67,7 +67,7 @@ export async function filesDialog(app, c) {
                 for (const ev of await page())
                     for (const media of mediaOf(ev.media)) add(ev, media);
             note.textContent =
-                count() > 0 ? tn('{n} file', '{n} files', count()) : t('There are none here.');
+                count() > 0 ? tn('{n} file', '{n} files', count()) : t('Nothing here yet.');
         } catch (refusal) {
             note.textContent = whyNot(refusal);
         }

@@ -85,7 +85,7 @@ export function blurOf({ blur }) {
 
 /** @param {Media} media @param {Files} files */
 export async function save(media, { c, addresses }) {
-    if (!(await addresses.save(c, media))) toast(t('This file cannot be had now.'));
+    if (!(await addresses.save(c, media))) toast(t('File unavailable'));
 }
 
 /** @param {Media} media @param {Files} files */

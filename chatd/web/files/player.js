@@ -24,13 +24,13 @@ export function player({ name, dur, voice }, address) {
         min: '0',
         max: '1000',
         value: '0',
-        'aria-label': t('Place in the sound'),
+        'aria-label': t('Playback position'),
         oninput: () => (audio.currentTime = (place.value / 1000) * length()),
     });
     const play = iconButton('play', t('Play'), () => toggle(), 'accent');
     const speed = h(
         'button.link.player-speed',
-        { type: 'button', 'aria-label': t('Speed') },
+        { type: 'button', 'aria-label': t('Playback speed') },
         '1\u00d7',
     );
     speed.addEventListener('click', () => {
@@ -46,7 +46,7 @@ export function player({ name, dur, voice }, address) {
         if (!audio.src) audio.src = await address();
         if (playing !== audio) playing?.pause();
         playing = audio;
-        const tell = () => toast(t('This browser cannot play it.'));
+        const tell = () => toast(t('This browser cannot play this file.'));
         await audio.play().catch(({ name: why }) => why !== 'AbortError' && tell());
     };
     const draw = () => {

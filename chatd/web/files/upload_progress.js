@@ -7,8 +7,8 @@ import { sizeText } from './media.js';
 /** Why files do not go on. @type {Record<string, () => string>} */
 const WHY = {
     PAUSED: () => t('Paused'),
-    FULL: () => t('The server has no room now. It is tried again.'),
-    LOST: () => t('Waiting for the connection\u2026'),
+    FULL: () => t('The server is out of storage space. Retrying\u2026'),
+    LOST: () => t('Waiting for connection\u2026'),
 };
 
 /**
@@ -30,8 +30,8 @@ export function loadingNode(key, paused, one) {
     draw();
     uploads.watchers.set(key, draw);
     const go = paused
-        ? iconButton('play', t('Go on'), () => one.pauseFiles(key, false))
+        ? iconButton('play', t('Continue'), () => one.pauseFiles(key, false))
         : iconButton('pause', t('Pause'), () => one.pauseFiles(key, true));
-    const stop = iconButton('close', t('Do not send'), () => one.giveUp(key));
+    const stop = iconButton('close', t('Discard'), () => one.giveUp(key));
     return h('div.loading', {}, bar, text, go, stop);
 }

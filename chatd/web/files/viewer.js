@@ -56,13 +56,13 @@ export function viewer(pictures, first, files) {
         const url = await addresses.of(c, media);
         if (pictures[at] === media) image.src = url;
     };
-    const before = iconButton('back', t('Previous picture'), () => show(at - 1), 'viewer-before');
-    const after = iconButton('back', t('Next picture'), () => show(at + 1), 'viewer-after');
+    const before = iconButton('back', t('Previous photo'), () => show(at - 1), 'viewer-before');
+    const after = iconButton('back', t('Next photo'), () => show(at + 1), 'viewer-after');
     const keep = iconButton('save', t('Download'), () => save(pictures[at], files));
     const close = iconButton('close', t('Close'), () => dialog.close());
     const stage = h('div.viewer-stage', {}, image);
     const head = h('div.viewer-head', {}, title, count, keep, close);
-    const dialog = h('dialog.viewer', { 'aria-label': t('Pictures') }, head, stage, before, after);
+    const dialog = h('dialog.viewer', { 'aria-label': t('Photos') }, head, stage, before, after);
     stage.addEventListener('wheel', (event) => {
         event.preventDefault();
         zoom(Math.exp(-event.deltaY / 400), event.clientX, event.clientY);

@@ -67,5 +67,5 @@ function code(text) {
         getSelection().selectAllChildren(pre); // Pages without TLS have no navigator.clipboard.
         if (document.execCommand('copy')) toast(t('Copied'));
     };
-    return h('div.code', { dir: 'ltr' }, pre, iconButton('copy', t('Copy the code'), copy));
+    return h('div.code', { dir: 'ltr' }, pre, iconButton('copy', t('Copy code'), copy));
 }

@@ -40,7 +40,7 @@ export function actionsOf(app, one, row, composer) {
     const bare = row.b?.link === false ? { link: false } : {}; // A preview that was removed stays so.
     const edit = () => composer.edit(row, (b) => send('edit', { ...b, ...bare }));
     const remove = async () => {
-        if (await confirmDialog(t('Delete this message for everybody?'), t('Delete'))) send('del');
+        if (await confirmDialog(t('Delete this message for everyone?'), t('Delete'))) send('del');
     };
     const threads = feat.has('th') && row.th === undefined;
     const reads = one.info?.role === 'reader';

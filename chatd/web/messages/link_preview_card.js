@@ -31,7 +31,7 @@ export function previewCard(ui, { url, title, text, site, image }, remove) {
             text && ui.h('span', { key: 'description', dir: 'auto' }, text),
         ),
     );
-    const label = t('Remove the preview');
+    const label = t('Remove preview');
     const button = { type: 'button', 'aria-label': label, title: label, onclick: remove };
     return ui.h('span.preview', {}, link, remove && ui.h('button.round', button, ui.icon('close')));
 }

@@ -25,12 +25,12 @@ const TALL_LETTERS = 4000;
 /** Why a message was refused, by the refusal's name. @type {Record<string, () => string>} */
 const REASONS = {
     NOCHAT: () => t('Not sent: you are not a member of this chat.'),
-    DENIED: () => t('Not sent: you may not write here.'),
-    MUTED: () => t('Not sent: an administrator has silenced you.'),
-    BIG: () => t('Not sent: it is too long.'),
-    FIELD: () => t('Not sent: the server refused it.'),
-    QUOTA: () => t('Not sent: your files take all the room that you have here. Delete some first.'),
-    LOST: () => t('Not sent: this browser does not have the file any more. Choose it again.'),
+    DENIED: () => t('Not sent: you do not have permission to post here.'),
+    MUTED: () => t('Not sent: an administrator has muted you.'),
+    BIG: () => t('Not sent: the message is too long.'),
+    FIELD: () => t('Not sent: the server rejected the message.'),
+    QUOTA: () => t('Not sent: you have reached your storage limit. Delete some files first.'),
+    LOST: () => t('Not sent: the file is no longer available in this browser. Attach it again.'),
 };
 
 /**
@@ -217,7 +217,7 @@ function closeAfterTap({ currentTarget, detail }) {
 function toolbar(ui, row, { actions, active }) {
     const { react, reactOther, pin, reply, copy, edit, remove, more } = actions;
     const quickReaction = (emoji) => {
-        const label = t('React {emoji}', { emoji });
+        const label = t('React with {emoji}', { emoji });
         const button = { key: emoji, type: 'button', 'aria-label': label };
         return ui.h('button.offered', { ...button, onclick: () => react(emoji, true) }, emoji);
     };
@@ -232,7 +232,7 @@ function toolbar(ui, row, { actions, active }) {
     const tools = () => [
         ...(react ? EMOJI_OFFERED.map(quickReaction) : []),
         reactOther && tool('smile', t('React with another emoji'), reactOther, t('Emoji')),
-        reply && tool('bubble', t('Reply in a thread'), reply, t('Reply')),
+        reply && tool('bubble', t('Reply in thread'), reply, t('Reply')),
         pin && tool('pin', row.pinned ? t('Unpin') : t('Pin'), () => pin(!row.pinned)),
         copy && tool('copy', t('Copy text'), copy, t('Copy')),
         edit && tool('pen', t('Edit'), edit),
@@ -261,9 +261,11 @@ function failure(ui, { why = {}, media }, { retry, forget }) {
 function whyNotSent({ t: kind, msg, until }, media) {
     if (kind === 'MUTED' && until > 0) {
         const time = untilTime(until, Date.now());
-        return t('Not sent: an administrator has silenced you until {time}.', { time });
+        return t('Not sent: an administrator has muted you until {time}.', { time });
     }
     if (kind === 'BIG' && media?.length > 0) return t('Not sent: a file is too large.');
     if (REASONS[kind]) return REASONS[kind]();
-    return msg ? t('Not sent: {why}.', { why: msg }) : t('Not sent: the server refused it.');
+    return msg
+        ? t('Not sent: {why}.', { why: msg })
+        : t('Not sent: the server rejected the message.');
 }

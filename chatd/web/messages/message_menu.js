@@ -27,9 +27,9 @@ export function messageMenu(app, one, row) {
     const items = [];
     if (row.written) items.push({ label: t('Copy text'), act: () => copySaid(row.text) });
     const link = () => linkTo(location.href, { c: one.c, s: row.s, th: row.th });
-    items.push({ label: t('Copy the link'), act: () => copySaid(link()) });
+    items.push({ label: t('Copy link'), act: () => copySaid(link()) });
     if (!one.direct && client.feat.has('seen'))
-        items.push({ label: t('Who has read it'), act: () => seenDialog(client, one.c, row) });
+        items.push({ label: t('Read receipts'), act: () => seenDialog(client, one.c, row) });
     if (client.feat.has('fwd'))
         items.push({ label: t('Forward\u2026'), act: () => forwardDialog(app, one.c, row.s) });
     if (!row.mine && client.feat.has('report'))

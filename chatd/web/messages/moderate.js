@@ -34,7 +34,7 @@ function remove(one, s) {
 export function callRowMenu(one, { s, mine }) {
     if (!mayModerate(one)) return null;
     const confirm = async () => {
-        if (await confirmDialog(t('Delete this message for everybody?'), t('Delete')))
+        if (await confirmDialog(t('Delete this message for everyone?'), t('Delete')))
             remove(one, s);
     };
     const items = [];
@@ -70,8 +70,7 @@ export async function reactionsDialog(one, s) {
                 await client.people.load(events.map(({ u }) => u));
                 list.append(...events.map((ev) => line(one, ev)));
             }
-            note.textContent =
-                list.children.length > 0 || page.more ? '' : t('There are none here.');
+            note.textContent = list.children.length > 0 || page.more ? '' : t('Nothing here yet.');
         } catch (refusal) {
             note.textContent = whyNot(refusal);
         }

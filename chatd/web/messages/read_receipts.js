@@ -20,7 +20,7 @@ const MEMBERS_MAX = 1000; // As in the details of a group.
 export async function seenDialog(client, c, { s, user }) {
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
     const lists = h('div.scroll.seen', { tabindex: '0' });
-    sheet(t('Who has read it'), note, lists);
+    sheet(t('Read receipts'), note, lists);
     try {
         const { receipts, more } = await load(client, c, s);
         const others = receipts.filter(({ u }) => u !== user);
@@ -32,8 +32,8 @@ export async function seenDialog(client, c, { s, user }) {
             : t('Read by {n} of {all}.', { n: read.length, all: others.length });
         lists.append(
             ...part(client, t('Read'), read),
-            ...part(client, t('Received, not read yet'), received),
-            ...part(client, t('Not received yet'), missing),
+            ...part(client, t('Delivered, not read yet'), received),
+            ...part(client, t('Not delivered yet'), missing),
         );
     } catch (refusal) {
         note.textContent = whyNot(refusal);

@@ -26,7 +26,7 @@ export function reportDialog(client, c, s) {
         const report = async () => {
             await client.session.request('report', { c, s, ...(text ? { why: text } : {}) });
             dialog.close();
-            toast(t('The administrators see it now.'));
+            toast(t('Report sent to the administrators.'));
         };
         busy(button, report, (text) => (why.textContent = text));
     };
@@ -42,10 +42,10 @@ export function reportDialog(client, c, s) {
                 'p.quiet-text',
                 {},
                 t(
-                    'Administrators of the organisation can read this message then. Others are not told.',
+                    'Your organization\u2019s administrators will be able to read this message. No one else will be notified.',
                 ),
             ),
-            h('label.field', {}, h('span', {}, t('What is wrong with it?')), input),
+            h('label.field', {}, h('span', {}, t('Why are you reporting it?')), input),
             why,
             h(
                 'div.buttons',

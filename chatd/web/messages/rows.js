@@ -255,20 +255,16 @@ const DEEDS = {
     join: () => [t('You added {names}'), t('{who} added you'), t('{who} added {names}')],
     kick: () => [t('You removed {names}'), t('{who} removed you'), t('{who} removed {names}')],
     ban: () => [t('You banned {names}'), t('{who} banned you'), t('{who} banned {names}')],
-    unban: () => [
-        t('You lifted the ban of {names}'),
-        t('{who} lifted your ban'),
-        t('{who} lifted the ban of {names}'),
-    ],
+    unban: () => [t('You unbanned {names}'), t('{who} unbanned you'), t('{who} unbanned {names}')],
     admin: () => [
-        t('You gave the rights of an admin to {names}'),
-        t('{who} gave the rights of an admin to you'),
-        t('{who} gave the rights of an admin to {names}'),
+        t('You promoted {names} to admin'),
+        t('{who} promoted you to admin'),
+        t('{who} promoted {names} to admin'),
     ],
     reader: () => [
-        t('You took the right to write from {names}'),
-        t('{who} took the right to write from you'),
-        t('{who} took the right to write from {names}'),
+        t('You made {names} read-only'),
+        t('{who} made you read-only'),
+        t('{who} made {names} read-only'),
     ],
     role: () => [
         t('You changed the role of {names}'),
@@ -276,9 +272,9 @@ const DEEDS = {
         t('{who} changed the role of {names}'),
     ],
     owner: () => [
-        t('You handed the group over to {names}'),
-        t('{who} handed the group over to you'),
-        t('{who} handed the group over to {names}'),
+        t('You transferred ownership to {names}'),
+        t('{who} transferred ownership to you'),
+        t('{who} transferred ownership to {names}'),
     ],
 };
 
@@ -306,8 +302,8 @@ export function systemText({ u, k, b }, me, nameOf = (user) => user) {
             return did(k, users);
         case 'settings':
             return mine
-                ? t('You changed the settings of the group')
-                : t('{who} changed the settings of the group', { who });
+                ? t('You changed the group settings')
+                : t('{who} changed the group settings', { who });
         case 'title': {
             const title = b?.title ?? '';
             return mine
@@ -318,7 +314,9 @@ export function systemText({ u, k, b }, me, nameOf = (user) => user) {
             return did(['admin', 'reader'].includes(b?.role) ? b.role : 'role', users);
         case 'owner':
             if (b?.user !== u) return did('owner', b?.user ? [b.user] : []);
-            return mine ? t('You took the group over') : t('{who} took the group over', { who });
+            return mine
+                ? t('You took ownership of the group')
+                : t('{who} took ownership of the group', { who });
         default:
             return null;
     }
@@ -338,10 +336,11 @@ function lineOf(ev, me, isDirect, nameOf) {
     if (k === 'del') return by(t('You deleted a message'), t('{who} deleted a message'));
     if (k === 'pin' && off) return by(t('You unpinned a message'), t('{who} unpinned a message'));
     if (k === 'pin') return by(t('You pinned a message'), t('{who} pinned a message'));
-    if (k === 'told') return by(t('You wrote in a thread'), t('{who} wrote in a thread'));
+    if (k === 'told') return by(t('You replied in a thread'), t('{who} replied in a thread'));
     if (b === undefined) return '\u2026';
-    if (k === 'react' && off) return by(t('You took back {emoji}'), t('{who} took back {emoji}'));
-    if (k === 'react') return by(t('You reacted {emoji}'), t('{who} reacted {emoji}'));
+    if (k === 'react' && off)
+        return by(t('You removed a {emoji} reaction'), t('{who} removed a {emoji} reaction'));
+    if (k === 'react') return by(t('You reacted with {emoji}'), t('{who} reacted with {emoji}'));
     if (k === 'call' && !re) return by(t('You called'), t('{who} called'));
     if (k === 'call') return callText(ev, b, { me, live: true }).text;
     if (k !== 'msg' && k !== 'edit') return systemText(ev, me, nameOf) ?? '';

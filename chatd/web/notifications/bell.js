@@ -50,12 +50,12 @@ export class Bell {
         const set = (dnd) => () => this.set(dnd);
         const items = [];
         if (permission() === 'default')
-            items.push({ label: t('Notify me of new messages'), act: () => this.allow() });
+            items.push({ label: t('Enable desktop notifications'), act: () => this.allow() });
         if (client.feat.has('me.set') && this.quiet)
-            items.push({ label: t('I may be disturbed again'), act: set(0) });
+            items.push({ label: t('Resume notifications'), act: set(0) });
         else if (client.feat.has('me.set')) {
             const labels = [
-                t('Do not disturb for an hour'),
+                t('Do not disturb for 1 hour'),
                 t('Do not disturb for 8 hours'),
                 t('Do not disturb until tomorrow morning'),
             ];
@@ -83,9 +83,11 @@ export class Bell {
 /** The same among the settings. @param {Bell} bell @param {import('../settings/preferences.js').Show} show */
 export function notifications(bell, show) {
     const told = {
-        default: t('This browser does not tell you of new messages yet.'),
-        denied: t('This browser blocks notifications from Parley. Allow them in its settings.'),
-        granted: t('This browser tells you of new messages while you look elsewhere.'),
+        default: t('Notifications are not enabled in this browser yet.'),
+        denied: t(
+            'This browser is blocking notifications from Parley. Allow them in your browser settings.',
+        ),
+        granted: t('This browser notifies you of new messages when you are not looking at Parley.'),
     };
     const choice = ({ label, act }) => {
         const choose = async () => {
@@ -95,7 +97,7 @@ export function notifications(bell, show) {
         return h('button', { type: 'button', onclick: choose }, label);
     };
     const quiet = bell.quiet ? t('Do not disturb until {time}', { time: bell.quiet }) : '';
-    const none = t('This browser cannot tell you of new messages.');
+    const none = t('This browser does not support notifications.');
     return show(
         t('Notifications'),
         h('p', {}, told[permission()] ?? none),

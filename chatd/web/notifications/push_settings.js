@@ -13,7 +13,7 @@ export function pushRules(client) {
     const { session } = client;
     const rules = [
         ['all', t('All messages')],
-        ['mentions', t('Mentions and direct chats')],
+        ['mentions', t('Mentions and direct messages')],
         ['nothing', t('Nothing')],
     ];
     const option = ([value, text]) => h('option', { value }, text);
@@ -44,9 +44,9 @@ export function pushRules(client) {
     const root = h(
         'fieldset.fields.push-rules',
         { disabled: true },
-        h('legend', {}, t('While you are away, notify you of')),
+        h('legend', {}, t('When I am away, notify me about')),
         h('label.check', {}, rule),
-        h('label.check', {}, quiet, h('span', {}, t('Not at these hours'))),
+        h('label.check', {}, quiet, h('span', {}, t('Quiet hours'))),
         times,
         mailRow,
     );
@@ -57,7 +57,7 @@ export function pushRules(client) {
             fill(now.quiet ?? '');
             mail.checked = now.mail === true;
             mailRow.hidden = !now.to;
-            mailText.textContent = t('After an hour away, mail a summary to {to}', { to: now.to });
+            mailText.textContent = t('Email a digest to {to} after 1 hour away', { to: now.to });
             root.disabled = false;
         },
         () => {}, // It stays as it is: nothing can be chosen without the server.
@@ -74,7 +74,7 @@ export class PushOffer {
     constructor(client, push) {
         this.client = client;
         this.push = push;
-        const text = t('Be told of answers, also when Parley is closed');
+        const text = t('Turn on notifications');
         this.root = h('button.notice', { type: 'button', onclick: () => this.take() }, text);
     }
 

@@ -44,7 +44,7 @@ export class SearchView {
         this.more = h(
             'button.link',
             { type: 'button', onclick: () => this.ask(this.wanted, this.next) },
-            t('Show older ones'),
+            t('Show older'),
         );
         this.note = h('p.list-note', { role: 'status' });
         this.root = h('section.found', {}, this.title, this.items, this.more, this.note);
@@ -107,7 +107,7 @@ export class SearchView {
         const count = this.items.children.length;
         const found = tn('{n} message found', '{n} messages found', count);
         this.tell(
-            whole ? found : t('Some messages may be missing: the search is not complete yet.'),
+            whole ? found : t('Some messages may be missing because indexing is not complete yet.'),
         );
         if (older) lines[0]?.querySelector('button')?.focus();
         this.app.schedule();

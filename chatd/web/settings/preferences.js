@@ -34,17 +34,17 @@ function partsOf({ client, list, login }) {
         part(t('Notifications'), true, (show) => notifications(list.bell, show)),
         part(t('Appearance'), login !== null, (show) => appearance(login, show)),
         part(languageName(), login !== null, (show) => languages(login, show)),
-        part(t('Keys'), matchMedia('(hover: hover)').matches, keysDialog),
+        part(t('Keyboard shortcuts'), matchMedia('(hover: hover)').matches, keysDialog),
         part(t('Devices'), feat.has('me.devices'), (show) => devicesDialog(client, show)),
-        part(t('Log-in and password'), account.chooses, (show) => passwordDialog(client, show)),
+        part(t('Login and password'), account.chooses, (show) => passwordDialog(client, show)),
         part(t('Passkeys'), mayAddPasskey(client), (show) => passkeysDialog(client, show)),
-        part(t('Company account'), login !== null && mayLink(client), (show) =>
+        part(t('Single sign-on'), login !== null && mayLink(client), (show) =>
             companyDialog(client, show),
         ),
         part(t('Invite people'), mayInvite(client), (show) => inviteDialog(client, null, show)),
         part(t('Bots'), mayAddBot(client), (show) => botsDialog(client, show)),
         part(t('Reports'), rank === 'admin', (show) => reportsDialog(client, show)),
-        part(t('Who did what'), mayAudit(client), (show) => auditDialog(client, show)),
+        part(t('Audit log'), mayAudit(client), (show) => auditDialog(client, show)),
     ].filter(({ may }) => may);
 }
 
@@ -80,12 +80,12 @@ export function preferencesDialog(app) {
         choose(null);
         buttons[from].focus();
     };
-    const back = iconButton('back', t('Back to the settings'), leavePart, 'back');
+    const back = iconButton('back', t('Back to settings'), leavePart, 'back');
     const leave = () => {
         dialog.close();
         app.signOut();
     };
-    const out = h('button.bad', { type: 'button', onclick: leave }, t('Sign out'));
+    const out = h('button.bad', { type: 'button', onclick: leave }, t('Log out'));
     const close = iconButton('close', t('Close'), () => dialog.close());
     const dialog = h(
         'dialog.preferences',

@@ -21,11 +21,11 @@ export function profile(client, show) {
         placeholder: client.me,
         value: mine.name === client.me ? '' : mine.name,
     });
-    const status = h('input', { type: 'text', placeholder: t('On holiday'), value: mine.status });
+    const status = h('input', { type: 'text', placeholder: t('On vacation'), value: mine.status });
     const avatar = h('input', {
         type: 'url',
         pattern: 'https://.+',
-        title: t('An address that begins with https://'),
+        title: t('A URL that starts with https://'),
         placeholder: 'https://\u2026',
         dir: 'ltr',
         value: mine.picture,
@@ -56,11 +56,11 @@ export function profile(client, show) {
             h(
                 'p.quiet-text',
                 {},
-                t('Others find you by your name, or by your id: {id}', { id: client.me }),
+                t('Others can find you by your name or your user ID: {id}', { id: client.me }),
             ),
             field(t('Name'), name),
             field(t('Status'), status),
-            field(t('Address of a picture'), avatar),
+            field(t('Profile photo URL'), avatar),
             h(
                 'label.check',
                 {},

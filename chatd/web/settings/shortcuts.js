@@ -14,18 +14,18 @@ const told = () => [
         MAC ? '\u2325 \u21e7 \u2191 \u2193' : 'Alt Shift \u2191 \u2193',
         t('Previous or next unread chat'),
     ],
-    ['\u2191', t('Edit your last message, while you write nothing')],
+    ['\u2191', t('Edit your last message (when the message box is empty)')],
     ['Enter', t('Send')],
     ['Shift Enter', t('New line')],
     [MAC ? '\u2318 B' : 'Ctrl B', t('Bold')],
-    [MAC ? '\u2318 I' : 'Ctrl I', t('Italics')],
-    [MAC ? '\u21e7 \u2318 X' : 'Ctrl Shift X', t('Crossed out')],
+    [MAC ? '\u2318 I' : 'Ctrl I', t('Italic')],
+    [MAC ? '\u21e7 \u2318 X' : 'Ctrl Shift X', t('Strikethrough')],
     [MAC ? '\u2318 E' : 'Ctrl E', t('Code')],
-    ['@', t('Mention somebody')],
-    [':', t('Emoji by its name')],
-    ['F6', t('To a call that rings')],
-    ['Esc', t('Close what is on top')],
-    ['?', t('Show these keys')],
+    ['@', t('Mention someone')],
+    [':', t('Insert an emoji by name')],
+    ['F6', t('Go to an incoming call')],
+    ['Esc', t('Close the current dialog or panel')],
+    ['?', t('Show keyboard shortcuts')],
 ];
 
 /** @param {import('./preferences.js').Show} show */
@@ -33,7 +33,7 @@ export function keysDialog(show = sheet) {
     const rows = told().map(([keys, text]) =>
         h('div', {}, h('dt', {}, h('kbd', {}, keys)), h('dd', {}, text)),
     );
-    return show(t('Keys'), h('dl.keys', {}, ...rows));
+    return show(t('Keyboard shortcuts'), h('dl.keys', {}, ...rows));
 }
 
 /** @param {any} element */

@@ -23,7 +23,7 @@ export function appearance(login, show) {
     };
     const choices = h(
         'div.choices',
-        { role: 'radiogroup', 'aria-label': t('Colours') },
+        { role: 'radiogroup', 'aria-label': t('Theme') },
         choice(null, t('Automatic')),
         choice('light', t('Light')),
         choice('dark', t('Dark')),

@@ -62,7 +62,7 @@ export class ListView {
         this.threads = place('thread', t('Threads'), () => threadsDialog(app));
         this.threadsUnread = h('span.badge', { hidden: true });
         this.threads.append(this.threadsUnread);
-        const notes = place('note', t('Notes to yourself'), () => app.go(client.direct(client.me)));
+        const notes = place('note', t('Notes to self'), () => app.go(client.direct(client.me)));
         this.places = h('div.places', {}, this.threads, notes);
         this.reports = h('button.notice', {
             type: 'button',
@@ -222,7 +222,9 @@ export class ListView {
     drawState() {
         const { session } = this.app.client;
         const { quiet } = this.bell;
-        const online = quiet ? t('Quiet until {time}', { time: quiet }) : t('Online');
+        const online = quiet
+            ? t('Notifications paused until {time}', { time: quiet })
+            : t('Online');
         const state = session.online ? online : t('Connecting\u2026');
         const troubled = session.trouble === 'busy' ? t('Waiting\u2026') : t('Offline');
         setText(this.state, session.trouble ? troubled : state);
@@ -236,9 +238,11 @@ export class ListView {
         let text = '';
         if (this.find.any || this.messages.any) text = '';
         else if (count === 0 && chosen)
-            text = this.search.value ? t('No chat has that name.') : t('There is none of these.');
+            text = this.search.value
+                ? t('No chats match your search.')
+                : t('No chats match this filter.');
         else if (count === 0 && client.inboxLoaded)
-            text = t('No chats yet. Start one with the + above.');
+            text = t('No chats yet. Use the + button above to start one.');
         else if (count === 0) text = t('Loading your chats\u2026');
         // Who starts alone has nobody to write to.
         this.invite.hidden = !mayInvite(client) || !client.inboxLoaded || count > 0 || chosen;

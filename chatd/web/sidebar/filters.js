@@ -37,7 +37,11 @@ export class Filters {
             press(button, name === this.chosen);
             return button;
         });
-        this.root = h('div.filters', { role: 'group', 'aria-label': t('Show') }, ...buttons);
+        this.root = h(
+            'div.filters',
+            { role: 'group', 'aria-label': t('Filter chats') },
+            ...buttons,
+        );
     }
 
     /** @param {number} count - of chats */

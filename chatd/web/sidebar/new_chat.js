@@ -23,21 +23,14 @@ export function newChatDialog(client, go) {
     limited(title, TITLE_BYTES_MAX);
     const why = h('p.why', { role: 'alert' });
     const label = h('span');
-    const titleLine = h(
-        'label.field',
-        { hidden: true },
-        h('span', {}, t('Name of the group')),
-        title,
-    );
+    const titleLine = h('label.field', { hidden: true }, h('span', {}, t('Group name')), title);
     const button = h('button.primary', { type: 'submit' }, t('Start chat'));
     const choose = (group) => {
         titleLine.hidden = !group;
-        label.textContent = group
-            ? t('Names of the members, with commas between')
-            : t('Their name or id');
+        label.textContent = group ? t('Member names, separated by commas') : t('Name or user ID');
         people.input.required = !group;
         people.take(group);
-        button.textContent = group ? t('Make group') : t('Start chat');
+        button.textContent = group ? t('Create group') : t('Start chat');
         (group ? title : people.input).focus();
     };
     const kind = (group, text) =>
@@ -60,10 +53,10 @@ export function newChatDialog(client, go) {
     };
     const start = async (users) => {
         if (titleLine.hidden) {
-            if (users.length !== 1) why.textContent = t('A direct chat is with one person.');
+            if (users.length !== 1) why.textContent = t('Choose one person for a direct message.');
             else finish(client.direct(users[0]));
         } else if (title.value.trim() === '') {
-            why.textContent = t('The group needs a name.');
+            why.textContent = t('Enter a group name.');
         } else {
             await makeGroup(users);
         }
@@ -96,8 +89,8 @@ export function newChatDialog(client, go) {
                 ? null
                 : h(
                       'div.choices',
-                      { role: 'radiogroup', 'aria-label': t('Kind') },
-                      kind(false, t('Direct')),
+                      { role: 'radiogroup', 'aria-label': t('Chat type') },
+                      kind(false, t('Direct message')),
                       kind(true, t('Group')),
                   ),
             titleLine,

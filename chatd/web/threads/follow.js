@@ -45,8 +45,8 @@ export class FollowButton {
             if (this.replies === replies) this.show(follow);
             toast(
                 follow
-                    ? t('You hear of what is said here.')
-                    : t('You hear no more of this thread.'),
+                    ? t('You will be notified of new replies.')
+                    : t('You will no longer be notified of new replies.'),
             );
         } catch (refusal) {
             toast(whyNot(refusal));

@@ -13,8 +13,8 @@ export async function threadsDialog(app) {
     const { threads } = app.client;
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
     const list = h('ul.members.messages-list', { 'aria-label': t('Threads') });
-    const more = h('button.link', { type: 'button', hidden: true }, t('Show older ones'));
-    const dialog = sheet(t('Threads that you follow'), note, list, more);
+    const more = h('button.link', { type: 'button', hidden: true }, t('Show older'));
+    const dialog = sheet(t('Followed threads'), note, list, more);
     let from = '';
     const load = async () => {
         try {
@@ -22,7 +22,9 @@ export async function threadsDialog(app) {
             list.append(...page.threads.map((thread) => threadLine(app, thread, dialog)));
             from = page.next ?? '';
             more.hidden = !page.more;
-            const none = t('None so far. You follow those in which you write or are mentioned.');
+            const none = t(
+                'No threads yet. You automatically follow threads that you post in or are mentioned in.',
+            );
             note.textContent = list.children.length > 0 || page.more ? '' : none;
         } catch (refusal) {
             note.textContent = whyNot(refusal);

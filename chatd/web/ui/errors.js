@@ -4,17 +4,17 @@ import { t, tn } from '../i18n/i18n.js';
 
 /* By the refusal's name. @returns {Record<string, string>} */
 const kinds = () => {
-    const later = t('The server cannot do that right now. Try again in a moment.');
+    const later = t('The server cannot handle this request right now. Try again in a moment.');
     return {
-        AUTH: t('The name or the password is wrong.'),
-        CROWDED: t('As many people are in the call as it may have.'),
-        DENIED: t('You may not do that.'),
-        GONE: t('This message is deleted.'),
-        INVITE: t('This invitation was used meanwhile, or has ended. Ask for a new link.'),
-        MUTED: t('An administrator has silenced you.'),
+        AUTH: t('Incorrect username or password.'),
+        CROWDED: t('This call is full.'),
+        DENIED: t('You do not have permission to do that.'),
+        GONE: t('This message has been deleted.'),
+        INVITE: t('This invitation has expired or has already been used. Ask for a new link.'),
+        MUTED: t('An administrator has muted you.'),
         NOCHAT: t('You are no longer a member of this chat.'),
-        RESET: t('This link was used meanwhile, or has ended. Ask for a new one.'),
-        TAKEN: t('Somebody else logs in with this name, or is called so. Choose another one.'),
+        RESET: t('This link has expired or has already been used. Ask for a new one.'),
+        TAKEN: t('This name is already taken. Choose another one.'),
         BUG: later,
         FULL: later,
         NOLEADER: later,
@@ -27,10 +27,10 @@ const kinds = () => {
 const fields = () => {
     const guessed = t('This password is too easy to guess. Choose another one.');
     return {
-        login: t('Choose a name with letters of one alphabet to log in with, or your mail address.'),
+        login: t('Enter your email address, or a username that does not mix alphabets.'),
         name: t('This name is empty or too long. Choose another one.'),
         new: guessed,
-        old: t('You have a password by now. Close this, and open it again.'),
+        old: t('Your account already has a password. Close this dialog and open it again.'),
         password: guessed,
     };
 };
@@ -40,13 +40,13 @@ function tooOften(ms) {
     const n = Math.ceil(ms / 1000);
     if (n < 100)
         return tn(
-            'Too many tries. Try again in {n} second.',
-            'Too many tries. Try again in {n} seconds.',
+            'Too many attempts. Try again in {n} second.',
+            'Too many attempts. Try again in {n} seconds.',
             n,
         );
     return tn(
-        'Too many tries. Try again in {n} minute.',
-        'Too many tries. Try again in {n} minutes.',
+        'Too many attempts. Try again in {n} minute.',
+        'Too many attempts. Try again in {n} minutes.',
         Math.ceil(n / 60),
     );
 }
@@ -59,21 +59,21 @@ function tooOften(ms) {
 export function whyNot({ code, t: kind = '', msg, message, after_ms = 0 }) {
     const text = msg ?? message ?? '';
     if (code === undefined) return text;
-    if (code === 0) return t('There is no connection. Try again in a moment.');
+    if (code === 0) return t('You are not connected. Try again in a moment.');
     if (code === 429 && after_ms > 1000) return tooOften(after_ms);
     const known = kind === 'FIELD' ? fields()[text.split(/\W/)[0]] : kinds()[kind];
-    return known ?? t('That did not work: {why}', { why: text });
+    return known ?? t('Something went wrong: {why}', { why: text });
 }
 
 /** Explains why the browser offers no microphone on a page served over plain HTTP. */
 export const insecurePageText = () =>
     t(
-        'Browsers give microphone and camera only to secure pages: open this one by https, or on this machine as localhost.',
+        'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.',
     );
 
 /** Messages by the name of a getUserMedia() error. @returns {Record<string, string>} */
 export const microphoneErrors = () => ({
-    NotAllowedError: t('The browser does not let this page use the microphone.'),
+    NotAllowedError: t('Microphone access is blocked in this browser.'),
     NotFoundError: t('No microphone was found.'),
-    NotReadableError: t('Another program uses the microphone.'),
+    NotReadableError: t('Another app is using your microphone.'),
 });

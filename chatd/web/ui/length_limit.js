@@ -16,7 +16,7 @@ export function limited(input, bytes) {
         const { read } = new TextEncoder().encodeInto(value, new Uint8Array(bytes));
         const n = [...value.slice(0, read)].length; // Letters of some scripts take more bytes.
         const long = read < value.length;
-        input.setCustomValidity(long ? t('This is too long: at most {n} characters.', { n }) : '');
+        input.setCustomValidity(long ? t('Enter at most {n} characters.', { n }) : '');
     };
     input.addEventListener('input', judge);
 }

@@ -24,7 +24,7 @@ const partsOf = (text) =>
         .filter(Boolean);
 
 /** @param {string} name */
-const nobody = (name) => t('Nobody here is called \u201c{name}\u201d.', { name });
+const nobody = (name) => t('No one named \u201c{name}\u201d was found.', { name });
 
 /* Whom I write with: in direct chats, the latest first, then in the groups that are at hand.
  * @param {import('../../js/client.js').Client} client @returns {string[]} */
@@ -225,7 +225,7 @@ export class NamesField {
         const free = valid && !isAccount(me);
         if (!feat.has('user.find') || (free && !session.online)) {
             if (valid) return ids;
-            throw new Error(t('\u201c{name}\u201d is not a user id.', { name: part }));
+            throw new Error(t('\u201c{name}\u201d is not a user ID.', { name: part }));
         }
         if (valid && (await people.areKnown(ids))) return ids;
         const found = await people.find(part, SAME_MAX);
@@ -235,6 +235,8 @@ export class NamesField {
         if (same.length === 0) throw new Error(nobody(part));
         this.doubtful = part;
         this.show(free ? [...same, { user: part, name: part }] : same);
-        throw new Error(t('Choose who is meant by \u201c{name}\u201d.', { name: part }));
+        throw new Error(
+            t('More than one user matches \u201c{name}\u201d. Choose one.', { name: part }),
+        );
     }
 }

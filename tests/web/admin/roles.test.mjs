@@ -31,7 +31,7 @@ test('an administrator invites a guest, who is not offered groups', async () => 
     const guest = await browser.newPage();
     await guest.goto(link);
     await guest.locator('input[name=name]').fill('Gwen');
-    await guest.getByRole('button', { name: 'Come in' }).click();
+    await guest.getByRole('button', { name: 'Join' }).click();
     await guest.locator('.dot.online').waitFor();
     for (const [page, offered] of [
         [guest, 0],
@@ -49,7 +49,7 @@ test('an administrator invites a guest, who is not offered groups', async () => 
 
 /* Confirms the takeover, and returns the new secret. */
 async function takeOver() {
-    await admin.locator('dialog').getByRole('button', { name: 'Take over' }).click();
+    await admin.locator('dialog').getByRole('button', { name: 'Take ownership' }).click();
     await admin.locator('.made-link input').waitFor();
     const secret = await admin.locator('.made-link input').inputValue();
     await admin.keyboard.press('Escape');
@@ -81,7 +81,7 @@ test('an administrator takes over the webhook and the bots of a deactivated user
         const line = admin.locator('.details .member', { hasText: name });
         await line.getByText('suspended').waitFor();
         await line.getByRole('button').click();
-        await admin.getByRole('menuitem', { name: 'Take over' }).click();
+        await admin.getByRole('menuitem', { name: 'Take ownership' }).click();
         const secret = await takeOver();
         await line.getByText('suspended').waitFor({ state: 'hidden' });
         return secret;
@@ -91,7 +91,7 @@ test('an administrator takes over the webhook and the bots of a deactivated user
     assert.equal(await userOf(await takeOverMember('Builder')), member.u);
 
     await admin.locator(`[data-chat="d/admin/${loner.u}"]`).click();
-    await admin.getByRole('button', { name: 'About this person' }).click();
-    await admin.getByRole('button', { name: 'Take over' }).click();
+    await admin.getByRole('button', { name: 'User profile' }).click();
+    await admin.getByRole('button', { name: 'Take ownership' }).click();
     assert.equal(await userOf(await takeOver()), loner.u);
 });

@@ -146,7 +146,7 @@ test('where storage is blocked, or the browser is too old, the page says so', as
         };
         Object.defineProperty(window, 'localStorage', { get });
     });
-    await blocked.getByText('This browser keeps nothing for this page.').waitFor();
+    await blocked.getByText('This browser is blocking storage').waitFor();
     const aged = await open(() => delete Array.prototype.toSorted);
     await aged.getByText('This browser is too old.').waitFor();
 });

@@ -48,36 +48,36 @@ async function save(page, fields, answer) {
 }
 
 test('who has no password is reminded of it; what is wrong with one is said in plain words', async () => {
-    const reminder = zoe.getByRole('button', { name: 'Choose a password' });
+    const reminder = zoe.getByRole('button', { name: 'Set a password' });
     await reminder.click();
-    const name = zoe.getByLabel('What you log in with');
+    const name = zoe.getByLabel('Choose a username');
     await name.waitFor();
     assert.equal(await name.inputValue(), 'Zoe', 'it is proposed');
     await zoe.getByLabel('at least 8 characters').waitFor();
-    assert.equal(await zoe.getByText('Other browsers are signed out').count(), 0);
-    await save(zoe, { password: 'horse' }, 'too short');
+    assert.equal(await zoe.getByText('log you out of other browsers').count(), 0);
+    await save(zoe, { password: 'horse' }, 'must be at least');
     await save(zoe, { password: 'password1' }, 'too easy to guess');
     await save(zoe, { password: 'correct horse' }, 'Saved.');
     await reminder.waitFor({ state: 'hidden' });
 });
 
 test('a password is changed by who knows the old one', async () => {
-    await ofProfile(zoe, 'Log-in and password');
+    await ofProfile(zoe, 'Login and password');
     await save(
         zoe,
         { old: 'correct cow', password: 'battery staple' },
-        'old password is not right',
+        'current password is incorrect',
     );
     await save(zoe, { old: 'correct horse' }, 'Saved.');
     const second = await pages.tab(zoe.context(), 'zoe');
     await second.goto(zoe.url());
     await second.locator('.dot.online').waitFor();
     await zoe.bringToFront();
-    await ofProfile(zoe, 'Sign out');
+    await ofProfile(zoe, 'Log out');
     await zoe.locator('.cover input[name=login]').fill('zoe');
     await zoe.locator('.cover input[name=password]').fill('correct horse');
     await zoe.getByRole('button', { name: 'Log in' }).click();
-    await zoe.getByText('The name or the password is wrong.').waitFor();
+    await zoe.getByText('Incorrect username or password.').waitFor();
     await logIn(zoe);
     await second.bringToFront();
     await second.locator('.dot.online').waitFor(); // The browser is signed in again.
@@ -86,7 +86,7 @@ test('a password is changed by who knows the old one', async () => {
 
 test('a browser is signed out from another one, alone or with all others', async () => {
     const other = await pages.newcomer(pages.cluster.url(2), 1280);
-    for (const button of [/^Sign out Chrome/, 'Sign out everywhere else']) {
+    for (const button of [/^Log out Chrome/, 'Log out all other devices']) {
         await other.locator('.cover input[name=login]:focus').waitFor();
         await logIn(other);
         const dialog = await ofProfile(zoe, 'Devices');
@@ -95,11 +95,11 @@ test('a browser is signed out from another one, alone or with all others', async
         await there.filter({ hasText: 'used in the last 24 hours' }).waitFor();
         await dialog.getByRole('button', { name: button }).click();
         await there.waitFor({ state: 'detached' });
-        await dialog.getByText('You are signed in nowhere else.').waitFor();
+        await dialog.getByText('You are not logged in on any other device.').waitFor();
         await dialog
-            .getByRole('button', { name: 'Sign out everywhere else' })
+            .getByRole('button', { name: 'Log out all other devices' })
             .waitFor({ state: 'hidden' });
-        await other.getByText('You are signed out here').waitFor();
+        await other.getByText('You have been logged out').waitFor();
         await other.getByRole('button', { name: 'Log in' }).click();
         await zoe.keyboard.press('Escape');
     }
@@ -129,7 +129,7 @@ test('an administrator makes a link that lets people in, until it is ended', asy
 
     await ofProfile(zoe, 'Invite people');
     const open = dialog.getByRole('listitem').filter({ hasText: 'For 2 people' });
-    await open.getByRole('button', { name: 'End' }).click();
+    await open.getByRole('button', { name: 'Revoke' }).click();
     await open.waitFor({ state: 'detached' });
     await zoe.keyboard.press('Escape');
     const late = await pages.newcomer(link, 390);
@@ -157,10 +157,10 @@ test('who adds a passkey signs out without a password, and comes back by it', as
     await add.click();
     await dialog.getByRole('listitem').filter({ hasText: 'My phone' }).waitFor();
     await add.click();
-    await dialog.getByText('There is a passkey here already').waitFor();
+    await dialog.getByText('This device already has a passkey').waitFor();
     await dora.keyboard.press('Escape');
 
-    await ofProfile(dora, 'Sign out');
+    await ofProfile(dora, 'Log out');
     await dora.getByRole('button', { name: 'Use a passkey' }).click();
     await dora.locator('.dot.online').waitFor();
     await ofProfile(dora, 'Passkeys');
@@ -168,13 +168,13 @@ test('who adds a passkey signs out without a password, and comes back by it', as
     await dialog.getByRole('listitem').waitFor({ state: 'detached' });
     await dora.keyboard.press('Escape');
 
-    await dora.getByRole('button', { name: 'Choose a password' }).click();
+    await dora.getByRole('button', { name: 'Set a password' }).click();
     await save(dora, { login: 'dora', password: 'correct horse' }, 'Saved.');
     await ofProfile(dora, 'Passkeys');
     for (const old of ['wrong horse', 'correct horse']) {
         await dialog.locator('input[name=old]').fill(old);
         await add.click();
-        const why = dialog.getByText('The old password is not right');
+        const why = dialog.getByText('Your current password is incorrect');
         await (old === 'wrong horse' ? why : dialog.getByRole('listitem')).waitFor();
     }
 });
@@ -195,24 +195,24 @@ test('who forgot the password sets a new one by the link of an administrator', a
     const dialog = desk.locator('dialog');
     await desk.goto(pages.cluster.page(2));
     await writeTo(desk, 'Bob');
-    await desk.getByRole('button', { name: 'About this person' }).click();
-    await desk.getByRole('button', { name: 'Let them set a new password' }).click();
+    await desk.getByRole('button', { name: 'User profile' }).click();
+    await desk.getByRole('button', { name: 'Reset password' }).click();
     await dialog.getByRole('button', { name: 'Create link' }).click();
     await dialog.getByRole('button', { name: 'Copy' }).waitFor();
     const link = await dialog.getByLabel('Link', { exact: true }).inputValue();
     const phone = await pages.newcomer(pages.cluster.url(2), 390);
     await phone.getByLabel('Link').fill(`Here it is: ${link}.`);
-    await phone.getByRole('button', { name: 'Go on' }).click();
+    await phone.getByRole('button', { name: 'Continue' }).click();
     await phone.locator('.cover input[name=login]').fill('bob');
     await phone.locator('.cover input[name=password]').fill('horse');
     await phone.getByRole('button', { name: 'Save and log in' }).click();
-    await phone.getByText('too short').waitFor();
+    await phone.getByText('must be at least').waitFor();
     await phone.locator('.cover input[name=password]').fill('correct horse');
     await phone.getByRole('button', { name: 'Save and log in' }).click();
     await phone.locator('.dot.online').waitFor();
-    await bob.getByText('You are signed out here').waitFor();
+    await bob.getByText('You have been logged out').waitFor();
     await bob.goto(link);
-    await bob.getByText('This link is not good any more').waitFor();
+    await bob.getByText('This link is no longer valid').waitFor();
 });
 
 /* Method: a front-end is started again with a mail server. Nobody has the other address. */
@@ -229,8 +229,8 @@ test('who confirmed their mail address has a link for a new password sent there'
     const forget = async (browser, login) => {
         await browser.getByRole('button', { name: 'Forgot your password?' }).click();
         await browser.locator('input[type=email]').fill(login);
-        await browser.getByRole('button', { name: 'Send me a link' }).click();
-        await browser.getByText(`If somebody logs in by ${login}`).waitFor();
+        await browser.getByRole('button', { name: 'Send reset link' }).click();
+        await browser.getByText(`If ${login} is the confirmed email address`).waitFor();
         await browser.reload();
     };
     const mailed = async (count) => {
@@ -246,15 +246,15 @@ test('who confirmed their mail address has a link for a new password sent there'
     await ann.locator('.cover input[name=password]').fill('correct horse');
     await ann.getByRole('button', { name: 'Log in' }).click();
     await ann.locator('.dot.online').waitFor();
-    const settings = await ofProfile(ann, 'Log-in and password');
-    await settings.getByRole('button', { name: 'Confirm your mail address' }).click();
-    await ann.getByText('on its way to ann@example.org').waitFor();
+    const settings = await ofProfile(ann, 'Login and password');
+    await settings.getByRole('button', { name: 'Confirm your email address' }).click();
+    await ann.getByText('confirmation link to ann@example.org').waitFor();
     const confirmation = await mailed(1);
     const stranger = await pages.newcomer(confirmation, 390);
     await stranger.getByText('Log in to confirm').waitFor();
     await stranger.context().close();
     await ann.goto(confirmation);
-    await ann.getByText('Your mail address is confirmed').waitFor();
+    await ann.getByText('Your email address is confirmed').waitFor();
     const phone = await pages.newcomer(page, 390);
     await forget(phone, 'Ann@Example.org');
     await phone.goto(await mailed(2));

@@ -25,8 +25,8 @@ test('a newcomer types a name, is in, and stays in', async () => {
     const name = zoe.locator('input[name=name]');
     await name.fill('\u5b57'.repeat(60));
     const why = await name.evaluate((input) => input.validationMessage);
-    assert.equal(why, 'This is too long: at most 42 characters.');
-    await zoe.getByRole('button', { name: 'Come in' }).click();
+    assert.equal(why, 'Enter at most 42 characters.');
+    await zoe.getByRole('button', { name: 'Join' }).click();
     assert.equal((await name.inputValue()).length, 60, 'nothing is cut, nor sent');
     await comeIn(zoe, 'Zo\u00eb');
     await zoe.reload();
@@ -36,7 +36,7 @@ test('a newcomer types a name, is in, and stays in', async () => {
 
 test('who is signed in and opens the link again stays who they are', async () => {
     await zoe.goto(link);
-    await zoe.getByRole('button', { name: 'Go on as before' }).click();
+    await zoe.getByRole('button', { name: 'Keep current account' }).click();
     await zoe.locator('.dot.online').waitFor();
     assert.deepEqual(pages.complaints, []);
 });
@@ -62,7 +62,7 @@ test('people find each other by name, by keyboard, too; nobody writes to nobody'
     await alice.locator('.thread .bar-title', { hasText: 'Zo\u00eb' }).waitFor();
 
     await writeTo(zoe, 'Ben');
-    await zoe.locator('dialog .why', { hasText: 'Nobody here is called \u201cBen\u201d' }).waitFor();
+    await zoe.locator('dialog .why', { hasText: 'No one named \u201cBen\u201d' }).waitFor();
     await zoe.keyboard.press('Escape');
     await zoe.locator('dialog').waitFor({ state: 'detached' });
     await alice.context().close();
@@ -80,17 +80,17 @@ test('who signs out is asked for a password first, leaves nothing, and comes bac
     const other = await pages.tab(zoe.context(), 'other');
     await other.goto(pages.cluster.page(1));
     await other.locator('.dot.online').waitFor();
-    await other.getByRole('button', { name: 'Notes to yourself' }).click();
+    await other.getByRole('button', { name: 'Notes to self' }).click();
     await other.getByRole('textbox', { name: 'Message' }).fill('not sent');
     await zoe.getByRole('button', { name: 'Settings' }).click();
-    await zoe.getByRole('button', { name: 'Sign out' }).click();
-    const warning = zoe.getByRole('dialog', { name: 'What you wrote but did not send' });
-    await warning.getByRole('button', { name: 'Sign out' }).click();
+    await zoe.getByRole('button', { name: 'Log out' }).click();
+    const warning = zoe.getByRole('dialog', { name: 'delete your drafts and unsent messages' });
+    await warning.getByRole('button', { name: 'Log out' }).click();
     const offline = (route) => route.abort('connectionfailed');
     await zoe.context().route('**/v1/logout', offline);
     await zoe.locator('dialog input[name=login]').fill('zoe@example.org');
     await zoe.locator('dialog input[name=password]').fill('correct horse');
-    await zoe.locator('dialog').getByRole('button', { name: 'Sign out' }).click();
+    await zoe.locator('dialog').getByRole('button', { name: 'Log out' }).click();
     await other.locator('.cover input[name=login]').waitFor();
     await zoe.locator('.cover input[name=login]').waitFor();
     assert.deepEqual(await keptBy(zoe), []);
@@ -110,6 +110,6 @@ test('who signs out is asked for a password first, leaves nothing, and comes bac
 test('a link that was used lets nobody in but who has an account', async () => {
     const eve = await pages.newcomer(link, 1100);
     await eve.getByText('Ask for a new link').waitFor();
-    await eve.getByRole('button', { name: 'I have an account' }).click();
+    await eve.getByRole('button', { name: 'I already have an account' }).click();
     await eve.locator('.cover input[name=login]').waitFor();
 });

@@ -47,7 +47,7 @@ after(async () => {
     await pages?.close();
 });
 
-const companyButton = (page) => page.getByRole('button', { name: 'Use your company account' });
+const companyButton = (page) => page.getByRole('button', { name: 'Use single sign-on' });
 
 /* A new browser at front-end j, whose person says to the provider who they are. */
 async function arrive(name, j = 1) {
@@ -78,7 +78,7 @@ test('a person has one account, wherever they log in, and the name they have at 
     assert.equal((await profile(phone)).u, u);
 
     await zoe.getByRole('button', { name: 'Settings' }).click();
-    await zoe.getByRole('button', { name: 'Sign out' }).click();
+    await zoe.getByRole('button', { name: 'Log out' }).click();
     await companyButton(zoe).click(); // Nobody asks who they are: the provider knows them.
     await online(zoe);
     assert.equal((await profile(zoe)).u, u);
@@ -142,14 +142,14 @@ async function invited(name) {
 /* The settings of the company's account. */
 async function companyAccount(page) {
     await page.getByRole('button', { name: 'Your profile' }).click();
-    await page.getByRole('button', { name: 'Company account' }).click();
+    await page.getByRole('button', { name: 'Single sign-on' }).click();
     return page.locator('dialog');
 }
 
 async function link(page, name) {
     const dialog = await companyAccount(page);
     await dialog.getByLabel('Your password').fill('correct horse');
-    await dialog.getByRole('button', { name: 'Link my company account' }).click();
+    await dialog.getByRole('button', { name: 'Link account' }).click();
     await logIn(page, name);
 }
 
@@ -164,20 +164,20 @@ test('who has an account links that of the company, unless it is another personâ
     const answer = await max.request.post(`${origin}/v1/oidc/link`, request);
     assert.equal(answer.status(), 422, 'the password is needed');
     await link(max, 'zoe');
-    await max.getByText('Somebody else logs in here').waitFor();
+    await max.getByText('already linked to another user').waitFor();
     assert.equal((await profile(max)).u, u);
     await max.context().close();
 
     const moritz = await invited('moritz');
     const own = (await profile(moritz)).u;
     await link(moritz, 'moritz');
-    await moritz.getByText('logs you in from now on').waitFor();
+    await moritz.getByText('You can now also log in').waitFor();
     const phone = await arrive('moritz');
     await online(phone);
     assert.equal((await profile(phone)).u, own);
     const dialog = await companyAccount(phone);
-    await dialog.getByRole('button', { name: 'Unlink it' }).click();
-    await phone.getByText('does not log you in any more').waitFor();
+    await dialog.getByRole('button', { name: 'Unlink account' }).click();
+    await phone.getByText('has been unlinked').waitFor();
     await phone.context().close();
     const other = await arrive('moritz');
     await online(other);
@@ -207,7 +207,7 @@ test('who comes by the provider can make no other way in', async () => {
 
 test('whom the provider refuses is told so', async () => {
     const eve = await arrive('eve');
-    await eve.getByText('did not let you in').waitFor();
+    await eve.getByText('denied access').waitFor();
     await eve.context().close();
 });
 
@@ -221,11 +221,11 @@ test('what brings somebody back is good once, and in their browser alone', async
     await logIn(zoe, 'zoe');
     await online(zoe);
     const other = await pages.newcomer(back, WIDTH);
-    await other.getByText('was used already').waitFor();
+    await other.getByText('was already used').waitFor();
     await companyButton(other).click();
     await other.locator('input[name=login]').waitFor();
     await other.goto(back); // It is on a way of its own, and this is not its end.
-    await other.getByText('was used already').waitFor();
+    await other.getByText('was already used').waitFor();
     await other.context().close();
     await zoe.goto(back);
     await online(zoe);
@@ -265,7 +265,7 @@ test('who signs out at the provider is signed out here, at once, and there alone
         const there = await page.context().newPage();
         await there.goto(`${provider.issuer}/session/end`);
         await there.getByRole('button', { name: 'Sign out' }).click();
-        await page.getByText('You are signed out here').waitFor();
+        await page.getByText('You have been logged out').waitFor();
         await page.context().close();
     };
     await leave(desk);
@@ -313,7 +313,7 @@ test('while the provider is away people stay in, and newcomers are told', async 
     await online(zoe);
     const ben = await pages.newcomer(pages.cluster.url(1), WIDTH);
     await companyButton(ben).click();
-    await ben.getByText('does not answer').waitFor();
+    await ben.getByText('is not responding').waitFor();
     await provider.comeBack();
     await ben.context().close();
     await zoe.context().close();
@@ -322,6 +322,6 @@ test('while the provider is away people stay in, and newcomers are told', async 
 test('a wrong secret is told apart from all else', async () => {
     await connect(1, 'another one');
     const zoe = await arrive('zoe');
-    await zoe.getByText('does not accept this server').waitFor();
+    await zoe.getByText('rejected this server').waitFor();
     assert.deepEqual(pages.complaints, []);
 });

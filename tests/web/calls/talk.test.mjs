@@ -71,15 +71,15 @@ const comes = (page) =>
         });
 
 test('a call rings on all devices; where it is taken they see and hear each other', async () => {
-    await ring(alice, 'Call with camera');
-    await call(laptop).getByText('calls you').waitFor();
-    await call(phone).getByText('calls you').waitFor();
+    await ring(alice, 'Start video call');
+    await call(laptop).getByText('Incoming call').waitFor();
+    await call(phone).getByText('Incoming call').waitFor();
     await call(phone).getByRole('button', { name: 'Answer', exact: true }).waitFor();
     await phone.keyboard.press('F6');
     await phone.keyboard.press('Tab');
     await phone.keyboard.press('Tab');
     await phone.keyboard.press('Enter'); // With camera.
-    await call(laptop).getByText('Taken on another device').waitFor();
+    await call(laptop).getByText('Answered on another device').waitFor();
     for (const page of [alice, phone]) {
         await call(page).getByRole('timer').filter({ hasText: ':' }).waitFor();
         await until('sound and picture come', async () => {
@@ -114,11 +114,11 @@ test('the network is lost and comes back; the call goes on, and the chat tells h
 test('who declines is left alone; who did not answer finds a missed call', async () => {
     await ring(alice, 'Call');
     await call(laptop).getByRole('button', { name: 'Decline' }).click();
-    await call(alice).getByText('They cannot talk now').waitFor();
+    await call(alice).getByText('They cannot talk right now').waitFor();
     await call(phone).waitFor({ state: 'hidden' });
     await alice.locator('.call-row', { hasText: 'Call, declined' }).waitFor();
     await ring(alice, 'Call');
-    await call(laptop).getByText('calls you').waitFor();
+    await call(laptop).getByText('Incoming call').waitFor();
     await call(alice).getByRole('button', { name: 'Hang up' }).click();
     await laptop.locator('.chat').first().click();
     await laptop.locator('.call-row.missed', { hasText: 'Missed call' }).waitFor();
@@ -131,9 +131,9 @@ test('a page that gets no microphone says why', async () => {
     await plain.goto(link.replace('127.0.0.1', PLAIN));
     await plain.locator('.chat').first().click();
     await plain.getByRole('button', { name: 'Call', exact: true }).click();
-    await plain.locator('.toast', { hasText: 'open this one by https' }).waitFor();
+    await plain.locator('.toast', { hasText: 'Open this page over HTTPS' }).waitFor();
     await ring(alice, 'Call');
-    await call(plain).getByText('open this one by https').waitFor();
+    await call(plain).getByText('Open this page over HTTPS').waitFor();
     assert.equal(await call(plain).getByRole('button', { name: 'Answer' }).count(), 0);
     await call(plain).getByRole('button', { name: 'Decline' }).click();
     await context.close();
@@ -165,7 +165,7 @@ const see = (page, who) =>
 test('three people talk in a group, each with each; who calls somebody leaves it', async () => {
     const carol = await visit('carol', { width: 390, height: 800 });
     await makeGroup(alice, 'Team', ['bob', 'carol']);
-    await ring(alice, 'Call with camera');
+    await ring(alice, 'Start video call');
     for (const page of [laptop, carol]) {
         await page.locator('.chat', { hasText: 'Team' }).click();
         await page.getByRole('button', { name: 'in a call' }).press('Enter');
@@ -180,9 +180,9 @@ test('three people talk in a group, each with each; who calls somebody leaves it
     await ring(laptop, 'Call');
     await see(alice, ['carol, filmed']);
     await call(alice).getByRole('button', { name: 'Decline' }).click();
-    await carol.getByRole('button', { name: 'Leave the call' }).click();
+    await carol.getByRole('button', { name: 'Leave call' }).click();
     await see(alice, []);
-    await alice.getByRole('button', { name: 'Leave the call' }).click();
+    await alice.getByRole('button', { name: 'Leave call' }).click();
     await alice.locator('.call-row', { hasText: /^Group call, \d+:\d\d$/ }).waitFor();
     await carol.context().close();
 });

@@ -86,7 +86,7 @@ test('on a phone the chosen message stands above its tools, and its text can be 
 test('a double click on Mute asks for how long, and chooses nothing', async () => {
     const page = await stage.play(COMPUTER_PX, sceneOf('chat-menu'));
     await page.getByRole('menuitem', { name: 'Mute' }).dblclick();
-    await page.getByRole('menuitem', { name: 'For an hour' }).click();
+    await page.getByRole('menuitem', { name: 'For 1 hour' }).click();
     await page.locator('.chat[aria-current=true]').getByTitle('Muted').waitFor();
     await page.context().close();
 });
@@ -129,10 +129,10 @@ test('where a row goes, the focus goes to the next', async () => {
     const rows = page.getByRole('dialog').getByRole('listitem');
     await page.getByRole('button', { name: 'Create link' }).click();
     await rows.nth(1).waitFor();
-    await rows.first().getByRole('button', { name: 'End' }).focus();
+    await rows.first().getByRole('button', { name: 'Revoke' }).focus();
     await page.keyboard.press('Enter');
     await rows.nth(1).waitFor({ state: 'detached' });
-    assert.equal(await page.locator(':focus').textContent(), 'End');
+    assert.equal(await page.locator(':focus').textContent(), 'Revoke');
     await page.context().close();
 });
 

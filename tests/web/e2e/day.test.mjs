@@ -98,7 +98,7 @@ test('somebody is asked by name, answers in a thread, and gets a reaction', asyn
     await area.press('Enter');
     const question = chiara.locator('.thread .msg', { hasText: 'is the note ready?' });
     await question.hover();
-    await question.getByRole('button', { name: 'Reply in a thread' }).click();
+    await question.getByRole('button', { name: 'Reply in thread' }).click();
     await chiara.getByRole('textbox', { name: 'Reply' }).fill('In five minutes.');
     await chiara.keyboard.press('Enter');
     await ada.getByRole('button', { name: '1 reply' }).click();
@@ -136,8 +136,8 @@ test('two of them call each other, with the chat beside it', async () => {
     const call = (page) => page.getByRole('region', { name: 'Call' });
     await writeTo(ada, 'ben');
     await ada.getByRole('button', { name: 'Call', exact: true }).click();
-    await ada.getByRole('menuitem', { name: 'Call with camera' }).click();
-    await call(ben).getByText('calls you').waitFor();
+    await ada.getByRole('menuitem', { name: 'Start video call' }).click();
+    await call(ben).getByText('Incoming call').waitFor();
     await picture('ringing', ['ada', 'ben']);
     await call(ben).getByRole('button', { name: 'Answer', exact: true }).click();
     for (const page of [ada, ben])
@@ -174,7 +174,7 @@ test('a front-end dies while all of them write', async () => {
 test('in the evening hundreds of messages are new; a link leads to one of them', async () => {
     const { ada, chiara, emeka } = at;
     const c = await ada.locator('.chat', { hasText: 'Launch' }).getAttribute('data-chat');
-    await emeka.getByRole('button', { name: 'Back to the chats' }).click();
+    await emeka.getByRole('button', { name: 'Back to chats' }).click();
     const lines = Array.from({ length: NIGHT }, (_, n) => `Build ${n + 1} has passed.`);
     await writeMany(pages, ada, 'dmitri', c, lines);
     await emeka.getByRole('button', { name: new RegExp(`^Launch .*${NIGHT} unread`) }).waitFor();
@@ -187,7 +187,7 @@ test('in the evening hundreds of messages are new; a link leads to one of them',
     await first.locator('.bubble').click();
     await picture('tools', ['emeka']);
     await first.getByRole('button', { name: 'More' }).click();
-    await emeka.getByRole('menuitem', { name: 'Copy the link' }).click();
+    await emeka.getByRole('menuitem', { name: 'Copy link' }).click();
     await emeka.locator('.thread .composer textarea').focus();
     await emeka.keyboard.press('Control+v');
     await emeka.locator('.thread .composer .send').tap();

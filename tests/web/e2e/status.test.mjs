@@ -32,11 +32,11 @@ test('the menu of a message tells who has read it', async () => {
     await has(bob, 'who pours?');
     await alice.locator('.tick[title*="1 of 2"]').waitFor();
     const message = alice.locator('.thread .msg').last();
-    await choose(alice, message.getByRole('button', { name: 'More' }), 'Who has read it');
-    const dialog = alice.getByRole('dialog', { name: 'Who has read it' });
+    await choose(alice, message.getByRole('button', { name: 'More' }), 'Read receipts');
+    const dialog = alice.getByRole('dialog', { name: 'Read receipts' });
     await dialog.getByText('Read by 1 of 2.').waitFor();
     await dialog.getByRole('list', { name: 'Read' }).getByText('bob').waitFor();
-    await dialog.getByRole('list', { name: 'Not received yet' }).getByText('carol').waitFor();
+    await dialog.getByRole('list', { name: 'Not delivered yet' }).getByText('carol').waitFor();
     await alice.keyboard.press('Escape');
     assert.equal(await alice.locator(':focus').getAttribute('aria-label'), 'More');
 });
@@ -44,11 +44,11 @@ test('the menu of a message tells who has read it', async () => {
 test('who does not want to be disturbed says so at their name, and is told of nothing', async () => {
     await writeTo(alice, 'bob');
     await say(alice, 'hello');
-    await choose(bob, bob.getByRole('button', { name: 'Notifications' }), 'for an hour');
+    await choose(bob, bob.getByRole('button', { name: /^Notifications/ }), 'for 1 hour');
     await bob.locator('.state-text', { hasText: 'until' }).waitFor();
     await alice.locator('.bar-sub', { hasText: 'do not disturb until' }).waitFor();
     await alice.getByRole('button', { name: /^bob do not disturb/ }).waitFor();
-    await choose(bob, bob.getByRole('button', { name: /^Notifications/ }), 'disturbed again');
+    await choose(bob, bob.getByRole('button', { name: /^Notifications/ }), 'Resume notifications');
     await alice.locator('.thread .bar-sub', { hasText: 'online' }).waitFor();
 });
 
@@ -75,15 +75,15 @@ test('who does nothing at the page for long is away, until they come back', asyn
     await context.close();
 });
 
-test('in slow mode the page says when one can write again; admins need not wait', async () => {
+test('in slow mode the page says when one can post again; admins need not wait', async () => {
     await chat(alice, 'Tea');
     await chat(bob, 'Tea');
     await alice.getByRole('button', { name: 'Members' }).click();
-    await alice.getByLabel('Slow mode').selectOption('Once in 10 seconds');
-    await bob.locator('.system', { hasText: 'changed the settings' }).waitFor();
+    await alice.getByLabel('Slow mode').selectOption('Once every 10 seconds');
+    await bob.locator('.system', { hasText: 'changed the group settings' }).waitFor();
     await say(bob, 'one');
     const note = bob.locator('.thread').getByRole('timer');
-    await note.filter({ hasText: /you can write again in 0:\d\d/ }).waitFor();
+    await note.filter({ hasText: /you can post again in 0:\d\d/ }).waitFor();
     await say(bob, 'two');
     assert.equal(await bob.getByRole('textbox', { name: 'Message' }).inputValue(), 'two');
     assert.ok(await bob.getByRole('button', { name: 'Send' }).isDisabled());
@@ -103,7 +103,7 @@ test('who makes a group picks from the people they know, one after the other', a
     await dialog.getByRole('option', { name: 'carol' }).click();
     assert.equal(await names.inputValue(), 'bob, carol, ');
     await names.pressSequentially('qu\u00e9');
-    await dialog.getByText('Nobody here is called \u201cqu\u00e9\u201d.').waitFor();
+    await dialog.getByText('No one named \u201cqu\u00e9\u201d was found.').waitFor();
     await alice.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
 });
@@ -118,7 +118,7 @@ test('a thread is left and followed again, which decides what is news', async ()
     };
     const root = bob.locator('.thread .msg').last();
     await root.hover();
-    await choose(bob, root.getByRole('button', { name: 'Reply in a thread' }));
+    await choose(bob, root.getByRole('button', { name: 'Reply in thread' }));
     await reply(bob, 'a map');
     await alice.getByRole('button', { name: '1 reply' }).click();
     const bell = alice.getByRole('button', { name: 'Follow this thread' });
@@ -144,7 +144,7 @@ test('a thread is left and followed again, which decides what is news', async ()
 test('emoji come by their names while one writes, and from a picker that keys lead through', async () => {
     await chat(alice, 'bob');
     const area = alice.locator('.thread .composer textarea');
-    const proposed = alice.getByRole('listbox', { name: 'Proposals' });
+    const proposed = alice.getByRole('listbox', { name: 'Suggestions' });
     await area.fill('');
     await area.pressSequentially('done :tad');
     await proposed.getByRole('option', { name: ':tada:', selected: true }).waitFor();
@@ -169,7 +169,7 @@ test('emoji come by their names while one writes, and from a picker that keys le
     await search.press('Enter');
     await message.locator('.reaction', { hasText: '\u{1f383} 1' }).waitFor();
     await alice.locator('.thread .composer').getByRole('button', { name: 'Emoji' }).click();
-    const used = alice.getByRole('group', { name: 'Used last' }).getByRole('option');
+    const used = alice.getByRole('group', { name: 'Recently used' }).getByRole('option');
     assert.deepEqual(await used.allTextContents(), ['\u{1f383}', '\u2764\ufe0f', '\u{1f389}']);
     await used.last().click();
     await until('it stands where one writes', async () => {
@@ -188,7 +188,7 @@ test('members are proposed behind an @, and who is chosen is told that they are 
     assert.ok(reply.ok);
     await makeGroup(alice, 'Cake', ['bob', 'carol']);
     const area = alice.locator('.thread .composer textarea');
-    const proposed = alice.getByRole('listbox', { name: 'Proposals' });
+    const proposed = alice.getByRole('listbox', { name: 'Suggestions' });
     await area.pressSequentially('for @');
     await proposed.getByRole('option', { name: '@all' }).waitFor();
     await proposed.getByRole('option', { name: 'carol' }).waitFor();

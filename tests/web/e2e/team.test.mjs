@@ -35,7 +35,7 @@ test('a name stands where the id stood; the id stays where it matters', async ()
     await bob.locator('.chat', { hasText: 'hello bob' }).click();
     await bob.locator('.thread .bar-title', { hasText: 'Alice <b>Liddell</b>' }).waitFor();
     await bob.locator('.thread .bar-sub', { hasText: 'on holiday' }).waitFor();
-    await bob.getByRole('button', { name: 'About this person' }).click();
+    await bob.getByRole('button', { name: 'User profile' }).click();
     assert.equal(await bob.locator('.facts dd').first().textContent(), 'alice');
 });
 
@@ -48,13 +48,13 @@ test('a picture is asked for where its address says', async () => {
         server.listen(0, '127.0.0.1', async () => {
             const address = `https://127.0.0.1:${server.address().port}/alice.png`;
             await alice.getByRole('button', { name: 'Your profile' }).click();
-            await alice.getByLabel('Address of a picture').fill(address);
+            await alice.getByLabel('Profile photo URL').fill(address);
             await alice.getByRole('button', { name: 'Save' }).click();
         });
     });
     await asked;
     await alice.getByRole('button', { name: 'Your profile' }).click();
-    await alice.getByLabel('Address of a picture').fill('');
+    await alice.getByLabel('Profile photo URL').fill('');
     await alice.getByRole('button', { name: 'Save' }).click();
     await alice.locator('dialog').waitFor({ state: 'detached' });
 });
@@ -93,7 +93,7 @@ test('a chat is pinned, muted, marked as unread and hidden, on all devices', asy
     await bob.getByRole('button', { name: 'Close' }).click();
     await phone.locator('.chat', { hasText: 'Tea' }).waitFor();
     assert.deepEqual(await titles(phone), ['Alice L.', 'Tea']);
-    await choose(bob, 'Tea', 'Pin to the top');
+    await choose(bob, 'Tea', 'Pin to top');
     await until('it is on top', async () => (await titles(phone))[0] === 'Tea' || titles(phone));
 
     await choose(bob, 'Tea', 'Mute', 'Until I unmute it');
@@ -110,7 +110,7 @@ test('a chat is pinned, muted, marked as unread and hidden, on all devices', asy
     await choose(bob, 'Tea', 'Mark as read');
     await phone.locator('.badge.quiet').waitFor({ state: 'hidden' });
     await choose(bob, 'Alice', 'Mark as unread'); // The one that is open: it closes.
-    await bob.getByText('Choose a chat').waitFor();
+    await bob.getByText('Select a chat').waitFor();
     await phone.getByRole('button', { name: /Alice L..*marked as unread/ }).waitFor();
     await until('one waits', async () => (await phone.title()) === '(1) Parley');
     await chat(bob, 'Alice').click();
@@ -147,7 +147,7 @@ test('the menu of a chat opens by keyboard, and by a finger that stays', async (
 
 /* Choose what from the menu of a member in the details, and say yes if it asks. */
 async function member(page, name, label, asks = false) {
-    await page.getByRole('button', { name: `More about ${name}` }).click();
+    await page.getByRole('button', { name: `More actions for ${name}` }).click();
     await page.getByRole('menuitem', { name: label }).click();
     if (asks) await page.locator('dialog').getByRole('button', { name: label }).click();
 }
@@ -155,17 +155,17 @@ async function member(page, name, label, asks = false) {
 test('an open group is found and joined; only admins write, until one becomes an admin', async () => {
     await makeGroup(alice, 'Chess club', []);
     await alice.getByRole('button', { name: 'Members' }).click();
-    await alice.getByLabel('Everybody may find and join it').check();
-    await alice.getByLabel('Only admins write').check();
-    await alice.locator('.details', { hasText: 'open to everybody' }).waitFor();
+    await alice.getByLabel('Anyone can find and join this group').check();
+    await alice.getByLabel('Only admins can post').check();
+    await alice.locator('.details', { hasText: 'open to everyone' }).waitFor();
 
     await bob.getByLabel('Search chats').fill('chess');
     await bob.getByRole('button', { name: 'Join Chess club' }).click();
-    await bob.getByText('Only admins write here.').waitFor();
+    await bob.getByText('Only admins can post here.').waitFor();
     await member(alice, 'bob', 'Make admin');
     await say(bob, 'white begins');
     await has(alice, 'white begins');
-    await bob.locator('.system', { hasText: 'gave the rights of an admin to you' }).waitFor();
+    await bob.locator('.system', { hasText: 'promoted you to admin' }).waitFor();
 });
 
 test('a group is handed over; who is banned stays out until that is lifted', async () => {
@@ -179,7 +179,7 @@ test('a group is handed over; who is banned stays out until that is lifted', asy
     await alice.locator('.toast', { hasText: 'Could not join' }).waitFor();
 
     await bob.getByRole('button', { name: 'Banned users' }).click();
-    await bob.locator('dialog li', { hasText: 'alice' }).getByText('Lift the ban').click();
+    await bob.locator('dialog li', { hasText: 'alice' }).getByText('Unban').click();
     await bob.locator('dialog li').waitFor({ state: 'detached' });
     await bob.keyboard.press('Escape');
     await alice.getByRole('button', { name: 'Join Chess club' }).click();
@@ -208,7 +208,7 @@ test('a tool writes into a group by a link; a command that is not there is no me
         .getByText('bot', { exact: true })
         .waitFor();
     await say(zoe, '/deploy web');
-    await zoe.getByText('There is no command /deploy here.').waitFor();
+    await zoe.getByText('/deploy is not a command in this chat.').waitFor();
     await say(zoe, '/etc/hosts is a message');
     await has(zoe, '/etc/hosts is a message');
     await zoe.context().close();
@@ -221,7 +221,7 @@ test('a reply goes into a thread, which is counted, told of, and read beside the
     await has(bob, 'who has the board?');
     const root = bob.locator('.thread .msg', { hasText: 'who has the board?' });
     await root.hover();
-    await root.getByRole('button', { name: 'Reply in a thread' }).click();
+    await root.getByRole('button', { name: 'Reply in thread' }).click();
     await bob.getByLabel('Reply', { exact: true }).fill('not me');
     await bob.keyboard.press('Enter');
     await alice.getByRole('button', { name: '1 reply' }).click();
@@ -264,7 +264,7 @@ test('a thread is whole, though its message is further up than what is loaded', 
 test('the threads that one follows are listed, and lead there', async () => {
     await chat(alice, 'bob').click();
     await alice.getByRole('button', { name: 'Threads' }).click();
-    const dialog = alice.getByRole('dialog', { name: 'Threads that you follow' });
+    const dialog = alice.getByRole('dialog', { name: 'Followed threads' });
     await dialog.getByRole('button', { name: 'who has the board?' }).click();
     await alice.locator('.thread .bar-title', { hasText: 'Tea' }).waitFor();
     await alice.locator('.replies .msg .text', { hasText: 'good' }).waitFor();
@@ -314,7 +314,7 @@ test('who is blocked cannot write, until that is taken back', async () => {
     await writeTo(carol, 'bob');
     await say(carol, 'buy this!');
     await bob.locator('.chat', { hasText: 'buy this!' }).click();
-    await bob.getByRole('button', { name: 'About this person' }).click();
+    await bob.getByRole('button', { name: 'User profile' }).click();
     await bob.getByRole('button', { name: 'Block' }).click();
     await bob.locator('dialog').getByRole('button', { name: 'Block' }).click();
     await bob.getByText('You have blocked this person.').waitFor();
@@ -350,7 +350,7 @@ test('a message is reported; an administrator of the organisation reads it, and 
     const message = bob.locator('.thread .msg', { hasText: 'buy <b>this</b>!' });
     await message.getByRole('button', { name: 'More' }).press('Enter');
     await bob.getByRole('menuitem', { name: 'Report' }).press('Enter');
-    await bob.getByLabel('What is wrong with it?').fill('an advertisement');
+    await bob.getByLabel('Why are you reporting it?').fill('an advertisement');
     await bob.getByRole('button', { name: 'Report' }).click();
     await bob.locator('.toast', { hasText: 'administrators' }).waitFor();
 
@@ -365,7 +365,7 @@ test('a message is reported; an administrator of the organisation reads it, and 
     await dave.keyboard.press('Escape');
     await dave.getByText('1 reported message').waitFor({ state: 'hidden' });
     await dave.getByRole('button', { name: 'Your profile' }).click();
-    await dave.getByRole('button', { name: 'Who did what' }).click();
+    await dave.getByRole('button', { name: 'Audit log' }).click();
     const acts = dave.getByRole('dialog').getByRole('listitem');
     await acts.filter({ hasText: 'Closed report 1' }).getByText('dave').waitFor();
     await acts.filter({ hasText: 'Made dave an administrator' }).getByText('operator').waitFor();
@@ -373,12 +373,12 @@ test('a message is reported; an administrator of the organisation reads it, and 
     await dave.keyboard.press('Escape');
 
     await writeTo(dave, 'carol');
-    await dave.getByRole('button', { name: 'About this person' }).click();
-    await dave.getByRole('button', { name: 'Silence' }).click();
-    await dave.getByRole('menuitem', { name: 'Silence them for an hour' }).click();
-    await dave.locator('.toast', { hasText: 'They cannot write now' }).waitFor();
+    await dave.getByRole('button', { name: 'User profile' }).click();
+    await dave.getByRole('button', { name: 'Mute user' }).click();
+    await dave.getByRole('menuitem', { name: 'Mute for 1 hour' }).click();
+    await dave.locator('.toast', { hasText: 'User muted' }).waitFor();
     await say(carol, 'and this!');
-    await carol.getByText(/Not sent: an administrator has silenced you until .*\d/).waitFor();
+    await carol.getByText(/Not sent: an administrator has muted you until .*\d/).waitFor();
     await dave.context().close();
     await carol.context().close();
 });
@@ -390,12 +390,12 @@ test('a device is signed out from another one, and comes back with a new link', 
     await alice.getByRole('button', { name: 'Devices' }).click();
     await alice.locator('dialog li', { hasText: 'This browser' }).waitFor();
     const others = alice.locator('dialog li', { hasText: 'Chrome, Linux' });
-    await others.filter({ hasText: 'connected' }).getByText('Sign out').click();
-    await phone.getByText('Your log-in has ended').waitFor();
+    await others.filter({ hasText: 'connected' }).getByText('Log out').click();
+    await phone.getByText('Your session has expired').waitFor();
     await alice.keyboard.press('Escape');
 
     await phone.getByLabel('Link').fill(await pages.cluster.link(2, 'alice'));
-    await phone.getByRole('button', { name: 'Go on' }).click();
+    await phone.getByRole('button', { name: 'Continue' }).click();
     await phone.locator('.cover').waitFor({ state: 'detached' });
     await phone.locator('.thread .bar-title', { hasText: 'Tea' }).waitFor();
     await say(phone, 'back again');
@@ -444,7 +444,7 @@ test('keys do what their list says, and what one writes stays as written', async
     await area.fill('');
     await alice.locator('.thread .messages').focus();
     await alice.keyboard.press('?');
-    await alice.getByRole('dialog', { name: 'Keys' }).getByText('New line').waitFor();
+    await alice.getByRole('dialog', { name: 'Keyboard shortcuts' }).getByText('New line').waitFor();
     await alice.keyboard.press('Escape');
 
     await alice.locator('.thread .messages').focus();

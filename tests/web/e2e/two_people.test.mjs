@@ -313,16 +313,16 @@ test('a group is made, members are added and leave', async () => {
     await theirs.hover();
     await theirs.getByRole('button', { name: 'Delete' }).waitFor(); // An owner may.
     await alice.getByRole('button', { name: 'Members' }).click();
-    await alice.getByLabel('Add someone by name or id').fill('carol');
+    await alice.getByLabel('Add someone by name or ID').fill('carol');
     await alice.keyboard.press('Enter');
     await bob.locator('.system', { hasText: 'alice added carol' }).waitFor();
-    await alice.getByRole('button', { name: 'Rename the group' }).click();
+    await alice.getByRole('button', { name: 'Rename group' }).click();
     await alice.locator('dialog input').fill('Climbers');
     await alice.keyboard.press('Enter');
     await bob.locator('.thread .bar-title', { hasText: 'Climbers' }).waitFor();
     await bob.locator('.system', { hasText: 'Climbers' }).waitFor();
     await bob.getByRole('button', { name: 'Members' }).click();
-    await bob.getByRole('button', { name: 'Leave the group' }).click();
+    await bob.getByRole('button', { name: 'Leave group' }).click();
     await bob.locator('dialog').getByRole('button', { name: 'Leave' }).click();
     await alice.locator('.system', { hasText: 'bob left' }).waitFor();
     await until(
@@ -357,7 +357,7 @@ test('who looks elsewhere is told of news by the system, once a message', async 
     assert.deepEqual(await dave.evaluate(() => window.told), ['bob: one', 'bob: two']);
     await until('he has chosen not to be told', async () => {
         await dave.locator('.chat').click({ button: 'right' });
-        await dave.getByRole('menuitem', { name: 'Notify me of' }).press('Enter');
+        await dave.getByRole('menuitem', { name: 'Notify me about' }).press('Enter');
         const item = dave.getByRole('menuitem', { name: 'Nothing' });
         const label = await item.textContent();
         await item.press('Enter');

@@ -29,7 +29,7 @@ before(async () => {
     });
     phone = await pages.visit(2, me, { viewport: { width: 390, height: 800 } });
     for (const page of [ada, phone])
-        await page.getByRole('button', { name: 'Notes to yourself' }).click();
+        await page.getByRole('button', { name: 'Notes to self' }).click();
 });
 
 after(() => pages?.close());
@@ -157,8 +157,8 @@ test('a voice message is spoken, and heard', async () => {
         .getByRole('button', { name: 'Send', exact: true })
         .click();
     const player = phone.locator('.player');
-    await player.getByRole('button', { name: 'Play' }).click();
-    await player.getByRole('button', { name: 'Speed' }).click();
+    await player.getByRole('button', { name: 'Play', exact: true }).click();
+    await player.getByRole('button', { name: 'Playback speed' }).click();
     await player.getByText('1.5\u00d7').waitFor();
     const heard = (audio) => audio.played.length > 0 && audio.played.end(0) > 0;
     await until('it was played', () => player.locator('audio').evaluate(heard));
@@ -186,7 +186,7 @@ test('a link gets a preview, for which its site is asked once', async (t) => {
     );
     assert.equal(await card.getAttribute('href'), url);
     assert.equal(await phone.getByText('edited').count(), 0);
-    await ada.getByRole('button', { name: 'Remove the preview' }).click();
+    await ada.getByRole('button', { name: 'Remove preview' }).click();
     await card.waitFor({ state: 'detached' });
     await ada.locator('.thread .composer textarea').press('ArrowUp');
     await ada.keyboard.type(' Corrected');
@@ -214,12 +214,12 @@ test('an administrator makes a bot, which writes until it is removed', async () 
     assert.ok((await ask('send', { c, key: '1', k: 'msg', b: { text: 'on time' } })).ok);
     await ada.keyboard.press('Escape');
     await ada.getByRole('button', { name: /^Ferry bot/ }).click();
-    await ada.getByRole('button', { name: 'About this person' }).click();
+    await ada.getByRole('button', { name: 'User profile' }).click();
     await ada.getByRole('button', { name: 'Remove this bot' }).click();
     await ada.locator('dialog').getByRole('button', { name: 'Remove' }).click();
     await ada.getByText('Removed Ferry bot').waitFor();
     assert.equal((await ask('me.get', {})).status, 401);
-    await ada.getByRole('button', { name: 'Notes to yourself', exact: true }).click();
+    await ada.getByRole('button', { name: 'Notes to self', exact: true }).click();
 });
 
 test('with a bucket, files go there and come from there', { skip: !Bucket.there }, async (t) => {
@@ -265,7 +265,7 @@ test('with a bucket, files go there and come from there', { skip: !Bucket.there 
     for (const page of [ada, phone]) {
         await page.reload();
         await page.getByRole('button', { name: /^Download reel/ }).click();
-        await page.getByText('This file cannot be had now.').waitFor();
+        await page.getByText('File unavailable').waitFor();
     }
     await attach(ada, { ...film, buffer: randomBytes(100) });
     await say(ada, 'to a store that is down');

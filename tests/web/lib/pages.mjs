@@ -95,7 +95,7 @@ export class Pages {
 /* Type a name into the page that an invitation opens. */
 export async function comeIn(page, name) {
     await page.locator('input[name=name]').fill(name);
-    await page.getByRole('button', { name: 'Come in' }).click();
+    await page.getByRole('button', { name: 'Join' }).click();
     await page.locator('.dot.online').waitFor();
 }
 
@@ -187,6 +187,6 @@ export async function makeGroup(page, title, users) {
     await page.getByText('Group', { exact: true }).click();
     await page.locator('input[name=title]').fill(title);
     await page.locator('input[name=people]').fill(users.join(' '));
-    await page.getByRole('button', { name: 'Make group' }).click();
+    await page.getByRole('button', { name: 'Create group' }).click();
     await page.locator('.thread .bar-title', { hasText: title }).waitFor();
 }

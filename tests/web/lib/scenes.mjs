@@ -137,10 +137,10 @@ export const SCENES = [
         alike: true,
         out: true,
         async go(page) {
-            await page.getByLabel('Name or mail address').fill('ada');
+            await page.getByLabel('Username or email').fill('ada');
             await page.getByLabel('Password').fill('not this one');
             await press(page, 'Log in');
-            await page.getByText('is wrong').waitFor();
+            await page.getByText('Incorrect username or password').waitFor();
         },
     },
     {
@@ -200,7 +200,7 @@ export const SCENES = [
     {
         name: 'files-all',
         go: inChat('ben', async (page) => {
-            await ofChat('Pictures and files')(page);
+            await ofChat('Photos and files')(page);
             await page.getByText('3 files').waitFor();
         }),
     },
@@ -211,7 +211,7 @@ export const SCENES = [
     { name: 'chat-unread', alike: true, go: inChat('alarms') },
     { name: 'message-tools', alike: true, go: inChat('harbour', ofMessage('Shall we ship')) },
     { name: 'message-menu', go: inChat('harbour', ofMessage('Nice catch', '')) },
-    { name: 'message-seen', go: inChat('harbour', ofMessage('Nice catch', 'Who has read it')) },
+    { name: 'message-seen', go: inChat('harbour', ofMessage('Nice catch', 'Read receipts')) },
     {
         name: 'message-forward',
         alike: true,
@@ -269,7 +269,7 @@ export const SCENES = [
     {
         name: 'details-person',
         alike: true,
-        go: inChat('ben', (page) => press(page, 'About this person')),
+        go: inChat('ben', (page) => press(page, 'User profile')),
     },
     { name: 'chat-menu', alike: true, go: inChat('harbour', ofChat()) },
     { name: 'chat-mute', alike: true, go: inChat('harbour', ofChat('Mute')) },
@@ -289,11 +289,11 @@ export const SCENES = [
     { name: 'settings-notifications', alike: true, go: inSettings('Notifications') },
     { name: 'settings-appearance', alike: true, go: inSettings('Appearance') },
     { name: 'settings-devices', go: inSettings('Devices') },
-    { name: 'settings-password', alike: true, go: inSettings('Log-in and password') },
+    { name: 'settings-password', alike: true, go: inSettings('Login and password') },
     { name: 'settings-passkeys', alike: true, go: inSettings('Passkeys') },
     { name: 'settings-invite', go: inSettings('Invite people') },
     { name: 'settings-reports', alike: true, go: inSettings('Reports') },
-    { name: 'settings-audit', alike: true, go: inSettings('Who did what') },
+    { name: 'settings-audit', alike: true, go: inSettings('Audit log') },
     {
         name: 'notifications',
         alike: true,
@@ -322,9 +322,9 @@ export const SCENES = [
         name: 'call-group',
         go: inChat('harbour', async (page) => {
             await press(page, 'Call');
-            await page.getByRole('menuitem', { name: 'Call with camera' }).click();
-            await page.getByText('Nobody else is here yet.').waitFor();
+            await page.getByRole('menuitem', { name: 'Start video call' }).click();
+            await page.getByText('No one else is here yet.').waitFor();
         }),
     },
-    { name: 'sign-out', alike: true, go: inSettings('Sign out') },
+    { name: 'sign-out', alike: true, go: inSettings('Log out') },
 ];

@@ -215,6 +215,6 @@ test('the settings of the web client have a switch for it', LIMIT, async (t) => 
     await page.locator('.dot.online').waitFor();
     await page.getByRole('button', { name: 'Your profile' }).click();
     await page.locator('dialog').getByRole('button', { name: 'Notifications' }).click();
-    await page.getByLabel('mail a summary to zoe@example.org').check();
+    await page.getByLabel('Email a digest to zoe@example.org').check();
     await eventually('it is on', async () => (await zoe.ask('push.get')).mail);
 });

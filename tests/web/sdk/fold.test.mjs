@@ -62,12 +62,12 @@ test('what the server folded into a message goes on from there', () => {
 });
 
 test('a list of chats says in a line what happened last', () => {
-    assert.equal(previewOf(about('react', 'bob', { e: '+1' }), 'ann', true), 'bob reacted +1');
+    assert.equal(previewOf(about('react', 'bob', { e: '+1' }), 'ann', true), 'bob reacted with +1');
     assert.equal(previewOf(about('del', 'ann', undefined), 'ann', true), 'You deleted a message');
     assert.equal(previewOf(about('edit', 'bob', { text: 'x' }), 'ann', true), 'x');
-    assert.equal(previewOf(about('told', 'bob', {}), 'ann', true), 'bob wrote in a thread');
+    assert.equal(previewOf(about('told', 'bob', {}), 'ann', true), 'bob replied in a thread');
     const off = { e: '+1', on: false };
-    assert.equal(previewOf(about('react', 'bob', off), 'ann', true), 'bob took back +1');
+    assert.equal(previewOf(about('react', 'bob', off), 'ann', true), 'bob removed a +1 reaction');
     assert.equal(previewOf(about('pin', 'ann', off), 'ann', true), 'You unpinned a message');
 });
 
