@@ -1,7 +1,7 @@
-/* client.js -- one user's client: the session, the inbox, the conversations, who is online.
+/* client.js -- one user's client: the session, the inbox, the conversations and presence.
  *
- * Owns the protocol side of the page; the views read it and are told by subscribe() that
- * something changed. Nothing here touches the page. */
+ * It handles the protocol and never touches the DOM. Views read its state, and use subscribe() to
+ * learn when that changes. */
 
 import { directId, isDirect, peerOf, randomId } from './base/ids.js';
 import { mentions } from './base/mentions.js';
@@ -30,9 +30,9 @@ const RECALL_MS = 1000;
 const WATCHED_MAX = 400; // Of the server's 500 a connection.
 
 export class Client {
-    /* identity: {user, tok, dev}; own: this page's front-end; store: this user's Store; cache:
-     * their Cache, if there is one; validate: (source, data) returns data without its invalid
-     * fields; by default events stay as they were sent. */
+    /* identity is {user, tok, dev}, own is the URL of this page's front-end, store is the user's Store,
+     * and cache is their Cache, if any. validate(source, data) returns data without its invalid
+     * fields; by default, events stay as they were sent. */
     constructor(identity, own, store, cache = null, validate = (source, data) => data) {
         this.validate = validate;
         this.me = identity.user;
@@ -85,9 +85,10 @@ export class Client {
         }
     }
 
-    /* fn(what, detail): 'state', 'inbox', 'chat' c, 'event' ev, 'presence', 'people' (names), 'note': of a call,
-     * 'call': it changed, 'meeting' call: who is in a group's call, 'news'
-     * ev: the latest message of somebody else, in any chat; 'refused' err: of an edit, a reaction and so on. */
+    /* Calls fn(what, detail) on each change. `what` is 'state', 'inbox', 'chat' (with the chat id),
+     * 'event' (with the event), 'presence', 'people' (names changed), 'note' (call signaling), 'call',
+     * 'meeting' (with a group call's participants), 'news' (with another user's latest message in any
+     * chat) or 'refused' (with the error for an edit, a reaction or the like). */
     subscribe(fn) {
         this.listeners.add(fn);
     }
@@ -338,7 +339,7 @@ export class Client {
         else this.people.changedMine();
     }
 
-    /* Tell whether somebody looks at this device, when that changes. */
+    /* Tells the server when this device becomes idle or active. */
     setAway(away) {
         if (away === this.away || !this.session.online || !this.feat.has('pres.set')) return;
         this.away = away;
@@ -358,7 +359,7 @@ export class Client {
 
     // ---- Conversations ---------------------------------------------------------------------
 
-    /* The conversation c, made when it is new here; it becomes the one used last. */
+    /* Returns conversation c, creating it if necessary, and marks it as most recently used. */
     conversation(c) {
         const one = this.conversations.get(c) ?? new Conversation(this, c, this.box);
         this.conversations.delete(c);
@@ -366,7 +367,7 @@ export class Client {
         return one;
     }
 
-    /* Follow c now; stop following what was not used for long. */
+    /* Subscribes to chat c, and unsubscribes from the least recently used chats. */
     open(c) {
         const one = this.conversation(c);
         one.open();
@@ -392,7 +393,7 @@ export class Client {
         if (one.phase === 'open' && one.chat.last > recv) this.mark(c, { recv: one.chat.last });
     }
 
-    /* I have read conversation c up to seq s. */
+    /* Marks conversation c as read up to sequence number s. */
     read(c, s) {
         const one = this.conversations.get(c);
         if (!one || one.phase !== 'open' || !this.session.online) return;
@@ -403,7 +404,7 @@ export class Client {
         }
     }
 
-    /* All there is in chat c, seen or not. */
+    /* Marks everything in chat c as read. */
     readAll(c) {
         const row = this.inbox.rows.get(c);
         if (row.unseen) this.setMine(c, { unseen: false }).catch(() => {}); // It stays marked.
@@ -466,7 +467,7 @@ export class Client {
         }
     }
 
-    /* The name of a chat; null while it is being asked for. */
+    /* Returns a chat's title, or null while it is loading. */
     title(c) {
         if (!isDirect(c)) return this.titles.of(c);
         const peer = peerOf(c, this.me);
@@ -479,7 +480,7 @@ export class Client {
         return directId(this.me, user);
     }
 
-    /* What chat c is for me alone; see Inbox.mine(). */
+    /* Changes the user's own settings for chat c. See Inbox.mine(). */
     async setMine(c, fields) {
         await this.session.request('chat.mine', { c, ...fields });
         this.inbox.mine(c, fields);

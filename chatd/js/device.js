@@ -55,8 +55,8 @@ function hold(locks, dev, waitMs) {
     });
 }
 
-/* This tab's device for the user of store. tab: its own Store. It names the device only between
- * two pages of the tab: a duplicated tab copies no name. */
+/* Returns this tab's device id for the user of `store`. `tab` is the tab's own Store. It holds the
+ * id only between page loads, so that a duplicated tab does not copy it. */
 export async function takeDevice(store, tab, window) {
     const { locks } = window.navigator;
     const doubted = tab.get('doubted'); // See replaceDropped().
@@ -79,10 +79,10 @@ export async function takeDevice(store, tab, window) {
 }
 
 /**
- * A device that was signed out never comes in again, whatever its token. So when a new token is
- * refused, the tab tries it as another device, once: that tells whether device or token is the cause.
+ * A device that was logged out can never reconnect, even with a new token. So when a new token is
+ * rejected, the tab retries once as a new device, to learn whether the device or the token is at fault.
  * @param {Client} client
- * @param {import('./storage/store.js').Store} tab - its own part of the session's storage
+ * @param {import('./storage/store.js').Store} tab - the tab's own part of sessionStorage
  * @param {() => void} reload
  */
 export function replaceDropped(client, tab, reload) {
@@ -106,7 +106,7 @@ export function replaceDropped(client, tab, reload) {
 /* What a device that was signed out had not sent: the person decides, since it may have arrived. */
 function giveUp(client, dev) {
     const box = client.store.under('out').under(dev);
-    const why = { t: 'DROPPED', msg: 'its device was signed out' };
+    const why = { t: 'DROPPED', msg: 'the device that sent it was logged out' };
     for (const c of box.keys()) {
         const { items = [], refused = [] } = box.get(c) ?? {};
         const unsent = items.filter(({ k }) => k === 'msg').map((item) => ({ ...item, why }));
@@ -115,7 +115,7 @@ function giveUp(client, dev) {
     }
 }
 
-/* Keep looking for devices whose tabs are gone, and bring to an end what they had begun. */
+/* Periodically looks for the devices of closed tabs, and sends their unsent messages. */
 export function inherit(client, locks) {
     if (!locks) return;
     setInterval(() => {

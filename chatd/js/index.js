@@ -1,4 +1,4 @@
-/* index.js -- the client library: a bot in a few lines, and the modules under the web client. */
+/* index.js -- the library's exports: the bot API, and the modules that the web client uses. */
 import { Parley } from './parley.js';
 
 export { directId, isDirect, isUser, peerOf, randomId, userOfToken } from './base/ids.js';
@@ -17,10 +17,11 @@ export { indexedDb } from './storage/indexed.js';
 export { Memory, Store, storageOf } from './storage/store.js';
 
 /**
- * Connect to a chat server as the user of a token.
- * @param {string | string[]} url - of front-ends: http://HOST:PORT. One is enough that lives at the
- *     first start: it tells of the others
- * @param {string | (() => string | Promise<string>)} token - the function is asked again before one ends
+ * Connects to a Parley server as the user that the token belongs to.
+ * @param {string | string[]} url - one or more front-end URLs, such as http://HOST:PORT. One
+ *     reachable front-end is enough on the first start, because it reports the others.
+ * @param {string | (() => string | Promise<string>)} token - a token, or a function that returns
+ *     one. The function is called again before the token expires.
  * @param {import('./parley.js').Options} [options]
  */
 export function connect(url, token, options) {

@@ -1,13 +1,13 @@
-/* parley.js -- what a bot or a service needs of a chat server: hear each message once, say what it
- * says once, whatever fails meanwhile.
+/* parley.js -- the API for bots and services: receive each message and send each reply once,
+ * despite failures.
  *
- * Happy path: messages() waits until a chat has events beyond the last one handled, reads them, and
- * gives them out one after the other; asking for the next one tells that the last one is done, and
- * that position is kept. send() names each message by a key and asks until there is an answer.
- * Failure modes: a lost connection, a front-end or a node that is gone, 504 and 429 are waited out
- * here. What the server refuses for good, and a session that only a person can mend, is thrown.
- * What is pushed only wakes us up and saves questions: the inbox tells of every chat that changed,
- * so nothing depends on a push that did not come. */
+ * messages() waits until a chat has unhandled events, reads them, and yields them in order.
+ * Requesting the next event marks the previous one as handled and saves that position. send() gives
+ * each message an idempotency key and retries until the server responds.
+ * Lost connections, failed front-ends or nodes, and 504 and 429 errors are retried here. Permanent
+ * errors are thrown, as are session errors that need a person to fix them.
+ * Pushes only wake the client up and save requests. The inbox reports every chat that changed, so
+ * a lost push does no harm. */
 
 import { directId, randomId } from './base/ids.js';
 import { Session } from './connection/session.js';
@@ -21,45 +21,47 @@ const PAUSE_FIRST_MS = 100;
 const PAUSE_LAST_MS = 10000;
 const TOKEN_PAUSE_MS = 5000;
 const WHY = {
-    token: 'the token is not valid, or this device was signed out',
-    banned: 'the user may not come in',
-    version: 'the server speaks another version of the protocol',
-    replaced: 'this device connected elsewhere: does the program run twice with one store?',
+    token: 'the token is not valid, or this device was logged out',
+    banned: 'this user or device is not allowed to connect',
+    version: 'the server uses an incompatible protocol version',
+    replaced: 'this device connected from somewhere else; is another process using the same store?',
 };
 
 /**
- * Something that happened in a chat: `event` in REFERENCE.md.
+ * An event in a chat. See `event` in PROTOCOL.md.
  * @typedef {object} ChatEvent
- * @property {string} c - the chat
- * @property {number} s - its number there
- * @property {number} ts - when, in ms
- * @property {string} u - who
- * @property {string} k - `msg`, `edit`, `join`, ...
- * @property {number} [re] - the message that it is about, or answers
- * @property {number} [th] - the message in whose thread it was said
- * @property {any} [b] - its body as it was sent: any field may hold any JSON value
+ * @property {string} c - the chat id
+ * @property {number} s - the event's sequence number in the chat
+ * @property {number} ts - the timestamp, in milliseconds since the Unix epoch
+ * @property {string} u - the sender's user id
+ * @property {string} k - the kind of event, such as `msg`, `edit` or `join`
+ * @property {number} [re] - the message that this event refers or replies to
+ * @property {number} [th] - the root message of the thread that this event is in
+ * @property {any} [b] - the body as it was sent; any field may hold any JSON value
  */
 
 /**
+ * Options for sending a message.
  * @typedef {object} More
- * @property {string} [key] - names the message in its chat: the same key again is the same message.
- *     Without one each call is a new message
- * @property {number} [re] - the message that it answers
- * @property {number} [th] - say it in the thread of this message
- * @property {string[]} [ment] - users whom it mentions
- * @property {object[]} [media]
+ * @property {string} [key] - an idempotency key: sending the same key to the same chat again does
+ *     not create a second message. Without a key, each call sends a new message.
+ * @property {number} [re] - the message to reply to
+ * @property {number} [th] - the root message of the thread to post in
+ * @property {string[]} [ment] - the ids of the users to mention
+ * @property {object[]} [media] - the attachments
  */
 
 /**
  * @typedef {object} Options
- * @property {Storage | Memory} [store] - where positions and unsent messages are kept: `file(PATH)` of
- *     Node, `await indexedDb(NAME)` or `localStorage` of a page. Without one a program that ends begins
- *     at what its user has not read
- * @property {string} [name] - what the program calls itself
- * @property {(state: string, why: string) => void} [onState] - told of `online`, `waiting`, ...
+ * @property {Storage | Memory} [store] - where to save read positions and unsent messages:
+ *     `file(PATH)` in Node, or `await indexedDb(NAME)` or `localStorage` in a browser. Without a
+ *     store, a restarted program begins at its user's first unread message.
+ * @property {string} [name] - the client name to report to the server
+ * @property {(state: string, why: string) => void} [onState] - called when the connection state
+ *     changes, for example to `online` or `waiting`
  */
 
-/** A message, and the way to answer it. */
+/** A received message, with a method to reply to it. */
 export class Message {
     /** @param {Parley} parley @param {ChatEvent} event */
     constructor(parley, event) {
@@ -68,15 +70,16 @@ export class Message {
         this.c = event.c;
         this.s = event.s;
         this.u = event.u;
-        /** What it says; '' when it was deleted, or `b.text` is not a string. @type {string} */
+        /** The text; '' if the message was deleted or `b.text` is not a string. @type {string} */
         this.text = typeof event.b?.text === 'string' ? event.b.text : '';
         this.answers = 0;
     }
 
     /**
-     * Say something to it, in its thread if it is in one. The first answer to a message is one message
-     * for ever, and so is the second one: also when a program was killed and comes to it again.
-     * @param {string | object} what - text, or a whole body
+     * Replies to this message, in its thread if it is in one. Replies are deduplicated by their order:
+     * if the program restarts and handles the message again, its first reply is not posted twice,
+     * nor is its second, and so on.
+     * @param {string | object} what - the text, or a complete message body
      * @param {More} [more]
      */
     async answer(what, more = {}) {
@@ -108,9 +111,10 @@ class Line {
 
 export class Parley {
     /**
-     * @param {string | string[]} url - of front-ends: http://HOST:PORT. One is enough that lives at the
-     *     first start: it tells of the others
-     * @param {string | (() => string | Promise<string>)} token - the function is asked again before one ends
+     * @param {string | string[]} url - one or more front-end URLs, such as http://HOST:PORT. One
+     *     reachable front-end is enough on the first start, because it reports the others.
+     * @param {string | (() => string | Promise<string>)} token - a token, or a function that returns
+     *     one. The function is called again before the token expires.
      * @param {Options} [options]
      */
     constructor(url, token, { store = new Memory(), name = 'parley-client/1', onState } = {}) {
@@ -124,20 +128,20 @@ export class Parley {
         this.store.set('dev', dev);
         const known = new Set([...urls, ...this.store.get('addresses', [])]);
         this.store.set('addresses', [...known]);
-        /** Who we are; '' until online() says yes. */
+        /** This client's user id; '' until online() resolves. */
         this.me = '';
         /** @type {Map<string, Line>} */
         this.lines = new Map();
         /** Chats with events that were not handled. @type {Set<string>} */
         this.behind = new Set();
-        /** By chat: what was said there last, done or not. @type {Map<string, Promise<any>>} */
+        /** The latest send to each chat, finished or not. @type {Map<string, Promise<any>>} */
         this.sending = new Map();
         this.waiting = 0;
         this.sent = 0;
         this.closed = false;
         this.why = ''; // It is over.
         this.doubted = false; // The last token was refused.
-        /** @type {Set<() => void>} Those who wait until something changes. */
+        /** @type {Set<() => void>} Callbacks that are waiting for a state change. */
         this.sleepers = new Set();
         this.session = new Session({ user: '', tok: '', dev, ua: name }, urls[0], this.store, {
             state: () => this.stateChanged(),
@@ -153,8 +157,9 @@ export class Parley {
     // ---- What a program calls --------------------------------------------------------------
 
     /**
-     * Every message that others write to this user, each once, those of a chat in their order. One is
-     * done when the next one is asked for; what ends in between comes again at the next start.
+     * Yields each message that other users send to this user's chats, once, and in order within each
+     * chat. A message counts as handled when the next one is requested. If the program exits before
+     * that, the message is delivered again on the next start.
      * @returns {AsyncGenerator<Message, void, void>}
      */
     async *messages() {
@@ -163,7 +168,8 @@ export class Parley {
     }
 
     /**
-     * The same of all events, one's own as well. Call one of the two, once.
+     * Like messages(), but yields events of every kind, including this user's own. Call only one of
+     * the two methods, and only once.
      * @returns {AsyncGenerator<ChatEvent, void, void>}
      */
     async *events() {
@@ -184,26 +190,32 @@ export class Parley {
     }
 
     /**
-     * Say something, once. Resolves when it is on disk at a majority; rejects when it is refused. What one
-     * call says in a chat comes after what earlier calls said there.
-     * @param {string} to - a chat (`c/...`, `d/.../...`), or a user
-     * @param {string | object} what - text, or a whole body
+     * Sends a message exactly once. Resolves when a majority of nodes have it on disk, and rejects if
+     * the server refuses it. Messages to the same chat are sent in the order of the calls.
+     * @param {string} to - a chat id (`c/...` or `d/.../...`) or a user id
+     * @param {string | object} what - the text, or a complete message body
      * @param {More} [more]
      * @returns {Promise<{s?: number, ts?: number, dup?: boolean}>}
      */
     send(to, what, { key = randomId(), ...more } = {}) {
         if (this.waiting >= WAITING_MAX)
-            return Promise.reject(new Refusal({ msg: `${WAITING_MAX} messages wait: await some` }));
+            return Promise.reject(
+                new Refusal({
+                    msg: `${WAITING_MAX} messages are waiting to be sent; await some of them first`,
+                }),
+            );
         const b = typeof what === 'string' ? { text: what } : what;
         const kept = `${String(Date.now()).padStart(15, '0')} ${String(++this.sent).padStart(9, '0')}`;
         if (!this.unsent.set(kept, { to, send: { key, k: 'msg', b, ...more } }))
-            return Promise.reject(new Refusal({ msg: 'the store takes no more' }));
+            return Promise.reject(
+                new Refusal({ msg: 'cannot save the message: the store is full or unavailable' }),
+            );
         return this.say(kept);
     }
 
     /**
-     * Ask for any operation of REFERENCE.md, until there is an answer that counts. Repeating is harmless:
-     * what was done is not done twice. Not for `send` with `n`.
+     * Calls any operation in PROTOCOL.md, and retries until it succeeds or fails permanently. Retries
+     * are safe because operations are idempotent. Do not use this method for `send` with `n`.
      * @param {string} op
      * @param {object} [fields]
      * @returns {Promise<any>}
@@ -221,16 +233,16 @@ export class Parley {
         }
     }
 
-    /** Resolves when we are connected. */
+    /** Resolves when the client is connected. */
     online() {
         return this.until(() => this.session.online);
     }
 
-    /** End it: what waits is thrown an error, and messages() comes to its end. */
+    /** Closes the connection. Pending calls reject, and messages() and events() finish. */
     close() {
         this.session.stop();
         this.closed = true;
-        this.why = 'closed here';
+        this.why = 'the client was closed';
         this.wake();
     }
 
@@ -365,7 +377,7 @@ export class Parley {
                 }
                 return;
             } catch (error) {
-                this.onState?.('waiting', `no token: ${error.message}`);
+                this.onState?.('waiting', `could not get a token: ${error.message}`);
                 await sleep(TOKEN_PAUSE_MS);
             }
         }

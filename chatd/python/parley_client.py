@@ -1,4 +1,4 @@
-"""Client library of the Parley chat server, for scripts and services. Python 3.9 or later, nothing else.
+"""Parley client library for scripts and services. It needs Python 3.9 or later and has no dependencies.
 
     from parley_client import Parley
 
@@ -6,13 +6,13 @@
     for message in parley.messages():
         message.answer("You said: " + message.text)
 
-hears every message to its user once and answers it once, also when a front-end, a node or the script itself
-is killed meanwhile. A script that only says something needs no store:
+This bot replies to every message exactly once, even if a front-end, a node or the script itself is killed.
+A script that only sends messages does not need a store:
 
     Parley(url, token).send("c/builds", "Build 7 is green.", key="build 7")
 
-An instance belongs to one thread. What fails for good raises Refused; everything else is asked again until
-there is an answer, so give a `patience` to scripts that shall not wait for ever.
+Use each instance from one thread only. Permanent errors raise Refused. All other failures are retried
+indefinitely, so pass `patience` (a timeout in seconds) if the script must not wait forever.
 """
 
 import http.client
@@ -34,7 +34,8 @@ URLS_MAX = 12
 
 
 class Refused(Exception):
-    """The server refuses for good: `code`, `t` and `msg` are those of PROTOCOL.md, `err` is all of it."""
+    """A permanent error from the server. `code` and `t` identify it (see PROTOCOL.md), str() gives its
+    message, and `err` is the complete error object."""
 
     def __init__(self, err):
         super().__init__(err.get("msg") or err.get("t") or "refused")
@@ -44,7 +45,7 @@ class Refused(Exception):
 
 
 class Message:
-    """What somebody wrote: the chat `c`, its number `s` there, who `u`, the `text`, and the whole `event`."""
+    """A received message: its chat id `c`, sequence number `s`, sender `u`, `text`, and the complete `event`."""
 
     def __init__(self, parley, event):
         self.event = event
@@ -55,8 +56,11 @@ class Message:
         self._answers = 0
 
     def answer(self, what, **more):
-        """Say something to it, in its thread if it is in one. The first answer to a message is one message
-        for ever, and so is the second one: also when a script was killed and comes to it again."""
+        """Reply to this message, in its thread if it is in one.
+
+        Replies are deduplicated by their order: if the script restarts and handles the message again, its
+        first reply is not posted twice, nor is its second, and so on.
+        """
         self._answers += 1
         where = {"th": self.event["th"]} if "th" in self.event else {"re": self.s}
         key = f"answer {self.s} {self._answers}"
@@ -70,9 +74,14 @@ class Message:
 
 class Parley:
     def __init__(self, url, token, store=":memory:", patience=None):
-        """url: http://HOST:PORT of a front-end, or a list of them; one that lives tells of the others. token:
-        text, or a function that returns one, which is asked again when it ended. store: a file that keeps how
-        far messages() is. patience: raise TimeoutError when something has no answer for so many seconds."""
+        """Create a client.
+
+        url: a front-end URL (http://HOST:PORT) or a list of them. messages() and events() discover the other
+            front-ends from any one that is reachable.
+        token: a token, or a function that returns one. The function is called again when the token expires.
+        store: the file in which messages() saves its position.
+        patience: raise TimeoutError if a request gets no response within this many seconds (default: never).
+        """
         self._ask_token = token if callable(token) else lambda: token
         self._token = self._ask_token()
         self._renews = callable(token)
@@ -93,32 +102,41 @@ class Parley:
 
     @property
     def me(self):
-        """The user of the token."""
+        """The id of the user that the token belongs to."""
         if self._me is None:
             self._me = self.request("me.get")["u"]
         return self._me
 
     def send(self, to, what, key=None, **more):
-        """Say something, once: returns when it is on disk at a majority. to: a chat (c/..., d/.../...), or a
-        user. what: text, or a whole body. The same key in a chat is the same message."""
+        """Send a message exactly once, and return when a majority of nodes have it on disk.
+
+        to: a chat id (c/... or d/.../...) or a user id.
+        what: the text, or a complete message body.
+        key: an idempotency key. Sending the same key to the same chat again does not create a second message.
+        """
         chat = to if "/" in to else "d/" + "/".join(sorted([to, self.me]))
         body = {"text": what} if isinstance(what, str) else what
         return self.request("send", c=chat, key=key or uuid.uuid4().hex, k="msg", b=body, **more)
 
     def request(self, op, **fields):
-        """Any operation of REFERENCE.md, until there is an answer that counts. Repeating is harmless: what was
-        done is not done twice."""
+        """Call any operation in PROTOCOL.md, and retry until it succeeds or fails permanently.
+
+        Retries are safe because operations are idempotent.
+        """
         return self._insist(lambda: self._post(op, fields))
 
     def messages(self):
-        """Every message that others write to this user, each once, those of a chat in their order. One is done
-        when the next one is asked for; what ends in between comes again at the next start."""
+        """Yield each message that other users send to this user's chats, once, and in order within each chat.
+
+        A message counts as handled when the next one is requested. If the script exits before that, the
+        message is delivered again on the next start.
+        """
         for event in self.events():
             if event["k"] == "msg" and event["u"] != self.me:
                 yield Message(self, event)
 
     def events(self):
-        """The same of all events, one's own as well."""
+        """Like messages(), but yield events of every kind, including this user's own."""
         pushes = self._pushes()
         while True:
             while not self._heads:
@@ -231,7 +249,7 @@ class Parley:
                 self._turn()
                 why = error
             if self._patience is not None and time.monotonic() + wait - began > self._patience:
-                raise TimeoutError(f"no answer from {', '.join(self._urls)}: {why}") from why
+                raise TimeoutError(f"no response from {', '.join(self._urls)}: {why}") from why
             time.sleep(wait)
             tries += 1
 

@@ -37,7 +37,7 @@ export function isChat(text) {
     );
 }
 
-/* The direct chat of two users: ids are ASCII, so string order is byte order. */
+/* Returns the id of the direct chat between two users. Ids are ASCII, so they sort by byte. */
 export function directId(a, b) {
     return a <= b ? `d/${a}/${b}` : `d/${b}/${a}`;
 }
@@ -46,7 +46,7 @@ export function isDirect(c) {
     return /^d\/[^/]+\/[^/]+$/.test(c);
 }
 
-/* The other one of my direct chat; me, for notes to myself. */
+/* Returns the other user in a direct chat, or `me` for notes to self. */
 export function peerOf(c, me) {
     const [, a, b] = c.split('/');
     return a === me ? b : a;
@@ -57,12 +57,12 @@ export function toHex(bytes) {
     return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-/* Random text of the given bytes' strength; works on pages that are not a secure context. */
+/* Returns a string made from `bytes` random bytes. It also works outside a secure context. */
 export function randomId(bytes = 16) {
     return toHex(crypto.getRandomValues(new Uint8Array(bytes)));
 }
 
-/* The user a token names; null when it is no token. The server verifies it, we only read it. */
+/* Returns a token's user id, or null if it is not a token. Only the server verifies tokens. */
 export function userOfToken(tok) {
     try {
         const part = tok.split('.')[1].replace(/-/g, '+').replace(/_/g, '/');

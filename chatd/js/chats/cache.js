@@ -1,10 +1,10 @@
-/* cache.js -- what this browser knows of the server's state: the list of chats, the end of each.
+/* cache.js -- the offline cache: the chat list and the latest events of each chat.
  *
- * With it a page stands before anything was asked, also without a network; then the client asks
- * what changed since. IndexedDB keeps it, a database for each user. All of it may vanish, or never
- * be there (private windows, a full disk, a newer page in another tab): then the client begins with
- * nothing. What must not get lost is in the Store: the outbox, drafts. Several tabs write what they
- * know: each record is right as of its own position, so it does not matter who wrote last. */
+ * It lets the page render before the first request, even offline. The client then requests what
+ * has changed. Each user has one IndexedDB database. It may vanish or be unavailable (a private
+ * window, a full disk, a newer page in another tab), and then the client starts empty. Data that
+ * must not be lost, such as the outbox and drafts, is in the Store. Each record is correct as of its
+ * own position, so it does not matter which tab wrote last. */
 
 import { deleteDB, openDB } from 'idb';
 
@@ -51,14 +51,14 @@ export class Cache {
         this.db = Promise.resolve(null);
     }
 
-    /* What was known is void. */
+    /* Discards the cached data. */
     async clear() {
         const db = await this.db;
         const cleared = ['list', 'chats'].map((store) => db?.clear(store));
         await Promise.all(cleared).catch(() => this.close());
     }
 
-    /* The user goes, and all that is theirs. */
+    /* Deletes the user's cache when they log out. */
     async erase() {
         await this.clear(); // Another tab may hold the rest for a while.
         this.close();
@@ -67,14 +67,14 @@ export class Cache {
 
     // ---- Reading ---------------------------------------------------------------------------
 
-    /** The list as it was, see listOf(); null: it is not known. */
+    /** Returns the cached chat list (see listOf()), or null. */
     async list() {
         const read = this.first ?? this.read('list', 'list');
         this.first = null;
         return JSON.parse(await read);
     }
 
-    /** The end of a chat as it was, see endOf(); null: it is not known. @param {string} c */
+    /** Returns a chat's cached latest events (see endOf()), or null. @param {string} c */
     chat(c) {
         return this.read('chats', c);
     }
@@ -87,7 +87,7 @@ export class Cache {
 
     // ---- Writing ---------------------------------------------------------------------------
 
-    /** Keep what a client learns. @param {import('../client.js').Client} client */
+    /** Caches a client's state as it changes. @param {import('../client.js').Client} client */
     follow(client) {
         client.subscribe((what, detail) => {
             const { state, why } = client.session;
@@ -130,7 +130,7 @@ export class Cache {
         }
     }
 
-    /** Keep the end of one chat. @param {{c: string, client: object, chat: object}} one */
+    /** Caches one chat's latest events. @param {{c: string, client: object, chat: object}} one */
     async keep(one) {
         const db = await this.db;
         await db?.put('chats', endOf(one), one.c);

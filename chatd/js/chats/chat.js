@@ -1,8 +1,8 @@
-/* chat.js -- what is known of one chat: a window of its events without a hole, everybody's marks.
+/* chat.js -- the state of one chat: a window of consecutive events, and each member's read receipts.
  *
- * Pure: no clock, no network. Events are numbered 1, 2, 3 ... by the server. The window covers
- * the seqs [lo, last]; an event is applied when it is last + 1, dropped when it is older, and held
- * when one in between is missing, until the owner has asked for the hole (hole(), then fill()). */
+ * This module uses no clock and no network. The server numbers events 1, 2, 3 ... and the window
+ * covers [lo, last]. An event is applied if it is last + 1 and dropped if it is older. After a gap,
+ * it is held until the caller has fetched the missing events (hole(), then fill()). */
 
 export const HELD_MAX = 500; // Events kept beyond a hole; what is dropped comes with fill().
 export const PAGE = 50; // Events asked for at a time.

@@ -207,7 +207,8 @@ export class Conversation {
             for (let hole; (hole = this.chat.hole()) && this.asking;) {
                 const limit = Math.min(hole.to - hole.from, HIST_LIMIT);
                 const { events, next } = await this.hist(hole.from, limit);
-                if (next <= hole.from) throw new Error('history does not go on');
+                if (next <= hole.from)
+                    throw new Error('the server returned a history page that does not advance');
                 this.chat.fill(hole.from, events, next);
                 this.learned();
             }

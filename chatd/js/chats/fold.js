@@ -6,13 +6,13 @@
  * An edit, a reaction or a pin whose message was deleted has no body any more: it says nothing. */
 
 /**
- * @typedef {object} State - of a message
- * @property {any} [b] - of its latest edit
+ * @typedef {object} State - the current state of a message
+ * @property {any} [b] - the body of its latest edit
  * @property {boolean} deleted
  * @property {boolean} pinned
- * @property {number} replies - in its thread
- * @property {Map<string, {count: number, users: Set<string>}>} reactions - of the users some are
- *     not known where the server counted them
+ * @property {number} replies - the number of replies in its thread
+ * @property {Map<string, {count: number, users: Set<string>}>} reactions - `users` may be incomplete
+ *     for reactions that the server counted
  */
 
 /** @param {any} ev @param {string} me @returns {State} */
@@ -49,9 +49,10 @@ const CHANGES = new Set(['edit', 'del', 'react', 'pin']);
 const changed = ({ k, re, th }) => (CHANGES.has(k) ? re : k === 'msg' ? th : undefined);
 
 /**
+ * Applies edits, deletions, reactions, pins and thread replies to the messages that they refer to.
  * @param {any[]} events - in order
  * @param {string} me
- * @returns {Map<number, State>} by the message's seq, of those about which there is anything
+ * @returns {Map<number, State>} the state of each affected message, by sequence number
  */
 export function foldOf(events, me) {
     const folded = new Map();

@@ -1,8 +1,8 @@
-/* inbox.js -- my chats, as the server's inbox tells them, and where to go on from (iv).
+/* inbox.js -- the user's chats as the server's inbox reports them, and the version to resume from (iv).
  *
- * Pure. A row is {c, head, last, unread, ment, mentions, threads, recv, read, mute, until, rule,
- * pin, hide, unseen, call}; last is the latest event, call who is in the group's call.
- * For a chat seen twice the larger head wins; with equal heads, the larger marks. */
+ * This module does no I/O. A row is {c, head, last, unread, ment, mentions, threads, recv, read, mute,
+ * until, rule, pin, hide, unseen, call}. `last` is the latest event, and `call` lists who is in the
+ * group's call. Of two rows for one chat, the higher head wins, and then the higher read receipts. */
 
 export class Inbox {
     constructor() {
@@ -59,7 +59,11 @@ export class Inbox {
         return true;
     }
 
-    /** Who is in a group's call. @param {{c: string, ver: number}} call @returns {boolean} whether that is news */
+    /**
+     * Updates a group call's participants.
+     * @param {{c: string, ver: number}} call
+     * @returns {boolean} whether they changed
+     */
     called(call) {
         const row = this.rows.get(call.c);
         if (!row || later(row.call, call) !== call) return false;
@@ -80,7 +84,7 @@ export class Inbox {
     }
 
     /**
-     * What I set for chat c: as in `chat.mine`.
+     * Applies the user's own settings for chat c, as in `chat.mine`.
      * @param {string} c
      * @param {{mute?: boolean | number, rule?: string, pin?: boolean, hide?: boolean, unseen?: boolean}} fields
      */
@@ -93,7 +97,7 @@ export class Inbox {
         row.until = typeof mute === 'number' ? mute : undefined;
     }
 
-    /** Being muted may have ended by itself. @param {any} row @param {number} now */
+    /** Whether a chat is muted at time `now`. @param {any} row @param {number} now */
     muted(row, now) {
         return Boolean(row.mute) && !(row.until <= now);
     }

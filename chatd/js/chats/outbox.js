@@ -1,24 +1,24 @@
-/* outbox.js -- what this device has sent to one chat and has no final answer to yet.
+/* outbox.js -- the messages that this device is sending to one chat, until each has a final result.
  *
- * Pure: no clock, no network, no storage; the owner (client.js) feeds it and saves toJSON().
- * Every message gets this device's next number n in the chat, and keeps it until it is answered,
- * across reconnects and reloads. That number is what makes a message arrive exactly once: sent
- * again unchanged, it gets its first outcome again.
+ * This module uses no clock, network or storage. Its owner (client.js) drives it and saves toJSON().
+ * Each message gets this device's next number n in the chat, and keeps it across reconnects and
+ * reloads until the server responds. The number makes delivery exactly-once: a message that is
+ * resent unchanged gets its original result.
  *
- * The rules, from the errors of a send (each says `used`, and `n`, the last number used up):
- *   ok                    the number has its outcome: done.
- *   used:true             so has this one: the message is refused, the next number goes on.
- *   409 REUSED            somebody else took the number: the message moves to the end of the queue.
- *   used:false, for ever  the number is still open. The message is refused; the number is dropped
- *                         if it is the last, else a void takes it, so that no other number changes.
- *   used:false, retry     stop, hear the rest out, then send all again from the first, unchanged.
- *   504                   the same: the outcome is unknown, and the same number will tell.
- * Only when the server's last number is lower than all we hold (a cluster restored from a backup,
- * a void refused) are messages numbered anew.
+ * Each send error includes `used` and `n`, the last number that was used. The rules are:
+ *   ok                     The message is stored.
+ *   used:true              The message is rejected and its number is spent. Sending continues.
+ *   409 REUSED             Another message took the number. This one moves to the end of the queue.
+ *   used:false, permanent  The message is rejected and its number is unspent. The number is dropped
+ *                          if it is the last; otherwise a void fills it, so no other number changes.
+ *   used:false, retry      Stop, wait for the remaining replies, then resend everything unchanged.
+ *   504                    The same: the result is unknown, and resending the number reveals it.
+ * Messages are renumbered only if the server's last number is lower than all of ours (after a restore
+ * from backup, or a rejected void).
  *
- * A message with files waits until the server has them (`id` of each in `media`), and those behind it
- * wait, too: so nothing of them was ever sent, and their numbers may still be given anew. letPass()
- * does so when that takes long: what waits for files is late from then on, behind all others. */
+ * A message with files waits until they are uploaded (each has an `id` in `media`), and so do the
+ * messages after it. None of them has been sent, so they can still be renumbered. letPass() does that
+ * when an upload is slow: it marks the waiting message as late and moves it after all the others. */
 
 /** Whether a message's files are still on their way. @param {{media?: {id?: string}[]}} item */
 export const isLoading = ({ media = [] }) => media.some(({ id }) => !id);

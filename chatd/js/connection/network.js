@@ -1,6 +1,7 @@
 /* network.js -- what the browser knows of this computer's network, for the session. */
 
 /**
+ * Makes the session retry when the network changes or the page becomes visible.
  * @param {import('./session.js').Session} session
  * @param {Window} window
  */

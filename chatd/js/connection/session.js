@@ -1,9 +1,9 @@
-/* session.js -- staying connected: which front-end, hello, resume, coming back after a loss.
+/* session.js -- stays connected: picks a front-end, sends hello, resumes, and reconnects.
  *
  * States: 'connecting' -> 'online' -> 'waiting' (for the next attempt) -> 'connecting' ...
- * and 'over', which only a person ends: why is 'token', 'signin' (the browser's cookie is gone, or
- * another person's), 'banned', 'version' or 'replaced'.
- * Front-ends known: the page's own, the `alt` of every hello, and those of earlier visits. */
+ * The state 'over' needs action from the user. `why` is then 'token', 'signin' (the browser's cookie
+ * is missing or belongs to another user), 'banned', 'version' or 'replaced'.
+ * The known front-ends are the page's own, those in each hello's `alt`, and those saved earlier. */
 
 import { Refusal, Wire } from './wire.js';
 
@@ -15,10 +15,10 @@ const STORE_AWAY = new Set([503, 504, 507]);
 const ENDS = { 4500: 'version', 4501: 'token', 4503: 'banned', 4505: 'version', 4510: 'replaced' };
 
 export class Session {
-    /* identity: {user, tok, dev, ua: what the client calls itself}; own: the address of the page's
-     * own front-end; store keeps the addresses. on: {state(session), resume() -> {epoch, pos, iv},
-     * hello(reply), push(object), probe(), as a Wire takes it; optionally validate(op or 'push',
-     * data) -> data, through which every answer and push goes}. */
+    /* identity is {user, tok, dev, ua}, where ua is the client name. own is the URL of the page's
+     * own front-end, and store saves the front-end URLs. `on` holds the callbacks: state(session),
+     * resume() -> {epoch, pos, iv}, hello(reply), push(object), probe() as for a Wire, and optionally
+     * validate(op or 'push', data) -> data, which filters every reply and push. */
     constructor(identity, own, store, on) {
         this.identity = identity;
         this.own = own;
@@ -42,20 +42,20 @@ export class Session {
         this.connect();
     }
 
-    /* For good; nobody is told. */
+    /* Stops permanently, without calling on.state(). */
     stop() {
         clearTimeout(this.timer);
         this.leave();
         this.state = 'over';
     }
 
-    /* Try at once: a person asked, or came back to the page. */
+    /* Retries immediately, for example when the user returns to the page. */
     hurry() {
         if (this.state === 'waiting') this.connect();
         else if (this.online) this.wire.doubt();
     }
 
-    /* The computer's network went or came. It says nothing of servers on the same computer. */
+    /* Reports that the network went down or came back. A local server may be reachable anyway. */
     network(offline) {
         this.offline = offline;
         this.hurry();
@@ -79,13 +79,13 @@ export class Session {
         }
     }
 
-    /* Connected, but what lies behind the front-end does not answer: all that is asked waits. */
+    /* Whether the front-end is connected but its log store is not responding. */
     get stuck() {
         return this.online && (this.refused || this.wire.unansweredMs > SLOW_MS);
     }
 
-    /* What is wrong, and whose fault it is: 'over', see why; 'offline', this computer; 'unreachable',
-     * the servers or the way there; 'busy', the servers; '' when nothing is. */
+    /* The current problem: 'over' (see `why`), 'offline' (this computer has no network), 'unreachable'
+     * (no server responds), 'busy' (the servers are slow), or '' if there is none. */
     get trouble() {
         if (this.state === 'over') return 'over';
         const lost = !this.online && (this.offline || performance.now() - this.lostAt > SLOW_MS);
@@ -97,7 +97,7 @@ export class Session {
         if (this.online) this.wire.tell(op, fields);
     }
 
-    /* A newer token of the same user. */
+    /* Switches to a newer token for the same user. */
     renew(tok) {
         this.identity.tok = tok;
         if (this.online) this.wire.request('auth', { tok }).catch(() => {});
@@ -155,7 +155,7 @@ export class Session {
         }
         if (wire !== this.wire) return;
         if (!tok && reply.user !== this.identity.user) {
-            wire.end(4501, 'the cookie is of another user');
+            wire.end(4501, 'the cookie belongs to another user');
             return;
         }
         clearTimeout(this.timer);

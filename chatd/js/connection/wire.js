@@ -1,8 +1,8 @@
-/* wire.js -- one WebSocket to one front-end: frames, requests with their replies, and silence.
+/* wire.js -- one WebSocket to one front-end: framing, requests and replies, and timeouts.
  *
- * A Wire lives as long as its socket. The owner (session.js) opens another one after it.
- * request() resolves with the `ok` of the reply, or rejects with a Refusal: the `err` of the reply,
- * or code 0 when the connection was lost before the reply came. */
+ * A Wire lives as long as its socket. Its owner (session.js) then opens a new one.
+ * request() resolves with the reply's `ok`, or rejects with a Refusal that holds the reply's `err`,
+ * or code 0 if the connection was lost before the reply arrived. */
 
 import { duration } from '../base/duration.js';
 
@@ -14,6 +14,7 @@ const PROBE_MS = 500; // A question without an answer for so long: is anybody th
 const PROBE_EVERY_MS = 5000;
 const SLOW_MS = 1000; // An answer to a probe takes one way there and back.
 
+/** A failed request. `code` and `t` identify the error, as listed in PROTOCOL.md. */
 export class Refusal extends Error {
     code = 0;
     t = '';
@@ -31,9 +32,9 @@ export class Refusal extends Error {
 }
 
 export class Wire {
-    /* on: {open(), push(object), probe() -> [op, fields]: a question that the front-end answers by
-     * itself, or null: not yet, silent(): there is no answer to that, close({code, reason})};
-     * close comes once and last. */
+    /* `on` holds the callbacks: open(), push(object), probe(), silent() and close({code, reason}).
+     * probe() returns [op, fields] for a request that the front-end can answer by itself, or null
+     * to skip the probe. silent() is called if the probe gets no reply. close() is called once, last. */
     constructor(url, on) {
         this.on = on;
         this.next = 1;
@@ -51,7 +52,7 @@ export class Wire {
         this.check = setInterval(() => this.checkSilence(), CHECK_MS);
     }
 
-    /* Ask for one operation. */
+    /* Sends a request and resolves with its reply. */
     request(op, fields) {
         const i = this.next++;
         return new Promise((resolve, reject) => {
@@ -63,7 +64,7 @@ export class Wire {
         });
     }
 
-    /* Say something that is not answered (close, note). */
+    /* Sends an operation that has no reply (close, note). */
     tell(op, fields) {
         this.write({ [op]: fields });
     }
@@ -149,7 +150,8 @@ export class Wire {
         clearInterval(this.check);
         this.socket.onopen = this.socket.onmessage = this.socket.onclose = null;
         this.socket.close();
-        for (const waiter of this.waiting.values()) waiter.reject(new Refusal({ msg: 'lost' }));
+        for (const waiter of this.waiting.values())
+            waiter.reject(new Refusal({ msg: 'connection lost' }));
         this.waiting.clear();
         this.on.close({ code, reason });
     }

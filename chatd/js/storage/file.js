@@ -62,7 +62,7 @@ function readLines(path) {
 }
 
 /**
- * A store in a file, which is made when it is missing.
+ * Returns a store that is backed by a file. The file is created if it does not exist.
  * @param {string} path
  * @returns {Memory}
  */

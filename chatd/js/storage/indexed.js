@@ -28,7 +28,7 @@ class Indexed extends Memory {
 }
 
 /**
- * A store in this origin's database name, which is made when it is missing.
+ * Returns a store that is backed by the IndexedDB database `name`, creating it if necessary.
  * @param {string} name
  * @returns {Promise<Memory>}
  */

@@ -1,12 +1,11 @@
-/* store.js -- what this browser keeps: tokens, device ids, outboxes, drafts, addresses.
+/* store.js -- browser storage for tokens, device ids, outboxes, drafts and front-end URLs.
  *
- * localStorage is shared by all tabs of the page's origin; sessionStorage is the tab's own. Both
- * have a value when set() returns, whatever becomes of the page then: that is why the outbox is
- * here, and not in IndexedDB. Values are JSON. Reading what another program damaged gives the
- * fallback. set() says whether it was kept: a full or forbidden storage is an answer, not an
- * exception. */
+ * localStorage is shared by all tabs of an origin, and sessionStorage belongs to one tab. Both
+ * have saved a value by the time set() returns, even if the page then crashes, which is why the
+ * outbox is here and not in IndexedDB. Values are JSON. get() returns the fallback for a corrupt
+ * value. set() returns false, instead of throwing, if the storage is full or blocked. */
 
-/* Storage that ends with the program: of tests, of programs, and where a browser forbids it. */
+/* In-memory storage, for tests, programs, and browsers that block storage. */
 export class Memory extends Map {
     get length() {
         return this.size;
@@ -47,12 +46,12 @@ export class Store {
         this.erased = false;
     }
 
-    /* A part of the store with a longer prefix. */
+    /* Returns the part of the store whose keys start with `name`. */
     under(name) {
         return new Store(this.storage, `${this.prefix}${name}/`, this);
     }
 
-    /* Remove all of it, and keep nothing any more. */
+    /* Deletes everything in the store and rejects later writes. */
     erase() {
         this.erased = true;
         for (const key of this.keys()) this.delete(key);
@@ -90,7 +89,7 @@ export class Store {
         }
     }
 
-    /* All keys below this prefix, without it. */
+    /* Returns all keys under this prefix, with the prefix removed. */
     keys() {
         const found = [];
         for (let at = 0; at < this.storage.length; at++) {

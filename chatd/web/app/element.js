@@ -77,7 +77,7 @@ class ParleyChat extends HTMLElement {
     #loaded() {
         if (!this.#heard)
             console.error(
-                `<parley-chat>: ${this.#server} cannot be shown here. Its chatd needs: frame = ${location.origin}`,
+                `<parley-chat>: cannot embed ${this.#server}. Add this to its chatd configuration: frame = ${location.origin}`,
             );
     }
 

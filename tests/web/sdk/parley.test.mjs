@@ -161,7 +161,7 @@ test('what had no answer when the program ended goes out at the next start', asy
         throw UNKNOWN;
     };
     const before = new Parley('http://own', 't', { store });
-    const lost = assert.rejects(before.send('alice', 'late'), /closed here/);
+    const lost = assert.rejects(before.send('alice', 'late'), /the client was closed/);
     await pass(100);
     before.close();
     await pass(10000);
@@ -218,7 +218,7 @@ test('a new token is asked for when one ends, and once when one is refused', asy
 test('more than a thousand messages without an answer are refused', async () => {
     const parley = new Parley('http://own', 't');
     for (let at = 0; at < 1000; at++) parley.send('alice', 'hey').catch(() => {});
-    await assert.rejects(parley.send('alice', 'hey'), /1000 messages wait/);
+    await assert.rejects(parley.send('alice', 'hey'), /1000 messages are waiting/);
     parley.close();
 });
 
