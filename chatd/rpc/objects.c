@@ -89,8 +89,7 @@ static const struct op_object OBJECTS[] = {
          ALWAYS("c", "chat", "the group"), ALWAYS("ver", "int", "increases with each change"),
          ALWAYS("s", "seq", "the event that started the current or most recent call"),
          ALWAYS(
-             "in",
-             "caller[]",
+             "in", "caller[]",
              "the participants, in the order in which they joined; empty if the call has ended"))},
     {"caller", "A participant in a group's call.",
      FIELDS(ALWAYS("u", "user", "the user"), ALWAYS("d", "device", "their device"))},
