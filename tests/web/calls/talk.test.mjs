@@ -72,8 +72,8 @@ const comes = (page) =>
 
 test('a call rings on all devices; where it is taken they see and hear each other', async () => {
     await ring(alice, 'Start video call');
-    await call(laptop).getByText('Incoming call').waitFor();
-    await call(phone).getByText('Incoming call').waitFor();
+    await call(laptop).getByText('Incoming video call').waitFor();
+    await call(phone).getByText('Incoming video call').waitFor();
     await call(phone).getByRole('button', { name: 'Answer', exact: true }).waitFor();
     await phone.keyboard.press('F6');
     await phone.keyboard.press('Tab');

@@ -137,7 +137,7 @@ test('two of them call each other, with the chat beside it', async () => {
     await writeTo(ada, 'ben');
     await ada.getByRole('button', { name: 'Call', exact: true }).click();
     await ada.getByRole('menuitem', { name: 'Start video call' }).click();
-    await call(ben).getByText('Incoming call').waitFor();
+    await call(ben).getByText('Incoming video call').waitFor();
     await picture('ringing', ['ada', 'ben']);
     await call(ben).getByRole('button', { name: 'Answer', exact: true }).click();
     for (const page of [ada, ben])
