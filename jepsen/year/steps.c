@@ -179,7 +179,8 @@ static void certificates_renew(const struct scene *scene)
     for (unsigned machine = 1; machine <= 3; machine++) {
         node_certify(scene->site, machine);
         site_reload(scene->site, machine, LOGD);
-        snprintf(command, sizeof(command), "grep 'read again' machine-%u/logd.log", machine);
+        snprintf(command, sizeof(command), "grep 'configuration reloaded' machine-%u/logd.log",
+                 machine);
         until(scene->site, command);
     }
 }
