@@ -224,7 +224,7 @@ test('pages that chatd allows show a chat, whoever is logged in there', async ()
     const origin = await openSite();
     const bob = await pages.visit(2, 'bob');
     const page = await bob.context().newPage();
-    const refused = page.waitForEvent('console', (said) => said.text().includes('Its chatd'));
+    const refused = page.waitForEvent('console', (said) => said.text().includes('frame = '));
     await page.goto(`${origin}/2`);
     assert.match((await refused).text(), new RegExp(`frame = ${origin}$`));
 
