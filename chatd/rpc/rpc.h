@@ -5,7 +5,7 @@
  *     static int op_me_blocks(struct rpc *rpc)
  *     {
  *         struct slice rows;
- *         int err = db_list(rpc->task, rpc->user_stream, slice_str(USER_BLOCKS), LIMIT, &rows);
+ *         int err = db_list(rpc->task, rpc->user_stream, slice_str(USER_BLOCK), LIMIT, &rows);
  *         if (err != 0) return err;
  *         ... out_key(rpc->reply, "users") ...
  *         return 0;
@@ -15,10 +15,10 @@
  * one for that error (fault_from_err). Then all memory of the request is freed.
  *
  * A handler starts with a live session, except with OP_DETACHED, and with OP_ORG_ADMIN, which waits
- * for the user's role first. If the connection closes, the handler goes on and its answer is
- * dropped. Thread: the worker's. Bounds: a user, or an address that is not logged in, runs
- * POOL_REQUESTS_MAX handlers at a time. Further requests wait without a stack, up to
- * SESSION_CALLS_MAX per connection. */
+ * for the user's role first. If the connection closes, a running handler goes on without answering.
+ * Thread: the worker's.
+ * Bounds: a user, or an address that is not logged in, runs POOL_REQUESTS_MAX handlers at a time.
+ *         Further requests wait without a stack, and end with their connection. */
 #ifndef CHATD_RPC_RPC_H_
 #define CHATD_RPC_RPC_H_
 
