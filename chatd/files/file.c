@@ -53,11 +53,6 @@ struct slice file_tag(char out[FILE_STREAM_BYTES], struct slice id)
     return key_join(out, FILE_STREAM_BYTES, FILE_TAG, id);
 }
 
-struct slice file_owner_stream(char out[FILE_STREAM_BYTES], struct slice user)
-{
-    return key_join(out, FILE_STREAM_BYTES, QUOTA_STREAM, user);
-}
-
 struct slice file_part_stream(char out[FILE_STREAM_BYTES], struct slice data, uint64_t part)
 {
     size_t len = key_join(out, FILE_STREAM_BYTES, FILE_DATA_STREAM, data).len;

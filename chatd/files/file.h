@@ -88,7 +88,6 @@ void file_id_known(const struct file *file, struct slice scope, char out[FILE_ID
 struct slice file_stream(char out[FILE_STREAM_BYTES], struct slice id);
 struct slice file_part_stream(char out[FILE_STREAM_BYTES], struct slice data, uint64_t part);
 struct slice file_tag(char out[FILE_STREAM_BYTES], struct slice id);
-struct slice file_owner_stream(char out[FILE_STREAM_BYTES], struct slice user); /* The quota. */
 struct slice due_key(char out[DUE_KEY_BYTES + 1], int64_t time_ms, struct slice id);
 
 /* ---- reading ---- */
