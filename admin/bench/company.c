@@ -2,8 +2,8 @@
  *
  * Everybody has a team of 10, a department of 100, and two colleagues to whom they write directly.
  * They log in one after the other; then each of them, at random moments and about as often as the
- * table DEED_FACTS says, writes, turns to another chat, reacts, looks who is there, loses the
- * connection. Each deed is timed from when it was due until its answer: a slow cluster is not
+ * table ACTION_FACTS says, writes, turns to another chat, reacts, looks who is there, loses the
+ * connection. Each action is timed from when it was due until its answer: a slow cluster is not
  * spared. In the chat that is open every event must come once, in order. */
 
 #include "admin/bench/bench.h"
@@ -21,21 +21,21 @@ enum {
     PAGE = 50, /* Events of a chat, and chats of the list. */
 };
 
-enum deed {
-    DEED_login,
-    DEED_write,
-    DEED_read,
-    DEED_turn,
-    DEED_look,
-    DEED_react,
-    DEED_return,
-    DEEDS
+enum action {
+    ACTION_login,
+    ACTION_write,
+    ACTION_read,
+    ACTION_turn,
+    ACTION_look,
+    ACTION_react,
+    ACTION_return,
+    ACTIONS
 };
 static const struct {
     const char *name;
-    unsigned hourly; /* How often each user does it; 0: it follows from other deeds. */
-} DEED_FACTS[DEEDS] = {{"login", 0}, {"write", 120}, {"read", 0},  {"turn", 60},
-                       {"look", 30}, {"react", 20},  {"return", 3}};
+    unsigned hourly; /* How often each user does it; 0: it follows from other actions. */
+} ACTION_FACTS[ACTIONS] = {{"login", 0}, {"write", 120}, {"read", 0},  {"turn", 60},
+                           {"look", 30}, {"react", 20},  {"return", 3}};
 
 enum request { /* Numbers of requests, from the first free one on. */
                REQUEST_TEAM = CROWD_HELLO + 1,
@@ -43,7 +43,7 @@ enum request { /* Numbers of requests, from the first free one on. */
                REQUEST_GREET,
                REQUEST_LEAVE,
                REQUEST_FOLLOW,
-               REQUEST_DEED /* + deed */
+               REQUEST_ACTION /* + action */
 };
 
 enum place_kind { PLACE_TEAM, PLACE_DEPARTMENT, PLACE_NEXT, PLACE_ACROSS, PLACES };
@@ -57,9 +57,9 @@ struct person {
     struct company *company;
     unsigned making; /* Chats that it prepares and has no answer for. */
     struct env_timer next, typed;
-    uint64_t next_us;         /* When its next deed is due. */
-    uint64_t there_us;        /* Since when it is connected. */
-    uint64_t begun_us[DEEDS]; /* 0: not under way. */
+    uint64_t next_us;           /* When its next action is due. */
+    uint64_t there_us;          /* Since when it is connected. */
+    uint64_t begun_us[ACTIONS]; /* 0: not under way. */
     struct place places[PLACES], *here;
     uint64_t seen, message; /* Of the chat that is open: the last event, the last message. */
     bool in, follows;       /* Its chats are on the screen; one of them is open. */
@@ -70,10 +70,10 @@ struct company {
     struct person *people;
     unsigned joined_count, made_count; /* Who prepare the chats, and are done. */
     struct env_timer end;
-    uint64_t deeds, deliveries;
-    unsigned open_count; /* Deeds under way. */
+    uint64_t actions, deliveries;
+    unsigned open_count; /* Actions under way. */
     bool ready;
-    struct latency took[DEEDS + 1]; /* The last is for deliveries. */
+    struct latency took[ACTIONS + 1]; /* The last is for deliveries. */
 };
 
 static uint64_t now_us(const struct company *company)
@@ -81,11 +81,11 @@ static uint64_t now_us(const struct company *company)
     return bench_now_us(&company->bench);
 }
 
-static uint64_t deeds_hourly(void)
+static uint64_t actions_hourly(void)
 {
     uint64_t sum = 0;
-    for (enum deed deed = 0; deed < DEEDS; deed++)
-        sum += DEED_FACTS[deed].hourly;
+    for (enum action action = 0; action < ACTIONS; action++)
+        sum += ACTION_FACTS[action].hourly;
     return sum;
 }
 
@@ -95,11 +95,11 @@ static void failed(struct company *company, const struct person *person, const c
         (void)cli_fail(EXIT_FAILED, "%s: %s", person->as.name, what);
 }
 
-/* ---- deeds and their answers ---- */
+/* ---- actions and their answers ---- */
 
-static void deed_begin(struct person *person, enum deed deed, uint64_t due_us)
+static void action_begin(struct person *person, enum action action, uint64_t due_us)
 {
-    person->begun_us[deed] = due_us;
+    person->begun_us[action] = due_us;
     person->company->open_count++;
 }
 
@@ -113,13 +113,13 @@ static void end_fired(struct env_timer *timer)
     done_look(CONTAINER_OF(timer, struct company, end));
 }
 
-static void deed_end(struct person *person, enum deed deed)
+static void action_end(struct person *person, enum action action)
 {
     struct company *company = person->company;
-    if (person->begun_us[deed] == 0) return;
-    latency_add(&company->took[deed], now_us(company) - person->begun_us[deed]);
-    person->begun_us[deed] = 0;
-    company->deeds++;
+    if (person->begun_us[action] == 0) return;
+    latency_add(&company->took[action], now_us(company) - person->begun_us[action]);
+    person->begun_us[action] = 0;
+    company->actions++;
     company->open_count--;
     done_look(company);
 }
@@ -140,9 +140,9 @@ static void send_begin(struct buf *out, struct person *person, uint64_t id, cons
 static void read_all(struct person *person)
 {
     struct buf out = {0};
-    if (person->begun_us[DEED_read] != 0) return; /* The next event does it. */
-    deed_begin(person, DEED_read, now_us(person->company));
-    ask_about(&out, person, REQUEST_DEED + DEED_read, "mark");
+    if (person->begun_us[ACTION_read] != 0) return; /* The next event does it. */
+    action_begin(person, ACTION_read, now_us(person->company));
+    ask_about(&out, person, REQUEST_ACTION + ACTION_read, "mark");
     out_key_uint(&out, "read", person->seen);
     crowd_send(&person->as, &out);
 }
@@ -154,13 +154,13 @@ static void turn_to(struct person *person, struct place *place, uint64_t due_us)
         ask_about(&out, person, REQUEST_LEAVE, "close");
         crowd_send(&person->as, &out);
     }
-    deed_begin(person, DEED_turn, due_us);
+    action_begin(person, ACTION_turn, due_us);
     person->here = place;
     person->follows = false;
     person->message = 0;
     ask_about(&out, person, REQUEST_FOLLOW, "open");
     crowd_send(&person->as, &out);
-    ask_about(&out, person, REQUEST_DEED + DEED_turn, "hist");
+    ask_about(&out, person, REQUEST_ACTION + ACTION_turn, "hist");
     out_key_uint(&out, "limit", PAGE);
     out_key_bool(&out, "back", true);
     crowd_send(&person->as, &out);
@@ -175,23 +175,23 @@ static void begin_typing(struct person *person, uint64_t due_us)
     out_key_string(&out, "c", slice_str(person->here->chat));
     out_key_string(&out, "k", slice_str("typing"));
     crowd_send(&person->as, &out);
-    deed_begin(person, DEED_write, due_us + TYPING_MS * 1000);
+    action_begin(person, ACTION_write, due_us + TYPING_MS * 1000);
     env_timer_start(person->company->bench.env, &person->typed, TYPING_MS);
 }
 
 static void typed(struct env_timer *timer)
 {
     struct person *person = CONTAINER_OF(timer, struct person, typed);
-    crowd_message(&person->as, REQUEST_DEED + DEED_write, person->here->chat, ++person->here->n,
-                  person->begun_us[DEED_write]);
+    crowd_message(&person->as, REQUEST_ACTION + ACTION_write, person->here->chat, ++person->here->n,
+                  person->begun_us[ACTION_write]);
 }
 
 static void react(struct person *person, uint64_t due_us)
 {
     struct buf out = {0};
     if (person->message == 0) return;
-    deed_begin(person, DEED_react, due_us);
-    send_begin(&out, person, REQUEST_DEED + DEED_react, "react");
+    action_begin(person, ACTION_react, due_us);
+    send_begin(&out, person, REQUEST_ACTION + ACTION_react, "react");
     out_key_uint(&out, "re", person->message);
     out_key_raw(&out, "b", slice_str("{\"e\":\"\xf0\x9f\x91\x8d\",\"on\":true}"));
     crowd_send(&person->as, &out);
@@ -203,8 +203,8 @@ static void look(struct person *person, uint64_t due_us)
     struct company *company = person->company;
     struct buf out = {0};
     unsigned first = person->as.number - person->as.number % TEAM;
-    deed_begin(person, DEED_look, due_us);
-    crowd_ask(&out, REQUEST_DEED + DEED_look, "pres.watch");
+    action_begin(person, ACTION_look, due_us);
+    crowd_ask(&out, REQUEST_ACTION + ACTION_look, "pres.watch");
     out_key_string(&out, "c", slice_str(person->places[PLACE_TEAM].chat));
     out_key(&out, "users");
     out_array(&out);
@@ -216,8 +216,8 @@ static void look(struct person *person, uint64_t due_us)
 
 static void lose(struct person *person)
 {
-    for (enum deed deed = 0; deed < DEEDS; deed++)
-        if (person->begun_us[deed] != 0) return; /* Not in the middle of something. */
+    for (enum action action = 0; action < ACTIONS; action++)
+        if (person->begun_us[action] != 0) return; /* Not in the middle of something. */
     if (!person->follows) return;
     person->in = false;
     ws_client_close(person->as.ws);
@@ -236,44 +236,44 @@ static void next_later(struct person *person)
 {
     struct env *env = person->company->bench.env;
     uint64_t time_us = now_us(person->company);
-    person->next_us += env_random_below(env, 2 * HOUR_MS / deeds_hourly()) * 1000;
+    person->next_us += env_random_below(env, 2 * HOUR_MS / actions_hourly()) * 1000;
     if (person->next_us >= person->company->bench.until_us) return;
     env_timer_start_us(env, &person->next,
                        person->next_us > time_us ? person->next_us - time_us : 0);
 }
 
-static enum deed deed_draw(struct person *person)
+static enum action action_draw(struct person *person)
 {
-    uint64_t chance = env_random_below(person->company->bench.env, deeds_hourly());
-    enum deed deed = 0;
-    while (chance >= DEED_FACTS[deed].hourly)
-        chance -= DEED_FACTS[deed++].hourly;
-    return deed;
+    uint64_t chance = env_random_below(person->company->bench.env, actions_hourly());
+    enum action action = 0;
+    while (chance >= ACTION_FACTS[action].hourly)
+        chance -= ACTION_FACTS[action++].hourly;
+    return action;
 }
 
-static void deed_do(struct person *person, enum deed deed, uint64_t due_us)
+static void action_do(struct person *person, enum action action, uint64_t due_us)
 {
-    if (person->begun_us[deed] != 0) return; /* People do one thing at a time. */
-    if (deed == DEED_write && person->follows) begin_typing(person, due_us);
-    if (deed == DEED_turn && person->begun_us[DEED_write] == 0)
+    if (person->begun_us[action] != 0) return; /* People do one thing at a time. */
+    if (action == ACTION_write && person->follows) begin_typing(person, due_us);
+    if (action == ACTION_turn && person->begun_us[ACTION_write] == 0)
         turn_to(person, place_draw(person), due_us);
-    if (deed == DEED_look) look(person, due_us);
-    if (deed == DEED_react && person->begun_us[DEED_write] == 0) react(person, due_us);
-    if (deed == DEED_return) lose(person);
+    if (action == ACTION_look) look(person, due_us);
+    if (action == ACTION_react && person->begun_us[ACTION_write] == 0) react(person, due_us);
+    if (action == ACTION_return) lose(person);
 }
 
-/* It comes in the morning, or after its connection was lost; or the next deed is due. */
+/* It comes in the morning, or after its connection was lost; or the next action is due. */
 static void next_fired(struct env_timer *timer)
 {
     struct person *person = CONTAINER_OF(timer, struct person, next);
     struct company *company = person->company;
     if (!person->in) {
-        deed_begin(person, person->here == NULL ? DEED_login : DEED_return, person->next_us);
+        action_begin(person, person->here == NULL ? ACTION_login : ACTION_return, person->next_us);
         crowd_join(&company->bench.crowd, &person->as, person->as.number);
         return;
     }
     uint64_t due_us = person->next_us;
-    deed_do(person, deed_draw(person), due_us);
+    action_do(person, action_draw(person), due_us);
     if (person->in) next_later(person);
 }
 
@@ -292,7 +292,7 @@ static void event(struct person *person, const struct value *ev)
     uint64_t due_us = (uint64_t)value_integer(due);
     if (due_us > 0) company->deliveries++;
     if (due_us > person->there_us) /* Otherwise it waited for its reader. */
-        latency_add(&company->took[DEEDS], now_us(company) - due_us);
+        latency_add(&company->took[ACTIONS], now_us(company) - due_us);
     read_all(person);
 }
 
@@ -307,21 +307,21 @@ static void followed(struct person *person, const struct value *ok)
 static void answered(struct person *person, uint64_t id, const struct value *ok)
 {
     struct buf out = {0};
-    enum deed coming = person->begun_us[DEED_return] != 0 ? DEED_return : DEED_login;
+    enum action coming = person->begun_us[ACTION_return] != 0 ? ACTION_return : ACTION_login;
     if (id == CROWD_HELLO) {
         person->there_us = now_us(person->company);
-        crowd_ask(&out, REQUEST_DEED + coming, "inbox");
+        crowd_ask(&out, REQUEST_ACTION + coming, "inbox");
         out_key_uint(&out, "limit", PAGE);
         crowd_send(&person->as, &out);
     } else if (id == REQUEST_FOLLOW) {
         followed(person, ok);
-    } else if (id >= REQUEST_DEED) {
-        enum deed deed = (enum deed)(id - REQUEST_DEED);
-        deed_end(person, deed);
-        if (deed != DEED_login && deed != DEED_return) return;
+    } else if (id >= REQUEST_ACTION) {
+        enum action action = (enum action)(id - REQUEST_ACTION);
+        action_end(person, action);
+        if (action != ACTION_login && action != ACTION_return) return;
         person->in = true;
         person->next_us = now_us(person->company);
-        if (deed == DEED_login) turn_to(person, &person->places[PLACE_TEAM], person->next_us);
+        if (action == ACTION_login) turn_to(person, &person->places[PLACE_TEAM], person->next_us);
         next_later(person);
     }
 }
@@ -417,7 +417,7 @@ static void lost(struct crowd_user *as, int err, int code)
     struct person *person = CONTAINER_OF(as, struct person, as);
     struct company *company = person->company;
     if (company->ready && !person->in && person->here != NULL &&
-        person->begun_us[DEED_return] == 0) {
+        person->begun_us[ACTION_return] == 0) {
         snprintf(person->as.pos, sizeof(person->as.pos), "{\"%s\":%llu}", person->here->chat,
                  (unsigned long long)person->seen);
         person->next_us = now_us(company) + AWAY_MS * 1000;
@@ -455,15 +455,16 @@ static int work(struct company *company)
     struct result result = {
         .what = BENCH_TEXT(bench, "company: %" PRIu64 " users, %" PRIu64 " s of work",
                            options->users, options->seconds),
-        .rate_per_s = (double)company->deeds * 1e6 / (double)length_us,
-        .latencies = {{"write", &company->took[DEED_write]}, {"deliver", &company->took[DEEDS]}},
-        .done = company->deeds,
+        .rate_per_s = (double)company->actions * 1e6 / (double)length_us,
+        .latencies = {{"write", &company->took[ACTION_write]},
+                      {"deliver", &company->took[ACTIONS]}},
+        .done = company->actions,
         .errors = bench->crowd.errors,
         .verified = company->deliveries};
-    for (unsigned i = 0, count = 2; i < DEEDS; i++)
-        if (i != DEED_write)
+    for (unsigned i = 0, count = 2; i < ACTIONS; i++)
+        if (i != ACTION_write)
             result.latencies[count++] =
-                (struct latency_named){DEED_FACTS[i].name, &company->took[i]};
+                (struct latency_named){ACTION_FACTS[i].name, &company->took[i]};
     result_print(&result, &bench->cpu);
     if (bench->crowd.errors == 0) return EXIT_FINE;
     return cli_fail(EXIT_FAILED, "%u actions got no response", company->open_count);
