@@ -44,7 +44,7 @@ static const struct command_section SECTIONS[] = {
      {&COMMAND_CHAT_LIST, &COMMAND_CHAT_TAIL, &COMMAND_CHAT_POST, &COMMAND_CHAT_EXPORT,
       &COMMAND_KEEP, &COMMAND_IMPORT, &COMMAND_ORG_PEOPLE, &COMMAND_ORG_NOTICES,
       &COMMAND_ORG_KEEP}},
-    {"Inspect a stopped node's data folder",
+    {"Inspect a stopped node's data directory",
      {&COMMAND_LOG_STAT, &COMMAND_LOG_DUMP, &COMMAND_LOG_VERIFY, &COMMAND_LOG_SEARCH}},
     {"Run benchmarks",
      {&COMMAND_BENCH_AGE, &COMMAND_BENCH_APPEND, &COMMAND_BENCH_BACK, &COMMAND_BENCH_CHAT,

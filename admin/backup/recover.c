@@ -1,4 +1,4 @@
-/* admin/backup/recover.c -- parley cluster recover: a new cluster from the data folders of the
+/* admin/backup/recover.c -- parley cluster recover: a new cluster from the data directories of the
  * nodes that survived the loss of a majority.
  *
  * Each partition comes from the source whose log is the most up to date, as Raft defines that in
@@ -43,7 +43,7 @@ static bool is_same_folder(const char *a, const char *b)
 static int node_open(struct restoring *restoring, const char *name)
 {
     char why[WHY_BYTES], dir[CLI_PATH_BYTES];
-    if (name[0] == '\0') return cli_fail(EXIT_USAGE, "a data folder name is empty");
+    if (name[0] == '\0') return cli_fail(EXIT_USAGE, "a data directory name is empty");
     if (cli_absolute(name, dir) != 0) return EXIT_USAGE;
     for (unsigned i = 0; i < restoring->nodes_count; i++)
         if (is_same_folder(dir, restoring->nodes[i].dir))
@@ -206,9 +206,10 @@ const struct command COMMAND_CLUSTER_RECOVER = {
     .name = "cluster recover",
     .arguments = "DIR ...",
     .arguments_max = NODES_MAX,
-    .summary = "Build a new cluster from the surviving data folders after a majority is lost",
+    .summary = "Build a new cluster from the surviving data directories after a majority is lost",
     .details =
-        "Stop the surviving nodes and move their data folders aside. Then start logd on an empty "
+        "Stop the surviving nodes and move their data directories aside. Then start logd on an "
+        "empty "
         "folder on every new node, and list them all in --nodes. Writes that reached only the lost "
         "nodes cannot be recovered.",
     .example =

@@ -193,11 +193,12 @@ static int origin_keep(struct restoring *restoring)
         return cli_fail(
             EXIT_FAILED,
             "these nodes hold a partial restore from other sources: use the same folders and "
-            "options as before, or stop the nodes, empty their data folders and start them again");
+            "options as before, or stop the nodes, empty their data directories and start them "
+            "again");
     return cli_fail(EXIT_FAILED,
                     "these nodes hold a partial restore of a different backup, not backup %" PRIu64
                     " in this folder: select that backup with --until, or stop the nodes, empty "
-                    "their data folders and start them again",
+                    "their data directories and start them again",
                     restoring->backup.number);
 }
 
@@ -328,7 +329,7 @@ static void result_print(const struct restoring *restoring)
     if (restoring->nodes_count > 0)
         printf(
             "next: restart the front-ends, and start a new backup folder. If a lost machine "
-            "returns, empty its data folder before logd starts\n");
+            "returns, empty its data directory before logd starts\n");
 }
 
 /* ---- which files of a backup ---- */

@@ -196,7 +196,7 @@ static int form_check(const struct cli *cli, const struct fresh *fresh)
         return cli_fail(
             EXIT_FAILED,
             "node %d already belongs to cluster %s, which has a different set of nodes; if that is "
-            "a mistake, stop the node, empty its data folder and start it again",
+            "a mistake, stop the node, empty its data directory and start it again",
             number_of(fresh->member), cluster);
     /* Once it was in use, a node without data may have voted too, and has forgotten that. */
     if (fresh->formed_count == cli->nodes_count || !advice_was_in_use(&fresh->survey)) return 0;
@@ -235,11 +235,12 @@ int form_cluster(struct cli *cli, struct cli_link *link, unsigned partitions, bo
 static int filled_check(const struct fresh *fresh, unsigned level)
 {
     if (fresh->member != NULL)
-        return cli_fail(
-            EXIT_FAILED,
-            "node %d already belongs to cluster %s. A restore needs empty data folders: use other "
-            "nodes, or stop that cluster's nodes and move their data folders aside",
-            number_of(fresh->member), json_string_value(json_object_get(fresh->member, "cluster")));
+        return cli_fail(EXIT_FAILED,
+                        "node %d already belongs to cluster %s. A restore needs empty data "
+                        "directories: use other "
+                        "nodes, or stop that cluster's nodes and move their data directories aside",
+                        number_of(fresh->member),
+                        json_string_value(json_object_get(fresh->member, "cluster")));
     if (!json_is_integer(json_object_get(said_by(fresh, 0), "backup")) ||
         level_common(fresh) < level)
         return cli_fail(EXIT_FAILED,

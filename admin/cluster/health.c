@@ -135,9 +135,10 @@ static void silent_words(const struct said *said, char out[HEALTH_TEXT_BYTES])
         snprintf(out, HEALTH_TEXT_BYTES, "down: it belongs to another cluster, %016llx",
                  (unsigned long long)said->cluster);
     else if (said->err == ERR_FOREIGN)
-        snprintf(out, HEALTH_TEXT_BYTES,
-                 "down: its data folder belongs to another cluster; start it on the right folder, "
-                 "or on an empty one");
+        snprintf(
+            out, HEALTH_TEXT_BYTES,
+            "down: its data directory belongs to another cluster; start it on the right folder, "
+            "or on an empty one");
     else if (said->err != 0 && survey_connected(said->survey, number))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "down: %s, but other nodes can reach it. Open its client port in the firewall, "
@@ -220,10 +221,11 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     if (said->tree == NULL)
         silent_words(said, out);
     else if (survey_number(said->tree, "past") != 0 && most_are_past(said->survey))
-        snprintf(out, HEALTH_TEXT_BYTES,
-                 "was restored from an older copy, like most replicas of a partition: stop all "
-                 "nodes, delete `peers` in each data folder, and start them in the order given in "
-                 "admin/DEPLOY.md");
+        snprintf(
+            out, HEALTH_TEXT_BYTES,
+            "was restored from an older copy, like most replicas of a partition: stop all "
+            "nodes, delete `peers` in each data directory, and start them in the order given in "
+            "admin/DEPLOY.md");
     else if (survey_number(said->tree, "past") != 0)
         snprintf(out, HEALTH_TEXT_BYTES,
                  "was restored from an older copy: run `parley cluster replace %llu`",
@@ -253,7 +255,7 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     else if (json_is_true(json_object_get(said->tree, "possible_loss")))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "possible loss of acknowledged writes: inspect the file `overwritten` in its data "
-                 "folder (%llu entries) with `parley log dump`, then delete the file",
+                 "directory (%llu entries) with `parley log dump`, then delete the file",
                  (unsigned long long)survey_number(said->tree, "overwritten"));
     else if (json_is_true(json_object_get(said->tree, "disk_low"))) /* Its log waits too. */
         snprintf(out, HEALTH_TEXT_BYTES, "disk full");
@@ -270,7 +272,7 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     else if (survey_number(said->tree, "copy_awaits") != 0)
         snprintf(
             out, HEALTH_TEXT_BYTES,
-            "its data folder is a copy, so it is waiting for node %llu: start that node, or, if "
+            "its data directory is a copy, so it is waiting for node %llu: start that node, or, if "
             "the copy is up to date, stop logd, delete `peers` in the folder and start logd again",
             (unsigned long long)survey_number(said->tree, "copy_awaits"));
     else if (node_missed(said) != 0 && is_behind(said))

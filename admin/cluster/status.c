@@ -169,7 +169,7 @@ static void command_print(const struct survey *survey)
     if (fresh)
         printf(
             "to restore existing data instead: parley restore (from a backup) or parley cluster "
-            "recover (from a data folder)\n");
+            "recover (from a data directory)\n");
 }
 
 static void status_table(const struct survey *survey, const struct part_view *views, unsigned count,

@@ -79,7 +79,7 @@ const struct command COMMAND_CLUSTER_UPGRADE = {
     .summary = "Finish a rolling upgrade by raising the cluster level",
     .details =
         "Run it when every node has the new release. It enables that release's features and cannot "
-        "be undone: older releases no longer start on the cluster's data folders.",
+        "be undone: older releases no longer start on the cluster's data directories.",
     .example = "parley cluster upgrade",
     .shared = CLI_CLUSTER,
     .run = run,

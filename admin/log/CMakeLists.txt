@@ -1,4 +1,4 @@
-# admin/log/: the commands that read the data folder of a stopped node.
+# admin/log/: the commands that read the data directory of a stopped node.
 target_sources(parley PRIVATE
   dump.c
   inspect.c

@@ -1,4 +1,4 @@
-/* admin/log/dump.c -- parley log dump: what a node's data folder holds, a line for each thing.
+/* admin/log/dump.c -- parley log dump: what a node's data directory holds, a line for each thing.
  *
  * First what a partition has stored, then the transactions that are in the write-ahead log alone.
  * Those are not applied here: a folder does not tell which of them were committed.
@@ -273,8 +273,8 @@ static int file_dump(struct dump *dump, struct env *env, const char *path)
 {
     int err = overwritten_read(env, path, overwritten_print, dump);
     if (err == 0 || err == ERR_CANCELED) return EXIT_FINE;
-    return cli_fail(EXIT_FAILED, "%s: %s (expected a data folder, or the `%s` file in one)", path,
-                    err_text(err), OVERWRITTEN_FILE);
+    return cli_fail(EXIT_FAILED, "%s: %s (expected a data directory, or the `%s` file in one)",
+                    path, err_text(err), OVERWRITTEN_FILE);
 }
 
 static int run(struct cli *cli)

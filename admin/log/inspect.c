@@ -1,5 +1,5 @@
-/* admin/log/inspect.c -- parley log stat, parley log verify: a node's data folder, while its logd
- * is stopped. */
+/* admin/log/inspect.c -- parley log stat, parley log verify: a node's data directory, while its
+ * logd is stopped. */
 
 #include "admin/cli/cli.h"
 #include "admin/cli/dates.h"
@@ -92,7 +92,7 @@ static int run_stat(struct cli *cli)
 const struct command COMMAND_LOG_STAT = {
     .name = "log stat",
     .arguments = "DIR",
-    .summary = "Summarize the data folder of a stopped node",
+    .summary = "Summarize the data directory of a stopped node",
     .example = "parley log stat /var/lib/parley",
     .shared = CLI_JSON,
     .run = run_stat,
@@ -106,7 +106,7 @@ static int run_verify(struct cli *cli)
 const struct command COMMAND_LOG_VERIFY = {
     .name = "log verify",
     .arguments = "DIR",
-    .summary = "Check every byte in the data folder of a stopped node",
+    .summary = "Check every byte in the data directory of a stopped node",
     .details = "The command lists each damaged partition, and exits with code 1 if it finds any.",
     .example = "parley log verify /var/lib/parley",
     .shared = CLI_JSON,

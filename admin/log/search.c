@@ -230,7 +230,7 @@ static void tree_search(struct search *search, const char *dir)
 static int print_result(struct search *search, const char *dir)
 {
     if (search->failed_count == 0 && search->folders_count == 0)
-        failed_tell(search, dir, "it contains no data folder or search index");
+        failed_tell(search, dir, "it contains no data directory or search index");
     bool clean = search->found_count == 0 && search->failed_count == 0;
     json_t *found = output_table_finish(&search->table);
     output_json(json_pack("{s:b, s:o, s:o, s:o}", "clean", clean, "files",

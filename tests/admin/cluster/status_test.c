@@ -162,7 +162,7 @@ Test(status, nodes_of_the_past_are_told_what_helps)
     look = "| grep -q 'parley cluster replace 1'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
     past = 2;
-    look = "| grep -q 'delete `peers` in each data folder'";
+    look = "| grep -q 'delete `peers` in each data directory'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 

@@ -112,7 +112,7 @@ class Traces(unittest.TestCase):
     def test_what_cannot_be_searched_is_not_called_clean(self):
         folder = WORK / "other"
         folder.mkdir()
-        self.assertIn("no data folder", search(folder, "anything")[1])
+        self.assertIn("no data directory", search(folder, "anything")[1])
         (folder / "LOCK").touch()
         search(folder, "anything", code=0)
         (folder / "stray").write_bytes(bytes((1 << 20) - 3) + b"AnyThing")  # Over two pieces.
