@@ -112,6 +112,7 @@ struct db_scan *db_scan(struct task *task, struct store_query query)
 {
     CHECK(query.kind == STORE_ATTRIBUTES || query.kind == STORE_CURSORS ||
           (query.kind == STORE_RECORDS && query.prefix.len == 0));
+    CHECK(!query.backwards);
     struct db_scan *scan = task_alloc_with(task, sizeof(*scan), scan_free);
     *scan = (struct db_scan){.query = query, .task = task};
     scan->query.rows = (struct buf){0};
@@ -140,12 +141,9 @@ bool db_next_item(struct db_scan *scan, struct item_view *item)
 
 bool db_next_record(struct db_scan *scan, struct record_view *record)
 {
-    struct store_query *query = &scan->query;
     scan_fill(scan);
     if (!next_record(&scan->rows, record)) return false;
-    query->from = query->backwards ? record->seq - 1 : record->seq + 1;
-    /* Going backwards, 0 would start again from the end, and a trimmed record is an error. */
-    if (query->backwards && record->seq <= query->head.first) query->more = false;
+    scan->query.from = record->seq + 1;
     return true;
 }
 

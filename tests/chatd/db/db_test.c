@@ -79,19 +79,15 @@ Test(db, a_scan_returns_each_attribute_once)
     cr_expect_eq(count, 10);
 }
 
-Test(db, a_scan_of_records_stops_at_the_oldest_that_is_kept)
+Test(db, a_scan_of_records_starts_at_the_oldest_that_is_kept)
 {
+    seq_t count = 0;
     fill(5);
-    for (int backwards = 0; backwards < 2; backwards++) {
-        struct store_query query = query_records(STREAM, 0, 3);
-        query.backwards = backwards;
-        struct db_scan *scan = db_scan(task, query);
-        seq_t count = 0;
-        for (struct record_view record; db_next_record(scan, &record); count++)
-            cr_assert_eq(record.seq, backwards ? 10 - count : 5 + count);
-        cr_expect_eq(scan->err, 0);
-        cr_expect_eq(count, 6);
-    }
+    struct db_scan *scan = db_scan(task, query_records(STREAM, 0, 4));
+    for (struct record_view record; db_next_record(scan, &record); count++)
+        cr_assert_eq(record.seq, 5 + count);
+    cr_expect_eq(scan->err, 0);
+    cr_expect_eq(count, 6);
 }
 
 Test(db, parallel_requests_each_get_their_own_result)
