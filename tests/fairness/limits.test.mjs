@@ -1,4 +1,4 @@
-/* tests/fairness/limits.test.mjs -- each limit in admin/LIMITS.md holds, also under concurrency.
+/* tests/fairness/limits.test.mjs -- each limit in admin/docs/limits.md holds, also under concurrency.
  *
  * The limits are set low here, so that reaching them takes little time. */
 import assert from 'node:assert/strict';
