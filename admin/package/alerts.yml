@@ -161,4 +161,4 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: No backup from the last 36 hours has been verified
-          description: See `journalctl -u 'parley-backup*'`, or set up the timers as admin/BACKUP.md describes.
+          description: See `journalctl -u 'parley-backup*'`, or set up the timers as admin/docs/backup-and-recovery.md describes.
