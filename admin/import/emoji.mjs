@@ -4,7 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 const [table, out] = process.argv.slice(2);
 const signs = new Map();
 for (const { emoji, shortcodes = [] } of JSON.parse(readFileSync(table, 'utf8')))
-    for (const name of shortcodes) // In the form in which the web client sends them.
+    for (const name of shortcodes)
+        // In the form in which the web client sends them.
         signs.set(name, emoji.replace(/(\p{Emoji_Presentation})\ufe0f/gu, '$1'));
 const rows = [...signs.keys()].sort().map((name) => `    {"${name}", "${signs.get(name)}"},\n`);
 writeFileSync(

@@ -37,8 +37,7 @@ async function routes() {
     for (const name of await readdir(folder, { recursive: true })) {
         if (!/\.[ch]$|^PROTOCOL|^REFERENCE/.test(name) || name.includes('node_modules')) continue;
         const text = await readFile(new URL(name, folder), 'utf8');
-        for (const [, route] of text.matchAll(/["` ](\/v1\/[a-z/]*[a-z])["`? ]/g))
-            found.add(route);
+        for (const [, route] of text.matchAll(/["` ](\/v1\/[a-z/]*[a-z])["`? ]/g)) found.add(route);
     }
     return [...found].filter((route) => !operations.includes(route.slice('/v1/'.length)));
 }

@@ -195,7 +195,20 @@ export class Meeting {
     link(user, dev, mine) {
         const now = performance.now();
         /** @type {Link} */
-        const link = { user, dev, mine, phase: 'joining', at: now, lostAt: 0, saidAt: now, peer: null, id: '', theirs: '', offer: null, answer: null }; // prettier-ignore
+        const link = {
+            user,
+            dev,
+            mine,
+            phase: 'joining',
+            at: now,
+            lostAt: 0,
+            saidAt: now,
+            peer: null,
+            id: '',
+            theirs: '',
+            offer: null,
+            answer: null,
+        };
         const key = keyOf(user, dev);
         this.links.set(key, link);
         const offer = this.early.get(key);

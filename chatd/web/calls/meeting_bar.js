@@ -139,6 +139,9 @@ export class Meet {
         if (this.bar.hidden) return;
         this.bar.disabled = this.way.hidden = whyClosed(active) !== '';
         const names = listNames(there.map(({ u }) => client.people.name(u)));
-        setText(this.text, tn('{names} is in a call', '{names} are in a call', there.length, { names })); // prettier-ignore
+        setText(
+            this.text,
+            tn('{names} is in a call', '{names} are in a call', there.length, { names }),
+        );
     }
 }

@@ -139,7 +139,8 @@ export class MeetingView {
         this.seen = now;
         if (!before) return;
         for (const user of now)
-            if (!before.has(user)) this.app.say(t('{who} joined the call.', { who: people.name(user) })); // prettier-ignore
+            if (!before.has(user))
+                this.app.say(t('{who} joined the call.', { who: people.name(user) }));
         for (const user of before)
             if (!now.has(user)) this.app.say(t('{who} left the call.', { who: people.name(user) }));
     }
@@ -169,7 +170,10 @@ export class MeetingView {
         tile.classList.toggle('has-picture', shown);
         tile.classList.toggle('is-camera', Boolean(one.own) && meeting.shows === 'camera');
         setText(name, one.own ? t('You') : this.app.client.people.name(one.user));
-        const texts = { joining: t('Connecting\u2026'), lost: t('Connection lost. Reconnecting\u2026') }; // prettier-ignore
+        const texts = {
+            joining: t('Connecting\u2026'),
+            lost: t('Connection lost. Reconnecting\u2026'),
+        };
         setText(state, texts[phase] ?? '');
         return tile;
     }
@@ -179,7 +183,14 @@ export class MeetingView {
         const video = h('video', { autoplay: true, playsinline: true });
         video.muted = Boolean(own); // Else one would hear oneself.
         const face = avatar(this.app.client.people.face(user));
-        const tile = h('li.tile', {}, video, face, h('span.tile-name', { dir: 'auto' }), h('span.tile-state')); // prettier-ignore
+        const tile = h(
+            'li.tile',
+            {},
+            video,
+            face,
+            h('span.tile-name', { dir: 'auto' }),
+            h('span.tile-state'),
+        );
         this.tiles.set(key, tile);
         return tile;
     }

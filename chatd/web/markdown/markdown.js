@@ -25,8 +25,9 @@ const ITEM = /^( *)(?:[-*+\u2022]|(\d{1,9})[.)]) +(?=\S)/;
 // ---- Links ---------------------------------------------------------------------------------
 
 const ADDRESS = /(?:https?:\/\/|www\.)[^\s<>"\u00ab\u00bb\u201c-\u201f]+/iy;
-const CJK_MARK = /[\u3001-\u3003\u3008-\u301f\uff01-\uff0c\uff0e\uff1a-\uff20\uff3b-\uff3d\uff5b-\uff65]/;
-const ENDS = '.,;:!?\'*_~\u2019\u2026\u060c\u061b\u061f\u06d4\u0964';
+const CJK_MARK =
+    /[\u3001-\u3003\u3008-\u301f\uff01-\uff0c\uff0e\uff1a-\uff20\uff3b-\uff3d\uff5b-\uff65]/;
+const ENDS = ".,;:!?'*_~\u2019\u2026\u060c\u061b\u061f\u06d4\u0964";
 const CLOSERS = ['()', '[]', '{}'];
 
 /**
@@ -170,7 +171,10 @@ function blockAt(lines, at, { depth, fenced }) {
     };
     if (at < fenced && FENCE.test(lines[at])) {
         const end = endOf((line) => !FENCE_END.test(line));
-        return { mark: { tag: 'pre', pieces: [lines.slice(at + 1, end).join('\n')] }, next: end + 1 };
+        return {
+            mark: { tag: 'pre', pieces: [lines.slice(at + 1, end).join('\n')] },
+            next: end + 1,
+        };
     }
     if (depth === DEPTH_MAX) return {};
     if (QUOTE.test(lines[at])) {

@@ -32,7 +32,13 @@ export function previewOf(b) {
     const line = (said) => (typeof said === 'string' ? said.slice(0, 400) : '');
     if (line(title) === '' || !linksOf(b).includes(url)) return undefined;
     const shown = typeof image === 'string' && IMAGE.test(image);
-    return { url, title: line(title), text: line(text), site: line(site), image: shown ? image : '' };
+    return {
+        url,
+        title: line(title),
+        text: line(text),
+        site: line(site),
+        image: shown ? image : '',
+    };
 }
 
 /** Its middle as a small square; undefined: it cannot be shown. @param {string} image */
@@ -41,7 +47,10 @@ async function thumbnail(image) {
     await source.decode();
     const { naturalWidth: w, naturalHeight: h } = source;
     const edge = Math.min(w, h);
-    const canvas = Object.assign(document.createElement('canvas'), { width: IMAGE_PX, height: IMAGE_PX });
+    const canvas = Object.assign(document.createElement('canvas'), {
+        width: IMAGE_PX,
+        height: IMAGE_PX,
+    });
     const context = canvas.getContext('2d');
     context.fillStyle = 'white'; // JPEG cannot be seen through.
     context.fillRect(0, 0, IMAGE_PX, IMAGE_PX);
@@ -70,5 +79,6 @@ export async function addPreview(client, { c, s, ts, u, d, k, re, b, fwd }) {
     const changes = (other) => other.re === message && ['edit', 'del'].includes(other.k);
     const later = one.chat.events.filter((other) => other.s > s);
     if ([...later, ...one.outbox.items, ...one.outbox.sent].some(changes)) return;
-    if (bytesOf(edit) <= client.limits.body) one.send(edit, randomId(8), { k: 'edit', re: message });
+    if (bytesOf(edit) <= client.limits.body)
+        one.send(edit, randomId(8), { k: 'edit', re: message });
 }

@@ -17,7 +17,12 @@ const KINDS = {
     unread: (ui) => ['row unread-line', ui.h('span', { role: 'separator' }, t('New messages'))],
     system: (ui, { text }) => ['row system', ui.h('span', { dir: 'auto' }, text)],
     call: (ui, { text, missed, ts }, { callMenu }) => {
-        const more = { type: 'button', 'aria-label': t('More'), title: t('More'), onclick: callMenu };
+        const more = {
+            type: 'button',
+            'aria-label': t('More'),
+            title: t('More'),
+            onclick: callMenu,
+        };
         return [
             missed ? 'row system call-row missed' : 'row system call-row',
             ui.icon('phone'),

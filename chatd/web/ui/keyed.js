@@ -51,7 +51,9 @@ export class Keyed {
      * @returns {HTMLElement}
      */
     h(spec, attributes, ...children) {
-        const entry = this.#entry(attributes.key ? `${spec} ${attributes.key}` : spec, () => h(spec));
+        const entry = this.#entry(attributes.key ? `${spec} ${attributes.key}` : spec, () =>
+            h(spec),
+        );
         const { node } = entry;
         for (const name in attributes) {
             const value = attributes[name];

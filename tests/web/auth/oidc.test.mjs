@@ -116,7 +116,10 @@ test('who is in the group of administrators is one', async () => {
     await member.context().close();
     provider.admins = ['boss'];
     const told = await pages.cluster.parley('audit', '--json', '--who', u);
-    const acts = told.trim().split('\n').map((line) => JSON.parse(line));
+    const acts = told
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line));
     assert.deepEqual(
         acts.map(({ what, how }) => `${what}: ${how}`),
         [
@@ -185,7 +188,10 @@ test('who has an account links that of the company, unless it is another personâ
     await other.context().close();
     await moritz.context().close();
     const told = await pages.cluster.parley('audit', '--json', '--who', own);
-    const acts = told.trim().split('\n').map((line) => JSON.parse(line));
+    const acts = told
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line));
     assert.deepEqual(
         acts.map(({ what, end }) => `${what}: ${end}`),
         ['oidc.link: done', 'oidc.unlink: done'],

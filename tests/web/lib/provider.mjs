@@ -127,8 +127,7 @@ export class IdentityProvider {
         let body = '';
         for await (const part of request) body += part;
         const accountId = new URLSearchParams(body).get('login');
-        const answer =
-            accountId === 'eve' ? { error: 'access_denied' } : { login: { accountId } };
+        const answer = accountId === 'eve' ? { error: 'access_denied' } : { login: { accountId } };
         await this.oidc.interactionFinished(request, response, answer);
     }
 }

@@ -59,7 +59,7 @@ test('links end where people mean them to', () => {
         ['\u300chttps://a.b/c\u300d', `\u300c${link('https://a.b/c')}\u300d`],
         ['"https://a.b/?c=d&e=f#g"!', `"${link('https://a.b/?c=d&e=f#g')}"!`],
         ['**https://a.b/**', `<b>${link('https://a.b/')}</b>`],
-        ['https://a.b/_c_/*d*', link('https://a.b/_c_/*d')  + '*'],
+        ['https://a.b/_c_/*d*', link('https://a.b/_c_/*d') + '*'],
         ['www.a.b.', `${link('https://www.a.b', 'www.a.b')}.`],
         ['awww.cute https:// https:///', 'awww.cute https:// https:///'],
     ])
@@ -74,7 +74,18 @@ test('a message is named by its words alone', () => {
 
 /* A browser that reads for minutes would be lost: a message of 32 KiB may hold anything. */
 test('no text takes long to read', () => {
-    const parts = ['*', '_a ', '*a**b', ' ~~a', '`a', '[a](', '![', 'https://(', '> > >\n', '- a\n'];
+    const parts = [
+        '*',
+        '_a ',
+        '*a**b',
+        ' ~~a',
+        '`a',
+        '[a](',
+        '![',
+        'https://(',
+        '> > >\n',
+        '- a\n',
+    ];
     for (const part of [...parts, '```a\n', 'https://a.b/)))', '\n', '(*', '*_'])
         assert.ok(read(part.repeat(32768 / part.length)).length > 0);
 });

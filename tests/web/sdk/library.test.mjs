@@ -184,7 +184,9 @@ test('the installed types describe a program', LIMIT, async () => {
     await writeFile(path.join(folder, 'typed.ts'), program);
     const tsc = path.join(top, 'chatd/js/pack/node_modules/.bin/tsc');
     const flags = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2022'];
-    await run(tsc, [...flags, 'typed.ts'], { cwd: folder }).catch(({ stdout }) => assert.fail(stdout));
+    await run(tsc, [...flags, 'typed.ts'], { cwd: folder }).catch(({ stdout }) =>
+        assert.fail(stdout),
+    );
 });
 
 test('both stores work in a browser', LIMIT, async () => {

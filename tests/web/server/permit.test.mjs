@@ -251,7 +251,10 @@ test('an outgoing webhook gets no edit of a message from before it joined', LIMI
     await olga.say(c, 'secret', { k: 'edit', re: s });
     await olga.say(c, 'new');
     await eventually('two events', async () => events.length === 2);
-    assert.deepEqual(events.map(({ b }) => b?.text), [undefined, 'new']);
+    assert.deepEqual(
+        events.map(({ b }) => b?.text),
+        [undefined, 'new'],
+    );
 });
 
 test('blocking a stranger grants neither presence nor notes', LIMIT, async () => {
@@ -314,7 +317,10 @@ test('a retried notification is not sent once access has ended', LIMIT, async ()
         await lose(person, c, s);
     }
     await service.next(({ path }) => path === '/control');
-    assert.deepEqual(service.told.map(({ path }) => path), []);
+    assert.deepEqual(
+        service.told.map(({ path }) => path),
+        [],
+    );
 });
 
 test('a guest sees only their groups and the people in them', LIMIT, async () => {

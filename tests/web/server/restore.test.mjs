@@ -187,7 +187,12 @@ test('who was removed, banned or lowered is so, unless they came back', LIMIT, a
     const { members } = await anna.ask('chat.members', { c: group });
     const people = members.filter(({ u }) => !u.startsWith('bot'));
     const roles = Object.fromEntries(people.map(({ u, role }) => [u, role]));
-    assert.deepEqual(roles, { anna: 'owner', dora: 'member', emil: 'member', [zoe.name]: 'member' });
+    assert.deepEqual(roles, {
+        anna: 'owner',
+        dora: 'member',
+        emil: 'member',
+        [zoe.name]: 'member',
+    });
     assert.deepEqual((await anna.ask('chat.bans', { c: group })).users, ['carl']);
     await eventually('his list', async () => (await bob.ask('inbox')).chats.length === 0);
 });
@@ -221,7 +226,10 @@ test('push, mail and webhooks begin with the first new message', LIMIT, async ()
 test('without revocations it is restored only when the operator says so', LIMIT, async () => {
     await startAnew([1]);
     await writeFile(path.join(kept, 'revocations/latest'), 'damaged');
-    assert.match(await refusal(site.parley('restore', kept)), /latest: data is damaged.*--revocations/);
+    assert.match(
+        await refusal(site.parley('restore', kept)),
+        /latest: data is damaged.*--revocations/,
+    );
     assert.match(await site.parley('restore', kept, ...first, '--revocations', 'none'), /is back/);
     assert.match(await site.parley('chat', 'tail', group), /a secret/);
 });
@@ -234,6 +242,9 @@ test('those of a later folder fit an earlier backup', LIMIT, async () => {
     await site.parley('backup', 'revocations', later);
     await startAnew([1]);
     assert.match(await refusal(site.parley('restore', kept, '--revocations', later)), /different/);
-    assert.match(await site.parley('restore', earlier, '--revocations', later), / 1 message deleted/);
+    assert.match(
+        await site.parley('restore', earlier, '--revocations', later),
+        / 1 message deleted/,
+    );
     assert.doesNotMatch(await site.parley('chat', 'tail', group), /stays/);
 });
