@@ -51,11 +51,17 @@ add_test(NAME web_lint_test
     --cache --cache-strategy content --cache-location ${CMAKE_CURRENT_BINARY_DIR}/eslint.cache
     --config tests/web/eslint.config.mjs chatd/js chatd/web tests
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+add_test(NAME web_format_test
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.bin/prettier --check
+    --cache --cache-strategy content --cache-location ${CMAKE_CURRENT_BINARY_DIR}/prettier.cache
+    {admin,chatd,tests}/**/*.{js,mjs,ts}
+  WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 add_test(NAME web_types_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.bin/tsc --project chatd/web
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(web_lint_test web_types_test PROPERTIES FIXTURES_REQUIRED web_browser)
-foreach(name web_browser_driver web_lint_test)
+set_tests_properties(web_format_test web_lint_test web_types_test PROPERTIES
+  FIXTURES_REQUIRED web_browser)
+foreach(name web_browser_driver web_format_test web_lint_test)
   parley_needs(${name})
 endforeach()
 foreach(name translations_test web_layers_test web_logic_test web_types_test)
