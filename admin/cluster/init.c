@@ -10,8 +10,8 @@ struct init_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"alone", NULL, "Confirm a single-node cluster, which loses all data if its disk fails",
-     OPTION_FLAG(init_options, alone)},
+    {"single-node", NULL, "Confirm a single-node cluster, which loses all data if its disk fails",
+     OPTION_FLAG(init_options, alone), .alias = "alone"},
     {"partitions", "N", "Create N partitions; this cannot be changed later",
      OPTION_NUMBER(init_options, partitions, 1, PARTITIONS_MAX, "partitions", PARTITIONS_DEFAULT)},
     {0},
@@ -30,11 +30,11 @@ static bool named_with_others(const struct env_address *node)
 }
 
 /* Other commands need only one address of a cluster, so people give one here, too. Scripts that
- * make a cluster of one without --alone go on working. */
+ * make a cluster of one without --single-node go on working. */
 static int lone_check(const struct cli *cli)
 {
     static const char HOW[] =
-        "list every node of the cluster in --nodes, or add --alone for a single-node cluster";
+        "list every node of the cluster in --nodes, or add --single-node for a single-node cluster";
     const struct env_address *node = &cli->nodes[0];
     char answer[16] = "";
     if (named_with_others(node))
@@ -62,7 +62,7 @@ static int run(struct cli *cli)
     char cluster[17];
     int rv = form_check_nodes(cli);
     if (rv == 0 && cli->nodes_count > 1 && options->alone)
-        return cli_fail(EXIT_USAGE, "--alone requires exactly one node, but --nodes lists %u",
+        return cli_fail(EXIT_USAGE, "--single-node requires exactly one node, but --nodes lists %u",
                         cli->nodes_count);
     if (rv == 0 && cli->nodes_count == 1 && !options->alone) rv = lone_check(cli);
     if (rv == 0) rv = cli_open(cli, &link, false);

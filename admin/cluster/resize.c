@@ -28,7 +28,8 @@ struct resize_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"plan", NULL, "Print the plan without changing anything", OPTION_FLAG(resize_options, plan)},
+    {"dry-run", NULL, "Print the plan without changing anything", OPTION_FLAG(resize_options, plan),
+     .alias = "plan"},
     {0},
 };
 
@@ -208,7 +209,7 @@ const struct command COMMAND_CLUSTER_ADD = {
         "Start logd on an empty folder on each new machine, and pass their client addresses. The "
         "cluster stays available while partitions are copied. If the command is interrupted, run "
         "it again.",
-    .example = "parley cluster add 10.0.0.4:7001 10.0.0.5:7001 --plan",
+    .example = "parley cluster add 10.0.0.4:7001 10.0.0.5:7001 --dry-run",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(resize_options, OPTIONS),
     .run = run_add,
@@ -311,7 +312,7 @@ static int run_balance(struct cli *cli)
 const struct command COMMAND_CLUSTER_BALANCE = {
     .name = "cluster balance",
     .summary = "Rebalance data and load, and spread replicas across zones",
-    .example = "parley cluster balance --plan",
+    .example = "parley cluster balance --dry-run",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(resize_options, OPTIONS),
     .run = run_balance,

@@ -238,7 +238,7 @@ static void tell(const struct setup *setup)
     printf(
         "Then run these commands once, on any of the machines:\n"
         "  parley cluster init --nodes %s%s\n",
-        setup->nodes, setup->count == 1 ? " --alone" : "");
+        setup->nodes, setup->count == 1 ? " --single-node" : "");
     address(setup->machines[0].host, CHATD_PORT, page);
     printf("  parley invite --admin --url %s%s\n", host[0] == '\0' ? "http://" : "https://",
            host[0] == '\0' ? page : host);

@@ -23,11 +23,17 @@ struct reading {
     struct given *given; /* Of each option. */
 };
 
+static bool is_alias(const struct option *row)
+{
+    return row->help == NULL && row->set == NULL;
+}
+
 static const struct option *option_find(const struct option options[], size_t count,
-                                        const char *name)
+                                        struct slice name)
 {
     for (size_t i = 0; i < count; i++)
-        if (strcmp(options[i].name, name) == 0) return &options[i];
+        if (slice_equal(slice_str(options[i].name), name))
+            return &options[i > 0 && is_alias(&options[i]) ? i - 1 : i];
     return NULL;
 }
 
@@ -65,7 +71,8 @@ static int file_set_lines(const struct reading *reading, const struct option *op
 static int file_setting(void *arg, const struct setting *setting, char fault[SETTINGS_FAULT_BYTES])
 {
     struct reading *reading = arg;
-    const struct option *option = option_find(reading->options, reading->count, setting->name);
+    const struct option *option =
+        option_find(reading->options, reading->count, slice_str(setting->name));
     if (setting->section[0] == '\0') {
         snprintf(fault, SETTINGS_FAULT_BYTES, "settings must come after a [%s] section header",
                  reading->section);
@@ -122,10 +129,7 @@ static const struct option *flag_find(const struct option options[], size_t coun
     if (strncmp(word, "--", 2) != 0) return NULL;
     size_t len = strcspn(word + 2, "=");
     *value = word[2 + len] == '=' ? word + 2 + len + 1 : NULL;
-    for (size_t i = 0; i < count; i++)
-        if (strncmp(options[i].name, word + 2, len) == 0 && options[i].name[len] == '\0')
-            return &options[i];
-    return NULL;
+    return option_find(options, count, (struct slice){word + 2, len});
 }
 
 int options_flags(int argc, char **argv, const struct option options[], size_t count, void *config,
@@ -172,9 +176,13 @@ void options_usage(const struct option options[], size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         char left[64];
+        if (is_alias(&options[i])) continue;
         snprintf(left, sizeof(left), "--%s %s", options[i].name,
                  options[i].value == NULL ? "" : options[i].value);
-        printf("  %-28s  %s\n", left, options[i].help);
+        printf("  %-28s  %s", left, options[i].help);
+        if (i + 1 < count && is_alias(&options[i + 1]))
+            printf(" (alias: --%s)", options[i + 1].name);
+        putchar('\n');
     }
 }
 

@@ -131,6 +131,7 @@ class Tree:
             usage = output(self.build / daemon, "--help")
             yield from self.flags(daemon, usage)
             settings = set(re.findall(r"^\s+--([a-z0-9-]+) \S", usage, re.M)) - {"config"}
+            settings |= set(re.findall(r"^\s+--\S+ \S.*\(alias: --([a-z0-9-]+)\)$", usage, re.M))
             yield from (f"setting {daemon} {name}" for name in settings)
 
     def commands(self):

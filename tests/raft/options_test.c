@@ -47,6 +47,7 @@ static int set_name(void *config, const char *value, const char **why)
 
 static const struct option OPTIONS[] = {
     {"number", "1-9", "a number", set_number},
+    {.name = "digit"},
     {"listen", "HOST:PORT", "an address", set_listen},
     {"check", NULL, "only check", set_check},
     {"nodes", "HOST:PORT,...", "addresses", set_nodes},
@@ -80,6 +81,16 @@ Test(options, file_and_flags_set_the_same_and_flags_win)
     cr_assert_eq(options_flags(4, argv, OPTIONS, ARRAY_COUNT(OPTIONS), &config, why), 0, "%s", why);
     cr_expect_eq(config.number, 7);
     cr_expect(config.check);
+}
+
+Test(options, an_alias_is_the_same_option_in_a_file_and_as_a_flag)
+{
+    char *argv[] = {"it", "--digit", "7"};
+    cr_assert_eq(read_file("[it]\ndigit = 3\n"), 0, "%s", why);
+    cr_expect_eq(config.number, 3);
+    cr_assert_eq(options_flags(3, argv, OPTIONS, ARRAY_COUNT(OPTIONS), &config, why), 0, "%s", why);
+    cr_expect_eq(config.number, 7);
+    cr_expect_eq(read_file("[it]\nnumber = 1\ndigit = 2\n"), -1);
 }
 
 Test(options, a_wrong_value_in_a_file_names_file_line_and_what_is_allowed)

@@ -124,7 +124,9 @@ class Every(unittest.TestCase):
         self.assertIn("webhook add", run("hook", "--help").stdout)
         for words, name, alias in [("audit", "--user=a", "--who=a"), ("audit", "--action=a", "--what=a"),
                                    ("chat list", "--user=a", "--who=a"), ("retention", "--default", "--as-all"),
-                                   ("dev", "--frontends=1", "--fronts=1")]:
+                                   ("dev", "--frontends=1", "--fronts=1"), ("cluster add", "--dry-run", "--plan"),
+                                   ("cluster init", "--single-node", "--alone"),
+                                   ("cluster replace", "--address=a:1", "--at=a:1")]:
             usage = run(*words.split(), name, alias, "--help").stdout
             listed = [left.split()[0] for left in entries(usage)]
             self.assertEqual([flag.split("=")[0] in listed for flag in (name, alias)], [True, False])
