@@ -132,7 +132,7 @@ static void order_work(struct env_work *work)
     struct proc_start start = {.argv = argv, .log = "/dev/null", .net_fd = -1, .in_fd = -1};
     orders->code = proc_run(orders->keeper, &start, ORDER_MS);
     if (orders->code == 0) return;
-    fprintf(stderr, "parley-jepsen: exit code %d of: %s\n", orders->code, argv[2]);
+    fprintf(stderr, "parley-jepsen: exit code %d from command: %s\n", orders->code, argv[2]);
 }
 
 static void order_run(struct orders *orders)

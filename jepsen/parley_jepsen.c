@@ -115,7 +115,7 @@ static int set_minutes(void *arg, const char *value, const char **why)
 NUMBER_OPTION(seed, 1, INT64_MAX, "the seed must be a positive number")
 NUMBER_OPTION(rate, 10, 100000, "expected 10 to 100000 messages per second")
 NUMBER_OPTION(floor, 1, 100000, "expected 1 to 100000 messages per second")
-NUMBER_OPTION(patience, 1, 100, "1 to 100")
+NUMBER_OPTION(patience, 1, 100, "expected a factor from 1 to 100")
 
 static int set_out(void *arg, const char *value, const char **why)
 {
@@ -183,7 +183,7 @@ static int set_minio(void *arg, const char *value, const char **why)
     return S_ISREG(st.st_mode) && access(minio, X_OK) == 0 ? 0 : -1;
 }
 
-#define PATIENCE_HELP "on a busy machine, allow clients N times as long and more stalls (default 1)"
+#define PATIENCE_HELP "on a busy machine, multiply timeouts by N and allow more stalls (default 1)"
 
 static const struct command_option RUN[] = {
     {"workload", "W,...", "choose the client workloads (default all)", .set = set_workloads},

@@ -306,7 +306,7 @@ static bool close_over(struct run *run)
 }
 
 static const struct phase PHASES[] = {
-    {"find", find_begin, find_over, 20, "no node of a cluster answers", true},
+    {"find", find_begin, find_over, 20, "no cluster node responds", true},
     {"set up", set_up_begin, set_up_over, 60,
      "cannot create chats; with --cluster, check --fronts and --secret", true},
     {"healthy", healthy_begin, healthy_over, 60,
@@ -315,7 +315,7 @@ static const struct phase PHASES[] = {
     {"heal", heal_begin, heal_over, 900, "the faults did not end",
      true}, /* A replacement takes long. */
     {"calm", NULL, calm_over, 30, "a partition has no leader after all faults ended", false},
-    {"stop", stop_begin, stop_over, 60, "a message has no outcome after all faults ended", false},
+    {"stop", stop_begin, stop_over, 60, "a send still has no result after all faults ended", false},
     {"catch up", NULL, catch_up_over, 60,
      "clients are still waiting for a response or an event in workload", false},
     {"read", NULL, read_over, 300, "a chat cannot be read in full", false},

@@ -150,7 +150,8 @@ static void hurt_event(void *arg, const struct nemesis_event *event)
                                 .name = event->fault->kind->name,
                                 .details = event->value};
     if (event->what == NEMESIS_LEFT_OUT)
-        printf("left out, the cluster had not recovered: %s\n", event->fault->kind->name);
+        printf("fault skipped because the cluster had not recovered: %s\n",
+               event->fault->kind->name);
     else
         own->handlers->event(own->arg, &told);
 }

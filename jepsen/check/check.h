@@ -31,8 +31,7 @@ enum { GUARANTEES_COUNT = 14 };
       "everything that was read or pushed matches the log")                                     \
     X(KEPT, "kept", GUARANTEE(2),                                                               \
       "every acknowledged record is in the log, at the acknowledged position")                  \
-    X(ORDER, "order", GUARANTEE(3),                                                             \
-      "sends and reads of a log are linearizable: one order that agrees with time")             \
+    X(ORDER, "order", GUARANTEE(3), "sends and reads of a log are linearizable")                \
     X(WHOLE, "whole", GUARANTEE(3), "records sent together are stored together, or not at all") \
     X(VERSION, "version", GUARANTEE(3) | GUARANTEE(6),                                          \
       "a compare-and-set succeeds only on the expected version")                                \
@@ -45,9 +44,9 @@ enum { GUARANTEES_COUNT = 14 };
       "every user's inbox lists their chats with correct unread counts")                        \
     X(MEMBER, "member", GUARANTEE(6), "nonmembers can neither send nor receive")                \
     X(CURSOR, "cursor", GUARANTEE(7),                                                           \
-      "a cursor never moves backward or to a position that nobody set")                         \
+      "a cursor never moves backward, or to a position that no client set")                     \
     X(HASH, "hash", GUARANTEE(9), "replicas at the same index have the same history hash")      \
-    X(HONEST, "honest", GUARANTEE(11), "a definitely rejected write is not in the log")         \
+    X(HONEST, "honest", GUARANTEE(11), "a write that definitely failed is not in the log")      \
     X(WORKS, "works", ALIVE, "every log accepts writes again in time, and nothing crashes")     \
     X(PROGRESS, "progress", ALIVE,                                                              \
       "clients that reach a majority make progress in nearly every second")                     \
@@ -72,20 +71,20 @@ extern const struct check_row check_rows[CHECK_COUNT];
 
 /* What is asked of a run. A history may carry its own, so that it is judged the same for ever:
  * history_about(h, "limit NAME", "VALUE"). */
-#define LIMIT_TABLE(X)                                                                      \
-    X(progress_percent, 95, "of the seconds in which clients reach a majority they get on") \
-    X(seconds, 20, "of that kind: of fewer the above is not judged; 0: nor asked")          \
-    X(recover_s, 5, "after the last fault is over each log takes writes")                   \
-    X(linger_s, 0, "faults may have an effect for this long after they are over")           \
-    X(without_s, 15, "at most while a majority is in reach, each log takes no write")       \
-    X(catch_up_s, 10, "after all is calm each subscriber has everything")                   \
-    X(settle_s, 10, "after the last fault, nothing complains about health any more")        \
-    X(patience, 1, "so many times as long, and more often no progress: a busy machine")     \
-    X(sends, 100, "acknowledged at least, or the run proved too little")                    \
-    X(faults, 1, "at least, likewise; 0 for a run without")                                 \
-    X(unknown, 5, "sends whose outcome nobody was told; 0 without faults")                  \
-    X(retries, 2, "sends that found one of those done; 0 without faults")                   \
-    X(rate, 0, "acknowledged sends per second over the whole run, at least")
+#define LIMIT_TABLE(X)                                                                  \
+    X(progress_percent, 95, "minimum share of seconds with progress, given a majority") \
+    X(seconds, 20, "minimum seconds with a majority to check progress; 0: skip it")     \
+    X(recover_s, 5, "each log must accept writes this soon after the last fault")       \
+    X(linger_s, 0, "faults may still have an effect this long after they end")          \
+    X(without_s, 15, "longest a log may accept no write, given a majority")             \
+    X(catch_up_s, 10, "subscribers must catch up this soon after the last fault")       \
+    X(settle_s, 10, "health must be reported good this soon after the last fault")      \
+    X(patience, 1, "factor for timeouts and allowed stalls, on a busy machine")         \
+    X(sends, 100, "minimum acknowledged sends for a conclusive run")                    \
+    X(faults, 1, "minimum number of faults; 0 for a run without faults")                \
+    X(unknown, 5, "minimum indeterminate sends; 0 without faults")                      \
+    X(retries, 2, "minimum retries that found such a send stored; 0 without faults")    \
+    X(rate, 0, "minimum acknowledged sends per second over the whole run")
 
 struct limits {
 #define X(name, value, text) uint64_t name;

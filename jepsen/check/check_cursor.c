@@ -90,11 +90,11 @@ static void ordered(struct owner *o, name_t cursor)
         judged(o->verdict, CHECK_CURSOR, 1);
         if (op->f == OP_MARK && op->mark.value > most)
             found(o->verdict, CHECK_CURSOR, o->book->log, op->done_ns, both, 1,
-                  "the cursor %s was raised to %lu, and stood at %lu", history_text(h, cursor),
-                  op->mark.value, most);
+                  "cursor %s was advanced to %lu, but the response says %lu",
+                  history_text(h, cursor), op->mark.value, most);
         else if (floor > most)
             found(o->verdict, CHECK_CURSOR, o->book->log, op->done_ns, both, 2,
-                  "the cursor %s stood at %lu, when it was known to be at %lu",
+                  "cursor %s moved backward: it was %lu after it had reached %lu",
                   history_text(h, cursor), most, floor);
         else
             sweep_done(&sweep, op->done_ns, least > floor ? least : floor, both[0]);
@@ -112,7 +112,7 @@ static void cursor_check(struct owner *o, name_t cursor)
         if (!says(o, op, cursor, &least, &most) || most == UINT64_MAX || caused(o, op, most))
             continue;
         found(o->verdict, CHECK_CURSOR, o->book->log, op->done_ns, &witness, 1,
-              "the cursor %s stood at %lu, where nobody had put it",
+              "cursor %s was at %lu, a position that no client set",
               history_text(o->book->h, cursor), most);
     }
 }

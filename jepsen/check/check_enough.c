@@ -6,7 +6,8 @@ static void lacks(struct verdict *v, const char *what, uint64_t had, uint64_t as
 {
     judged(v, CHECK_ENOUGH, 1);
     if (had < asked)
-        found(v, CHECK_ENOUGH, 0, -1, NULL, 0, "%lu %s; a proof needs %lu", had, what, asked);
+        found(v, CHECK_ENOUGH, 0, -1, NULL, 0, "%lu %s; a conclusive run needs at least %lu", had,
+              what, asked);
 }
 
 /* Each kind of operation that was tried worked at least once. */
@@ -15,14 +16,14 @@ static void kinds(struct verdict *v)
     static const char *const names[OP_F_COUNT] = {[OP_SEND] = "sends",
                                                   [OP_HIST] = "reads",
                                                   [OP_FOLLOW] = "subscriptions",
-                                                  [OP_MARK] = "raised cursors",
-                                                  [OP_MARKS] = "cursors read",
-                                                  [OP_ADD] = "members added",
-                                                  [OP_KICK] = "members removed",
-                                                  [OP_SET] = "values set",
-                                                  [OP_GET] = "values read",
+                                                  [OP_MARK] = "cursor updates",
+                                                  [OP_MARKS] = "cursor reads",
+                                                  [OP_ADD] = "member additions",
+                                                  [OP_KICK] = "member removals",
+                                                  [OP_SET] = "value writes",
+                                                  [OP_GET] = "value reads",
                                                   [OP_ERASE] = "erasures",
-                                                  [OP_MEMBERS] = "lists of members"};
+                                                  [OP_MEMBERS] = "member list reads"};
     uint64_t tried[OP_F_COUNT] = {0}, worked[OP_F_COUNT] = {0};
     for (size_t i = 0; i < v->history->ops_count; i++) {
         const struct op *op = &v->history->ops[i];
@@ -51,20 +52,20 @@ void check_enough(struct verdict *verdict)
     for (size_t i = 0; i < h->faults_count; i++)
         faults += h->faults[i].begins;
     kinds(verdict);
-    lacks(verdict, "sends were acknowledged", sends, limits->sends);
+    lacks(verdict, "acknowledged sends", sends, limits->sends);
     lacks(verdict, "faults", faults, limits->faults);
-    lacks(verdict, "sends were of unknown outcome", unknown,
-          limits->faults == 0 ? 0 : limits->unknown);
-    lacks(verdict, "retries found done what nobody had been told of", verdict->retries,
+    lacks(verdict, "indeterminate sends", unknown, limits->faults == 0 ? 0 : limits->unknown);
+    lacks(verdict, "retries that found an unacknowledged send already stored", verdict->retries,
           limits->faults == 0 ? 0 : limits->retries);
-    lacks(verdict, "seconds had clients and a majority in reach: progress was not judged",
+    lacks(verdict, "seconds of load with a reachable majority, too few to check progress",
           verdict->seconds, limits->seconds);
     judged(verdict, CHECK_ENOUGH, 1);
     if (verdict->unread > 0)
         found(verdict, CHECK_ENOUGH, 0, -1, NULL, 0,
-              "%lu logs were not read after the run: what they kept is not known", verdict->unread);
-    lacks(verdict, "subscribers were followed to the end", verdict->followed, subscribed > 0);
+              "%lu logs were not read after the run, so they could not be checked for lost writes",
+              verdict->unread);
+    lacks(verdict, "subscribers that stayed until the end", verdict->followed, subscribed > 0);
     uint64_t seconds = last > first ? (uint64_t)(last - first) / 1000000000 : 0;
-    lacks(verdict, "sends a second were acknowledged", seconds == 0 ? sends : sends / seconds,
+    lacks(verdict, "acknowledged sends per second", seconds == 0 ? sends : sends / seconds,
           limits->rate);
 }

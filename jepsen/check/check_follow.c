@@ -76,12 +76,12 @@ static void record(struct following *f, struct connection *c, const struct push 
     judged(f->verdict, CHECK_FOLLOW, 1);
     if (c->ended)
         found(f->verdict, CHECK_FOLLOW, f->book->log, push->time_ns, both, 2,
-              "record %lu was pushed to %s after the end", push->seq,
+              "record %lu was pushed to %s after the subscription ended", push->seq,
               history_text(f->book->h, push->subscriber));
     else if (!fine)
         found(f->verdict, CHECK_FOLLOW, f->book->log, push->time_ns, both, 2,
-              "%s: record %lu was pushed to %s, where %lu came next",
-              push->seq < next ? "again" : "a gap", push->seq,
+              "%s: record %lu was pushed to %s, but record %lu was next",
+              push->seq < next ? "duplicate" : "gap", push->seq,
               history_text(f->book->h, push->subscriber), next);
     c->last = push->seq;
 }
@@ -94,11 +94,11 @@ static void mark(struct following *f, struct connection *c, const struct push *p
     c->marks = true;
     if (c->ended)
         found(f->verdict, CHECK_FOLLOW, f->book->log, push->time_ns, &witness, 1,
-              "a cursor of %s was pushed to %s after the end", history_text(f->book->h, push->user),
-              history_text(f->book->h, push->subscriber));
+              "a cursor of %s was pushed to %s after the subscription ended",
+              history_text(f->book->h, push->user), history_text(f->book->h, push->subscriber));
     if (before > push->seq + 1)
         found(f->verdict, CHECK_CURSOR, f->book->log, push->time_ns, &witness, 1,
-              "the cursor %s of %s was pushed as %lu after %lu",
+              "cursor %s of %s moved backward: %lu was pushed after %lu",
               history_text(f->book->h, push->cursor), history_text(f->book->h, push->user),
               push->seq, before - 1);
     map_put(&f->marks, key, push->seq + 1);
@@ -118,11 +118,11 @@ static void removed(struct following *f, const struct connection *c, const struc
     judged(f->verdict, CHECK_MEMBER, 1);
     if (removal == UINT64_MAX)
         found(f->verdict, CHECK_MEMBER, book->log, push->time_ns, both, 2,
-              "%s was told to be no member, and was one from record %lu on",
+              "%s was unsubscribed as a nonmember, but was a member from record %lu on",
               history_text(book->h, user), last);
     else if (removal > last && head != UNSAID && last >= head && removal - last <= KEPT_MAX)
         found(f->verdict, CHECK_FOLLOW, book->log, push->time_ns, both, 2,
-              "%s was removed by record %lu, and was told no more than record %lu",
+              "%s was removed by record %lu, but received records only up to %lu",
               history_text(book->h, push->subscriber), removal, last);
 }
 
@@ -183,7 +183,7 @@ static void latest_marks(struct following *f, const struct connection *c, int64_
         judged(f->verdict, CHECK_FOLLOW, 1);
         if (pushed < op->mark.value + 1)
             found(f->verdict, CHECK_FOLLOW, book->log, op->done_ns, both, 2,
-                  "%s was never told that a cursor of %s stands at %lu",
+                  "%s was never notified that a cursor of %s reached %lu",
                   history_text(book->h, c->follow->follow.subscriber),
                   history_text(book->h, op->user), op->mark.value);
     }
@@ -205,7 +205,7 @@ static void end(struct following *f, const struct connection *c, int64_t calm_ns
     judged(f->verdict, CHECK_FOLLOW, 1);
     if (next != 0 && next <= length)
         found(f->verdict, CHECK_FOLLOW, book->log, c->until_ns, &witness, 1,
-              "%s never got record %lu of %lu, though all was calm for %lu s",
+              "%s never received record %lu of %lu, even after %lu s without faults",
               history_text(book->h, c->follow->follow.subscriber), next, length,
               limits->catch_up_s * limits->patience);
     latest_marks(f, c, time_ns);

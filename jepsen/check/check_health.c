@@ -106,7 +106,9 @@ static void hidden_outages(struct view *view, const uint8_t *said, const char *t
         for (size_t s = 0; s < view->logs.seconds; s++)
             view->scratch[s] = view->logs.by_name[log][s] | said[s];
         int64_t at_ns = stretch_find(view, TRIED, SAID_GOOD, v->limits.recover_s);
-        if (at_ns >= 0) found(v, CHECK_HEALTH, log, at_ns, NULL, 0, "no write was taken, %s", text);
+        if (at_ns >= 0)
+            found(v, CHECK_HEALTH, log, at_ns, NULL, 0,
+                  "undetected outage: the log accepted no write %s", text);
     }
 }
 
@@ -121,7 +123,7 @@ static void ready_in_vain(struct view *view)
         int64_t at_ns = stretch_find(view, TRIED, SAID_GOOD, v->limits.without_s);
         if (at_ns >= 0)
             found(v, CHECK_HEALTH, 0, at_ns, NULL, 0,
-                  "%s was ready and took no write, while other front-ends did",
+                  "%s reported ready but accepted no write, while other front-ends did",
                   history_text(v->history, front));
     }
 }
@@ -138,7 +140,7 @@ static void all_unready(struct view *view)
     int64_t at_ns = stretch_find(view, SERVED, SAID_BAD, v->limits.recover_s);
     if (at_ns >= 0 && peak >= LOGS_MIN)
         found(v, CHECK_HEALTH, 0, at_ns, NULL, 0,
-              "no front-end was ready, while most logs took writes");
+              "no front-end reported ready, although most logs accepted writes");
 }
 
 /* Once the last fault is long over, each source must report good health at least once. Patience
@@ -162,7 +164,7 @@ static void false_alarms(struct verdict *v)
         map_put(&state, key, was == 0 ? BAD_ONCE : TOLD);
         if (was == BAD_ONCE)
             found(v, CHECK_HEALTH, 0, sample->time_ns, NULL, 0,
-                  "%.32s %.64s still complains long after the last fault: %s",
+                  "%.32s %.64s still reports a problem long after the last fault: %s",
                   history_text(h, sample->source), history_text(h, sample->node),
                   history_text(h, sample->text));
     }
@@ -186,7 +188,8 @@ void check_health(struct verdict *verdict)
                         .scratch = mem_zero(seconds)};
     view_fill(&view);
     judged(verdict, CHECK_HEALTH, h->healths_count);
-    hidden_outages(&view, view.status, "while status said healthy and all front-ends were ready");
+    hidden_outages(&view, view.status,
+                   "while status reported healthy and all front-ends were ready");
     hidden_outages(&view, view.alerts, "while no alert paged");
     ready_in_vain(&view);
     all_unready(&view);

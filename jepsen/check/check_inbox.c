@@ -43,7 +43,7 @@ static void differs(struct verdict *v, const struct book *book, const struct lis
 {
     if (told != is)
         found(v, CHECK_INBOX, book->log, v->history->end_ns, NULL, 0,
-              "the list of %s, told by %s, says %s %lu, where %lu is true",
+              "wrong inbox for %s on %s: %s is %lu, expected %lu",
               history_text(book->h, listing->user), history_text(book->h, listing->node), what,
               told, is);
 }
@@ -57,7 +57,7 @@ static void check(struct verdict *v, const struct book *book, const struct listi
     if (member == MEMBER_NO || listing->head != book->head) return;
     uint64_t least = read_least(book, listing->user);
     if (listing->read < least || listing->read > book->head) {
-        differs(v, book, listing, "read up to", listing->read, least);
+        differs(v, book, listing, "read position", listing->read, least);
         return;
     }
     differs(v, book, listing, "unread", listing->unread,

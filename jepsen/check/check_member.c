@@ -13,7 +13,8 @@ static void sent(struct verdict *v, const struct book *book, const struct op *op
     judged(v, CHECK_MEMBER, 1);
     if (book_member(book, op->user, seq - 1) == MEMBER_NO)
         found(v, CHECK_MEMBER, book->log, op->invoked_ns, &witness, 1,
-              "record %lu is by %s, who was no member then", seq, history_text(book->h, op->user));
+              "record %lu was sent by %s, who was not a member at the time", seq,
+              history_text(book->h, op->user));
 }
 
 static void read(struct verdict *v, const struct book *book, const struct op *op)
@@ -23,14 +24,14 @@ static void read(struct verdict *v, const struct book *book, const struct op *op
     judged(v, CHECK_MEMBER, 1);
     if (book_member(book, op->user, op->hist.head) == MEMBER_NO)
         found(v, CHECK_MEMBER, book->log, op->done_ns, &witness, 1,
-              "%s read the log at length %lu, and was no member then",
+              "%s read the log at length %lu, but was not a member at the time",
               history_text(book->h, op->user), op->hist.head);
     uint64_t first = op->hist.first, end = first + op->hist.entries_count;
     if (!book->open && first < end && book_member(book, op->user, first) != MEMBER_UNSAID &&
         book_member_from(book, op->user, false, first) < end)
         found(v, CHECK_MEMBER, book->log, op->done_ns, &witness, 1,
-              "%s was shown record %lu, and was no member then", history_text(book->h, op->user),
-              book_member_from(book, op->user, false, first));
+              "%s read record %lu, but was not a member when it was sent",
+              history_text(book->h, op->user), book_member_from(book, op->user, false, first));
 }
 
 static void pushed(struct verdict *v, const struct book *book, const struct push *push,
@@ -41,7 +42,7 @@ static void pushed(struct verdict *v, const struct book *book, const struct push
     if (book_member(book, follow->user, push->seq - 1) == MEMBER_NO &&
         book_member(book, follow->user, push->seq) == MEMBER_NO)
         found(v, CHECK_MEMBER, book->log, push->time_ns, both, 2,
-              "record %lu was pushed to %s, who was no member then", push->seq,
+              "record %lu was pushed to %s, who was not a member at the time", push->seq,
               history_text(book->h, follow->user));
 }
 

@@ -19,7 +19,8 @@ static void keys(struct verdict *v, const struct book *book)
         if (fact->known == SEEN && book_fact(book, first)->known != SEEN) continue;
         struct witness witness = op == NULL ? (struct witness){0} : witness_op(book->h, op);
         found(v, CHECK_ONCE, book->log, op == NULL ? -1 : op->invoked_ns, &witness, op != NULL,
-              "doubled: key %lu is record %lu and record %lu", fact->entry.key, first, fact->seq);
+              "duplicate write: key %lu is stored as both record %lu and record %lu",
+              fact->entry.key, first, fact->seq);
     }
     judged(v, CHECK_ONCE, book->facts_count);
 }
@@ -67,12 +68,14 @@ static void producers(struct verdict *v, const struct book *book)
         int64_t at = book->h->ops[b->op].invoked_ns;
         if (a->n == b->n)
             found(v, CHECK_ONCE, book->log, at, both, 2,
-                  "number %lu of %s is record %lu, and with other content record %lu", a->n,
-                  producer, a->seq, b->seq);
+                  "send number %lu of %s is stored as record %lu, and with different content as "
+                  "record %lu",
+                  a->n, producer, a->seq, b->seq);
         else
             found(v, CHECK_ONCE, book->log, at, both, 2,
-                  "swapped: number %lu of %s is record %lu, number %lu is record %lu", a->n,
-                  producer, a->seq, b->n, b->seq);
+                  "reordered writes: send number %lu of %s is record %lu, but number %lu is record "
+                  "%lu",
+                  a->n, producer, a->seq, b->n, b->seq);
     }
     free(list);
 }
@@ -115,8 +118,9 @@ static void together(struct verdict *v, const struct book *book, const struct op
     if ((there == send->entries_count && !apart) || !book_covers(book, first, op->invoked_ns))
         return;
     found(v, CHECK_WHOLE, book->log, op->invoked_ns, (struct witness[]){witness_op(book->h, op)}, 1,
-          "of %u records sent together, the first with key %lu, %s", send->entries_count,
-          send->entries[0].key, apart ? "some stand apart" : "only some stand in the log");
+          "a batch of %u records, starting with key %lu, was not atomic: %s", send->entries_count,
+          send->entries[0].key,
+          apart ? "its records are not consecutive" : "only some of its records are in the log");
 }
 
 static void whole(struct verdict *v, const struct book *book)
@@ -134,7 +138,8 @@ static void whole(struct verdict *v, const struct book *book)
         struct witness both[2] = {witness_op(book->h, op), {false, (uint32_t)(cut - 1)}};
         if (cut != 0)
             found(v, CHECK_WHOLE, book->log, op->done_ns, both, 2,
-                  "a read saw %lu records, and so a part of what was sent together", op->hist.head);
+                  "fractured read: a read saw %lu records, which includes only part of a batch",
+                  op->hist.head);
     }
     map_free(&inside);
 }

@@ -15,7 +15,7 @@ void check_online(struct verdict *verdict)
         if (shown->node == 0 || is == 0) continue;
         judged(verdict, CHECK_ONLINE, 1);
         if (is != 1 + (uint64_t)shown->online)
-            found(verdict, CHECK_ONLINE, 0, -1, NULL, 0, "%s is %s, and %s shows the opposite",
+            found(verdict, CHECK_ONLINE, 0, -1, NULL, 0, "%s is %s, but %s shows the opposite",
                   history_text(h, shown->user), is == 2 ? "online" : "offline",
                   history_text(h, shown->node));
     }

@@ -48,7 +48,7 @@ static void contradiction(struct ordering *o, enum check check, const struct op 
 {
     struct witness both[2] = {witness_op(o->book->h, op), o->sweep.witness};
     found(o->verdict, check, o->book->log, op->done_ns != 0 ? op->done_ns : op->invoked_ns, both,
-          o->sweep.witnessed ? 2 : 1, "%s, when the log was known to have %lu records", what,
+          o->sweep.witnessed ? 2 : 1, "%s, although the log already had %lu records", what,
           o->sweep.floor / 2);
 }
 
@@ -72,7 +72,8 @@ static void send(struct ordering *o, const struct op *op, uint64_t floor)
         return;
     }
     if (floor > 2 * seq) {
-        (void)snprintf(text, sizeof(text), "record %lu was only then sent", seq);
+        (void)snprintf(text, sizeof(text), "not linearizable: a send was stored as record %lu",
+                       seq);
         contradiction(o, CHECK_ORDER, op, text);
         return;
     }
@@ -80,7 +81,8 @@ static void send(struct ordering *o, const struct op *op, uint64_t floor)
     if (op->send.if_last != UNSAID && op->send.if_last != seq - 1)
         found(o->verdict, CHECK_VERSION, o->book->log, op->invoked_ns,
               (struct witness[]){witness_op(o->book->h, op)}, 1,
-              "record %lu was sent for a log of %lu records only", seq, op->send.if_last);
+              "record %lu was stored, but its send required a log of exactly %lu records", seq,
+              op->send.if_last);
     ends(o, op, 2 * seq);
 }
 
@@ -97,7 +99,7 @@ static void hist(struct ordering *o, const struct op *op, uint64_t floor)
         most = at_length(hist->from - 1);
     judged(o->verdict, CHECK_ORDER, 1);
     if (floor > most) {
-        (void)snprintf(text, sizeof(text), "stale: a read saw %lu records", most / 2);
+        (void)snprintf(text, sizeof(text), "stale read: a read saw %lu records", most / 2);
         contradiction(o, CHECK_ORDER, op, text);
         return;
     }
@@ -166,13 +168,14 @@ static void refused(struct ordering *o, const struct op *op, uint64_t floor)
     /* One that was sent before may be told again what was true then. */
     if (op->f == OP_SEND && book_first(o->book, op->send.entries[0].key) != NULL) return;
     if (op->why == WHY_DENIED && op->user != 0 && o->book->members_count > 0) {
-        member(o, op, floor / 2, op->user, false, "a member was refused as none");
+        member(o, op, floor / 2, op->user, false, "a member was denied access");
     } else if (op->why == WHY_MISMATCH && op->f == OP_SEND && op->send.if_last != UNSAID) {
         uint64_t length = floor / 2;
         if (length == op->send.if_last) length++;
         judged(o->verdict, CHECK_VERSION, 1);
         if (book_covers(o->book, length, op->done_ns) && length > o->book->head)
-            contradiction(o, CHECK_VERSION, op, "a send for just this length was refused");
+            contradiction(o, CHECK_VERSION, op,
+                          "a send that required the current length was rejected");
         else
             ends(o, op, at_length(length));
     }
@@ -193,12 +196,13 @@ static void step(struct ordering *o, const struct op *op)
         uint64_t least = at_length(op->follow.head);
         ends(o, op, least > floor ? least : floor);
     } else if (op->f == OP_MEMBERS && o->book->members_count > 0) {
-        member_at(o, op, as_told(o->book, op, floor / 2), "these were never the members");
+        member_at(o, op, as_told(o->book, op, floor / 2),
+                  "a read returned a member list that never existed");
     } else if ((op->f == OP_ADD || op->f == OP_KICK) && o->book->members_count > 0) {
         uint64_t from = op->member.seq > floor / 2 ? op->member.seq : floor / 2;
         member(o, op, from, op->member.who, op->f == OP_ADD,
-               op->f == OP_ADD ? "somebody was added and is no member"
-                               : "somebody was removed and is a member");
+               op->f == OP_ADD ? "a user was added but is not a member"
+                               : "a user was removed but is still a member");
     }
 }
 

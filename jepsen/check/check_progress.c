@@ -110,7 +110,8 @@ static void blame_text(const struct seconds *s, const struct history *h, char *o
     if (count > 0) qsort(blames, count, sizeof(*blames), by_seconds);
     out[0] = '\0';
     for (size_t i = 0; i < count && i < BLAMED_MAX && blames[i].seconds > 0 && used < room; i++)
-        used += (size_t)snprintf(out + used, room - used, "%s%.32s %lu", i == 0 ? "; while " : ", ",
+        used += (size_t)snprintf(out + used, room - used, "%s%.32s %lu",
+                                 i == 0 ? "; seconds by active fault: " : ", ",
                                  history_text(h, blames[i].name), blames[i].seconds);
     free(blames);
 }
@@ -144,7 +145,7 @@ void check_progress(struct verdict *verdict)
         blame_text(&s, h, blame, sizeof(blame));
         found(verdict, CHECK_PROGRESS, 0, first, NULL, 0,
               "nothing was acknowledged in %lu of %lu seconds in which clients could reach a "
-              "majority; at most %lu %% may be so%s",
+              "majority (limit: %lu%%)%s",
               idle, asked, most, blame);
     }
     free(s.flags);

@@ -35,11 +35,11 @@ static void final_check(struct verdict *v, const struct book *book, const struct
         if (fact == NULL) continue;
         if (!entry_agrees(&fact->entry, &final->entries[k]))
             found(v, CHECK_DENSE, book->log, final->time_ns, NULL, 0,
-                  "record %lu has key %lu on %s, and key %lu elsewhere", seq, final->entries[k].key,
+                  "record %lu has key %lu on %s, but key %lu elsewhere", seq, final->entries[k].key,
                   node, fact->entry.key);
         else if ((fact->entry.hash == 0) != erased)
             found(v, CHECK_DENSE, book->log, final->time_ns, NULL, 0,
-                  "record %lu %s erased on %s, and %s elsewhere", seq, erased ? "is" : "is not",
+                  "record %lu %s erased on %s, but %s elsewhere", seq, erased ? "is" : "is not",
                   node, erased ? "is not" : "is");
     }
     judged(v, CHECK_DENSE, final->entries_count);
@@ -56,7 +56,7 @@ static void dense(struct verdict *v, const struct book *book)
         const struct fact *fact = book_fact(book, seq);
         if (fact != NULL && fact->known == FOUND) continue;
         found(v, CHECK_DENSE, book->log, book->read_ns, NULL, 0,
-              "record %lu is missing from a log that goes from %lu to %lu", seq, book->first,
+              "gap: record %lu is missing from a log with records %lu to %lu", seq, book->first,
               book->head);
         break; /* One hole is told; it may be a million records wide. */
     }
@@ -75,8 +75,9 @@ static void times(struct verdict *v, const struct book *book)
         judged(v, CHECK_TIME, last != 0);
         if (now < before)
             found(v, CHECK_TIME, book->log, book->read_ns, NULL, 0,
-                  "record %lu is of %lu ms, and record %lu before it of %lu ms", seq, now, last,
-                  before);
+                  "time went backward: record %lu has timestamp %lu ms, but the earlier record %lu "
+                  "has %lu ms",
+                  seq, now, last, before);
         before = now;
         last = seq;
     }
@@ -104,13 +105,13 @@ static void shown(struct showing *s, uint64_t seq, const struct entry *entry, in
     map_put(&s->told, seq, 1);
     if (beyond)
         found(s->verdict, CHECK_SAME, s->book->log, time_ns, both, 1,
-              "record %lu (key %lu) was shown, and the log ends at %lu", seq, entry->key,
+              "a client saw record %lu (key %lu), but the log ends at %lu", seq, entry->key,
               s->book->head);
     else
         found(s->verdict, CHECK_SAME, s->book->log, time_ns, both,
               1 + teller(s->book, fact, &both[1]),
-              "record %lu was shown with key %lu hash %u, and has key %lu hash %u", seq, entry->key,
-              entry->hash, fact->entry.key, fact->entry.hash);
+              "a client saw record %lu with key %lu hash %u, but the log has key %lu hash %u", seq,
+              entry->key, entry->hash, fact->entry.key, fact->entry.hash);
 }
 
 /* The time of a record that the reader may see, as it was found; 0: not known. */
@@ -134,11 +135,11 @@ static void page_since(struct verdict *v, const struct book *book, const struct 
     }
     if (first_ms != 0 && first_ms < hist->since_ms)
         found(v, CHECK_SAME, book->log, op->done_ns, &who, 1,
-              "a read of what is since %lu ms began with record %lu of %lu ms", hist->since_ms,
-              hist->first, first_ms);
+              "a read of records since %lu ms began with record %lu, whose timestamp is %lu ms",
+              hist->since_ms, hist->first, first_ms);
     if (time_shown(book, op->user, before) >= hist->since_ms)
         found(v, CHECK_SAME, book->log, op->done_ns, &who, 1,
-              "a read of what is since %lu ms left out record %lu", hist->since_ms, before);
+              "a read of records since %lu ms omitted record %lu", hist->since_ms, before);
 }
 
 /* The reader may see the record: it is there, and they did not leave since. */
@@ -159,11 +160,12 @@ static void page_bounds(struct verdict *v, const struct book *book, const struct
     struct witness who = witness_op(book->h, op);
     if (hist->back) must = hist->to != 0 && hist->to < hist->head ? hist->to : hist->head;
     if (must != 0 && may_see(book, op, must) && (must < hist->first || must >= end))
-        found(v, CHECK_SAME, book->log, op->done_ns, &who, 1, "a read %s record %lu left it out",
-              hist->back ? "back from" : "around", must);
+        found(v, CHECK_SAME, book->log, op->done_ns, &who, 1,
+              "a read %s record %lu omitted that record", hist->back ? "backward from" : "around",
+              must);
     if (hist->to != 0 && end > hist->to + 1)
-        found(v, CHECK_SAME, book->log, op->done_ns, &who, 1, "a read up to record %lu gave %lu",
-              hist->to, end - 1);
+        found(v, CHECK_SAME, book->log, op->done_ns, &who, 1,
+              "a read up to record %lu returned record %lu", hist->to, end - 1);
 }
 
 /* A page has no hole at its beginning, and does not go beyond what the log was said to hold. */
@@ -178,16 +180,16 @@ static void page(struct verdict *v, const struct book *book, const struct op *op
         bool wanted = hist->from != 0 && (hist->to == 0 || hist->from <= hist->to);
         if (wanted && hist->head != UNSAID && hist->from <= hist->head)
             found(v, CHECK_SAME, book->log, op->done_ns, &who, 1,
-                  "a read from record %lu on gave none, and the log had %lu", hist->from,
-                  hist->head);
+                  "a read from record %lu returned nothing, but the log had %lu records",
+                  hist->from, hist->head);
         return;
     }
     if (hist->from != 0 && !book_may_begin(book, op->user, hist->from, hist->first))
         found(v, CHECK_SAME, book->log, op->done_ns, &who, 1,
-              "a read from record %lu on began with record %lu", hist->from, hist->first);
+              "a read from record %lu began with record %lu", hist->from, hist->first);
     if (hist->head != UNSAID && last > hist->head)
         found(v, CHECK_SAME, book->log, op->done_ns, &who, 1,
-              "a read gave record %lu, and said that the log has %lu", last, hist->head);
+              "a read returned record %lu, but reported a log length of %lu", last, hist->head);
 }
 
 static void same(struct verdict *v, const struct book *book)
@@ -227,7 +229,7 @@ static void unerased(struct verdict *v, const struct book *book, const struct ma
         if (shown != NULL) both[1] = witness_op(book->h, shown);
         if (from_ns > erasure->done_ns)
             found(v, CHECK_SAME, book->log, from_ns, both, 1 + (shown != NULL),
-                  "record %lu was shown after it was erased", first + k);
+                  "a client saw record %lu after it was erased", first + k);
     }
 }
 
@@ -264,14 +266,16 @@ static void acknowledged(struct verdict *v, const struct book *book, const struc
     const struct fact *fact = book_fact(book, told);
     if (seq != 0 && seq != told)
         found(v, CHECK_KEPT, book->log, op->done_ns, both, 1,
-              "key %lu was acknowledged as record %lu, and is record %lu", entry->key, told, seq);
+              "key %lu was acknowledged as record %lu, but is stored as record %lu", entry->key,
+              told, seq);
     else if (fact != NULL && !entry_agrees(&fact->entry, entry))
         found(v, CHECK_KEPT, book->log, op->done_ns, both, 1 + teller(book, fact, &both[1]),
-              "key %lu was acknowledged as record %lu, where key %lu stands", entry->key, told,
-              fact->entry.key);
+              "key %lu was acknowledged as record %lu, but that record has key %lu", entry->key,
+              told, fact->entry.key);
     else if ((fact == NULL || fact->known != FOUND) && book_covers(book, told, op->done_ns))
         found(v, CHECK_KEPT, book->log, op->done_ns, both, 1,
-              "lost: key %lu was acknowledged as record %lu, and the log (%lu to %lu) has it not",
+              "lost write: key %lu was acknowledged as record %lu, but is not in the log (%lu to "
+              "%lu)",
               entry->key, told, book->first, book->head);
 }
 
@@ -293,10 +297,11 @@ static void refused(struct verdict *v, const struct book *book, const struct op 
     judged(v, CHECK_HONEST, 1);
     if (seq != 0 && (uses_number(op) || book_first(book, entry->key) == NULL))
         found(v, CHECK_HONEST, book->log, op->done_ns, both, 1 + (told != 0),
-              "key %lu was refused as not done, and is record %lu", entry->key, seq);
+              "the send of key %lu definitely failed, but it is stored as record %lu", entry->key,
+              seq);
     else if (told != 0 && op->why == WHY_GAP && book->h->ops[told - 1].done_ns < op->invoked_ns)
         found(v, CHECK_HONEST, book->log, op->done_ns, both, 2,
-              "number %lu was said to be ahead of the last one, and was acknowledged before",
+              "send number %lu was rejected as a gap, but had already been acknowledged",
               op->send.n);
 }
 

@@ -24,7 +24,8 @@ static void leader(struct verdict *v, struct map *leaders, size_t i)
     judged(v, CHECK_LEADER, 1);
     if (first != NULL && first->leader != r->leader)
         found(v, CHECK_LEADER, 0, r->time_ns, NULL, 0,
-              "two leaders in term %lu of partition %u: %lu (told by %s) and %lu (told by %s)",
+              "two leaders in term %lu of partition %u: %lu (reported by %s) and %lu (reported by "
+              "%s)",
               r->term, r->part, first->leader, history_text(v->history, first->node), r->leader,
               history_text(v->history, r->node));
 }
@@ -68,8 +69,9 @@ static void hash(struct verdict *v, struct map *hashes, size_t i)
     judged(v, CHECK_HASH, first != NULL);
     if (first != NULL && first->hash != r->hash)
         found(v, CHECK_HASH, 0, r->time_ns, NULL, 0,
-              "partition %u after entry %lu has history %016lx on %s and %016lx on %s", r->part,
-              r->index, first->hash, history_text(v->history, first->node), r->hash,
+              "replicas diverged: partition %u at index %lu has history hash %016lx on %s but "
+              "%016lx on %s",
+              r->part, r->index, first->hash, history_text(v->history, first->node), r->hash,
               history_text(v->history, r->node));
 }
 
@@ -82,7 +84,7 @@ static void stopped(struct verdict *v, struct map *lasts, size_t i)
     map_put(lasts, key, i + 1);
     if (r->stopped)
         found(v, CHECK_WORKS, 0, r->time_ns, NULL, 0,
-              "%s has stopped serving partition %u, and nothing took its place",
+              "%s stopped serving partition %u and was never replaced",
               history_text(v->history, r->node), r->part);
 }
 

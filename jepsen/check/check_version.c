@@ -84,15 +84,17 @@ static void chain(struct verdict *v, const struct value *value)
         struct witness both[2] = {witness_op(v->history, b->op), witness_op(v->history, a->op)};
         name_t log = value->book->log;
         if (a->version == b->version)
-            found(v, CHECK_VERSION, log, b->op->invoked_ns, both, 2, "two sets made version %lu",
-                  a->version);
+            found(v, CHECK_VERSION, log, b->op->invoked_ns, both, 2,
+                  "two writes both created version %lu", a->version);
         else if (asked != UNSAID && asked < a->version)
             found(v, CHECK_VERSION, log, b->op->invoked_ns, both, 2,
-                  "lost update: version %lu was made for version %lu, when there was %lu",
+                  "lost update: version %lu was written over expected version %lu, but the current "
+                  "one was %lu",
                   b->version, asked, a->version);
         else if (asked != UNSAID && asked > a->version && value->unseen == 0)
             found(v, CHECK_VERSION, log, b->op->invoked_ns, both, 1,
-                  "version %lu was made for version %lu, which nobody made", b->version, asked);
+                  "version %lu was written over expected version %lu, which never existed",
+                  b->version, asked);
     }
 }
 
@@ -105,19 +107,20 @@ static void observed(struct verdict *v, const struct value *value, const struct 
     name_t log = value->book->log;
     if (op->f == OP_SET && told->version == told->if_version)
         found(v, CHECK_VERSION, log, op->done_ns, both, 1,
-              "a set for version %lu was refused, since there was version %lu", told->if_version,
-              told->version);
+              "a compare-and-set that expected version %lu was rejected, although the version was "
+              "%lu",
+              told->if_version, told->version);
     if (op->f != OP_GET) return;
     if (place != 0) {
         const struct op *set = value->made[place - 1].op;
         both[1] = witness_op(v->history, set);
         if (set->setting.value != told->value)
             found(v, CHECK_VERSION, log, op->done_ns, both, 2,
-                  "version %lu was read as value %u, and was set to %u", told->version, told->value,
-                  set->setting.value);
+                  "version %lu was read as value %u, but was written as %u", told->version,
+                  told->value, set->setting.value);
     } else if (value->made_count > 0 && told->version > value->made[0].version) {
         found(v, CHECK_VERSION, log, op->done_ns, both, 1,
-              "version %lu was read, which nobody made", told->version);
+              "a read returned version %lu, which was never written", told->version);
     }
 }
 
@@ -135,8 +138,8 @@ static void ordered(struct verdict *v, const struct value *value)
         if (!makes) observed(v, value, op);
         if (floor > position)
             found(v, CHECK_VERSION, value->book->log, op->invoked_ns, both, 2,
-                  "version %lu was %s, when there was known to be version %lu", version,
-                  makes ? "made" : "told", floor / 2);
+                  "not linearizable: version %lu was %s, although version %lu already existed",
+                  version, makes ? "written" : "read", floor / 2);
         else if (op->outcome == OP_OK || op->outcome == OP_FAIL)
             sweep_done(&sweep, op->done_ns, position, both[0]);
     }

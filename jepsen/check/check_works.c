@@ -132,8 +132,8 @@ static void log_takes(struct verdict *v, const struct book *book, const struct a
         if (!late || next == told) continue;
         told = next;
         found(v, CHECK_WORKS, book->log, op->invoked_ns, &witness, 1,
-              "no write was taken for %ld ms, though %s", (until_ns - op->invoked_ns) / 1000000,
-              condition->text);
+              "the log accepted no write for %ld ms, although %s",
+              (until_ns - op->invoked_ns) / 1000000, condition->text);
     }
     free(list);
 }
@@ -150,18 +150,18 @@ static void unread(struct verdict *v, const struct book *book)
     }
     if (book->why == WHY_NONE) return;
     found(v, CHECK_WORKS, book->log, v->history->end_ns, NULL, 0,
-          "the log could not be read after the run: nobody leads it, or answers");
+          "the log could not be read after the run: it has no leader, or no node responds");
 }
 
 void check_log_works(struct verdict *verdict, const struct book *book)
 {
     struct answers answers = answers_of(book);
     const struct condition conditions[] = {
-        {verdict->limits.recover_s, "there was no fault", true, NULL},
-        {verdict->limits.without_s, "a majority was in reach", false, NULL},
+        {verdict->limits.recover_s, "no fault was active", true, NULL},
+        {verdict->limits.without_s, "a majority was reachable", false, NULL},
         {5, "a majority was up, with syncs of 250 ms", false, "slowkill"},
         {5, "only one port of one node was blocked", false, "firewall"},
-        {30, "a majority was up, and only slow", false, "crawl"},
+        {30, "a majority was up and merely slow", false, "crawl"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(conditions); i++)
         log_takes(verdict, book, &answers, &conditions[i]);
@@ -176,6 +176,6 @@ void check_works(struct verdict *verdict)
         const struct trouble *trouble = &h->troubles[i];
         found(verdict, CHECK_WORKS, 0, trouble->time_ns, NULL, 0, "%s%s%s",
               history_text(h, trouble->node),
-              trouble->node == 0 ? "" : " ended badly: ", history_text(h, trouble->text));
+              trouble->node == 0 ? "" : " failed: ", history_text(h, trouble->text));
     }
 }

@@ -27,29 +27,28 @@ static void describe_op(const struct history *h, const struct op *op, struct buf
             break;
         case OP_HIST:
             if (op->hist.since_ms != 0)
-                put(out, "read what is since %lu ms", op->hist.since_ms);
+                put(out, "read since %lu ms", op->hist.since_ms);
             else if (op->hist.around != 0)
                 put(out, "read around %lu", op->hist.around);
             else if (op->hist.back)
-                put(out, "read backwards");
+                put(out, "read backward");
             else
-                put(out, "read from %lu on", op->hist.from);
+                put(out, "read from %lu", op->hist.from);
             if (op->hist.to != 0) put(out, " up to %lu", op->hist.to);
             break;
         case OP_FOLLOW:
             put(out, "subscribe %s, connection %u, ", history_text(h, op->follow.subscriber),
                 op->follow.connection);
             if (op->follow.from == UNSAID)
-                put(out, "from the end on");
+                put(out, "from the end");
             else
-                put(out, "behind record %lu", op->follow.from);
+                put(out, "after record %lu", op->follow.from);
             break;
         case OP_MARK:
-            put(out, "raise the cursor %s to %lu", history_text(h, op->mark.cursor),
-                op->mark.value);
+            put(out, "advance cursor %s to %lu", history_text(h, op->mark.cursor), op->mark.value);
             break;
         case OP_MARKS:
-            put(out, "ask for the cursor %s", history_text(h, op->mark.cursor));
+            put(out, "read cursor %s", history_text(h, op->mark.cursor));
             break;
         case OP_ADD:
         case OP_KICK:
@@ -64,20 +63,20 @@ static void describe_op(const struct history *h, const struct op *op, struct buf
             put(out, "read %s", history_text(h, op->setting.key));
             break;
         case OP_MEMBERS:
-            put(out, "ask who is a member");
-            if (op->members.after != 0) put(out, " behind %s", history_text(h, op->members.after));
+            put(out, "list members");
+            if (op->members.after != 0) put(out, " after %s", history_text(h, op->members.after));
             break;
         default:
             put(out, "erase record %lu", op->erase.seq);
     }
     if (op->user != 0) put(out, ", by %s", who);
-    if (op->node != 0) put(out, " at %s", history_text(h, op->node));
+    if (op->node != 0) put(out, " on %s", history_text(h, op->node));
 }
 
 static void put_told(struct buf *out, const char *what, uint64_t value)
 {
     if (value == UNSAID)
-        put(out, "done");
+        put(out, "ok");
     else
         put(out, "%s %lu", what, value);
 }
@@ -87,25 +86,26 @@ static void describe_members(const struct history *h, const struct op_members *m
                              struct buf *out)
 {
     enum { TOLD_MAX = 3 };
-    if (members->who_count == 0) put(out, "nobody");
+    if (members->who_count == 0) put(out, "none");
     for (uint32_t i = 0; i < members->who_count && i < TOLD_MAX; i++)
         put(out, "%s%s", i == 0 ? "" : ", ", history_text(h, (name_t)members->who[i].key));
-    if (members->who_count > TOLD_MAX) put(out, " ... %u in all", members->who_count);
+    if (members->who_count > TOLD_MAX) put(out, " ... %u in total", members->who_count);
     if (members->more) put(out, " and others");
 }
 
 static void describe_answer(const struct history *h, const struct op *op, struct buf *out)
 {
-    if (op->f == OP_SEND) put(out, "record %lu%s", op->send.seq, op->send.dup ? " (again)" : "");
+    if (op->f == OP_SEND)
+        put(out, "record %lu%s", op->send.seq, op->send.dup ? " (duplicate)" : "");
     if (op->f == OP_HIST) {
         put(out, "%u records", op->hist.entries_count);
-        if (op->hist.entries_count > 0) put(out, " from %lu on", op->hist.first);
+        if (op->hist.entries_count > 0) put(out, " from %lu", op->hist.first);
         if (op->hist.head != UNSAID) put(out, " of %lu", op->hist.head);
     }
-    if (op->f == OP_FOLLOW) put_told(out, "the log has", op->follow.head);
+    if (op->f == OP_FOLLOW) put_told(out, "log length", op->follow.head);
     if (op->f == OP_MARK || op->f == OP_MARKS) put_told(out, "at", op->mark.result);
     if (op->f == OP_ADD || op->f == OP_KICK) put(out, "record %lu", op->member.seq);
-    if (op->f == OP_ERASE) put(out, "done");
+    if (op->f == OP_ERASE) put(out, "ok");
     if (op->f == OP_MEMBERS) describe_members(h, &op->members, out);
     if (op->f == OP_GET) put(out, "%u, ", op->setting.value);
     if (op->f == OP_SET || op->f == OP_GET) put_told(out, "version", op->setting.version);
@@ -116,7 +116,7 @@ void witness_describe(const struct history *h, struct witness witness, struct bu
     if (witness.push) {
         const struct push *push = &h->pushes[witness.place];
         put(out, "%.6f s: %s %lu pushed to %s on connection %u", (double)push->time_ns / 1e9,
-            push->what == PUSH_RECORD ? "record" : "mark", push->seq,
+            push->what == PUSH_RECORD ? "record" : "cursor", push->seq,
             history_text(h, push->subscriber), push->connection);
         return;
     }
@@ -124,14 +124,14 @@ void witness_describe(const struct history *h, struct witness witness, struct bu
     put(out, "%.6f s: ", (double)op->invoked_ns / 1e9);
     describe_op(h, op, out);
     if (op->outcome == OP_OPEN) {
-        put(out, ": never answered");
+        put(out, ": no response");
         return;
     }
     put(out, "; %.6f s: ", (double)op->done_ns / 1e9);
     if (op->outcome == OP_OK)
         describe_answer(h, op, out);
     else
-        put(out, "%s (%s)", op->outcome == OP_FAIL ? "refused" : "outcome unknown",
+        put(out, "%s (%s)", op->outcome == OP_FAIL ? "failed" : "outcome unknown",
             history_why(op->why));
 }
 
@@ -153,16 +153,18 @@ static void finding_print(const struct verdict *verdict, const struct finding *f
 
 void verdict_print(const struct verdict *verdict, FILE *out)
 {
-    static const char *const endings[] = {"all of it held", "too little was proved", "VIOLATED"};
+    static const char *const endings[] = {"all checks passed", "inconclusive: too little happened",
+                                          "VIOLATED"};
     for (int i = 0; i < CHECK_COUNT; i++) {
         uint64_t judged = verdict->checks[i].judged, found = verdict->checks[i].found;
         if (judged == 0 && found == 0)
-            (void)fprintf(out, "%-8s -        not judged: the run had too little of the kind\n",
+            (void)fprintf(out,
+                          "%-8s -        not checked: the history has too few such operations\n",
                           check_rows[i].name);
         else
-            (void)fprintf(out, "%-8s %-8s %10lu judged, %lu found: %s\n", check_rows[i].name,
-                          found == 0          ? "held"
-                          : i == CHECK_ENOUGH ? "lacking"
+            (void)fprintf(out, "%-8s %-8s %10lu checked, %lu found: %s\n", check_rows[i].name,
+                          found == 0          ? "passed"
+                          : i == CHECK_ENOUGH ? "too few"
                                               : "VIOLATED",
                           judged, found, check_rows[i].text);
     }

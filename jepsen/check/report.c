@@ -21,19 +21,20 @@ extern const char report_page[];
 #define DATA_MARK "@DATA@"
 
 static const char *const GUARANTEES[GUARANTEES_COUNT][2] = {
-    [1] = {"G1", "Records of a log are dense, immutable and the same on every replica"},
-    [2] = {"G2", "What was acknowledged is kept"},
+    [1] = {"G1",
+           "Logs have no gaps, and their records are immutable and identical on every replica"},
+    [2] = {"G2", "Acknowledged writes are never lost"},
     [3] = {"G3", "Transactions and reads of one log are linearizable"},
-    [4] = {"G4", "What is sent twice is stored once, in the order in which it was sent"},
+    [4] = {"G4", "A retried send is stored once, and in the order in which it was sent"},
     [5] = {"G5", "A subscriber gets every record once, in order, without a gap"},
-    [6] = {"G6", "A check that holds at commit is the truth at commit"},
-    [7] = {"G7", "Cursors never move back"},
+    [6] = {"G6", "Conditions are evaluated atomically with the commit"},
+    [7] = {"G7", "Cursors never move backward"},
     [8] = {"G8", "Erased payloads are gone from every file (not checked from histories)"},
     [9] = {"G9", "Replicas at the same index have the same history"},
     [10] = {"G10",
             "Damage on disk is detected and never served (checked in runs with the corrupt fault)"},
     [11] = {"G11", "A request that cannot be carried out is rejected and has no effect"},
-    [12] = {"G13", "Writes go on whenever a majority of the nodes is up, even if it is slow"},
+    [12] = {"G13", "Writes succeed whenever a majority of the nodes is up, even if it is slow"},
     [13] = {"Presence", "Presence is correct once the cluster is quiet (best effort)"},
 };
 
@@ -96,11 +97,11 @@ static void put_verdict(json_t *data, const struct verdict *v)
     static const struct {
         const char *state, *title, *summary;
     } ENDINGS[] = {
-        {"held", "Everything held",
+        {"held", "All checks passed",
          "The responses that clients received are consistent with every guarantee."},
-        {"little", "Too little was proved",
+        {"little", "Inconclusive",
          "No guarantee was violated, but the run was not demanding enough to be conclusive."},
-        {"broken", "A promise was broken",
+        {"broken", "A guarantee was violated",
          "The cluster gave its clients contradictory responses, or none at all. The evidence is "
          "below."},
     };

@@ -238,7 +238,8 @@ static bool line_silent(struct line *line, uint64_t now_ms)
     uint64_t waited_ms = now_ms - line->asks[0]->asked_ms;
     if (!line_lively(line, now_ms)) return waited_ms > ANSWER_MS;
     if (waited_ms <= NEVER_MS) return false;
-    load_trouble(line->device->load, "%s does not answer request %llu of %s, but others",
+    load_trouble(line->device->load,
+                 "%s never answered request %llu of %s, although it answers others",
                  history_text(line->device->load->history, line->asks[0]->front),
                  (unsigned long long)line->asks[0]->i, line->device->user);
     return true;

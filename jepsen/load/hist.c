@@ -102,7 +102,7 @@ static void *hist_begin(struct load *load, struct rooms *rooms)
 
 const struct workload WORKLOAD_HIST = {
     .name = "hist",
-    .help = "pages of a chat, old and new, while others write to it",
+    .help = "clients page through a chat's history while others write to it",
     .talks = true,
     .begin = hist_begin,
     .stop = crowd_stop,

@@ -165,7 +165,7 @@ enum op_outcome load_refusal(struct load *load, json_t *err, enum op_why *why)
         return ROWS[i].outcome;
     }
     char *text = json_dumps(err, JSON_COMPACT);
-    load_trouble(load, "a refusal that nothing here explains: %s", text == NULL ? "" : text);
+    load_trouble(load, "unexpected error response: %s", text == NULL ? "" : text);
     free(text);
     *why = WHY_OTHER;
     return OP_INFO;

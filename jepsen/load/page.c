@@ -31,8 +31,7 @@ void page_take(struct load *load, json_t *ok, struct page *out)
         struct entry entry = event_take(ev, &seq);
         if (out->entries_count == 0) out->first = seq;
         if (seq != out->first + out->entries_count) {
-            load_trouble(load, "hist: event %llu stands where %llu belongs",
-                         (unsigned long long)seq,
+            load_trouble(load, "hist: got event %llu, expected event %llu", (unsigned long long)seq,
                          (unsigned long long)(out->first + out->entries_count));
             return;
         }

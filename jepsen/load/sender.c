@@ -172,9 +172,11 @@ static void attempt_err(struct attempt *attempt, json_t *err)
     if (attempt->kind == ATTEMPT_AGAIN || attempt->kind == ATTEMPT_REUSED) return;
     if (used && is_open(sender, attempt->n)) {
         if (why == WHY_REUSED && !message_of(sender, attempt->n)->voided)
-            load_trouble(sender->load, "%s: number %llu is said to hold other content",
-                         history_text(sender->load->history, sender->producer),
-                         (unsigned long long)attempt->n);
+            load_trouble(
+                sender->load,
+                "%s: send number %llu was wrongly rejected as reused with different content",
+                history_text(sender->load->history, sender->producer),
+                (unsigned long long)attempt->n);
         message_decided(sender, attempt->n);
         /* Refused once, refused for ever: also when it is for no length in particular. */
         if (why == WHY_MISMATCH) (void)say_attempt(sender, ATTEMPT_AGAIN, attempt->n);

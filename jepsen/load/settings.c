@@ -105,7 +105,7 @@ static void settings_end(void *work)
 
 const struct workload WORKLOAD_SETTINGS = {
     .name = "settings",
-    .help = "a title changed on several devices, compare and set",
+    .help = "several devices change a chat's title with compare-and-set",
     .begin = settings_begin,
     .stop = settings_stop,
     .settled = settings_settled,

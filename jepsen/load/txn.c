@@ -93,8 +93,9 @@ static void txn_decided(struct producer *p, const struct outcome *outcome)
     /* A number's outcome is the first one: it may be of a time before this attempt. */
     if (outcome->status != 0) why = p->attempts == 1 ? WHY_MISMATCH : WHY_OTHER;
     if (outcome->status != 0 && outcome->status != ERR_REJECTED)
-        load_trouble(p->load, "%s: number %llu of a producer that leaves out none: %s", p->name,
-                     (unsigned long long)p->n, err_text(outcome->status));
+        load_trouble(p->load,
+                     "%s: send number %llu failed, although the producer skips no numbers: %s",
+                     p->name, (unsigned long long)p->n, err_text(outcome->status));
     if (told == OP_OK) p->load->counts.txns_ok++;
     load_op_done(p->load, &p->op, told, why);
     p->attempts = 0;
@@ -316,7 +317,7 @@ static void txn_end(void *work)
 
 const struct workload WORKLOAD_TXN = {
     .name = "txn",
-    .help = "the log store itself: several records at once, checks, reads",
+    .help = "batches, conditional writes and reads, directly on the log store",
     .begin = txn_begin,
     .stop = txn_stop,
     .settled = txn_settled,

@@ -38,7 +38,7 @@ int disks_enter(char why[RIG_WHY_BYTES])
 {
     if (unshare(CLONE_NEWNS) == 0 && mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0)
         return 0;
-    snprintf(why, RIG_WHY_BYTES, "a mount namespace: %s", strerror(errno));
+    snprintf(why, RIG_WHY_BYTES, "cannot create a mount namespace: %s", strerror(errno));
     return err_from_errno(errno);
 }
 
@@ -98,7 +98,7 @@ static int loop_open(struct disk *disk, char why[RIG_WHY_BYTES])
     if (file >= 0) close(file);
     disk->loop_fd = fd;
     if (fd >= 0) return 0;
-    snprintf(why, RIG_WHY_BYTES, "a loop device: %s", strerror(number));
+    snprintf(why, RIG_WHY_BYTES, "cannot set up a loop device: %s", strerror(number));
     return err_from_errno(number);
 }
 
@@ -137,7 +137,7 @@ static int disk_mount(struct disk *disk, char why[RIG_WHY_BYTES])
         disk->mounted = true;
         return 0;
     }
-    snprintf(why, RIG_WHY_BYTES, "mount %.300s: %s", disk->path, strerror(errno));
+    snprintf(why, RIG_WHY_BYTES, "cannot mount %.300s: %s", disk->path, strerror(errno));
     return ERR_CORRUPT;
 }
 

@@ -178,7 +178,7 @@ static void *commands_run(void *arg)
 static int mounts_leave(void)
 {
     if (unshare(CLONE_NEWNS) == 0 && umount2("/", MNT_DETACH) == 0) return 0;
-    perror("leaving the mounts");
+    perror("cannot detach from the inherited mounts");
     return -1;
 }
 
@@ -208,7 +208,7 @@ int main(int argc, char **argv)
     struct fuse_args args = FUSE_ARGS_INIT(1, names);
     size_t bytes = argc == 4 ? (size_t)strtoull(argv[3], NULL, 10) : 0;
     if (bytes == 0 || bytes % SECTOR != 0) {
-        fprintf(stderr, "usage: parley-disk FOLDER IMAGE BYTES (the harness runs it)\n");
+        fprintf(stderr, "usage: parley-disk FOLDER IMAGE BYTES (started by parley-jepsen)\n");
         return 2;
     }
     struct disk_state *disk = disk_open_image(argv[2], bytes);

@@ -72,7 +72,8 @@ static const char *lack_text(unsigned lacks)
 {
     if (lacks & RIG_CAN_FRONTS) return "front-ends";
     if (lacks & RIG_CAN_MAJORITY) return "three nodes";
-    return lacks & RIG_CAN_LINKS ? "a network that can be cut" : "root, FUSE and mkfs.ext4";
+    return lacks & RIG_CAN_LINKS ? "a virtual network that can be partitioned"
+                                 : "root, FUSE and mkfs.ext4";
 }
 
 static int choose_one(struct slice name, unsigned can, uint32_t *chosen, char why[RIG_WHY_BYTES])
@@ -104,7 +105,7 @@ static uint32_t choose_all(unsigned can, char why[RIG_WHY_BYTES])
             chosen |= (uint32_t)1 << i;
         else
             len += snprintf(why + len, RIG_WHY_BYTES - (size_t)len, "%s%s needs %s",
-                            len == 0 ? "left out: " : ", ", kinds[i].name, lack_text(lacks));
+                            len == 0 ? "skipped: " : ", ", kinds[i].name, lack_text(lacks));
     }
     return chosen;
 }

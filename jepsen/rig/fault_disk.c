@@ -111,7 +111,7 @@ int fault_eio(struct rig *rig, const struct blow *fault, struct fault_hit *hit)
     if (__atomic_exchange_n(fail, 0, __ATOMIC_RELAXED) != 0)
         return ERR_BUSY; /* It wrote nothing to its log. */
     pthread_mutex_lock(&rig->mutex);
-    rig_note(rig, who, "went on after an fdatasync of its log had failed");
+    rig_note(rig, who, "kept running after an fdatasync of its log failed");
     pthread_mutex_unlock(&rig->mutex);
     return 0;
 }

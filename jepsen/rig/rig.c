@@ -157,12 +157,13 @@ static int folder_open(struct rig *rig, char why[RIG_WHY_BYTES])
     char path[RIG_PATH_BYTES];
     snprintf(path, sizeof(path), "%s/%s", rig->dir, MARK);
     if (access(path, F_OK) == 0 && !rig_empty(rig->dir)) {
-        snprintf(why, RIG_WHY_BYTES, "%s: what an earlier run left cannot be removed: %s", rig->dir,
+        snprintf(why, RIG_WHY_BYTES, "%s: cannot remove the files of an earlier run: %s", rig->dir,
                  strerror(errno));
         return ERR_EXISTS;
     }
     if (!folder_empty(rig->dir)) {
-        snprintf(why, RIG_WHY_BYTES, "%s holds files that no run of the harness made", rig->dir);
+        snprintf(why, RIG_WHY_BYTES, "%s contains files that parley-jepsen did not create",
+                 rig->dir);
         return ERR_EXISTS;
     }
     int err = mkdir(rig->dir, 0755) == 0 || errno == EEXIST ? 0 : err_from_errno(errno);
@@ -234,7 +235,7 @@ static int cluster_form(struct rig *rig, char why[RIG_WHY_BYTES])
     if (rig_tool(rig, "parley", args, FORM_MS) == 0) return 0;
     snprintf(log, sizeof(log), "%s/tools.log", rig->dir);
     rig_last_line(log, line);
-    snprintf(why, RIG_WHY_BYTES, "no cluster could be formed: %s", line);
+    snprintf(why, RIG_WHY_BYTES, "cannot bootstrap the cluster: %s", line);
     return ERR_IO;
 }
 
@@ -264,7 +265,7 @@ struct choice {
 static int choose(const char *option, const char *asked, const struct choice *choices, size_t count,
                   int *value, char why[RIG_WHY_BYTES])
 {
-    int len = snprintf(why, RIG_WHY_BYTES, "--%s is one of", option);
+    int len = snprintf(why, RIG_WHY_BYTES, "--%s must be one of", option);
     for (size_t i = 0; i < count; i++) {
         const struct choice *c = &choices[i];
         len += snprintf(why + len, RIG_WHY_BYTES - (size_t)len, " %s", c->name);
@@ -307,7 +308,7 @@ int rig_create(const struct rig_config *config, struct rig **out, char why[RIG_W
     CHECK(config->nodes >= 1 && config->nodes <= NODES_MAX && config->nodes % 2 == 1);
     CHECK(config->fronts <= RIG_FRONTS_MAX && config->dir[0] == '/');
     if (strlen(config->dir) >= RIG_DIR_BYTES_MAX) {
-        snprintf(why, RIG_WHY_BYTES, "the folder's path is longer than %d bytes",
+        snprintf(why, RIG_WHY_BYTES, "the directory's path is longer than %d bytes",
                  RIG_DIR_BYTES_MAX - 1);
         return ERR_TOO_BIG;
     }

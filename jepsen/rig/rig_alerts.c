@@ -71,7 +71,7 @@ static int prometheus_start(struct rig *rig, struct env_address at, char why[RIG
     if (err == 0) return 0;
     char line[RIG_WHY_BYTES / 2];
     rig_last_line(log, line);
-    snprintf(why, RIG_WHY_BYTES, "prometheus does not start: %s", line);
+    snprintf(why, RIG_WHY_BYTES, "cannot start Prometheus: %s", line);
     return err;
 }
 

@@ -45,7 +45,7 @@ static int tree_copy(const char *from, const char *to, char why[RIG_WHY_BYTES])
     int number = errno;
     (void)fts_close(tree);
     if (good) return 0;
-    snprintf(why, RIG_WHY_BYTES, "%.200s: not copied: %s", from, strerror(number));
+    snprintf(why, RIG_WHY_BYTES, "cannot copy %.200s: %s", from, strerror(number));
     return ERR_IO;
 }
 
@@ -65,7 +65,7 @@ static int take_back_surely(struct rig *rig, unsigned who, char why[RIG_WHY_BYTE
         if (err != 0) return err;
         if (rig_settled(rig, rig_all_nodes(rig), SETTLE_MS)) return 0;
     }
-    snprintf(why, RIG_WHY_BYTES, "it does not follow the others");
+    snprintf(why, RIG_WHY_BYTES, "the node did not catch up with the others");
     return ERR_TIMEOUT;
 }
 
@@ -76,7 +76,7 @@ static int disk_sync(const char *dir, char why[RIG_WHY_BYTES])
     bool good = fd >= 0 && syncfs(fd) == 0;
     if (fd >= 0) close(fd);
     if (good) return 0;
-    snprintf(why, RIG_WHY_BYTES, "%.200s: not synced", dir);
+    snprintf(why, RIG_WHY_BYTES, "cannot sync %.200s", dir);
     return ERR_IO;
 }
 
@@ -106,7 +106,7 @@ int rig_copy_start(struct rig *rig, unsigned who, char why[RIG_WHY_BYTES])
     char kept[RIG_PATH_BYTES];
     snprintf(kept, sizeof(kept), "%s/kept", rig->dir);
     int err = rig_logd_start(rig, who, kept, RIG_PORT_COPY, &rig->copy);
-    if (err != 0) snprintf(why, RIG_WHY_BYTES, "the copy cannot be started: %s", err_text(err));
+    if (err != 0) snprintf(why, RIG_WHY_BYTES, "cannot start the copy: %s", err_text(err));
     return err;
 }
 

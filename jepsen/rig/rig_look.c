@@ -24,7 +24,7 @@ enum {
 void rig_last_line(const char *path, char out[RIG_WHY_BYTES / 2])
 {
     char line[RIG_WHY_BYTES / 2];
-    snprintf(out, RIG_WHY_BYTES / 2, "it said nothing");
+    snprintf(out, RIG_WHY_BYTES / 2, "no output");
     FILE *file = fopen(path, "re");
     if (file == NULL) return;
     while (fgets(line, sizeof(line), file) != NULL) {
@@ -244,7 +244,7 @@ void rig_log_scan(struct rig *rig, unsigned who)
         if (line[len - 1] != '\n' && len < sizeof(line) - 1) break; /* Not written to its end. */
         line[strcspn(line, "\n")] = '\0';
         if (line_is_trouble(line, p->forgiven) && p->log_told < TROUBLES_MAX) {
-            rig_note(rig, who, "its log says: %s", line);
+            rig_note(rig, who, "logged an error: %s", line);
             p->log_told++;
         }
         p->log_scanned = ftell(file);

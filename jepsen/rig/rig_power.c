@@ -74,7 +74,7 @@ int rig_take_back(struct rig *rig, unsigned who, char why[RIG_WHY_BYTES])
         if (rig_tool(rig, "parley", args, REPLACE_MS) == 0) return 0;
     snprintf(log, sizeof(log), "%s/tools.log", rig->dir);
     rig_last_line(log, line);
-    snprintf(why, RIG_WHY_BYTES, "the cluster does not take it back: %s", line);
+    snprintf(why, RIG_WHY_BYTES, "the node could not rejoin the cluster: %s", line);
     return ERR_TIMEOUT;
 }
 

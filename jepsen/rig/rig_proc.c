@@ -89,7 +89,8 @@ static void note_end(struct rig *rig, unsigned who, int status, int asked)
     if (rig->procs[who].forgiven) return;
     if (asked == SIGKILL && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) return;
     if (asked != 0 && WIFEXITED(status) && WEXITSTATUS(status) == 0) return;
-    rig_note(rig, who, "%s with %s %d", asked == 0 ? "ended by itself" : "ended, as asked, but",
+    rig_note(rig, who, "%s with %s %d",
+             asked == 0 ? "exited unexpectedly" : "stopped on request, but",
              WIFEXITED(status) ? "exit code" : "signal",
              WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
 }
@@ -155,7 +156,7 @@ static int spawn(struct rig *rig, unsigned who, char why[RIG_WHY_BYTES])
     int err = args_start(rig, who, ".log", args, &proc);
     free(args);
     if (err != 0) {
-        snprintf(why, RIG_WHY_BYTES, "%s cannot be started: %s", rig_name(rig, who), err_text(err));
+        snprintf(why, RIG_WHY_BYTES, "cannot start %s: %s", rig_name(rig, who), err_text(err));
         return err;
     }
     pthread_mutex_lock(&rig->mutex);
@@ -178,12 +179,12 @@ static int listen_wait(struct rig *rig, unsigned who, char why[RIG_WHY_BYTES])
         char path[RIG_PATH_BYTES], line[RIG_WHY_BYTES / 2];
         rig_path(rig, who, ".log", path);
         rig_last_line(path, line);
-        snprintf(why, RIG_WHY_BYTES, "%s ended as it started: %s", p->name, line);
+        snprintf(why, RIG_WHY_BYTES, "%s exited during startup: %s", p->name, line);
         return ERR_IO;
     }
-    snprintf(why, RIG_WHY_BYTES, "%s does not listen after %d s", p->name, UP_MS / 1000);
+    snprintf(why, RIG_WHY_BYTES, "%s is not listening after %d s", p->name, UP_MS / 1000);
     pthread_mutex_lock(&rig->mutex);
-    rig_note(rig, who, "does not listen after %d s", UP_MS / 1000);
+    rig_note(rig, who, "is not listening after %d s", UP_MS / 1000);
     pthread_mutex_unlock(&rig->mutex);
     return ERR_TIMEOUT;
 }
@@ -230,7 +231,7 @@ void rig_stop(struct rig *rig, procs_t set, int signal)
     for (unsigned who = 0; who < rig_procs(rig); who++) {
         if (!(set >> who & 1) || end_wait(rig, who, STOP_MS, signal)) continue;
         pthread_mutex_lock(&rig->mutex);
-        rig_note(rig, who, "did not end within %d s of signal %d", STOP_MS / 1000, signal);
+        rig_note(rig, who, "did not exit within %d s of signal %d", STOP_MS / 1000, signal);
         pthread_mutex_unlock(&rig->mutex);
         signal_set(rig, (procs_t)1 << who, SIGKILL);
         CHECK(end_wait(rig, who, -1, SIGKILL));

@@ -76,7 +76,7 @@ static bool file_damage(struct sim_node *node, const char *path, struct splitmix
                   : disk_flip(sim_node_disk(node), path, offset,
                               (uint8_t)(1u << splitmix_below(chance, 8)));
     if (err != 0) return false;
-    snprintf(what, bytes, "%s %s at byte %llu", path, cut ? "is cut" : "has a flipped bit",
+    snprintf(what, bytes, "%s %s at byte %llu", path, cut ? "is truncated" : "has a flipped bit",
              (unsigned long long)offset);
     return true;
 }

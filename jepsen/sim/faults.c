@@ -85,8 +85,7 @@ static void heap_leave(struct faults *faults, unsigned node)
 static void node_down(struct act *f, unsigned node, enum sim_crash how)
 {
     if (!sim_node_up(sim_of(f->faults, node))) return;
-    note(f->faults, f->faults->grid->nodes[node].name,
-         how == SIM_KILL ? "killed" : "loses its power");
+    note(f->faults, f->faults->grid->nodes[node].name, how == SIM_KILL ? "killed" : "loses power");
     heap_leave(f->faults, node);
     grid_crash(f->faults->grid, node, how);
 }
@@ -98,9 +97,10 @@ static void past_look(struct faults *faults, unsigned node)
     struct node_view view;
     if (!faults->past[node] || at->node == NULL || at->spare) return;
     node_view(at->node, &view);
-    if (grid_takes_part(at)) faults->wrong = "a node whose disk was put back takes part";
+    if (grid_takes_part(at))
+        faults->wrong = "a node that was restored from an older copy rejoined the cluster";
     if (view.past == 0) return;
-    note(faults, at->name, "is found out");
+    note(faults, at->name, "is detected as an older copy");
     faults->past[node] = false;
     at->replacing = true;
 }
@@ -125,7 +125,7 @@ static void keep(void *arg)
     }
     (void)grid_moved(grid);
     if (faults->copying && grid_takes_part(&grid->copy))
-        faults->wrong = "a copy of a node's disk takes its place";
+        faults->wrong = "a copy of a node's disk took over from the original";
     world_at(grid->world, KEEP_US, keep, faults);
 }
 
@@ -269,7 +269,7 @@ static void add_begin(struct act *f)
     for (unsigned i = 0; i < faults->grid->nodes_count; i++) {
         if ((nodes >> i & 1) == 0) continue;
         disk_forget(faults, i);
-        note(faults, faults->grid->nodes[i].name, "is to be added");
+        note(faults, faults->grid->nodes[i].name, "is being added");
     }
     grid_add(faults->grid, nodes);
 }
@@ -285,7 +285,7 @@ static void remove_begin(struct act *f)
     if (nodes == 0 || is_resizing(faults) || faults->swapped) return;
     if (2 * __builtin_popcount(lost_nodes(faults)) >= left_count) return;
     for (unsigned i = 0; i < faults->grid->nodes_count; i++)
-        if (nodes >> i & 1) note(faults, faults->grid->nodes[i].name, "is to be removed");
+        if (nodes >> i & 1) note(faults, faults->grid->nodes[i].name, "is being removed");
     grid_remove(faults->grid, nodes);
 }
 
@@ -303,7 +303,7 @@ static void place_begin(struct act *f)
     if (is_resizing(faults) || faults->swapped || (names && nodes == 0)) return;
     if (__builtin_popcount(lost_nodes(faults)) > 1 || __builtin_popcount(grid_members(grid)) < 3)
         return;
-    note(faults, "", "replicas are to move");
+    note(faults, "", "replicas are being moved");
     grid_place(grid, kind, nodes, kind == RESIZE_REPLICAS && grid->replicas_count == 0 ? 3 : 0);
 }
 
@@ -723,7 +723,7 @@ static void swap_end(struct act *f)
     unsigned a = f->plan->node, b = f->plan->other;
     if (!f->harmed) return;
     if (faults->grid->nodes[a].node != NULL || faults->grid->nodes[b].node != NULL)
-        faults->wrong = "a node started with the disk of another one";
+        faults->wrong = "a node started with another node's disk";
     swap_disks(f);
     f->harmed = faults->swapped = false;
     faults->held[a]--;
@@ -762,7 +762,7 @@ static void replicas_stop(struct faults *faults, unsigned node)
         }
     }
     faults->damaged[node] = true;
-    note(faults, faults->grid->nodes[node].name, "is told that its history is wrong");
+    note(faults, faults->grid->nodes[node].name, "is told that its history has diverged");
 }
 
 /* Whether one node has been told that another's disk is slow. */
@@ -800,7 +800,8 @@ static void scarce_end(struct act *f)
     uint64_t now_us = world_now_us(f->faults->grid->world);
     for (part_t p = 0; p < GRID_PARTS && f->alone && !f->faults->over; p++)
         if (now_us - f->faults->led_us[p] > UNLED_MAX_US)
-            f->faults->wrong = "nobody leads, with one disk full and one node of no use";
+            f->faults->wrong =
+                "a partition has no leader while one disk is full and another node is unavailable";
     full_end(f);
     if (f->faults->damaged[f->plan->other]) replace(f->faults, f->plan->other);
 }

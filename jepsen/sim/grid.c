@@ -53,7 +53,7 @@ static void node_boot(void *arg, struct env *env)
         return;
     }
     node->node = NULL;
-    if (node->grid->loud) fprintf(stderr, "%s does not start: %s\n", node->name, node->why);
+    if (node->grid->loud) fprintf(stderr, "cannot start %s: %s\n", node->name, node->why);
 }
 
 static void node_died(void *arg)
@@ -103,7 +103,7 @@ struct forming {
 static void form_done(struct client_form *form, int err, struct slice text)
 {
     struct forming *forming = CONTAINER_OF(form, struct forming, form);
-    if (err != 0) fprintf(stderr, "form: %.*s\n", (int)text.len, (const char *)text.data);
+    if (err != 0) fprintf(stderr, "bootstrap: %.*s\n", (int)text.len, (const char *)text.data);
     forming->err = err;
     forming->done = true;
 }

@@ -90,9 +90,10 @@ static void probe_step(struct liveness *l, part_t part)
 {
     struct probe *probe = &l->probes[part];
     if (now_us(l) - probe->since_us > l->bound_us)
-        snprintf(l->violation, sizeof(l->violation),
-                 "partition %u took no write for %u s, with a majority up and syncs of up to %u ms",
-                 (unsigned)part, (unsigned)(l->bound_us / SECOND_US), (unsigned)(l->sync_us / MS));
+        snprintf(
+            l->violation, sizeof(l->violation),
+            "partition %u accepted no write for %u s, with a majority up and syncs of up to %u ms",
+            (unsigned)part, (unsigned)(l->bound_us / SECOND_US), (unsigned)(l->sync_us / MS));
     if (probe->attempt != NULL || now_us(l) < probe->next_us) return;
     /* Numbered, as chat messages are, so that the client library may send it to a new leader. */
     char producer[16];
@@ -159,8 +160,8 @@ static void cpu_slow_down(struct liveness *l, unsigned node)
     uint64_t turn_us = splitmix_below(&l->chance, FAULT_TURN_US_MAX + 1);
     l->bound_us = BOUND_US;
     sim_node_slow_turns(l->grid->nodes[node].sim, turn_us);
-    trace_put(l->trace, now_us(l), l->grid->nodes[node].name, "takes %u ms for each turn",
-              (unsigned)(turn_us / MS));
+    trace_put(l->trace, now_us(l), l->grid->nodes[node].name,
+              "takes %u ms per event loop iteration", (unsigned)(turn_us / MS));
 }
 
 static void resize_begin(struct liveness *l)
@@ -201,7 +202,8 @@ static bool victim_caught_up(struct liveness *l)
                          gate_last_index(part_gate(part)) > part_applied(part) + UNAPPLIED_MAX;
         if (holds_log && gate_transfer_target(part_gate(leading)) == part_self(part))
             snprintf(l->violation, sizeof(l->violation),
-                     "partition %u is handed to n%d, which has applied %llu of %llu entries",
+                     "leadership of partition %u is transferred to n%d, which has applied only "
+                     "%llu of %llu entries",
                      (unsigned)p, l->victim + 1, (unsigned long long)part_applied(part),
                      (unsigned long long)part_applied(leading));
     }

@@ -212,7 +212,7 @@ static bool writers_done(const struct load *load, char *out, size_t bytes)
     for (unsigned i = 0; i < load->writers_count; i++) {
         const struct writer *w = &load->writers[i];
         if (w->open_count == 0 && w->late_count == 0 && w->first_n == w->next_n) continue;
-        snprintf(out, bytes, "%s never learns what became of n=%llu in %s", w->producer,
+        snprintf(out, bytes, "%s never got a result for n=%llu in %s", w->producer,
                  (unsigned long long)w->first_n, w->stream->name);
         return false;
     }
@@ -224,7 +224,7 @@ static bool askers_done(const struct load *load, char *out, size_t bytes)
     for (unsigned i = 0; i < load->askers_count; i++) {
         const struct asker *asker = &load->askers[i];
         if (!asker->open) continue;
-        snprintf(out, bytes, "a %s of %s is never answered", asker->kind->name,
+        snprintf(out, bytes, "a %s request for %s never got a response", asker->kind->name,
                  asker->stream->name);
         return false;
     }
@@ -236,7 +236,7 @@ static bool followers_done(const struct load *load, char *out, size_t bytes)
     for (unsigned i = 0; i < load->followers_count; i++) {
         const struct follower *f = &load->followers[i];
         if (follower_done(f)) continue;
-        snprintf(out, bytes, "a subscriber of %s stays at seq %llu of %llu", f->stream->name,
+        snprintf(out, bytes, "a subscriber of %s is stuck at seq %llu of %llu", f->stream->name,
                  (unsigned long long)f->position.seq, (unsigned long long)f->stream->acked);
         return false;
     }

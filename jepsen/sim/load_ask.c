@@ -164,7 +164,7 @@ static void erase_done(struct client_txn *req, int err, const struct outcome *ou
     struct asker *asker = CONTAINER_OF(req, struct asker, txn);
     (void)after_ms;
     if (err == 0 && outcome->status != 0)
-        load_say_wrong(asker->load, "an erasure in %s was answered: %s", asker->stream->name,
+        load_say_wrong(asker->load, "an erasure in %s failed: %s", asker->stream->name,
                        err_text(outcome->status));
     op_end(asker, err);
 }
@@ -199,7 +199,7 @@ static void trim_done(struct client_txn *req, int err, const struct outcome *out
     struct asker *asker = CONTAINER_OF(req, struct asker, txn);
     (void)after_ms;
     if (err == 0 && outcome->status != 0)
-        load_say_wrong(asker->load, "a trim of %s was answered: %s", asker->stream->name,
+        load_say_wrong(asker->load, "a trim of %s failed: %s", asker->stream->name,
                        err_text(outcome->status));
     asker_rest(asker); /* Otherwise it may be done, or the cluster's level is too low for it. */
 }
@@ -241,7 +241,7 @@ static void records_note(struct asker *asker)
         entries[i] = load_entry(&record);
         if (i == 0) hist->first = record.seq;
         if (record.seq != hist->first + i)
-            load_say_wrong(asker->load, "a page of %s has seq %llu at place %u",
+            load_say_wrong(asker->load, "a page of %s has seq %llu at position %u",
                            asker->stream->name, (unsigned long long)record.seq, i);
     }
     hist->entries = entries;
@@ -256,7 +256,7 @@ static void query_done(struct client_query *req, int err)
     struct op *op = &asker->op;
     if (err == ERR_NO_STREAM) err = 0; /* One where nothing happened yet. */
     if (err == ERR_RESET && req->query.from >= asker->stream->trimmed)
-        load_say_wrong(asker->load, "seq %llu of %s is said to be trimmed",
+        load_say_wrong(asker->load, "seq %llu of %s was wrongly reported as trimmed",
                        (unsigned long long)req->query.from, asker->stream->name);
     if (err == 0) asker->load->counts.reads++;
     if (err == 0) load_saw(asker->stream, req->query.head.last);

@@ -105,7 +105,7 @@ static bool stream_read(struct load *load, struct load_stream *stream, name_t no
         bool more = page.err == 0 && answer->more;
         buf_free(&answer->rows);
         if (page.err != 0 && !absent)
-            load_say_wrong(load, "%s cannot be read after all: %s", stream->name,
+            load_say_wrong(load, "the final read of %s failed: %s", stream->name,
                            err_text(page.err));
         if (page.err != 0) return absent;
         if (!more) return true;
@@ -235,7 +235,7 @@ bool load_erased_lies(const struct load *load, char *why, size_t bytes)
         file_search(search, "data");
         found = search->found[0] != '\0';
         if (found)
-            snprintf(why, bytes, "a payload that was erased two days ago is in %s on %s",
+            snprintf(why, bytes, "a payload that was erased two days ago is still in %s on %s",
                      search->found, node->name);
     }
     map_free(&search->needles);

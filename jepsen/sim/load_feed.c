@@ -27,7 +27,7 @@ static void on_held(void *arg, bool held)
 {
     struct worker *w = arg;
     if (held == w->held)
-        load_say_wrong(w->client->load, "a worker was told twice that it %s its feed",
+        load_say_wrong(w->client->load, "a worker was notified twice that it %s its feed",
                        held ? "holds" : "lost");
     w->held = held;
     memset(w->given, 0, sizeof(w->given));
@@ -40,14 +40,14 @@ static void on_record(void *arg, struct slice name, const struct record_view *re
     struct load *load = w->client->load;
     struct load_stream *stream = stream_find(load, name);
     if (stream == NULL || !w->held) {
-        load_say_wrong(load, "a worker that %s its feed was given a record of %.*s",
+        load_say_wrong(load, "a worker that %s its feed received an unexpected record of %.*s",
                        w->held ? "holds" : "lost", (int)name.len, (const char *)name.data);
         return;
     }
     seq_t *given = &w->given[stream - load->streams];
     seq_t last = *given > stream->dealt ? *given : stream->dealt;
     if (record->seq > last + 1 && record->seq > stream->trimmed)
-        load_say_wrong(load, "a feed left out seq %llu of %s: %llu came next",
+        load_say_wrong(load, "a feed skipped seq %llu of %s and delivered %llu instead",
                        (unsigned long long)last + 1, stream->name, (unsigned long long)record->seq);
     if (record->seq > *given) *given = record->seq;
     load_saw(stream, record->seq);
@@ -110,7 +110,7 @@ bool workers_done(const struct load *load, char *out, size_t bytes)
     for (unsigned i = 0; i < load->streams_count; i++) {
         const struct load_stream *stream = &load->streams[i];
         if (stream->dealt >= stream->acked) continue;
-        snprintf(out, bytes, "the feed's workers stay at seq %llu of %llu in %s",
+        snprintf(out, bytes, "the feed's workers are stuck at seq %llu of %llu in %s",
                  (unsigned long long)stream->dealt, (unsigned long long)stream->acked,
                  stream->name);
         return false;

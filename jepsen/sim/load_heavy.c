@@ -270,7 +270,7 @@ static const struct heavy_kind {
 } kinds[] = {
     {"send", send_ask, false},         {"react", react_ask, false},
     {"list", list_ask, false},         {"tag", tag_ask, false},
-    {"erase", erase_ask, true},        {"erase the same", erase_again_ask, false},
+    {"erase", erase_ask, true},        {"erase again", erase_again_ask, false},
     {"check", check_ask, false},       {"differ", differ_ask, false},
     {"set", set_ask, false},           {"drop", drop_ask, false},
     {"mark", mark_ask, false},         {"first messages", tiny_ask, false},
@@ -357,10 +357,11 @@ static uint64_t cost_of(struct heavy *heavy, const char *stream, const struct he
     heavy->err = 0;
     kind->ask(heavy, parts);
     if (!world_run_until(world, answered, heavy, WAIT_US) || heavy->err != 0)
-        load_say_wrong(heavy->load, "%s, %u parts, is answered: %s", kind->name, parts,
+        load_say_wrong(heavy->load, "%s with %u parts failed: %s", kind->name, parts,
                        err_text(heavy->err));
     if (!world_run_until(world, applied, heavy, WAIT_US))
-        load_say_wrong(heavy->load, "%s, %u parts, is not applied everywhere", kind->name, parts);
+        load_say_wrong(heavy->load, "%s with %u parts was not applied on every replica", kind->name,
+                       parts);
     world_run_for(world, SETTLE_US);
     return steps_now(heavy->load) - before;
 }
@@ -426,8 +427,9 @@ static void kind_judge(struct heavy *heavy, const struct heavy_kind *kind)
                        kind->name, (unsigned long long)large.least,
                        (unsigned long long)small.least);
     if (many.least > 2 * (MANY / FEW) * large.most + slack)
-        load_say_wrong(heavy->load, "%s of %u takes %llu steps, of %u %llu", kind->name, MANY,
-                       (unsigned long long)many.least, FEW, (unsigned long long)large.most);
+        load_say_wrong(
+            heavy->load, "%s takes too many steps: with %u parts %llu, with %u parts %llu",
+            kind->name, MANY, (unsigned long long)many.least, FEW, (unsigned long long)large.most);
 }
 
 void load_costs(struct load *load)

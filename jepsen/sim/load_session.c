@@ -116,7 +116,8 @@ void session_heard(void *arg, struct slice key, struct slice payload, bool prese
     claimed_us = be64toh(claimed_us);
     if (i == load->devices_count || load->devices[i].stream != f->stream ||
         claimed_us > load->devices[i].claimed_us || present != (claimed_us > 0)) {
-        load_say_wrong(load, "a subscriber of %s was told of %.*s, who never claimed that",
+        load_say_wrong(load,
+                       "a subscriber of %s received a presence update for %.*s that was never sent",
                        f->stream->name, (int)key.len, (const char *)key.data);
         return;
     }
@@ -137,15 +138,15 @@ static void sight_judge(const struct follower *f, const struct device *d, const 
     uint64_t since_us = latest(latest(calm_us, f->opened_us), d->changed_us);
     const char *wrong = NULL;
     if (!sight->there && !d->leaves && sight->claimed_us != 0 && now < sight->claimed_us + SOON_US)
-        wrong = "claimed to be there, and right after it is shown as gone";
+        wrong = "just announced its presence, but appears offline";
     else if (calm_us == 0)
         return;
     else if (d->client == NULL && sight->there &&
              now > latest(since_us, f->stream->led_us) + GONE_US)
-        wrong = "is gone, and is still shown";
+        wrong = "is offline, but still appears online";
     else if (d->client != NULL && now > latest(since_us, d->claimed_us) + KNOWN_US &&
              (!sight->there || sight->claimed_us != d->claimed_us))
-        wrong = "is there, and is not shown so";
+        wrong = "is online, but its latest presence is not shown";
     if (wrong != NULL)
         load_say_wrong(load, "%s %s to a subscriber of %s", d->key, wrong, f->stream->name);
 }
@@ -172,7 +173,7 @@ bool sessions_done(const struct load *load, char *out, size_t bytes)
             bool there = d->client != NULL;
             if (there == sight->there && (!there || sight->signal > d->signals_before)) continue;
             snprintf(out, bytes, "a subscriber of %s %s %s", f->stream->name,
-                     there ? "does not hear of" : "still sees", d->key);
+                     there ? "does not see" : "still sees", d->key);
             return false;
         }
     }

@@ -31,8 +31,9 @@ static void signal_miss(const struct device *d, uint64_t number)
         if (f->sights[d - load->devices].signals[place] == number) continue;
         if (sent_us > load->calm_us + STEADY_US && sent_us > d->stream->led_us + STEADY_US &&
             sent_us > f->opened_us + STEADY_US && sent_us > d->changed_us + STEADY_US)
-            load_say_wrong(load, "a subscriber of %s missed signal %llu of %s, and all was calm",
-                           f->stream->name, (unsigned long long)number, d->key);
+            load_say_wrong(
+                load, "a subscriber of %s missed signal %llu of %s, although no fault was active",
+                f->stream->name, (unsigned long long)number, d->key);
     }
 }
 
@@ -58,7 +59,8 @@ void signal_heard(void *arg, struct slice payload)
     struct device *d = &load->devices[signal.device % LOAD_DEVICES_MAX];
     if (signal.device >= load->devices_count || d->stream != f->stream || signal.number == 0 ||
         signal.number > d->signals_count) {
-        load_say_wrong(load, "a subscriber of %s got a signal that nobody sent", f->stream->name);
+        load_say_wrong(load, "a subscriber of %s got a signal that was never sent",
+                       f->stream->name);
         return;
     }
     unsigned place = signal.number % LOAD_SIGNALS;

@@ -65,9 +65,8 @@ static void on_head(void *arg, const struct stream_head *head)
 {
     struct follower *f = arg;
     if (head->version < f->got.version)
-        load_say_wrong(f->load, "a subscriber of %s was told of version %llu after %llu",
-                       f->stream->name, (unsigned long long)head->version,
-                       (unsigned long long)f->got.version);
+        load_say_wrong(f->load, "a subscriber of %s got version %llu after %llu", f->stream->name,
+                       (unsigned long long)head->version, (unsigned long long)f->got.version);
     f->got.version = head->version;
     tell_soon(f);
 }
@@ -94,7 +93,7 @@ static void on_ended(void *arg, int err)
         env_timer_start_us(f->load->env, &f->again, 1);
         return;
     }
-    load_say_wrong(f->load, "a subscriber of %s at seq %llu, version %llu was refused: %s",
+    load_say_wrong(f->load, "a subscription to %s at seq %llu, version %llu was rejected: %s",
                    f->stream->name, (unsigned long long)f->got.seq,
                    (unsigned long long)f->got.version, err_text(err));
 }

@@ -50,8 +50,8 @@ static bool outcome_note(struct attempt *a, const struct outcome *outcome)
     }
     if (outcome->duplicate) load->counts.dups++;
     if (outcome->duplicate && !outcome->details && a->tries == 1)
-        load_say_wrong(load, "%s n=%llu was never sent before, and was used long ago", w->producer,
-                       (unsigned long long)a->n);
+        load_say_wrong(load, "%s n=%llu was rejected as an old duplicate on its first attempt",
+                       w->producer, (unsigned long long)a->n);
     if (outcome->status == 0) {
         op->outcome = OP_OK;
         op->send.dup = outcome->duplicate;
@@ -74,8 +74,8 @@ static bool outcome_note(struct attempt *a, const struct outcome *outcome)
         op->why = WHY_REUSED;
         return true;
     }
-    load_say_wrong(load, "%s n=%llu was answered: %s", w->producer, (unsigned long long)a->n,
-                   err_text(outcome->status));
+    load_say_wrong(load, "%s n=%llu got an unexpected response: %s", w->producer,
+                   (unsigned long long)a->n, err_text(outcome->status));
     return true;
 }
 
@@ -205,8 +205,9 @@ static void where_done(struct client_txn *req, int err, const struct outcome *ou
     (void)after_ms;
     w->open_count--;
     if (err == 0 && outcome->status != ERR_GAP)
-        load_say_wrong(w->load, "%s asked where it was, and was answered: %s", w->producer,
-                       err_text(outcome->status));
+        load_say_wrong(w->load,
+                       "%s queried its last send number and got an unexpected response: %s",
+                       w->producer, err_text(outcome->status));
     if (err == 0) {
         w->lost = false;
         w->first_n = w->next_n = w->born_n = outcome->last_n + 1;

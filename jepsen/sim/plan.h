@@ -22,44 +22,44 @@
 
 /* Name, weight among the others, and what it is. */
 #define FAULTS(X)                                                                                  \
-    X(kill, 8, "a process is killed and started again")                                            \
-    X(power, 6, "power fails at one node: what was not synced is torn, lost or kept")              \
+    X(kill, 8, "a process is killed and restarted")                                                \
+    X(power, 6, "power fails at one node: unsynced writes are torn, lost or kept")                 \
     X(blackout, 2, "power fails at all nodes at once")                                             \
-    X(pause, 5, "a process stands still for a while")                                              \
-    X(cut, 5, "one way between two nodes passes nothing")                                          \
-    X(isolate, 6, "a node reaches none of the others, its clients perhaps")                        \
-    X(halves, 4, "the nodes fall into two groups that do not hear each other")                     \
-    X(lossy, 3, "connections break now and then")                                                  \
-    X(slow, 3, "links take long, each another time")                                               \
-    X(narrow, 3, "links carry less than there is to be sent")                                      \
+    X(pause, 5, "a process is paused for a while")                                                 \
+    X(cut, 5, "a link between two nodes drops everything in one direction")                        \
+    X(isolate, 6, "a node is isolated from the other nodes, and sometimes from its clients")       \
+    X(halves, 4, "the network is partitioned into two groups of nodes")                            \
+    X(lossy, 3, "connections break at random")                                                     \
+    X(slow, 3, "links have high latency, which differs from link to link")                         \
+    X(narrow, 3, "links have too little bandwidth for the load")                                   \
     X(clock, 3, "a wall clock jumps, up to two hours either way")                                  \
-    X(drift, 2, "a node's time goes slower or faster, by up to a half")                            \
-    X(stall, 4, "a disk answers nothing for a while")                                              \
+    X(drift, 2, "a node's clock runs up to 50% slower or faster")                                  \
+    X(stall, 4, "a disk hangs for a while")                                                        \
     X(full, 3, "a disk is full")                                                                   \
     X(eio, 3, "a disk fails to sync: the process must stop")                                       \
-    X(transfer, 5, "a node hands its leaderships over")                                            \
-    X(restart, 3, "a node is stopped politely and started again")                                  \
+    X(transfer, 5, "a node transfers its leaderships")                                             \
+    X(restart, 3, "a node is stopped gracefully and restarted")                                    \
     X(damage, 3, "a file of a node that is down is damaged; the node is replaced later")           \
-    X(deaf, 4, "a leader with a slow clock hears none of the others, and some clients only it")    \
-    X(scarce, 2, "a disk is full, and another node's hangs, or its replicas stop")                 \
-    X(replace, 3, "a node loses its disk, and is brought back with an empty one")                  \
-    X(past, 3, "a node's disk is put back as it was some seconds ago")                             \
-    X(copy, 2, "a copy of a running node's disk is started beside it, at another address")         \
-    X(swap, 1, "two nodes have each other's disks")                                                \
-    X(client, 8, "a client's machine dies, and comes back with nothing in its memory")             \
-    X(move, 2, "one node, or all of them, get other addresses")                                    \
-    X(future, 2, "a wall clock, or all of them, are a hundred days ahead for a while")             \
+    X(deaf, 4, "a leader with a slow clock is isolated, along with some clients")                  \
+    X(scarce, 2, "a disk is full, while another node's disk hangs or its replicas stop")           \
+    X(replace, 3, "a node loses its disk and rejoins with an empty one")                           \
+    X(past, 3, "a node's disk is restored from a copy that is a few seconds old")                  \
+    X(copy, 2, "a copy of a running node is started at another address")                           \
+    X(swap, 1, "two nodes' disks are swapped")                                                     \
+    X(client, 8, "a client's machine crashes and restarts without its state")                      \
+    X(move, 2, "one node or all nodes get new addresses")                                          \
+    X(future, 2, "one wall clock or all of them are 100 days ahead for a while")                   \
     X(add, 9, "nodes are added to the cluster")                                                    \
-    X(remove, 9, "nodes are removed from it")                                                      \
-    X(place, 24, "replicas move: to three nodes or to all, away from a drained one, or back")      \
+    X(remove, 9, "nodes are removed from the cluster")                                             \
+    X(place, 24, "replicas move: to three nodes or all, off a drained node, or back")              \
     X(slowdisk, 4, "syncs take 0.1 to 2 s, on one disk or on all")                                 \
-    X(slowcpu, 3, "each turn of a node's loop takes up to 400 ms")                                 \
+    X(slowcpu, 3, "each event loop iteration of a node takes up to 400 ms")                        \
     X(gray, 0,                                                                                     \
-      "afterwards, a leader dies amid slow disks or CPUs, and writes must resume in time")         \
-    X(restore, 0, "backups are made meanwhile; in the end a new cluster gets them, and is judged") \
-    X(firewall, 0, "afterwards, a leader's client port or peer port is blocked")                   \
-    X(outage, 0, "afterwards, all nodes fail alike for 8 s, and `parley status` must notice")      \
-    X(repair, 0, "in the end, one node repairs damaged runs, and then a record is erased")
+      "afterward, a leader dies while disks or CPUs are slow; writes must resume in time")         \
+    X(restore, 0, "backups run during the faults; the checks run on a cluster restored from them") \
+    X(firewall, 0, "afterward, a leader's client port or peer port is blocked")                    \
+    X(outage, 0, "afterward, all nodes fail the same way for 8 s; `parley status` must notice")    \
+    X(repair, 0, "at the end, one node repairs damaged runs, and then a record is erased")
 
 enum fault_kind {
 #define X(name, weight, what) FAULT_##name,

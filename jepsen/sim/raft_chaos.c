@@ -373,7 +373,7 @@ static const char *majority_leads(struct chaos *x)
     world_run_for(x->world, DEPOSED_MS * MS);
     int leader = cluster_await_leader(x->cluster, LEADER_MS_MAX * MS);
     cluster_slow_links(x->cluster, 0);
-    return leader >= 0 ? NULL : "a majority finds no leader";
+    return leader >= 0 ? NULL : "a majority is connected but elects no leader";
 }
 
 static void fault(struct chaos *x)
@@ -456,11 +456,11 @@ static const char *final_check(struct chaos *x)
         return "no leader after healing";
     }
     if (!world_run_until(x->world, is_quiet, x, CHANGE_MS_MAX * MS)) {
-        return "a change never ends after healing";
+        return "a membership change never finishes after healing";
     }
     for (unsigned i = 0; i < 20 && cluster_violation(x->cluster) == NULL; i++) {
         int leader = cluster_await_leader(x->cluster, LEADER_MS_MAX * MS);
-        if (leader < 0) return "no leader stays after healing";
+        if (leader < 0) return "no stable leader after healing";
         if (cluster_propose(x->cluster, (unsigned)leader, 100) == 0) break;
         (void)pass_time(x, 100 * MS, false);
     }

@@ -12,7 +12,7 @@ static uint32_t rule_of(const char *name)
     if (strcmp(name, #rule) == 0) return (uint32_t)rule;
     GATE_RULES(X)
 #undef X
-    fprintf(stderr, "no such rule: %s\n", name);
+    fprintf(stderr, "unknown rule: %s\n", name);
     exit(2);
 }
 
@@ -60,7 +60,7 @@ int main(int argc, char **argv)
         printf("seed %" PRIu64 ": %s\n", seed, result.violation);
         fflush(stdout);
     }
-    printf("%" PRIu64 " seeds, %" PRIu64 " not clean; %" PRIu64 " acknowledged, %" PRIu64
+    printf("%" PRIu64 " seeds, %" PRIu64 " failed; %" PRIu64 " acknowledged, %" PRIu64
            " reads, %" PRIu64 " leaders, %" PRIu64 " boots, %" PRIu64 " installs\n",
            range[1], bad, acked, reads, leaders, boots, installs);
     return bad > 0 ? 1 : 0;

@@ -33,7 +33,9 @@ void watch_applied(struct replica *r, const struct committed *e)
     struct fact *fact = &c->facts[e->index];
     if (fact->term == 0) *fact = (struct fact){r->applied.chain, e->term};
     if (fact->term != e->term || fact->chain != r->applied.chain) {
-        violated(c, "node %u applied another entry %" PRIu64 " (term %" PRIu64 ", was %" PRIu64 ")",
+        violated(c,
+                 "node %u applied a different entry at index %" PRIu64 " (term %" PRIu64
+                 ", was %" PRIu64 ")",
                  r->number, e->index, e->term, fact->term);
     }
 }
@@ -51,7 +53,8 @@ void watch_committed(struct replica *r, const struct committed *e)
         }
         if (p->index < e->index || p->term != e->term) continue;
         CHECK(e->data.len >= OP_BYTES);
-        if (get_u64(e->data.data) != p->op) violated(c, "another operation under our index");
+        if (get_u64(e->data.data) != p->op)
+            violated(c, "a different operation was committed at a proposal's index and term");
         c->counts.acked++;
         if (e->index > c->acked_index) c->acked_index = e->index;
     }
@@ -85,7 +88,9 @@ void watch_counted(struct replica *r, index_t index, term_t term)
 {
     if (gate_state(r->gate) != GATE_LEADER || gate_term(r->gate) != r->led.term) return;
     if (index != gate_commit(r->gate) || index <= r->led.commit || term == r->led.term) return;
-    violated(r->cluster, "node %u leads term %" PRIu64 " and counted an entry of term %" PRIu64,
+    violated(r->cluster,
+             "node %u leads term %" PRIu64
+             " but committed by counting replicas of an entry from term %" PRIu64,
              r->number, r->led.term, term);
 }
 
@@ -103,7 +108,8 @@ static void watch_walk(struct replica *r, term_t term, index_t rejected)
     bool slow = step && now_us - w->us >= late_us;
     *w = (struct walk){term, rejected, now_us, slow ? w->slow_count + 1 : 0};
     if (w->slow_count == 10)
-        violated(r->cluster, "node %u and its leader compare an entry per heartbeat", r->number);
+        violated(r->cluster, "node %u and its leader backtrack only one entry per heartbeat",
+                 r->number);
 }
 
 static void watch_result(struct replica *r, const uint8_t *a, const uint8_t *heard)
@@ -129,7 +135,7 @@ static void watch_vote(struct replica *r, const uint8_t *a, const uint8_t *heard
     if (world_now_us(r->cluster->world) - r->hearing.stirred_us < 2 * ELECTION_MS * 1000) return;
     if (get_u64(heard + LAST_TERM_AT) != gate_term(r->gate)) return;
     if (get_u64(heard + LAST_INDEX_AT) < gate_last_index(r->gate)) return;
-    violated(r->cluster, "node %u hears no leader and refuses node %u its vote", r->number,
+    violated(r->cluster, "node %u has no leader but refuses to vote for node %u", r->number,
              number_of(get_u64(a + TO_AT)));
 }
 
@@ -140,8 +146,9 @@ static void watch_install(const struct replica *r, unsigned to, term_t term)
     const struct replica *f = &r->cluster->replicas[to];
     if (f->gate == NULL || f->hearing.joined_term >= term) return;
     if (gate_commit(f->gate) < gate_first_index(r->gate)) return;
-    violated(r->cluster, "node %u installs what node %u has, up to %" PRIu64, r->number, to,
-             gate_commit(f->gate));
+    violated(r->cluster,
+             "node %u sends a needless snapshot to node %u, which has committed up to %" PRIu64,
+             r->number, to, gate_commit(f->gate));
 }
 
 void watch_sent(struct replica *r, unsigned to, struct slice message)
@@ -213,7 +220,8 @@ void host_send(void *arg, uint64_t to, struct slice message, bool urgent)
 {
     struct replica *r = arg;
     struct cluster *c = r->cluster;
-    if (message.len > MESSAGE_BYTES_MAX) violated(c, "a message has %zu bytes", message.len);
+    if (message.len > MESSAGE_BYTES_MAX)
+        violated(c, "a message is too large: %zu bytes", message.len);
     watch_sent(r, number_of(to), message);
     if (c->pass != NULL && !c->pass(c->pass_arg, r->number, number_of(to), message)) return;
     post(r, number_of(to), FRAME_GATE, message, urgent);

@@ -299,8 +299,10 @@ static void finish_read(struct replica *r)
     }
     c->counts.reads++;
     if (r->read.index < r->read.promise) {
-        violated(c, "node %u read at %" PRIu64 ", acknowledged was %" PRIu64, r->number,
-                 r->read.index, r->read.promise);
+        violated(c,
+                 "stale read: node %u read at index %" PRIu64
+                 ", but writes were acknowledged up to %" PRIu64,
+                 r->number, r->read.index, r->read.promise);
     }
 }
 

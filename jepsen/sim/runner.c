@@ -73,7 +73,7 @@ void runner_try(struct runner *r, const struct trial_options *options,
         snprintf(trial->why, sizeof(trial->why), "the run did not finish within %d s of CPU time",
                  CPU_S_MAX);
     else if (trial->why[0] == '\0')
-        snprintf(trial->why, sizeof(trial->why), "the process of the run crashed");
+        snprintf(trial->why, sizeof(trial->why), "the simulation crashed");
 }
 
 /* ---- telling ---- */
@@ -120,8 +120,8 @@ static void violation_print(const struct runner *r, const struct trial_options *
     long end = ftell(r->said);
     fseek(r->said, end > STDERR_BYTES ? end - STDERR_BYTES : 0, SEEK_SET);
     said[fread(said, 1, STDERR_BYTES, r->said)] = '\0';
-    if (said[0] != '\0') printf("--- its last output:\n%s", said);
-    printf("--- again: ");
+    if (said[0] != '\0') printf("--- last output:\n%s", said);
+    printf("--- to reproduce: ");
     command_print(o, mutant);
     fflush(stdout);
 }
@@ -129,10 +129,10 @@ static void violation_print(const struct runner *r, const struct trial_options *
 static void trial_print(const struct trial *t, uint64_t seed)
 {
     static const char *const ends[] = {[TRIAL_OPEN] = "?",
-                                       [TRIAL_HELD] = "held",
+                                       [TRIAL_HELD] = "passed",
                                        [TRIAL_VIOLATED] = "VIOLATED",
                                        [TRIAL_THIN] = "thin"};
-    if (t->end == TRIAL_THIN) printf("seed %" PRIu64 " proves too little: %s\n", seed, t->why);
+    if (t->end == TRIAL_THIN) printf("seed %" PRIu64 " is inconclusive: %s\n", seed, t->why);
     printf("seed %-20" PRIu64 " %s: %.1f s, %u faults, %u leaders, %" PRIu64 " acks, %" PRIu64
            " retries, %" PRIu64 " duplicates, %" PRIu64 " reads, %" PRIu64 " pushes, %" PRIu64
            " signals, %" PRIu64 " gone, %" PRIu64 " takeovers, run %016" PRIx64 "\n",

@@ -69,7 +69,7 @@ static bool find(struct runner *r, const struct runner_options *options,
         runner_try(r, &o, group ? group_run : trial_run);
         if (r->trial->end != TRIAL_VIOLATED) continue;
         printf("%-20s found in %5.1f s, run %u (%sseed %llu): %s\n", row->name,
-               (double)(r->cpu_us - begun_us) / 1e6, runs, group ? "one group, " : "",
+               (double)(r->cpu_us - begun_us) / 1e6, runs, group ? "single Raft group, " : "",
                (unsigned long long)o.seed, r->trial->why);
         return true;
     }

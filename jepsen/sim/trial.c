@@ -107,9 +107,10 @@ static void aborted(struct running *run)
         if (node->sim != sim) continue;
         node->node = NULL;
         node->stopping = false;
-        trace_put(&run->trial->trace, world_now_us(run->grid.world), node->name, "gives itself up");
+        trace_put(&run->trial->trace, world_now_us(run->grid.world), node->name,
+                  "shuts itself down");
         if (!faults_gave_up(run->faults, i))
-            end_with(run, TRIAL_VIOLATED, "%s gave itself up without cause", node->name);
+            end_with(run, TRIAL_VIOLATED, "%s shut itself down for no reason", node->name);
         return;
     }
     end_with(run, TRIAL_VIOLATED, "a CHECK failed outside the cluster's nodes");
@@ -152,13 +153,14 @@ static void look_at_costs(struct running *run)
             end_with(run, TRIAL_VIOLATED, "%s blocked its event loop in %s",
                      run->grid.nodes[i].name, call);
         if (costs->turn.steps > TURN_STEPS_MAX)
-            end_with(run, TRIAL_VIOLATED, "%s was held for %llu steps in one turn",
+            end_with(run, TRIAL_VIOLATED,
+                     "%s blocked its event loop for %llu steps in one iteration",
                      run->grid.nodes[i].name, (unsigned long long)costs->turn.steps);
         uint64_t bytes =
             costs->turn.bytes > costs->work.bytes ? costs->turn.bytes : costs->work.bytes;
         if (bytes > MEMORY_BYTES_MAX)
-            end_with(run, TRIAL_VIOLATED, "%s took %llu bytes at once", run->grid.nodes[i].name,
-                     (unsigned long long)bytes);
+            end_with(run, TRIAL_VIOLATED, "%s allocated %llu bytes at once",
+                     run->grid.nodes[i].name, (unsigned long long)bytes);
     }
 }
 
@@ -254,18 +256,18 @@ static void not_calm(struct running *run)
     char why[256] = "replicas do not catch up";
     for (unsigned i = 0; i < run->grid.nodes_count; i++)
         if (!run->grid.nodes[i].spare && run->grid.nodes[i].why[0] != '\0')
-            end_with(run, TRIAL_VIOLATED, "%s does not start: %s", run->grid.nodes[i].name,
+            end_with(run, TRIAL_VIOLATED, "cannot start %s: %s", run->grid.nodes[i].name,
                      run->grid.nodes[i].why);
     for (part_t p = 0; p < GRID_PARTS; p++)
         if (grid_leader(&run->grid, p) < 0)
-            end_with(run, TRIAL_VIOLATED, "nobody leads partition %u %u s after all healed",
+            end_with(run, TRIAL_VIOLATED, "partition %u has no leader %u s after all faults ended",
                      (unsigned)p, (AFTER_US + CALM_US) / SECOND_US);
     if (run->grid.resizing.on)
         end_with(run, TRIAL_VIOLATED,
-                 "nodes or replicas are still being changed %u s after all healed: %s",
+                 "a membership change is still running %u s after all faults ended: %s",
                  (AFTER_US + CALM_US) / SECOND_US, run->grid.resizing.why);
     (void)load_quiet(run->load, why, sizeof(why));
-    end_with(run, TRIAL_VIOLATED, "%s, %u s after all healed", why,
+    end_with(run, TRIAL_VIOLATED, "%s, %u s after all faults ended", why,
              (AFTER_US + CALM_US) / SECOND_US);
 }
 
@@ -337,7 +339,7 @@ static void calm_down(struct running *run)
 {
     faults_end(run->faults);
     load_calm(run->load);
-    trace_put(&run->trial->trace, world_now_us(run->grid.world), "", "all healed");
+    trace_put(&run->trial->trace, world_now_us(run->grid.world), "", "all faults ended");
     if (run->plan.repair) repair_checkpoint(&run->grid);
     pass_looking(run, AFTER_US);
     load_stop(run->load);
@@ -364,7 +366,7 @@ static void await_healthy(struct running *run)
 {
     for (uint64_t us = 0; !run->health.healthy && run->trial->end == TRIAL_OPEN; us += LOOK_US) {
         if (us >= CALM_US)
-            end_with(run, TRIAL_VIOLATED, "the cluster works, but status says: %s",
+            end_with(run, TRIAL_VIOLATED, "the cluster works, but status reports: %s",
                      run->health.why);
         pass_looking(run, LOOK_US);
     }
@@ -380,7 +382,7 @@ static void backup_finish(struct running *run)
         pass_looking(run, LOOK_US);
     }
     if (run->backups_count < count)
-        end_with(run, TRIAL_VIOLATED, "no backup ends after all healed");
+        end_with(run, TRIAL_VIOLATED, "no backup completed after all faults ended");
 }
 
 /* What is read back afterwards is read from the new cluster. */
@@ -394,7 +396,7 @@ static void restore(struct running *run)
               count);
     load_leave(run->load);
     if (!grid_backup_restore(run->backup, count, splitmix_next(&chance)))
-        end_with(run, TRIAL_VIOLATED, "a node does not take the backup");
+        end_with(run, TRIAL_VIOLATED, "a node cannot restore the backup");
     grid_backup_free(run->backup);
     run->backup = NULL;
     watch_free(run->watch);
@@ -403,7 +405,7 @@ static void restore(struct running *run)
         if (grid_settled(&run->grid) && client_partitions(run->grid.client) > 0) return;
         pass_looking(run, LOOK_US);
     }
-    end_with(run, TRIAL_VIOLATED, "the restored cluster does not settle");
+    end_with(run, TRIAL_VIOLATED, "the restored cluster does not become stable");
 }
 
 /* Its requests are sent only once, so a handover would leave the outcome of one unknown. */
@@ -411,7 +413,7 @@ static void costs_measure(struct running *run)
 {
     for (uint64_t us = 0; run->trial->end == TRIAL_OPEN && !grid_balanced(&run->grid);
          us += LOOK_US) {
-        if (us >= CALM_US) end_with(run, TRIAL_VIOLATED, "the leaders are not balanced again");
+        if (us >= CALM_US) end_with(run, TRIAL_VIOLATED, "the leaders were not rebalanced");
         pass_looking(run, LOOK_US);
     }
     if (run->trial->end == TRIAL_OPEN) load_costs(run->load);

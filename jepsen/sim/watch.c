@@ -60,7 +60,7 @@ static bool term_went_back(struct watched *w, struct part *part, unsigned node, 
         *durable = term;
         return false;
     }
-    snprintf(out, bytes, "n%u forgot: partition %u is at term %llu, and was at %llu", node,
+    snprintf(out, bytes, "n%u lost its term: partition %u is at term %llu, but was at %llu", node,
              (unsigned)part_number(part), (unsigned long long)term, (unsigned long long)*durable);
     return true;
 }
@@ -78,7 +78,7 @@ static bool history_differs(struct watched *w, struct part *part, unsigned node,
     if (w->applied[at].index != facts->index) return false;
     if (w->applied[at].history == facts->history) return false;
     snprintf(out, bytes,
-             "logs differ: n%u and n%u applied another history up to index %llu of "
+             "replicas diverged: n%u and n%u applied different histories up to index %llu of "
              "partition %u",
              w->applied[at].node, node, (unsigned long long)facts->index,
              (unsigned)part_number(part));
@@ -92,7 +92,8 @@ static bool raft_lags(struct part *part, unsigned node, char *out, size_t bytes)
     part_stats(part, &stats);
     index_t index = store_manifest(part_store(part))->index;
     if (part_gate(part) == NULL || stats.commit >= index) return false;
-    snprintf(out, bytes, "n%u has rows up to %llu of partition %u, and knows of %llu entries", node,
+    snprintf(out, bytes,
+             "n%u stores rows up to index %llu of partition %u, but its commit index is %llu", node,
              (unsigned long long)index, (unsigned)part_number(part),
              (unsigned long long)stats.commit);
     return true;
@@ -118,7 +119,7 @@ static bool disk_queue_grows(const struct watch *watch, unsigned i, char *out, s
     if (view.wal == NULL) return false;
     size_t most = view.config->memory_bytes / NODE_UNWRITTEN_SHARE + GATE_CHUNK_BYTES;
     if (wal_pending_bytes(view.wal) <= most) return false;
-    snprintf(out, bytes, "n%u keeps %zu bytes for its disk, where %zu are enough", i + 1,
+    snprintf(out, bytes, "n%u buffers %zu bytes of unwritten data (limit: %zu)", i + 1,
              wal_pending_bytes(view.wal), most);
     return true;
 }
@@ -173,12 +174,13 @@ bool watch_sees_calm(const struct watch *watch, char *out, size_t bytes)
         }
         struct disk *disk = sim_node_disk(watch->grid->nodes[i].sim);
         if (disk_sync_failed(disk, "/data/wal")) {
-            snprintf(out, bytes, "n%u goes on, though its write-ahead log was not synced", i + 1);
+            snprintf(out, bytes, "n%u kept running after a sync of its write-ahead log failed",
+                     i + 1);
             return true;
         }
         uint64_t used = disk_used(disk);
         if (used <= most) continue;
-        snprintf(out, bytes, "n%u has %llu bytes on its disk, where %llu are enough", i + 1,
+        snprintf(out, bytes, "n%u uses %llu bytes of disk space (limit: %llu)", i + 1,
                  (unsigned long long)used, (unsigned long long)most);
         return true;
     }

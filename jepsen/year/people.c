@@ -43,6 +43,6 @@ void person_says(struct site *site, struct load *load, const char *user, const c
     if (site_failed(site)) return;
     person.device = device_open(load, user, "phone", &HANDLERS, NULL);
     if (!site_wait(site, has_said, &person, SAY_S))
-        site_fail(site, "%s cannot write in %s", user, chat);
+        site_fail(site, "%s cannot send to %s", user, chat);
     device_close(person.device);
 }

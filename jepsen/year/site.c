@@ -146,7 +146,7 @@ static void daemon_reap(struct site *site, unsigned machine, enum daemon daemon,
     int code = exit_code(&site->machines[machine].procs[daemon]);
     if (code == wanted) return;
     site->failed = false;
-    site_fail(site, "%s ended with exit code %d: see machine-%u/%s.log", name, code, machine, name);
+    site_fail(site, "%s exited with code %d; see machine-%u/%s.log", name, code, machine, name);
 }
 
 void site_check(struct site *site)
@@ -209,9 +209,9 @@ void site_start(struct site *site, unsigned machine, enum daemon daemon)
     int err = daemon == MINIO ? minio_start(site, machine, start)
                               : ours_start(site, machine, daemon, start);
     if (err != 0)
-        site_fail(site, "%s of machine %u cannot be started: %s", name, machine, err_text(err));
+        site_fail(site, "cannot start %s on machine %u: %s", name, machine, err_text(err));
     else if (!site_wait(site, has_started, &starting, START_S))
-        site_fail(site, "%s does not listen: see %s", name, log);
+        site_fail(site, "%s is not listening; see %s", name, log);
     else if (has_ended(starting.proc))
         daemon_reap(site, machine, daemon, -1);
 }
@@ -222,7 +222,7 @@ void site_ends(struct site *site, unsigned machine, enum daemon daemon, int code
     if (site_wait(site, has_ended, &site->machines[machine].procs[daemon], STOP_S))
         daemon_reap(site, machine, daemon, code);
     else
-        site_fail(site, "%s of machine %u does not end", DAEMON_ROWS[daemon].name, machine);
+        site_fail(site, "%s on machine %u did not exit", DAEMON_ROWS[daemon].name, machine);
 }
 
 void site_stop(struct site *site, unsigned machine, enum daemon daemon, int signal)
@@ -286,7 +286,8 @@ const char *site_do(struct site *site, const char *format, ...)
     int code = site->failed ? 0 : shell_run(site);
     site->output[fread(site->output, 1, OUTPUT_BYTES - 1, transcript)] = '\0';
     fclose(transcript);
-    if (code < 0) site_fail(site, "`%s` does not end: %s", site->command, last_line(site->output));
+    if (code < 0)
+        site_fail(site, "`%s` did not finish: %s", site->command, last_line(site->output));
     if (code > 0)
         site_fail(site, "`%s`: exit code %d: %s", site->command, code, last_line(site->output));
     return site->output;
@@ -295,13 +296,13 @@ const char *site_do(struct site *site, const char *format, ...)
 void site_said(struct site *site, const char *text)
 {
     if (strstr(site->output, text) == NULL)
-        site_fail(site, "`%s` does not print \"%s\"", site->command, text);
+        site_fail(site, "`%s` did not print \"%s\"", site->command, text);
 }
 
 void site_said_not(struct site *site, const char *text)
 {
     if (strstr(site->output, text) != NULL)
-        site_fail(site, "`%s` prints \"%s\"", site->command, text);
+        site_fail(site, "`%s` unexpectedly printed \"%s\"", site->command, text);
 }
 
 /* ---- open and close ---- */
@@ -314,9 +315,10 @@ static int network_make(struct site *site, char why[RIG_WHY_BYTES])
     struct net_config config = {.kind = own ? RIG_NET_TAP : RIG_NET_NONE, .places = NET_PLACES_MAX};
     int err = net_create(&config, &site->net, why);
     if (err == 0)
-        snprintf(why, RIG_WHY_BYTES, "the machines are %s.N, %s", net_prefix(site->net),
+        snprintf(why, RIG_WHY_BYTES, "the machines have the addresses %s.N, %s",
+                 net_prefix(site->net),
                  own ? "each in a network namespace"
-                     : "on loopback: network namespaces need root and /dev/net/tun");
+                     : "on loopback (network namespaces need root and /dev/net/tun)");
     return err;
 }
 
@@ -330,7 +332,7 @@ static int folder_enter(const char *dir, char why[RIG_WHY_BYTES])
         return err_from_errno(number);
     }
     if (made || access(TRANSCRIPT, F_OK) == 0) return 0;
-    snprintf(why, RIG_WHY_BYTES, "%s is there, and no run of the harness made it", dir);
+    snprintf(why, RIG_WHY_BYTES, "%s already exists, and parley-jepsen did not create it", dir);
     return ERR_EXISTS;
 }
 
@@ -344,7 +346,7 @@ int site_open(const struct site_config *config, struct site **out, char why[RIG_
     *strrchr(site->programs, '/') = '\0';
     err = network_make(site, why);
     if (err == 0 && env_uv_create(NULL, &site->uv) != 0) {
-        snprintf(why, RIG_WHY_BYTES, "the system gives no event loop");
+        snprintf(why, RIG_WHY_BYTES, "cannot create the event loop");
         err = ERR_IO;
     }
     if (err != 0) {

@@ -330,7 +330,9 @@ static void export_chat(const struct scene *scene)
     site_do(site, "parley chat export %s export", room_chat(scene->rooms, 0));
     const char *said = site_do(site, "grep -c '\"k\":\"msg\"' export/chat-1/events.jsonl");
     if (strtoull(said, NULL, 10) < before)
-        site_fail(site, "the export lacks some of %llu messages that were acknowledged before it",
+        site_fail(site,
+                  "the export is missing some of the %llu messages that were acknowledged before "
+                  "it began",
                   (unsigned long long)before);
 }
 
@@ -447,30 +449,30 @@ static void audit(const struct scene *scene)
 }
 
 const struct step STEPS[] = {
-    {"people come", people_come, 0},
+    {"create users", people_come, 0},
     {"upgrade two of three", upgrade_two, STEP_EARLIER},
     {"roll them back", roll_back, STEP_EARLIER},
     {"upgrade all", upgrade_all, STEP_EARLIER},
-    {"encrypt, in two rounds", encrypt_all, STEP_EARLIER},
+    {"enable TLS in two rounds", encrypt_all, STEP_EARLIER},
     {"renew certificates", certificates_renew, 0},
-    {"name zones, restart one", zones_name, 0},
-    {"back up everything", backup_first, 0},
+    {"set zones, restart a node", zones_name, 0},
+    {"full backup", backup_first, 0},
     {"3 nodes to 1", three_to_one, 0},
     {"1 node to 3", one_to_three, 0},
     {"3 nodes to 5", three_to_five, 0},
     {"3 replicas on 5 nodes", three_replicas, 0},
     {"top", top, 0},
-    {"drain one, and stop it", drain, 0},
-    {"back up what changed", backup, 0},
-    {"undrain it, balance", undrain, 0},
+    {"drain and stop a node", drain, 0},
+    {"incremental backup", backup, 0},
+    {"undrain it, rebalance", undrain, 0},
     {"5 nodes to 3", five_to_three, 0},
     {"export a chat", export_chat, 0},
-    {"erase a person", person_erase, 0},
+    {"erase a user", person_erase, 0},
     {"retention", retention, 0},
-    {"a new address for one", move_one, 0},
+    {"change one node's address", move_one, 0},
     {"replace a lost disk", disk_lost, 0},
-    {"new addresses for all", move_all, STEP_OUTAGE},
+    {"change all addresses", move_all, STEP_OUTAGE},
     {"restore on new machines", restore, STEP_OUTAGE | STEP_ANEW},
-    {"read the audit", audit, 0},
+    {"read the audit log", audit, 0},
 };
 const size_t STEPS_COUNT = ARRAY_COUNT(STEPS);

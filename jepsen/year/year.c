@@ -49,7 +49,7 @@ static void failed(void *arg, const char *why)
 static void asked_to_end(void *arg)
 {
     ((struct year *)arg)->asked_to_end = true;
-    puts("asked to end: no other step is begun, and what happened is judged");
+    puts("interrupted: skipping the remaining steps and checking the history so far");
 }
 
 /* ---- the nodes are watched ---- */
@@ -132,7 +132,7 @@ static void talk_begin(struct year *year)
     scene->load = load_create(&config);
     scene->rooms = rooms_open(scene->load);
     if (!site_wait(scene->site, are_made, scene->rooms, SERVED_S)) {
-        site_fail(scene->site, "the cluster makes no chats");
+        site_fail(scene->site, "cannot create chats");
         return;
     }
     scene->waits = waits_open(scene->load, scene->rooms);
@@ -174,9 +174,9 @@ static void read_back(struct year *year)
         unsigned seconds;
         const char *late;
     } ENDS[] = {
-        {is_decided, 60, "a message has no outcome"},
-        {has_caught_up, 60, "clients wait for an answer or an event"},
-        {has_read, 300, "a chat cannot be read whole"},
+        {is_decided, 60, "a send still has no result"},
+        {has_caught_up, 60, "clients are still waiting for a response or an event"},
+        {has_read, 300, "a chat cannot be read in full"},
     };
     struct site *site = year->scene.site;
     year->doing = "read everything";
@@ -204,7 +204,7 @@ static void talk_end(struct year *year)
     watch_end(year);
     rooms_close(scene->rooms);
     bool left = site_wait(scene->site, have_left, scene->load, CLOSE_S);
-    if (!left) site_fail(scene->site, "connections do not end");
+    if (!left) site_fail(scene->site, "connections did not close");
     site_check(scene->site);
     for (unsigned machine = 1; machine <= SITE_MACHINES; machine++) {
         site_stop(scene->site, machine, CHATD, SIGTERM);
@@ -237,7 +237,7 @@ static void step_run(struct year *year, const struct step *step)
     step->run(scene);
     year->served_ns = load_now_ns(scene->load);
     if (!site_failed(scene->site) && !site_wait(scene->site, is_served, year, SERVED_S))
-        site_fail(scene->site, "people cannot write afterwards");
+        site_fail(scene->site, "users cannot send messages after this step");
     site_check(scene->site);
     step_note(year, step, false);
     struct waited waited = waits_take(scene->waits);
@@ -323,7 +323,6 @@ int year_run(const struct run_config *config, const char *earlier, const char *m
     tls_destroy(year.tls);
     tls_keys_close(year.keys);
     err = year.history == NULL ? 0 : history_close(year.history);
-    if (err != 0)
-        fprintf(stderr, "parley-jepsen: the history cannot be written: %s\n", err_text(err));
+    if (err != 0) fprintf(stderr, "parley-jepsen: cannot write the history: %s\n", err_text(err));
     return err == 0 ? rv : EXIT_FAILED;
 }

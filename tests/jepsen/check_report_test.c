@@ -81,9 +81,9 @@ Test(check_report, tells_what_contradicts_what)
 /* The page draws itself: a browser must get to the end of it. */
 Test(check_report, is_shown_by_a_browser)
 {
-    /* As the page's elements have them; its data and its script have not. */
-    static const char *const TEXTS[] = {"</span>A promise was broken</h1>", "G2 kept</span>",
-                                        "<h2>Run it again</h2>"};
+    /* Markup from the first section, a finding and the last section. Only rendering produces it. */
+    static const char *const TEXTS[] = {"<header class=\"broken\">", "G2 kept</span>",
+                                        "<section id=\"reproduce\">"};
     static char shown[4 * 1024 * 1024];
     char command[400];
     struct history *h = contradictory();
