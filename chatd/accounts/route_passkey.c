@@ -79,6 +79,6 @@ const struct op_row PASSKEY_ROUTES[] = {
                       REQUIRED("id", STRING, "the passkey's id", .max = PASSKEY_ID_BYTES_MAX),
                       REQUIRED("client", STRING, "clientDataJSON", .max = PASSKEY_SAID_BYTES_MAX),
                       REQUIRED("data", STRING, "authenticatorData", .max = PASSKEY_SAID_BYTES_MAX),
-                      REQUIRED("signature", STRING, "over both", .max = PASSKEY_SAID_BYTES_MAX))},
+                      REQUIRED("signature", STRING, "signature", .max = PASSKEY_SAID_BYTES_MAX))},
     {0},
 };
