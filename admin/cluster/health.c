@@ -225,7 +225,7 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
             out, HEALTH_TEXT_BYTES,
             "was restored from an older copy, like most replicas of a partition: stop all "
             "nodes, delete `peers` in each data directory, and start them in the order given in "
-            "admin/DEPLOY.md");
+            "admin/docs/troubleshooting.md (in /usr/share/doc/parley)");
     else if (survey_number(said->tree, "past") != 0)
         snprintf(out, HEALTH_TEXT_BYTES,
                  "was restored from an older copy: run `parley cluster replace %llu`",

@@ -42,7 +42,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} may have overwritten acknowledged messages"
-          description: A node voted after it was restored from a snapshot. See "Possible loss" in admin/DEPLOY.md.
+          description: A node voted after it was restored from a snapshot. See "Possible loss" in admin/docs/troubleshooting.md (in /usr/share/doc/parley).
       - alert: ParleyCopyWaits
         expr: parley_logd_copy_waits == 1
         for: 2m
@@ -161,4 +161,4 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: No backup from the last 36 hours has been verified
-          description: See `journalctl -u 'parley-backup*'`, or set up the timers as admin/docs/backup-and-recovery.md describes.
+          description: See `journalctl -u 'parley-backup*'`, or "Schedule backups" in admin/docs/backup-and-recovery.md (in /usr/share/doc/parley).

@@ -322,7 +322,7 @@ tests:
           - exp_labels: { severity: page, instance: a }
             exp_annotations:
               summary: a may have overwritten acknowledged messages
-              description: A node voted after it was restored from a snapshot. See "Possible loss" in admin/DEPLOY.md.
+              description: A node voted after it was restored from a snapshot. See "Possible loss" in admin/docs/troubleshooting.md (in /usr/share/doc/parley).
       - eval_time: 10m
         alertname: ParleyCopyWaits
       - eval_time: 20m
@@ -372,4 +372,4 @@ tests:
           - exp_labels: { severity: ticket }
             exp_annotations:
               summary: No backup from the last 36 hours has been verified
-              description: See `journalctl -u 'parley-backup*'`, or set up the timers as admin/docs/backup-and-recovery.md describes.
+              description: See `journalctl -u 'parley-backup*'`, or "Schedule backups" in admin/docs/backup-and-recovery.md (in /usr/share/doc/parley).
