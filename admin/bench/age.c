@@ -38,13 +38,13 @@ struct age_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"dir", "D", "Put the temporary data in D (default: the current folder)",
+    {"dir", "DIR", "Put the temporary data in DIR (default: the current folder)",
      OPTION_DIR(age_options, dir)},
     {"records", "N", "Write N transactions: messages, edits, erasures and read receipts",
      OPTION_NUMBER(age_options, records, 1, 10000000000, "records", 100000000)},
-    {"batch", "N", "Put N messages in each; above 1, write only messages",
+    {"batch", "N", "Put N messages in each transaction; above 1, write nothing but messages",
      OPTION_NUMBER(age_options, batch, 1, BATCH_MAX, "messages", 1)},
-    {"chats", "N", "Spread them over N chats",
+    {"chats", "N", "Spread the messages over N chats",
      OPTION_NUMBER(age_options, chats, 1, 1000000, "streams", 1000000)},
     {"size", "BYTES", "Write messages of BYTES bytes on average",
      OPTION_NUMBER(age_options, size, 1, PAYLOAD_BYTES_MAX, "bytes", 256)},
@@ -52,7 +52,7 @@ static const struct command_option OPTIONS[] = {
      OPTION_NUMBER(age_options, inflight, 1, 100000, "at once", 1024)},
     {"partitions", "N", "Give the node N partitions",
      OPTION_NUMBER(age_options, partitions, 1, PARTITIONS_MAX, "partitions", PARTITIONS_DEFAULT)},
-    {"memory", "MIB", "Set the node's `memory`",
+    {"memory", "MIB", "Give the node MIB mebibytes of memory",
      OPTION_NUMBER(age_options, memory_mib, 32, 1000000, "MiB", NODE_MEMORY_BYTES >> 20)},
     {0},
 };
@@ -551,7 +551,7 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_BENCH_AGE = {
     .name = "bench age",
-    .summary = "Fill a store with years of messages in minutes, and measure how it ages",
+    .summary = "Fill a store with years of messages in minutes, and measure it as it grows",
     .details =
         "It runs one node inside this process, and deletes the data at the end. Ctrl-C ends the "
         "load early.",

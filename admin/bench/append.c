@@ -177,7 +177,7 @@ static const struct command_option OPTIONS[] = {
     {"inflight", "K", "Keep K appends in flight", BENCH_INFLIGHT(64)},
     {"size", "BYTES", "Append records of BYTES bytes", BENCH_SIZE(256)},
     {"seconds", "S", "Run for S seconds", BENCH_SECONDS(10)},
-    {"streams", "N", "Spread them over N streams, at least K", BENCH_STREAMS(1024)},
+    {"streams", "N", "Spread the appends over N streams, at least K", BENCH_STREAMS(1024)},
     {0},
 };
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 const struct command_option BENCH_DEV_CLUSTER[] = {
-    {"dir", "D", "Use the cluster of `parley dev --dir D`", OPTION_DIR(cli, dir)},
+    {"dir", "DIR", "Use the `parley dev` cluster in DIR", OPTION_DIR(cli, dir)},
     {"", .kind = OPTION_IS_GROUP, .group = CLI_JSON},
     {0},
 };

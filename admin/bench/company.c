@@ -513,7 +513,7 @@ static const struct command_option OPTIONS[] = {
 
 const struct command COMMAND_BENCH_COMPANY = {
     .name = "bench company",
-    .summary = "Measure each action of a simulated working day",
+    .summary = "Measure the latency of each action in a simulated working day",
     .details = "Users write, read, switch chats, react, check presence and reconnect at random.",
     .example = "parley bench company --dir data --users 5000",
     .shared = CLI_CLUSTER,

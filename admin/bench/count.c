@@ -184,8 +184,8 @@ struct count_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"dir", "D",
-     "Put the temporary data in D, and leave callgrind's profiles there (default: /dev/shm)",
+    {"dir", "DIR",
+     "Put the temporary data in DIR, and leave callgrind's profiles there (default: /dev/shm)",
      OPTION_DIR(count_options, dir)},
     {0},
 };

@@ -193,7 +193,7 @@ static int run(struct cli *cli)
     if (cli->dir[0] == '\0')
         return cli_fail(
             EXIT_USAGE,
-            "--dir D is required, because this benchmark kills only processes of `parley dev`");
+            "--dir DIR is required, because this benchmark kills only processes of `parley dev`");
     (void)signal(SIGCHLD, SIG_IGN); /* Nobody waits for the nodes that are started again. */
     int rv = cli_connect(cli);
     if (rv != 0) return rv;
@@ -213,7 +213,7 @@ static const struct command_option OPTIONS[] = {
 const struct command COMMAND_BENCH_FAILOVER = {
     .name = "bench failover",
     .summary = "Measure how long writes pause when a leader is killed",
-    .details = "It needs a cluster of `parley dev`, and restarts the nodes that it kills.",
+    .details = "It needs a `parley dev` cluster, and restarts the nodes that it kills.",
     .example = "parley bench failover --dir data",
     .shared = BENCH_DEV_CLUSTER,
     COMMAND_OPTIONS(bench_options, OPTIONS),

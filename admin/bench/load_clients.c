@@ -19,7 +19,7 @@ const struct command_option FRONT_OPTIONS[] = {
     {"frontends", "HOST:PORT,...", "Use these front-ends; needed with --nodes",
      OPTION_CUSTOM(front_options, fronts, set_fronts), .alias = "fronts"},
     {"tls", NULL, "Connect to the front-ends with TLS", OPTION_FLAG(front_options, https)},
-    {"ca", "FILE", "Trust the authorities in FILE for that, instead of the system's",
+    {"ca", "FILE", "With --tls, trust the certificate authorities in FILE instead of the system's",
      OPTION_TEXT(front_options, ca)},
     {"secret", "FILE", "Sign the users' tokens with the secret in FILE",
      OPTION_TEXT(front_options, secret)},

@@ -324,7 +324,7 @@ static const struct command_option LOGIN_OPTIONS[] = {
 
 const struct command COMMAND_BENCH_LOGIN = {
     .name = "bench login",
-    .summary = "Measure first logins and later ones",
+    .summary = "Measure how long first and repeat logins take",
     .example = "parley bench login --dir data --users 5000",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bench_options, LOGIN_OPTIONS),
@@ -342,7 +342,7 @@ const struct command COMMAND_BENCH_BACK = {
     .alias = "bench back",
     .summary = "Measure how soon users reconnect after a front-end is killed",
     .details =
-        "It needs a cluster of `parley dev` with at least two front-ends, and restarts the ones "
+        "It needs a `parley dev` cluster with at least two front-ends, and restarts the ones "
         "that it kills.",
     .example = "parley bench reconnect --dir data",
     .shared = BENCH_DEV_CLUSTER,

@@ -56,9 +56,9 @@ struct ca_options {
 };
 
 static const struct command_option CA_OPTIONS[] = {
-    {"dir", "D", "Write ca.pem and ca.key to D (default: the current folder)",
+    {"dir", "DIR", "Write ca.pem and ca.key to DIR (default: the current folder)",
      OPTION_DIR(ca_options, dir)},
-    {"days", "N", "Make it valid for N days",
+    {"days", "N", "Make the certificate valid for N days",
      OPTION_NUMBER(ca_options, days, 1, 36500, "days", AUTHORITY_DAYS)},
     {0},
 };
@@ -119,9 +119,9 @@ static const struct command_option CERT_OPTIONS[] = {
     {"host", "NAME,...",
      "Issue an HTTPS certificate for these names or addresses, instead of a role",
      OPTION_TEXT(cert_options, host)},
-    {"dir", "D", "Read ca.pem and ca.key from D, and write there (default: the current folder)",
+    {"dir", "DIR", "Read ca.pem and ca.key from DIR, and write there (default: the current folder)",
      OPTION_DIR(cert_options, dir)},
-    {"days", "N", "Make it valid for N days",
+    {"days", "N", "Make the certificate valid for N days",
      OPTION_NUMBER(cert_options, days, 1, 36500, "days", CERTIFICATE_DAYS)},
     {0},
 };

@@ -100,8 +100,9 @@ const struct command_option CLI_NODES[] = {
     {0},
 };
 const struct command_option CLI_CLUSTER[] = {
-    {"dir", "D", "Use the cluster of `parley dev --dir D`", OPTION_DIR(cli, dir)},
-    {"port", "P", "Use the cluster of `parley dev --port P` (default: 7000)", .set = cli_set_port},
+    {"dir", "DIR", "Use the `parley dev` cluster in DIR", OPTION_DIR(cli, dir)},
+    {"port", "P", "Use the `parley dev` cluster with base port P (default: 7000)",
+     .set = cli_set_port},
     {"nodes", "HOST:PORT,...",
      "Use the cluster at these client addresses (default: PARLEY_NODES, or " CLI_FILE ")",
      .set = cli_set_nodes},
@@ -248,7 +249,7 @@ int cli_read_secret(const char *path, const char *dir, char **secret)
 {
     char of_dev[CLI_PATH_BYTES + 16], text[SECRET_BYTES_MAX];
     if (path[0] == '\0' && dir[0] == '\0')
-        return cli_fail(EXIT_USAGE, "signing a token requires --secret FILE or --dir D");
+        return cli_fail(EXIT_USAGE, "signing a token requires --secret FILE or --dir DIR");
     snprintf(of_dev, sizeof(of_dev), "%s/secret", dir);
     if (path[0] == '\0') path = of_dev;
     struct slice content;

@@ -136,7 +136,7 @@ static int run(struct cli *cli)
 const struct command COMMAND_CLUSTER_REPLACE = {
     .name = "cluster replace",
     .arguments = "NODE",
-    .summary = "Bring back a node that lost its disk",
+    .summary = "Rebuild a node that lost its disk",
     .details =
         "Start logd with the same node number on an empty folder first. The command waits until "
         "the node has copied its data and is a voter in every partition. If it is interrupted, run "

@@ -37,7 +37,7 @@ struct setup_options {
 
 static const struct command_option OPTIONS[] = {
     {"host", "NAME", "Serve the web client at https://NAME", OPTION_TEXT(setup_options, host)},
-    {"dir", "D", "Create the folder D for the files (default: parley-setup)",
+    {"dir", "DIR", "Create the folder DIR for the files (default: parley-setup)",
      OPTION_DIR(setup_options, dir)},
     {0},
 };

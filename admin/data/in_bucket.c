@@ -14,7 +14,7 @@ enum {
 const struct command_option IN_BUCKET_OPTIONS[] = {
     {"s3", "URL", "Read files from this S3 bucket, the one that chatd uses",
      OPTION_NONEMPTY(in_bucket_options, url)},
-    {"s3-region", "NAME", "Name the bucket's region (default: us-east-1)",
+    {"s3-region", "NAME", "Set the bucket's region (default: us-east-1)",
      OPTION_NONEMPTY(in_bucket_options, region)},
     {"s3-login", "FILE", "Read the bucket's KEY-ID:SECRET from FILE",
      OPTION_NONEMPTY(in_bucket_options, login)},

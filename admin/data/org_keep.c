@@ -116,7 +116,8 @@ const struct command COMMAND_ORG_KEEP = {
     .arguments = "[groups|direct]",
     .summary = "Show or set the default retention of chats",
     .details =
-        "Without an argument, it sets both kinds. `parley retention` overrides it for one chat.",
+        "Without an argument, it applies to both groups and direct chats. `parley retention` "
+        "overrides the default for one chat.",
     .example = "parley org retention direct --days 365",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(org_keep_options, OPTIONS),

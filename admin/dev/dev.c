@@ -61,14 +61,15 @@ static const struct command_option OPTIONS[] = {
      OPTION_NUMBER(dev_options, partitions, 1, PARTITIONS_MAX, "partitions", 0)},
     {"detach", NULL, "Leave the cluster running in the background",
      OPTION_FLAG(dev_options, detach)},
-    {"stop", NULL, "Stop the cluster in D", OPTION_FLAG(dev_options, stop)},
+    {"stop", NULL, "Stop the cluster in DIR", OPTION_FLAG(dev_options, stop)},
     {"fresh", NULL, "Delete the data first", OPTION_FLAG(dev_options, fresh)},
-    {"tls", NULL, "Serve HTTPS, with a certificate authority of its own",
+    {"tls", NULL, "Serve HTTPS, with a certificate from a newly created authority",
      OPTION_FLAG(dev_options, https)},
-    {"host", "NAME", "Accept users from the network, who reach this machine as NAME",
+    {"host", "NAME", "Accept users from other machines, at the host name or address NAME",
      OPTION_TEXT(dev_options, host)},
     {"web", "FOLDER", "Serve the web client from FOLDER", OPTION_TEXT(dev_options, web)},
-    {"origin", "ORIGIN", "Let your own page connect and embed the chat: http://localhost:5173",
+    {"origin", "ORIGIN",
+     "Let pages from ORIGIN connect and embed the chat, such as http://localhost:5173",
      OPTION_TEXT(dev_options, origin)},
     {"no-search", NULL, "Turn off search, whose indexes take as much space as the messages",
      OPTION_FLAG(dev_options, no_search)},
@@ -77,7 +78,7 @@ static const struct command_option OPTIONS[] = {
 
 /* Other commands find the cluster by the same two options. */
 static const struct command_option PLACE[] = {
-    {"dir", "D", "Keep data, logs and process ids in D (default: data)", OPTION_DIR(cli, dir)},
+    {"dir", "DIR", "Keep data, logs and process ids in DIR (default: data)", OPTION_DIR(cli, dir)},
     {"port", "P",
      "Put node i on port P+i (peers P+100+i), and front-end j on P+1000+j (default: 7000)",
      .set = cli_set_port},

@@ -4,8 +4,9 @@
 #include "chatd/proto/out.h"
 
 static const struct command_option OPTIONS[] = {
-    BOT_CHAT_OPTION("The group's id or title (required)"),
-    {"to", "URL", "The server that handles the command (required)", OPTION_TEXT(bot_options, to)},
+    BOT_CHAT_OPTION("Add the command to the group with this id or title (required)"),
+    {"to", "URL", "Send each use of the command to the server at URL (required)",
+     OPTION_TEXT(bot_options, to)},
     PAGE_URL_OPTION(bot_options),
     {0},
 };

@@ -3,7 +3,7 @@
 #include "chatd/bots/relay.h"
 
 static const struct command_option OPTIONS[] = {
-    BOT_CHAT_OPTION("The group's id or title (required)"),
+    BOT_CHAT_OPTION("Add the webhook to the group with this id or title (required)"),
     {"to", "URL", "Create an outgoing webhook, which posts the group's events to URL",
      OPTION_TEXT(bot_options, to)},
     PAGE_URL_OPTION(bot_options),

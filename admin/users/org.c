@@ -73,7 +73,8 @@ const struct command COMMAND_ORG_PEOPLE = {
     .arguments = "[all|shared]",
     .summary = "Show or set which other users a user can see",
     .details =
-        "With `all`, the default, they see everybody. With `shared`, they see only those with whom "
+        "With `all`, the default, users see everybody. With `shared`, they see only those with "
+        "whom "
         "they share a group.",
     .example = "parley org visibility shared",
     .shared = CLI_CLUSTER,

@@ -7,10 +7,10 @@
 
 /* The --url row of a command whose options struct has `const char *url`. */
 int page_url_check(void *field, const char *value, const char **why);
-#define PAGE_URL_OPTION(tag)                                                         \
-    {                                                                                \
-        "url", "URL", "Address of the web client, such as https://chat.example.org", \
-            OPTION_NONEMPTY(tag, url), .set = page_url_check                         \
+#define PAGE_URL_OPTION(tag)                                                                     \
+    {                                                                                            \
+        "url", "URL", "Start links with the web client's URL, such as https://chat.example.org", \
+            OPTION_NONEMPTY(tag, url), .set = page_url_check                                     \
     }
 
 /* Write the address without a trailing slash: url or, if that is empty, that of the first front-end

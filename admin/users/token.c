@@ -11,7 +11,7 @@ struct token_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"dir", "D", "Sign with the secret of the cluster of `parley dev --dir D` (default: data)",
+    {"dir", "DIR", "Sign with the secret of the `parley dev` cluster in DIR (default: data)",
      OPTION_DIR(token_options, dir)},
     {"secret", "FILE", "Sign with the secret in FILE (HS256)", OPTION_TEXT(token_options, secret)},
     {"key", "FILE", "Sign with the PEM private key in FILE: RSA (RS256) or P-256 (ES256)",

@@ -122,8 +122,8 @@ static void commands_list(const struct commands *commands, const char *group, FI
 
 static void usage(const struct commands *commands, const char *group, FILE *out)
 {
-    fprintf(out, "usage: %s COMMAND [options]; %s COMMAND --help\n", commands->program,
-            commands->program);
+    fprintf(out, "usage: %s COMMAND [options]; %s COMMAND --help; %s help --all\n",
+            commands->program, commands->program, commands->program);
     commands_list(commands, group, out);
     fprintf(out, "\nexit codes: %s\n", commands->exits);
 }
@@ -201,7 +201,7 @@ static void print_wrapped(const char *indent, const char *text, size_t width)
     }
 }
 
-/* admin/package/manual and admin/package/completion parse this layout. */
+/* admin/docs/generate.py, admin/package/manual and admin/package/completion parse this layout. */
 static int command_usage(const struct commands *commands, const struct command *command)
 {
     bool has_options = command->options != NULL || command->shared != NULL;
@@ -225,6 +225,18 @@ static int command_usage(const struct commands *commands, const struct command *
         commands_list(commands, command->name, stdout);
     }
     printf("\nexit codes: %s\n", commands->exits);
+    return EXIT_FINE;
+}
+
+/* The list of commands, then the help of each. */
+static int usage_of_all(const struct commands *commands)
+{
+    const struct command *command;
+    usage(commands, NULL, stdout);
+    for (size_t i = 0; (command = command_at(commands, i)) != NULL; i++) {
+        putchar('\n');
+        command_usage(commands, command);
+    }
     return EXIT_FINE;
 }
 
@@ -359,6 +371,8 @@ static int run(struct asked asked)
         printf("%s %s\n", commands->program, parley_version);
         return EXIT_FINE;
     }
+    if (help && asked.argc == 3 && strcmp(asked.argv[2], "--all") == 0)
+        return usage_of_all(commands);
     if (help) asked = (struct asked){commands, asked.argc - 1, asked.argv + 1};
     const struct command *command,
         *best = NULL; /* The longest match: "backup list", not "backup". */

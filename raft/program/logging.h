@@ -18,10 +18,10 @@ struct logging {
 MUST_CHECK int logging_set_level(struct logging *logging, const char *value, const char **why);
 MUST_CHECK int logging_set_format(struct logging *logging, const char *value, const char **why);
 #define LOGGING_OPTIONS(set_level, set_format)                                              \
-    {"log-level", "LEVEL", "set the log level: error, warn, info or debug (default info)",  \
+    {"log-level", "LEVEL", "set the log level: error, warn, info or debug (default: info)", \
      set_level},                                                                            \
     {                                                                                       \
-        "log-format", "text|json", "set the format of log lines (default text)", set_format \
+        "log-format", "text|json", "set the log line format (default: text)", set_format    \
     }
 
 /* diag writes to stderr as logging says. env: borrowed. */

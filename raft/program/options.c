@@ -32,7 +32,7 @@ static const struct option *option_find(const struct option options[], size_t co
                                         struct slice name)
 {
     for (size_t i = 0; i < count; i++)
-        if (slice_equal(slice_str(options[i].name), name))
+        if (options[i].name != NULL && slice_equal(slice_str(options[i].name), name))
             return &options[i > 0 && is_alias(&options[i]) ? i - 1 : i];
     return NULL;
 }
@@ -176,7 +176,8 @@ void options_usage(const struct option options[], size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         char left[64];
-        if (is_alias(&options[i])) continue;
+        if (options[i].name == NULL) printf("\n%s:\n", options[i].help);
+        if (options[i].name == NULL || is_alias(&options[i])) continue;
         snprintf(left, sizeof(left), "--%s %s", options[i].name,
                  options[i].value == NULL ? "" : options[i].value);
         printf("  %-28s  %s", left, options[i].help);

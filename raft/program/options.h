@@ -10,7 +10,7 @@
 #include "log/env/env.h"
 
 struct option {
-    const char *name; /* A row with only a name is an alias of the row before it. */
+    const char *name; /* NULL: help is a heading. Alone in its row: an alias of the row above. */
     /* What it takes, for the usage: "HOST:PORT"; NULL: a flag without value. "X,..." is a list,
      * "X ..." may be given several times; in a file any other stands once. */
     const char *value;

@@ -34,7 +34,7 @@ struct tls_settings {
     {                                                                                           \
         "cluster-tls", "MODE",                                                                  \
             "set the TLS mode: off, accept (TLS or plaintext), own (plaintext only for local "  \
-            "processes of the same user) or require (default with a certificate)",              \
+            "processes of the same user) or require (default: require with a certificate)",     \
             set_mode                                                                            \
     }
 /* For those setters. -1: *why says what is allowed. */

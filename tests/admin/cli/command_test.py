@@ -50,6 +50,9 @@ class Every(unittest.TestCase):
             self.assertEqual({run(*words, "-h").stdout, run("help", *words).stdout},
                              {run(*words, "--help").stdout})
 
+    def test_help_all_has_the_help_of_every_command(self):
+        self.assertEqual(run("help", "--all").stdout, "\n".join(done.stdout for _, done in HELP[:len(COMMANDS) + 1]))
+
     def test_every_command_has_an_example_whose_options_are_valid(self):
         for words, done in HELP[1:len(COMMANDS) + 1]:
             examples = re.findall(rf"^    .*?parley ({' '.join(words)}\b[^;|>)\n]*)", done.stdout, re.M)
