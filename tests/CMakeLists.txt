@@ -95,7 +95,7 @@ function(parley_fuzz name library runs)
   endif()
 endfunction()
 
-foreach(folder lib log raft chatd admin jepsen web model fairness robustness compat soak)
+foreach(folder lib log raft chatd admin jepsen web model fairness robustness compat docs soak)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()
