@@ -1,6 +1,5 @@
-/* jepsen/year/steps.c -- see steps.h. Each does what admin/DEPLOY.md, GROW.md, BACKUP.md or DATA.md
- * says, and looks whether it came out as they say. No command is run twice unless a page tells to.
- */
+/* jepsen/year/steps.c -- see steps.h. Each step follows the manual in admin/docs/, and checks that
+ * the result is as described there. No command is run twice unless a page says to. */
 #include "jepsen/year/steps.h"
 
 #include <signal.h>
