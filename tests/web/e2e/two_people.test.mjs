@@ -4,9 +4,14 @@
  * SIGKILL, later the node that leads their chat. Both must see every line exactly once and in the
  * same order, and go on as before. */
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
+import { execFile, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
+import path from 'node:path';
 import { after, before, test } from 'node:test';
+import { promisify } from 'node:util';
 
+import { PARLEY } from '../lib/cluster.mjs';
 import {
     has,
     makeGroup,
@@ -20,6 +25,7 @@ import {
     writeTo,
 } from '../lib/pages.mjs';
 
+const TOP = new URL('../../..', import.meta.url).pathname;
 const LINES = 40; // Each; together more than one page of history.
 
 let pages;
@@ -369,19 +375,45 @@ test('who looks elsewhere is told of news by the system, once a message', async 
     await context.close();
 });
 
-test("README's client says hello, and once when it runs twice", async () => {
-    const readme = await readFile(new URL('../../../README.md', import.meta.url), 'utf8');
-    const code = readme
-        .match(/(\n {4}socket = new[^]*?\n {4}};)\n/)[1]
-        .replace('ws://127.0.0.1:8001/', cluster.url(1).replace('http', 'ws'))
-        .replace('TOKEN', (await cluster.parley('token', 'carol')).trim());
-    for (const dup of [false, true]) {
-        const said = bob.waitForEvent('console', (message) => /"i":2/.test(message.text()));
-        await bob.evaluate(code);
-        const reply = (await said).text();
-        assert.ok(reply.includes('"ok"') && reply.includes('"dup"') === dup, reply);
+/* The README's code block that contains the text, adapted to this test's cluster. */
+async function readmeBlock(text) {
+    const readme = await readFile(path.join(TOP, 'README.md'), 'utf8');
+    return [...readme.matchAll(/^```\w+\n([^]*?)^```/gm)]
+        .map(([, code]) => code)
+        .find((code) => code.includes(text))
+        .replace('http://127.0.0.1:8001', cluster.url(1).slice(0, -1))
+        .replace(/build\/parley ([^)]*)/, `${PARLEY} $1 --dir ${cluster.dir}`)
+        .replace('chatd/python', path.join(TOP, 'chatd/python'));
+}
+
+test("the README's curl command sends one message when it runs twice", async () => {
+    const command = await readmeBlock('curl');
+    for (const dup of [undefined, true]) {
+        const { stdout } = await promisify(execFile)('sh', ['-c', command]);
+        const response = JSON.parse(stdout);
+        assert.ok(response.s > 0 && response.dup === dup, stdout);
     }
     await alice.locator('.chat', { hasText: 'Hello, Alice!' }).locator('.badge').waitFor();
+});
+
+test("the README's bot can be found by name, and replies", async (t) => {
+    await writeFile(path.join(cluster.dir, 'bot.py'), await readmeBlock('parley.messages()'));
+    const bot = spawn('sh', ['-c', await readmeBlock('bot add')], {
+        cwd: cluster.dir,
+        env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' },
+        stdio: ['ignore', 'ignore', 'inherit'],
+        detached: true,
+    });
+    t.after(() => process.kill(-bot.pid, 'SIGKILL'));
+    await until('the bot runs', () => existsSync(path.join(cluster.dir, 'bot.store')));
+    const erin = await pages.visit(1, 'erin');
+    await erin.getByRole('button', { name: 'New chat' }).click();
+    await erin.locator('input[name=people]').fill('Echo');
+    await erin.getByRole('option', { name: 'Echo' }).click();
+    await erin.getByRole('button', { name: 'Start chat' }).click();
+    await say(erin, 'ping');
+    await has(erin, 'You said: ping');
+    await erin.context().close();
 });
 
 test("PROTOCOL.md's client sends, and hears what it sent", async () => {
