@@ -20,6 +20,7 @@ const WAITING_MAX = 1000; // Messages without an answer; a program that does not
 const PAUSE_FIRST_MS = 100;
 const PAUSE_LAST_MS = 10000;
 const TOKEN_PAUSE_MS = 5000;
+/** @type {Record<string, string>} */
 const WHY = {
     token: 'the token is not valid, or this device was logged out',
     banned: 'this user or device is not allowed to connect',
@@ -87,7 +88,7 @@ export class Message {
         const key = `answer ${s} ${++this.answers}`;
         try {
             return await this.parley.send(c, what, { key, ...(th ? { th } : { re: s }), ...more });
-        } catch (refusal) {
+        } catch (/** @type {any} */ refusal) {
             if (refusal.t === 'REUSED') return {}; // Answered before, in other words.
             throw refusal;
         }
@@ -146,8 +147,8 @@ export class Parley {
         this.session = new Session({ user: '', tok: '', dev, ua: name }, urls[0], this.store, {
             state: () => this.stateChanged(),
             resume: () => this.resume(),
-            hello: (reply) => this.hello(reply),
-            push: (object) => this.push(object),
+            hello: (/** @type {any} */ reply) => this.hello(reply),
+            push: (/** @type {any} */ object) => this.push(object),
             probe: () => null,
         });
         this.renew();
@@ -225,7 +226,7 @@ export class Parley {
             await this.online();
             try {
                 return await this.session.request(op, fields);
-            } catch (refusal) {
+            } catch (/** @type {any} */ refusal) {
                 if (!refusal.lost && !refusal.retry) throw refusal;
                 const grown = Math.min(PAUSE_LAST_MS, PAUSE_FIRST_MS * 2 ** Math.min(tries, 10));
                 await sleep(Math.max(refusal.after_ms ?? 0, grown * (0.5 + Math.random() / 2)));
@@ -266,7 +267,7 @@ export class Parley {
             line.head = Math.max(line.head, page.head);
             if (page.ev.length === 0) line.at = line.last; // Not kept any more.
             if (!line.followed) this.follow(c, line);
-        } catch (refusal) {
+        } catch (/** @type {any} */ refusal) {
             if (refusal.code !== 404) throw refusal;
             this.forget(c);
         } finally {
@@ -303,7 +304,11 @@ export class Parley {
         this.positions.delete(c);
     }
 
-    /** A chat has events up to head. read: how far the user has read it. */
+    /**
+     * A chat has events up to head. read: how far the user has read it.
+     * @param {string} c
+     * @param {number} head
+     */
     heard(c, head, read = 0) {
         let line = this.lines.get(c);
         if (!line) {
@@ -316,6 +321,7 @@ export class Parley {
         this.wake();
     }
 
+    /** @param {Record<string, any>} push */
     push({ ev, inbox, closed, exp }) {
         if (ev) {
             const line = this.lines.get(ev.c);
@@ -341,6 +347,7 @@ export class Parley {
         return { pos, ...(epoch === null ? {} : { epoch }) };
     }
 
+    /** @param {{user: string, epoch: string}} reply */
     hello({ user, epoch }) {
         this.me = user;
         this.doubted = false;
@@ -376,7 +383,7 @@ export class Parley {
                     this.session.start();
                 }
                 return;
-            } catch (error) {
+            } catch (/** @type {any} */ error) {
                 this.onState?.('waiting', `could not get a token: ${error.message}`);
                 await sleep(TOKEN_PAUSE_MS);
             }

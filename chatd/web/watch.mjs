@@ -21,6 +21,7 @@ let options = process.argv.slice(2);
 /** @type {import('node:child_process').ChildProcess | undefined} */
 let cluster;
 let queue = Promise.resolve();
+/** @type {NodeJS.Timeout | undefined} */
 let timer;
 
 async function stopCluster() {

@@ -16,6 +16,7 @@ export function mentionsIn(text, users, nameOf, chosen = new Map()) {
     const said = plain(text);
     if (!said.includes('@')) return [];
     const taken = new Set([...chosen.values()].map(plain));
+    /** @param {string} user */
     const meant = (user) => {
         const name = nameOf(user);
         return (
@@ -38,7 +39,11 @@ export function mentions({ b, ment }, user) {
     return [user, '@all', '@here'].some((name) => named.includes(name));
 }
 
-/* Whether an @ and a name stand there, and the name ends. */
+/**
+ * Whether an @ and a name stand there, and the name ends.
+ * @param {string} said
+ * @param {string} name
+ */
 function stands(said, name) {
     const wanted = `@${plain(name)}`;
     for (let at = said.indexOf(wanted); at >= 0; at = said.indexOf(wanted, at + 1))
@@ -52,6 +57,7 @@ function stands(said, name) {
  */
 export function namedLike(name, wanted) {
     const words = plain(name).split(/[\s._-]+/);
+    /** @param {string} part */
     const begins = (part) => words.some((word) => word.startsWith(part));
     return (
         plain(name).startsWith(plain(wanted)) ||

@@ -11,6 +11,10 @@ import { deleteDB, openDB } from 'idb';
 import { bytesOf, isDirect } from '../base/ids.js';
 import { foldOf } from './fold.js';
 
+/** @import { Client } from '../client.js' */
+/** @import { Member, WireEvent } from '../base/types.js' */
+/** @import { IDBPDatabase } from 'idb' */
+
 const FORM = 1; // Of the records; those of another one are dropped.
 const LIST_MAX = 2000;
 const PREVIEW_MAX = 200; // Characters of a chat's latest message.
@@ -27,6 +31,7 @@ export class Cache {
         this.name = `parley/${user}`;
         /** @type {Promise<import('idb').IDBPDatabase | null>} */
         this.db = this.open().catch(() => null); // Forbidden, or of a newer version.
+        /** @type {Promise<any> | null} */
         this.first = this.read('list', 'list'); // It is wanted at once.
         this.first.catch(() => {}); // list() tells.
         this.written = ''; // The list.
@@ -89,7 +94,7 @@ export class Cache {
 
     /** Caches a client's state as it changes. @param {import('../client.js').Client} client */
     follow(client) {
-        client.subscribe((what, detail) => {
+        client.subscribe((/** @type {string} */ what, /** @type {any} */ detail) => {
             const { state, why } = client.session;
             if (what === 'state' && state === 'over' && LOGGED_OUT.has(why)) {
                 this.erase();
@@ -100,10 +105,12 @@ export class Cache {
         });
     }
 
+    /** @param {Client} client */
     soon(client) {
         this.timer ||= setTimeout(() => this.save(client), SAVE_MS);
     }
 
+    /** @param {Client} client */
     async save(client) {
         const db = await this.db;
         clearTimeout(this.timer);
@@ -130,23 +137,31 @@ export class Cache {
         }
     }
 
-    /** Caches one chat's latest events. @param {{c: string, client: object, chat: object}} one */
+    /** Caches one chat's latest events. @param {{c: string, client: Client, chat: import('./chat.js').Chat}} one */
     async keep(one) {
         const db = await this.db;
         await db?.put('chats', endOf(one), one.c);
     }
 
-    /* Drop the oldest chats, and those that the user left. */
+    /**
+     * Drop the oldest chats, and those that the user left.
+     * @param {IDBPDatabase} db
+     * @param {Client} client
+     */
     async makeRoom(db, { inbox, inboxLoaded, conversations }) {
         const kept = await db.getAllKeysFromIndex('chats', 'at');
         const old = kept.slice(0, Math.max(0, kept.length - CHATS_MAX));
+        /** @param {IDBValidKey} c */
         const isLeft = (c) => !inbox.rows.has(c) && conversations.get(c)?.phase !== 'open';
         const left = inboxLoaded ? kept.filter(isLeft) : [];
         await Promise.all([...old, ...left].map((c) => db.delete('chats', c)));
     }
 }
 
-/* The list of chats as the client knows it now. Without iv it is not the whole of it. */
+/**
+ * The list of chats as the client knows it now. Without iv it is not the whole of it.
+ * @param {Client} client
+ */
 function listOf({ epoch, inbox, titles, feat }) {
     const rows = inbox.list(true);
     const chats = rows.slice(0, LIST_MAX).map((row) => ({ ...row, last: shortened(row.last) }));
@@ -159,7 +174,7 @@ function listOf({ epoch, inbox, titles, feat }) {
     };
 }
 
-/* A line shows no more of it. */
+/** A line shows no more of it. @param {WireEvent | undefined} ev */
 function shortened(ev) {
     const text = ev?.b?.text;
     const media = ev?.media?.map(({ id, name, mime, size }) => ({ id, name, mime, size }));
@@ -167,11 +182,15 @@ function shortened(ev) {
     return bytesOf(ev?.b ?? null) > 4 * PREVIEW_MAX ? { ...ev, b: undefined } : ev;
 }
 
-/* The latest of a chat. What was deleted is not kept. */
+/**
+ * The latest of a chat. What was deleted is not kept.
+ * @param {{client: Client, chat: import('./chat.js').Chat, info?: object | null, members?: Member[] | null}} conversation
+ */
 function endOf({ client, chat, info = null, members = null }) {
     const folded = foldOf(chat.events, client.me);
+    /** @param {WireEvent} event */
     const deleted = ({ k, s, re }) =>
-        folded.get(s)?.deleted || (k !== 'msg' && folded.get(re)?.deleted);
+        folded.get(s)?.deleted || (k !== 'msg' && re !== undefined && folded.get(re)?.deleted);
     const events = chat.events.map((ev) => (deleted(ev) ? { ...ev, b: undefined } : ev));
     let from = events.length;
     for (let messages = 0, bytes = 0; from > 0 && messages < MESSAGES_MAX; from--) {

@@ -301,7 +301,7 @@ export class Conversation {
      * Queue a message, with th one in the thread of another, or with k and re an event about one; null
      * when it is on its way, else why not: 'full' or 'storage'. The bytes of its files are in
      * client.uploads.kept.
-     * @param {object} b
+     * @param {object | undefined} b
      * @param {string} key
      * @param {{k?: string, re?: number, th?: number, ment?: string[],
      *     media?: import('../files/uploads.js').Media[]}} [about]

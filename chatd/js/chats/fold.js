@@ -5,6 +5,8 @@
  * to up to event `asOf`, and only what came later changes it here.
  * An edit, a reaction or a pin whose message was deleted has no body any more: it says nothing. */
 
+/** @import { WireEvent } from '../base/types.js' */
+
 /**
  * @typedef {object} State - the current state of a message
  * @property {any} [b] - the body of its latest edit
@@ -32,6 +34,11 @@ function change(state, { k, u, b }) {
     else if (k === 'react' && typeof b?.e === 'string') react(state.reactions, b, u);
 }
 
+/**
+ * @param {State['reactions']} reactions
+ * @param {{e: string, on?: boolean}} body
+ * @param {string} user
+ */
 function react(reactions, { e, on = true }, user) {
     const one = reactions.get(e) ?? { count: 0, users: new Set() };
     const known = one.users.has(user);
@@ -45,7 +52,7 @@ function react(reactions, { e, on = true }, user) {
 
 const CHANGES = new Set(['edit', 'del', 'react', 'pin']);
 
-/* The message that an event changes, by its seq; undefined: none. */
+/** The message that an event changes, by its seq; undefined: none. @param {WireEvent} event */
 const changed = ({ k, re, th }) => (CHANGES.has(k) ? re : k === 'msg' ? th : undefined);
 
 /**

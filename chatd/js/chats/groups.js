@@ -99,7 +99,7 @@ export class Groups {
             const wanted = { ...settings, [name]: value };
             try {
                 return await this.change('chat.set', c, { settings: wanted, if_ver: ver });
-            } catch (refusal) {
+            } catch (/** @type {any} */ refusal) {
                 if (refusal.t !== 'VER' || tries === 3) throw refusal;
             }
         }

@@ -5,6 +5,8 @@
  * reaches the window both are read as one. What the window forgets could have changed a message of
  * the range, so that is forgotten with it. */
 
+/** @import { WireEvent } from '../base/types.js' */
+
 const PAGE = 100; // Messages asked for at a time.
 export const KEPT_MAX = 400;
 const AGAIN_MS = 1000;
@@ -19,7 +21,10 @@ export class Past {
     clear() {
         /** @type {any[]} Events by seq, each with the seq up to which it is folded, `asOf`. */
         this.events = [];
-        this.lo = this.next = 0; // The range covers the seqs [lo, next); next 0: there is none.
+        /** @type {number} */
+        this.next = 0;
+        /** @type {number} */
+        this.lo = 0; // The range covers the seqs [lo, next); next 0: there is none.
         /** @type {{around?: number} | null} */
         this.asked = null; // The question on its way; what another one is answered comes too late.
         this.refused = 0; // A message around which there is nothing for me.
@@ -30,7 +35,7 @@ export class Past {
         return this.next === 0 || this.next >= this.one.chat.lo;
     }
 
-    /* First seq that is read. */
+    /** First seq that is read. @returns {number} */
     get from() {
         return this.next === 0 ? this.one.chat.lo : this.lo;
     }
@@ -50,6 +55,7 @@ export class Past {
         const { chat, outbox, direct } = one;
         const older = joined ? events.filter(({ s }) => s < chat.lo) : events;
         const all = joined ? [...older, ...chat.events] : older;
+        /** @param {number} s @param {string[]} others */
         const ticks = (s, others) => chat.ticks(s, others);
         const read = { events: all, lo: this.from, ticks };
         return { chat: read, outbox, others: () => one.others(), direct, apart: !joined };
@@ -115,9 +121,12 @@ export class Past {
             const fields = { c, fold: true, limit: PAGE, ...page };
             const { ev, head, ...reply } = await client.session.request('hist', fields);
             if (this.asked !== asked) return;
-            take({ ...reply, ev: ev.map((one) => ({ ...one, asOf: head })) });
+            take({
+                ...reply,
+                ev: ev.map((/** @type {WireEvent} */ one) => ({ ...one, asOf: head })),
+            });
             chat.first = Math.max(chat.first, reply.first);
-        } catch (refusal) {
+        } catch (/** @type {any} */ refusal) {
             if (this.asked !== asked) return;
             if (!refusal.lost && !refusal.retry) this.refused = page.around ?? 0;
             if (refusal.code === 410) chat.first = this.from;
@@ -128,4 +137,5 @@ export class Past {
     }
 }
 
+/** @param {number} ms */
 const pause = (ms) => new Promise((go) => setTimeout(go, ms));

@@ -54,7 +54,7 @@ export class Threads {
         const mark = (this.marked = { c, th, read });
         try {
             await session.request('thread.mark', mark);
-        } catch (refusal) {
+        } catch (/** @type {any} */ refusal) {
             if (!refusal.lost && !refusal.retry) return;
             const retry = () => this.marked === mark && (this.marked = before);
             setTimeout(retry, refusal.after_ms ?? RETRY_MS);
@@ -80,7 +80,7 @@ export class Threads {
     /** @param {string} c @param {number} th - the message that it hangs on */
     async follows(c, th) {
         const known = this.known.get(`${c} ${th}`);
-        if (known?.until > performance.now()) return known.follow;
+        if (known && known.until > performance.now()) return known.follow;
         const { follow } = await this.client.session.request('chat.thread', { c, th });
         this.keep(c, th, follow, FRESH_MS);
         return follow;
@@ -92,16 +92,22 @@ export class Threads {
         this.keep(c, th, follow, FRESH_MS);
     }
 
-    /** I said something there: who does so follows, unless they said otherwise before. */
+    /**
+     * I said something there: who does so follows, unless they said otherwise before.
+     * @param {string} c
+     * @param {number} th
+     */
     said(c, th) {
         this.keep(c, th, true, WRITTEN_MS);
     }
 
+    /** @param {string} c @param {number} th @param {boolean} follow @param {number} ms */
     keep(c, th, follow, ms) {
         const key = `${c} ${th}`;
         this.known.delete(key);
         this.known.set(key, { follow, until: performance.now() + ms });
-        if (this.known.size > KEPT_MAX) this.known.delete(this.known.keys().next().value);
+        if (this.known.size > KEPT_MAX)
+            this.known.delete(/** @type {string} */ (this.known.keys().next().value));
     }
 
     /**
@@ -111,10 +117,12 @@ export class Threads {
      */
     async list(from) {
         const page = await this.client.session.request('threads', from ? { from } : {});
-        const threads = page.threads.map(async ({ new: unmarked, unread, ...thread }) => {
-            const isNew = unread ?? unmarked;
-            return { ...thread, isNew, root: await this.message(thread.c, thread.th) };
-        });
+        const threads = page.threads.map(
+            async (/** @type {Record<string, any>} */ { new: unmarked, unread, ...thread }) => {
+                const isNew = unread ?? unmarked;
+                return { ...thread, isNew, root: await this.message(thread.c, thread.th) };
+            },
+        );
         return { ...page, threads: await Promise.all(threads) };
     }
 

@@ -49,7 +49,7 @@ export class FileUrls {
      * @param {import('./uploads.js').Media} media
      * @returns {Promise<string>}
      */
-    async of(c, { id, key }) {
+    async of(c, { id, key = '' }) {
         const here = this.here.get(id ?? key);
         if (here) return here;
         const { uploads, session } = this.client;
@@ -65,7 +65,9 @@ export class FileUrls {
     /** Save it on this computer; false: it cannot be had. @param {string} c @param {import('./uploads.js').Media} media */
     async save(c, media) {
         const streamed = media.id && !this.client.session.identity.tok;
-        const href = streamed ? this.at(c, media.id, true) : await this.of(c, media);
+        const href = streamed
+            ? this.at(c, /** @type {string} */ (media.id), true)
+            : await this.of(c, media);
         if (href === '' || (streamed && !(await answers(href)))) return false;
         Object.assign(document.createElement('a'), { href, download: media.name }).click();
         return true;

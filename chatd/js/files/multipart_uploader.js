@@ -1,6 +1,8 @@
 /* multipart_uploader.js -- brings one file straight to the bucket where the server keeps files: part by
  * part, by the links that `file.put` tells. The page loads it with the first file. */
 
+/** @import { Refusal } from '../base/types.js' */
+
 const AT_ONCE = 3; // Parts.
 
 /**
@@ -12,13 +14,14 @@ export async function upload(blob, { c, id, metadata, session, signal, began, pr
     const { filename: name, filetype: mime, sha256 } = metadata;
     if (!id) {
         ({ id } = await session.request('file.new', { c, size: blob.size, name, mime, sha256 }));
-        began(id);
+        began(/** @type {string} */ (id));
     }
     for (;;) {
         signal.throwIfAborted();
         const { parts, have, done } = await session.request('file.put', { id }).catch(again);
         signal.throwIfAborted();
         if (done) return;
+        /** @type {number[]} */
         const sent = parts.map(() => 0);
         const tell = () => progress(sent.reduce((a, b) => a + b, have));
         const waiting = parts.entries();
@@ -34,7 +37,10 @@ export async function upload(blob, { c, id, metadata, session, signal, began, pr
     }
 }
 
-/* A file that waited for too long begins anew; another front-end may take files another way. */
+/**
+ * A file that waited for too long begins anew; another front-end may take files another way.
+ * @param {Refusal} refusal
+ */
 function again(refusal) {
     throw refusal.code === 404 ? { code: 410 } : refusal.code === 405 ? {} : refusal;
 }

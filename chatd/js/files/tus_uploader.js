@@ -23,8 +23,8 @@ const HERE = 'the server has some of it';
  * @param {Way} way
  */
 export function upload(blob, { c, id, metadata, headers, signal, began, progress }) {
-    /** @param {string} url */
-    const beganAt = (url) => began(url.split('/').pop());
+    /** @param {string | null | undefined} url */
+    const beganAt = (url) => began(/** @type {string} */ (url?.split('/').pop()));
     return new Promise((resolve, reject) => {
         const upload = new Upload(blob, {
             endpoint: `/v1/files?c=${encodeURIComponent(c)}`,

@@ -7,6 +7,9 @@
 import { toHex } from '../base/ids.js';
 import { PendingUploads } from './pending_uploads.js';
 
+/** @import { Conversation } from '../chats/conversation.js' */
+/** @import { Refusal } from '../base/types.js' */
+
 const AT_ONCE = 2;
 const PAUSE_FIRST_MS = 500;
 const PAUSE_LAST_MS = 30000;
@@ -27,10 +30,13 @@ const AGAIN = new Set([undefined, 0, 401, 408, 409, 423, 429, 460]); // And from
  * @property {number} [dur] - in seconds
  * @property {boolean} [voice] - it was spoken into the page
  *
+ * @typedef {Media & {key: string}} LocalMedia - a file that is waiting in this browser
+ * @typedef {{key: string, media: LocalMedia[], paused?: boolean}} Pending - its message
+ *
  * @typedef {object} Job - one file
  * @property {import('../chats/conversation.js').Conversation} one
  * @property {any} item - the message, as the outbox has it
- * @property {Media} media
+ * @property {LocalMedia} media
  * @property {number} sent - bytes
  * @property {number} most - that it ever was
  * @property {number} tries - in a row that brought nothing
@@ -49,7 +55,7 @@ export class Uploads {
         /** @type {Map<string, () => void>} What shows how far a message is, by its key. */
         this.watchers = new Map();
         this.online = false;
-        client.subscribe((what) => what === 'state' && this.stateChanged());
+        client.subscribe((/** @type {string} */ what) => what === 'state' && this.stateChanged());
     }
 
     stateChanged() {
@@ -66,7 +72,7 @@ export class Uploads {
 
     /**
      * Hold files until their message is sent. False: some are gone when the page is.
-     * @param {{file: File, media: Media}[]} files
+     * @param {{file: File, media: LocalMedia}[]} files
      */
     async keep(files) {
         const kept = await Promise.all(
@@ -78,13 +84,18 @@ export class Uploads {
     /* Drop the files of messages that are gone, in whatever tab they were written. */
     async sweep() {
         const out = this.client.store.under('out');
-        const boxes = out.keys().map((key) => out.get(key, {}));
+        /** @type {{items?: Pending[], refused?: Pending[]}[]} */
+        const boxes = out.keys().map((/** @type {string} */ key) => out.get(key, {}));
         const left = boxes.flatMap(({ items = [], refused = [] }) => [...items, ...refused]);
         const keys = left.flatMap(({ media = [] }) => media.map(({ key }) => key));
         await this.kept.sweep(new Set(keys));
     }
 
-    /** A message waits for its files. @param {import('../chats/conversation.js').Conversation} one */
+    /**
+     * A message waits for its files.
+     * @param {Conversation} one
+     * @param {Pending} item
+     */
     add(one, item) {
         for (const media of item.media) {
             if (media.id) continue;
@@ -95,10 +106,14 @@ export class Uploads {
         this.next();
     }
 
-    /** How far the files of a message are. why: they pause; '' when they do not */
+    /**
+     * How far the files of a message are. why: they pause; '' when they do not
+     * @param {Pending} item
+     */
     progress({ media, paused }) {
         const jobs = media.map(({ key }) => this.jobs.get(key));
         const why = jobs.find((job) => job?.why)?.why ?? '';
+        /** @param {number[]} numbers */
         const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
         return {
             sent: sum(media.map(({ id, size }, at) => (id ? size : (jobs[at]?.sent ?? 0)))),
@@ -114,7 +129,7 @@ export class Uploads {
         this.hurry();
     }
 
-    /* Stop what goes on for a message. */
+    /** Stop what goes on for a message. @param {Pending} item */
     stop({ media }) {
         for (const { key } of media) {
             const job = this.jobs.get(key);
@@ -123,7 +138,7 @@ export class Uploads {
         }
     }
 
-    /** A message is sent, or given up. */
+    /** A message is sent, or given up. @param {Pending} item */
     forget(item) {
         const { media = [] } = item;
         if (media.length === 0) return;
@@ -183,7 +198,7 @@ export class Uploads {
             });
             this.done(job);
         } catch (refusal) {
-            if (!signal.aborted) this.failed(job, refusal);
+            if (!signal.aborted) this.failed(job, /** @type {Refusal} */ (refusal));
         }
         this.next();
     }
@@ -201,7 +216,7 @@ export class Uploads {
         media.id = media.up;
         delete media.up;
         const blob = this.kept.held.get(media.key);
-        if (blob) this.client.addresses.hold(media.id, blob); // It need not come back.
+        if (blob) this.client.addresses.hold(/** @type {string} */ (media.id), blob); // It need not come back.
         one.loaded(item);
     }
 
@@ -211,7 +226,7 @@ export class Uploads {
         job.run = null;
         if (code === 410 && job.media.up) {
             delete job.media.up; // It waited for too long: from the start.
-        } else if (kind === 'QUOTA' || (!AGAIN.has(code) && code < 500)) {
+        } else if (kind === 'QUOTA' || (!AGAIN.has(code) && Number(code) < 500)) {
             this.stop(job.item);
             for (const { key } of job.item.media) this.jobs.delete(key);
             job.one.refuseFiles(job.item, refusal);
@@ -227,6 +242,7 @@ export class Uploads {
         this.watchers.get(job.item.key)?.();
     }
 
+    /** @returns {Record<string, string>} */
     get headers() {
         const { tok } = this.client.session.identity;
         return tok ? { Authorization: `Bearer ${tok}` } : {};

@@ -7,6 +7,7 @@ const KEPT_MAX = 100;
 const TEXT_MAX = 65536; // Characters of one; a longer one cannot be sent anyway.
 const ALL_MAX = 500_000; // Of all: what waits to be sent needs the room more.
 
+/** @param {string} c @param {number} th */
 const keyOf = (c, th) => (th > 0 ? `${c} ${th}` : c);
 
 export class Drafts {
@@ -33,6 +34,7 @@ export class Drafts {
         if (!kept) this.unkept.set(key, text);
     }
 
+    /** @param {string} key */
     kept(key) {
         const { text, at } = this.store.get(key) ?? {};
         return { text: typeof text === 'string' ? text : '', at: Number(at) || 0 };

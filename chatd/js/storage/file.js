@@ -55,7 +55,7 @@ class File extends Memory {
 function readLines(path) {
     try {
         return readFileSync(path, 'utf8').split('\n');
-    } catch (error) {
+    } catch (/** @type {any} */ error) {
         if (error.code !== 'ENOENT') throw error;
         return [];
     }

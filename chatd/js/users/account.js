@@ -46,7 +46,7 @@ export class Account {
     /** Whether other browsers are signed in; true, too, when the server does not say. */
     async isElsewhere() {
         const known = await this.client.session.request('me.sessions', {}).catch(() => null);
-        return known?.sessions.some((one) => !one.this) ?? true;
+        return known?.sessions.some((/** @type {{this?: boolean}} */ one) => !one.this) ?? true;
     }
 
     /** @param {{old?: string, login: string, new: string}} fields */

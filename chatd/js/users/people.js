@@ -130,7 +130,9 @@ export class People {
      * @param {(string | undefined)[]} users - a page of something
      */
     async load(users) {
-        const wanted = [...new Set(users)].filter((user) => user && !this.known.has(user));
+        const wanted = /** @type {string[]} */ (
+            [...new Set(users)].filter((user) => user && !this.known.has(user))
+        );
         while (wanted.length > 0 && this.known.size < KEPT_MAX)
             await Promise.all(wanted.splice(0, AT_ONCE).map((user) => this.askOne(user)));
     }
@@ -140,7 +142,7 @@ export class People {
         this.asked.add(user);
         try {
             this.learn(user, await this.client.session.request(OP, { user }));
-        } catch (refusal) {
+        } catch (/** @type {any} */ refusal) {
             if (refusal.lost) this.queue.add(user);
             else this.keep(user, { ...this.of(user), at: Date.now() - OLD_MS + FRESH_MS });
         }
@@ -187,12 +189,18 @@ export class People {
      * @returns {Promise<{user: string, name: string}[]>}
      */
     async find(q, limit) {
+        /** @type {{user: string, name: string}[]} */
         const found = [];
         let from;
         for (let pages = 0; pages < PAGES_MAX; pages++) {
             const fields = { q, from, limit: limit - found.length };
             const { users, next, more } = await this.client.session.request('user.find', fields);
-            found.push(...users.map(({ u, name }) => ({ user: u, name: oneLine(name) || u })));
+            found.push(
+                ...users.map((/** @type {{u: string, name: string}} */ { u, name }) => ({
+                    user: u,
+                    name: oneLine(name) || u,
+                })),
+            );
             if (!more || found.length === limit) break;
             from = next;
         }

@@ -18,7 +18,10 @@ export class Reports {
     async page(before) {
         const fields = { limit: PAGE, before };
         const { reports, ...rest } = await this.client.session.request('reports', fields);
-        return { ...rest, reports: reports.filter(({ closes }) => !closes) };
+        return {
+            ...rest,
+            reports: reports.filter((/** @type {{closes?: number}} */ { closes }) => !closes),
+        };
     }
 
     async load() {

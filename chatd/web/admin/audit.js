@@ -30,6 +30,7 @@ export const mayAudit = ({ rank, feat }) => rank === 'admin' && feat.has('audit'
 export function auditDialog(client, show = sheet) {
     const list = h('ul.members', { 'aria-label': t('Audit events') });
     return showPagedList(show, t('Audit log'), list, async (before) => {
+        /** @type {{acts: Act[], before: number, more: boolean}} */
         const reply = await client.session.request('audit', { limit: PAGE, before });
         await client.people.load(reply.acts.flatMap((act) => [act.by, userOn(act)]));
         const rows = reply.acts.map((act) => line(client, act));

@@ -9,6 +9,8 @@ import { whyNot } from '../ui/errors.js';
 import { field, form } from '../ui/form.js';
 import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
 
+/** @import { Refusal } from '../../js/base/types.js' */
+
 /** @param {import('../../js/client.js').Client} client */
 export const mayAddBot = ({ rank, feat }) => rank === 'admin' && feat.has('bot.add');
 
@@ -68,8 +70,10 @@ export async function adoptBot(client, user, c) {
         who,
     });
     if (!(await chooseDialog(asked, t('Take ownership'), t('Cancel')))) return;
+    /** @param {object} fields */
     const adopt = (fields) => client.session.request('bot.adopt', { user, ...fields });
     // Only the server knows whether it is a webhook: it refuses `c` for a bot with a token.
+    /** @param {Refusal} refusal */
     const asBot = (refusal) => (c && refusal.t === 'FIELD' ? adopt({}) : Promise.reject(refusal));
     try {
         const { token, path } = await adopt({ c }).catch(asBot);

@@ -15,6 +15,7 @@ export const maySilence = ({ rank, feat }) => rank === 'admin' && feat.has('user
  * @param {Event} event
  */
 export function silenceMenu(client, user, event) {
+    /** @param {number} until */
     const set = (until) => async () => {
         try {
             await client.session.request('user.silence', { user, until });

@@ -23,6 +23,7 @@ export async function showPagedList(show, title, list, loadPage) {
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
     const more = h('button.link', { type: 'button', hidden: true }, t('Show older'));
     show(title, note, list, more);
+    /** @type {unknown} */
     let before;
     const load = async () => {
         try {

@@ -23,6 +23,7 @@ import { showPagedList } from './paged_list.js';
 export function reportsDialog(client, show = sheet) {
     const list = h('ul.members.reports', { 'aria-label': t('Reports') });
     return showPagedList(show, t('Reported messages'), list, async (before) => {
+        /** @type {{reports: Report[], before: number, more: boolean}} */
         const reply = await client.reports.page(before);
         await client.people.load(reply.reports.flatMap(({ by, u }) => [by, u]));
         const rows = reply.reports.map((report) => line(client, report));

@@ -7,9 +7,9 @@
     'use strict';
     var TRIES = 8;
     var PAUSE_MS = 200;
-    var note = document.getElementById('start');
-    var script = document.querySelector('script[data-main]');
-    var styles = document.querySelector('link[rel=stylesheet]');
+    var note = /** @type {HTMLElement} */ (document.getElementById('start'));
+    var script = /** @type {Element} */ (document.querySelector('script[data-main]'));
+    var styles = /** @type {HTMLLinkElement} */ (document.querySelector('link[rel=stylesheet]'));
     /* Says that the page was loaded anew already. */
     var forgetful = {
         getItem: function () {
@@ -18,8 +18,10 @@
         setItem: function () {},
         removeItem: function () {},
     };
-    var kept = storage();
+    // If this is null, the page stops below, before anything uses it.
+    var kept = /** @type {Storage} */ (storage());
 
+    /** @param {string} text */
     var t = function (text) {
         var own = TEXTS[(navigator.language || 'en').slice(0, 2)];
         return (own && own[text]) || text;
@@ -28,7 +30,7 @@
     /* As TARGET of build.mjs says. Safari learned to look behind last. */
     function isNewEnough() {
         try {
-            return Boolean(Array.prototype.toSorted && new RegExp('(?<=a)b'));
+            return 'toSorted' in Array.prototype && Boolean(new RegExp('(?<=a)b'));
         } catch (error) {
             return false;
         }
@@ -46,12 +48,13 @@
     /* What did not come has no sheet, or one that may not be read. */
     function hasStyles() {
         try {
-            return styles.sheet.cssRules.length > 0;
+            return /** @type {CSSStyleSheet} */ (styles.sheet).cssRules.length > 0;
         } catch (error) {
             return false;
         }
     }
 
+    /** @param {string} text */
     function say(text) {
         note.textContent = text;
         note.className = 'said';
@@ -66,7 +69,12 @@
         else location.reload();
     }
 
-    /* make(address) gives an element that loads it; tries: those before. */
+    /**
+     * @param {(address: string) => HTMLElement} make - returns an element that loads the address
+     * @param {string} address
+     * @param {number} tries - the number of earlier attempts
+     * @param {() => void} done
+     */
     function load(make, address, tries, done) {
         var part = make(tries === 0 ? address : address + '?' + tries);
         part.onload = done;
@@ -77,6 +85,7 @@
         document.head.appendChild(part);
     }
 
+    /** @param {string} address */
     function makeStyles(address) {
         var link = document.createElement('link');
         link.rel = 'stylesheet';
@@ -84,6 +93,7 @@
         return link;
     }
 
+    /** @param {string} address */
     function makeScript(address) {
         var main = document.createElement('script');
         main.type = 'module';
@@ -92,7 +102,7 @@
     }
 
     function start() {
-        load(makeScript, script.getAttribute('data-main'), 0, function () {
+        load(makeScript, String(script.getAttribute('data-main')), 0, function () {
             kept.removeItem('reloaded');
             document.body.removeChild(note);
         });
@@ -111,5 +121,5 @@
             ),
         );
     else if (hasStyles()) start();
-    else load(makeStyles, styles.getAttribute('href'), 1, start);
+    else load(makeStyles, String(styles.getAttribute('href')), 1, start);
 })();

@@ -71,7 +71,7 @@ class ParleyChat extends HTMLElement {
     #load() {
         this.#heard = this.#wanted = false;
         this.#frame.src = `${this.#server}/frame.html`;
-        this.shadowRoot.append(this.#frame); // Now, or an empty page would be loaded first.
+        this.shadowRoot?.append(this.#frame); // Now, or an empty page would be loaded first.
     }
 
     #loaded() {

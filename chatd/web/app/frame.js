@@ -71,6 +71,7 @@ export async function showFramed(own) {
     const tok = await askToken();
     await loadLanguage(shown.language);
     const user = userOfToken(tok) ?? '';
+    /** @param {'localStorage' | 'sessionStorage'} name */
     const of = (name) => new Store(storageOf(window, name), 'parley frame/').under(user);
     const store = of('localStorage');
     const dev = await takeDevice(store, of('sessionStorage'), window);
@@ -78,7 +79,7 @@ export async function showFramed(own) {
     const client = new Client(identity, own, store, null, validate);
     watchNetwork(client.session, window);
     let doubted = false; // The last token was refused.
-    client.subscribe(async (what) => {
+    client.subscribe(async (/** @type {string} */ what) => {
         const { online, state, why } = client.session;
         if (online) doubted = false;
         const ended = state === 'over' && why === 'token' && !doubted;
@@ -87,7 +88,7 @@ export async function showFramed(own) {
         client.session.renew(await askToken());
     });
     app = new FramedApp(client, wanted());
-    client.subscribe((what) => {
+    client.subscribe((/** @type {string} */ what) => {
         if (what === 'inbox') tell({ parley: 'unread', count: client.inbox.unread(client.now()) });
     });
     client.start();

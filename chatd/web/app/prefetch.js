@@ -5,6 +5,9 @@
 
 import { Chat } from '../../js/chats/chat.js';
 
+/** @import { Client } from '../../js/client.js' */
+/** @import { InboxRow } from '../../js/base/types.js' */
+
 const CHATS_MAX = 50; // The first of the list.
 const PAGE = 200;
 const WAIT_MS = 10000; // And up to twice as long, so that not all clients ask at once.
@@ -29,11 +32,12 @@ export function fetchAhead(client) {
         }
         timer = row ? setTimeout(fetch, PAUSE_MS) : 0;
     };
-    client.subscribe((what) => {
+    client.subscribe((/** @type {string} */ what) => {
         if (what === 'inbox') timer ||= setTimeout(fetch, WAIT_MS * (1 + Math.random()));
     });
 }
 
+/** @param {Client} client @param {InboxRow} row */
 async function fetchOne(client, { c, head }) {
     const chat = new Chat(c);
     const end = await client.endOf(c);

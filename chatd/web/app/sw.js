@@ -9,13 +9,14 @@
 
 import { showNotice } from '../notifications/push_display.js';
 
+const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
 const PREFIX = 'page ';
 const NAME = PREFIX + FILES[0];
 
 async function keep() {
     const cache = await caches.open(NAME);
     await cache.addAll(FILES);
-    await self.skipWaiting();
+    await worker.skipWaiting();
 }
 
 /* The version before stays: tabs that are open may want more of it. */
@@ -36,35 +37,35 @@ async function answer(request, path) {
     return reply;
 }
 
-self.addEventListener('install', (event) => event.waitUntil(keep()));
-self.addEventListener('activate', (event) => event.waitUntil(drop()));
-self.addEventListener('fetch', (event) => {
+worker.addEventListener('install', (event) => event.waitUntil(keep()));
+worker.addEventListener('activate', (event) => event.waitUntil(drop()));
+worker.addEventListener('fetch', (event) => {
     const { origin, pathname } = new URL(event.request.url);
     const path = pathname === '/' || pathname === '/index.html' ? FILES[0] : pathname;
     if (origin === location.origin && /^\/[^/]+-[A-Z2-7]{8}\.\w+$/.test(path))
         event.respondWith(answer(event.request, path));
 });
 
-const pages = () => self.clients.matchAll({ type: 'window', includeUncontrolled: true });
+const pages = () => worker.clients.matchAll({ type: 'window', includeUncontrolled: true });
 
 /** @param {any} told - as notifications/push_display.js has it */
 async function tell(told) {
     if ((await pages()).some(({ focused }) => focused)) return;
-    await showNotice(self.registration, told);
-    const notices = await self.registration.getNotifications();
-    await self.navigator.setAppBadge?.(notices.length).catch(() => {}); // There is no icon to have one.
+    await showNotice(worker.registration, told);
+    const notices = await worker.registration.getNotifications();
+    await worker.navigator.setAppBadge?.(notices.length).catch(() => {}); // There is no icon to have one.
 }
 
 /** In a page that is there, or a new one. @param {{c: string, s: number}} place */
 async function open({ c, s }) {
     const page = (await pages()).find(({ url }) => new URL(url).pathname !== '/frame.html');
-    if (!page) return self.clients.openWindow(`/#chat=${c}&s=${s}`);
+    if (!page) return worker.clients.openWindow(`/#chat=${c}&s=${s}`);
     page.postMessage({ place: { c, s } });
     return page.focus();
 }
 
-self.addEventListener('push', (event) => event.waitUntil(tell(event.data.json())));
-self.addEventListener('notificationclick', (event) => {
+worker.addEventListener('push', (event) => event.waitUntil(tell(event.data?.json())));
+worker.addEventListener('notificationclick', (event) => {
     event.notification.close();
     event.waitUntil(open(event.notification.data));
 });

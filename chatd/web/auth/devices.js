@@ -9,6 +9,8 @@ import { whyNot } from '../ui/errors.js';
 import { lastUsed } from '../ui/time.js';
 import { browserOf } from './user_agent.js';
 
+/** @import { Client } from '../../js/client.js' */
+
 /**
  * @typedef {object} Place - where I am signed in
  * @property {string} id
@@ -42,6 +44,7 @@ export async function devicesDialog(client, show = sheet) {
     const load = async () => {
         try {
             const places = await (own ? browsers(client) : devices(client));
+            /** @param {Place} place */
             const rank = ({ here, on }) => (here ? 2 : Number(on));
             places.sort((a, b) => rank(b) - rank(a) || b.last - a.last);
             list.replaceChildren(...places.map((place) => line(client, place, tell)));
@@ -59,6 +62,7 @@ export async function devicesDialog(client, show = sheet) {
 
 /** @param {import('../../js/client.js').Client} client @returns {Promise<Place[]>} */
 async function browsers({ session }) {
+    /** @type {{sessions: {id: string, ua?: string, last: number, this?: boolean}[]}} */
     const { sessions } = await session.request('me.sessions', {});
     return sessions.map(({ id, ua = '', last, this: here = false }) => ({
         id,
@@ -74,6 +78,7 @@ async function browsers({ session }) {
 /** @param {import('../../js/client.js').Client} client @returns {Promise<Place[]>} */
 async function devices({ session, store, dev: own }) {
     const tabs = new Set(store.under('out').keys().map(deviceOfKey));
+    /** @type {{dev: string, ua?: string, last: number, on: boolean}[]} */
     const all = (await session.request('me.devices', {})).devices;
     const shown = all.filter(({ dev }) => dev === own || !tabs.has(dev));
     return shown.map(({ dev, ua, last, on }) => ({
@@ -86,6 +91,7 @@ async function devices({ session, store, dev: own }) {
     }));
 }
 
+/** @param {string} key */
 const deviceOfKey = (key) => key.slice(0, key.indexOf('/'));
 
 /** @param {import('../../js/client.js').Client} client @param {Place} place @param {() => void} gone */
@@ -116,6 +122,7 @@ function line(client, { id, name, last, on, here, end }, gone) {
     return root;
 }
 
+/** @param {Client} client */
 async function endOthers(client) {
     try {
         await client.session.request('me.session.end', { all: true });
@@ -124,12 +131,13 @@ async function endOthers(client) {
     }
 }
 
+/** @param {Client} client */
 async function dropAll(client) {
     const asked = t('Log out on all devices, including this one?');
     if (!(await confirmDialog(asked, t('Log out all devices')))) return;
     try {
         await client.session.request('me.device.drop', { all: true });
-    } catch (refusal) {
+    } catch (/** @type {any} */ refusal) {
         if (!refusal.lost) toast(whyNot(refusal));
     }
 }

@@ -32,6 +32,7 @@ export async function inviteDialog(client, c = null, show = sheet) {
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
     const load = async () => {
         try {
+            /** @type {{invites: Invite[]}} */
             const { invites } = await client.session.request('invites', {});
             const shown = invites.filter((one) => c === null || one.c === c);
             shown.sort((a, b) => b.made - a.made);
@@ -73,6 +74,7 @@ function guestSwitch() {
     return h('div', {}, label, h('p.quiet-text', {}, about));
 }
 
+/** @param {string} label @param {Record<string, any>} attributes */
 function amount(label, attributes) {
     const input = h('input', { type: 'number', min: 1, required: true, ...attributes });
     return h('label.field', {}, h('span', {}, label), input);
@@ -83,6 +85,7 @@ export function madeLink(label = t('Link')) {
     const link = h('input', { type: 'text', readonly: true, dir: 'ltr', 'aria-label': label });
     const copy = h('button.primary', { type: 'button', onclick: () => copyFrom(link, copy) });
     const root = h('div.made-link', { hidden: true }, link, copy);
+    /** @param {string} url */
     const show = (url) => {
         link.value = url;
         copy.textContent = t('Copy');
@@ -92,7 +95,11 @@ export function madeLink(label = t('Link')) {
     return { root, show };
 }
 
-/* Pages without TLS have no navigator.clipboard. */
+/**
+ * Pages without TLS have no navigator.clipboard.
+ * @param {HTMLInputElement} input
+ * @param {HTMLElement} button
+ */
 function copyFrom(input, button) {
     input.select();
     button.textContent = document.execCommand('copy') ? t('Copied') : t('Copy it manually');

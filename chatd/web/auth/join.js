@@ -9,6 +9,9 @@ import { post } from './api.js';
 import { canReturn, loginField, passwordField } from './password.js';
 import { askWithCard, card, refusedLinkCard } from './signin.js';
 
+/** @import { Client } from '../../js/client.js' */
+/** @import { Login } from './login.js' */
+
 /* Who is signed in and opens an invitation has mostly opened an old link again. */
 export function askAnother() {
     return chooseDialog(
@@ -18,8 +21,11 @@ export function askAnother() {
     );
 }
 
-/* Ask for a name and make an account; the browser has a cookie then. The user's id, or null for who
- * has an account already. */
+/**
+ * Ask for a name and make an account; the browser has a cookie then. The user's id, or null for who
+ * has an account already.
+ * @param {{code: string}} invitation
+ */
 export async function join(invitation) {
     const found = await post('invitation', { code: invitation.code }).catch((why) => why);
     return askWithCard((enter) => {
@@ -33,7 +39,11 @@ export async function join(invitation) {
     });
 }
 
-/* by, title: who invites, and to which group, where that is known. */
+/**
+ * by, title: who invites, and to which group, where that is known.
+ * @param {string | undefined} by
+ * @param {string | undefined} title
+ */
 function greeting(by, title) {
     const said = { who: by ?? '', group: title ?? '' };
     if (by && title) return t('{who} invited you to \u201c{group}\u201d. What is your name?', said);
@@ -42,6 +52,12 @@ function greeting(by, title) {
     return t('You have been invited. What is your name?');
 }
 
+/**
+ * @param {{by?: string, title?: string}} found
+ * @param {{code: string}} invitation
+ * @param {(user: string) => void} enter
+ * @param {HTMLElement} back
+ */
 function nameCard({ by, title }, invitation, enter, back) {
     const name = field(t('Your name'), { name: 'name', autocomplete: 'name', required: true });
     limited(name, NAME_BYTES_MAX);
@@ -52,15 +68,18 @@ function nameCard({ by, title }, invitation, enter, back) {
     return card(t('Welcome to Parley'), greeting(by, title), names, back);
 }
 
-/* Whom the browser's cookie signs in, or null. It counts at every front-end of this name; what a
- * page keeps is there only at its own. */
+/**
+ * Whom the browser's cookie signs in, or null. It counts at every front-end of this name; what a
+ * page keeps is there only at its own.
+ * @param {Login} login
+ */
 export async function userOfCookie(login) {
     if (login.leaving && !(await endCookie(login))) return null;
     const profile = await post('me.get', {}).catch(() => null);
     return profile?.u ?? null;
 }
 
-/* For who has an account: enter(user) once they are in. */
+/** For who has an account: enter(user) once they are in. @param {(user: string) => void} enter */
 export function passwordForm(enter) {
     const inputs = [
         loginField(),
@@ -72,7 +91,10 @@ export function passwordForm(enter) {
     });
 }
 
-/* The browser's cookie is good for nothing any more; false: the server does not hear of it now. */
+/**
+ * The browser's cookie is good for nothing any more; false: the server does not hear of it now.
+ * @param {Login} login
+ */
 async function endCookie(login) {
     login.leaving = true;
     const heard = await post('logout', {}).then(
@@ -83,8 +105,12 @@ async function endCookie(login) {
     return heard;
 }
 
-/* This browser is not signed in any more; false: the person stays. A cookie that is another
- * person's stays theirs. */
+/**
+ * This browser is not signed in any more; false: the person stays. A cookie that is another
+ * person's stays theirs.
+ * @param {Client} client
+ * @param {Login} login
+ */
 export async function signOut(client, login) {
     if (client.session.state === 'over' && client.session.why === 'signin') return true;
     if (client.session.online && !(await canReturn(client))) return false;

@@ -12,7 +12,10 @@ import { passwordField, withOld } from './password.js';
 import { browserOf } from './user_agent.js';
 import { makePasskey, passkeysWork, usePasskey } from './webauthn.js';
 
-/* For the log-in page; null where the browser has none for it. */
+/**
+ * For the log-in page; null where the browser has none for it.
+ * @param {import('./login_methods.js').Enter} enter
+ */
 export function passkeyForm(enter) {
     if (!passkeysWork()) return null;
     const logIn = async () => {
@@ -63,7 +66,10 @@ export async function passkeysDialog(client, show = sheet) {
     await load().catch((refusal) => toast(whyNot(refusal)));
 }
 
-/** @param {import('../../js/client.js').Client} client */
+/**
+ * @param {import('../../js/client.js').Client} client
+ * @param {{id: string, name: string, made: number, last: number}} passkey
+ */
 function line(client, { id, name, made, last }) {
     const drop = async () => {
         await client.account.dropPasskey(id);

@@ -9,6 +9,8 @@ import { limited, LOGIN_BYTES_MAX } from '../ui/length_limit.js';
 import { confirmAddress } from './confirm_email.js';
 import { passkeysWork } from './webauthn.js';
 
+/** @import { Client } from '../../js/client.js' */
+
 const LETTERS_MIN = 8; // As the server takes them.
 const SAME_MAX = 100; // People looked through for those who are called as I am.
 
@@ -25,6 +27,7 @@ export function loginField(attributes = {}) {
     return input;
 }
 
+/** @param {string} label @param {Record<string, any>} attributes */
 export const passwordField = (label, attributes) =>
     field(label, { type: 'password', name: 'password', required: true, ...attributes });
 
@@ -42,11 +45,11 @@ export function checkLength(password) {
         };
 }
 
-/* What was asked with the old password. */
+/** What was asked with the old password. @param {Promise<unknown>} request */
 export async function withOld(request) {
     try {
         await request;
-    } catch (refusal) {
+    } catch (/** @type {any} */ refusal) {
         const wrong = refusal.t === 'DENIED';
         throw wrong ? { msg: t('Your current password is incorrect.') } : refusal;
     }
@@ -59,7 +62,7 @@ async function save(client, { login, old, password }) {
     await withOld(client.account.setPassword(fields));
 }
 
-/* My name, to log in with; '' when I have none, or somebody else is called so.
+/** My name, to log in with; '' when I have none, or somebody else is called so.
  * @param {import('../../js/client.js').Client} client */
 async function freeName({ me, feat, people }) {
     await people.load([me]);
@@ -70,7 +73,11 @@ async function freeName({ me, feat, people }) {
     return others?.length === 0 ? name : '';
 }
 
-/* Resolves to whether it was saved. */
+/**
+ * Resolves to whether it was saved.
+ * @param {Client} client
+ * @param {{title: string, texts: string[], yes: string, more?: Node[]}} dialog
+ */
 async function ask(client, { title, texts, yes, more = [] }, show = sheet) {
     const { login } = client.account;
     const value = login || (await freeName(client));
@@ -96,7 +103,10 @@ async function ask(client, { title, texts, yes, more = [] }, show = sheet) {
     });
 }
 
-/* What I log in with, or null, told to the person, when the server does not say. */
+/**
+ * What I log in with, or null, told to the person, when the server does not say.
+ * @param {Client} client
+ */
 async function known(client) {
     const login = await client.account.ask();
     if (login === null) toast(t('The server is not responding. Try again in a moment.'));
@@ -119,7 +129,7 @@ export async function passwordDialog(client, show = sheet) {
     else if (saved) toast(t('Saved.'));
 }
 
-/* Whether the user can come back: who cannot is asked for a password. */
+/** Whether the user can come back: who cannot is asked for a password. @param {Client} client */
 export async function canReturn(client) {
     const login = await known(client);
     if (!client.account.stranded) return login !== null;

@@ -12,8 +12,12 @@ import { madeLink } from './invite.js';
 import { checkLength, loginField, newPasswordField } from './password.js';
 import { askWithCard, card, refusedLinkCard } from './signin.js';
 
-/* Ask for a password; the browser has a cookie then. The user's id, or null when the link is not
- * good or allowed(user, name) says no. */
+/**
+ * Ask for a password; the browser has a cookie then. The user's id, or null when the link is not
+ * good or allowed(user, name) says no.
+ * @param {string} code
+ * @param {(user: string, name: string) => boolean | Promise<boolean>} allowed
+ */
 export async function setPassword(code, allowed) {
     const found = await post('reset', { code }).catch((why) => why);
     if (found.user && !(await allowed(found.user, found.login ?? t('someone else')))) return null;
@@ -27,6 +31,7 @@ export async function setPassword(code, allowed) {
     });
 }
 
+/** @param {string} code @param {string | undefined} login @param {(user: string) => void} enter */
 function passwordCard(code, login, enter) {
     const inputs = [loginField(login ? { value: login, readonly: true } : {}), newPasswordField()];
     const body = form(inputs, t('Save and log in'), async (fields) => {

@@ -7,6 +7,8 @@ import { form } from '../ui/form.js';
 import { post } from './api.js';
 import { passwordField, withOld } from './password.js';
 
+/** @import { Account } from '../../js/users/account.js' */
+
 /** @param {import('../../js/client.js').Client} client */
 export const mayLink = ({ account, feat }) => account.chooses && feat.has('oidc.link');
 
@@ -21,7 +23,7 @@ export function companyDialog({ account }, show) {
     const dialog = show(t('Single sign-on'), h('p.quiet-text', {}, text), body);
 }
 
-/** The browser goes to the company, and comes back to this page. */
+/** The browser goes to the company, and comes back to this page. @param {Account} account */
 function linkForm({ login }) {
     const old = { name: 'old', autocomplete: 'current-password' };
     const inputs = login ? [passwordField(t('Your password'), old)] : [];
@@ -31,6 +33,7 @@ function linkForm({ login }) {
     });
 }
 
+/** @param {Account} account @param {() => void} close */
 function unlinkForm(account, close) {
     return form([], t('Unlink account'), async () => {
         await post('oidc/unlink', {});

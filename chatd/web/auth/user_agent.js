@@ -1,5 +1,6 @@
 /* user_agent.js -- what this client calls itself when it connects: "web/1 (Firefox, Android)". */
 
+/** @type {[RegExp, string][]} */
 const BROWSERS = [
     [/Edg/, 'Edge'],
     [/OPR/, 'Opera'],
@@ -7,6 +8,7 @@ const BROWSERS = [
     [/Chrome|CriOS/, 'Chrome'],
     [/Safari/, 'Safari'],
 ];
+/** @type {[RegExp, string][]} */
 const SYSTEMS = [
     [/Android/, 'Android'],
     [/iPhone|iPad/, 'iOS'],
@@ -18,6 +20,7 @@ const SYSTEMS = [
 
 /** "Firefox, Android"; '' when neither is known. @param {string} userAgent - as the browser gives it */
 export function browserOf(userAgent) {
+    /** @param {[RegExp, string][]} table */
     const find = (table) => table.find(([pattern]) => pattern.test(userAgent))?.[1];
     return [find(BROWSERS), find(SYSTEMS)].filter(Boolean).join(', ');
 }

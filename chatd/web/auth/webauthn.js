@@ -3,6 +3,7 @@
 
 import { t } from '../i18n/i18n.js';
 
+/** @param {ArrayBuffer} buffer */
 const toText = (buffer) =>
     btoa(String.fromCharCode(...new Uint8Array(buffer)))
         .replaceAll('+', '-')
@@ -20,11 +21,11 @@ export function passkeysWork() {
     return isSecureContext && 'PublicKeyCredential' in window && !address;
 }
 
-/* What the browser does; throws in words for people. */
+/** What the browser does; throws in words for people. @param {Promise<any>} does */
 async function ask(does) {
     try {
         return await does;
-    } catch (error) {
+    } catch (/** @type {any} */ error) {
         const there = error.name === 'InvalidStateError';
         throw {
             msg: there
@@ -61,7 +62,7 @@ export async function makePasskey(challenge, user, known) {
     };
 }
 
-/* Let the person choose one, and sign. */
+/** Let the person choose one, and sign. @param {string} challenge */
 export async function usePasskey(challenge) {
     /** @type {PublicKeyCredentialRequestOptions} */
     const publicKey = { challenge: toBytes(challenge), userVerification: 'required' };

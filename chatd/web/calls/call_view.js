@@ -14,6 +14,8 @@ import { CallControls } from './controls.js';
 import { canCall, canShare } from './peer.js';
 import { Ring } from './ringtone.js';
 
+/** @import { Call } from './calls.js' */
+
 /** How far a call is. @returns {Record<string, string>} */
 const phases = () => ({
     asking: t('Waiting for microphone access\u2026'),
@@ -85,6 +87,7 @@ export class CallView {
         window.addEventListener('pagehide', () => calls.leave());
     }
 
+    /** @param {KeyboardEvent} event */
     key(event) {
         if (event.key !== 'F6' || this.root.hidden) return;
         event.preventDefault();
@@ -105,7 +108,7 @@ export class CallView {
         this.drawPicture(call);
     }
 
-    /* Another call, or another phase of it. */
+    /** Another call, or another phase of it. @param {Call} call */
     enter(call) {
         const { people } = this.app.client;
         this.face.replaceChildren(avatar(people.face(call.user)));
@@ -123,6 +126,7 @@ export class CallView {
         else if (!called) this.root.focus(); // Its button is gone; pressing it twice hangs nothing up.
     }
 
+    /** @param {Call} call */
     textOf(call) {
         if (call.phase === 'over') return ends()[call.why] ?? call.why;
         if (call.phase !== 'called') return phases()[call.phase] ?? '';
@@ -130,6 +134,7 @@ export class CallView {
         return call.video ? t('Incoming video call') : t('Incoming call');
     }
 
+    /** @param {Call} call @param {string} name */
     announce(call, name) {
         const { app } = this;
         app.say(t('{who} is calling. Press F6 to answer.', { who: name }));
@@ -139,6 +144,7 @@ export class CallView {
         );
     }
 
+    /** @param {Call} call */
     drawButtons({ phase, peer }) {
         const called = phase === 'called';
         this.take.hidden = this.film.hidden = !called || !canCall();
@@ -152,13 +158,14 @@ export class CallView {
         this.controls.draw();
     }
 
+    /** @param {Call} call */
     drawPicture({ phase, peer }) {
         const live = peer && phase !== 'over';
         const shown = Boolean(live && (peer.picture || peer.shows));
         this.picture.classList.toggle('is-shown', shown); // Hidden, it still plays the sound.
         this.picture.classList.toggle('is-own', Boolean(live && !peer.picture));
         this.own.hidden = !live || !peer.shows;
-        this.own.classList.toggle('is-camera', Boolean(live) && peer.shows === 'camera');
+        this.own.classList.toggle('is-camera', Boolean(live) && peer?.shows === 'camera');
         this.controls.large.hidden = !shown;
         const remote = live ? peer.remote : null;
         const own = live ? peer.stream : null;

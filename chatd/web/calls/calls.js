@@ -12,6 +12,8 @@
 import { randomId } from '../../js/base/ids.js';
 import { attemptOf } from './peer.js';
 
+/** @import { Peer } from './peer.js' */
+
 const BEAT_MS = 1000;
 const REPEAT_MS = 4000; // The offer, until it is answered.
 const RING_MS = 45000; // Before the caller gives up.
@@ -65,10 +67,14 @@ export class Calls {
         return this.call !== null && this.call.phase !== 'over';
     }
 
-    /** Whether a call goes on, here or on another device of mine. */
+    /**
+     * Whether a call goes on, here or on another device of mine.
+     * @param {string} c
+     * @param {number} s
+     */
     lives(c, s) {
         const { call } = this;
-        if (this.busy && call.c === c && call.re === s) return true;
+        if (this.busy && call?.c === c && call.re === s) return true;
         return this.ended.get(`${c} ${s}`) === 'elsewhere';
     }
 
@@ -84,7 +90,7 @@ export class Calls {
             const { s } = await this.client.session.request('send', event);
             call.re = s;
             if (this.call !== call) return; // Given up meanwhile: it was missed.
-            call.offer = { ...(await call.peer.offer()), video };
+            call.offer = { ...(await connectionOf(call).offer()), video };
             this.enter(call, 'ringing');
             this.ring(call);
         } catch (error) {
@@ -100,7 +106,8 @@ export class Calls {
         this.tellMine(call);
         try {
             if (!(await this.connect(call, video))) return;
-            for (const candidate of call.candidates.splice(0)) await call.peer.add(candidate);
+            for (const candidate of call.candidates.splice(0))
+                await connectionOf(call).add(candidate);
             await this.reply(call);
         } catch (error) {
             this.tell(call, 'end');
@@ -111,7 +118,7 @@ export class Calls {
     /** End it, or do not take it. */
     hangUp() {
         const { call } = this;
-        if (!this.busy) return;
+        if (!call || !this.busy) return;
         this.tell(call, 'end');
         if (call.phase === 'called') this.tellMine(call);
         if (call.onAt > 0) this.record(call, { ms: lengthOf(call) });
@@ -120,7 +127,7 @@ export class Calls {
 
     /** The page goes. Who has not taken a call yet leaves it to their other devices. */
     leave() {
-        if (this.busy && this.call.phase !== 'called') this.hangUp();
+        if (this.busy && this.call?.phase !== 'called') this.hangUp();
     }
 
     // ---- What others say -------------------------------------------------------------------
@@ -129,7 +136,7 @@ export class Calls {
     heard(note) {
         const { c, u, d, k, re, b } = note;
         const { call } = this;
-        const same = this.busy && call.c === c && call.re === re;
+        const same = this.busy && call !== null && call.c === c && call.re === re;
         if (u === this.client.me) {
             if (d !== this.client.dev && k === 'end' && same && call.phase === 'called')
                 this.over(call, 'elsewhere');
@@ -144,6 +151,7 @@ export class Calls {
         }
     }
 
+    /** @param {{c: string, u: string, d: string, re: number, b: any}} note */
     offered(note) {
         const { c, u: user, d: dev, re, b: offer } = note;
         const key = `${c} ${re}`;
@@ -153,7 +161,8 @@ export class Calls {
             if (this.ended.get(key) === 'declined') this.tell(to, 'end'); // Again.
             return;
         }
-        const crossed = this.busy && call.mine && call.user === user && call.c === c;
+        const crossed =
+            this.busy && call !== null && call.mine && call.user === user && call.c === c;
         if (crossed && call.re > 0 && call.re < re) return; // They take ours.
         if (this.busy && !crossed) {
             this.tell(to, 'busy');
@@ -171,7 +180,12 @@ export class Calls {
         this.take(video);
     }
 
-    /* Nobody heard our answer, or the network changed and we connect anew. */
+    /**
+     * Nobody heard our answer, or the network changed and we connect anew.
+     * @param {Call} call
+     * @param {string} dev
+     * @param {any} offer
+     */
     async offeredAgain(call, dev, offer) {
         if (call.mine || dev !== call.dev) return;
         const known = attemptOf(call.offer) === attemptOf(offer);
@@ -182,6 +196,7 @@ export class Calls {
         else if (!known && call.peer) await this.reply(call).catch(() => {}); // It comes again.
     }
 
+    /** @param {Call} call @param {string} dev @param {any} answer */
     async answered(call, dev, answer) {
         if (!call.mine || call.phase === 'asking') return;
         if (call.dev !== '' && call.dev !== dev) {
@@ -192,18 +207,20 @@ export class Calls {
         call.dev = dev;
         if (call.phase === 'ringing') this.enter(call, 'joining');
         try {
-            await call.peer.accept(answer);
+            await connectionOf(call).accept(answer);
         } catch (error) {
             this.tell(call, 'end');
             this.over(call, whyOf(error));
         }
     }
 
+    /** @param {Call} call @param {object} candidate */
     found(call, candidate) {
         if (call.peer) call.peer.add(candidate);
         else if (call.candidates.length < 64) call.candidates.push(candidate);
     }
 
+    /** @param {Call} call @param {string} k @param {{why?: string} | undefined} b */
     refused(call, k, b) {
         if (call.mine && call.phase === 'ringing') {
             const why = k === 'busy' ? 'busy' : 'refused';
@@ -218,7 +235,11 @@ export class Calls {
 
     // ---- The connection --------------------------------------------------------------------
 
-    /* Microphone, camera and relays. False: the call is over meanwhile. */
+    /**
+     * Microphone, camera and relays. False: the call is over meanwhile.
+     * @param {Call} call
+     * @param {boolean} [video]
+     */
     async connect(call, video = call.video) {
         const { session, feat } = this.client;
         const stream = await this.media.open(video);
@@ -229,28 +250,31 @@ export class Calls {
             return false;
         }
         call.peer = this.media.peer(servers, stream, {
-            candidate: (candidate) => call.dev && this.tell(call, 'ice', candidate),
-            state: (state) => this.changed(call, state),
+            candidate: (/** @type {object} */ candidate) =>
+                call.dev && this.tell(call, 'ice', candidate),
+            state: (/** @type {string} */ state) => this.changed(call, state),
             picture: () => this.client.emit('call'),
             closed: () => setTimeout(() => this.left(call), BYE_MS),
         });
         return true;
     }
 
+    /** @param {Call} call */
     async reply(call) {
         const { offer } = call;
-        const answer = await call.peer.answer(offer);
+        const answer = await connectionOf(call).answer(offer);
         call.answer = { ...answer, to: attemptOf(offer) };
         this.tell(call, 'answer', call.answer);
     }
 
-    /* They closed the page, perhaps without another word. */
+    /** They closed the page, perhaps without another word. @param {Call} call */
     left(call) {
         if (this.call !== call || call.phase === 'over') return;
         if (call.onAt > 0) this.record(call, { ms: lengthOf(call) });
         this.over(call, 'ended');
     }
 
+    /** @param {Call} call @param {string} state */
     changed(call, state) {
         if (this.call !== call || call.phase === 'over') return;
         if (state === 'connected' && call.phase !== 'on') {
@@ -272,6 +296,7 @@ export class Calls {
 
     beat() {
         const { call } = this;
+        if (!call) return;
         const now = performance.now();
         const lasts = now - call.at;
         const silent = now - call.heardAt;
@@ -297,15 +322,17 @@ export class Calls {
         }
     }
 
+    /** @param {Call} call */
     ring(call) {
         call.heardAt = performance.now();
         this.tell(call, 'offer', call.offer);
     }
 
+    /** @param {Call} call */
     async again(call) {
         call.heardAt = performance.now();
         try {
-            call.offer = await call.peer.offer(true);
+            call.offer = await connectionOf(call).offer(true);
             if (call.phase === 'lost') this.ring(call);
         } catch {
             // It was closed: the call is over.
@@ -340,11 +367,13 @@ export class Calls {
         call.why = why;
         if (!call.mine && why !== 'missed') {
             this.ended.set(`${call.c} ${call.re}`, why);
-            if (this.ended.size > ENDED_MAX) this.ended.delete(this.ended.keys().next().value);
+            if (this.ended.size > ENDED_MAX)
+                this.ended.delete(/** @type {string} */ (this.ended.keys().next().value));
         }
         this.enter(call, 'over');
     }
 
+    /** @param {Call} call */
     drop(call) {
         clearTimeout(this.timer);
         call.peer?.close();
@@ -352,27 +381,32 @@ export class Calls {
         this.client.emit('call');
     }
 
-    /** A note to their device, or to all of them while it is not known. */
+    /**
+     * A note to their device, or to all of them while it is not known.
+     * @param {Pick<Call, 'c' | 'user' | 'dev' | 're'>} call
+     * @param {string} k
+     * @param {object} [b]
+     */
     tell({ c, user, dev, re }, k, b = {}) {
         if (re === 0) return; // Nobody was called yet.
         const to = dev ? { u: user, dev } : { u: user };
         this.client.session.tell('note', { c, k, re, to, b });
     }
 
-    /** My other devices stop ringing. */
+    /** My other devices stop ringing. @param {Call} call */
     tellMine({ c, re }) {
         const to = { u: this.client.me };
         this.client.session.tell('note', { c, k: 'end', re, to, b: {} });
     }
 
-    /** How it ended, for the chat. */
+    /** How it ended, for the chat. @param {Call} call @param {object} b */
     async record({ c, re }, b) {
         const event = { c, key: `call ${re}`, k: 'call', re, b };
         for (let tries = 0; tries < 5; tries++) {
             try {
                 await this.client.session.request('send', event);
                 return;
-            } catch (refusal) {
+            } catch (/** @type {any} */ refusal) {
                 if (!refusal.lost && !refusal.retry) return; // Nobody may write here any more.
                 await new Promise((resolve) => setTimeout(resolve, refusal.after_ms ?? REPEAT_MS));
             }
@@ -380,10 +414,13 @@ export class Calls {
     }
 }
 
-/* For how long they talked, in whole milliseconds. */
+/** Returns the connection of a call for which connect() has succeeded. @param {Call} call */
+const connectionOf = (call) => /** @type {Peer} */ (call.peer);
+
+/** For how long they talked, in whole milliseconds. @param {Call} call */
 const lengthOf = ({ onAt }, end = performance.now()) => Math.round(end - onAt);
 
-/* Why it did not begin: what the browser calls it, or what the server said. */
+/** Why it did not begin: what the browser calls it, or what the server said. @param {any} error */
 function whyOf(error) {
     return error.name === 'Error' ? error.message : error.name;
 }

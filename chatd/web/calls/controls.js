@@ -36,7 +36,7 @@ export class CallControls {
 
     toggleMute() {
         const devices = this.devices();
-        devices.mute(!devices.muted);
+        devices?.mute(!devices.muted);
         this.view.draw();
     }
 
@@ -45,7 +45,7 @@ export class CallControls {
         const devices = this.devices();
         this.camera.disabled = this.screen.disabled = true;
         try {
-            await devices.show(devices.shows === what ? '' : what);
+            await devices?.show(devices.shows === what ? '' : what);
         } catch {
             // Screen sharing fails when the user cancels the picker, which needs no message.
             if (what === 'camera') toast(t('Could not access your camera.'));

@@ -10,6 +10,9 @@
  * It is loaded when somebody joins a call, and shares no code with the page: what it needs of that
  * comes as kit. Pure but for that. */
 
+/** @import { Refusal } from '../../js/base/types.js' */
+/** @import { Peer } from './peer.js' */
+
 const BEAT_MS = 1000;
 const REPEAT_MS = 4000; // An offer, until it is answered.
 const ANEW_MS = 20000; // Without a connection for so long: with a new one.
@@ -33,6 +36,7 @@ const TRIES_MAX = 6;
  * @property {any} answer
  */
 
+/** @param {string} user @param {string} dev */
 const keyOf = (user, dev) => `${user}/${dev}`;
 
 export class Meeting {
@@ -57,6 +61,7 @@ export class Meeting {
         this.onAt = 0;
         /** @type {MediaStream | null} */
         this.stream = null;
+        /** @type {RTCIceServer[]} */
         this.servers = [];
         /** @type {Map<string, Link>} In the order in which they came. */
         this.links = new Map();
@@ -106,11 +111,12 @@ export class Meeting {
         }
     }
 
+    /** @param {string} op */
     async ask(op) {
         for (let tries = 1; ; tries++) {
             try {
                 return await this.client.session.request(op, { c: this.c });
-            } catch (refusal) {
+            } catch (/** @type {any} */ refusal) {
                 const again = refusal.lost || refusal.retry;
                 if (!again || tries === TRIES_MAX || this.over) throw refusal;
                 await new Promise((resolve) => setTimeout(resolve, refusal.after_ms ?? BEAT_MS));
@@ -123,12 +129,18 @@ export class Meeting {
         this.enter().catch((refusal) => this.refused(refusal));
     }
 
-    /* A server that does not answer ends no call: we hear each other without it. */
+    /**
+     * A server that does not answer ends no call: we hear each other without it.
+     * @param {Refusal} refusal
+     */
     refused(refusal) {
         if (!refusal.lost && !refusal.retry) this.end(this.whyOf(refusal));
     }
 
-    /* The browser's errors have names, see ends in call_view.js; the server's refusals a text. */
+    /**
+     * The browser's errors have names, see ends in call_view.js; the server's refusals a text.
+     * @param {any} error
+     */
     whyOf(error) {
         return error.code > 0 && error.t
             ? this.kit.whyNot(error)
@@ -144,6 +156,7 @@ export class Meeting {
         this.end('ended');
     }
 
+    /** @param {string} why */
     end(why) {
         if (this.over) return;
         clearInterval(this.timer);
@@ -185,13 +198,17 @@ export class Meeting {
         this.changed();
     }
 
-    /* I am not in it any more: another device of mine took my place, or the server lost me; or I am
-     * no member any more, and it says so. */
+    /**
+     * I am not in it any more: another device of mine took my place, or the server lost me; or I am
+     * no member any more, and it says so.
+     * @param {boolean} elsewhere
+     */
     missing(elsewhere) {
         if (elsewhere) this.end('elsewhere');
         else if (!this.entering) this.back();
     }
 
+    /** @param {string} user @param {string} dev @param {boolean} mine */
     link(user, dev, mine) {
         const now = performance.now();
         /** @type {Link} */
@@ -220,13 +237,18 @@ export class Meeting {
     /** Those who are to be seen. */
     get others() {
         const now = performance.now();
+        /** @param {Link} link */
         const here = ({ lostAt }) => lostAt === 0 || now - lostAt < GONE_MS;
         return [...this.links.values()].filter(here);
     }
 
     // ---- Connections -----------------------------------------------------------------------
 
-    /* What fails is begun anew by the next offer. */
+    /**
+     * What fails is begun anew by the next offer.
+     * @param {Link} link
+     * @param {() => Promise<void>} act
+     */
     attempt(link, act) {
         act().catch(() => {
             link.peer?.close();
@@ -234,20 +256,23 @@ export class Meeting {
         });
     }
 
+    /** @param {Link} link */
     begin(link) {
         link.peer?.close();
         const id = this.kit.randomId();
         link.id = id;
         link.theirs = '';
         const mine = () => !this.over && link.id === id;
-        link.peer = this.kit.makePeer(this.servers, this.stream, {
-            candidate: (candidate) => mine() && this.say(link, 'ice', candidate),
-            state: (state) => mine() && this.connected(link, state),
+        link.peer = this.kit.makePeer(this.servers, /** @type {MediaStream} */ (this.stream), {
+            candidate: (/** @type {object} */ candidate) =>
+                mine() && this.say(link, 'ice', candidate),
+            state: (/** @type {string} */ state) => mine() && this.connected(link, state),
             picture: () => this.changed(),
             closed: () => mine() && this.lost(link),
         });
     }
 
+    /** @param {Link} link @param {string} state */
     connected(link, state) {
         if (state === 'connected') {
             link.phase = 'on';
@@ -258,6 +283,7 @@ export class Meeting {
         }
     }
 
+    /** @param {Link} link */
     lost(link) {
         if (link.phase !== 'on') return;
         link.phase = 'lost';
@@ -265,16 +291,18 @@ export class Meeting {
         this.changed();
     }
 
+    /** @param {Link} link */
     async offer(link, again = false) {
         if (!again) this.begin(link);
         link.saidAt = performance.now();
         const { id, peer } = link;
-        const offer = await peer.offer(again);
+        const offer = await /** @type {Peer} */ (peer).offer(again);
         if (link.id !== id) return;
         link.offer = { ...offer, end: id };
         this.say(link, 'offer', link.offer);
     }
 
+    /** @param {Link} link @param {any} offer */
     async offered(link, offer) {
         const { attemptOf } = this.kit;
         if (link.offer && attemptOf(link.offer) === attemptOf(offer)) {
@@ -286,12 +314,13 @@ export class Meeting {
         if (!link.peer || link.theirs !== offer.end) this.begin(link);
         link.theirs = offer.end;
         const { id, peer } = link;
-        const answer = await peer.answer(offer);
+        const answer = await /** @type {Peer} */ (peer).answer(offer);
         if (link.id !== id || link.offer !== offer) return;
         link.answer = { ...answer, to: attemptOf(offer), end: id };
         this.say(link, 'answer', link.answer);
     }
 
+    /** @param {Link} link @param {any} answer */
     async answered(link, answer) {
         if (!link.offer || answer.to !== this.kit.attemptOf(link.offer)) return;
         if (link.theirs !== '' && link.theirs !== answer.end) {
@@ -299,7 +328,7 @@ export class Meeting {
             return;
         }
         link.theirs = answer.end;
-        await link.peer.accept(answer);
+        await /** @type {Peer} */ (link.peer).accept(answer);
     }
 
     /** A note of this call. @param {any} note */
@@ -314,6 +343,7 @@ export class Meeting {
         else if (k === 'ice') link.peer?.add(b);
     }
 
+    /** @param {Link} link @param {string} k @param {object} b */
     say({ user, dev }, k, b) {
         const to = { u: user, dev };
         this.client.session.tell('note', { c: this.c, k, re: this.re, to, b });
@@ -342,8 +372,9 @@ export class Meeting {
         return !this.stream?.getAudioTracks()[0]?.enabled;
     }
 
+    /** @param {boolean} muted */
     mute(muted) {
-        for (const track of this.stream.getAudioTracks()) track.enabled = !muted;
+        for (const track of this.stream?.getAudioTracks() ?? []) track.enabled = !muted;
         this.changed();
     }
 
@@ -354,6 +385,7 @@ export class Meeting {
 
     /** @param {'' | 'camera' | 'screen'} what */
     async show(what) {
+        if (!this.stream) return;
         await this.kit.changePicture(this.stream, what, () => this.show(''));
         if (this.over) for (const track of this.stream.getTracks()) track.stop();
         await Promise.all([...this.links.values()].map(({ peer }) => peer?.showPicture()));

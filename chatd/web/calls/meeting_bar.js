@@ -18,6 +18,8 @@ import { ends } from './call_view.js';
 import { CallControls } from './controls.js';
 import { attemptOf, canCall, canShare, changePicture, openMedia, Peer, shownOf } from './peer.js';
 
+/** @import { Meeting } from './meeting.js' */
+
 /** @type {(...args: [RTCIceServer[], MediaStream, any]) => Peer} */
 const makePeer = (servers, stream, on) => new Peer(servers, stream, on, true);
 
@@ -89,7 +91,7 @@ export class Meet {
     told(what, detail) {
         const { client } = this.app;
         const { meeting } = this;
-        if (what === 'meeting' && detail.c === meeting?.c) meeting.told(detail);
+        if (what === 'meeting' && meeting && detail.c === meeting.c) meeting.told(detail);
         else if (what === 'meeting') this.announce(detail);
         if (what === 'inbox' && meeting && client.inboxLoaded) this.look(meeting);
         if (what !== 'state' || client.session.online === this.online) return;
@@ -99,14 +101,20 @@ export class Meet {
         this.ask();
     }
 
-    /* Who is no member any more is in no call; and what the list tells counts as what is pushed. */
+    /**
+     * Who is no member any more is in no call; and what the list tells counts as what is pushed.
+     * @param {Meeting} meeting
+     */
     look(meeting) {
         const row = this.app.client.inbox.rows.get(meeting.c);
         if (row) meeting.told(row.call);
         else meeting.end(whyNot({ code: 404, t: 'NOCHAT' }));
     }
 
-    /* Somebody began a call: it rings nowhere, but who wants to hear of messages hears of it. */
+    /**
+     * Somebody began a call: it rings nowhere, but who wants to hear of messages hears of it.
+     * @param {{c: string, s: number, in: {u: string}[]}} call
+     */
     announce({ c, s, in: there }) {
         const { app } = this;
         const { client } = app;

@@ -5,8 +5,12 @@
 
 import { Meeting } from './meeting.js';
 
+/** @import { Link } from './meeting.js' */
+
 const SPEAKS_MS = 70; // How often it is looked at who speaks: a syllable is longer.
 const OVER_MS = 4000; // To read why it is over.
+
+/** @typedef {Partial<Link> & {user: string, dev: string, own?: boolean}} Participant */
 
 /**
  * @param {import('../app/app.js').App} app
@@ -52,6 +56,7 @@ export class MeetingView {
         this.seen = null;
     }
 
+    /** @param {KeyboardEvent} event */
     key(event) {
         if (event.key !== 'F6' || event.defaultPrevented || this.root.hidden) return;
         event.preventDefault();
@@ -75,9 +80,10 @@ export class MeetingView {
     }
 
     leave() {
-        this.meeting.leave();
+        this.meeting?.leave();
     }
 
+    /** @param {Meeting} meeting */
     changed(meeting) {
         if (this.meeting !== meeting) return;
         if (meeting.over) this.over(meeting);
@@ -85,7 +91,7 @@ export class MeetingView {
         this.app.schedule();
     }
 
-    /* It is over, and says why for a moment, unless the person left. */
+    /** It is over, and says why for a moment, unless the person left. @param {Meeting} meeting */
     over(meeting) {
         clearInterval(this.timer);
         const focused = this.root.contains(document.activeElement);
@@ -121,6 +127,7 @@ export class MeetingView {
         this.announce(meeting, others);
     }
 
+    /** @param {Meeting} meeting @param {Link[]} others */
     textOf({ phase, why }, others) {
         const { t, ends } = this.kit;
         if (phase === 'over') return ends()[why] ?? why;
@@ -129,7 +136,11 @@ export class MeetingView {
         return others.length === 0 ? t('No one else is here yet.') : '';
     }
 
-    /* Who comes and goes, to those who listen to the page. */
+    /**
+     * Who comes and goes, to those who listen to the page.
+     * @param {Meeting} meeting
+     * @param {Link[]} others
+     */
     announce(meeting, others) {
         const { t } = this.kit;
         const { people } = this.app.client;
@@ -147,17 +158,19 @@ export class MeetingView {
 
     // ---- Pictures --------------------------------------------------------------------------
 
+    /** @param {Meeting | null} meeting @param {Link[]} others */
     drawTiles(meeting, others) {
         const { me, dev } = this.app.client;
         const all =
             meeting?.stream && !meeting.over ? [{ user: me, dev, own: true }, ...others] : [];
         const keys = new Set(all.map(({ user, dev: d }) => `${user}/${d}`));
         for (const key of this.tiles.keys()) if (!keys.has(key)) this.tiles.delete(key);
-        const tiles = all.map((one) => this.drawTile(one, meeting));
+        const tiles = meeting ? all.map((one) => this.drawTile(one, meeting)) : [];
         this.kit.arrange(this.grid, tiles);
         this.grid.dataset.count = String(tiles.length);
     }
 
+    /** @param {Participant} one @param {Meeting} meeting */
     drawTile(one, meeting) {
         const { t, setText } = this.kit;
         const key = `${one.user}/${one.dev}`;
@@ -170,6 +183,7 @@ export class MeetingView {
         tile.classList.toggle('has-picture', shown);
         tile.classList.toggle('is-camera', Boolean(one.own) && meeting.shows === 'camera');
         setText(name, one.own ? t('You') : this.app.client.people.name(one.user));
+        /** @type {Record<string, string>} */
         const texts = {
             joining: t('Connecting\u2026'),
             lost: t('Connection lost. Reconnecting\u2026'),
@@ -178,6 +192,7 @@ export class MeetingView {
         return tile;
     }
 
+    /** @param {string} key @param {Participant} participant */
     makeTile(key, { user, own }) {
         const { h, avatar } = this.kit;
         const video = h('video', { autoplay: true, playsinline: true });

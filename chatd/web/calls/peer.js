@@ -21,7 +21,7 @@ export const canCall = () =>
 export async function openMedia(video) {
     try {
         return await navigator.mediaDevices.getUserMedia({ audio: true, video });
-    } catch (error) {
+    } catch (/** @type {any} */ error) {
         if (!video || error.name === 'NotAllowedError') throw error;
         return navigator.mediaDevices.getUserMedia({ audio: true });
     }
@@ -100,6 +100,7 @@ export class Peer {
         this.channel.onclose = () => on.closed();
     }
 
+    /** @param {string} kind */
     trackOf(kind) {
         return this.stream.getTracks().find((track) => track.kind === kind) ?? null;
     }
@@ -147,7 +148,7 @@ export class Peer {
         });
         await gathered;
         this.told = true;
-        return pc.localDescription.toJSON();
+        return /** @type {RTCSessionDescription} */ (pc.localDescription).toJSON();
     }
 
     /** @param {object} candidate */
@@ -168,6 +169,7 @@ export class Peer {
         return !this.trackOf('audio')?.enabled;
     }
 
+    /** @param {boolean} muted */
     mute(muted) {
         const track = this.trackOf('audio');
         if (track) track.enabled = !muted;

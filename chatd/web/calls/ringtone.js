@@ -22,7 +22,7 @@ export class Ring {
         else this.begin(loud);
     }
 
-    /* Whoever has the lock rings; it ends with the ringing. */
+    /** Whoever has the lock rings; it ends with the ringing. @param {() => void} begin */
     alone(begin) {
         let stopped = false;
         let end = () => {};
@@ -37,14 +37,17 @@ export class Ring {
         });
     }
 
+    /** @param {boolean} loud */
     begin(loud) {
         this.sound ??= new AudioContext(); // It stays silent until the person touched the page.
         this.play(loud);
         this.timer = setInterval(() => this.play(loud), EVERY_MS);
     }
 
+    /** @param {boolean} loud */
     play(loud) {
         const { sound } = this;
+        if (!sound) return;
         if (sound.state === 'suspended') sound.resume().catch(() => {});
         if (sound.state !== 'running') return; // Or all of it would come at once later.
         TONES_HZ.forEach((frequency, at) => {

@@ -10,6 +10,9 @@ import { showMenu } from '../ui/menu.js';
 import { pauses } from '../ui/time.js';
 import { pinsDialog } from './pins.js';
 
+/** @import { Client } from '../../js/client.js' */
+/** @import { InboxRow } from '../../js/base/types.js' */
+
 /**
  * @param {import('../app/app.js').App} app
  * @param {string} c
@@ -19,7 +22,9 @@ export function chatMenu(app, c, event) {
     const { client } = app;
     const row = client.inbox.rows.get(c);
     if (!row || !client.feat.has('chat.mine')) return;
+    /** @param {object} fields */
     const set = (fields) => () => change(client, c, fields);
+    /** @param {object} fields */
     const away = (fields) => () => {
         if (app.active?.c === c) app.close();
         change(client, c, fields);
@@ -28,7 +33,7 @@ export function chatMenu(app, c, event) {
     const unread = row.unread > 0 || row.unseen || row.threads > 0;
     const readAll = () => {
         client.readAll(c);
-        client.threads.readAll(c).catch((refusal) => toast(whyNot(refusal)));
+        client.threads.readAll(c).catch((/** @type {unknown} */ refusal) => toast(whyNot(refusal)));
     };
     showMenu(client.title(c) ?? t('Chat'), event, [
         { label: row.pin ? t('Unpin') : t('Pin to top'), act: set({ pin: !row.pin }) },
@@ -39,7 +44,7 @@ export function chatMenu(app, c, event) {
             ? [
                   {
                       label: t('Notify me about\u2026'),
-                      act: (chosen) => ruleMenu(client, row, chosen),
+                      act: (/** @type {Event} */ chosen) => ruleMenu(client, row, chosen),
                   },
               ]
             : []),
@@ -59,7 +64,9 @@ export function chatMenu(app, c, event) {
     ]);
 }
 
+/** @param {Client} client @param {string} c @param {Event} event */
 function muteMenu(client, c, event) {
+    /** @param {number | boolean} value */
     const mute = (value) => () => change(client, c, { mute: value });
     const labels = [t('For 1 hour'), t('For 8 hours'), t('Until tomorrow morning')];
     const items = pauses(client.now(), labels).map(({ label, until }) => ({
@@ -69,6 +76,7 @@ function muteMenu(client, c, event) {
     showMenu(t('Mute'), event, [...items, { label: t('Until I unmute it'), act: mute(true) }]);
 }
 
+/** @param {Client} client @param {InboxRow} row @param {Event} event */
 function ruleMenu(client, { c, rule: now = 'default' }, event) {
     const rules = [
         ['default', t('Use my default')],
@@ -83,6 +91,7 @@ function ruleMenu(client, { c, rule: now = 'default' }, event) {
     showMenu(t('Notifications'), event, items);
 }
 
+/** @param {Client} client @param {string} c @param {object} fields */
 async function change(client, c, fields) {
     try {
         await client.setMine(c, fields);

@@ -5,6 +5,9 @@ import { excerptOf, textOf } from '../messages/rows.js';
 import { h, icon, iconButton, setText } from '../ui/dom.js';
 import { pinsDialog } from './pins.js';
 
+/** @import { Conversation } from '../../js/chats/conversation.js' */
+/** @import { WireEvent } from '../../js/base/types.js' */
+
 const TEXT_MAX = 200;
 
 export class PinBar {
@@ -17,7 +20,7 @@ export class PinBar {
         this.text = h('span.pin-text', { dir: 'auto' });
         const go = () => this.app.thread.goTo(this.s);
         const label = { type: 'button', title: t('Go to pinned message'), onclick: go };
-        const all = () => pinsDialog(app, this.one.c);
+        const all = () => this.one && pinsDialog(app, this.one.c);
         this.all = iconButton('more', t('Pinned messages'), all);
         this.root = h('div.pin-bar', { hidden: true }, h('button', label, icon('pin'), this.text));
         this.root.append(this.all);
@@ -33,14 +36,16 @@ export class PinBar {
     /* Ask again when a message was pinned, edited or deleted. */
     draw() {
         const { one, app } = this;
-        if (one.phase !== 'open' || !app.client.session.online || !app.client.feat.has('pins'))
+        if (one?.phase !== 'open' || !app.client.session.online || !app.client.feat.has('pins'))
             return;
+        /** @param {WireEvent} event */
         const changes = ({ k }) => k === 'pin' || k === 'del' || k === 'edit';
         const asOf = one.chat.events.findLast(changes)?.s ?? 0;
         if (asOf !== this.asOf) this.load(one, asOf);
         this.asOf = asOf;
     }
 
+    /** @param {Conversation} one @param {number} asOf */
     async load(one, asOf) {
         const { client } = this.app;
         try {

@@ -13,6 +13,7 @@ export async function pinsDialog(app, c) {
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
     const list = h('ul.members.messages-list', { 'aria-label': t('Pinned messages') });
     const dialog = sheet(t('Pinned messages'), note, list);
+    /** @param {number} s */
     const open = (s) => () => {
         dialog.close();
         app.go(c);

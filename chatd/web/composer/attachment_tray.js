@@ -49,7 +49,7 @@ export class Tray {
     /** @param {File[]} files */
     async add(files) {
         const { place } = this;
-        const max = this.client.limits.file ?? Infinity;
+        const max = /** @type {{file?: number}} */ (this.client.limits).file ?? Infinity;
         for (const file of files) {
             if (file.size > max) {
                 const said = { name: file.name, size: sizeText(max) };
@@ -92,7 +92,7 @@ export class Tray {
         const { files } = this;
         for (const [file, element] of this.elements) {
             if (files.includes(file)) continue;
-            URL.revokeObjectURL(element.dataset.url);
+            URL.revokeObjectURL(element.dataset.url ?? '');
             this.elements.delete(file);
         }
         arrange(
@@ -126,7 +126,9 @@ export class Tray {
      * @param {() => boolean} takes - files can be sent now
      */
     listen(pane, takes) {
+        /** @param {DragEvent} event */
         const hasFiles = ({ dataTransfer }) => takes() && dataTransfer?.types.includes('Files');
+        /** @param {DragEvent} event */
         const over = (event) => {
             if (!hasFiles(event)) return;
             event.preventDefault();
@@ -142,9 +144,10 @@ export class Tray {
             pane.classList.remove('is-over');
             if (!hasFiles(event)) return;
             event.preventDefault();
-            this.add([...event.dataTransfer.files]);
+            this.add([...(event.dataTransfer?.files ?? [])]);
         });
         pane.addEventListener('paste', (event) => {
+            if (!event.clipboardData) return;
             const { files } = event.clipboardData;
             // What comes from a text or a table has a picture of itself with it.
             if (files.length === 0 || event.clipboardData.getData('text/plain') || !takes()) return;

@@ -45,7 +45,7 @@ export class Completion {
             role: 'listbox',
             'aria-label': label,
             hidden: true,
-            onpointerdown: (event) => event.preventDefault(), // The focus stays.
+            onpointerdown: (/** @type {Event} */ event) => event.preventDefault(), // The focus stays.
         });
         area.setAttribute('aria-autocomplete', 'list');
         area.setAttribute('aria-controls', id);
@@ -57,23 +57,21 @@ export class Completion {
     /* The cursor went away from the word. */
     moved() {
         const { selectionStart, selectionEnd } = this.area;
-        return selectionStart !== this.word.to || selectionEnd !== this.word.to;
+        return selectionStart !== this.word?.to || selectionEnd !== this.word.to;
     }
 
     /** The text has changed, or the cursor has moved. */
     update() {
         const { value, selectionStart: to, selectionEnd } = this.area;
         const before = value.slice(Math.max(0, to - BEFORE_MAX), to);
-        const matches = this.sources.map(({ pattern, find }) => ({
-            find,
-            match: pattern.exec(before),
-        }));
+        const matches = this.sources.flatMap(({ pattern, find }) => {
+            const match = pattern.exec(before);
+            return match ? [{ find, match }] : [];
+        });
         const code = value.slice(0, to).split('`').length % 2 === 0; // An @ is something else there.
         // Of '@Bob is here :smi' the emoji: it is nearer.
-        const [near] = matches
-            .filter(({ match }) => match && to === selectionEnd && !code)
-            .sort((a, b) => b.match.index - a.match.index);
-        if (!near) {
+        const [near] = matches.sort((a, b) => b.match.index - a.match.index);
+        if (!near || to !== selectionEnd || code) {
             this.close();
             return;
         }
@@ -98,6 +96,7 @@ export class Completion {
             this.choose(found[0], '');
             return;
         }
+        /** @param {Proposal} one @param {number} at */
         const line = (one, at) =>
             h(
                 'li',
@@ -137,6 +136,7 @@ export class Completion {
 
     /** @param {Proposal} one @param {string} behind - it, unless a space is there */
     choose({ text, chosen }, behind = ' ') {
+        if (!this.word) return;
         const { from, to } = this.word;
         const apart = /^\s/.test(this.area.value.slice(to));
         this.close();

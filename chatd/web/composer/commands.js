@@ -49,7 +49,9 @@ export class Commands {
     /** @param {string} wanted @param {import('./autocomplete.js').Show} show */
     async find(wanted, show) {
         if (!this.able) return;
+        /** @type {{name: string, help: string}[]} */
         const found = await this.groups.commands(this.composer.one.c).catch(() => []);
+        /** @param {{name: string, help: string}} command */
         const line = ({ name, help }) => ({
             text: `/${name}`,
             label: [h('strong', {}, `/${name}`), h('span.quiet-text', { dir: 'auto' }, help)],
@@ -73,13 +75,14 @@ export class Commands {
         return command !== null;
     }
 
+    /** @param {string} typed @param {{name: string, text: string}} command */
     async ask(typed, { name, text }) {
         const { one } = this.composer;
         this.show('');
         try {
             const { text: said = '' } = await this.groups.command(one.c, name, text);
             if (this.composer.one === one) this.show(said);
-        } catch (refusal) {
+        } catch (/** @type {any} */ refusal) {
             const unknown = refusal.t === 'FIELD';
             toast(
                 unknown ? t('/{name} is not a command in this chat.', { name }) : whyNot(refusal),

@@ -10,6 +10,9 @@ import { t } from '../i18n/i18n.js';
 import { avatar } from '../ui/avatar.js';
 import { h, icon } from '../ui/dom.js';
 
+/** @import { Member } from '../../js/base/types.js' */
+/** @import { Proposal } from './autocomplete.js' */
+
 const PAUSE_MS = 200; // After the last key.
 const PROPOSED_MAX = 8;
 const LOADED_MAX = 200; // Members of a larger group are not all asked for their names.
@@ -17,6 +20,9 @@ const ALL_MAX = 100; // The server's: in larger groups only those who run them m
 const FOUND_MAX = 20; // Some may be no members.
 
 /** @typedef {import('../../js/chats/conversation.js').Conversation} Conversation */
+
+/** @param {{members?: Member[] | null}} conversation */
+const userIdsOf = ({ members }) => (members ?? []).map(({ u }) => u);
 
 export class Mentions {
     /** @param {import('./composer.js').Composer} composer */
@@ -33,6 +39,7 @@ export class Mentions {
         };
     }
 
+    /** @returns {import('../../js/client.js').Client} */
     get client() {
         return this.composer.app.client;
     }
@@ -63,7 +70,7 @@ export class Mentions {
      */
     read(one, text) {
         const chosen = this.chosenIn(one);
-        const users = new Set([...(one.members ?? []).map(({ u }) => u), ...chosen.keys()]);
+        const users = new Set([...userIdsOf(one), ...chosen.keys()]);
         const mentions = mentionsIn(text, [...users], (user) => this.nameOf(one, user), chosen);
         return mentionsAll(text) && !one.direct && this.mayAll(one)
             ? { mentions, ment: ['@all'] }
@@ -98,8 +105,15 @@ export class Mentions {
         this.timer = setTimeout(ask, PAUSE_MS);
     }
 
+    /**
+     * @param {Conversation} one
+     * @param {string} wanted
+     * @param {string[]} users
+     * @param {import('./autocomplete.js').Show} show
+     */
     tell(one, wanted, users, show) {
         const all = this.mayAll(one) && namedLike(`all ${t('everyone in this chat')}`, wanted);
+        /** @type {Proposal[]} */
         const proposals = users.map((user) => this.proposal(one, user));
         const sign = h('span.emoji-sign', {}, icon('people'));
         const everybody = [sign, h('span', {}, '@all'), about(t('everyone in this chat'))];
@@ -109,6 +123,7 @@ export class Mentions {
         show(!second && first && plain(first.text) === plain(`@${wanted}`) ? [] : proposals);
     }
 
+    /** @param {Conversation} one @param {string} user */
     proposal(one, user) {
         const name = this.nameOf(one, user);
         const label = [
@@ -119,23 +134,30 @@ export class Mentions {
         return { text: `@${name}`, label, chosen: () => this.chosenIn(one).set(user, name) };
     }
 
-    /** Members who are known to be called so; who spoke last comes first. */
+    /**
+     * Members who are known to be called so; who spoke last comes first.
+     * @param {Conversation} one
+     * @param {string} wanted
+     */
     known(one, wanted) {
         const { me } = this.client;
         const spoke = new Map(one.chat.events.map(({ u, s }) => [u, s]));
-        const found = (one.members ?? [])
-            .map(({ u }) => u)
-            .filter(
-                (user) => user !== me && namedLike(`${this.nameOf(one, user)} ${user}`, wanted),
-            );
+        const found = userIdsOf(one).filter(
+            (user) => user !== me && namedLike(`${this.nameOf(one, user)} ${user}`, wanted),
+        );
         found.sort((a, b) => (spoke.get(b) ?? 0) - (spoke.get(a) ?? 0));
         return found.slice(0, PROPOSED_MAX);
     }
 
-    /** Those whose names are not known here. @returns {Promise<string[]>} */
+    /**
+     * Those whose names are not known here.
+     * @param {Conversation} one
+     * @param {string} wanted
+     * @returns {Promise<string[]>}
+     */
     async ask(one, wanted) {
         const { me, feat, people } = this.client;
-        const members = (one.members ?? []).map(({ u }) => u);
+        const members = userIdsOf(one);
         if (members.length <= LOADED_MAX) {
             await people.load(members);
             return this.known(one, wanted);
@@ -149,4 +171,5 @@ export class Mentions {
     }
 }
 
+/** @param {string} text */
 const about = (text) => h('span.quiet-text', { dir: 'auto' }, text);

@@ -39,8 +39,13 @@ export class Recorder {
             t('Voice message'),
             ({ detail }) => detail === 0 && this.begin(),
         );
-        this.button.addEventListener('pointerdown', ({ button }) => button === 0 && this.hold());
-        this.button.addEventListener('contextmenu', (event) => event.preventDefault());
+        this.button.addEventListener(
+            'pointerdown',
+            (/** @type {PointerEvent} */ { button }) => button === 0 && this.hold(),
+        );
+        this.button.addEventListener('contextmenu', (/** @type {Event} */ event) =>
+            event.preventDefault(),
+        );
     }
 
     get active() {
@@ -61,7 +66,7 @@ export class Recorder {
         try {
             if (!navigator.mediaDevices) throw new Error(insecurePageText());
             this.record(await navigator.mediaDevices.getUserMedia({ audio: true }));
-        } catch (error) {
+        } catch (/** @type {any} */ error) {
             toast(microphoneErrors()[error.name] ?? error.message);
         }
         this.asking = false;

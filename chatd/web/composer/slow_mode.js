@@ -18,6 +18,7 @@ export function freeAt({ manages, info, outbox, chat, client, heldTo }) {
     const pace = manages ? 0 : paceOf(info?.settings) * 1000;
     if (pace === 0) return 0;
     const { me } = client;
+    /** @param {{u?: string, k: string}} event */
     const isMine = ({ u = me, k }) => u === me && k === 'msg';
     const said = [...chat.events, ...outbox.sent].findLast(isMine);
     const waits = outbox.items.some(isMine);

@@ -73,6 +73,7 @@ export class SettingsView {
         this.bans.hidden = !feat.has('chat.bans');
     }
 
+    /** @param {(typeof SETTINGS)[number]} setting */
     makeSwitch(setting) {
         const input = h('input', { type: 'checkbox', role: 'switch' });
         const change = async () => {
@@ -95,6 +96,7 @@ async function bansDialog(client, c) {
     const list = h('ul.members', { 'aria-label': t('Banned') });
     const note = h('p.quiet-text', { role: 'status' }, t('Loading\u2026'));
     sheet(t('Banned users'), note, list);
+    /** @param {string} user */
     const line = (user) => {
         const unban = async () => {
             await client.groups.unban(c, user);

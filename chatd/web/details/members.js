@@ -11,6 +11,12 @@ import { onMenuAsked, showMenu } from '../ui/menu.js';
 import { nameAndId } from '../users/names.js';
 import { drawDot, presenceOf } from '../users/presence.js';
 
+/** @import { Client } from '../../js/client.js' */
+/** @import { Conversation } from '../../js/chats/conversation.js' */
+/** @import { Member } from '../../js/base/types.js' */
+/** @import { Item } from '../ui/menu.js' */
+
+/** @type {Record<string, number>} */
 const RANK = { owner: 0, admin: 1, member: 2, reader: 3 };
 
 /** @returns {Record<string, string>} */
@@ -30,6 +36,7 @@ export class MembersView {
     draw(one) {
         if (this.c !== one.c) this.lines.clear();
         this.c = one.c;
+        /** @param {Member} member */
         const name = ({ u }) => this.app.client.people.name(u);
         const sorted = [...(one.members ?? [])].sort(
             (a, b) =>
@@ -41,6 +48,7 @@ export class MembersView {
         );
     }
 
+    /** @param {Member} member */
     line({ u, role }) {
         const { client } = this.app;
         const part = this.lines.get(u) ?? this.makeLine(u);
@@ -65,7 +73,9 @@ export class MembersView {
         return part.root;
     }
 
+    /** @param {string} u */
     makeLine(u) {
+        /** @param {Event} event */
         const menu = (event) => u !== this.app.client.me && this.menu(u, event);
         const part = {
             face: h('span.face'),
@@ -74,19 +84,21 @@ export class MembersView {
             online: h('span.presence', { hidden: true }),
             role: h('span.role'),
             more: iconButton('more', t('More'), menu),
-            root: null,
+            root: h('li.member'),
         };
         const text = h('span.member-text', {}, part.name, part.sub);
-        part.root = h('li.member', {}, part.face, text, part.role, part.more);
+        part.root.append(part.face, text, part.role, part.more);
         onMenuAsked(part.root, menu);
         return part;
     }
 
+    /** @param {string} user @param {Event} event */
     menu(user, event) {
         const { app } = this;
         const { client } = app;
         const one = app.active;
-        const role = one.members.find(({ u }) => u === user)?.role;
+        const role = one.members.find((/** @type {Member} */ { u }) => u === user)?.role;
+        /** @type {Item[]} */
         const items = [
             { label: t('Send a direct message'), act: () => app.go(client.direct(user)) },
         ];
@@ -102,16 +114,25 @@ export class MembersView {
     }
 }
 
+/** @param {{role: string}} member */
 const rankOf = ({ role }) => RANK[role] ?? RANK.reader;
 
-/* What there is to do with a member, and whether I may: the table in PROTOCOL.md, Groups. */
+/**
+ * What there is to do with a member, and whether I may: the table in PROTOCOL.md, Groups.
+ * @param {Client} client
+ * @param {Conversation} one
+ * @param {{user: string, role: string}} member
+ */
 function deeds(client, one, { user, role }) {
     const { groups, feat } = client;
     const mine = one.info?.role;
     const owner = mine === 'owner';
     const below = ['owner', 'admin'].includes(mine) && RANK[mine] < rankOf({ role });
-    const orphaned = mine === 'admin' && !one.members.some((member) => member.role === 'owner');
+    const orphaned =
+        mine === 'admin' &&
+        !one.members.some((/** @type {Member} */ member) => member.role === 'owner');
     const who = nameAndId(client, user);
+    /** @param {'admin' | 'member' | 'reader'} wanted */
     const setRole = (wanted) => () => groups.setRole(one.c, user, wanted);
     return [
         {

@@ -32,7 +32,7 @@ export class PersonView {
             { type: 'button', 'aria-haspopup': 'menu' },
             t('Mute user\u2026'),
         );
-        this.silence.addEventListener('click', (event) =>
+        this.silence.addEventListener('click', (/** @type {Event} */ event) =>
             silenceMenu(app.client, peerOf(app.active.c, app.client.me), event),
         );
         const reset = () => resetDialog(app.client, peerOf(app.active.c, app.client.me));

@@ -43,6 +43,7 @@ function option(seconds) {
     return h('option', { value: seconds }, seconds === 0 ? t('Off') : say(seconds));
 }
 
+/** @param {number} seconds */
 function say(seconds) {
     if (seconds % HOUR === 0) return tn('Once every hour', 'Once every {n} hours', seconds / HOUR);
     if (seconds % MINUTE === 0)

@@ -34,6 +34,7 @@ export function loadEmoji() {
     return loading;
 }
 
+/** @param {string} address */
 async function load(address) {
     const reply = await fetch(address);
     if (!reply.ok) throw new Error(`${address}: ${reply.status}`);
@@ -42,6 +43,7 @@ async function load(address) {
 
 /** @param {Line[][]} groups - as the build wrote them @returns {Emoji[][]} */
 export function readEmoji(groups) {
+    /** @param {Line} line */
     const read = ([emoji, name, codes, tags, toned]) => ({
         emoji,
         name,
@@ -52,6 +54,7 @@ export function readEmoji(groups) {
     return groups.map((lines) => lines.map(read));
 }
 
+/** @param {string} text */
 const partsOf = (text) =>
     plain(text)
         .split(/[\s_,:()\u2019'-]+/)
@@ -70,6 +73,7 @@ export function findEmoji(groups, text, most) {
     if (parts.length === 0 && code === '') return [];
     for (const one of groups.flat()) {
         const begins = one.codes.some((known) => known.startsWith(code));
+        /** @param {string} part */
         const named = (part) => one.words.some((word) => word.startsWith(part));
         if (one.codes.includes(code)) ranks[0].push(one);
         else if (begins) ranks[1].push(one);
@@ -99,6 +103,7 @@ export class EmojiUse {
     /** The latest first. @returns {string[]} */
     get recent() {
         const recent = this.store.get('emoji');
+        /** @param {unknown} one */
         const isText = (one) => typeof one === 'string';
         return Array.isArray(recent) ? recent.filter(isText).slice(0, RECENT_MAX) : [];
     }

@@ -8,6 +8,8 @@ import { composes } from '../ui/keyboard.js';
 import { openAt } from '../ui/menu.js';
 import { EmojiUse, findEmoji, loadEmoji, TONES_COUNT, withTone } from './emoji.js';
 
+/** @import { Emoji } from './emoji.js' */
+
 const COLUMNS = 8; // Those of a phone have the size of a thumb.
 const FOUND_MAX = 80;
 const PROPOSED_MAX = 8;
@@ -42,6 +44,7 @@ export function pickEmoji(app, event, chosen) {
  */
 export function emojiSource({ client }) {
     const use = new EmojiUse(client.store);
+    /** @param {Emoji} one */
     const proposal = (one) => {
         const emoji = withTone(one, use.tone);
         const code = h('span.quiet-text', { dir: 'ltr' }, `:${one.codes[0] || one.name}:`);
@@ -86,8 +89,9 @@ class Picker {
             autocomplete: 'off',
             spellcheck: 'false',
             oninput: () => this.draw(),
-            onkeydown: (key) => this.key(key),
+            onkeydown: (/** @type {KeyboardEvent} */ key) => this.key(key),
         });
+        /** @param {number} at */
         const tone = (at) => h('option', { value: at }, withTone(HAND, at));
         this.tone = h(
             'select',
@@ -102,7 +106,8 @@ class Picker {
             'aria-label': t('Emoji'),
             tabindex: '-1',
             autofocus: !matchMedia('(hover: hover)').matches, // The keyboard of a phone covers them.
-            onclick: ({ target }) => this.choose(target.closest('[role=option]')),
+            onclick: (/** @type {{target: HTMLElement}} */ { target }) =>
+                this.choose(target.closest('[role=option]')),
         });
         this.list.style.setProperty('--columns', String(COLUMNS));
         const head = h('div.emoji-head', {}, this.input, this.tone);
@@ -162,7 +167,7 @@ class Picker {
             const attributes = { role: 'option', id, 'aria-label': one.name, title: one.name };
             const option = h('span', attributes, withTone(one, tone));
             if (at % COLUMNS === 0) this.lines.push([]);
-            this.lines.at(-1).push(option);
+            this.lines.at(-1)?.push(option);
             return option;
         });
         const title = name ? h('h3', { 'aria-hidden': 'true' }, name) : null;
@@ -192,12 +197,14 @@ class Picker {
     key(event) {
         if (composes(event)) return;
         const { lines, marked } = this;
-        const line = lines.findIndex((one) => one.includes(marked));
-        const at = lines[line]?.indexOf(marked) ?? 0;
+        const line = lines.findIndex((one) => marked && one.includes(marked));
+        const at = marked && line >= 0 ? lines[line].indexOf(marked) : 0;
+        /** @param {number} to */
         const near = (to) => lines[to]?.[Math.min(at, lines[to].length - 1)] ?? marked;
         const all = lines.flat();
         const step = getComputedStyle(this.list).direction === 'rtl' ? -1 : 1;
-        const beside = (by) => all[all.indexOf(marked) + by * step] ?? marked;
+        /** @param {number} by */
+        const beside = (by) => all[all.findIndex((one) => one === marked) + by * step] ?? marked;
         if (event.key === 'ArrowDown') this.mark(near(line + 1));
         else if (event.key === 'ArrowUp') this.mark(near(line - 1));
         else if (event.key === 'ArrowRight' && marked) this.mark(beside(1));

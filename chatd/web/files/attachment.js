@@ -62,7 +62,7 @@ async function cleaned(file) {
 function draw(source, w, h) {
     const canvas = document.createElement('canvas');
     Object.assign(canvas, { width: w, height: h });
-    const context = canvas.getContext('2d');
+    const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext('2d'));
     context.imageSmoothingQuality = 'high';
     context.drawImage(source, 0, 0, w, h);
     return canvas;
@@ -71,11 +71,16 @@ function draw(source, w, h) {
 /** @param {number} edge - as long as the longer one may be @param {number} width @param {number} height */
 function within(edge, width, height) {
     const scale = Math.min(1, edge / Math.max(width, height));
+    /** @param {number} length */
     const px = (length) => Math.max(1, Math.round(length * scale));
     return { w: px(width), h: px(height) };
 }
 
-/** A copy that all browsers show, and that is no larger than a screen; null: it is so itself. */
+/**
+ * A copy that all browsers show, and that is no larger than a screen; null: it is so itself.
+ * @param {ImageBitmap} bitmap
+ * @param {File} file
+ */
 async function copyOf(bitmap, { name, type, size: bytes }) {
     const size = within(EDGE_PX, bitmap.width, bitmap.height);
     const known = PICTURES.test(type);
@@ -99,7 +104,8 @@ function aboutOf(source) {
             ? [source.videoWidth, source.videoHeight]
             : [source.width, source.height];
     const { w, h } = within(BLUR_PX, width, height);
-    const { data } = draw(source, w, h).getContext('2d').getImageData(0, 0, w, h);
+    const context = /** @type {CanvasRenderingContext2D} */ (draw(source, w, h).getContext('2d'));
+    const { data } = context.getImageData(0, 0, w, h);
     return { w: width, h: height, blur: btoa(String.fromCharCode(...rgbaToThumbHash(w, h, data))) };
 }
 

@@ -10,6 +10,9 @@ import { kindOf, mediaOf } from './media.js';
 import { cell, mediaNode } from './media_view.js';
 import { viewer } from './viewer.js';
 
+/** @import { WireEvent } from '../../js/base/types.js' */
+/** @import { Media } from '../../js/files/uploads.js' */
+
 const PAGE = 200; // Messages.
 const WANTED = 20; // Files that a look further back brings, if there are so many
 const PAGES_MAX = 10; // within so many pages.
@@ -39,13 +42,16 @@ export async function filesDialog(app, c) {
     const more = h('button.link', { type: 'button', onclick: () => load() }, t('Show older'));
     sheet(t('Photos and files'), grid, list, note, more);
 
+    /** @type {number | undefined} */
     let from;
     const page = async () => {
         const fields = { c, back: true, fold: true, limit: PAGE, from };
+        /** @type {{ev: WireEvent[], prev?: number}} */
         const { ev, prev = 0 } = await client.session.request('hist', fields);
         from = prev;
         return ev.filter(({ x }) => !x).reverse();
     };
+    /** @param {WireEvent} event @param {Media} media */
     const add = ({ u, ts, at = ts }, media) => {
         if (kindOf(media) === 'picture') {
             pictures.push(media);

@@ -48,6 +48,7 @@ function blankTags(bytes) {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     const little = bytes[0] === 0x49;
     if (bytes.length < 8) return; // The file ends here.
+    /** @param {number} start */
     const entriesAt = (start) => {
         const count = start + 2 <= bytes.length ? view.getUint16(start, little) : 0;
         const end = start + 2 + count * ENTRY_BYTES;
@@ -64,7 +65,7 @@ function blankTags(bytes) {
             const value = view.getUint32(one + 8, little);
             if (size > 4) bytes.fill(0, value, value + size); // Else it stands in the entry.
         }
-        if (entries.length > 0) bytes.fill(0, start, entries.at(-1) + ENTRY_BYTES);
+        if (entries.length > 0) bytes.fill(0, start, entries[entries.length - 1] + ENTRY_BYTES);
     }
 }
 

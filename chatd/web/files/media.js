@@ -16,7 +16,7 @@ const UNITS = ['kilobyte', 'megabyte', 'gigabyte'];
  * @typedef {'picture' | 'video' | 'voice' | 'audio' | 'file'} Kind
  */
 
-/* With what every file has; servers before this one did not see to it. */
+/** With what every file has; servers before this one did not see to it. @param {any} one */
 const filled = (one) => ({
     ...one,
     name: typeof one.name === 'string' && one.name !== '' ? one.name : 'file',
@@ -27,6 +27,7 @@ const filled = (one) => ({
 /** The files among what a message carries; it may be anything. @param {any} media @returns {Media[]} */
 export function mediaOf(media) {
     if (!Array.isArray(media)) return [];
+    /** @param {any} one */
     const isFile = (one) => FILE_ID.test(one?.id ?? '') || typeof one?.key === 'string';
     return media.slice(0, FILES_MAX).filter(isFile).map(filled);
 }
@@ -40,7 +41,8 @@ export function kindOf({ mime, size, voice }) {
 }
 
 /** Width and height, if they are known and a picture can have them. @param {Media} media */
-export function shapeOf({ w, h }) {
+export function shapeOf({ w = 0, h = 0 }) {
+    /** @param {number} px */
     const fits = (px) => Number.isInteger(px) && px > 0 && px < 100_000;
     return fits(w) && fits(h) ? { w, h } : null;
 }

@@ -23,8 +23,10 @@ const BLUR_MAX = 60; // Characters; a ThumbHash has 25 bytes.
 
 /** @param {Media[]} media @param {Files} files @returns {Node} */
 export function mediaNode(media, files) {
+    /** @param {Media} one */
     const isSeen = (one) =>
         ['picture', 'video'].includes(kindOf(one)) && files.addresses.shows(one);
+    /** @param {Media} one */
     const isHeard = (one) => ['voice', 'audio'].includes(kindOf(one));
     const seen = media.filter(isSeen);
     const box = h('div.media');

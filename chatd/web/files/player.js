@@ -13,7 +13,7 @@ let playing = null;
  * @param {import('./media.js').Media} media
  * @param {() => Promise<string>} address
  */
-export function player({ name, dur, voice }, address) {
+export function player({ name, dur = 0, voice }, address) {
     const audio = h('audio');
     const label = voice ? t('Voice message') : name;
     const known = Number.isFinite(dur) && dur > 0 ? dur : 0; // What was just spoken has no length inside.
@@ -47,7 +47,9 @@ export function player({ name, dur, voice }, address) {
         if (playing !== audio) playing?.pause();
         playing = audio;
         const tell = () => toast(t('This browser cannot play this file.'));
-        await audio.play().catch(({ name: why }) => why !== 'AbortError' && tell());
+        await audio
+            .play()
+            .catch((/** @type {Error} */ { name: why }) => why !== 'AbortError' && tell());
     };
     const draw = () => {
         const text = audio.paused ? t('Play') : t('Pause');

@@ -8,9 +8,13 @@ import { openDialog } from '../ui/dialogs.js';
 import { h, iconButton, setText } from '../ui/dom.js';
 import { blurOf, save } from './media_view.js';
 
+/** @import { Media } from '../../js/files/uploads.js' */
+
 const LARGEST = 8; // Times as large.
 const DOUBLE = 2.5;
 const STROKE_PX = 60;
+
+/** @typedef {{scale: number, x: number, y: number}} View */
 
 /**
  * @param {import('./media.js').Media[]} pictures
@@ -19,12 +23,14 @@ const STROKE_PX = 60;
  */
 export function viewer(pictures, first, files) {
     const { c, addresses } = files;
+    /** @param {Media} media */
     const isFirst = (media) => (media.id ?? media.key) === (first.id ?? first.key);
     let at = Math.max(0, pictures.findIndex(isFirst));
     const view = { scale: 1, x: 0, y: 0 };
     const image = h('img', { draggable: 'false' });
     const title = h('span.viewer-title', { dir: 'auto' });
     const count = h('span', { role: 'status' });
+    /** @param {Partial<View>} change */
     const move = (change) => {
         Object.assign(view, change);
         view.scale = Math.max(1, Math.min(LARGEST, view.scale));
@@ -32,7 +38,10 @@ export function viewer(pictures, first, files) {
         image.style.transform = `translate(${view.x}px, ${view.y}px) scale(${view.scale})`;
         stage.classList.toggle('is-large', view.scale > 1);
     };
-    /* Larger or smaller, with what is at a point of the window staying there. */
+    /**
+     * Larger or smaller, with what is at a point of the window staying there.
+     * @param {number} factor
+     */
     const zoom = (factor, x = innerWidth / 2, y = innerHeight / 2) => {
         const scale = Math.max(1, Math.min(LARGEST, view.scale * factor));
         const grown = scale / view.scale;
@@ -40,6 +49,7 @@ export function viewer(pictures, first, files) {
         const [dx, dy] = [x - box.left - box.width / 2, y - box.top - box.height / 2];
         move({ scale, x: dx - (dx - view.x) * grown, y: dy - (dy - view.y) * grown });
     };
+    /** @param {number} next */
     const show = async (next) => {
         if (next < 0 || next >= pictures.length) return;
         at = next;
@@ -48,7 +58,8 @@ export function viewer(pictures, first, files) {
         image.alt = media.name;
         image.style.backgroundImage = blurOf(media) && `url(${blurOf(media)})`;
         image.removeAttribute('src');
-        if (media.w > 0 && media.h > 0) Object.assign(image, { width: media.w, height: media.h });
+        if (Number(media.w) > 0 && Number(media.h) > 0)
+            Object.assign(image, { width: media.w, height: media.h });
         setText(title, media.name);
         setText(count, pictures.length > 1 ? `${at + 1} / ${pictures.length}` : '');
         before.disabled = at === 0;
@@ -63,14 +74,14 @@ export function viewer(pictures, first, files) {
     const stage = h('div.viewer-stage', {}, image);
     const head = h('div.viewer-head', {}, title, count, keep, close);
     const dialog = h('dialog.viewer', { 'aria-label': t('Photos') }, head, stage, before, after);
-    stage.addEventListener('wheel', (event) => {
+    stage.addEventListener('wheel', (/** @type {WheelEvent} */ event) => {
         event.preventDefault();
         zoom(Math.exp(-event.deltaY / 400), event.clientX, event.clientY);
     });
-    stage.addEventListener('dblclick', ({ clientX, clientY }) =>
+    stage.addEventListener('dblclick', (/** @type {MouseEvent} */ { clientX, clientY }) =>
         zoom(view.scale > 1 ? 0 : DOUBLE, clientX, clientY),
     );
-    dialog.addEventListener('keydown', (event) => {
+    dialog.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => {
         const start = document.documentElement.dir === 'rtl' ? -1 : 1;
         const step = { ArrowLeft: -start, ArrowRight: start }[event.key];
         const factor = { '+': 1.5, '-': 1 / 1.5, 0: 0 }[event.key];
@@ -91,10 +102,16 @@ export function viewer(pictures, first, files) {
     show(at);
 }
 
-/* One finger, or the mouse, moves it; two make it larger. */
+/**
+ * One finger, or the mouse, moves it; two make it larger.
+ * @param {HTMLElement} stage
+ * @param {{view: View, move: (change: Partial<View>) => void, zoom: (factor: number, x: number, y: number) => void,
+ *     step: (way: number) => void, end: () => void}} viewer
+ */
 function byFingers(stage, { view, move, zoom, step, end }) {
     /** @type {Map<number, PointerEvent>} */
     const fingers = new Map();
+    /** @type {PointerEvent | null} */
     let start = null;
     const apart = () => {
         const [a, b] = [...fingers.values()];
@@ -119,6 +136,7 @@ function byFingers(stage, { view, move, zoom, step, end }) {
             move({ x: x + event.clientX - last.clientX, y: y + event.clientY - last.clientY });
         }
     });
+    /** @param {PointerEvent} event */
     const up = (event) => {
         if (!fingers.delete(event.pointerId) || !start || view.scale > 1) return;
         const [x, y] = [event.clientX - start.clientX, event.clientY - start.clientY];

@@ -45,6 +45,7 @@ function inLanguage(code, locale, catalogue) {
  * @param {readonly string[]} browser - its languages, the best first
  */
 export function choose(chosen, browser) {
+    /** @param {string} tag */
     const codeOf = (tag) => tag.split('-')[0].toLowerCase();
     const wanted = [chosen ?? '', ...browser].map(codeOf);
     const code = wanted.find((one) => Object.hasOwn(LANGUAGES, one)) ?? 'en';

@@ -42,16 +42,22 @@ function addressAt(text, at) {
     let [found] = ADDRESS.exec(text) ?? [''];
     const mark = found.search(CJK_MARK);
     if (mark >= 0) found = found.slice(0, mark);
+    /** @param {string} one */
     const count = (one) => found.split(one).length;
     const extra = new Map(CLOSERS.map(([open, close]) => [close, count(close) - count(open)]));
     let end = found.length;
-    for (let last; (last = found[end - 1]) && (extra.get(last) > 0 || ENDS.includes(last)); end--)
-        if (extra.has(last)) extra.set(last, extra.get(last) - 1);
+    for (
+        let last;
+        (last = found[end - 1]) && (Number(extra.get(last)) > 0 || ENDS.includes(last));
+        end--
+    )
+        if (extra.has(last)) extra.set(last, Number(extra.get(last)) - 1);
     return /^(https?:\/\/|www\.)[^/]/i.test(found.slice(0, end)) ? found.slice(0, end) : '';
 }
 
 // ---- Within lines --------------------------------------------------------------------------
 
+/** @type {Record<string, Mark['tag']>} */
 const TAGS = { strong: 'b', em: 'i', s: 's', a: 'a' };
 const MARKS = ['backticks', 'emphasis', 'strikethrough', 'link', 'balance_pairs', 'fragments_join'];
 const SPECIAL = /[*_~`[\]]|https?:\/\/|www\./gi; // What may begin a mark, or end one.
@@ -63,6 +69,7 @@ markdown.inline.ruler.at('text', textRule);
 // Marks within words are none, nor are those behind a backslash, nor __.
 const { scanDelims } = markdown.inline.State.prototype;
 markdown.inline.State = class extends markdown.inline.State {
+    /** @param {number} start */
     scanDelims(start) {
         const found = scanDelims.call(this, start, false);
         const typed = this.src[start - 1] === '\\' || (this.src[start] === '_' && found.length > 1);
@@ -70,7 +77,11 @@ markdown.inline.State = class extends markdown.inline.State {
     }
 };
 
-/* Plain text up to the next mark, and web addresses. */
+/**
+ * Plain text up to the next mark, and web addresses.
+ * @param {InstanceType<typeof markdown.inline.State>} state
+ * @param {boolean} silent
+ */
 function textRule(state, silent) {
     const { src, pos, posMax } = state;
     if ('*_~`[]'.includes(src[pos])) return false;
@@ -94,14 +105,16 @@ function textRule(state, silent) {
 /** @param {string} text @returns {Piece[]} */
 function inline(text) {
     if (!/[*_~`[]|:\/\/|www\./i.test(text)) return text === '' ? [] : [text];
+    /** @type {Piece[][]} */
     const lists = [[]]; // Of pieces: the marks that are open, each within the one before.
-    for (const token of markdown.parseInline(text, {})[0].children) {
-        const pieces = lists.at(-1);
+    for (const token of markdown.parseInline(text, {})[0].children ?? []) {
+        const pieces = lists[lists.length - 1];
         if (token.nesting < 0) {
             lists.pop();
         } else if (token.nesting > 0) {
+            /** @type {Mark} */
             const mark = { tag: TAGS[token.tag], pieces: [] };
-            if (mark.tag === 'a') mark.href = token.attrGet('href');
+            if (mark.tag === 'a') mark.href = String(token.attrGet('href'));
             const tooDeep = lists.length > MARKS_DEPTH_MAX;
             if (!tooDeep) pieces.push(mark);
             lists.push(tooDeep ? pieces : mark.pieces);
@@ -144,26 +157,35 @@ export function unmarked(text, most) {
 
 /** @param {string[]} lines @param {number} depth @returns {Piece[]} */
 function blocks(lines, depth) {
+    /** @type {Piece[]} */
     const pieces = [];
+    /** @type {string[]} */
     const plain = []; // Lines without a block, up to here.
     const flush = () => plain.length > 0 && pieces.push(...inline(plain.splice(0).join('\n')));
     const fenced = lines.findLastIndex((line) => FENCE_END.test(line));
     for (let at = 0; at < lines.length;) {
-        const { mark, next } = blockAt(lines, at, { depth, fenced });
-        if (mark) {
+        const block = blockAt(lines, at, { depth, fenced });
+        if (block) {
             flush();
-            pieces.push(mark);
+            pieces.push(block.mark);
         } else {
             plain.push(lines[at]);
         }
-        at = mark ? next : at + 1;
+        at = block ? block.next : at + 1;
     }
     flush();
     return pieces;
 }
 
-/* The block that begins with a line, and the line behind it; fenced: where the last code may end. */
+/**
+ * The block that begins with a line, and the line behind it; fenced: where the last code may end.
+ * @param {string[]} lines
+ * @param {number} at
+ * @param {{depth: number, fenced: number}} context
+ * @returns {{mark: Mark, next: number} | null}
+ */
 function blockAt(lines, at, { depth, fenced }) {
+    /** @param {(line: string) => boolean} is */
     const endOf = (is) => {
         let end = at + 1;
         while (end < lines.length && is(lines[end])) end++;
@@ -176,28 +198,38 @@ function blockAt(lines, at, { depth, fenced }) {
             next: end + 1,
         };
     }
-    if (depth === DEPTH_MAX) return {};
+    if (depth === DEPTH_MAX) return null;
     if (QUOTE.test(lines[at])) {
         const next = endOf((line) => QUOTE.test(line));
         const quoted = lines.slice(at, next).map((line) => line.replace(QUOTE, ''));
         return { mark: { tag: 'blockquote', pieces: blocks(quoted, depth + 1) }, next };
     }
     const next = ITEM.test(lines[at]) ? endOf((line) => ITEM.test(line)) : at;
-    return next > at + 1 ? { mark: listOf(lines.slice(at, next), depth), next } : {};
+    return next > at + 1 ? { mark: listOf(lines.slice(at, next), depth), next } : null;
 }
 
-/* Lines that are further in than the first belong to the item above them. */
+/** Matches a line that is known to be a list item. @param {string} line */
+const matchItem = (line) => /** @type {RegExpExecArray} */ (ITEM.exec(line));
+
+/**
+ * Lines that are further in than the first belong to the item above them.
+ * @param {string[]} lines
+ * @param {number} depth
+ * @returns {Mark}
+ */
 function listOf(lines, depth) {
-    const indentOf = (line) => ITEM.exec(line)[1].length;
+    /** @param {string} line */
+    const indentOf = (line) => matchItem(line)[1].length;
     const indent = indentOf(lines[0]);
-    const [, , number] = ITEM.exec(lines[0]);
+    const [, , number] = matchItem(lines[0]);
+    /** @type {string[][]} */
     const items = [];
     for (const line of lines) {
-        if (items.length > 0 && indentOf(line) > indent + 1) items.at(-1).push(line);
+        if (items.length > 0 && indentOf(line) > indent + 1) items.at(-1)?.push(line);
         else items.push([line]);
     }
     const pieces = items.map(([line, ...inner]) => {
-        const value = Number(ITEM.exec(line)[2]);
+        const value = Number(matchItem(line)[2]);
         const said = inline(line.replace(ITEM, ''));
         const more = inner.length > 0 && depth < DEPTH_MAX ? [listOf(inner, depth + 1)] : inner;
         return { tag: 'li', pieces: [...said, ...more], ...(number && value ? { value } : {}) };

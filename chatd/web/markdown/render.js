@@ -37,7 +37,7 @@ export function markNames(said, names) {
     /** @type {Text[]} */
     const texts = [];
     while (walker.nextNode()) texts.push(/** @type {Text} */ (walker.currentNode));
-    for (const text of texts.filter(({ parentElement }) => !parentElement.closest('code, a')))
+    for (const text of texts.filter(({ parentElement }) => !parentElement?.closest('code, a')))
         text.replaceWith(
             ...text.data.split(call).map((part, at) => (at % 2 ? h('mark', {}, part) : part)),
         );
@@ -52,7 +52,7 @@ function nodeOf(piece) {
     if (tag === 'pre') return code(String(pieces[0]));
     if (tag === 'a') {
         const shown = inner.length === 1 && inner[0] === href;
-        const here = href.startsWith(`${location.origin}${location.pathname}#chat=`);
+        const here = href?.startsWith(`${location.origin}${location.pathname}#chat=`);
         const attributes = here ? { href } : { href, target: '_blank', rel: 'noopener noreferrer' };
         return h('a', shown ? attributes : { ...attributes, title: href }, ...inner);
     }
@@ -64,7 +64,7 @@ function nodeOf(piece) {
 function code(text) {
     const pre = h('pre', { tabindex: '0' }, h('code', {}, text));
     const copy = () => {
-        getSelection().selectAllChildren(pre); // Pages without TLS have no navigator.clipboard.
+        getSelection()?.selectAllChildren(pre); // Pages without TLS have no navigator.clipboard.
         if (document.execCommand('copy')) toast(t('Copied'));
     };
     return h('div.code', { dir: 'ltr' }, pre, iconButton('copy', t('Copy code'), copy));

@@ -30,15 +30,25 @@ import { copySaid, messageMenu } from './message_menu.js';
 export function actionsOf(app, one, row, composer) {
     const { feat } = app.client;
     if (!row.s || row.erased || !feat.has('react') || one.phase === 'gone') return null;
+    /** @param {string} k @param {object} [b] */
     const send = (k, b) => {
         const why = one.send(b, randomId(8), { k, re: row.s });
         if (why !== null) toast(notTaken(why));
         return why === null;
     };
-    const reacted = (e) => Boolean(row.reactions?.some(({ emoji, mine }) => mine && emoji === e));
+    /** @param {string} e */
+    const reacted = (e) =>
+        Boolean(
+            row.reactions?.some(
+                (/** @type {{emoji: string, mine: boolean}} */ { emoji, mine }) =>
+                    mine && emoji === e,
+            ),
+        );
+    /** @param {string} e @param {boolean} on */
     const react = (e, on) => reacted(e) !== on && send('react', { e, on });
     const bare = row.b?.link === false ? { link: false } : {}; // A preview that was removed stays so.
-    const edit = () => composer.edit(row, (b) => send('edit', { ...b, ...bare }));
+    const edit = () =>
+        composer.edit(row, (/** @type {object} */ b) => send('edit', { ...b, ...bare }));
     const remove = async () => {
         if (await confirmDialog(t('Delete this message for everyone?'), t('Delete'))) send('del');
     };

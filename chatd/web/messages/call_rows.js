@@ -27,10 +27,10 @@ export function endsOf(events) {
 export function callText({ u, b }, end, { me, live }) {
     const film = b?.video === true;
     const group = b?.group === true;
-    const lasted = end?.ms > 0;
+    const lasted = Number(end?.ms) > 0;
     const missed = !group && u !== me && !lasted && !live && end?.why !== 'refused';
     if (missed) return { text: film ? t('Missed video call') : t('Missed call'), missed };
     const call = group ? t('Group call') : film ? t('Video call') : t('Call');
-    const how = lasted ? duration(Number(end.ms)) : hows()[end?.why];
+    const how = lasted ? duration(Number(end?.ms)) : hows()[end?.why ?? ''];
     return { text: how ? t('{call}, {how}', { call, how }) : call, missed };
 }

@@ -8,6 +8,8 @@ import { sheet, toast } from '../ui/dialogs.js';
 import { arrange, h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 
+/** @import { InboxRow } from '../../js/base/types.js' */
+
 const SHOWN_MAX = 50; // The latest; typing finds the others.
 
 /**
@@ -26,6 +28,7 @@ export function forwardDialog(app, c, s) {
         placeholder: t('Search chats'),
         oninput: () => draw(),
     });
+    /** @param {string} to */
     const send = async (to) => {
         why.textContent = '';
         try {
@@ -37,6 +40,7 @@ export function forwardDialog(app, c, s) {
             why.textContent = whyNot(refusal);
         }
     };
+    /** @param {InboxRow} row */
     const line = ({ c: to }) => {
         const attributes = { type: 'button', onclick: () => send(to) };
         const name = h('span.chat-title', { dir: 'auto' }, client.title(to) ?? '\u2026');
@@ -44,11 +48,12 @@ export function forwardDialog(app, c, s) {
     };
     const draw = () => {
         const wanted = plain(input.value.trim());
+        /** @param {string} to */
         const words = (to) =>
             plain(`${client.title(to) ?? ''} ${isDirect(to) ? peerOf(to, client.me) : ''}`);
         const found = client.inbox
             .list(wanted !== '')
-            .filter(({ c: to }) => words(to).includes(wanted));
+            .filter((/** @type {InboxRow} */ { c: to }) => words(to).includes(wanted));
         arrange(list, found.slice(0, SHOWN_MAX).map(line));
     };
     const dialog = sheet(t('Forward to'), h('label.field', {}, input), why, list);

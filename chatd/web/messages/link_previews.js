@@ -5,6 +5,8 @@
 import { bytesOf, randomId } from '../../js/base/ids.js';
 import { read } from '../markdown/markdown.js';
 
+/** @import { WireEvent } from '../../js/base/types.js' */
+
 const FRESH_MS = 5 * 60000; // Older messages are left as they are.
 const IMAGE_PX = 144;
 const IMAGE_BYTES_MAX = 10000;
@@ -29,6 +31,7 @@ const linksOf = (b) =>
  */
 export function previewOf(b) {
     const { url, title, text, site, image } = b?.link ?? {};
+    /** @param {unknown} said */
     const line = (said) => (typeof said === 'string' ? said.slice(0, 400) : '');
     if (line(title) === '' || !linksOf(b).includes(url)) return undefined;
     const shown = typeof image === 'string' && IMAGE.test(image);
@@ -51,11 +54,12 @@ async function thumbnail(image) {
         width: IMAGE_PX,
         height: IMAGE_PX,
     });
-    const context = canvas.getContext('2d');
+    const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext('2d'));
     context.fillStyle = 'white'; // JPEG cannot be seen through.
     context.fillRect(0, 0, IMAGE_PX, IMAGE_PX);
     context.imageSmoothingQuality = 'high';
     context.drawImage(source, (w - edge) / 2, (h - edge) / 2, edge, edge, 0, 0, IMAGE_PX, IMAGE_PX);
+    /** @param {number} quality */
     const small = (quality) => canvas.toDataURL('image/jpeg', quality);
     return [0.75, 0.4].map(small).find(({ length }) => length <= IMAGE_BYTES_MAX);
 }
@@ -76,8 +80,9 @@ export async function addPreview(client, { c, s, ts, u, d, k, re, b, fwd }) {
     const edit = { ...b, link: { ...said, url, image } };
     const one = client.conversation(c);
     const message = k === 'msg' ? s : re;
+    /** @param {WireEvent} other */
     const changes = (other) => other.re === message && ['edit', 'del'].includes(other.k);
-    const later = one.chat.events.filter((other) => other.s > s);
+    const later = one.chat.events.filter((/** @type {WireEvent} */ other) => other.s > s);
     if ([...later, ...one.outbox.items, ...one.outbox.sent].some(changes)) return;
     if (bytesOf(edit) <= client.limits.body)
         one.send(edit, randomId(8), { k: 'edit', re: message });

@@ -13,6 +13,8 @@ import { callRowMenu } from './moderate.js';
 import { seenDialog } from './read_receipts.js';
 import { drawRow } from './row.js';
 
+/** @import { Media } from '../../js/files/uploads.js' */
+
 const SHOWN = 300; // Rows in the page.
 const AROUND = 80; // At least so many of them are before and behind the one that is read.
 const STEP = 25; // They move on by so many in a frame.
@@ -72,14 +74,20 @@ export class MessagesView {
         this.root = h('div.messages', attributes, ...above, this.rows);
         this.root.addEventListener('scroll', () => this.scrolled());
         const { rows } = this;
-        rows.addEventListener('pointerover', ({ target }) => this.came('pointed', target));
+        rows.addEventListener('pointerover', (/** @type {PointerEvent} */ { target }) =>
+            this.came('pointed', target),
+        );
         rows.addEventListener('pointerleave', () => this.came('pointed', null));
-        rows.addEventListener('focusin', ({ target }) => this.came('focused', target));
-        rows.addEventListener('focusout', ({ relatedTarget }) =>
+        rows.addEventListener('focusin', (/** @type {FocusEvent} */ { target }) =>
+            this.came('focused', target),
+        );
+        rows.addEventListener('focusout', (/** @type {FocusEvent} */ { relatedTarget }) =>
             // Perhaps a row that is being drawn has lost what had the focus.
             queueMicrotask(() => this.came('focused', relatedTarget)),
         );
-        this.root.addEventListener('keydown', (event) => this.key(event));
+        this.root.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) =>
+            this.key(event),
+        );
         composer.editLast = () => this.editLast();
         new ResizeObserver(() => this.restore()).observe(this.root);
     }
@@ -133,6 +141,7 @@ export class MessagesView {
      * never waits for many. */
     fromNow() {
         const { all, place, shown } = this;
+        /** @param {{s: number} | null | undefined} event */
         const indexOf = (event) => (event ? all.findIndex(({ s }) => s >= event.s) : -1);
         const read = indexOf(place);
         const at = read < 0 ? all.length - 1 : read;
@@ -151,9 +160,12 @@ export class MessagesView {
         this.frame = requestAnimationFrame(() => this.draw());
     }
 
-    /* The row's element, drawn again if anything about it changed. */
+    /**
+     * The row's element, drawn again if anything about it changed.
+     * @param {any} row
+     */
     element(row) {
-        const { one } = this.reader;
+        const { one } = /** @type {Reader} */ (this.reader);
         const { manages, writes, phase, info } = one;
         const now = this.app.client.now();
         const active = row.key === this.pointed || row.key === this.focused;
@@ -170,10 +182,10 @@ export class MessagesView {
         return element;
     }
 
-    /* What can be done in a row. */
+    /** What can be done in a row. @param {any} row */
     context(row) {
         const { app, composer } = this;
-        const { one } = this.reader;
+        const { one } = /** @type {Reader} */ (this.reader);
         const seen = row.mine && !one.direct && app.client.feat.has('seen');
         const context = {
             group: !isDirect(one.c),
@@ -185,13 +197,14 @@ export class MessagesView {
                 this.unfolded.add(row.key);
                 this.draw();
             },
-            openThread: (root) => app.openThread(root),
+            openThread: (/** @type {number} */ root) => app.openThread(root),
             showReaders: seen ? () => seenDialog(app.client, one.c, row) : null,
             one,
             files: {
                 c: one.c,
                 addresses: app.client.addresses,
-                look: (picture) => viewer(this.pictures, picture, context.files),
+                look: (/** @type {Media} */ picture) =>
+                    viewer(this.pictures, picture, context.files),
             },
         };
         return context;
@@ -217,7 +230,10 @@ export class MessagesView {
             if (row.key === before || row.key === this[which]) this.element(row);
     }
 
-    /* The arrows go from message to message, and Tab to what one can do there. */
+    /**
+     * The arrows go from message to message, and Tab to what one can do there.
+     * @param {KeyboardEvent} event
+     */
     key(event) {
         const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
         if (!step || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return;
@@ -261,6 +277,7 @@ export class MessagesView {
     /* Note where one reads, and get more when little is left there. */
     located() {
         const { root, reader, from, all } = this;
+        if (!reader) return;
         const above = root.scrollTop;
         const below = root.scrollHeight - above - root.clientHeight;
         const ends = from + SHOWN >= all.length;
@@ -274,6 +291,7 @@ export class MessagesView {
     placeAt(top) {
         const { shown } = this;
         const first = this.rowAt(top);
+        /** @param {{s?: number}} row */
         const isStored = ({ s }) => s !== undefined;
         let at = shown.findIndex((row, i) => i >= first && isStored(row));
         if (at < 0) at = shown.findLastIndex(isStored);
@@ -282,7 +300,10 @@ export class MessagesView {
         return { s: shown[at].s, top: row.offsetTop - top };
     }
 
-    /* The first row that reaches below height top, as an index into those shown. */
+    /**
+     * The first row that reaches below height top, as an index into those shown.
+     * @param {number} top
+     */
     rowAt(top) {
         const rows = /** @type {HTMLCollectionOf<HTMLElement>} */ (this.rows.children);
         let low = 0;

@@ -10,6 +10,9 @@ import { showMenu } from '../ui/menu.js';
 import { nameAndId } from '../users/names.js';
 import { reportDialog } from './report.js';
 
+/** @import { WireEvent } from '../../js/base/types.js' */
+/** @import { Item } from '../ui/menu.js' */
+
 const PAGE = 500;
 const PAGES_MAX = 10; // Read for one click.
 
@@ -37,6 +40,7 @@ export function callRowMenu(one, { s, mine }) {
         if (await confirmDialog(t('Delete this message for everyone?'), t('Delete')))
             remove(one, s);
     };
+    /** @type {Item[]} */
     const items = [];
     if (!mine)
         items.push({ label: t('Report\u2026'), act: () => reportDialog(one.client, one.c, s) });
@@ -57,8 +61,10 @@ export async function reactionsDialog(one, s) {
     const list = h('ul.members', { 'aria-label': title });
     const more = h('button.link', { type: 'button', onclick: () => load() }, t('Show more'));
     sheet(title, list, note, more);
+    /** @param {WireEvent} event */
     const isListed = ({ k, re, b }) =>
         (k === 'react' || k === 'pin') && re === s && b !== undefined && b.on !== false;
+    /** @type {{ev: WireEvent[], next: number, more: boolean}} */
     let page = { ev: [], next: s + 1, more: true };
     const load = async () => {
         more.hidden = true;
@@ -79,7 +85,7 @@ export async function reactionsDialog(one, s) {
     await load();
 }
 
-/** @param {Conversation} one @param {{s: number, u: string, k: string, b: {e?: string}}} event */
+/** @param {Conversation} one @param {WireEvent} event */
 function line(one, { s, u, k, b }) {
     const onclick = () => remove(one, s) && root.remove();
     const root = h(

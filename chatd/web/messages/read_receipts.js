@@ -7,6 +7,8 @@ import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { nameAndId } from '../users/names.js';
 
+/** @import { Client } from '../../js/client.js' */
+
 const PAGE = 500; // The most that the server looks at.
 const MEMBERS_MAX = 1000; // As in the details of a group.
 
@@ -40,7 +42,12 @@ export async function seenDialog(client, c, { s, user }) {
     }
 }
 
-/** @returns {Promise<{receipts: Receipt[], more: boolean}>} */
+/**
+ * @param {Client} client
+ * @param {string} c
+ * @param {number} s
+ * @returns {Promise<{receipts: Receipt[], more: boolean}>}
+ */
 async function load(client, c, s) {
     const receipts = [];
     let page = {};
@@ -53,9 +60,10 @@ async function load(client, c, s) {
     return { receipts, more: true };
 }
 
-/** @param {Receipt[]} receipts */
+/** @param {Client} client @param {string} title @param {Receipt[]} receipts */
 function part(client, title, receipts) {
     if (receipts.length === 0) return [];
+    /** @param {Receipt} receipt */
     const line = ({ u }) =>
         h(
             'li.member',

@@ -16,6 +16,7 @@ export function reportDialog(client, c, s) {
     const title = t('Report this message');
     const input = h('textarea', { rows: '3' });
     const why = h('p.why', { role: 'alert' });
+    /** @param {Event} event */
     const submit = (event) => {
         event.preventDefault();
         const text = cleanText(input.value.trim());

@@ -39,10 +39,14 @@ const KINDS = {
 /** @type {WeakMap<HTMLElement, {kind: string, ui: Keyed}>} What each row was last drawn with. */
 const drawn = new WeakMap();
 
-/* Where nothing hovers, the tools of the chosen message lie over the last ones: it comes out from
- * under them. */
+/**
+ * Where nothing hovers, the tools of the chosen message lie over the last ones: it comes out from
+ * under them.
+ * @param {Event} event
+ */
 function comeInSight({ currentTarget }) {
-    if (matchMedia('(hover: none)').matches) currentTarget.scrollIntoView({ block: 'nearest' });
+    if (matchMedia('(hover: none)').matches)
+        /** @type {Element} */ (currentTarget).scrollIntoView({ block: 'nearest' });
 }
 
 /**
@@ -53,10 +57,11 @@ function comeInSight({ currentTarget }) {
  * @param {import('./message.js').Context & {now: number}} context
  */
 export function drawRow(element, row, context) {
+    /** @param {Record<string, any>} shown */
     const draw = (shown) => {
         const { kind } = shown;
         const last = drawn.get(element);
-        const ui = last?.kind === kind ? last.ui : new Keyed();
+        const ui = last && last.kind === kind ? last.ui : new Keyed();
         ui.draw(element, () => {
             const [classes, ...children] = KINDS[kind](ui, shown, context);
             if (element.className !== classes) element.className = classes;

@@ -10,6 +10,8 @@ import { askPermission, permission } from './desktop.js';
 import { Push } from './push.js';
 import { pushRules } from './push_settings.js';
 
+/** @import { Item } from '../ui/menu.js' */
+
 export class Bell {
     /** @param {import('../../js/client.js').Client} client */
     constructor(client) {
@@ -40,6 +42,7 @@ export class Bell {
         this.root.replaceChildren(icon(quiet ? 'mute' : 'bell'));
     }
 
+    /** @param {Event} event */
     menu(event) {
         showMenu(t('Notifications'), event, this.items());
     }
@@ -47,6 +50,7 @@ export class Bell {
     /* What there is to choose. @returns {import('../ui/menu.js').Item[]} */
     items() {
         const { client } = this;
+        /** @param {number} dnd */
         const set = (dnd) => () => this.set(dnd);
         const items = [];
         if (permission() === 'default')
@@ -89,6 +93,7 @@ export function notifications(bell, show) {
         ),
         granted: t('This browser notifies you of new messages when you are not looking at Parley.'),
     };
+    /** @param {Item} item */
     const choice = ({ label, act }) => {
         const choose = async () => {
             await act();

@@ -25,6 +25,7 @@ export class Push {
     /** @param {import('../../js/client.js').Client} client */
     constructor(client) {
         this.client = client;
+        /** @param {MessageEvent} event */
         const clicked = ({ data }) => data?.place && client.emit('place', data.place);
         navigator.serviceWorker?.addEventListener('message', clicked);
     }

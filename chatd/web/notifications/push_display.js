@@ -12,10 +12,13 @@ export function noticeOf({ c, s, ts, name = '', title = '', text = '' }) {
     return { title: title || name || 'Parley', options };
 }
 
-/** Show it unless one of this message or a later one stands there. @param {any} registration */
+/** Show it unless one of this message or a later one stands there.
+ * @param {any} registration
+ * @param {Parameters<typeof noticeOf>[0]} told
+ */
 export async function showNotice(registration, told) {
     const shown = await registration.getNotifications({ tag: told.c });
-    if (shown.some(({ data }) => data?.s >= told.s)) return;
+    if (shown.some((/** @type {Notification} */ { data }) => data?.s >= told.s)) return;
     const { title, options } = noticeOf(told);
     await registration.showNotification(title, options);
 }

@@ -6,6 +6,8 @@ import { busy } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { askPermission, permission } from './desktop.js';
 
+/** @import { Client } from '../../js/client.js' */
+
 const NIGHT = '22:00-07:00';
 
 /** @param {import('../../js/client.js').Client} client */
@@ -16,8 +18,10 @@ export function pushRules(client) {
         ['mentions', t('Mentions and direct messages')],
         ['nothing', t('Nothing')],
     ];
+    /** @param {string[]} rule */
     const option = ([value, text]) => h('option', { value }, text);
     const tz = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    /** @param {any} control @param {object} fields */
     const set = (control, fields) => busy(control, () => session.request('push.set', fields));
     const rule = h('select', {}, ...rules.map(option));
     const quiet = h('input', { type: 'checkbox' });
@@ -27,11 +31,13 @@ export function pushRules(client) {
     const mail = h('input', { type: 'checkbox' });
     const mailText = h('span', {});
     const mailRow = h('label.check', { hidden: true }, mail, mailText);
+    /** @param {string} text */
     const fill = (text) => {
         quiet.checked = text !== '';
         times.hidden = text === '';
         [from.value, to.value] = (text || NIGHT).split('-');
     };
+    /** @param {Event} event */
     const save = (event) => {
         times.hidden = !quiet.checked;
         if (!from.value || !to.value) return;
@@ -65,12 +71,9 @@ export function pushRules(client) {
     return root;
 }
 
-/**
- * Offered above the chats when I have said something and may wait for the answer; once.
- * @param {import('../../js/client.js').Client} client
- * @param {import('./push.js').Push} push
- */
+/** Offered above the chats when I have said something and may wait for the answer; once. */
 export class PushOffer {
+    /** @param {Client} client @param {import('./push.js').Push} push */
     constructor(client, push) {
         this.client = client;
         this.push = push;

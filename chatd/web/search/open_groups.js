@@ -38,6 +38,7 @@ export class FindView {
         const { client } = this.app;
         if (!client.feat.has('chat.find') || client.isGuest) return;
         try {
+            /** @type {{c: string, title: string, member?: boolean}[]} */
             const groups = await client.groups.find(wanted, SHOWN);
             if (wanted === this.wanted) this.show(groups.filter(({ member }) => !member));
         } catch {
@@ -45,6 +46,7 @@ export class FindView {
         }
     }
 
+    /** @param {{c: string, title: string}[]} groups */
     show(groups) {
         arrange(
             this.items,
@@ -54,6 +56,7 @@ export class FindView {
         this.app.schedule();
     }
 
+    /** @param {{c: string, title: string}} group */
     line({ c, title }) {
         const enter = async () => {
             await this.app.client.groups.join(c);

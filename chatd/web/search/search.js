@@ -84,7 +84,7 @@ export class SearchView {
         try {
             const page = await session.request('find', { q: begun(wanted), c, zone, next });
             if (wanted === this.wanted) this.show(page, next !== undefined);
-        } catch (refusal) {
+        } catch (/** @type {any} */ refusal) {
             if (wanted !== this.wanted) return;
             this.clear();
             // Nothing to look for yet, as in a quote that begins, is no mistake.
@@ -151,7 +151,7 @@ export function searchDialog(app, c) {
         autocomplete: 'off',
         spellcheck: 'false',
         oninput: () => view.search(input.value.trim()),
-        onkeydown: (event) => {
+        onkeydown: (/** @type {KeyboardEvent} */ event) => {
             if (event.key !== 'Enter' || composes(event)) return;
             event.preventDefault();
             view.enter();

@@ -8,6 +8,7 @@ export const languageName = () => [...new Set([t('Language'), 'Language'])].join
 
 /** @param {import('../auth/login.js').Login} login @param {import('./preferences.js').Show} show */
 export function languages(login, show) {
+    /** @param {[string, {name: string}]} language */
     const choice = ([code, { name }]) =>
         h('option', { value: code, lang: code, selected: login.language === code }, name);
     const select = h(

@@ -28,6 +28,7 @@ import { appearance } from './theme.js';
 /** @param {import('../app/app.js').App} app @returns {Part[]} */
 function partsOf({ client, list, login }) {
     const { account, feat, rank } = client;
+    /** @param {string} name @param {boolean} may @param {Part['open']} open */
     const part = (name, may, open) => ({ name, may, open });
     return [
         part(t('Profile'), feat.has('me.set'), (show) => profile(client, show)),
@@ -52,9 +53,11 @@ function partsOf({ client, list, login }) {
 export function preferencesDialog(app) {
     const narrow = matchMedia('(max-width: 720px)').matches;
     const parts = partsOf(app);
+    /** @type {Part | null} */
     let shown = null; // The part.
     const title = h('h2', {}, t('Settings'));
     const body = h('div.part-body');
+    /** @param {Part | null} part */
     const choose = (part) => {
         shown = part;
         parts.forEach((one, i) => buttons[i].setAttribute('aria-current', String(one === part)));
@@ -76,7 +79,7 @@ export function preferencesDialog(app) {
         return h('button', { type: 'button', onclick: open }, part.name);
     });
     const leavePart = () => {
-        const from = parts.indexOf(shown);
+        const from = parts.findIndex((part) => part === shown);
         choose(null);
         buttons[from].focus();
     };

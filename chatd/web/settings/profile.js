@@ -36,8 +36,10 @@ export function profile(client, show) {
     const zone = h('input', { type: 'checkbox', checked: mine.zone !== '' });
     const why = h('p.why', { role: 'alert' });
     const button = h('button.primary', { type: 'submit' }, t('Save'));
+    /** @param {Event} event */
     const submit = (event) => {
         event.preventDefault();
+        /** @type {Record<string, string>} */
         const fields = { name: name.value, status: status.value, avatar: avatar.value };
         for (const field in fields) fields[field] = fields[field].trim();
         const save = async () => {
@@ -47,6 +49,7 @@ export function profile(client, show) {
         };
         busy(button, save, (text) => (why.textContent = text));
     };
+    /** @param {string} label @param {HTMLElement} input */
     const field = (label, input) => h('label.field', {}, h('span', {}, label), input);
     const dialog = show(
         t('Profile'),

@@ -12,6 +12,7 @@ export function applyTheme(theme) {
 
 /** Among the settings. @param {import('../auth/login.js').Login} login @param {import('./preferences.js').Show} show */
 export function appearance(login, show) {
+    /** @param {'light' | 'dark' | null} theme @param {string} label */
     const choice = (theme, label) => {
         const choose = () => {
             login.theme = theme;

@@ -26,6 +26,7 @@ export class Filters {
             people: t('People'),
             groups: t('Groups'),
         };
+        /** @param {HTMLElement} button @param {boolean} on */
         const press = (button, on) => button.setAttribute('aria-pressed', String(on));
         const buttons = Object.entries(labels).map(([name, label]) => {
             const choose = () => {

@@ -25,6 +25,7 @@ export function newChatDialog(client, go) {
     const label = h('span');
     const titleLine = h('label.field', { hidden: true }, h('span', {}, t('Group name')), title);
     const button = h('button.primary', { type: 'submit' }, t('Start chat'));
+    /** @param {boolean} group */
     const choose = (group) => {
         titleLine.hidden = !group;
         label.textContent = group ? t('Member names, separated by commas') : t('Name or user ID');
@@ -33,6 +34,7 @@ export function newChatDialog(client, go) {
         button.textContent = group ? t('Create group') : t('Start chat');
         (group ? title : people.input).focus();
     };
+    /** @param {boolean} group @param {string} text */
     const kind = (group, text) =>
         h(
             'label.choice',
@@ -45,12 +47,15 @@ export function newChatDialog(client, go) {
             }),
             h('span', {}, text),
         );
+    /** @param {string} text */
     const refuse = (text) => (why.textContent = text);
+    /** @param {Event} event */
     const submit = (event) => {
         event.preventDefault();
         refuse('');
         busy(button, async () => start(await people.users()), refuse);
     };
+    /** @param {string[]} users */
     const start = async (users) => {
         if (titleLine.hidden) {
             if (users.length !== 1) why.textContent = t('Choose one person for a direct message.');
@@ -61,6 +66,7 @@ export function newChatDialog(client, go) {
             await makeGroup(users);
         }
     };
+    /** @param {string[]} users */
     const makeGroup = async (users) => {
         try {
             finish(
@@ -74,6 +80,7 @@ export function newChatDialog(client, go) {
             why.textContent = whyNot(refusal);
         }
     };
+    /** @param {string} c */
     const finish = (c) => {
         dialog.close();
         go(c);

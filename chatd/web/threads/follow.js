@@ -9,7 +9,10 @@ export class FollowButton {
     /** @param {import('../app/app.js').App} app */
     constructor(app) {
         this.app = app;
+        /** @type {boolean | null} */
         this.follow = null; // Not known yet.
+        /** @type {import('./replies.js').Replies | null} */
+        this.replies = null;
         this.root = iconButton('bell', t('Follow this thread'), () => this.toggle());
         this.root.hidden = true;
     }
@@ -39,6 +42,7 @@ export class FollowButton {
 
     async toggle() {
         const { replies } = this;
+        if (!replies) return;
         const follow = !this.follow;
         try {
             await this.app.client.threads.set(replies.one.c, replies.root, follow);

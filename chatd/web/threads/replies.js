@@ -16,6 +16,7 @@ export class Replies {
         this.root = root;
         /** @type {Map<number, any>} Events by seq. */
         this.events = new Map();
+        /** @type {number | undefined} */
         this.from = undefined; // The place in the thread before which more is to be had.
         this.whole = root >= one.chat.lo;
         this.loading = false;
@@ -54,7 +55,7 @@ export class Replies {
                 if (message.s < chat.lo) this.events.set(message.s, { ...message, asOf: head });
             this.from = prev;
             this.whole = prev === undefined;
-        } catch (refusal) {
+        } catch (/** @type {any} */ refusal) {
             if (!refusal.lost) await new Promise((go) => setTimeout(go, AGAIN_MS));
         }
         this.loading = false;
@@ -64,6 +65,7 @@ export class Replies {
     /* As rowsOf() takes a conversation. */
     get view() {
         const { one } = this;
+        /** @param {number} s @param {string[]} others */
         const ticks = (s, others) => one.chat.ticks(s, others);
         const chat = { events: this.list(), lo: 0, ticks };
         return { chat, outbox: one.outbox, others: () => one.others(), direct: one.direct };

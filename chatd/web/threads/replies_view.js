@@ -72,6 +72,7 @@ export class RepliesView {
     drawRows() {
         this.changed = false;
         const { replies } = this;
+        if (!replies) return;
         this.follow.draw(replies);
         const { client } = this.app;
         setText(this.note, replies.loading ? t('Loading\u2026') : '');

@@ -19,7 +19,12 @@ export async function threadsDialog(app) {
     const load = async () => {
         try {
             const page = await threads.list(from);
-            list.append(...page.threads.map((thread) => threadLine(app, thread, dialog)));
+            list.append(
+                ...page.threads.map(
+                    (/** @type {import('../../js/chats/threads.js').Followed} */ thread) =>
+                        threadLine(app, thread, dialog),
+                ),
+            );
             from = page.next ?? '';
             more.hidden = !page.more;
             const none = t(

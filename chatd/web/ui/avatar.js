@@ -38,6 +38,6 @@ function photo(src) {
  */
 export function hueOf(id) {
     let hash = 2166136261;
-    for (const char of id) hash = Math.imul(hash ^ char.codePointAt(0), 16777619) >>> 0;
+    for (const char of id) hash = Math.imul(hash ^ (char.codePointAt(0) ?? 0), 16777619) >>> 0;
     return (hash % 12) * 30 + 8;
 }

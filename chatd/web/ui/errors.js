@@ -2,7 +2,9 @@
 
 import { t, tn } from '../i18n/i18n.js';
 
-/* By the refusal's name. @returns {Record<string, string>} */
+/** @import { Refusal } from '../../js/base/types.js' */
+
+/** By the refusal's name. @returns {Record<string, string>} */
 const kinds = () => {
     const later = t('The server cannot handle this request right now. Try again in a moment.');
     return {
@@ -23,7 +25,7 @@ const kinds = () => {
     };
 };
 
-/* By the field that is wrong, which the server's text begins with. @returns {Record<string, string>} */
+/** By the field that is wrong, which the server's text begins with. @returns {Record<string, string>} */
 const fields = () => {
     const guessed = t('This password is too easy to guess. Choose another one.');
     return {
@@ -53,10 +55,11 @@ function tooOften(ms) {
 
 /**
  * What the server said, or the page itself, which has a text alone.
- * @param {{code?: number, t?: string, msg?: string, message?: string, after_ms?: number}} refusal
+ * @param {unknown} error - whatever a request threw
  * @returns {string}
  */
-export function whyNot({ code, t: kind = '', msg, message, after_ms = 0 }) {
+export function whyNot(error) {
+    const { code, t: kind = '', msg, message, after_ms = 0 } = /** @type {Refusal} */ (error);
     const text = msg ?? message ?? '';
     if (code === undefined) return text;
     if (code === 0) return t('You are not connected. Try again in a moment.');

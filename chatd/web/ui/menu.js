@@ -22,9 +22,10 @@ const PRESS_MS = 500; // As long as phones take for it.
  */
 export function showMenu(label, event, items) {
     if (items.length === 0 || document.querySelector('dialog[open]')) return;
+    /** @param {Item['act']} act */
     const choose =
         (act) =>
-        ({ currentTarget }) => {
+        (/** @type {{currentTarget: HTMLElement}} */ { currentTarget }) => {
             const under = currentTarget.getBoundingClientRect();
             dialog.close();
             act({ under });
@@ -33,6 +34,7 @@ export function showMenu(label, event, items) {
         const attributes = { type: 'button', role: 'menuitem', onclick: choose(act) };
         return h(danger ? 'button.bad' : 'button', attributes, text);
     });
+    /** @param {KeyboardEvent} key */
     const walk = (key) => {
         const at = buttons.indexOf(document.activeElement);
         const next = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: -1 }[key.key];
@@ -44,7 +46,11 @@ export function showMenu(label, event, items) {
     body.append(...buttons);
     const dialog = h('dialog.menu', { 'aria-label': label }, body);
     // The second half of a double click on what opened the menu chooses nothing, nor ends it.
-    dialog.addEventListener('click', (click) => click.detail > 1 && click.stopPropagation(), true);
+    dialog.addEventListener(
+        'click',
+        (/** @type {MouseEvent} */ click) => click.detail > 1 && click.stopPropagation(),
+        true,
+    );
     openAt(dialog, event);
 }
 
@@ -58,6 +64,7 @@ export function openAt(dialog, event) {
     openDialog(dialog);
     const { width, height } = dialog.getBoundingClientRect();
     const y = above > height && below + height > innerHeight - EDGE_PX ? above - height : below;
+    /** @param {number} want @param {number} size @param {number} room */
     const fit = (want, size, room) => Math.max(EDGE_PX, Math.min(want, room - size - EDGE_PX));
     dialog.style.setProperty('--x', `${fit(x, width, innerWidth)}px`);
     dialog.style.setProperty('--y', `${fit(y, height, innerHeight)}px`);
@@ -80,6 +87,7 @@ function placeOf({ clientX = 0, clientY = 0, currentTarget, under }) {
 export function onMenuAsked(element, open) {
     let timer = 0;
     let opened = false;
+    /** @param {PointerEvent} event */
     const begin = (event) => {
         opened = false;
         if (event.pointerType !== 'touch') return;

@@ -17,6 +17,7 @@ const SHOWN = 6;
 const KNOWN_MAX = 50; // People one knows: for those who were not shown yet the name is asked for.
 const SAME_MAX = 100; // People looked through for those who are called exactly so.
 
+/** @param {string} text */
 const partsOf = (text) =>
     text
         .split(/[,;]/)
@@ -26,7 +27,7 @@ const partsOf = (text) =>
 /** @param {string} name */
 const nobody = (name) => t('No one named \u201c{name}\u201d was found.', { name });
 
-/* Whom I write with: in direct chats, the latest first, then in the groups that are at hand.
+/** Whom I write with: in direct chats, the latest first, then in the groups that are at hand.
  * @param {import('../../js/client.js').Client} client @returns {string[]} */
 function knownTo({ me, inbox, conversations, blocks }) {
     const rows = inbox.list().filter(({ c }) => isDirect(c));
@@ -50,6 +51,7 @@ export class NamesField {
         /** @type {string[]} Who is proposed before anything is typed. */
         this.known = [];
         this.doubtful = ''; // What was typed for somebody of whom there are several.
+        /** @type {{user: string, name: string}[]} */
         this.found = [];
         this.at = -1; // Of them, by keyboard.
         this.wanted = '';
@@ -66,7 +68,7 @@ export class NamesField {
             autocapitalize: 'off',
             spellcheck: 'false',
             oninput: () => this.typed(),
-            onkeydown: (event) => this.key(event),
+            onkeydown: (/** @type {KeyboardEvent} */ event) => this.key(event),
             ...attributes,
         });
     }
@@ -145,6 +147,7 @@ export class NamesField {
     show(found) {
         const marked = this.found[this.at]?.user;
         this.found = found;
+        /** @param {{user: string, name: string}} one @param {number} at */
         const line = (one, at) =>
             h(
                 'li',
@@ -181,8 +184,11 @@ export class NamesField {
         event.preventDefault();
     }
 
-    /** Their name takes the place of what was typed for them; the id does, where it would be ambiguous.
-     * The next name may follow. */
+    /**
+     * Their name takes the place of what was typed for them; the id does, where it would be ambiguous.
+     * The next name may follow.
+     * @param {{user: string, name: string}} person
+     */
     choose({ user, name }) {
         const { value } = this.input;
         const parts = partsOf(value);
