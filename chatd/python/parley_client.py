@@ -15,12 +15,17 @@ Use each instance from one thread only. Permanent errors raise Refused. All othe
 indefinitely, so pass `patience` (a timeout in seconds) if the script must not wait forever.
 """
 
+from __future__ import annotations
+
 import http.client
 import json
+import os
 import random
 import sqlite3
 import time
 import uuid
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any, TypeVar, cast
 from urllib.parse import urlsplit
 
 __all__ = ["Message", "Parley", "Refused"]
@@ -32,30 +37,35 @@ PAUSE_LAST_S = 10
 PAGE = 100
 URLS_MAX = 12
 
+_Json = dict[str, Any]
+_Result = TypeVar("_Result")
+
 
 class Refused(Exception):
     """A permanent error from the server. `code` and `t` identify it (see PROTOCOL.md), str() gives its
     message, and `err` is the complete error object."""
 
-    def __init__(self, err):
+    def __init__(self, err: _Json) -> None:
         super().__init__(err.get("msg") or err.get("t") or "refused")
         self.err = err
-        self.code = err.get("code", 0)
-        self.t = err.get("t", "")
+        self.code: int = err.get("code", 0)
+        self.t: str = err.get("t", "")
 
 
 class Message:
     """A received message: its chat id `c`, sequence number `s`, sender `u`, `text`, and the complete `event`."""
 
-    def __init__(self, parley, event):
+    def __init__(self, parley: Parley, event: _Json) -> None:
         self.event = event
-        self.c, self.s, self.u = event["c"], event["s"], event["u"]
+        self.c: str = event["c"]
+        self.s: int = event["s"]
+        self.u: str = event["u"]
         text = (event.get("b") or {}).get("text")
         self.text = text if isinstance(text, str) else ""  # A sender can put any JSON value there.
         self._parley = parley
         self._answers = 0
 
-    def answer(self, what, **more):
+    def answer(self, what: str | _Json, **more: Any) -> _Json:
         """Reply to this message, in its thread if it is in one.
 
         Replies are deduplicated by their order: if the script restarts and handles the message again, its
@@ -73,7 +83,8 @@ class Message:
 
 
 class Parley:
-    def __init__(self, url, token, store=":memory:", patience=None):
+    def __init__(self, url: str | Iterable[str], token: str | Callable[[], str],
+                 store: str | os.PathLike[str] = ":memory:", patience: float | None = None) -> None:
         """Create a client.
 
         url: a front-end URL (http://HOST:PORT) or a list of them. messages() and events() discover the other
@@ -82,32 +93,32 @@ class Parley:
         store: the file in which messages() saves its position.
         patience: raise TimeoutError if a request gets no response within this many seconds (default: never).
         """
-        self._ask_token = token if callable(token) else lambda: token
+        self._ask_token: Callable[[], str] = token if callable(token) else lambda: str(token)
         self._token = self._ask_token()
         self._renews = callable(token)
         self._patience = patience
-        self._connection = None
+        self._connection: http.client.HTTPConnection | None = None
         self._back_s = 0.5  # Until a hello tells.
-        self._me = None
-        self._heads = {}  # By chat: its last event, where that is beyond the last one handled.
+        self._me: str | None = None
+        self._heads: dict[str, int] = {}  # By chat: its last event, where that is beyond the last one handled.
         self._store = sqlite3.connect(store, isolation_level=None)
         self._store.execute("PRAGMA journal_mode = WAL")
         self._store.execute("PRAGMA synchronous = NORMAL")
         self._store.execute("CREATE TABLE IF NOT EXISTS kept (name TEXT PRIMARY KEY, value)")
-        self._urls = []
+        self._urls: list[str] = []
         self._know([url] if isinstance(url, str) else url)
         self._know(json.loads(self._kept("urls", "[]")))
 
     # ---- What a script calls ---------------------------------------------------------------
 
     @property
-    def me(self):
+    def me(self) -> str:
         """The id of the user that the token belongs to."""
         if self._me is None:
             self._me = self.request("me.get")["u"]
         return self._me
 
-    def send(self, to, what, key=None, **more):
+    def send(self, to: str, what: str | _Json, key: str | None = None, **more: Any) -> _Json:
         """Send a message exactly once, and return when a majority of nodes have it on disk.
 
         to: a chat id (c/... or d/.../...) or a user id.
@@ -118,14 +129,14 @@ class Parley:
         body = {"text": what} if isinstance(what, str) else what
         return self.request("send", c=chat, key=key or uuid.uuid4().hex, k="msg", b=body, **more)
 
-    def request(self, op, **fields):
+    def request(self, op: str, **fields: Any) -> _Json:
         """Call any operation in PROTOCOL.md, and retry until it succeeds or fails permanently.
 
         Retries are safe because operations are idempotent.
         """
         return self._insist(lambda: self._post(op, fields))
 
-    def messages(self):
+    def messages(self) -> Iterator[Message]:
         """Yield each message that other users send to this user's chats, once, and in order within each chat.
 
         A message counts as handled when the next one is requested. If the script exits before that, the
@@ -135,7 +146,7 @@ class Parley:
             if event["k"] == "msg" and event["u"] != self.me:
                 yield Message(self, event)
 
-    def events(self):
+    def events(self) -> Iterator[_Json]:
         """Like messages(), but yield events of every kind, including this user's own."""
         pushes = self._pushes()
         while True:
@@ -149,14 +160,14 @@ class Parley:
 
     # ---- Hearing ---------------------------------------------------------------------------
 
-    def _kept(self, name, otherwise=None):
+    def _kept(self, name: str, otherwise: object = None) -> Any:
         row = self._store.execute("SELECT value FROM kept WHERE name = ?", (name,)).fetchone()
         return row[0] if row else otherwise
 
-    def _keep(self, name, value):
+    def _keep(self, name: str, value: object) -> None:
         self._store.execute("INSERT OR REPLACE INTO kept VALUES (?, ?)", (name, value))
 
-    def _read(self, chat):
+    def _read(self, chat: str) -> Iterator[_Json]:
         """A page of a chat's events, from the last one that was handled on."""
         try:
             page = self.request("hist", c=chat, limit=PAGE, **{"from": self._kept(chat) + 1})
@@ -172,7 +183,7 @@ class Parley:
         if page["ev"] and page["ev"][-1]["u"] != self.me:
             self.request("mark", c=chat, read=self._kept(chat))
 
-    def _hear(self, push):
+    def _hear(self, push: _Json) -> None:
         if "ok" in push:
             self._hello(push["ok"])
         for row in push.get("inbox", {}).get("chats", []):
@@ -184,11 +195,11 @@ class Parley:
         for chat in push.get("inbox", {}).get("gone", []):
             self._forget(chat)
 
-    def _forget(self, chat):
+    def _forget(self, chat: str) -> None:
         self._heads.pop(chat, None)
         self._store.execute("DELETE FROM kept WHERE name = ?", (chat,))
 
-    def _hello(self, hello):
+    def _hello(self, hello: _Json) -> None:
         self._me = hello["user"]
         self._back_s = hello["back_ms"] / 1000
         self._know(url.replace("ws", "http", 1)[: -len("/ws")] for url in hello["alt"])
@@ -199,7 +210,7 @@ class Parley:
         self._keep("epoch", hello["epoch"])
         self._keep("urls", json.dumps(self._urls))
 
-    def _pushes(self):
+    def _pushes(self) -> Iterator[_Json]:
         """What the server says, for ever: it tells all chats of the user each time we connect."""
         while True:
             connection, response = self._insist(self._stream)
@@ -219,14 +230,14 @@ class Parley:
             self._turn()
             time.sleep(random.uniform(0, self._back_s))  # Others lost it at the same moment.
 
-    def _stream(self):
+    def _stream(self) -> tuple[http.client.HTTPConnection, http.client.HTTPResponse]:
         connection = self._connect(SILENT_S)
         response = self._ask(connection, "stream", {})
         return connection, response
 
     # ---- Asking ----------------------------------------------------------------------------
 
-    def _insist(self, ask):
+    def _insist(self, ask: Callable[[], _Result]) -> _Result:
         """ask() until it answers. Refusals that say so are waited out, and another front-end is asked when one
         does not answer."""
         began = time.monotonic()
@@ -244,7 +255,7 @@ class Parley:
                 if not refused.err.get("retry"):
                     raise
                 wait = max(wait, refused.err.get("after_ms", 0) / 1000)
-                why = refused
+                why: Exception = refused
             except (OSError, http.client.HTTPException, ValueError) as error:
                 self._turn()
                 why = error
@@ -253,30 +264,31 @@ class Parley:
             time.sleep(wait)
             tries += 1
 
-    def _know(self, urls):
+    def _know(self, urls: Iterable[str]) -> None:
         """Of front-ends, the latest first, but go on with the one that we use."""
         fresh = [url.rstrip("/") for url in urls]
         self._urls = list(dict.fromkeys(self._urls[:1] + fresh + self._urls))[:URLS_MAX]
 
-    def _turn(self):
+    def _turn(self) -> None:
         """To the next front-end."""
         if self._connection:
             self._connection.close()
         self._connection = None
         self._urls.append(self._urls.pop(0))
 
-    def _connect(self, timeout):
+    def _connect(self, timeout: float) -> http.client.HTTPConnection:
         url = urlsplit(self._urls[0])
         secure = url.scheme == "https"
-        kind = http.client.HTTPSConnection if secure else http.client.HTTPConnection
-        return kind(url.hostname, url.port, timeout=timeout)
+        kind: type[http.client.HTTPConnection] = http.client.HTTPSConnection if secure else http.client.HTTPConnection
+        return kind(cast(str, url.hostname), url.port, timeout=timeout)
 
-    def _post(self, op, fields):
+    def _post(self, op: str, fields: _Json) -> _Json:
         if not self._connection:
             self._connection = self._connect(ANSWER_S)
-        return json.loads(self._ask(self._connection, op, fields).read())
+        reply: _Json = json.loads(self._ask(self._connection, op, fields).read())
+        return reply
 
-    def _ask(self, connection, op, fields):
+    def _ask(self, connection: http.client.HTTPConnection, op: str, fields: _Json) -> http.client.HTTPResponse:
         """The response, when it is not an error."""
         headers = {"Authorization": f"Bearer {self._token}", "Content-Type": "application/json"}
         connection.request("POST", f"/v1/{op}", json.dumps(fields), headers)
