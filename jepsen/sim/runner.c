@@ -131,7 +131,7 @@ static void trial_print(const struct trial *t, uint64_t seed)
     static const char *const ends[] = {[TRIAL_OPEN] = "?",
                                        [TRIAL_HELD] = "passed",
                                        [TRIAL_VIOLATED] = "VIOLATED",
-                                       [TRIAL_THIN] = "thin"};
+                                       [TRIAL_THIN] = "inconclusive"};
     if (t->end == TRIAL_THIN) printf("seed %" PRIu64 " is inconclusive: %s\n", seed, t->why);
     printf("seed %-20" PRIu64 " %s: %.1f s, %u faults, %u leaders, %" PRIu64 " acks, %" PRIu64
            " retries, %" PRIu64 " duplicates, %" PRIu64 " reads, %" PRIu64 " pushes, %" PRIu64

@@ -270,7 +270,7 @@ static void steps_run(struct year *year)
     bool first_cluster = true;
     for (const struct step *step = STEPS; step < STEPS + STEPS_COUNT; step++)
         count += is_taken(year, step);
-    printf("%9s  %-26s %8s %8s %11s %11s\n", "AT", "STEP", "TOOK", "SENDS", "P99", "SILENCE");
+    printf("%9s  %-26s %8s %8s %11s %11s\n", "AT", "STEP", "TOOK", "SENDS", "P99", "LONGEST GAP");
     for (const struct step *step = STEPS; step < STEPS + STEPS_COUNT; step++) {
         if (!is_taken(year, step)) continue;
         if (!idle_until(year, (double)done++ / count)) return;
