@@ -32,9 +32,10 @@ until_says() { # TEXT COMMAND...: run it until that stands in its output, for a 
     done
 }
 
-want() { # WHAT, EXIT CODE, TEXT that stands in the output
+want() { # WHAT, EXIT CODE, TEXT...: the output contains each TEXT. Prefer names and JSON fields to sentences.
+    local text
     [[ $code == "$2" ]] || fail "$1: exit code $code, not $2"
-    [[ $out == *"$3"* ]] || fail "$1: nothing of '$3'"
+    for text in "${@:3}"; do [[ $out == *"$text"* ]] || fail "$1: '$text' is missing from the output"; done
 }
 
 # Reserves a range of ports until the script ends, and sets $port to its base (tests/lib/ports.h).

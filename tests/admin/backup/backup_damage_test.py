@@ -178,7 +178,7 @@ class Damage(unittest.TestCase):
         warnings = backup(place, "--quick").stderr
         self.assertIn("00000001-001.rows: not found", warnings)
         self.assertNotIn("00000001-002.rows", warnings, "--quick checks only sizes")
-        self.assertIn("00000001-002.rows: data is damaged", backup(place, program="PARLEY").stderr)
+        self.assertRegex(backup(place, program="PARLEY").stderr, r"00000001-002\.rows: .*damaged")
         self.assertNotIn("warning", backup(place).stderr)
 
     def test_a_damaged_list_hides_no_other_backup(self):
@@ -191,10 +191,10 @@ class Damage(unittest.TestCase):
         flip(place, "00000002.backup")
         listed = run("backup", "list", place.path, "--json", code=1)
         self.assertEqual([one["backup"] for one in json.loads(listed.stdout)], [1])
-        self.assertIn("00000002.backup: data is damaged", listed.stderr)
+        self.assertRegex(listed.stderr, r"00000002\.backup: .*damaged")
         with empty_node():
             refusal = run("restore", place.path, *NEW, code=1).stderr
-            advice = re.search(r"00000002.backup: data is damaged.*(--until) '(.*)'", refusal).groups()
+            advice = re.search(r"00000002.backup: .*damaged.*(--until) '(.*)'", refusal).groups()
             run("restore", place.path, *NEW, *advice)
             self.assertEqual(messages(NEW), first)
         place.delete("00000001.backup")
@@ -265,7 +265,7 @@ class Damage(unittest.TestCase):
         place = Folder("unknown")
         backup(place)
         place.write("00000002-001.rows", place.read("00000001-001.rows"))
-        self.assertIn("making a full backup", backup(place).stderr)
+        self.assertIn("full backup", backup(place).stderr)
         place.delete("00000003.backup")
         self.assertNotIn("warning", backup(place).stderr, "an interrupted backup is continued")
 

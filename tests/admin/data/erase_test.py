@@ -17,6 +17,10 @@ def texts(user, chat):
             if event["k"] == "msg"]
 
 
+def retention(chat):
+    return json.loads(helper("keep", chat, "--json"))
+
+
 class Person(unittest.TestCase):
     def setUp(self):
         """All that is Zoe's has the word "hers"."""
@@ -124,10 +128,10 @@ class Many(unittest.TestCase):
         helper("keep", held, "--forever")
         self.assertEqual(parley("org", "keep", "groups", "--days", 30),
                          "groups: 30 days\ndirect chats: forever\n")
-        until(lambda: "records 3 to 3; retention: 30 days (the organization's default)" in helper("keep", group))
-        self.assertIn("records 1 to 1; retention: forever", helper("keep", direct(carol, dave)))
-        self.assertIn("records 1 to 2; retention: forever", helper("keep", held))
-        self.assertIn("30 days (the organization's default)", parley("keep", held, "--as-all"))
+        until(lambda: retention(group) == {"first": 3, "last": 3, "keep_ms": 30 * 86400000})
+        self.assertEqual(retention(direct(carol, dave)), {"first": 1, "last": 1})
+        self.assertEqual(retention(held), {"first": 1, "last": 2})
+        self.assertRegex(parley("keep", held, "--as-all"), "30 days.*default")
         parley("org", "keep", "--days", 40)
         until(lambda: "no records" in helper("keep", direct(carol, dave)))
         until(lambda: "no records" in helper("keep", held))

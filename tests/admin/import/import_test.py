@@ -77,9 +77,9 @@ class Slack(unittest.TestCase):
 
     def test_it_says_what_came_and_what_did_not(self):
         self.assertIn("Slack: 4 chats, 10 messages, 1 file, 3 accounts", self.told)
-        self.assertIn("files that are not in the archive: 1, such as lost.pdf", self.told)
+        self.assertRegex(self.told, r"files .*: 1\b.* lost\.pdf")
         self.assertIn("stray/2017-07-14.json", self.told)
-        self.assertIn("imported an archive from Slack", helper("audit"))
+        self.assertRegex(helper("audit"), "import.* Slack")
 
     def test_messages_come_in_the_order_of_their_times_with_all_about_them(self):
         first, picture, bot = self.alice.events(self.cafe, fold=True)
@@ -124,8 +124,8 @@ class Slack(unittest.TestCase):
         self.assertIn("0 chats, 0 messages, 0 files, 0 accounts",
                       parley("import", unpacked("one", self.files)))
         later = {**self.files, "caf\u00e9/2017-07-15.json": [said("Uonea", 90000, "later")]}
-        self.assertIn("already exist with different messages: 1, such as caf\u00e9",
-                      parley("import", zipped("later.zip", later), code=1))
+        self.assertRegex(parley("import", zipped("later.zip", later), code=1),
+                         "already exist.*: 1\\b.* caf\u00e9")
         self.assertEqual(self.alice.events(self.cafe), before)
 
 
