@@ -82,7 +82,8 @@ export class Rig {
             'oidc-secret': path.join(this.cluster.dir, 'secret'),
             ...options,
         };
-        const known = Object.entries(all).filter(([name]) => new RegExp(`--${name}[ )]`).test(help));
+        // An alias is listed as "(alias: --name)".
+        const known = Object.entries(all).filter(([name]) => help.match(`--${name}[ )]`));
         const front = this.cluster.again.at(-1);
         const ended = front && new Promise((resolve) => front.once('exit', resolve));
         await this.cluster.killFront(1);
