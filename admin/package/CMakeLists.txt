@@ -45,6 +45,19 @@ configure_file(timers-prerm parley/prerm COPYONLY)
 install(FILES alerts.yml dashboard.json prometheus.yml
   DESTINATION ${CMAKE_INSTALL_DATADIR}/parley/watch COMPONENT parley)
 
+# The manual keeps the layout of the source tree, so that the links between its pages work.
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/admin/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}/admin
+  COMPONENT parley FILES_MATCHING REGEX "\\.(md|png|webp|jpg)$")
+foreach(page
+    README admin/README
+    chatd/PROTOCOL chatd/README chatd/REFERENCE chatd/files/README chatd/js/README chatd/web/README
+    jepsen/README jepsen/check/FORMAT log/FORMAT log/README raft/README raft/client/README
+    tests/README tests/bench/README tests/model/README)
+  cmake_path(GET page PARENT_PATH folder)
+  install(FILES ${PROJECT_SOURCE_DIR}/${page}.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/${folder}
+    COMPONENT parley)
+endforeach()
+
 # For other people's programs (raft/client/README.md): in no package, and installed when asked for.
 set(LIBRARY COMPONENT library EXCLUDE_FROM_ALL)
 install(TARGETS parley_log parley_raft ARCHIVE DESTINATION lib ${LIBRARY})
@@ -81,6 +94,7 @@ set(CPACK_DEBIAN_LOGD_PACKAGE_DEPENDS systemd)
 # libwebsockets loads its part for libuv by name when it starts.
 set(CPACK_DEBIAN_CHATD_PACKAGE_DEPENDS "systemd, ca-certificates, libwebsockets-evlib-uv")
 foreach(daemon LOGD CHATD)
+  set(CPACK_DEBIAN_${daemon}_PACKAGE_SUGGESTS parley) # It has the manual.
   string(TOLOWER ${daemon} folder)
   set(CPACK_DEBIAN_${daemon}_PACKAGE_CONTROL_EXTRA
     "${CMAKE_CURRENT_BINARY_DIR}/${folder}/postinst;${CMAKE_CURRENT_BINARY_DIR}/${folder}/prerm")
