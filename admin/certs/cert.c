@@ -1,5 +1,6 @@
 /* admin/certs/cert.c -- parley ca init, cert new and cert show: the certificates of a cluster's
  * machines and people. */
+#include <openssl/x509.h>
 #include <strings.h>
 #include <time.h>
 

@@ -1,6 +1,7 @@
 /* admin/cli/audit.c -- see audit.h. */
 #include "admin/cli/audit.h"
 
+#include <openssl/x509.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>

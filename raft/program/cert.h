@@ -9,9 +9,12 @@
 #ifndef RAFT_PROGRAM_CERT_H_
 #define RAFT_PROGRAM_CERT_H_
 
-#include <openssl/x509.h>
+#include <openssl/types.h>
 
 #include "log/base/base.h"
+
+/* This is STACK_OF(X509). Most files include this header, and <openssl/x509.h> is slow to parse. */
+struct stack_st_X509;
 
 enum {
     CERT_NODE_MAX = 255,  /* As IDENTITY_NODE_MAX. */
@@ -63,7 +66,7 @@ void cert_free(struct cert *cert);
 /* The parts: all authorities of a file into store; all certificates in a file, one at least; its
  * first private key. The caller frees *out. -1 as above. */
 MUST_CHECK int cert_read_authorities(const char *path, X509_STORE *store, char why[CERT_WHY_BYTES]);
-MUST_CHECK int cert_read(const char *path, STACK_OF(X509) **out, char why[CERT_WHY_BYTES]);
+MUST_CHECK int cert_read(const char *path, struct stack_st_X509 **out, char why[CERT_WHY_BYTES]);
 MUST_CHECK int cert_read_key(const char *path, EVP_PKEY **out, char why[CERT_WHY_BYTES]);
 
 #endif /* RAFT_PROGRAM_CERT_H_ */

@@ -4,6 +4,7 @@
  * Method: the real commands; clocks that are wrong are given to the functions below them. */
 #include <criterion/criterion.h>
 #include <criterion/redirect.h>
+#include <openssl/x509.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
