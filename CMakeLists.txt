@@ -45,9 +45,10 @@ target_compile_definitions(parley_flags INTERFACE
 if(SANITIZE)
   target_compile_options(parley_flags INTERFACE -fsanitize=${SANITIZE} -fno-sanitize-recover=all)
   target_link_options(parley_flags INTERFACE -fsanitize=${SANITIZE})
-  # What a fuzz target looks for is new branches in the code under test, so that is counted too.
+  # The fuzz targets are guided by edge counters. The rest of -fsanitize=fuzzer-no-link, which
+  # traces every comparison and call, would slow down all other tests.
   if(CMAKE_C_COMPILER_ID MATCHES Clang AND SANITIZE MATCHES address)
-    target_compile_options(parley_flags INTERFACE -fsanitize=fuzzer-no-link)
+    target_compile_options(parley_flags INTERFACE -fsanitize-coverage=inline-8bit-counters,pc-table)
   endif()
 endif()
 
