@@ -1,4 +1,4 @@
-# admin/bench/: the benchmarks (admin/BENCH.md).
+# admin/bench/: the benchmarks (admin/docs/benchmarks.md).
 target_sources(parley PRIVATE
   age.c
   append.c

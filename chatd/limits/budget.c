@@ -15,7 +15,7 @@ enum {
     /* An overdrawn budget refills for this much longer than it has to. The requests then run in a
      * batch, which is cheaper, and leave the cluster idle for others in between. */
     BATCH_MS = 20,
-    /* The costs of the log store, rounded from admin/BENCH.md, for three replicas. */
+    /* The costs of the log store, rounded from admin/docs/benchmarks.md, for three replicas. */
     READ_NS = 25000,
     WRITE_NS = 70000,
     SIGNAL_NS = 15000,
