@@ -44,7 +44,8 @@ static enum MHD_Result request(void *arg, struct MHD_Connection *connection, con
     (void)upload_bytes;
     (void)state;
     if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
-        buf_put(&text, "method not allowed: use GET or HEAD\n", 10);
+        static const char methods[] = "method not allowed: use GET or HEAD\n";
+        buf_put(&text, methods, strlen(methods));
         return reply(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "text/plain", &text);
     }
     int (*answer)(void *, struct buf *) = not_found;

@@ -85,6 +85,16 @@ Test(report, who_starts_is_alive_and_not_ready)
     cr_expect(says("/readyz", 503, "starting"));
 }
 
+Test(report, a_wrong_method_gets_the_whole_explanation)
+{
+    static const char POST[] = "POST /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+    struct buf answer = {0};
+    cr_assert_eq(http_exchange(ports_get(0), slice_str(POST), &answer), 405);
+    cr_expect_not_null(memmem(answer.data, answer.len, "\r\n\r\nmethod", 10));
+    cr_expect_eq(answer.data[answer.len - 1], '\n', "the body is a complete line");
+    buf_free(&answer);
+}
+
 Test(report, a_loop_that_stands_still_gives_no_metrics)
 {
     pthread_t thread;
