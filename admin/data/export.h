@@ -1,6 +1,7 @@
 /* admin/data/export.h -- export chats to a folder: as JSON Lines, as web pages, and their files.
  *
- * Format: admin/docs/import-and-export.md. Owns: its open files. Borrows: cli. Thread: runs the link's loop.
+ * Format: admin/docs/import-and-export.md.
+ * Owns: its open files. Borrows: cli. Thread: runs the link's loop.
  * Errors: 0, or an ERR_*; ERR_IO if the folder could not be written, which outdir_end reports. */
 #ifndef ADMIN_DATA_EXPORT_H_
 #define ADMIN_DATA_EXPORT_H_
