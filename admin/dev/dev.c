@@ -4,7 +4,9 @@
  * ready, print where the page is; then wait for Ctrl-C and stop everything, or leave it running.
  * Meanwhile what ends is started again; whoever wants it to stay away removes its .pid file before.
  * D holds: dev.json secret certs/ https/ logd-<i>/ logd-<i>.pid logd-<i>.log chatd-<j>.pid
- *     chatd-<j>.log, and parley-1.pid while it runs in the foreground */
+ *     chatd-<j>.log, and parley-1.pid while it runs in the foreground. The user may add logd.ini
+ *     and chatd.ini.
+ * Invariant: --fresh deletes the data only after everything that can be checked has been. */
 #include <arpa/inet.h>
 #include <dirent.h>
 #include <errno.h>
@@ -31,7 +33,7 @@
 #include "log/base/bytes.h"
 
 enum {
-    ARGS_MAX = 40 + 10 * CLI_FRONTS_MAX, /* Each chatd is told of all. */
+    ARGS_MAX = 44 + 10 * CLI_FRONTS_MAX, /* Each chatd is told of all. */
     UP_MS = 20000,                       /* A node that has a WAL to read takes a while. */
     AGAIN_FIRST_MS = 1000, /* Before what ended is started again; each time twice as long, */
     AGAIN_LAST_MS = 30000, /* up to this, unless it ran for longer than that. */
@@ -62,7 +64,8 @@ static const struct command_option OPTIONS[] = {
     {"detach", NULL, "Leave the cluster running in the background",
      OPTION_FLAG(dev_options, detach)},
     {"stop", NULL, "Stop the cluster in DIR", OPTION_FLAG(dev_options, stop)},
-    {"fresh", NULL, "Delete the data first", OPTION_FLAG(dev_options, fresh)},
+    {"fresh", NULL, "Delete the data first, but keep the settings files",
+     OPTION_FLAG(dev_options, fresh)},
     {"tls", NULL, "Serve HTTPS, with a certificate from a newly created authority",
      OPTION_FLAG(dev_options, https)},
     {"host", "NAME", "Accept users from other machines, at the host name or address NAME",
@@ -89,6 +92,7 @@ struct dev {
     struct cli *cli;
     const struct dev_options *options;
     const char *dir;
+    bool trial; /* dir is a scratch folder, and the daemons only check their configuration. */
     struct cli_cluster cluster;
     char bin[CLI_PATH_BYTES]; /* Where parley, logd and chatd are. */
     char web[CLI_PATH_BYTES + 32];
@@ -130,10 +134,30 @@ PRINTF_LIKE(3, 4) static void arg(struct args *args, const char *flag, const cha
     va_end(list);
 }
 
-/* Frees args. */
+/* Wait for a daemon that was started with --check. settings is the file that it reads, or NULL. */
+static int check_result(const struct dev *dev, const char *name, uint64_t number,
+                        const char *settings)
+{
+    char line[LINE_BYTES];
+    if (process_succeeds(dev->dir, name, number)) return 0;
+    process_last_line(dev->dir, name, number, line);
+    /* A conflict between settings has no line number, so the daemon does not name the file. */
+    if (settings != NULL && strstr(line, settings) == NULL)
+        return cli_fail(EXIT_USAGE, "%s (the settings are in %s)", line, settings);
+    return cli_fail(EXIT_USAGE, "%s", line);
+}
+
+/* Start a daemon, with its settings file if there is one. Frees args. */
 static int spawn(const struct dev *dev, const char *name, uint64_t number, struct args *args)
 {
+    char settings[PATH_BYTES];
+    struct stat status;
+    snprintf(settings, sizeof(settings), "%s/%s.ini", dev->cli->dir, name);
+    bool exists = lstat(settings, &status) == 0; /* A dangling link is reported, not ignored. */
+    if (exists) arg(args, "--config", "%s", settings);
+    if (dev->trial) arg(args, NULL, "--check");
     int rv = process_spawn(dev->dir, name, number, args->argv);
+    if (rv == 0 && dev->trial) rv = check_result(dev, name, number, exists ? settings : NULL);
     while (args->count > 0)
         free(args->argv[--args->count]);
     return rv;
@@ -251,17 +275,20 @@ static int folder_secret(struct dev *dev)
     return file_write(path, dev->secret, 0600);
 }
 
-/* The secret is what --fresh leaves, the authority that people's browsers trust, and certificates
- * that are made at each start. */
+/* Credentials may be left from an earlier cluster, and settings may be written before the first. */
 static bool folder_empty(const char *dir)
 {
+    static const char *const IGNORED[] = {".",     "..",       "secret",   "https",
+                                          "certs", "logd.ini", "chatd.ini"};
     bool empty = true;
     DIR *entries = opendir(dir);
     if (entries == NULL) return true; /* What cannot be read is told when it is written to. */
-    for (struct dirent *entry = readdir(entries); entry != NULL && empty; entry = readdir(entries))
-        empty = strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0 ||
-                strcmp(entry->d_name, "secret") == 0 || strcmp(entry->d_name, "https") == 0 ||
-                strcmp(entry->d_name, "certs") == 0;
+    for (struct dirent *entry = readdir(entries); entry != NULL && empty;
+         entry = readdir(entries)) {
+        empty = false;
+        for (size_t i = 0; i < ARRAY_COUNT(IGNORED); i++)
+            empty |= strcmp(entry->d_name, IGNORED[i]) == 0;
+    }
     closedir(entries);
     return empty;
 }
@@ -281,18 +308,19 @@ static int folder_open(struct dev *dev)
         return cli_fail(EXIT_USAGE, "%s: %s", cli->dir, strerror(errno));
     struct cli_cluster old;
     if (cli_cluster_read(cli->dir, &old) == 0) {
+        if (options->fresh) return 0;
         if (options->nodes != 0 && options->nodes != old.nodes_count)
-            return cli_fail(
-                EXIT_USAGE,
-                "the cluster in %s has %llu nodes; use --fresh to delete it and start over",
-                cli->dir, (unsigned long long)old.nodes_count);
+            return cli_fail(EXIT_USAGE,
+                            "the cluster in %s has %" PRIu64
+                            " node%s; use --fresh to delete it and start over",
+                            cli->dir, PLURAL(old.nodes_count));
         dev->cluster.nodes_count = old.nodes_count;
         if (options->partitions != 0 && old.partitions_count != 0 &&
             options->partitions != old.partitions_count)
-            return cli_fail(
-                EXIT_USAGE,
-                "the cluster in %s has %llu partitions; use --fresh to delete it and start over",
-                cli->dir, (unsigned long long)old.partitions_count);
+            return cli_fail(EXIT_USAGE,
+                            "the cluster in %s has %" PRIu64
+                            " partition%s; use --fresh to delete it and start over",
+                            cli->dir, PLURAL(old.partitions_count));
         dev->cluster.partitions_count = old.partitions_count;
         dev->cluster.port = old.port;
         if (cli->port != 0 && cli->port != old.port)
@@ -320,25 +348,55 @@ static int folder_write(struct dev *dev)
     json_decref(tree);
     if (bytes == 0) return cli_fail(EXIT_USAGE, "--host %s: not valid UTF-8", dev->options->host);
     memcpy(text + bytes, "\n", 2);
-    int rv = file_write(path, text, 0644);
-    return rv != 0 ? rv : folder_secret(dev);
+    return file_write(path, text, 0644);
 }
 
-/* Remove what dev made, and nothing else: a folder without dev.json is not ours. */
-static int folder_fresh(struct dev *dev)
+static int folder_credentials(struct dev *dev)
+{
+    int rv = folder_secret(dev);
+    if (rv == 0 && dev->options->https) rv = dev_https_make(dev->dir, dev->options->host);
+    return rv != 0 ? rv : dev_certs_make(dev->dir, dev->cluster.nodes_count);
+}
+
+static bool folder_has_settings(const struct dev *dev)
+{
+    char logd[PATH_BYTES], chatd[PATH_BYTES];
+    struct stat status;
+    snprintf(logd, sizeof(logd), "%s/logd.ini", dev->dir);
+    snprintf(chatd, sizeof(chatd), "%s/chatd.ini", dev->dir);
+    return lstat(logd, &status) == 0 || lstat(chatd, &status) == 0;
+}
+
+/* Have each daemon check its flags and settings. The check reads the secret and the certificates,
+ * which may be missing or still in use, so it gets its own in a scratch folder. */
+static int check_configuration(const struct dev *dev)
+{
+    char scratch[PATH_BYTES];
+    struct dev trial = *dev;
+    snprintf(scratch, sizeof(scratch), "%s/XXXXXX", dev->dir);
+    if (mkdtemp(scratch) == NULL) return cli_fail(EXIT_USAGE, "%s: %s", dev->dir, strerror(errno));
+    trial.dir = scratch;
+    trial.trial = true;
+    int rv = folder_write(&trial);
+    if (rv == 0) rv = folder_credentials(&trial);
+    if (rv == 0) rv = spawn_logd(&trial, 1);
+    if (rv == 0) rv = spawn_chatd(&trial, 1);
+    (void)cli_remove_tree(scratch);
+    return rv;
+}
+
+/* Remove the data that dev made, and nothing else. dev.json stays until it is overwritten, so that
+ * the folder is still recognized if this fails. */
+static int folder_fresh(const struct dev *dev)
 {
     static const char *const FILES[][2] = {{"logd", ""},   {"logd", ".log"},  {"logd", ".pid"},
                                            {"search", ""}, {"chatd", ".log"}, {"chatd", ".pid"}};
-    struct cli_cluster old;
     char path[PATH_BYTES];
-    if (cli_cluster_read(dev->dir, &old) != 0) return 0;
     for (size_t k = 0; k < ARRAY_COUNT(FILES); k++)
         for (uint64_t i = 1; i <= CLI_FRONTS_MAX; i++) {
             process_path(dev->dir, path, FILES[k][0], i, FILES[k][1]);
             if (!cli_remove_tree(path)) return cli_fail(EXIT_FAILED, "cannot remove %s", path);
         }
-    snprintf(path, sizeof(path), "%s/dev.json", dev->dir);
-    (void)unlink(path);
     return 0;
 }
 
@@ -346,7 +404,7 @@ static int folder_fresh(struct dev *dev)
 
 static int died(const struct dev *dev, const char *name, uint64_t number)
 {
-    char line[256];
+    char line[LINE_BYTES];
     (void)waitpid(-1, NULL, WNOHANG);
     if (process_running(dev->dir, name, number) != 0) return 0;
     process_last_line(dev->dir, name, number, line);
@@ -539,7 +597,7 @@ static int64_t now_ms(void)
 
 static void life_ended(const struct dev *dev, struct life *life, int status)
 {
-    char line[256];
+    char line[LINE_BYTES];
     bool lasted = now_ms() - life->began_ms > AGAIN_LAST_MS;
     life->pause_ms = lasted || life->pause_ms == 0 ? AGAIN_FIRST_MS : 2 * life->pause_ms;
     if (life->pause_ms > AGAIN_LAST_MS) life->pause_ms = AGAIN_LAST_MS;
@@ -619,18 +677,34 @@ static void stop_foreground(const struct dev *dev)
     (void)process_wait_gone(dev->dir, "parley", 1, 2 * STOP_MS);
 }
 
+/* Stop the cluster that the folder has now, which may differ from the requested one. Returns
+ * whether it was running. */
+static bool dev_stop(const struct dev *dev)
+{
+    struct dev old = *dev;
+    if (cli_cluster_read(dev->dir, &old.cluster) != 0) return false;
+    bool ran = anything_runs(&old);
+    stop_foreground(&old);
+    stop_all(&old);
+    return ran;
+}
+
 static int dev_start(struct dev *dev)
 {
+    bool fresh = dev->options->fresh;
     int rv = folder_open(dev);
     if (rv != 0) return rv;
+    page_set(dev);
+    if (fresh || folder_has_settings(dev)) rv = check_configuration(dev);
+    if (rv != 0) return rv;
+    if (fresh) (void)dev_stop(dev);
     if (anything_runs(dev))
         return cli_fail(EXIT_FAILED, "a cluster is already running in %s; stop it with --stop",
                         dev->dir);
-    page_set(dev);
     rv = ports_free(dev);
+    if (rv == 0) rv = folder_credentials(dev);
+    if (rv == 0 && fresh) rv = folder_fresh(dev);
     if (rv == 0) rv = folder_write(dev);
-    if (rv == 0 && dev->options->https) rv = dev_https_make(dev->dir, dev->options->host);
-    if (rv == 0) rv = dev_certs_make(dev->dir, dev->cluster.nodes_count);
     if (rv != 0) return rv;
     rv = start_nodes(dev);
     if (rv == 0) rv = start_fronts(dev);
@@ -652,19 +726,9 @@ static int run(struct cli *cli)
                         options->host);
     int rv = find_programs(&dev);
     if (rv != 0) return rv;
-    if (options->stop || options->fresh) {
-        bool ran = false;
-        if (cli_cluster_read(cli->dir, &dev.cluster) == 0) {
-            ran = anything_runs(&dev);
-            stop_foreground(&dev);
-            stop_all(&dev);
-        }
-        if (options->stop) {
-            printf("%s: %s\n", cli->dir, ran ? "stopped" : "not running");
-            return EXIT_FINE;
-        }
-        rv = folder_fresh(&dev);
-        if (rv != 0) return rv;
+    if (options->stop) {
+        printf("%s: %s\n", cli->dir, dev_stop(&dev) ? "stopped" : "not running");
+        return EXIT_FINE;
     }
     process_signals(SIG_BLOCK, NULL); /* Ctrl-C while things start is seen when they have. */
     rv = dev_start(&dev);
@@ -677,7 +741,8 @@ const struct command COMMAND_DEV = {
     .summary = "Run a complete cluster on this machine",
     .details =
         "It starts logd and chatd on loopback, prints a link to the chat, and restarts any process "
-        "that exits until you press Ctrl-C. The data is kept for the next start.",
+        "that exits until you press Ctrl-C. The data is kept for the next start. The daemons read "
+        "their settings from DIR/logd.ini and DIR/chatd.ini, if those files exist.",
     .example =
         "parley dev\n"
         "parley dev --detach --nodes 1 --dir scratch\n"

@@ -124,6 +124,7 @@ int process_spawn(const char *dir, const char *name, uint64_t number, char *cons
     int log = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
     if (log < 0) return cli_fail(EXIT_USAGE, "%s: %s", path, strerror(errno));
     CHECK(pipe2(report, O_CLOEXEC) == 0);
+    (void)signal(SIGCHLD, SIG_DFL); /* An inherited SIG_IGN would discard the exit status. */
     pid_t pid = fork();
     if (pid == 0) spawn_child(log, report[1], argv);
     close(log);
@@ -135,16 +136,23 @@ int process_spawn(const char *dir, const char *name, uint64_t number, char *cons
     return process_note(dir, name, number, pid);
 }
 
-void process_last_line(const char *dir, const char *name, uint64_t number, char out[256])
+bool process_succeeds(const char *dir, const char *name, uint64_t number)
 {
-    char path[PATH_BYTES], line[256];
+    int status;
+    pid_t pid = (pid_t)process_pid(dir, name, number);
+    return pid != 0 && waitpid(pid, &status, 0) == pid && status == 0;
+}
+
+void process_last_line(const char *dir, const char *name, uint64_t number, char out[LINE_BYTES])
+{
+    char path[PATH_BYTES], line[LINE_BYTES];
     process_path(dir, path, name, number, ".log");
-    snprintf(out, 256, "it printed no message");
+    snprintf(out, LINE_BYTES, "it printed no message");
     FILE *file = fopen(path, "re");
     if (file == NULL) return;
     while (fgets(line, sizeof(line), file) != NULL) {
         line[strcspn(line, "\n")] = '\0';
-        if (line[0] != '\0') snprintf(out, 256, "%s", line);
+        if (line[0] != '\0') snprintf(out, LINE_BYTES, "%s", line);
     }
     fclose(file);
 }

@@ -13,6 +13,7 @@ enum {
     PATH_BYTES = CLI_PATH_BYTES + 64,
     STOP_MS = 15000, /* For handing over and draining; then comes SIGKILL. */
     POLL_MS = 20,
+    LINE_BYTES = 1024, /* Enough for an error about a setting, with its path and value. */
 };
 
 /* The path of one of a process's files: DIR/NAME-NUMBER, then ending. */
@@ -27,11 +28,13 @@ pid_t process_running(const char *dir, const char *name, uint64_t number); /* It
 
 /* Start argv[0] in a session of its own, with its output in its log. */
 int process_spawn(const char *dir, const char *name, uint64_t number, char *const argv[]);
+/* Wait for a process that this program spawned to end. True if its exit code was 0. */
+bool process_succeeds(const char *dir, const char *name, uint64_t number);
 /* Stop the processes 1 to count, or only wait for them to end. False: some are left after ms. */
 void process_stop(const char *dir, const char *name, uint64_t count);
 bool process_wait_gone(const char *dir, const char *name, uint64_t count, long ms);
 /* The last line of its log, for the message that says why it ended. */
-void process_last_line(const char *dir, const char *name, uint64_t number, char out[256]);
+void process_last_line(const char *dir, const char *name, uint64_t number, char out[LINE_BYTES]);
 
 /* Block or unblock the signals that stop this program, and SIGCHLD. set, unless NULL, gets them. */
 void process_signals(int how, sigset_t *set);
