@@ -49,6 +49,18 @@ class Person(unittest.TestCase):
     def tearDown(self):
         helper("user", "erase", self.zoe.id)
 
+    def test_the_audit_log_finds_her_by_login_and_after_erasure_by_id(self):
+        def actions(who):
+            out = parley("audit", "--json", "--user", who)
+            return [entry["what"] for entry in map(json.loads, out.splitlines())]
+
+        helper("user", "role", self.zoe.id, "admin")
+        self.assertEqual(actions(self.login), ["user.role"])
+        helper("user", "erase", self.zoe.id)
+        self.assertEqual(actions(self.zoe.id), ["user.role", "user.erase"])
+        for gone in (self.login, "Zoe hers id"):
+            self.assertIn(gone, parley("audit", "--user", gone, code=1))
+
     def test_all_that_is_hers_and_nothing_else_is_exported(self):
         out = WORK / "zoe"
         parley("user", "export", self.login, out)
