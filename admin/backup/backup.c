@@ -333,10 +333,10 @@ static void backup_print(const struct backing *backing)
                             backing->written_count, "bytes", (json_int_t)backing->written_bytes),
                   "backup %" PRIu64
                   " contains every write acknowledged before %s\n"
-                  "copied %.1f MB of new data from %u of %u partitions\n",
+                  "copied %.1f MB of new data from %u of %" PRIu64 " partition%s\n",
                   backup->number, date_text(backup->time_ms, time),
                   (double)backing->written_bytes / 1e6, backing->written_count,
-                  backup->parts_count);
+                  PLURAL(backup->parts_count));
 }
 
 static int nodes_check(const struct backing *backing)

@@ -170,9 +170,11 @@ static int coverage_check(const struct restoring *restoring)
                  (unsigned)row->at[i].node);
     return cli_fail(
         EXIT_FAILED,
-        "%u of %u partitions have no replica in these folders (partition %u was on nodes %s): list "
+        "%u of %" PRIu64
+        " partition%s %s no replica in these folders (partition %u was on nodes %s): list "
         "more folders, add --backup FOLDER, or add --salvage to start those partitions empty",
-        missing_count, restoring->backup.parts_count, first, nodes);
+        missing_count, PLURAL(restoring->backup.parts_count), missing_count == 1 ? "has" : "have",
+        first, nodes);
 }
 
 static int plan(struct restoring *restoring, const char *backup)

@@ -111,8 +111,8 @@ static int members_wait(struct restoring *restoring)
         if (rv != 0) return rv;
         if (now_ms - heard_ms > SILENT_MS)
             return cli_fail(EXIT_UNHEALTHY, "the first node stopped responding: check its log");
-        output_progress("%u of %u partitions are on all nodes", count,
-                        restoring->backup.parts_count);
+        output_progress("%u of %" PRIu64 " partition%s on all nodes", count,
+                        PLURAL(restoring->backup.parts_count));
         cli_sleep(&restoring->link, LOOK_MS);
     }
 }

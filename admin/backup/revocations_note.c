@@ -150,7 +150,8 @@ static int stream_note(void *arg, struct slice stream, const struct stream_head 
     struct slice user;
     noting->stream = stream;
     noting->index = head->index;
-    output_progress("revocations: %" PRIu64 " streams read", noting->streams_count++);
+    output_progress("revocations: %" PRIu64 " stream%s read", PLURAL(noting->streams_count));
+    noting->streams_count++;
     if (access_stream_is(stream, &user)) return access_note(noting);
     if (chat_parse(stream, NULL, NULL) == CHAT_INVALID) return 0;
     if (head->first > 1) entry_touch(noting, REVOKED_MESSAGES, slice_str(""))->first = head->first;

@@ -64,10 +64,10 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
                   (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
                   files_count, "bytes", (json_int_t)bytes, "revocations_ms",
                   (json_int_t)revocations_ms),
-        "backup %" PRIu64
-        " is intact: %u files, %.1f MB, with every write acknowledged before %s\n"
+        "backup %" PRIu64 " is intact: %" PRIu64
+        " file%s, %.1f MB, with every write acknowledged before %s\n"
         "a restore will preserve deletions and revocations made before %s\n",
-        backup->number, files_count, (double)bytes / 1e6, date_text(backup->time_ms, time),
+        backup->number, PLURAL(files_count), (double)bytes / 1e6, date_text(backup->time_ms, time),
         date_text(revocations_ms, revoked));
 }
 

@@ -164,7 +164,8 @@ static int measure(struct bench *bench)
                         " wrong; reading: %s",
                         load->latency.count, load->verified, load->wrong, err_text(err));
     if (load->errors == 0) return EXIT_FINE;
-    return cli_fail(EXIT_FAILED, "%" PRIu64 " appends failed; last error: %s", load->errors,
+    return cli_fail(EXIT_FAILED, "%" PRIu64 " append%s failed; last error: %s",
+                    PLURAL(load->errors),
                     load->last_err == 0 ? "no answer" : err_text(load->last_err));
 }
 

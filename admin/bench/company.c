@@ -467,7 +467,8 @@ static int work(struct company *company)
                 (struct latency_named){ACTION_FACTS[i].name, &company->took[i]};
     result_print(&result, &bench->cpu);
     if (bench->crowd.errors == 0) return EXIT_FINE;
-    return cli_fail(EXIT_FAILED, "%u actions got no response", company->open_count);
+    return cli_fail(EXIT_FAILED, "%" PRIu64 " action%s got no response",
+                    PLURAL(company->open_count));
 }
 
 static int measure(struct bench *bench)

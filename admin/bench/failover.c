@@ -150,17 +150,16 @@ static int run_round(struct failover *f, unsigned round)
         f->writers[p].orphaned = leader.leads[p];
     if (!cli_run(f->link, &f->done, HEAL_MS))
         return cli_fail(EXIT_FAILED,
-                        "%u partitions have accepted no writes since logd %u was killed",
-                        f->waiting_count, target.number);
+                        "%" PRIu64 " partition%s accepted no writes since logd %u was killed",
+                        PLURAL(f->waiting_count), target.number);
     for (unsigned ms = 0; process_alive(target.pid, "logd") && ms < HEAL_MS; ms += POLL_MS)
         cli_sleep(f->link, POLL_MS);
     target_restart(&target);
     if (!wait_ready(f)) return cli_fail(EXIT_FAILED, "logd %u did not restart", target.number);
     cli_sleep(f->link, CALM_MS);
-    output_text(
-        "round %u: killed the leader of %u partitions; all accepted writes again after %" PRIu64
-        " ms\n",
-        round, leader.leads_count, f->last_us / 1000);
+    output_text("round %u: killed the leader of %" PRIu64
+                " partition%s; all accepted writes again after %" PRIu64 " ms\n",
+                round, PLURAL(leader.leads_count), f->last_us / 1000);
     return 0;
 }
 

@@ -271,8 +271,8 @@ static int measure(struct bench *bench)
     for (unsigned i = 0; i < WAYS && fan->open_count == 0; i++)
         deliver(fan, write_event, AT_ONCE[i], &ours[i]);
     if (fan->open_count > 0)
-        return cli_fail(EXIT_FAILED, "a message of %" PRIu64 " bytes did not reach every user",
-                        options->size);
+        return cli_fail(EXIT_FAILED, "a message of %" PRIu64 " byte%s did not reach every user",
+                        PLURAL(options->size));
     bare_run(fan, bare);
     for (unsigned i = 0; i < WAYS; i++) {
         struct result result = {.what = BENCH_TEXT(bench,

@@ -212,12 +212,13 @@ static int back_round(struct back *back, unsigned number)
     (void)bench_wait(&back->bench, END_MS);
     target_restart(&target);
     if (back->left_count > 0)
-        return cli_fail(EXIT_FAILED, "%u of %u users did not reconnect", back->left_count,
-                        gone_count);
-    output_text("round %u: killed a front-end with %u users; half reconnected after %" PRIu64
-                " ms, 99 %% after %" PRIu64 " ms, all after %" PRIu64 " ms\n",
-                number, gone_count, latency_at(round, 0.5) / 1000, latency_at(round, 0.99) / 1000,
-                round->max_us / 1000);
+        return cli_fail(EXIT_FAILED, "%u of %" PRIu64 " user%s did not reconnect", back->left_count,
+                        PLURAL(gone_count));
+    output_text("round %u: killed a front-end with %" PRIu64
+                " user%s; half reconnected after %" PRIu64 " ms, 99 %% after %" PRIu64
+                " ms, all after %" PRIu64 " ms\n",
+                number, PLURAL(gone_count), latency_at(round, 0.5) / 1000,
+                latency_at(round, 0.99) / 1000, round->max_us / 1000);
     return 0;
 }
 
@@ -229,8 +230,8 @@ static int logins(struct back *back, enum phase phase, const char *name, struct 
     cli_sleep(bench->cli->link, AWAY_MS);
     bench_start(bench);
     if (!phase_run(back, phase) || back->lost_count > 0)
-        return cli_fail(EXIT_FAILED, "%u users could not log in",
-                        back->left_count + back->lost_count);
+        return cli_fail(EXIT_FAILED, "%" PRIu64 " user%s could not log in",
+                        PLURAL(back->left_count + back->lost_count));
     *result = (struct result){.rate_per_s = (double)users / bench_stop(bench),
                               .latencies = {{"login", &back->took[phase]}},
                               .done = users,
@@ -254,14 +255,14 @@ static int login_twice(struct back *back)
     if (rv != 0) return rv;
     print(back, &result);
     if (!phase_run(back, PHASE_LEAVE))
-        return cli_fail(EXIT_FAILED, "%u users could not disconnect", back->left_count);
+        return cli_fail(EXIT_FAILED, "%" PRIu64 " user%s could not disconnect",
+                        PLURAL(back->left_count));
     rv = logins(back, PHASE_AGAIN, "login: second logins", &result);
     if (rv != 0) return rv;
     print(back, &result);
     if (result.errors == 0) return EXIT_FINE;
-    return cli_fail(EXIT_FAILED,
-                    "%" PRIu64 " requests were refused, %" PRIu64 " answers were wrong",
-                    back->refusals, back->bench.crowd.errors);
+    return cli_fail(EXIT_FAILED, "%" PRIu64 " request%s refused, %" PRIu64 " answer%s wrong",
+                    PLURAL(back->refusals), PLURAL(back->bench.crowd.errors));
 }
 
 static int kill_fronts(struct back *back)
@@ -301,7 +302,8 @@ static int measure(struct bench *bench)
     }
     int rv = phase_run(back, PHASE_GROUPS)
                  ? (kills ? kill_fronts : login_twice)(back)
-                 : cli_fail(EXIT_FAILED, "%u groups could not be created", back->left_count);
+                 : cli_fail(EXIT_FAILED, "%" PRIu64 " group%s could not be created",
+                            PLURAL(back->left_count));
     for (unsigned i = 0; i < bench->options.users; i++)
         env_timer_stop(bench->env, &back->people[i].again);
     return rv;

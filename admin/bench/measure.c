@@ -156,9 +156,9 @@ static json_t *print_cpu(const struct cpu *cpu, uint64_t done)
 void result_print(const struct result *r, const struct cpu *cpu)
 {
     char key[32];
-    output_text("%s\nrate      %.0f/s (%" PRIu64 " done, %" PRIu64 " errors, %" PRIu64
+    output_text("%s\nrate      %.0f/s (%" PRIu64 " done, %" PRIu64 " error%s, %" PRIu64
                 " verified)\n",
-                r->what, r->rate_per_s, r->done, r->errors, r->verified);
+                r->what, r->rate_per_s, r->done, PLURAL(r->errors), r->verified);
     json_t *json =
         json_pack("{s:s, s:o}", "what", r->what, "rate_per_s", json_of_real(r->rate_per_s, 0));
     json_object_update_new(json, print_latency(&r->latencies[0]));

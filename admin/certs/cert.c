@@ -26,7 +26,7 @@ static void print_one(const char *path, const X509 *x509)
     if (left_ms < 0)
         printf("expired %s", date);
     else
-        printf("valid until %s (%lld days)", date, (long long)((left_ms + DAY_MS / 2) / DAY_MS));
+        printf("valid until %s (%" PRIu64 " day%s)", date, PLURAL((left_ms + DAY_MS / 2) / DAY_MS));
     if (strcmp(who, issuer) != 0) printf(", signed by %s", issuer);
     putchar('\n');
 }

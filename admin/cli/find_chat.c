@@ -81,7 +81,7 @@ static int visit_stream(void *arg, struct slice stream, const struct stream_head
     struct title_search *search = arg;
     (void)head;
     if (++search->streams_count > STREAMS_MAX) return TOO_MANY;
-    output_progress("searching titles: %" PRIu64 " groups read", search->groups_count);
+    output_progress("searching titles: %" PRIu64 " group%s read", PLURAL(search->groups_count));
     if (chat_parse(stream, NULL, NULL) != CHAT_GROUP) return 0;
     if (++search->groups_count > GROUPS_MAX) return TOO_MANY;
     snprintf(search->pending[search->pending_count++], sizeof(search->pending[0]), "%.*s",

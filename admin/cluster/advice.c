@@ -128,12 +128,14 @@ const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES])
     if (survey->restoring || count == 0) return out;
     snprintf(
         out, ADVICE_BYTES,
-        "%u of %u partitions have no majority. If you can, bring %s back with the original "
+        "%u of %" PRIu64
+        " partition%s %s no majority. If you can, bring %s back with the original "
         "data, and nothing will be lost. If that data is gone for good, stop logd on %s, move "
         "each data directory aside, start logd on an empty folder on every node, and run `parley "
         "cluster recover OLD-FOLDER... --nodes %s` (use the new addresses if they change)%s",
-        count, survey->map.parts_count, numbers_text(survey, false, lost),
-        numbers_text(survey, true, left), addresses_text(survey->cli, nodes, sizeof(nodes)),
+        count, PLURAL(survey->map.parts_count), count == 1 ? "has" : "have",
+        numbers_text(survey, false, lost), numbers_text(survey, true, left),
+        addresses_text(survey->cli, nodes, sizeof(nodes)),
         needs_backup(survey) ? ". Add --backup FOLDER, because some partitions have no replica left"
                              : "");
     return out;

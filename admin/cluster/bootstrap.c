@@ -300,9 +300,10 @@ int form_wait_leaders(struct cli_link *link, int (*failed)(const void *arg), con
         if (rv != 0) return rv;
         if (env_now_ms(link->env) > until)
             return cli_fail(EXIT_FAILED,
-                            "timed out waiting for leaders: only %u of %u partitions have one; see "
+                            "timed out waiting for leaders: only %u of %" PRIu64
+                            " partition%s %s one; see "
                             "`parley status`",
-                            led, partitions);
+                            led, PLURAL(partitions), led == 1 ? "has" : "have");
         cli_sleep(link, LOOK_MS);
     }
 }

@@ -56,9 +56,10 @@ bool change_words(const struct said *said, char out[CHANGE_WORDS_BYTES])
         snprintf(next, sizeof(next), "; run `parley cluster remove %u` to finish", change.node);
     else if (said->tree != NULL && json_object_get(said->tree, "partitions") == NULL)
         snprintf(next, sizeof(next), "; run `parley cluster add` again");
-    snprintf(out, CHANGE_WORDS_BYTES, "node %u is %s: it is a voter in %u of %u partitions%s",
-             change.node, change.kind == CHANGE_LEAVING ? "leaving" : "joining",
-             change.voting_count, change.partitions_count, next);
+    snprintf(out, CHANGE_WORDS_BYTES,
+             "node %u is %s: it is a voter in %u of %" PRIu64 " partition%s%s", change.node,
+             change.kind == CHANGE_LEAVING ? "leaving" : "joining", change.voting_count,
+             PLURAL(change.partitions_count), next);
     return true;
 }
 

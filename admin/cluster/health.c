@@ -82,7 +82,8 @@ unsigned health_of_partitions(const struct survey *survey, struct part_view view
         if (view->leader == 0)
             snprintf(view->words, sizeof(view->words), "no leader");
         else if (view->stopped > 0)
-            snprintf(view->words, sizeof(view->words), "%u replicas stopped", view->stopped);
+            snprintf(view->words, sizeof(view->words), "%" PRIu64 " replica%s stopped",
+                     PLURAL(view->stopped));
         else if (view->up < view->replicas)
             snprintf(view->words, sizeof(view->words), "%u of %u replicas%s", view->up,
                      view->replicas, has_majority(survey, view) ? "" : ", no majority");
@@ -255,8 +256,9 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     else if (json_is_true(json_object_get(said->tree, "possible_loss")))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "possible loss of acknowledged writes: inspect the file `overwritten` in its data "
-                 "directory (%llu entries) with `parley log dump`, then delete the file",
-                 (unsigned long long)survey_number(said->tree, "overwritten"));
+                 "directory (%llu %s) with `parley log dump`, then delete the file",
+                 (unsigned long long)survey_number(said->tree, "overwritten"),
+                 survey_number(said->tree, "overwritten") == 1 ? "entry" : "entries");
     else if (json_is_true(json_object_get(said->tree, "disk_low"))) /* Its log waits too. */
         snprintf(out, HEALTH_TEXT_BYTES, "disk full");
     else if (stall_us > HUNG_US)

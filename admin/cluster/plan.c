@@ -73,10 +73,10 @@ static void zones_print(const struct resize_plan *plan)
                named_count < usable_count ? ", counting each node without a zone as its own zone"
                                           : "");
     else
-        printf(
-            "%u of %u partitions would be unavailable if one zone failed, because it holds at "
-            "least half of their replicas\n",
-            exposed_count, plan->spread.parts_count);
+        printf("%u of %" PRIu64
+               " partition%s would be unavailable if one zone failed, because it holds at "
+               "least half of their replicas\n",
+               exposed_count, PLURAL(plan->spread.parts_count));
 }
 
 void plan_print(const struct client_resize *request)
@@ -89,10 +89,9 @@ void plan_print(const struct client_resize *request)
         printf("result: 1 node, whose disk holds the only copy of the data\n");
         return;
     }
-    printf(
-        "result: %u nodes, of which %u can fail without an outage; each partition has %u "
-        "replicas\n",
-        count, (replicas - 1) / 2, replicas);
+    printf("result: %u nodes, of which %u can fail without an outage; each partition has %" PRIu64
+           " replica%s\n",
+           count, (replicas - 1) / 2, PLURAL(replicas));
     zones_print(plan);
     if (peak > SPREAD_PEAK_PERCENT)
         printf(

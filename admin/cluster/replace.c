@@ -72,8 +72,9 @@ static int replace(struct cli_link *link, struct replacing *r)
         } else if (r->err == 0 && now->voting_count != voting_count) {
             voting_count = now->voting_count;
             moved_ms = now_ms;
-            output_text("node %u (incarnation %u) is a voter in %u of %u partitions\n", node,
-                        (unsigned)now->incarnation, voting_count, now->partitions_count);
+            output_text("node %u (incarnation %u) is a voter in %u of %" PRIu64 " partition%s\n",
+                        node, (unsigned)now->incarnation, voting_count,
+                        PLURAL(now->partitions_count));
         }
         fflush(stdout);
         if (r->err != 0 && now_ms - moved_ms > REFUSED_MS) return refused(r);

@@ -126,8 +126,8 @@ static int carry_out(struct resizing *r)
         if (r->err == 0 && r->request.done_count > done_count) {
             done_count = r->request.done_count;
             moved_ms = now_ms;
-            output_text("%u of %u partitions are in place\n", done_count,
-                        r->request.partitions_count);
+            output_text("%u of %" PRIu64 " partition%s in place\n", done_count,
+                        PLURAL(r->request.partitions_count));
             fflush(stdout);
         }
         if (r->err == 0 && r->request.over) return EXIT_FINE;

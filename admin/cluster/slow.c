@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "admin/cli/output.h"
 #include "log/base/histogram.h"
 
 enum {
@@ -122,8 +123,8 @@ bool slow_why(const struct slow_node nodes[], unsigned count, unsigned place,
                  node->busiest, (unsigned long long)node->busiest_per_s);
     else if (node->elections_count > 0)
         snprintf(why, SLOW_WHY_BYTES,
-                 "it took over as leader of %llu partitions, which briefly pauses their writes",
-                 (unsigned long long)node->elections_count);
+                 "it took over as leader of %" PRIu64 " partition%s, which briefly pauses writes",
+                 PLURAL(node->elections_count));
     else
         return false;
     return true;

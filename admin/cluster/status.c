@@ -73,8 +73,8 @@ static void cert_words(const json_t *tree, char out[HEALTH_TEXT_BYTES])
 {
     out[0] = '\0';
     if (cert_expires_soon(tree))
-        snprintf(out, HEALTH_TEXT_BYTES, "; its certificate expires in %d days",
-                 (int)json_integer_value(json_object_get(tree, "cert_days")));
+        snprintf(out, HEALTH_TEXT_BYTES, "; its certificate expires in %" PRIu64 " day%s",
+                 PLURAL(json_integer_value(json_object_get(tree, "cert_days"))));
 }
 
 static void renewal_print(const json_t *tree)

@@ -41,7 +41,8 @@ static int list_chat(void *arg, struct slice chat)
     struct buf *title = task_buf(list->task);
     struct stream_head head;
     char time[DATE_TEXT_BYTES];
-    output_progress("listing: %" PRIu64 " chats read", list->read_count++);
+    output_progress("listing: %" PRIu64 " chat%s read", PLURAL(list->read_count));
+    list->read_count++;
     int err = names_of_chat(&list->names, chat, title);
     if (err != 0 || !title_has_words(buf_bytes(title), &list->wanted)) return err;
     if (list->count == list->options->limit) return PAGE_FULL;

@@ -66,7 +66,7 @@ static int erase_files(struct erasure *erasure)
             erasure->files_count++;
             err = forget_past(task, db_name(task, FILE_STREAM, id));
         }
-        output_progress("erasing: %" PRIu64 " files so far", erasure->files_count);
+        output_progress("erasing: %" PRIu64 " file%s so far", PLURAL(erasure->files_count));
         task_free_since(task, mark);
     }
     return err != 0 ? err : scan->err;

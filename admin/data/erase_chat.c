@@ -85,8 +85,8 @@ static int delete_events(struct erasure *erasure, struct slice chat)
     seq_t first = 0;
     int err = 0;
     for (struct record_view record; err == 0 && scan_next_record(scan, &record);) {
-        output_progress("erasing: %" PRIu64 " chats read, %" PRIu64 " messages so far",
-                        erasure->chats_count, erasure->messages_count);
+        output_progress("erasing: %" PRIu64 " chat%s read, %" PRIu64 " message%s so far",
+                        PLURAL(erasure->chats_count), PLURAL(erasure->messages_count));
         if (first == 0) first = record.seq;
         if (!needs_deletion(erasure, &record, first)) continue;
         /* An older front-end treats a message as deleted if its pin is erased. */

@@ -42,7 +42,7 @@ static const char *describe(struct task *task, const struct keep_options *option
     struct buf *text = task_buf(task);
     if (options->days > 0) buf_printf(text, "%" PRIu64 " day%s", PLURAL(options->days));
     if (options->bytes > 0)
-        buf_printf(text, "%s%" PRIu64 " bytes", text->len > 0 ? " " : "", options->bytes);
+        buf_printf(text, "%s%" PRIu64 " byte%s", text->len > 0 ? " " : "", PLURAL(options->bytes));
     return task_copy(task, buf_bytes(text)).data;
 }
 
@@ -75,7 +75,7 @@ static int print_policy(struct cli_link *link, const struct store_query *policy)
     if (ms > 0)
         output_text(" %g day%s%s", (double)ms / DAY_MS, ms == DAY_MS ? "" : "s",
                     own.version != 0 ? "" : " (the organization's default)");
-    if (bytes > 0) output_text("%s the last %" PRIu64 " bytes", ms > 0 ? "," : "", bytes);
+    if (bytes > 0) output_text("%s the last %" PRIu64 " byte%s", ms > 0 ? "," : "", PLURAL(bytes));
     output_text(ms + bytes > 0 ? "\n" : " forever\n");
     return 0;
 }

@@ -82,10 +82,10 @@ int accounts_match(struct import *import, bool unconfirmed)
     return cli_fail(
         EXIT_FAILED,
         "nothing was imported: %" PRIu64
-        " accounts have an unconfirmed email address that appears in the archive: %.*s%s. If they "
+        " account%s %s an unconfirmed email address that appears in the archive: %.*s%s. If they "
         "really own those addresses, use --unconfirmed to give them the matching users' chats",
-        refused_count, (int)refused->len, (const char *)refused->data,
-        refused_count > UNCONFIRMED_SHOWN_MAX ? " ..." : "");
+        PLURAL(refused_count), refused_count == 1 ? "has" : "have", (int)refused->len,
+        (const char *)refused->data, refused_count > UNCONFIRMED_SHOWN_MAX ? " ..." : "");
 }
 
 /* ---- new accounts ---- */

@@ -191,7 +191,7 @@ int archive_measure(struct archive *archive, const char *path)
     while (got >= 0 && (got = archived_read(&entry, chunk, sizeof(chunk))) > 0) {
         sha_add(&sha, (struct slice){chunk, (size_t)got});
         size += got;
-        output_progress("reading the archive: a file, %" PRId64 " bytes", size);
+        output_progress("reading the archive: a file, %" PRIu64 " byte%s", PLURAL(size));
     }
     sha_end(&sha, digest);
     sha_close(&sha);

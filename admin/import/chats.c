@@ -302,8 +302,8 @@ int chats_write(struct import *import)
     while (err == 0 && stage_row(&import->stage, row)) {
         err = import_chat(import, row);
         task_free_since(import->task, mark);
-        output_progress("writing: %" PRIu64 " chats, %" PRIu64 " messages so far",
-                        import->count.chats_new, import->count.messages);
+        output_progress("writing: %" PRIu64 " chat%s, %" PRIu64 " message%s so far",
+                        PLURAL(import->count.chats_new), PLURAL(import->count.messages));
     }
     return err;
 }

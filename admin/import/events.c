@@ -288,9 +288,10 @@ static int send_events(struct import *import, struct slice chat, seq_t last, seq
     while (err == 0 && attempt.err == 0 && stage_row(&import->stage, event)) {
         err = send_event(&attempt, event);
         if (attempt.pending_count == WINDOW) await_answers(&attempt, WINDOW / 2);
-        output_progress("writing: %" PRIu64 " chats, %" PRIu64 " messages so far; %" PRIu64
+        output_progress("writing: %" PRIu64 " chat%s, %" PRIu64 " message%s so far; %" PRIu64
                         " %% of this chat",
-                        import->count.chats_new, import->count.messages, 100 * ++last / count);
+                        PLURAL(import->count.chats_new), PLURAL(import->count.messages),
+                        100 * ++last / count);
     }
     await_answers(&attempt, attempt.pending_count);
     task_destroy(attempt.window);

@@ -124,9 +124,8 @@ static int write_cluster(struct cli *cli, struct import *import, bool unconfirme
     print_result(import);
     if (import->count.chats_other == 0) return EXIT_FINE;
     return cli_fail(EXIT_FAILED,
-                    "%" PRIu64
-                    " chats were already imported from another archive, and were left unchanged",
-                    import->count.chats_other);
+                    "left %" PRIu64 " chat%s unchanged: already imported from another archive",
+                    PLURAL(import->count.chats_other));
 }
 
 static int run(struct cli *cli)

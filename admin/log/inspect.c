@@ -24,9 +24,9 @@ static int stat_node(struct offline *node)
     json_t *parts = json_array();
     output_text("node %u, incarnation %u, of cluster %016" PRIx64 ", cluster level %u\n",
                 (unsigned)id->node, (unsigned)id->incarnation, id->cluster, id->level);
-    output_text("write-ahead log: %u files, %.1f MB, intact through its last batch, number %" PRIu64
-                "\n\n",
-                node->wal.files_count, (double)node->wal.bytes / 1e6, node->wal.last);
+    output_text("write-ahead log: %" PRIu64
+                " file%s, %.1f MB, intact through its last batch, number %" PRIu64 "\n\n",
+                PLURAL(node->wal.files_count), (double)node->wal.bytes / 1e6, node->wal.last);
     output_text("partition       index  written through          runs          MB\n");
     for (unsigned i = 0; i < id->parts_count; i++) {
         char time[DATE_TEXT_BYTES];
@@ -66,8 +66,9 @@ static int verify_node(struct offline *node)
     return output_result(
         json_pack("{s:i, s:i, s:I, s:I}", "partitions", count, "runs", all.runs_count, "bytes",
                   (json_int_t)all.runs_bytes, "rows", (json_int_t)all.rows_count),
-        "no damage found: %u partitions, %u runs, %.1f MB, %" PRIu64 " rows\n", count,
-        all.runs_count, (double)all.runs_bytes / 1e6, all.rows_count);
+        "no damage found: %" PRIu64 " partition%s, %" PRIu64 " run%s, %.1f MB, %" PRIu64 " row%s\n",
+        PLURAL(count), PLURAL(all.runs_count), (double)all.runs_bytes / 1e6,
+        PLURAL(all.rows_count));
 }
 
 static int inspect(struct cli *cli, int (*look)(struct offline *node))

@@ -189,8 +189,8 @@ static void opened(void *arg, int err, uint64_t at)
         refuse_offset(transfer, at);
     } else if (transfer->bytes > file->size - at) {
         (void)fault_set(&fault, FAULT_BIG,
-                        "the upload exceeds the file's declared size of %llu bytes",
-                        (unsigned long long)file->size);
+                        "the upload exceeds the file's declared size of %llu byte%s",
+                        (unsigned long long)file->size, file->size == 1 ? "" : "s");
         transfer_refuse(transfer, &fault);
     } else if (transfer->bytes == 0) {
         flush(transfer);

@@ -74,7 +74,8 @@ static int read_new_file(struct rpc *rpc, struct file *file)
     unsigned long long max = rpc->worker->front->config->files.bytes_max;
     return file->size <= max
                ? 0
-               : rpc_fail(rpc, FAULT_BIG, "the file is larger than the limit of %llu bytes", max);
+               : rpc_fail(rpc, FAULT_BIG, "the file is larger than the limit of %llu byte%s", max,
+                          max == 1 ? "" : "s");
 }
 
 static int may_create(struct rpc *rpc, struct slice chat)

@@ -56,13 +56,14 @@ int change_check_size(struct rpc *rpc, struct change *change, const struct room 
         bots_limited || (limits->members > 0 && members + JOINING_MAX > limits->members);
     if (limits->members > 0 && members > limits->members) {
         rpc->worker->stats.quotas[QUOTA_MEMBERS]++;
-        return rpc_fail(rpc, FAULT_QUOTA, "a group can have at most %llu members",
-                        (unsigned long long)limits->members);
+        return rpc_fail(rpc, FAULT_QUOTA, "a group can have at most %llu member%s",
+                        (unsigned long long)limits->members, limits->members == 1 ? "" : "s");
     }
     if (bots_limited && (room == NULL ? 0 : room->usage.bots_count) + new_bots > limits->bots) {
         rpc->worker->stats.quotas[QUOTA_BOTS]++;
-        return rpc_fail(rpc, FAULT_QUOTA, "a group can have at most %llu bots and webhooks",
-                        (unsigned long long)limits->bots);
+        return rpc_fail(rpc, FAULT_QUOTA, "a group can have at most %llu %s",
+                        (unsigned long long)limits->bots,
+                        limits->bots == 1 ? "bot or webhook" : "bots and webhooks");
     }
     return 0;
 }

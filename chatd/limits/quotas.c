@@ -36,8 +36,8 @@ bool quota_group(struct worker *worker, struct slice user, struct fault *fault)
     if (take(worker, (struct daily){.kind = QUOTA_GROUPS, .per_day = max, .user = user}, 1) == 0)
         return true;
     return fault_set(fault, FAULT_QUOTA,
-                     "a user can create at most %llu groups per day: try again later",
-                     (unsigned long long)max) == 0;
+                     "a user can create at most %llu group%s per day: try again later",
+                     (unsigned long long)max, max == 1 ? "" : "s") == 0;
 }
 
 bool quota_webhook(struct worker *worker, struct slice user, struct fault *fault)
@@ -46,8 +46,8 @@ bool quota_webhook(struct worker *worker, struct slice user, struct fault *fault
     if (take(worker, (struct daily){.kind = QUOTA_WEBHOOKS, .per_day = max, .user = user}, 1) == 0)
         return true;
     return fault_set(fault, FAULT_QUOTA,
-                     "a user can create at most %llu webhooks per day: try again later",
-                     (unsigned long long)max) == 0;
+                     "a user can create at most %llu webhook%s per day: try again later",
+                     (unsigned long long)max, max == 1 ? "" : "s") == 0;
 }
 
 bool quota_add(struct worker *worker, struct slice user, struct slice other, struct fault *fault)
@@ -55,8 +55,9 @@ bool quota_add(struct worker *worker, struct slice user, struct slice other, str
     uint64_t max = worker->front->config->limits.daily_adds;
     if (take(worker, (struct daily){QUOTA_ADDS, max, user, other}, 1) == 0) return true;
     return fault_set(fault, FAULT_QUOTA,
-                     "you can add %.*s to at most %llu groups per day: try again later",
-                     (int)other.len, (const char *)other.data, (unsigned long long)max) == 0;
+                     "you can add %.*s to at most %llu group%s per day: try again later",
+                     (int)other.len, (const char *)other.data, (unsigned long long)max,
+                     max == 1 ? "" : "s") == 0;
 }
 
 /* The client may repeat the message, so that none is lost to this limit. */
@@ -66,8 +67,8 @@ bool quota_bytes(struct worker *worker, struct slice user, size_t bytes, struct 
     uint32_t after_ms =
         take(worker, (struct daily){.kind = QUOTA_BYTES, .per_day = max, .user = user}, bytes);
     if (after_ms == 0) return true;
-    (void)fault_set(fault, FAULT_RATE, "a user can write at most %llu bytes of messages per day",
-                    (unsigned long long)max);
+    (void)fault_set(fault, FAULT_RATE, "a user can write at most %llu byte%s of messages per day",
+                    (unsigned long long)max, max == 1 ? "" : "s");
     fault->after_ms = after_ms;
     return false;
 }

@@ -90,8 +90,8 @@ static bool take_some(struct worker *worker, char kind, struct slice name, uint6
                                    : spend(worker, kind, name, count * SECOND_US / per_s,
                                            (uint64_t)RATE_BURST_S * SECOND_US);
     return after_ms == 0 ||
-           refuse(fault, after_ms, "%s: the rate limit is %llu requests per second", what,
-                  (unsigned long long)per_s);
+           refuse(fault, after_ms, "%s: the rate limit is %llu request%s per second", what,
+                  (unsigned long long)per_s, per_s == 1 ? "" : "s");
 }
 
 static bool take(struct worker *worker, char kind, struct slice name, uint64_t per_s,

@@ -25,8 +25,8 @@ static int check_limit(struct rpc *rpc, struct slice key, struct stream_head *he
     bool full = list.rows_count >= max || list.more;
     if (!full || find_item(buf_bytes(&list.rows), key).version != 0) return 0;
     rpc->worker->stats.quotas[QUOTA_BLOCKS]++;
-    return rpc_fail(rpc, FAULT_QUOTA, "you have reached the limit of %llu blocked users",
-                    (unsigned long long)max);
+    return rpc_fail(rpc, FAULT_QUOTA, "you have reached the limit of %llu blocked user%s",
+                    (unsigned long long)max, max == 1 ? "" : "s");
 }
 
 /* *seq is the record of the change. ERR_REJECTED: the list changed in the meantime. */
