@@ -154,7 +154,7 @@ Test(chatd, sighup_reads_the_keys_again)
     wait_log("configuration reloaded");
     cr_expect(welcome(NEW));
     cr_expect_not(welcome(OLD));
-    cr_expect(logged("requires a restart option=listen"));
+    cr_expect(logged("restart option=listen"));
 
     settings("localhost:{0}", "nowhere");
     kill(chatd, SIGHUP);
@@ -168,13 +168,13 @@ Test(chatd, sighup_reads_the_keys_again)
 /* 1: it may pass, try again. 2: mend it first. */
 Test(chatd, the_exit_code_says_whether_to_try_again)
 {
-    static const struct {
+    const struct {
         const char *listen, *words;
         int code;
     } cases[] = {
-        {"192.0.2.1:{0}", "no such address", 1},
-        {"no..where:{0}", "does not resolve", 1},
-        {"127.0.0.1:{1}", "in use", 1}, /* Its own ops port has it. */
+        {"192.0.2.1:{0}", err_text(ERR_ADDRESS), 1},
+        {"no..where:{0}", err_text(ERR_NAME), 1},
+        {"127.0.0.1:{1}", err_text(ERR_ADDR_IN_USE), 1}, /* Its own ops port has it. */
         {"localhost", "HOST:PORT", 2},
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {

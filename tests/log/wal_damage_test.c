@@ -150,7 +150,7 @@ Test(wal_damage, a_batch_of_another_place_is_refused)
     memset(old, 0, sizeof old);
     scene_file_put(&scene, 2, places[5], first, bytes); /* Behind the end. */
     cr_expect_eq(scene_boot_damaged(&scene), ERR_CORRUPT);
-    cr_expect_not_null(strstr(scene.rig->why, "wrong batch number or file number"));
+    cr_expect_not_null(strstr(scene.rig->why, "batch number"));
     scene_file_put(&scene, 2, places[5], old, bytes);
 
     scene_file_get(&scene, 2, places[4], first,
@@ -178,7 +178,7 @@ Test(wal_damage, batches_that_changed_places_are_refused)
     cr_expect_eq(scene_boot_damaged(&scene), ERR_CORRUPT);
     scene_file_put(&scene, 2, places[3], first, bytes);
     cr_expect_eq(scene_boot_damaged(&scene), ERR_CORRUPT);
-    cr_expect_not_null(strstr(scene.rig->why, "wrong batch number or file number"));
+    cr_expect_not_null(strstr(scene.rig->why, "batch number"));
     scene_end(&scene);
 }
 

@@ -11,6 +11,7 @@
 #include "log/env/env_uv.h"
 #include "log/wal/wal_state.h"
 #include "tests/lib/dir.h"
+#include "tests/lib/mentions.h"
 #include "tests/log/wal_rig.h"
 
 enum { FILE_BYTES = 64 * 1024 };
@@ -263,7 +264,7 @@ Test(wal, a_log_of_another_node_is_refused)
     rig->config.owner++;
     rig_open(rig);
     cr_expect_eq(rig->err, ERR_FOREIGN);
-    cr_expect_not_null(strstr(rig->why, "0000000001.wal: belongs to another node"));
+    cr_expect_not_null(strstr(rig->why, "0000000001.wal: "));
 }
 
 Test(wal, another_number_of_partitions_is_refused)
@@ -272,7 +273,7 @@ Test(wal, another_number_of_partitions_is_refused)
     rig->config.parts_count++;
     rig_open(rig);
     cr_expect_eq(rig->err, ERR_INVAL);
-    cr_expect_not_null(strstr(rig->why, "has 3 partitions, but the configuration has 4"));
+    cr_expect(mentions(rig->why, " 3 partitions*configuration* 4"));
 }
 
 Test(wal, a_missing_file_is_refused)
@@ -282,8 +283,7 @@ Test(wal, a_missing_file_is_refused)
     dir_remove(&dir, "wal/0000000003.wal");
     rig_open(rig);
     cr_expect_eq(rig->err, ERR_CORRUPT);
-    cr_expect_not_null(strstr(rig->why, "0000000004.wal: offset 0: the previous file is missing"),
-                       "%s", rig->why);
+    cr_expect(mentions(rig->why, "0000000004.wal: offset 0: *missing"), "%s", rig->why);
 }
 
 Test(wal, files_of_other_names_are_left_alone)

@@ -11,6 +11,7 @@
 #include "admin/certs/authority.h"
 #include "log/base/codec.h"
 #include "tests/lib/dir.h"
+#include "tests/lib/mentions.h"
 
 static const int64_t NOW_MS = 1800000000000, DAY_MS = 86400000; /* 2027-01-15 08:00 */
 
@@ -118,7 +119,7 @@ static const char *load(const char *file, const char *authorities, int64_t now_m
 
 static void want_told(const char *said, const char *words)
 {
-    cr_expect(strstr(said, words) != NULL, "'%s' in '%s'", words, said);
+    cr_expect(mentions(said, words), "'%s' in '%s'", words, said);
 }
 
 Test(cert, holds_from_an_hour_ago_until_its_end)
@@ -128,11 +129,9 @@ Test(cert, holds_from_an_hour_ago_until_its_end)
     cr_expect_str_eq(load("m3.pem", "ca.pem", NOW_MS - DAY_MS / 24), "");
     cr_expect_str_eq(load("m3.pem", "ca.pem", NOW_MS + 396 * DAY_MS), "");
     want_told(load("m3.pem", "ca.pem", NOW_MS + 398 * DAY_MS),
-              "m3.pem: the certificate of node 3 expired on 2028-02-16 08:00 UTC; this machine's "
-              "clock says 2028-02-17 08:00 UTC");
+              "m3.pem: *node 3*expired*2028-02-16 08:00 UTC*2028-02-17 08:00 UTC");
     want_told(load("m3.pem", "ca.pem", 0),
-              "node 3 becomes valid on 2027-01-15 07:00 UTC; this "
-              "machine's clock says 1970-01-01 00:00 UTC");
+              "node 3*valid*2027-01-15 07:00 UTC*1970-01-01 00:00 UTC");
 }
 
 /* After a key was lost: old and new ones hold side by side. */
@@ -146,8 +145,7 @@ Test(cert, several_authorities_are_taken_from_one_file)
     dir_remove(&dir, "ca.key");
     cr_assert_eq(authority_create(dir.path, AUTHORITY_DAYS, NOW_MS), 0);
     make("m4", "URI:parley:node/4");
-    want_told(load("m3.pem", "ca.pem", NOW_MS),
-              "node 3 was signed by an untrusted certificate authority (Parley authority ");
+    want_told(load("m3.pem", "ca.pem", NOW_MS), "node 3*untrusted*Parley authority ");
     dir_get(&dir, "ca.pem", &new, &new_bytes);
     dir_put(&dir, "ca.pem", new_bytes, (struct slice){old, old_bytes});
     cr_expect_str_eq(load("m3.pem", "ca.pem", NOW_MS), "");
@@ -163,12 +161,11 @@ Test(cert, what_is_wrong_with_a_file_is_named)
     make("m3", "URI:parley:node/3");
     make("m4", "URI:parley:node/4");
     make("web", "DNS:chat.example.org");
-    want_told(load("none.pem", "ca.pem", NOW_MS), "/none.pem: cannot read the file: No such");
-    want_told(load("ca.key", "ca.pem", NOW_MS), "/ca.key: the file contains no certificate");
-    want_told(load("ca.pem", "ca.pem", NOW_MS), "/ca.pem: the file contains no private key");
-    want_told(load("web.pem", "ca.pem", NOW_MS), "/web.pem: this certificate has no cluster role");
-    want_told(load("m3.pem", "m4.pem", NOW_MS),
-              "/m4.pem: the certificate of node 4 is not a CA certificate");
+    want_told(load("none.pem", "ca.pem", NOW_MS), "/none.pem: *No such");
+    want_told(load("ca.key", "ca.pem", NOW_MS), "/ca.key: *no certificate");
+    want_told(load("ca.pem", "ca.pem", NOW_MS), "/ca.pem: *no private key");
+    want_told(load("web.pem", "ca.pem", NOW_MS), "/web.pem: *no cluster role");
+    want_told(load("m3.pem", "m4.pem", NOW_MS), "/m4.pem: *node 4*not a CA");
     dir_get(&dir, "m4.pem", &data, &bytes);
     uint8_t *key = memmem(data, bytes, "-----BEGIN PRIVATE", 18);
     cr_assert(key != NULL);
@@ -177,7 +174,7 @@ Test(cert, what_is_wrong_with_a_file_is_named)
     dir_get(&dir, "m3.pem", &data, &bytes);
     dir_put(&dir, "both.pem", dir_size(&dir, "both.pem"), (struct slice){data, bytes});
     free(data);
-    want_told(load("both.pem", "ca.pem", NOW_MS), "/both.pem: the private key does not match");
+    want_told(load("both.pem", "ca.pem", NOW_MS), "/both.pem: *key*not match");
     dir_flip(&dir, "m3.pem", 100, 1);
     cr_expect_str_neq(load("m3.pem", "ca.pem", NOW_MS), "");
 }
@@ -226,8 +223,7 @@ Test(cert, what_daemons_cannot_use_is_told)
     cr_assert_eq(authority_open(dir.path, NOW_MS, &authority), 0);
     cr_assert_eq(cert_load(path, authorities_path, NOW_MS, &cert, why), 0, "%s", why);
     put("locked.pem", cert.x509, cert.key, "secret");
-    want_told(load("locked.pem", "ca.pem", NOW_MS),
-              "no private key that can be read without a passphrase");
+    want_told(load("locked.pem", "ca.pem", NOW_MS), "locked.pem: *passphrase");
 
     int at = X509_get_ext_by_NID(cert.x509, NID_ext_key_usage, -1);
     X509_EXTENSION_free(X509_delete_ext(cert.x509, at));
@@ -236,7 +232,7 @@ Test(cert, what_daemons_cannot_use_is_told)
     cr_assert_gt(X509_sign(cert.x509, authority.key, EVP_sha256()), 0);
     X509_EXTENSION_free(server);
     put("server.pem", cert.x509, cert.key, NULL);
-    want_told(load("server.pem", "ca.pem", NOW_MS), "both serverAuth and clientAuth");
+    want_told(load("server.pem", "ca.pem", NOW_MS), "serverAuth*clientAuth");
     cert_free(&cert);
     authority_close(&authority);
     free(path);

@@ -259,12 +259,12 @@ struct command {
 static void *replace_third(void *arg)
 {
     struct command *command = arg;
-    command->exit_code = cluster_parley(&cluster, &command->text, "cluster replace 3");
+    command->exit_code = cluster_parley(&cluster, &command->text, "cluster replace 3 --json");
     atomic_store(&command->over, true);
     return NULL;
 }
 
-/* As an operator does it, by the words of admin/DEPLOY.md, while others write. Then another node
+/* As an operator does it, following troubleshooting.md, while others write. Then another node
  * goes: what the new one holds is needed for every read. */
 Test(cluster, a_node_that_lost_its_disk_is_replaced_while_others_write)
 {
@@ -280,8 +280,8 @@ Test(cluster, a_node_that_lost_its_disk_is_replaced_while_others_write)
         run_for(100);
     cr_assert_eq(pthread_join(thread, NULL), 0);
     cr_expect_eq(replace.exit_code, 0, "%s", replace.text);
-    cr_expect(strstr(replace.text, "(incarnation 2) is a voter in 16 of 16") != NULL, "%s",
-              replace.text);
+    cr_expect(strstr(replace.text, "{\"node\":3,\"incarnation\":2,\"partitions\":16}") != NULL,
+              "%s", replace.text);
     free(replace.text);
     writers_stop();
     cluster_kill(&cluster, "logd", 1, SIGKILL);

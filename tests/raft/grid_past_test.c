@@ -83,7 +83,8 @@ static void expect_found_out(unsigned node)
     struct node_view view;
     cr_assert(world_run_until(grid.world, is_found_out, &node, 5 * SECOND_US));
     node_view(grid.nodes[node].node, &view);
-    cr_expect_str_eq(status_unready(&view), "the data directory was restored from an older copy");
+    cr_assert_not_null(status_unready(&view));
+    cr_expect_not_null(strstr(status_unready(&view), "older copy"));
 }
 
 static bool is_replaced(void *arg)

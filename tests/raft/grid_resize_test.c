@@ -228,7 +228,7 @@ Test(grid_resize, a_voter_stays_while_the_others_need_it)
     grid_crash(&grid, 1, SIM_KILL);
     go_on(2 * SECOND_US);
     cr_expect(identity_find(view_of(0).identity, 4)->leaving);
-    cr_expect_str_eq(grid.resizing.why, "node 2 is down or has no data");
+    cr_expect_not_null(strstr(grid.resizing.why, "node 2 is down"), "%s", grid.resizing.why);
     for (part_t p = 0; p < GRID_PARTS; p++)
         cr_expect_eq(voters_of(p), N1 | N2 | N3 | N4);
     grid_start(&grid, 1);

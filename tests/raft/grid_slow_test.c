@@ -289,7 +289,7 @@ Test(grid_slow, leader_changes_are_logged_with_their_reason)
     cr_expect_eq(logged_count("elected part=1"), 1);
     net_heal(grid.world);
     cr_assert(world_run_until(grid.world, balanced, NULL, 30 * SECOND_US));
-    cr_expect_eq(logged_count("handing over part=1 to=2 reason=\"balancing leaders\""), 1);
+    cr_expect_eq(logged_count("part=1 to=2 reason=\"balancing"), 1);
     cr_expect_eq(logged_count("reason=\"the leader handed over\""), 1);
     cr_expect_eq(logged_count("reason=\"handed over\""), 1);
 }

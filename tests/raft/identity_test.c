@@ -66,7 +66,7 @@ Test(identity, a_folder_of_another_node_is_refused)
     struct identity got;
     save_one();
     cr_expect_eq(identity_load(env, dir.path, 1, &got, why, sizeof why), ERR_FOREIGN);
-    cr_expect(strstr(why, "belongs to node 3") != NULL, "%s", why);
+    cr_expect(strstr(why, "to node 3") != NULL, "%s", why);
 }
 
 Test(identity, a_folder_with_other_files_is_refused)

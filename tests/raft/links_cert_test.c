@@ -9,6 +9,7 @@
 #include "raft/node/links.h"
 #include "raft/node/seen.h"
 #include "tests/lib/dir.h"
+#include "tests/lib/mentions.h"
 #include "tests/raft/tls_rig.h"
 
 enum { CLUSTER = 7 };
@@ -125,7 +126,7 @@ TestSuite(links_cert, .init = set_up, .fini = tear_down, .timeout = 60);
 Test(links_cert, another_nodes_certificate_does_not_do)
 {
     call("URI:parley:node/3");
-    cr_expect_str_eq(reason, "the peer claims to be node 2, but has the certificate of node 3");
+    cr_expect(mentions(reason, "node 2*certificate*node 3"), "%s", reason);
     call("URI:parley:operator");
     cr_expect(strstr(reason, "certificate of operator") != NULL, "%s", reason);
     cr_expect_not(welcome);
@@ -137,7 +138,7 @@ Test(links_cert, who_does_not_encrypt_is_told_so)
     theirs = env_uv_env(uv);
     caller = env_connect(theirs, &to, &caller_ops, NULL);
     env_uv_run(uv);
-    cr_expect(strstr(reason, "does not use TLS") != NULL, "%s", reason);
+    cr_expect(strstr(reason, "cluster-tls") != NULL, "%s", reason);
 }
 
 Test(links_cert, its_own_does)

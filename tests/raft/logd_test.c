@@ -77,6 +77,14 @@ static void expect_later(int rv, const char *words)
     expect_exit(rv, 1, words);
 }
 
+/* How logd reports err about an address. Valid until the next call. */
+static const char *failure(const char *address, int err)
+{
+    static char text[128];
+    snprintf(text, sizeof(text), "%s: %s", address, err_text(err));
+    return text;
+}
+
 static bool listens(unsigned port)
 {
     struct sockaddr_in address = {.sin_family = AF_INET,
@@ -142,7 +150,7 @@ Test(logd, a_folder_in_use_is_waited_for)
 {
     pid_t pid = start("a");
     expect_later(logd("--node 1 --dir %s/a --client 127.0.0.1:{2} --peer 127.0.0.1:{3}", dir.path),
-                 "in use by another process");
+                 err_text(ERR_LOCKED));
     stop(pid);
 }
 
@@ -162,10 +170,10 @@ Test(logd, a_port_in_use_is_waited_for)
 {
     pid_t pid = start("a");
     expect_later(logd("--node 1 --dir %s/b --client 127.0.0.1:{0} --peer 127.0.0.1:{2}", dir.path),
-                 "127.0.0.1:{0}: the address is in use");
+                 failure("127.0.0.1:{0}", ERR_ADDR_IN_USE));
     /* A node without a cluster, too, though it has nobody to talk to yet. */
     expect_later(logd("--node 1 --dir %s/c --client 127.0.0.1:{2} --peer 127.0.0.1:{0}", dir.path),
-                 "127.0.0.1:{0}: the address is in use");
+                 failure("127.0.0.1:{0}", ERR_ADDR_IN_USE));
     stop(pid);
 }
 
@@ -173,13 +181,13 @@ Test(logd, a_port_in_use_is_waited_for)
 Test(logd, an_address_that_is_not_there_yet_is_waited_for)
 {
     expect_later(logd("--node 1 --dir %s/a --client 192.0.2.1:{2} --peer 127.0.0.1:{3}", dir.path),
-                 "192.0.2.1:{2}: this machine has no such address");
+                 failure("192.0.2.1:{2}", ERR_ADDRESS));
     expect_later(logd("--node 1 --dir %s/a --client 127.0.0.1:{2} --peer no..where:{3}", dir.path),
-                 "no..where:{3}: the name does not resolve");
+                 failure("no..where:{3}", ERR_NAME));
     expect_later(logd("--node 1 --dir %s/a --client 127.0.0.1:{2} --peer 127.0.0.1:{3} "
                       "--ops 192.0.2.1:{4}",
                       dir.path),
-                 "192.0.2.1:{4}: this machine has no such address");
+                 failure("192.0.2.1:{4}", ERR_ADDRESS));
 }
 
 Test(logd, a_folder_that_is_not_logds_is_refused)

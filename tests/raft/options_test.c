@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "tests/lib/mentions.h"
+
 struct config {
     uint64_t number;
     struct env_address listen;
@@ -102,7 +104,7 @@ Test(options, a_wrong_value_in_a_file_names_file_line_and_what_is_allowed)
 Test(options, an_unknown_name_or_section_is_refused)
 {
     cr_assert_eq(read_file("[it]\nnumbr = 1\n"), -1);
-    cr_expect(strstr(why, ":2: numbr is not a valid setting") != NULL, "%s", why);
+    cr_expect(strstr(why, ":2: numbr ") != NULL, "%s", why);
 }
 
 Test(options, a_wrong_section_is_refused)
@@ -130,15 +132,14 @@ Test(options, a_value_of_several_lines_is_a_list_or_several)
 Test(options, a_single_value_of_several_lines_is_refused)
 {
     cr_assert_eq(read_file("[it]\nnumber = 1\n  2\n"), -1);
-    cr_expect(strstr(why, ":2: number takes a single value") != NULL, "%s", why);
+    cr_expect(mentions(why, ":2: number *single value"), "%s", why);
 }
 
 Test(options, two_values_for_one_option_are_refused)
 {
     cr_assert_eq(read_file("[it]\nnumber = 1\nnumber = 1\n"), 0, "%s", why);
     cr_assert_eq(read_file("[it]\nnumber = 1\n\nnumber = 2\n"), -1);
-    cr_expect(strstr(why, ":4: number is already set to a different value on line 2") != NULL, "%s",
-              why);
+    cr_expect(mentions(why, ":4: number *line 2"), "%s", why);
 }
 
 Test(options, a_missing_file_is_told)
@@ -146,7 +147,7 @@ Test(options, a_missing_file_is_told)
     cr_assert_eq(options_file("/nowhere", "it", OPTIONS, 3, &config, why), -1);
     cr_expect(strstr(why, "/nowhere") != NULL, "%s", why);
     cr_assert_eq(options_file("/", "it", OPTIONS, 3, &config, why), -1);
-    cr_expect(strstr(why, "cannot read the file") != NULL, "%s", why);
+    cr_expect(mentions(why, "/: *read"), "%s", why);
 }
 
 Test(options, a_value_may_stand_behind_an_equals_sign)
@@ -168,7 +169,7 @@ Test(options, bad_flags_are_refused)
          *wrong[] = {"it", "--listen", "nowhere"};
     cr_expect_eq(options_flags(2, unknown, OPTIONS, 3, &config, why), -1);
     cr_expect_eq(options_flags(2, missing, OPTIONS, 3, &config, why), -1);
-    cr_expect(strstr(why, "requires a value: 1-9") != NULL, "%s", why);
+    cr_expect(mentions(why, "--number *1-9"), "%s", why);
     cr_expect_eq(options_flags(3, wrong, OPTIONS, 3, &config, why), -1);
     cr_expect(strstr(why, "HOST:PORT") != NULL, "%s", why);
 }

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "log/base/codec.h"
+#include "tests/lib/mentions.h"
 
 TestSuite(settings, .timeout = 20);
 
@@ -99,20 +100,20 @@ Test(settings, a_line_may_be_as_long_as_anybody_types)
     free(text);
 }
 
+static void expect_error(struct slice text, const char *names)
+{
+    char *got = meaning(text);
+    cr_expect(mentions(got, names), "%s", got);
+    free(got);
+}
+
 Test(settings, what_is_wrong_is_told_with_its_line)
 {
-    EXPECT("[a]\nx\n", "it.ini:2: expected `name = value`");
-    EXPECT("[a\nx = 1\n", "it.ini:1: a section header must be [name] on a line of its own");
-    EXPECT("[a]\n\nx = \"1\n", "it.ini:3: missing closing quote: \"1");
-    EXPECT("[a]\nx = \"1\" 2\n", "it.ini:2: only a comment may follow the closing quote, not 2");
-    EXPECT(
-        "[a]\nx = \xe2\x80\x9c"
-        "1\xe2\x80\x9d\n",
-        "it.ini:2: typographic quotes are not allowed; use \" or no quotes: \xe2\x80\x9c"
-        "1\xe2\x80\x9d");
-    EXPECT("[a]\r\nx = 1\x01\r\n",
-           "it.ini:2: unexpected control character 0x01; this must be a text file");
-    char *got = meaning((struct slice){"[a]\nx = \0", 9});
-    cr_expect_str_eq(got, "it.ini:1: unexpected control character 0x00; this must be a text file");
-    free(got);
+    expect_error(slice_str("[a]\nx\n"), "it.ini:2: *`name = value`");
+    expect_error(slice_str("[a\nx = 1\n"), "it.ini:1: *[name]");
+    expect_error(slice_str("[a]\n\nx = \"1\n"), "it.ini:3: *quote* \"1");
+    expect_error(slice_str("[a]\nx = \"1\" 2\n"), "it.ini:2: *comment* 2");
+    expect_error(slice_str("[a]\nx = \u201c1\u201d\n"), "it.ini:2: *typographic* \u201c1\u201d");
+    expect_error(slice_str("[a]\r\nx = 1\x01\r\n"), "it.ini:2: *0x01");
+    expect_error((struct slice){"[a]\nx = \0", 9}, "it.ini:1: *0x00");
 }

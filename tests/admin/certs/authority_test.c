@@ -12,6 +12,7 @@
 
 #include "admin/certs/authority.h"
 #include "tests/lib/dir.h"
+#include "tests/lib/mentions.h"
 
 static const int64_t NOW_MS = 1800000000000, DAY_MS = 86400000;
 
@@ -38,7 +39,7 @@ static void want(int code, const char *words, const char *args)
     said[fread(said, 1, sizeof(said) - 1, pipe)] = '\0';
     int status = pclose(pipe);
     cr_expect_eq(WEXITSTATUS(status), code, "%s: %s", args, said);
-    cr_expect(strstr(said, words) != NULL, "%s: '%s' in '%s'", args, words, said);
+    cr_expect(mentions(said, words), "%s: '%s' in '%s'", args, words, said);
 }
 
 static unsigned mode_of(const char *name)
@@ -69,12 +70,12 @@ Test(authority, files_that_are_there_stay)
     size_t bytes, again;
     want(0, "", "ca init");
     dir_get(&dir, "ca.key", &before, &bytes);
-    want(1, "ca.key: the file already exists", "ca init");
-    want(1, "ca.pem: the file already exists", "cert new ca --role viewer");
+    want(1, "ca.key: *exists", "ca init");
+    want(1, "ca.pem: *exists", "cert new ca --role viewer");
     dir_get(&dir, "ca.key", &after, &again);
     cr_expect(bytes == again && memcmp(before, after, bytes) == 0);
     dir_remove(&dir, "ca.key");
-    want(1, "ca.pem: the file already exists", "ca init");
+    want(1, "ca.pem: *exists", "ca init");
     cr_expect(!dir_has(&dir, "ca.key"), "half an authority is none");
     free(before);
     free(after);
@@ -97,19 +98,19 @@ Test(authority, mistakes_are_told)
 {
     want(2, "ca.pem not found", "cert new a --role viewer");
     want(0, "", "ca init");
-    want(2, "--role is required", "cert new a");
-    want(2, "expected node, front-end, operator or viewer", "cert new a --role boss");
-    want(2, "--node NUMBER is required", "cert new a --role node");
-    want(2, "a node number from 1 to 255", "cert new a --role node --node 0");
-    want(2, "--node can only be used with --role node", "cert new a --role viewer --node 1");
+    want(2, "--role *required", "cert new a");
+    want(2, "node*front-end*operator*viewer", "cert new a --role boss");
+    want(2, "--node *required", "cert new a --role node");
+    want(2, "1 to 255", "cert new a --role node --node 0");
+    want(2, "--node *only*--role node", "cert new a --role viewer --node 1");
     want(2, "invalid host \"a/b\"", "cert new a --host a.example,a/b");
     want(2, "not both", "cert new a --host a.example --role viewer");
     want(2, "invalid name \"a/b\"", "cert new a/b --role viewer");
-    want(2, "must have 1 to 64 characters", "cert new '' --role viewer");
+    want(2, "1 to 64", "cert new '' --role viewer");
     want(
-        2, "must have 1 to 64 characters",
+        2, "1 to 64",
         "cert new 12345678901234567890123456789012345678901234567890123456789012345 --role viewer");
-    want(1, "ca.key: the file contains no certificate", "cert show ca.key");
+    want(1, "ca.key: *no certificate", "cert show ca.key");
 }
 
 Test(authority, a_key_of_another_one_signs_nothing)
@@ -120,8 +121,7 @@ Test(authority, a_key_of_another_one_signs_nothing)
     dir_remove(&dir, "ca.pem");
     want(0, "", "ca init");
     dir_copy(&dir, "old", "ca.key");
-    want(1, "ca.key: this key does not match any CA certificate in ca.pem",
-         "cert new a --role viewer");
+    want(1, "ca.key: *ca.pem", "cert new a --role viewer");
 }
 
 /* What was said on stderr must have these words. */
@@ -130,7 +130,7 @@ static void want_said(const char *words)
     char said[512] = "";
     fflush(stderr);
     cr_assert(fgets(said, sizeof(said), cr_get_redirected_stderr()) != NULL);
-    cr_expect(strstr(said, words) != NULL, "'%s' in '%s'", words, said);
+    cr_expect(mentions(said, words), "'%s' in '%s'", words, said);
 }
 
 Test(authority, signs_nothing_while_a_clock_says_that_it_cannot)
@@ -138,16 +138,14 @@ Test(authority, signs_nothing_while_a_clock_says_that_it_cannot)
     struct authority authority;
     cr_redirect_stderr();
     cr_expect_eq(authority_create(dir.path, 10, 3600000), 1);
-    want_said("this machine's clock says 1970-01-01 01:00 UTC: set the correct time first");
+    want_said("clock*1970-01-01 01:00 UTC");
     cr_assert_eq(authority_create(dir.path, 10, NOW_MS), 0);
     cr_expect_eq(authority_open(dir.path, 3600000, &authority), 1);
-    want_said("this machine's clock says 1970-01-01 01:00 UTC: set the correct time first");
+    want_said("clock*1970-01-01 01:00 UTC");
     cr_expect_eq(authority_open(dir.path, NOW_MS - DAY_MS, &authority), 1);
-    want_said(
-        "this CA is not valid until 2027-01-15 07:00 UTC, but this machine's clock says "
-        "2027-01-14 08:00 UTC");
+    want_said("2027-01-15 07:00 UTC*clock*2027-01-14 08:00 UTC");
     cr_expect_eq(authority_open(dir.path, NOW_MS + 11 * DAY_MS, &authority), 1);
-    want_said("this CA expired on 2027-01-25 08:00 UTC: create a new one");
+    want_said("expired*2027-01-25 08:00 UTC*parley ca init");
 }
 
 /* Whoever warns a month before the end looks at the certificate alone. */

@@ -51,7 +51,7 @@ Test(slow, a_slow_disk_is_told_at_its_own_node)
     expect_why(0, NULL);
     nodes[0].commit_us = 204800;
     nodes[1].sync_us = 102400;
-    expect_why(1, "its disk takes up to 102 ms");
+    expect_why(1, "102 ms");
     expect_why(0, "the network"); /* It has a majority without that disk. */
     nodes[2].known = false;
     expect_why(0, NULL);
@@ -62,7 +62,7 @@ Test(slow, too_many_writes_name_their_partition)
 {
     nodes[0].queue_us = 102400;
     nodes[0].busiest = 7;
-    expect_why(0, "partition 7 has the most writes");
+    expect_why(0, "partition 7 ");
     nodes[0].merges_late = true;
-    expect_why(0, "compaction is falling behind");
+    expect_why(0, "compaction");
 }

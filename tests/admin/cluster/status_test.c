@@ -113,7 +113,7 @@ Test(status, a_node_whose_peer_port_is_blocked_is_named)
 {
     shut_out = true;
     second = "\"peer\":\"b:7101\",";
-    look = "| grep -q '^2 .* other nodes cannot connect to b:7101'";
+    look = "| grep -q '^2 .* b:7101.*firewall'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
@@ -121,7 +121,7 @@ Test(status, a_node_that_a_front_end_cannot_reach_is_named)
 {
     second = "\"clients\":{\"relayed\":1,\"relayed_from\":\"f:4711\"},";
     cr_expect_eq(status_of(NEW_THIRD), EXIT_UNHEALTHY);
-    look = "| grep -q '^2 .* f:4711 can reach it only through another node'";
+    look = "| grep -q '^2 .* f:4711 .*firewall'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
@@ -139,7 +139,7 @@ Test(status, a_relay_just_after_a_restart_is_no_blocked_port)
 Test(status, a_disk_that_hangs_is_named)
 {
     second = "\"wal\":{\"stall_us\":4200000},";
-    look = "| grep -q '^2 .* its disk has not responded for 4 s'";
+    look = "| grep -q '^2 .* disk .* 4 s'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
     second = "\"disk_low\":true,\"wal\":{\"stall_us\":4200000},";
     look = "| grep -q '^2 .* disk full'";
@@ -148,7 +148,7 @@ Test(status, a_disk_that_hangs_is_named)
 
 Test(status, a_slow_disk_is_named_while_it_is_in_use)
 {
-    look = "| grep -q '^2 .* its disk takes 0.8 s per write'";
+    look = "| grep -q '^2 .* disk .* 0.8 s'";
     second = "\"wal\":{\"stall_us\":100,\"sync_us_last\":800000},";
     cr_expect_eq(status_of(NEW_THIRD), 0);
     second = "\"wal\":{\"stall_us\":0,\"sync_us_last\":800000},";
@@ -162,7 +162,7 @@ Test(status, nodes_of_the_past_are_told_what_helps)
     look = "| grep -q 'parley cluster replace 1'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
     past = 2;
-    look = "| grep -q 'delete `peers` in each data directory'";
+    look = "| grep -q 'all nodes.*`peers`'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
@@ -170,10 +170,10 @@ Test(status, nodes_that_join_or_leave_are_told)
 {
     look = "| grep -q 'node 3 is'";
     cr_expect_eq(status_of(NEW_THIRD), 1);
-    look = "| grep -q '^node 3 is joining: it is a voter in 0 of 1'";
+    look = "| grep -q '^node 3 .*joining.* 0 of 1'";
     cr_expect_eq(status_of(260), 0);
     third = ",\"leaving\":true";
-    look = "| grep -q '^node 3 is leaving: it is a voter in 1 of 1 .* .parley cluster remove 3'";
+    look = "| grep -q '^node 3 .*leaving.* 1 of 1 .*parley cluster remove 3'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
@@ -184,7 +184,7 @@ Test(status, a_certificate_that_ends_soon_is_told)
     look = "| grep -q certificate";
     cr_expect_eq(status_of(NEW_THIRD), 1);
     cert_days = 29;
-    look = "| grep -q '^2 .* ok; its certificate expires in 29 days'";
+    look = "| grep -q '^2 .* ok;.* certificate .* 29 days'";
     cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
@@ -194,7 +194,7 @@ Test(status, a_certificate_that_ends_soon_is_told)
 static bool check_says(const char *words)
 {
     static char grep[128];
-    snprintf(grep, sizeof(grep), "2>&1 | grep -q '%s'", words);
+    snprintf(grep, sizeof(grep), "--json 2>&1 | grep -q '%s'", words);
     verb = "upgrade-check";
     look = grep;
     for (int tries = 0; tries < 10; tries++)
@@ -205,20 +205,20 @@ static bool check_says(const char *words)
 /* Each of these is healthy, as a cluster is just after a restart. */
 Test(status, the_next_node_is_not_stopped_before_the_last_one_is_back)
 {
-    cr_expect(check_says("^it is now safe to stop"));
+    cr_expect(check_says("\"ready\":true"));
     commit = 100;
-    cr_expect(check_says("not ready: node 1 is lagging in partition 0"));
+    cr_expect(check_says("node 1 .*lag.*partition 0.*\"exit\":10"));
     commit = 9;
     lag = ",\"lag\":100";
-    cr_expect(check_says("not ready: node 3 is lagging in partition 0"));
+    cr_expect(check_says("node 3 .*lag.*partition 0.*\"exit\":10"));
     lag = "";
-    cr_expect(check_says("not ready: node 3 is lagging in partition 0"));
+    cr_expect(check_says("node 3 .*lag.*partition 0.*\"exit\":10"));
     leader = 1;
-    cr_expect(check_says("not ready: node 1 has not resumed leading partition 0"));
+    cr_expect(check_says("node 1 .*lead.*partition 0.*\"exit\":10"));
     cut = true;
     uptime_ms = 100;
-    cr_expect(check_says("not ready: node 1 has no connection to node 2"));
+    cr_expect(check_says("node 1 .*connect.*node 2.*\"exit\":10"));
     cut = false;
     third = ",\"leaving\":true";
-    cr_expect(check_says("not ready: node 3 is leaving"));
+    cr_expect(check_says("node 3 .*leaving.*\"exit\":10"));
 }

@@ -148,7 +148,7 @@ Test(account, a_session_is_ended_from_another_one)
     cr_expect_eq(ask(zoe, "me.session.end", fields), 200);
     cr_expect_eq(ws_close_code(&tab.ws), 4501);
     expect_out(phone);
-    cr_expect_str_eq(said(&b, "msg"), "this browser is no longer logged in");
+    cr_expect_not_null(strstr(said(&b, "msg"), "browser"));
     cr_expect_eq(ask(zoe, "me.session.end", "{\"all\":true}"), 200);
     cr_expect_eq(ask(zoe, "me.get", "{}"), 200, "all others");
     free(own);
@@ -374,8 +374,8 @@ Test(account, who_is_deactivated_is_out_at_once_and_back_when_that_is_taken_back
     cr_expect_str_eq(unknown, off);
     snprintf(fields, sizeof(fields), "reset %s", user_of(max));
     operate(1, fields, "deactivated");
-    snprintf(fields, sizeof(fields), "activate %s", user_of(max));
-    operate(0, fields, "can log in");
+    snprintf(fields, sizeof(fields), "activate %s --json", user_of(max));
+    operate(0, fields, "\"active\":true");
     cr_expect_eq(found(), 2);
     cr_expect_eq(ask(max, "me.get", "{}"), 200);
     cr_expect_eq(login(&b, 1, "max", "correct horse"), 200);

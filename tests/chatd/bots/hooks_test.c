@@ -348,8 +348,8 @@ Test(hooks, what_happens_in_a_group_is_posted_in_order_until_it_is_taken)
         json_decref(tree);
         tree = event("msg");
     }
-    cr_expect_str_eq(text_of(json_object_get(json_object_get(tree, "ev"), "b"), "text"),
-                     "This webhook was disabled because its server returned HTTP 410.");
+    const char *text = text_of(json_object_get(json_object_get(tree, "ev"), "b"), "text");
+    cr_expect(strstr(text, "disabled") != NULL && strstr(text, "HTTP 410") != NULL, "%s", text);
     json_decref(tree);
     free(first);
     free(again);

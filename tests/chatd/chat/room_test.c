@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/groups/change.h"
 #include "chatd/live/attend.h"
 #include "chatd/operations.h"
 #include "chatd/worker.h"
@@ -532,9 +533,9 @@ Test(room, a_cluster_of_an_earlier_level_has_no_readers)
     session.person = &bob;
     level = LEVEL_DIFFERS - 1;
     ask("{\"i\":1,\"chat.role\":{\"c\":\"c/g\",\"users\":[\"alice\"],\"role\":\"reader\"}}");
-    cr_expect(heard("role cannot have this value until"));
+    cr_expect(heard("role " WHY_UPGRADE_PENDING));
     ask("{\"i\":1,\"chat.set\":{\"c\":\"c/g\",\"settings\":{\"send\":\"admins\"}}}");
-    cr_expect(heard("settings.send cannot have this value until"));
+    cr_expect(heard("settings.send " WHY_UPGRADE_PENDING));
     session.person = NULL;
 }
 

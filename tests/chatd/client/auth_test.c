@@ -339,7 +339,7 @@ Test(auth, another_secret_is_refused)
     char *token =
         token_of(VALID, JWT_ALG_HS256, slice_str("another secret of 32 bytes......"), NULL);
     cr_expect_eq(verify(token), ERR_PERM);
-    cr_expect_str_eq(why, "the token was not signed by any of this server's keys");
+    cr_expect_not_null(strstr(why, "not signed"), "%s", why);
     free(token);
 }
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "tests/lib/dir.h"
+#include "tests/lib/mentions.h"
 
 static struct dir dir;
 static struct front_config config;
@@ -94,26 +95,26 @@ Test(front_config, a_file_is_read_as_it_is_meant)
 Test(front_config, what_is_wrong_is_named_with_its_line)
 {
     static const char *const wrong[][2] = {
-        {"issuer =\n", ":6: issuer = : the value must not be empty"},
+        {"issuer =\n", ":6: issuer = : *empty"},
         {"origin = https://a/\n", ":6: origin = https://a/: expected an origin"},
         {"origin = https://a, b\n", "expected an origin"},
         {"frame = b.example.org\n", "expected an origin"},
         {"frame = https://a;script-src\n", "only letters"},
         {"alt = https://a/ws\n", "ws://HOST:PORT/ws"},
         {"workers = 0\n", "1 to 64"},
-        {"key = HS256::/dev/null\n", ":6: key = HS256::/dev/null: the secret must be at least"},
-        {"key = RS256::/no/where\n", "cannot read the key file"},
+        {"key = HS256::/dev/null\n", ":6: key = HS256::/dev/null: *32 bytes"},
+        {"key = RS256::/no/where\n", ":6: key = RS256::/no/where: *read"},
         {"ops = [::1]:8001\n", "different addresses"},
         {"mail = https://mail.example.org\n", "smtp://HOST:PORT"},
         {"mail = smtp://mail.example.org\norigin = https://a\n", "requires mail-from"},
         {"mail = smtp://mail.example.org\nmail-from = a@b\n", "requires origin"},
         {"mail-from = A <a@b>\n", "an email address"},
         {"mail-login = /dev/null\n", "USER:PASSWORD"},
-        {"listen = a:1\n", ":6: listen is already set to a different value on line 2"},
+        {"listen = a:1\n", ":6: listen *line 2"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(wrong); i++) {
         cr_expect_eq(read_more(wrong[i][0]), -1, "%s", wrong[i][0]);
-        cr_expect(strstr(why, wrong[i][1]) != NULL, "%s: %s", wrong[i][0], why);
+        cr_expect(mentions(why, wrong[i][1]), "%s: %s", wrong[i][0], why);
     }
 }
 
@@ -127,7 +128,7 @@ Test(front_config, an_identity_provider_takes_three_lines)
     cr_expect_str_eq(config.oidc.secret, "0123456789abcdef0123456789abcdef");
     cr_expect_eq(config.oidc.days, 7);
     cr_expect_neq(read_more("oidc = https://idp.example.org\n"), 0);
-    cr_expect_not_null(strstr(why, "must be set together"), "%s", why);
+    cr_expect(mentions(why, "oidc-client*oidc-secret"), "%s", why);
     static const char *const WRONG[] = {"http://idp.example.org", "http://127.0.0.1.example.org",
                                         "http://127.0.0.1@idp.example.org", "ftp://idp.example.org",
                                         "idp.example.org"};
@@ -143,5 +144,5 @@ Test(front_config, networks_are_named_by_their_first_bits)
     cr_assert_eq(read_more("reach = 10.0.0.0/8, fd00::/8\nreach = 127.0.0.1\n"), 0, "%s", why);
     cr_expect_eq(config.reach.networks_count, 3);
     cr_expect_neq(read_more("reach = 10.0.0.1/8\n"), 0);
-    cr_expect_not_null(strstr(why, "a network such as 10.0.0.0/8"), "%s", why);
+    cr_expect_not_null(strstr(why, "10.0.0.0/8"), "%s", why);
 }

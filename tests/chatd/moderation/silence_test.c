@@ -135,7 +135,7 @@ Test(silence, administrators_are_silenced_by_operators_alone)
     expect_err(&alice, 2, 403, "DENIED");
     parley(0, "user silence alice --hours 2", "alice is silenced");
     await(&alice, 423);
-    parley(0, "user silence alice --hours 0", "alice is no longer silenced");
+    parley(0, "user silence alice --hours 0 --json", "{\"user\":\"alice\",\"hours\":0}");
     await(&alice, 0);
     parley(2, "user silence alice", "--hours");
 }

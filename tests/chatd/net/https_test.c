@@ -15,6 +15,7 @@
 
 #include "admin/certs/authority.h"
 #include "tests/lib/dir.h"
+#include "tests/lib/mentions.h"
 #include "tests/lib/ports.h"
 #include "tests/lib/ws.h"
 
@@ -68,7 +69,7 @@ static void want(const char *words, const char *command)
     char expanded[256];
     ports_expand(words, expanded, sizeof(expanded));
     run(command);
-    cr_expect(strstr(said, expanded) != NULL, "'%s' in %s: %s", expanded, command, said);
+    cr_expect(mentions(said, expanded), "'%s' in %s: %s", expanded, command, said);
 }
 
 static void settings(const char *more)
@@ -210,7 +211,7 @@ Test(https, another_certificate_counts_for_who_comes_next)
 
     settings("ended.pem\n");
     kill(chatd, SIGHUP);
-    wait_log("keeping the current certificate: .*ended.pem: this certificate expired on ");
+    wait_log("reload failed.*ended.pem: .*expired");
     want_name("second");
     cr_expect(lives(ssl));
     close_ws(ssl);
@@ -274,11 +275,11 @@ Test(https, what_is_wrong_with_it_is_told_at_the_start)
 {
     static const char *const WRONG[][2] = {
         {"nowhere.pem\n", "nowhere.pem: "},
-        {"ca.pem\n", "ca.pem: the file contains no private key"},
-        {"first.pem\ntls-key = %s/ca.key\n", "first.pem: this certificate does not match"},
-        {"ended.pem\n", "ended.pem: this certificate expired on "},
-        {"first.pem\nacme = /tmp\n", "acme requires http = HOST:80"},
-        {"first.pem\nhttp = localhost:{0}\n", "http must use a different address"},
+        {"ca.pem\n", "ca.pem: *no private key"},
+        {"first.pem\ntls-key = %s/ca.key\n", "first.pem: *not match"},
+        {"ended.pem\n", "ended.pem: *expired"},
+        {"first.pem\nacme = /tmp\n", "acme *http = HOST:80"},
+        {"first.pem\nhttp = localhost:{0}\n", "http *address*listen"},
     };
     make("ended", 3);
     for (size_t i = 0; i < ARRAY_COUNT(WRONG); i++) {

@@ -132,7 +132,7 @@ Test(transport_api, a_body_that_never_ends_is_cut)
     while (!ws_waits(&ws, 20)) /* It never pauses. */
         ask("x");
     expect("HTTP/1.1 408 ");
-    expect("the request timed out");
+    expect("timed out");
 }
 
 Test(transport_api, a_socket_that_brings_nothing_more_is_closed)

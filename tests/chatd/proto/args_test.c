@@ -7,6 +7,8 @@
 #include <signal.h>
 #include <stdio.h>
 
+#include "tests/lib/mentions.h"
+
 static struct op op;
 static struct fault fault;
 static struct args a;
@@ -49,9 +51,11 @@ static bool text_is(struct slice text, const char *expected)
     return slice_equal(text, slice_str(expected));
 }
 
-static bool refused(const char *field)
+/* names: the field, with which the message must start, and then what it expects of the field. */
+static bool refused(const char *names)
 {
-    bool named = strncmp(fault_text(&a.fault), field, strlen(field)) == 0;
+    const char *text = fault_text(&a.fault);
+    bool named = strncmp(text, names, strcspn(names, "*")) == 0 && mentions(text, names);
     return args_failed(&a) && a.fault.kind == FAULT_FIELD && named;
 }
 
@@ -79,7 +83,7 @@ Test(args, what_is_absent_or_null_reads_as_nothing)
                        "it may be copied");
     cr_expect_not(args_failed(&a));
     READ(arg_number, REQUIRED, "n", INT, "", .min = 1, .max = 9);
-    cr_expect(refused("n is missing"));
+    cr_expect(refused("n *missing"));
 }
 
 Test(args, the_first_fault_is_told_and_all_later_reads_give_nothing)
@@ -88,7 +92,7 @@ Test(args, the_first_fault_is_told_and_all_later_reads_give_nothing)
     READ(arg_text, REQUIRED, "c", CHAT, "");
     cr_expect_eq(READ(arg_text, REQUIRED, "u", USER, "").len, 0);
     cr_expect_eq(READ(arg_number, OPTIONAL, "n", INT, "", .min = 1, .max = 9, .absent = 5), 0);
-    cr_expect(refused("c must be a chat id"), "%s", fault_text(&a.fault));
+    cr_expect(refused("c *chat id"), "%s", fault_text(&a.fault));
 }
 
 #define EXPECT_REFUSED(fields, read, field)                                \
@@ -103,43 +107,41 @@ Test(args, every_kind_refuses_what_it_must)
     const char *const words[] = {"msg", "void"};
     struct slice users[2];
     struct chat_pos pos[1];
-    EXPECT_REFUSED("{\"u\":\"a\\u0000\"}", READ(arg_text, REQUIRED, "u", USER, ""),
-                   "u must be a user id");
-    EXPECT_REFUSED("{\"d\":\"\"}", READ(arg_text, REQUIRED, "d", DEVICE, ""),
-                   "d must be a device id");
+    EXPECT_REFUSED("{\"u\":\"a\\u0000\"}", READ(arg_text, REQUIRED, "u", USER, ""), "u *user id");
+    EXPECT_REFUSED("{\"d\":\"\"}", READ(arg_text, REQUIRED, "d", DEVICE, ""), "d *device id");
     EXPECT_REFUSED("{\"t\":\"abc\"}", READ(arg_text, REQUIRED, "t", STRING, "", .max = 2),
-                   "t must be a string");
+                   "t *string");
     EXPECT_REFUSED("{\"t\":\"\"}", READ(arg_text, REQUIRED, "t", STRING, "", .max = 2),
-                   "t must be a string of 1");
+                   "t *string*1 to 2");
     EXPECT_REFUSED("{\"t\":\"\\u0000\"}", READ(arg_text, OPTIONAL, "t", STRING, "", .max = 2),
                    "t must be");
     EXPECT_REFUSED("{\"n\":0}", READ(arg_number, REQUIRED, "n", INT, "", .min = 1, .max = 9),
-                   "n must be an integer from 1 to 9");
+                   "n *integer*1 to 9");
     EXPECT_REFUSED("{\"n\":10}", READ(arg_number, REQUIRED, "n", INT, "", .min = 1, .max = 9),
-                   "n must be an integer");
+                   "n *integer");
     EXPECT_REFUSED("{\"n\":1.0}", READ(arg_number, REQUIRED, "n", INT, "", .min = 1, .max = 9),
-                   "n must be an integer");
+                   "n *integer");
     EXPECT_REFUSED("{\"n\":\"1\"}",
                    READ(arg_number, OPTIONAL, "n", INT, "", .min = 1, .max = 9, .absent = 1),
-                   "n must be an integer");
-    EXPECT_REFUSED("{\"y\":1}", READ(arg_flag, REQUIRED, "y", BOOL, ""), "y must be true or false");
+                   "n *integer");
+    EXPECT_REFUSED("{\"y\":1}", READ(arg_flag, REQUIRED, "y", BOOL, ""), "y *true*false");
     EXPECT_REFUSED("{\"k\":\"x\"}", READ(arg_choice, REQUIRED, "k", CHOICE, "", CHOICES(words)),
-                   "k must be one of: msg, void");
+                   "k *msg, void");
     EXPECT_REFUSED("{\"k\":[\"msg\",7]}",
                    READ(arg_choices, OPTIONAL, "k", CHOICES, "", CHOICES(words), .absent = 0),
-                   "k must be an array");
+                   "k *array");
     EXPECT_REFUSED("{\"k\":\"msg\"}",
                    READ(arg_choices, OPTIONAL, "k", CHOICES, "", CHOICES(words), .absent = 0),
-                   "k must be an array");
+                   "k *array");
     EXPECT_REFUSED("{\"m\":[]}",
                    arg_user_list(DECLARE(REQUIRED("m", USERS, "", .max = 2)), "m", users),
-                   "m must be an array");
+                   "m *array");
     EXPECT_REFUSED("{\"m\":[\"a\",\"/\"]}",
                    arg_user_list(DECLARE(REQUIRED("m", USERS, "", .max = 2)), "m", users),
                    "m[1] must");
     EXPECT_REFUSED("{\"m\":[\"a\",\"b\",\"c\"]}",
                    arg_user_list(DECLARE(REQUIRED("m", USERS, "", .max = 2)), "m", users),
-                   "m must be an array of 1 to 2");
+                   "m *array*1 to 2");
     EXPECT_REFUSED("{\"p\":{\"c/1\":-1}}",
                    arg_positions(DECLARE(OPTIONAL("p", CUSTOM(""), "", .max = 1)), "p", pos),
                    "p must map");
@@ -149,8 +151,7 @@ Test(args, every_kind_refuses_what_it_must)
     EXPECT_REFUSED("{\"p\":{\"c/1\":1,\"c/2\":1}}",
                    arg_positions(DECLARE(OPTIONAL("p", CUSTOM(""), "", .max = 1)), "p", pos),
                    "p must be");
-    EXPECT_REFUSED("{\"b\":[]}", READ(arg_text, REQUIRED, "b", OBJECT, "", .max = 9),
-                   "b must be a JSON object");
+    EXPECT_REFUSED("{\"b\":[]}", READ(arg_text, REQUIRED, "b", OBJECT, "", .max = 9), "b *object");
 }
 
 Test(args, words_lists_and_positions_are_read)
@@ -193,7 +194,7 @@ Test(args, what_must_be_understood_is_or_is_refused)
     cr_expect_not(args_failed(&a));
     given("{\"must\":[\"n\",\"fold\"]}");
     args_must(&a, &op);
-    cr_expect(refused("fold is listed in must"), "%s", fault_text(&a.fault));
+    cr_expect(refused("fold *must"), "%s", fault_text(&a.fault));
 }
 
 Test(args, all_fields_are_validated_in_order_except_those_on_demand)
@@ -202,7 +203,7 @@ Test(args, all_fields_are_validated_in_order_except_those_on_demand)
     a = args_of(&op, FIELDS(OPTIONAL("a", BOOL, "", .on_demand = true), OPTIONAL("c", CHAT, ""),
                             OPTIONAL("b", BOOL, "")));
     args_validate(&a);
-    cr_expect(refused("c must be a chat id"), "%s", fault_text(&a.fault));
+    cr_expect(refused("c *chat id"), "%s", fault_text(&a.fault));
 }
 
 /* So no operation can have a field that the reference lacks. */

@@ -142,7 +142,8 @@ Test(frame, a_zero_byte_is_refused)
 {
     static const char line[] = "{\"i\":7,\"send\":{\"b\":{\"x\":1\0}}}";
     cr_assert_eq(op_parse((struct slice){line, sizeof(line) - 1}, known, NULL, &op, &fault), -1);
-    cr_expect_str_eq(fault_text(&fault), "invalid JSON: it contains a NUL byte");
+    cr_expect_eq(fault.kind, FAULT_FRAME);
+    cr_expect_not_null(strstr(fault_text(&fault), "NUL"));
     cr_expect_eq(op.id.i, 7);
 }
 
@@ -191,9 +192,12 @@ Test(frame, answers_are_text_of_their_request)
                "\"retry\":true,\"after_ms\":800,\"used\":false,\"n\":7}}"));
     fault = (struct fault){.kind = FAULT_GONE};
     reply_err(&out, none, &fault, slice_str(""));
-    cr_expect(
-        out_is("{\"err\":{\"code\":409,\"t\":\"GONE\",\"msg\":\"the message has been deleted\","
-               "\"retry\":false}}"));
+    char expected[FAULT_MSG_BYTES + 100];
+    snprintf(expected, sizeof(expected),
+             "{\"err\":{\"code\":409,\"t\":\"GONE\",\"msg\":\"%s\",\"retry\":false}}",
+             fault_text(&fault));
+    cr_expect_str_not_empty(fault_text(&fault));
+    cr_expect(out_is(expected));
 }
 
 Test(frame, what_is_written_is_valid_whatever_bytes_were_given)

@@ -100,7 +100,7 @@ Test(http, a_script_sends_reads_and_is_told_what_is_wrong)
 
     cr_expect_eq(ask(1, "POST /v1/nothing", "{}"), 405);
     cr_expect_eq(ask(1, "GET /v1/send?c=d/alice/bob", ""), 405);
-    cr_expect_str_eq(text("msg"), "send requires POST");
+    cr_expect_not_null(strstr(text("msg"), "POST"));
     cr_expect_str_eq(allowed, "POST");
     cr_expect_eq(ask(1, "POST /v1/open", "{\"c\":\"d/alice/bob\"}"), 405);
     cr_expect_eq(ask(1, "POST /v1/pres.set", "{\"active\":true}"), 405, "nobody is there to look");

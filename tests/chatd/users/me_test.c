@@ -117,11 +117,11 @@ Test(me, an_operator_appoints_and_dismisses_administrators)
     expect_rank("alice", "");
     say(&alice, "{\"i\":2,\"inbox\":{}}"); /* Its user's list is there: what comes next is news. */
     expect_ok(&alice, 2);
-    expect_parley(0, "user role alice admin", "alice is now an administrator");
+    expect_parley(0, "user role alice admin --json", "{\"user\":\"alice\",\"rank\":\"admin\"}");
     json_decref(hear(&alice, "me"));
     expect_rank("alice", "admin");
     expect_rank("bob", "");
-    expect_parley(0, "user role alice member", "alice is now a regular member");
+    expect_parley(0, "user role alice member", "member");
     expect_rank("alice", "");
     expect_parley(0, "user role alcie admin", "never logged in");
     expect_parley(2, "user role alice owner", "admin, member or guest");

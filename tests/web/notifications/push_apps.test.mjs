@@ -38,8 +38,8 @@ test('a front-end does not start with half of the settings, or a wrong key', LIM
         run(program('chatd'), [...site.frontOptions(2), ...options, '--check']);
     const rsa = await site.file('rsa.p8', fcm.account.private_key);
     await check(...apns.options, ...fcm.options);
-    await assert.rejects(check(...apns.options.slice(0, 4)), /apns-topic must be set together/);
-    await assert.rejects(check(...fcm.options.slice(2)), /fcm-account must be set together/);
+    await assert.rejects(check(...apns.options.slice(0, 4)), /apns-key.*apns-topic/);
+    await assert.rejects(check(...fcm.options.slice(2)), /fcm .*fcm-account/);
     await assert.rejects(check('--apns', 'http://127.0.0.2'), /https:/);
     await assert.rejects(check('--apns-key', `TEAM:KEY:${rsa}`), /P-256/);
     await assert.rejects(check('--fcm-account', rsa), /JSON key/);

@@ -1,0 +1,21 @@
+/* tests/lib/mentions.h -- checks that a message names its cause, whatever its wording. */
+#ifndef TESTS_LIB_MENTIONS_H_
+#define TESTS_LIB_MENTIONS_H_
+
+#include <stdbool.h>
+#include <string.h>
+
+/* Whether text contains the parts of names, in order. A '*' separates the parts, as in
+ * "node1.pem: *expired*2028-02-16"; every other character is literal. */
+static inline bool mentions(const char *text, const char *names)
+{
+    for (;;) {
+        size_t len = strcspn(names, "*");
+        text = memmem(text, strlen(text), names, len);
+        if (text == NULL || names[len] == '\0') return text != NULL;
+        text += len;
+        names += len + 1;
+    }
+}
+
+#endif /* TESTS_LIB_MENTIONS_H_ */
