@@ -1,12 +1,14 @@
-/* build.mjs FOLDER [--dev] -- writes the web client as browsers load it: one script and one style sheet for
- * the first view, what is loaded when it is wanted, and what keeps all of it without a network.
+/* build.mjs FOLDER [--dev | --no-compress] -- writes the web client as browsers load it: one script and
+ * one style sheet for the first view, what is loaded when it is wanted, and what keeps all of it
+ * without a network.
  *
  * The names of built files hold a hash of what is in them. Beside each stand the same bytes packed,
  * for front-ends to send. FOLDER.d tells ninja which files were read. Old files of FOLDER go last,
  * so that a page always finds its own.
  *
  * --dev is for watch.mjs: it skips compression, and the service worker leaves the page to the
- * network, so that a single reload shows a change. */
+ * network, so that a single reload shows a change. --no-compress skips only compression, which takes
+ * most of the time. */
 import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -25,6 +27,7 @@ const BASE32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
 const folder = path.resolve(process.argv[2]);
 const dev = process.argv[3] === '--dev';
+const compress = !dev && process.argv[3] !== '--no-compress';
 process.chdir(fileURLToPath(new URL('.', import.meta.url)));
 const read = new Set();
 const written = new Set();
@@ -197,7 +200,7 @@ await bundle({
 });
 await write('manifest.webmanifest', await source('manifest.webmanifest'));
 await writeIcons();
-if (!dev) await Promise.all([...written].map(pack));
+if (compress) await Promise.all([...written].map(pack));
 for (const name of await readdir(folder)) {
     if (!written.has(name)) await rm(path.join(folder, name));
 }

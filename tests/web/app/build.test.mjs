@@ -88,8 +88,8 @@ test('emoji are there by their short names, and by words of the language', async
 });
 
 test('building again writes the same names, and leaves nothing of another version', async () => {
-    const names = await readdir(folder);
+    const names = (await readdir(folder)).filter((name) => !/\.(br|gz)$/.test(name));
     await writeFile(path.join(folder, 'main-OLDOLDOL.js'), '');
-    await promisify(execFile)(process.execPath, [BUILD, folder]);
+    await promisify(execFile)(process.execPath, [BUILD, folder, '--no-compress']);
     assert.deepEqual(await readdir(folder), names);
 });

@@ -34,7 +34,8 @@ async function buildNext(folder) {
     await symlink(path.join(SOURCES, 'node_modules'), path.join(sources, 'node_modules'));
     await appendFile(path.join(sources, 'main.js'), "document.documentElement.id = 'next';\n");
     await appendFile(path.join(sources, 'app/boot.css'), '#next { color: red; }\n');
-    await promisify(execFile)(process.execPath, [path.join(sources, 'build.mjs'), folder]);
+    const build = [path.join(sources, 'build.mjs'), folder, '--no-compress'];
+    await promisify(execFile)(process.execPath, build);
 }
 
 async function startFront(port, folder) {
