@@ -115,11 +115,9 @@ add_test(NAME tidy COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tidy)
 set_tests_properties(tidy PROPERTIES TIMEOUT 600)
 add_test(NAME lint COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint ${CMAKE_BINARY_DIR})
 set_tests_properties(lint PROPERTIES TIMEOUT 900)
-add_test(NAME python_lint_test
-  COMMAND flake8 --jobs 1 --max-line-length 120 --extend-ignore E131,E203
-    --extend-exclude node_modules admin chatd jepsen log raft tests tests/layers tests/lint
-  WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-foreach(name tidy lint python_lint_test)
+add_test(NAME python_lint_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/style/check python)
+add_test(NAME shell_lint_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/style/check shell)
+foreach(name tidy lint python_lint_test shell_lint_test)
   parley_needs(${name})
 endforeach()
 

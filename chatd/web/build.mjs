@@ -32,6 +32,7 @@ process.chdir(fileURLToPath(new URL('.', import.meta.url)));
 const read = new Set();
 const written = new Set();
 
+/** @param {string} name */
 const source = (name) => readFile(name, 'utf8').finally(() => read.add(name));
 
 /** @param {string} name @param {string | Uint8Array} body */
@@ -48,9 +49,9 @@ async function bundle(options) {
         bundle: true,
         minify: true,
         charset: 'utf8',
-        metafile: true,
         logLevel: 'warning',
         ...options,
+        metafile: true,
     });
     for (const name of Object.keys(metafile.inputs))
         if (!/^(<define|modules):/.test(name)) read.add(name); // Those are not files.
@@ -85,6 +86,7 @@ function hashed(name, body) {
 /** @returns {Promise<Record<string, string>>} addresses, by language */
 async function writeEmoji() {
     const { LANGUAGES } = await import('./i18n/i18n.js');
+    /** @type {Record<string, string>} */
     const files = {};
     for (const [code, groups] of await emojiOf(Object.keys(LANGUAGES), source)) {
         const body = JSON.stringify(groups);
@@ -97,6 +99,7 @@ async function writeEmoji() {
 /**
  * Returns the name of the page that the service worker keeps: it has all files at hand, and needs
  * no app/boot.js.
+ * @param {Record<string, string>} names
  */
 async function writePages(names) {
     let page = await source('page.html');
@@ -114,6 +117,7 @@ async function writePages(names) {
 async function writeIcons() {
     const icon = await source('icon.svg');
     const { background_color: background } = JSON.parse(await source('manifest.webmanifest'));
+    /** @param {string} svg @param {number} width @param {{background?: string}} [more] */
     const draw = (svg, width, more) =>
         new Resvg(svg, { fitTo: { mode: 'width', value: width }, ...more }).render().asPng();
     await write('icon.svg', icon);
@@ -123,7 +127,7 @@ async function writeIcons() {
     await write('icon-mask.png', draw(inside, 512, { background }));
 }
 
-/** Maps are for engineers, who can wait; pictures are packed already. */
+/** Maps are for engineers, who can wait; pictures are packed already. @param {string} name */
 async function pack(name) {
     if (/\.(map|png)$/.test(name)) return;
     const body = await readFile(path.join(folder, name));
@@ -136,6 +140,7 @@ async function pack(name) {
 /**
  * Catalogues, and what a group's call or an upload needs, share no code with the page: else its script would come
  * in two parts.
+ * @type {import('esbuild').Plugin}
  */
 const apart = {
     name: 'apart',
@@ -143,6 +148,7 @@ const apart = {
         const filter = /^\.\/([a-z]{2}|meeting_view|\w+_uploader)\.js$/;
         onResolve({ filter }, async ({ path: from, resolveDir }) => {
             const entryNames = resolveDir.endsWith('i18n') ? 'lang_[name]-[hash]' : '[name]-[hash]';
+            /** @type {import('esbuild').BuildOptions} */
             const options = { entryNames, format: 'esm', target: TARGET };
             const names = await bundle({ entryPoints: [path.join(resolveDir, from)], ...options });
             return { path: `./${Object.values(names)[0]}`, external: true };
@@ -150,9 +156,10 @@ const apart = {
     },
 };
 
+/** @type {Promise<Record<string, string>> | undefined} */
 let emojiFiles; // They are written once, for all bundles.
 
-/* Where the emoji are. */
+/** Where the emoji are. @type {import('esbuild').Plugin} */
 const emoji = {
     name: 'emoji',
     setup({ onLoad }) {
@@ -177,7 +184,7 @@ const names = await bundle({
 // Emoji are kept once they were wanted.
 const kept = [...written].filter((name) => !/\.(map|json)$/.test(name)).sort();
 await writeModules(names, write, (options) =>
-    bundle({ ...options, plugins: [...options.plugins, apart, emoji], target: TARGET }),
+    bundle({ ...options, plugins: [...(options.plugins ?? []), apart, emoji], target: TARGET }),
 );
 await bundle({
     entryPoints: ['app/boot.js'],
@@ -205,6 +212,7 @@ for (const name of await readdir(folder)) {
     if (!written.has(name)) await rm(path.join(folder, name));
 }
 
+/** @param {string} name */
 const escaped = (name) => path.resolve(name).replaceAll(' ', '\\ ');
 const target = escaped(path.join(folder, 'index.html'));
 await writeFile(`${folder}.d`, `${target}: ${[...read].map(escaped).join(' ')}\n`);

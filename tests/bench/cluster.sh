@@ -1,10 +1,11 @@
 # tests/bench/cluster.sh -- to be sourced: three nodes and two front-ends of one build, on loopback.
+# shellcheck shell=bash
 #
 # `parley dev` is not used: it encrypts between the nodes and builds a search index, which earlier
 # builds do not. The folder looks like one of its own, so that `parley bench --dir` finds the processes.
 source "$(dirname "${BASH_SOURCE[0]}")/../admin/steps.sh"
 take_port
-data= pids=()
+data='' pids=()
 
 cluster_start() { # BUILD, FOLDER TO MAKE ITS OWN IN
     local i nodes=127.0.0.1:$((port + 1)),127.0.0.1:$((port + 2)),127.0.0.1:$((port + 3))
@@ -32,6 +33,6 @@ cluster_start() { # BUILD, FOLDER TO MAKE ITS OWN IN
 cluster_stop() {
     ((${#pids[@]} == 0)) || { kill -9 "${pids[@]}" && wait "${pids[@]}"; } 2>/dev/null
     rm -rf "$data"
-    data= pids=()
+    data='' pids=()
 }
 trap 'cluster_stop; rm -rf "$work"' EXIT

@@ -126,7 +126,7 @@ list(REMOVE_ITEM quick ${waiting} ${computing} ${early} ${exhaustive})
 list(JOIN quick " " quick)
 string(APPEND script "set_tests_properties(${quick} docs_current_test
   tidy lint python_lint_test web_format_test web_layers_test web_lint_test web_types_test
-  PROPERTIES LABELS quick)\n")
+  shell_lint_test PROPERTIES LABELS quick)\n")
 
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/order.cmake "${script}")
 set_directory_properties(PROPERTIES TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/order.cmake)
