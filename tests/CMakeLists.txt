@@ -68,16 +68,9 @@ function(parley_skipped name)
   parley_needs(${name})
 endfunction()
 
-# libFuzzer is guided by stack depth too, so a run repeats exactly only if the stack starts at the same
-# address. Some containers do not allow turning off address randomization.
-set(SAME_ADDRESSES env -i PATH=/usr/bin:/bin)
-execute_process(COMMAND setarch -R true RESULT_VARIABLE refused OUTPUT_QUIET ERROR_QUIET)
-if(NOT refused)
-  list(APPEND SAME_ADDRESSES setarch -R)
-endif()
-
-# parley_fuzz(NAME LIBRARY RUNS FILE...): one libFuzzer target (clang only). It tries RUNS inputs from
-# a fixed seed, which should take about a second; tests/soak runs it longer.
+# parley_fuzz(NAME LIBRARY RUNS FILE...): one libFuzzer target (clang only). It replays the seed inputs
+# of tests/fuzz, then mutates them for RUNS runs from a fixed random seed, which should take about a
+# second; tests/soak runs it longer.
 set(FUZZ_OPTIONS "-rss_limit_mb=1024 -timeout=10 -print_final_stats=0 -verbosity=0")
 function(parley_fuzz name library runs)
   if(CMAKE_C_COMPILER_ID MATCHES Clang AND SANITIZE MATCHES address)
@@ -87,15 +80,16 @@ function(parley_fuzz name library runs)
     separate_arguments(FUZZ_OPTIONS)
     # Compared values include addresses, so mutations that use them would differ from run to run.
     add_test(NAME ${name}
-      COMMAND ${SAME_ADDRESSES} ./${name} -seed=1 -runs=${runs} -use_cmp=0 ${FUZZ_OPTIONS}
+      COMMAND ${name} -seed=1 -runs=${runs} -use_cmp=0 ${FUZZ_OPTIONS}
+        -seed_inputs=@fuzz/${name}/seeds -dict=fuzz/${name}/dictionary
       WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
     set_property(GLOBAL APPEND PROPERTY PARLEY_FUZZ_TARGETS ${name})
     set_tests_properties(${name} PROPERTIES TIMEOUT 300)
-    parley_needs(${name} ${name})
+    parley_needs(${name} ${name} fuzz_seeds)
   endif()
 endfunction()
 
-foreach(folder lib log raft chatd admin jepsen web model fairness robustness compat docs soak)
+foreach(folder lib log raft chatd admin jepsen web model fairness robustness compat docs fuzz soak)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()

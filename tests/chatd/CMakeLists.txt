@@ -42,7 +42,7 @@ parley_fuzz(chat_frame_fuzz parley_chat 15000
   proto/value_same.c)
 parley_test(http_head_test parley_chat
   net/http_head_test.c)
-parley_fuzz(http_head_fuzz parley_chat 100000
+parley_fuzz(http_head_fuzz parley_chat 60000
   net/http_head_fuzz.c)
 parley_test(transport_test parley_chat
   net/tls_proxy.c
@@ -165,7 +165,7 @@ parley_test(passkey_test parley_chat
   accounts/passkey_test.c
   lib/people.c)
 target_link_libraries(passkey_test PRIVATE PkgConfig::CRYPTO)
-parley_fuzz(passkey_fuzz parley_chat 20000
+parley_fuzz(passkey_fuzz parley_chat 12000
   accounts/passkey_fuzz.c)
 parley_test(signin_test parley_chat
   lib/browser.c
@@ -199,7 +199,7 @@ parley_test(preview_test parley_chat
   lib/people.c
   previews/preview_test.c
   lib/receiver.c)
-parley_fuzz(page_fuzz parley_chat 15000
+parley_fuzz(page_fuzz parley_chat 9000
   previews/page_fuzz.c)
 parley_test(trace_test parley_chat
   lib/people.c
@@ -260,7 +260,7 @@ parley_test(rights_test parley_chat
   rpc/rights_test.c)
 parley_test(slack_test parley_chat
   bots/slack_test.c)
-parley_fuzz(slack_fuzz parley_chat 30000
+parley_fuzz(slack_fuzz parley_chat 12000
   bots/slack_fuzz.c)
 parley_test(words_test parley_chat
   proto/words_test.c)

@@ -16,7 +16,7 @@ parley_test(txn_test parley_log
   txn_test.c)
 parley_test(entry_test parley_log
   entry_test.c)
-parley_fuzz(txn_fuzz parley_log 150000
+parley_fuzz(txn_fuzz parley_log 120000
   txn_fuzz.c)
 parley_test(env_uv_test parley_log
   env_uv_test.c)

@@ -4,6 +4,7 @@
  */
 #include <stdlib.h>
 
+#include "log/base/bytes.h"
 #include "log/base/pack.h"
 #include "log/store/backup.h"
 #include "log/store/manifest.h"
@@ -93,7 +94,7 @@ static void try_manifest(struct slice bytes)
     struct manifest manifest;
     struct buf whole = {0}, again = {0};
     if (manifest_decode(bytes, &manifest) == 0) manifest_free(&manifest);
-    buf_put(&whole, "parlyman\1\0\0\0", 12);
+    buf_put(&whole, "parlyman", 8);
     buf_put(&whole, bytes.data, bytes.len);
     uint64_t sum = hash64(buf_bytes(&whole));
     buf_u64(&whole, sum);
@@ -112,7 +113,7 @@ static void try_backup(struct slice bytes)
     struct backup backup;
     struct backup_rows rows;
     struct buf whole = {0}, again = {0};
-    buf_put(&whole, "parlback\1\0\0\0", 12);
+    buf_put(&whole, "parlback", 8);
     buf_put(&whole, bytes.data, bytes.len);
     uint64_t sum = hash64(buf_bytes(&whole));
     buf_u64(&whole, sum);
@@ -143,6 +144,26 @@ static void try_stream(struct slice bytes)
     run_stream_free(&stream);
 }
 
+/* Mutations never produce a valid checksum, so this builds an intact run around the bytes: they are
+ * its one block of rows and its footer. */
+static void try_framed(struct slice bytes)
+{
+    enum { ID = 1 };
+    const struct run_place rows = {ID, RUN_HEAD_BYTES, RUN_BLOCK_ROWS};
+    struct buf run = {0}, content = {0};
+    run_head_put(buf_grow(&run, RUN_HEAD_BYTES), ID);
+    run_frame_put(&run, rows, bytes, true);
+    CHECK(run_frame_get(slice_from(buf_bytes(&run), rows.offset), rows, bytes.len, &content) == 0);
+    CHECK(slice_equal(buf_bytes(&content), bytes));
+    struct run_link footer = {.offset = run.len};
+    run_frame_put(&run, (struct run_place){ID, footer.offset, RUN_BLOCK_FOOTER}, bytes, false);
+    footer.frame_bytes = run.len - footer.offset;
+    run_tail_put(buf_grow(&run, RUN_TAIL_BYTES), ID, &footer);
+    try_stream(buf_bytes(&run));
+    buf_free(&run);
+    buf_free(&content);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     if (size == 0) return 0;
@@ -171,6 +192,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
             break;
         case 7:
             try_stream(bytes);
+            if (bytes.len > 0) try_framed(bytes);
             break;
         case 8:
             ROUND(bytes, item_view, item_decode, item_encode);

@@ -45,7 +45,7 @@ parley_test(identity_test parley_raft
   identity_test.c)
 parley_test(wire_test parley_raft
   wire_test.c)
-parley_fuzz(wire_fuzz parley_raft 150000
+parley_fuzz(wire_fuzz parley_raft 100000
   wire_fuzz.c)
 # Fake partitions in place of raft's: named before the library, so that they are the ones linked.
 foreach(name client_test client_chaos_test client_form_test client_noise_test serve_test tails_test)
@@ -63,7 +63,7 @@ parley_test(gate_safety_test parley_sim_raft
 parley_test(gate_live_test parley_sim_raft
   gate_live_test.c
   gate_rig.c)
-parley_fuzz(gate_fuzz parley_raft 150000
+parley_fuzz(gate_fuzz parley_raft 100000
   gate_fuzz.c)
 parley_test(grid_test parley_sim_grid
   grid_test.c
@@ -97,7 +97,7 @@ target_link_libraries(confirm_test PRIVATE parley_raft)
 parley_test(links_test parley_sim
   links_test.c)
 target_link_libraries(links_test PRIVATE parley_raft)
-parley_fuzz(links_fuzz parley_raft 150000
+parley_fuzz(links_fuzz parley_raft 100000
   links_fuzz.c)
 parley_test(cluster_test parley_raft
   cluster_test.c)

@@ -104,6 +104,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     host.confirm = confirm_create(env, PARTS, &confirm_host);
     host.install = install_create(env, PARTS, NULL, &install_host);
     confirm_ask(host.confirm, 0);
+    install_fetch(host.install, 0, 258, 1);
     world_run_for(world, 1000);
     struct slice rest = {data + 2, bytes - 2};
     if (data[0] % 4 == 0) (void)!confirm_receive(host.confirm, 258, true, rest);

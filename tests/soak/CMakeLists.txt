@@ -73,5 +73,6 @@ set_tests_properties(web_losses_soak PROPERTIES FIXTURES_REQUIRED web_browser)
 
 get_property(fuzz_targets GLOBAL PROPERTY PARLEY_FUZZ_TARGETS)
 foreach(name IN LISTS fuzz_targets)
-  soak(${name} "./${name} -seed=$seed -max_total_time=30 ${FUZZ_OPTIONS}" ${name})
+  soak(${name} "./${name} -seed=$seed -max_total_time=30 ${FUZZ_OPTIONS} \
+    -seed_inputs=@fuzz/${name}/seeds -dict=fuzz/${name}/dictionary" ${name} fuzz_seeds)
 endforeach()

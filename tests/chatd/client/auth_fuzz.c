@@ -43,7 +43,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     struct slice device = slice_str("phone");
     CHECK(auth_verify(auth, (struct slice){data, bytes}, device, 0, &claims, &why) == ERR_PERM);
 
-    size_t at = bytes > 0 && data[0] < bytes ? data[0] : 0;
+    /* If there are several lines, the first one is the header. */
+    const uint8_t *newline = memchr(data, '\n', bytes);
+    size_t at = newline == NULL ? 0 : (size_t)(newline - data);
     if (at == 0)
         buf_put(&token, "eyJhbGciOiJIUzI1NiJ9", 20); /* {"alg":"HS256"} */
     else

@@ -1,7 +1,9 @@
 /* tests/chatd/sso/oidc_fuzz.c -- any bytes as a token, which strangers may send, or as what a
- * provider says of its keys: no crash, and nothing is believed. */
+ * provider says of its keys: no crash, no token is accepted, and claims are accepted only with our
+ * issuer and nonce. */
 #include <stdlib.h>
 
+#include "chatd/proto/json.h"
 #include "chatd/sso/oidc_claims.h"
 #include "chatd/sso/oidc_keys.h"
 
@@ -24,7 +26,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     const char *why;
     bool unknown;
     CHECK(oidc_keys_verify(keys, (struct slice){data, bytes}, &unknown, &why) == NULL);
-    CHECK(oidc_claims_judge(any, &expected, &person, reason) != OIDC_IN);
+    if (oidc_claims_judge(any, &expected, &person, reason) == OIDC_IN) {
+        CHECK(json_is_text(json_object_get(any, "iss"), expected.issuer));
+        CHECK(json_is_text(json_object_get(any, "nonce"), expected.nonce));
+        CHECK(person.subject[0] != '\0');
+    }
     oidc_claims_profile(any, "admins", "guests", &person);
     oidc_keys_free(others);
     oidc_keys_free(keys);
