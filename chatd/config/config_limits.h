@@ -1,4 +1,4 @@
-/* chatd/config/config_limits.h -- the settings that limit what one user may take: admin/docs/limits.md.
+/* chatd/config/config_limits.h -- the settings for rate limits and quotas (admin/docs/limits.md).
  *
  * In each of them but memory, 0 means no limit. Thread: any, once they are read. */
 #ifndef CHATD_CONFIG_CONFIG_LIMITS_H_

@@ -124,7 +124,7 @@ set(exhaustive check_search_test check_test follower_test gate_live_test grid_ke
 get_property(quick GLOBAL PROPERTY PARLEY_UNIT_TESTS)
 list(REMOVE_ITEM quick ${waiting} ${computing} ${early} ${exhaustive})
 list(JOIN quick " " quick)
-string(APPEND script "set_tests_properties(${quick} docs_current_test
+string(APPEND script "set_tests_properties(${quick} docs_current_test docs_links_test
   tidy lint python_lint_test web_format_test web_layers_test web_lint_test web_types_test
   shell_lint_test PROPERTIES LABELS quick)\n")
 
