@@ -1,5 +1,7 @@
 /* admin/backup/verify.c -- parley backup verify: read everything that a restore would read. It
  * contacts the cluster only with --record. */
+#include "admin/backup/verify.h"
+
 #include "admin/backup/chain.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/verified.h"
@@ -71,20 +73,34 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
         date_text(revocations_ms, revoked));
 }
 
-static int run(struct cli *cli)
+static int verify_folder(struct cli *cli, const struct verify_options *options, const char *name,
+                         struct backup *backup)
 {
-    const struct verify_options *options = cli->options;
     struct backup_folder folder = {0};
-    struct backup backup = {0};
     struct revocations revocations = {0};
     int rv = options->record ? cli_connect(cli) : cli_start_loop(cli);
-    if (rv == 0) rv = folder_find(&options->folder, cli->link, cli->words[0], &folder);
-    if (rv == 0) rv = folder_backup(&folder, options->until_ms, false, &backup);
-    if (rv == 0) rv = revocations_load(&folder, &backup, &revocations);
-    if (rv == 0) rv = verify(&folder, &backup, revocations.time_ms, options->record);
+    if (rv == 0) rv = folder_find(&options->folder, cli->link, name, &folder);
+    if (rv == 0) rv = folder_backup(&folder, options->until_ms, false, backup);
+    if (rv == 0) rv = revocations_load(&folder, backup, &revocations);
+    if (rv == 0) rv = verify(&folder, backup, revocations.time_ms, options->record);
     revocations_free(&revocations);
-    backup_free(&backup);
     folder_close(&folder);
+    return rv;
+}
+
+int backup_verify(struct cli *cli, const struct folder_options *options, const char *name,
+                  struct backup *out)
+{
+    int rv = verify_folder(cli, &(struct verify_options){.folder = *options}, name, out);
+    cli_disconnect(cli);
+    return rv;
+}
+
+static int run(struct cli *cli)
+{
+    struct backup backup = {0};
+    int rv = verify_folder(cli, cli->options, cli->words[0], &backup);
+    backup_free(&backup);
     return rv;
 }
 

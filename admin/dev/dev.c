@@ -21,6 +21,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "admin/backup/restore.h"
+#include "admin/backup/verify.h"
 #include "admin/cli/cli.h"
 #include "admin/cli/installed.h"
 #include "admin/cli/survey.h"
@@ -31,6 +33,7 @@
 #include "admin/users/invite.h"
 #include "chatd/client/auth.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 enum {
     ARGS_MAX = 44 + 10 * CLI_FRONTS_MAX, /* Each chatd is told of all. */
@@ -45,6 +48,8 @@ struct dev_options {
     uint64_t nodes, fronts, partitions; /* 0: not given. */
     bool detach, stop, fresh, https, no_search;
     const char *host, *web, *origin;
+    const char *restore;          /* The backup to start from, */
+    struct folder_options backup; /* and how to read it. */
 };
 
 static int set_nodes(void *field, const char *value, const char **why)
@@ -66,6 +71,9 @@ static const struct command_option OPTIONS[] = {
     {"stop", NULL, "Stop the cluster in DIR", OPTION_FLAG(dev_options, stop)},
     {"fresh", NULL, "Delete the data first, but keep the settings files",
      OPTION_FLAG(dev_options, fresh)},
+    {"restore", "FOLDER", "Build the cluster from the latest backup in FOLDER",
+     OPTION_NONEMPTY(dev_options, restore)},
+    {OPTION_GROUP(dev_options, backup, FOLDER_OPTIONS)},
     {"tls", NULL, "Serve HTTPS, with a certificate from a newly created authority",
      OPTION_FLAG(dev_options, https)},
     {"host", "NAME", "Accept users from other machines, at the host name or address NAME",
@@ -93,6 +101,7 @@ struct dev {
     const struct dev_options *options;
     const char *dir;
     bool trial; /* dir is a scratch folder, and the daemons only check their configuration. */
+    uint64_t partitions_count; /* Of a new cluster. */
     struct cli_cluster cluster;
     char bin[CLI_PATH_BYTES]; /* Where parley, logd and chatd are. */
     char web[CLI_PATH_BYTES + 32];
@@ -302,7 +311,7 @@ static int folder_open(struct dev *dev)
         .port = cli->port == 0 ? CLI_PORT_DEFAULT : cli->port,
         .nodes_count = options->nodes == 0 ? 3 : options->nodes,
         .fronts_count = options->fronts == 0 ? 2 : options->fronts,
-        .partitions_count = options->partitions == 0 ? PARTITIONS_DEFAULT : options->partitions,
+        .partitions_count = dev->partitions_count,
     };
     if (mkdir(cli->dir, 0755) != 0 && errno != EEXIST)
         return cli_fail(EXIT_USAGE, "%s: %s", cli->dir, strerror(errno));
@@ -440,12 +449,23 @@ static int wait_nodes(const struct dev *dev, struct cli_link *link)
     return 0;
 }
 
+static int restore_nodes(const struct dev *dev)
+{
+    const struct restore_options options = {.folder = dev->options->backup, .revocations = ""};
+    struct restoring restoring;
+    int rv = restore_open(dev->cli, &options, &restoring);
+    if (rv != 0) return rv;
+    rv = restore_plan_backup(&restoring, dev->options->restore);
+    if (rv == 0) rv = restore_run(&restoring);
+    restore_close(&restoring);
+    return rv;
+}
+
 static int start_nodes(struct dev *dev)
 {
     struct cli_link link;
     char cluster[17];
-    unsigned partitions =
-        dev->options->partitions == 0 ? PARTITIONS_DEFAULT : (unsigned)dev->options->partitions;
+    bool restore = dev->options->restore[0] != '\0';
 
     int rv = 0;
     for (uint64_t i = 1; i <= dev->cluster.nodes_count && rv == 0; i++)
@@ -455,7 +475,9 @@ static int start_nodes(struct dev *dev)
     rv = cli_open(dev->cli, &link, false);
     if (rv != 0) return rv;
     rv = wait_nodes(dev, &link);
-    if (rv == 0) rv = form_cluster(dev->cli, &link, partitions, true, cluster);
+    if (rv == 0 && restore) rv = restore_nodes(dev);
+    if (rv == 0 && !restore)
+        rv = form_cluster(dev->cli, &link, (unsigned)dev->partitions_count, true, cluster);
     if (rv == 0) rv = form_wait_leaders(&link, some_died, dev);
     cli_close(&link);
     return rv;
@@ -713,6 +735,28 @@ static int dev_start(struct dev *dev)
     return rv;
 }
 
+/* Check that --restore can succeed, and take the number of partitions from the backup. */
+static int check_backup(struct dev *dev)
+{
+    const struct dev_options *options = dev->options;
+    struct cli_cluster old;
+    struct backup backup = {0};
+    if (!options->fresh && cli_cluster_read(dev->dir, &old) == 0)
+        return cli_fail(EXIT_USAGE,
+                        "%s already has a cluster; add --fresh to replace it with the backup, or "
+                        "use another --dir",
+                        dev->dir);
+    int rv = backup_verify(dev->cli, &options->backup, options->restore, &backup);
+    if (rv == 0 && backup.level > LEVEL_MAX)
+        rv = cli_fail(EXIT_FAILED, "%s needs a newer version of Parley", options->restore);
+    if (rv == 0 && options->partitions != 0 && options->partitions != backup.parts_count)
+        rv = cli_fail(EXIT_USAGE, "the backup has %" PRIu64 " partition%s; leave out --partitions",
+                      PLURAL(backup.parts_count));
+    dev->partitions_count = backup.parts_count;
+    backup_free(&backup);
+    return rv;
+}
+
 static int run(struct cli *cli)
 {
     const struct dev_options *options = cli->options;
@@ -730,6 +774,9 @@ static int run(struct cli *cli)
         printf("%s: %s\n", cli->dir, dev_stop(&dev) ? "stopped" : "not running");
         return EXIT_FINE;
     }
+    dev.partitions_count = options->partitions == 0 ? PARTITIONS_DEFAULT : options->partitions;
+    if (options->restore[0] != '\0') rv = check_backup(&dev); /* Ctrl-C still cancels this. */
+    if (rv != 0) return rv;
     process_signals(SIG_BLOCK, NULL); /* Ctrl-C while things start is seen when they have. */
     rv = dev_start(&dev);
     if (rv != 0 || options->detach) return rv;
@@ -742,11 +789,13 @@ const struct command COMMAND_DEV = {
     .details =
         "It starts logd and chatd on loopback, prints a link to the chat, and restarts any process "
         "that exits until you press Ctrl-C. The data is kept for the next start. The daemons read "
-        "their settings from DIR/logd.ini and DIR/chatd.ini, if those files exist.",
+        "their settings from DIR/logd.ini and DIR/chatd.ini, if those files exist. "
+        "--key and the --s3 options apply only to the backup that --restore reads.",
     .example =
         "parley dev\n"
         "parley dev --detach --nodes 1 --dir scratch\n"
-        "parley dev --stop --dir scratch",
+        "parley dev --stop --dir scratch\n"
+        "parley dev --fresh --restore ~/parley-backup",
     .shared = PLACE,
     COMMAND_OPTIONS(dev_options, OPTIONS),
     .run = run,
