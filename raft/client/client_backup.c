@@ -78,7 +78,7 @@ void client_rows_told(struct client_rows *req, int err, struct slice text)
             err = req->id != 0 ? data_take(req, &r) : ERR_TIMEOUT;
         } else {
             (void)read_u64(&r);
-            err = -(int)read_u32(&r);
+            err = (int)-read_u32(&r);
             if (!reader_done(&r) || err >= 0) err = ERR_CORRUPT;
         }
     }

@@ -294,7 +294,7 @@ static int data_receive(struct fetch *fetch, struct reader *r)
 static int refused_receive(struct fetch *fetch, struct reader *r)
 {
     uint64_t id = read_u64(r);
-    int err = -(int)read_u32(r);
+    int err = (int)-read_u32(r);
     if (!reader_done(r)) return ERR_CORRUPT;
     bool whole = fetch->base == 0 || fetch->repairs;
     if (fetch->phase == FETCH_OPENING && id == 0 && err == ERR_RESET && !whole)
