@@ -2,8 +2,8 @@
  *
  * For each workload, one account floods the front-end while a second one logs in, sends, searches and
  * downloads. The test checks refusals, memory and counted work; bench.mjs measures times.
- * The default suite runs the most demanding workloads. A soak run has all of them, for longer and on
- * three nodes. */
+ * The default suite runs one workload for each resource that the accounts share. A soak run has all
+ * of them, for longer and on three nodes. */
 import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
@@ -58,12 +58,27 @@ test('every operation and route has a workload', async () => {
     );
 });
 
-const COSTLY = ['find', 'inbox', 'pres.watch', 'hello', '/hooks/', '/v1/login'];
-const isDemanding = (name, { long, extra }) =>
-    long || extra || name.includes(':') || COSTLY.includes(name);
+const SAMPLE = [
+    'send', // The search indexer.
+    'send: to 200 connections that do not read', // Memory for pushes.
+    'hist: on 300 connections that do not read', // Memory for replies.
+    'find', // The search threads.
+    'link.get', // Outgoing requests for previews.
+    'command', // Outgoing requests to bots.
+    'chat.add', // Writes to the log store.
+    'hello', // Reads from the log store.
+    'hello: 1,500 connections', // WebSocket connections.
+    '/v1/files: downloads that are not read', // HTTP connections and download buffers.
+    '/v1/files: uploads that never end', // Upload slots.
+    '/hooks/', // A work budget that is spent through bots.
+    '/v1/login', // Password hashing for one account.
+    '/v1/login: a new name each time', // Password hashing for one address.
+    '/v1/forgot', // The email queue.
+    'chat.new: with the bystander', // The second account's own chat list.
+];
 
-for (const [name, workload] of Object.entries(WORKLOADS)) {
-    if (!SOAKING && !isDemanding(name, workload)) continue;
+for (const name of SOAKING ? Object.keys(WORKLOADS) : SAMPLE) {
+    const workload = WORKLOADS[name];
     const skip = !name.startsWith('/') && !operations.includes(subjectOf(name));
     test(name, { skip, timeout: (SECONDS + 120) * 1000 }, async (t) => {
         const seconds = Math.max(SECONDS, workload.long ? LONG_SECONDS : 0);
