@@ -44,9 +44,9 @@ export function takeClock() {
 }
 
 /* Let ms pass on the mocked clock, and everything happen that waits for it. */
-export async function pass(ms) {
-    for (let at = 0; at < ms; at += 10) {
-        mock.timers.tick(10);
+export async function pass(ms, stepMs = 10) {
+    for (let at = 0; at < ms; at += stepMs) {
+        mock.timers.tick(stepMs);
         for (let turn = 0; turn < 4; turn++) await Promise.resolve();
     }
 }

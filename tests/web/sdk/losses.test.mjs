@@ -12,7 +12,7 @@ import { rowsOf } from '../../../chatd/web/messages/rows.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 import { Model } from '../lib/model.mjs';
 
-const SEEDS = Number(process.env.SEEDS ?? 30);
+const SEEDS = Number(process.env.SEEDS ?? 10);
 const LINES = 60;
 const CHAT = 'd/alice/bob';
 

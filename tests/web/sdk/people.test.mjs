@@ -41,7 +41,7 @@ test('whoever is shown is asked for once, and again after an hour', async () => 
     await pass(100);
     assert.equal(people.name('bob'), 'BOB');
     assert.deepEqual([asked, client.told], [['bob'], 1]);
-    await pass(3_700_000);
+    await pass(3_700_000, 10_000);
     people.name('bob');
     people.name('bob');
     assert.deepEqual(asked, ['bob', 'bob']);
