@@ -19,7 +19,7 @@ import { PushService } from '../web/lib/push_service.mjs';
 import { eventually, program, run, Site } from '../web/lib/push_site.mjs';
 import { attempt, inBatches, LAST_TEXT, openLanes } from './corpus.mjs';
 import { Reader, UNSHOWABLE } from './reader.mjs';
-import { pathsOf, RAW_CONTROL, VALUES, withValue } from './values.mjs';
+import { pathsOf, RAW_CONTROL, SOAKING, VALUES, withValue } from './values.mjs';
 
 globalThis.WebSocket ??= WebSocket;
 
@@ -50,7 +50,8 @@ after(async () => {
     await service?.close();
 });
 
-/* After a failure all fields get their valid values back, so that each value is judged alone. */
+/* The default suite sends two values between reloads; neighboring lanes end with different ones.
+ * After a failure all fields get their valid values back, so that each round is judged alone. */
 test('the chat list shows each event: live, from the cache and from the server', async (t) => {
     const look = async (what) => {
         const heads = await inBatches(lanes, async (lane) => [lane.c, await lane.head()]);
@@ -62,10 +63,14 @@ test('the chat list shows each event: live, from the cache and from the server',
         await reader.expectIntact(`${what}, reloaded`);
     };
     const failures = [];
-    for (const [name, value] of Object.entries(VALUES)) {
-        await inBatches(lanes, (lane) => lane.try(value));
+    for (const left = Object.keys(VALUES); left.length > 0;) {
+        const names = left.splice(0, SOAKING ? 1 : 2);
+        await inBatches(lanes, async (lane) => {
+            const order = lanes.indexOf(lane) % 2 ? names.toReversed() : names;
+            for (const name of order) await lane.try(VALUES[name]);
+        });
         try {
-            await look(`with the value "${name}"`);
+            await look(`with the value "${names.join('" or "')}"`);
         } catch (error) {
             failures.push(error.message.slice(0, 400));
             await inBatches(lanes, (lane) => lane.try(JSON.stringify(lane.valid)));
@@ -169,7 +174,9 @@ test('the chats open from the cache when the server cannot be reached', async ()
     await reader.page.routeWebSocket('**/ws', (socket) => socket.close());
     await reader.page.goto(site.origin());
     await reader.expectCount('offline', '[data-chat]', lanes.length);
-    for (const lane of lanes) await expectChat(lane);
+    const isFirstOfForm = (lane) => lane === lanes.find(({ form }) => form === lane.form);
+    for (const lane of lanes)
+        if (SOAKING || unchecked.includes(lane) || isFirstOfForm(lane)) await expectChat(lane);
     assert.equal(await reader.page.locator('.dot.online').count(), 0);
     await reader.context.close();
 });
@@ -177,7 +184,9 @@ test('the chats open from the cache when the server cannot be reached', async ()
 test('the service worker shows the notifications that the server sent', async () => {
     const notices = service.told.map(({ notice }) => notice);
     assert.ok(notices.length >= groups.length, `only ${notices.length} were pushed`);
-    const { context, page } = await Reader.open(browser, site, 'notified');
+    const { context, page } = await Reader.open(browser, site, 'notified', {
+        serviceWorkers: 'allow',
+    });
     await page.evaluate(() => navigator.serviceWorker.ready);
     const [worker] = context.serviceWorkers();
     // A headless browser has no notifications or badges, and its pages always have the focus.
@@ -246,7 +255,9 @@ test('a message that fails to render spoils only its row, and can be reported an
     await member.say(c, 'after');
     await member.say(c, 'a reply', { th: s });
     await member.ask('send', { c, key: 'pin', k: 'pin', re: s });
-    const { page, context, errors } = await Reader.open(browser, site, 'moderator', injectFault);
+    const { page, context, errors } = await Reader.open(browser, site, 'moderator', {
+        prepare: injectFault,
+    });
     await member.say('d/member/moderator', 'faulty');
     await page.locator('.chat-preview', { hasText: UNSHOWABLE }).waitFor();
     await page.locator(`[data-chat="${c}"]`).click();

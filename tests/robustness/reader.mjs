@@ -1,7 +1,7 @@
 /* tests/robustness/reader.mjs -- the web client of the user who receives everything. */
 import assert from 'node:assert/strict';
 
-import { PATIENCE_MS, until } from '../web/lib/pages.mjs';
+import { newContext, until } from '../web/lib/pages.mjs';
 
 export const UNSHOWABLE = 'This message cannot be shown';
 
@@ -11,11 +11,9 @@ const GARBLED = /\[object \w+\]|undefined|NaN|Infinity|native code|Invalid Date/
 export class Reader {
     errors = []; // Uncaught in the page.
 
-    static async open(browser, site, user, prepare = () => {}) {
+    static async open(browser, site, user, { prepare = () => {}, ...options } = {}) {
         const reader = new Reader();
-        const viewport = { width: 1100, height: 700 };
-        reader.context = await browser.newContext({ viewport, reducedMotion: 'reduce' });
-        reader.context.setDefaultTimeout(PATIENCE_MS);
+        reader.context = await newContext(browser, options);
         await reader.context.grantPermissions(['notifications']);
         await reader.context.addInitScript(prepare);
         const page = (reader.page = await reader.context.newPage());

@@ -44,8 +44,10 @@ const RARE = {
     'empty object': '{}',
 };
 
+export const SOAKING = process.env.PARLEY_SEED !== undefined;
+
 /* Only `tests/run --soak` tries the rare values too. */
-export const VALUES = process.env.PARLEY_SEED ? { ...TYPICAL, ...RARE } : TYPICAL;
+export const VALUES = SOAKING ? { ...TYPICAL, ...RARE } : TYPICAL;
 
 /* The paths of all members and elements of a value, such as ['media', '0', 'id']. */
 export function pathsOf(value) {

@@ -88,6 +88,8 @@ foreach(file admin/roles app/https app/modules app/shell auth/account auth/join 
   get_filename_component(name ${file} NAME)
   web_test(web_${name}_test ${file} release)
 endforeach()
+web_test(web_access_soak e2e/access release)
+parley_soak(web_access_soak)
 # No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.
 foreach(file auth/oidc notifications/push notifications/push_apps notifications/push_mail
     server/permit server/waiting)

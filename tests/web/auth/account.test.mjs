@@ -104,6 +104,7 @@ test('a browser is signed out from another one, alone or with all others', async
         await zoe.keyboard.press('Escape');
     }
     await zoe.locator('.dot.online').waitFor();
+    await other.context().close();
 });
 
 /* Make an invitation in the open dialog; its link. */
@@ -134,6 +135,7 @@ test('an administrator makes a link that lets people in, until it is ended', asy
     await zoe.keyboard.press('Escape');
     const late = await pages.newcomer(link, 390);
     await late.getByText('Ask for a new link').waitFor();
+    await late.context().close();
 });
 
 /* Method: Chromium's own authenticator, which is asked as a phone is. It makes passkeys because the
@@ -177,6 +179,7 @@ test('who adds a passkey signs out without a password, and comes back by it', as
         const why = dialog.getByText('Your current password is incorrect');
         await (old === 'wrong horse' ? why : dialog.getByRole('listitem')).waitFor();
     }
+    await dora.context().close();
 });
 
 test('a link that was made in a group leads into it', async () => {
@@ -187,6 +190,7 @@ test('a link that was made in a group leads into it', async () => {
     await carol.getByText('\u201cTea\u201d').waitFor();
     await comeIn(carol, 'Carol');
     await carol.locator('.chat', { hasText: 'Tea' }).waitFor();
+    await carol.context().close();
     await zoe.keyboard.press('Escape');
 });
 
@@ -213,6 +217,7 @@ test('who forgot the password sets a new one by the link of an administrator', a
     await bob.getByText('You have been logged out').waitFor();
     await bob.goto(link);
     await bob.getByText('This link is no longer valid').waitFor();
+    for (const page of [desk, phone, bob]) await page.close();
 });
 
 /* Method: a front-end is started again with a mail server. Nobody has the other address. */

@@ -14,7 +14,7 @@ let zoe;
 before(async () => {
     pages = await Pages.open();
     link = pages.invitation;
-    zoe = await pages.newcomer(link, 390);
+    zoe = await pages.newcomer(link, 390, { serviceWorkers: 'allow' });
 });
 
 after(() => pages?.close());

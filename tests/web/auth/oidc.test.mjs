@@ -49,10 +49,10 @@ after(async () => {
 
 const companyButton = (page) => page.getByRole('button', { name: 'Use single sign-on' });
 
-/* A new browser at front-end j, whose person says to the provider who they are. */
+/* A new browser at front-end j, whose person says to the provider who they are. It starts where
+ * the button of the login page leads, which saves loading the client twice. */
 async function arrive(name, j = 1) {
-    const page = await pages.newcomer(pages.cluster.url(j), WIDTH);
-    await companyButton(page).click();
+    const page = await pages.newcomer(`${pages.cluster.url(j)}v1/oidc/login`, WIDTH);
     await logIn(page, name);
     return page;
 }

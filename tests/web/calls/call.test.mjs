@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { Cluster } from '../lib/cluster.mjs';
-import { PATIENCE_MS, startBrowser } from '../lib/pages.mjs';
+import { newContext, PATIENCE_MS, startBrowser } from '../lib/pages.mjs';
 import { CALL_FLAGS, startRelay } from '../lib/relay.mjs';
 
 let cluster;
@@ -103,8 +103,7 @@ function client([url, tok, dev, chat]) {
 }
 
 async function visit(front, user, dev) {
-    const context = await browser.newContext();
-    context.setDefaultTimeout(PATIENCE_MS);
+    const context = await newContext(browser);
     const page = await context.newPage();
     await page.goto(`${cluster.url(front)}healthz`);
     const token = (await cluster.parley('token', user)).trim();

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { makeGroup, Pages, PATIENCE_MS, say, until, writeTo } from '../lib/pages.mjs';
+import { makeGroup, newContext, Pages, say, until, writeTo } from '../lib/pages.mjs';
 import { CALL_FLAGS, startRelay } from '../lib/relay.mjs';
 
 const PLAIN = 'parley.test'; // A name of this machine that browsers do not take for it.
@@ -27,8 +27,7 @@ function byRelay() {
 }
 
 async function visit(user, viewport) {
-    const context = await pages.browser.newContext({ viewport });
-    context.setDefaultTimeout(PATIENCE_MS);
+    const context = await newContext(pages.browser, { viewport });
     await context.addInitScript(byRelay);
     const page = await pages.tab(context, user);
     await page.goto(await pages.cluster.link(1, user));
@@ -125,7 +124,7 @@ test('who declines is left alone; who did not answer finds a missed call', async
 });
 
 test('a page that gets no microphone says why', async () => {
-    const context = await pages.browser.newContext();
+    const context = await newContext(pages.browser);
     const plain = await pages.tab(context, 'bob');
     const link = await pages.cluster.link(1, 'bob');
     await plain.goto(link.replace('127.0.0.1', PLAIN));

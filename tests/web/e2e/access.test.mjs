@@ -1,18 +1,20 @@
 /* tests/web/e2e/access.test.mjs -- everybody can use every screen: by ear, by keyboard, by a thumb, with
  * weak eyes. WCAG 2.2 AA, as far as axe-core can tell, and what it cannot. */
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
-
-import axe from 'axe-core';
 
 import { SCENES, Stage } from '../lib/scenes.mjs';
 
+const AXE = await readFile(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8');
+const SOAKING = process.env.PARLEY_SEED !== undefined;
 const RULES = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
 const COMPUTER_PX = 1280;
 const PHONE_PX = 390;
 const THUMB_PX = 44;
 
 let stage;
+const windows = new Map(); // Pages, by width.
 
 before(async () => {
     stage = await Stage.open();
@@ -20,12 +22,27 @@ before(async () => {
 
 after(() => stage?.close());
 
+/* Signed-in scenes share a page, because a new one has to compile the client and axe again. */
+async function show(width, scene) {
+    if (scene.out) return stage.play(width, scene);
+    if (windows.has(width)) return stage.playIn(windows.get(width), scene);
+    windows.set(width, await stage.play(width, scene));
+    return windows.get(width);
+}
+
+/* In the page: the picker has nearly 2,000 options of one form. Two rows of each group remain. */
+function sampleEmoji() {
+    for (const option of document.querySelectorAll('.emoji-group > span:nth-of-type(n + 17)'))
+        option.remove();
+}
+
 /* What axe finds, a line each: in the dialog, if one covers the rest. */
 async function faults(page, runOnly) {
     const options = { runOnly, preload: false, resultTypes: ['violations'] };
     const look = (asked) =>
         window.axe.run(document.querySelector('dialog[open]') ?? document, asked);
-    await page.evaluate(axe.source);
+    if (!SOAKING) await page.evaluate(sampleEmoji);
+    await page.evaluate(AXE);
     const { violations } = await page.evaluate(look, options);
     return violations.flatMap(({ id, nodes }) =>
         nodes.map(({ target, failureSummary }) => `${id}: ${target} ${failureSummary}`),
@@ -34,17 +51,17 @@ async function faults(page, runOnly) {
 
 for (const scene of SCENES.filter(({ alike }) => !alike))
     test(`axe finds nothing: ${scene.name}`, async () => {
-        const page = await stage.play(COMPUTER_PX, scene);
+        const page = await show(COMPUTER_PX, scene);
         assert.deepEqual(await faults(page, RULES), []);
-        await page.context().close();
+        if (scene.out) await page.context().close();
     });
 
 const sceneOf = (wanted) => SCENES.find(({ name }) => name === wanted);
 
 test('text is as easy to read in the dark', async () => {
-    const page = await stage.play(COMPUTER_PX, sceneOf('chat'), { colorScheme: 'dark' });
+    const page = await show(COMPUTER_PX, sceneOf('chat'));
+    await page.emulateMedia({ colorScheme: 'dark' });
     assert.deepEqual(await faults(page, ['color-contrast']), []);
-    await page.context().close();
 });
 
 /* Links in a text are as high as its lines. */
@@ -57,14 +74,13 @@ const small = (elements, least) =>
 
 for (const name of ['list', 'message-tools', 'settings-profile'])
     test(`on a phone a thumb meets what it wants: ${name}`, async () => {
-        const page = await stage.play(PHONE_PX, sceneOf(name));
+        const page = await show(PHONE_PX, sceneOf(name));
         const pressed = page.locator('button, select, textarea, input:not([type=checkbox])');
         assert.deepEqual(await pressed.evaluateAll(small, THUMB_PX), []);
-        await page.context().close();
     });
 
 test('on a phone the chosen message stands above its tools, and its text can be copied', async () => {
-    const page = await stage.play(PHONE_PX, sceneOf('chat'));
+    const page = await show(PHONE_PX, sceneOf('chat'));
     const last = page.locator('.thread .msg').last();
     const tools = last.getByRole('toolbar');
     await last.locator('.text').tap();
@@ -80,19 +96,17 @@ test('on a phone the chosen message stands above its tools, and its text can be 
     await tools.getByRole('button', { name: 'Copy text' }).tap();
     await page.getByText('Copied').waitFor();
     await tools.waitFor({ state: 'hidden' });
-    await page.context().close();
 });
 
 test('a double click on Mute asks for how long, and chooses nothing', async () => {
-    const page = await stage.play(COMPUTER_PX, sceneOf('chat-menu'));
+    const page = await show(COMPUTER_PX, sceneOf('chat-menu'));
     await page.getByRole('menuitem', { name: 'Mute' }).dblclick();
     await page.getByRole('menuitem', { name: 'For 1 hour' }).click();
     await page.locator('.chat[aria-current=true]').getByTitle('Muted').waitFor();
-    await page.context().close();
 });
 
 test('a dialog gives the focus back, and a menu that led to it, too', async () => {
-    const page = await stage.play(COMPUTER_PX, sceneOf('chat'));
+    const page = await show(COMPUTER_PX, sceneOf('chat'));
     const focused = () => page.locator(':focus').getAttribute('aria-label');
     await page.getByRole('button', { name: 'Settings' }).focus();
     await page.keyboard.press('Enter');
@@ -105,11 +119,10 @@ test('a dialog gives the focus back, and a menu that led to it, too', async () =
     await page.getByRole('dialog', { name: 'Pinned messages' }).waitFor();
     await page.keyboard.press('Escape');
     assert.equal(await focused(), 'More');
-    await page.context().close();
 });
 
 test('a new message is said once, with who wrote it', async () => {
-    const page = await stage.play(COMPUTER_PX, sceneOf('chat-direct'));
+    const page = await show(COMPUTER_PX, sceneOf('chat-direct'));
     for (let time = 1; time <= 2; time++) {
         await page.evaluate(() => {
             const live = document.querySelector('.unseen[aria-live]');
@@ -121,11 +134,10 @@ test('a new message is said once, with who wrote it', async () => {
         await stage.say('ben', stage.chats.ben, 'Watered it.');
         assert.deepEqual(await page.evaluate(() => window.said), ['Ben Okafor: Watered it.']);
     }
-    await page.context().close();
 });
 
 test('where a row goes, the focus goes to the next', async () => {
-    const page = await stage.play(COMPUTER_PX, sceneOf('settings-invite'));
+    const page = await show(COMPUTER_PX, sceneOf('settings-invite'));
     const rows = page.getByRole('dialog').getByRole('listitem');
     await page.getByRole('button', { name: 'Create link' }).click();
     await rows.nth(1).waitFor();
@@ -133,7 +145,6 @@ test('where a row goes, the focus goes to the next', async () => {
     await page.keyboard.press('Enter');
     await rows.nth(1).waitFor({ state: 'detached' });
     assert.equal(await page.locator(':focus').textContent(), 'Revoke');
-    await page.context().close();
 });
 
 test('the pages had nothing to complain about', () => {

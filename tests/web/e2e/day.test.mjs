@@ -174,9 +174,13 @@ test('a front-end dies while all of them write', async () => {
 test('in the evening hundreds of messages are new; a link leads to one of them', async () => {
     const { ada, chiara, emeka } = at;
     const c = await ada.locator('.chat', { hasText: 'Launch' }).getAttribute('data-chat');
+    for (const user of ['ada', 'ben', 'dmitri']) {
+        await at[user].context().close(); // They have gone home. Chiara still watches the chat.
+        delete at[user];
+    }
     await emeka.getByRole('button', { name: 'Back to chats' }).click();
     const lines = Array.from({ length: NIGHT }, (_, n) => `Build ${n + 1} has passed.`);
-    await writeMany(pages, ada, 'dmitri', c, lines);
+    await writeMany(pages, chiara, 'dmitri', c, lines);
     await emeka.getByRole('button', { name: new RegExp(`^Launch .*${NIGHT} unread`) }).waitFor();
     await picture('evening', ['emeka']);
     await chat(emeka, 'Launch');

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { has, makeGroup, Pages, say, until, writeTo } from '../lib/pages.mjs';
+import { has, makeGroup, newContext, Pages, say, until, writeTo } from '../lib/pages.mjs';
 
 let pages;
 let alice;
@@ -53,7 +53,7 @@ test('who does not want to be disturbed says so at their name, and is told of no
 });
 
 test('who does nothing at the page for long is away, until they come back', async () => {
-    const context = await pages.browser.newContext();
+    const context = await newContext(pages.browser);
     const dave = await pages.tab(context, 'dave');
     // Not Playwright's clock: a jump of it is undone when one of the page's timers is running.
     await dave.addInitScript(() => {
@@ -163,7 +163,8 @@ test('emoji come by their names while one writes, and from a picker that keys le
     await message.hover();
     await message.getByRole('button', { name: 'React with another emoji' }).press('Enter');
     const search = alice.getByRole('combobox', { name: 'Search emoji' });
-    await alice.getByRole('option', { name: 'grinning face', exact: true }).waitFor();
+    const smileys = alice.getByRole('group', { name: 'Smileys and emotion' });
+    await smileys.getByRole('option', { name: 'grinning face', exact: true }).waitFor();
     await search.fill('jack o');
     await alice.getByRole('option', { name: 'jack-o-lantern', selected: true }).waitFor();
     await search.press('Enter');

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import net from 'node:net';
 import { after, before, test } from 'node:test';
 
-import { has, makeGroup, Pages, say, until, writeTo } from '../lib/pages.mjs';
+import { has, makeGroup, Pages, say, until, writeMany, writeTo } from '../lib/pages.mjs';
 
 let pages;
 let alice;
@@ -242,7 +242,15 @@ test('a reply goes into a thread, which is counted, told of, and read beside the
 });
 
 test('a thread is whole, though its message is further up than what is loaded', async () => {
-    for (let at = 1; at <= 50; at++) await say(alice, `move ${at}`); // More than a page.
+    const moves = Array.from({ length: 50 }, (_, at) => `move ${at + 1}`); // More than a page.
+    await writeMany(
+        pages,
+        alice,
+        'alice',
+        await chat(alice, 'Tea').getAttribute('data-chat'),
+        moves,
+    );
+    await has(alice, 'move 50');
     await alice.getByLabel('Reply', { exact: true }).fill('found it');
     await alice.keyboard.press('Enter');
     await has(bob, 'move 50');

@@ -15,6 +15,7 @@ import { PARLEY } from '../lib/cluster.mjs';
 import {
     has,
     makeGroup,
+    newContext,
     onScreen,
     Pages,
     say,
@@ -26,7 +27,7 @@ import {
 } from '../lib/pages.mjs';
 
 const TOP = new URL('../../..', import.meta.url).pathname;
-const LINES = 40; // Each; together more than one page of history.
+const LINES = 26; // Each; together more than one page of history.
 
 let pages;
 let cluster;
@@ -36,7 +37,7 @@ let bob;
 before(async () => {
     pages = await Pages.open(['--disable-features=LocalNetworkAccessChecks'], { nodes: 3 });
     ({ cluster } = pages);
-    alice = await pages.visit(1, 'alice');
+    alice = await pages.visit(1, 'alice', { serviceWorkers: 'allow' });
     bob = await pages.visit(2, 'bob');
 });
 
@@ -104,16 +105,24 @@ test('a message is reacted to, edited and deleted, and both see it', async () =>
     assert.equal(await bob.locator('.reaction').count(), 0);
 });
 
+/* Sends lines one after another. Unlike say(), it looks for the composer only once. */
+async function sayAll(page, lines) {
+    await page.locator('.thread .composer textarea').fill('');
+    for (const line of lines) {
+        await page.keyboard.insertText(line);
+        await page.keyboard.press('Enter');
+    }
+}
+
 /* Both write LINES lines at once; trouble comes when alice is half through. Then both must show
  * all there was before and every new line once, in one order, each writer's own in theirs. */
 async function writeThrough(mark, trouble) {
     const lines = (user) => Array.from({ length: LINES }, (_, at) => `${user} ${mark} ${at + 1}`);
     const before = await texts(alice);
     const write = async (page, user) => {
-        for (const [at, line] of lines(user).entries()) {
-            await say(page, line);
-            if (user === 'alice' && at === LINES / 2) await trouble();
-        }
+        await sayAll(page, lines(user).slice(0, LINES / 2));
+        if (user === 'alice') await trouble();
+        await sayAll(page, lines(user).slice(LINES / 2));
     };
     await Promise.all([write(alice, 'alice'), write(bob, 'bob')]);
     for (const [page, user] of [
@@ -167,12 +176,9 @@ test('one person writes in two tabs, one of them closed at once; every line come
     await alice.locator('.chat').first().click();
     const before = await texts(bob);
     await has(alice, before.at(-1));
-    const count = 30; // In each: with both, more than a page that is all alice's.
+    const count = 26; // In each: with both, more than a page that is all alice's.
     const lines = (name) => Array.from({ length: count }, (_, at) => `${name} tab ${at + 1}`);
-    const write = async (page, name) => {
-        for (const line of lines(name)) await say(page, line);
-    };
-    await Promise.all([write(first, 'first'), write(alice, 'second')]);
+    await Promise.all([sayAll(first, lines('first')), sayAll(alice, lines('second'))]);
     await first.close();
     const expected = [...before, ...lines('first'), ...lines('second')].sort();
     await until('bob shows every line once', async () => {
@@ -338,7 +344,7 @@ test('a group is made, members are added and leave', async () => {
 });
 
 test('who looks elsewhere is told of news by the system, once a message', async () => {
-    const context = await pages.browser.newContext();
+    const context = await newContext(pages.browser);
     await context.addInitScript(() => {
         delete window.PushManager; // The page itself tells: push.test.mjs has the other way.
         window.told = [];

@@ -21,7 +21,7 @@ let phone; // and on her phone, by a token, as people of other applications are.
 before(async () => {
     const flags = ['--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream'];
     pages = await Pages.open(flags);
-    ada = await pages.newcomer(pages.invitation, 1100);
+    ada = await pages.newcomer(pages.invitation, 1100, { serviceWorkers: 'allow' });
     await comeIn(ada, 'Ada');
     me = await ada.evaluate(async () => {
         const reply = await fetch('/v1/me.get', { method: 'POST', body: '{}' });
@@ -238,7 +238,9 @@ test('with a bucket, files go there and come from there', { skip: !Bucket.there 
         puts.push(new URL(route.request().url()).searchParams.get('partNumber'));
         return puts.length === 2 ? route.abort() : route.continue();
     });
-    await attach(ada, film);
+    const place = path.join(pages.cluster.dir, film.name); // The driver is slow to pass a buffer.
+    await writeFile(place, film.buffer);
+    await attach(ada, place);
     await say(ada, 'in parts');
     await has(phone, 'in parts');
     assert.deepEqual(puts.slice(2), [puts[1]], 'the part that was lost comes again, no other');

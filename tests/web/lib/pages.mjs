@@ -15,6 +15,8 @@ export const FLAGS = [
     '--disable-background-networking',
     '--disable-component-update',
     '--disable-sync',
+    // Pages live too briefly here for optimizing compilers and parallel collection to pay off.
+    '--js-flags=--no-maglev --no-turbofan --single-threaded-gc',
 ];
 
 /** @param {string[]} flags - more of the browser's */
@@ -25,11 +27,41 @@ export const startBrowser = (flags = []) =>
         timeout: 2 * PATIENCE_MS,
     });
 
+/* In the page: turns off the blinking caret, echo cancellation and large video frames. */
+function saveCpu() {
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync('* { caret-animation: manual }');
+    document.adoptedStyleSheets = [sheet];
+    const devices = navigator.mediaDevices;
+    if (!devices) return;
+    const open = devices.getUserMedia.bind(devices);
+    const raw = { echoCancellation: false, noiseSuppression: false, autoGainControl: false };
+    const small = { width: 160, height: 120 };
+    devices.getUserMedia = ({ audio, video }) =>
+        open({ audio: audio && raw, video: video && small });
+}
+
+/**
+ * Creates a browser profile. Without a GPU the CPU draws every frame of an animation, so animations
+ * are off. Installing the service worker costs almost as much as loading the page, so a test that
+ * wants it passes `serviceWorkers: 'allow'`.
+ * @param {import('playwright-core').Browser} browser
+ * @param {import('playwright-core').BrowserContextOptions} options
+ */
+export async function newContext(browser, options = {}) {
+    const context = await browser.newContext({
+        viewport: { width: 1100, height: 700 },
+        reducedMotion: 'reduce',
+        serviceWorkers: 'block',
+        ...options,
+    });
+    context.setDefaultTimeout(PATIENCE_MS);
+    await context.addInitScript(saveCpu);
+    return context;
+}
+
 /* Also that a browser is not signed in yet, that an invitation has ended, and what one may type. */
 const EXPECTED = /ERR_CONNECTION|WebSocket|status of 4(01|10|22)/;
-
-/* Without a GPU, every frame of an animation is drawn by the CPU. */
-const STILL = { reducedMotion: 'reduce' };
 
 export class Pages {
     /** @type {string[]} Errors of all pages. */
@@ -55,9 +87,7 @@ export class Pages {
      * @param {import('playwright-core').BrowserContextOptions} options
      */
     async visit(j, user, options = {}) {
-        const viewport = { width: 1100, height: 700 };
-        const context = await this.browser.newContext({ viewport, ...STILL, ...options });
-        context.setDefaultTimeout(PATIENCE_MS);
+        const context = await newContext(this.browser, options);
         const page = await this.tab(context, user);
         await page.goto(await this.cluster.link(j, user));
         await page.locator('.dot.online').waitFor();
@@ -65,10 +95,9 @@ export class Pages {
     }
 
     /* A new browser that opens a link. */
-    async newcomer(link, width) {
+    async newcomer(link, width, options = {}) {
         const viewport = { width, height: 700 };
-        const context = await this.browser.newContext({ viewport, ...STILL });
-        context.setDefaultTimeout(PATIENCE_MS);
+        const context = await newContext(this.browser, { viewport, ...options });
         const page = await this.tab(context, 'newcomer');
         await page.goto(link);
         return page;
@@ -116,11 +145,12 @@ export const has = (page, text) =>
 
 /* check() gives true, or what is there instead. */
 export async function until(what, check) {
-    for (const end = Date.now() + PATIENCE_MS; ;) {
+    const end = Date.now() + PATIENCE_MS;
+    for (let pauseMs = 20; ; pauseMs = Math.min(pauseMs * 1.5, 200)) {
         const found = await check();
         if (found === true) return;
         if (Date.now() > end) assert.fail(`${what}: ${JSON.stringify(found)}`);
-        await new Promise((resolve) => setTimeout(resolve, 50));
+        await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
 }
 

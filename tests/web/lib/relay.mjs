@@ -9,7 +9,7 @@ const SECRET = 'between the front-ends and the relay';
 export const CALL_FLAGS = [
     '--allow-loopback-in-peer-connection',
     '--disable-features=WebRtcHideLocalIpsWithMdns',
-    '--use-fake-device-for-media-stream',
+    '--use-fake-device-for-media-stream=fps=5', // Video is most of a call's CPU time.
     '--use-fake-ui-for-media-stream',
 ];
 

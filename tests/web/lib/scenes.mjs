@@ -1,6 +1,6 @@
 /* tests/web/lib/scenes.mjs -- every screen of the page and its states, each with the way there, in a
  * place full of talk. */
-import { comeIn, PATIENCE_MS, Pages } from './pages.mjs';
+import { comeIn, newContext, PATIENCE_MS, Pages } from './pages.mjs';
 import { fill } from './town.mjs';
 
 const NAME = 'Ada Lindqvist'; // Whoever comes in first administers: the page has everything then.
@@ -43,11 +43,10 @@ export class Stage {
      */
     async window(width, options = {}) {
         const phone = width < PHONE_PX;
-        const context = await this.pages.browser.newContext({
+        const context = await newContext(this.pages.browser, {
             viewport: { width, height: phone ? 844 : 800 },
             hasTouch: phone,
             isMobile: phone,
-            reducedMotion: 'reduce',
             locale: 'en-GB',
             storageState: this.signedIn,
             bypassCSP: true, // axe looks at the page by styles of its own.
@@ -61,7 +60,12 @@ export class Stage {
     async play(width, scene, options = {}) {
         const signedOut = scene.out ? { storageState: undefined } : {};
         const context = await this.window(width, { ...signedOut, ...options });
-        const page = await this.pages.tab(context, scene.name);
+        return this.playIn(await this.pages.tab(context, scene.name), scene);
+    }
+
+    /** Loads the client again in an open page, and shows a scene there. @param {Scene} scene */
+    async playIn(page, scene) {
+        await page.evaluate(() => history.replaceState(null, '')); // It names the open chat.
         await page.goto(scene.at?.(this) ?? this.home);
         if (!scene.out) await page.locator('.dot.online').waitFor();
         await scene.go?.(page, this);
@@ -248,7 +252,7 @@ export const SCENES = [
         name: 'emoji',
         go: inChat('harbour', async (page) => {
             await press(page.locator('.thread .composer'), 'Emoji');
-            await page.getByRole('option', { name: 'grinning face', exact: true }).waitFor();
+            await page.locator('.emoji-group [aria-label="grinning face"]').waitFor();
         }),
     },
     {
