@@ -4,6 +4,7 @@
 # `parley dev` is not used: it encrypts between the nodes and builds a search index, which earlier
 # builds do not. The folder looks like one of its own, so that `parley bench --dir` finds the processes.
 source "$(dirname "${BASH_SOURCE[0]}")/../admin/steps.sh"
+cmake -S "$top" -B "$top/build" -G Ninja -DCMAKE_BUILD_TYPE=Release >/dev/null || exit
 take_port
 data='' pids=()
 
