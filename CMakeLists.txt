@@ -6,6 +6,10 @@ if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 
+# admin/quickstart's build type compiles in little more than half the time of a release build. It has
+# no warnings, because the compiler finds different ones at each optimization level.
+set(CMAKE_C_FLAGS_QUICK "-O1 -DNDEBUG -w -pipe")
+
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS ON) # uv.h does not compile under strict c11.
@@ -50,6 +54,15 @@ if(SANITIZE)
   if(CMAKE_C_COMPILER_ID MATCHES Clang AND SANITIZE MATCHES address)
     target_compile_options(parley_flags INTERFACE -fsanitize-coverage=inline-8bit-counters,pc-table)
   endif()
+endif()
+
+# The counters are mapped to their file (%c), so that daemons that a test kills count too.
+set(PROFILES "" CACHE PATH "Directory for clang's coverage profiles; empty for no coverage")
+if(PROFILES)
+  set(profile -fprofile-instr-generate=${PROFILES}/%m%c.profraw)
+  target_compile_options(parley_flags INTERFACE
+    ${profile} -fcoverage-mapping "SHELL:-mllvm -runtime-counter-relocation")
+  target_link_options(parley_flags INTERFACE ${profile})
 endif()
 
 # Bugs that can be planted (log/base/mutant.h): in builds for tests alone.
