@@ -49,16 +49,14 @@ set_tests_properties(web_logic_test PROPERTIES FIXTURES_REQUIRED web_browser)
 add_test(NAME web_lint_test
   COMMAND ${NODE} ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/eslint/bin/eslint.js
     --cache --cache-strategy content --cache-location ${CMAKE_CURRENT_BINARY_DIR}/eslint.cache
-    --config tests/web/eslint.config.mjs chatd/js chatd/web tests
+    --config tests/web/eslint.config.mjs admin chatd tests
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 add_test(NAME web_format_test
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.bin/prettier --check
     --cache --cache-strategy content --cache-location ${CMAKE_CURRENT_BINARY_DIR}/prettier.cache
     {admin,chatd,tests}/**/*.{js,mjs,ts}
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-add_test(NAME web_types_test
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.bin/tsc --project chatd/web
-  WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+add_test(NAME web_types_test COMMAND ${CMAKE_SOURCE_DIR}/tests/style/check javascript)
 set_tests_properties(web_format_test web_lint_test web_types_test PROPERTIES
   FIXTURES_REQUIRED web_browser)
 foreach(name web_browser_driver web_format_test web_lint_test)
@@ -67,6 +65,7 @@ endforeach()
 foreach(name translations_test web_layers_test web_logic_test web_types_test)
   parley_needs(${name} web) # That target installs the packages that the client imports.
 endforeach()
+parley_needs(web_types_test pack_packages)
 
 # web_test(NAME FILE PROGRAMS): run FILE.test.mjs against the `release` or `sanitized` programs.
 function(web_test name file programs)
