@@ -13,7 +13,6 @@ import { foldOf } from './fold.js';
 
 /** @import { Client } from '../client.js' */
 /** @import { Member, WireEvent } from '../base/types.js' */
-/** @import { IDBPDatabase } from 'idb' */
 
 const FORM = 1; // Of the records; those of another one are dropped.
 const LIST_MAX = 2000;
@@ -145,7 +144,7 @@ export class Cache {
 
     /**
      * Drop the oldest chats, and those that the user left.
-     * @param {IDBPDatabase} db
+     * @param {import('idb').IDBPDatabase} db
      * @param {Client} client
      */
     async makeRoom(db, { inbox, inboxLoaded, conversations }) {
