@@ -67,6 +67,8 @@ export class Message {
     /** @param {Parley} parley @param {ChatEvent} event */
     constructor(parley, event) {
         this.parley = parley;
+        // The client holds the token, so it must not appear when a program logs the message.
+        Object.defineProperty(this, 'parley', { enumerable: false });
         this.event = event;
         this.c = event.c;
         this.s = event.s;

@@ -6,8 +6,9 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, mock, test } from 'node:test';
+import { inspect } from 'node:util';
 
-import { Parley } from '../../../chatd/js/parley.js';
+import { Message, Parley } from '../../../chatd/js/parley.js';
 import { file } from '../../../chatd/js/storage/file.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 
@@ -241,4 +242,13 @@ test('a file remembers what was set, but for a line that was cut off', () => {
         ],
     );
     rmSync(folder, { recursive: true });
+});
+
+test('a message can be logged without revealing the token', () => {
+    const parley = new Parley('http://one', 'secret-token');
+    const message = new Message(parley, event(1));
+    assert.doesNotMatch(inspect(message), /secret-token/);
+    assert.deepEqual(JSON.parse(JSON.stringify(message)).event, event(1));
+    assert.equal(message.parley, parley);
+    parley.close();
 });
