@@ -185,7 +185,7 @@ static const char *check_claims(const struct auth *auth, const json_t *claims, s
 int auth_verify(const struct auth *auth, struct slice token, struct slice device, int64_t now_ms,
                 struct auth_claims *claims, const char **why)
 {
-    static const char MALFORMED[] = "the token is not a JWT";
+    static const char MALFORMED[] = "the token is neither a JWT nor a bot token (bot:...)";
     struct jwt_parts jwt;
     const struct key *signer = NULL;
     *why = MALFORMED;
