@@ -39,7 +39,8 @@ static const struct row ROWS[] = {
     ROW("limited_total", "counter", limited,
         "Requests rejected by the rate limit of a user, chat or IP address."),
     ROW("throttled_total", "counter", throttled,
-        "Times that a request waited for its user's work budget or share of a pool."),
+        "Times that a request was delayed because its user had used up their CPU budget or their "
+        "share of a resource pool."),
     ROW("evicted_total", "counter", evicted, "Connections closed to stay within `memory`."),
     ROW("frames_total", "counter", frames, "Frames received."),
     ROW("sends_total", "counter", sends, "Messages sent by clients."),
@@ -162,11 +163,14 @@ static void times_write(const struct page *page)
     ops_histogram(page->text, "chatd_request_seconds",
                   "Time from a request to its response, excluding requests answered immediately.",
                   &requests);
-    ops_histogram(page->text, "chatd_event_seconds",
-                  "Time from an event's commit until this front-end passed it to its connections.",
-                  &events);
-    ops_histogram(page->text, "chatd_notice_seconds",
-                  "Time from a message until a push provider accepted its notification.", &notices);
+    ops_histogram(
+        page->text, "chatd_event_seconds",
+        "Time from an event's commit until this front-end passed the event to client connections.",
+        &events);
+    ops_histogram(
+        page->text, "chatd_notice_seconds",
+        "Time from when a message was sent until a push provider accepted its notification.",
+        &notices);
 }
 
 static void index_write(struct lookers *index, struct buf *text)

@@ -39,7 +39,8 @@ struct backup_options {
 static const struct command_option OPTIONS[] = {
     {"rate", "MIB", "Limit the transfer rate to MIB mebibytes per second",
      OPTION_NUMBER(backup_options, rate_mib, 1, 1000000, "MiB per second", RATE_MIB)},
-    {"quick", NULL, "Check only the sizes of earlier files, instead of reading them",
+    {"quick", NULL,
+     "Check only the sizes of the files from earlier backups, instead of reading them",
      OPTION_FLAG(backup_options, quick)},
     {OPTION_GROUP(backup_options, folder, FOLDER_OPTIONS)},
     {0},
@@ -241,8 +242,9 @@ static int chains_check(struct backing *backing)
         return 0;
     }
     for (unsigned i = 0; i < backup->parts_count && rv == 0; i++) {
-        rv = chain_trim(&backing->reader, (part_t)i, &backup->parts[i],
-                        "copying its data again; earlier backups that need it cannot be restored");
+        rv = chain_trim(
+            &backing->reader, (part_t)i, &backup->parts[i],
+            "copying its data again; earlier backups that need this file cannot be restored");
         if (rv == 0)
             rv = chain_extend(&backing->reader, (part_t)i, backup->number + 1, UINT64_MAX,
                               &backup->parts[i]);

@@ -18,12 +18,16 @@ struct recover_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"backup", "FOLDER", "Take partitions from this backup where no DIR has a newer replica",
+    {"backup", "FOLDER",
+     "Also read the backup in FOLDER, and use it for each partition that has no newer replica in "
+     "the data directories",
      OPTION_NONEMPTY(recover_options, backup)},
     {"revocations", "FOLDER",
-     "Apply the revocations in FOLDER; 'none' skips them (default: those in --backup)",
+     "Reapply the deletions and revoked access recorded in the backup folder FOLDER; 'none' skips "
+     "this (default: those in --backup)",
      OPTION_NONEMPTY(recover_options, restore.revocations)},
-    {"salvage", NULL, "Skip damaged sources, and start partitions without a source empty",
+    {"salvage", NULL,
+     "Skip damaged replicas and backups; a partition with no readable copy starts empty",
      OPTION_FLAG(recover_options, restore.salvage)},
     {OPTION_GROUP(recover_options, restore.folder, FOLDER_OPTIONS)},
     {0},
@@ -210,10 +214,9 @@ const struct command COMMAND_CLUSTER_RECOVER = {
     .arguments_max = NODES_MAX,
     .summary = "Build a new cluster from the surviving data directories after a majority is lost",
     .details =
-        "Stop the surviving nodes and move their data directories aside. Then start logd on an "
-        "empty "
-        "folder on every new node, and list them all in --nodes. Writes that reached only the lost "
-        "nodes cannot be recovered.",
+        "Stop the surviving nodes and move their data directories aside. Then start logd with an "
+        "empty data directory on every new node, and list all the new nodes in --nodes. Writes "
+        "that reached only the lost nodes cannot be recovered.",
     .example =
         "parley cluster recover /var/lib/parley.old --nodes "
         "10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",

@@ -468,7 +468,8 @@ static const struct command_option OPTIONS[] = {
      "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
      OPTION_DATE(restore_options, until_ms)},
     {"revocations", "FOLDER",
-     "Apply the revocations in a newer FOLDER; 'none' skips them, so deleted data comes back",
+     "Reapply the deletions and revoked access recorded in a newer backup folder; with 'none', "
+     "deleted data comes back",
      OPTION_NONEMPTY(restore_options, revocations)},
     {"salvage", NULL,
      "Restore whatever is readable; damaged partitions may be out of date or empty",
@@ -493,9 +494,9 @@ const struct command COMMAND_RESTORE = {
     .arguments = "FOLDER",
     .summary = "Build a new cluster from a backup",
     .details =
-        "Start logd on an empty folder on every node, and list them all in --nodes. Messages "
-        "deleted after the backup stay deleted, and access revoked after it stays revoked. If the "
-        "command is interrupted, run it again.",
+        "Start logd with an empty data directory on every node, and list all the nodes in --nodes. "
+        "Messages deleted after the backup stay deleted, and access revoked after it stays "
+        "revoked. If the command is interrupted, run it again.",
     .example =
         "parley restore /var/backups/parley --nodes 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",
     .shared = CLI_NODES,

@@ -11,7 +11,7 @@ int verified_record(struct cli_link *link, const struct backup *backup)
     if (backup->cluster != client_cluster(link->client))
         return cli_fail(EXIT_FAILED,
                         "the backup is intact, but it belongs to another cluster, %016" PRIx64
-                        ": it was not recorded",
+                        ": the check was not recorded",
                         backup->cluster);
     int err = db_get(link->task, slice_str(CLUSTER_STREAM), slice_str(CLUSTER_BACKUP), &old);
     int64_t old_ms = old.value.len == sizeof(time) ? (int64_t)get_u64(old.value.data) : 0;
@@ -23,6 +23,6 @@ int verified_record(struct cli_link *link, const struct backup *backup)
     if (err == 0) err = sync_commit(txn);
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED,
-                    "backup %" PRIu64 " is intact, but the cluster did not record that: %s",
+                    "backup %" PRIu64 " is intact, but the cluster did not record the check: %s",
                     backup->number, err_text(err));
 }

@@ -17,7 +17,9 @@ static const struct command_option OPTIONS[] = {
     {"until", "DATE",
      "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
      OPTION_DATE(verify_options, until_ms)},
-    {"record", NULL, "Record a successful check in the cluster, for the backup metric and alert",
+    {"record", NULL,
+     "If the backup is intact, record that in the cluster, which updates the backup metric and "
+     "alert",
      OPTION_FLAG(verify_options, record)},
     {OPTION_GROUP(verify_options, folder, FOLDER_OPTIONS)},
     {0},

@@ -42,7 +42,9 @@ static const struct command_option OPTIONS[] = {
      OPTION_DIR(age_options, dir)},
     {"records", "N", "Write N transactions: messages, edits, erasures and read receipts",
      OPTION_NUMBER(age_options, records, 1, 10000000000, "records", 100000000)},
-    {"batch", "N", "Put N messages in each transaction; above 1, write nothing but messages",
+    {"batch", "N",
+     "Put N messages in each transaction; if N is more than 1, write no edits, erasures or read "
+     "receipts",
      OPTION_NUMBER(age_options, batch, 1, BATCH_MAX, "messages", 1)},
     {"chats", "N", "Spread the messages over N chats",
      OPTION_NUMBER(age_options, chats, 1, 1000000, "streams", 1000000)},
@@ -525,7 +527,9 @@ static int run(struct cli *cli)
     char dir[CLI_PATH_BYTES];
     if (2 * options->size * options->batch > TXN_BYTES_MAX / 2 ||
         2 * options->size > PAYLOAD_BYTES_MAX)
-        return cli_fail(EXIT_USAGE, "--size: at most %d bytes, and %d for all messages of a batch",
+        return cli_fail(EXIT_USAGE,
+                        "--size: a message can have at most %d bytes, and all messages of a batch "
+                        "together at most %d",
                         PAYLOAD_BYTES_MAX / 2, TXN_BYTES_MAX / 4);
     int rv = cli_absolute(options->dir, dir);
     if (rv == 0) rv = cli_start_loop(cli);
@@ -553,8 +557,8 @@ const struct command COMMAND_BENCH_AGE = {
     .name = "bench age",
     .summary = "Fill a store with years of messages in minutes, and measure it as it grows",
     .details =
-        "It runs one node inside this process, and deletes the data at the end. Ctrl-C ends the "
-        "load early.",
+        "The benchmark runs one node inside this process, and deletes the data at the end. Ctrl-C "
+        "ends the load early.",
     .example = "parley bench age --records 10000000 --chats 100000",
     .shared = CLI_JSON,
     COMMAND_OPTIONS(age_options, OPTIONS),

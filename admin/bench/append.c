@@ -178,7 +178,9 @@ static const struct command_option OPTIONS[] = {
     {"inflight", "K", "Keep K appends in flight", BENCH_INFLIGHT(64)},
     {"size", "BYTES", "Append records of BYTES bytes", BENCH_SIZE(256)},
     {"seconds", "S", "Run for S seconds", BENCH_SECONDS(10)},
-    {"streams", "N", "Spread the appends over N streams, at least K", BENCH_STREAMS(1024)},
+    {"streams", "N",
+     "Spread the appends over N streams, which must be at least as many as --inflight",
+     BENCH_STREAMS(1024)},
     {0},
 };
 
@@ -186,7 +188,8 @@ const struct command COMMAND_BENCH_APPEND = {
     .name = "bench append",
     .summary = "Measure durable appends to the log store",
     .details =
-        "It reads every stream back afterwards, and fails if an acknowledged record is missing.",
+        "The benchmark reads every stream back afterwards, and fails if an acknowledged record is "
+        "missing.",
     .example = "parley bench append --dir data --inflight 1024",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bench_options, OPTIONS),

@@ -193,8 +193,8 @@ const struct command COMMAND_BENCH_CHAT = {
     .name = "bench chat",
     .summary = "Measure the latency of direct messages over WebSockets",
     .details =
-        "Messages are sent at a fixed rate, however slow the cluster is. It fails unless each one "
-        "is delivered once and in order.",
+        "Messages are sent at a fixed rate, however slow the cluster is. The benchmark fails "
+        "unless each message is delivered once and in order.",
     .example = "parley bench chat --dir data --rate 5000",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bench_options, OPTIONS),

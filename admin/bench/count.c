@@ -212,8 +212,8 @@ const struct command COMMAND_BENCH_COUNT = {
     .name = "bench count",
     .summary = "Count the instructions, system calls and allocations of each operation",
     .details =
-        "It runs a whole cluster in one process under valgrind, so the counts do not depend on how "
-        "busy the machine is.",
+        "The benchmark runs a whole cluster in one process under valgrind, so the counts do not "
+        "depend on how busy the machine is.",
     .example = "parley bench count --dir profiles",
     .shared = CLI_JSON,
     COMMAND_OPTIONS(count_options, OPTIONS),

@@ -212,7 +212,7 @@ static const struct command_option OPTIONS[] = {
 const struct command COMMAND_BENCH_FAILOVER = {
     .name = "bench failover",
     .summary = "Measure how long writes pause when a leader is killed",
-    .details = "It needs a `parley dev` cluster, and restarts the nodes that it kills.",
+    .details = "The benchmark needs a `parley dev` cluster, and restarts the nodes that it kills.",
     .example = "parley bench failover --dir data",
     .shared = BENCH_DEV_CLUSTER,
     COMMAND_OPTIONS(bench_options, OPTIONS),

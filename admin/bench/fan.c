@@ -299,7 +299,8 @@ static int run(struct cli *cli)
 
 static const struct command_option OPTIONS[] = {
     {"users", "U", "Connect U users, who all follow one group", BENCH_USERS(1000)},
-    {"seconds", "S", "Run each of the four passes for S seconds", BENCH_SECONDS(10)},
+    {"seconds", "S", "Run each of the benchmark's four measurements for S seconds",
+     BENCH_SECONDS(10)},
     {"size", "BYTES", "Write messages of BYTES bytes", BENCH_SIZE(100)},
     {BENCH_FRONTS},
     {0},
@@ -310,8 +311,8 @@ const struct command COMMAND_BENCH_FAN = {
     .alias = "bench fan",
     .summary = "Measure how fast a group's messages reach all its members",
     .details =
-        "It sends one message at a time, then eight, and compares both with writing the same bytes "
-        "to raw sockets.",
+        "The benchmark sends one message at a time, then eight at a time, and compares both "
+        "results with writing the same bytes to raw sockets.",
     .example = "parley bench fanout --dir data --users 2000",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bench_options, OPTIONS),

@@ -202,7 +202,9 @@ static const struct command_option OPTIONS[] = {
     {"inflight", "K", "Keep K chunks of each file in flight", BENCH_INFLIGHT(16)},
     {"size", "BYTES", "Write chunks of BYTES bytes", BENCH_SIZE(60 * 1024)},
     {"rate", "N", "Send N messages a second", BENCH_RATE(1000)},
-    {"seconds", "S", "Run for S seconds without files, then with them", BENCH_SECONDS(10)},
+    {"seconds", "S",
+     "Send messages for S seconds, then for another S seconds while also storing files",
+     BENCH_SECONDS(10)},
     {0},
 };
 

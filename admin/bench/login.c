@@ -318,7 +318,7 @@ static int run(struct cli *cli)
 }
 
 static const struct command_option LOGIN_OPTIONS[] = {
-    {"users", "U", "Log in U users, each in 20 groups of 20", BENCH_USERS(1000)},
+    {"users", "U", "Log in U users, each of whom is in 20 groups of 20 members", BENCH_USERS(1000)},
     {"inflight", "K", "Log in K users at once", BENCH_INFLIGHT(COMING_DEFAULT)},
     {BENCH_FRONTS},
     {0},
@@ -334,7 +334,7 @@ const struct command COMMAND_BENCH_LOGIN = {
 };
 
 static const struct command_option BACK_OPTIONS[] = {
-    {"users", "U", "Log in U users, each in 20 groups of 20", BENCH_USERS(1000)},
+    {"users", "U", "Log in U users, each of whom is in 20 groups of 20 members", BENCH_USERS(1000)},
     {"rounds", "N", "Kill a front-end N times", BENCH_ROUNDS(2)},
     {0},
 };
@@ -344,8 +344,8 @@ const struct command COMMAND_BENCH_BACK = {
     .alias = "bench back",
     .summary = "Measure how soon users reconnect after a front-end is killed",
     .details =
-        "It needs a `parley dev` cluster with at least two front-ends, and restarts the ones "
-        "that it kills.",
+        "The benchmark needs a `parley dev` cluster with at least two front-ends, and restarts the "
+        "ones that it kills.",
     .example = "parley bench reconnect --dir data",
     .shared = BENCH_DEV_CLUSTER,
     COMMAND_OPTIONS(bench_options, BACK_OPTIONS),

@@ -269,7 +269,7 @@ static int run(struct cli *cli)
 }
 
 static const struct command_option OPTIONS[] = {
-    {"records", "N", "Write N messages, in chats of 1000",
+    {"records", "N", "Write N messages, 1000 in each chat",
      OPTION_NUMBER(bench_options, records, 1, 10000000000, "records", 1000000)},
     {"inflight", "K", "Keep K transactions of 100 messages in flight", BENCH_INFLIGHT(64)},
     {0},

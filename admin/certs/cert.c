@@ -113,14 +113,17 @@ static int set_node(void *field, const char *value, const char **why)
 }
 
 static const struct command_option CERT_OPTIONS[] = {
-    {"role", "ROLE", "Grant the role node, front-end, operator or viewer (read-only)",
+    {"role", "ROLE", "Set the certificate's role: node, front-end, operator or viewer (read-only)",
      OPTION_CUSTOM(cert_options, role, set_role)},
     {"node", "NUMBER", "Set the node number, for --role node",
      OPTION_CUSTOM(cert_options, node, set_node)},
     {"host", "NAME,...",
-     "Issue an HTTPS certificate for these names or addresses, instead of a role",
+     "Issue an HTTPS certificate for these names or addresses, instead of a cluster certificate "
+     "with a role",
      OPTION_TEXT(cert_options, host)},
-    {"dir", "DIR", "Read ca.pem and ca.key from DIR, and write there (default: the current folder)",
+    {"dir", "DIR",
+     "Read ca.pem and ca.key from DIR, and write the new certificate there (default: the current "
+     "folder)",
      OPTION_DIR(cert_options, dir)},
     {"days", "N", "Make the certificate valid for N days",
      OPTION_NUMBER(cert_options, days, 1, 36500, "days", CERTIFICATE_DAYS)},

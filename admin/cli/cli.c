@@ -53,7 +53,7 @@ int cli_set_port(void *arg, const char *value, const char **why)
 int cli_set_nodes(void *arg, const char *value, const char **why)
 {
     struct cli *cli = arg;
-    *why = "the option was given twice; list all nodes in one, separated by commas";
+    *why = "the option was given twice; give it once, with all nodes separated by commas";
     if (cli->nodes_count > 0) return -1;
     return option_addresses(value, cli->nodes, NODES_MAX, &cli->nodes_count, why);
 }

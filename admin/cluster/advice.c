@@ -129,9 +129,9 @@ const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES])
     snprintf(
         out, ADVICE_BYTES,
         "%u of %" PRIu64
-        " partition%s %s no majority. If you can, bring %s back with the original "
-        "data, and nothing will be lost. If that data is gone for good, stop logd on %s, move "
-        "each data directory aside, start logd on an empty folder on every node, and run `parley "
+        " partition%s %s no majority. If you can, bring %s back with the original data, and "
+        "nothing will be lost. If that data is gone for good, stop logd on %s, move each data "
+        "directory aside, start logd with an empty data directory on every node, and run `parley "
         "cluster recover OLD-FOLDER... --nodes %s` (use the new addresses if they change)%s",
         count, PLURAL(survey->map.parts_count), count == 1 ? "has" : "have",
         numbers_text(survey, false, lost), numbers_text(survey, true, left),

@@ -136,10 +136,9 @@ static void silent_words(const struct said *said, char out[HEALTH_TEXT_BYTES])
         snprintf(out, HEALTH_TEXT_BYTES, "down: it belongs to another cluster, %016llx",
                  (unsigned long long)said->cluster);
     else if (said->err == ERR_FOREIGN)
-        snprintf(
-            out, HEALTH_TEXT_BYTES,
-            "down: its data directory belongs to another cluster; start it on the right folder, "
-            "or on an empty one");
+        snprintf(out, HEALTH_TEXT_BYTES,
+                 "down: its data directory belongs to another cluster; start logd with the right "
+                 "directory, or with an empty one");
     else if (said->err != 0 && survey_connected(said->survey, number))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "down: %s, but other nodes can reach it. Open its client port in the firewall, "
@@ -272,11 +271,11 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
         snprintf(out, HEALTH_TEXT_BYTES,
                  "its address differs from the cluster map: run `parley cluster move`");
     else if (survey_number(said->tree, "copy_awaits") != 0)
-        snprintf(
-            out, HEALTH_TEXT_BYTES,
-            "its data directory is a copy, so it is waiting for node %llu: start that node, or, if "
-            "the copy is up to date, stop logd, delete `peers` in the folder and start logd again",
-            (unsigned long long)survey_number(said->tree, "copy_awaits"));
+        snprintf(out, HEALTH_TEXT_BYTES,
+                 "its data directory is a copy, so it is waiting for node %llu: start that node, "
+                 "or, if the copy is up to date, stop logd, delete `peers` in that directory and "
+                 "start logd again",
+                 (unsigned long long)survey_number(said->tree, "copy_awaits"));
     else if (node_missed(said) != 0 && is_behind(said))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "has outdated addresses for other nodes: run `parley cluster move`");

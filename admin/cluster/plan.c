@@ -74,7 +74,7 @@ static void zones_print(const struct resize_plan *plan)
                                           : "");
     else
         printf("%u of %" PRIu64
-               " partition%s would be unavailable if one zone failed, because it holds at "
+               " partition%s would be unavailable if one zone failed, because that zone holds at "
                "least half of their replicas\n",
                exposed_count, PLURAL(plan->spread.parts_count));
 }

@@ -139,9 +139,9 @@ const struct command COMMAND_CLUSTER_REPLACE = {
     .arguments = "NODE",
     .summary = "Rebuild a node that lost its disk",
     .details =
-        "Start logd with the same node number on an empty folder first. The command waits until "
-        "the node has copied its data and is a voter in every partition. If it is interrupted, run "
-        "it again.",
+        "First start logd with the same node number and an empty data directory. The command waits "
+        "until the node has copied its data and is a voter in every partition. If the command is "
+        "interrupted, run it again.",
     .example = "parley cluster replace 2",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(replace_options, OPTIONS),

@@ -206,9 +206,9 @@ const struct command COMMAND_CLUSTER_ADD = {
     .arguments_max = NODES_MAX - 1,
     .summary = "Add nodes to the cluster",
     .details =
-        "Start logd on an empty folder on each new machine, and pass their client addresses. The "
-        "cluster stays available while partitions are copied. If the command is interrupted, run "
-        "it again.",
+        "Start logd with an empty data directory on each new machine, and pass their client "
+        "addresses. The cluster stays available while partitions are copied. If the command is "
+        "interrupted, run it again.",
     .example = "parley cluster add 10.0.0.4:7001 10.0.0.5:7001 --dry-run",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(resize_options, OPTIONS),

@@ -59,8 +59,8 @@ const struct command COMMAND_CHAT_EXPORT = {
     .arguments = "CHAT|all FOLDER",
     .summary = "Export chats and their files to a new folder",
     .details =
-        "The folder has the events as JSON Lines, and as web pages: open its "
-        "index.html. " CHAT_ARGUMENT_HELP,
+        "The folder contains the events both as JSON Lines and as web pages; open index.html to "
+        "read them. " CHAT_ARGUMENT_HELP,
     .example = "parley chat export all ./export --since 2026-01-01",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(chat_export_options, OPTIONS),

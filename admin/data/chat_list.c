@@ -20,7 +20,7 @@ static const struct command_option OPTIONS[] = {
      OPTION_NONEMPTY(chat_list_options, who), .alias = "who"},
     {"limit", "N", "List at most N chats",
      OPTION_NUMBER(chat_list_options, limit, 1, 100000, "chats", 1000)},
-    {"after", "CHAT", "Continue after CHAT, the last one of the previous list",
+    {"after", "CHAT", "Show the next page: CHAT is the last chat that the previous command listed",
      OPTION_TEXT(chat_list_options, after)},
     {0},
 };
@@ -111,7 +111,7 @@ const struct command COMMAND_CHAT_LIST = {
     .name = "chat list",
     .arguments = "[WORDS]",
     .summary = "List chats, or search their titles",
-    .details = "A chat matches if each of WORDS starts a word of its title.",
+    .details = "A chat matches if each word that you give is the beginning of a word in its title.",
     .example = "parley chat list 'release plan' --user ana",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(chat_list_options, OPTIONS),

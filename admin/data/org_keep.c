@@ -77,9 +77,10 @@ static int print_rules(struct cli_link *link)
             int err = read_rule(link, (part_t)part, &RULES[i], part == 0 ? &ms[i] : &other);
             if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
             if (part > 0 && other != ms[i])
-                return cli_fail(EXIT_FAILED,
-                                "the retention of %s was set for only some of them; set it again",
-                                RULES[i].name);
+                return cli_fail(
+                    EXIT_FAILED,
+                    "the retention of %s was set for only some of those chats; set it again",
+                    RULES[i].name);
         }
     }
     output_json(json_pack("{s:o, s:o}", "groups_ms", json_of_uint(ms[0]), "direct_ms",
@@ -116,8 +117,8 @@ const struct command COMMAND_ORG_KEEP = {
     .arguments = "[groups|direct]",
     .summary = "Show or set the default retention of chats",
     .details =
-        "Without an argument, it applies to both groups and direct chats. `parley retention` "
-        "overrides the default for one chat.",
+        "Without an argument, the command applies to both groups and direct chats. `parley "
+        "retention` overrides the default for one chat.",
     .example = "parley org retention direct --days 365",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(org_keep_options, OPTIONS),

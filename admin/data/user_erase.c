@@ -68,8 +68,8 @@ const struct command COMMAND_USER_ERASE = {
     .arguments = "USER",
     .summary = "Permanently erase a user's messages, files and account",
     .details =
-        "The data leaves the disks of running nodes within 24 hours. Existing backups and exports "
-        "keep it. If the command is interrupted, run it again.",
+        "The data is removed from the disks of running nodes within 24 hours. Existing backups and "
+        "exports keep it. If the command is interrupted, run it again.",
     .example = "parley user erase ana@example.org",
     .shared = CLI_CLUSTER,
     .run = run,

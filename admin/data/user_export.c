@@ -109,7 +109,9 @@ const struct command COMMAND_USER_EXPORT = {
     .name = "user export",
     .arguments = "USER FOLDER",
     .summary = "Export a user's account data, messages and files to a new folder",
-    .details = "The folder has JSON, and web pages: open its index.html. It contains no secrets.",
+    .details =
+        "The folder contains the data both as JSON and as web pages; open index.html to read it. "
+        "The export contains no secrets.",
     .example = "parley user export ana@example.org ./ana",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(in_bucket_options, IN_BUCKET_OPTIONS),

@@ -91,7 +91,8 @@ static const struct command_option OPTIONS[] = {
 static const struct command_option PLACE[] = {
     {"dir", "DIR", "Keep data, logs and process ids in DIR (default: data)", OPTION_DIR(cli, dir)},
     {"port", "P",
-     "Put node i on port P+i (peers P+100+i), and front-end j on P+1000+j (default: 7000)",
+     "Set the base port: node i uses P+i for clients and P+100+i for peers, and front-end j uses "
+     "P+1000+j (default: 7000)",
      .set = cli_set_port},
     {0},
 };
@@ -787,9 +788,9 @@ const struct command COMMAND_DEV = {
     .name = "dev",
     .summary = "Run a complete cluster on this machine",
     .details =
-        "It starts logd and chatd on loopback, prints a link to the chat, and restarts any process "
-        "that exits until you press Ctrl-C. The data is kept for the next start. The daemons read "
-        "their settings from DIR/logd.ini and DIR/chatd.ini, if those files exist. "
+        "The command starts logd and chatd on loopback, prints a link to the chat, and restarts "
+        "any process that exits until you press Ctrl-C. The data is kept for the next start. The "
+        "daemons read their settings from DIR/logd.ini and DIR/chatd.ini, if those files exist. "
         "--key and the --s3 options apply only to the backup that --restore reads.",
     .example =
         "parley dev\n"

@@ -79,13 +79,14 @@ int accounts_match(struct import *import, bool unconfirmed)
                         import->count.people_new + import->count.people_known);
     }
     if (refused_count == 0) return 0;
-    return cli_fail(
-        EXIT_FAILED,
-        "nothing was imported: %" PRIu64
-        " account%s %s an unconfirmed email address that appears in the archive: %.*s%s. If they "
-        "really own those addresses, use --unconfirmed to give them the matching users' chats",
-        PLURAL(refused_count), refused_count == 1 ? "has" : "have", (int)refused->len,
-        (const char *)refused->data, refused_count > UNCONFIRMED_SHOWN_MAX ? " ..." : "");
+    return cli_fail(EXIT_FAILED,
+                    "nothing was imported: %" PRIu64
+                    " account%s %s an unconfirmed email address that appears in the archive: "
+                    "%.*s%s. If those accounts really own the addresses, use --unconfirmed to give "
+                    "them the chats of the matching users in the archive",
+                    PLURAL(refused_count), refused_count == 1 ? "has" : "have", (int)refused->len,
+                    (const char *)refused->data,
+                    refused_count > UNCONFIRMED_SHOWN_MAX ? " ..." : "");
 }
 
 /* ---- new accounts ---- */

@@ -273,9 +273,9 @@ const struct command COMMAND_LOG_SEARCH = {
     .arguments = "DIR TEXT ...",
     .summary = "Search the files of stopped nodes and search indexes for text",
     .details =
-        "Use it to confirm that erased messages are gone from the disks. It ignores the case of "
-        "ASCII letters, and also looks inside compressed data. The exit code is 1 if there is a "
-        "match or a file cannot be searched.",
+        "Use this command to confirm that erased messages are gone from the disks. It ignores the "
+        "case of ASCII letters, and also looks inside compressed data. The exit code is 1 if there "
+        "is a match or a file cannot be searched.",
     .example = "parley log search /var/lib/parley 'my old address'",
     .shared = CLI_JSON,
     .run = run,

@@ -23,9 +23,12 @@ struct audit_options {
 static const struct command_option OPTIONS[] = {
     {"since", "DATE", "Start at this time, in UTC (default: 30 days ago)",
      OPTION_DATE(audit_options, since_ms)},
-    {"user", "USER", "Show only actions by or on this user, operator or chat id",
+    {"user", "USER",
+     "Show only actions that this user or operator performed, or that affected this user or chat "
+     "id",
      OPTION_NONEMPTY(audit_options, who), .alias = "who"},
-    {"action", "ACTION", "Show only one action, such as user.role, or one family, such as user",
+    {"action", "ACTION",
+     "Show only one action, such as user.role, or all actions with one prefix, such as user",
      OPTION_TEXT(audit_options, what), .alias = "what"},
     {0},
 };

@@ -8,7 +8,8 @@
 #include "chatd/db/directory.h"
 #include "chatd/proto/ids.h"
 
-#define USER_ARGUMENT_HELP "USER is an id, a login name or a display name; u/ID means only that id."
+#define USER_ARGUMENT_HELP \
+    "USER is an id, a login or a display name. Write u/ID to match only an id."
 
 struct person_view {
     char id[ID_BYTES_MAX + 1];

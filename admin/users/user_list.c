@@ -9,7 +9,8 @@ struct list_options {
 static const struct command_option OPTIONS[] = {
     {"limit", "N", "List at most N users",
      OPTION_NUMBER(list_options, limit, 1, 100000, "users", 1000)},
-    {"after", "KEY", "Continue after KEY, which the previous list printed",
+    {"after", "KEY",
+     "Show the next page: KEY is the value that the previous command printed for this option",
      OPTION_TEXT(list_options, after)},
     {0},
 };

@@ -147,11 +147,12 @@ const struct op_row DEVICE_OPS[] = {
 
     {.name = "me.device.drop",
      .run = op_me_device_drop,
-     .does = "Logs devices out. Their connections are closed with 4501 on every front-end. The "
-             "device's id and its latest token are refused from then on. With `all`, so is every "
-             "token issued up to now.",
-     .fields = FIELDS(OPTIONAL("dev", DEVICE, "the device; give this or `all`"),
-                      OPTIONAL("all", BOOL, "`true`: all devices, including this one")),
+     .does = "Logs devices out. Their connections are closed with code 4501 on every front-end. "
+             "The device's id and its latest token are refused from then on. With `all`, every "
+             "token issued up to now is refused too.",
+     .fields =
+         FIELDS(OPTIONAL("dev", DEVICE, "the device to log out; give either this field or `all`"),
+                OPTIONAL("all", BOOL, "`true`: log out all devices, including this one")),
      .answers = NO_FIELDS,
      .example = "{\"dev\":\"lost-phone\"}",
      .answer = "{}"},

@@ -118,21 +118,28 @@ const struct op_row INVITE_OPS[] = {
      .run = op_invite_new,
      .precheck = check_invite_new,
      .flags = OP_ORG_ADMIN,
-     .does = "Creates an invitation, with which people create an account. Its link is the page's "
-             "address, then `#join=` and the code. Only for administrators of the organization.",
+     .does = "Creates an invitation that lets people create an account. The invitation link is the "
+             "web client's URL followed by `#join=` and the returned `code`. Only for "
+             "administrators of the organization.",
      .fields = FIELDS(
-         OPTIONAL("uses", INT, "how many people may use it; default 1", .min = 1,
+         OPTIONAL("uses", INT, "how many people may use the invitation; default 1", .min = 1,
                   .max = INVITE_USES_MAX, .absent = 1),
-         OPTIONAL("days", INT, "how long it is valid; default 7, or 1 if `rank` is `admin`",
+         OPTIONAL("days", INT,
+                  "how many days the invitation is valid; default 7, or 1 if `rank` is `admin`",
                   .min = 1, .max = INVITE_DAYS_MAX),
-         OPTIONAL("c", CHAT, "a group that they join; the caller must be its owner or an admin"),
+         OPTIONAL("c", CHAT,
+                  "a group that the invited users join; the caller must be its owner or an admin"),
          OPTIONAL("rank", CHOICE,
-                  "their role in the organization: `admin`, or [`guest`](PROTOCOL.md#guests)",
+                  "the invited users' role in the organization: `admin` or "
+                  "[`guest`](PROTOCOL.md#guests)",
                   CHOICES(RANKS)),
-         OPTIONAL("note", STRING, "shown in the list of invitations",
+         OPTIONAL("note", STRING, "a note that is shown in the list of invitations",
                   .max = INVITE_NOTE_BYTES_MAX)),
-     .answers = FIELDS(ALWAYS("code", "string", "returned only once: the server keeps a hash"),
-                       ALWAYS("until", "time", "when it expires")),
+     .answers = FIELDS(
+         ALWAYS(
+             "code", "string",
+             "the invitation code; it is returned only once, because the server keeps only a hash"),
+         ALWAYS("until", "time", "when it expires")),
      .example = "{\"uses\":9,\"note\":\"new colleagues\"}",
      .answer =
          "{\"code\":\"LSoDp2pm_q4pr8rrfMDOhg3SomETPb_MO_7FJ-4AuqM\",\"until\":1790000000000}"},
@@ -142,7 +149,8 @@ const struct op_row INVITE_OPS[] = {
      .flags = OP_ORG_ADMIN,
      .does = "Lists the invitations of all administrators.",
      .fields = NO_FIELDS,
-     .answers = FIELDS(ALWAYS("invites", "invite[]", "those that are not used up or expired")),
+     .answers =
+         FIELDS(ALWAYS("invites", "invite[]", "the invitations that are not used up or expired")),
      .example = "{}",
      .answer =
          "{\"invites\":[{\"id\":\"5feceb66ffc86f38d952786c6d696c79\",\"by\":\"alice\",\"left\":9,"

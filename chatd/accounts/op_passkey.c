@@ -127,10 +127,10 @@ static int op_me_passkey_drop(struct rpc *rpc)
 const struct op_row PASSKEY_OPS[] = {
     {.name = "me.passkey.new",
      .run = op_me_passkey_new,
-     .does =
-         "Adds a passkey that the browser has created for the host of its page, with a `challenge` "
-         "from `/v1/challenge`: see [Logging in](PROTOCOL.md#logging-in). A user who is "
-         "authenticated by another application's token has no Parley account and gets 403.",
+     .does = "Adds a passkey to the user's account. The browser must have created it for the "
+             "current page's host, using a `challenge` from `/v1/challenge`: see [Logging "
+             "in](PROTOCOL.md#logging-in). A user who is authenticated by another application's "
+             "token has no Parley account and gets 403.",
      .fields =
          FIELDS(REQUIRED("name", STRING, "a label for the passkey", .max = PASSKEY_NAME_BYTES_MAX),
                 REQUIRED("client", STRING, "`clientDataJSON`, in base64url",

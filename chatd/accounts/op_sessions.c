@@ -71,8 +71,8 @@ static int op_me_session_end(struct rpc *rpc)
 const struct op_row SESSIONS_OPS[] = {
     {.name = "me.sessions",
      .run = op_me_sessions,
-     .does = "Lists the browsers that are logged in. There are at most 50: one more logs out the "
-             "least recently used.",
+     .does = "Lists the browsers that are logged in. A user can have at most 50; another login "
+             "logs out the least recently used browser.",
      .fields = NO_FIELDS,
      .answers =
          FIELDS(ALWAYS("sessions", "browser[]", "the browsers"),
@@ -80,8 +80,8 @@ const struct op_row SESSIONS_OPS[] = {
                 MAYBE("unconfirmed", "bool",
                       "`true`: `login` is an unconfirmed email address; see `/v1/confirm`"),
                 ALWAYS("oidc", "bool",
-                       "whether the user can log in through the identity provider. A user without "
-                       "this, a password or a passkey cannot log in again after logging out")),
+                       "whether the user can log in through the identity provider. If not, the "
+                       "user needs a password or a passkey to log in again after logging out")),
      .example = "{}",
      .answer = "{\"sessions\":[{\"id\":\"5feceb66ffc86f38d952786c6d696c79\",\"ua\":\"Mozilla/5.0\","
                "\n           \"first\":1790000000000,\"last\":1790000000000,\"this\":true}],"
@@ -89,10 +89,11 @@ const struct op_row SESSIONS_OPS[] = {
 
     {.name = "me.session.end",
      .run = op_me_session_end,
-     .does = "Logs a browser out. Its connections are closed with 4501 on every front-end.",
+     .does = "Logs a browser out. Its connections are closed with code 4501 on every front-end.",
      .fields =
-         FIELDS(OPTIONAL("id", STRING, "the browser; give this or `all`", .max = SECRET_MARK_BYTES),
-                OPTIONAL("all", BOOL, "`true`: all browsers except this one")),
+         FIELDS(OPTIONAL("id", STRING, "the browser to log out; give either this field or `all`",
+                         .max = SECRET_MARK_BYTES),
+                OPTIONAL("all", BOOL, "`true`: log out all browsers except this one")),
      .answers = NO_FIELDS,
      .example = "{\"id\":\"5feceb66ffc86f38d952786c6d696c79\"}",
      .answer = "{}"},

@@ -178,7 +178,8 @@ const struct op_row RESET_ROUTES[] = {
     {.name = "/v1/reset",
      .run = route_reset,
      .fields = FIELDS(REQUIRED("code", STRING, "from the link", .max = COOKIE_BYTES_MAX),
-                      OPTIONAL("login", STRING, "if the account has none", .max = LOGIN_BYTES_MAX),
+                      OPTIONAL("login", STRING, "the login to give the account, if it has none yet",
+                               .max = LOGIN_BYTES_MAX),
                       OPTIONAL("password", STRING, "the new password", .max = PASSWORD_BYTES_MAX))},
     {0},
 };
@@ -187,13 +188,15 @@ const struct op_row RESET_OPS[] = {
     {.name = "user.reset",
      .run = op_user_reset,
      .flags = OP_ORG_ADMIN,
-     .does =
-         "Creates a password reset link for a user who has an account here: the page's address, "
-         "then `#reset=` and the code. It works once, within a day. Only for administrators of "
-         "the organization. An administrator's own account needs a link from an operator.",
+     .does = "Creates a password reset link for a user who has a Parley account. The link is the "
+             "web client's URL followed by `#reset=` and the returned `code`. It works once, and "
+             "expires after a day. Only for administrators of the organization. Only an operator "
+             "can create a link for an administrator's account.",
      .fields = FIELDS(REQUIRED("user", USER, "the user whose password to reset")),
-     .answers = FIELDS(ALWAYS("code", "string", "returned only once: the server keeps a hash"),
-                       ALWAYS("until", "time", "when it expires")),
+     .answers = FIELDS(
+         ALWAYS("code", "string",
+                "the reset code; it is returned only once, because the server keeps only a hash"),
+         ALWAYS("until", "time", "when it expires")),
      .example = "{\"user\":\"<ACCOUNT>\"}",
      .answer = "{\"code\":\"ua2b3c4d5e6f7g2h.LSoDp2pm_q4pr8rrfMDOhg3SomETPb_MO_7FJ-4AuqM\","
                "\n           \"until\":1790000000000}"},

@@ -171,7 +171,9 @@ const struct op_row JOIN_ROUTES[] = {
      .run = route_join,
      .fields = FIELDS(
          CODE_FIELD,
-         OPTIONAL("key", STRING, "random; the same key gives the same account", .max = KEY_MAX),
+         OPTIONAL("key", STRING,
+                  "a random idempotency key; a retry with the same key returns the same account",
+                  .max = KEY_MAX),
          REQUIRED("name", STRING, "the display name", .max = ACCOUNT_NAME_BYTES_MAX),
          OPTIONAL("login", STRING, "a name or email address to log in with",
                   .max = LOGIN_BYTES_MAX),

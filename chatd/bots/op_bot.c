@@ -120,10 +120,11 @@ const struct op_row BOT_OPS[] = {
              "adopt other bots.",
      .fields = FIELDS(REQUIRED("user", USER, "the bot"),
                       OPTIONAL("c", CHAT, "the group of a webhook; leave it out for other bots")),
-     .answers =
-         FIELDS(ALWAYS("u", "user", "the bot"),
-                MAYBE("token", "string", "its new token, returned only once"),
-                MAYBE("path", "string", "instead, for a webhook: its new path, as in `hook.new`")),
+     .answers = FIELDS(
+         ALWAYS("u", "user", "the bot"),
+         MAYBE("token", "string", "the bot's new token, returned only once"),
+         MAYBE("path", "string",
+               "for a webhook, instead of `token`: the new path of its URL, as in `hook.new`")),
      .example = "{\"user\":\"<SUSPENDED>\"}",
      .answer = "{\"u\":\"bot:abcdefghijklmno\",\"token\":\"bot:abcdefghijklmno.SECRET\"}"},
     {0},

@@ -168,7 +168,8 @@ const struct op_row COMMAND_OPS[] = {
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the group"),
          REQUIRED("name", STRING, "the command, without the slash", .max = COMMAND_NAME_BYTES_MAX),
-         OPTIONAL("text", STRING, "the text after the name", .max = BODY_BYTES_MAX)),
+         OPTIONAL("text", STRING, "the text that follows the command's name",
+                  .max = BODY_BYTES_MAX)),
      .answers = FIELDS(MAYBE("text", "string",
                              "a response that only the caller sees; a response for everyone is "
                              "posted as a message by the command's bot")),

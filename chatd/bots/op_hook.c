@@ -58,8 +58,8 @@ const struct op_row HOOK_OPS[] = {
      .run = op_hook_new,
      .allow = ALLOW_GROUP_ADMINS(WHY_HOOK_ADMIN),
      .flags = OP_SPEAKS,
-     .does = "Creates an incoming webhook: a bot in the group, and a URL through which other tools "
-             "post as that bot.",
+     .does = "Creates an incoming webhook. This adds a bot to the group, and returns a URL through "
+             "which other tools post as that bot.",
      .fields =
          FIELDS(REQUIRED("c", CHAT, "the group"),
                 REQUIRED("name", STRING, "the bot's display name", .max = ACCOUNT_NAME_BYTES_MAX)),

@@ -87,13 +87,15 @@ const struct op_row CALL_OPS[] = {
      .flags = OP_SPEAKS | OP_WEBSOCKET,
      .does = "Joins a group's [call](PROTOCOL.md#calls) with this device. The first device starts "
              "the call, and `call` pushes list the participants. Repeating the request changes "
-             "nothing, and a client repeats it after each `hello`. It replaces the user's other "
-             "device, if that is in the call.",
+             "nothing, and a client repeats it after each `hello`. If another device of the user "
+             "is in the call, this device replaces it.",
      .fields = FIELDS(GROUP_FIELD),
-     .answers = FIELDS(
-         ALWAYS("ver", "int",
-                "from this `ver` on, the call's state includes the device, unless it was removed"),
-         ALWAYS("seq", "seq", "the event that started the call; each `offer` names it")),
+     .answers =
+         FIELDS(ALWAYS("ver", "int",
+                       "the first version of the call's state that lists this device; later "
+                       "versions list it too, unless it was removed"),
+                ALWAYS("seq", "seq",
+                       "the event that started the call; pass it as `re` in each `offer` note")),
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"ver\":57,\"seq\":41}"},
 
@@ -103,9 +105,10 @@ const struct op_row CALL_OPS[] = {
      .flags = OP_WEBSOCKET,
      .does = "Leaves a group's call. The call ends when the last device leaves.",
      .fields = FIELDS(GROUP_FIELD),
-     .answers =
-         FIELDS(ALWAYS("ver", "int", "from this `ver` on, the call's state excludes the device"),
-                ALWAYS("seq", "seq", "the call's last event, or 0 if there never was a call")),
+     .answers = FIELDS(
+         ALWAYS("ver", "int",
+                "a version of the call's state; it and later versions no longer list this device"),
+         ALWAYS("seq", "seq", "the call's last event, or 0 if there never was a call")),
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"ver\":58,\"seq\":41}"},
     {0},

@@ -292,21 +292,21 @@ const struct op_row FILE_OPS[] = {
     {.name = "file.new",
      .run = op_file_new,
      .allow = ALLOW_UPLOADERS,
-     .does = "Creates a file in a chat. Its bytes are then uploaded over HTTP; see "
-             "[Files](PROTOCOL.md#files), where `POST /v1/files` makes this request.",
+     .does = "Creates a file in a chat. Upload its content afterwards over HTTP; see "
+             "[Files](PROTOCOL.md#files). `POST /v1/files` calls this operation for you.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("size", INT, "its length in bytes"),
                       OPTIONAL("name", STRING, "the file name", .max = FILE_NAME_BYTES_MAX),
                       OPTIONAL("mime", STRING, "its type; default: `application/octet-stream`",
                                .max = FILE_MIME_BYTES_MAX),
                       OPTIONAL("sha256", STRING,
-                               "its hash in hex, which the server verifies; a file that the user "
-                               "can already read in the chat is not uploaded again",
+                               "the file's SHA-256 hash in hex, which the server verifies; a file "
+                               "that the user can already read in the chat is not uploaded again",
                                .max = (uint64_t)2 * SHA_BYTES)),
-     .answers =
-         FIELDS(ALWAYS("id", "string", "the file"),
-                ALWAYS("until", "time", "when it expires, unless a message attaches it"),
-                MAYBE("known", "bool",
-                      "`true`: the user began this upload before, or can read the file already")),
+     .answers = FIELDS(
+         ALWAYS("id", "string", "the file"),
+         ALWAYS("until", "time", "when the file expires, unless it is attached to a message first"),
+         MAYBE("known", "bool",
+               "`true`: the user began this upload before, or can read the file already")),
      .example = "{\"c\":\"<CHAT>\",\"size\":0,\"name\":\"notes.txt\",\"mime\":\"text/plain\"}",
      .answer = "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"until\":1790086400123}"},
 
@@ -314,16 +314,18 @@ const struct op_row FILE_OPS[] = {
      .run = op_file_get,
      .allow = ALLOW_MEMBERS,
      .does = "Returns a file's metadata.",
-     .fields = FIELDS(
-         OPTIONAL("c", CHAT,
-                  "a chat with a message that attaches it; default: the one it was uploaded to"),
-         REQUIRED("id", STRING, "the file", .max = FILE_ID_BYTES),
-         OPTIONAL("upload", BOOL,
-                  "refuse an unfinished file unless the user may continue its upload")),
+     .fields =
+         FIELDS(OPTIONAL("c", CHAT,
+                         "a chat in which the file is attached to a message; default: the chat "
+                         "that it was uploaded to"),
+                REQUIRED("id", STRING, "the file", .max = FILE_ID_BYTES),
+                OPTIONAL("upload", BOOL,
+                         "refuse an unfinished file unless the user may continue its upload")),
      .answers =
          FIELDS(ALWAYS("id", "string", "the file"), MAYBE("name", "string", "its name"),
                 ALWAYS("mime", "string", "its type"), ALWAYS("size", "int", "its length in bytes"),
-                MAYBE("sha256", "string", "in hex; absent until the upload is complete")),
+                MAYBE("sha256", "string",
+                      "the file's SHA-256 hash in hex; missing until the upload is complete")),
      .example = "{\"c\":\"<CHAT>\",\"id\":\"<FILE>\"}",
      .answer = "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"name\":\"notes.txt\","
                "\"mime\":\"text/plain\",\n           \"size\":0,"
@@ -334,7 +336,7 @@ const struct op_row FILE_OPS[] = {
      .does = "Returns how much of their storage quota the user has used.",
      .fields = NO_FIELDS,
      .answers =
-         FIELDS(ALWAYS("used", "int", "the bytes of all their stored files"),
+         FIELDS(ALWAYS("used", "int", "the total size of the user's stored files, in bytes"),
                 ALWAYS("max", "int", "the quota; beyond it, `file.new` fails with 429 `QUOTA`")),
      .example = "{}",
      .answer = "{\"used\":1000,\"max\":21474836480}"},

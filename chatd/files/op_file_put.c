@@ -102,14 +102,15 @@ const struct op_row FILE_PUT_OPS[] = {
      .precheck = precheck_rate,
      .pool = POOL_BUCKET, /* A store that hangs must not hold all of the user's stacks. */
      .does = "Returns where to upload the bytes of a file that the user has created, on a server "
-             "that stores files in a bucket; see [Files](PROTOCOL.md#files). Repeat it until the "
-             "response has `done`.",
+             "that stores files in a bucket; see [Files](PROTOCOL.md#files). Repeat the request "
+             "until the response has `done`.",
      .fields = FIELDS(REQUIRED("id", STRING, "the file", .max = FILE_ID_BYTES)),
-     .answers = FIELDS(ALWAYS("parts", "object[]",
-                              "the next missing parts, each `{from, to, url, headers}`; empty "
-                              "while the file is being verified"),
-                       ALWAYS("have", "int", "how many of its bytes are stored"),
-                       ALWAYS("done", "bool", "whether a message can attach it now")),
+     .answers =
+         FIELDS(ALWAYS("parts", "object[]",
+                       "the next missing parts, each `{from, to, url, headers}`; empty "
+                       "while the file is being verified"),
+                ALWAYS("have", "int", "how many bytes of the file are stored"),
+                ALWAYS("done", "bool", "whether the file is ready to be attached to a message")),
      .example = "{\"id\":\"<FILE>\"}",
      .answer = "{\"parts\":[],\"have\":0,\"done\":true}"},
     {0},

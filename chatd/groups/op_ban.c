@@ -169,9 +169,9 @@ const struct op_row BAN_OPS[] = {
      .run = op_chat_ban,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can ban users"),
      .does = "Removes users from a group and keeps them out: they cannot join or be added until "
-             "`chat.unban`. Owners and admins may ban users with a lower role. For those who were "
-             "members, there is also a `kick` event.",
-     .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the users to ban, members or not")),
+             "`chat.unban`. Owners and admins may ban users with a lower role. Banning a current "
+             "member also adds a `kick` event.",
+     .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the users to ban, who need not be members")),
      .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
      .answer = "{\"seq\":6}"},
@@ -180,12 +180,12 @@ const struct op_row BAN_OPS[] = {
      .run = op_chat_bans,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can list banned users"),
      .does = "Lists the users who are banned from a group, in byte order of their ids. Only owners "
-             "and admins may.",
-     .fields =
-         FIELDS(GROUP_FIELD,
-                OPTIONAL("from", USER, "start after this user, the last of the previous page"),
-                OPTIONAL("limit", INT, "users per page; default 200", .min = 1,
-                         .max = BANS_PAGE_MAX, .absent = BANS_PAGE_DEFAULT)),
+             "and admins may do this.",
+     .fields = FIELDS(
+         GROUP_FIELD,
+         OPTIONAL("from", USER, "start after this user; pass the last user of the previous page"),
+         OPTIONAL("limit", INT, "users per page; default 200", .min = 1, .max = BANS_PAGE_MAX,
+                  .absent = BANS_PAGE_DEFAULT)),
      .answers = FIELDS(ALWAYS("users", "user[]", "a page of users"),
                        ALWAYS("more", "bool", "whether there are more")),
      .example = "{\"c\":\"<GROUP>\"}",
@@ -194,8 +194,8 @@ const struct op_row BAN_OPS[] = {
     {.name = "chat.unban",
      .run = op_chat_unban,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can ban users"),
-     .does =
-         "Lifts bans, so that the users can join or be added again. Only owners and admins may.",
+     .does = "Lifts bans, so that the users can join or be added again. Only owners and admins may "
+             "do this.",
      .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the users to unban")),
      .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",

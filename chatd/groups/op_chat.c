@@ -198,14 +198,16 @@ const struct op_row CHAT_OPS[] = {
      .flags = OP_SPEAKS,
      .does = "Creates a group with the caller as its owner. The same `key` from the same user "
              "always names the same group, so the request is safe to repeat.",
-     .fields = FIELDS(
-         REQUIRED("key", STRING, "any text, different for each group", .max = KEY_TEXT_BYTES_MAX),
-         OPTIONAL("title", STRING, "its title", .max = TITLE_BYTES_MAX),
-         OPTIONAL("users", USERS, "the other members", .max = CHANGE_USERS_MAX),
-         OPTIONAL("settings", OBJECT, "as in `chat.set`", .max = SETTINGS_BYTES_MAX)),
-     .answers = FIELDS(ALWAYS("c", "chat", "the group's id"),
-                       ALWAYS("n", "int", "the last number that this device used in it"),
-                       ALWAYS("seq", "seq", "its first event")),
+     .fields = FIELDS(REQUIRED("key", STRING,
+                               "an idempotency key: any text that is different for each new group",
+                               .max = KEY_TEXT_BYTES_MAX),
+                      OPTIONAL("title", STRING, "its title", .max = TITLE_BYTES_MAX),
+                      OPTIONAL("users", USERS, "the other members", .max = CHANGE_USERS_MAX),
+                      OPTIONAL("settings", OBJECT, "as in `chat.set`", .max = SETTINGS_BYTES_MAX)),
+     .answers =
+         FIELDS(ALWAYS("c", "chat", "the group's id"),
+                ALWAYS("n", "int", "the last send number that this device used in the group"),
+                ALWAYS("seq", "seq", "its first event")),
      .example = "{\"key\":\"picnic\",\"title\":\"Picnic\",\"users\":[\"<USER>\"]}",
      .answer = "{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"n\":0,\"seq\":1}"},
 
@@ -213,22 +215,24 @@ const struct op_row CHAT_OPS[] = {
      .run = op_chat_set,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can change the title and settings"),
      .flags = OP_SPEAKS,
-     .does =
-         "Changes a group's title or settings. Only owners and admins may. Members get an event.",
+     .does = "Changes a group's title or settings. Only owners and admins may do this. Members get "
+             "an event.",
      .fields = FIELDS(
          GROUP_FIELD,
          OPTIONAL("title", STRING, "the new title, or empty for none; give `title` or `settings`",
                   .max = TITLE_BYTES_MAX),
-         OPTIONAL(
-             "settings", OBJECT,
-             "replaces all settings. `history` is `joined` (the default: members read from the "
-             "point where they joined) or `all`. `join` is `added` (the default: owners and admins "
-             "add members) or `open` (anybody can find the group by its title, and join). `send` "
-             "is `members` (the default) or `admins` (only owners and admins write). `pace` is "
-             "slow mode: the seconds that other members must wait between two messages, up to a "
-             "day. Clients may store other keys, and other values for the last three",
-             .max = SETTINGS_BYTES_MAX),
-         OPTIONAL("if_ver", INT, "change only if `ver` still has this value; otherwise 409 `VER`",
+         OPTIONAL("settings", OBJECT,
+                  "replaces all settings. `history` is `joined` (the default: members read from "
+                  "the point where they joined) or `all`. `join` is `added` (the default: owners "
+                  "and admins add members) or `open` (anybody can find the group by its title, and "
+                  "join). `send` is `members` (the default) or `admins` (only owners and admins "
+                  "write). `pace` is slow mode: the seconds that other members must wait between "
+                  "two messages, up to a day. Clients may also store keys of their own, and other "
+                  "values for `join`, `send` and `pace`",
+                  .max = SETTINGS_BYTES_MAX),
+         OPTIONAL("if_ver", INT,
+                  "make the change only if the group's `ver` still has this value; otherwise the "
+                  "request fails with 409 `VER`",
                   .min = 1)),
      .answers = FIELDS(ALWAYS("seq", "seq", "the change's event"),
                        ALWAYS("ver", "int", "the new version")),

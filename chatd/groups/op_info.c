@@ -79,14 +79,14 @@ const struct op_row INFO_OPS[] = {
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat")),
      .answers = FIELDS(
          ALWAYS("c", "chat", "the chat"), ALWAYS("kind", "string", "`group` or `direct`"),
-         MAYBE("title", "string", "its title, if it has one"),
+         MAYBE("title", "string", "the chat's title, if it has one"),
          ALWAYS("settings", "object", "as in `chat.set`"),
          ALWAYS("role", "string", "the caller's role: `owner`, `admin`, `member` or `reader`"),
          ALWAYS("count", "int", "the number of members"), ALWAYS("head", "seq", "the last event"),
          ALWAYS("first", "seq", "the first event that the caller can read"),
          ALWAYS("recv", "seq", "the last event that the caller has received"),
          ALWAYS("read", "seq", "the last event that the caller has read"),
-         ALWAYS("n", "int", "the last number that this device used in it"),
+         ALWAYS("n", "int", "the last send number that this device used in the chat"),
          ALWAYS("ver", "int", "the version of the title and settings, for `if_ver`")),
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"kind\":\"group\","
@@ -97,11 +97,11 @@ const struct op_row INFO_OPS[] = {
      .run = op_chat_members,
      .allow = ALLOW_MEMBERS,
      .does = "Lists the members of a chat, in byte order of their ids.",
-     .fields =
-         FIELDS(REQUIRED("c", CHAT, "the chat"),
-                OPTIONAL("from", USER, "start after this user, the last of the previous page"),
-                OPTIONAL("limit", INT, "members per page; default 200", .min = 1,
-                         .max = MEMBERS_PAGE_MAX, .absent = MEMBERS_PAGE_DEFAULT)),
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"),
+         OPTIONAL("from", USER, "start after this user; pass the last user of the previous page"),
+         OPTIONAL("limit", INT, "members per page; default 200", .min = 1, .max = MEMBERS_PAGE_MAX,
+                  .absent = MEMBERS_PAGE_DEFAULT)),
      .answers = FIELDS(ALWAYS("members", "member[]", "a page of members"),
                        ALWAYS("more", "bool", "whether there are more")),
      .example = "{\"c\":\"<GROUP>\"}",

@@ -117,7 +117,8 @@ const struct op_row MEMBERS_OPS[] = {
      .run = op_chat_add,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can add and remove members"),
      .flags = OP_SPEAKS,
-     .does = "Adds members to a group. Only owners and admins may. Existing members are unchanged.",
+     .does = "Adds members to a group. Only owners and admins may do this. Existing members are "
+             "unchanged.",
      .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the new members")),
      .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",

@@ -97,9 +97,9 @@ const struct op_row OWNER_OPS[] = {
      .run = op_chat_owner,
      .allow = ALLOW_GROUP_ADMINS("only the owner can transfer ownership"),
      .does = "Transfers the ownership of a group to a member, and makes the former owner an admin. "
-             "Normally only the owner may. If the owner's account is deactivated or erased, the "
-             "group's admins may (also to themselves), and so may administrators of the "
-             "organization.",
+             "Normally only the owner may do this. If the owner's account is deactivated or "
+             "erased, administrators of the organization and the group's admins may do it too, and "
+             "an admin may take the group over.",
      .fields = FIELDS(GROUP_FIELD, REQUIRED("user", USER, "the new owner")),
      .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"user\":\"<USER>\"}",

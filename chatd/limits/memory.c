@@ -127,7 +127,7 @@ static bool evict(struct worker *worker, struct holder holders[], size_t count, 
     qsort(holders, count, sizeof(holders[0]), by_user);
     size_t at = heaviest(holders, count, &held);
     if (held <= share) return false;
-    warn(worker, "closing connections of the user who uses the most",
+    warn(worker, "closing connections of the user who uses the most memory",
          holders[at].session->budget != NULL ? session_user(holders[at].session) : slice_str("-"));
     for (; freed < excess && held - freed > share; at++) {
         freed += holders[at].bytes;

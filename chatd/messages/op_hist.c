@@ -228,33 +228,36 @@ const struct op_row HIST_OPS[] = {
              "returns the messages in their current state; see [History](PROTOCOL.md#history).",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
-         OPTIONAL("from", SEQ, "the first event to return; with `back`, the last one"),
+         OPTIONAL("from", SEQ,
+                  "the first event to return; if `back` is set, the last event to return"),
          OPTIONAL("to", SEQ, "the last event to return"),
          OPTIONAL("limit", INT, "events per page; default 50, and fewer if they are large",
                   .min = 1, .max = HIST_EVENTS_MAX, .absent = HIST_EVENTS_DEFAULT),
          OPTIONAL("around", SEQ, "return this event, and some before and after it", .min = 1),
          OPTIONAL("at", TIME, "begin with the first event at or after this time", .min = 1),
-         OPTIONAL("back", BOOL, "`true`: the last events up to `from`, or the last of all"),
+         OPTIONAL("back", BOOL,
+                  "`true`: read backward, returning the latest events up to `from`, or the chat's "
+                  "latest events if `from` is not given"),
          OPTIONAL("fold", BOOL,
                   "`true`: apply edits, deletions, reactions and pins to their messages, instead "
                   "of listing them"),
          OPTIONAL("th", SEQ,
-                  "return this message and then its thread. `from` and `next` count the replies: "
-                  "1, 2, 3 ...",
+                  "return this message followed by the replies in its thread. `from` and `next` "
+                  "are then reply numbers (1, 2, 3 ...) instead of seqs",
                   .min = 1)),
-     .answers = FIELDS(
-         ALWAYS("ev", "event[]", "the events"),
-         ALWAYS("next", "seq", "`from` of the next page, going forward"),
-         ALWAYS("first", "seq", "the first event that the user can read"),
-         ALWAYS("head", "seq", "the chat's last event"),
-         ALWAYS("more", "bool",
-                "whether there are more events. With `back`, whether there are earlier ones: "
-                "continue `from` the first one's `s` - 1"),
-         MAYBE("prev", "seq",
-               "with `fold` or `th`: `from` of the previous page, to be read with `back`, if there "
-               "is one"),
-         MAYBE("count", "int", "with `th`: the number of replies"),
-         MAYBE("h", "string", "hash of the chat up to the last of these events")),
+     .answers =
+         FIELDS(ALWAYS("ev", "event[]", "the events"),
+                ALWAYS("next", "seq", "pass this as `from` to read the next page"),
+                ALWAYS("first", "seq", "the first event that the user can read"),
+                ALWAYS("head", "seq", "the chat's last event"),
+                ALWAYS("more", "bool",
+                       "whether there are more events. With `back`, whether there are earlier "
+                       "events; to read them, set `from` to one less than the first returned `s`"),
+                MAYBE("prev", "seq",
+                      "with `fold` or `th`, if there is an earlier page: pass this as `from`, "
+                      "together with `back`, to read it"),
+                MAYBE("count", "int", "with `th`: the number of replies"),
+                MAYBE("h", "string", "a hash of the chat's history up to the last returned event")),
      .example = "{\"c\":\"<CHAT>\",\"from\":1,\"limit\":50}",
      .answer = "{\"ev\":[{\"c\":\"d/alice/bob\",\"s\":1,\"ts\":1790000000123,\"u\":\"alice\","
                "\"n\":1,\"d\":\"phone\",\n"

@@ -74,8 +74,8 @@ const struct op_row PINS_OPS[] = {
      .run = op_pins,
      .flags = OP_LARGE, /* The bodies of the pins may be long. */
      .allow = ALLOW_MEMBERS,
-     .does = "Lists the pinned messages of a chat, the most recently pinned first. Only the last "
-             "99 pins and unpins count.",
+     .does = "Lists the pinned messages of a chat, the most recently pinned first. The list is "
+             "built from the chat's last 99 pin and unpin events.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat")),
      .answers = FIELDS(ALWAYS("pins", "pinned[]", "the pinned messages")),
      .example = "{\"c\":\"<CHAT>\"}",

@@ -57,17 +57,20 @@ const struct op_row SEEN_OPS[] = {
      .run = op_seen,
      .allow = ALLOW_MEMBERS,
      .does = "Lists which members have received and read an event, in byte order of their ids.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the event", .min = 1),
-                      OPTIONAL("from", USER, "begin after this user: `next` of the previous page"),
-                      OPTIONAL("limit", INT, "members examined for this page; default 100",
-                               .min = 1, .max = SEEN_PAGE_MAX, .absent = SEEN_PAGE_DEFAULT)),
+     .fields =
+         FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the event", .min = 1),
+                OPTIONAL("from", USER,
+                         "start after this user; pass the `next` that the previous page returned"),
+                OPTIONAL("limit", INT, "how many members to examine for this page; default 100",
+                         .min = 1, .max = SEEN_PAGE_MAX, .absent = SEEN_PAGE_DEFAULT)),
      .answers =
          FIELDS(ALWAYS("users", "receipt[]",
-                       "the members of the page who can read the event, including its author"),
-                ALWAYS("recv", "int", "how many of them have received it"),
-                ALWAYS("read", "int", "how many of them have read it"),
+                       "the members on this page who can read the event, including its author"),
+                ALWAYS("recv", "int", "how many of the listed members have received the event"),
+                ALWAYS("read", "int", "how many of the listed members have read the event"),
                 ALWAYS("more", "bool", "whether there are more members"),
-                MAYBE("next", "user", "if so, `from` of the next page")),
+                MAYBE("next", "user",
+                      "if there are more members: pass this as `from` to read the next page")),
      .example = "{\"c\":\"<CHAT>\",\"s\":1}",
      .answer =
          "{\"users\":[{\"u\":\"alice\",\"recv\":true,\"read\":true},"

@@ -152,15 +152,15 @@ const struct op_row SEND_OPS[] = {
              "`d/<a>/<b>` creates that chat.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
-         REQUIRED("n", INT, "this device's next number in this chat: 1, 2, 3 ...", .min = 1),
+         REQUIRED("n", INT, "this device's next send number in this chat: 1, 2, 3 ...", .min = 1),
          OPTIONAL("key", STRING,
                   "an idempotency key, instead of `n`, for programs that keep no counter: any text "
                   "that identifies the message. A user's sends with the same `key` in a chat count "
                   "as one message, from any device",
                   .max = SEND_KEY_BYTES_MAX),
          REQUIRED("k", CHOICE,
-                  "`msg`, `edit`, `del`, `react`, `pin`, `call`, or `void`, which stores nothing "
-                  "but uses up the number",
+                  "`msg`, `edit`, `del`, `react`, `pin`, `call`, or `void`, which stores no event "
+                  "and only uses up the send number",
                   CHOICES(KIND_NAMES)),
          REQUIRED("b", OBJECT,
                   "the body, delivered byte for byte. For `msg` and `edit` it is the text, in any "
@@ -170,17 +170,18 @@ const struct op_row SEND_OPS[] = {
                   "`void`",
                   .max = BODY_BYTES_MAX),
          OPTIONAL("re", SEQ,
-                  "the message that it changes or replies to; `del` also accepts a call, reaction, "
-                  "pin or edit",
+                  "the message that this event changes or replies to; `del` also accepts a call, "
+                  "reaction, pin or edit",
                   .min = 1),
-         OPTIONAL("th", SEQ, "reply in the thread of this message, which is not itself in a thread",
+         OPTIONAL("th", SEQ,
+                  "reply in the thread that starts at this message; the message must not itself be "
+                  "in a thread",
                   .min = 1),
-         OPTIONAL(
-             "ment", CUSTOM("string[]"),
-             "the users that a `msg` mentions, which counts in their inbox. `@all` and `@here` "
-             "mean everybody, except in threads; in groups of over 100 members only owners "
-             "and admins may use them",
-             .max = RECORD_TAGS_MAX),
+         OPTIONAL("ment", CUSTOM("string[]"),
+                  "the users that a `msg` mentions; each mention is counted in that user's inbox. "
+                  "`@all` and `@here` mean everybody, except in threads; in groups of over 100 "
+                  "members only owners and admins may use them",
+                  .max = RECORD_TAGS_MAX),
          OPTIONAL("media", CUSTOM("object[]"),
                   "the attachments of a `msg`, 16 KiB in total; refer to a file by its `id`, see "
                   "[Files](PROTOCOL.md#files)",
@@ -188,12 +189,18 @@ const struct op_row SEND_OPS[] = {
          OPTIONAL("fwd", CUSTOM("object"),
                   "instead of `b` and `media`: forward the text and media of a message that the "
                   "user can read, `{\"c\":\"<CHAT>\",\"s\":1}`"),
-         OPTIONAL("if_head", SEQ, "send only if this is the chat's last event", .absent = -1)),
+         OPTIONAL("if_head", SEQ, "send only if the chat's last event still has this seq",
+                  .absent = -1)),
      .answers = FIELDS(
-         MAYBE("s", "seq", "its event; missing for `void`"),
-         MAYBE("o", "int", "`o` of the event; missing if the event is no longer retained"),
-         MAYBE("ts", "time", "`ts` of the event; missing if `o` is"),
-         MAYBE("h", "string", "hash of the chat up to the event; missing if `o` is"),
+         MAYBE("s", "seq", "the seq of the new event; missing for `void`"),
+         MAYBE("o", "int",
+               "the event's `o` (the number of messages up to it); missing if the event is no "
+               "longer retained"),
+         MAYBE("ts", "time",
+               "when the event was stored; missing if the event is no longer retained"),
+         MAYBE("h", "string",
+               "a hash of the chat's history up to the event; missing if the event is no longer "
+               "retained"),
          MAYBE("dup", "bool",
                "`true`: this is a duplicate, and the response is that of the original send")),
      .example = "{\"c\":\"<CHAT>\",\"n\":1,\"k\":\"msg\",\"b\":{\"text\":\"hello\"}}",

@@ -86,10 +86,11 @@ const struct op_row THREAD_OPS[] = {
      .allow = ALLOW_MEMBERS,
      .does = "Follows or unfollows a thread. A user who wrote its root message, replied in it or "
              "was mentioned there follows it automatically. Unfollowing also marks it as read.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"),
-                      REQUIRED("th", SEQ, "the thread's root message", .min = 1),
-                      OPTIONAL("follow", BOOL, "whether to follow it; if absent, nothing changes")),
-     .answers = FIELDS(ALWAYS("follow", "bool", "whether the user follows it now")),
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"),
+         REQUIRED("th", SEQ, "the thread's root message", .min = 1),
+         OPTIONAL("follow", BOOL, "whether to follow the thread; if omitted, nothing changes")),
+     .answers = FIELDS(ALWAYS("follow", "bool", "whether the user now follows the thread")),
      .example = "{\"c\":\"<CHAT>\",\"th\":1,\"follow\":true}",
      .answer = "{\"follow\":true}"},
 
@@ -97,11 +98,14 @@ const struct op_row THREAD_OPS[] = {
      .run = op_thread_mark,
      .allow = ALLOW_MEMBERS,
      .does = "Marks a thread as read up to an event, on all of the user's devices. The position "
-             "never moves back. Available from cluster level 6.",
+             "never moves back. Requires cluster level 6.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          REQUIRED("th", SEQ, "the thread's root message", .min = 1),
-         REQUIRED("read", SEQ, "the last reply that was read; at most the chat's head", .min = 1)),
+         REQUIRED(
+             "read", SEQ,
+             "the last reply that the user has read; it must not be after the chat's last event",
+             .min = 1)),
      .answers = NO_FIELDS,
      .example = "{\"c\":\"<CHAT>\",\"th\":1,\"read\":1}",
      .answer = "{}"},

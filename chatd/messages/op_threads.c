@@ -164,17 +164,20 @@ const struct op_row THREADS_OPS[] = {
      .run = op_threads,
      .flags = OP_LARGE,
      .does = "Lists the threads that the user follows, in all chats or in one, the most recently "
-             "active first. The list holds 200 threads; a reply brings an older one back.",
-     .fields =
-         FIELDS(OPTIONAL("c", CHAT, "only the threads of this chat"),
-                OPTIONAL("from", STRING, "`next` of the previous page", .max = CURSOR_BYTES_MAX),
-                OPTIONAL("limit", INT, "threads per page; default 20", .min = 1, .max = PAGE_MAX,
-                         .absent = PAGE_DEFAULT)),
-     .answers = FIELDS(ALWAYS("threads", "thread[]",
-                              "a page of threads; it may be short, even if more follow, when the "
-                              "user has left some chats"),
-                       MAYBE("next", "string", "if there are more: `from` of the next page"),
-                       ALWAYS("more", "bool", "whether there are more")),
+             "active first. The list is limited to 200 threads; an older thread reappears when it "
+             "gets a reply.",
+     .fields = FIELDS(OPTIONAL("c", CHAT, "only the threads of this chat"),
+                      OPTIONAL("from", STRING, "the `next` that the previous page returned",
+                               .max = CURSOR_BYTES_MAX),
+                      OPTIONAL("limit", INT, "threads per page; default 20", .min = 1,
+                               .max = PAGE_MAX, .absent = PAGE_DEFAULT)),
+     .answers =
+         FIELDS(ALWAYS("threads", "thread[]",
+                       "a page of threads. If the user has left some chats, a page may be short "
+                       "even though more pages follow"),
+                MAYBE("next", "string",
+                      "if there are more results: pass this as `from` to read the next page"),
+                ALWAYS("more", "bool", "whether there are more")),
      .example = "{}",
      .answer = "{\"threads\":[{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"th\":7,\"s\":12,\n"
                "           \"ts\":1790000000000,\"u\":\"bob\",\"new\":true,\"read\":9,"

@@ -108,13 +108,15 @@ const struct op_row REPORT_OPS[] = {
     {.name = "report",
      .run = op_report,
      .allow = ALLOW_MEMBERS,
-     .does = "Reports a message, as it is now, to the administrators of the organization. "
-             "Reporting the same message again changes nothing.",
+     .does = "Reports a message to the administrators of the organization, who get a copy of its "
+             "current content. Reporting the same message again changes nothing.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
-         REQUIRED("s", SEQ, "the message, or a call, reaction, pin or edit that a member sent",
-                  .min = 1),
-         OPTIONAL("why", STRING, "what is wrong with it", .max = 1000)),
+         REQUIRED(
+             "s", SEQ,
+             "the event to report: a message, or a call, reaction, pin or edit that a member sent",
+             .min = 1),
+         OPTIONAL("why", STRING, "the reason for the report", .max = 1000)),
      .answers = NO_FIELDS,
      .example = "{\"c\":\"<CHAT>\",\"s\":1,\"why\":\"spam\"}",
      .answer = "{}"},

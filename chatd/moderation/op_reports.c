@@ -99,7 +99,7 @@ static int op_report_close(struct rpc *rpc)
 }
 
 static const struct field PAGE_FIELDS[] = {
-    OPTIONAL("before", INT, "`before` of the previous page", .min = 2, .absent = 1),
+    OPTIONAL("before", INT, "the `before` that the previous page returned", .min = 2, .absent = 1),
     OPTIONAL("limit", INT, "entries per page; default 20", .min = 1, .max = 100, .absent = 20),
     {0}};
 
@@ -111,7 +111,8 @@ const struct op_row REPORTS_OPS[] = {
      .fields = PAGE_FIELDS,
      .answers =
          FIELDS(ALWAYS("reports", "report[]", "a page of reports; shorter if they are large"),
-                MAYBE("before", "int", "for the next page, if there are more"),
+                MAYBE("before", "int",
+                      "if there are more entries: pass this as `before` to read the next page"),
                 ALWAYS("more", "bool", "whether there are more")),
      .example = "{\"limit\":20}",
      .answer = "{\"reports\":[{\"id\":1,\"ts\":1790000000456,\"by\":\"alice\","
@@ -122,9 +123,9 @@ const struct op_row REPORTS_OPS[] = {
     {.name = "report.close",
      .run = op_report_close,
      .flags = OP_ORG_ADMIN,
-     .does =
-         "Closes a report and erases its copy of the message; `reports` shows who closed it. For "
-         "administrators of the organization. 409 `GONE`: it is closed already, or does not exist.",
+     .does = "Closes a report and erases its copy of the message; `reports` shows who closed it. "
+             "For administrators of the organization. Fails with 409 `GONE` if the report is "
+             "already closed or does not exist.",
      .fields = FIELDS(REQUIRED("id", INT, "the report", .min = 1)),
      .answers = NO_FIELDS,
      .example = "{\"id\":1}",
@@ -136,10 +137,12 @@ const struct op_row REPORTS_OPS[] = {
      .does = "Lists what administrators and operators did, newest first. For administrators of the "
              "organization.",
      .fields = PAGE_FIELDS,
-     .answers =
-         FIELDS(ALWAYS("acts", "act[]", "a page of actions; it may be short although more follow"),
-                MAYBE("before", "int", "for the next page, if there are more"),
-                ALWAYS("more", "bool", "whether there are more")),
+     .answers = FIELDS(
+         ALWAYS("acts", "act[]",
+                "a page of audit log entries; it may be short even though more pages follow"),
+         MAYBE("before", "int",
+               "if there are more entries: pass this as `before` to read the next page"),
+         ALWAYS("more", "bool", "whether there are more")),
      .example = "{\"limit\":20}",
      .answer = "{\"acts\":[{\"id\":2,\"ts\":1790000000456,\"by\":\"alice\",\"from\":\"192.0.2.7\","
                "\"what\":\"user.silence\",\"on\":\"mallory\",\"how\":\"no longer\","

@@ -34,8 +34,9 @@ const struct op_row SILENCE_OPS[] = {
      .flags = OP_ORG_ADMIN,
      .does = "Stops a user from writing, reacting and calling until a given time. For "
              "administrators of the organization. Only operators can silence an administrator.",
-     .fields = FIELDS(REQUIRED("user", USER, "the user to silence"),
-                      REQUIRED("until", TIME, "when it ends; 0 ends it now")),
+     .fields = FIELDS(
+         REQUIRED("user", USER, "the user to silence"),
+         REQUIRED("until", TIME, "when the user may write again; 0 unsilences the user now")),
      .answers = NO_FIELDS,
      .example = "{\"user\":\"mallory\",\"until\":4000000000000}",
      .answer = "{}"},

@@ -272,18 +272,19 @@ const struct op_row PUSH_OPS[] = {
      .run = op_push_set,
      .does = "Sets the user's notification preferences, for all their devices.",
      .fields = FIELDS(
-         OPTIONAL("rule", CHOICE,
-                  "`all` (default); `mentions`: only mentions of the user, and direct chats; "
-                  "`nothing`. In a muted chat, only mentions notify",
-                  CHOICES(PREFS_RULE_NAMES)),
+         OPTIONAL(
+             "rule", CHOICE,
+             "which messages cause notifications: `all` (the default), `mentions` (only direct "
+             "chats and mentions of the user) or `nothing`. In a muted chat, only mentions do",
+             CHOICES(PREFS_RULE_NAMES)),
          OPTIONAL("quiet", STRING, "quiet hours without notifications; empty: none",
                   .max = QUIET_BYTES),
          OPTIONAL("tz", STRING, "the time zone of `quiet`; default UTC",
                   .max = PREFS_ZONE_BYTES_MAX, .on_demand = true),
          OPTIONAL("mail", BOOL,
                   "`true`: after an hour away, the user gets one email digest of their unread "
-                  "notifications. It requires a `to` in `push.get`. Each digest has a link that "
-                  "turns this off: a `POST` to `/v1/unsubscribe`")),
+                  "notifications. This works only if `push.get` returns an address in `to`. Each "
+                  "digest has an unsubscribe link, which uses `POST /v1/unsubscribe`")),
      .answers = NO_FIELDS,
      .example = "{\"rule\":\"mentions\",\"quiet\":\"22:00-07:00\",\"tz\":\"Europe/London\"}",
      .answer = "{}"},
@@ -292,15 +293,15 @@ const struct op_row PUSH_OPS[] = {
      .run = op_push_add,
      .does =
          "Subscribes this device to notifications, until `push.drop` or until the device is "
-         "removed or logged out. Repeat it whenever a page or an app starts. A browser passes the "
-         "fields of its `PushSubscription`, and a native app `provider` and `token`. A "
-         "notification is an object with the message's `c`, `s` and `ts`, the sender's `name`, the "
-         "group's `title`, and the start of the `text`; the organization may hide the last three. "
-         "With FCM these are the strings of a data message. With APNs the last three form the "
-         "alert, and the others are next to `aps`. The same `c` and `s` may arrive twice. Apps "
-         "also get `badge`, the number of chats with an unread notification (at most 99). When "
-         "such a chat is read on any device, they get `c`, `badge` and `read`, and should remove "
-         "that chat's notifications up to the seq in `read`.",
+         "removed or logged out. Repeat the request whenever a page or an app starts. A browser "
+         "passes the fields of its `PushSubscription`. A native app passes `provider` and `token`. "
+         "A notification is an object with the message's `c`, `s` and `ts`, the sender's `name`, "
+         "the group's `title`, and the start of the `text`; the organization may hide `name`, "
+         "`title` and `text`. With FCM, the fields arrive as strings in a data message. With APNs, "
+         "`name`, `title` and `text` form the alert, and the other fields are next to `aps`. The "
+         "same notification may arrive twice. Apps also get `badge`, the number of chats with an "
+         "unread notification (at most 99). When such a chat is read on any device, apps get `c`, "
+         "`badge` and `read`, and should remove that chat's notifications up to the seq in `read`.",
      .fields = FIELDS(
          OPTIONAL("provider", CHOICE, "`webpush` (default), `apns` or `fcm`",
                   .choices = NOTICE_WAY_NAMES, .choices_count = NOTICE_FCM + 1),
@@ -324,7 +325,8 @@ const struct op_row PUSH_OPS[] = {
 
     {.name = "push.get",
      .run = op_push_get,
-     .does = "Returns how the user is notified of messages while none of their devices is active.",
+     .does = "Returns the user's notification settings, which apply while none of their devices is "
+             "active.",
      .fields = NO_FIELDS,
      .answers = FIELDS(
          ALWAYS("key", "string", "the `applicationServerKey` with which a browser subscribes"),

@@ -127,13 +127,13 @@ const struct op_row LINK_OPS[] = {
      .precheck = admit_link,
      .pool = POOL_OUTGOING,
      .does = "Returns a preview of a web page: see [Link previews](PROTOCOL.md#link-previews). The "
-             "response is empty if the page does not describe itself, or cannot be loaded within 8 "
+             "response is empty if the page has no preview metadata, or cannot be loaded within 8 "
              "s. A user may request 30 previews a minute.",
      .fields = FIELDS(REQUIRED("url", STRING, "the page's address", .max = LINK_BYTES_MAX)),
      .answers =
          FIELDS(MAYBE("title", "string", "its title"), MAYBE("text", "string", "its description"),
-                MAYBE("site", "string", "the name of its site"),
-                MAYBE("image", "string", "its image, of up to 512 KiB, as a `data:` URL")),
+                MAYBE("site", "string", "the name of the page's site"),
+                MAYBE("image", "string", "the page's image, of up to 512 KiB, as a `data:` URL")),
      .example = "{\"url\":\"https://example.org/ferry\"}",
      .answer = "{\"title\":\"Ferry times\",\"text\":\"Every hour.\",\"site\":\"Harbour\","
                "\"image\":\"data:image/png;base64,iVBO...\"}"},

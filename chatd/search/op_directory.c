@@ -280,16 +280,18 @@ const struct op_row DIRECTORY_OPS[] = {
      .run = op_chat_find,
      .does = "Finds open groups by the words of their titles, ignoring case and accents. Each word "
              "may be a prefix. Without `q` it lists all of them, by title.",
-     .fields =
-         FIELDS(OPTIONAL("q", STRING, "the words", .max = QUERY_BYTES_MAX),
-                OPTIONAL("from", STRING, "`next` of the previous page", .max = DIRECTORY_KEY_BYTES),
-                OPTIONAL("limit", INT, "groups per page; default 20", .min = 1,
-                         .max = FIND_PAGE_MAX, .absent = FIND_PAGE_DEFAULT)),
-     .answers = FIELDS(ALWAYS("groups", "group[]",
-                              "a page of groups; for a rare combination of words it may be short "
-                              "or empty, even if more follow"),
-                       MAYBE("next", "string", "if there are more: `from` of the next page"),
-                       ALWAYS("more", "bool", "whether there are more")),
+     .fields = FIELDS(OPTIONAL("q", STRING, "the words", .max = QUERY_BYTES_MAX),
+                      OPTIONAL("from", STRING, "the `next` that the previous page returned",
+                               .max = DIRECTORY_KEY_BYTES),
+                      OPTIONAL("limit", INT, "groups per page; default 20", .min = 1,
+                               .max = FIND_PAGE_MAX, .absent = FIND_PAGE_DEFAULT)),
+     .answers =
+         FIELDS(ALWAYS("groups", "group[]",
+                       "a page of groups; for a rare combination of words it may be short "
+                       "or empty, even if more follow"),
+                MAYBE("next", "string",
+                      "if there are more results: pass this as `from` to read the next page"),
+                ALWAYS("more", "bool", "whether there are more")),
      .example = "{\"q\":\"picnic sun\"}",
      .answer = "{\"groups\":[{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\","
                "\"title\":\"Picnic on Sunday\",\n"
@@ -300,16 +302,18 @@ const struct op_row DIRECTORY_OPS[] = {
      .does = "Finds users by the words of their display names, ignoring case and accents. Each "
              "word may be a prefix. Without `q` it lists all of them, by name. Users whom the "
              "caller may not see are left out.",
-     .fields =
-         FIELDS(OPTIONAL("q", STRING, "the words", .max = QUERY_BYTES_MAX),
-                OPTIONAL("from", STRING, "`next` of the previous page", .max = CURSOR_BYTES_MAX),
-                OPTIONAL("limit", INT, "users per page; default 20", .min = 1, .max = FIND_PAGE_MAX,
-                         .absent = FIND_PAGE_DEFAULT)),
-     .answers = FIELDS(ALWAYS("users", "named[]",
-                              "a page of users; for a rare combination of words it may be short or "
-                              "empty, even if more follow"),
-                       MAYBE("next", "string", "if there are more: `from` of the next page"),
-                       ALWAYS("more", "bool", "whether there are more")),
+     .fields = FIELDS(OPTIONAL("q", STRING, "the words", .max = QUERY_BYTES_MAX),
+                      OPTIONAL("from", STRING, "the `next` that the previous page returned",
+                               .max = CURSOR_BYTES_MAX),
+                      OPTIONAL("limit", INT, "users per page; default 20", .min = 1,
+                               .max = FIND_PAGE_MAX, .absent = FIND_PAGE_DEFAULT)),
+     .answers =
+         FIELDS(ALWAYS("users", "named[]",
+                       "a page of users; for a rare combination of words it may be short or "
+                       "empty, even if more follow"),
+                MAYBE("next", "string",
+                      "if there are more results: pass this as `from` to read the next page"),
+                ALWAYS("more", "bool", "whether there are more")),
      .example = "{\"q\":\"ali\"}",
      .answer = "{\"users\":[{\"u\":\"alice\",\"name\":\"Alice Liddell\"}],\"more\":false}"},
     {0},

@@ -84,7 +84,7 @@ static const char *judge_document(const json_t *known, const char *issuer)
     static const char *const NEEDED[] = {"authorization_endpoint", "token_endpoint", "jwks_uri"};
     size_t len = oidc_issuer(issuer).len;
     if (!slice_equal(oidc_issuer(json_member_text(known, "issuer")), (struct slice){issuer, len}))
-        return "it names a different issuer: set oidc to that issuer";
+        return "the provider names a different issuer: set oidc to that issuer";
     for (size_t i = 0; i < ARRAY_COUNT(NEEDED); i++) {
         const char *url = json_member_text(known, NEEDED[i]);
         if (!fetch_allowed(url) || strncmp(url, issuer, 5) != 0)

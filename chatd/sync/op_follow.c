@@ -314,18 +314,20 @@ const struct op_row FOLLOW_OPS[] = {
              "events, read receipts and notes.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat"),
                       OPTIONAL("from", INT,
-                               "the last event that the client has, or 0 for none; the default, "
-                               "-1, means new events only",
+                               "the last event that the client already has, or 0 if it has none; "
+                               "the default, -1, requests only new events",
                                .min = -1, .absent = -1),
                       OPTIONAL("what", CHOICES,
                                "which pushes to send: any of `ev`, `mark` and `note`; default: all",
                                CHOICES(WHAT), .absent = FOLLOW_EV | FOLLOW_MARK | FOLLOW_NOTE)),
-     .answers = FIELDS(ALWAYS("head", "seq", "the chat's last event"),
-                       ALWAYS("first", "seq", "the first event that the user can read"),
-                       ALWAYS("n", "int", "the last number that this device used in the chat"),
-                       ALWAYS("marks", "mark[]",
-                              "each member's positions; empty in chats of more than 256 members"),
-                       ALWAYS("mine", "mark", "the user's own positions")),
+     .answers = FIELDS(
+         ALWAYS("head", "seq", "the chat's last event"),
+         ALWAYS("first", "seq", "the first event that the user can read"),
+         ALWAYS("n", "int", "the last send number that this device used in the chat"),
+         ALWAYS(
+             "marks", "mark[]",
+             "each member's delivery and read positions; empty in chats of more than 256 members"),
+         ALWAYS("mine", "mark", "the user's own positions")),
      .example = "{\"c\":\"<CHAT>\",\"from\":0}",
      .answer = "{\"head\":1,\"first\":1,\"n\":1,\"marks\":[{\"u\":\"alice\",\"recv\":1,\"read\":1}]"
                ",\"mine\":{\"recv\":1,\"read\":1}}"},
@@ -344,9 +346,12 @@ const struct op_row FOLLOW_OPS[] = {
      .allow = ALLOW_MEMBERS,
      .does =
          "Reports how far the user has received and read a chat. These positions never move back.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"),
-                      OPTIONAL("recv", SEQ, "the last event received; give `recv` or `read`"),
-                      OPTIONAL("read", SEQ, "the last event read, which also counts as received")),
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"),
+         OPTIONAL("recv", SEQ,
+                  "the last event that the user has received; give `recv`, `read` or both"),
+         OPTIONAL("read", SEQ,
+                  "the last event that the user has read; this marks the event as received too")),
      .answers = NO_FIELDS,
      .example = "{\"c\":\"<CHAT>\",\"read\":1}",
      .answer = "{}"},

@@ -519,20 +519,22 @@ const struct op_row HELLO_OPS[] = {
                   "as pushes",
                   .max = SESSION_POS_MAX),
          OPTIONAL("iv", STRING,
-                  "the last `iv` that `inbox` returned; `inbox` pushes start from there",
+                  "the sync cursor that the last `inbox` request returned; `inbox` pushes then "
+                  "report only later changes",
                   .max = POSITION_BYTES_MAX)),
      .answers = FIELDS(
          ALWAYS("v", "int", "the protocol version to use"),
          ALWAYS("user", "user", "the authenticated user"),
          MAYBE("rank", "string", "the user's role in the organization: `admin` or `guest`"),
          ALWAYS("sid", "string", "the id of this connection"),
-         ALWAYS("epoch", "int", "changes when the cluster is restored from a backup"),
+         ALWAYS("epoch", "int", "a number that changes when the cluster is restored from a backup"),
          ALWAYS("now", "time", "the server's clock"),
          ALWAYS("n", "{chat: int}",
-                "the last number that this device used, for each chat of `pos`"),
+                "for each chat in `pos`, the last send number that this device used"),
          ALWAYS("alt", "string[]", "addresses of other front-ends"),
          ALWAYS("back_ms", "int",
-                "after losing the connection, reconnect after a random delay of up to this much"),
+                "after losing the connection, reconnect after a random delay of up to this many "
+                "milliseconds"),
          ALWAYS("lim", "limits", "the server's limits"),
          ALWAYS("feat", "string[]",
                 "the features that this server supports beyond version 0.1: kinds of `send`, "

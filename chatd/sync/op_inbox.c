@@ -550,14 +550,17 @@ const struct op_row INBOX_OPS[] = {
                   "chats per page; default 50. The first page of the full list also includes the "
                   "pinned chats",
                   .min = 1, .max = INBOX_PAGE_MAX, .absent = INBOX_PAGE_DEFAULT),
-         OPTIONAL("before", INT, "without `iv`: `before` of the previous page")),
-     .answers =
-         FIELDS(ALWAYS("chats", "entry[]", "a page of chats"),
-                ALWAYS("gone", "chat[]", "with `iv`: chats that the user is no longer a member of"),
-                ALWAYS("iv", "string",
-                       "a sync cursor for the chat list; pass it to the next `inbox` or `hello`"),
-                MAYBE("before", "int", "without `iv`: `before` of the next page"),
-                ALWAYS("more", "bool", "whether there are more; fetch them with `iv` or `before`")),
+         OPTIONAL("before", INT,
+                  "when listing without `iv`: the `before` that the previous page returned")),
+     .answers = FIELDS(
+         ALWAYS("chats", "entry[]", "a page of chats"),
+         ALWAYS("gone", "chat[]", "with `iv`: chats that the user is no longer a member of"),
+         ALWAYS("iv", "string",
+                "a sync cursor for the chat list; pass it to the next `inbox` or `hello`"),
+         MAYBE("before", "int",
+               "when listing without `iv`: pass this as `before` to read the next page"),
+         ALWAYS("more", "bool",
+                "whether there are more chats; fetch them with the returned `iv` or `before`")),
      .example = "{\"limit\":50}",
      .answer = "{\"chats\":[{\"c\":\"d/alice/bob\",\"head\":1,\"last\":{\"c\":\"d/alice/"
                "bob\",\"s\":1,\"ts\":1790000000123,"

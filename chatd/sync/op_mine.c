@@ -107,25 +107,26 @@ const struct op_row MINE_OPS[] = {
     {.name = "chat.mine",
      .run = op_chat_mine,
      .allow = ALLOW_MEMBERS,
-     .does =
-         "Sets the user's own preferences for a chat, on all their devices, which get an `inbox` "
-         "push. Fields that are not given keep their values. Leaving the chat clears all of them.",
-     .fields = FIELDS(
-         REQUIRED("c", CHAT, "the chat"),
-         OPTIONAL("mute", CUSTOM("bool or time"),
-                  "`true`, or the time when the mute expires: no sounds or notifications, except "
-                  "for mentions of the user"),
-         OPTIONAL("rule", CHOICE,
-                  "which messages cause notifications, instead of the `rule` of `push.set`: `all`, "
-                  "`mentions` or `nothing`; `default` removes it. `mute` still applies",
-                  .choices = MINE_RULE_NAMES, .choices_count = MINE_RULES),
-         OPTIONAL(
-             "pin", BOOL,
-             "keep it at the top of the list; at most 100 chats, all on the first page of `inbox`"),
-         OPTIONAL("hide", BOOL,
-                  "hide it until the next message, or an unread reply in a thread that the user "
-                  "follows"),
-         OPTIONAL("unseen", BOOL, "mark it as unread until the user reads further")),
+     .does = "Sets the user's own preferences for a chat. They apply on all the user's devices, "
+             "and each device gets an `inbox` push. Fields that are not given keep their values. "
+             "Leaving the chat clears all these preferences.",
+     .fields =
+         FIELDS(REQUIRED("c", CHAT, "the chat"),
+                OPTIONAL("mute", CUSTOM("bool or time"),
+                         "`true` to mute the chat, or a time to mute it until then. A muted chat "
+                         "causes no sounds or notifications, except for mentions of the user"),
+                OPTIONAL("rule", CHOICE,
+                         "which messages in this chat cause notifications: `all`, `mentions` or "
+                         "`nothing`. This overrides the `rule` of `push.set`, and `default` "
+                         "removes the override. `mute` still applies",
+                         .choices = MINE_RULE_NAMES, .choices_count = MINE_RULES),
+                OPTIONAL("pin", BOOL,
+                         "keep the chat at the top of the list. A user can pin 100 chats, and they "
+                         "are all on the first page of `inbox`"),
+                OPTIONAL("hide", BOOL,
+                         "hide the chat until it has a new message, or an unread reply in a thread "
+                         "that the user follows"),
+                OPTIONAL("unseen", BOOL, "mark the chat as unread until the user reads further")),
      .answers = FIELDS(ALWAYS("iv", "string", "the last `iv` that `inbox` returned")),
      .example = "{\"c\":\"<CHAT>\",\"mute\":true}",
      .answer = "{\"iv\":\"2.7\"}"},

@@ -224,10 +224,10 @@ const struct op_row NOTE_OPS[] = {
      .start = op_note,
      .allow = ALLOW_WRITERS,
      .flags = OP_SPEAKS,
-     .does = "Tells other members something that is not stored: that the user is typing, or how a "
-             "[call](PROTOCOL.md#calls) is set up. With `to` it reaches a member's devices "
-             "whatever they follow; without, those who follow the chat, and of a device at most "
-             "one in 3 s is passed on.",
+     .does = "Sends other members a signal that is not stored: a typing indicator, or signaling "
+             "for a [call](PROTOCOL.md#calls). With `to`, the note goes to that member's devices, "
+             "whether or not they follow the chat. Without `to`, it goes to everyone who follows "
+             "the chat, and the server passes on at most one note from each device every 3 s.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          REQUIRED("k", CHOICE, "`typing`; with `to` also `offer`, `answer`, `ice`, `busy`, `end`",

@@ -102,7 +102,8 @@ const struct op_row BLOCK_OPS[] = {
      .does = "Blocks another user, who is not notified. Neither can write in their direct chat "
              "(403). The blocked user's notes do not arrive, they cannot see whether the caller is "
              "online, and they cannot add the caller to groups.",
-     .fields = FIELDS(REQUIRED("user", USER, "the user to block; a list holds at most 1000")),
+     .fields = FIELDS(REQUIRED(
+         "user", USER, "the user to block; by default, a user can block at most 1000 others")),
      .answers = NO_FIELDS,
      .example = "{\"user\":\"mallory\"}",
      .answer = "{}"},

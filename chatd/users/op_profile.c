@@ -99,7 +99,7 @@ static const struct field PROFILE_FIELDS[] = {
     MAYBE("avatar", "string", "the URL of their profile photo"),
     MAYBE("status", "string", "their status text"),
     MAYBE("tz", "string", "their time zone"),
-    MAYBE("dnd", "time", "when do not disturb ends"),
+    MAYBE("dnd", "time", "when the user's Do Not Disturb period ends"),
     MAYBE("rank", "string", "in `me.get`: the user's role in the organization, `admin` or `guest`"),
     MAYBE("suspended", "bool", "`true` for a bot that is [suspended](PROTOCOL.md#bots)"),
     ALWAYS("ver", "int", "the version of the profile; 0 if it was never set"),
@@ -115,7 +115,7 @@ const struct op_row PROFILE_OPS[] = {
          OPTIONAL("avatar", STRING, "the URL of a profile photo, `https://...`", .max = 2048),
          OPTIONAL("status", STRING, "any text", .max = 256),
          OPTIONAL("tz", STRING, "a time zone, such as `Europe/London`", .max = 64),
-         OPTIONAL("dnd", TIME, "do not disturb until then; 0 clears it")),
+         OPTIONAL("dnd", TIME, "turn on Do Not Disturb until this time; 0 turns it off")),
      .answers = FIELDS(ALWAYS("ver", "int", "the version of the profile")),
      .example = "{\"name\":\"Alice Liddell\",\"avatar\":\"https://example.com/alice.png\","
                 "\"status\":\"on holiday\",\"tz\":\"Europe/London\",\"dnd\":4000000000000}",
@@ -133,9 +133,9 @@ const struct op_row PROFILE_OPS[] = {
 
     {.name = "user.get",
      .run = op_user_get,
-     .does = "Returns a user's profile. For a user who does not exist, or whom the caller may not "
-             "see, it has only `u` and a `ver` of 0. `pres.watch` reports whether members of a "
-             "common chat are online.",
+     .does = "Returns a user's profile. If the user does not exist, or the caller may not see "
+             "them, the response has only `u` and a `ver` of 0. `pres.watch` reports whether "
+             "members of a common chat are online.",
      .fields = FIELDS(REQUIRED("user", USER, "the user")),
      .answers = PROFILE_FIELDS,
      .example = "{\"user\":\"alice\"}",

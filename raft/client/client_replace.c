@@ -148,15 +148,15 @@ static void node_admit(struct replacing *r, const json_t *said)
     uint64_t folder = text == NULL ? 0 : strtoull(text, NULL, 16);
     if (folder == 0 || !address_parse(said, "client", &client) ||
         !address_parse(said, "peer", &peer)) {
-        end(r, ERR_BUSY, "it is still starting; if this persists, check its log");
+        end(r, ERR_BUSY, "the new logd is still starting; if this persists, check its log");
         return;
     }
     if (r->map.level > LEVEL_FIRST &&
         json_integer_value(json_object_get(said, "level_max")) < (json_int_t)r->map.level) {
-        snprintf(
-            r->why, sizeof(r->why),
-            "its version does not support the current cluster level (%u): install a newer version",
-            r->map.level);
+        snprintf(r->why, sizeof(r->why),
+                 "the new logd is too old: it does not support the current cluster level (%u): "
+                 "install a newer version",
+                 r->map.level);
         end(r, ERR_VERSION, r->why);
         return;
     }
@@ -166,7 +166,8 @@ static void node_admit(struct replacing *r, const json_t *said)
         return;
     }
     if (r->runs) { /* Who died without a word is missed a few seconds later. */
-        end(r, ERR_BUSY, "it is still running as a member at another address: stop it first");
+        end(r, ERR_BUSY,
+            "the old logd is still running as a member at another address: stop it first");
         return;
     }
     if (!others_lead(r)) {
@@ -318,7 +319,7 @@ static void member_told(struct client_status *status, int err, struct slice text
     if (node == NULL || node->leaving) {
         end(r, ERR_NOT_FOUND,
             node == NULL ? "the cluster has no node with this number"
-                         : "it is being removed, and the removal does not need its data");
+                         : "this node is being removed, and the removal does not need its data");
         return;
     }
     r->node = node_find(r);

@@ -219,7 +219,8 @@ void status_metrics(const struct node_view *view, struct buf *out)
     metric(out, "parley_logd_disk_tight", "gauge", "1 if the disk is full or nearly full.",
            status_disk_tight(view));
     metric(out, "parley_logd_copy_waits", "gauge",
-           "1 if the data directory is a copy and the node is waiting for all other nodes.",
+           "1 if the node was started from a copy of its data directory and is waiting to hear "
+           "from all other nodes.",
            status_copy_awaits(view) != 0);
     metric(out, "parley_logd_possible_loss", "gauge",
            "1 if acknowledged writes may have been lost (the `overwritten` file exists).",
