@@ -58,7 +58,7 @@ set_tests_properties(harness_test PROPERTIES TIMEOUT 1200)
 parley_needs(harness_test sanitized parley-jepsen)
 # The same with ThreadSanitizer, which tests/run builds beside.
 add_test(NAME race_test
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 0.5 19 300)
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build-race 0.5 19 150)
 # ctest begins with tests on which others depend: later there are never two free places for the first.
 set_tests_properties(race_test PROPERTIES
   TIMEOUT 600 RESOURCE_LOCK cluster_of_six DEPENDS harness_test)

@@ -1,8 +1,8 @@
 # tests/order/: which tests run beside each other, so that the cores are busy from start to end.
 #
 # Left to itself ctest runs neighbours together: some that all wait for timers, then some that all
-# compute. So long tests are sorted into three kinds. For every two cores, two waiting tests and
-# one of each other kind run at a time, in the order of their lists, and all other tests take the slots
+# compute. So long tests are sorted into three kinds. For every two cores, one computing test and
+# two of each other kind run at a time, in the order of their lists, and all other tests take the slots
 # that are left. A test that takes more than 10 s belongs in a list, unless it is of none of the kinds.
 
 # They wait for processes and timers most of the time.
@@ -35,27 +35,37 @@ set(waiting
   transport_api_tls_test
   transport_http_tls_test)
 
-# They keep a core busy. So do fuzz targets, which come last: they find less on half a core.
+# They keep a core busy. Those at the top run beside harness_test, so each of them is one process, or
+# has a low priority.
 set(computing
+  lint
+  tidy
+  web_lint_test
+  web_format_test
   levels_build
-  fairness_test
-  limits_test
+  grid_full_test
   gate_chaos_test
+  grid_place_test
   grid_replace_test
   sim_seeds_test
-  grid_full_test
-  lint
-  web_logic_test
   grid_test
   grid_resize_test
-  grid_load_test)
+  grid_load_test
+  grid_merge_test
+  count_test
+  same_run_test
+  selftest_test
+  web_logic_test
+  cluster_test
+  fairness_test
+  limits_test)
 
 set(browsing
   robustness_test
-  web_browser_test
-  web_access_test
   web_team_test
+  web_access_test
   web_oidc_test
+  web_browser_test
   web_talk_test
   web_account_test
   web_status_test
@@ -68,10 +78,16 @@ set(browsing
 
 # Of no kind, and too long to begin late.
 set(early
-  cluster_test
+  command_test
+  web_permit_test
+  signin_test
+  account_test
+  thread_test
+  status_test
   protocol_test
-  grid_place_test
-  grid_merge_test)
+  files_test
+  groups_test
+  web_waiting_test)
 
 # The names of all tests in a folder and below it are appended to `all`.
 function(tests_find folder)
@@ -84,9 +100,6 @@ function(tests_find folder)
   set(all ${all} PARENT_SCOPE)
 endfunction()
 tests_find(${PROJECT_SOURCE_DIR}/tests)
-set(fuzzing ${all})
-list(FILTER fuzzing INCLUDE REGEX "_fuzz$")
-list(APPEND computing ${fuzzing})
 
 # CMake sets properties of one folder's tests alone, ctest of all that it has read: this folder is
 # the last. It begins with the highest COST, which is a test's last time in seconds unless it is set.
@@ -95,7 +108,7 @@ set(cost 10000)
 set(script "")
 foreach(kind waiting computing browsing early)
   math(EXPR lanes "(${cores} + 1) / 2")
-  if(kind STREQUAL "waiting")
+  if(NOT kind STREQUAL "computing")
     math(EXPR lanes "${lanes} * 2")
   endif()
   foreach(name IN LISTS ${kind})
@@ -114,7 +127,7 @@ endforeach()
 # These check that clients make progress, which a starved cluster cannot show, so each takes several
 # slots. That many are free only at the start, where harness_test is first, and when one of them ends.
 string(APPEND script "set_tests_properties(harness_test race_test web_day_test PROPERTIES
-  COST 10000 PROCESSORS 4 RESOURCE_LOCK cluster_of_six)
+  COST 10000 PROCESSORS 3 RESOURCE_LOCK cluster_of_six)
 set_tests_properties(web_day_test PROPERTIES COST 9999.5 PROCESSORS 2)\n")
 
 # `tests/run --quick` runs the style checks and the unit tests that are in none of the lists above,

@@ -14,7 +14,7 @@
 #include "raft/client/client.h"
 #include "tests/lib/cluster.h"
 
-enum { WRITERS = 8, PIPELINE = 4, PAYLOAD_MAX = 60 * 1024 };
+enum { WRITERS = 8, PIPELINE = 4, PAYLOAD_MAX = 60 * 1024, PAUSE_MS = 20, BURST_MS = 150 };
 
 static struct cluster cluster;
 static struct env_uv *uv;
@@ -22,6 +22,7 @@ static struct env *env;
 static struct client *client;
 static unsigned open_count;
 static bool stopping;
+static bool pausing; /* Each slot waits between its requests, to leave the CPU to other tests. */
 static size_t payload_bytes = 64;
 
 /* One request of a writer's pipeline. */
@@ -30,6 +31,7 @@ static struct slot {
     struct txn txn;
     struct txn_record record;
     struct writer *writer;
+    struct env_timer pause;
     uint64_t n;
     uint8_t payload[PAYLOAD_MAX];
 } slots[WRITERS * PIPELINE];
@@ -42,21 +44,31 @@ static struct writer {
 
 static void slot_send(struct slot *slot, uint64_t n);
 
-static void slot_done(struct client_txn *req, int err, const struct outcome *outcome,
-                      uint32_t after_ms)
+/* The slot stays open until the writers stop. */
+static void slot_next(struct env_timer *timer)
 {
-    struct slot *slot = CONTAINER_OF(req, struct slot, req);
-    (void)after_ms;
+    struct slot *slot = CONTAINER_OF(timer, struct slot, pause);
     open_count--;
-    cr_assert_eq(err, 0, "the library retries within its deadline: %s", err_text(err));
-    cr_assert_eq(outcome->status, 0, "%s", err_text(outcome->status));
-    if (!outcome->duplicate || outcome->details) cr_assert_eq(outcome->last, slot->n);
-    slot->writer->acked++;
     if (!stopping) {
         slot_send(slot, ++slot->writer->n);
     } else if (open_count == 0) {
         env_uv_stop(uv);
     }
+}
+
+static void slot_done(struct client_txn *req, int err, const struct outcome *outcome,
+                      uint32_t after_ms)
+{
+    struct slot *slot = CONTAINER_OF(req, struct slot, req);
+    (void)after_ms;
+    cr_assert_eq(err, 0, "the library retries within its deadline: %s", err_text(err));
+    cr_assert_eq(outcome->status, 0, "%s", err_text(outcome->status));
+    if (!outcome->duplicate || outcome->details) cr_assert_eq(outcome->last, slot->n);
+    slot->writer->acked++;
+    if (pausing)
+        env_timer_start(env, &slot->pause, PAUSE_MS);
+    else
+        slot_next(&slot->pause);
 }
 
 static void slot_send(struct slot *slot, uint64_t n)
@@ -80,6 +92,7 @@ static void writers_start(void)
     for (size_t i = 0; i < WRITERS * PIPELINE; i++) {
         struct writer *w = &writers[i / PIPELINE];
         slots[i].writer = w;
+        env_timer_init(&slots[i].pause, slot_next);
         snprintf(w->stream, sizeof(w->stream), "s/%zu", i / PIPELINE);
         snprintf(w->producer, sizeof(w->producer), "p%zu/1", i / PIPELINE);
         for (size_t at = 0; at < payload_bytes; at += 8)
@@ -104,6 +117,15 @@ static void run_for(uint64_t ms)
     env_timer_start(env, &timer, ms);
     env_uv_run(uv);
     env_timer_stop(env, &timer);
+}
+
+/* Kill a node while the pipelines are full. */
+static void kill_in_burst(unsigned node, int signal)
+{
+    pausing = false;
+    run_for(BURST_MS);
+    cluster_kill(&cluster, "logd", node, signal);
+    pausing = true;
 }
 
 static void writers_stop(void)
@@ -189,9 +211,9 @@ TestSuite(cluster, .init = set_up, .fini = tear_down, .timeout = 400);
 Test(cluster, nodes_are_killed_in_turn_and_nothing_is_lost_doubled_or_swapped)
 {
     writers_start();
-    run_for(1000);
+    run_for(200);
     for (unsigned i = 1; i <= 3; i++) {
-        cluster_kill(&cluster, "logd", i, SIGKILL);
+        kill_in_burst(i, SIGKILL);
         run_for(1200);
         cluster_restart_logd(&cluster, i);
         run_for(1200);
@@ -205,9 +227,9 @@ Test(cluster, nodes_are_killed_in_turn_and_nothing_is_lost_doubled_or_swapped)
 Test(cluster, nodes_are_stopped_in_turn_as_for_an_upgrade)
 {
     writers_start();
-    run_for(500);
+    run_for(200);
     for (unsigned i = 1; i <= 3; i++) {
-        cluster_kill(&cluster, "logd", i, SIGTERM);
+        kill_in_burst(i, SIGTERM);
         run_for(300);
         cluster_restart_logd(&cluster, i);
         run_for(1000);
@@ -271,8 +293,8 @@ Test(cluster, a_node_that_lost_its_disk_is_replaced_while_others_write)
     struct command replace = {0};
     pthread_t thread;
     writers_start();
-    run_for(500);
-    cluster_kill(&cluster, "logd", 3, SIGKILL);
+    run_for(200);
+    kill_in_burst(3, SIGKILL);
     dir_remove(&cluster.dir, "logd-3");
     cluster_restart_logd(&cluster, 3);
     cr_assert_eq(pthread_create(&thread, NULL, replace_third, &replace), 0);
