@@ -6,6 +6,7 @@
 
 #include "chatd/proto/ids.h"
 #include "log/base/bytes.h"
+#include "log/base/pack.h"
 
 /* What is absent or refused reads as: not NULL, so that it may be copied like any other. */
 static const struct slice EMPTY = {"", 0};
@@ -225,6 +226,7 @@ size_t arg_user_list(struct args *a, const char *name, struct slice out[])
     const struct field *field;
     const struct value *value = find(a, name, &field);
     size_t given = value_count(value), i = 0, count = 0;
+    uint64_t hashes[ARG_USERS_MAX];
     CHECK(field->kind == FIELD_USERS);
     CHECK(field->max <= ARG_USERS_MAX);
     if (value == NULL) return 0;
@@ -241,8 +243,13 @@ size_t arg_user_list(struct args *a, const char *name, struct slice out[])
             args_refuse(a, element, "must be a user id: " ID_ALPHABET);
             return 0;
         }
-        /* At most 500 short names: 125,000 comparisons of mostly a length. */
-        if (!slice_in(user, out, count)) out[count++] = user;
+        /* Ids often have equal lengths, so comparing their bytes in all 125,000 pairs would cost
+         * far more than the request is charged. */
+        size_t same = 0;
+        hashes[count] = hash64(user);
+        while (same < count && (hashes[same] != hashes[count] || !slice_equal(out[same], user)))
+            same++;
+        if (same == count) out[count++] = user;
     }
     return count;
 }
