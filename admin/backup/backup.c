@@ -242,9 +242,9 @@ static int chains_check(struct backing *backing)
         return 0;
     }
     for (unsigned i = 0; i < backup->parts_count && rv == 0; i++) {
-        rv = chain_trim(
-            &backing->reader, (part_t)i, &backup->parts[i],
-            "copying its data again; earlier backups that need this file cannot be restored");
+        rv = chain_trim(&backing->reader, (part_t)i, &backup->parts[i],
+                        "copying this file's data again; earlier backups that need this file "
+                        "cannot be restored");
         if (rv == 0)
             rv = chain_extend(&backing->reader, (part_t)i, backup->number + 1, UINT64_MAX,
                               &backup->parts[i]);

@@ -19,12 +19,12 @@ struct recover_options {
 
 static const struct command_option OPTIONS[] = {
     {"backup", "FOLDER",
-     "Also read the backup in FOLDER, and use it for each partition that has no newer replica in "
-     "the data directories",
+     "Also read the backup in FOLDER, and use it for a partition unless the data directories have "
+     "a newer replica",
      OPTION_NONEMPTY(recover_options, backup)},
     {"revocations", "FOLDER",
-     "Reapply the deletions and revoked access recorded in the backup folder FOLDER; 'none' skips "
-     "this (default: those in --backup)",
+     "Reapply the deletions and access revocations that the backup folder FOLDER records; 'none' "
+     "reapplies nothing (default: the --backup folder)",
      OPTION_NONEMPTY(recover_options, restore.revocations)},
     {"salvage", NULL,
      "Skip damaged replicas and backups; a partition with no readable copy starts empty",

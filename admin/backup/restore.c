@@ -318,8 +318,8 @@ static void result_print(const struct restoring *restoring)
         printf(" is running, with every write acknowledged before %s\n", time);
     if (restoring->revocations.time_ms == 0)
         printf(
-            "no revocations were applied: anything deleted, erased or revoked since then is "
-            "back\n");
+            "no revocations were applied: anything deleted, erased or revoked since the restored "
+            "data was saved is back\n");
     else
         printf("reapplied revocations up to %s: %" PRIu64 " message%s deleted, %" PRIu64
                " member%s removed or demoted, access changed for %" PRIu64 " user%s, %" PRIu64
@@ -468,8 +468,8 @@ static const struct command_option OPTIONS[] = {
      "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
      OPTION_DATE(restore_options, until_ms)},
     {"revocations", "FOLDER",
-     "Reapply the deletions and revoked access recorded in a newer backup folder; with 'none', "
-     "deleted data comes back",
+     "Reapply the deletions and access revocations that a newer backup folder records; with "
+     "'none', data deleted after the backup comes back",
      OPTION_NONEMPTY(restore_options, revocations)},
     {"salvage", NULL,
      "Restore whatever is readable; damaged partitions may be out of date or empty",

@@ -158,8 +158,8 @@ const struct command COMMAND_BACKUP_REVOCATIONS = {
     .arguments = "FOLDER",
     .summary = "Record deletions and revoked access, so that a restore does not undo them",
     .details =
-        "Each backup records them too. This command is much cheaper than a backup, so run it every "
-        "minute between backups, as the packaged timer does.",
+        "Each backup also records deletions and revoked access, but this command is much cheaper. "
+        "Run it every minute between backups, as the packaged systemd timer does.",
     .example = "parley backup revocations /var/backups/parley",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(folder_options, FOLDER_OPTIONS),

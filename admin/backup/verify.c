@@ -18,8 +18,7 @@ static const struct command_option OPTIONS[] = {
      "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
      OPTION_DATE(verify_options, until_ms)},
     {"record", NULL,
-     "If the backup is intact, record that in the cluster, which updates the backup metric and "
-     "alert",
+     "Record a successful check in the cluster, to update the backup metric and its alert",
      OPTION_FLAG(verify_options, record)},
     {OPTION_GROUP(verify_options, folder, FOLDER_OPTIONS)},
     {0},
@@ -43,12 +42,13 @@ static int files_verify(struct chain_reader *reader, unsigned *files_count, uint
         }
     }
     if (rv != 0 && !output_is_json())
-        return cli_fail(rv,
-                        "backup %" PRIu64
-                        " cannot be restored completely. If the cluster is still running, `parley "
-                        "backup` without --quick copies that data again. If not, restore an older "
-                        "backup with --until, or add --salvage",
-                        reader->backup->number);
+        return cli_fail(
+            rv,
+            "backup %" PRIu64
+            " cannot be restored completely. If the cluster is still running, run `parley backup` "
+            "without --quick to copy the damaged data again. Otherwise, restore an older "
+            "backup with --until, or add --salvage",
+            reader->backup->number);
     return rv;
 }
 

@@ -43,8 +43,8 @@ static const struct command_option OPTIONS[] = {
     {"records", "N", "Write N transactions: messages, edits, erasures and read receipts",
      OPTION_NUMBER(age_options, records, 1, 10000000000, "records", 100000000)},
     {"batch", "N",
-     "Put N messages in each transaction; if N is more than 1, write no edits, erasures or read "
-     "receipts",
+     "Put N messages in each transaction; with N above 1, the benchmark writes no edits, erasures "
+     "or read receipts",
      OPTION_NUMBER(age_options, batch, 1, BATCH_MAX, "messages", 1)},
     {"chats", "N", "Spread the messages over N chats",
      OPTION_NUMBER(age_options, chats, 1, 1000000, "streams", 1000000)},

@@ -179,7 +179,7 @@ static const struct command_option OPTIONS[] = {
     {"size", "BYTES", "Append records of BYTES bytes", BENCH_SIZE(256)},
     {"seconds", "S", "Run for S seconds", BENCH_SECONDS(10)},
     {"streams", "N",
-     "Spread the appends over N streams, which must be at least as many as --inflight",
+     "Spread the appends over N streams; N must be at least the value of --inflight",
      BENCH_STREAMS(1024)},
     {0},
 };

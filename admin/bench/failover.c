@@ -158,7 +158,7 @@ static int run_round(struct failover *f, unsigned round)
     if (!wait_ready(f)) return cli_fail(EXIT_FAILED, "logd %u did not restart", target.number);
     cli_sleep(f->link, CALM_MS);
     output_text("round %u: killed the leader of %" PRIu64
-                " partition%s; all accepted writes again after %" PRIu64 " ms\n",
+                " partition%s; each partition was accepting writes again after %" PRIu64 " ms\n",
                 round, PLURAL(leader.leads_count), f->last_us / 1000);
     return 0;
 }

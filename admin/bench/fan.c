@@ -311,8 +311,8 @@ const struct command COMMAND_BENCH_FAN = {
     .alias = "bench fan",
     .summary = "Measure how fast a group's messages reach all its members",
     .details =
-        "The benchmark sends one message at a time, then eight at a time, and compares both "
-        "results with writing the same bytes to raw sockets.",
+        "The benchmark sends one message at a time, then eight at a time. As a baseline for each "
+        "result, it writes the same bytes to raw sockets.",
     .example = "parley bench fanout --dir data --users 2000",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bench_options, OPTIONS),

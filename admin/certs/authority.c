@@ -273,7 +273,7 @@ int authority_sign(const struct authority *authority, const char *dir,
         EVP_PKEY_free(key);
         return cli_fail(EXIT_USAGE,
                         "invalid name \"%s\": it is used as a file name, so it must have 1 to 64 "
-                        "characters, contain no / and not start with a dot",
+                        "characters, with no / and no leading dot",
                         wanted->name);
     }
     CHECK(X509_set_issuer_name(x509, X509_get_subject_name(authority->x509)) == 1);

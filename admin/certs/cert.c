@@ -80,8 +80,8 @@ const struct command COMMAND_CA_INIT = {
     .name = "ca init",
     .summary = "Create the certificate authority of a cluster",
     .details =
-        "Copy ca.pem to every machine. ca.key signs the certificates: keep it off the cluster's "
-        "machines, and back it up.",
+        "Copy ca.pem to every machine. The file ca.key signs the certificates, so back it up and "
+        "keep it off the cluster's machines.",
     .example = "parley ca init --dir certs",
     COMMAND_OPTIONS(ca_options, CA_OPTIONS),
     .run = run_ca_init,

@@ -46,7 +46,8 @@ int cli_set_port(void *arg, const char *value, const char **why)
 {
     int rv = option_number(value, 1, UINT16_MAX - CLI_FRONT_OPS_OFFSET - CLI_FRONTS_MAX,
                            &((struct cli *)arg)->port, why);
-    *why = "expected a port from 1 to 64400, because ports up to P+1100 are used";
+    *why =
+        "expected a port from 1 to 64400, because the cluster also uses ports up to 1100 above it";
     return rv;
 }
 

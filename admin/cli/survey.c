@@ -118,13 +118,12 @@ bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES
                  list[0] == '\0' ? "" : ", ", address, cluster);
     }
     if (several)
-        snprintf(
-            out, SURVEY_CONFLICT_BYTES,
-            "the nodes belong to different clusters: %s. After a restore or a recovery, keep "
-            "the cluster whose id that command printed, even if it has fewer nodes here: stop "
-            "logd on the other nodes, and move their data directories aside. To use one cluster "
-            "meanwhile, name only its nodes with --nodes",
-            list);
+        snprintf(out, SURVEY_CONFLICT_BYTES,
+                 "the nodes belong to different clusters: %s. After a restore or a recovery, keep "
+                 "the cluster whose id that command printed, even if it has fewer nodes in this "
+                 "list. Stop logd on the other nodes, and move their data directories aside. Until "
+                 "then, select one cluster by listing only its nodes in --nodes",
+                 list);
     return several;
 }
 

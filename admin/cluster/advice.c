@@ -126,17 +126,18 @@ const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES])
     if (survey_conflict(survey, out)) return out;
     snprintf(out, ADVICE_BYTES, "%s", survey->restoring ? ADVICE_RESTORE : "");
     if (survey->restoring || count == 0) return out;
-    snprintf(
-        out, ADVICE_BYTES,
-        "%u of %" PRIu64
-        " partition%s %s no majority. If you can, bring %s back with the original data, and "
-        "nothing will be lost. If that data is gone for good, stop logd on %s, move each data "
-        "directory aside, start logd with an empty data directory on every node, and run `parley "
-        "cluster recover OLD-FOLDER... --nodes %s` (use the new addresses if they change)%s",
-        count, PLURAL(survey->map.parts_count), count == 1 ? "has" : "have",
-        numbers_text(survey, false, lost), numbers_text(survey, true, left),
-        addresses_text(survey->cli, nodes, sizeof(nodes)),
-        needs_backup(survey) ? ". Add --backup FOLDER, because some partitions have no replica left"
-                             : "");
+    snprintf(out, ADVICE_BYTES,
+             "%u of %" PRIu64
+             " partition%s %s no majority. If you can, bring %s back with the original data, and "
+             "nothing will be lost. If that data is gone for good, stop logd on %s and move each "
+             "data directory aside. Then start logd with an empty data directory on every node, "
+             "and run `parley cluster recover OLD-FOLDER... --nodes %s` (use the new addresses if "
+             "they change)%s",
+             count, PLURAL(survey->map.parts_count), count == 1 ? "has" : "have",
+             numbers_text(survey, false, lost), numbers_text(survey, true, left),
+             addresses_text(survey->cli, nodes, sizeof(nodes)),
+             needs_backup(survey)
+                 ? ". Add --backup FOLDER, because some partitions have no replica left"
+                 : "");
     return out;
 }

@@ -203,12 +203,12 @@ static int form_check(const struct cli *cli, const struct fresh *fresh)
     unsigned i = 0; /* The first that has no data. */
     while (is_member(said_by(fresh, i)))
         i++;
-    return cli_fail(
-        EXIT_FAILED,
-        "%u of %u nodes already belong to cluster %s, which has been in use; with a majority of "
-        "its nodes running, use `parley cluster replace %d` to bring in node %d",
-        fresh->formed_count, cli->nodes_count, cluster, number_of(said_by(fresh, i)),
-        number_of(said_by(fresh, i)));
+    return cli_fail(EXIT_FAILED,
+                    "%u of %u nodes already belong to cluster %s, which has been in use; make sure "
+                    "that a majority of its nodes are running, then use `parley cluster replace "
+                    "%d` to bring in node %d",
+                    fresh->formed_count, cli->nodes_count, cluster, number_of(said_by(fresh, i)),
+                    number_of(said_by(fresh, i)));
 }
 
 int form_cluster(struct cli *cli, struct cli_link *link, unsigned partitions, bool may_exist,

@@ -223,7 +223,7 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     else if (survey_number(said->tree, "past") != 0 && most_are_past(said->survey))
         snprintf(
             out, HEALTH_TEXT_BYTES,
-            "was restored from an older copy, like most replicas of a partition: stop all "
+            "was restored from an older copy, as were most replicas of a partition: stop all "
             "nodes, delete `peers` in each data directory, and start them in the order given in "
             "admin/docs/troubleshooting.md (in /usr/share/doc/parley)");
     else if (survey_number(said->tree, "past") != 0)
@@ -271,11 +271,11 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
         snprintf(out, HEALTH_TEXT_BYTES,
                  "its address differs from the cluster map: run `parley cluster move`");
     else if (survey_number(said->tree, "copy_awaits") != 0)
-        snprintf(out, HEALTH_TEXT_BYTES,
-                 "its data directory is a copy, so it is waiting for node %llu: start that node, "
-                 "or, if the copy is up to date, stop logd, delete `peers` in that directory and "
-                 "start logd again",
-                 (unsigned long long)survey_number(said->tree, "copy_awaits"));
+        snprintf(
+            out, HEALTH_TEXT_BYTES,
+            "its data directory is a copy, so it is waiting for node %llu: start that node. Or, if "
+            "the copy is up to date, stop logd, delete `peers` in the copy and start logd again",
+            (unsigned long long)survey_number(said->tree, "copy_awaits"));
     else if (node_missed(said) != 0 && is_behind(said))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "has outdated addresses for other nodes: run `parley cluster move`");

@@ -240,7 +240,7 @@ const struct command COMMAND_CLUSTER_REMOVE = {
     .arguments = "NODE ...",
     .arguments_max = NODES_MAX - 1,
     .summary = "Remove nodes from the cluster permanently",
-    .details = "Their partitions move to the remaining nodes first.",
+    .details = "Before a node is removed, its partitions move to the remaining nodes.",
     .example = "parley cluster remove 4 5",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(resize_options, OPTIONS),

@@ -270,8 +270,8 @@ const struct command COMMAND_SETUP = {
     .arguments = "MACHINE ...",
     .summary = "Write the settings and certificates for a new cluster",
     .details =
-        "List one, three or five machines. The command writes one folder per machine, to be copied "
-        "to /etc/parley there, and prints the remaining steps.",
+        "List one, three or five machines. The command writes one folder per machine, and prints "
+        "the remaining steps. Copy each folder to /etc/parley on its machine.",
     .example = "parley setup 10.0.0.1 10.0.0.2 10.0.0.3 --host chat.example.org",
     COMMAND_OPTIONS(setup_options, OPTIONS),
     .run = run,

@@ -242,8 +242,8 @@ const struct command COMMAND_STATUS = {
     .name = "status",
     .summary = "Show the health of the cluster and of each node",
     .details =
-        "Each problem is shown with advice on fixing it. The exit code is 10 if the cluster is "
-        "unhealthy, for use in scripts and monitoring.",
+        "Each problem is shown with advice on fixing it. Scripts and monitoring can check the exit "
+        "code, which is 10 if the cluster is unhealthy.",
     .example = "parley status --nodes 10.0.0.1:7001",
     .shared = CLI_CLUSTER,
     .run = run,

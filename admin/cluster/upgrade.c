@@ -78,9 +78,9 @@ const struct command COMMAND_CLUSTER_UPGRADE = {
     .name = "cluster upgrade",
     .summary = "Finish a rolling upgrade by raising the cluster level",
     .details =
-        "Run this command when every node and front-end has the new release. It enables that "
-        "release's features and cannot be undone: older releases no longer start on the cluster's "
-        "data directories.",
+        "Run this command when every node and front-end has the new release. The command enables "
+        "that release's features. It cannot be undone: older releases no longer start on the "
+        "cluster's data directories.",
     .example = "parley cluster upgrade",
     .shared = CLI_CLUSTER,
     .run = run,

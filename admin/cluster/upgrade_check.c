@@ -94,9 +94,9 @@ const struct command COMMAND_UPGRADE_CHECK = {
     .name = "upgrade-check",
     .summary = "Check whether the next node can be stopped safely",
     .details =
-        "During a rolling upgrade, run this command before you stop each node. It succeeds when "
-        "every node is connected, has caught up and leads its partitions again, and exits with "
-        "code 10 until then.",
+        "During a rolling upgrade, run this command before you stop each node. The command "
+        "succeeds when every node is connected, has caught up and leads its partitions again. "
+        "Until then, it exits with code 10.",
     .example = "until parley upgrade-check; do sleep 1; done",
     .shared = CLI_CLUSTER,
     .run = run,

@@ -60,7 +60,7 @@ const struct command COMMAND_CHAT_EXPORT = {
     .summary = "Export chats and their files to a new folder",
     .details =
         "The folder contains the events both as JSON Lines and as web pages; open index.html to "
-        "read them. " CHAT_ARGUMENT_HELP,
+        "read the pages. " CHAT_ARGUMENT_HELP,
     .example = "parley chat export all ./export --since 2026-01-01",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(chat_export_options, OPTIONS),

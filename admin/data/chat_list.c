@@ -20,7 +20,8 @@ static const struct command_option OPTIONS[] = {
      OPTION_NONEMPTY(chat_list_options, who), .alias = "who"},
     {"limit", "N", "List at most N chats",
      OPTION_NUMBER(chat_list_options, limit, 1, 100000, "chats", 1000)},
-    {"after", "CHAT", "Show the next page: CHAT is the last chat that the previous command listed",
+    {"after", "CHAT",
+     "Show the next page of the list; CHAT is the id of the last chat on the previous page",
      OPTION_TEXT(chat_list_options, after)},
     {0},
 };

@@ -79,7 +79,7 @@ static int print_rules(struct cli_link *link)
             if (part > 0 && other != ms[i])
                 return cli_fail(
                     EXIT_FAILED,
-                    "the retention of %s was set for only some of those chats; set it again",
+                    "the retention of %s was set for only some chats of that kind; set it again",
                     RULES[i].name);
         }
     }
@@ -117,8 +117,8 @@ const struct command COMMAND_ORG_KEEP = {
     .arguments = "[groups|direct]",
     .summary = "Show or set the default retention of chats",
     .details =
-        "Without an argument, the command applies to both groups and direct chats. `parley "
-        "retention` overrides the default for one chat.",
+        "Without an argument, the command applies to both groups and direct chats. To override the "
+        "default for one chat, use `parley retention`.",
     .example = "parley org retention direct --days 365",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(org_keep_options, OPTIONS),

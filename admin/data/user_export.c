@@ -110,8 +110,8 @@ const struct command COMMAND_USER_EXPORT = {
     .arguments = "USER FOLDER",
     .summary = "Export a user's account data, messages and files to a new folder",
     .details =
-        "The folder contains the data both as JSON and as web pages; open index.html to read it. "
-        "The export contains no secrets.",
+        "The folder contains the data both as JSON and as web pages; open index.html to read the "
+        "pages. The export contains no secrets.",
     .example = "parley user export ana@example.org ./ana",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(in_bucket_options, IN_BUCKET_OPTIONS),

@@ -76,13 +76,15 @@ static const struct command_option OPTIONS[] = {
     {OPTION_GROUP(dev_options, backup, FOLDER_OPTIONS)},
     {"tls", NULL, "Serve HTTPS, with a certificate from a newly created authority",
      OPTION_FLAG(dev_options, https)},
-    {"host", "NAME", "Accept users from other machines, at the host name or address NAME",
+    {"host", "NAME",
+     "Let users on other machines connect; NAME is this machine's host name or address",
      OPTION_TEXT(dev_options, host)},
     {"web", "FOLDER", "Serve the web client from FOLDER", OPTION_TEXT(dev_options, web)},
     {"origin", "ORIGIN",
-     "Let pages from ORIGIN connect and embed the chat, such as http://localhost:5173",
+     "Let web pages from ORIGIN (such as http://localhost:5173) connect and embed the chat",
      OPTION_TEXT(dev_options, origin)},
-    {"no-search", NULL, "Turn off search, whose indexes take as much space as the messages",
+    {"no-search", NULL,
+     "Turn off search to save disk space; search indexes are as large as the messages",
      OPTION_FLAG(dev_options, no_search)},
     {0},
 };
@@ -91,8 +93,8 @@ static const struct command_option OPTIONS[] = {
 static const struct command_option PLACE[] = {
     {"dir", "DIR", "Keep data, logs and process ids in DIR (default: data)", OPTION_DIR(cli, dir)},
     {"port", "P",
-     "Set the base port: node i uses P+i for clients and P+100+i for peers, and front-end j uses "
-     "P+1000+j (default: 7000)",
+     "Set the base port (default: 7000). Node i listens on port P+i for clients and P+100+i for "
+     "peers. Front-end j listens on P+1000+j",
      .set = cli_set_port},
     {0},
 };
@@ -788,10 +790,11 @@ const struct command COMMAND_DEV = {
     .name = "dev",
     .summary = "Run a complete cluster on this machine",
     .details =
-        "The command starts logd and chatd on loopback, prints a link to the chat, and restarts "
-        "any process that exits until you press Ctrl-C. The data is kept for the next start. The "
-        "daemons read their settings from DIR/logd.ini and DIR/chatd.ini, if those files exist. "
-        "--key and the --s3 options apply only to the backup that --restore reads.",
+        "The command starts logd and chatd on loopback, and prints a link to the chat. Until you "
+        "press Ctrl-C, it restarts any process that exits. The data is kept for the next start. "
+        "The daemons read their settings from DIR/logd.ini and DIR/chatd.ini, if those files "
+        "exist. "
+        "The --key and --s3 options are used only to read the backup for --restore.",
     .example =
         "parley dev\n"
         "parley dev --detach --nodes 1 --dir scratch\n"

@@ -83,7 +83,7 @@ int accounts_match(struct import *import, bool unconfirmed)
                     "nothing was imported: %" PRIu64
                     " account%s %s an unconfirmed email address that appears in the archive: "
                     "%.*s%s. If those accounts really own the addresses, use --unconfirmed to give "
-                    "them the chats of the matching users in the archive",
+                    "each account the chats of the archive's user with the same address",
                     PLURAL(refused_count), refused_count == 1 ? "has" : "have", (int)refused->len,
                     (const char *)refused->data,
                     refused_count > UNCONFIRMED_SHOWN_MAX ? " ..." : "");

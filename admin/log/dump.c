@@ -300,8 +300,8 @@ const struct command COMMAND_LOG_DUMP = {
     .arguments = "DIR [STREAM]",
     .summary = "Print the streams, attributes and records of a stopped node",
     .details =
-        "Transactions that are only in the write-ahead log come last, and may not have been "
-        "committed. DIR may also be a node's `overwritten` file.",
+        "The output ends with the transactions that are only in the write-ahead log. These may not "
+        "have been committed. DIR may also be a node's `overwritten` file.",
     .example = "parley log dump /var/lib/parley u/alice",
     .shared = CLI_JSON,
     .run = run,

@@ -274,8 +274,8 @@ const struct command COMMAND_LOG_SEARCH = {
     .summary = "Search the files of stopped nodes and search indexes for text",
     .details =
         "Use this command to confirm that erased messages are gone from the disks. It ignores the "
-        "case of ASCII letters, and also looks inside compressed data. The exit code is 1 if there "
-        "is a match or a file cannot be searched.",
+        "case of ASCII letters, and also looks inside compressed data. The exit code is 1 if the "
+        "text is found, or if a file cannot be searched.",
     .example = "parley log search /var/lib/parley 'my old address'",
     .shared = CLI_JSON,
     .run = run,

@@ -24,11 +24,11 @@ static const struct command_option OPTIONS[] = {
     {"since", "DATE", "Start at this time, in UTC (default: 30 days ago)",
      OPTION_DATE(audit_options, since_ms)},
     {"user", "USER",
-     "Show only actions that this user or operator performed, or that affected this user or chat "
-     "id",
+     "Show only actions performed by USER or affecting USER, which may be a user, an operator or a "
+     "chat id",
      OPTION_NONEMPTY(audit_options, who), .alias = "who"},
     {"action", "ACTION",
-     "Show only one action, such as user.role, or all actions with one prefix, such as user",
+     "Show only entries with this action (such as user.role) or action prefix (such as user)",
      OPTION_TEXT(audit_options, what), .alias = "what"},
     {0},
 };

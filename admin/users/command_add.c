@@ -90,8 +90,9 @@ const struct command COMMAND_COMMAND_ADD = {
     .arguments = "NAME [HELP]",
     .summary = "Add the slash command /NAME to a group",
     .details =
-        "This prints the secret that signs the requests to the server, and then the URL to which "
-        "the server may post later answers. HELP is shown while a user types the command.",
+        "The output has the secret that signs Parley's requests to your server, and then a URL "
+        "where your server can post delayed replies. The text HELP is shown while a user types the "
+        "slash command.",
     .example =
         "parley command add deploy SERVICE --chat Operations --to https://ci.example.org/deploy",
     .shared = CLI_CLUSTER,

@@ -71,8 +71,8 @@ const struct command COMMAND_HOOK_ADD = {
     .arguments = "NAME",
     .summary = "Create an incoming or outgoing webhook for a group",
     .details =
-        "For an incoming webhook, this prints the URL that tools post to, in Slack's format. With "
-        "--to, it prints the secret that signs the outgoing requests.",
+        "For an incoming webhook, the command prints a URL that accepts messages in Slack's "
+        "format. With --to, the command prints the secret that signs the outgoing requests.",
     .example = "parley webhook add Alerts --chat Operations",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bot_options, OPTIONS),

@@ -36,7 +36,8 @@ const struct command COMMAND_USER_DEACTIVATE = {
     .arguments = "USER",
     .summary = "Close a user's connections and refuse their logins",
     .details =
-        "Their messages stay, and their password reset links become invalid. " USER_ARGUMENT_HELP,
+        "The user's messages are kept. Any password reset links for the user become "
+        "invalid. " USER_ARGUMENT_HELP,
     .example = "parley user deactivate anna@example.org",
     .shared = CLI_CLUSTER,
     .run = deactivate,

@@ -10,7 +10,7 @@ static const struct command_option OPTIONS[] = {
     {"limit", "N", "List at most N users",
      OPTION_NUMBER(list_options, limit, 1, 100000, "users", 1000)},
     {"after", "KEY",
-     "Show the next page: KEY is the value that the previous command printed for this option",
+     "Show the next page of the list; KEY is printed at the end of the previous page",
      OPTION_TEXT(list_options, after)},
     {0},
 };

@@ -39,8 +39,9 @@ const struct command COMMAND_USER_ROLE = {
     .summary = "Set a user's role in the organization",
     .details =
         "Administrators invite and moderate users. Guests see only the groups that they are added "
-        "to. To make a user an administrator, give the id that `parley user list` shows: a login "
-        "or name that could itself be an id is refused. Otherwise, " USER_ARGUMENT_HELP,
+        "to. To make a user an administrator, give the id that `parley user list` shows. For that "
+        "role, the command refuses a login or name that could itself be an id. "
+        "For other roles, " USER_ARGUMENT_HELP,
     .example =
         "parley user role u42zhbirht6a4cmm admin\n"
         "parley user role anna@example.org member",

@@ -25,10 +25,11 @@ static bool members_encrypt(const struct roll *roll)
 
 static int uncertified_refuse(struct resize_step *step, const char *at)
 {
-    return resize_refuse(step, ERR_INVAL,
-                         "the logd at %s has no certificate, but the other nodes do: create one "
-                         "with `parley cert new`, then set its cluster-cert and cluster-ca",
-                         at);
+    return resize_refuse(
+        step, ERR_INVAL,
+        "the logd at %s has no certificate, but the other nodes have certificates: create one with "
+        "`parley cert new`, then set its cluster-cert and cluster-ca",
+        at);
 }
 
 /* Which node answers at req->at[i], and whether it can be added. *out: as the map is to have it. */

@@ -144,12 +144,13 @@ static const struct part_metric part_metrics[] = {
      "Size of the rows not yet flushed to a run (data file).", value_dirty},
     {"parley_logd_part_runs", "gauge", "Number of runs (sorted data files).", value_runs},
     {"parley_logd_part_erased_ms", "gauge",
-     "Upper bound on how long an erased payload has remained on disk, in milliseconds.",
+     "Upper bound on how long a payload has remained on disk after it was erased, in milliseconds.",
      value_erased},
     {"parley_logd_part_damaged_runs", "gauge", "Damaged runs that have not been replaced yet.",
      value_damaged},
     {"parley_logd_part_scrubbed_seconds", "gauge",
-     "Unix time when the last scrub of all blocks finished; 0 if none has since startup.",
+     "Unix time when the last scrub (check of all blocks) finished; 0 if no scrub has finished "
+     "since startup.",
      value_scrubbed},
     {"parley_logd_part_no_room", "gauge",
      "1 if compaction or the removal of erased payloads is waiting for disk space.", value_no_room},
@@ -184,7 +185,8 @@ static void times_metrics(const struct node_view *view, struct buf *out)
     ops_histogram(out, "parley_logd_queue_seconds",
                   "Time from the arrival of a transaction until it is proposed.", &times.queued);
     ops_histogram(out, "parley_logd_commit_seconds",
-                  "Time from proposing an entry until it is durable on a majority and applied.",
+                  "Time from when an entry is proposed until it is applied, including the durable "
+                  "write on a majority of replicas.",
                   &times.committed);
 }
 
@@ -219,8 +221,8 @@ void status_metrics(const struct node_view *view, struct buf *out)
     metric(out, "parley_logd_disk_tight", "gauge", "1 if the disk is full or nearly full.",
            status_disk_tight(view));
     metric(out, "parley_logd_copy_waits", "gauge",
-           "1 if the node was started from a copy of its data directory and is waiting to hear "
-           "from all other nodes.",
+           "1 if the node is waiting to hear from all other nodes, because it was started from a "
+           "copy of its data directory.",
            status_copy_awaits(view) != 0);
     metric(out, "parley_logd_possible_loss", "gauge",
            "1 if acknowledged writes may have been lost (the `overwritten` file exists).",
@@ -234,7 +236,8 @@ void status_metrics(const struct node_view *view, struct buf *out)
     metric(out, "parley_logd_clients", "gauge", "Open client connections.",
            serve.connections_count);
     metric(out, "parley_logd_clients_relayed", "gauge",
-           "Client connections relayed through another node because they cannot reach this one.",
+           "Client connections that another node relays, because the clients cannot reach this "
+           "node directly.",
            serve.relayed_count);
     metric(out, "parley_logd_tails", "gauge", "Open subscriptions.", serve.tails.tails_count);
     metric(out, "parley_logd_tails_limit", "gauge",
@@ -257,8 +260,8 @@ void status_metrics(const struct node_view *view, struct buf *out)
     metric(out, "parley_logd_links_bytes_sent_total", "counter", "Bytes sent to other nodes.",
            links.bytes_sent);
     metric(out, "parley_logd_backup_verified_timestamp_seconds", "gauge",
-           "Unix time of the last verified backup; 0 if there is none, or if this node has no "
-           "replica of partition 0.",
+           "Unix time of the last verified backup. The value is 0 if no backup was verified, or if "
+           "this node has no replica of partition 0.",
            view->backup_ms / 1000);
     wal_metrics(view->wal, out);
     times_metrics(view, out);

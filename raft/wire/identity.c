@@ -529,8 +529,8 @@ int identity_load(struct env *env, const char *dir, uint8_t node, struct identit
         if (err == 0) err = holds ? ERR_FOREIGN : ERR_NOT_FOUND;
         snprintf(why, why_bytes, "%s: %s", dir,
                  holds ? "contains files but no identity file: it is damaged or not a logd data "
-                         "directory. If a restore was interrupted here, empty it, start logd, and "
-                         "restore again"
+                         "directory. If a restore was interrupted here, empty the directory, start "
+                         "logd, and restore again"
                        : err_text(err));
     } else if (err == 0) {
         struct identity got;
