@@ -138,9 +138,9 @@ static int op_me_device_drop(struct rpc *rpc)
 const struct op_row DEVICE_OPS[] = {
     {.name = "me.devices",
      .run = op_me_devices,
-     .does = "Lists the latest 50 devices from which the user has logged in.",
+     .does = "Lists the devices from which the user has logged in, up to the 50 most recent.",
      .fields = NO_FIELDS,
-     .answers = FIELDS(ALWAYS("devices", "signin[]", "the devices, in byte order of their ids")),
+     .answers = FIELDS(ALWAYS("devices", "signin[]", "the devices, sorted by id (in byte order)")),
      .example = "{}",
      .answer = "{\"devices\":[{\"dev\":\"phone\",\"ua\":\"web/1\","
                "\"first\":1790000000000,\"last\":1790000000000,\"on\":true}]}"},
@@ -148,8 +148,8 @@ const struct op_row DEVICE_OPS[] = {
     {.name = "me.device.drop",
      .run = op_me_device_drop,
      .does = "Logs devices out. Their connections are closed with code 4501 on every front-end. "
-             "The device's id and its latest token are refused from then on. With `all`, every "
-             "token issued up to now is refused too.",
+             "From then on, the server refuses each device's id and its latest token. With `all`, "
+             "the server also refuses every token issued up to now.",
      .fields =
          FIELDS(OPTIONAL("dev", DEVICE, "the device to log out; give either this field or `all`"),
                 OPTIONAL("all", BOOL, "`true`: log out all devices, including this one")),

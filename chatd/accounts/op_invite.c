@@ -128,7 +128,8 @@ const struct op_row INVITE_OPS[] = {
                   "how many days the invitation is valid; default 7, or 1 if `rank` is `admin`",
                   .min = 1, .max = INVITE_DAYS_MAX),
          OPTIONAL("c", CHAT,
-                  "a group that the invited users join; the caller must be its owner or an admin"),
+                  "a group that the invited users will join; the caller must be the owner or an "
+                  "admin of that group"),
          OPTIONAL("rank", CHOICE,
                   "the invited users' role in the organization: `admin` or "
                   "[`guest`](PROTOCOL.md#guests)",
@@ -149,8 +150,8 @@ const struct op_row INVITE_OPS[] = {
      .flags = OP_ORG_ADMIN,
      .does = "Lists the invitations of all administrators.",
      .fields = NO_FIELDS,
-     .answers =
-         FIELDS(ALWAYS("invites", "invite[]", "the invitations that are not used up or expired")),
+     .answers = FIELDS(ALWAYS("invites", "invite[]",
+                              "the invitations that are still valid: neither used up nor expired")),
      .example = "{}",
      .answer =
          "{\"invites\":[{\"id\":\"5feceb66ffc86f38d952786c6d696c79\",\"by\":\"alice\",\"left\":9,"

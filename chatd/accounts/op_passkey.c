@@ -127,10 +127,10 @@ static int op_me_passkey_drop(struct rpc *rpc)
 const struct op_row PASSKEY_OPS[] = {
     {.name = "me.passkey.new",
      .run = op_me_passkey_new,
-     .does = "Adds a passkey to the user's account. The browser must have created it for the "
-             "current page's host, using a `challenge` from `/v1/challenge`: see [Logging "
-             "in](PROTOCOL.md#logging-in). A user who is authenticated by another application's "
-             "token has no Parley account and gets 403.",
+     .does = "Adds a passkey to the user's account. The browser must have created the passkey for "
+             "the current page's host, using a `challenge` from `/v1/challenge`: see [Logging "
+             "in](PROTOCOL.md#logging-in). The request fails with 403 if the user authenticated "
+             "with another application's token, because such a user has no Parley account.",
      .fields =
          FIELDS(REQUIRED("name", STRING, "a label for the passkey", .max = PASSKEY_NAME_BYTES_MAX),
                 REQUIRED("client", STRING, "`clientDataJSON`, in base64url",
@@ -156,7 +156,7 @@ const struct op_row PASSKEY_OPS[] = {
 
     {.name = "me.passkey.drop",
      .run = op_me_passkey_drop,
-     .does = "Removes a passkey. Browsers that logged in with it stay logged in.",
+     .does = "Removes a passkey. Browsers that logged in with that passkey stay logged in.",
      .fields = FIELDS(REQUIRED("id", STRING, "the passkey", .max = PASSKEY_ID_BYTES_MAX)),
      .answers = NO_FIELDS,
      .example = "{\"id\":\"kf3tYQ\"}",

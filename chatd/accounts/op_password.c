@@ -83,18 +83,17 @@ static int op_me_password(struct rpc *rpc)
 const struct op_row PASSWORD_OPS[] = {
     {.name = "me.password",
      .run = op_me_password,
-     .does =
-         "Sets the user's login and password, and logs out all their other browsers. A user who is "
-         "authenticated by another application's token has no Parley account and gets 403.",
-     .fields = FIELDS(
-         OPTIONAL("old", STRING, "the current password, if there is one",
-                  .max = PASSWORD_BYTES_MAX),
-         OPTIONAL(
-             "login", STRING,
-             "a name or email address to log in with; required if the account has no login yet",
-             .max = LOGIN_BYTES_MAX),
-         REQUIRED("new", STRING, "the new password: 8 characters or more",
-                  .max = PASSWORD_BYTES_MAX)),
+     .does = "Sets the user's login name and password, and logs out all their other browsers. The "
+             "request fails with 403 if the user authenticated with another application's token, "
+             "because such a user has no Parley account.",
+     .fields = FIELDS(OPTIONAL("old", STRING, "the current password, if there is one",
+                               .max = PASSWORD_BYTES_MAX),
+                      OPTIONAL("login", STRING,
+                               "a name or email address to log in with; required if the account "
+                               "has no login name yet",
+                               .max = LOGIN_BYTES_MAX),
+                      REQUIRED("new", STRING, "the new password: 8 characters or more",
+                               .max = PASSWORD_BYTES_MAX)),
      .answers = NO_FIELDS,
      .example = "{\"login\":\"zoe@example.org\",\"new\":\"correct horse\"}",
      .answer = "{}"},

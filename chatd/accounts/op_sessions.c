@@ -71,17 +71,18 @@ static int op_me_session_end(struct rpc *rpc)
 const struct op_row SESSIONS_OPS[] = {
     {.name = "me.sessions",
      .run = op_me_sessions,
-     .does = "Lists the browsers that are logged in. A user can have at most 50; another login "
-             "logs out the least recently used browser.",
+     .does = "Lists the browsers that are logged in. A user can be logged in on at most 50 "
+             "browsers. Logging in on one more logs out the least recently used browser.",
      .fields = NO_FIELDS,
-     .answers =
-         FIELDS(ALWAYS("sessions", "browser[]", "the browsers"),
-                MAYBE("login", "string", "the user's login; missing if there is no password yet"),
-                MAYBE("unconfirmed", "bool",
-                      "`true`: `login` is an unconfirmed email address; see `/v1/confirm`"),
-                ALWAYS("oidc", "bool",
-                       "whether the user can log in through the identity provider. If not, the "
-                       "user needs a password or a passkey to log in again after logging out")),
+     .answers = FIELDS(
+         ALWAYS("sessions", "browser[]", "the browsers"),
+         MAYBE("login", "string", "the user's login name; missing if the user has no password yet"),
+         MAYBE("unconfirmed", "bool",
+               "`true` if the user's login name is an email address that is not confirmed yet; see "
+               "`/v1/confirm`"),
+         ALWAYS("oidc", "bool",
+                "whether the user can log in through the identity provider. If not, the "
+                "user needs a password or a passkey to log in again after logging out")),
      .example = "{}",
      .answer = "{\"sessions\":[{\"id\":\"5feceb66ffc86f38d952786c6d696c79\",\"ua\":\"Mozilla/5.0\","
                "\n           \"first\":1790000000000,\"last\":1790000000000,\"this\":true}],"

@@ -177,10 +177,11 @@ const struct op_row RESET_ROUTES[] = {
      .fields = FIELDS(REQUIRED("login", STRING, "an email address", .max = LOGIN_BYTES_MAX))},
     {.name = "/v1/reset",
      .run = route_reset,
-     .fields = FIELDS(REQUIRED("code", STRING, "from the link", .max = COOKIE_BYTES_MAX),
-                      OPTIONAL("login", STRING, "the login to give the account, if it has none yet",
-                               .max = LOGIN_BYTES_MAX),
-                      OPTIONAL("password", STRING, "the new password", .max = PASSWORD_BYTES_MAX))},
+     .fields = FIELDS(
+         REQUIRED("code", STRING, "from the link", .max = COOKIE_BYTES_MAX),
+         OPTIONAL("login", STRING, "a login name for the account, if the account has none yet",
+                  .max = LOGIN_BYTES_MAX),
+         OPTIONAL("password", STRING, "the new password", .max = PASSWORD_BYTES_MAX))},
     {0},
 };
 
@@ -189,9 +190,9 @@ const struct op_row RESET_OPS[] = {
      .run = op_user_reset,
      .flags = OP_ORG_ADMIN,
      .does = "Creates a password reset link for a user who has a Parley account. The link is the "
-             "web client's URL followed by `#reset=` and the returned `code`. It works once, and "
-             "expires after a day. Only for administrators of the organization. Only an operator "
-             "can create a link for an administrator's account.",
+             "web client's URL followed by `#reset=` and the returned `code`. The link works once, "
+             "and expires after a day. Only for administrators of the organization. Only an "
+             "operator can create a link for an administrator's account.",
      .fields = FIELDS(REQUIRED("user", USER, "the user whose password to reset")),
      .answers = FIELDS(
          ALWAYS("code", "string",

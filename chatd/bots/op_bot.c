@@ -116,15 +116,17 @@ const struct op_row BOT_OPS[] = {
      .run = op_bot_adopt,
      .precheck = check_bot_id,
      .does = "Takes over a [suspended](PROTOCOL.md#bots) webhook or bot, and replaces its secret. "
-             "Owners and admins of a group adopt its webhooks; administrators of the organization "
-             "adopt other bots.",
+             "A webhook can be adopted by the owner and admins of its group. Other bots can be "
+             "adopted by administrators of the organization.",
      .fields = FIELDS(REQUIRED("user", USER, "the bot"),
-                      OPTIONAL("c", CHAT, "the group of a webhook; leave it out for other bots")),
-     .answers = FIELDS(
-         ALWAYS("u", "user", "the bot"),
-         MAYBE("token", "string", "the bot's new token, returned only once"),
-         MAYBE("path", "string",
-               "for a webhook, instead of `token`: the new path of its URL, as in `hook.new`")),
+                      OPTIONAL("c", CHAT,
+                               "the group that the webhook posts to; omit this field for a bot "
+                               "that is not a webhook")),
+     .answers = FIELDS(ALWAYS("u", "user", "the bot"),
+                       MAYBE("token", "string", "the bot's new token, returned only once"),
+                       MAYBE("path", "string",
+                             "the new path of the webhook's URL, as in `hook.new`. A webhook gets "
+                             "this field instead of `token`")),
      .example = "{\"user\":\"<SUSPENDED>\"}",
      .answer = "{\"u\":\"bot:abcdefghijklmno\",\"token\":\"bot:abcdefghijklmno.SECRET\"}"},
     {0},

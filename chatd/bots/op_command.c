@@ -170,9 +170,10 @@ const struct op_row COMMAND_OPS[] = {
          REQUIRED("name", STRING, "the command, without the slash", .max = COMMAND_NAME_BYTES_MAX),
          OPTIONAL("text", STRING, "the text that follows the command's name",
                   .max = BODY_BYTES_MAX)),
-     .answers = FIELDS(MAYBE("text", "string",
-                             "a response that only the caller sees; a response for everyone is "
-                             "posted as a message by the command's bot")),
+     .answers =
+         FIELDS(MAYBE("text", "string",
+                      "the command's response, if it is only for the caller. If the response is "
+                      "for everyone, the command's bot posts it as a message instead")),
      .example = "{\"c\":\"<GROUP>\",\"name\":\"deploy\",\"text\":\"web\"}",
      .answer = "{\"text\":\"web is on its way\"}"},
 

@@ -64,8 +64,10 @@ const struct op_row HOOK_OPS[] = {
          FIELDS(REQUIRED("c", CHAT, "the group"),
                 REQUIRED("name", STRING, "the bot's display name", .max = ACCOUNT_NAME_BYTES_MAX)),
      .answers =
-         FIELDS(ALWAYS("u", "user", "the bot; removing it from the group disables the webhook"),
-                ALWAYS("path", "string", "the path of the URL on this server, returned only once")),
+         FIELDS(ALWAYS("u", "user",
+                       "the webhook's bot; removing this bot from the group disables the webhook"),
+                ALWAYS("path", "string",
+                       "the path of the webhook's URL on this server; it is returned only once")),
      .example = "{\"c\":\"<GROUP>\",\"name\":\"Monitoring\"}",
      .answer = "{\"u\":\"bot:abcdefghijklmno\",\"path\":\"/hooks/abcdefghijklmno.SECRET\"}"},
     {0},

@@ -85,17 +85,18 @@ const struct op_row CALL_OPS[] = {
      .allow =
          ALLOW(MEMBER, ADMIN, NOBODY, "your role does not allow you to join calls in this chat"),
      .flags = OP_SPEAKS | OP_WEBSOCKET,
-     .does = "Joins a group's [call](PROTOCOL.md#calls) with this device. The first device starts "
-             "the call, and `call` pushes list the participants. Repeating the request changes "
-             "nothing, and a client repeats it after each `hello`. If another device of the user "
-             "is in the call, this device replaces it.",
+     .does = "Joins a group's [call](PROTOCOL.md#calls) with this device. The first device to join "
+             "starts the call. The server reports the participants in `call` pushes. The request "
+             "is safe to repeat, and a client should repeat it after each `hello`. If the user is "
+             "already in the call on another device, this device replaces the other one.",
      .fields = FIELDS(GROUP_FIELD),
-     .answers =
-         FIELDS(ALWAYS("ver", "int",
-                       "the first version of the call's state that lists this device; later "
-                       "versions list it too, unless it was removed"),
-                ALWAYS("seq", "seq",
-                       "the event that started the call; pass it as `re` in each `offer` note")),
+     .answers = FIELDS(
+         ALWAYS(
+             "ver", "int",
+             "the version of the call's state in which this device first appears as a participant. "
+             "If a later version does not list the device, the device was removed from the call"),
+         ALWAYS("seq", "seq",
+                "the event that started the call; pass it as `re` in each `offer` note")),
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"ver\":57,\"seq\":41}"},
 
@@ -105,10 +106,11 @@ const struct op_row CALL_OPS[] = {
      .flags = OP_WEBSOCKET,
      .does = "Leaves a group's call. The call ends when the last device leaves.",
      .fields = FIELDS(GROUP_FIELD),
-     .answers = FIELDS(
-         ALWAYS("ver", "int",
-                "a version of the call's state; it and later versions no longer list this device"),
-         ALWAYS("seq", "seq", "the call's last event, or 0 if there never was a call")),
+     .answers =
+         FIELDS(ALWAYS("ver", "int",
+                       "a version number of the call's state; from this version on, this device is "
+                       "no longer listed as a participant"),
+                ALWAYS("seq", "seq", "the call's last event, or 0 if there never was a call")),
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"ver\":58,\"seq\":41}"},
     {0},

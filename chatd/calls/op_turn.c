@@ -47,8 +47,8 @@ const struct op_row TURN_OPS[] = {
     {.name = "turn",
      .run = op_turn,
      .flags = OP_INSTANT,
-     .does = "Returns the TURN relays for [calls](PROTOCOL.md#calls), with credentials for the "
-             "caller that are valid for a day.",
+     .does = "Returns the TURN relays for [calls](PROTOCOL.md#calls), and the caller's credentials "
+             "for those relays. The credentials are valid for a day.",
      .fields = NO_FIELDS,
      .answers = FIELDS(ALWAYS("servers", "object[]",
                               "the `iceServers` for `RTCPeerConnection`; empty if the operator has "

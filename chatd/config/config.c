@@ -350,9 +350,10 @@ static const struct option OPTIONS[] = {
      set_oidc},
     {"oidc-client", "ID", "set the client id that the provider issued for Parley", set_oidc_client},
     {"oidc-secret", "FILE", "read the client secret from FILE", set_oidc_secret},
-    {"oidc-admins", "GROUP", "make the members of this provider group administrators",
-     set_oidc_admins},
-    {"oidc-guests", "GROUP", "make the members of this provider group guests", set_oidc_guests},
+    {"oidc-admins", "GROUP",
+     "give the administrator role to members of this identity provider group", set_oidc_admins},
+    {"oidc-guests", "GROUP", "give the guest role to members of this identity provider group",
+     set_oidc_guests},
     {"oidc-days", "1-365", "end single sign-on sessions after this many days (default: 7)",
      set_oidc_days},
     {.help = "Your own tokens (JWT)"},
@@ -361,8 +362,8 @@ static const struct option OPTIONS[] = {
      "empty; repeatable (default: accept no tokens)",
      set_key},
     {"restrict-key", "KID ...",
-     "refuse tokens signed with the key whose id is KID if they name a Parley account or a bot; * "
-     "means all keys; repeatable",
+     "do not let tokens signed with key KID act as a Parley account or a bot; * means all keys; "
+     "repeatable",
      set_restrict_key},
     {"issuer", "TEXT", "accept only tokens with this iss claim", set_issuer},
     {"audience", "TEXT", "accept only tokens with this aud claim", set_audience},
@@ -374,7 +375,8 @@ static const struct option OPTIONS[] = {
     {"mail-from", "ADDRESS", "send email from this address", set_mail_from},
     {"mail-login", "FILE", "read USER:PASSWORD for the mail server from FILE", set_mail_login},
     {"digest-after", "SECONDS",
-     "email a digest of unread messages to users who have been away this long (default: 3600)",
+     "email a digest of unread messages to users who have been away for this many seconds "
+     "(default: 3600)",
      set_mail_after},
     {.name = "mail-after"},
     {"apns", "SERVER",
@@ -401,8 +403,8 @@ static const struct option OPTIONS[] = {
      set_file_quota},
     {.help = "Search, calls and outgoing requests"},
     {"index", "FOLDER|HOST:PORT,...",
-     "keep a search index in FOLDER, or send searches to the front-ends that have one (default: no "
-     "search)",
+     "keep a search index in FOLDER, or forward searches to the listed front-ends, which have an "
+     "index (default: no search)",
      set_index},
     {"turn", "FILE ADDRESS,...",
      "offer these TURN relays (turn:HOST:PORT) for calls, and read their shared secret from FILE",

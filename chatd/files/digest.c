@@ -7,7 +7,8 @@
 
 #include <openssl/sha.h>
 
-_Static_assert((int)DIGEST_BLOCK_BYTES == (int)SHA256_CBLOCK, "the rest is less than a block");
+_Static_assert((int)DIGEST_BLOCK_BYTES == (int)SHA256_CBLOCK,
+               "the digest block size must equal the SHA-256 block size");
 
 static SHA256_CTX context_of(const struct digest *digest)
 {

@@ -292,21 +292,24 @@ const struct op_row FILE_OPS[] = {
     {.name = "file.new",
      .run = op_file_new,
      .allow = ALLOW_UPLOADERS,
-     .does = "Creates a file in a chat. Upload its content afterwards over HTTP; see "
+     .does = "Creates a file in a chat. Upload the file's content afterwards over HTTP; see "
              "[Files](PROTOCOL.md#files). `POST /v1/files` calls this operation for you.",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("size", INT, "its length in bytes"),
-                      OPTIONAL("name", STRING, "the file name", .max = FILE_NAME_BYTES_MAX),
-                      OPTIONAL("mime", STRING, "its type; default: `application/octet-stream`",
-                               .max = FILE_MIME_BYTES_MAX),
-                      OPTIONAL("sha256", STRING,
-                               "the file's SHA-256 hash in hex, which the server verifies; a file "
-                               "that the user can already read in the chat is not uploaded again",
-                               .max = (uint64_t)2 * SHA_BYTES)),
+     .fields =
+         FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("size", INT, "its length in bytes"),
+                OPTIONAL("name", STRING, "the file name", .max = FILE_NAME_BYTES_MAX),
+                OPTIONAL("mime", STRING, "its type; default: `application/octet-stream`",
+                         .max = FILE_MIME_BYTES_MAX),
+                OPTIONAL("sha256", STRING,
+                         "the file's SHA-256 hash in hex, which the server verifies. If the user "
+                         "can already read an identical file in this chat, no upload is needed",
+                         .max = (uint64_t)2 * SHA_BYTES)),
      .answers = FIELDS(
          ALWAYS("id", "string", "the file"),
-         ALWAYS("until", "time", "when the file expires, unless it is attached to a message first"),
+         ALWAYS("until", "time",
+                "the time at which the file expires if it has not been attached to a message"),
          MAYBE("known", "bool",
-               "`true`: the user began this upload before, or can read the file already")),
+               "`true` if the file already exists: the user started this upload earlier, or "
+               "already has access to the file")),
      .example = "{\"c\":\"<CHAT>\",\"size\":0,\"name\":\"notes.txt\",\"mime\":\"text/plain\"}",
      .answer = "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"until\":1790086400123}"},
 
@@ -314,13 +317,13 @@ const struct op_row FILE_OPS[] = {
      .run = op_file_get,
      .allow = ALLOW_MEMBERS,
      .does = "Returns a file's metadata.",
-     .fields =
-         FIELDS(OPTIONAL("c", CHAT,
-                         "a chat in which the file is attached to a message; default: the chat "
-                         "that it was uploaded to"),
-                REQUIRED("id", STRING, "the file", .max = FILE_ID_BYTES),
-                OPTIONAL("upload", BOOL,
-                         "refuse an unfinished file unless the user may continue its upload")),
+     .fields = FIELDS(OPTIONAL("c", CHAT,
+                               "a chat in which the file is attached to a message; default: the "
+                               "chat that the file was uploaded to"),
+                      REQUIRED("id", STRING, "the file", .max = FILE_ID_BYTES),
+                      OPTIONAL("upload", BOOL,
+                               "`true`: if the file's upload is unfinished, fail unless the user "
+                               "is allowed to continue that upload")),
      .answers =
          FIELDS(ALWAYS("id", "string", "the file"), MAYBE("name", "string", "its name"),
                 ALWAYS("mime", "string", "its type"), ALWAYS("size", "int", "its length in bytes"),
@@ -335,9 +338,10 @@ const struct op_row FILE_OPS[] = {
      .run = op_me_files,
      .does = "Returns how much of their storage quota the user has used.",
      .fields = NO_FIELDS,
-     .answers =
-         FIELDS(ALWAYS("used", "int", "the total size of the user's stored files, in bytes"),
-                ALWAYS("max", "int", "the quota; beyond it, `file.new` fails with 429 `QUOTA`")),
+     .answers = FIELDS(ALWAYS("used", "int", "the total size of the user's stored files, in bytes"),
+                       ALWAYS("max", "int",
+                              "the user's storage quota; when the quota is exceeded, `file.new` "
+                              "fails with 429 `QUOTA`")),
      .example = "{}",
      .answer = "{\"used\":1000,\"max\":21474836480}"},
     {0},

@@ -101,9 +101,9 @@ const struct op_row FILE_PUT_OPS[] = {
      .run = op_file_put,
      .precheck = precheck_rate,
      .pool = POOL_BUCKET, /* A store that hangs must not hold all of the user's stacks. */
-     .does = "Returns where to upload the bytes of a file that the user has created, on a server "
-             "that stores files in a bucket; see [Files](PROTOCOL.md#files). Repeat the request "
-             "until the response has `done`.",
+     .does = "Returns where to upload the content of a file that the user has created. Use this "
+             "operation if the server stores files in an S3 bucket; see "
+             "[Files](PROTOCOL.md#files). Repeat the request until `done` is true in the response.",
      .fields = FIELDS(REQUIRED("id", STRING, "the file", .max = FILE_ID_BYTES)),
      .answers =
          FIELDS(ALWAYS("parts", "object[]",

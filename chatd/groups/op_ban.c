@@ -169,9 +169,10 @@ const struct op_row BAN_OPS[] = {
      .run = op_chat_ban,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can ban users"),
      .does = "Removes users from a group and keeps them out: they cannot join or be added until "
-             "`chat.unban`. Owners and admins may ban users with a lower role. Banning a current "
-             "member also adds a `kick` event.",
-     .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the users to ban, who need not be members")),
+             "`chat.unban` lifts the ban. Owners and admins may ban users with a lower role. "
+             "Banning a current member also adds a `kick` event.",
+     .fields = FIELDS(GROUP_FIELD,
+                      USERS_FIELD("the users to ban; they do not have to be members of the group")),
      .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
      .answer = "{\"seq\":6}"},
@@ -179,8 +180,8 @@ const struct op_row BAN_OPS[] = {
     {.name = "chat.bans",
      .run = op_chat_bans,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can list banned users"),
-     .does = "Lists the users who are banned from a group, in byte order of their ids. Only owners "
-             "and admins may do this.",
+     .does = "Lists the users who are banned from a group, sorted by user id (in byte order). Only "
+             "owners and admins may do this.",
      .fields = FIELDS(
          GROUP_FIELD,
          OPTIONAL("from", USER, "start after this user; pass the last user of the previous page"),

@@ -196,18 +196,19 @@ const struct op_row CHAT_OPS[] = {
     {.name = "chat.new",
      .run = op_chat_new,
      .flags = OP_SPEAKS,
-     .does = "Creates a group with the caller as its owner. The same `key` from the same user "
-             "always names the same group, so the request is safe to repeat.",
+     .does = "Creates a group with the caller as its owner. The request is safe to repeat: if the "
+             "same user sends the same `key` again, the server returns the same group.",
      .fields = FIELDS(REQUIRED("key", STRING,
                                "an idempotency key: any text that is different for each new group",
                                .max = KEY_TEXT_BYTES_MAX),
                       OPTIONAL("title", STRING, "its title", .max = TITLE_BYTES_MAX),
                       OPTIONAL("users", USERS, "the other members", .max = CHANGE_USERS_MAX),
                       OPTIONAL("settings", OBJECT, "as in `chat.set`", .max = SETTINGS_BYTES_MAX)),
-     .answers =
-         FIELDS(ALWAYS("c", "chat", "the group's id"),
-                ALWAYS("n", "int", "the last send number that this device used in the group"),
-                ALWAYS("seq", "seq", "its first event")),
+     .answers = FIELDS(
+         ALWAYS("c", "chat", "the group's id"),
+         ALWAYS("n", "int",
+                "the last send number (the `n` of `send`) that this device used in the group"),
+         ALWAYS("seq", "seq", "its first event")),
      .example = "{\"key\":\"picnic\",\"title\":\"Picnic\",\"users\":[\"<USER>\"]}",
      .answer = "{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"n\":0,\"seq\":1}"},
 
@@ -219,16 +220,21 @@ const struct op_row CHAT_OPS[] = {
              "an event.",
      .fields = FIELDS(
          GROUP_FIELD,
-         OPTIONAL("title", STRING, "the new title, or empty for none; give `title` or `settings`",
+         OPTIONAL("title", STRING,
+                  "the new title, or an empty string to remove the title. At least one of `title` "
+                  "and `settings` is required",
                   .max = TITLE_BYTES_MAX),
          OPTIONAL("settings", OBJECT,
-                  "replaces all settings. `history` is `joined` (the default: members read from "
-                  "the point where they joined) or `all`. `join` is `added` (the default: owners "
-                  "and admins add members) or `open` (anybody can find the group by its title, and "
-                  "join). `send` is `members` (the default) or `admins` (only owners and admins "
-                  "write). `pace` is slow mode: the seconds that other members must wait between "
-                  "two messages, up to a day. Clients may also store keys of their own, and other "
-                  "values for `join`, `send` and `pace`",
+                  "the new settings, which replace all existing settings. The `history` setting "
+                  "controls what members can read: `joined` (the default: only events since they "
+                  "joined) or `all`. The `join` setting controls how users become members: `added` "
+                  "(the default: owners and admins add them) or `open` (anybody can find the group "
+                  "by its title, and join). The `send` setting controls who can write: `members` "
+                  "(the default) or `admins` (only owners and admins). The `pace` setting turns on "
+                  "slow mode: it is the number of seconds that a member must wait between two "
+                  "messages, up to a day. Slow mode does not apply to owners and admins. Clients "
+                  "may also store keys of their own in the settings, and may give `join`, `send` "
+                  "and `pace` values that are not listed here",
                   .max = SETTINGS_BYTES_MAX),
          OPTIONAL("if_ver", INT,
                   "make the change only if the group's `ver` still has this value; otherwise the "

@@ -86,8 +86,10 @@ const struct op_row INFO_OPS[] = {
          ALWAYS("first", "seq", "the first event that the caller can read"),
          ALWAYS("recv", "seq", "the last event that the caller has received"),
          ALWAYS("read", "seq", "the last event that the caller has read"),
-         ALWAYS("n", "int", "the last send number that this device used in the chat"),
-         ALWAYS("ver", "int", "the version of the title and settings, for `if_ver`")),
+         ALWAYS("n", "int",
+                "the last send number (the `n` of `send`) that this device used in the chat"),
+         ALWAYS("ver", "int",
+                "the version of the title and settings; pass it to `chat.set` as `if_ver`")),
      .example = "{\"c\":\"<GROUP>\"}",
      .answer = "{\"c\":\"c/5d0c2e7b9a1f4638c7e2d1b0a9f83746\",\"kind\":\"group\","
                "\"title\":\"Picnic\",\"settings\":{},\n           \"role\":\"owner\",\"count\":2,"
@@ -96,7 +98,7 @@ const struct op_row INFO_OPS[] = {
     {.name = "chat.members",
      .run = op_chat_members,
      .allow = ALLOW_MEMBERS,
-     .does = "Lists the members of a chat, in byte order of their ids.",
+     .does = "Lists the members of a chat, sorted by user id (in byte order).",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          OPTIONAL("from", USER, "start after this user; pass the last user of the previous page"),

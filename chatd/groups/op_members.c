@@ -127,7 +127,8 @@ const struct op_row MEMBERS_OPS[] = {
     {.name = "chat.kick",
      .run = op_chat_kick,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can add and remove members"),
-     .does = "Removes members from a group. Owners and admins may remove those with a lower role.",
+     .does = "Removes members from a group. Owners and admins may remove members whose role is "
+             "lower than their own.",
      .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the members to remove")),
      .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}",
@@ -136,8 +137,8 @@ const struct op_row MEMBERS_OPS[] = {
     {.name = "chat.role",
      .run = op_chat_role,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can change roles"),
-     .does = "Changes the role of members. Owners and admins may do so for members with a lower "
-             "role, and only the owner appoints admins.",
+     .does = "Changes the role of members. Owners and admins may change only roles that are lower "
+             "than their own. Only the owner can appoint admins.",
      .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the members"),
                       REQUIRED("role", CHOICE, "`admin`, `member`, or `reader`, who cannot write",
                                CHOICES(ROLE_CHOICES))),

@@ -98,8 +98,8 @@ const struct op_row OWNER_OPS[] = {
      .allow = ALLOW_GROUP_ADMINS("only the owner can transfer ownership"),
      .does = "Transfers the ownership of a group to a member, and makes the former owner an admin. "
              "Normally only the owner may do this. If the owner's account is deactivated or "
-             "erased, administrators of the organization and the group's admins may do it too, and "
-             "an admin may take the group over.",
+             "erased, ownership can also be transferred by administrators of the organization and "
+             "by the group's admins. In that case, an admin may make themselves the owner.",
      .fields = FIELDS(GROUP_FIELD, REQUIRED("user", USER, "the new owner")),
      .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"user\":\"<USER>\"}",

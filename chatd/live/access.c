@@ -11,7 +11,8 @@ enum { DAY_MS = 24 * 3600 * 1000 }; /* The list says when a device was here last
 
 static const char WHY_CHANGED[] = "access rights have changed: reconnect";
 
-_Static_assert((int)SECRET_MARK_BYTES == (int)AUTH_MARK_BYTES, "either fits where the other does");
+_Static_assert((int)SECRET_MARK_BYTES == (int)AUTH_MARK_BYTES,
+               "secret hashes and token hashes must have the same size");
 
 static struct slice admission_device(const struct admission *admission)
 {

@@ -224,40 +224,44 @@ const struct op_row HIST_OPS[] = {
      .run = op_hist_folded,
      .flags = OP_LARGE,
      .allow = ALLOW_MEMBERS,
-     .does = "Returns a page of a chat's events, always in ascending order of `s`. With `fold`, it "
-             "returns the messages in their current state; see [History](PROTOCOL.md#history).",
+     .does = "Returns a page of a chat's events, always in ascending order of `s`. If `fold` is "
+             "set, the page contains the messages in their current state; see "
+             "[History](PROTOCOL.md#history).",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          OPTIONAL("from", SEQ,
                   "the first event to return; if `back` is set, the last event to return"),
          OPTIONAL("to", SEQ, "the last event to return"),
-         OPTIONAL("limit", INT, "events per page; default 50, and fewer if they are large",
-                  .min = 1, .max = HIST_EVENTS_MAX, .absent = HIST_EVENTS_DEFAULT),
-         OPTIONAL("around", SEQ, "return this event, and some before and after it", .min = 1),
+         OPTIONAL(
+             "limit", INT,
+             "the number of events per page; default 50. A page has fewer events if they are large",
+             .min = 1, .max = HIST_EVENTS_MAX, .absent = HIST_EVENTS_DEFAULT),
+         OPTIONAL("around", SEQ, "return this event, together with some events before and after it",
+                  .min = 1),
          OPTIONAL("at", TIME, "begin with the first event at or after this time", .min = 1),
          OPTIONAL("back", BOOL,
-                  "`true`: read backward, returning the latest events up to `from`, or the chat's "
-                  "latest events if `from` is not given"),
+                  "`true`: read backward, so that the page ends at `from`. If `from` is not given, "
+                  "the page ends at the chat's latest event"),
          OPTIONAL("fold", BOOL,
-                  "`true`: apply edits, deletions, reactions and pins to their messages, instead "
-                  "of listing them"),
+                  "`true`: return messages with their edits, deletions, reactions and pins already "
+                  "applied, instead of listing those changes as separate events"),
          OPTIONAL("th", SEQ,
-                  "return this message followed by the replies in its thread. `from` and `next` "
-                  "are then reply numbers (1, 2, 3 ...) instead of seqs",
+                  "return this message followed by the replies in its thread. In that case, `from` "
+                  "and `next` count the replies (1, 2, 3 ...) instead of being sequence numbers",
                   .min = 1)),
-     .answers =
-         FIELDS(ALWAYS("ev", "event[]", "the events"),
-                ALWAYS("next", "seq", "pass this as `from` to read the next page"),
-                ALWAYS("first", "seq", "the first event that the user can read"),
-                ALWAYS("head", "seq", "the chat's last event"),
-                ALWAYS("more", "bool",
-                       "whether there are more events. With `back`, whether there are earlier "
-                       "events; to read them, set `from` to one less than the first returned `s`"),
-                MAYBE("prev", "seq",
-                      "with `fold` or `th`, if there is an earlier page: pass this as `from`, "
-                      "together with `back`, to read it"),
-                MAYBE("count", "int", "with `th`: the number of replies"),
-                MAYBE("h", "string", "a hash of the chat's history up to the last returned event")),
+     .answers = FIELDS(
+         ALWAYS("ev", "event[]", "the events"),
+         ALWAYS("next", "seq", "pass this as `from` to read the next page"),
+         ALWAYS("first", "seq", "the first event that the user can read"),
+         ALWAYS("head", "seq", "the chat's last event"),
+         ALWAYS("more", "bool",
+                "whether there are more events. If the request set `back`, this means earlier "
+                "events. To read those, set `from` to the `s` of the first returned event minus 1"),
+         MAYBE("prev", "seq",
+               "the cursor for the previous page: pass it as `from`, and set `back`. Present only "
+               "if the request set `fold` or `th` and there is an earlier page"),
+         MAYBE("count", "int", "the number of replies in the thread; only if the request set `th`"),
+         MAYBE("h", "string", "a hash of the chat's history up to the last returned event")),
      .example = "{\"c\":\"<CHAT>\",\"from\":1,\"limit\":50}",
      .answer = "{\"ev\":[{\"c\":\"d/alice/bob\",\"s\":1,\"ts\":1790000000123,\"u\":\"alice\","
                "\"n\":1,\"d\":\"phone\",\n"

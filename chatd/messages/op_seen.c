@@ -56,7 +56,8 @@ const struct op_row SEEN_OPS[] = {
     {.name = "seen",
      .run = op_seen,
      .allow = ALLOW_MEMBERS,
-     .does = "Lists which members have received and read an event, in byte order of their ids.",
+     .does =
+         "Lists which members have received and read an event, sorted by user id (in byte order).",
      .fields =
          FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the event", .min = 1),
                 OPTIONAL("from", USER,
@@ -65,7 +66,8 @@ const struct op_row SEEN_OPS[] = {
                          .min = 1, .max = SEEN_PAGE_MAX, .absent = SEEN_PAGE_DEFAULT)),
      .answers =
          FIELDS(ALWAYS("users", "receipt[]",
-                       "the members on this page who can read the event, including its author"),
+                       "the members on this page who are allowed to read the event, including the "
+                       "event's author"),
                 ALWAYS("recv", "int", "how many of the listed members have received the event"),
                 ALWAYS("read", "int", "how many of the listed members have read the event"),
                 ALWAYS("more", "bool", "whether there are more members"),

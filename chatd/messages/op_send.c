@@ -154,13 +154,13 @@ const struct op_row SEND_OPS[] = {
          REQUIRED("c", CHAT, "the chat"),
          REQUIRED("n", INT, "this device's next send number in this chat: 1, 2, 3 ...", .min = 1),
          OPTIONAL("key", STRING,
-                  "an idempotency key, instead of `n`, for programs that keep no counter: any text "
-                  "that identifies the message. A user's sends with the same `key` in a chat count "
-                  "as one message, from any device",
+                  "an idempotency key: any text that identifies the message. Programs that keep no "
+                  "counter can send this instead of `n`. If a user sends the same `key` to a chat "
+                  "more than once, even from different devices, only one message is stored",
                   .max = SEND_KEY_BYTES_MAX),
          REQUIRED("k", CHOICE,
-                  "`msg`, `edit`, `del`, `react`, `pin`, `call`, or `void`, which stores no event "
-                  "and only uses up the send number",
+                  "`msg`, `edit`, `del`, `react`, `pin`, `call` or `void`. The kind `void` stores "
+                  "no event; it only uses up the send number",
                   CHOICES(KIND_NAMES)),
          REQUIRED("b", OBJECT,
                   "the body, delivered byte for byte. For `msg` and `edit` it is the text, in any "
@@ -170,21 +170,21 @@ const struct op_row SEND_OPS[] = {
                   "`void`",
                   .max = BODY_BYTES_MAX),
          OPTIONAL("re", SEQ,
-                  "the message that this event changes or replies to; `del` also accepts a call, "
-                  "reaction, pin or edit",
+                  "the message that this event changes or replies to. A `del` event may also refer "
+                  "to a call, reaction, pin or edit",
                   .min = 1),
          OPTIONAL("th", SEQ,
-                  "reply in the thread that starts at this message; the message must not itself be "
+                  "the root message of the thread to reply in; the root must not itself be a reply "
                   "in a thread",
                   .min = 1),
          OPTIONAL("ment", CUSTOM("string[]"),
-                  "the users that a `msg` mentions; each mention is counted in that user's inbox. "
-                  "`@all` and `@here` mean everybody, except in threads; in groups of over 100 "
-                  "members only owners and admins may use them",
+                  "the users that a `msg` mentions; each mention is counted in the mentioned "
+                  "user's inbox. `@all` and `@here` mention everybody, except in threads. In "
+                  "groups of over 100 members, only owners and admins may use `@all` and `@here`",
                   .max = RECORD_TAGS_MAX),
          OPTIONAL("media", CUSTOM("object[]"),
-                  "the attachments of a `msg`, 16 KiB in total; refer to a file by its `id`, see "
-                  "[Files](PROTOCOL.md#files)",
+                  "the attachments of a `msg`, as at most 16 KiB of JSON in total. Refer to an "
+                  "uploaded file by its `id`; see [Files](PROTOCOL.md#files)",
                   .max = MEDIA_MAX),
          OPTIONAL("fwd", CUSTOM("object"),
                   "instead of `b` and `media`: forward the text and media of a message that the "
@@ -194,15 +194,16 @@ const struct op_row SEND_OPS[] = {
      .answers = FIELDS(
          MAYBE("s", "seq", "the seq of the new event; missing for `void`"),
          MAYBE("o", "int",
-               "the event's `o` (the number of messages up to it); missing if the event is no "
-               "longer retained"),
+               "the number of messages in the chat up to this event (the event's `o` field); "
+               "missing if the event is no longer retained"),
          MAYBE("ts", "time",
                "when the event was stored; missing if the event is no longer retained"),
          MAYBE("h", "string",
                "a hash of the chat's history up to the event; missing if the event is no longer "
                "retained"),
          MAYBE("dup", "bool",
-               "`true`: this is a duplicate, and the response is that of the original send")),
+               "`true` if this request is a duplicate; the response then describes the original "
+               "send")),
      .example = "{\"c\":\"<CHAT>\",\"n\":1,\"k\":\"msg\",\"b\":{\"text\":\"hello\"}}",
      .answer = "{\"s\":1,\"o\":1,\"ts\":1790000000123,\"h\":\"9c41d6a01b2c3d4e\"}"},
     {0},

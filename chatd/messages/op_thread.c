@@ -84,8 +84,9 @@ const struct op_row THREAD_OPS[] = {
     {.name = "chat.thread",
      .run = op_chat_thread,
      .allow = ALLOW_MEMBERS,
-     .does = "Follows or unfollows a thread. A user who wrote its root message, replied in it or "
-             "was mentioned there follows it automatically. Unfollowing also marks it as read.",
+     .does = "Follows or unfollows a thread. Users follow a thread automatically if they wrote its "
+             "root message, replied in the thread or were mentioned in it. Unfollowing also marks "
+             "the thread as read.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          REQUIRED("th", SEQ, "the thread's root message", .min = 1),
@@ -97,8 +98,8 @@ const struct op_row THREAD_OPS[] = {
     {.name = "thread.mark",
      .run = op_thread_mark,
      .allow = ALLOW_MEMBERS,
-     .does = "Marks a thread as read up to an event, on all of the user's devices. The position "
-             "never moves back. Requires cluster level 6.",
+     .does = "Marks a thread as read up to an event, on all of the user's devices. The read "
+             "position never moves backward. Requires cluster level 6.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          REQUIRED("th", SEQ, "the thread's root message", .min = 1),

@@ -163,9 +163,9 @@ const struct op_row THREADS_OPS[] = {
      .precheck = precheck_threads,
      .run = op_threads,
      .flags = OP_LARGE,
-     .does = "Lists the threads that the user follows, in all chats or in one, the most recently "
-             "active first. The list is limited to 200 threads; an older thread reappears when it "
-             "gets a reply.",
+     .does = "Lists the threads that the user follows, either in all chats or in one chat. The "
+             "most recently active thread comes first. The list is limited to 200 threads; an "
+             "older thread reappears when it gets a reply.",
      .fields = FIELDS(OPTIONAL("c", CHAT, "only the threads of this chat"),
                       OPTIONAL("from", STRING, "the `next` that the previous page returned",
                                .max = CURSOR_BYTES_MAX),

@@ -110,7 +110,8 @@ const struct op_row REPORTS_OPS[] = {
      .does = "Lists reported messages, newest first. For administrators of the organization.",
      .fields = PAGE_FIELDS,
      .answers =
-         FIELDS(ALWAYS("reports", "report[]", "a page of reports; shorter if they are large"),
+         FIELDS(ALWAYS("reports", "report[]",
+                       "a page of reports; the page has fewer reports if they are large"),
                 MAYBE("before", "int",
                       "if there are more entries: pass this as `before` to read the next page"),
                 ALWAYS("more", "bool", "whether there are more")),
@@ -123,9 +124,9 @@ const struct op_row REPORTS_OPS[] = {
     {.name = "report.close",
      .run = op_report_close,
      .flags = OP_ORG_ADMIN,
-     .does = "Closes a report and erases its copy of the message; `reports` shows who closed it. "
-             "For administrators of the organization. Fails with 409 `GONE` if the report is "
-             "already closed or does not exist.",
+     .does = "Closes a report and erases the report's copy of the message. The `reports` operation "
+             "shows who closed the report. For administrators of the organization. Fails with 409 "
+             "`GONE` if the report is already closed or does not exist.",
      .fields = FIELDS(REQUIRED("id", INT, "the report", .min = 1)),
      .answers = NO_FIELDS,
      .example = "{\"id\":1}",

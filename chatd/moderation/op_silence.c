@@ -36,7 +36,8 @@ const struct op_row SILENCE_OPS[] = {
              "administrators of the organization. Only operators can silence an administrator.",
      .fields = FIELDS(
          REQUIRED("user", USER, "the user to silence"),
-         REQUIRED("until", TIME, "when the user may write again; 0 unsilences the user now")),
+         REQUIRED("until", TIME,
+                  "the time at which the user may write again; 0 lifts the restriction now")),
      .answers = NO_FIELDS,
      .example = "{\"user\":\"mallory\",\"until\":4000000000000}",
      .answer = "{}"},

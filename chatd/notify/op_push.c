@@ -271,49 +271,55 @@ const struct op_row PUSH_OPS[] = {
     {.name = "push.set",
      .run = op_push_set,
      .does = "Sets the user's notification preferences, for all their devices.",
-     .fields = FIELDS(
-         OPTIONAL(
-             "rule", CHOICE,
-             "which messages cause notifications: `all` (the default), `mentions` (only direct "
-             "chats and mentions of the user) or `nothing`. In a muted chat, only mentions do",
-             CHOICES(PREFS_RULE_NAMES)),
-         OPTIONAL("quiet", STRING, "quiet hours without notifications; empty: none",
-                  .max = QUIET_BYTES),
-         OPTIONAL("tz", STRING, "the time zone of `quiet`; default UTC",
-                  .max = PREFS_ZONE_BYTES_MAX, .on_demand = true),
-         OPTIONAL("mail", BOOL,
-                  "`true`: after an hour away, the user gets one email digest of their unread "
-                  "notifications. This works only if `push.get` returns an address in `to`. Each "
-                  "digest has an unsubscribe link, which uses `POST /v1/unsubscribe`")),
+     .fields =
+         FIELDS(OPTIONAL("rule", CHOICE,
+                         "which messages cause notifications: `all` (the default), `mentions` "
+                         "(only direct chats and mentions of the user) or `nothing`. In a muted "
+                         "chat, only mentions cause notifications",
+                         CHOICES(PREFS_RULE_NAMES)),
+                OPTIONAL("quiet", STRING, "quiet hours without notifications; empty: none",
+                         .max = QUIET_BYTES),
+                OPTIONAL("tz", STRING, "the time zone of the quiet hours (`quiet`); default UTC",
+                         .max = PREFS_ZONE_BYTES_MAX, .on_demand = true),
+                OPTIONAL("mail", BOOL,
+                         "`true`: after an hour away, the user gets one email digest of their "
+                         "unread notifications. This works only if the user has an email address "
+                         "for digests (see the `to` field of `push.get`). Each digest has an "
+                         "unsubscribe link, which uses `POST /v1/unsubscribe`")),
      .answers = NO_FIELDS,
      .example = "{\"rule\":\"mentions\",\"quiet\":\"22:00-07:00\",\"tz\":\"Europe/London\"}",
      .answer = "{}"},
 
     {.name = "push.add",
      .run = op_push_add,
-     .does =
-         "Subscribes this device to notifications, until `push.drop` or until the device is "
-         "removed or logged out. Repeat the request whenever a page or an app starts. A browser "
-         "passes the fields of its `PushSubscription`. A native app passes `provider` and `token`. "
-         "A notification is an object with the message's `c`, `s` and `ts`, the sender's `name`, "
-         "the group's `title`, and the start of the `text`; the organization may hide `name`, "
-         "`title` and `text`. With FCM, the fields arrive as strings in a data message. With APNs, "
-         "`name`, `title` and `text` form the alert, and the other fields are next to `aps`. The "
-         "same notification may arrive twice. Apps also get `badge`, the number of chats with an "
-         "unread notification (at most 99). When such a chat is read on any device, apps get `c`, "
-         "`badge` and `read`, and should remove that chat's notifications up to the seq in `read`.",
+     .does = "Subscribes this device to notifications. The subscription lasts until the client "
+             "calls `push.drop`, or until the device is removed or logged out. Repeat the request "
+             "whenever a page or an app starts. A browser passes the fields of its "
+             "`PushSubscription`. A native app passes `provider` and `token`. A notification is an "
+             "object that identifies the message by `c`, `s` and `ts`. It also has the sender's "
+             "`name`, the group's `title`, and the start of the message's `text`. The organization "
+             "may hide `name`, `title` and `text`. With FCM, the fields arrive as strings in a "
+             "data message. With APNs, `name`, `title` and `text` form the alert, and the other "
+             "fields are next to `aps`. The same notification may arrive twice. Apps also get "
+             "`badge`, the number of chats with an unread notification (at most 99). When the user "
+             "reads such a chat on any device, apps get an update with the fields `c`, `badge` and "
+             "`read`. An app should then remove that chat's notifications up to the seq in `read`.",
      .fields = FIELDS(
          OPTIONAL("provider", CHOICE, "`webpush` (default), `apns` or `fcm`",
                   .choices = NOTICE_WAY_NAMES, .choices_count = NOTICE_FCM + 1),
-         OPTIONAL("token", STRING,
-                  "required for an app: the token from its provider; for APNs, in hex digits",
-                  .max = SUBSCRIPTION_ADDRESS_BYTES_MAX),
-         OPTIONAL("endpoint", STRING, "required for a browser: the URL of its push service",
+         OPTIONAL(
+             "token", STRING,
+             "the app's token from its push provider (in hex for APNs); required for a native app",
+             .max = SUBSCRIPTION_ADDRESS_BYTES_MAX),
+         OPTIONAL("endpoint", STRING,
+                  "the URL of the browser's push service; required for a browser",
                   .max = SUBSCRIPTION_ADDRESS_BYTES_MAX, .on_demand = true),
          OPTIONAL("keys", OBJECT, "required for a browser: `p256dh` and `auth`",
                   .max = SUBSCRIPTION_KEYS_BYTES_MAX, .on_demand = true),
-         OPTIONAL("site", STRING, "the page's origin, which some push services want as a contact",
-                  .max = SUBSCRIPTION_SITE_BYTES_MAX, .on_demand = true)),
+         OPTIONAL(
+             "site", STRING,
+             "the origin of the web page; some push services require it as contact information",
+             .max = SUBSCRIPTION_SITE_BYTES_MAX, .on_demand = true)),
      .answers = NO_FIELDS,
      .example =
          "{\"endpoint\":\"https://push.example.net/wpush/v2/gAAAAAB...\",\n"
@@ -325,16 +331,17 @@ const struct op_row PUSH_OPS[] = {
 
     {.name = "push.get",
      .run = op_push_get,
-     .does = "Returns the user's notification settings, which apply while none of their devices is "
-             "active.",
+     .does = "Returns the user's notification settings, which apply while the user has no active "
+             "device.",
      .fields = NO_FIELDS,
      .answers = FIELDS(
          ALWAYS("key", "string", "the `applicationServerKey` with which a browser subscribes"),
          ALWAYS("providers", "string[]", "the providers that `push.add` accepts on this server"),
          ALWAYS("on", "bool", "whether this device has a subscription"),
          ALWAYS("to", "string",
-                "where digests go: the confirmed email address that the user logs in with. Empty "
-                "if there is none, or if the server sends no email"),
+                "the address that email digests are sent to: the confirmed email address that the "
+                "user logs in with. Empty if the user has no such address, or if the server sends "
+                "no email"),
          ALWAYS("mail", "bool", "see `push.set`"), ALWAYS("rule", "string", "see `push.set`"),
          MAYBE("quiet", "string", "see `push.set`"), MAYBE("tz", "string", "see `push.set`")),
      .example = "{}",

@@ -133,7 +133,8 @@ const struct op_row LINK_OPS[] = {
      .answers =
          FIELDS(MAYBE("title", "string", "its title"), MAYBE("text", "string", "its description"),
                 MAYBE("site", "string", "the name of the page's site"),
-                MAYBE("image", "string", "the page's image, of up to 512 KiB, as a `data:` URL")),
+                MAYBE("image", "string",
+                      "the page's image as a `data:` URL; the image is at most 512 KiB")),
      .example = "{\"url\":\"https://example.org/ferry\"}",
      .answer = "{\"title\":\"Ferry times\",\"text\":\"Every hour.\",\"site\":\"Harbour\","
                "\"image\":\"data:image/png;base64,iVBO...\"}"},

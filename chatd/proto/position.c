@@ -7,8 +7,9 @@
 #include "log/base/limits.h"
 
 enum { INDEX_BYTES_MAX = 17 }; /* A point and 64 bits in hex. */
-_Static_assert(2 + INDEX_BYTES_MAX * (1 + (int)PARTITIONS_MAX) < (int)POSITION_BYTES_MAX,
-               "what is left out would be told again for ever");
+_Static_assert(
+    2 + INDEX_BYTES_MAX * (1 + (int)PARTITIONS_MAX) < (int)POSITION_BYTES_MAX,
+    "a cursor must hold every partition's index, or changes would be reported repeatedly");
 
 index_t position_of(const struct position *position, part_t part)
 {

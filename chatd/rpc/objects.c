@@ -9,10 +9,13 @@ static const struct op_object OBJECTS[] = {
          MAYBE("ev", "event", "a new event in a followed chat"),
          MAYBE("mark", "mark",
                "a delivery or read receipt in a followed chat of up to 256 members"),
-         MAYBE("note", "note", "a member is typing in a followed chat, or sent call signaling"),
+         MAYBE("note", "note",
+               "a typing indicator from a followed chat, or call signaling from a member"),
          MAYBE("call", "call", "the participants of a group's call changed"),
          MAYBE("closed", "closed", "the server stopped following a chat for this connection"),
-         MAYBE("inbox", "inbox", "some of the user's chats changed, whether followed or not"),
+         MAYBE("inbox", "inbox",
+               "some of the user's chats changed; this includes chats that the connection does not "
+               "follow"),
          MAYBE("pres", "presence", "the presence of a watched user changed"),
          MAYBE("me", "me", "the user changed their own data on one of their devices"),
          MAYBE("exp", "exp", "the token is about to expire: renew it with `auth`"),
@@ -23,42 +26,48 @@ static const struct op_object OBJECTS[] = {
          ALWAYS("s", "seq", "the event's sequence number in the chat: 1, 2, 3 ..."),
          ALWAYS("ts", "time", "when it was stored"),
          ALWAYS("u", "user", "the user who caused the event"),
-         MAYBE("n", "int", "for a message: the send number (`n`) that it was sent with"),
+         MAYBE("n", "int",
+               "the send number (`n`) that the message was sent with; only for messages"),
          MAYBE("d", "device",
-               "for the user's own message: the device that sent it; missing in `inbox`"),
-         ALWAYS(
-             "k", "string",
-             "the kind: `msg`; `call`; for changes to a message, `edit`, `del`, `react`, `pin`, "
-             "`told`; for membership changes, `join`, `leave`, `kick`, `ban`, `unban` (`b.users`), "
-             "`role` (`b.users`, `b.role`), `owner` (`b.user`); `title` (`b.title`); `settings` "
-             "(`b.settings`). Ignore unknown kinds, because more may be added"),
+               "the device that sent the message. Present only for the user's own messages, and "
+               "never in `inbox`"),
+         ALWAYS("k", "string",
+                "the kind of event. A message is `msg`, and a call is `call`. Changes to a message "
+                "are `edit`, `del`, `react`, `pin` and `told`. Membership changes are `join`, "
+                "`leave`, `kick`, `ban` and `unban`, which list the users in `b.users`. Role "
+                "changes are `role` (with `b.users` and `b.role`) and `owner` (with `b.user`). "
+                "Changes to the group are `title` (with `b.title`) and `settings` (with "
+                "`b.settings`). Ignore unknown kinds, because more may be added"),
          MAYBE("re", "seq", "the message that this event changes or replies to"),
          ALWAYS("o", "int", "the number of messages in the chat up to this event"),
          MAYBE("b", "object",
-               "the body, as it was sent; missing if it was erased, if the event is part of a "
-               "large `inbox`, or if the event changes a message that the user cannot read"),
+               "the body, as it was sent. The body is missing if it was erased, or if the event is "
+               "part of a large `inbox`. It is also missing if the event changes a message that "
+               "the user cannot read"),
          MAYBE("th", "seq", "for a reply in a thread: the thread's root message"),
          MAYBE("ment", "string[]", "as given in `send`"),
          MAYBE("media", "object[]", "as given in `send`"),
          MAYBE("at", "time", "for an imported message: when it was originally written"),
          MAYBE("fwd", "origin",
-               "for a forwarded message: the author of `b`. Editing the message removes this "
-               "attribution"),
+               "the original author of a forwarded message's body (`b`). Editing the message "
+               "removes this attribution"),
          MAYBE("orig", "origin",
-               "with `fold`, for a forwarded message that was then edited: the author of the "
-               "original body `b`, who did not write the edit `e`. It replaces `fwd`"),
+               "the original author of a message that was forwarded and then edited. That author "
+               "wrote the body (`b`) but not the edit (`e`). This field appears only with `fold`, "
+               "and takes the place of `fwd`"),
          MAYBE("t", "int[]",
                "with `fold`: the number of replies in the message's thread, and the `ts` and `s` "
                "of the last reply"),
          MAYBE("e", "edit", "with `fold`: the latest edit"),
          MAYBE("r", "array[]",
-               "with `fold`: up to 20 reactions, most popular first. Each has the emoji, the "
-               "number of users, and whether this user is one of them: `[\"\u2764\",2,true]`"),
+               "with `fold`: up to 20 reactions, most popular first. Each entry has the emoji, the "
+               "number of users who reacted with it, and whether this user is one of them: "
+               "`[\"\u2764\",2,true]`"),
          MAYBE("pin", "bool", "with `fold`: `true` if the message is pinned"),
          MAYBE("x", "bool", "with `fold`: `true` if the message is deleted"),
          MAYBE("part", "bool",
-               "with `fold`: `true` if there were too many changes to apply, so `r` may be "
-               "incomplete and `e` missing"))},
+               "with `fold`: `true` if the message had too many changes to apply them all. In that "
+               "case, the reactions (`r`) may be incomplete and the edit (`e`) may be missing"))},
     {"origin", "The original author of a forwarded message. The source chat is not revealed.",
      FIELDS(ALWAYS("u", "user", "the author"), ALWAYS("ts", "time", "when the original was sent"))},
     {"edit", "The new content of an edited message.",
@@ -69,23 +78,29 @@ static const struct op_object OBJECTS[] = {
             ALWAYS("recv", "seq", "the last event received"),
             ALWAYS("read", "seq", "the last event read"),
             MAYBE("first", "seq",
-                  "the first event that this member can read; missing if that is event 1. `recv` "
-                  "and `read` do not apply to earlier events"))},
+                  "the first event that this member is allowed to read; missing if the member can "
+                  "read from event 1. The member's `recv` and `read` positions do not cover "
+                  "earlier events"))},
     {"receipt", "Whether a member has received and read an event.",
      FIELDS(ALWAYS("u", "user", "the member"),
             ALWAYS("recv", "bool", "whether the member received the event on any device"),
             ALWAYS("read", "bool", "whether the member read the event"))},
     {"note", "An ephemeral signal, which is delivered but not stored.",
-     FIELDS(ALWAYS("c", "chat", "the chat"), ALWAYS("u", "user", "the sender"),
-            MAYBE("d", "device", "the sender's device; only if the note had `to`"),
-            ALWAYS("k", "string",
-                   "`typing`, which lasts 6 s or until this user's next message; for other kinds, "
-                   "see [Calls](PROTOCOL.md#calls)"),
-            MAYBE("re", "seq", "the `re` that the sender gave; only if the note had `to`"),
-            MAYBE("b", "object", "the payload that the sender gave, if any"))},
+     FIELDS(
+         ALWAYS("c", "chat", "the chat"), ALWAYS("u", "user", "the sender"),
+         MAYBE(
+             "d", "device",
+             "the sender's device; present only if the note was addressed to one member with `to`"),
+         ALWAYS("k", "string",
+                "the kind of note. A `typing` indicator lasts 6 s, or until the sender's next "
+                "message. For other kinds, see [Calls](PROTOCOL.md#calls)"),
+         MAYBE("re", "seq",
+               "the `re` that the sender gave; present only if the note was addressed to one "
+               "member with `to`"),
+         MAYBE("b", "object", "the payload that the sender gave, if any"))},
     {"call",
-     "The participants of a group's call. Each object has the complete state, so keep only the one "
-     "with the highest `ver`.",
+     "The participants of a group's call. Each of these objects contains the call's complete "
+     "state, so keep only the object with the highest `ver`.",
      FIELDS(
          ALWAYS("c", "chat", "the group"), ALWAYS("ver", "int", "increases with each change"),
          ALWAYS("s", "seq", "the event that started the current or most recent call"),
@@ -99,12 +114,13 @@ static const struct op_object OBJECTS[] = {
      "the missing events with `hist`, then `open` the chat again.",
      FIELDS(ALWAYS("c", "chat", "the chat"),
             ALWAYS("why", "string",
-                   "`far`: more than 500 events were missing; `lag`: the client reads too slowly, "
-                   "or the chat could not be read; `trim`: the missing events are no longer "
-                   "retained; `gone`: the user is not a member"),
+                   "the reason. `far` means that the client was more than 500 events behind. `lag` "
+                   "means that the client reads too slowly, or that the server could not read the "
+                   "chat. `trim` means that the missing events are no longer retained. `gone` "
+                   "means that the user is not a member"),
             ALWAYS("s", "seq", "the last event that was pushed"),
-            ALWAYS("first", "seq", "the first retained event; 0 with `gone`"),
-            ALWAYS("head", "seq", "the chat's last event; equal to `s` with `gone`"))},
+            ALWAYS("first", "seq", "the first retained event; 0 if the reason is `gone`"),
+            ALWAYS("head", "seq", "the chat's last event; equal to `s` if the reason is `gone`"))},
     {"inbox", "Chats that changed, batched over 200 ms.",
      FIELDS(
          ALWAYS("chats", "entry[]", "the current state of the chats"),
@@ -122,17 +138,19 @@ static const struct op_object OBJECTS[] = {
          MAYBE("last", "event", "its last event"),
          ALWAYS("unread", "int", "the number of retained messages after the user's read position"),
          ALWAYS("ment", "int",
-                "the number of mentions of the user, plus replies in threads that the user "
-                "follows, after the read position; 99 means 99 or more"),
+                "the number of messages after the user's read position that mention the user or "
+                "are replies in a thread that the user follows; 99 means 99 or more"),
          ALWAYS("mentions", "int",
                 "the number of unread mentions. A mention in a thread is unread until that thread "
                 "is read; 99 means 99 or more"),
          ALWAYS("threads", "int",
-                "how many of the chat's threads the `threads` operation reports as `unread`"),
+                "the number of unread threads in the chat, as reported by the `threads` operation"),
          ALWAYS("recv", "seq", "the last event that the user has received"),
          ALWAYS("read", "seq", "the last event that the user has read"),
          ALWAYS("mute", "bool", "whether the chat is muted; see `chat.mine`"),
-         MAYBE("until", "time", "when the mute expires; no push is sent at that time"),
+         MAYBE(
+             "until", "time",
+             "the time at which the mute expires; the server sends no push to announce the expiry"),
          MAYBE("rule", "string", "the chat's own notification rule, if it has one"),
          ALWAYS("pin", "bool", "whether the chat is pinned"),
          ALWAYS("hide", "bool", "whether the chat is hidden"),
@@ -142,20 +160,21 @@ static const struct op_object OBJECTS[] = {
      FIELDS(ALWAYS("s", "seq", "the message"), ALWAYS("ts", "time", "when it was pinned"),
             ALWAYS("u", "user", "the user who pinned the message"))},
     {"thread", "A thread that the user follows.",
-     FIELDS(
-         ALWAYS("c", "chat", "its chat"),
-         ALWAYS("th", "seq", "the root message; pass it as `th` to `hist` to read the thread"),
-         ALWAYS("s", "seq",
-                "the thread's latest reply, or the root message if there has been no reply since "
-                "the user followed the thread"),
-         ALWAYS("ts", "time", "the time of the event in `s`"),
-         ALWAYS("u", "user", "the user who caused the event in `s`"),
-         ALWAYS("new", "bool",
-                "whether the event in `s` is from another user, and comes after the chat's read "
-                "position"),
-         ALWAYS("read", "seq", "the user's read position in the thread"),
-         ALWAYS("unread", "bool", "whether another user replied after the read position, `read`"),
-         ALWAYS("mentions", "int", "the number of unread replies that mention the user"))},
+     FIELDS(ALWAYS("c", "chat", "its chat"),
+            ALWAYS("th", "seq", "the root message; pass it as `th` to `hist` to read the thread"),
+            ALWAYS("s", "seq",
+                   "the thread's latest reply. If nobody has replied since the user started "
+                   "following the thread, this is the root message"),
+            ALWAYS("ts", "time", "the time of the event that `s` refers to"),
+            ALWAYS("u", "user", "the author of the event that `s` refers to"),
+            ALWAYS("new", "bool",
+                   "`true` if the event that `s` refers to is from another user and comes after "
+                   "this user's read position in the chat"),
+            ALWAYS("read", "seq", "the user's read position in the thread"),
+            ALWAYS("unread", "bool",
+                   "whether the thread has a reply from another user after this user's read "
+                   "position (`read`)"),
+            ALWAYS("mentions", "int", "the number of unread replies that mention the user"))},
     {"hit", "A message in search results.",
      FIELDS(
          ALWAYS("c", "chat", "its chat"),
@@ -165,8 +184,9 @@ static const struct op_object OBJECTS[] = {
          ALWAYS("ts", "time", "when it was sent"), ALWAYS("u", "user", "its author"),
          MAYBE("th", "seq", "for a reply in a thread: the thread's root message"),
          ALWAYS("text", "string[]",
-                "an excerpt of the message, as pieces that alternate between other text and "
-                "matching text. For a file, the excerpt is the file's name"))},
+                "an excerpt of the message, split into strings that alternate: first text that "
+                "does not match the search, then text that matches, and so on. For a file, the "
+                "excerpt is the file's name"))},
     {"group", "An open group in search results.",
      FIELDS(ALWAYS("c", "chat", "the group"), ALWAYS("title", "string", "its title"),
             ALWAYS("member", "bool", "whether the user is a member"))},
@@ -180,8 +200,8 @@ static const struct op_object OBJECTS[] = {
             ALWAYS("u", "user", "the author"),
             MAYBE("why", "string", "the reason given in the request"),
             MAYBE("ev", "event",
-                  "the message at the time of the report, with its latest edit; `b` is empty if "
-                  "the message and the edit were both very long"),
+                  "the message as it was when it was reported, with its latest edit. The body "
+                  "(`b`) is empty if the message and the edit were both very long"),
             MAYBE("closes", "int", "the report that was closed"))},
     {"offer", "A slash command of a group.",
      FIELDS(ALWAYS("name", "string", "the command's name, without the slash"),
@@ -189,44 +209,45 @@ static const struct op_object OBJECTS[] = {
                    "a description of the command's arguments and purpose; may be empty"))},
     {"act",
      "An audit log entry: an action by an administrator of the organization or by an operator.",
-     FIELDS(
-         ALWAYS("id", "int", "the entry's number, which changes when the action finishes"),
-         ALWAYS("ts", "time", "when it was recorded"),
-         MAYBE("by", "user", "the administrator, if an administrator acted"),
-         MAYBE("operator", "string",
-               "the name in the operator's certificate, if an operator acted"),
-         MAYBE("from", "string",
-               "where the action came from: an administrator's IP address or network, or an "
-               "operator's user name and host. Missing if it came from the server's own machine"),
-         ALWAYS("what", "string",
-                "the operation or the operator's command, such as `user.role` for `parley user "
-                "role`; `login` means that an administrator logged in"),
-         MAYBE("on", "string", "the target, such as a user or a chat"),
-         MAYBE("how", "string", "details, as text"),
-         MAYBE("end", "string",
-               "`done`, or the reason for the failure. Missing if the action is in progress or "
-               "its outcome is unknown"))},
+     FIELDS(ALWAYS("id", "int",
+                   "the entry's number; the entry gets a new number when the action finishes"),
+            ALWAYS("ts", "time", "when it was recorded"),
+            MAYBE("by", "user", "the administrator, if an administrator acted"),
+            MAYBE("operator", "string",
+                  "the name in the operator's certificate, if an operator acted"),
+            MAYBE("from", "string",
+                  "where the action came from: an administrator's IP address or network, or an "
+                  "operator's user name and host. Missing if the action came from the server's own "
+                  "machine"),
+            ALWAYS("what", "string",
+                   "the name of the operation or of the operator's command. For example, `parley "
+                   "user role` is recorded as `user.role`. The value `login` means that an "
+                   "administrator logged in"),
+            MAYBE("on", "string", "the target, such as a user or a chat"),
+            MAYBE("how", "string", "details, as text"),
+            MAYBE("end", "string",
+                  "`done`, or the reason for the failure. Missing if the action is in progress or "
+                  "its outcome is unknown"))},
     {"presence", "Whether a user is online.",
-     FIELDS(
-         ALWAYS("u", "user", "the user"),
-         MAYBE("on", "bool",
-               "whether any device is connected. Missing if the two users no longer share a chat, "
-               "which also ends the watch"),
-         MAYBE("devs", "int", "the number of connected devices, if any"),
-         MAYBE("last", "time", "when a device was last connected, if known"),
-         MAYBE("away", "bool", "`true`: devices are connected, but none is active"),
-         MAYBE("dnd", "time", "when the user's Do Not Disturb period ends"),
-         MAYBE("ver", "int",
-               "the version of the user's profile, if there is one; call `user.get` when it "
-               "changes"))},
+     FIELDS(ALWAYS("u", "user", "the user"),
+            MAYBE("on", "bool",
+                  "whether any of the watched user's devices is connected. Missing if that user no "
+                  "longer shares a chat with the caller; the server then stops watching that user"),
+            MAYBE("devs", "int", "the number of connected devices, if any"),
+            MAYBE("last", "time", "when a device was last connected, if known"),
+            MAYBE("away", "bool", "`true`: devices are connected, but none is active"),
+            MAYBE("dnd", "time", "when the user's Do Not Disturb period ends"),
+            MAYBE("ver", "int",
+                  "the version of the user's profile, if the user has a profile; call `user.get` "
+                  "when the version changes"))},
     {"me", "The user's profile or block list changed, or the list of reported messages changed.",
      FIELDS(ALWAYS("ver", "int",
                    "the profile's version; call `me.get` if the client does not have this version"),
             MAYBE("block", "user", "a user who was just blocked"),
             MAYBE("unblock", "user", "a user who was just unblocked"),
             MAYBE("reports", "bool",
-                  "for administrators of the organization: there are reported messages, or the "
-                  "list of them changed"))},
+                  "signals that there are reported messages, or that the list of reports changed; "
+                  "sent only to administrators of the organization"))},
     {"signin", "A device from which the user has logged in.",
      FIELDS(ALWAYS("dev", "device", "its id"), MAYBE("ua", "string", "`ua` of its last `hello`"),
             ALWAYS("first", "time", "when it first connected"),
@@ -239,8 +260,8 @@ static const struct op_object OBJECTS[] = {
             ALWAYS("last", "time", "when the browser last connected, accurate to a day"),
             MAYBE("this", "bool", "`true`: this is the browser that sent the request"))},
     {"passkey",
-     "A WebAuthn credential, stored on a phone, computer or security key, with which the user logs "
-     "in.",
+     "A WebAuthn credential that the user logs in with. It is stored on a phone, computer or "
+     "security key.",
      FIELDS(ALWAYS("id", "string", "the credential id, in base64url, for `me.passkey.drop`"),
             ALWAYS("name", "string", "its label"),
             ALWAYS("host", "string", "the host name that the passkey is registered for"),
@@ -261,7 +282,7 @@ static const struct op_object OBJECTS[] = {
     {"member", "A member of a chat.",
      FIELDS(ALWAYS("u", "user", "the user"),
             ALWAYS("role", "string", "`owner`, `admin`, `member` or `reader`"),
-            ALWAYS("joined", "seq", "the event that records the member joining"))},
+            ALWAYS("joined", "seq", "the event in which the member joined the chat"))},
     {"limits", "The server's limits.",
      FIELDS(ALWAYS("body", "int", "the maximum size of a message body (`b`), in bytes"),
             ALWAYS("inflight", "int", "the maximum number of unacknowledged sends per chat"),
@@ -275,15 +296,18 @@ static const struct op_object OBJECTS[] = {
      FIELDS(ALWAYS("after_ms", "int", "the minimum delay before connecting to another front-end"),
             ALWAYS("spread_ms", "int", "the maximum random delay to add to `after_ms`"))},
     {"error", "The reason why a request failed.",
-     FIELDS(ALWAYS("code", "int", "the status code; see [Errors](PROTOCOL.md#errors)"),
-            ALWAYS("t", "string", "the error type"),
-            ALWAYS("msg", "string", "a human-readable explanation; its wording may change"),
-            ALWAYS("retry", "bool", "whether the same request may succeed later"),
-            MAYBE("after_ms", "int", "how long to wait before retrying"),
-            MAYBE("until", "time", "for `MUTED`: when the restriction ends"),
-            MAYBE("used", "bool", "for `send`: whether the send number is used up"),
-            MAYBE("n", "int", "for `send`: the last send number that is known to be used"),
-            MAYBE("ver", "int", "for `chat.set` with `if_ver`: the current version"))},
+     FIELDS(
+         ALWAYS("code", "int", "the status code; see [Errors](PROTOCOL.md#errors)"),
+         ALWAYS("t", "string", "the error type"),
+         ALWAYS("msg", "string", "a human-readable explanation; its wording may change"),
+         ALWAYS("retry", "bool", "whether the same request may succeed later"),
+         MAYBE("after_ms", "int", "how long to wait before retrying"),
+         MAYBE("until", "time", "the time at which the restriction ends; only for a `MUTED` error"),
+         MAYBE("used", "bool", "for `send`: whether the send number is used up"),
+         MAYBE("n", "int", "for `send`: the last send number that is known to be used"),
+         MAYBE("ver", "int",
+               "the current version of the group's title and settings; only for a `chat.set` "
+               "request that has `if_ver`"))},
 };
 
 const struct op_object *op_objects(size_t *count)

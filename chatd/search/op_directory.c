@@ -278,8 +278,9 @@ static int op_user_find(struct rpc *rpc)
 const struct op_row DIRECTORY_OPS[] = {
     {.name = "chat.find",
      .run = op_chat_find,
-     .does = "Finds open groups by the words of their titles, ignoring case and accents. Each word "
-             "may be a prefix. Without `q` it lists all of them, by title.",
+     .does = "Finds open groups by the words of their titles, ignoring case and accents. A search "
+             "word also matches longer words that start with it. Without `q`, the operation lists "
+             "all open groups, sorted by title.",
      .fields = FIELDS(OPTIONAL("q", STRING, "the words", .max = QUERY_BYTES_MAX),
                       OPTIONAL("from", STRING, "the `next` that the previous page returned",
                                .max = DIRECTORY_KEY_BYTES),
@@ -287,8 +288,8 @@ const struct op_row DIRECTORY_OPS[] = {
                                .max = FIND_PAGE_MAX, .absent = FIND_PAGE_DEFAULT)),
      .answers =
          FIELDS(ALWAYS("groups", "group[]",
-                       "a page of groups; for a rare combination of words it may be short "
-                       "or empty, even if more follow"),
+                       "a page of groups. If the combination of words is rare, the page may be "
+                       "short or empty even though more pages follow"),
                 MAYBE("next", "string",
                       "if there are more results: pass this as `from` to read the next page"),
                 ALWAYS("more", "bool", "whether there are more")),
@@ -299,9 +300,9 @@ const struct op_row DIRECTORY_OPS[] = {
 
     {.name = "user.find",
      .run = op_user_find,
-     .does = "Finds users by the words of their display names, ignoring case and accents. Each "
-             "word may be a prefix. Without `q` it lists all of them, by name. Users whom the "
-             "caller may not see are left out.",
+     .does = "Finds users by the words of their display names, ignoring case and accents. A search "
+             "word also matches longer words that start with it. Without `q`, the operation lists "
+             "all users, sorted by name. Users whom the caller may not see are left out.",
      .fields = FIELDS(OPTIONAL("q", STRING, "the words", .max = QUERY_BYTES_MAX),
                       OPTIONAL("from", STRING, "the `next` that the previous page returned",
                                .max = CURSOR_BYTES_MAX),
@@ -309,8 +310,8 @@ const struct op_row DIRECTORY_OPS[] = {
                                .max = FIND_PAGE_MAX, .absent = FIND_PAGE_DEFAULT)),
      .answers =
          FIELDS(ALWAYS("users", "named[]",
-                       "a page of users; for a rare combination of words it may be short or "
-                       "empty, even if more follow"),
+                       "a page of users. If the combination of words is rare, the page may be "
+                       "short or empty even though more pages follow"),
                 MAYBE("next", "string",
                       "if there are more results: pass this as `from` to read the next page"),
                 ALWAYS("more", "bool", "whether there are more")),

@@ -361,9 +361,10 @@ const struct op_row SEARCH_OPS[] = {
      .run = op_find,
      .flags = OP_LARGE,
      .pool = POOL_SEARCH,
-     .does = "Searches the messages of all the user's chats, and returns the latest first. New "
-             "messages and changes are found within a second. See [Search](PROTOCOL.md#search) for "
-             "the syntax of `q`. A server without an index does not list `find` in `feat`.",
+     .does = "Searches the messages of all the user's chats, and returns the latest first. New and "
+             "changed messages become searchable within a second. See [Search](PROTOCOL.md#search) "
+             "for the syntax of `q`. If the server has no search index, `find` is missing from the "
+             "feature list (`feat`) that `hello` returns.",
      .fields = FIELDS(
          OPTIONAL("q", STRING, "what to search for; optional if another field narrows the search",
                   .max = SIFT_QUERY_BYTES_MAX),
@@ -371,10 +372,10 @@ const struct op_row SEARCH_OPS[] = {
          OPTIONAL("u", USER, "only messages by this user"),
          OPTIONAL("from", TIME, "only messages sent at or after this time"),
          OPTIONAL("to", TIME, "only messages sent before this time", .absent = INT_MAX_53),
-         OPTIONAL(
-             "has", CHOICES,
-             "only messages that contain everything listed here; the values are `link` and `file`",
-             CHOICES(CONTENTS)),
+         OPTIONAL("has", CHOICES,
+                  "only messages that contain each of the listed kinds of content; the kinds are "
+                  "`link` and `file`",
+                  CHOICES(CONTENTS)),
          OPTIONAL("zone", INT,
                   "the user's offset from UTC in minutes (positive if ahead), used to interpret "
                   "dates in `q`",
@@ -387,7 +388,8 @@ const struct op_row SEARCH_OPS[] = {
          OPTIONAL("limit", INT, "messages per page; default 20", .min = 1, .max = LOOK_HITS_MAX,
                   .absent = LIMIT_DEFAULT)),
      .answers = FIELDS(
-         ALWAYS("hits", "hit[]", "a page of messages; it may be short if some were just deleted"),
+         ALWAYS("hits", "hit[]",
+                "a page of messages; the page may be short if some messages were just deleted"),
          MAYBE("next", "string",
                "if there are more results: pass this as `next` to read the next page"),
          ALWAYS("more", "bool", "whether there are more"),

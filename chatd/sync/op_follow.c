@@ -314,8 +314,8 @@ const struct op_row FOLLOW_OPS[] = {
              "events, read receipts and notes.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat"),
                       OPTIONAL("from", INT,
-                               "the last event that the client already has, or 0 if it has none; "
-                               "the default, -1, requests only new events",
+                               "the last event that the client already has, or 0 if it has none. "
+                               "The default is -1, which requests only new events",
                                .min = -1, .absent = -1),
                       OPTIONAL("what", CHOICES,
                                "which pushes to send: any of `ev`, `mark` and `note`; default: all",
@@ -323,7 +323,8 @@ const struct op_row FOLLOW_OPS[] = {
      .answers = FIELDS(
          ALWAYS("head", "seq", "the chat's last event"),
          ALWAYS("first", "seq", "the first event that the user can read"),
-         ALWAYS("n", "int", "the last send number that this device used in the chat"),
+         ALWAYS("n", "int",
+                "the last send number (the `n` of `send`) that this device used in the chat"),
          ALWAYS(
              "marks", "mark[]",
              "each member's delivery and read positions; empty in chats of more than 256 members"),

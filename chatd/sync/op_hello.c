@@ -503,24 +503,25 @@ const struct op_row HELLO_OPS[] = {
     {.name = "hello",
      .start = op_hello,
      .flags = OP_WEBSOCKET | OP_HELLO | OP_OWN_RATE,
-     .does = "Authenticates the connection and resumes following chats. It must be the first "
-             "request. If it fails, the server closes the connection.",
+     .does = "Authenticates the connection and resumes following chats. This must be the first "
+             "request on a connection. If the request fails, the server closes the connection.",
      .fields = FIELDS(
          REQUIRED("v", CUSTOM("int[]"),
                   "the lowest and highest protocol versions that the client supports: `[1,1]`"),
-         OPTIONAL("tok", STRING, "the user's token; omit it in a browser that is logged in",
+         OPTIONAL("tok", STRING,
+                  "the user's token; a browser that is already logged in omits this field",
                   .max = TOKEN_BYTES_MAX),
          REQUIRED("dev", DEVICE, "a stable id for this installation of the client"),
          OPTIONAL("ua", STRING, "the client's name and version", .max = AGENT_BYTES_MAX),
          OPTIONAL("epoch", INT, "the `epoch` that the previous `hello` returned"),
          OPTIONAL("pos", CUSTOM("{chat: seq}"),
-                  "chats to follow, each with the last event that the client has. This works like "
-                  "`open`, except that there is no response per chat and the read receipts arrive "
-                  "as pushes",
+                  "the chats to follow, each mapped to the last event that the client has. This "
+                  "works like calling `open` for each chat, but the chats get no separate "
+                  "responses, and their read receipts arrive as pushes",
                   .max = SESSION_POS_MAX),
          OPTIONAL("iv", STRING,
-                  "the sync cursor that the last `inbox` request returned; `inbox` pushes then "
-                  "report only later changes",
+                  "the sync cursor that the last `inbox` request returned. If the cursor is given, "
+                  "`inbox` pushes report only the changes after it",
                   .max = POSITION_BYTES_MAX)),
      .answers = FIELDS(
          ALWAYS("v", "int", "the protocol version to use"),
@@ -537,8 +538,8 @@ const struct op_row HELLO_OPS[] = {
                 "milliseconds"),
          ALWAYS("lim", "limits", "the server's limits"),
          ALWAYS("feat", "string[]",
-                "the features that this server supports beyond version 0.1: kinds of `send`, "
-                "operations, roles and settings")),
+                "the features added since version 0.1 that this server supports. A feature can be "
+                "an event kind for `send`, an operation, a role or a setting")),
      .example = "{\"v\":[1,1],\"tok\":\"<JWT>\",\"dev\":\"phone\",\"ua\":\"web/1\",\"pos\":{}}",
      .answer =
          "{\"v\":1,\"user\":\"alice\",\"rank\":\"admin\",\"sid\":\"00000002-019b4e0f2a51-"

@@ -541,9 +541,9 @@ static void op_inbox(struct session *session, struct op *op, struct args *args)
 const struct op_row INBOX_OPS[] = {
     {.name = "inbox",
      .start = op_inbox,
-     .does = "Lists the user's chats with their unread counts. With `iv`, it returns the chats "
-             "that have changed since then. Without `iv`, it returns all chats, the most recently "
-             "active first.",
+     .does = "Lists the user's chats with their unread counts. Given a sync cursor (`iv`), it "
+             "returns only the chats that have changed since that cursor. Without a cursor, it "
+             "returns all chats, the most recently active first.",
      .fields = FIELDS(
          OPTIONAL("iv", STRING, "the last `iv` that `inbox` returned", .max = POSITION_BYTES_MAX),
          OPTIONAL("limit", INT,
@@ -551,14 +551,18 @@ const struct op_row INBOX_OPS[] = {
                   "pinned chats",
                   .min = 1, .max = INBOX_PAGE_MAX, .absent = INBOX_PAGE_DEFAULT),
          OPTIONAL("before", INT,
-                  "when listing without `iv`: the `before` that the previous page returned")),
+                  "the `before` value that the previous page returned; used only when listing "
+                  "without `iv`")),
      .answers = FIELDS(
          ALWAYS("chats", "entry[]", "a page of chats"),
-         ALWAYS("gone", "chat[]", "with `iv`: chats that the user is no longer a member of"),
+         ALWAYS("gone", "chat[]",
+                "the chats that the user is no longer a member of; reported only if the request "
+                "had `iv`"),
          ALWAYS("iv", "string",
                 "a sync cursor for the chat list; pass it to the next `inbox` or `hello`"),
          MAYBE("before", "int",
-               "when listing without `iv`: pass this as `before` to read the next page"),
+               "the cursor for the next page; pass it as `before`. Returned only when listing "
+               "without `iv`"),
          ALWAYS("more", "bool",
                 "whether there are more chats; fetch them with the returned `iv` or `before`")),
      .example = "{\"limit\":50}",

@@ -110,23 +110,26 @@ const struct op_row MINE_OPS[] = {
      .does = "Sets the user's own preferences for a chat. They apply on all the user's devices, "
              "and each device gets an `inbox` push. Fields that are not given keep their values. "
              "Leaving the chat clears all these preferences.",
-     .fields =
-         FIELDS(REQUIRED("c", CHAT, "the chat"),
-                OPTIONAL("mute", CUSTOM("bool or time"),
-                         "`true` to mute the chat, or a time to mute it until then. A muted chat "
-                         "causes no sounds or notifications, except for mentions of the user"),
-                OPTIONAL("rule", CHOICE,
-                         "which messages in this chat cause notifications: `all`, `mentions` or "
-                         "`nothing`. This overrides the `rule` of `push.set`, and `default` "
-                         "removes the override. `mute` still applies",
-                         .choices = MINE_RULE_NAMES, .choices_count = MINE_RULES),
-                OPTIONAL("pin", BOOL,
-                         "keep the chat at the top of the list. A user can pin 100 chats, and they "
-                         "are all on the first page of `inbox`"),
-                OPTIONAL("hide", BOOL,
-                         "hide the chat until it has a new message, or an unread reply in a thread "
-                         "that the user follows"),
-                OPTIONAL("unseen", BOOL, "mark the chat as unread until the user reads further")),
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"),
+         OPTIONAL(
+             "mute", CUSTOM("bool or time"),
+             "`true` to mute the chat indefinitely, or the time at which the mute should expire. A "
+             "muted chat causes no sounds or notifications, except for mentions of the user"),
+         OPTIONAL(
+             "rule", CHOICE,
+             "which messages in this chat cause notifications: `all`, `mentions` or `nothing`. "
+             "This overrides the user's general rule, which is set with `push.set`. The value "
+             "`default` removes the override. A muted chat stays muted, whatever the rule",
+             .choices = MINE_RULE_NAMES, .choices_count = MINE_RULES),
+         OPTIONAL("pin", BOOL,
+                  "keep the chat at the top of the list. A user can pin up to 100 chats. All "
+                  "pinned chats are on the first page of `inbox`"),
+         OPTIONAL("hide", BOOL,
+                  "hide the chat until it has a new message, or an unread reply in a thread "
+                  "that the user follows"),
+         OPTIONAL("unseen", BOOL,
+                  "mark the chat as unread until the user's read position next advances")),
      .answers = FIELDS(ALWAYS("iv", "string", "the last `iv` that `inbox` returned")),
      .example = "{\"c\":\"<CHAT>\",\"mute\":true}",
      .answer = "{\"iv\":\"2.7\"}"},

@@ -225,18 +225,19 @@ const struct op_row NOTE_OPS[] = {
      .allow = ALLOW_WRITERS,
      .flags = OP_SPEAKS,
      .does = "Sends other members a signal that is not stored: a typing indicator, or signaling "
-             "for a [call](PROTOCOL.md#calls). With `to`, the note goes to that member's devices, "
-             "whether or not they follow the chat. Without `to`, it goes to everyone who follows "
-             "the chat, and the server passes on at most one note from each device every 3 s.",
+             "for a [call](PROTOCOL.md#calls). If `to` names a member, the note goes to that "
+             "member's devices, even to devices that do not follow the chat. Otherwise the note "
+             "goes to everyone who follows the chat. The server forwards at most one such "
+             "broadcast note from each device every 3 s.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          REQUIRED("k", CHOICE, "`typing`; with `to` also `offer`, `answer`, `ice`, `busy`, `end`",
                   CHOICES(KINDS)),
-         OPTIONAL(
-             "re", SEQ,
-             "for an `offer`: the call's event, which must be sent first; optional for other kinds",
-             .min = 1),
-         OPTIONAL("b", OBJECT, "any payload; with `to`, at most 32768 bytes",
+         OPTIONAL("re", SEQ,
+                  "the event that started the call; send that event before the note. Required for "
+                  "an `offer`, and optional for other kinds",
+                  .min = 1),
+         OPTIONAL("b", OBJECT, "any payload; at most 32768 bytes if `to` is given",
                   .max = FOLLOWERS_BYTES_MAX),
          OPTIONAL("to", OBJECT,
                   "`{\"u\":USER}` for all of a member's devices, or `{\"u\":USER,\"dev\":DEVICE}` "

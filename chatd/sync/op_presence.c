@@ -55,9 +55,9 @@ const struct op_row PRESENCE_OPS[] = {
          "Returns whether members of a chat are online, and sends `pres` pushes when that changes.",
      .fields = FIELDS(REQUIRED("c", CHAT, "a chat that the caller shares with the users to watch"),
                       REQUIRED("users", USERS, "the users to watch", .max = SESSION_WATCH_MAX)),
-     .answers = FIELDS(ALWAYS(
-         "states", "presence[]",
-         "the presence of the users for whom it is already known; the rest arrives as pushes")),
+     .answers = FIELDS(ALWAYS("states", "presence[]",
+                              "the presence information that the server already has for these "
+                              "users; the rest arrives as pushes")),
      .example = "{\"c\":\"<CHAT>\",\"users\":[\"<USER>\"]}",
      .answer = "{\"states\":[{\"u\":\"bob\",\"on\":true,\"devs\":1}]}"},
 
@@ -74,8 +74,8 @@ const struct op_row PRESENCE_OPS[] = {
     {.name = "pres.set",
      .run = op_pres_set,
      .flags = OP_WEBSOCKET | OP_INSTANT,
-     .does = "Reports whether the user is actively using this device, or the device is connected "
-             "but idle. A user with no active device is shown as away. A client that never reports "
+     .does = "Tells the server whether this device is in active use, or is connected but idle. A "
+             "user with no active device is shown as away. A client that never sends this request "
              "counts as active.",
      .fields = FIELDS(REQUIRED("active", BOOL, "whether the device is in use")),
      .answers = NO_FIELDS,

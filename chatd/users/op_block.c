@@ -99,9 +99,10 @@ const struct op_row BLOCK_OPS[] = {
      .run = op_me_block,
      .flags = OP_DETACHED,
      .pool = POOL_BLOCKS,
-     .does = "Blocks another user, who is not notified. Neither can write in their direct chat "
-             "(403). The blocked user's notes do not arrive, they cannot see whether the caller is "
-             "online, and they cannot add the caller to groups.",
+     .does = "Blocks another user, who is not notified. After that, neither user can write in "
+             "their direct chat (403). The caller no longer receives notes from the blocked user. "
+             "The blocked user cannot see whether the caller is online, and cannot add the caller "
+             "to groups.",
      .fields = FIELDS(REQUIRED(
          "user", USER, "the user to block; by default, a user can block at most 1000 others")),
      .answers = NO_FIELDS,

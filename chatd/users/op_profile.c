@@ -95,12 +95,14 @@ static int op_me_set(struct rpc *rpc)
 
 static const struct field PROFILE_FIELDS[] = {
     ALWAYS("u", "user", "the user"),
-    MAYBE("name", "string", "their display name; two users may have the same"),
-    MAYBE("avatar", "string", "the URL of their profile photo"),
+    MAYBE("name", "string", "the user's display name, which does not have to be unique"),
+    MAYBE("avatar", "string", "the URL of the user's profile photo"),
     MAYBE("status", "string", "their status text"),
     MAYBE("tz", "string", "their time zone"),
     MAYBE("dnd", "time", "when the user's Do Not Disturb period ends"),
-    MAYBE("rank", "string", "in `me.get`: the user's role in the organization, `admin` or `guest`"),
+    MAYBE("rank", "string",
+          "the user's role in the organization: `admin` or `guest`. Only `me.get` returns this "
+          "field"),
     MAYBE("suspended", "bool", "`true` for a bot that is [suspended](PROTOCOL.md#bots)"),
     ALWAYS("ver", "int", "the version of the profile; 0 if it was never set"),
     {0}};
@@ -133,9 +135,9 @@ const struct op_row PROFILE_OPS[] = {
 
     {.name = "user.get",
      .run = op_user_get,
-     .does = "Returns a user's profile. If the user does not exist, or the caller may not see "
-             "them, the response has only `u` and a `ver` of 0. `pres.watch` reports whether "
-             "members of a common chat are online.",
+     .does = "Returns a user's profile. The response has only `u` and a `ver` of 0 if the user "
+             "does not exist or is not visible to the caller. To see whether a user who shares a "
+             "chat with the caller is online, use `pres.watch`.",
      .fields = FIELDS(REQUIRED("user", USER, "the user")),
      .answers = PROFILE_FIELDS,
      .example = "{\"user\":\"alice\"}",
