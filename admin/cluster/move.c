@@ -27,11 +27,11 @@ static int members_check(const struct survey *survey)
             return cli_fail(EXIT_FAILED, "the node at %s:%u belongs to %s cluster", at->host,
                             at->port, json_is_string(its) ? "another" : "no");
         if (survey_place(said) == PLACE_TWICE)
-            return cli_fail(EXIT_FAILED,
-                            "the node at %s:%u is also running at %s, its address in the cluster "
-                            "map: stop the one that is a copy",
-                            at->host, at->port,
-                            json_string_value(json_object_get(said->mapped, "client")));
+            return cli_fail(
+                EXIT_FAILED,
+                "two processes run as the same node, at %s:%u and at %s (the address in the "
+                "cluster map); stop the one that uses a copy of the other's data directory",
+                at->host, at->port, json_string_value(json_object_get(said->mapped, "client")));
         cluster = its;
     }
     return 0;

@@ -50,7 +50,7 @@ static const char *remark_text(const char *value)
         {"chats that exist already, with other messages",
          "chats that already exist with different messages"},
         {"days of chats that the archive does not list",
-         "message files of chats that the archive does not list"},
+         "days of messages whose chat is missing from the archive's list of chats"},
         {"pictures of custom emoji", "custom emoji images"},
         {"reactions beyond 900 to one message", "reactions over the limit of 900 per message"},
         {LEFT_NOTICES, "system messages (joins and the like)"},

@@ -82,7 +82,8 @@ static void telling_asked(struct client_query *request, int err)
         telling->fault = fault_from_err(err);
     else if (err != 0 || (telling->rings && !is_call(&request->query))) {
         telling->refused = true;
-        (void)fault_set(&telling->fault, FAULT_FIELD, "re must be the seq of the call's event");
+        (void)fault_set(&telling->fault, FAULT_FIELD,
+                        "re must be the seq of the event that started the call");
     }
     sends_decided(seat == NULL ? NULL : &seat->notes, &telling->sending);
 }
@@ -211,7 +212,8 @@ static void op_note(struct session *session, struct op *op, struct args *args)
     note.kind = slice_str(KINDS[kind]);
     note.re = (seq_t)arg_number(args, "re");
     if (kind == KIND_OFFER && note.re == 0)
-        args_refuse(args, "re", "must be the seq of the call's event: send that event first");
+        args_refuse(args, "re",
+                    "must be the seq of the event that started the call: send that event first");
     note.body = given ? arg_object_within(args, "b", NOTE_BODY_BYTES_MAX) : arg_text(args, "b");
     if (given)
         tell_member(session, op, args, &note, user, kind == KIND_OFFER);
