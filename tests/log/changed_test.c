@@ -200,3 +200,41 @@ Test(changed, names_of_many_stores_take_little_memory)
     cr_expect(recent_knows(&recent, NAMES - 50));
     recent_reset(&recent, 0);
 }
+
+/* ---- what changed in one stream ---- */
+
+static void set_attribute(const char *key, const char *value)
+{
+    struct txn_set set = {.key = slice_str(key), .value = slice_str(value)};
+    struct txn txn = {.stream = slice_str("g/1"), .sets = &set, .sets_count = 1};
+    cr_assert_eq(rig_txn(&rig, &txn, 1000).status, 0);
+}
+
+/* After the crash, "a" has to be read from disk, while the newest "b" is only in the memtable. */
+Test(changed, listed_attributes_are_read_from_runs_and_the_memtable)
+{
+    set_attribute("a", "on disk");
+    set_attribute("b", "outdated");
+    cr_assert_eq(rig_checkpoint(&rig), 0);
+    rig_crash(&rig, SIM_KILL);
+    set_attribute("b", "in memory");
+    struct buf keys = {0};
+    buf_slice(&keys, (struct slice){"\0b", 2});
+    buf_slice(&keys, (struct slice){"\0a", 2});
+    struct store_query query = {.kind = STORE_CHANGES,
+                                .stream = slice_str("g/1"),
+                                .to = 3,
+                                .changed = buf_bytes(&keys),
+                                .limit_count = 10,
+                                .limit_bytes = 1000};
+    cr_assert_eq(rig_query(&rig, &query), 0);
+    cr_assert_eq(query.rows_count, 2);
+    struct reader r = reader_of(buf_bytes(&query.rows));
+    for (unsigned i = 0; i < 2; i++) {
+        struct item_view item;
+        item_decode(&r, &item);
+        cr_expect(slice_equal(item.value, slice_str(i == 0 ? "on disk" : "in memory")));
+    }
+    buf_free(&query.rows);
+    buf_free(&keys);
+}

@@ -26,6 +26,7 @@ set(waiting
   encrypt_test
   rates_test
   dev_test
+  bench_test
   backup_test
   recover_test
   backup_damage_test

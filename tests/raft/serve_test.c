@@ -6,7 +6,9 @@
 #include <stdio.h>
 
 #include "log/base/cost.h"
+#include "raft/program/cert.h"
 #include "raft/wire/frame.h"
+#include "raft/wire/links_msg.h"
 #include "tests/raft/served.h"
 
 static struct served served;
@@ -21,6 +23,7 @@ struct raw {
     char words[128];
     struct wire_txn_done txn;
     struct wire_welcome welcome;
+    struct wire_end ended; /* Of the last TAIL_ENDED frame. */
 };
 
 static int raw_frame(void *arg, uint8_t kind, struct slice body)
@@ -36,6 +39,7 @@ static int raw_frame(void *arg, uint8_t kind, struct slice body)
     }
     if (kind == WIRE_TXN_DONE) cr_assert_eq(wire_txn_done_decode(body, &raw->txn), 0);
     if (kind == WIRE_WELCOME) cr_assert_eq(wire_welcome_decode(body, &raw->welcome), 0);
+    if (kind == WIRE_TAIL_ENDED) cr_assert_eq(wire_tail_ended_decode(body, &raw->ended), 0);
     return 0;
 }
 
@@ -408,4 +412,39 @@ Test(serve, answers_to_a_slow_reader_do_not_pass_all_connections)
     for (unsigned i = 0; i < COUNT; i++)
         if (!others[i].closed) env_conn_close(served.env, others[i].conn);
     world_run_for(served.world, 10000);
+}
+
+/* A relayed connection carries its role, so this needs no certificates. */
+static void adopt_viewer(void *arg, struct env_conn *conn)
+{
+    struct buf hello = {0};
+    (void)arg;
+    wire_hello_encode(&(struct wire_hello){1, 1, 0, 9}, &hello);
+    struct link_relay relay = {
+        .role = CERT_VIEWER, .client = slice_str("viewer"), .hello = buf_bytes(&hello)};
+    cr_assert(serve_adopt(served.nodes[0].serve, conn, &relay));
+    buf_free(&hello);
+}
+
+Test(serve, a_viewer_cannot_subscribe_to_a_chat_but_stays_connected)
+{
+    struct env *env = sim_node_env(served.nodes[0].sim);
+    struct env_address address = served.addresses[0];
+    struct env_listener *listener;
+    address.port++;
+    cr_assert_eq(env_listen(env, &address, adopt_viewer, NULL, &listener), 0);
+    env_conn_close(served.env, raw.conn);
+    world_run_for(served.world, 10000);
+    raw = (struct raw){0};
+    raw.conn = env_connect(served.env, &address, &raw_ops, &raw);
+    world_run_for(served.world, 10000);
+    env_listener_close(env, listener);
+
+    struct buf body = {0};
+    wire_tail_open_encode(&(struct wire_tail_open){.tail = 7, .stream = slice_str("c/42")}, &body);
+    say(WIRE_TAIL_OPEN, buf_bytes(&body));
+    buf_free(&body);
+    cr_expect_eq(raw.ended.id, 7);
+    cr_expect_eq(raw.ended.err, ERR_ROLE);
+    cr_expect_not(raw.closed);
 }

@@ -2,3 +2,4 @@ parley_test(age_test parley_raft
   age_test.c)
 add_dependencies(age_test parley)
 target_compile_definitions(age_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
+script_test(bench_test release)

@@ -229,6 +229,16 @@ class OnACluster(unittest.TestCase):
         self.assertEqual({entry["what"] for entry in audited if entry.get("on") == chat},
                          {"chat.post", "chat.tail", "chat.export", "keep", "invite.new", "hook.add", "command.add"})
 
+    def test_a_full_group_gets_a_slash_command_only_in_place_of_a_removed_one(self):
+        def add(name):
+            return run("command", "add", name, "--to", "https://bot.example", "--chat", chat, *HERE, "--json")
+
+        chat = self.alice.ask("chat.new", key="commands", title="Commands")["c"]
+        bots = [json.loads(add(f"c{i}").stdout)["user"] for i in range(50)]
+        self.assertEqual(add("extra").returncode, 1)
+        self.alice.do("chat.kick", c=chat, users=[bots[7]])
+        self.assertEqual([add("extra").returncode, add("another").returncode], [0, 1])
+
     def test_a_title_is_never_guessed_and_an_id_wins(self):
         def new(key, title):
             return self.alice.ask("chat.new", key=key, title=title)["c"]

@@ -168,6 +168,29 @@ class Mattermost(unittest.TestCase):
                          [["\U0001f44d\U0001f3ff", 1, True]])
         self.assertEqual(texts(alice.events(direct(alice, bob))), ["to you"])
 
+    def test_a_bot_gets_no_account_and_a_silent_direct_channel_no_chat(self):
+        def archive(*rows):
+            lines = [{"type": "version", "version": 1}, *({"type": kind, kind: row} for kind, row in rows)]
+            (WORK / "bots.jsonl").write_text("\n".join(map(json.dumps, lines)))
+            return WORK / "bots.jsonl"
+
+        names = ["ann3", "ben3", "ci3"]
+        result = json.loads(parley("import", "--json", archive(
+            *(("user", {"username": name, "email": f"{name}@three.example"}) for name in names),
+            ("bot", {"username": "ci3", "display_name": "Builds"}),  # It is listed as a user, too.
+            ("direct_channel", {"members": names[:2]}),
+            ("direct_channel", {"participants": [{"username": name} for name in names]}),
+            ("direct_post", {"channel_members": names, "user": "ci3", "message": "green",
+                             "create_at": THEN * 1000}))))
+        self.assertEqual((result["accounts"], result["chats"]), (2, 1))
+        ann = User.named("ann3@three.example")
+        (chat,) = ann.chats().values()
+        (event,) = ann.events(chat["c"])
+        self.assertRegex(event["u"], "^bot:")
+        self.assertEqual(ann.ask("user.get", user=event["u"])["name"], "Builds")
+        crowded = archive(("direct_channel", {"members": list("abcdefghi")}))
+        self.assertIn("more than 8", parley("import", crowded, code=1))
+
 
 class Guards(unittest.TestCase):
     def test_a_broken_or_foreign_archive_leaves_nothing(self):

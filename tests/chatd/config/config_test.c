@@ -92,6 +92,19 @@ Test(front_config, a_file_is_read_as_it_is_meant)
     cr_expect_eq(config.alts_count, 2);
 }
 
+Test(front_config, the_token_audience_and_the_s3_region_are_read)
+{
+    char lines[512];
+    dir_put(&dir, "login", 0, slice_str("parley:a-secret-word\n"));
+    snprintf(lines, sizeof(lines),
+             "audience = chat\ns3 = https://s3.example.org/files\ns3-login = %s/login\n"
+             "s3-region = eu-west-1\n",
+             dir.path);
+    cr_assert_eq(read_more(lines), 0, "%s", why);
+    cr_expect_str_eq(config.audience, "chat");
+    cr_expect_str_eq(config.files.bucket.region, "eu-west-1");
+}
+
 Test(front_config, what_is_wrong_is_named_with_its_line)
 {
     static const char *const wrong[][2] = {

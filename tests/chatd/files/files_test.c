@@ -487,6 +487,10 @@ Test(files, what_is_too_much_or_wrong_is_refused_and_leaves_nothing)
 {
     char id[64], other[64], line[128];
     restart_front(&cluster, 1, "--file-bytes-max 1000 --file-quota 1500");
+    cr_expect_eq(ask(ALICE, 1, "OPTIONS /v1/files", "", slice_str("")), 204);
+    cr_expect_str_eq(field("tus-version"), "1.0.0");
+    cr_expect_str_eq(field("tus-extension"), "creation,expiration,termination");
+    cr_expect_str_eq(field("tus-max-size"), "1000");
     cr_expect_eq(ask(ALICE, 1, "POST /v1/files?c=" CHAT, "Upload-Length: 1001\r\n", slice_str("")),
                  413);
     cr_expect_eq(ask(ALICE, 1, "POST /v1/files?c=" CHAT, "", slice_str("")), 400);

@@ -81,22 +81,16 @@ static void expect(struct talker *p, const char *fields, const char *wanted)
     cr_expect_str_eq(seqs, wanted, "%s", fields);
 }
 
-/* Each of 30 messages once, the latest first. */
-static void expect_pages(void)
+/* Pages of 7 return each match once, the latest first. */
+static void expect_paged(const char *filter, int matches)
 {
     char next[256] = "", fields[512];
     long long before = INT64_MAX;
     int count = 0, pages = 0;
-    for (int i = 1; i <= 15; i++) {
-        writes(&alice, "d/alice/dave", i, "stone");
-        writes(&alice, "d/alice/carol", i, "stone");
-    }
-    await(&alice, "\"q\":\"stone\",\"limit\":2,\"c\":\"d/alice/dave\"", "15 14 ");
-    await(&alice, "\"q\":\"stone\",\"limit\":2,\"c\":\"d/alice/carol\"", "15 14 ");
     do {
         size_t at;
         json_t *hit;
-        snprintf(fields, sizeof(fields), "\"q\":\"stone\",\"limit\":7%s%s%s",
+        snprintf(fields, sizeof(fields), "%s,\"limit\":7%s%s%s", filter,
                  next[0] == '\0' ? "" : ",\"next\":\"", next, next[0] == '\0' ? "" : "\"");
         say(&alice, "{\"i\":3,\"find\":{%s}}", fields);
         json_t *tree = answer(&alice, 3), *ok = json_object_get(tree, "ok");
@@ -111,8 +105,21 @@ static void expect_pages(void)
         snprintf(next, sizeof(next), "%s", told == NULL ? "" : told);
         json_decref(tree);
     } while (next[0] != '\0' && ++pages < 30);
-    cr_expect_eq(count, 30);
-    cr_expect_eq(pages, 4);
+    cr_expect_eq(count, matches, "%s", filter);
+    cr_expect_eq(pages, matches / 7, "%s", filter);
+}
+
+static void expect_pages(void)
+{
+    for (int i = 1; i <= 15; i++) {
+        writes(&alice, "d/alice/dave", i, "stone");
+        writes(&alice, "d/alice/carol", i, "stone");
+    }
+    await(&alice, "\"q\":\"stone\",\"limit\":2,\"c\":\"d/alice/dave\"", "15 14 ");
+    await(&alice, "\"q\":\"stone\",\"limit\":2,\"c\":\"d/alice/carol\"", "15 14 ");
+    expect_paged("\"q\":\"stone\"", 30);
+    /* A search without words goes chat by chat. It also finds alice's 3 older messages to bob. */
+    expect_paged("\"u\":\"alice\"", 33);
 }
 
 Test(search, words_are_found_as_people_type_them)

@@ -218,3 +218,17 @@ test('the settings of the web client have a switch for it', LIMIT, async (t) => 
     await page.getByLabel('Email a digest to zoe@example.org').check();
     await eventually('it is on', async () => (await zoe.ask('push.get')).mail);
 });
+
+test(
+    'a user with a password gets digests after logging out of their last session',
+    LIMIT,
+    async () => {
+        const pia = await account('pia');
+        await subscribe(pia);
+        await pia.ask('logout');
+        assert.equal((await pia.post('me.get')).status, 401);
+        await anna.say(direct(anna, pia), 'Hello');
+        if (!site.running.has('chatd-2')) await startSender();
+        assert.match((await mailTo(pia)).text, /in 1 chat at/);
+    },
+);

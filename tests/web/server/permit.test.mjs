@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { createHmac, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdir } from 'node:fs/promises';
+import { cp, mkdir, rename, rm } from 'node:fs/promises';
 import http from 'node:http';
 import { after, before, test } from 'node:test';
 
@@ -402,4 +402,29 @@ test('guests of Slack and Mattermost are imported as guests', LIMIT, async () =>
     const imported = JSON.parse(await site.parley('user', 'list', 'Imported', '--json'));
     assert.equal(imported.length, 5);
     for (const { name, rank } of imported) assert.equal(name, `Imported ${rank ?? 'member'}`);
+});
+
+/* The front-end can no longer tell what happens to the owner. This test restarts the node. */
+test('a bot must reconnect when the state of its owner is rolled back', LIMIT, async () => {
+    const [folder, copy] = [`${site.dir}/logd-1`, `${site.dir}/copy`];
+    const keeper = site.person('keeper');
+    const restartNode = async (meanwhile) => {
+        const [, ...args] = site.running.get('logd-1').child.spawnargs;
+        assert.equal(await site.end('logd-1', 'SIGTERM'), 0);
+        await meanwhile();
+        site.spawn('logd-1', 'logd', args);
+        await eventually('the node is back', () => keeper.ask('me.get'));
+    };
+    await site.parley('user', 'role', 'keeper', 'admin');
+    const { token } = await keeper.ask('bot.add', { name: 'Reader' });
+    await connect(token, 'd', 2); // It records the device, so the next hello writes nothing.
+    await restartNode(() => cp(folder, copy, { recursive: true }));
+    await eventually('a change that gets lost', () => keeper.ask('me.set', { name: 'Keeper' }));
+    const socket = await eventually('the bot is connected', async () => {
+        const attempt = await connect(token, 'd', 1);
+        return attempt.hello.ok && attempt;
+    });
+    await restartNode(() => rm(folder, { recursive: true }).then(() => rename(copy, folder)));
+    assert.equal(await socket.closed, 1001);
+    await eventually('it can reconnect', async () => (await visit(token, 'd')).ok);
 });
