@@ -38,8 +38,8 @@ struct audit_log {
     struct cli_link *link;
     json_t *names;             /* By user id; null for a user without a name. */
     struct output_table table; /* The current page. */
-    struct person_view *user;  /* The user that --user refers to, if it is `known`. */
-    bool user_seen;            /* Some entry matched --user, whatever its action. */
+    char login_owner[ID_BYTES_MAX +
+                     1]; /* The user whose login is --user, once name_of has seen them. */
     uint64_t printed_count;
 };
 
@@ -54,6 +54,8 @@ static const char *name_of(struct audit_log *log, const char *user)
         (void)!people_read(log->link, &person, 1); /* Without a name, the id is printed. */
         json_t *name = json_string(person.name);
         json_object_set_new(log->names, user, name == NULL ? json_null() : name);
+        if (person.login != NULL && strcasecmp(person.login, log->options->who) == 0)
+            memcpy(log->login_owner, person.id, sizeof(person.id));
         people_free(&person, 1);
     }
     return json_string_value(json_object_get(log->names, user));
@@ -107,24 +109,22 @@ static void print_json(struct audit_log *log, const struct record_view *record, 
     output_json(json_incref(entry));
 }
 
-/* What is not a known user, such as an erased user's id or a chat, is compared as it was typed. */
-static bool names_user(const struct audit_log *log, const json_t *entry, const char *member)
+static bool names_user(struct audit_log *log, const json_t *entry, const char *member)
 {
-    const char *id = json_member_text(entry, member);
-    if (log->user->id[0] != '\0' && strcmp(id, log->user->id) == 0) return true;
-    return !log->user->known && strcasecmp(id, log->options->who) == 0;
+    const char *id = json_member_text(entry, member), *name = name_of(log, id);
+    return strcasecmp(id, log->options->who) == 0 ||
+           (name != NULL && strcasecmp(name, log->options->who) == 0) ||
+           (id[0] != '\0' && strcmp(id, log->login_owner) == 0);
 }
 
 static bool is_wanted(struct audit_log *log, const json_t *entry)
 {
-    const char *who = log->options->who, *what = json_member_text(entry, "what");
-    if (who[0] != '\0' && !names_user(log, entry, "by") && !names_user(log, entry, "on") &&
-        strcasecmp(json_member_text(entry, "operator"), who) != 0)
-        return false;
-    log->user_seen = true;
+    const char *what = json_member_text(entry, "what");
     size_t len = strlen(log->options->what);
-    return starts_with(what, log->options->what) &&
-           (len == 0 || what[len] == '\0' || what[len] == '.');
+    if (!starts_with(what, log->options->what)) return false;
+    if (len > 0 && what[len] != '\0' && what[len] != '.') return false;
+    return log->options->who[0] == '\0' || names_user(log, entry, "by") ||
+           names_user(log, entry, "on") || names_user(log, entry, "operator");
 }
 
 /* Print one page, and move the query on to the next. */
@@ -147,32 +147,21 @@ static int print_page(struct audit_log *log, struct store_query *query)
     return err;
 }
 
-/* Say why nothing was printed. If --user matches nothing at all, fail as other commands do. */
-static int explain_empty(const struct audit_log *log)
+/* An empty result is not an error, but the operator should know what was searched. */
+static void explain_empty(const struct audit_options *options)
 {
-    const struct audit_options *options = log->options;
-    if (options->who[0] != '\0' && !log->user->known && !log->user_seen) {
-        int rv = people_find(log->link, options->who, false, log->user);
-        if (rv != 0) return rv;
-    }
     if (options->since_ms != 0)
         output_note("parley: no matching entries\n");
     else
         output_note("parley: no matching entries in the last %d days; use --since for older ones\n",
                     DEFAULT_DAYS);
-    return EXIT_FINE;
 }
 
 static int run(struct cli *cli)
 {
     int rv = cli_connect(cli);
     if (rv != 0) return rv;
-    struct audit_log log = {
-        .options = cli->options, .link = cli->link, .user = person_new(cli->link->task)};
-    if (log.options->who[0] != '\0')
-        rv = people_find_optional(log.link, log.options->who, log.user);
-    if (rv != 0) return rv;
-    log.names = json_object();
+    struct audit_log log = {.options = cli->options, .link = cli->link, .names = json_object()};
     struct store_query query = query_page(STORE_RECORDS_AT, slice_str(AUDIT_STREAM), PAGE_ENTRIES);
     int64_t default_ms = env_wall_ms(log.link->env) - (int64_t)DEFAULT_DAYS * DAY_MS;
     query.from = (uint64_t)(log.options->since_ms != 0 ? log.options->since_ms : default_ms);
@@ -184,14 +173,16 @@ static int run(struct cli *cli)
     } while (err == 0 && query.more);
     json_decref(log.names);
     if (err != 0 && err != ERR_NO_STREAM) return cli_fail(EXIT_FAILED, "%s", err_text(err));
-    return log.printed_count > 0 ? EXIT_FINE : explain_empty(&log);
+    if (log.printed_count == 0) explain_empty(log.options);
+    return EXIT_FINE;
 }
 
 const struct command COMMAND_AUDIT = {
     .name = "audit",
     .summary = "Print the audit log: what administrators and operators did",
-    .details = USER_ARGUMENT_HELP
-    " An erased user can be found only by id. With --json, each entry is one line of JSON.",
+    .details =
+        "USER is an id, a login or a display name. An erased user can be found only by id. With "
+        "--json, each entry is one line of JSON.",
     .example = "parley audit --since '2026-12-24 18:30' --action user",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(audit_options, OPTIONS),

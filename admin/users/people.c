@@ -288,21 +288,14 @@ static int refuse(const char *typed, const char *why, const struct page *page)
 }
 
 /* What a word may be that is the id of nobody who came. */
-enum newcomer {
-    NEWCOMER_NEVER,
-    NEWCOMER_NOT_PREFIX,
-    NEWCOMER_NOT_NAME,
-    NEWCOMER_OR_NAME,
-    NEWCOMER_ANY_TEXT
-};
+enum newcomer { NEWCOMER_NEVER, NEWCOMER_NOT_PREFIX, NEWCOMER_NOT_NAME, NEWCOMER_OR_NAME };
 
 /* Nobody has this id. A name is no proof of who somebody is: where an id is expected that may come
  * one day, the one who is called so already is told and not taken. */
 static int find_named(struct cli_link *link, const char *typed, enum newcomer newcomer,
                       struct page *page, struct person_view *out)
 {
-    bool may_come =
-        newcomer == NEWCOMER_ANY_TEXT || (newcomer != NEWCOMER_NEVER && id_valid(slice_str(typed)));
+    bool may_come = newcomer != NEWCOMER_NEVER && id_valid(slice_str(typed));
     struct words words;
     words_of(slice_str(typed), &words);
     page_begin(page, buf_bytes(&words.text), true);
@@ -387,9 +380,4 @@ int people_find_to_restrict(struct cli_link *link, const char *typed, struct per
 int people_find_any(struct cli_link *link, const char *typed, struct person_view *out)
 {
     return find(link, typed, NEWCOMER_OR_NAME, out);
-}
-
-int people_find_optional(struct cli_link *link, const char *typed, struct person_view *out)
-{
-    return find(link, typed, NEWCOMER_ANY_TEXT, out);
 }

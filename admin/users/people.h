@@ -37,9 +37,6 @@ MUST_CHECK int people_find_to_restrict(struct cli_link *link, const char *typed,
                                        struct person_view *out);
 /* The same for what changes nothing: who is called so, or else an id that is not `known`. */
 MUST_CHECK int people_find_any(struct cli_link *link, const char *typed, struct person_view *out);
-/* For a filter that accepts more than users: if nobody matches, 0 and out is not `known`. */
-MUST_CHECK int people_find_optional(struct cli_link *link, const char *typed,
-                                    struct person_view *out);
 
 /* "Zoe (u3kdkqz6vnx2c5ab)", fit for a terminal, with an end mark; the caller frees it. */
 char *person_text(const struct person_view *person);

@@ -59,7 +59,7 @@ class Person(unittest.TestCase):
         helper("user", "erase", self.zoe.id)
         self.assertEqual(actions(self.zoe.id), ["user.role", "user.erase"])
         for gone in (self.login, "Zoe hers id"):
-            self.assertIn(gone, parley("audit", "--user", gone, code=1))
+            self.assertEqual(actions(gone), [])
 
     def test_all_that_is_hers_and_nothing_else_is_exported(self):
         out = WORK / "zoe"

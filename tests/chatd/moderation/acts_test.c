@@ -56,8 +56,7 @@ Test(acts, of_operators_are_told_by_person_and_kind)
     expect_acts("--what user",
                 "- user.role mallory admin done\n- user.silence mallory for 2 hours done\n");
     expect_acts("--who Mallory --what user.silence", "- user.silence mallory for 2 hours done\n");
-    cr_expect_eq(cluster_parley(&cluster, &out, "audit --who zoe"), 1);
-    free(out);
+    expect_acts("--who zoe", "");
     expect_acts("--what user.role", "- user.role mallory admin done\n");
     expect_acts("--what use", "");
     expect_acts("--since 2099-01-01", "");
