@@ -104,7 +104,7 @@ struct dev {
     const struct dev_options *options;
     const char *dir;
     bool trial; /* dir is a scratch folder, and the daemons only check their configuration. */
-    uint64_t partitions_count; /* Of a new cluster. */
+    uint64_t partitions_count; /* Used only if the cluster is new. */
     struct cli_cluster cluster;
     char bin[CLI_PATH_BYTES]; /* Where parley, logd and chatd are. */
     char web[CLI_PATH_BYTES + 32];

@@ -23,7 +23,7 @@ struct raw {
     char words[128];
     struct wire_txn_done txn;
     struct wire_welcome welcome;
-    struct wire_end ended; /* Of the last TAIL_ENDED frame. */
+    struct wire_end ended; /* The body of the last TAIL_ENDED frame. */
 };
 
 static int raw_frame(void *arg, uint8_t kind, struct slice body)

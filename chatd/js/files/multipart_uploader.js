@@ -38,7 +38,7 @@ export async function upload(blob, { c, id, metadata, session, signal, began, pr
 }
 
 /**
- * A file that waited for too long begins anew; another front-end may take files another way.
+ * An expired upload starts again. After a 405, another front-end may use a different method.
  * @param {Refusal} refusal
  */
 function again(refusal) {

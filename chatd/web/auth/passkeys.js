@@ -13,7 +13,7 @@ import { browserOf } from './user_agent.js';
 import { makePasskey, passkeysWork, usePasskey } from './webauthn.js';
 
 /**
- * For the log-in page; null where the browser has none for it.
+ * The passkey form of the login page, or null if the browser does not support passkeys.
  * @param {import('./login_methods.js').Enter} enter
  */
 export function passkeyForm(enter) {

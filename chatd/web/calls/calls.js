@@ -181,7 +181,7 @@ export class Calls {
     }
 
     /**
-     * Nobody heard our answer, or the network changed and we connect anew.
+     * The peer repeats its offer if our answer was lost, or to reconnect after a network change.
      * @param {Call} call
      * @param {string} dev
      * @param {any} offer

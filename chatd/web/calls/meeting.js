@@ -245,7 +245,7 @@ export class Meeting {
     // ---- Connections -----------------------------------------------------------------------
 
     /**
-     * What fails is begun anew by the next offer.
+     * If a step fails, the next offer starts the negotiation again.
      * @param {Link} link
      * @param {() => Promise<void>} act
      */

@@ -22,7 +22,10 @@ export class Ring {
         else this.begin(loud);
     }
 
-    /** Whoever has the lock rings; it ends with the ringing. @param {() => void} begin */
+    /**
+     * Only the tab that gets the lock rings. It holds the lock until the ringing stops.
+     * @param {() => void} begin
+     */
     alone(begin) {
         let stopped = false;
         let end = () => {};
