@@ -204,7 +204,8 @@ static int claim_chat(struct imported_chat *chat)
         /* No user id starts with ~, so no user can create this group. */
         chat->id = chat_group(slice_str("~import"), slice_range(origin, 0, 8), chat->id_bytes);
         if (direct)
-            stage_do(&chat->import->stage, "INSERT INTO regrouped VALUES(?)", "b", chat->title);
+            stage_remark(&chat->import->stage, "made groups",
+                         "direct chats of two who have one here already", chat->title.data);
         err = create_chat(chat, &stored);
     }
     return err == 0 && !slice_equal(stored.value, origin) ? ERR_EXISTS : err;

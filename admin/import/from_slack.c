@@ -278,10 +278,13 @@ static int slack_all(struct archive *archive)
     int rv = values_each(archive, users_of(archive), user_take, &slack);
     if (rv == 0) rv = lists_each(&slack, chat_take);
     if (rv == 0) rv = lists_each(&slack, days_take);
-    stage_do(slack.stage,
-             "INSERT INTO left_out SELECT 'days of chats that the archive does not list', path"
-             " FROM entries WHERE path GLOB '" DAYS "'",
-             "");
+    sqlite3_stmt *day =
+        stage_ask(slack.stage, "SELECT path FROM entries WHERE path GLOB '" DAYS "'", "");
+    while (stage_row(slack.stage, day)) {
+        stage_place(slack.stage, stage_text(day, 0), 0);
+        stage_skip(slack.stage, STAGED_OTHER, "days of chats that the archive does not list",
+                   stage_text(day, 0));
+    }
     return rv;
 }
 

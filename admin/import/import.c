@@ -67,9 +67,7 @@ static json_t *print_remarks(struct stage *stage)
     json_t *remarks = json_array();
     sqlite3_stmt *row = stage_ask(
         stage,
-        "WITH remarks(how, what, which) AS (SELECT 'left out', * FROM left_out UNION ALL"
-        "  SELECT 'made groups', 'direct chats of two who have one here already', * FROM regrouped)"
-        " SELECT how, what, count(*), (SELECT group_concat(which, '; ') FROM (SELECT DISTINCT which"
+        "SELECT how, what, count(*), (SELECT group_concat(which, '; ') FROM (SELECT DISTINCT which"
         "  FROM remarks WHERE what = r.what AND which != '' LIMIT 5)) FROM remarks r GROUP BY 1, 2",
         "");
     while (stage_row(stage, row)) {

@@ -34,8 +34,9 @@ static const char TABLES[] =
     /* The chat that is being written: its events in order, and the last n of each author. */
     "CREATE TABLE plan(seq INTEGER PRIMARY KEY, event INT, at INT, key TEXT UNIQUE, threaded INT);"
     "CREATE TABLE numbers(id TEXT PRIMARY KEY, n INT) WITHOUT ROWID;"
-    "CREATE TABLE left_out(what TEXT, which TEXT);"
-    "CREATE TABLE regrouped(title TEXT);"; /* Direct chats that became groups. */
+    /* The report. type: of the record that was skipped, or NULL; file: a row of `places`. */
+    "CREATE TABLE places(id INTEGER PRIMARY KEY, path TEXT UNIQUE);"
+    "CREATE TABLE remarks(how TEXT, what TEXT, which TEXT, type INT, file INT, line INT);";
 
 void stage_open(struct stage *stage)
 {
@@ -240,7 +241,38 @@ void stage_pin(struct stage *stage, const struct staged_message *message, const 
     change_add(stage, message, EVENT_PIN, person, slice_str(""));
 }
 
-void stage_left_out(struct stage *stage, const char *what, const char *which)
+/* ---- the report ---- */
+
+void stage_place(struct stage *stage, const char *file, uint64_t line)
 {
-    stage_do(stage, "INSERT INTO left_out VALUES(?, ?)", "sb", what, cut(which, KEY_BYTES_MAX));
+    sqlite3_stmt *row = stage_ask(stage, "SELECT id FROM places WHERE path = ?", "s", file);
+    stage->line = (int64_t)line;
+    if (stage_row(stage, row)) {
+        stage->file = sqlite3_column_int64(row, 0);
+        return;
+    }
+    stage_do(stage, "INSERT INTO places(path) VALUES(?)", "s", file);
+    stage->file = sqlite3_last_insert_rowid(stage->db);
+}
+
+static void remark_add(struct stage *stage, const char *how, int64_t type, const char *reason,
+                       const char *detail)
+{
+    stage_do(stage, "INSERT INTO remarks VALUES(?, ?, ?, nullif(?, -1), ?, ?)", "ssbiii", how,
+             reason, cut(detail, KEY_BYTES_MAX), type, stage->file, stage->line);
+}
+
+void stage_skip(struct stage *stage, enum staged_type type, const char *reason, const char *detail)
+{
+    remark_add(stage, "left out", type, reason, detail);
+}
+
+void stage_left_out(struct stage *stage, const char *reason, const char *detail)
+{
+    remark_add(stage, "left out", -1, reason, detail);
+}
+
+void stage_remark(struct stage *stage, const char *how, const char *reason, const char *detail)
+{
+    remark_add(stage, how, -1, reason, detail);
 }

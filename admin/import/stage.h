@@ -13,12 +13,13 @@
 #include "chatd/search/sql.h"
 #include "log/base/codec.h"
 
-enum { STAGE_STATEMENTS_MAX = 64 };
+enum { STAGE_STATEMENTS_MAX = 160 };
 
 struct stage {
     sqlite3 *db;
     int err;
-    unsigned statements_count; /* Private, as the rest. */
+    int64_t file, line; /* Private, as the rest: the current place. */
+    unsigned statements_count;
     struct {
         const char *text;
         sqlite3_stmt *statement;
@@ -65,6 +66,7 @@ struct staged_message {
     const char *chat, *key, *person;
     const char *root; /* The key of the message in whose thread it is; NULL: in none. */
     int64_t at_ms;
+    int64_t edited_ms; /* When it was last edited; 0: never. */
     struct slice text; /* With our markup. */
     const char *as;    /* What a bot called itself; "": nothing. */
     json_t *mentions;  /* Keys of people, and "@all". */
@@ -81,7 +83,31 @@ enum { STAGE_TEXT_BYTES_MAX = 12000 }; /* Escaped, and with names of files, it f
 /* How much of text goes into the next message: whole lines, or words, where that can be. */
 size_t stage_piece(struct slice text);
 
-/* Something that is not imported: what kind of thing, in the plural, and which one. */
-void stage_left_out(struct stage *stage, const char *what, const char *which);
+/* ---- the report: everything that is not imported as it is in the archive ---- */
+
+/* The records that the summary counts. */
+enum staged_type {
+    STAGED_USER,
+    STAGED_CHAT,
+    STAGED_MEMBER,
+    STAGED_MESSAGE,
+    STAGED_REACTION,
+    STAGED_PIN,
+    STAGED_FILE,
+    STAGED_OTHER, /* Anything else, such as a custom emoji or a line that is not valid JSON. */
+    STAGED_TYPES,
+};
+
+/* Set the place of everything that is staged or reported from now on. Lines count from 1, and line
+ * 0 stands for the whole file. */
+void stage_place(struct stage *stage, const char *file, uint64_t line);
+
+/* Report a record that is not imported. Call this instead of staging the record. The summary groups
+ * by reason, a plural such as "messages without a timestamp"; detail identifies this record. */
+void stage_skip(struct stage *stage, enum staged_type type, const char *reason, const char *detail);
+/* Report that a part of a record, or something that is not a record, is not imported. */
+void stage_left_out(struct stage *stage, const char *reason, const char *detail);
+/* Report something else that the operator should know. The summary prints "how: reason: count". */
+void stage_remark(struct stage *stage, const char *how, const char *reason, const char *detail);
 
 #endif /* ADMIN_IMPORT_STAGE_H_ */

@@ -54,6 +54,7 @@ static int object_end(struct values *values)
     values->text.len = 0;
     if (object == NULL)
         return fail_at(values, values->text_line + (uint64_t)error.line - 1, error.text);
+    stage_place(values->archive->stage, values->path, values->text_line);
     int rv = values->each(values->arg, object);
     json_decref(object);
     return rv;
