@@ -5,6 +5,7 @@ add_library(parley_chat_client STATIC
   proto/base64.c
   proto/ids.c
   proto/jwt.c
+  proto/public_key.c
   client/auth.c
   client/ws_client.c)
 target_link_libraries(parley_chat_client PUBLIC
@@ -37,7 +38,6 @@ target_link_libraries(parley_chat PUBLIC
   parley_chat_client
   parley_raft
   PkgConfig::CURL
-  PkgConfig::FIDO
   PkgConfig::ICU
   PkgConfig::MHD
   PkgConfig::LWS

@@ -2,6 +2,7 @@ target_sources(parley_chat PRIVATE
   account.c
   browser_session.c
   challenge.c
+  cose.c
   email.c
   invite.c
   login.c

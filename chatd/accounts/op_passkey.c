@@ -1,10 +1,12 @@
 /* chatd/accounts/op_passkey.c -- me.passkey.new, me.passkeys and me.passkey.drop: managing the keys
  * that log a user in without a password. Tests: passkey_test. */
 #include "chatd/accounts/account.h"
+#include "chatd/accounts/cose.h"
 #include "chatd/accounts/passkey.h"
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/reauth.h"
 #include "chatd/accounts/text.h"
+#include "log/base/level.h"
 
 /* ERR_NOT_FOUND: the user has no account. */
 static int read_passkeys(struct rpc *rpc, struct slice *rows)
@@ -77,6 +79,11 @@ static int op_me_passkey_new(struct rpc *rpc)
     if (why == NULL)
         why = passkey_take(arg_text(rpc->args, "data"), origin, &passkey, task_buf(task));
     if (why != NULL) return rpc_fail(rpc, FAULT_FIELD, "%s", why);
+    if (passkey.key.len > COSE_SHORT_KEY_BYTES_MAX &&
+        client_level(task->client) < LEVEL_LONG_PASSKEYS)
+        return rpc_bad_field(rpc, "data",
+                             "has an RSA key of more than 2048 bits, which requires an operator to "
+                             "run `parley cluster upgrade`");
     struct buf *value = task_buf(task);
     passkey_encode(&passkey, value); /* Before the first wait, because it borrows from origin. */
 

@@ -1,17 +1,14 @@
-/* chatd/accounts/passkey.c -- see passkey.h. Calls libfido2.
+/* chatd/accounts/passkey.c -- see passkey.h.
  *
  * Who made the key's holder is not asked: browsers tell it of few, and no firm is trusted more than
  * others here. So a new passkey comes without a signature, and is believed as far as the person is
  * who adds it. */
 #include "chatd/accounts/passkey.h"
 
-#include <fido.h>
-#include <fido/es256.h>
-#include <fido/rs256.h>
 #include <jansson.h>
 #include <sodium.h>
-#include <stdio.h>
 
+#include "chatd/accounts/cose.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/proto/base64.h"
 #include "chatd/proto/json.h"
@@ -25,11 +22,7 @@ enum {
     HEAD_BYTES = 37,
     MAKER_BYTES = 16,     /* Before the id of a new one, section 6.5.1. */
     HOST_BYTES_MAX = 253, /* Of a name in the DNS. */
-    COSE_BYTES_MAX = 512,
 };
-
-/* Those that every browser and holder has one of. */
-static const int ALGORITHMS[] = {COSE_ES256, COSE_RS256};
 
 /* ---- the row ---- */
 
@@ -51,7 +44,7 @@ int passkey_decode(struct slice value, struct passkey *out)
     *out = (struct passkey){.made_ms = (int64_t)read_u64(&r), .last_ms = (int64_t)read_u64(&r)};
     out->algorithm = read_u32(&r);
     out->host = read_slice(&r, HOST_BYTES_MAX);
-    out->key = read_slice(&r, COSE_BYTES_MAX);
+    out->key = read_slice(&r, COSE_KEY_BYTES_MAX);
     out->id = read_slice(&r, PASSKEY_ID_BYTES_MAX);
     out->name = read_slice(&r, PASSKEY_NAME_BYTES_MAX);
     out->used = read_slice(&r, PASSKEY_USED_MAX * CHALLENGE_ID_BYTES);
@@ -109,106 +102,58 @@ const char *passkey_client(struct slice client, enum passkey_deed deed, struct s
     return why;
 }
 
-/* What is in CBOR: the key and extensions. libcbor makes room for as many members as a list says it
- * has before it reads them, so there must be a byte for each. */
-static bool lists_fit(struct slice cbor)
+/* Check the head of the authenticator data. Returns what is wrong with it, or NULL. */
+static const char *check_head(struct slice data, struct slice host)
 {
-    struct reader r = reader_of(cbor);
-    uint64_t room = cbor.len;
-    while (!r.failed && reader_left(&r) > 0) {
-        uint8_t head = read_u8(&r), kind = head >> 5, size = head & 31;
-        uint64_t count = size < 24 ? size : 0;
-        if (size > 27) return false; /* Without a length. */
-        for (int i = 0; size >= 24 && i < 1 << (size - 24); i++)
-            count = count << 8 | read_u8(&r);
-        if (kind == 2 || kind == 3) (void)read_bytes(&r, count); /* Bytes, text. */
-        if (kind != 4 && kind != 5) continue;                    /* A list, a map. */
-        if (count > room) return false;
-        room -= count;
-    }
-    return !r.failed;
-}
-
-/* Likewise: the authenticator data. */
-static bool data_of(struct slice text, struct buf *out)
-{
-    if (!base64_decode(BASE64_URL, text, out)) return false;
-    struct reader r = reader_of(buf_bytes(out));
-    const uint8_t *head = read_bytes(&r, HEAD_BYTES).data;
-    if (!r.failed && (head[FLAGS_AT] & HAS_KEY) != 0) {
-        (void)read_bytes(&r, MAKER_BYTES);
-        size_t high = read_u8(&r);
-        (void)read_bytes(&r, high << 8 | read_u8(&r));
-    }
-    return !r.failed && lists_fit((struct slice){r.at, reader_left(&r)});
+    uint8_t hash[crypto_hash_sha256_BYTES];
+    const uint8_t *head = data.data;
+    crypto_hash_sha256(hash, host.data, host.len);
+    if (data.len < HEAD_BYTES || host.len > HOST_BYTES_MAX || memcmp(head, hash, sizeof(hash)) != 0)
+        return "data must belong to a passkey for this host";
+    if ((head[FLAGS_AT] & (USER_PRESENT | USER_VERIFIED)) != (USER_PRESENT | USER_VERIFIED))
+        return "data must show that the user was verified, for example by fingerprint or PIN";
+    return NULL;
 }
 
 /* ---- a new one ---- */
 
-static const char *take(const fido_cred_t *cred, struct slice host, struct passkey *out,
+static const char *take(struct slice data, struct slice host, struct passkey *out,
                         struct buf *memory)
 {
-    uint8_t hash[crypto_hash_sha256_BYTES];
-    size_t id_bytes = fido_cred_id_len(cred), key_bytes = fido_cred_pubkey_len(cred);
-    crypto_hash_sha256(hash, host.data, host.len);
-    if (host.len > HOST_BYTES_MAX ||
-        memcmp(fido_cred_authdata_raw_ptr(cred), hash, sizeof(hash)) != 0)
-        return "data must belong to a passkey for this host";
-    if ((fido_cred_flags(cred) & (USER_PRESENT | USER_VERIFIED)) != (USER_PRESENT | USER_VERIFIED))
-        return "data must show that the user was verified, for example by fingerprint or PIN";
-    if (id_bytes == 0 || id_bytes > PASSKEY_ID_BYTES_MAX / 4 * 3 || key_bytes > COSE_BYTES_MAX)
+    struct reader r = reader_of(data);
+    const uint8_t *head = read_bytes(&r, HEAD_BYTES + MAKER_BYTES).data;
+    size_t high = read_u8(&r);
+    struct slice id = read_bytes(&r, high << 8 | read_u8(&r));
+    if (r.failed || (head[FLAGS_AT] & HAS_KEY) == 0)
+        return "data must be the authenticator data of a new passkey";
+    const char *why = check_head(data, host);
+    if (why != NULL) return why;
+    if (id.len == 0 || id.len > PASSKEY_ID_BYTES_MAX / 4 * 3)
         return "data must contain a credential id of 1 to 1023 bytes";
-    memory->len = 0;
-    base64_encode(BASE64_URL, (struct slice){fido_cred_id_ptr(cred), id_bytes}, memory);
+    base64_encode(BASE64_URL, id, memory);
     size_t id_len = memory->len;
     buf_u8(memory, 0);
-    buf_put(memory, fido_cred_pubkey_ptr(cred), key_bytes);
+    if (!cose_key_read((struct slice){r.at, reader_left(&r)}, &out->algorithm, memory))
+        return "data must contain an ES256 key, or an RS256 key of 2048 to 8192 bits";
     out->host = host;
     out->id = slice_range(buf_bytes(memory), 0, id_len);
     out->key = slice_from(buf_bytes(memory), id_len + 1);
-    out->algorithm = (uint32_t)fido_cred_type(cred);
     return NULL;
 }
 
 const char *passkey_take(struct slice data, struct slice origin, struct passkey *out,
                          struct buf *memory)
 {
-    const char *why = "data must be the authenticator data of a new passkey";
-    fido_init(0);
-    if (!data_of(data, memory)) return why;
-    for (size_t i = 0; i < ARRAY_COUNT(ALGORITHMS); i++) {
-        fido_cred_t *cred = fido_cred_new();
-        CHECK(cred != NULL);
-        bool read = fido_cred_set_type(cred, ALGORITHMS[i]) == FIDO_OK &&
-                    fido_cred_set_authdata_raw(cred, memory->data, memory->len) == FIDO_OK;
-        if (read) why = take(cred, host_of(origin), out, memory);
-        fido_cred_free(&cred);
-        if (read) break;
-    }
+    struct buf bytes = {0};
+    memory->len = 0;
+    const char *why = base64_decode(BASE64_URL, data, &bytes)
+                          ? take(buf_bytes(&bytes), host_of(origin), out, memory)
+                          : "data must be in base64url";
+    buf_free(&bytes);
     return why;
 }
 
 /* ---- signing in ---- */
-
-static int verify(const fido_assert_t *said, const struct passkey *passkey)
-{
-    const struct slice key = passkey->key;
-    int rv = FIDO_ERR_INVALID_ARGUMENT;
-    if (passkey->algorithm == (uint32_t)COSE_ES256) {
-        es256_pk_t *es256 = es256_pk_new();
-        CHECK(es256 != NULL);
-        if (es256_pk_from_ptr(es256, key.data, key.len) == FIDO_OK)
-            rv = fido_assert_verify(said, 0, COSE_ES256, es256);
-        es256_pk_free(&es256);
-    } else if (passkey->algorithm == (uint32_t)COSE_RS256) {
-        rs256_pk_t *rs256 = rs256_pk_new();
-        CHECK(rs256 != NULL);
-        if (rs256_pk_from_ptr(rs256, key.data, key.len) == FIDO_OK)
-            rv = fido_assert_verify(said, 0, COSE_RS256, rs256);
-        rs256_pk_free(&rs256);
-    }
-    return rv;
-}
 
 /* Browsers let pages of blog.example.org use the passkeys of example.org, too. Whoever has such a
  * page could hand on here what people sign there, with any Origin and Host. */
@@ -224,27 +169,18 @@ static bool own_page(const struct passkey *passkey, struct slice client)
 bool passkey_signed(const struct passkey *passkey, struct slice client, struct slice data,
                     struct slice signature)
 {
-    uint8_t hash[crypto_hash_sha256_BYTES];
-    char host[HOST_BYTES_MAX + 1];
-    struct buf bytes[3] = {{0}};
-    fido_init(0);
-    fido_assert_t *said = fido_assert_new();
-    CHECK(said != NULL);
-    bool good = base64_decode(BASE64_URL, client, &bytes[0]) && data_of(data, &bytes[1]) &&
-                base64_decode(BASE64_URL, signature, &bytes[2]);
-    crypto_hash_sha256(hash, bytes[0].data, bytes[0].len);
-    snprintf(host, sizeof(host), "%.*s", (int)passkey->host.len, (const char *)passkey->host.data);
-    good = good && own_page(passkey, buf_bytes(&bytes[0])) &&
-           fido_assert_set_count(said, 1) == FIDO_OK && fido_assert_set_rp(said, host) == FIDO_OK &&
-           fido_assert_set_up(said, FIDO_OPT_TRUE) == FIDO_OK &&
-           fido_assert_set_uv(said, FIDO_OPT_TRUE) == FIDO_OK &&
-           fido_assert_set_clientdata_hash(said, hash, sizeof(hash)) == FIDO_OK &&
-           fido_assert_set_authdata_raw(said, 0, bytes[1].data, bytes[1].len) == FIDO_OK &&
-           fido_assert_set_sig(said, 0, bytes[2].data, bytes[2].len) == FIDO_OK &&
-           verify(said, passkey) == FIDO_OK;
-    fido_assert_free(&said);
-    for (size_t i = 0; i < ARRAY_COUNT(bytes); i++)
-        buf_free(&bytes[i]);
+    struct buf json = {0}, text = {0}, bytes = {0};
+    bool good = base64_decode(BASE64_URL, client, &json) && own_page(passkey, buf_bytes(&json)) &&
+                base64_decode(BASE64_URL, data, &text) &&
+                check_head(buf_bytes(&text), passkey->host) == NULL &&
+                base64_decode(BASE64_URL, signature, &bytes);
+    /* The signature covers the authenticator data, followed by the hash of the client data. */
+    crypto_hash_sha256(buf_grow(&text, crypto_hash_sha256_BYTES), json.data, json.len);
+    good =
+        good && cose_verify(passkey->algorithm, passkey->key, buf_bytes(&text), buf_bytes(&bytes));
+    buf_free(&json);
+    buf_free(&text);
+    buf_free(&bytes);
     return good;
 }
 

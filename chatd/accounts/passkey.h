@@ -4,7 +4,7 @@
  * Each is the attribute passkey/<mark of its id> of its person's own stream
  * (chatd/db/schema.h), and good for one host: that of the page where it was made. What a
  * browser says is judged as W3C's Web Authentication, level 2, wants it in sections 7.1 and 7.2;
- * libfido2 reads and verifies it. Every text that comes from a browser is in base64url. Thread:
+ * cose.h reads its key. Every text that comes from a browser is in base64url. Thread:
  * any; no state. Units: times are milliseconds since 1970. */
 #ifndef CHATD_ACCOUNTS_PASSKEY_H_
 #define CHATD_ACCOUNTS_PASSKEY_H_

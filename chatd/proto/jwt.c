@@ -5,13 +5,12 @@
  * tokens. */
 #include "chatd/proto/jwt.h"
 
-#include <openssl/core_names.h>
 #include <openssl/ec.h>
 #include <openssl/err.h>
 #include <openssl/hmac.h>
-#include <openssl/param_build.h>
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
+#include <strings.h>
 
 #include "chatd/proto/base64.h"
 #include "chatd/proto/json.h"
@@ -79,64 +78,50 @@ EVP_PKEY *jwt_read_private_pem(struct slice pem)
     return read_pem(pem, PEM_read_bio_PrivateKey);
 }
 
-/* Frees the builder. NULL: OpenSSL rejects the parameters, such as a point off the curve. */
-static EVP_PKEY *public_key_build(const char *type, OSSL_PARAM_BLD *builder)
-{
-    EVP_PKEY *pkey = NULL;
-    OSSL_PARAM *params = OSSL_PARAM_BLD_to_param(builder);
-    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_from_name(NULL, type, NULL);
-    CHECK(params != NULL && EVP_PKEY_fromdata_init(context) == 1);
-    if (EVP_PKEY_fromdata(context, &pkey, EVP_PKEY_PUBLIC_KEY, params) != 1) ERR_clear_error();
-    EVP_PKEY_CTX_free(context);
-    OSSL_PARAM_free(params);
-    OSSL_PARAM_BLD_free(builder);
-    return pkey;
-}
-
-static BIGNUM *jwk_number(const json_t *jwk, const char *name)
-{
-    uint8_t bytes[NUMBER_BYTES_LIMIT + 1]; /* Some providers add a leading zero. */
-    size_t len = decode(json_member_slice(jwk, name), true, bytes, sizeof(bytes));
-    return BN_bin2bn(bytes, (int)len, NULL);
-}
-
 static EVP_PKEY *jwk_rsa(const json_t *jwk)
 {
-    EVP_PKEY *pkey = NULL;
-    BIGNUM *modulus = jwk_number(jwk, "n"), *exponent = jwk_number(jwk, "e");
-    /* Whole bytes count, because some generators make a modulus of 2047 bits. */
-    if (BN_num_bytes(modulus) >= JWT_RSA_BITS_MIN / 8 && !BN_is_zero(exponent)) {
-        OSSL_PARAM_BLD *builder = OSSL_PARAM_BLD_new();
-        CHECK(OSSL_PARAM_BLD_push_BN(builder, OSSL_PKEY_PARAM_RSA_N, modulus) == 1);
-        CHECK(OSSL_PARAM_BLD_push_BN(builder, OSSL_PKEY_PARAM_RSA_E, exponent) == 1);
-        pkey = public_key_build("RSA", builder);
-    }
-    BN_free(modulus);
-    BN_free(exponent);
-    return pkey;
+    uint8_t n[NUMBER_BYTES_LIMIT + 1], e[sizeof(n)]; /* Some providers add a leading zero. */
+    return public_key_rsa(
+        (struct slice){n, decode(json_member_slice(jwk, "n"), true, n, sizeof(n))},
+        (struct slice){e, decode(json_member_slice(jwk, "e"), true, e, sizeof(e))});
 }
 
 static EVP_PKEY *jwk_ec(const json_t *jwk)
 {
-    uint8_t point[1 + 2 * 66] = {POINT_CONVERSION_UNCOMPRESSED};
+    uint8_t xy[2 * 66];
     const char *curve = json_member_text(jwk, "crv");
     size_t size = strcmp(curve, "P-256") == 0   ? 32
                   : strcmp(curve, "P-384") == 0 ? 48
                   : strcmp(curve, "P-521") == 0 ? 66
                                                 : 0;
-    if (size == 0 || decode(json_member_slice(jwk, "x"), true, point + 1, size) != size ||
-        decode(json_member_slice(jwk, "y"), true, point + 1 + size, size) != size)
+    if (size == 0 || decode(json_member_slice(jwk, "x"), true, xy, size) != size ||
+        decode(json_member_slice(jwk, "y"), true, xy + size, size) != size)
         return NULL;
-    OSSL_PARAM_BLD *builder = OSSL_PARAM_BLD_new();
-    CHECK(OSSL_PARAM_BLD_push_utf8_string(builder, OSSL_PKEY_PARAM_GROUP_NAME, curve, 0) == 1);
-    CHECK(OSSL_PARAM_BLD_push_octet_string(builder, OSSL_PKEY_PARAM_PUB_KEY, point, 1 + 2 * size));
-    return public_key_build("EC", builder);
+    return public_key_ec(curve, (struct slice){xy, 2 * size});
+}
+
+static bool is_edwards_curve(const char *name)
+{
+    return strcasecmp(name, "Ed25519") == 0 || strcasecmp(name, "Ed448") == 0;
+}
+
+/* An octet key pair, RFC 8037. */
+static EVP_PKEY *jwk_okp(const json_t *jwk)
+{
+    uint8_t x[57];
+    const char *curve = json_member_text(jwk, "crv");
+    size_t len = decode(json_member_slice(jwk, "x"), true, x, sizeof(x));
+    if (!is_edwards_curve(curve)) return NULL;
+    EVP_PKEY *pkey = EVP_PKEY_new_raw_public_key_ex(NULL, curve, NULL, x, len);
+    ERR_clear_error();
+    return pkey;
 }
 
 EVP_PKEY *jwt_read_public_jwk(const json_t *jwk)
 {
     const json_t *type = json_object_get(jwk, "kty");
     if (json_is_text(type, "RSA")) return jwk_rsa(jwk);
+    if (json_is_text(type, "OKP")) return jwk_okp(jwk);
     return json_is_text(type, "EC") ? jwk_ec(jwk) : NULL;
 }
 
@@ -144,7 +129,7 @@ const char *jwt_key_algorithm(const struct jwt_key *key)
 {
     if (key->pkey == NULL) return "HS256";
     int type = EVP_PKEY_base_id(key->pkey), bits = EVP_PKEY_bits(key->pkey);
-    if (type == EVP_PKEY_RSA && bits >= JWT_RSA_BITS_MIN) return "RS256";
+    if (type == EVP_PKEY_RSA && bits >= RSA_BITS_MIN) return "RS256";
     return type == EVP_PKEY_EC && bits == P256_BITS ? "ES256" : NULL;
 }
 
@@ -199,23 +184,6 @@ static struct slice hs256(struct slice secret, struct slice text, uint8_t out[EV
     return (struct slice){out, len};
 }
 
-static bool signature_matches(EVP_PKEY *pkey, const EVP_MD *hash, bool pss, struct slice text,
-                              struct slice signature)
-{
-    EVP_PKEY_CTX *options;
-    EVP_MD_CTX *context = EVP_MD_CTX_new();
-    CHECK(context != NULL);
-    bool valid = EVP_DigestVerifyInit(context, &options, hash, NULL, pkey) == 1;
-    if (valid && pss)
-        valid = EVP_PKEY_CTX_set_rsa_padding(options, RSA_PKCS1_PSS_PADDING) == 1 &&
-                EVP_PKEY_CTX_set_rsa_pss_saltlen(options, RSA_PSS_SALTLEN_DIGEST) == 1;
-    valid =
-        valid && EVP_DigestVerify(context, signature.data, signature.len, text.data, text.len) == 1;
-    EVP_MD_CTX_free(context);
-    if (!valid) ERR_clear_error();
-    return valid;
-}
-
 /* A token has the two numbers of an ECDSA signature side by side, and OpenSSL wants them in DER. */
 static bool ecdsa_matches(EVP_PKEY *pkey, const EVP_MD *hash, const struct jwt_parts *jwt,
                           struct slice signature)
@@ -231,7 +199,7 @@ static bool ecdsa_matches(EVP_PKEY *pkey, const EVP_MD *hash, const struct jwt_p
     int len = i2d_ECDSA_SIG(pair, &der);
     CHECK(len > 0);
     bool valid =
-        signature_matches(pkey, hash, false, jwt->signed_text, (struct slice){der, (size_t)len});
+        public_key_verify(pkey, hash, false, jwt->signed_text, (struct slice){der, (size_t)len});
     OPENSSL_free(der);
     ECDSA_SIG_free(pair);
     return valid;
@@ -251,7 +219,12 @@ bool jwt_verify(const struct jwt_parts *jwt, const char *algorithm, const struct
     uint8_t bytes[NUMBER_BYTES_LIMIT], mac[EVP_MAX_MD_SIZE];
     struct slice signature = {bytes, decode(jwt->signature, jwt->lenient, bytes, sizeof(bytes))};
     const EVP_MD *hash = hash_of(algorithm);
-    if (hash == NULL || signature.len == 0) return false;
+    if (signature.len == 0) return false;
+    /* RFC 9864 replaces the name EdDSA with that of the curve. */
+    if (strcmp(algorithm, "EdDSA") == 0 || is_edwards_curve(algorithm))
+        return key->pkey != NULL && is_edwards_curve(EVP_PKEY_get0_type_name(key->pkey)) &&
+               public_key_verify(key->pkey, NULL, false, jwt->signed_text, signature);
+    if (hash == NULL) return false;
 
     /* The type of the key selects the method, so a public key is never used as a secret. */
     if (key->pkey == NULL)
@@ -262,7 +235,7 @@ bool jwt_verify(const struct jwt_parts *jwt, const char *algorithm, const struct
         return starts_with(algorithm, "ES") && ecdsa_matches(key->pkey, hash, jwt, signature);
     bool pss = starts_with(algorithm, "PS");
     return EVP_PKEY_base_id(key->pkey) == EVP_PKEY_RSA && (pss || starts_with(algorithm, "RS")) &&
-           signature_matches(key->pkey, hash, pss, jwt->signed_text, signature);
+           public_key_verify(key->pkey, hash, pss, jwt->signed_text, signature);
 }
 
 /* ---- signing ---- */

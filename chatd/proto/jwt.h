@@ -11,9 +11,10 @@
 #include <jansson.h>
 #include <openssl/types.h>
 
+#include "chatd/proto/public_key.h"
 #include "log/base/codec.h"
 
-enum { JWT_RSA_BITS_MIN = 2048 };
+enum { JWT_RSA_BITS_MIN = RSA_BITS_MIN };
 
 /* An RSA or elliptic-curve key, or else a shared secret. */
 struct jwt_key {
@@ -26,7 +27,7 @@ struct jwt_key {
 void jwt_key_close(struct jwt_key *key);
 
 /* Read a key; the caller frees it with EVP_PKEY_free. NULL: the input is not such a key, or needs
- * a passphrase. A JWK may be RSA of JWT_RSA_BITS_MIN or more, P-256, P-384 or P-521. */
+ * a passphrase. A JWK may be RSA of RSA_BITS_MIN or more, P-256, P-384, P-521, Ed25519 or Ed448. */
 EVP_PKEY *jwt_read_public_pem(struct slice pem);
 EVP_PKEY *jwt_read_private_pem(struct slice pem);
 EVP_PKEY *jwt_read_public_jwk(const json_t *jwk);
@@ -58,8 +59,8 @@ bool jwt_is_critical(const json_t *header);
 /* False if the header and the key both have a kid, and the two differ. */
 bool jwt_may_use(const json_t *header, const struct jwt_key *key);
 
-/* Whether key signed the token with the named algorithm: HS256, or RS, PS or ES with 256, 384 or
- * 512. An algorithm for another type of key never verifies, and neither does "none". */
+/* Whether key signed the token with the named algorithm: HS256, EdDSA, or RS, PS or ES with 256,
+ * 384 or 512. An algorithm for another type of key never verifies, and neither does "none". */
 MUST_CHECK bool jwt_verify(const struct jwt_parts *jwt, const char *algorithm,
                            const struct jwt_key *key);
 

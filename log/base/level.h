@@ -18,20 +18,21 @@ enum {
     LEVEL_STAMPS = 2, /* Sets may keep the stamp that an attribute has (struct txn_set). */
     LEVEL_SALTS =
         2, /* Entries bring a seed, from which each record gets a salt (log/stream/entry.h). */
-    LEVEL_DIFFERS = 3,      /* TXN_IF_DIFFERS. */
-    LEVEL_LISTS = 3,        /* RECORD_LISTED, and queries from STORE_ABOUT on. */
-    LEVEL_TOLD = 3,         /* Clients hear the level with the map. */
-    LEVEL_RESIZE = 4,       /* Nodes join the map and leave it (raft/wire/identity.h). */
-    LEVEL_PLACE = 5,        /* The map tells where replicas are (raft/wire/placement.h). */
-    LEVEL_FORGET = 5,       /* Transactions may forget attributes (struct txn). */
-    LEVEL_GUESTS = 6,       /* Users may be guests (chatd/db/schema.h). */
-    LEVEL_THREAD_READS = 6, /* Threads have their own read positions. */
-    LEVEL_DELETE_ANY = 6,   /* Calls, reactions and pins can be deleted by themselves. */
-    LEVEL_RELAY = 7,        /* Nodes relay clients to each other (raft/wire/wire.h). */
-    LEVEL_RESCAN = 7,       /* Manifests of version 3 (log/store/erased.c). */
-    LEVEL_COPIES = 7,       /* Copied folders are detected (raft/node/seen.h). */
-    LEVEL_PING = 7,         /* Nodes measure their round trips (raft/node/timing.h). */
-    LEVEL_MAX = 7,          /* Of this build. */
+    LEVEL_DIFFERS = 3,       /* TXN_IF_DIFFERS. */
+    LEVEL_LISTS = 3,         /* RECORD_LISTED, and queries from STORE_ABOUT on. */
+    LEVEL_TOLD = 3,          /* Clients hear the level with the map. */
+    LEVEL_RESIZE = 4,        /* Nodes join the map and leave it (raft/wire/identity.h). */
+    LEVEL_PLACE = 5,         /* The map tells where replicas are (raft/wire/placement.h). */
+    LEVEL_FORGET = 5,        /* Transactions may forget attributes (struct txn). */
+    LEVEL_GUESTS = 6,        /* Users may be guests (chatd/db/schema.h). */
+    LEVEL_THREAD_READS = 6,  /* Threads have their own read positions. */
+    LEVEL_DELETE_ANY = 6,    /* Calls, reactions and pins can be deleted by themselves. */
+    LEVEL_RELAY = 7,         /* Nodes relay clients to each other (raft/wire/wire.h). */
+    LEVEL_RESCAN = 7,        /* Manifests of version 3 (log/store/erased.c). */
+    LEVEL_COPIES = 7,        /* Copied folders are detected (raft/node/seen.h). */
+    LEVEL_PING = 7,          /* Nodes measure their round trips (raft/node/timing.h). */
+    LEVEL_LONG_PASSKEYS = 7, /* RSA passkeys may exceed 2048 bits (chatd/accounts/cose.h). */
+    LEVEL_MAX = 7,           /* Of this build. */
 };
 
 /* The level to write by. level: the cluster's; NULL, as in tests of one disk: the newest. */

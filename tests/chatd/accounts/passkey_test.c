@@ -51,7 +51,7 @@ static struct ceremony ceremony_of(const char *type, unsigned front)
 static int add_with(const struct ceremony *ceremony, const char *more)
 {
     struct spoken spoken;
-    char fields[2048];
+    char fields[3072];
     authenticator_speak(&phone, ceremony, &spoken);
     snprintf(fields, sizeof(fields), "{\"name\":\"Phone\",\"client\":\"%s\",\"data\":\"%s\"%s}",
              spoken.client, spoken.data, more);
@@ -111,11 +111,14 @@ Test(passkey, a_person_signs_in_by_it_at_every_front_end_until_it_is_removed)
     cr_expect_eq(post_as(&b, zoe, 2, "me.passkey.drop", fields), 200);
     struct ceremony late = ceremony_of("webauthn.get", 1);
     cr_expect_eq(sign_in(zoe, &late, 1), 401);
-    authenticator_close(&phone);
-    authenticator_open_rsa(&phone, "computer");
-    add_phone();
-    late = ceremony_of("webauthn.get", 1);
-    cr_expect_eq(sign_in(zoe, &late, 1), 200);
+    static const char *const COMPUTERS[] = {"RSA-2048", "RSA-3072", "RSA-4096"};
+    for (unsigned i = 0; i < ARRAY_COUNT(COMPUTERS); i++) {
+        authenticator_close(&phone);
+        authenticator_open_rsa(&phone, COMPUTERS[i], 2048 + 1024 * i);
+        add_phone();
+        late = ceremony_of("webauthn.get", 1);
+        cr_expect_eq(sign_in(zoe, &late, 1), 200, "%s", COMPUTERS[i]);
+    }
     cr_assert_eq(cluster_parley(&cluster, &out, "user deactivate %.16s", zoe), 0, "%s", out);
     late = ceremony_of("webauthn.get", 1);
     cr_expect_eq(sign_in(zoe, &late, 1), 401, "nobody comes in who is deactivated");

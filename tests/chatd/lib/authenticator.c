@@ -8,7 +8,13 @@
 #include <openssl/sha.h>
 #include <stdio.h>
 
-enum { POINT_BYTES = 65, HALF_BYTES = 32, MODULUS_BYTES = 256, HAS_KEY = 0x40, HAS_MORE = 0x80 };
+enum {
+    POINT_BYTES = 65,
+    HALF_BYTES = 32,
+    MODULUS_BYTES_MAX = 512,
+    HAS_KEY = 0x40,
+    HAS_MORE = 0x80
+};
 
 static void encode(struct slice bytes, char *out, size_t room)
 {
@@ -34,9 +40,17 @@ void authenticator_open(struct authenticator *a, const char *id)
     open_with(a, id, EVP_EC_gen("P-256"));
 }
 
-void authenticator_open_rsa(struct authenticator *a, const char *id)
+void authenticator_open_rsa(struct authenticator *a, const char *id, unsigned bits)
 {
-    open_with(a, id, EVP_RSA_gen(8 * MODULUS_BYTES));
+    /* Three primes are much faster to find than two, and the public key looks the same. */
+    EVP_PKEY *key = NULL;
+    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_from_name(NULL, "RSA", NULL);
+    cr_assert_eq(EVP_PKEY_keygen_init(context), 1);
+    cr_assert_eq(EVP_PKEY_CTX_set_rsa_keygen_bits(context, (int)bits), 1);
+    cr_assert_eq(EVP_PKEY_CTX_set_rsa_keygen_primes(context, 3), 1);
+    cr_assert_eq(EVP_PKEY_generate(context, &key), 1);
+    EVP_PKEY_CTX_free(context);
+    open_with(a, id, key);
 }
 
 void authenticator_close(struct authenticator *a)
@@ -46,15 +60,16 @@ void authenticator_close(struct authenticator *a)
 
 static void put_modulus(const struct authenticator *a, struct buf *data)
 {
-    static const uint8_t N[] = {0xa4, 1, 3, 3, 0x39, 1, 0, 0x20, 0x59, MODULUS_BYTES >> 8, 0},
-                         E[] = {0x21, 0x43, 1, 0, 1};
+    static const uint8_t N[] = {0xa4, 1, 3, 3, 0x39, 1, 0, 0x20, 0x59}, E[] = {0x21, 0x43, 1, 0, 1};
     static const char MORE[] =
         "\xa1\x6b"
         "credProtect\x02";
     BIGNUM *n = NULL;
     cr_assert_eq(EVP_PKEY_get_bn_param(a->key, OSSL_PKEY_PARAM_RSA_N, &n), 1);
     buf_put(data, N, sizeof(N));
-    BN_bn2binpad(n, buf_grow(data, MODULUS_BYTES), MODULUS_BYTES);
+    buf_u8(data, (uint8_t)(BN_num_bytes(n) >> 8));
+    buf_u8(data, (uint8_t)BN_num_bytes(n));
+    BN_bn2bin(n, buf_grow(data, (size_t)BN_num_bytes(n)));
     buf_put(data, E, sizeof(E));
     buf_put(data, MORE, strlen(MORE));
     BN_free(n);
@@ -98,7 +113,7 @@ static void put_key(const struct authenticator *a, struct buf *data)
 static void sign(const struct authenticator *a, struct slice data, const uint8_t *hash, char *out,
                  size_t room)
 {
-    uint8_t signature[MODULUS_BYTES];
+    uint8_t signature[MODULUS_BYTES_MAX];
     size_t len = sizeof(signature);
     EVP_MD_CTX *run = EVP_MD_CTX_new();
     cr_assert_eq(EVP_DigestSignInit(run, NULL, EVP_sha256(), NULL, a->key), 1);

@@ -19,7 +19,7 @@ struct authenticator {
 /* id: of the passkey, as bytes; borrowed. */
 void authenticator_open(struct authenticator *a, const char *id);
 /* Likewise one whose keys are RSA's, as Windows has them, and that tells more than it was asked. */
-void authenticator_open_rsa(struct authenticator *a, const char *id);
+void authenticator_open_rsa(struct authenticator *a, const char *id, unsigned bits);
 void authenticator_close(struct authenticator *a);
 
 /* What happens in the browser. */
@@ -32,7 +32,7 @@ struct ceremony {
 };
 /* What the server is told, in base64url; signature: empty for a new passkey. */
 struct spoken {
-    char client[1024], data[512], signature[512];
+    char client[1024], data[1024], signature[768];
 };
 void authenticator_speak(const struct authenticator *a, const struct ceremony *ceremony,
                          struct spoken *out);
