@@ -30,15 +30,20 @@ static void derive(const struct oidc_trip *trip, const char *what, char out[SECR
 
 void oidc_state(const struct oidc_trip *trip, char out[SECRET_MARK_BYTES + 1])
 {
-    derive(trip, "state", out);
+    derive(trip, trip->without_groups ? "state 2" : "state", out);
+}
+
+static bool wants_groups_scope(const struct oidc_talk *talk)
+{
+    return (talk->settings->admins != NULL || talk->settings->guests != NULL) &&
+           json_contains(json_object_get(talk->known, "scopes_supported"), "groups");
 }
 
 static void put_query(const struct oidc_talk *talk, const struct oidc_trip *trip, struct buf *query)
 {
     char state[SECRET_MARK_BYTES + 1], nonce[SECRET_MARK_BYTES + 1];
     char challenge[SECRET_BYTES + 1];
-    bool groups = (talk->settings->admins != NULL || talk->settings->guests != NULL) &&
-                  json_contains(json_object_get(talk->known, "scopes_supported"), "groups");
+    bool groups = wants_groups_scope(talk) && !trip->without_groups;
     oidc_state(trip, state);
     derive(trip, "nonce", nonce);
     secret_challenge(slice_str(trip->secret), challenge);
@@ -140,7 +145,8 @@ static enum oidc_end judge(struct oidc_talk *talk, const json_t *claims, const c
     return oidc_claims_judge(claims, &expected, out, talk->why);
 }
 
-/* Some say in the token only who it is, and the rest when they are asked with another one. */
+/* Some providers put only the subject in the ID token, and the rest in the userinfo response. If
+ * that fails, the login continues without it, and talk->why has the reason for the log. */
 static enum oidc_end profile_ask(struct oidc_talk *talk, const json_t *tokens,
                                  struct oidc_person *person)
 {
@@ -148,14 +154,30 @@ static enum oidc_end profile_ask(struct oidc_talk *talk, const json_t *tokens,
                                           .bearer = json_member_text(tokens, "access_token")};
     json_t *claims;
     if (request.url[0] == '\0') return OIDC_IN;
-    enum oidc_end end = talk_ask(talk, &request, NULL, &claims);
-    if (end == OIDC_IN && strcmp(json_member_text(claims, "sub"), person->subject) != 0)
+    enum oidc_end end = talk_ask_claims(talk, &request, &claims);
+    if (end != OIDC_IN) {
+        /* A user can provoke a refusal by editing the authorization request, but not an outage. */
+        person->keep_role = end == OIDC_AWAY && !person->has_groups;
+        person->guest |= talk->settings->guests != NULL && !person->has_groups;
+        return OIDC_IN;
+    }
+    if (strcmp(json_member_text(claims, "sub"), person->subject) == 0)
+        oidc_claims_profile(claims, talk->settings->admins, talk->settings->guests, person);
+    else
         end = talk_fail(talk, OIDC_ODD, "%.128s: the response describes a different user",
                         request.url);
-    if (end == OIDC_IN)
-        oidc_claims_profile(claims, talk->settings->admins, talk->settings->guests, person);
     json_decref(claims);
     return end;
+}
+
+/* The authorization request passes through the browser, where a guest could remove the scope that
+ * would reveal their groups. Returns the name of such a scope, or NULL. */
+static const char *scope_withheld(const struct oidc_talk *talk, const json_t *tokens)
+{
+    const char *granted = json_member_text(tokens, "scope");
+    if (granted[0] == '\0') return NULL;
+    if (strstr(granted, "profile") == NULL) return "profile";
+    return wants_groups_scope(talk) && strstr(granted, "groups") == NULL ? "groups" : NULL;
 }
 
 static enum oidc_end person_read(struct oidc_talk *talk, const struct oidc_trip *trip,
@@ -172,7 +194,13 @@ static enum oidc_end person_read(struct oidc_talk *talk, const struct oidc_trip 
                 (guests != NULL && !out->guest);
     if (end == OIDC_IN && thin) end = profile_ask(talk, tokens, out);
     json_decref(claims);
-    return end;
+    const char *scope = scope_withheld(talk, tokens);
+    if (end != OIDC_IN || guests == NULL || out->has_groups || scope == NULL) return end;
+    out->guest = true;
+    return talk_fail(talk, OIDC_IN,
+                     "the provider sent no groups and did not grant the scope %s, so the user is "
+                     "treated as a guest: allow that scope for this client",
+                     scope);
 }
 
 enum oidc_end oidc_person(struct oidc *oidc, int64_t now_ms, const struct oidc_trip *trip,

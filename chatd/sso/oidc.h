@@ -22,6 +22,7 @@ void oidc_destroy(struct oidc *oidc); /* NULL is fine. */
 struct oidc_trip {
     char secret[SECRET_BYTES + 1]; /* The browser keeps it meanwhile, and nobody else has it. */
     const char *back;              /* The address here that the provider sends it to. */
+    bool without_groups; /* The second attempt, after the provider refused the groups scope. */
 };
 /* What the provider sends back with the browser: who has the secret knows it. */
 void oidc_state(const struct oidc_trip *trip, char out[SECRET_MARK_BYTES + 1]);

@@ -26,18 +26,28 @@ static int64_t time_of(const json_t *value)
     return seconds > 0 && seconds < 1e12 ? (int64_t)(seconds * 1000) : 0;
 }
 
-/* A token comes right after it was signed: what it says of the time is the provider's clock. */
+/* A token arrives right after it was signed, so its iat claim shows the provider's clock. */
 static bool judge_time(const json_t *claims, int64_t now_ms, char why[OIDC_WHY_BYTES])
 {
-    int64_t signed_ms = time_of(json_object_get(claims, "iat"));
-    int64_t until_ms = time_of(json_object_get(claims, "exp"));
-    int64_t late_ms = now_ms - signed_ms;
-    if (late_ms < CLOCK_MS && late_ms > -CLOCK_MS && until_ms > now_ms - CLOCK_MS) return true;
+    int64_t late_ms = now_ms - time_of(json_object_get(claims, "iat"));
+    if (late_ms < CLOCK_MS && late_ms > -CLOCK_MS) return true;
     snprintf(why, OIDC_WHY_BYTES,
              "this server's clock is %lld minutes %s the provider's: synchronize both with NTP",
              (long long)(late_ms < 0 ? -late_ms : late_ms) / MINUTE_MS,
              late_ms < 0 ? "behind" : "ahead of");
     return false;
+}
+
+/* Hydra, and older versions of Keycloak and authentik, leave exp out of logout tokens. The age of
+ * such a token is still bounded by its iat claim. */
+static const char *check_expiry(const json_t *claims, const struct oidc_expected *expected)
+{
+    const json_t *expires = json_object_get(claims, "exp");
+    int64_t issued_ms = time_of(json_object_get(claims, "iat"));
+    if (issued_ms == 0) return "its iat claim is missing or not a number";
+    if (expires == NULL && expected->nonce == NULL) return NULL;
+    if (time_of(expires) == 0) return "its exp claim is missing or not a number";
+    return time_of(expires) < issued_ms ? "it expired before it was issued" : NULL;
 }
 
 /* Why it is not for us; NULL: it is. */
@@ -68,6 +78,7 @@ enum oidc_end oidc_claims_judge(const json_t *claims, const struct oidc_expected
     const char *wrong = judge_parties(claims, expected);
     if (wrong == NULL && named && (bytes == 0 || bytes > OIDC_SUBJECT_BYTES_MAX))
         wrong = "its sub claim must be 1 to 255 bytes long";
+    if (wrong == NULL) wrong = check_expiry(claims, expected);
     if (wrong != NULL) {
         snprintf(why, OIDC_WHY_BYTES, "a token from the provider was rejected: %s", wrong);
         return OIDC_ODD;
@@ -95,6 +106,14 @@ static bool keep(const json_t *claims, const char *const keys[], char *out, size
     return false;
 }
 
+/* Amazon Cognito sends a string instead of a boolean, and Entra ID has a claim of its own. */
+static bool email_verified(const json_t *claims)
+{
+    const json_t *verified = json_object_get(claims, "email_verified");
+    if (verified == NULL) verified = json_object_get(claims, "xms_edov");
+    return json_is_true(verified) || json_is_text(verified, "true");
+}
+
 void oidc_claims_profile(const json_t *claims, const char *admins, const char *guests,
                          struct oidc_person *out)
 {
@@ -103,8 +122,10 @@ void oidc_claims_profile(const json_t *claims, const char *admins, const char *g
     static const char *const GROUPS[] = {"groups", "roles"};
     (void)keep(claims, NAMES, out->name, ACCOUNT_NAME_BYTES_MAX);
     (void)keep(claims, LOGINS, out->login, LOGIN_BYTES_MAX);
-    out->mail_theirs |= json_is_true(json_object_get(claims, "email_verified")) &&
-                        json_is_text(json_object_get(claims, "email"), out->login);
+    out->mail_theirs |=
+        email_verified(claims) && json_is_text(json_object_get(claims, "email"), out->login);
+    for (size_t i = 0; i < ARRAY_COUNT(GROUPS); i++)
+        out->has_groups |= json_object_get(claims, GROUPS[i]) != NULL;
     for (size_t i = 0; i < ARRAY_COUNT(GROUPS) && admins != NULL; i++)
         out->admin |= names(json_object_get(claims, GROUPS[i]), admins);
     if (guests == NULL) return;

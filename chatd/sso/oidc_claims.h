@@ -30,16 +30,18 @@ enum oidc_end {
 #undef X
 };
 
-enum { OIDC_SUBJECT_BYTES_MAX = 255, OIDC_WHY_BYTES = 320 };
+enum { OIDC_SUBJECT_BYTES_MAX = 255, OIDC_WHY_BYTES = 448 };
 
 /* Whom a token is about. */
 struct oidc_person {
     /* The provider's name for them, for ever. Empty: a logout token tells the session alone. */
     char subject[OIDC_SUBJECT_BYTES_MAX + 1];
-    char session[SECRET_MARK_BYTES + 1];   /* A mark of their session there. */
-    bool session_told;                     /* The provider has named that session. */
-    bool admin;                            /* In the group of administrators. */
-    bool guest;                            /* In the group of guests. */
+    char session[SECRET_MARK_BYTES + 1]; /* A mark of their session there. */
+    bool session_told;                   /* The provider has named that session. */
+    bool admin;                          /* In the group of administrators. */
+    bool guest;                          /* In the group of guests. */
+    bool has_groups;                     /* The provider sent a groups or roles claim. */
+    bool keep_role; /* It was too slow or down to send them, so an existing role stays. */
     char name[ACCOUNT_NAME_BYTES_MAX + 1]; /* For people. */
     char login[LOGIN_BYTES_MAX + 1];       /* Mail address, or what they log in with there. */
     bool mail_theirs;                      /* The provider knows that the address is. */

@@ -26,6 +26,11 @@ struct oidc_keys *oidc_keys_read(const json_t *document)
     return keys;
 }
 
+size_t oidc_keys_count(const struct oidc_keys *keys)
+{
+    return keys->count;
+}
+
 void oidc_keys_free(struct oidc_keys *keys)
 {
     if (keys == NULL) return;
@@ -41,7 +46,7 @@ static const char *check_signature(const struct oidc_keys *keys, const struct jw
     const char *algorithm = json_member_text(header, "alg");
     if (jwt_is_critical(header)) return "its crit header is not supported";
     if (!starts_with(algorithm, "RS") && !starts_with(algorithm, "PS") &&
-        !starts_with(algorithm, "ES"))
+        !starts_with(algorithm, "ES") && !starts_with(algorithm, "Ed"))
         return "its signature algorithm is not supported";
     bool tried = false;
     for (size_t i = 0; i < keys->count; i++) {

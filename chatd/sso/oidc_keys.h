@@ -20,6 +20,7 @@ struct oidc_keys;
 
 /* Of a document with "keys". Those that can verify nothing are left out; there may be none. */
 struct oidc_keys *oidc_keys_read(const json_t *document);
+size_t oidc_keys_count(const struct oidc_keys *keys);
 void oidc_keys_free(struct oidc_keys *keys); /* NULL is fine. */
 
 /* The claims of a token that one of keys signed; the caller's to json_decref. NULL: *why says what

@@ -54,14 +54,15 @@ static bool read_cookie(struct oidc_call *call, struct trip *trip)
 }
 
 /* Strangers can cause failures too, so this writes at most one line per second. */
-static void log_failure(struct worker *worker, char *why)
+static void log_problem(struct worker *worker, bool failed, char *why)
 {
     uint64_t now_ms = env_now_ms(worker->env);
     if (why[0] == '\0' || now_ms < worker->signins.quiet_ms) return;
     worker->signins.quiet_ms = now_ms + LOG_PAUSE_MS;
     for (char *quote = why; (quote = strchr(quote, '"')) != NULL;)
         *quote = '\''; /* The text may come from the provider. */
-    diag_warn(&worker->diag, "chatd", "single sign-on failed reason=\"%s\"", why);
+    diag_warn(&worker->diag, "chatd", "single sign-on %s reason=\"%s\"",
+              failed ? "failed" : "succeeded despite a problem", why);
 }
 
 static void return_to_page(struct oidc_call *call, const struct trip *trip, enum oidc_end end)
@@ -75,13 +76,27 @@ static void return_to_page(struct oidc_call *call, const struct trip *trip, enum
     enum fault_kind kind = end == OIDC_AWAY   ? FAULT_NOLEADER
                            : end == OIDC_BUSY ? FAULT_RATE
                                               : FAULT_AUTH;
-    if (end != OIDC_IN && end != OIDC_LINKED) rpc->worker->stats.logins_refused[kind]++;
-    log_failure(rpc->worker, call->why);
+    bool failed = end != OIDC_IN && end != OIDC_LINKED;
+    if (failed) rpc->worker->stats.logins_refused[kind]++;
+    log_problem(rpc->worker, failed, call->why);
     request_go(rpc_take_request(rpc),
                task_format(rpc->task, "%s#signin=%s", trip->page, CODES[end]));
 }
 
 /* ---- GET /v1/oidc/login ---- */
+
+static void go_to_provider(struct oidc_call *call, const struct trip *trip)
+{
+    struct rpc *rpc = call->rpc;
+    enum oidc_end end = oidc_call(call, OIDC_ASK_ADDRESS);
+    if (end != OIDC_IN) {
+        return_to_page(call, trip, end);
+        return;
+    }
+    request_trip(rpc->request,
+                 task_format(rpc->task, "%s%s%s", call->trip.secret, trip->linker, trip->page));
+    request_go(rpc_take_request(rpc), buf_bytes(call->text));
+}
 
 static int route_oidc_login(struct rpc *rpc)
 {
@@ -93,14 +108,10 @@ static int route_oidc_login(struct rpc *rpc)
     bool late = linking && (!read_cookie(call, &trip) || trip.linker[0] == '\0');
     if (!linking) secret_make(call->trip.secret);
     if (page != NULL) set_page(&trip, slice_str(page));
-    enum oidc_end end = late ? OIDC_LATE : oidc_call(call, OIDC_ASK_ADDRESS);
-    if (end != OIDC_IN) {
-        return_to_page(call, &trip, end);
-        return 0;
-    }
-    request_trip(rpc->request,
-                 task_format(rpc->task, "%s%s%s", call->trip.secret, trip.linker, trip.page));
-    request_go(rpc_take_request(rpc), buf_bytes(call->text));
+    if (late)
+        return_to_page(call, &trip, OIDC_LATE);
+    else
+        go_to_provider(call, &trip);
     return 0;
 }
 
@@ -108,7 +119,7 @@ static int route_oidc_login(struct rpc *rpc)
 
 /* Each login also stores what the provider says: whether the user is an administrator or a guest,
  * and that an email address is theirs. ERR_NOT_FOUND: there is no account, or it is deactivated. */
-static int log_in(struct oidc_call *call, struct slice user)
+static int log_in(struct oidc_call *call, struct slice user, bool created)
 {
     struct task *task = call->rpc->task;
     const struct oidc_person *person = &call->person;
@@ -116,9 +127,10 @@ static int log_in(struct oidc_call *call, struct slice user)
     char name[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
     struct slice email, none = slice_str("");
     bool guest = person->guest, admin = person->admin && !guest;
-    if (call->settings->admins != NULL || guest)
+    bool set_role = created || !person->keep_role;
+    if (set_role && (call->settings->admins != NULL || guest))
         db_set_or_drop(txn, slice_str(USER_RANK), admin ? slice_str(RANK_ADMIN) : none);
-    if (call->settings->guests != NULL || admin)
+    if (set_role && (call->settings->guests != NULL || admin))
         db_set_or_drop(txn, slice_str(USER_GUEST), guest ? db_time(task, call->now_ms) : none);
     if (person->mail_theirs && login_typed(slice_str(person->login), name, &email))
         db_put(txn, login_confirm(email, none, confirm));
@@ -151,10 +163,10 @@ static int log_in_or_create(struct oidc_call *call, struct account *account)
     bool claimed;
     int err = find_or_claim(task, account, &claimed);
     if (err != 0) return err;
-    err = claimed ? ERR_NOT_FOUND : log_in(call, account->user);
+    err = claimed ? ERR_NOT_FOUND : log_in(call, account->user, false);
     if (err == ERR_NOT_FOUND) {
         err = account_create(task, account); /* Another tab may have been faster. */
-        if (err == 0 || err == ERR_NOT_FOUND) err = log_in(call, account->user);
+        if (err == 0 || err == ERR_NOT_FOUND) err = log_in(call, account->user, true);
     }
     if (err != 0) return err;
     if (call->person.session_told)
@@ -192,25 +204,34 @@ static enum oidc_end admit(struct oidc_call *call, const char *linker)
     return OIDC_BUSY;
 }
 
-/* Check that this is the browser that was sent away, and ask the provider who its user is. */
-static enum oidc_end identify(struct oidc_call *call, struct trip *trip)
+/* Whether this is the browser that was sent away, on its first attempt or its second. */
+static bool same_browser(struct oidc_call *call, struct trip *trip)
+{
+    const char *state = oidc_field(call->rpc->task, call->rpc->http->query, "state");
+    char expected[SECRET_MARK_BYTES + 1];
+    if (!read_cookie(call, trip) || state == NULL) return false;
+    oidc_state(&call->trip, expected);
+    if (strcmp(expected, state) == 0) return true;
+    call->trip.without_groups = true;
+    oidc_state(&call->trip, expected);
+    return strcmp(expected, state) == 0;
+}
+
+/* Ask the provider who the browser's user is. */
+static enum oidc_end identify(struct oidc_call *call, const char *error)
 {
     struct task *task = call->rpc->task;
     struct slice query = call->rpc->http->query;
-    const char *state = oidc_field(task, query, "state"), *code = oidc_field(task, query, "code");
-    const char *error = oidc_field(task, query, "error");
-    char expected[SECRET_MARK_BYTES + 1];
-    if (!read_cookie(call, trip) || state == NULL) return OIDC_LATE;
-    oidc_state(&call->trip, expected);
-    if (strcmp(expected, state) != 0) return OIDC_LATE;
-    if (error != NULL && strcmp(error, "access_denied") == 0) return OIDC_DENIED;
-    if (code == NULL) {
-        snprintf(call->why, sizeof(call->why), "the provider returned an error: %.64s",
-                 error == NULL ? "the provider sent no authorization code" : error);
-        return OIDC_ODD;
+    const char *code = oidc_field(task, query, "code");
+    const char *description = oidc_field(task, query, "error_description");
+    if (error == NULL && code != NULL) {
+        buf_str(call->text, code);
+        return oidc_call(call, OIDC_ASK_PERSON);
     }
-    buf_str(call->text, code);
-    return oidc_call(call, OIDC_ASK_PERSON);
+    snprintf(call->why, sizeof(call->why), "the provider returned an error: %.64s%s%.200s",
+             error == NULL ? "the provider sent no authorization code" : error,
+             description == NULL ? "" : ": ", description == NULL ? "" : description);
+    return error != NULL && strcmp(error, "access_denied") == 0 ? OIDC_DENIED : OIDC_ODD;
 }
 
 static int route_oidc_back(struct rpc *rpc)
@@ -218,8 +239,17 @@ static int route_oidc_back(struct rpc *rpc)
     struct oidc_call *call = oidc_call_create(rpc);
     struct trip trip = {.page = "/"};
     if (call == NULL) return 0;
+    const char *error = oidc_field(rpc->task, rpc->http->query, "error");
+    bool expected = same_browser(call, &trip);
+    /* Keycloak advertises every scope of the realm, but refuses those that the client lacks. */
+    if (expected && error != NULL && strcmp(error, "invalid_scope") == 0 &&
+        !call->trip.without_groups) {
+        call->trip.without_groups = true;
+        go_to_provider(call, &trip);
+        return 0;
+    }
     request_trip(rpc->request, (struct slice){NULL, 0}); /* The cookie works only once. */
-    enum oidc_end end = identify(call, &trip);
+    enum oidc_end end = expected ? identify(call, error) : OIDC_LATE;
     if (end == OIDC_IN) end = admit(call, trip.linker);
     return_to_page(call, &trip, end);
     return 0;

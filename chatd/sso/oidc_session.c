@@ -68,7 +68,7 @@ static int route_oidc_logout(struct rpc *rpc)
     enum oidc_end end = oidc_call(call, OIDC_ASK_LOGOUT);
     int err = end == OIDC_IN ? log_out(call) : 0;
 
-    struct slice why = slice_str(err != 0 ? err_text(err) : call->why);
+    struct slice why = slice_str(err != 0 ? err_text(err) : end != OIDC_IN ? call->why : "");
     int status = end == OIDC_AWAY || end == OIDC_BUSY ? 503 : 400;
     if (end == OIDC_IN) status = why.len == 0 ? 200 : 503;
     why.len = utf8_valid_bytes(why);

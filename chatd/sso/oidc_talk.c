@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/accounts/text.h"
 #include "chatd/proto/json.h"
 #include "chatd/sso/oidc_keys.h"
 
@@ -59,38 +60,58 @@ enum oidc_end talk_fail(struct oidc_talk *talk, enum oidc_end end, const char *f
     return end;
 }
 
-enum oidc_end talk_ask(struct oidc_talk *talk, const struct fetch_request *request, int *status,
-                       json_t **out)
+/* If may_be_signed is set, the response may be a JWT instead of a JSON object. */
+static enum oidc_end ask(struct oidc_talk *talk, const struct fetch_request *request,
+                         bool may_be_signed, int *status, json_t **out)
 {
     char why[FETCH_WHY_BYTES];
     struct buf body = {0};
     int got = fetch_ask(talk->fetch, request, &body, why);
     *out = got < 0 ? NULL : json_loadb((char *)body.data, body.len, JSON_REJECT_DUPLICATES, NULL);
+    bool is_signed = may_be_signed && got == 200 && *out == NULL;
+    enum oidc_end end = is_signed ? talk_verify(talk, text_trim(buf_bytes(&body)), out) : OIDC_IN;
     buf_free(&body);
     if (status != NULL) *status = got;
-    if (json_is_object(*out) && (got == 200 || status != NULL)) return OIDC_IN;
+    if (is_signed || (json_is_object(*out) && (got == 200 || status != NULL))) return end;
     json_decref(*out);
     *out = NULL;
-    if (got < 0) return talk_fail(talk, OIDC_AWAY, "%.128s: %.160s", request->url, why);
+    if (got < 0) return talk_fail(talk, OIDC_AWAY, "%.128s: %s", request->url, why);
     return talk_fail(talk, got >= 500 ? OIDC_AWAY : OIDC_ODD, "%.128s: status %d%s", request->url,
                      got, got == 200 ? ", but the body is not a JSON object" : "");
 }
 
+enum oidc_end talk_ask(struct oidc_talk *talk, const struct fetch_request *request, int *status,
+                       json_t **out)
+{
+    return ask(talk, request, false, status, out);
+}
+
+enum oidc_end talk_ask_claims(struct oidc_talk *talk, const struct fetch_request *request,
+                              json_t **out)
+{
+    return ask(talk, request, true, NULL, out);
+}
+
 /* ---- what the provider says of itself ---- */
 
-/* Why the document is of no use; NULL: it is good. What it names is asked as the issuer is. */
-static const char *judge_document(const json_t *known, const char *issuer)
+/* The endpoints must be as secure as the issuer: the first five characters are the scheme. */
+static enum oidc_end check_document(struct oidc_talk *talk, const json_t *known, const char *url)
 {
     static const char *const NEEDED[] = {"authorization_endpoint", "token_endpoint", "jwks_uri"};
-    size_t len = oidc_issuer(issuer).len;
-    if (!slice_equal(oidc_issuer(json_member_text(known, "issuer")), (struct slice){issuer, len}))
-        return "the provider names a different issuer: set oidc to that issuer";
+    const char *issuer = talk->settings->issuer, *named = json_member_text(known, "issuer");
+    if (!slice_equal(oidc_issuer(named), oidc_issuer(issuer)))
+        return talk_fail(
+            talk, OIDC_ODD,
+            "%.128s: the provider names a different issuer: set oidc to that issuer, %.200s", url,
+            named);
     for (size_t i = 0; i < ARRAY_COUNT(NEEDED); i++) {
-        const char *url = json_member_text(known, NEEDED[i]);
-        if (!fetch_allowed(url) || strncmp(url, issuer, 5) != 0)
-            return "a required endpoint is missing";
+        const char *endpoint = json_member_text(known, NEEDED[i]);
+        if (!fetch_allowed(endpoint) || strncmp(endpoint, issuer, 5) != 0)
+            return talk_fail(talk, OIDC_ODD,
+                             "%.128s: a required endpoint is missing, or does not use HTTPS: %s",
+                             url, NEEDED[i]);
     }
-    return NULL;
+    return OIDC_IN;
 }
 
 /* The mutex is held by whoever calls these. */
@@ -117,8 +138,7 @@ static enum oidc_end document_ask(struct oidc_talk *talk)
     buf_put(&url, PATH, sizeof(PATH));
     const struct fetch_request request = {.url = (const char *)url.data};
     enum oidc_end end = talk_ask(talk, &request, NULL, &known);
-    const char *wrong = end == OIDC_IN ? judge_document(known, issuer) : NULL;
-    if (wrong != NULL) end = talk_fail(talk, OIDC_ODD, "%.128s: %s", request.url, wrong);
+    if (end == OIDC_IN) end = check_document(talk, known, request.url);
     if (end == OIDC_IN) end = keys_ask(talk, known);
     if (end == OIDC_IN) {
         json_decref(talk->oidc->known);

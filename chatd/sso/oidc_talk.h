@@ -32,6 +32,9 @@ enum oidc_end talk_fail(struct oidc_talk *talk, enum oidc_end end, const char *f
  */
 enum oidc_end talk_ask(struct oidc_talk *talk, const struct fetch_request *request, int *status,
                        json_t **out);
+/* The same for a userinfo response, which is a JSON object or a JWT that the provider signed. */
+enum oidc_end talk_ask_claims(struct oidc_talk *talk, const struct fetch_request *request,
+                              json_t **out);
 /* The claims of a token, which the caller decrefs, if the provider signed it. */
 enum oidc_end talk_verify(struct oidc_talk *talk, struct slice token, json_t **out);
 

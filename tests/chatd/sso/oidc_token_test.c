@@ -153,7 +153,17 @@ Test(oidc_token, a_clock_that_is_wrong_by_an_hour_is_told)
     cr_expect_eq(judge(GOOD, NONCE ",\"iat\":1790003600", "n"), OIDC_CLOCK);
     cr_expect_not_null(strstr(why, "60 minutes behind"), "%s", why);
     cr_expect_eq(judge(GOOD, NONCE ",\"iat\":1789999700", "n"), OIDC_IN, "five minutes are fine");
-    cr_expect_eq(judge(GOOD, NONCE ",\"iat\":\"now\"", "n"), OIDC_CLOCK);
+    cr_expect_eq(judge(GOOD, NONCE ",\"iat\":\"now\"", "n"), OIDC_ODD, "no clock is to blame");
+}
+
+Test(oidc_token, only_a_logout_token_may_lack_exp_and_then_iat_bounds_its_age)
+{
+    const char *claims = "\"iss\":\"https://idp.example.org\",\"aud\":\"parley\",\"sub\":\"zoe\"";
+    cr_expect_eq(judge(claims, LEFT ",\"iat\":1790000000", NULL), OIDC_IN);
+    cr_expect_eq(judge(claims, LEFT ",\"iat\":1789996400", NULL), OIDC_CLOCK);
+    cr_expect_eq(judge(claims, LEFT, NULL), OIDC_ODD);
+    cr_expect_eq(judge(claims, NONCE, "n"), OIDC_ODD);
+    cr_expect_eq(judge(claims, NONCE ",\"exp\":1789990000", "n"), OIDC_ODD);
 }
 
 Test(oidc_token, a_token_of_one_kind_does_not_pass_for_the_other)
@@ -188,6 +198,10 @@ Test(oidc_token, a_profile_is_what_there_is_of_it)
     cr_expect_str_eq(person.login, "z@example.org");
     cr_expect_not(person.mail_theirs);
     profile("{\"email\":\"z@example.org\",\"email_verified\":true}", NULL);
+    cr_expect(person.mail_theirs);
+    profile("{\"email\":\"z@example.org\",\"email_verified\":\"true\"}", NULL);
+    cr_expect(person.mail_theirs);
+    profile("{\"email\":\"z@example.org\",\"xms_edov\":true}", NULL);
     cr_expect(person.mail_theirs);
     profile("{\"preferred_username\":\"z@example.org\",\"email_verified\":true}", NULL);
     cr_expect_not(person.mail_theirs);

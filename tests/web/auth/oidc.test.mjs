@@ -4,7 +4,7 @@
  * The provider is a certified one, on this machine. Front-end 1 is where people are; front-end 2
  * hears from the provider that somebody left. */
 import assert from 'node:assert/strict';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 
@@ -279,6 +279,71 @@ test('who signs out at the provider is signed out here, at once, and there alone
     await online(phone);
     provider.names = false;
     await leave(phone);
+});
+
+/* Log in at front-end 1 as a browser would, without the cost of one. edit may change each URL.
+ * Returns the outcome and the user's role. */
+async function logInByHttp(name, edit = (url) => url) {
+    const cookies = new Map();
+    const request = async (url, options) => {
+        const cookie = [...cookies].map((pair) => pair.join('=')).join('; ');
+        const headers = { cookie, origin: url.origin };
+        const response = await fetch(url, { ...options, headers, redirect: 'manual' });
+        for (const line of response.headers.getSetCookie())
+            cookies.set(...line.match(/^([^=]*)=([^;]*)/).slice(1));
+        return response;
+    };
+    let url = new URL('v1/oidc/login', pages.cluster.url(1));
+    for (let redirects = 0; !url.hash; redirects++) {
+        assert.ok(redirects < 12, 'the redirects end');
+        const form = url.pathname.startsWith('/interaction/');
+        const response = await request(url, form ? { method: 'POST', body: `login=${name}` } : {});
+        url = new URL(edit(response.headers.get('location')), url);
+    }
+    const me = await request(new URL('/v1/me.get', url), { method: 'POST', body: '{}' });
+    return me.ok ? ((await me.json()).rank ?? 'member') : url.hash;
+}
+
+const frontLog = () => readFile(path.join(pages.cluster.dir, 'chatd-1.log'), 'utf8');
+
+test('a provider may sign with EdDSA, and may sign its userinfo responses', async () => {
+    const metadata = {
+        id_token_signed_response_alg: 'EdDSA',
+        userinfo_signed_response_alg: 'EdDSA',
+    };
+    provider.renew('edwards', { keyType: 'ed25519', groupsScope: true, metadata });
+    await connect(1);
+    assert.equal(await logInByHttp('boss'), 'admin'); // Only userinfo has the groups.
+    assert.equal(await logInByHttp('zoe'), 'member');
+});
+
+test('while userinfo is down, users log in with the roles that they had', async (t) => {
+    t.after(() => (provider.userinfoStatus = 200));
+    provider.userinfoStatus = 503;
+    assert.equal(await logInByHttp('boss'), 'admin');
+    assert.equal(await logInByHttp('zoe'), 'member');
+    assert.equal(await logInByHttp('newcomer'), 'guest');
+    assert.match(await frontLog(), /despite a problem.*status 503/);
+    provider.userinfoStatus = 401; // A user could provoke this, so it must not preserve a role.
+    assert.equal(await logInByHttp('boss'), 'guest');
+});
+
+test('a guest cannot become a member by removing the groups scope', async (t) => {
+    const usual = provider.claimsOf.bind(provider);
+    t.mock.method(provider, 'claimsOf', (id) => ({ ...usual(id), groups: ['guests'] }));
+    assert.equal(await logInByHttp('gil', (url) => url.replace(/(%20|\+)groups/, '')), 'guest');
+});
+
+test('a client that may not request the groups scope logs in without it', async () => {
+    const renew = (scope) => provider.renew(scope, { groupsScope: true, metadata: { scope } });
+    renew('openid email');
+    await connect(1);
+    assert.equal(await logInByHttp('zoe'), '#signin=odd', 'the second refusal is final');
+    assert.match(await frontLog(), /invalid_scope: requested scope is not allowed/);
+    renew('openid email profile');
+    await connect(1);
+    assert.equal(await logInByHttp('ida'), 'guest'); // This provider then sends no groups.
+    provider.renew('third');
 });
 
 /* Method: a front-end has 64 places for each of its two workers; the provider is slow. */

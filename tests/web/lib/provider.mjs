@@ -10,8 +10,8 @@ import Provider from 'oidc-provider';
 const CLIENT = 'parley';
 const SECRET = 'a secret of 32 letters or more: +/&=%';
 
-const newKey = (kid) => ({
-    ...generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ format: 'jwk' }),
+const newKey = (kid, type) => ({
+    ...generateKeyPairSync(type, { modulusLength: 2048 }).privateKey.export({ format: 'jwk' }),
     kid,
     use: 'sig',
 });
@@ -23,7 +23,7 @@ async function grantOf(ctx) {
         clientId: client.clientId,
         accountId: session.accountId,
     });
-    grant.addOIDCScope('openid email profile');
+    grant.addOIDCScope('openid email profile groups');
     await grant.save();
     return grant;
 }
@@ -36,6 +36,7 @@ const LEAVE = '<button form="op.logoutForm" name="logout" value="yes">Sign out</
 const FEATURES = {
     backchannelLogout: { enabled: true },
     devInteractions: { enabled: false },
+    jwtUserinfo: { enabled: true },
     rpInitiatedLogout: {
         enabled: true,
         logoutSource: (ctx, form) => (ctx.body = page(form + LEAVE)),
@@ -48,6 +49,7 @@ export class IdentityProvider {
     client = CLIENT;
     admins = ['boss'];
     names = true; // Says who left, not only which session.
+    userinfoStatus = 200; // Any other status makes the userinfo endpoint fail.
     held = Promise.resolve(); // Until it is kept, nobody hears who came.
 
     /** @param {string[]} fronts Addresses of the front-ends. */
@@ -56,6 +58,9 @@ export class IdentityProvider {
         provider.server = http.createServer(async (request, response) => {
             if (request.url.startsWith('/interaction/')) return provider.ask(request, response);
             if (request.url.startsWith('/token')) await provider.held;
+            if (request.url === '/me' && provider.userinfoStatus !== 200) {
+                return response.writeHead(provider.userinfoStatus).end();
+            }
             return provider.answer(request, response);
         });
         await provider.listen(0);
@@ -66,20 +71,29 @@ export class IdentityProvider {
         return provider;
     }
 
-    /* It forgets everybody, and signs by another key from now on. */
-    renew(kid) {
+    /* It forgets everybody, and signs by another key from now on. With groupsScope, groups
+     * have a scope of their own. metadata is added to the client's registration. */
+    renew(kid, { keyType = 'rsa', groupsScope = false, metadata = {} } = {}) {
         const client = {
             client_id: CLIENT,
             client_secret: SECRET,
             redirect_uris: this.fronts.map((front) => `${front}v1/oidc/back`),
             backchannel_logout_uri: `${this.fronts[1]}v1/oidc/logout`,
             backchannel_logout_session_required: true,
+            ...metadata,
         };
         this.oidc = new Provider(this.issuer, {
             clients: [client],
-            jwks: { keys: [newKey(kid)] },
+            jwks: { keys: [newKey(kid, keyType)] },
             cookies: { keys: ['signs cookies'] },
-            claims: { openid: ['sub'], email: ['email'], profile: ['name', 'groups'] },
+            scopes: groupsScope ? ['openid', 'email', 'profile', 'groups'] : ['openid'],
+            claims: {
+                openid: ['sub'],
+                email: ['email'],
+                ...(groupsScope
+                    ? { profile: ['name'], groups: ['groups'] }
+                    : { profile: ['name', 'groups'] }),
+            },
             features: FEATURES,
             findAccount: (_, id) => ({ accountId: id, claims: () => this.claimsOf(id) }),
             loadExistingGrant: grantOf,
