@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "chatd/accounts/login.h"
-#include "chatd/net/mail.h"
+#include "chatd/mail/mail.h"
 #include "chatd/worker.h"
 
 enum { TEXT_BYTES = 1024 };

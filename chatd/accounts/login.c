@@ -3,7 +3,7 @@
 
 #include "chatd/accounts/text.h"
 #include "chatd/db/directory.h"
-#include "chatd/net/mail.h"
+#include "chatd/mail/mail.h"
 #include "log/base/bytes.h"
 
 enum {

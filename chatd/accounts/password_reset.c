@@ -12,7 +12,7 @@
 #include "chatd/accounts/reset_link.h"
 #include "chatd/accounts/text.h"
 #include "chatd/limits/rates.h"
-#include "chatd/net/mail.h"
+#include "chatd/mail/mail.h"
 #include "chatd/rpc/rpc.h"
 
 /* ---- POST /v1/forgot ---- */

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "chatd/config/values.h"
+#include "chatd/mail/mail.h"
 #include "chatd/net/fetch.h"
-#include "chatd/net/mail.h"
 #include "chatd/net/sock.h"
 #include "chatd/net/url.h"
 #include "log/base/bytes.h"

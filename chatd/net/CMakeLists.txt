@@ -4,7 +4,6 @@ target_sources(parley_chat PRIVATE
   fetch.c
   http_head.c
   https.c
-  mail.c
   outgoing.c
   outgoing_asker.c
   plain.c

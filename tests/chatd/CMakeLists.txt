@@ -30,7 +30,7 @@ parley_test(value_test parley_chat
   proto/value_same.c
   proto/value_test.c)
 parley_test(mail_test parley_chat
-  net/mail_test.c)
+  mail/mail_test.c)
 parley_test(notify_test parley_chat
   notify/notify_test.c)
 parley_test(reach_test parley_chat

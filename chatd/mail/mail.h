@@ -1,11 +1,11 @@
-/* chatd/net/mail.h -- sending a mail by a server that takes it, from a thread that may wait.
+/* chatd/mail/mail.h -- sending a mail by a server that takes it, from a thread that may wait.
  *
  * What is sent is encrypted, and the server's certificate is one that this machine trusts; without
  * both only a server on this machine is spoken to. libcurl is known in mail.c.
  * Thread: any. Bounds: MAIL_MS for a mail. Format: RFC 5322, 2045, 8058; addresses in any script.
  */
-#ifndef CHATD_NET_MAIL_H_
-#define CHATD_NET_MAIL_H_
+#ifndef CHATD_MAIL_MAIL_H_
+#define CHATD_MAIL_MAIL_H_
 
 #include "log/base/base.h"
 
@@ -34,4 +34,4 @@ bool mail_server_good(const char *url);
 /* Whether text is somebody's address, and nothing that ends a line or names another. */
 bool mail_address_good(struct slice text);
 
-#endif /* CHATD_NET_MAIL_H_ */
+#endif /* CHATD_MAIL_MAIL_H_ */

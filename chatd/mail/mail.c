@@ -1,5 +1,5 @@
-/* chatd/net/mail.c -- see mail.h. Calls libcurl. */
-#include "chatd/net/mail.h"
+/* chatd/mail/mail.c -- see mail.h. Calls libcurl. */
+#include "chatd/mail/mail.h"
 
 #include <curl/curl.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
-/* tests/chatd/net/mail_test.c -- mail goes to one address, and to no server that could be anybody.
+/* tests/chatd/mail/mail_test.c -- mail goes to one address, and to no server that could be anybody.
  *
  * Method: a server that says what it is told to, and keeps what it hears. 127.0.0.2 is another
  * machine to mail_send, which knows this one by other names. */
-#include "chatd/net/mail.h"
+#include "chatd/mail/mail.h"
 
 #include <arpa/inet.h>
 #include <criterion/criterion.h>

@@ -1,0 +1,2 @@
+target_sources(parley_chat PRIVATE
+  mail.c)
