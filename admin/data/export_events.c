@@ -164,7 +164,8 @@ static int write_events(struct chat_out *chat)
         output_progress("exporting: %" PRIu64 " chat%s, %" PRIu64 " event%s so far",
                         PLURAL(export->chats_count), PLURAL(export->events_count));
         chat->time_ms = written_ms(&record, chat->time_ms);
-        if (export->until_ms != 0 && chat->time_ms >= export->until_ms) break;
+        /* An import may have appended older events after this one. */
+        if (export->until_ms != 0 && chat->time_ms >= export->until_ms) continue;
         if (chat->time_ms < export->since_ms) continue;
         if (export->user.len > 0 && !slice_equal(event_user(&record), export->user)) continue;
         err = write_event(chat, &record);

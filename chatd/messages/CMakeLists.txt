@@ -14,6 +14,7 @@ target_sources(parley_chat PRIVATE
   op_thread.c
   op_threads.c
   permissions.c
+  seek.c
   send.c
   send_checks.c
   send_commit.c

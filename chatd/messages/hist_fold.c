@@ -6,6 +6,7 @@
 #include "chatd/messages/hist_fold.h"
 
 #include "chatd/messages/fold.h"
+#include "chatd/messages/seek.h"
 
 enum {
     EVENTS_SCANNED_MAX = 4000,
@@ -139,12 +140,32 @@ static int scan_events(struct page *page, bool down, unsigned goal)
     return 0;
 }
 
+/* In an imported chat, replace the requested time with the event that the page begins with. */
+static int seek_original_time(struct page *page, seq_t *from)
+{
+    struct store_query query = {0};
+    struct seek seek;
+    seek_begin(&seek, page->at_ms, &query);
+    do {
+        query.rows = (struct buf){0};
+        int err = read_chat(page, &query);
+        if (err != 0 && err != ERR_RESET) return err;
+    } while (seek_step(&seek, &query));
+    if (seek.low == 0) return 0;
+    *from = seek.low;
+    page->at_ms = 0;
+    return 0;
+}
+
 static int read_events(struct page *page, seq_t visible)
 {
     const struct hist_request *request = page->request;
     page->at_ms = request->at_ms;
     if (!request->back && request->around == 0) {
-        page->high = request->from > visible ? request->from : visible;
+        seq_t from = request->from;
+        int err = page->at_ms > 0 ? seek_original_time(page, &from) : 0;
+        if (err != 0) return err;
+        page->high = from > visible ? from : visible;
         page->low = page->high - 1;
         return scan_events(page, false, request->limit);
     }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "chatd/messages/hist_fold.h"
+#include "chatd/messages/seek.h"
 #include "chatd/rpc/reading.h"
 
 enum {
@@ -20,6 +21,8 @@ struct hist {
     struct queued queued;
     bool back;
     seq_t from, around;
+    struct seek seek;         /* With `at`, its queries come first, */
+    struct store_query later; /* and the query for the page waits here. */
 };
 
 static void send_query(struct room_waiter *waiter, int err);
@@ -147,6 +150,25 @@ static void send_query(struct room_waiter *waiter, int err)
     client_query(reading->call.worker->client, &reading->request);
 }
 
+static void seek_done(struct client_query *request, int err)
+{
+    struct hist *hist = CONTAINER_OF(request, struct hist, reading.request);
+    if (room_or_fail(hist, err == ERR_RESET ? 0 : err) == NULL) return;
+    bool goes_on = seek_step(&hist->seek, &request->query);
+    buf_free(&request->query.rows);
+    if (goes_on) {
+        client_query(hist->reading.call.worker->client, request);
+        return;
+    }
+    request->query = hist->later;
+    request->done = query_done;
+    if (hist->seek.low != 0) {
+        request->query.kind = STORE_RECORDS;
+        request->query.from = hist->from = hist->seek.low;
+    }
+    send_query(&hist->reading.waiter, 0);
+}
+
 static void turn_came(struct queued *queued)
 {
     reading_wait(&CONTAINER_OF(queued, struct hist, queued)->reading, send_query);
@@ -198,6 +220,11 @@ static void op_hist_plain(struct session *session, struct op *op, struct args *a
                   .limit_count = request.limit,
                   .limit_bytes = HIST_BYTES},
         .done = query_done};
+    if (request.at_ms > 0) {
+        hist->later = hist->reading.request.query;
+        hist->reading.request.done = seek_done;
+        seek_begin(&hist->seek, request.at_ms, &hist->reading.request.query);
+    }
     hist->queued = (struct queued){.begin = turn_came, .drop = turn_dropped};
     queue_add(session, &hist->queued);
 }
@@ -238,7 +265,10 @@ const struct op_row HIST_OPS[] = {
              .min = 1, .max = HIST_EVENTS_MAX, .absent = HIST_EVENTS_DEFAULT),
          OPTIONAL("around", SEQ, "return this event, together with some events before and after it",
                   .min = 1),
-         OPTIONAL("at", TIME, "begin with the first event at or after this time", .min = 1),
+         OPTIONAL("at", TIME,
+                  "begin with the first event at or after this time. For an imported event, its "
+                  "original time counts",
+                  .min = 1),
          OPTIONAL("back", BOOL,
                   "`true`: read backward, so that the page ends at `from`. If `from` is not given, "
                   "the page ends at the chat's latest event"),

@@ -44,7 +44,7 @@ static void write_pins(struct slice rows, seq_t first, struct buf *out)
             continue;
         out_object(out);
         out_key_uint(out, "s", pin->ref);
-        out_key_uint(out, "ts", (uint64_t)pin->time_ms);
+        out_key_uint(out, "ts", (uint64_t)event_written_ms(pin));
         out_key_string(out, "u", event_user(pin));
         out_object_end(out);
     }

@@ -48,6 +48,11 @@ static const struct op_object OBJECTS[] = {
          MAYBE("ment", "string[]", "as given in `send`"),
          MAYBE("media", "object[]", "as given in `send`"),
          MAYBE("at", "time", "for an imported message: when it was originally written"),
+         MAYBE("after", "time",
+               "for an imported event that was appended after newer events: the time of the newest "
+               "of those. Sort the list of chats by `after`, or else `at`, or else `ts`"),
+         MAYBE("edited", "time",
+               "for an imported `edit`: when it was made. Its `at` is that of the message"),
          MAYBE("fwd", "origin",
                "the original author of a forwarded message's body (`b`). Editing the message "
                "removes this attribution"),

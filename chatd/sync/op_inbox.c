@@ -27,6 +27,8 @@ enum {
 };
 
 #define TIMES_END ((int64_t)1 << 50) /* Milliseconds until the year 37,000. */
+/* In 1987. An earlier time, which an import may have, could not be told apart in `before`. */
+#define TIMES_BEGIN (TIMES_END / PLACES)
 
 enum inbox_phase { INBOX_LISTING, INBOX_ASKING, INBOX_ROWS };
 
@@ -241,7 +243,7 @@ static void heads_done(struct client_heads *request, int err)
         struct inbox_chat *chat = &inbox->chats[part->first + place];
         chat->version = head.version;
         chat->index = head.index;
-        chat->time_ms = head.time_ms;
+        chat->time_ms = head.time_ms < TIMES_BEGIN ? TIMES_BEGIN : head.time_ms;
     }
     request_done(inbox, 0);
 }

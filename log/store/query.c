@@ -13,6 +13,7 @@
 #include "log/base/level.h"
 #include "log/store/query.h"
 #include "log/store/store_impl.h"
+#include "log/stream/times.h"
 
 /* An answer from memory, waiting for the end of the turn; or a question, for that of an entry. */
 struct answer {
@@ -319,7 +320,8 @@ enum { HEADS_STREAMS_MAX = 4096 };
 /* What is known of one of the streams asked for. */
 struct heads_slot {
     struct stream_head head;
-    bool open; /* Not known yet. */
+    bool open;    /* Not known yet. */
+    bool undated; /* The head is known, but KEEP_TIMES has yet to be read. */
 };
 
 struct heads_job {
@@ -349,6 +351,34 @@ static bool head_in_tables(const struct reading *reading, struct slice stream)
     return reading_in_tables(reading, row_key_bytes(&key), &row);
 }
 
+/* If KEEP_TIMES covers all records, give the head their original time: 0 if there are none. */
+static int head_backdate(struct reading *reading, struct slice stream, struct stream_head *head)
+{
+    struct row_key key;
+    struct row row;
+    struct item_view times;
+    struct keep_time piece = {0};
+    row_key_make(&key, stream, ROW_ATTRIBUTE, slice_str(KEEP_TIMES));
+    int found = reading_get(reading, row_key_bytes(&key), &row);
+    if (found <= 0 || (row.flags & ROW_DELETED) != 0) return found < 0 ? found : 0;
+    int err = query_item_of(&row, &times);
+    if (err != 0 || times.version <= head->forgotten) return err;
+    struct reader r = reader_of(times.value);
+    while (piece.last < head->last)
+        if (!keep_time_next(&r, &piece)) return 0;
+    if (piece.time_ms < (uint64_t)head->time_ms) head->time_ms = (int64_t)piece.time_ms;
+    return 0;
+}
+
+/* A worker does not see the active memtable, so it must keep a head that the loop has found. */
+static int slot_fill(struct reading *reading, struct slice stream, index_t since,
+                     struct heads_slot *slot)
+{
+    int err = slot->undated ? 0 : query_head(reading, stream, &slot->head);
+    slot->undated = err == 0 && slot->head.version != 0 && slot->head.index > since;
+    return slot->undated ? head_backdate(reading, stream, &slot->head) : err;
+}
+
 /* Fill in what the reading knows; on the loop, *open: a worker has to know the rest. */
 static int slots_fill(struct reading *reading, const struct store_heads *heads,
                       struct heads_slot *slots, bool *open)
@@ -359,7 +389,7 @@ static int slots_fill(struct reading *reading, const struct store_heads *heads,
         bool skip =
             reading->wait ? !slots[i].open : !newer && !head_in_tables(reading, heads->streams[i]);
         if (skip) continue;
-        int err = query_head(reading, heads->streams[i], &slots[i].head);
+        int err = slot_fill(reading, heads->streams[i], heads->since, &slots[i]);
         slots[i].open = err == ERR_BUSY;
         *open |= slots[i].open;
         if (err != 0 && err != ERR_BUSY) return err;

@@ -186,8 +186,8 @@ void store_query(struct store *store, struct store_query *query);
 /* The lowest level at which all nodes understand it (log/base/level.h). */
 unsigned store_query_level(const struct store_query *query);
 
-/* Which of these streams changed after entry `since`: hits are appended to out as
- * {varint place, head}. done as above. For inboxes: at most 4096 streams. */
+/* Which of these streams changed after entry `since`: hits are appended to out as {varint place,
+ * head}, with the original time (log/stream/times.h). done as above. At most 4096 streams. */
 struct store_heads {
     const struct slice *streams; /* Borrowed until done. */
     unsigned streams_count;

@@ -12,7 +12,7 @@
 #ifndef RAFT_PART_KEEP_H_
 #define RAFT_PART_KEEP_H_
 
-#include "log/base/codec.h"
+#include "log/stream/times.h"
 
 #define KEEP_PREFIX "keep_" /* Of all names that retention uses, TXN_TRIMMED among them. */
 #define KEEP_MS "keep_ms"
@@ -20,34 +20,6 @@
 #define KEEP_SIZES "keep_sizes" /* The leader's own notes (raft/part/part_keep.c). */
 
 #define KEEP_RULE "keep_rule/"
-#define KEEP_TIMES "keep_times" /* Pieces from the first record on, each a struct keep_time. */
-
-/* The records up to `last` were first written at time_ms or before; both rise from piece to piece.
- * Format: two varints, each the difference from the piece before, or from 0. */
-struct keep_time {
-    seq_t last;
-    uint64_t time_ms;
-};
-/* Append next, which takes the place of *before. */
-static inline void keep_time_put(struct buf *out, struct keep_time *before, struct keep_time next)
-{
-    buf_varint(out, next.last - before->last);
-    buf_varint(out, next.time_ms - before->time_ms);
-    *before = next;
-}
-
-/* The first record that KEEP_TIMES, value, does not say to be from before time_ms. */
-static inline seq_t keep_time_first(struct slice value, uint64_t time_ms)
-{
-    struct keep_time piece = {0};
-    seq_t first = 1;
-    for (struct reader r = reader_of(value); reader_left(&r) > 0; first = piece.last + 1) {
-        piece.last += read_varint(&r);
-        piece.time_ms += read_varint(&r);
-        if (r.failed || piece.time_ms >= time_ms) break;
-    }
-    return first;
-}
 
 /* What such an attribute says; 0: it is no number, and counts as absent. */
 static inline uint64_t keep_number(struct slice value)

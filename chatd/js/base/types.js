@@ -21,6 +21,7 @@
  * @property {number} [re] - the message that it refers to
  * @property {number} [th] - the root of its thread
  * @property {number} [at] - the original time of an imported message
+ * @property {number} [after] - if it was imported after newer events: the time of the newest one
  * @property {boolean} [x] - the message was deleted
  * @property {import('../files/uploads.js').Media[]} [media]
  */

@@ -104,13 +104,12 @@ export class Inbox {
 
     /* What to show: pinned first, then the latest; a search looks at what is hidden, too. */
     list(hidden = false) {
-        const time = (row) => row.last?.ts ?? 0;
         return [...this.rows.values()]
             .filter((row) => hidden || !row.hide)
             .sort(
                 (a, b) =>
                     Number(b.pin ?? false) - Number(a.pin ?? false) ||
-                    time(b) - time(a) ||
+                    timeOf(b) - timeOf(a) ||
                     (a.c < b.c ? -1 : 1),
             );
     }
@@ -133,6 +132,12 @@ export class Inbox {
  * @param {{ment?: number, mentions?: number}} row
  */
 export const mentionsOf = ({ ment = 0, mentions = ment }) => mentions;
+
+/**
+ * When a chat's newest message was originally written; 0 if it has none.
+ * @param {{last?: {ts: number, at?: number, after?: number}}} row
+ */
+export const timeOf = ({ last }) => last?.after ?? last?.at ?? last?.ts ?? 0;
 
 /* Each tells all of it: the larger version is enough. */
 const later = (old, call) => (old && !(call?.ver > old.ver) ? old : call);

@@ -2,7 +2,7 @@
 
 import { isDirect, peerOf } from '../../js/base/ids.js';
 import { plain } from '../../js/base/words.js';
-import { mentionsOf } from '../../js/chats/inbox.js';
+import { mentionsOf, timeOf } from '../../js/chats/inbox.js';
 import { reportsDialog } from '../admin/reports.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { passwordReminder } from '../auth/password.js';
@@ -283,7 +283,7 @@ export class ListView {
                 (row.head > 0 ? '' : t('Say hello')),
         );
         part.preview.classList.toggle('typing', typing !== '');
-        const time = row.last?.at ?? row.last?.ts;
+        const time = timeOf(row);
         setText(part.time, time ? listTime(time, client.now()) : '');
         const marks = this.drawMarks(part, row);
         const presence = presenceOf(client, direct ? peerOf(row.c, client.me) : client.me);

@@ -1,1 +1,1 @@
-python_tests(import_test)
+python_tests(import_test sources_test)

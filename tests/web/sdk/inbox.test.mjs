@@ -31,6 +31,20 @@ const row = (c, head, more = {}) => ({
 });
 const token = (sub) => `x.${Buffer.from(JSON.stringify({ sub })).toString('base64url')}.y`;
 
+test('imported chats are listed by the original time of their newest message', () => {
+    const inbox = new Inbox();
+    const chats = [
+        row('c/old', 1, { last: { ts: 900, at: 10 } }),
+        row('c/today', 1, { last: { ts: 500 } }),
+        row('c/appended', 1, { last: { ts: 950, at: 5, after: 400 } }),
+    ];
+    inbox.take({ chats });
+    assert.deepEqual(
+        inbox.list().map(({ c }) => c),
+        ['c/today', 'c/appended', 'c/old'],
+    );
+});
+
 test('for a chat seen twice the larger head wins, then the larger marks', () => {
     const inbox = new Inbox();
     inbox.take({ iv: 'a', chats: [row('c/1', 5, { unread: 2 })] });
