@@ -32,6 +32,8 @@ enum {
     LEVEL_COPIES = 7,        /* Copied folders are detected (raft/node/seen.h). */
     LEVEL_PING = 7,          /* Nodes measure their round trips (raft/node/timing.h). */
     LEVEL_LONG_PASSKEYS = 7, /* RSA passkeys may exceed 2048 bits (chatd/accounts/cose.h). */
+    LEVEL_SLACK_APPS = 7,    /* Webhooks and commands in Slack's format (chatd/bots/). */
+    LEVEL_REPLY_DELS = 7,    /* The deletion of a reply names its thread. */
     LEVEL_MAX = 7,           /* Of this build. */
 };
 
