@@ -18,6 +18,10 @@ const struct command_option IN_BUCKET_OPTIONS[] = {
      OPTION_NONEMPTY(in_bucket_options, region)},
     {"s3-login", "FILE", "Read the bucket's KEY-ID:SECRET from FILE",
      OPTION_NONEMPTY(in_bucket_options, login)},
+    {"outbound-proxy", "URL", "Connect to S3 through this HTTP proxy (http://HOST:PORT)",
+     OPTION_NONEMPTY(in_bucket_options, proxy)},
+    {"outbound-proxy-login", "FILE", "Read the proxy's USER:PASSWORD from FILE",
+     OPTION_NONEMPTY(in_bucket_options, proxy_login)},
     {0},
 };
 
@@ -32,6 +36,15 @@ int in_bucket_login(struct bucket *bucket, const char *region, const char *login
                     "--s3-login must name a readable file with one line, KEY-ID:SECRET");
 }
 
+int in_bucket_proxy(struct outbound_proxy *proxy, const char *url, const char *login)
+{
+    if (url[0] != '\0' && outbound_proxy_set_url(proxy, url) != 0)
+        return cli_fail(EXIT_USAGE, "--outbound-proxy: " OUTBOUND_URL_EXPECTED);
+    if (login[0] != '\0' && outbound_proxy_read_login(proxy, login) != 0)
+        return cli_fail(EXIT_USAGE, "--outbound-proxy-login %s: " OUTBOUND_LOGIN_EXPECTED, login);
+    return 0;
+}
+
 int in_bucket_open(struct in_bucket *in, const struct in_bucket_options *options,
                    struct cli_link *link)
 {
@@ -40,13 +53,15 @@ int in_bucket_open(struct in_bucket *in, const struct in_bucket_options *options
     if (bucket_set_url(&in->bucket, options->url) != 0)
         return cli_fail(EXIT_USAGE, "--s3: expected https://HOST/BUCKET or https://BUCKET.HOST");
     in->outgoing = outgoing_create(link->env);
-    return in_bucket_login(&in->bucket, options->region, options->login);
+    int rv = in_bucket_proxy(&in->proxy, options->proxy, options->proxy_login);
+    return rv != 0 ? rv : in_bucket_login(&in->bucket, options->region, options->login);
 }
 
 void in_bucket_close(struct in_bucket *in)
 {
     outgoing_destroy(in->outgoing);
     bucket_free(&in->bucket);
+    outbound_proxy_free(&in->proxy);
 }
 
 static int range_read(struct in_bucket *in, const char *url, uint64_t from, uint64_t bytes,
@@ -55,7 +70,9 @@ static int range_read(struct in_bucket *in, const char *url, uint64_t from, uint
     char range[64];
     const char *const headers[] = {range, NULL};
     snprintf(range, sizeof(range), "Range: bytes=%" PRIu64 "-%" PRIu64, from, from + bytes - 1);
-    struct outgoing_request request = {.reach = &REACH_ALL,
+    struct reach reach = REACH_ALL;
+    reach.proxy = &in->proxy;
+    struct outgoing_request request = {.reach = &reach,
                                        .url = url,
                                        .headers = headers,
                                        .limit_ms = RANGE_MS,

@@ -8,16 +8,18 @@
 #include "admin/cli/cli.h"
 #include "chatd/files/file.h"
 #include "chatd/net/bucket.h"
+#include "chatd/net/outbound_proxy.h"
 
 struct in_bucket {
     struct cli_link *link;
     struct bucket bucket; /* origin NULL: none was named. */
+    struct outbound_proxy proxy;
     struct outgoing *outgoing;
     char why[320]; /* After ERR_IO: for the operator. */
 };
 
 struct in_bucket_options {
-    const char *url, *region, *login;
+    const char *url, *region, *login, *proxy, *proxy_login;
 };
 extern const struct command_option IN_BUCKET_OPTIONS[];
 
@@ -27,6 +29,8 @@ MUST_CHECK int in_bucket_open(struct in_bucket *in, const struct in_bucket_optio
 void in_bucket_close(struct in_bucket *in);
 /* Apply --s3-region and --s3-login. 0, or an exit code after its message. */
 MUST_CHECK int in_bucket_login(struct bucket *bucket, const char *region, const char *login);
+/* The same for --outbound-proxy and --outbound-proxy-login. The caller frees proxy in any case. */
+MUST_CHECK int in_bucket_proxy(struct outbound_proxy *proxy, const char *url, const char *login);
 
 /* Some of the file's bytes from `from` on, in place of what out holds. */
 MUST_CHECK int in_bucket_read(struct in_bucket *in, const struct file *file, uint64_t from,

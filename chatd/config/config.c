@@ -62,6 +62,14 @@ static const char *judge_proxy(const char *text)
     return sock_host_of(slice_str(text)) != 0 ? NULL : "expected an IP address such as 192.0.2.1";
 }
 
+static const char *check_no_proxy(const char *text)
+{
+    return outbound_exception_valid(text)
+               ? NULL
+               : "expected a domain such as example.org or a network such as 10.0.0.0/8, without a "
+                 "port";
+}
+
 /* Why it verifies nothing; NULL: it does. */
 static const char *judge_key(const struct auth_key *key)
 {
@@ -127,6 +135,11 @@ SETTER(frame, config_list, config->frames, &config->frames_count, judge_frame)
 SETTER(alt, config_list, config->alts, &config->alts_count, judge_alt)
 SETTER(proxy, config_list, config->proxies, &config->proxies_count, judge_proxy)
 SETTER(previews, config_choice, &config->no_previews, "off", "on", "expected on or off")
+SETTER(no_proxy, config_list, config->outbound.exceptions, &config->outbound.exceptions_count,
+       check_no_proxy)
+_Static_assert((int)OUTBOUND_EXCEPTIONS_MAX == CONFIG_LIST_MAX, "config_list fills the exceptions");
+SETTER(outbound_dns, config_choice, &config->outbound.resolves, "proxy", "local",
+       "expected `local` or `proxy`")
 SETTER(log_level, logging_set_level, &config->logging)
 SETTER(log_format, logging_set_format, &config->logging)
 SETTER(check, config_flag, &config->check)
@@ -287,6 +300,18 @@ static int set_reach(void *arg, const char *value, const char **why)
     return rv;
 }
 
+static int set_outbound(void *arg, const char *value, const char **why)
+{
+    *why = OUTBOUND_URL_EXPECTED;
+    return outbound_proxy_set_url(&((struct front_config *)arg)->outbound, value);
+}
+
+static int set_outbound_login(void *arg, const char *value, const char **why)
+{
+    *why = OUTBOUND_LOGIN_EXPECTED;
+    return outbound_proxy_read_login(&((struct front_config *)arg)->outbound, value);
+}
+
 static int set_s3(void *arg, const char *value, const char **why)
 {
     *why = "expected https://HOST/BUCKET or https://BUCKET.HOST, optionally followed by /FOLDER";
@@ -415,6 +440,18 @@ static const struct option OPTIONS[] = {
      "10.0.0.0/8; repeatable",
      set_reach},
     {.name = "reach"},
+    {"outbound-proxy", "URL",
+     "send push, webhook, link preview, S3 and OIDC requests through this HTTP proxy: "
+     "http://HOST:PORT (default: none)",
+     set_outbound},
+    {"outbound-proxy-login", "FILE", "read USER:PASSWORD for the outbound proxy from FILE",
+     set_outbound_login},
+    {"outbound-proxy-dns", "local|proxy",
+     "give the outbound proxy checked IP addresses, or let it resolve host names, in which case it "
+     "must block private networks (default: local)",
+     set_outbound_dns},
+    {"no-proxy", "DOMAIN|NETWORK ...",
+     "connect to this domain or network without the outbound proxy; repeatable", set_no_proxy},
     {.help = "Rate limits and quotas"},
     {"limit-user", "N",
      "limit requests per second per user, in each worker; 0: no limit (default: 2000)",
@@ -560,6 +597,7 @@ int front_config_read(int argc, char **argv, struct front_config *config,
         .limit_user = RATE_USER_DEFAULT,
         .limit_chat = RATE_CHAT_DEFAULT,
         .limit_address = RATE_ADDRESS_DEFAULT};
+    config->reach.proxy = config->oidc.proxy = config->files.bucket.proxy = &config->outbound;
     if (file != NULL &&
         options_file(file, "chatd", OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
         return -1;
@@ -639,6 +677,7 @@ void front_config_free(struct front_config *config)
     free(config->oidc.guests);
     config_list_free(config->restricted, &config->restricted_count);
     bucket_free(&config->files.bucket);
+    outbound_proxy_free(&config->outbound);
     free(config->web);
     free(config->index.folder);
     free(config->tls_cert);

@@ -10,6 +10,7 @@
 #include "chatd/config/config_notices.h"
 #include "chatd/config/values.h"
 #include "chatd/net/bucket.h"
+#include "chatd/net/outbound_proxy.h"
 #include "chatd/net/reach.h"
 #include "raft/program/logging.h"
 #include "raft/program/options.h"
@@ -27,6 +28,7 @@ struct front_oidc {
     char *admins;  /* The group of administrators; NULL: the provider does not say who is one. */
     char *guests;  /* The group of guests; NULL: the provider does not say who is one. */
     uint64_t days; /* So long people are signed in by it. */
+    const struct outbound_proxy *proxy; /* Borrowed. */
 };
 
 /* What people may send: chatd/files/. */
@@ -77,6 +79,7 @@ struct front_config {
     char *proxies[CONFIG_LIST_MAX]; /* Addresses that tell for whom they ask. */
     size_t proxies_count;
     struct reach reach;                             /* Whom to ask, beside the public internet. */
+    struct outbound_proxy outbound;                 /* reach, oidc and the bucket point to it. */
     uint64_t limit_user, limit_chat, limit_address; /* Requests a second; 0: as many as come. */
     struct front_limits limits;
     char *web; /* Folder of the web client; NULL: none is served. */

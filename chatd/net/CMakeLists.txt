@@ -1,9 +1,11 @@
 target_sources(parley_chat PRIVATE
+  authorities.c
   bucket.c
   bucket_request.c
   fetch.c
   http_head.c
   https.c
+  outbound_proxy.c
   outgoing.c
   outgoing_asker.c
   plain.c

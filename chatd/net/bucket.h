@@ -9,12 +9,15 @@
 
 #include "log/base/codec.h"
 
-/* All owned, until bucket_free. */
+struct outbound_proxy;
+
+/* All but the proxy is owned, until bucket_free. */
 struct bucket {
     char *origin; /* https://HOST, with a port unless it is the usual one. NULL: there is none. */
     char *path;   /* What objects' paths begin with: "/", "/bucket/", "/bucket/folder/". */
     char *region; /* NULL: us-east-1, which stores without regions take. */
     char *login;  /* KEY-ID:SECRET. */
+    const struct outbound_proxy *proxy; /* For our own requests. May be NULL. */
 };
 
 /* url: https://HOST/BUCKET, perhaps with a folder behind it, or https://BUCKET.HOST. -1: it is

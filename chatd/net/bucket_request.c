@@ -131,7 +131,10 @@ int s3_fetch(struct task *task, struct s3 *s3, struct bucket_link link, struct s
         headers[1] =
             task_format(task, "Range: bytes=%" PRIu64 "-%" PRIu64, request->from, request->to - 1)
                 .data;
-    http->reach = &REACH_ALL;
+    struct reach *reach = task_alloc(task, sizeof(*reach));
+    *reach = REACH_ALL;
+    reach->proxy = s3->bucket->proxy;
+    http->reach = reach;
     http->url = (const char *)url->data;
     http->method = link.method;
     http->headers = headers;

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/net/authorities.h"
+#include "chatd/net/outbound_proxy.h"
 #include "chatd/net/url.h"
 #include "log/base/bytes.h"
 
@@ -12,16 +14,18 @@ enum { CONNECT_MS = 3000 };
 
 struct fetch {
     CURL *curl;
+    const struct outbound_proxy *proxy;
     long left_ms;
     struct buf *body; /* Of the request under way. */
     size_t taken;
 };
 
-struct fetch *fetch_open(void)
+struct fetch *fetch_open(const struct outbound_proxy *proxy)
 {
     struct fetch *fetch = mem_zero(sizeof(*fetch));
     fetch->curl = curl_easy_init();
     CHECK(fetch->curl != NULL);
+    fetch->proxy = proxy;
     fetch->left_ms = FETCH_MS;
     return fetch;
 }
@@ -57,7 +61,7 @@ static void prepare(struct fetch *fetch, const struct fetch_request *request, ch
     curl_easy_reset(curl); /* Its connection stays. */
     curl_easy_setopt(curl, CURLOPT_URL, request->url);
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, plain ? "http" : "https");
-    if (plain) curl_easy_setopt(curl, CURLOPT_PROXY, ""); /* This machine needs none. */
+    authorities_use(curl);
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, fetch->left_ms);
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
@@ -76,6 +80,20 @@ static void prepare(struct fetch *fetch, const struct fetch_request *request, ch
     }
 }
 
+/* Returns whether the request goes through fetch->proxy. Plain HTTP stays on this machine. */
+static bool set_route(struct fetch *fetch, const char *url)
+{
+    char host[URL_HOST_BYTES];
+    bool plain = starts_with(url, "http:");
+    bool proxied =
+        !plain && url_host(url, "http", host) && outbound_proxy_serves(fetch->proxy, host);
+    if (proxied)
+        outbound_proxy_use(fetch->proxy, fetch->curl);
+    else if (plain || (fetch->proxy != NULL && fetch->proxy->url != NULL))
+        curl_easy_setopt(fetch->curl, CURLOPT_PROXY, "");
+    return proxied;
+}
+
 int fetch_ask(struct fetch *fetch, const struct fetch_request *request, struct buf *body,
               char why[FETCH_WHY_BYTES])
 {
@@ -91,11 +109,15 @@ int fetch_ask(struct fetch *fetch, const struct fetch_request *request, struct b
     fetch->body = body;
     fetch->taken = 0;
     prepare(fetch, request, reason);
+    bool proxied = set_route(fetch, request->url);
     CURLcode code = curl_easy_perform(fetch->curl);
     curl_easy_getinfo(fetch->curl, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(fetch->curl, CURLINFO_TOTAL_TIME_T, &took_us);
     curl_easy_setopt(fetch->curl, CURLOPT_ERRORBUFFER, NULL);
     fetch->left_ms -= (long)(took_us / 1000);
+    if (proxied &&
+        outbound_proxy_failed(fetch->proxy, fetch->curl, (int)code, why, FETCH_WHY_BYTES))
+        return -1;
     if (code == CURLE_OK) return (int)status;
     snprintf(why, FETCH_WHY_BYTES, "%s",
              code == CURLE_WRITE_ERROR ? "the response is too large"

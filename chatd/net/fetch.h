@@ -17,7 +17,10 @@ enum {
 };
 
 struct fetch;
-struct fetch *fetch_open(void);
+struct outbound_proxy;
+/* proxy: borrowed until fetch_close. If none is set, https_proxy and no_proxy of the environment
+ * apply. */
+struct fetch *fetch_open(const struct outbound_proxy *proxy);
 void fetch_close(struct fetch *fetch); /* NULL is fine. */
 
 /* Whether url is one that may be asked. */

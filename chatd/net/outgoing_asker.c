@@ -1,7 +1,12 @@
 /* chatd/net/outgoing_asker.c -- see outgoing_impl.h. Calls libcurl.
  *
  * Shared between the threads is the list of what begins; the rest changes hands as a whole, since
- * the loop looks only when asker_run has returned. */
+ * the loop looks only when asker_run has returned.
+ *
+ * On a direct connection, the egress rules are checked on the socket's address. Through a proxy
+ * that address is the proxy's, so a lookup comes first: a transfer that resolves the server's name
+ * and opens no socket. The proxy is then asked for the address that passed the check. If it were
+ * given the name, its own lookup could return a different one (DNS rebinding). */
 #include <arpa/inet.h>
 #include <curl/curl.h>
 #include <pthread.h>
@@ -10,18 +15,23 @@
 #include <stdlib.h>
 #include <utlist.h>
 
+#include "chatd/net/authorities.h"
+#include "chatd/net/outbound_proxy.h"
 #include "chatd/net/outgoing_impl.h"
+#include "chatd/net/url.h"
 #include "log/base/bytes.h"
 
 enum {
     WAIT_MS = 1000, /* libcurl wakes earlier when something happens. */
     CONNECT_MS = 5000,
-    IDLE_CONNS_MAX = 32, /* Kept for the next request to their hosts. */
+    OPTIONAL_LOOKUP_MS = 1000, /* Where the proxy resolves names, ours may get no answer at all. */
+    IDLE_CONNS_MAX = 32,       /* Kept for the next request to their hosts, */
+    IDLE_S = 3600,             /* for this long. */
+    PROBE_S = 15,              /* Between TCP keepalive probes, which begin after a minute. */
 };
 
 struct asker {
     CURLM *multi;
-    const char *authorities; /* SSL_CERT_FILE, which libcurl itself does not read; or NULL. */
     pthread_mutex_t mutex;
     struct errand *begun; /* Under the mutex. */
     atomic_bool stopping;
@@ -32,7 +42,6 @@ struct asker *asker_create(void)
 {
     struct asker *asker = mem_zero(sizeof(*asker));
     asker->multi = curl_multi_init();
-    asker->authorities = getenv("SSL_CERT_FILE");
     CHECK(asker->multi != NULL && pthread_mutex_init(&asker->mutex, NULL) == 0);
     curl_multi_setopt(asker->multi, CURLMOPT_MAXCONNECTS, (long)IDLE_CONNS_MAX);
     return asker;
@@ -48,10 +57,14 @@ void asker_destroy(struct asker *asker)
 
 /* ---- one request ---- */
 
+static bool is_plain(const struct errand *errand)
+{
+    return starts_with(errand->request->url, "http:");
+}
+
 static bool allowed(struct errand *errand, const struct sockaddr *address)
 {
-    bool plain = starts_with(errand->request->url, "http:");
-    errand->refused = !reach_allows(errand->request->reach, address, plain);
+    errand->refused = !reach_allows(errand->request->reach, address, is_plain(errand));
     return !errand->refused;
 }
 
@@ -76,6 +89,26 @@ static curl_socket_t socket_opened(void *arg, curlsocktype purpose, struct curl_
     return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
+/* The lookup calls this for each of the server's addresses. It prefers IPv4, because the proxy may
+ * have no route for IPv6. */
+static curl_socket_t resolved(void *arg, curlsocktype purpose, struct curl_sockaddr *address)
+{
+    struct errand *errand = arg;
+    const void *at = &address->addr;
+    char text[INET6_ADDRSTRLEN];
+    bool ipv4 = address->family == AF_INET;
+    (void)purpose;
+    if (!reach_allows(errand->request->reach, at, is_plain(errand))) {
+        errand->refused = true;
+    } else if (errand->address[0] == '\0' || (ipv4 && errand->address[0] == '[')) {
+        const void *bytes = ipv4 ? (const void *)&((const struct sockaddr_in *)at)->sin_addr
+                                 : &((const struct sockaddr_in6 *)at)->sin6_addr;
+        CHECK(inet_ntop(address->family, bytes, text, sizeof(text)) != NULL);
+        snprintf(errand->address, sizeof(errand->address), ipv4 ? "%s" : "[%s]", text);
+    }
+    return CURL_SOCKET_BAD;
+}
+
 /* Less than it was given ends the transfer: what counts is there by then. */
 static size_t received(char *bytes, size_t one, size_t count, void *arg)
 {
@@ -96,20 +129,40 @@ static size_t received(char *bytes, size_t one, size_t count, void *arg)
     return count <= room ? count : 0;
 }
 
-static void errand_ask(struct asker *asker, struct errand *errand)
+static void set_route(struct errand *errand)
+{
+    const struct outbound_proxy *proxy = errand->request->reach->proxy;
+    CURL *curl = errand->curl;
+    if (errand->route == ROUTE_PROXY) {
+        outbound_proxy_use(proxy, curl);
+        curl_easy_setopt(curl, CURLOPT_CONNECT_TO, errand->connect_to);
+        return;
+    }
+    curl_easy_setopt(curl, CURLOPT_PROXY, "");
+    curl_easy_setopt(curl, CURLOPT_OPENSOCKETDATA, errand);
+    if (errand->route == ROUTE_LOOKUP) {
+        curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, resolved);
+        curl_easy_setopt(curl, CURLOPT_FRESH_CONNECT, 1L);
+        curl_easy_setopt(curl, CURLOPT_HAPPY_EYEBALLS_TIMEOUT_MS, 1L);
+        if (proxy->resolves)
+            curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)OPTIONAL_LOOKUP_MS);
+        return;
+    }
+    curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, socket_opened);
+    curl_easy_setopt(curl, CURLOPT_PREREQFUNCTION, connected);
+    curl_easy_setopt(curl, CURLOPT_PREREQDATA, errand);
+}
+
+static void transfer_begin(struct asker *asker, struct errand *errand)
 {
     struct outgoing_request *request = errand->request;
+    long left_ms = (request->limit_ms > 0 ? request->limit_ms : OUTGOING_MS) - errand->spent_ms;
     CURL *curl = errand->curl = curl_easy_init();
     CHECK(curl != NULL);
     curl_easy_setopt(curl, CURLOPT_PRIVATE, errand);
     curl_easy_setopt(curl, CURLOPT_URL, request->url);
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-    curl_easy_setopt(curl, CURLOPT_PROXY, "");
-    if (asker->authorities != NULL) curl_easy_setopt(curl, CURLOPT_CAINFO, asker->authorities);
-    curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, socket_opened);
-    curl_easy_setopt(curl, CURLOPT_OPENSOCKETDATA, errand);
-    curl_easy_setopt(curl, CURLOPT_PREREQFUNCTION, connected);
-    curl_easy_setopt(curl, CURLOPT_PREREQDATA, errand);
+    authorities_use(curl);
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     /* A name server that hangs must not hold up this thread when the time is over. */
     curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);
@@ -117,9 +170,12 @@ static void errand_ask(struct asker *asker, struct errand *errand)
      * first request to that host is answered, which may be never. */
     curl_easy_setopt(curl, CURLOPT_PIPEWAIT,
                      (long)slice_starts_nocase(slice_str(request->url), "https:"));
-    curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS,
-                     request->limit_ms > 0 ? (long)request->limit_ms : (long)OUTGOING_MS);
+    curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, left_ms > 0 ? left_ms : 1L);
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
+    /* Apple asks that connections to APNs stay open. Probes keep them alive through NAT. */
+    curl_easy_setopt(curl, CURLOPT_MAXAGE_CONN, (long)IDLE_S);
+    curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
+    curl_easy_setopt(curl, CURLOPT_TCP_KEEPINTVL, (long)PROBE_S);
     curl_easy_setopt(curl, CURLOPT_USERAGENT, "parley");
     curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, request->why);
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, received);
@@ -136,8 +192,53 @@ static void errand_ask(struct asker *asker, struct errand *errand)
     for (size_t i = 0; request->headers != NULL && request->headers[i] != NULL; i++)
         errand->headers = curl_slist_append(errand->headers, request->headers[i]);
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, errand->headers);
+    set_route(errand);
     CHECK(curl_multi_add_handle(asker->multi, curl) == CURLM_OK);
+}
+
+static void transfer_free(struct asker *asker, struct errand *errand)
+{
+    CHECK(curl_multi_remove_handle(asker->multi, errand->curl) == CURLM_OK);
+    curl_easy_cleanup(errand->curl);
+    curl_slist_free_all(errand->headers);
+    curl_slist_free_all(errand->connect_to);
+    errand->headers = errand->connect_to = NULL;
+}
+
+static void errand_ask(struct asker *asker, struct errand *errand)
+{
+    const struct reach *reach = errand->request->reach;
+    char host[URL_HOST_BYTES];
+    CHECK(url_host(errand->request->url, "http", host));
+    if (outbound_proxy_serves(reach->proxy, host))
+        errand->route = reach_is_all(reach) ? ROUTE_PROXY : ROUTE_LOOKUP;
+    transfer_begin(asker, errand);
     DL_APPEND(asker->under_way, errand);
+}
+
+/* The lookup has ended: send the request itself. False: the egress rules do not allow that. */
+static bool errand_go_on(struct asker *asker, struct errand *errand)
+{
+    const struct outbound_proxy *proxy = errand->request->reach->proxy;
+    char pin[sizeof(errand->address) + 3];
+    curl_off_t spent_us = 0;
+    /* Without TLS, nothing would show that the proxy reached the server of that name. */
+    bool by_name = proxy->resolves && !is_plain(errand) && !errand->refused;
+    bool found = errand->address[0] != '\0';
+    if (!found && !by_name) return false;
+    curl_easy_getinfo(errand->curl, CURLINFO_TOTAL_TIME_T, &spent_us);
+    transfer_free(asker, errand);
+    errand->spent_ms = (long)(spent_us / 1000);
+    errand->refused = false;
+    errand->route =
+        found && !outbound_proxy_serves(proxy, errand->address) ? ROUTE_DIRECT : ROUTE_PROXY;
+    snprintf(pin, sizeof(pin), "::%s:", errand->address);
+    if (!by_name) {
+        errand->connect_to = curl_slist_append(NULL, pin);
+        CHECK(errand->connect_to != NULL);
+    }
+    transfer_begin(asker, errand);
+    return true;
 }
 
 /* code: CURLE_OK, or why it came to nothing. */
@@ -151,10 +252,12 @@ static void errand_end(struct asker *asker, struct errand *errand, CURLcode code
     if (moved != NULL && request->moved != NULL) buf_put(request->moved, moved, strlen(moved) + 1);
     curl_easy_getinfo(errand->curl, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(errand->curl, CURLINFO_RETRY_AFTER, &wait_s);
-    CHECK(curl_multi_remove_handle(asker->multi, errand->curl) == CURLM_OK);
-    curl_easy_cleanup(errand->curl);
-    curl_slist_free_all(errand->headers);
     bool answered = code == CURLE_OK || (code == CURLE_WRITE_ERROR && status > 0);
+    if (errand->route == ROUTE_PROXY &&
+        outbound_proxy_failed(request->reach->proxy, errand->curl, (int)code, request->why,
+                              sizeof(request->why)))
+        answered = false;
+    transfer_free(asker, errand);
     request->status = answered ? (int)status : -1;
     request->retry_after_ms = (uint64_t)wait_s * 1000;
     if (answered)
@@ -162,6 +265,10 @@ static void errand_end(struct asker *asker, struct errand *errand, CURLcode code
     else if (errand->refused)
         snprintf(request->why, sizeof(request->why),
                  "the URL is not https or not on the public internet; see the reach option");
+    else if (errand->route == ROUTE_LOOKUP && !asker->stopping)
+        snprintf(request->why, sizeof(request->why),
+                 "cannot resolve the server's name; if only the outbound proxy can resolve public "
+                 "names, set outbound-proxy-dns = proxy");
     else if (request->why[0] == '\0')
         snprintf(request->why, sizeof(request->why), "%s", curl_easy_strerror(code));
     DL_DELETE(asker->under_way, errand);
@@ -208,7 +315,8 @@ void asker_run(struct asker *asker)
             struct errand *errand = NULL;
             if (said->msg != CURLMSG_DONE) continue;
             curl_easy_getinfo(said->easy_handle, CURLINFO_PRIVATE, &errand);
-            errand_end(asker, errand, said->data.result);
+            if (errand->route != ROUTE_LOOKUP || !errand_go_on(asker, errand))
+                errand_end(asker, errand, said->data.result);
         }
         if (asker->ended != NULL || asker->under_way == NULL) return;
         CHECK(curl_multi_poll(asker->multi, NULL, 0, WAIT_MS, NULL) == CURLM_OK);

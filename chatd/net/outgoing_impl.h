@@ -6,9 +6,19 @@
 #ifndef CHATD_NET_OUTGOING_IMPL_H_
 #define CHATD_NET_OUTGOING_IMPL_H_
 
+#include <netinet/in.h>
+
 #include "chatd/net/outgoing.h"
 
 #define OUTGOING_STOPS "this front-end is shutting down" /* Why a request was given up. */
+
+/* How a request reaches its server. */
+enum route {
+    ROUTE_DIRECT,
+    ROUTE_LOOKUP, /* The server's address is being resolved and checked; one of the others follows.
+                   */
+    ROUTE_PROXY,
+};
 
 /* A request under way, or one that waits. */
 struct errand {
@@ -17,7 +27,11 @@ struct errand {
     void *curl;                 /* This and what follows is the asker's. */
     struct curl_slist *headers; /* Owned. */
     bool refused;               /* An address was not to be asked. */
-    struct errand *prev, *next; /* Whoever has it. */
+    enum route route;
+    char address[INET6_ADDRSTRLEN + 2]; /* An allowed one from the lookup, as in a URL; or "". */
+    struct curl_slist *connect_to;      /* Owned. */
+    long spent_ms;                      /* On the lookup. */
+    struct errand *prev, *next;         /* Whoever has it. */
 };
 
 struct asker;

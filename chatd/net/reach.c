@@ -40,7 +40,14 @@ static const char *const CARRIERS[] = {"64:ff9b::/96", "::/96"};
 
 const struct reach REACH_ALL = {.networks_count = 1}; /* ::/0 */
 
-static bool network_has(const struct network *network, const uint8_t address[16])
+bool reach_is_all(const struct reach *reach)
+{
+    for (size_t i = 0; i < reach->networks_count; i++)
+        if (reach->networks[i].bits == 0) return true;
+    return false;
+}
+
+bool network_has(const struct network *network, const uint8_t address[16])
 {
     unsigned bytes = network->bits / 8, rest = network->bits % 8;
     if (memcmp(network->address, address, bytes) != 0) return false;
@@ -67,6 +74,26 @@ int network_parse(const char *text, struct network *out)
         if ((made.address[bit / 8] >> (7 - bit % 8) & 1) != 0) return -1;
     *out = made;
     return 0;
+}
+
+int address_parse(struct slice text, struct network *out)
+{
+    char host[INET6_ADDRSTRLEN] = "";
+    struct slice port = {NULL, 0};
+    uint64_t number;
+    if (text.len == 0) return -1;
+    const char *colon = memrchr(text.data, ':', text.len);
+    size_t at = colon == NULL ? 0 : (size_t)(colon - (const char *)text.data);
+    if (at > 0 && (colon[-1] == ']' || memchr(text.data, ':', at) == NULL)) {
+        port = slice_from(text, at + 1);
+        text.len = at;
+    }
+    if (port.data != NULL && (!slice_number(port, &number) || number > UINT16_MAX)) return -1;
+    if (slice_starts(text, "[") && ((const char *)text.data)[text.len - 1] == ']')
+        text = slice_range(text, 1, text.len - 1);
+    if (text.len >= sizeof(host)) return -1;
+    memcpy(host, text.data, text.len);
+    return strcspn(host, "/") == text.len ? network_parse(host, out) : -1;
 }
 
 static bool text_has(const char *text, const uint8_t address[16])

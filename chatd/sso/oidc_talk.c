@@ -168,7 +168,7 @@ enum oidc_end talk_begin(struct oidc_talk *talk, struct oidc *oidc, int64_t now_
     *talk = (struct oidc_talk){.oidc = oidc,
                                .settings = oidc->settings,
                                .now_ms = now_ms,
-                               .fetch = fetch_open(),
+                               .fetch = fetch_open(oidc->settings->proxy),
                                .why = why};
     why[0] = '\0';
     pthread_mutex_lock(&oidc->mutex);

@@ -37,6 +37,9 @@ parley_test(reach_test parley_chat
   net/reach_test.c)
 parley_test(outgoing_test parley_chat
   net/outgoing_test.c)
+parley_test(outbound_proxy_test "parley_chat;PkgConfig::SSL"
+  net/outbound_proxy_test.c
+  net/tinyproxy.c)
 parley_fuzz(chat_frame_fuzz parley_chat 15000
   proto/frame_fuzz.c
   proto/value_same.c)

@@ -1,0 +1,73 @@
+/* chatd/net/authorities.c -- see authorities.h. Calls libcurl and OpenSSL.
+ *
+ * libcurl has a cache of its own, but only per multi handle, and only without the folder of
+ * certificates that Debian's build also reads. */
+#include "chatd/net/authorities.h"
+
+#include <curl/curl.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <pthread.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "log/base/base.h"
+#include "log/base/pack.h"
+
+/* This is not passed as an argument, because there must be only one copy in the process. */
+static struct {
+    pthread_mutex_t mutex;
+    X509_STORE *store; /* NULL until the first connection. */
+    uint64_t version;  /* Of the files that it was read from. */
+} shared = {.mutex = PTHREAD_MUTEX_INITIALIZER};
+
+/* Mix into version a number that changes whenever the file or folder at path does. */
+static uint64_t add_version(uint64_t version, const char *path)
+{
+    struct stat file;
+    if (path == NULL || stat(path, &file) != 0) return version;
+    const int64_t facts[] = {(int64_t)file.st_ino, file.st_size, file.st_ctim.tv_sec,
+                             file.st_ctim.tv_nsec};
+    return hash64_seed((struct slice){facts, sizeof(facts)}, version);
+}
+
+/* A file that cannot be read adds nothing, so the servers that depend on it fail verification. */
+static X509_STORE *store_load(const curl_version_info_data *system, const char *own)
+{
+    X509_STORE *store = X509_STORE_new();
+    CHECK(store != NULL);
+    if (system->cainfo != NULL) (void)X509_STORE_load_file(store, system->cainfo);
+    if (system->capath != NULL) (void)X509_STORE_load_path(store, system->capath);
+    if (own != NULL) (void)X509_STORE_load_file(store, own);
+    /* As in libcurl, an intermediate certificate may be trusted without its root. */
+    X509_STORE_set_flags(store, X509_V_FLAG_TRUSTED_FIRST | X509_V_FLAG_PARTIAL_CHAIN);
+    ERR_clear_error();
+    return store;
+}
+
+static CURLcode context_created(CURL *curl, void *context, void *arg)
+{
+    const char *own = getenv("SSL_CERT_FILE");
+    (void)curl, (void)arg;
+    pthread_mutex_lock(&shared.mutex);
+    const curl_version_info_data *system = curl_version_info(CURLVERSION_NOW);
+    uint64_t version =
+        add_version(add_version(add_version(0, system->cainfo), system->capath), own);
+    if (shared.store == NULL || shared.version != version) {
+        X509_STORE_free(shared.store); /* Open connections have their own references. */
+        shared.store = store_load(system, own);
+        shared.version = version;
+    }
+    CHECK(SSL_CTX_set1_verify_cert_store(context, shared.store) == 1);
+    pthread_mutex_unlock(&shared.mutex);
+    return CURLE_OK;
+}
+
+void authorities_use(void *curl)
+{
+    CHECK(curl_easy_setopt(curl, CURLOPT_SSL_CTX_FUNCTION, context_created) == CURLE_OK);
+    curl_easy_setopt(curl, CURLOPT_CAINFO, NULL);
+    curl_easy_setopt(curl, CURLOPT_CAPATH, NULL);
+    curl_easy_setopt(curl, CURLOPT_PROXY_CAINFO, NULL);
+    curl_easy_setopt(curl, CURLOPT_PROXY_CAPATH, NULL);
+}
