@@ -30,7 +30,7 @@ add_library(parley_chat STATIC
   proto/words.c)
 # The other folders list their own files.
 foreach(folder
-    task net mail db config limits chat live rpc
+    task net mail s3 db config limits chat live rpc
     sync users accounts sso files groups messages calls moderation previews search notify bots)
   add_subdirectory(${folder})
 endforeach()

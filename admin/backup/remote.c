@@ -1,4 +1,4 @@
-/* admin/backup/remote.c -- see remote.h. Calls chatd/net/bucket_request.h. */
+/* admin/backup/remote.c -- see remote.h. Calls chatd/s3/bucket_request.h. */
 #include "admin/backup/remote.h"
 
 #include <inttypes.h>
@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "admin/data/in_bucket.h"
-#include "chatd/net/bucket_request.h"
+#include "chatd/s3/bucket_request.h"
 #include "chatd/task/task.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"

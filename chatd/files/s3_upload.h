@@ -11,7 +11,7 @@
 #define CHATD_FILES_S3_UPLOAD_H_
 
 #include "chatd/files/file.h"
-#include "chatd/net/bucket_request.h"
+#include "chatd/s3/bucket_request.h"
 
 enum {
     S3_PART_BYTES_MIN = 5 * 1024 * 1024, /* S3 accepts no smaller parts, except the last. */

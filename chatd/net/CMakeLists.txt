@@ -1,7 +1,5 @@
 target_sources(parley_chat PRIVATE
   authorities.c
-  bucket.c
-  bucket_request.c
   fetch.c
   http_head.c
   https.c

@@ -1,5 +1,5 @@
-/* chatd/net/bucket_request.c -- see bucket_request.h. */
-#include "chatd/net/bucket_request.h"
+/* chatd/s3/bucket_request.c -- see bucket_request.h. */
+#include "chatd/s3/bucket_request.h"
 
 #include <inttypes.h>
 #include <libxml/parser.h>

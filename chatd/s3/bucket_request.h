@@ -1,12 +1,12 @@
-/* chatd/net/bucket_request.h -- our own requests to the S3 bucket, and their XML responses.
+/* chatd/s3/bucket_request.h -- our own requests to the S3 bucket, and their XML responses.
  *
  * Failures are logged at most once a minute.
  * Thread: the loop's. Only bucket_request.c uses libxml2. Tests: s3_test. */
-#ifndef CHATD_NET_BUCKET_REQUEST_H_
-#define CHATD_NET_BUCKET_REQUEST_H_
+#ifndef CHATD_S3_BUCKET_REQUEST_H_
+#define CHATD_S3_BUCKET_REQUEST_H_
 
-#include "chatd/net/bucket.h"
 #include "chatd/net/outgoing.h"
+#include "chatd/s3/bucket.h"
 #include "log/env/diag.h"
 
 /* How one thread reaches the bucket. All pointers are borrowed. */
@@ -57,4 +57,4 @@ bool s3_next_object(const struct s3_request *request, struct s3_entry *object);
 #define S3_COMPLETE_END "</CompleteMultipartUpload>"
 void s3_put_part(struct buf *out, const struct s3_entry *part);
 
-#endif /* CHATD_NET_BUCKET_REQUEST_H_ */
+#endif /* CHATD_S3_BUCKET_REQUEST_H_ */

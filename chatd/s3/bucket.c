@@ -1,5 +1,5 @@
-/* chatd/net/bucket.c -- see bucket.h. Calls OpenSSL. */
-#include "chatd/net/bucket.h"
+/* chatd/s3/bucket.c -- see bucket.h. Calls OpenSSL. */
+#include "chatd/s3/bucket.h"
 
 #include <ctype.h>
 #include <openssl/hmac.h>

@@ -1,0 +1,3 @@
+target_sources(parley_chat PRIVATE
+  bucket.c
+  bucket_request.c)
