@@ -259,11 +259,12 @@ export class Client {
             this.emit('inbox');
         if (ev.u !== this.me) this.mark(ev.c, { recv: one.chat.last });
         if (fresh) this.emit('event', ev);
-        if (fresh && ev.th) this.threadNews(ev);
+        if (fresh && ev.th && !ev.at) this.threadNews(ev);
         else if (fresh) this.news(ev);
     }
 
     news(ev) {
+        if (ev?.at) return; // An import has added an old message.
         if (this.inboxLoaded && ev?.k === 'msg' && ev.u !== this.me) this.emit('news', ev);
     }
 

@@ -34,6 +34,7 @@ const WHY = {
  * @property {string} c - the chat id
  * @property {number} s - the event's sequence number in the chat
  * @property {number} ts - the timestamp, in milliseconds since the Unix epoch
+ * @property {number} [at] - the original time of an imported event
  * @property {string} u - the sender's user id
  * @property {string} k - the kind of event, such as `msg`, `edit` or `join`
  * @property {number} [re] - the message that this event refers or replies to
@@ -162,12 +163,13 @@ export class Parley {
     /**
      * Yields each message that other users send to this user's chats, once, and in order within each
      * chat. A message counts as handled when the next one is requested. If the program exits before
-     * that, the message is delivered again on the next start.
+     * that, the message is delivered again on the next start. Imported messages are left out.
      * @returns {AsyncGenerator<Message, void, void>}
      */
     async *messages() {
         for await (const event of this.events())
-            if (event.k === 'msg' && event.u !== this.me) yield new Message(this, event);
+            if (event.k === 'msg' && event.u !== this.me && !event.at)
+                yield new Message(this, event);
     }
 
     /**

@@ -140,10 +140,10 @@ class Parley:
         """Yield each message that other users send to this user's chats, once, and in order within each chat.
 
         A message counts as handled when the next one is requested. If the script exits before that, the
-        message is delivered again on the next start.
+        message is delivered again on the next start. Imported messages are left out.
         """
         for event in self.events():
-            if event["k"] == "msg" and event["u"] != self.me:
+            if event["k"] == "msg" and event["u"] != self.me and "at" not in event:
                 yield Message(self, event)
 
     def events(self) -> Iterator[_Json]:

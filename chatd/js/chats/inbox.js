@@ -47,8 +47,9 @@ export class Inbox {
         if (!row || ev.s <= row.head) return false;
         row.head = ev.s;
         if (ev.k === 'msg') row.last = ev;
-        // What is said in a thread counts for those who follow it: the inbox tells.
-        if (ev.k === 'msg' && !ev.th) {
+        // What is said in a thread counts for those who follow it: the inbox tells. The same
+        // goes for an imported message.
+        if (ev.k === 'msg' && !ev.th && !ev.at) {
             row.hide = false;
             if (mine) row.unseen = false;
             row.unread = mine ? 0 : (row.unread ?? 0) + 1;

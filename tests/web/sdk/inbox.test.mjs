@@ -45,6 +45,19 @@ test('imported chats are listed by the original time of their newest message', (
     );
 });
 
+test('an imported message that arrives live is neither unread nor news', () => {
+    const inbox = new Inbox();
+    const imported = { c: 'c/1', s: 2, k: 'msg', u: 'bob', ts: 900, at: 10 };
+    inbox.take({ chats: [row('c/1', 1)] });
+    inbox.event(imported, { mentioned: true });
+    assert.equal(inbox.unread(0), 0);
+    const news = [];
+    const client = { inboxLoaded: true, me: 'alice', emit: (_what, ev) => news.push(ev.s) };
+    for (const ev of [imported, { ...imported, s: 3, at: undefined }])
+        Client.prototype.news.call(client, ev);
+    assert.deepEqual(news, [3]);
+});
+
 test('for a chat seen twice the larger head wins, then the larger marks', () => {
     const inbox = new Inbox();
     inbox.take({ iv: 'a', chats: [row('c/1', 5, { unread: 2 })] });
