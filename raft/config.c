@@ -104,8 +104,8 @@ static int set_memory(void *arg, const char *value, const char **why)
 {
     struct config *config = arg;
     int rv =
-        option_number(value, NODE_MEMORY_BYTES_MIN, (uint64_t)1 << 40, &config->memory_bytes, why);
-    *why = "expected a number of bytes, at least 33554432 (32 MiB)";
+        option_bytes(value, NODE_MEMORY_BYTES_MIN, (uint64_t)1 << 40, &config->memory_bytes, why);
+    *why = "expected a size such as 512MiB, at least 33554432 bytes (32 MiB)";
     return rv;
 }
 

@@ -74,10 +74,15 @@ static int key_read(const char *path, struct sealed_key *out)
 {
     static char bytes[SECRET_BYTES_MAX];
     struct slice secret;
-    if (!small_file_secret(path, bytes, sizeof(bytes), &secret))
+    struct sealed_key older;
+    if (!small_file_read(path, bytes, sizeof(bytes), &secret))
         return cli_fail(EXIT_USAGE, "cannot read the key file %s", path);
-    int err = sealed_key_make(secret, out);
-    if (err == 0) return 0;
+    if (sealed_key_make(secret_trim(secret), &older) == 0) {
+        if (sealed_key_make(secret_clean(bytes, secret.len), out) != 0) *out = older;
+        memcpy(out->older, older.bytes, sizeof(out->older));
+        out->has_older = true;
+        return 0;
+    }
     return cli_fail(
         EXIT_USAGE,
         "%s: the key must be at least %d bytes long; generate one with `openssl rand -hex 32`",

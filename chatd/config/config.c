@@ -10,6 +10,7 @@
 #include "chatd/net/sock.h"
 #include "chatd/net/url.h"
 #include "log/base/bytes.h"
+#include "raft/program/small_file.h"
 
 enum {
     WORKERS_DEFAULT = 2,
@@ -131,15 +132,16 @@ SETTER(cluster_cert, tls_set_path, config->tls.cert)
 SETTER(cluster_ca, tls_set_path, config->tls.ca)
 SETTER(cluster_tls, tls_set_mode, &config->tls.mode)
 SETTER(workers, config_number, &config->workers_count, 1, CONFIG_WORKERS_MAX, "1 to 64 workers")
-SETTER(frame, config_list, config->frames, &config->frames_count, judge_frame)
+SETTER(origin, config_origins, config->origins, &config->origins_count, judge_origin)
+SETTER(frame, config_origins, config->frames, &config->frames_count, judge_frame)
 SETTER(alt, config_list, config->alts, &config->alts_count, judge_alt)
 SETTER(proxy, config_list, config->proxies, &config->proxies_count, judge_proxy)
-SETTER(previews, config_choice, &config->no_previews, "off", "on", "expected on or off")
 SETTER(no_proxy, config_list, config->outbound.exceptions, &config->outbound.exceptions_count,
        check_no_proxy)
 _Static_assert((int)OUTBOUND_EXCEPTIONS_MAX == CONFIG_LIST_MAX, "config_list fills the exceptions");
 SETTER(outbound_dns, config_choice, &config->outbound.resolves, "proxy", "local",
        "expected `local` or `proxy`")
+SETTER(previews, config_off, &config->no_previews)
 SETTER(log_level, logging_set_level, &config->logging)
 SETTER(log_format, logging_set_format, &config->logging)
 SETTER(check, config_flag, &config->check)
@@ -162,13 +164,14 @@ SETTER(mail, config_checked, &config->mail.server, mail_server_good,
        "expected the mail server's URL: smtp://HOST:PORT or smtps://HOST:PORT")
 SETTER(mail_from, config_checked, &config->mail.from, is_mail_address,
        "expected an email address such as chat@example.org")
-SETTER(mail_after, config_number, &config->mail.after_s, 1, MAIL_AFTER_S_MAX, "1 to 604800 seconds")
-SETTER(apns, config_checked, &config->apps.apns.server, is_https_server,
+SETTER(mail_after, config_seconds, &config->mail.after_s, 1, MAIL_AFTER_S_MAX,
+       "expected 1 to 604800 seconds, or a duration such as 15m, 1h or 7d")
+SETTER(apns, config_server, &config->apps.apns.server, is_https_server,
        "expected https://api.push.apple.com or https://api.sandbox.push.apple.com, without a path")
 SETTER(apns_key, config_apns_key, &config->apps.apns)
 SETTER(apns_topic, config_checked, &config->apps.apns.topic, config_is_app_name,
        "expected the app's bundle id, such as org.example.chat")
-SETTER(fcm, config_checked, &config->apps.fcm.server, is_server,
+SETTER(fcm, config_server, &config->apps.fcm.server, is_server,
        "expected https://fcm.googleapis.com, without a path")
 SETTER(fcm_account, config_fcm_account, &config->apps.fcm)
 
@@ -184,15 +187,15 @@ SETTER(limit_webhooks, parse_count, &config->limits.daily_webhooks)
 SETTER(limit_work, config_number, &config->limits.work_ms, 0, WORK_MS_MAX,
        "expected 1 to 64000 milliseconds per second, or 0 for no limit")
 SETTER(limit_blocks, config_number, &config->limits.blocks, 1, BLOCKS_LIMIT_MAX, "1 to 3000 users")
-SETTER(limit_message_bytes, config_number, &config->limits.daily_bytes, 0, (uint64_t)1 << 50,
-       "expected a number of bytes, or 0 for no limit")
-SETTER(memory, config_number, &config->limits.memory_bytes, MEMORY_BYTES_MIN, (uint64_t)1 << 40,
-       "expected a number of bytes, at least 134217728")
+SETTER(limit_message_bytes, config_bytes, &config->limits.daily_bytes, 0, (uint64_t)1 << 50,
+       "expected a size such as 1GiB, or 0 for no limit")
+SETTER(memory, config_bytes, &config->limits.memory_bytes, MEMORY_BYTES_MIN, (uint64_t)1 << 40,
+       "expected a size such as 1GiB, at least 134217728 bytes (128 MiB)")
 
-SETTER(file_bytes_max, config_number, &config->files.bytes_max, 0, FILE_LIMIT_MAX,
-       "0 to 1099511627776 bytes")
-SETTER(file_quota, config_number, &config->files.quota, 0, (uint64_t)1 << 52,
-       "expected a number of bytes")
+SETTER(file_bytes_max, config_bytes, &config->files.bytes_max, 0, FILE_LIMIT_MAX,
+       "expected a size such as 2GiB, at most 1TiB")
+SETTER(file_quota, config_bytes, &config->files.quota, 0, (uint64_t)1 << 52,
+       "expected a size such as 20GiB")
 SETTER(files, config_choice, &config->files.in_s3, "s3", "cluster", "expected `cluster` or `s3`")
 SETTER(s3_region, config_text, &config->files.bucket.region)
 
@@ -213,28 +216,36 @@ static int set_nodes(void *arg, const char *value, const char **why)
     return option_addresses(value, config->nodes, CONFIG_NODES_MAX, &config->nodes_count, why);
 }
 
+/* Returns why the key cannot be used, or NULL. */
+static const char *add_key(struct front_config *config, struct slice alg, struct slice kid,
+                           struct slice bytes)
+{
+    if (config->keys_count == AUTH_KEYS_MAX) return "at most 16 keys are allowed";
+    struct auth_key key = {.alg = mem_string(alg),
+                           .kid = kid.len == 0 ? NULL : mem_string(kid),
+                           .key = {mem_copy(bytes.data, bytes.len), bytes.len}};
+    config->keys[config->keys_count++] = key;
+    return judge_key(&key);
+}
+
 /* ALG:KID:FILE; KID may be empty. */
 static int set_key(void *arg, const char *value, const char **why)
 {
     struct front_config *config = arg;
-    const char *kid = strchr(value, ':');
-    const char *path = kid == NULL ? NULL : strchr(kid + 1, ':');
+    char memory[KEY_FILE_BYTES_MAX], copy[KEY_FILE_BYTES_MAX];
+    struct slice path = slice_str(value), alg = slice_split(&path, ':'),
+                 kid = slice_split(&path, ':'), raw;
     *why = "expected ALG:KID:FILE, where ALG is HS256, RS256 or ES256 and KID may be empty";
-    if (path == NULL || path[1] == '\0') return -1;
-    *why = "at most 16 keys are allowed";
-    if (config->keys_count == AUTH_KEYS_MAX) return -1;
+    if (path.len == 0) return -1;
     *why = "cannot read the key file";
-    size_t bytes = 0;
-    char *key = config_file(path + 1, &bytes);
-    if (key == NULL) return -1;
-    struct slice kid_text = {kid + 1, (size_t)(path - kid - 1)};
-    struct auth_key *added = &config->keys[config->keys_count++];
-    *added = (struct auth_key){
-        .alg = mem_string((struct slice){value, (size_t)(kid - value)}),
-        .kid = kid_text.len == 0 ? NULL : mem_string(kid_text),
-        .key = {key, bytes},
-    };
-    *why = judge_key(added);
+    if (!small_file_read(path.data, memory, sizeof(memory), &raw)) return -1;
+    struct slice clean = secret_clean(memcpy(copy, raw.data, raw.len), raw.len);
+    bool shared = slice_is(alg, "HS256");
+    raw = secret_trim(raw);
+    /* An application may sign with the file's exact bytes, byte order mark included. */
+    *why = add_key(config, alg, kid, shared ? raw : clean);
+    if (*why == NULL && shared && clean.len != raw.len && clean.len >= AUTH_SECRET_BYTES_MIN)
+        *why = add_key(config, alg, kid, clean);
     return *why == NULL ? 0 : -1;
 }
 
@@ -244,24 +255,6 @@ static int set_restrict_key(void *arg, const char *value, const char **why)
     *why = "at most 64 key ids are allowed";
     if (config->restricted_count == CONFIG_LIST_MAX) return -1;
     return config_text(&config->restricted[config->restricted_count++], value, why);
-}
-
-/* Browsers leave out a port that goes without saying. */
-static void origin_short(char *origin)
-{
-    const char *port = starts_with(origin, "https") ? ":443" : ":80";
-    size_t len = strlen(origin), port_len = strlen(port);
-    if (strcmp(origin + len - port_len, port) == 0) origin[len - port_len] = '\0';
-}
-
-static int set_origin(void *arg, const char *value, const char **why)
-{
-    struct front_config *config = arg;
-    size_t before = config->origins_count;
-    int rv = config_list(config->origins, value, why, &config->origins_count, judge_origin);
-    for (size_t i = before; i < config->origins_count && rv == 0; i++)
-        origin_short(config->origins[i]);
-    return rv;
 }
 
 static int set_mail_login(void *arg, const char *value, const char **why)

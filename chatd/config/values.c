@@ -1,13 +1,13 @@
 /* chatd/config/values.c -- see values.h. */
 #include "chatd/config/values.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
 
+#include "log/base/bytes.h"
 #include "raft/program/options.h"
 #include "raft/program/small_file.h"
-
-enum { KEY_FILE_BYTES_MAX = 16 * 1024 };
 
 int config_flag(bool *flag, const char *value, const char **why)
 {
@@ -25,10 +25,36 @@ int config_choice(bool *flag, const char *value, const char **why, const char *y
     return *flag || strcasecmp(value, no) == 0 ? 0 : -1;
 }
 
+int config_off(bool *off, const char *value, const char **why)
+{
+    static const char *const WORDS[][2] = {
+        {"off", "on"}, {"false", "true"}, {"no", "yes"}, {"0", "1"}};
+    for (size_t i = 0; i < ARRAY_COUNT(WORDS); i++)
+        if (config_choice(off, value, why, WORDS[i][0], WORDS[i][1], "expected on or off") == 0)
+            return 0;
+    return -1;
+}
+
 int config_number(uint64_t *number, const char *value, const char **why, uint64_t min, uint64_t max,
                   const char *allowed)
 {
     int rv = option_number(value, min, max, number, why);
+    *why = allowed;
+    return rv;
+}
+
+int config_bytes(uint64_t *number, const char *value, const char **why, uint64_t min, uint64_t max,
+                 const char *allowed)
+{
+    int rv = option_bytes(value, min, max, number, why);
+    *why = allowed;
+    return rv;
+}
+
+int config_seconds(uint64_t *number, const char *value, const char **why, uint64_t min,
+                   uint64_t max, const char *allowed)
+{
+    int rv = option_seconds(value, min, max, number, why);
     *why = allowed;
     return rv;
 }
@@ -52,6 +78,43 @@ int config_checked(char **text, const char *value, const char **why,
 {
     *why = allowed;
     return is_valid(value) ? config_text(text, value, why) : -1;
+}
+
+/* Write an origin as browsers send it: in lowercase, without a final slash or a default port. */
+static void normalize_origin(char *origin)
+{
+    size_t len = 0;
+    for (; origin[len] != '\0'; len++)
+        origin[len] = (char)tolower((unsigned char)origin[len]);
+    if (len > 0 && origin[len - 1] == '/') origin[--len] = '\0';
+    const char *port = starts_with(origin, "https") ? ":443" : ":80";
+    if (len > strlen(port) && strcmp(origin + len - strlen(port), port) == 0)
+        origin[len - strlen(port)] = '\0';
+}
+
+int config_server(char **text, const char *value, const char **why,
+                  bool (*is_valid)(const char *value), const char *allowed)
+{
+    char *origin = mem_string(slice_str(value));
+    normalize_origin(origin);
+    int rv = config_checked(text, origin, why, is_valid, allowed);
+    free(origin);
+    return rv;
+}
+
+int config_origins(char *list[CONFIG_LIST_MAX], const char *value, const char **why, size_t *count,
+                   const char *(*check)(const char *item))
+{
+    struct buf origins = {0};
+    for (char *item; (item = config_next_item(&value)) != NULL; free(item)) {
+        normalize_origin(item);
+        buf_str(&origins, item);
+        buf_u8(&origins, ' ');
+    }
+    buf_u8(&origins, 0);
+    int rv = config_list(list, (const char *)origins.data, why, count, check);
+    buf_free(&origins);
+    return rv;
 }
 
 /* A relative path would depend on the folder in which the daemon is started. */

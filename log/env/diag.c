@@ -3,6 +3,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <strings.h>
 #include <time.h>
 
 #include "log/base/escape.h"
@@ -23,8 +24,9 @@ void diag_init(struct diag *diag, enum diag_level level, struct env *env,
 
 int diag_level_parse(const char *text, enum diag_level *out)
 {
+    if (strcasecmp(text, "warning") == 0) text = "warn";
     for (size_t i = 0; i < ARRAY_COUNT(diag_names); i++)
-        if (strcmp(text, diag_names[i]) == 0) {
+        if (strcasecmp(text, diag_names[i]) == 0) {
             *out = (enum diag_level)i;
             return 0;
         }

@@ -44,21 +44,22 @@ int sealed_key_make(struct slice secret, struct sealed_key *out)
     sha_256(&sha, secret, out->bytes);
     sha_close(&sha);
     out->given = true;
+    out->has_older = false;
     return 0;
 }
 
 /* ---- pieces ---- */
 
 /* The file's key, and the mark that stands in its head. */
-static uint64_t seal_keys(struct seal *seal, const struct sealed_key *key)
+static uint64_t seal_keys(struct seal *seal, const uint8_t key[SEALED_KEY_BYTES])
 {
     uint8_t digest[EVP_MAX_MD_SIZE];
     unsigned len = 0;
-    CHECK(HMAC(EVP_sha512(), key->bytes, sizeof(key->bytes), seal->head + SALT_AT, SALT_BYTES,
-               digest, &len) != NULL);
+    CHECK(HMAC(EVP_sha512(), key, SEALED_KEY_BYTES, seal->head + SALT_AT, SALT_BYTES, digest,
+               &len) != NULL);
     CHECK(len >= SEALED_KEY_BYTES + 8);
     memcpy(seal->key, digest, SEALED_KEY_BYTES);
-    seal->run = EVP_CIPHER_CTX_new();
+    if (seal->run == NULL) seal->run = EVP_CIPHER_CTX_new();
     CHECK(seal->run != NULL);
     return get_u64(digest + SEALED_KEY_BYTES);
 }
@@ -144,7 +145,7 @@ static void head_fill(struct env *env, const struct sealed_key *key, struct seal
     put_u32(head + 12, key->given ? CIPHER_AES_256_GCM : CIPHER_NONE);
     for (unsigned i = 0; i < SALT_BYTES; i += 8)
         put_u64(head + SALT_AT + i, env_random(env));
-    put_u64(head + MARK_AT, key->given ? seal_keys(seal, key) : 0);
+    put_u64(head + MARK_AT, key->given ? seal_keys(seal, key->bytes) : 0);
     put_u64(head + SUM_AT, hash64((struct slice){head, SUM_AT}));
 }
 
@@ -230,7 +231,9 @@ static int head_check(struct seal *seal, const struct sealed_key *key)
     uint32_t cipher = get_u32(head + 12);
     if (get_u32(head + 8) != VERSION || cipher > CIPHER_AES_256_GCM) return ERR_VERSION;
     if (key->given != (cipher != CIPHER_NONE)) return ERR_PERM;
-    return key->given && seal_keys(seal, key) != get_u64(head + MARK_AT) ? ERR_PERM : 0;
+    uint64_t mark = get_u64(head + MARK_AT);
+    if (!key->given || seal_keys(seal, key->bytes) == mark) return 0;
+    return key->has_older && seal_keys(seal, key->older) == mark ? 0 : ERR_PERM;
 }
 
 int sealed_open(struct env *env, const char *path, const struct sealed_key *key,

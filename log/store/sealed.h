@@ -24,6 +24,8 @@ enum {
 struct sealed_key {
     bool given;
     uint8_t bytes[SEALED_KEY_BYTES];
+    bool has_older; /* A second key, which is tried when reading and never used for writing. */
+    uint8_t older[SEALED_KEY_BYTES];
 };
 /* From what an operator's file holds, 32 bytes or more, whatever they are. ERR_INVAL: fewer. */
 MUST_CHECK int sealed_key_make(struct slice secret, struct sealed_key *out);

@@ -59,6 +59,8 @@ static int parse(const struct command_option *option, void *field, const char *v
                  const char **why)
 {
     if (option->kind == OPTION_IS_FLAG) *(bool *)field = true;
+    if (option->kind == OPTION_IS_NUMBER && strcmp(option->value, "BYTES") == 0)
+        return option_bytes(value, option->min, option->max, field, why);
     if (option->kind == OPTION_IS_NUMBER)
         return option_number(value, option->min, option->max, field, why);
     if (option->kind == OPTION_IS_TEXT || option->kind == OPTION_IS_NONEMPTY) {

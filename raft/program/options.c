@@ -2,8 +2,10 @@
 #include "raft/program/options.h"
 
 #include <arpa/inet.h>
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "raft/program/settings.h"
 
@@ -28,11 +30,21 @@ static bool is_alias(const struct option *row)
     return row->help == NULL && row->set == NULL;
 }
 
+/* A name may be typed like an environment variable: LOG_LEVEL is log-level. */
+static bool same_name(const char *name, struct slice typed)
+{
+    const unsigned char *text = typed.data;
+    if (strlen(name) != typed.len) return false;
+    for (size_t i = 0; i < typed.len; i++)
+        if (name[i] != (text[i] == '_' ? '-' : tolower(text[i]))) return false;
+    return true;
+}
+
 static const struct option *option_find(const struct option options[], size_t count,
                                         struct slice name)
 {
     for (size_t i = 0; i < count; i++)
-        if (options[i].name != NULL && slice_equal(slice_str(options[i].name), name))
+        if (options[i].name != NULL && same_name(options[i].name, name))
             return &options[i > 0 && is_alias(&options[i]) ? i - 1 : i];
     return NULL;
 }
@@ -78,7 +90,7 @@ static int file_setting(void *arg, const struct setting *setting, char fault[SET
                  reading->section);
         return -1;
     }
-    if (strcmp(setting->section, reading->section) != 0) {
+    if (!same_name(reading->section, slice_str(setting->section))) {
         snprintf(fault, SETTINGS_FAULT_BYTES, "unknown section [%.40s]; expected [%s]",
                  setting->section, reading->section);
         return -1;
@@ -196,6 +208,64 @@ int option_number(const char *value, uint64_t min, uint64_t max, uint64_t *out, 
     if (number < min || number > max) return -1;
     *out = number;
     return 0;
+}
+
+struct unit {
+    const char *name; /* NULL ends a table. */
+    uint64_t factor;
+};
+
+/* A whole number, or a number with up to three decimals and one of the units. */
+static int quantity(const struct unit *units, const char *value, uint64_t min, uint64_t max,
+                    uint64_t *out, const char **why)
+{
+    char whole[13], decimals[4] = "";
+    int len = 0, more = 0;
+    if (option_number(value, min, max, out, why) == 0) return 0;
+    if (sscanf(value, "%12[0-9]%n", whole, &len) != 1) return -1;
+    if (sscanf(value + len, ".%3[0-9]%n", decimals, &more) == 1) len += more;
+    const char *name = value + len + strspn(value + len, " ");
+    while (units->name != NULL && strcasecmp(name, units->name) != 0)
+        units++;
+    uint64_t number = strtoull(whole, NULL, 10), divisor = 1;
+    if (units->name == NULL || number > max / units->factor) return -1;
+    for (size_t i = 0; decimals[i] != '\0'; i++)
+        divisor *= 10;
+    number = number * units->factor + strtoull(decimals, NULL, 10) * units->factor / divisor;
+    if (number < min || number > max) return -1;
+    *out = number;
+    return 0;
+}
+
+/* The units are those of GNU coreutils. */
+int option_bytes(const char *value, uint64_t min, uint64_t max, uint64_t *out, const char **why)
+{
+    static const struct unit UNITS[] = {{"K", 1ull << 10},
+                                        {"Ki", 1ull << 10},
+                                        {"KiB", 1ull << 10},
+                                        {"KB", 1000},
+                                        {"M", 1ull << 20},
+                                        {"Mi", 1ull << 20},
+                                        {"MiB", 1ull << 20},
+                                        {"MB", 1000000},
+                                        {"G", 1ull << 30},
+                                        {"Gi", 1ull << 30},
+                                        {"GiB", 1ull << 30},
+                                        {"GB", 1000000000},
+                                        {"T", 1ull << 40},
+                                        {"Ti", 1ull << 40},
+                                        {"TiB", 1ull << 40},
+                                        {"TB", 1000000000000},
+                                        {"B", 1},
+                                        {0}};
+    return quantity(UNITS, value, min, max, out, why);
+}
+
+int option_seconds(const char *value, uint64_t min, uint64_t max, uint64_t *out, const char **why)
+{
+    static const struct unit UNITS[] = {{"s", 1},    {"m", 60},    {"min", 60},
+                                        {"h", 3600}, {"d", 86400}, {0}};
+    return quantity(UNITS, value, min, max, out, why);
 }
 
 /* Why host cannot be one, or NULL. */

@@ -38,6 +38,11 @@ void options_usage(const struct option options[], size_t count);
 /* Values. -1: *why says what is allowed; out untouched. */
 MUST_CHECK int option_number(const char *value, uint64_t min, uint64_t max, uint64_t *out,
                              const char **why);
+/* The same with an optional unit: 20GiB, 1.5 GB or 512M; 90s, 15m, 1h or 7d. */
+MUST_CHECK int option_bytes(const char *value, uint64_t min, uint64_t max, uint64_t *out,
+                            const char **why);
+MUST_CHECK int option_seconds(const char *value, uint64_t min, uint64_t max, uint64_t *out,
+                              const char **why);
 MUST_CHECK int option_address(const char *value, struct env_address *out, const char **why);
 /* HOST:PORT,HOST:PORT,... into out[0 .. max); spaces and ends of lines may stand between, too. */
 MUST_CHECK int option_addresses(const char *value, struct env_address *out, unsigned max,

@@ -83,6 +83,13 @@ static char *quoted_end(struct parser *parser, char **text)
     return end;
 }
 
+/* In `"Name" <address>`, the quotes belong to the value. */
+static bool is_quoted(char *text)
+{
+    char *end = *text == '"' ? strchr(text + 1, '"') : NULL;
+    return (*text == '"' || *text == '\'') && (end == NULL || *skip_space(end + 1) != '<');
+}
+
 /* Add what text says, without its comment, to the value of the setting that waits. */
 static int value_add(struct parser *parser, char *text)
 {
@@ -93,7 +100,7 @@ static int value_add(struct parser *parser, char *text)
         return wrong(parser, "typographic quotes are not allowed; use \" or no quotes: %.80s",
                      text);
     char *end = text;
-    if (*text == '"' || *text == '\'') {
+    if (is_quoted(text)) {
         end = quoted_end(parser, &text);
         if (end == NULL) return -1;
         *end = '\0';

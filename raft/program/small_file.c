@@ -12,11 +12,45 @@ bool small_file_read(const char *path, void *memory, size_t size, struct slice *
     return true;
 }
 
+struct slice secret_trim(struct slice secret)
+{
+    const char *text = secret.data;
+    while (secret.len > 0 && (text[secret.len - 1] == '\n' || text[secret.len - 1] == '\r'))
+        secret.len--;
+    return secret;
+}
+
+/* Convert UTF-16 with a byte order mark to UTF-8 in place, and return the new length. Only Latin-1
+ * is converted, so that a key of random bytes is never mistaken for text. */
+static size_t narrow(uint8_t *bytes, size_t len)
+{
+    if (len < 2 || len % 2 != 0) return len;
+    bool little = memcmp(bytes, "\xff\xfe", 2) == 0;
+    if (!little && memcmp(bytes, "\xfe\xff", 2) != 0) return len;
+    for (size_t i = 2; i < len; i += 2)
+        if (bytes[i + little] != 0) return len;
+    size_t written = 0;
+    for (size_t i = 2; i < len; i += 2) {
+        uint8_t c = bytes[i + !little];
+        if (c >= 0x80) bytes[written++] = 0xc0 | c >> 6;
+        bytes[written++] = c < 0x80 ? c : 0x80 | (c & 0x3f);
+    }
+    return written;
+}
+
+struct slice secret_clean(void *memory, size_t len)
+{
+    len = narrow(memory, len);
+    if (len >= 3 && memcmp(memory, "\xef\xbb\xbf", 3) == 0) {
+        len -= 3;
+        memmove(memory, (char *)memory + 3, len);
+    }
+    return secret_trim((struct slice){memory, len});
+}
+
 bool small_file_secret(const char *path, void *memory, size_t size, struct slice *out)
 {
-    const char *text = memory;
     if (!small_file_read(path, memory, size, out)) return false;
-    while (out->len > 0 && (text[out->len - 1] == '\n' || text[out->len - 1] == '\r'))
-        out->len--;
+    *out = secret_clean(memory, out->len);
     return true;
 }

@@ -8,7 +8,14 @@
 
 /* Read up to size bytes into memory, and point *out at them. The rest of the file is ignored. */
 MUST_CHECK bool small_file_read(const char *path, void *memory, size_t size, struct slice *out);
-/* The same, without the line breaks that an editor leaves after a secret. */
+/* The same, followed by secret_clean. */
 MUST_CHECK bool small_file_secret(const char *path, void *memory, size_t size, struct slice *out);
+
+/* Remove in place what an editor adds to a secret: final line breaks, a byte order mark, and the
+ * UTF-16 encoding that PowerShell writes. The result starts at memory. */
+struct slice secret_clean(void *memory, size_t len);
+/* Remove only the final line breaks, as Parley 0.2 did. Backups and tokens that depend on a key in
+ * that form must keep working. */
+struct slice secret_trim(struct slice secret);
 
 #endif /* RAFT_PROGRAM_SMALL_FILE_H_ */

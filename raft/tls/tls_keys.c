@@ -5,6 +5,7 @@
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "raft/tls/tls_impl.h"
 
@@ -41,7 +42,7 @@ int tls_set_mode(enum tls_mode *out, const char *value, const char **why)
         [TLS_OFF] = "off", [TLS_ACCEPT] = "accept", [TLS_OWN] = "own", [TLS_REQUIRE] = "require"};
     *why = "expected off, accept, own or require";
     for (enum tls_mode mode = TLS_OFF; mode <= TLS_REQUIRE; mode++)
-        if (strcmp(value, MODES[mode]) == 0) return *out = mode, 0;
+        if (strcasecmp(value, MODES[mode]) == 0) return *out = mode, 0;
     return -1;
 }
 

@@ -254,3 +254,18 @@ Test(sealed, half_a_file_is_no_backup)
     cr_assert_eq(env_file_open(env, "/data/notes.txt", ENV_READ, &file), 0);
     env_file_close(env, file);
 }
+
+Test(sealed, an_older_key_opens_its_files_and_is_not_used_for_new_ones)
+{
+    struct sealed_key newer;
+    struct buf out = {0};
+    put("/data/old", &key, slice_str("old"));
+    cr_assert_eq(sealed_key_make(slice_str("another secret of at least 32 bytes"), &newer), 0);
+    cr_expect_eq(get("/data/old", &newer, &out), ERR_PERM);
+    memcpy(newer.older, key.bytes, sizeof(newer.older));
+    newer.has_older = true;
+    cr_expect_eq(get("/data/old", &newer, &out), 0);
+    put("/data/new", &newer, slice_str("new"));
+    cr_expect_eq(get("/data/new", &key, &out), ERR_PERM);
+    buf_free(&out);
+}

@@ -50,6 +50,7 @@ Test(settings, comments_quotes_and_spaces_are_no_part_of_a_value)
     EXPECT("[a] # it\n x=/d # data\ny = /e ; data\nz =# none\n", "2:a.x=/d 3:a.y=/e 4:a.z= ");
     EXPECT("[a]\nx = https://h/#top\ny = a;b\n", "2:a.x=https://h/#top 3:a.y=a;b ");
     EXPECT("[a]\nx = \"corp\"\ny = 'a # b' # c\n", "2:a.x=corp 3:a.y=a # b ");
+    EXPECT("[a]\nx = \"Chat, Inc.\" <a@b> # c\n", "2:a.x=\"Chat, Inc.\" <a@b> ");
     EXPECT("[a]\n\tx\t=\t1\t\ny:2\nz\xc2\xa0=\xc2\xa0 3\n", "2:a.x=1 3:a.y=2 4:a.z=3 ");
 }
 

@@ -72,6 +72,65 @@ Test(front_config, limits_have_defaults_and_ranges)
     cr_expect_neq(read_more("limit-blocks = 0\n"), 0);
 }
 
+Test(front_config, sizes_and_durations_may_have_units)
+{
+    static const struct {
+        const char *text;
+        uint64_t bytes;
+    } SIZES[] = {{"20GiB", 20ull << 30}, {"20 gib", 20ull << 30}, {"1.5G", 3ull << 29},
+                 {"2.25 MB", 2250000},   {"512Mi", 512 << 20},    {"7", 7}};
+    static const char *const WRONG[] = {"1.5",     "1,5G",          "G",  "-1G", "1 GiBs",
+                                        "1.2345G", "999999999999T", "1e3"};
+    char line[64];
+    for (size_t i = 0; i < ARRAY_COUNT(SIZES); i++) {
+        snprintf(line, sizeof(line), "file-quota = %s\n", SIZES[i].text);
+        cr_expect_eq(read_more(line), 0, "%s", why);
+        cr_expect_eq(config.files.quota, SIZES[i].bytes, "%s", line);
+    }
+    for (size_t i = 0; i < ARRAY_COUNT(WRONG); i++) {
+        snprintf(line, sizeof(line), "file-quota = %s\n", WRONG[i]);
+        cr_expect_neq(read_more(line), 0, "%s", line);
+    }
+    cr_assert_eq(read_more("digest-after = 1.5h\n"), 0, "%s", why);
+    cr_expect_eq(config.mail.after_s, 5400);
+}
+
+Test(front_config, case_and_a_final_slash_make_no_difference)
+{
+    cr_assert_eq(read_more("[ChatD]\nPREVIEWS = False\nLOG_LEVEL = WARNING\ncluster-tls = OFF\n"
+                           "Origin = https://Chat.Example.org:443/, http://b:8001/\n"
+                           "embed-origin = https://*.example.org/\n"),
+                 0, "%s", why);
+    cr_expect(config.no_previews);
+    cr_expect_eq(config.logging.level, DIAG_WARN);
+    cr_expect_str_eq(config.origins[0], "https://chat.example.org");
+    cr_expect_str_eq(config.origins[1], "http://b:8001");
+    cr_expect_str_eq(config.frames[0], "https://*.example.org");
+    cr_expect_neq(read_more("origin = https://example.org/chat/\n"), 0);
+    cr_expect_neq(read_more("origin = https://\n"), 0);
+}
+
+Test(front_config, a_secret_is_the_same_however_its_file_was_saved)
+{
+    const struct slice files[] = {slice_str("\xef\xbb\xbfp\xc3\xa4ss\r\n"),
+                                  {"\xff\xfep\0\xe4\0s\0s\0\r\0\n\0", 14},
+                                  {"\xfe\xff\0p\0\xe4\0s\0s\0\n", 12}};
+    char lines[512], name[] = "file-0";
+    for (size_t i = 0; i < ARRAY_COUNT(files); i++, name[5]++) {
+        dir_put(&dir, name, 0, files[i]);
+        snprintf(lines, sizeof(lines), "turn = %s/%s turn:h:1\n", dir.path, name);
+        cr_assert_eq(read_more(lines), 0, "%s", why);
+        cr_expect_str_eq(config.turn_secret, "päss");
+    }
+    const struct slice marked = slice_str("\xef\xbb\xbfghijklmnopqrstuvwxyz0123456789GHIJ");
+    dir_put(&dir, "marked", 0, marked);
+    snprintf(lines, sizeof(lines), "key = HS256:shop:%s/marked\n", dir.path);
+    cr_assert_eq(read_more(lines), 0, "%s", why);
+    cr_assert_eq(config.keys_count, 3);
+    cr_expect(slice_equal(config.keys[1].key, marked), "tokens that 0.2 accepted stay valid");
+    cr_expect(slice_equal(config.keys[2].key, slice_from(marked, 3)));
+}
+
 Test(front_config, a_file_is_read_as_it_is_meant)
 {
     cr_assert_eq(read_more("issuer = \"corp\" # the log-in service\n"
