@@ -22,6 +22,7 @@ add_library(parley_chat STATIC
   proto/args.c
   proto/error.c
   proto/frame.c
+  proto/normalize.c
   proto/out.c
   proto/position.c
   proto/scan.c

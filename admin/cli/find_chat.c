@@ -40,18 +40,6 @@ static void add_candidate(struct candidates *list, const char *id, struct slice 
     if (list->count++ == CANDIDATES_MAX) buf_str(&list->text, ", ...");
 }
 
-bool title_has_words(struct slice title, const struct words *wanted)
-{
-    struct words words;
-    unsigned first;
-    bool all = true;
-    words_of(title, &words);
-    for (unsigned i = 0; i < wanted->count && all; i++)
-        all = words_begin(&words, wanted->at[i], &first);
-    words_free(&words);
-    return all;
-}
-
 static int read_pending(struct title_search *search)
 {
     struct store_query queries[DB_PARALLEL_MAX];
@@ -69,7 +57,7 @@ static int read_pending(struct title_search *search)
         if (slice_equal(title, search->title)) {
             add_candidate(&search->exact, search->pending[i], title);
             memcpy(search->found, search->pending[i], sizeof(search->found));
-        } else if (search->words.count > 0 && title_has_words(title, &search->words)) {
+        } else if (search->words.count > 0 && words_match(title, &search->words)) {
             add_candidate(&search->similar, search->pending[i], title);
         }
     }
@@ -125,7 +113,7 @@ static int find_by_title(struct cli_link *link, const char *typed, enum find_kin
                          const char **id)
 {
     struct title_search search = {.task = link->task, .title = slice_str(typed)};
-    words_of(search.title, &search.words);
+    words_normalized(search.title, &search.words);
     int err = search_titles(link, &search);
     int rv = err == 0 && search.exact.count == 1 ? 0 : report_failure(&search, kind, err);
     if (rv == 0) {

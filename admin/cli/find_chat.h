@@ -24,7 +24,4 @@ MUST_CHECK int find_chat_check(const char *typed, enum find_kind kind);
 MUST_CHECK int find_chat(struct cli_link *link, const char *typed, enum find_kind kind,
                          const char **id);
 
-/* Whether each of the wanted words starts a word of title. */
-bool title_has_words(struct slice title, const struct words *wanted);
-
 #endif /* ADMIN_CLI_FIND_CHAT_H_ */

@@ -45,7 +45,7 @@ static int list_chat(void *arg, struct slice chat)
     output_progress("listing: %" PRIu64 " chat%s read", PLURAL(list->read_count));
     list->read_count++;
     int err = names_of_chat(&list->names, chat, title);
-    if (err != 0 || !title_has_words(buf_bytes(title), &list->wanted)) return err;
+    if (err != 0 || !words_match(buf_bytes(title), &list->wanted)) return err;
     if (list->count == list->options->limit) return PAGE_FULL;
     err = db_head(list->task, chat, &head);
     if (err != 0 || head.version == 0) return err;
@@ -93,7 +93,7 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
 
     struct chat_list list = {.options = options, .task = cli->link->task, .names.link = cli->link};
-    words_of(slice_str(cli->words[0] == NULL ? "" : cli->words[0]), &list.wanted);
+    words_normalized(slice_str(cli->words[0] == NULL ? "" : cli->words[0]), &list.wanted);
     int err = person.id[0] != '\0' ? list_chats_of(&list, slice_str(person.id))
                                    : sync_chats_after(cli->link, after, list_chat, &list);
     names_end(&list.names, NULL);

@@ -176,18 +176,11 @@ struct search {
 static bool is_listed(const struct search *search, const struct page *page, unsigned i)
 {
     const struct words *asked = &search->words;
-    struct words name;
-    unsigned first = 0;
-    bool listed = true;
     bool nameless = page->keys[i].word.data == NULL;
     if ((page->people[i].name == NULL) != nameless) return false;
     if (nameless || asked->count == 0) return true;
-    words_of(slice_str(page->people[i].name), &name);
-    for (unsigned k = asked->count; k-- > 0 && listed;)
-        listed = words_begin(&name, asked->at[k], &first);
-    listed = listed && slice_equal(name.at[first], page->keys[i].word);
-    words_free(&name);
-    return listed;
+    struct slice name = slice_str(page->people[i].name);
+    return directory_first_word(name, asked->at[0], page->keys[i].word) && words_match(name, asked);
 }
 
 static void list_page(struct search *search, const struct page *page)
@@ -239,7 +232,7 @@ int people_list(struct cli_link *link, const struct people_wanted *wanted,
     struct search search = {.link = link, .wanted = wanted, .each = each, .arg = arg, .next = next};
     struct page *page = mem_alloc(sizeof(*page));
     int err = 0;
-    words_of(slice_str(wanted->words), &search.words);
+    directory_words(link->client, slice_str(wanted->words), &search.words);
     bool named = !starts_with(wanted->after, DIRECTORY_NAMELESS);
     if (named && (search.words.count > 0 || wanted->words[0] == '\0'))
         err = list_part(&search, page, directory_prefix(prefix, search.words.at[0]));

@@ -14,8 +14,18 @@
 #include "raft/client/client.h"
 
 enum {
-    ATTEMPTS_MAX = 10,        /* Each fails only when others write at the same moment. */
-    KEYS_MAX = WORDS_MAX + 1, /* Of one title. */
+    ATTEMPTS_MAX = 10,            /* Each fails only when others write at the same moment. */
+    KEYS_MAX = 2 * WORDS_MAX + 1, /* Of one title. */
+};
+
+/* Which keys a subject has. These numbers are on disk: never change them. */
+enum entry_form { ENTRY_UNLISTED, ENTRY_BASIC, ENTRY_NORMALIZED };
+
+/* The attribute "c/<subject>". The title is borrowed. */
+struct entry {
+    enum entry_form form;
+    uint64_t version;
+    struct slice title;
 };
 
 /* What is read, in this order. */
@@ -89,6 +99,29 @@ struct slice directory_prefix(char out[DIRECTORY_KEY_BYTES], struct slice part)
     return key_join(out, DIRECTORY_KEY_BYTES, DIRECTORY_WORD, part.len > 0 ? part : slice_str(" "));
 }
 
+void directory_words(const struct client *client, struct slice typed, struct words *out)
+{
+    if (client_level(client) >= LEVEL_NORMALIZED)
+        words_normalized(typed, out);
+    else
+        words_of(typed, out);
+}
+
+/* Basic words come first, because every version writes their keys. */
+bool directory_first_word(struct slice title, struct slice part, struct slice word)
+{
+    struct words words;
+    unsigned first = 0;
+    words_of(title, &words);
+    if (!words_begin(&words, part, &first)) {
+        words_free(&words);
+        words_normalized(title, &words);
+    }
+    bool is_first = words_begin(&words, part, &first) && slice_equal(words.at[first], word);
+    words_free(&words);
+    return is_first;
+}
+
 /* As keys has it: a name is cut there. */
 static struct slice sort_of(struct slice words)
 {
@@ -141,9 +174,11 @@ static void keys_add(struct keys *keys, struct slice word, struct slice sort, st
     if (!keys_have(keys, (struct slice){key, (size_t)len})) keys->len[keys->count++] = (size_t)len;
 }
 
-static void keys_make(struct keys *keys, struct slice title, struct slice subject)
+static void keys_make(struct keys *keys, struct entry entry, struct slice subject)
 {
-    struct words words;
+    struct slice title = entry.title;
+    struct words words, normalized = {.count = 0};
+    if (entry.form == ENTRY_UNLISTED) return;
     if (title.len == 0 && is_user(subject)) {
         keys->len[0] = KEY_IN(keys->bytes[0], DIRECTORY_NAMELESS, subject).len;
         keys->count = 1;
@@ -155,7 +190,39 @@ static void keys_make(struct keys *keys, struct slice title, struct slice subjec
     keys_add(keys, (struct slice){"", 0}, sort, subject);
     for (unsigned i = 0; i < words.count; i++)
         keys_add(keys, words.at[i], sort, subject);
+    if (entry.form == ENTRY_NORMALIZED) words_normalized(title, &normalized);
+    for (unsigned i = 0; i < normalized.count; i++)
+        keys_add(keys, normalized.at[i], sort, subject);
+    words_free(&normalized);
     words_free(&words);
+}
+
+/* ---- entries ---- */
+
+static struct entry entry_decode(struct slice value)
+{
+    struct reader r = reader_of(value);
+    struct entry entry = {.form = read_u8(&r)};
+    entry.version = read_varint(&r);
+    entry.title = read_bytes(&r, reader_left(&r));
+    return entry;
+}
+
+static bool needs_normalized_keys(struct slice title)
+{
+    struct words basic, normalized;
+    words_of(title, &basic);
+    words_normalized(title, &normalized);
+    bool differ = !slice_equal(buf_bytes(&basic.text), buf_bytes(&normalized.text));
+    words_free(&normalized);
+    words_free(&basic);
+    return differ;
+}
+
+bool directory_outdated(struct slice value)
+{
+    struct entry entry = entry_decode(value);
+    return entry.form == ENTRY_BASIC && needs_normalized_keys(entry.title);
 }
 
 /* ---- writing ---- */
@@ -181,9 +248,8 @@ static void txn_done(struct client_txn *txn, int err, const struct outcome *outc
         update_end(update, err != 0 ? err : outcome->status);
 }
 
-/* old: the title that it has there, if it is open there; version: of the entry, 0: there is none.
- */
-static void update_write(struct update *update, const struct slice *old, uint64_t version)
+/* version: of the old entry's attribute; 0: there is none. */
+static void update_write(struct update *update, struct entry old, uint64_t version)
 {
     struct keys now = {.count = 0}, before = {.count = 0};
     struct txn_set sets[2 * KEYS_MAX + 1];
@@ -191,22 +257,25 @@ static void update_write(struct update *update, const struct slice *old, uint64_
     char name[CHAT_KEY_BYTES];
     unsigned count = 0;
     struct slice title = slice_str(update->open ? update->title : "");
-    if (update->open) keys_make(&now, title, update_subject(update));
-    if (old != NULL) keys_make(&before, *old, update_subject(update));
+    struct entry entry = {update->open ? ENTRY_BASIC : ENTRY_UNLISTED, update->version, title};
+    if (client_level(update->client) >= LEVEL_NORMALIZED && needs_normalized_keys(title))
+        entry.form = ENTRY_NORMALIZED;
+    keys_make(&now, entry, update_subject(update));
+    keys_make(&before, old, update_subject(update));
     for (unsigned i = 0; i < before.count; i++) {
-        struct slice key = {before.bytes[i], before.len[i]};
-        if (!keys_have(&now, key))
-            sets[count++] = (struct txn_set){.key = key, .flags = TXN_SET_DROP};
+        struct slice stale = {before.bytes[i], before.len[i]};
+        if (!keys_have(&now, stale))
+            sets[count++] = (struct txn_set){.key = stale, .flags = TXN_SET_DROP};
     }
     for (unsigned i = 0; i < now.count; i++)
         sets[count++] = (struct txn_set){.key = {now.bytes[i], now.len[i]},
                                          .value = update->off ? (struct slice){"", 0} : title};
-    buf_u8(&value, update->open);
+    buf_u8(&value, (uint8_t)entry.form);
     buf_varint(&value, update->version);
     buf_put(&value, title.data, title.len);
-    struct slice entry = KEY_IN(name, DIRECTORY_SUBJECT, update_subject(update));
-    sets[count++] = (struct txn_set){.key = entry, .value = buf_bytes(&value)};
-    struct txn_check check = {.kind = TXN_IF_VERSION, .key = entry, .number = version};
+    struct slice key = KEY_IN(name, DIRECTORY_SUBJECT, update_subject(update));
+    sets[count++] = (struct txn_set){.key = key, .value = buf_bytes(&value)};
+    struct txn_check check = {.kind = TXN_IF_VERSION, .key = key, .number = version};
     struct txn txn = {.stream = slice_str(update->source->directory),
                       .checks = &check,
                       .checks_count = 1,
@@ -221,15 +290,17 @@ static void update_write(struct update *update, const struct slice *old, uint64_
 
 static void update_compare(struct update *update, const struct item_view *item)
 {
-    struct reader r = reader_of(item->value);
-    bool open = read_u8(&r) != 0;
-    uint64_t version = read_varint(&r);
-    struct slice title = read_bytes(&r, reader_left(&r));
+    struct entry old = entry_decode(item->value);
     /* Of users without a name earlier builds wrote that they are not to be found. */
-    if (item->version != 0 && version >= update->version && (open || !update->open))
+    bool current = item->version != 0 && old.version >= update->version &&
+                   (old.form != ENTRY_UNLISTED || !update->open);
+    bool upgrade = old.version == update->version &&
+                   client_level(update->client) >= LEVEL_NORMALIZED &&
+                   directory_outdated(item->value);
+    if (current && !upgrade)
         update_end(update, 0);
     else
-        update_write(update, open ? &title : NULL, item->version);
+        update_write(update, old, item->version);
 }
 
 static void update_take(struct update *update, const struct item_view *item)

@@ -14,6 +14,10 @@
  * have it, by title; those of the empty one are all. A user's title is their name. Whoever is
  * deactivated has an empty one there: operators find them by the key, and others do not. Users
  * without a name stand under "n/<subject>" instead, for operators.
+ *
+ * Those words are the basic ones (chatd/proto/words.h). From LEVEL_NORMALIZED on, a title also has
+ * a key for each normalized word that differs, and the u8 is then 2 instead of 1. Version 0.2 would
+ * leave such keys behind when a title changes or a user is erased.
  * Thread: the worker's. Bounds: WORDS_MAX words of a title count. */
 #ifndef CHATD_DB_DIRECTORY_H_
 #define CHATD_DB_DIRECTORY_H_
@@ -22,6 +26,8 @@
 #include "chatd/proto/words.h"
 
 struct client;
+
+enum { LEVEL_NORMALIZED = 7 }; /* The cluster level for normalized words and login names. */
 
 /* Make it say of a group or a user what their stream says now. done runs once, on a later turn: 0,
  * or what passes. subject: that stream; copied. */
@@ -33,6 +39,16 @@ enum {
     DIRECTORY_KEY_BYTES = 2 + WORD_BYTES_MAX + 1 + DIRECTORY_SORT_BYTES + 1 + 2 + ID_BYTES_MAX,
 };
 _Static_assert((int)DIRECTORY_KEY_BYTES <= (int)KEY_BYTES_MAX, "it is the key of an attribute");
+
+/* Whether the attribute "c/<subject>" has a title whose normalized words have no keys yet. If so,
+ * directory_update adds them. */
+bool directory_outdated(struct slice value);
+
+/* Split what a user typed into the words to look up. The caller frees *out with words_free. */
+void directory_words(const struct client *client, struct slice typed, struct words *out);
+/* A title has a key for each of its words, and several may start with part. This is true for
+ * exactly one of those words, so that a search returns the subject once. */
+bool directory_first_word(struct slice title, struct slice part, struct slice word);
 
 /* What the keys of all subjects begin with that have a word which begins with part; empty: of all.
  * Borrowed from out. */

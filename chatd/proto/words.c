@@ -1,36 +1,29 @@
 /* chatd/proto/words.c -- see words.h. */
 #include "chatd/proto/words.h"
 
+#include "chatd/proto/normalize.h"
 #include "log/base/bytes.h"
 
-/* ---- the splitter ---- */
+struct word {
+    size_t len;
+    char text[WORD_BYTES_MAX];
+};
 
-bool char_in(uint32_t c, const uint32_t ranges[][2], size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        if (c >= ranges[i][0] && c <= ranges[i][1]) return true;
-    return false;
-}
-
-void word_append(struct word *word, uint32_t c)
-{
-    static const uint8_t LEADS[] = {0, 0x00, 0xC0, 0xE0, 0xF0};
-    size_t bytes = c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
-    if (word->len + bytes > sizeof(word->text)) return;
-    for (size_t i = bytes; i-- > 1; c >>= 6)
-        word->text[word->len + i] = (char)(0x80 | (c & 0x3F));
-    word->text[word->len] = (char)(LEADS[bytes] | c);
-    word->len = (uint8_t)(word->len + bytes);
-}
+enum char_class {
+    CHAR_SEPARATOR,
+    CHAR_IGNORED, /* An accent, for example: the word continues after it. */
+    CHAR_LETTER,
+    CHAR_SINGLE, /* A word by itself. */
+};
 
 /* The next code point and its length. A byte that starts none counts as a space. */
-static uint32_t peek(const struct word_reader *reader, size_t *bytes)
+static uint32_t peek(struct slice text, size_t *bytes)
 {
-    const uint8_t *from = (const uint8_t *)reader->text.data + reader->at;
+    const uint8_t *from = text.data;
     size_t len = from[0] < 0xE0 ? 2 : from[0] < 0xF0 ? 3 : 4;
     *bytes = 1;
     if (from[0] < 0x80) return from[0];
-    if (from[0] < 0xC2 || from[0] >= 0xF5 || reader->text.len - reader->at < len) return ' ';
+    if (from[0] < 0xC2 || from[0] >= 0xF5 || text.len < len) return ' ';
     uint32_t c = from[0] & (0x7FU >> len);
     for (size_t i = 1; i < len; i++) {
         if ((from[i] & 0xC0) != 0x80) return ' ';
@@ -40,42 +33,7 @@ static uint32_t peek(const struct word_reader *reader, size_t *bytes)
     return c;
 }
 
-static enum char_class fold(const struct word_rules *rules, uint32_t c, struct word *folded)
-{
-    folded->len = 0;
-    if (c >= 0x80) return rules->fold(c, folded);
-    if (!is_alnum((char)c)) return CHAR_SEPARATOR;
-    folded->text[folded->len++] = (char)(c >= 'A' && c <= 'Z' ? c + 'a' - 'A' : c);
-    return CHAR_LETTER;
-}
-
-bool word_next(struct word_reader *reader, struct word *out)
-{
-    bool started = false, cut = false;
-    while (reader->at < reader->text.len) {
-        struct word folded;
-        size_t bytes;
-        enum char_class class = fold(reader->rules, peek(reader, &bytes), &folded);
-        if (started && (class == CHAR_SEPARATOR || class == CHAR_SINGLE)) break;
-        if (class == CHAR_LETTER || class == CHAR_SINGLE) {
-            if (!started) {
-                out->at = (uint32_t)reader->at;
-                out->len = 0;
-                out->single = class == CHAR_SINGLE;
-            }
-            started = true;
-            cut |= (size_t)out->len + folded.len > reader->rules->bytes_max;
-            if (!cut) memcpy(out->text + out->len, folded.text, folded.len);
-            if (!cut) out->len = (uint8_t)(out->len + folded.len);
-        }
-        reader->at += bytes;
-        if (started) out->end = (uint32_t)reader->at;
-        if (class == CHAR_SINGLE) break;
-    }
-    return started;
-}
-
-/* ---- names and titles in the directory ----
+/* ---- basic words ----
  *
  * These rules use fixed ranges, not a locale or a Unicode library: all front-ends must agree on
  * them, whatever their machines have installed. */
@@ -106,6 +64,9 @@ static uint32_t plain_letter(uint32_t c)
     static const uint32_t SEPARATORS[][2] = {
         {0x2000, 0x2BFF}, {0x3000, 0x303F}, {0xFE00, 0xFE6F}, {0xFF00, 0xFF0F},  {0xFF1A, 0xFF20},
         {0xFF3B, 0xFF40}, {0xFF5B, 0xFF65}, {0xFFF0, 0xFFFF}, {0x1F000, 0x1FFFF}};
+    if (c >= 'A' && c <= 'Z') return c + 'a' - 'A';
+    if (c < 0x80) return is_alnum((char)c) ? c : ' ';
+    if ((c >= 0xD800 && c <= 0xDFFF) || c > 0x10FFFF) return ' '; /* These are not characters. */
     if (c < 0x180) return c < 0xC0 ? ' ' : (uint32_t)LATIN[c - 0xC0];
     if (c >= 0x370 && c <= 0x3FF) return greek(c);
     if (c == 0x401 || c == 0x451) return 0x435;    /* Russians write e for yo. */
@@ -114,7 +75,8 @@ static uint32_t plain_letter(uint32_t c)
     return char_in(c, SEPARATORS, ARRAY_COUNT(SEPARATORS)) ? ' ' : c;
 }
 
-static enum char_class directory_fold(uint32_t c, struct word *folded)
+/* Classify c, and write what it is searched by to *folded. */
+static enum char_class fold(uint32_t c, struct word *folded)
 {
     /* Japanese syllables and Chinese characters. */
     static const uint32_t SINGLES[][2] = {
@@ -122,24 +84,52 @@ static enum char_class directory_fold(uint32_t c, struct word *folded)
     if (c >= 0x300 && c <= 0x36F) return CHAR_IGNORED; /* Combining accents. */
     uint32_t letter = plain_letter(c);
     if (letter == ' ') return CHAR_SEPARATOR;
-    word_append(folded, letter);
-    if (c == 0xDF) word_append(folded, 's'); /* Sharp s is ss in capitals, and in Switzerland. */
+    folded->len = char_encode(letter, folded->text);
+    /* Sharp s is ss in capitals, and in Switzerland. */
+    if (c == 0xDF) folded->text[folded->len++] = 's';
     return char_in(c, SINGLES, ARRAY_COUNT(SINGLES)) ? CHAR_SINGLE : CHAR_LETTER;
+}
+
+/* Take the first word from *text. A long one is cut at a character. False: no word is left. */
+static bool word_next(struct slice *text, struct word *out)
+{
+    bool cut = false;
+    out->len = 0;
+    while (text->len > 0) {
+        struct word folded;
+        size_t bytes;
+        enum char_class class = fold(peek(*text, &bytes), &folded);
+        if (out->len > 0 && (class == CHAR_SEPARATOR || class == CHAR_SINGLE)) break;
+        if (class == CHAR_LETTER || class == CHAR_SINGLE) {
+            cut |= out->len + folded.len > WORD_BYTES_MAX;
+            if (!cut) memcpy(out->text + out->len, folded.text, folded.len);
+            if (!cut) out->len += folded.len;
+        }
+        *text = slice_from(*text, bytes);
+        if (class == CHAR_SINGLE) break;
+    }
+    return out->len > 0;
 }
 
 void words_of(struct slice text, struct words *out)
 {
-    static const struct word_rules RULES = {directory_fold, WORD_BYTES_MAX};
-    struct word_reader reader = {&RULES, text, 0};
     struct word word;
     *out = (struct words){.count = 0};
     /* The buffer must never move. Folding makes nothing longer, apart from the spaces. */
     buf_reserve(&out->text, 2 * text.len + 1);
-    while (out->count < WORDS_MAX && word_next(&reader, &word)) {
+    while (out->count < WORDS_MAX && word_next(&text, &word)) {
         if (out->count > 0) buf_u8(&out->text, ' ');
         out->at[out->count++] = (struct slice){out->text.data + out->text.len, word.len};
         buf_put(&out->text, word.text, word.len);
     }
+}
+
+void words_normalized(struct slice text, struct words *out)
+{
+    struct buf normalized = {0};
+    normalize(text, &normalized);
+    words_of(buf_bytes(&normalized), out);
+    buf_free(&normalized);
 }
 
 void words_free(struct words *words)
@@ -157,4 +147,19 @@ bool words_begin(const struct words *words, struct slice part, unsigned *first)
         return true;
     }
     return false;
+}
+
+bool words_match(struct slice text, const struct words *wanted)
+{
+    struct words basic, normalized;
+    unsigned first;
+    bool all = true;
+    words_of(text, &basic);
+    words_normalized(text, &normalized);
+    for (unsigned i = 0; i < wanted->count && all; i++)
+        all = words_begin(&basic, wanted->at[i], &first) ||
+              words_begin(&normalized, wanted->at[i], &first);
+    words_free(&normalized);
+    words_free(&basic);
+    return all;
 }

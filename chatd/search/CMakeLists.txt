@@ -1,9 +1,12 @@
 target_sources(parley_chat PRIVATE
+  directory_backfill.c
   find_remote.c
   index.c
   indexer.c
   look.c
   lookers.c
+  markup.c
+  match.c
   op_directory.c
   op_search.c
   remains.c

@@ -15,13 +15,15 @@
 #include "chatd/db/chat_codec.h"
 #include "chatd/search/shelf.h"
 #include "chatd/search/sql.h"
+#include "log/base/bytes.h"
 
 enum {
-    FEW = 2000,       /* Messages that a word may have to be looked up once for all. */
-    BEST_OF = 1000,   /* Hits that are compared for the best. */
-    STEPS = 2000,     /* Of SQLite's machine, between two looks at the time: less than 1 ms. */
-    LETTERS_LONG = 4, /* FTS5 has lists of beginnings with so many letters, */
-    LETTERS_SHORT = 2 /* and so many. */
+    FEW = 2000,        /* Messages that a word may have to be looked up once for all. */
+    PHRASE_TERMS = 16, /* Of a phrase, FTS5 is asked for this many; more would narrow nothing. */
+    BEST_OF = 1000,    /* Hits that are compared for the best. */
+    STEPS = 2000,      /* Of SQLite's machine, between two looks at the time: less than 1 ms. */
+    LETTERS_LONG = 4,  /* FTS5 has lists of beginnings with so many letters, */
+    LETTERS_SHORT = 2  /* and so many. */
 };
 
 enum statement { CHAT_GET, WORDS_ALL, WORDS_IN, MESSAGES_IN, MESSAGE_GET, MESSAGE_AT, STATEMENTS };
@@ -46,13 +48,15 @@ struct place {
     int64_t id, time_ms; /* Of its last message. */
     seq_t first;         /* That the user may read. */
     struct slice name;   /* In look->chats. */
+    uint64_t met;        /* The in: conditions that it meets. */
 };
 
 /* A search under way. */
 struct search {
     struct looker *looker;
     struct look *look;
-    struct buf words; /* For FTS5; empty: there are none. */
+    struct buf words;    /* For FTS5; empty: there are none. */
+    struct sift *titles; /* For each of the query's names: what in: wants of a title. */
     struct place *places;
     unsigned places_count;
     unsigned seen; /* Hits, also those that were not among the first. */
@@ -94,7 +98,7 @@ int looker_open(const char *path, struct looker **out)
 
 static void word_put(struct buf *out, struct slice text, bool begins)
 {
-    if (out->len > 0) buf_put(out, " AND ", 5);
+    if (out->data[out->len - 1] != '(') buf_str(out, " AND ");
     buf_u8(out, '"'); /* Terms have no quotes. */
     buf_put(out, text.data, text.len);
     buf_u8(out, '"');
@@ -102,7 +106,7 @@ static void word_put(struct buf *out, struct slice text, bool begins)
 }
 
 /* The longest beginning of a word that there is a list of; len 0: the word is shorter. */
-static struct slice beginning(const struct word *term)
+static struct slice beginning(const struct term *term)
 {
     size_t letters = 0, found = 0;
     for (size_t at = 1; at <= term->len; at++) {
@@ -115,11 +119,11 @@ static struct slice beginning(const struct word *term)
 
 static void phrase_put(const struct sift *sift, const struct sift_phrase *phrase, struct buf *out)
 {
-    for (unsigned i = 0; i < phrase->count; i++) {
-        const struct word *term = &sift->terms[phrase->first + i];
-        const struct word *next = i + 1U < phrase->count ? term + 1 : NULL;
+    for (unsigned i = 0; i < phrase->count && i < PHRASE_TERMS; i++) {
+        const struct term *term = &sift->terms[phrase->first + i];
+        const struct term *next = i + 1U < phrase->count ? term + 1 : NULL;
         struct slice text = {term->text, term->len};
-        char pair[2 * WORD_CAPACITY];
+        char pair[2 * TERM_BYTES_MAX];
         if (term->single && next != NULL && next->single) {
             memcpy(pair, term->text, term->len);
             memcpy(pair + term->len, next->text, next->len);
@@ -127,10 +131,28 @@ static void phrase_put(const struct sift *sift, const struct sift_phrase *phrase
             if (i + 2U == phrase->count) i++; /* The last one is in it. */
         } else if (next == NULL && phrase->begins) {
             struct slice begin = beginning(term);
-            word_put(out, begin.len > 0 ? begin : text, begin.len > 0);
+            if (begin.len > 0) word_put(out, begin, true);
         } else {
             word_put(out, text, false);
         }
+    }
+}
+
+/* Append a clause, if FTS5 can list its candidates. It cannot if one of the alternatives is a
+ * filter, is negated, or is the beginning of a word with only one letter. */
+static void clause_put(const struct sift *sift, uint64_t clause, struct buf *out)
+{
+    size_t before = out->len;
+    if ((clause & ~sift_wanted(sift)) != 0) return;
+    buf_str(out, before > 0 ? " AND ((" : "((");
+    for (; clause != 0; clause &= clause - 1) {
+        size_t empty = out->len;
+        phrase_put(sift, &sift->conditions[__builtin_ctzll(clause)].phrase, out);
+        if (out->len == empty) {
+            out->len = before;
+            return;
+        }
+        buf_str(out, (clause & (clause - 1)) != 0 ? ") OR (" : "))");
     }
 }
 
@@ -176,19 +198,26 @@ static bool too_old(const struct search *search, int64_t time_ms)
     return look->hits_count == look->limit + 1 && time_ms < look->hits[look->limit].place.time_ms;
 }
 
-static bool user_wanted(const struct look *look, struct slice user)
+/* The from: and in: conditions whose names stand for this user. */
+static uint64_t names_of(const struct look *look, struct slice user)
 {
-    bool named = false, found = false;
+    uint64_t met = 0;
+    for (const struct look_user *one = look->users; one < look->users + look->users_count; one++)
+        if (slice_equal(user, (struct slice){one->user, one->len}))
+            met |= 1ULL << look->sift.names[one->name].condition;
+    return met;
+}
+
+/* The text is read last, and only if the other conditions leave it a chance. */
+static bool message_matches(const struct look *look, uint64_t met, struct slice user,
+                            struct slice text, struct sift_found *found)
+{
+    const struct sift *sift = &look->sift;
     if (look->by_len > 0 && !slice_equal(user, (struct slice){look->by, look->by_len}))
         return false;
-    for (unsigned i = 0; i < look->sift.names_count; i++)
-        named |= !look->sift.names[i].chat;
-    for (unsigned i = 0; i < look->users_count && !found; i++) {
-        const struct look_user *one = &look->users[i];
-        found = !look->sift.names[one->name].chat &&
-                slice_equal(user, (struct slice){one->user, one->len});
-    }
-    return !named || found;
+    met |= names_of(look, user) & sift->of_kind[SIFT_FROM];
+    return sift_allows(sift, ~sift->of_kind[SIFT_PHRASE], met) &&
+           sift_allows(sift, UINT64_MAX, met | sift_text(sift, text, found));
 }
 
 /* More places, in a shorter text: those are about it. */
@@ -206,7 +235,8 @@ static bool message_look(struct search *search, const struct place *place, int64
     struct sift_found found;
     bool goes_on = true;
     (void)sqlite3_bind_int64(get, 1, id);
-    int rc = sqlite3_step(get);
+    /* Long texts take more time than SQLite's own checks would notice. */
+    int rc = look->late ? SQLITE_INTERRUPT : sqlite3_step(get);
     if (rc != SQLITE_ROW) { /* Gone this moment, or nothing is left of the time. */
         (void)sqlite3_reset(get);
         search->err = sql_err(rc);
@@ -221,11 +251,12 @@ static bool message_look(struct search *search, const struct place *place, int64
     hit.user_len = (uint8_t)(user.len < sizeof(hit.user) ? user.len : sizeof(hit.user));
     memcpy(hit.user, user.data, hit.user_len);
     unsigned has = (unsigned)sqlite3_column_int(get, 3);
+    uint64_t met = place->met | sift_properties(&look->sift, has, hit.place.time_ms);
     if (too_old(search, hit.place.time_ms))
         goes_on = false;
     else if (hit.place.time_ms < look->sift.to_ms && (has & look->sift.has) == look->sift.has &&
              (look->after.time_ms == 0 || place_order(&look->after, &hit.place) < 0) &&
-             user_wanted(look, user) && sift_text(&look->sift, text, &found)) {
+             message_matches(look, met, user, text, &found)) {
         hit.score = score_of(&found, text.len);
         sift_excerpt(text, &found, &hit.excerpt);
         hit_add(look, &hit);
@@ -237,37 +268,40 @@ static bool message_look(struct search *search, const struct place *place, int64
 
 /* ---- chats ---- */
 
-/* Whether the title or the other one of two people is what an in: names. */
-static bool chat_wanted(const struct look *look, struct slice name, struct slice title)
+static void titles_parse(struct search *search)
 {
+    const struct sift *sift = &search->look->sift;
+    if (sift->of_kind[SIFT_IN] == 0) return;
+    search->titles = mem_alloc(sift->names_count * sizeof(*search->titles));
+    for (unsigned i = 0; i < sift->names_count; i++)
+        if (sift_parse_title(&sift->names[i], &search->titles[i]) != 0)
+            search->titles[i].of_kind[SIFT_PHRASE] = 0; /* It matches no title. */
+}
+
+/* The in: conditions that name this chat by its id, its title or one of its two users. */
+static uint64_t chat_conditions(const struct search *search, struct slice name, struct slice title)
+{
+    const struct sift *sift = &search->look->sift;
     struct slice a, b;
-    bool named = false, found = false;
-    if (look->only_len > 0 && !slice_equal(name, (struct slice){look->only, look->only_len}))
-        return false;
+    if (sift->of_kind[SIFT_IN] == 0) return 0;
     bool direct = chat_parse(name, &a, &b) == CHAT_DIRECT;
-    for (unsigned i = 0; i < look->sift.names_count && !found; i++) {
-        const struct sift_name *one = &look->sift.names[i];
-        struct slice text = {one->text, one->len};
-        struct sift sift;
-        struct sift_found places;
-        if (!one->chat) continue;
-        named = true;
-        found = slice_equal(name, text);
-        for (unsigned k = 0; k < look->users_count && direct && !found; k++) {
-            struct slice user = {look->users[k].user, look->users[k].len};
-            found = look->users[k].name == i && (slice_equal(user, a) || slice_equal(user, b));
-        }
-        if (direct || found) continue;
-        struct buf begins = {0}; /* The title has words that begin so. */
-        buf_put(&begins, text.data, text.len);
-        for (size_t at = 0; at < begins.len; at++)
-            if (begins.data[at] == ':' || begins.data[at] == '-') begins.data[at] = ' ';
-        buf_u8(&begins, '*');
-        found = sift_parse(buf_bytes(&begins), 0, &sift) == 0 && sift_has_words(&sift) &&
-                sift_text(&sift, title, &places);
-        buf_free(&begins);
+    uint64_t met = direct ? names_of(search->look, a) | names_of(search->look, b) : 0;
+    for (unsigned i = 0; i < sift->names_count; i++) {
+        const struct sift_name *one = &sift->names[i];
+        const struct sift *wanted = &search->titles[i];
+        struct sift_found found;
+        if (slice_equal(name, (struct slice){one->text, one->len}) ||
+            (!direct && sift_has_words(wanted) &&
+             sift_allows(wanted, UINT64_MAX, sift_text(wanted, title, &found))))
+            met |= 1ULL << one->condition;
     }
-    return !named || found;
+    return met & sift->of_kind[SIFT_IN];
+}
+
+static bool chat_wanted(const struct look *look, struct slice name, uint64_t met)
+{
+    return (look->only_len == 0 || slice_equal(name, (struct slice){look->only, look->only_len})) &&
+           sift_allows(&look->sift, look->sift.of_kind[SIFT_IN], met);
 }
 
 static int by_time(const void *a, const void *b)
@@ -300,7 +334,8 @@ static int places_find(struct search *search)
             continue;
         sql_bind(get, 1, name);
         int rc = sqlite3_step(get);
-        if (rc == SQLITE_ROW && chat_wanted(look, name, sql_text(get, 3))) {
+        uint64_t met = rc == SQLITE_ROW ? chat_conditions(search, name, sql_text(get, 3)) : 0;
+        if (rc == SQLITE_ROW && chat_wanted(look, name, met)) {
             if (search->places_count == room) {
                 room = room == 0 ? 64 : 2 * room;
                 search->places = mem_resize(search->places, room * sizeof(search->places[0]));
@@ -311,7 +346,8 @@ static int places_find(struct search *search)
                 (struct place){.id = sqlite3_column_int64(get, 0),
                                .time_ms = sqlite3_column_int64(get, 1),
                                .first = all ? 0 : listing.seq,
-                               .name = name};
+                               .name = name,
+                               .met = met};
         }
         (void)sqlite3_reset(get);
         if (sql_err(rc) != 0) return sql_err(rc);
@@ -394,10 +430,11 @@ static void search_run(struct search *search)
     const struct sift *sift = &search->look->sift;
     int64_t ids[FEW];
     unsigned count = 0;
-    for (unsigned i = 0; i < sift->phrases_count; i++)
-        if (!sift->phrases[i].without) phrase_put(sift, &sift->phrases[i], &search->words);
+    for (unsigned i = 0; i < sift->clauses_count; i++)
+        clause_put(sift, sift->clauses[i], &search->words);
     buf_u8(&search->words, 0);
     search->words.len--;
+    titles_parse(search);
     search->err = places_find(search);
     if (search->err != 0) return;
     if (search->words.len > 0 && search->places_count > 1 && few_have(search, ids, &count)) {
@@ -422,6 +459,7 @@ int look_run(struct looker *looker, struct look *look)
     look->more = look->hits_count > look->limit;
     if (look->more) buf_free(&look->hits[--look->hits_count].excerpt);
     buf_free(&search.words);
+    free(search.titles);
     free(search.places);
     return search.err == ERR_TIMEOUT ? 0 : search.err;
 }

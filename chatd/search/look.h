@@ -10,12 +10,14 @@
 
 #include <stdatomic.h>
 
-#include "chatd/search/sift.h"
+#include "chatd/proto/limits.h"
+#include "chatd/search/match.h"
 #include "log/base/limits.h"
 
 enum {
-    LOOK_HITS_MAX = 25,   /* In one answer: texts of all fit into one read of a chat. */
-    LOOK_USERS_MAX = 200, /* Whom the names of a query mean. */
+    LOOK_HITS_MAX = 25,      /* In one answer: texts of all fit into one read of a chat. */
+    LOOK_NAMESAKES_MAX = 50, /* The users that one name may stand for, apart from an id. */
+    LOOK_USERS_MAX = SIFT_NAMES_MAX * (1 + LOOK_NAMESAKES_MAX),
 };
 
 /* A place in all results: in the order of time, then chat, then seq. */

@@ -146,19 +146,11 @@ static int read_first_entries(struct search *search, struct store_query *query)
     return read_entries(search, query);
 }
 
-/* A title has an entry for each of its words. Only the first that matches search->word counts. */
 static bool matches(const struct search *search, const struct directory_entry *entry)
 {
-    struct words title;
-    unsigned first = 0;
-    words_of(entry->title, &title);
-    bool match =
-        (search->word.len == 0 && entry->title.len > 0) ||
-        (words_begin(&title, search->word, &first) && slice_equal(title.at[first], entry->word));
-    for (unsigned i = 0; i < search->words.count && match; i++)
-        match = words_begin(&title, search->words.at[i], &first);
-    words_free(&title);
-    return match;
+    if (search->words.count == 0) return entry->title.len > 0;
+    return directory_first_word(entry->title, search->word, entry->word) &&
+           words_match(entry->title, &search->words);
 }
 
 /* Write the matching entries that fit into the page, and return how many there are. */
@@ -246,7 +238,7 @@ static int find(struct rpc *rpc, bool users)
                               .users = users,
                               .confined = users && !sight_open(session),
                               .limit = (unsigned)arg_number(rpc->args, "limit")};
-    words_of(text, &search->words);
+    directory_words(rpc->task->client, text, &search->words);
     if (!read_cursor(search, arg_text(rpc->args, "from")))
         return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
 

@@ -17,7 +17,6 @@ enum {
     SEARCHES_MAX = 64,    /* On one worker at a time; 4 of them run. */
     SEARCH_COST_KIB = 20, /* For the rate limit, a search counts as this many requests. */
     TIME_LIMIT_MS = 1000, /* Then it answers with what it has found. */
-    NAME_USERS_MAX = 50,  /* The users that one name may stand for. */
     CHATS_PER_READ = 5000,
     CHATS_MAX = 20 * CHATS_PER_READ, /* As many as chatd/live/person.h knows of a user. */
     ZONE_MAX = 14 * 60,              /* Minutes; Kiribati. */
@@ -56,12 +55,15 @@ static int read_request(struct rpc *rpc, struct look *look)
     read_cursor(args, &look->after);
     if (sift_parse(arg_text(args, "q"), (int)arg_number(args, "zone"), sift) != 0)
         args_refuse(args, "q",
-                    "must have at most 32 words or phrases, 64 words in total, and 8 names");
+                    "must have at most 32 words or phrases, 255 words in total, 8 names and 24 "
+                    "other filters");
     int64_t from_ms = arg_number(args, "from"), to_ms = arg_number(args, "to");
     if (from_ms > sift->from_ms) sift->from_ms = from_ms;
     if (to_ms < sift->to_ms) sift->to_ms = to_ms;
     sift->has |= arg_choices(args, "has");
-    if (!sift_has_words(sift) && sift->names_count == 0 && sift->has == 0 && look->by_len == 0 &&
+    bool filtered = (sift->of_kind[SIFT_FROM] | sift->of_kind[SIFT_IN] | sift->of_kind[SIFT_HAS] |
+                     sift->of_kind[SIFT_TIME]) != 0;
+    if (!sift_has_words(sift) && !filtered && sift->has == 0 && look->by_len == 0 &&
         sift->from_ms <= 0 && sift->to_ms >= INT_MAX_53)
         args_refuse(args, "q", "must contain a word to search for");
     return args_failed(args) ? rpc_refuse(rpc, args->fault) : 0;
@@ -91,33 +93,21 @@ static void add_user(struct look *look, unsigned name, struct slice user)
     memcpy(one->user, user.data, user.len);
 }
 
-static bool has_all_words(struct slice text, const struct words *wanted)
-{
-    struct words words;
-    unsigned position;
-    bool all = true;
-    words_of(text, &words);
-    for (unsigned i = 0; i < wanted->count && all; i++)
-        all = words_begin(&words, wanted->at[i], &position);
-    words_free(&words);
-    return all;
-}
-
 /* A name stands for the user with that id, and for the users whose names have all its words. */
 static int resolve_name(struct rpc *rpc, struct look *look, unsigned name)
 {
     struct slice text = {look->sift.names[name].text, look->sift.names[name].len}, rows, user;
     char prefix[DIRECTORY_KEY_BYTES];
     struct words words;
-    add_user(look, name, slice_is(text, "me") ? rpc->user : text);
-    words_of(text, &words);
+    add_user(look, name, slice_is_nocase(text, "me") ? rpc->user : text);
+    directory_words(rpc->task->client, text, &words);
     struct slice word = words.count > 0 ? words.at[0] : slice_str("-"); /* No name has that. */
     int err = db_list(rpc->task, slice_str(DIRECTORY_PEOPLE), directory_prefix(prefix, word),
-                      NAME_USERS_MAX, &rows);
+                      LOOK_NAMESAKES_MAX, &rows);
     struct directory_entry entry;
     for (struct item_view item; next_item(&rows, &item);)
         if (directory_decode(&item, &entry) == 0 && key_strip(entry.subject, USER_STREAM, &user) &&
-            has_all_words(entry.title, &words))
+            words_match(entry.title, &words))
             add_user(look, name, user);
     words_free(&words);
     return err;
@@ -353,8 +343,6 @@ static int op_find(struct rpc *rpc)
     return err;
 }
 
-static const char *const CONTENTS[] = {"link", "file"}; /* The bits SIFT_LINK and SIFT_FILE. */
-
 const struct op_row SEARCH_OPS[] = {
     {.name = "find",
      .precheck = precheck_find,
@@ -374,8 +362,8 @@ const struct op_row SEARCH_OPS[] = {
          OPTIONAL("to", TIME, "only messages sent before this time", .absent = INT_MAX_53),
          OPTIONAL("has", CHOICES,
                   "only messages that contain each of the listed kinds of content; the kinds are "
-                  "`link` and `file`",
-                  CHOICES(CONTENTS)),
+                  "`link`, `file` and `image`",
+                  CHOICES(SIFT_CONTENTS)),
          OPTIONAL("zone", INT,
                   "the user's offset from UTC in minutes (positive if ahead), used to interpret "
                   "dates in `q`",

@@ -47,9 +47,9 @@ static bool leaf_has(struct slice leaf, struct slice wanted, struct buf *term)
     return false;
 }
 
-static int leaves_have(sqlite3 *db, const struct word *word, bool *has)
+static int leaves_have(sqlite3 *db, const struct term *word, bool *has)
 {
-    char wanted[1 + WORD_CAPACITY] = "0";
+    char wanted[1 + TERM_BYTES_MAX] = "0";
     struct buf term = {0};
     sqlite3_stmt *leaves = sql_prepare(db, LEAVES);
     int rc = SQLITE_CORRUPT;
@@ -78,8 +78,8 @@ static int number_ask(sqlite3 *db, const char *question, struct slice text, uint
 int remains_find(const char *folder, struct slice text, struct remains *out)
 {
     char path[SHELF_PATH_BYTES];
-    struct word_reader terms = terms_of(text);
-    struct word word;
+    struct term_reader terms = terms_of(text);
+    struct term word;
     sqlite3 *db;
     if (shelf_path(folder, path) != 0 || access(path, F_OK) != 0) return ERR_NOT_FOUND;
     int err = sql_open(path, false, &db);
@@ -87,7 +87,7 @@ int remains_find(const char *folder, struct slice text, struct remains *out)
     *out = (struct remains){0};
     err = number_ask(db, "SELECT count(*) FROM message WHERE instr(lower(text), lower(?))", text,
                      &out->messages_count);
-    while (err == 0 && word_next(&terms, &word)) {
+    while (err == 0 && term_next(&terms, &word)) {
         uint64_t used = 0;
         bool left = false;
         err = number_ask(db, "SELECT EXISTS(SELECT 1 FROM word WHERE word MATCH '\"'||?||'\"')",

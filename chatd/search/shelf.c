@@ -22,7 +22,7 @@
 #include "chatd/search/sql.h"
 #include "log/base/bytes.h"
 
-#define SHELF_FORM "2" /* The version of tables and terms. An index of another one is rebuilt. */
+#define SHELF_FORM "3" /* The version of tables and terms. An index of another one is rebuilt. */
 #define SHELF_FILE "search.db"
 
 enum {
@@ -181,8 +181,8 @@ int shelf_open(const char *folder, uint64_t cluster, uint64_t epoch, struct shel
     int err = path_make(shelf->path, folder, SHELF_FILE);
     if (err == 0) err = folder_lock(folder, &shelf->lock);
     if (err != 0) goto free_shelf;
-    snprintf(form, sizeof(form), SHELF_FORM " %016llx %llu", (unsigned long long)cluster,
-             (unsigned long long)epoch);
+    snprintf(form, sizeof(form), SHELF_FORM " %016llx %llu %x", (unsigned long long)cluster,
+             (unsigned long long)epoch, normalize_tables_version());
     err = db_open(shelf, form);
     if (err == ERR_CORRUPT) { /* Damaged, or another build's or cluster's tables are there. */
         shelf_erase(folder);
@@ -323,22 +323,41 @@ static void string_put(struct slice object, const char *name, struct buf *out)
     json_decref(string);
 }
 
-/* Append a line for the name of each file. Returns SIFT_FILE if there are any files. */
+/* Append a line for the name of each file. Returns SIFT_FILE and SIFT_IMAGE, as they apply. */
 static unsigned names_put(struct slice media, struct buf *out)
 {
     size_t at;
     json_t *file;
     json_t *files = media.len == 0 ? NULL : json_loadb(media.data, media.len, JSON_ALLOW_NUL, NULL);
+    unsigned has = json_array_size(files) > 0 ? SIFT_FILE : 0;
     json_array_foreach(files, at, file)
     {
+        const char *mime = json_string_value(json_object_get(file, "mime"));
+        if (mime != NULL && slice_starts_nocase(slice_str(mime), "image/")) has |= SIFT_IMAGE;
         const char *name = json_string_value(json_object_get(file, "name"));
         if (name == NULL) continue;
         if (out->len > 0) buf_u8(out, '\n');
         buf_str(out, name);
     }
-    unsigned has = json_array_size(files) > 0 ? SIFT_FILE : 0;
     json_decref(files);
     return has;
+}
+
+/* Whether text has something that the web client shows as a link. */
+static bool has_link(struct slice text)
+{
+    const char *bytes = text.data;
+    for (size_t at = 0; at < text.len; at++) {
+        struct slice rest = slice_from(text, at);
+        char letter = (char)(bytes[at] | ('a' - 'A'));
+        if (letter == 'h' &&
+            (slice_starts_nocase(rest, "http://") || slice_starts_nocase(rest, "https://")))
+            return true;
+        if (letter == 'w' && slice_starts_nocase(rest, "www.") && rest.len > 4 &&
+            bytes[at + 4] != ' ' && (at == 0 || !is_alnum(bytes[at - 1])))
+            return true;
+    }
+    return false;
 }
 
 /* Append what is searched: the text, then the file names. Returns SIFT_LINK if it has a link. */
@@ -346,8 +365,7 @@ static unsigned text_put(struct slice body, struct slice names, struct buf *out)
 {
     buf_reserve(out, 1);
     string_put(body, "text", out);
-    bool link = memmem(out->data, out->len, "http://", 7) != NULL ||
-                memmem(out->data, out->len, "https://", 8) != NULL;
+    bool link = has_link(buf_bytes(out));
     if (out->len > 0 && names.len > 0) buf_u8(out, '\n');
     if (names.len > 0) buf_put(out, names.data, names.len);
     return link ? SIFT_LINK : 0;
@@ -429,7 +447,8 @@ static int message_edit(struct shelf *shelf, int64_t id, struct slice body)
     struct buf text = {0};
     int err = message_open(shelf, id, &old);
     if (err != 0 || old.text == NULL) goto out;
-    unsigned has_now = text_put(body, slice_str(old.names), &text) | (old.has & SIFT_FILE);
+    unsigned has_now =
+        text_put(body, slice_str(old.names), &text) | (old.has & (SIFT_FILE | SIFT_IMAGE));
     sqlite3_stmt *set = ready(shelf, MESSAGE_SET, id);
     sql_bind(set, 2, buf_bytes(&text));
     (void)sqlite3_bind_int64(set, 3, has_now);

@@ -1,75 +1,80 @@
-/* chatd/search/sift.c -- see sift.h. */
+/* chatd/search/sift.c -- see sift.h.
+ *
+ * The syntax is read through normalize_syntax_take, so that the quotes of phones, full-width
+ * characters and the invisible marks of right-to-left text work like plain ASCII. */
 #include "chatd/search/sift.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
-#include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
-/* ---- the line that was typed ---- */
+enum { KEYWORD_BYTES = 12 }; /* Enough for a date, or for a value of has:. */
 
-/* Phones write quotes in pairs, and Japanese keyboards blanks of their own. How many bytes the one
- * at text has; 0: it is none. */
-static size_t one_of(struct slice text, const char *const signs[])
+const char *const SIFT_CONTENTS[3] = {"link", "file", "image"};
+
+struct parser {
+    struct sift *sift;
+    int zone_min;
+    bool negated;  /* A minus precedes the next condition. */
+    bool after_or; /* The next condition joins the last clause. */
+    int err;
+};
+
+/* ---- tokens ---- */
+
+static uint32_t peek(struct slice text)
 {
-    for (size_t i = 0; signs[i] != NULL; i++) {
-        size_t len = strlen(signs[i]);
-        if (text.len >= len && memcmp(text.data, signs[i], len) == 0) return len;
+    return normalize_syntax_take(&text);
+}
+
+/* Remove c from the front of *text, if it is there. */
+static bool take(struct slice *text, uint32_t c)
+{
+    return peek(*text) == c && normalize_syntax_take(text) == c;
+}
+
+/* The same for a lowercase keyword, ignoring case. */
+static bool take_keyword(struct slice *text, const char *keyword)
+{
+    struct slice rest = *text;
+    for (; *keyword != '\0'; keyword++) {
+        uint32_t c = normalize_syntax_take(&rest);
+        if ((c >= 'A' && c <= 'Z' ? c + 'a' - 'A' : c) != (uint32_t)*keyword) return false;
     }
-    return 0;
-}
-static size_t quote_at(struct slice text)
-{
-    static const char *const SIGNS[] = {"\"",     "\u201c", "\u201d", "\u201e",
-                                        "\u00ab", "\u00bb", NULL};
-    return one_of(text, SIGNS);
-}
-static size_t blank_at(struct slice text)
-{
-    static const char *const SIGNS[] = {" ", "\t", "\n", "\r", "\u00a0", "\u3000", NULL};
-    return one_of(text, SIGNS);
+    *text = rest;
+    return true;
 }
 
-static void skip(struct slice *text, size_t bytes)
-{
-    *text = (struct slice){(const char *)text->data + bytes, text->len - bytes};
-}
+/* Text in quotes, or up to the next space. */
+struct token {
+    struct slice text;
+    bool quoted, starred;
+};
 
-/* What stands at the front of *text: in quotes, or up to a blank. *text goes on behind it. */
-static struct slice piece_take(struct slice *text, bool *quoted)
+static struct token take_token(struct slice *text)
 {
-    size_t quote = quote_at(*text), sign = 0;
-    *quoted = quote > 0;
-    skip(text, quote);
-    struct slice piece = {text->data, 0};
-    while (text->len > 0) {
-        sign = quote > 0 ? quote_at(*text) : blank_at(*text);
-        if (sign > 0) break;
-        skip(text, 1);
-        piece.len++;
+    struct token token = {.quoted = take(text, '"')};
+    struct slice all = *text;
+    for (;;) {
+        token.text = slice_range(all, 0, all.len - text->len);
+        uint32_t c = normalize_syntax_take(text);
+        if (c == NORMALIZE_END || c == (token.quoted ? '"' : ' ')) return token;
+        token.starred = c == '*' && !token.quoted;
     }
-    if (text->len > 0) skip(text, sign);
-    return piece;
 }
 
-static int phrase_add(struct sift *sift, struct slice piece, bool without, bool begins)
+/* The token as ASCII, borrowed from out. It is empty if the token is too long, or is not ASCII. */
+static struct slice token_ascii(struct token token, char out[KEYWORD_BYTES])
 {
-    struct sift_phrase phrase = {.first = (uint8_t)sift->terms_count, .without = without};
-    struct word_reader terms = terms_of(piece);
-    struct word term;
-    while (word_next(&terms, &term)) {
-        if (sift->terms_count == SIFT_TERMS_MAX) return ERR_TOO_BIG;
-        sift->terms[sift->terms_count++] = term;
-        phrase.count++;
+    size_t len = 0;
+    for (uint32_t c; (c = normalize_syntax_take(&token.text)) != NORMALIZE_END;) {
+        if (c >= 0x80 || len == KEYWORD_BYTES) return slice_str("");
+        out[len++] = (char)c;
     }
-    if (phrase.count == 0) return 0; /* Nothing but punctuation. */
-    if (sift->phrases_count == SIFT_PHRASES_MAX) return ERR_TOO_BIG;
-    phrase.begins = begins && !sift->terms[sift->terms_count - 1].single;
-    sift->phrases[sift->phrases_count++] = phrase;
-    return 0;
+    return (struct slice){out, len};
 }
 
-/* ---- operators ---- */
+/* ---- dates ---- */
 
 /* Days from 1970 to the first of a month, in the calendar of today; month may be above 12. */
 static int64_t days_to(int64_t year, int64_t month)
@@ -81,7 +86,7 @@ static int64_t days_to(int64_t year, int64_t month)
 }
 
 /* 2026, 2026-03, 2026-3-17 or 17.3.2026: when it begins and ends. False: it is none of these. */
-static bool period_parse(struct slice text, int zone_min, int64_t *from_ms, int64_t *to_ms)
+static bool period_parse(struct slice text, int zone_min, struct sift_period *out)
 {
     char copy[12] = "", rest = 0;
     int year = 0, month = 0, day = 0;
@@ -100,195 +105,180 @@ static bool period_parse(struct slice text, int zone_min, int64_t *from_ms, int6
                  : count == 2 ? days_to(year, month + 1)
                               : from + 1;
     if (count > 2 && from >= days_to(year, month + 1)) return false; /* 30 February. */
-    *from_ms = (from * 1440 - zone_min) * 60000;
-    *to_ms = (to * 1440 - zone_min) * 60000;
+    out->from_ms = (from * 1440 - zone_min) * 60000;
+    out->to_ms = (to * 1440 - zone_min) * 60000;
     return true;
 }
 
-static int name_add(struct sift *sift, struct slice value, bool chat)
+/* ---- conditions ---- */
+
+static void add_condition(struct parser *parser, struct sift_condition condition)
 {
-    if (value.len > 0 && *(const char *)value.data == '@') skip(&value, 1);
-    if (sift->names_count == SIFT_NAMES_MAX) return ERR_TOO_BIG;
+    struct sift *sift = parser->sift;
+    if (sift->conditions_count == SIFT_CONDITIONS_MAX) parser->err = ERR_TOO_BIG;
+    if (parser->err != 0) return;
+    uint64_t bit = 1ULL << sift->conditions_count;
+    sift->conditions[sift->conditions_count++] = condition;
+    sift->of_kind[condition.kind] |= bit;
+    if (parser->negated) sift->negated |= bit;
+    if (!parser->after_or) sift->clauses_count++;
+    sift->clauses[sift->clauses_count - 1] |= bit;
+    parser->after_or = false;
+}
+
+static void add_phrase(struct parser *parser, struct token token)
+{
+    struct sift *sift = parser->sift;
+    struct sift_phrase phrase = {.first = (uint8_t)sift->terms_count};
+    struct term_reader terms = terms_of(token.text);
+    for (struct term term; term_next(&terms, &term); phrase.count++) {
+        if (sift->terms_count == SIFT_TERMS_MAX) parser->err = ERR_TOO_BIG;
+        if (parser->err != 0) return;
+        sift->terms[sift->terms_count++] = term;
+        phrase.begins = token.starred && !term.single && (term.own_affixes & AFFIXES_AFTER) == 0;
+    }
+    if (phrase.count == 0) return; /* It is only punctuation. */
+    if (__builtin_popcountll(sift->of_kind[SIFT_PHRASE]) == SIFT_PHRASES_MAX)
+        parser->err = ERR_TOO_BIG;
+    add_condition(parser, (struct sift_condition){SIFT_PHRASE, .phrase = phrase});
+}
+
+/* This and the next two return false if the value is not valid for the filter. */
+static bool add_name(struct parser *parser, enum sift_kind kind, struct slice value)
+{
+    struct sift *sift = parser->sift;
+    if (value.len == 0) return false;
+    (void)take(&value, '@');
+    if (sift->names_count == SIFT_NAMES_MAX) parser->err = ERR_TOO_BIG;
+    if (parser->err != 0) return true;
     struct sift_name *name = &sift->names[sift->names_count++];
-    *name = (struct sift_name){.chat = chat};
+    name->condition = (uint8_t)sift->conditions_count;
     name->len = (uint8_t)(value.len < sizeof(name->text) ? value.len : sizeof(name->text));
     memcpy(name->text, value.data, name->len);
-    return 0;
+    add_condition(parser, (struct sift_condition){.kind = kind});
+    return true;
 }
 
-/* Which operator text begins with; *text goes on behind its colon. */
-enum operator{ OPERATOR_NONE, FROM, IN, BEFORE, AFTER, ON, HAS };
-static enum operator operator_take(struct slice *text)
+static bool add_has(struct parser *parser, struct slice value)
 {
-    static const char *const NAMES[] = {"from:", "in:", "before:", "after:", "on:", "has:"};
-    for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++) {
-        size_t len = strlen(NAMES[i]);
-        if (text->len <= len || memcmp(text->data, NAMES[i], len) != 0) continue;
-        struct slice value = *text;
-        skip(&value, len);
-        if (blank_at(value) > 0) continue;
-        *text = value;
-        return (enum operator)(i + 1);
-    }
-    return OPERATOR_NONE;
-}
-
-/* False: value is none for this operator, so all is text. */
-static bool operator_apply(struct sift *sift, enum operator operator, struct slice value,
-                           int zone_min, int *err)
-{
-    int64_t from_ms = 0, to_ms = 0;
-    if (operator== FROM || operator== IN) {
-        if (value.len > 0) *err = name_add(sift, value, operator== IN);
-        return value.len > 0;
-    }
-    if (operator== HAS) {
-        bool link = slice_equal(value, slice_str("link"));
-        if (!link && !slice_equal(value, slice_str("file"))) return false;
-        sift->has |= link ? SIFT_LINK : SIFT_FILE;
+    for (size_t i = 0; i < ARRAY_COUNT(SIFT_CONTENTS); i++) {
+        if (!slice_is_nocase(value, SIFT_CONTENTS[i])) continue;
+        add_condition(parser, (struct sift_condition){SIFT_HAS, .has = 1U << i});
         return true;
     }
-    if (!period_parse(value, zone_min, &from_ms, &to_ms)) return false;
-    if (operator== BEFORE) to_ms = from_ms, from_ms = INT64_MIN;
-    if (operator== AFTER) from_ms = to_ms, to_ms = INT64_MAX;
-    if (from_ms > sift->from_ms) sift->from_ms = from_ms;
-    if (to_ms < sift->to_ms) sift->to_ms = to_ms;
+    return false;
+}
+
+enum filter { FROM, IN, HAS, BEFORE, AFTER, ON, FILTERS };
+
+static bool add_date(struct parser *parser, enum filter filter, struct slice value)
+{
+    struct sift_period period;
+    if (!period_parse(value, parser->zone_min, &period)) return false;
+    if (filter != ON) {
+        /* The opposite of an open-ended period is another period, which can bound the search. */
+        int64_t limit_ms = filter == BEFORE ? period.from_ms : period.to_ms;
+        period = (filter == BEFORE) != parser->negated ? (struct sift_period){INT64_MIN, limit_ms}
+                                                       : (struct sift_period){limit_ms, INT64_MAX};
+        parser->negated = false;
+    }
+    add_condition(parser, (struct sift_condition){SIFT_TIME, .period = period});
     return true;
+}
+
+/* Returns false, and takes nothing, if *text does not start with a filter. */
+static bool take_filter(struct parser *parser, struct slice *text)
+{
+    static const char *const NAMES[FILTERS] = {"from:", "in:", "has:", "before:", "after:", "on:"};
+    char ascii[KEYWORD_BYTES];
+    struct slice rest = *text;
+    enum filter filter = FROM;
+    while (filter < FILTERS && !take_keyword(&rest, NAMES[filter]))
+        filter++;
+    if (filter == FILTERS) return false;
+    struct token value = take_token(&rest);
+    bool valid = filter == FROM  ? add_name(parser, SIFT_FROM, value.text)
+                 : filter == IN  ? add_name(parser, SIFT_IN, value.text)
+                 : filter == HAS ? add_has(parser, token_ascii(value, ascii))
+                                 : add_date(parser, filter, token_ascii(value, ascii));
+    if (valid) *text = rest;
+    return valid;
+}
+
+static void take_condition(struct parser *parser, struct slice *text)
+{
+    char ascii[KEYWORD_BYTES];
+    struct slice rest = *text;
+    parser->negated = take(&rest, '-') && peek(rest) != '-'; /* --force is a word. */
+    if (parser->negated) *text = rest;
+    if (take_filter(parser, text)) return;
+    struct token token = take_token(text);
+    bool is_or = !token.quoted && !parser->negated && slice_is(token_ascii(token, ascii), "OR");
+    if (is_or && !parser->after_or && parser->sift->clauses_count > 0)
+        parser->after_or = true;
+    else
+        add_phrase(parser, token);
+}
+
+/* ---- clauses ---- */
+
+/* A message has one author and one chat, so `from:anna from:bob` can only mean either of them. */
+static void merge_clauses(struct sift *sift, enum sift_kind kind)
+{
+    uint64_t mergeable = sift->of_kind[kind] & ~sift->negated, merged = 0;
+    unsigned count = 0;
+    for (unsigned i = 0; i < sift->clauses_count; i++) {
+        if ((sift->clauses[i] & ~mergeable) == 0)
+            merged |= sift->clauses[i];
+        else
+            sift->clauses[count++] = sift->clauses[i];
+    }
+    if (merged != 0) sift->clauses[count++] = merged;
+    sift->clauses_count = count;
+}
+
+/* A clause that consists of periods limits the times that have to be searched. */
+static void narrow_times(struct sift *sift, uint64_t clause)
+{
+    struct sift_period all = {INT64_MAX, INT64_MIN};
+    if ((clause & ~(sift->of_kind[SIFT_TIME] & ~sift->negated)) != 0) return;
+    for (; clause != 0; clause &= clause - 1) {
+        struct sift_period period = sift->conditions[__builtin_ctzll(clause)].period;
+        if (period.from_ms < all.from_ms) all.from_ms = period.from_ms;
+        if (period.to_ms > all.to_ms) all.to_ms = period.to_ms;
+    }
+    if (all.from_ms > sift->from_ms) sift->from_ms = all.from_ms;
+    if (all.to_ms < sift->to_ms) sift->to_ms = all.to_ms;
 }
 
 int sift_parse(struct slice query, int zone_min, struct sift *out)
 {
+    struct parser parser = {.sift = out, .zone_min = zone_min};
     *out = (struct sift){.from_ms = INT64_MIN, .to_ms = INT64_MAX};
-    int err = 0;
-    while (query.len > 0 && err == 0) {
-        size_t blank = blank_at(query);
-        if (blank > 0) {
-            skip(&query, blank);
-            continue;
-        }
-        bool quoted;
-        struct slice rest = query;
-        enum operator operator= operator_take(&rest);
-        if (operator!= OPERATOR_NONE &&
-            operator_apply(out, operator, piece_take(&rest, &quoted), zone_min, &err)) {
-            query = rest;
-            continue;
-        }
-        bool without = *(const char *)query.data == '-' && query.len > 1;
-        if (without) skip(&query, 1);
-        struct slice piece = piece_take(&query, &quoted);
-        bool begins = !quoted && piece.len > 0 && ((const char *)piece.data)[piece.len - 1] == '*';
-        err = phrase_add(out, piece, without, begins);
+    while (query.len > 0 && parser.err == 0)
+        take_condition(&parser, &query);
+    if (parser.after_or) {
+        parser.after_or = parser.negated = false;
+        add_phrase(&parser, (struct token){.text = slice_str("OR")});
     }
-    return err;
+    merge_clauses(out, SIFT_FROM);
+    merge_clauses(out, SIFT_IN);
+    for (unsigned i = 0; i < out->clauses_count; i++)
+        narrow_times(out, out->clauses[i]);
+    return parser.err;
 }
 
-bool sift_has_words(const struct sift *sift)
+int sift_parse_title(const struct sift_name *name, struct sift *out)
 {
-    for (unsigned i = 0; i < sift->phrases_count; i++)
-        if (!sift->phrases[i].without) return true;
-    return false;
-}
-
-/* ---- messages ---- */
-
-/* The terms of a text as far as a phrase looks back. */
-struct past {
-    struct word terms[SIFT_TERMS_MAX];
-    unsigned count; /* Of all that were read. */
-};
-
-static const struct word *past_at(const struct past *past, unsigned back)
-{
-    return &past->terms[(past->count - 1 - back) % SIFT_TERMS_MAX];
-}
-
-/* Whether the phrase ends with the latest term. */
-static bool phrase_ends(const struct sift *sift, const struct sift_phrase *phrase,
-                        const struct past *past)
-{
-    if (past->count < phrase->count) return false;
-    for (unsigned back = 0; back < phrase->count; back++) {
-        const struct word *term = past_at(past, back);
-        const struct word *wanted = &sift->terms[phrase->first + phrase->count - 1U - back];
-        bool longer = back == 0 && phrase->begins && term->len > wanted->len;
-        if ((term->len != wanted->len && !longer) ||
-            memcmp(term->text, wanted->text, wanted->len) != 0)
-            return false;
+    char words[SIFT_NAME_BYTES_MAX];
+    struct parser parser = {.sift = out};
+    *out = (struct sift){.from_ms = INT64_MIN, .to_ms = INT64_MAX};
+    for (size_t i = 0; i < name->len; i++)
+        words[i] = name->text[i] == ':' || name->text[i] == '-' ? ' ' : name->text[i];
+    for (struct slice rest = {words, name->len}; rest.len > 0 && parser.err == 0;) {
+        struct token token = take_token(&rest);
+        token.starred |= rest.len == 0;
+        add_phrase(&parser, token);
     }
-    return true;
-}
-
-/* In order; what overlaps becomes one. */
-static void mark_add(struct sift_found *found, struct sift_mark mark)
-{
-    found->times++;
-    while (found->marks_count > 0 && found->marks[found->marks_count - 1].end > mark.at) {
-        const struct sift_mark *last = &found->marks[--found->marks_count];
-        if (last->at < mark.at) mark.at = last->at;
-        if (last->end > mark.end) mark.end = last->end;
-    }
-    if (found->marks_count < SIFT_MARKS_MAX) found->marks[found->marks_count++] = mark;
-}
-
-bool sift_text(const struct sift *sift, struct slice text, struct sift_found *found)
-{
-    struct past past;
-    struct word_reader terms = terms_of(text);
-    uint32_t seen = 0, all = 0;
-    _Static_assert(SIFT_PHRASES_MAX <= 32, "a bit for each phrase");
-    past.count = 0;
-    *found = (struct sift_found){.marks_count = 0};
-    for (unsigned i = 0; i < sift->phrases_count; i++)
-        if (!sift->phrases[i].without) all |= 1U << i;
-    while (sift->phrases_count > 0 && word_next(&terms, &past.terms[past.count % SIFT_TERMS_MAX])) {
-        past.count++;
-        for (unsigned i = 0; i < sift->phrases_count; i++) {
-            const struct sift_phrase *phrase = &sift->phrases[i];
-            if (!phrase_ends(sift, phrase, &past)) continue;
-            if (phrase->without) return false;
-            seen |= 1U << i;
-            mark_add(found, (struct sift_mark){past_at(&past, phrase->count - 1U)->at,
-                                               past_at(&past, 0)->end});
-        }
-    }
-    return seen == all;
-}
-
-/* The first character that begins at `at` or later, and behind a blank if there is one soon. */
-static size_t cut_at(struct slice text, size_t at)
-{
-    const char *bytes = text.data;
-    for (size_t i = at; i < text.len && i < at + 16; i++)
-        if (bytes[i] == ' ') return i + 1;
-    while (at < text.len && ((uint8_t)bytes[at] & 0xC0) == 0x80)
-        at++;
-    return at;
-}
-
-void sift_excerpt(struct slice text, const struct sift_found *found, struct buf *out)
-{
-    enum { BEFORE_BYTES = 80 };
-    const char *bytes = text.data;
-    size_t from = 0, to = text.len;
-    if (found->marks_count > 0 && found->marks[0].at > BEFORE_BYTES)
-        from = cut_at(text, found->marks[0].at - BEFORE_BYTES);
-    if (from > (found->marks_count > 0 ? found->marks[0].at : 0)) from = found->marks[0].at;
-    if (to - from > SIFT_EXCERPT_BYTES) to = cut_at(text, from + SIFT_EXCERPT_BYTES);
-    struct buf part = {0};
-    size_t at = from;
-    if (from > 0) buf_put(&part, "\u2026", 3);
-    out_array(out);
-    for (unsigned i = 0; i < found->marks_count && found->marks[i].end <= to; i++) {
-        buf_put(&part, bytes + at, found->marks[i].at - at);
-        out_string(out, buf_bytes(&part));
-        at = found->marks[i].end;
-        out_string(out, (struct slice){bytes + found->marks[i].at, at - found->marks[i].at});
-        part.len = 0;
-    }
-    if (at < to) buf_put(&part, bytes + at, to - at);
-    if (to < text.len) buf_put(&part, "\u2026", 3);
-    out_string(out, buf_bytes(&part));
-    out_array_end(out);
-    buf_free(&part);
+    return parser.err;
 }

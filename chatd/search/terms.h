@@ -1,19 +1,54 @@
 /* chatd/search/terms.h -- the words that messages are indexed and searched by, in any script.
  *
- * These are rules for the splitter of proto/words.h. Thai, Chinese, Japanese and similar scripts
- * have a term for each character, and so do symbols such as emoji.
+ * A text is normalized (chatd/proto/normalize.h) and then split at spaces and punctuation. Thai,
+ * Chinese, Japanese and similar scripts have a term for each character, and so do symbols such as
+ * emoji.
  * Thread: any. Format: the index on disk holds the output of terms_write, so any change to it needs
  * a new SHELF_FORM (chatd/search/shelf.c). */
 #ifndef CHATD_SEARCH_TERMS_H_
 #define CHATD_SEARCH_TERMS_H_
 
-#include "chatd/proto/words.h"
+#include "chatd/proto/normalize.h"
 
-/* A reader for word_next. It borrows the text. */
-struct word_reader terms_of(struct slice text);
+enum { TERM_BYTES_MAX = 40 }; /* Longer words are cut at a character. */
+
+/* Punctuation that changes what a word means. It is not indexed, but a query can require it. */
+enum {
+    AFFIX_DOT = 1,    /* .net */
+    AFFIX_DASHES = 2, /* --force, or with the em dash that phones make of two hyphens. */
+    AFFIX_PLUS = 4,   /* a+ */
+    AFFIX_PLUSES = 8, /* c++ */
+    AFFIX_SHARP = 16, /* c# */
+    AFFIXES_BEFORE = AFFIX_DOT | AFFIX_DASHES,
+    AFFIXES_AFTER = AFFIX_PLUS | AFFIX_PLUSES | AFFIX_SHARP,
+};
+
+struct term {
+    uint32_t at, end;             /* The bytes of the text that it came from, */
+    uint32_t outer_at, outer_end; /* and the same with its affixes. */
+    uint8_t affixes;              /* Those that touch it. */
+    uint8_t own_affixes;          /* Without those that only join two words, as in example.net. */
+    bool single;                  /* It is one character that is a word by itself. */
+    uint8_t len;
+    char text[TERM_BYTES_MAX];
+};
+
+/* All fields are private. */
+struct term_reader {
+    struct normalizer normalizer;
+    uint32_t c; /* The normalizer's latest character, which no term has taken yet. */
+    struct {
+        uint32_t c, at;
+    } before[3]; /* The characters before c, the nearest first. */
+};
+
+/* A reader for term_next. It borrows the text. */
+struct term_reader terms_of(struct slice text);
+/* Returns false if no term is left. */
+bool term_next(struct term_reader *reader, struct term *out);
 
 /* Append the terms of text, each followed by a space. Adjacent single characters are also appended
- * as pairs. */
+ * as pairs. If the text has Markdown markup, the terms of markup_hide's result follow. */
 void terms_write(struct slice text, struct buf *out);
 
 #endif /* CHATD_SEARCH_TERMS_H_ */

@@ -57,7 +57,7 @@ static const struct {
     {"guests", LEVEL_GUESTS, NULL},      {"thread.mark", LEVEL_THREAD_READS, NULL},
     {"del.any", LEVEL_DELETE_ANY, NULL}, {"file.put", 0, has_bucket},
     {"link.get", 0, has_previews},       {"oidc.link", 0, has_sso},
-    {"confirm", 0, has_email},
+    {"confirm", 0, has_email},           {"find.or", LEVEL_LISTS, has_search},
 };
 
 void features_of_operations(const struct op_row rows[], size_t count, struct buf *out)

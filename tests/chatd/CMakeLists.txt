@@ -142,6 +142,10 @@ parley_test(room_test parley_chat
 target_link_libraries(room_test PRIVATE parley_sim)
 parley_test(index_test parley_chat
   search/index_test.c)
+parley_test(query_test parley_chat
+  search/query_test.c)
+parley_fuzz(query_fuzz parley_chat 3000
+  search/query_fuzz.c)
 parley_test(search_test parley_chat
   lib/people.c
   search/search_test.c)

@@ -34,7 +34,7 @@ export class Mentions {
         this.nobody = ''; // Is called so, or longer.
         /** @type {import('./autocomplete.js').Source} */
         this.source = {
-            pattern: /(?<![\w.+-])@((?:[^\s@](?:[^@\n]*[^\s@])?)?)$/,
+            pattern: /(?<![\w.+-])[@＠]((?:[^\s@＠](?:[^@＠\n]*[^\s@＠])?)?)$/,
             find: (wanted, show) => this.find(wanted, show),
         };
     }

@@ -25,6 +25,7 @@ export default {
     'Allow posting': 'السماح بالكتابة',
     'Allowed users to see everyone': 'سمح للجميع برؤية بعضهم',
     'An administrator has muted you.': 'منعك أحد المسؤولين من الكتابة.',
+    'An exact phrase': 'عبارة مطابقة تمامًا',
     'an operator': 'مشغّل',
     'Animals and nature': 'حيوانات وطبيعة',
     'Another app is using your microphone.': 'يستخدم برنامج آخر الميكروفون.',
@@ -56,6 +57,7 @@ export default {
     'Become owner': 'تولّي المجموعة',
     'Become the owner of this group? This is only possible if {who} has been deactivated.':
         'هل تصبح المالك؟ يمكنك ذلك عندما يكون حساب {who} معطّلًا.',
+    'Before, after or during a year, month or day': 'قبل سنة أو شهر أو يوم، أو بعده، أو خلاله',
     Block: 'حظر',
     'Block {who}? You will not be able to send each other direct messages. They will not be notified.':
         'حظر {who}؟ لن يستطيع أي منكما الكتابة هنا. لن يصل إشعار بذلك إلى الطرف الآخر.',
@@ -140,6 +142,7 @@ export default {
         'تعديل رسالتك الأخيرة عندما لا تكتب شيئًا',
     edited: 'معدّلة',
     'Editing message': 'تعديل رسالة',
+    'Either word, phrase or filter': 'أيٌّ من الكلمات أو العبارات أو عوامل التصفية',
     'Email a digest to {to} after 1 hour away': 'بعد ساعة من الغياب، أرسل ملخصًا بالبريد إلى {to}',
     'Email address': 'البريد الإلكتروني',
     Emoji: 'رموز تعبيرية',
@@ -150,6 +153,7 @@ export default {
         'اختر لتسجيل الدخول اسمًا بحروف أبجدية واحدة، أو عنوان بريدك.',
     'Erased {on}': 'محا {on}',
     'everyone in this chat': 'الجميع هنا',
+    'Exclude a word, phrase or filter': 'استبعاد كلمة أو عبارة أو عامل تصفية',
     Expand: 'تكبير',
     'Exported all chats': 'صدّر كل المحادثات',
     'Exported data for {on}': 'صدّر بيانات {on}',
@@ -278,6 +282,10 @@ export default {
     'mentions you': 'تشير إليك',
     Message: 'رسالة',
     Messages: 'الرسائل',
+    'Messages from a person': 'رسائل من شخص معيّن',
+    'Messages in a group, or in your direct chat with a person':
+        'رسائل في مجموعة أو في محادثتك مع شخص',
+    'Messages with a link, a file or an image': 'رسائل تحتوي على رابط أو ملف أو صورة',
     Microphone: 'الميكروفون',
     'Microphone access is blocked in this browser.':
         'لا يسمح المتصفح لهذه الصفحة باستخدام الميكروفون.',
@@ -572,6 +580,7 @@ export default {
     'Search chats, people and groups': 'البحث في المحادثات والأشخاص والمجموعات',
     'Search emoji': 'ابحث عن رمز تعبيري',
     'Search in this chat': 'البحث في هذه الدردشة',
+    'Search tips': 'نصائح البحث',
     'Select a chat or start a new one.': 'اختر دردشة أو ابدأ واحدة جديدة.',
     Send: 'إرسال',
     'Send a direct message': 'إرسال رسالة',

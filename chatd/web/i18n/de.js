@@ -25,6 +25,7 @@ export default {
     'Allow posting': 'Schreiben erlauben',
     'Allowed users to see everyone': 'Lässt alle einander sehen',
     'An administrator has muted you.': 'Ein Administrator hat dich stummgeschaltet.',
+    'An exact phrase': 'Eine genaue Wortfolge',
     'an operator': 'ein Betreiber',
     'Animals and nature': 'Tiere und Natur',
     'Another app is using your microphone.': 'Ein anderes Programm benutzt das Mikrofon.',
@@ -56,6 +57,7 @@ export default {
     'Become owner': 'Gruppe übernehmen',
     'Become the owner of this group? This is only possible if {who} has been deactivated.':
         'Eigentümer werden? Das geht, wenn das Konto von {who} deaktiviert ist.',
+    'Before, after or during a year, month or day': 'Vor, nach oder in einem Jahr, Monat oder Tag',
     Block: 'Blockieren',
     'Block {who}? You will not be able to send each other direct messages. They will not be notified.':
         '{who} blockieren? Dann kann hier keiner von euch mehr schreiben. Die andere Person erfährt es nicht.',
@@ -142,6 +144,7 @@ export default {
         'Letzte Nachricht bearbeiten, solange du nichts schreibst',
     edited: 'bearbeitet',
     'Editing message': 'Nachricht bearbeiten',
+    'Either word, phrase or filter': 'Eines der Wörter, eine der Wortfolgen oder einer der Filter',
     'Email a digest to {to} after 1 hour away':
         'Nach einer Stunde Abwesenheit eine Übersicht an {to} mailen',
     'Email address': 'E-Mail-Adresse',
@@ -153,6 +156,7 @@ export default {
         'Wähle zum Anmelden einen Namen mit Buchstaben eines einzigen Alphabets oder deine E-Mail-Adresse.',
     'Erased {on}': 'Hat {on} gelöscht',
     'everyone in this chat': 'alle hier',
+    'Exclude a word, phrase or filter': 'Ein Wort, eine Wortfolge oder einen Filter ausschließen',
     Expand: 'Größer',
     'Exported all chats': 'Hat alle Chats exportiert',
     'Exported data for {on}': 'Hat die Daten von {on} exportiert',
@@ -277,6 +281,11 @@ export default {
     'mentions you': 'erwähnt dich',
     Message: 'Nachricht',
     Messages: 'Nachrichten',
+    'Messages from a person': 'Nachrichten von einer Person',
+    'Messages in a group, or in your direct chat with a person':
+        'Nachrichten in einer Gruppe oder in deinem Chat mit einer Person',
+    'Messages with a link, a file or an image':
+        'Nachrichten mit einem Link, einer Datei oder einem Bild',
     Microphone: 'Mikrofon',
     'Microphone access is blocked in this browser.':
         'Der Browser erlaubt dieser Seite kein Mikrofon.',
@@ -507,6 +516,7 @@ export default {
     'Search chats, people and groups': 'Chats, Personen und Gruppen suchen',
     'Search emoji': 'Emoji suchen',
     'Search in this chat': 'In diesem Chat suchen',
+    'Search tips': 'Suchtipps',
     'Select a chat or start a new one.': 'Wähle einen Chat aus oder beginne einen neuen.',
     Send: 'Senden',
     'Send a direct message': 'Nachricht schreiben',

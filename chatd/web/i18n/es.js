@@ -25,6 +25,7 @@ export default {
     'Allow posting': 'Permitir escribir',
     'Allowed users to see everyone': 'Permitió que todos se vean',
     'An administrator has muted you.': 'Un administrador te ha silenciado.',
+    'An exact phrase': 'Una frase exacta',
     'an operator': 'un operador',
     'Animals and nature': 'Animales y naturaleza',
     'Another app is using your microphone.': 'Otro programa está usando el micrófono.',
@@ -56,6 +57,8 @@ export default {
     'Become owner': 'Hacerse cargo del grupo',
     'Become the owner of this group? This is only possible if {who} has been deactivated.':
         '¿Pasar a ser propietario? Es posible cuando la cuenta de {who} está desactivada.',
+    'Before, after or during a year, month or day':
+        'Antes, después o durante un año, un mes o un día',
     Block: 'Bloquear',
     'Block {who}? You will not be able to send each other direct messages. They will not be notified.':
         '¿Bloquear a {who}? Ninguno de los dos podrá escribir aquí. No se le avisará.',
@@ -142,6 +145,7 @@ export default {
         'Editar tu último mensaje, si no estás escribiendo',
     edited: 'editado',
     'Editing message': 'Editando un mensaje',
+    'Either word, phrase or filter': 'Cualquiera de las palabras, frases o filtros',
     'Email a digest to {to} after 1 hour away':
         'Tras una hora de ausencia, enviar un resumen a {to}',
     'Email address': 'Correo electrónico',
@@ -153,6 +157,7 @@ export default {
         'Elige para iniciar sesión un nombre con letras de un solo alfabeto, o tu correo.',
     'Erased {on}': 'Borró a {on}',
     'everyone in this chat': 'todos los de aquí',
+    'Exclude a word, phrase or filter': 'Excluir una palabra, una frase o un filtro',
     Expand: 'Ampliar',
     'Exported all chats': 'Exportó todos los chats',
     'Exported data for {on}': 'Exportó los datos de {on}',
@@ -278,6 +283,10 @@ export default {
     'mentions you': 'te menciona',
     Message: 'Mensaje',
     Messages: 'Mensajes',
+    'Messages from a person': 'Mensajes de una persona',
+    'Messages in a group, or in your direct chat with a person':
+        'Mensajes de un grupo o de tu chat con una persona',
+    'Messages with a link, a file or an image': 'Mensajes con un enlace, un archivo o una imagen',
     Microphone: 'Micrófono',
     'Microphone access is blocked in this browser.':
         'El navegador no permite que esta página use el micrófono.',
@@ -510,6 +519,7 @@ export default {
     'Search chats, people and groups': 'Buscar chats, personas y grupos',
     'Search emoji': 'Buscar emoji',
     'Search in this chat': 'Buscar en este chat',
+    'Search tips': 'Consejos de búsqueda',
     'Select a chat or start a new one.': 'Elige un chat o inicia uno nuevo.',
     Send: 'Enviar',
     'Send a direct message': 'Enviar mensaje',

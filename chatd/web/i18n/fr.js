@@ -26,6 +26,7 @@ export default {
     'Allow posting': 'Autoriser à écrire',
     'Allowed users to see everyone': 'A permis à tous de se voir',
     'An administrator has muted you.': 'Un administrateur vous a réduit au silence.',
+    'An exact phrase': 'Une expression exacte',
     'an operator': 'un opérateur',
     'Animals and nature': 'Animaux et nature',
     'Another app is using your microphone.': 'Un autre programme utilise le micro.',
@@ -58,6 +59,8 @@ export default {
     'Become owner': 'Reprendre le groupe',
     'Become the owner of this group? This is only possible if {who} has been deactivated.':
         'Devenir propriétaire\u202f? C’est possible quand le compte de {who} est désactivé.',
+    'Before, after or during a year, month or day':
+        'Avant, après ou pendant une année, un mois ou un jour',
     Block: 'Bloquer',
     'Block {who}? You will not be able to send each other direct messages. They will not be notified.':
         'Bloquer {who}\u202f? Aucun de vous deux ne pourra plus écrire ici. L’autre personne n’en est pas informée.',
@@ -145,6 +148,7 @@ export default {
         'Modifier votre dernier message, si vous n’écrivez rien',
     edited: 'modifié',
     'Editing message': 'Modification d’un message',
+    'Either word, phrase or filter': 'L’un ou l’autre des mots, expressions ou filtres',
     'Email a digest to {to} after 1 hour away':
         'Après une heure d’absence, envoyer un résumé à {to}',
     'Email address': 'Adresse e-mail',
@@ -156,6 +160,7 @@ export default {
         'Choisissez pour vous connecter un nom avec les lettres d’un seul alphabet, ou votre adresse e-mail.',
     'Erased {on}': 'A effacé {on}',
     'everyone in this chat': 'tout le monde ici',
+    'Exclude a word, phrase or filter': 'Exclure un mot, une expression ou un filtre',
     Expand: 'Agrandir',
     'Exported all chats': 'A exporté toutes les discussions',
     'Exported data for {on}': 'A exporté les données de {on}',
@@ -281,6 +286,11 @@ export default {
     'mentions you': 'vous mentionne',
     Message: 'Message',
     Messages: 'Messages',
+    'Messages from a person': 'Messages d’une personne',
+    'Messages in a group, or in your direct chat with a person':
+        'Messages d’un groupe ou de votre discussion avec une personne',
+    'Messages with a link, a file or an image':
+        'Messages contenant un lien, un fichier ou une image',
     Microphone: 'Micro',
     'Microphone access is blocked in this browser.':
         'Le navigateur ne permet pas à cette page d’utiliser le micro.',
@@ -518,6 +528,7 @@ export default {
     'Search chats, people and groups': 'Rechercher des discussions, des personnes et des groupes',
     'Search emoji': 'Rechercher un emoji',
     'Search in this chat': 'Rechercher dans cette discussion',
+    'Search tips': 'Astuces de recherche',
     'Select a chat or start a new one.': 'Choisissez une discussion ou commencez-en une.',
     Send: 'Envoyer',
     'Send a direct message': 'Envoyer un message',

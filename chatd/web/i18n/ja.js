@@ -25,6 +25,7 @@ export default {
     'Allow posting': '書き込みを許可',
     'Allowed users to see everyone': '全員がお互いを見られるようにしました',
     'An administrator has muted you.': '管理者により書き込みが停止されています。',
+    'An exact phrase': '完全に一致するフレーズ',
     'an operator': 'オペレーター',
     'Animals and nature': '動物と自然',
     'Another app is using your microphone.': '別のアプリがマイクを使用中です。',
@@ -56,6 +57,7 @@ export default {
     'Become owner': 'グループを引き継ぐ',
     'Become the owner of this group? This is only possible if {who} has been deactivated.':
         'オーナーになりますか? {who}さんのアカウントが無効の場合にできます。',
+    'Before, after or during a year, month or day': '指定した年、月、日の前、後、またはその期間',
     Block: 'ブロック',
     'Block {who}? You will not be able to send each other direct messages. They will not be notified.':
         '{who}さんをブロックしますか? お互いにここへ書き込めなくなります。相手には通知されません。',
@@ -140,6 +142,7 @@ export default {
         '入力していないときに最後のメッセージを編集',
     edited: '編集済み',
     'Editing message': 'メッセージを編集中',
+    'Either word, phrase or filter': 'いずれかの単語、フレーズ、フィルター',
     'Email a digest to {to} after 1 hour away': '1時間不在のとき、{to} にまとめをメールする',
     'Email address': 'メールアドレス',
     Emoji: '絵文字',
@@ -150,6 +153,7 @@ export default {
         'ログインには、1 種類の文字だけの名前かメールアドレスを選んでください。',
     'Erased {on}': '{on}を消去しました',
     'everyone in this chat': 'ここにいる全員',
+    'Exclude a word, phrase or filter': '単語、フレーズ、フィルターを除外',
     Expand: '拡大',
     'Exported all chats': 'すべてのチャットをエクスポートしました',
     'Exported data for {on}': '{on}のデータをエクスポートしました',
@@ -274,6 +278,10 @@ export default {
     'mentions you': 'あなた宛てのメンション',
     Message: 'メッセージ',
     Messages: 'メッセージ',
+    'Messages from a person': '特定の人からのメッセージ',
+    'Messages in a group, or in your direct chat with a person':
+        'グループ内、または特定の人とのチャット内のメッセージ',
+    'Messages with a link, a file or an image': 'リンク、ファイル、画像を含むメッセージ',
     Microphone: 'マイク',
     'Microphone access is blocked in this browser.':
         'このページではマイクの使用が許可されていません。',
@@ -492,6 +500,7 @@ export default {
     'Search chats, people and groups': 'チャット、人、グループを検索',
     'Search emoji': '絵文字を検索',
     'Search in this chat': 'このトーク内を検索',
+    'Search tips': '検索のヒント',
     'Select a chat or start a new one.': 'トークを選ぶか、新しく始めましょう。',
     Send: '送信',
     'Send a direct message': 'メッセージを送る',

@@ -7,6 +7,7 @@ import { arrange, h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { composes } from '../ui/keyboard.js';
 import { exactTime, listTime } from '../ui/time.js';
+import { searchTipsDialog } from './search_tips.js';
 
 /**
  * @typedef {object} Hit - a message, as the operation `find` tells it
@@ -19,12 +20,16 @@ import { exactTime, listTime } from '../ui/time.js';
  */
 
 const PAUSE_MS = 250; // After the last key.
-const PIECES = /[^\s"]*"[^"]*"?|\S+/g; // Words, and what stands in quotes.
+// Words, and phrases in any of the quotes that the server accepts.
+const PIECES = /[^\s"“-‟«»＂]*["“-‟«»＂][^"“-‟«»＂]*["“-‟«»＂]?|\S+/g;
 const WORD = /^[\p{L}\p{M}\p{N}]{2,}$/u;
 
-/** Who types "picnic" wants picnics, too. @param {string} text */
-const begun = (text) =>
-    text.replaceAll(PIECES, (piece) => (WORD.test(piece) ? `${piece}*` : piece));
+/** @param {string} piece */
+const isWord = (piece) =>
+    WORD.test(piece.replace(/\p{Cf}/gu, '')) && piece.normalize('NFKC') !== 'OR';
+
+/** A user who types "picnic" also wants to find picnics. @param {string} text */
+const begun = (text) => text.replaceAll(PIECES, (piece) => (isWord(piece) ? `${piece}*` : piece));
 
 export class SearchView {
     /**
@@ -47,7 +52,12 @@ export class SearchView {
             t('Show older'),
         );
         this.note = h('p.list-note', { role: 'status' });
-        this.root = h('section.found', {}, this.title, this.items, this.more, this.note);
+        const tips = h(
+            'button.link',
+            { type: 'button', onclick: searchTipsDialog },
+            t('Search tips'),
+        );
+        this.root = h('section.found', {}, this.title, this.items, this.more, this.note, tips);
         this.clear();
     }
 

@@ -9,16 +9,26 @@
 #include <stdlib.h>
 
 #include "chatd/groups/repair.h"
+#include "chatd/search/directory_backfill.h"
 #include "jepsen/sim/grid.h"
+#include "log/base/level.h"
 
 enum { SECOND_US = 1000000, GROUPS = 5, CHANGES = 80 };
 
 static struct grid grid;
 static struct repair *repair; /* Gone when its client is. */
-static void set_up(void)
+static void set_up_at(unsigned level)
 {
     const char *seed = getenv("GRID_SEED");
-    grid_set_up(&grid, seed == NULL ? 7 : strtoull(seed, NULL, 10), 3, 1024 * 1024);
+    grid_set_up_at(&grid, level, seed == NULL ? 7 : strtoull(seed, NULL, 10), 3, 1024 * 1024);
+}
+static void set_up(void)
+{
+    set_up_at(LEVEL_MAX);
+}
+static void set_up_old(void)
+{
+    set_up_at(LEVEL_NORMALIZED - 1);
 }
 static void tear_down(void)
 {
@@ -26,6 +36,7 @@ static void tear_down(void)
     repair_destroy(repair);
 }
 TestSuite(directory, .init = set_up, .fini = tear_down, .timeout = 120);
+TestSuite(directory_upgrade, .init = set_up_old, .fini = tear_down, .timeout = 120);
 
 static bool is_zero(void *arg)
 {
@@ -34,7 +45,7 @@ static bool is_zero(void *arg)
 
 /* ---- what the chats say ---- */
 
-static const char *const TITLES[] = {"Tea", "Tea and cake", "Cake, cake, cake", "Caf\u00e9", ""};
+static const char *const TITLES[] = {"Tea", "Tea and cake", "Cake, cake, cake", "Nguy\u1ec5n", ""};
 static const char *titles[GROUPS]; /* NULL: it was not made yet. */
 static bool opens[GROUPS];
 
@@ -101,11 +112,13 @@ static void look_done(struct client_query *query, int err)
     look->open = 0;
 }
 
+static bool normalized = true; /* Normalized words have keys too. */
+
 /* How many words a title has, each once, and the empty one. */
 static unsigned places_of(const char *title)
 {
     struct words words;
-    unsigned count = 1, first = 0;
+    unsigned count = 1 + (normalized && title == TITLES[3]), first = 0;
     words_of(slice_str(title), &words);
     for (unsigned i = 0; i < words.count; i++)
         count += words_begin(&words, words.at[i], &first) && first == i;
@@ -187,4 +200,37 @@ Test(directory, what_was_left_half_done_is_finished)
     }
     cr_expect(right);
     repair_stop(repair);
+}
+
+static void backfill(struct task *task, void *open)
+{
+    cr_assert_eq(directory_backfill(task, DIRECTORY_GROUPS), 0);
+    *(unsigned *)open = 0;
+}
+
+/* Version 0.2 would not remove their keys, so none may be written before the level is raised. */
+Test(directory_upgrade, normalized_words_are_added)
+{
+    struct scheduler scheduler = {.env = grid.env, .client = grid.client, .stacks_max = 1};
+    char chat[8];
+    unsigned open = 1;
+    while (titles[0] != TITLES[3] || !opens[0])
+        change_one();
+    for (unsigned group = 0; group < GROUPS; group++, open++)
+        directory_update(grid.client, chat_of(chat, group), update_done, &open);
+    open--;
+    cr_assert(world_run_until(grid.world, is_zero, &open, 60 * SECOND_US));
+    normalized = false;
+    cr_expect(is_right());
+
+    for (unsigned i = 0; i < 600 && client_level(grid.client) < LEVEL_NORMALIZED; i++) {
+        (void)grid_raised(&grid);
+        world_run_for(grid.world, SECOND_US / 10);
+    }
+    open = 1;
+    task_start(task_create(&scheduler), backfill, &open);
+    cr_assert(world_run_until(grid.world, is_zero, &open, 60 * SECOND_US));
+    normalized = true;
+    cr_expect(is_right());
+    scheduler_close(&scheduler);
 }

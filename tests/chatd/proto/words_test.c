@@ -80,19 +80,19 @@ static void digest_add(uint64_t *digest, const struct buf *bytes)
         *digest = (*digest ^ bytes->data[i]) * 0x100000001b3; /* FNV-1a. */
 }
 
-/* Both results are stored, so they must stay what release 594cd2a computed. The digests come from
- * its code. Each text has 4 consecutive code points: between letters, and then side by side. */
-Test(words, both_sets_of_rules_produce_what_the_releases_stored)
+/* Both results are stored. The directory's must stay what release 594cd2a computed, and its digest
+ * comes from that code. If the index's changes, so must SHELF_FORM. Each text has 4 consecutive
+ * code points: between letters, and then side by side. */
+Test(words, the_stored_words_do_not_change_by_accident)
 {
     uint64_t directory = 0, index = 0;
     for (uint32_t first = 0; first < 0x21000; first += 4) {
         struct buf text = {0}, terms = {0};
         struct words words;
         for (uint32_t i = 0; i < 8 && (first < 0xD800 || first > 0xDFFF); i++) {
-            struct word encoded = {.len = 0};
-            word_append(&encoded, first + i % 4);
+            char encoded[4];
             if (i < 4) buf_u8(&text, 'A');
-            buf_put(&text, encoded.text, encoded.len);
+            buf_put(&text, encoded, char_encode(first + i % 4, encoded));
         }
         words_of(buf_bytes(&text), &words);
         terms_write(buf_bytes(&text), &terms);
@@ -103,5 +103,5 @@ Test(words, both_sets_of_rules_produce_what_the_releases_stored)
         buf_free(&text);
     }
     cr_expect_eq(directory, 0xf01c741312d24a8e);
-    cr_expect_eq(index, 0xf52d8b79822f0c19);
+    cr_expect_eq(index, 0x31caca068bac3fc3, "%llx", (unsigned long long)index);
 }

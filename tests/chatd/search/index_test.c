@@ -314,7 +314,8 @@ Test(index, an_edit_replaces_every_line_and_keeps_the_file_names)
     cr_assert_eq(shelf_open(folder, 1, 1, &shelf), 0);
     record(&records, 1, EVENT_MSG, 0,
            "{\"text\":\"one\\nsecret\"},\"media\":[{\"name\":\"plan\"}]");
-    record(&records, 2, EVENT_MSG, 0, "{},\"media\":[{\"name\":\"map\"},{\"name\":\"key\"}]");
+    record(&records, 2, EVENT_MSG, 0,
+           "{},\"media\":[{\"name\":\"map\",\"mime\":\"image/png\"},{\"name\":\"key\"}]");
     keep(shelf, "c/a", 1, &records);
     record(&records, 3, EVENT_EDIT, 1, "{\"text\":\"two\\ndraft\"}");
     record(&records, 4, EVENT_EDIT, 1, "{\"text\":\"three\"}");
@@ -323,7 +324,7 @@ Test(index, an_edit_replaces_every_line_and_keeps_the_file_names)
     cr_expect_eq(look_for("c/a", "secret"), 0);
     cr_expect_eq(look_for("c/a", "draft"), 0);
     cr_expect_eq(look_for("c/a", "three plan has:file"), 1);
-    cr_expect_eq(look_for("c/a", "caption map key"), 1);
+    cr_expect_eq(look_for("c/a", "caption map key has:image"), 1);
     shelf_close(shelf);
 }
 

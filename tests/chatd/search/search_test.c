@@ -157,6 +157,9 @@ Test(search, words_are_found_as_people_type_them)
         {"NEAR(c a)", "4 "},
         {"\\\"c", "4 "},   /* so is a quote without its end, */
         {"has:wings", ""}, /* and what is no operator. */
+        {"cafe OR muller", "3 1 "},
+        {"-From:alice", "2 "},
+        {"hello -has:link -in:carol", "3 "},
     };
     char fields[256];
     for (int i = 0; i < 4; i++)
@@ -189,9 +192,10 @@ Test(search, people_and_their_chats_are_found_by_what_they_are_called)
         {"stone from:smith", ""},
         {"stone in:dupont", "2 1 "},
         {"stone in:smith", ""},
+        {"stone -from:nguyen in:nguye\u0302\u0303n", "1 "},
     };
     char fields[256];
-    say(&carol, "{\"i\":2,\"me.set\":{\"name\":\"Carolin Dupont\"}}");
+    say(&carol, "{\"i\":2,\"me.set\":{\"name\":\"Carolin Dupont Nguy\u1ec5n\"}}");
     expect_ok(&carol, 2);
     writes(&bob, CHAT, 1, "stone");
     writes(&alice, "d/alice/carol", 1, "stone");
@@ -201,6 +205,14 @@ Test(search, people_and_their_chats_are_found_by_what_they_are_called)
     for (size_t i = 0; i < ARRAY_COUNT(QUERIES); i++) {
         snprintf(fields, sizeof(fields), "\"q\":\"%s\"", QUERIES[i][0]);
         expect(&alice, fields, QUERIES[i][1]);
+    }
+    /* Both the basic and the normalized word start with "ngu". */
+    static const char *const NAMES[] = {"nguyen", "\uff4e\uff47\uff55", "caro NGUY\u1ec4N"};
+    for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++) {
+        say(&alice, "{\"i\":3,\"user.find\":{\"q\":\"%s\"}}", NAMES[i]);
+        json_t *tree = answer(&alice, 3), *ok = json_object_get(tree, "ok");
+        cr_expect_eq(json_array_size(json_object_get(ok, "users")), 1, "%s", NAMES[i]);
+        json_decref(tree);
     }
 }
 

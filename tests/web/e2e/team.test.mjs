@@ -299,10 +299,14 @@ test('what is pinned is found in the menu of the chat', async () => {
 test('a message is found by its words, in all chats or in one, and leads to where it was said', async () => {
     await chat(bob, 'Alice').click();
     await bob.keyboard.press('Control+k');
-    await bob.keyboard.type('who has the boa');
+    await bob.keyboard.type('“who has” the boa OR zebra');
     const found = bob.locator('.list .found');
     await found.locator('mark', { hasText: 'board' }).waitFor();
     await found.getByText('1 message found').waitFor();
+    await found.getByRole('button', { name: 'Search tips' }).click();
+    await bob.getByRole('dialog', { name: 'Search tips' }).getByText('has:image').waitFor();
+    await bob.keyboard.press('Escape');
+    await bob.keyboard.press('Control+k');
     await bob.keyboard.press('Enter');
     await bob.locator('.thread .bar-title', { hasText: 'Tea' }).waitFor();
     await bob.locator('.thread .msg .text', { hasText: 'who has the board?' }).waitFor();

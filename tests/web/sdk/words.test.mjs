@@ -12,7 +12,10 @@ test('case, accents and normal forms make no difference', () => {
         ['istanbul', 'İstanbul'],
         ['οδυσσευσ', 'Οδυσσεύς', 'ΟΔΥΣΣΕΥΣ'],
         ['احمد', 'أحمد'],
-        ['ab 12', 'ＡＢ　１２'],
+        ['ab 12', 'ＡＢ　１２', 'ab ١٢', 'ab ۱۲', 'a\u00adb\u200f १२'],
+        ['كريم', 'کریم', 'كـــرِيم'],
+        ["o'neill", 'O’Neill'],
+        ['caesar', 'Cæsar'],
     ];
     for (const texts of same)
         assert.deepEqual(

@@ -1,0 +1,60 @@
+/* chatd/proto/normalize.h -- Unicode normalization for search: texts that look the same to a reader
+ * become the same characters. Messages, file names, names, titles and queries all pass through it.
+ *
+ * It is NFKC with case folding, and in addition:
+ * - Invisible characters, accents, Hebrew points, Arabic vowels and the tatweel are removed.
+ * - The digits of all scripts become ASCII digits.
+ * - Letters that keyboards type differently become one, such as the Arabic and the Persian kaf.
+ * - Letters with a stroke and ligatures become what people type for them: "o" for ø, "ss" for ß.
+ *
+ * Thread: any. Errors: none; a byte that is not UTF-8 reads as a space. Tests: query_test.
+ * Format: the search index and the directory store the results. A change needs a new SHELF_FORM
+ *         (chatd/search/shelf.c) and a new ENTRY_NORMALIZED (chatd/db/directory.c).
+ *         chatd/js/base/words.js does the same for the web client. */
+#ifndef CHATD_PROTO_NORMALIZE_H_
+#define CHATD_PROTO_NORMALIZE_H_
+
+#include "log/base/codec.h"
+
+#define NORMALIZE_END UINT32_MAX /* Returned instead of a character at the end of a text. */
+
+enum {
+    NORMALIZE_HIDDEN = 0x7F, /* DEL is invisible, so it hides a byte without moving the others. */
+    NORMALIZE_CLUSTER_MAX = 48, /* One code point expands to at most 20. */
+};
+
+/* A character and the marks that follow it. */
+struct normalize_cluster {
+    unsigned count;
+    uint32_t chars[NORMALIZE_CLUSTER_MAX];
+};
+
+/* Set text, which is borrowed, and zero the rest. */
+struct normalizer {
+    struct slice text;
+    size_t at, end; /* Read-only: the bytes of text that the latest character came from. */
+    unsigned next;  /* Private, as the rest. */
+    struct normalize_cluster cluster;
+};
+
+/* Return the next character of the normalized text, or NORMALIZE_END. */
+uint32_t normalize_next(struct normalizer *normalizer);
+
+/* Append the whole normalized text. */
+void normalize(struct slice text, struct buf *out);
+
+/* For parsing a query: remove the first visible character from *text and return it, or
+ * NORMALIZE_END. Any kind of space, double quote or digit, and the full-width forms, are returned
+ * as ASCII. Case is kept. */
+uint32_t normalize_syntax_take(struct slice *text);
+
+/* The version of the Unicode tables, which the results depend on. */
+unsigned normalize_tables_version(void);
+
+/* Whether c is in one of these inclusive ranges, which are in ascending order. */
+bool char_in(uint32_t c, const uint32_t ranges[][2], size_t count);
+
+/* Write c as UTF-8, and return how many bytes that took. */
+size_t char_encode(uint32_t c, char out[4]);
+
+#endif /* CHATD_PROTO_NORMALIZE_H_ */

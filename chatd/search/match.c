@@ -1,0 +1,153 @@
+/* chatd/search/match.c -- see match.h. */
+#include "chatd/search/match.h"
+
+#include "chatd/proto/out.h"
+#include "chatd/search/markup.h"
+
+bool sift_allows(const struct sift *sift, uint64_t known, uint64_t met)
+{
+    uint64_t possible = (met ^ sift->negated) | ~known;
+    for (unsigned i = 0; i < sift->clauses_count; i++)
+        if ((sift->clauses[i] & possible) == 0) return false;
+    return true;
+}
+
+uint64_t sift_properties(const struct sift *sift, unsigned has, int64_t time_ms)
+{
+    uint64_t met = 0;
+    for (unsigned i = 0; i < sift->conditions_count; i++) {
+        const struct sift_condition *one = &sift->conditions[i];
+        if ((one->kind == SIFT_HAS && (has & one->has) != 0) ||
+            (one->kind == SIFT_TIME && time_ms >= one->period.from_ms &&
+             time_ms < one->period.to_ms))
+            met |= 1ULL << i;
+    }
+    return met;
+}
+
+/* ---- phrases ---- */
+
+/* The latest terms of a text: as many as the longest phrase can have. */
+struct window {
+    struct term terms[SIFT_TERMS_MAX + 1];
+    unsigned count; /* Of all terms that were read. */
+};
+
+static struct term *window_at(struct window *window, unsigned position)
+{
+    return &window->terms[position % ARRAY_COUNT(window->terms)];
+}
+
+/* Whether the phrase ends with the latest term. If so, *mark is where it is. */
+static bool phrase_ends(const struct sift *sift, struct sift_phrase phrase, struct window *window,
+                        struct sift_mark *mark)
+{
+    const struct term *wanted = &sift->terms[phrase.first];
+    unsigned first = window->count - phrase.count, last = phrase.count - 1U;
+    if (window->count < phrase.count) return false;
+    for (unsigned i = phrase.count; i-- > 0;) {
+        const struct term *term = window_at(window, first + i);
+        bool longer = i == last && phrase.begins && term->len > wanted[i].len;
+        if ((term->len != wanted[i].len && !longer) ||
+            (wanted[i].own_affixes & ~term->affixes) != 0 ||
+            memcmp(term->text, wanted[i].text, wanted[i].len) != 0)
+            return false;
+    }
+    const struct term *start = window_at(window, first), *end = window_at(window, first + last);
+    mark->at = (wanted[0].own_affixes & AFFIXES_BEFORE) != 0 ? start->outer_at : start->at;
+    mark->end = (wanted[last].own_affixes & AFFIXES_AFTER) != 0 ? end->outer_end : end->end;
+    return true;
+}
+
+/* Insert a mark in order, and merge it with those that it overlaps. */
+static void mark_add(struct sift_found *found, struct sift_mark mark)
+{
+    struct sift_mark *marks = found->marks;
+    unsigned first = 0, after;
+    found->times++;
+    while (first < found->marks_count && marks[first].end <= mark.at)
+        first++;
+    if (first == SIFT_MARKS_MAX) return;
+    for (after = first; after < found->marks_count && marks[after].at < mark.end; after++) {
+        if (marks[after].at < mark.at) mark.at = marks[after].at;
+        if (marks[after].end > mark.end) mark.end = marks[after].end;
+    }
+    unsigned kept = found->marks_count - after;
+    if (first + 1 + kept > SIFT_MARKS_MAX) kept--;
+    memmove(&marks[first + 1], &marks[after], kept * sizeof(mark));
+    marks[first] = mark;
+    found->marks_count = first + 1 + kept;
+}
+
+/* Return those of the phrases that text has. */
+static uint64_t find_phrases(const struct sift *sift, uint64_t phrases, struct slice text,
+                             struct sift_found *found)
+{
+    struct term_reader terms = terms_of(text);
+    struct window window;
+    uint64_t met = 0;
+    window.count = 0;
+    while (phrases != 0 && term_next(&terms, window_at(&window, window.count))) {
+        window.count++;
+        for (uint64_t left = phrases; left != 0; left &= left - 1) {
+            int i = __builtin_ctzll(left);
+            struct sift_mark mark;
+            if (!phrase_ends(sift, sift->conditions[i].phrase, &window, &mark)) continue;
+            met |= 1ULL << i;
+            if ((sift->negated & 1ULL << i) == 0) mark_add(found, mark);
+        }
+    }
+    return met;
+}
+
+uint64_t sift_text(const struct sift *sift, struct slice text, struct sift_found *found)
+{
+    struct buf rendered = {0};
+    *found = (struct sift_found){.marks_count = 0};
+    uint64_t met = find_phrases(sift, sift->of_kind[SIFT_PHRASE], text, found);
+    uint64_t missing = sift->of_kind[SIFT_PHRASE] & ~met;
+    if (missing != 0 && markup_hide(text, &rendered))
+        met |= find_phrases(sift, missing, buf_bytes(&rendered), found);
+    buf_free(&rendered);
+    return met;
+}
+
+/* ---- excerpts ---- */
+
+/* The first character that begins at `at` or later, and behind a blank if there is one soon. */
+static size_t cut_at(struct slice text, size_t at)
+{
+    const char *bytes = text.data;
+    for (size_t i = at; i < text.len && i < at + 16; i++)
+        if (bytes[i] == ' ') return i + 1;
+    while (at < text.len && ((uint8_t)bytes[at] & 0xC0) == 0x80)
+        at++;
+    return at;
+}
+
+void sift_excerpt(struct slice text, const struct sift_found *found, struct buf *out)
+{
+    enum { BEFORE_BYTES = 80 };
+    const char *bytes = text.data;
+    size_t from = 0, to = text.len;
+    if (found->marks_count > 0 && found->marks[0].at > BEFORE_BYTES)
+        from = cut_at(text, found->marks[0].at - BEFORE_BYTES);
+    if (from > (found->marks_count > 0 ? found->marks[0].at : 0)) from = found->marks[0].at;
+    if (to - from > SIFT_EXCERPT_BYTES) to = cut_at(text, from + SIFT_EXCERPT_BYTES);
+    struct buf part = {0};
+    size_t at = from;
+    if (from > 0) buf_put(&part, "\u2026", 3);
+    out_array(out);
+    for (unsigned i = 0; i < found->marks_count && found->marks[i].end <= to; i++) {
+        buf_put(&part, bytes + at, found->marks[i].at - at);
+        out_string(out, buf_bytes(&part));
+        at = found->marks[i].end;
+        out_string(out, (struct slice){bytes + found->marks[i].at, at - found->marks[i].at});
+        part.len = 0;
+    }
+    if (at < to) buf_put(&part, bytes + at, to - at);
+    if (to < text.len) buf_put(&part, "\u2026", 3);
+    out_string(out, buf_bytes(&part));
+    out_array_end(out);
+    buf_free(&part);
+}
