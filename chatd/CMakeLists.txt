@@ -31,12 +31,13 @@ add_library(parley_chat STATIC
   proto/words.c)
 # The other folders list their own files.
 foreach(folder
-    task net mail s3 db config limits chat live rpc
+    slack task net mail s3 db config limits chat live rpc
     sync users accounts sso files groups messages calls moderation previews search notify bots)
   add_subdirectory(${folder})
 endforeach()
 target_link_libraries(parley_chat PUBLIC
   parley_chat_client
+  parley_emoji
   parley_raft
   PkgConfig::CURL
   PkgConfig::ICU

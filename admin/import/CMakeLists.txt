@@ -1,23 +1,8 @@
 # admin/import/: `parley import`. Begin with import.h.
-set(EMOJI ${CMAKE_CURRENT_BINARY_DIR}/emoji_names.c)
-set(WEB ${CMAKE_SOURCE_DIR}/chatd/web)
-add_custom_command(OUTPUT ${EMOJI}
-  COMMAND ${NODE} emoji.mjs ${WEB}/node_modules/emoji-picker-element-data/en/iamcal/data.json
-    ${EMOJI}
-  DEPENDS emoji.mjs ${WEB}/package-lock.json
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
-  COMMENT "Writing the names of emoji")
-add_library(parley_emoji STATIC
-  ${EMOJI})
-add_dependencies(parley_emoji web_packages) # Not web: all of parley would wait for it.
-target_link_libraries(parley_emoji PRIVATE
-  parley_flags)
-
 target_sources(parley PRIVATE
   accounts.c
   archive.c
   chats.c
-  emoji.c
   events.c
   from_mattermost.c
   from_slack.c
@@ -26,5 +11,4 @@ target_sources(parley PRIVATE
   stage.c
   values.c)
 target_link_libraries(parley PRIVATE
-  parley_emoji
   PkgConfig::ZIP)

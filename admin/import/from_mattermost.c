@@ -6,11 +6,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "admin/import/emoji.h"
 #include "admin/import/markup.h"
 #include "admin/import/source.h"
 #include "admin/import/values.h"
 #include "chatd/proto/json.h"
+#include "chatd/slack/emoji.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 

@@ -5,11 +5,11 @@
  * that somebody fetched are found by their id, as a folder's name or the beginning of their own. */
 #include <stdlib.h>
 
-#include "admin/import/emoji.h"
 #include "admin/import/markup.h"
 #include "admin/import/source.h"
 #include "admin/import/values.h"
 #include "chatd/proto/json.h"
+#include "chatd/slack/emoji.h"
 #include "log/base/bytes.h"
 
 #define DAYS "*/[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].json"

@@ -5,10 +5,10 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "admin/import/emoji.h"
 #include "chatd/bots/slack.h"
 #include "chatd/db/chat_codec.h"
 #include "chatd/proto/json.h"
+#include "chatd/slack/emoji.h"
 #include "log/base/bytes.h"
 
 struct markup {

@@ -1,7 +1,7 @@
-/* admin/import/emoji.c -- see emoji.h.
+/* chatd/slack/emoji.c -- see emoji.h.
  *
  * A skin tone is :wave::skin-tone-2: in Slack, and :wave_light_skin_tone: in Mattermost. */
-#include "admin/import/emoji.h"
+#include "chatd/slack/emoji.h"
 
 #include <stdlib.h>
 

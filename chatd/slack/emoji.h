@@ -1,8 +1,8 @@
-/* admin/import/emoji.h -- emoji by the names that Slack and Mattermost have for them.
+/* chatd/slack/emoji.h -- emoji by the names that Slack and Mattermost have for them.
  *
  * Thread: any; no state. */
-#ifndef ADMIN_IMPORT_EMOJI_H_
-#define ADMIN_IMPORT_EMOJI_H_
+#ifndef CHATD_SLACK_EMOJI_H_
+#define CHATD_SLACK_EMOJI_H_
 
 #include "log/base/codec.h"
 
@@ -21,4 +21,4 @@ size_t emoji_put(const char *text, struct buf *out);
  */
 char *emoji_reaction(const char *name);
 
-#endif /* ADMIN_IMPORT_EMOJI_H_ */
+#endif /* CHATD_SLACK_EMOJI_H_ */

@@ -10,7 +10,7 @@ for (const { emoji, shortcodes = [] } of JSON.parse(readFileSync(table, 'utf8'))
 const rows = [...signs.keys()].sort().map((name) => `    {"${name}", "${signs.get(name)}"},\n`);
 writeFileSync(
     out,
-    '#include "admin/import/emoji.h"\n\n' +
+    '#include "chatd/slack/emoji.h"\n\n' +
         `const struct emoji_name EMOJI_NAMES[] = {\n${rows.join('')}};\n` +
         `const size_t EMOJI_NAMES_COUNT = ${rows.length};\n`,
 );
