@@ -1,5 +1,5 @@
-/* admin/import/markup.h -- a message's text as Slack or Mattermost wrote it, as a text of ours:
- * with our marks, emoji as signs, and people mentioned by their names. Code stays as it is.
+/* admin/import/markup.h -- converts a message to our Markdown (chatd/slack/convert.h), with the
+ * names of the archive's people and channels.
  *
  * Borrows: every argument until return. Thread: one. */
 #ifndef ADMIN_IMPORT_MARKUP_H_

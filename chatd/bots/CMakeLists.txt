@@ -6,6 +6,7 @@ target_sources(parley_chat PRIVATE
   op_bot.c
   op_command.c
   op_hook.c
+  payload.c
   relay.c
   signature.c
   slack.c)

@@ -1,32 +1,40 @@
-/* chatd/bots/slack.h -- what tools write for Slack's incoming webhooks, as a message of ours.
+/* chatd/bots/slack.h -- reads the body of an incoming webhook's request, or of a command's
+ * response.
  *
- * Text, attachments and blocks become one text, with its links, marks and colours (as a coloured
- * dot): what people read in chatd/web/markdown/markdown.js. Whom it mentions is text, and tells
- * nobody. Format: a JSON object, or a form with that in its field `payload`. What a tool calls
- * itself there
- *         (`username`) is the name.
- * Thread: any; no state. Bounds: longer texts are cut behind SLACK_TEXT_BYTES_MAX.
+ * Both have Slack's format. payload.h finds the JSON, and chatd/slack/convert.h converts it.
+ * Thread: any; no state. Bounds: a longer text or name is truncated, never refused.
  * Tests:  slack_test, slack_fuzz. */
 #ifndef CHATD_BOTS_SLACK_H_
 #define CHATD_BOTS_SLACK_H_
 
+#include <jansson.h>
+
 #include "log/base/codec.h"
 
 enum {
-    SLACK_TEXT_BYTES_MAX = 16000, /* Each may take two in a body of 32 KiB. */
+    SLACK_TEXT_BYTES_MAX = 16000, /* Escaping for JSON may double it, in a body of 32 KiB. */
     SLACK_NAME_BYTES_MAX = 64,
 };
 
 struct slack_message {
-    struct buf text, name; /* name may be empty. */
-    bool all;              /* An answer to a command is for everybody: `response_type`. */
+    struct buf text;
+    struct buf name;  /* `username`; may be empty. */
+    json_t *mentions; /* The `ment` of a send, in case the sender may mention. NULL: nobody. */
+    bool all;         /* A command's response is for everybody: `response_type`. */
 };
 
-/* ERR_CORRUPT: it is not of that format. ERR_NOT_FOUND: there is nothing to read in it. Nothing is
- * to be freed then. */
+/* ERR_CORRUPT: the body has another format. ERR_NOT_FOUND: it has no text. After an error there is
+ * nothing to free. */
 MUST_CHECK int slack_read(struct slice body, struct slack_message *out);
 
-/* Text that is of no format, as a message; likewise. It may be empty. */
+/* Append a user's display name and return true, or return false if there is none. */
+typedef bool (*slack_name_fn)(void *arg, struct slice user, struct buf *name);
+/* As slack_read, but <@id> shows the user's name. name_of is called for at most 62 valid ids, once
+ * for each, and may wait. */
+MUST_CHECK int slack_read_with(struct slice body, slack_name_fn name_of, void *arg,
+                               struct slack_message *out);
+
+/* Read a body that is just mrkdwn. The message may be empty. */
 void slack_plain(struct slice text, struct slack_message *out);
 
 void slack_free(void *message); /* Frees what a struct slack_message holds. */

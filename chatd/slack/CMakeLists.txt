@@ -14,4 +14,14 @@ target_link_libraries(parley_emoji PRIVATE
   parley_flags)
 
 target_sources(parley_chat PRIVATE
-  emoji.c)
+  attachments.c
+  blocks.c
+  chars.c
+  convert.c
+  document.c
+  emoji.c
+  escape.c
+  markdown.c
+  references.c
+  rich_text.c
+  text.c)

@@ -1,74 +1,84 @@
 /* chatd/slack/emoji.c -- see emoji.h.
  *
- * A skin tone is :wave::skin-tone-2: in Slack, and :wave_light_skin_tone: in Mattermost. */
+ * A skin tone is :wave::skin-tone-2: in Slack, and :wave_light_skin_tone: in Mattermost. Two people
+ * have one tone each: :handshake::skin-tone-2-5:. */
 #include "chatd/slack/emoji.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
-#include "log/base/bytes.h"
+#include "chatd/slack/chars.h"
 
-static const struct {
-    const char *slack, *mattermost, *sign;
-} TONES[] = {{":skin-tone-3:", "_medium_light_skin_tone", "\U0001f3fc"},
-             {":skin-tone-5:", "_medium_dark_skin_tone", "\U0001f3fe"},
-             {":skin-tone-2:", "_light_skin_tone", "\U0001f3fb"},
-             {":skin-tone-4:", "_medium_skin_tone", "\U0001f3fd"},
-             {":skin-tone-6:", "_dark_skin_tone", "\U0001f3ff"}};
+enum { NAME_BYTES_MAX = 100 }; /* Slack's limit. */
 
 static int name_order(const void *name, const void *row)
 {
-    return slice_compare(*(const struct slice *)name,
-                         slice_str(((const struct emoji_name *)row)->name));
+    return strcmp(name, ((const struct emoji_name *)row)->name);
 }
 
-/* The tone stands behind the first character, in place of a variation selector. */
-static void put_sign(const char *sign, const char *tone, struct buf *out)
+static const char *lookup(struct slice name, struct slice tones)
 {
-    static const char SELECTOR[] = "\ufe0f";
-    size_t first = 1;
-    while ((sign[first] & 0xc0) == 0x80)
-        first++;
-    buf_put(out, sign, first);
-    buf_str(out, tone);
-    sign += first;
-    if (tone[0] != '\0' && starts_with(sign, SELECTOR)) sign += strlen(SELECTOR);
-    buf_str(out, sign);
+    char key[NAME_BYTES_MAX + sizeof(":2-6")];
+    snprintf(key, sizeof(key), "%.*s%s%.*s", (int)name.len, (const char *)name.data,
+             tones.len > 0 ? ":" : "", (int)tones.len, (const char *)tones.data);
+    const struct emoji_name *row =
+        bsearch(key, EMOJI_NAMES, EMOJI_NAMES_COUNT, sizeof(EMOJI_NAMES[0]), name_order);
+    return row == NULL ? NULL : row->sign;
 }
 
-size_t emoji_put(const char *text, struct buf *out)
+/* Remove Mattermost's suffix for one tone from name, and return Slack's digit for it, or 0. */
+static char take_tone_suffix(struct slice *name)
 {
-    if (text[0] != ':') return 0;
-    struct slice name = {text + 1, strspn(text + 1, "abcdefghijklmnopqrstuvwxyz0123456789_+-")};
-    size_t taken = name.len + 2;
-    const char *tone = "";
-    if (text[name.len + 1] != ':') return 0;
-    for (size_t i = 0; i < ARRAY_COUNT(TONES) && tone[0] == '\0'; i++) {
-        size_t ending = strlen(TONES[i].mattermost);
-        if (starts_with(text + taken, TONES[i].slack)) {
-            taken += strlen(TONES[i].slack);
-            tone = TONES[i].sign;
-        } else if (name.len > ending &&
-                   memcmp(text + 1 + name.len - ending, TONES[i].mattermost, ending) == 0) {
-            name.len -= ending;
-            tone = TONES[i].sign;
-        }
+    static const char *const SUFFIXES[] = {"3_medium_light_skin_tone", "5_medium_dark_skin_tone",
+                                           "2_light_skin_tone", "4_medium_skin_tone",
+                                           "6_dark_skin_tone"};
+    for (size_t i = 0; i < ARRAY_COUNT(SUFFIXES); i++) {
+        size_t bytes = strlen(SUFFIXES[i] + 1);
+        if (name->len <= bytes || !slice_is(slice_from(*name, name->len - bytes), SUFFIXES[i] + 1))
+            continue;
+        name->len -= bytes;
+        return SUFFIXES[i][0];
     }
-    const struct emoji_name *found =
-        bsearch(&name, EMOJI_NAMES, EMOJI_NAMES_COUNT, sizeof(EMOJI_NAMES[0]), name_order);
-    if (found == NULL) return 0;
-    put_sign(found->sign, tone, out);
-    return taken;
+    return 0;
+}
+
+size_t emoji_find(struct slice text, const char **sign)
+{
+    size_t end = 1;
+    *sign = NULL;
+    while (end <= NAME_BYTES_MAX &&
+           (is_alnum(byte_at(text, end)) || is_one_of(byte_at(text, end), "_+-")))
+        end++;
+    if (byte_at(text, 0) != ':' || end == 1 || byte_at(text, end) != ':') return 0;
+    struct slice name = slice_range(text, 1, end++), rest;
+
+    char first = 0, second = 0;
+    if (slice_after(slice_from(text, end), ":skin-tone-", &rest)) {
+        size_t digits = byte_at(rest, 1) == '-' ? 3 : 1;
+        if (byte_at(rest, digits) == ':') {
+            first = byte_at(rest, 0);
+            second = byte_at(rest, digits - 1);
+            end += strlen(":skin-tone-:") + digits;
+        }
+    } else {
+        second = take_tone_suffix(&name);
+        first = take_tone_suffix(&name);
+    }
+    char tones[] = {first, '-', second};
+    if (second != 0)
+        *sign = lookup(name, first == 0 || first == second ? (struct slice){tones + 2, 1}
+                                                           : (struct slice){tones, 3});
+    if (*sign == NULL) *sign = lookup(name, slice_str(""));
+    return end;
 }
 
 char *emoji_reaction(const char *name)
 {
-    struct buf text = {0}, sign = {0};
-    buf_u8(&text, ':');
-    buf_str(&text, name);
-    buf_put(&text, ":", 2);
-    bool known = emoji_put((const char *)text.data, &sign) > 0;
-    char *reaction = mem_string(buf_bytes(known ? &sign : &text));
+    struct buf text = {0};
+    const char *sign;
+    buf_printf(&text, ":%s:", name);
+    (void)emoji_find(buf_bytes(&text), &sign);
+    char *result = mem_string(sign != NULL ? slice_str(sign) : buf_bytes(&text));
     buf_free(&text);
-    buf_free(&sign);
-    return reaction;
+    return result;
 }

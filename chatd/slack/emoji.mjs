@@ -3,10 +3,17 @@ import { readFileSync, writeFileSync } from 'node:fs';
 
 const [table, out] = process.argv.slice(2);
 const signs = new Map();
-for (const { emoji, shortcodes = [] } of JSON.parse(readFileSync(table, 'utf8')))
-    for (const name of shortcodes)
-        // In the form in which the web client sends them.
-        signs.set(name, emoji.replace(/(\p{Emoji_Presentation})\ufe0f/gu, '$1'));
+/** Store it in the form in which the web client sends it. @param {string} name @param {string} emoji */
+const add = (name, emoji) =>
+    signs.set(name, emoji.replace(/(\p{Emoji_Presentation})\ufe0f/gu, '$1'));
+for (const { emoji, shortcodes = [], skins = [] } of JSON.parse(readFileSync(table, 'utf8')))
+    for (const name of shortcodes) {
+        add(name, emoji);
+        for (const skin of skins) {
+            const tones = [skin.tone].flat().map((tone) => tone + 1); // Slack counts from 2.
+            add(`${name}:${tones.join('-')}`, skin.emoji);
+        }
+    }
 const rows = [...signs.keys()].sort().map((name) => `    {"${name}", "${signs.get(name)}"},\n`);
 writeFileSync(
     out,

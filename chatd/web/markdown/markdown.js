@@ -2,7 +2,10 @@
  *
  * Blocks are lines, as in other chats: a quote or a list ends where the next line is none. Within
  * them `markdown-it` finds the marks; nobody writes HTML here. All else stays as it was typed, to the last
- * space: headings, tables, tags, backslashes, a lone "- ", and marks within words: 2*3*4, __init__. */
+ * space: headings, tables, tags, backslashes, a lone "- ", and marks within words: 2*3*4, __init__.
+ *
+ * A word joiner (U+2060) is the escape character: the punctuation or digit after it is plain text. The
+ * server's converter for Slack messages inserts it. It is invisible where the text is shown as it is. */
 
 import MarkdownIt from 'markdown-it';
 
@@ -24,7 +27,7 @@ const ITEM = /^( *)(?:[-*+\u2022]|(\d{1,9})[.)]) +(?=\S)/;
 
 // ---- Links ---------------------------------------------------------------------------------
 
-const ADDRESS = /(?:https?:\/\/|www\.)[^\s<>"\u00ab\u00bb\u201c-\u201f]+/iy;
+const ADDRESS = /(?:https?:\/\/|www\.)(?:(?!\]\()[^\s<>"\u00ab\u00bb\u201c-\u201f\u2060])+/iy;
 const CJK_MARK =
     /[\u3001-\u3003\u3008-\u301f\uff01-\uff0c\uff0e\uff1a-\uff20\uff3b-\uff3d\uff5b-\uff65]/;
 const ENDS = ".,;:!?'*_~\u2019\u2026\u060c\u061b\u061f\u06d4\u0964";
@@ -60,7 +63,8 @@ function addressAt(text, at) {
 /** @type {Record<string, Mark['tag']>} */
 const TAGS = { strong: 'b', em: 'i', s: 's', a: 'a' };
 const MARKS = ['backticks', 'emphasis', 'strikethrough', 'link', 'balance_pairs', 'fragments_join'];
-const SPECIAL = /[*_~`[\]]|https?:\/\/|www\./gi; // What may begin a mark, or end one.
+const SPECIAL = /[*_~`[\]\u2060]|https?:\/\/|www\./gi; // What may begin a mark, or end one.
+const ESCAPE = /^\u2060[*_~`[\]>+\d\u2022-]/;
 
 const markdown = new MarkdownIt('zero').enable(MARKS);
 markdown.validateLink = (url) => /^(https?|mailto):/i.test(url);
@@ -85,6 +89,11 @@ markdown.inline.State = class extends markdown.inline.State {
 function textRule(state, silent) {
     const { src, pos, posMax } = state;
     if ('*_~`[]'.includes(src[pos])) return false;
+    if (ESCAPE.test(src.slice(pos, pos + 2))) {
+        if (!silent) state.pending += src[pos + 1];
+        state.pos += 2;
+        return true;
+    }
     const address = /[\p{L}\p{N}]/u.test(src[pos - 1] ?? '') ? '' : addressAt(src, pos);
     SPECIAL.lastIndex = pos + 1;
     const end = address ? pos + address.length : (SPECIAL.exec(src)?.index ?? posMax);
@@ -104,7 +113,7 @@ function textRule(state, silent) {
 
 /** @param {string} text @returns {Piece[]} */
 function inline(text) {
-    if (!/[*_~`[]|:\/\/|www\./i.test(text)) return text === '' ? [] : [text];
+    if (!/[*_~`[\u2060]|:\/\/|www\./i.test(text)) return text === '' ? [] : [text];
     /** @type {Piece[][]} */
     const lists = [[]]; // Of pieces: the marks that are open, each within the one before.
     for (const token of markdown.parseInline(text, {})[0].children ?? []) {

@@ -24,8 +24,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
         CHECK(message.name.len <= SLACK_NAME_BYTES_MAX);
         CHECK(utf8_valid_bytes(buf_bytes(&message.text)) == message.text.len);
         CHECK(utf8_valid_bytes(buf_bytes(&message.name)) == message.name.len);
-        buf_free(&message.text);
-        buf_free(&message.name);
+        slack_free(&message);
     }
     buf_free(&body);
     return 0;

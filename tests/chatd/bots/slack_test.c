@@ -18,8 +18,7 @@ static void expect(const char *body, const char *name, const char *text)
     cr_expect_str_eq(who, name);
     free(read);
     free(who);
-    buf_free(&message.text);
-    buf_free(&message.name);
+    slack_free(&message);
 }
 
 /* text: as JSON has it. */
@@ -41,7 +40,7 @@ Test(slack, marks_and_links_are_those_of_our_messages)
                 "see [build [7]](https://ci.example/7?a=1&b=%282%29)");
     expect_text("<https://ci.example/7> <mailto:a@b.example|a@b.example>",
                 "https://ci.example/7 [a@b.example](mailto:a@b.example)");
-    expect_text("<https://ci.example|a]b>", "a]b (https://ci.example)");
+    expect_text("<https://ci.example|a]b>", "[a\u2060]b](https://ci.example)");
     expect_text("a &lt; b &amp;&amp; c &gt; d", "a < b && c > d");
 }
 
@@ -92,8 +91,8 @@ Test(slack, blocks_are_read_from_top_to_bottom)
         "{\"type\":\"actions\",\"elements\":[{\"type\":\"button\",\"text\":{\"type\":\"plain_"
         "text\",\"text\":\"Undo\"},\"value\":\"1\"}]}]}",
         "",
-        "**Deploy *web***\n**Done** by zoe\n**From**\n1.1\n2 < 3\n[Open](https://d.example)\nin 3 "
-        "s");
+        "**Deploy \u2060*web\u2060***\n**Done** by zoe\n**From**\n1.1\n2 < 3\n"
+        "[Open](https://d.example)\n\nin 3 s\n[Undo]");
 }
 
 Test(slack, a_form_has_it_in_its_field)
@@ -107,7 +106,7 @@ Test(slack, a_form_has_it_in_its_field)
 Test(slack, what_is_broken_or_empty_is_told_apart)
 {
     static const char *const BROKEN[] = {
-        "", "{", "{\"text\":\"\xff\"}", "[]", "payload=%zz", "payload=7", "<x/>", "text=hi"};
+        "", "{", "{\"text\":\"a\"b\"}", "[]", "payload=%zz", "payload=7", "<x/>", "text=hi"};
     static const char *const EMPTY[] = {"{}", "{\"text\":\" \\n\"}",
                                         "{\"text\":7,\"blocks\":{},\"attachments\":[1,{}]}"};
     struct slack_message message;
@@ -130,8 +129,7 @@ Test(slack, a_long_text_is_cut_and_read_once, .timeout = 60)
         buf_put(&body, "\"}", 2);
         cr_assert_eq(slack_read(buf_bytes(&body), &message), 0);
         cr_expect_leq(message.text.len, SLACK_TEXT_BYTES_MAX);
-        buf_free(&message.text);
-        buf_free(&message.name);
+        slack_free(&message);
         buf_free(&body);
     }
 }

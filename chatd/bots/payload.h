@@ -1,0 +1,24 @@
+/* chatd/bots/payload.h -- finds the JSON object in the body that a tool posts to a webhook.
+ *
+ * Shell scripts build that JSON by pasting text into a template, and an alert must get through all
+ * the same. So this repairs what has only one possible meaning.
+ * Format: JSON, or a URL-encoded or multipart form with JSON in its field `payload`. The JSON may
+ * be UTF-16 or Windows-1252, and may have single quotes, trailing commas, and raw line breaks,
+ *         stray backslashes or half an emoji in its strings.
+ * Bounds: objects and arrays beyond a fixed number or depth are dropped, which bounds the memory of
+ *         the tree and the parser's stack.
+ * Thread: any; no state. Tests: slack_test, slack_fuzz. */
+#ifndef CHATD_BOTS_PAYLOAD_H_
+#define CHATD_BOTS_PAYLOAD_H_
+
+#include <jansson.h>
+
+#include "log/base/codec.h"
+
+/* The caller owns the object. NULL: there is none. *incomplete: part of it was dropped. */
+json_t *payload_parse(struct slice body, bool *incomplete);
+
+/* Append text as UTF-8. Bytes that are not UTF-8 are taken for Windows-1252. */
+void payload_text(struct slice text, struct buf *out);
+
+#endif /* CHATD_BOTS_PAYLOAD_H_ */

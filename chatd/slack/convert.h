@@ -1,0 +1,55 @@
+/* chatd/slack/convert.h -- converts a Slack or Mattermost message to our Markdown.
+ *
+ * Incoming webhooks, slash command replies and `parley import` all use it. It keeps every word,
+ * link, author and emoji that Slack shows. Where it does not understand a block, it adds the
+ * message's `text`, which the sender wrote for that case.
+ *
+ *     convert.c -> attachments.c -> blocks.c -> rich_text.c -> text.c -> references.c
+ *     These parsers fill a document (document.h), and markdown.h writes it out.
+ *
+ * Borrows: every argument until return. Thread: any; no state.
+ * Errors:  none. A value of the wrong JSON type is treated as absent.
+ * Bounds:  time and memory are linear in the input.
+ * Tests:   slack_test, slack_property_test, slack_fuzz. */
+#ifndef CHATD_SLACK_CONVERT_H_
+#define CHATD_SLACK_CONVERT_H_
+
+#include <jansson.h>
+
+#include "log/base/codec.h"
+
+enum slack_mention_kind {
+    SLACK_USER,      /* <@U1> */
+    SLACK_USERNAME,  /* @alice, without angle brackets; the id is in lowercase. */
+    SLACK_CHANNEL,   /* <#C1> */
+    SLACK_GROUP,     /* <!subteam^S1> */
+    SLACK_BROADCAST, /* The id is channel, here, everyone or all. */
+};
+
+struct slack_mention {
+    enum slack_mention_kind kind;
+    const char *id;
+    bool notifies; /* False inside a shared message or a link preview. */
+};
+
+struct slack_options {
+    /* Append the name to show, with its @ or #, and return true. After false, the sender's label or
+     * the id is shown. May be NULL. */
+    bool (*resolve)(void *arg, const struct slack_mention *mention, struct buf *name);
+    void *arg;
+    bool bare_mentions; /* @name is a mention too, as with Slack's `link_names`. */
+    bool incomplete;    /* The caller has dropped part of the message: mark it as truncated. */
+    size_t bytes_max;   /* Longer results are truncated (markdown.h). 0: no limit; else over 100. */
+};
+
+/* Append the `text`, `blocks` and `attachments` of a Slack message. */
+void slack_convert(const struct slack_options *options, const json_t *message, struct buf *out);
+
+/* Append the `message` and `props.attachments` of a Mattermost post. They are Markdown already, so
+ * only their mentions and emoji names change. */
+void mattermost_convert(const struct slack_options *options, const json_t *post, struct buf *out);
+
+/* Append a display name as plain text on one line, shortened to bytes_max. */
+void slack_name(struct slice name, size_t bytes_max, struct buf *out);
+
+#endif /* CHATD_SLACK_CONVERT_H_ */

@@ -1,0 +1,140 @@
+/* chatd/slack/escape.c -- see escape.h. The rules mirror chatd/web/markdown/markdown.js. */
+#include "chatd/slack/escape.h"
+
+enum { LIST_INDENT_MAX = 6 }; /* Three levels. The renderer mangles lists that nest deeper. */
+
+static const char DELIMITERS[] = "*_~"; /* Character k is for the style 1 << k. */
+
+static bool is_plain(const struct document *doc, size_t i)
+{
+    return !(doc_flags(doc)[i] & DOC_RAW);
+}
+
+/* ---- within lines ---- */
+
+/* Handle one run of a delimiter's character in plain text. closable says whether something after
+ * it could close a style that it opens, and the result says the same for the text before it. */
+static bool escape_run(struct document *doc, size_t from, size_t to, unsigned style, bool closable)
+{
+    struct slice text = buf_bytes(&doc->text);
+    char c = byte_at(text, from);
+    enum char_class before = class_before(text, from), after = class_at(text, to);
+    bool single = to - from == 1;
+    bool active = byte_at(text, from - 1) != '\\' && (c == '*' || single == (c == '_'));
+    bool opens = active && before != CHAR_WORD && after != CHAR_SPACE;
+    bool closes = active && before != CHAR_SPACE && after != CHAR_WORD;
+    bool touches = byte_at(text, from - 1) == c || byte_at(text, to) == c;
+    bool styled = doc_flags(doc)[from] & style;
+    bool escaped = touches || (styled ? opens || closes : opens && closable);
+    if (escaped) doc_restyle(doc, from, to, DOC_ESCAPED);
+    return closable || (closes && !escaped);
+}
+
+static void escape_delimiters(struct document *doc, size_t k)
+{
+    struct slice text = buf_bytes(&doc->text);
+    bool closable = false;
+    for (size_t to = text.len, from; to > 0; to = from) {
+        from = to - 1;
+        if (byte_at(text, from) != DELIMITERS[k]) continue;
+        unsigned flags = doc_flags(doc)[from];
+        while (from > 0 && byte_at(text, from - 1) == DELIMITERS[k] &&
+               is_plain(doc, from - 1) == is_plain(doc, to - 1))
+            from--;
+        if (!(flags & DOC_RAW))
+            closable = escape_run(doc, from, to, 1u << k, closable);
+        else if (!(flags & (DOC_CODE | DOC_FENCED)))
+            closable |= !(flags & DOC_OPENER) || class_before(text, from) != CHAR_SPACE;
+    }
+}
+
+/* A single backtick in the whole text opens nothing. */
+static void escape_backticks(struct document *doc)
+{
+    const uint8_t *first = memchr(doc->text.data, '`', doc->text.len);
+    if (first == memrchr(doc->text.data, '`', doc->text.len)) return;
+    for (size_t i = 0; i < doc->text.len; i++)
+        if (doc->text.data[i] == '`') doc_restyle(doc, i, i + 1, DOC_ESCAPED);
+}
+
+/* [a](b) is a link only if b is a URL or empty, so a[0](x) can stay. */
+static void escape_links(struct document *doc)
+{
+    struct slice text = buf_bytes(&doc->text), rest;
+    for (size_t i = 0; i < text.len; i++)
+        if (byte_at(text, i) == ']' && slice_after(slice_from(text, i), "](", &rest) &&
+            (!is_alnum(byte_at(rest, 0)) || has_scheme(rest)))
+            doc_restyle(doc, i, i + 1, DOC_ESCAPED);
+}
+
+/* ---- at the start of lines ---- */
+
+/* The marker of the list item that starts at i: '1' for any number. 0: no item starts there. */
+static char item_marker(struct slice text, size_t i)
+{
+    size_t end = i;
+    while (is_digit(byte_at(text, end)))
+        end++;
+    if (end > i) {
+        if (!is_one_of(byte_at(text, end), ".)") || byte_at(text, end + 1) != ' ') return 0;
+        return byte_at(text, i) == '0' ? '0' : '1';
+    }
+    if (slice_starts(slice_from(text, i), "\u2022 ")) return 'o';
+    return is_one_of(byte_at(text, i), "-*+") && byte_at(text, i + 1) == ' ' ? byte_at(text, i) : 0;
+}
+
+/* The list that the previous lines form. */
+struct list {
+    bool open;
+    size_t indent;                     /* Of its last item. */
+    char markers[LIST_INDENT_MAX + 1]; /* For each indent. */
+};
+
+/* Lines that look like a list may become one, unless that loses something: the renderer shows all
+ * items of a list with one kind of marker, has no item 0, and would hide the + of a diff. */
+static bool list_accepts(struct list *list, char marker, size_t indent)
+{
+    if (is_one_of(marker, "+0") || indent > LIST_INDENT_MAX) return false;
+    if (list->open && indent <= list->indent + 1 && list->markers[indent] != marker) return false;
+    if (!list->open) memset(list->markers, 0, sizeof(list->markers));
+    memset(list->markers + indent, 0, sizeof(list->markers) - indent);
+    list->markers[indent] = marker;
+    list->indent = indent;
+    return true;
+}
+
+static void escape_line_starts(struct document *doc)
+{
+    struct slice text = buf_bytes(&doc->text);
+    struct list list = {0};
+    size_t previous_prefix = 0;
+    for (size_t line = 0, i = 0; line < text.len; line = ++i) {
+        while (i < text.len && (doc_flags(doc)[i] & DOC_PREFIX))
+            i++;
+        size_t prefix = i - line;
+        while (byte_at(text, i) == ' ')
+            i++;
+        bool plain = i < text.len && is_plain(doc, i);
+        char marker = plain ? item_marker(text, i) : 0;
+        if (prefix != previous_prefix) list.open = false;
+        list.open = marker != 0 && list_accepts(&list, marker, i - line - prefix);
+        bool quote = plain && byte_at(text, i) == '>' && class_at(text, i + 1) == CHAR_SPACE;
+        if (quote || (marker != 0 && !list.open)) doc_flags(doc)[i] |= DOC_ESCAPED;
+        previous_prefix = prefix;
+        while (i < text.len && byte_at(text, i) != '\n')
+            i++;
+    }
+}
+
+void escape_write(struct document *doc, struct buf *out)
+{
+    for (size_t k = 0; DELIMITERS[k] != '\0'; k++)
+        if (memchr(doc->text.data, DELIMITERS[k], doc->text.len) != NULL) escape_delimiters(doc, k);
+    escape_backticks(doc);
+    escape_links(doc);
+    escape_line_starts(doc);
+    for (size_t i = 0; i < doc->text.len; i++) {
+        if (doc_flags(doc)[i] & DOC_ESCAPED) buf_str(out, MARKDOWN_ESCAPE);
+        buf_u8(out, doc->text.data[i]);
+    }
+}

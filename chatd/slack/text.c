@@ -1,0 +1,391 @@
+/* chatd/slack/text.c -- parses one string: mrkdwn, plain text, or Markdown with Slack's additions.
+ *
+ * At each position, the rule for that character either consumes a construct, or leaves the
+ * character as text. A search for the end of a construct either consumes what it has read, or stops
+ * where the next search of its kind would start. That keeps the time linear. */
+#include <ctype.h>
+
+#include "chatd/slack/convert_impl.h"
+#include "chatd/slack/emoji.h"
+
+enum { USERNAME_BYTES_MAX = 64 };
+
+static const char DELIMITERS[] = "*_~"; /* Character k is for the style 1 << k. */
+
+struct scanner {
+    struct converter *c;
+    struct slice text;
+    unsigned syntax, flags;
+    unsigned quote_depth; /* Of the text around this one. */
+    bool quotes_rest;     /* After >>>. */
+    bool no_more_closers; /* The rest of the text has no >. */
+    size_t url_end;       /* Before this, the text is a bare URL. */
+    size_t emoji_end;     /* Of the last :name:. */
+    struct {
+        size_t at, bytes; /* In the document. */
+    } openers[3];         /* For each style, the last delimiter of this line that could open it. */
+};
+
+/* Each rule returns where it stopped, which is i if it does not apply. */
+
+static void put(struct scanner *s, size_t from, size_t to)
+{
+    doc_text(&s->c->doc, slice_range(s->text, from, to), s->flags);
+}
+
+/* The first position from i on that has one of the bytes, or the end of the text. */
+static size_t find_any(struct slice text, size_t i, const char *bytes)
+{
+    while (i < text.len && !is_one_of(byte_at(text, i), bytes))
+        i++;
+    return i;
+}
+
+static size_t run_bytes(struct slice text, size_t i)
+{
+    size_t end = i;
+    while (byte_at(text, end) == byte_at(text, i))
+        end++;
+    return end - i;
+}
+
+static size_t scan_entity(struct scanner *s, size_t i)
+{
+    static const char *const ENTITIES[][2] = {{"&amp;", "&"}, {"&lt;", "<"}, {"&gt;", ">"}};
+    for (size_t k = 0; k < ARRAY_COUNT(ENTITIES); k++) {
+        if (!slice_starts(slice_from(s->text, i), ENTITIES[k][0])) continue;
+        doc_text(&s->c->doc, slice_str(ENTITIES[k][1]), s->flags);
+        return i + strlen(ENTITIES[k][0]);
+    }
+    return i;
+}
+
+/* Emoji names and usernames do not start inside 10:100:1, std::thread::id or alice@example.org. */
+static bool continues_word(const struct scanner *s, size_t i)
+{
+    char before = byte_at(s->text, i - 1);
+    return is_alnum(before) || before == '/';
+}
+
+static size_t scan_emoji(struct scanner *s, size_t i)
+{
+    const char *sign;
+    if (continues_word(s, i) || (byte_at(s->text, i - 1) == ':' && i != s->emoji_end)) return i;
+    size_t end = i + emoji_find(slice_from(s->text, i), &sign);
+    if (sign != NULL)
+        doc_text(&s->c->doc, slice_str(sign), s->flags);
+    else
+        put(s, i, end);
+    return s->emoji_end = end;
+}
+
+/* A period after @alice may belong to the name or to the sentence, so both are tried. */
+static size_t scan_username(struct scanner *s, size_t i)
+{
+    char id[USERNAME_BYTES_MAX];
+    struct buf name = {0};
+    size_t len = 0;
+    if (!s->c->options->bare_mentions || continues_word(s, i)) return i;
+    for (char c;
+         len < sizeof(id) && (is_alnum(c = byte_at(s->text, i + 1 + len)) || is_one_of(c, "._-"));)
+        id[len++] = (char)tolower(c);
+    for (; len > 0; len--) {
+        struct slice key = {id, len};
+        if (mention_resolve(s->c, is_broadcast(key) ? SLACK_BROADCAST : SLACK_USERNAME, key,
+                            &name)) {
+            doc_text(&s->c->doc, buf_bytes(&name), s->flags);
+            buf_free(&name);
+            return i + 1 + len;
+        }
+        if (is_alnum(id[len - 1])) break;
+    }
+    return i;
+}
+
+/* ---- links and references ---- */
+
+/* Slack turns a host name or an email address into a link even inside code, but shows what was
+ * typed. There, a label that is just the URL without its scheme replaces the link. */
+static void put_link(struct scanner *s, struct slice target, struct slice label)
+{
+    struct buf url = {0}, shown = {0};
+    unsigned syntax = s->syntax & (TEXT_PLAIN | TEXT_STYLES);
+    (void)text_flatten(s->c, target, syntax & TEXT_ENTITIES, &url);
+    unsigned flags = s->flags | text_flatten(s->c, label, syntax, &shown);
+    struct slice end = slice_from(buf_bytes(&url), shown.len < url.len ? url.len - shown.len : 0);
+    bool typed = slice_equal(end, buf_bytes(&shown)) || slice_starts(target, "tel:");
+    bool in_code = !(s->syntax & TEXT_EMOJI);
+    if (shown.len > 0 && typed && (in_code || slice_starts(target, "tel:")))
+        doc_text(&s->c->doc, buf_bytes(&shown), flags);
+    else
+        doc_link(&s->c->doc, buf_bytes(&url), buf_bytes(&shown), flags);
+    buf_free(&url);
+    buf_free(&shown);
+}
+
+/* <!date^seconds^format^url|fallback> */
+static void put_date(struct scanner *s, struct slice fields, struct slice fallback)
+{
+    struct buf formatted = {0};
+    int64_t seconds = slice_integer(slice_split(&fields, '^'));
+    date_format(seconds, slice_split(&fields, '^'), &formatted);
+    put_link(s, fields, either(fallback, buf_bytes(&formatted)));
+    buf_free(&formatted);
+}
+
+static void put_mention(struct scanner *s, enum slack_mention_kind kind, struct slice id,
+                        struct slice label)
+{
+    struct buf shown = {0};
+    (void)text_flatten(s->c, label, s->syntax & TEXT_ENTITIES, &shown);
+    mention_put(s->c, kind, id, buf_bytes(&shown), s->flags);
+    buf_free(&shown);
+}
+
+static bool is_url(struct slice target, bool labeled)
+{
+    const char *colon = memchr(target.data, ':', target.len);
+    return has_scheme(target) &&
+           (labeled || colon[1] == '/' || is_linkable(target) || slice_starts(target, "tel:"));
+}
+
+/* Senders often leave < and > unescaped, so anything that is not a valid reference stays text. */
+static size_t scan_reference(struct scanner *s, size_t i)
+{
+    size_t bar = find_any(s->text, i + 1, "|<>\n");
+    if (s->no_more_closers || !is_one_of(byte_at(s->text, bar), "|>")) return i;
+    struct slice target = trimmed(slice_range(s->text, i + 1, bar)), id = target;
+    bool word = target.len > 1 && find_any(target, 0, " \t") == target.len;
+    bool date = slice_after(target, "!date^", &id), mention = word && !date;
+    enum slack_mention_kind kind = SLACK_BROADCAST;
+    if (mention && slice_after(target, "@", &id))
+        kind = SLACK_USER;
+    else if (mention && slice_after(target, "#", &id))
+        kind = SLACK_CHANNEL;
+    else if (mention && slice_after(target, "!subteam^", &id))
+        kind = SLACK_GROUP;
+    else
+        mention = mention && slice_after(target, "!", &id) && is_broadcast(id);
+    if (!date && !mention && !is_url(target, byte_at(s->text, bar) == '|')) return i;
+
+    size_t end = find_any(s->text, bar, ">");
+    s->no_more_closers = end == s->text.len;
+    if (s->no_more_closers) return i;
+    struct slice label = trimmed(slice_range(s->text, bar + (bar < end), end));
+    if (date)
+        put_date(s, id, label);
+    else if (mention)
+        put_mention(s, kind, id, label);
+    else
+        put_link(s, target, label);
+    return end + 1;
+}
+
+/* The position of the bracket that closes the one at i, or 0. They nest only two deep. */
+static size_t find_closer(struct slice text, size_t i, const char pair[2], const char *stops)
+{
+    for (int depth = 0; i < text.len && depth <= 2 && !is_one_of(byte_at(text, i), stops); i++) {
+        depth += (byte_at(text, i) == pair[0]) - (byte_at(text, i) == pair[1]);
+        if (depth == 0) return i;
+    }
+    return 0;
+}
+
+/* [label](url) is not mrkdwn, but tools that were written for Mattermost send it. */
+static size_t scan_markdown_link(struct scanner *s, size_t i)
+{
+    size_t middle = find_closer(s->text, i, "[]", "\n<`");
+    if (middle == 0 || byte_at(s->text, middle + 1) != '(') return i;
+    if (!is_linkable(slice_from(s->text, middle + 2))) return i;
+    size_t end = find_closer(s->text, middle + 1, "()", " \n<");
+    if (end == 0) return i;
+    put_link(s, slice_range(s->text, middle + 2, end), slice_range(s->text, i + 1, middle));
+    return end + 1;
+}
+
+/* ---- styles, code and quotes ---- */
+
+/* A delimiter is appended as text, and hidden when its closer is found. Markdown's **bold** and
+ * ~~strike~~ count too. Paths such as logs/_old_/ and the shrug's \_ open nothing. */
+static size_t scan_delimiter(struct scanner *s, size_t i)
+{
+    static const size_t RUN_MAX[] = {3, 1, 2};
+    struct document *doc = &s->c->doc;
+    size_t k = (size_t)(strchr(DELIMITERS, byte_at(s->text, i)) - DELIMITERS);
+    size_t bytes = run_bytes(s->text, i), at = s->openers[k].at;
+    enum char_class before = class_before(s->text, i), after = class_at(s->text, i + bytes);
+    if (s->openers[k].bytes == bytes && before != CHAR_SPACE && after != CHAR_WORD) {
+        doc_restyle(doc, at, at + bytes, DOC_HIDDEN);
+        doc_restyle(doc, at, doc->text.len, 1u << k | (bytes == 3 ? DOC_ITALIC : 0));
+        s->openers[k].bytes = 0;
+        return i + bytes;
+    }
+    bool stored = !doc_is_full(doc);
+    put(s, i, i + bytes);
+    if (stored && bytes <= RUN_MAX[k] && before != CHAR_WORD && after != CHAR_SPACE &&
+        !is_one_of(byte_at(s->text, i - 1), "/\\=")) {
+        s->openers[k].at = doc->text.len - bytes;
+        s->openers[k].bytes = bytes;
+    }
+    return i + bytes;
+}
+
+/* Where the code ends that `ticks` backticks open at i, or 0. Only three span lines. */
+static size_t find_code_end(struct slice text, size_t i, size_t ticks)
+{
+    for (size_t end = i + ticks + 1; end < text.len; end++) {
+        if (ticks < 3 && byte_at(text, end - 1) == '\n') break;
+        if (byte_at(text, end) == '`' && slice_starts(slice_from(text, end), &"```"[3 - ticks]))
+            return end;
+    }
+    return 0;
+}
+
+static void put_code(struct scanner *s, struct slice code, bool block)
+{
+    struct buf plain = {0};
+    (void)text_flatten(s->c, code, s->syntax & (TEXT_ENTITIES | TEXT_REFERENCES), &plain);
+    if (block) {
+        doc_code_block(&s->c->doc, buf_bytes(&plain));
+        memset(s->openers, 0, sizeof(s->openers));
+    } else {
+        doc_text(&s->c->doc, buf_bytes(&plain), s->flags | DOC_CODE);
+    }
+    buf_free(&plain);
+}
+
+static size_t scan_code(struct scanner *s, size_t i)
+{
+    size_t run = run_bytes(s->text, i), ticks = run < 3 ? run : 3;
+    size_t end = run < 6 ? find_code_end(s->text, i, ticks) : 0;
+    if (end == 0) {
+        put(s, i, i + run);
+        return i + run;
+    }
+    if (s->syntax & TEXT_RAW) {
+        unsigned kind = ticks == 3 ? DOC_FENCED : DOC_CODE;
+        doc_text(&s->c->doc, slice_range(s->text, i, end), s->flags | kind);
+        put(s, end, end + ticks);
+        return end + ticks;
+    }
+    bool block = ticks == 3 && (s->syntax & TEXT_STRUCTURE);
+    put_code(s, slice_range(s->text, i + ticks, end), block);
+    return end + ticks + (block && byte_at(s->text, end + ticks) == '\n');
+}
+
+/* Set the quote depth for the line that starts at i, and skip its > or >>>. */
+static size_t scan_line_start(struct scanner *s, size_t i)
+{
+    struct slice line = slice_from(s->text, i), rest = line;
+    unsigned count = 0;
+    for (struct slice after = line; !s->quotes_rest && count < 3;) {
+        if (!slice_after(after, ">", &after) && !slice_after(after, "&gt;", &after)) break;
+        if (++count != 2) rest = after;
+    }
+    if (count == 1 && byte_at(rest, 0) == '=') count = 0; /* ">= 5" is a comparison. */
+    s->quotes_rest |= count == 3;
+    if (count > 0) doc_newline(&s->c->doc);
+    s->c->doc.quote_depth = s->quote_depth + (count > 0 || s->quotes_rest);
+    return count == 0 ? i : i + line.len - rest.len + (byte_at(rest, 0) == ' ');
+}
+
+/* ---- the whole string ---- */
+
+static size_t scan_construct(struct scanner *s, size_t i)
+{
+    char c = byte_at(s->text, i);
+    unsigned syntax = i < s->url_end ? s->syntax & TEXT_ENTITIES : s->syntax;
+    if (c == '&' && (syntax & TEXT_ENTITIES)) return scan_entity(s, i);
+    if (c == ':' && (syntax & TEXT_EMOJI)) return scan_emoji(s, i);
+    if (c == '@' && (syntax & TEXT_NAMES)) return scan_username(s, i);
+    if (c == '<' && (syntax & TEXT_REFERENCES)) return scan_reference(s, i);
+    if (c == '[' && (syntax & TEXT_STRUCTURE)) return scan_markdown_link(s, i);
+    if (c == '`' && (syntax & (TEXT_STYLES | TEXT_RAW))) return scan_code(s, i);
+    if (is_one_of(c, DELIMITERS) && (syntax & TEXT_STYLES)) return scan_delimiter(s, i);
+    return i;
+}
+
+/* Append the byte at i, and the text after it up to the next construct or line. */
+static size_t scan_text(struct scanner *s, size_t i)
+{
+    size_t end = i;
+    do {
+        if (end >= s->url_end) s->url_end = end + bare_url_bytes(s->text, end);
+        if (byte_at(s->text, end++) != '\n') continue;
+        memset(s->openers, 0, sizeof(s->openers));
+        break;
+    } while (end < s->text.len &&
+             (is_alnum(byte_at(s->text, end)) || !is_one_of(byte_at(s->text, end), "&:@<[`*_~")));
+    put(s, i, end);
+    return end;
+}
+
+/* The end of the terminal escape sequence at i: a color, a window title or a character set. */
+static size_t escape_sequence_end(struct slice text, size_t i)
+{
+    char kind = byte_at(text, ++i);
+    if (kind == ']') return find_any(text, i, "\a\033\n");
+    if (!is_one_of(kind, "[(")) return i + (kind == '\\');
+    for (i++; kind == '[' && byte_at(text, i) >= ' ' && byte_at(text, i) < '@';)
+        i++;
+    return i + (byte_at(text, i) >= '@' && byte_at(text, i) <= '~');
+}
+
+/* Output that was meant for a terminal has colors, and carriage returns instead of line breaks. */
+static struct slice without_terminal_codes(struct slice text, struct buf *clean)
+{
+    if (memchr(text.data, '\033', text.len) == NULL && memchr(text.data, '\r', text.len) == NULL)
+        return text;
+    for (size_t i = 0; i < text.len;) {
+        char c = byte_at(text, i);
+        if (c != '\033' && (c != '\r' || byte_at(text, i + 1) != '\n'))
+            buf_u8(clean, c == '\r' ? '\n' : (uint8_t)c);
+        i = c == '\033' ? escape_sequence_end(text, i) : i + 1;
+    }
+    return buf_bytes(clean);
+}
+
+void text_put(struct converter *c, struct slice text, unsigned syntax, unsigned flags)
+{
+    struct buf clean = {0};
+    if (text.len == 0) return;
+    struct scanner s = {.c = c,
+                        .text = without_terminal_codes(text, &clean),
+                        .syntax = syntax,
+                        .flags = syntax & TEXT_RAW ? DOC_RAW : flags,
+                        .quote_depth = c->doc.quote_depth};
+    for (size_t i = 0; i < s.text.len;) {
+        if ((syntax & TEXT_STRUCTURE) && (i == 0 || byte_at(s.text, i - 1) == '\n'))
+            i = scan_line_start(&s, i);
+        if (i == s.text.len) break;
+        size_t end = scan_construct(&s, i);
+        i = end > i ? end : scan_text(&s, i);
+    }
+    c->doc.quote_depth = s.quote_depth;
+    buf_free(&clean);
+}
+
+unsigned text_flatten(struct converter *c, struct slice text, unsigned syntax, struct buf *out)
+{
+    struct document outer = c->doc;
+    c->doc = (struct document){0};
+    text_put(c, text, syntax, 0);
+    unsigned flags = doc_plain(&c->doc, out);
+    doc_free(&c->doc);
+    c->doc = outer;
+    return flags;
+}
+
+void text_link(struct converter *c, struct slice url, struct slice label, unsigned syntax)
+{
+    struct buf shown = {0}, target = {0};
+    if (trimmed(url).len == 0) {
+        text_put(c, label, syntax, 0);
+        return;
+    }
+    (void)text_flatten(c, label, syntax, &shown);
+    (void)text_flatten(c, url, TEXT_ENTITIES, &target);
+    doc_link(&c->doc, buf_bytes(&target), buf_bytes(&shown), 0);
+    buf_free(&shown);
+    buf_free(&target);
+}
