@@ -8,6 +8,7 @@
 
 #include <stdlib.h>
 
+#include "chatd/accounts/email.h"
 #include "chatd/live/attend.h"
 #include "chatd/live/direct.h"
 #include "chatd/live/stream.h"
@@ -140,7 +141,7 @@ static void client_closed(void *arg)
         worker->jobs.list[i]->end(worker->jobs.states[i]);
     rates_destroy(worker);
     env_timer_stop(worker->env, &worker->told.tick);
-    if (worker->signins.mails != NULL) env_lane_destroy(worker->env, worker->signins.mails);
+    email_close(worker);
     load_close(worker);
     CHECK(worker->budgets.by_key == NULL);
     env_uv_stop(worker->uv);

@@ -131,10 +131,10 @@ enum { SIGNINS_ASKING_MAX = 64 }; /* The provider answers some tens a second. */
 
 /* Who signs in. */
 struct worker_signins {
-    unsigned open;          /* Routes that have not answered yet. */
-    unsigned hashing;       /* Passwords that wait for their hash. */
-    unsigned mailing;       /* Mails on their way, or being prepared. */
-    struct env_lane *mails; /* Where they are sent; NULL: none was. */
+    unsigned open;         /* Routes that have not answered yet. */
+    unsigned hashing;      /* Passwords that wait for their hash. */
+    unsigned mailing;      /* Mails on their way, or being prepared. */
+    struct outbox *outbox; /* accounts/email.c owns it. NULL: no email was sent yet. */
     /* The addresses that wait for the identity provider. sso/oidc_call.c writes them. */
     uint64_t asking[SIGNINS_ASKING_MAX];
     unsigned asking_count;

@@ -4,23 +4,46 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <utlist.h>
 
 #include "chatd/accounts/login.h"
-#include "chatd/mail/mail.h"
 #include "chatd/worker.h"
 
-enum { TEXT_BYTES = 1024 };
+enum {
+    TEXT_BYTES = 1024,
+    TRIES_MAX = 3,
+    RETRY_MS = 2000, /* It doubles with each try. */
+    /* After this long in the queue, the user may have lost access to what the email says. */
+    WAIT_MS_MAX = 10 * 60000,
+};
+
+struct email_thread {
+    struct env_lane *lane; /* NULL: it was not needed yet. */
+    bool busy;
+};
+
+struct outbox {
+    struct email_thread threads[EMAIL_THREADS];
+    struct delivery *queue; /* Those that wait for a thread. */
+    struct oauth_cache *tokens;
+};
 
 struct delivery {
     struct worker *worker;
-    struct budget_waiter place; /* Users take turns. */
+    struct budget_waiter place;   /* Users take turns. */
+    struct delivery *prev, *next; /* In the queue. */
+    struct email_thread *thread;
     struct env_work work;
+    struct env_timer retry;
+    unsigned tries;
+    uint64_t posted_ms;
     struct mail mail; /* It borrows the four strings below. */
     char *user, *to, *text, *unsubscribe;
-    void (*done)(void *arg, bool sent);
+    void (*done)(void *arg, enum smtp_outcome outcome);
     void *arg;
-    char why[MAIL_WHY_BYTES];
-    int rv;
+    struct smtp_request request;
+    struct smtp_result result;
+    enum smtp_outcome outcome;
 };
 
 struct slice email_address(struct slice rows)
@@ -34,27 +57,71 @@ struct slice email_address(struct slice rows)
 static void send_mail(struct env_work *work)
 {
     struct delivery *delivery = CONTAINER_OF(work, struct delivery, work);
-    if (delivery->worker->stop.late) {
-        snprintf(delivery->why, sizeof(delivery->why), "this front-end is shutting down");
-        delivery->rv = -1;
+    if (delivery->tries == 1 && delivery->request.now_ms - delivery->posted_ms > WAIT_MS_MAX) {
+        snprintf(delivery->result.why, sizeof(delivery->result.why),
+                 "it waited too long behind other emails, because the mail server is slow");
+        delivery->outcome = SMTP_FAILED;
     } else {
-        delivery->rv = mail_send(&delivery->mail, delivery->why);
+        delivery->outcome = smtp_send(&delivery->request, &delivery->result);
     }
 }
 
-static void mail_sent(struct env_work *work)
+static void start_try(struct delivery *delivery)
 {
-    struct delivery *delivery = CONTAINER_OF(work, struct delivery, work);
+    delivery->tries++;
+    delivery->request.now_ms = env_now_ms(delivery->worker->env);
+    env_work_submit(delivery->worker->env, delivery->thread->lane, &delivery->work);
+}
+
+static void retry_due(struct env_timer *timer)
+{
+    start_try(CONTAINER_OF(timer, struct delivery, retry));
+}
+
+static void start_queued(struct worker *worker)
+{
+    struct outbox *outbox = worker->signins.outbox;
+    for (unsigned i = 0; i < EMAIL_THREADS && outbox->queue != NULL; i++) {
+        struct email_thread *thread = &outbox->threads[i];
+        struct delivery *delivery = outbox->queue;
+        if (thread->busy) continue;
+        if (thread->lane == NULL) thread->lane = env_lane_create(worker->env, "mails");
+        DL_DELETE(outbox->queue, delivery);
+        thread->busy = true;
+        delivery->thread = thread;
+        start_try(delivery);
+    }
+}
+
+static void log_outcome(const struct delivery *delivery)
+{
     struct diag *diag = &delivery->worker->diag;
-    if (delivery->rv == 0)
+    if (delivery->outcome == SMTP_ACCEPTED)
         diag_info(diag, "chatd", "email sent subject=\"%s\" user=%s", delivery->mail.subject,
                   delivery->user);
     else
-        diag_warn(diag, "chatd", "failed to send email subject=\"%s\" user=%s reason=\"%s\"",
-                  delivery->mail.subject, delivery->user, delivery->why);
-    delivery->worker->signins.mailing--;
+        diag_warn(diag, "chatd", "%s subject=\"%s\" user=%s reason=\"%s\"",
+                  delivery->outcome == SMTP_FAILED ? "failed to send email"
+                                                   : "email sent, but not confirmed by the server",
+                  delivery->mail.subject, delivery->user, delivery->result.why);
+}
+
+/* A retry keeps its thread, which also slows the queue down when the server is overloaded. */
+static void mail_sent(struct env_work *work)
+{
+    struct delivery *delivery = CONTAINER_OF(work, struct delivery, work);
+    struct worker *worker = delivery->worker;
+    if (delivery->result.code / 100 == 4 && delivery->done == NULL && delivery->tries < TRIES_MAX &&
+        !worker->stop.under_way) {
+        env_timer_start(worker->env, &delivery->retry, (uint64_t)RETRY_MS << (delivery->tries - 1));
+        return;
+    }
+    log_outcome(delivery);
+    worker->signins.mailing--;
+    delivery->thread->busy = false;
+    start_queued(worker);
     budget_leave(&delivery->place);
-    if (delivery->done != NULL) delivery->done(delivery->arg, delivery->rv == 0);
+    if (delivery->done != NULL) delivery->done(delivery->arg, delivery->outcome);
     explicit_bzero(delivery->text, strlen(delivery->text));
     free(delivery->user);
     free(delivery->to);
@@ -66,10 +133,28 @@ static void mail_sent(struct env_work *work)
 static void turn_came(struct budget_waiter *place)
 {
     struct delivery *delivery = CONTAINER_OF(place, struct delivery, place);
-    struct worker *worker = delivery->worker;
-    if (worker->signins.mails == NULL)
-        worker->signins.mails = env_lane_create(worker->env, "mails");
-    env_work_submit(worker->env, worker->signins.mails, &delivery->work);
+    DL_APPEND(delivery->worker->signins.outbox->queue, delivery);
+    start_queued(delivery->worker);
+}
+
+static struct outbox *open_outbox(struct worker *worker)
+{
+    if (worker->signins.outbox == NULL) {
+        worker->signins.outbox = mem_zero(sizeof(struct outbox));
+        worker->signins.outbox->tokens = oauth_cache_create();
+    }
+    return worker->signins.outbox;
+}
+
+void email_close(struct worker *worker)
+{
+    struct outbox *outbox = worker->signins.outbox;
+    if (outbox == NULL) return;
+    CHECK(outbox->queue == NULL);
+    for (unsigned i = 0; i < EMAIL_THREADS; i++)
+        if (outbox->threads[i].lane != NULL) env_lane_destroy(worker->env, outbox->threads[i].lane);
+    oauth_cache_destroy(outbox->tokens);
+    free(outbox);
 }
 
 void email_post(struct worker *worker, const struct email *email)
@@ -78,21 +163,27 @@ void email_post(struct worker *worker, const struct email *email)
     const struct front_config *config = worker->front->config;
     *delivery = (struct delivery){.worker = worker,
                                   .work = {.work = send_mail, .done = mail_sent},
+                                  .posted_ms = env_now_ms(worker->env),
                                   .user = mem_string(email->user),
                                   .to = mem_string(email->to),
                                   .text = mem_string(email->text),
                                   .done = email->done,
                                   .arg = email->arg};
     if (email->unsubscribe.len > 0) delivery->unsubscribe = mem_string(email->unsubscribe);
-    delivery->mail = (struct mail){.server = config->mail.server,
-                                   .login = config->mail.login,
-                                   .from = config->mail.from,
+    delivery->mail = (struct mail){.from = config->mail.from,
+                                   .from_name = config->mail.from_name,
                                    .to = delivery->to,
                                    .subject = email->subject,
                                    .text = delivery->text,
                                    .unsubscribe = delivery->unsubscribe,
                                    .now_ms = env_wall_ms(worker->env),
                                    .id = email->id};
+    delivery->request =
+        (struct smtp_request){.server = config_smtp_server(&config->mail, config->origins[0]),
+                              .mail = &delivery->mail,
+                              .tokens = open_outbox(worker)->tokens,
+                              .stop = &worker->stop.late};
+    env_timer_init(&delivery->retry, retry_due);
     worker->signins.mailing++;
     struct budget *budget = budget_open(worker, email->user);
     budget_wait(budget, POOL_MAIL, &delivery->place, turn_came);

@@ -1,16 +1,18 @@
 /* chatd/accounts/email.h -- the queue of emails to users who have an account.
  *
- * A worker sends one at a time, on another thread, and users take turns. Each result is logged.
+ * A worker sends up to EMAIL_THREADS at a time, each on another thread, but only one for each user.
+ * So a server that is slow to accept one email does not hold up the others. Each result is logged.
  * Thread: the worker's. Bounds: callers ask email_queue_full first, or have a bound of their own.
  */
 #ifndef CHATD_ACCOUNTS_EMAIL_H_
 #define CHATD_ACCOUNTS_EMAIL_H_
 
-#include "log/base/base.h"
+#include "chatd/mail/smtp.h"
 
 struct worker;
 
 enum {
+    EMAIL_THREADS = 3, /* Exchange Online allows a mailbox three connections. */
     EMAILS_MAX = 32,
     EMAILS_USER_MAX = 8, /* The share of one logged-in user. */
 };
@@ -24,8 +26,9 @@ struct email {
     const char *subject;            /* Static ASCII text. The slices are copied. */
     struct slice text, unsubscribe; /* As in struct mail; unsubscribe may be empty. */
     uint64_t id;
-    /* Optional. It runs once, on a later turn, before the worker ends. */
-    void (*done)(void *arg, bool sent);
+    /* It runs once, on a later turn, before the worker ends. Retries are then up to the caller. If
+     * it is NULL, the queue retries an email that the server refuses temporarily (4xx). */
+    void (*done)(void *arg, enum smtp_outcome outcome);
     void *arg;
 };
 void email_post(struct worker *worker, const struct email *email);
@@ -34,5 +37,7 @@ void email_printf(struct worker *worker, struct slice user, struct slice to, con
                   const char *format, ...) PRINTF_LIKE(5, 6);
 /* Whether the worker's queue is full, or user's share of it. user may be empty. */
 bool email_queue_full(struct worker *worker, struct slice user);
+/* Free the queue, which must be empty, and its threads. */
+void email_close(struct worker *worker);
 
 #endif /* CHATD_ACCOUNTS_EMAIL_H_ */

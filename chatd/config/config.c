@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "chatd/config/values.h"
-#include "chatd/mail/mail.h"
 #include "chatd/net/fetch.h"
 #include "chatd/net/sock.h"
 #include "chatd/net/url.h"
@@ -83,11 +82,6 @@ static const char *judge_key(const struct auth_key *key)
     return NULL;
 }
 
-static bool is_mail_address(const char *text)
-{
-    return mail_address_good(slice_str(text));
-}
-
 static bool is_server(const char *url)
 {
     return url_place(url, "http") != URL_NOWHERE && strpbrk(strstr(url, "://") + 3, "/?#") == NULL;
@@ -160,10 +154,18 @@ SETTER(oidc_secret, config_secret, &config->oidc.secret,
        "the client secret file is unreadable or empty")
 SETTER(oidc_days, config_number, &config->oidc.days, 1, OIDC_DAYS_MAX, "1 to 365 days")
 
-SETTER(mail, config_checked, &config->mail.server, mail_server_good,
+SETTER(mail, config_checked, &config->mail.server, smtp_url_valid,
        "expected the mail server's URL: smtp://HOST:PORT or smtps://HOST:PORT")
-SETTER(mail_from, config_checked, &config->mail.from, is_mail_address,
-       "expected an email address such as chat@example.org")
+SETTER(mail_from, config_mail_from, &config->mail)
+SETTER(mail_oauth, config_checked, &config->mail.oauth.token_url, fetch_allowed,
+       "expected the URL of the provider's token endpoint: https://HOST/PATH")
+SETTER(mail_oauth_client, config_text, &config->mail.oauth.id)
+SETTER(mail_oauth_secret, config_secret, &config->mail.oauth.secret,
+       "the client secret file is unreadable or empty")
+SETTER(mail_oauth_scope, config_text, &config->mail.oauth.scope)
+SETTER(mail_oauth_refresh, config_secret, &config->mail.oauth.refresh_token,
+       "the refresh token file is unreadable or empty")
+SETTER(mail_oauth_user, config_text, &config->mail.oauth_user)
 SETTER(mail_after, config_seconds, &config->mail.after_s, 1, MAIL_AFTER_S_MAX,
        "expected 1 to 604800 seconds, or a duration such as 15m, 1h or 7d")
 SETTER(apns, config_server, &config->apps.apns.server, is_https_server,
@@ -390,8 +392,24 @@ static const struct option OPTIONS[] = {
      "send email through this server: smtp://HOST:PORT (STARTTLS) or smtps://HOST:PORT; requires "
      "mail-from and origin",
      set_mail},
-    {"mail-from", "ADDRESS", "send email from this address", set_mail_from},
+    {"mail-from", "ADDRESS",
+     "send email from this address, which may have a name: Example Chat <chat@example.org>",
+     set_mail_from},
     {"mail-login", "FILE", "read USER:PASSWORD for the mail server from FILE", set_mail_login},
+    {"mail-oauth", "URL",
+     "log in to the mail server with OAuth (XOAUTH2), and get access tokens from this URL",
+     set_mail_oauth},
+    {"mail-oauth-client", "ID", "request those tokens with this client id", set_mail_oauth_client},
+    {"mail-oauth-secret", "FILE", "read that client's secret from FILE", set_mail_oauth_secret},
+    {"mail-oauth-scope", "SCOPE",
+     "request this scope; Exchange Online requires https://outlook.office365.com/.default",
+     set_mail_oauth_scope},
+    {"mail-oauth-refresh-token", "FILE",
+     "request tokens with the refresh token in FILE, as Gmail requires (default: use the client "
+     "credentials grant)",
+     set_mail_oauth_refresh},
+    {"mail-oauth-user", "ADDRESS", "log in to this mailbox with the token (default: mail-from)",
+     set_mail_oauth_user},
     {"digest-after", "SECONDS",
      "email a digest of unread messages to users who have been away for this many seconds "
      "(default: 3600)",
@@ -556,6 +574,8 @@ static const char *judge_notices(const struct front_config *config)
         return "fcm and fcm-account must be set together";
     if (config->mail.server == NULL) return NULL;
     if (config->mail.from == NULL) return "mail requires mail-from = ADDRESS";
+    const char *conflict = config_mail_conflict(&config->mail);
+    if (conflict != NULL) return conflict;
     /* If links used the request's Host header, an attacker could point them at another server. */
     return config->origins_count > 0
                ? NULL
@@ -591,6 +611,7 @@ int front_config_read(int argc, char **argv, struct front_config *config,
         .limit_chat = RATE_CHAT_DEFAULT,
         .limit_address = RATE_ADDRESS_DEFAULT};
     config->reach.proxy = config->oidc.proxy = config->files.bucket.proxy = &config->outbound;
+    config->mail.oauth.proxy = &config->outbound;
     if (file != NULL &&
         options_file(file, "chatd", OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
         return -1;
@@ -659,9 +680,7 @@ void front_config_free(struct front_config *config)
     config_list_free(config->proxies, &config->proxies_count);
     free(config->issuer);
     config_apps_free(&config->apps);
-    free(config->mail.server);
-    free(config->mail.from);
-    free(config->mail.login);
+    config_mail_free(&config->mail);
     free(config->audience);
     free(config->oidc.issuer);
     free(config->oidc.client);

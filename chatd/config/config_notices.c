@@ -10,6 +10,53 @@
 #include "chatd/net/url.h"
 #include "chatd/proto/jwt.h"
 
+int config_mail_from(struct front_mail *mail, const char *value, const char **why)
+{
+    char *name, *address;
+    *why = "expected an email address such as chat@example.org, or Name <chat@example.org>";
+    if (!mail_parse_sender(value, &name, &address)) return -1;
+    free(mail->from);
+    free(mail->from_name);
+    mail->from = address;
+    mail->from_name = name;
+    return 0;
+}
+
+struct smtp_server config_smtp_server(const struct front_mail *mail, const char *origin)
+{
+    return (struct smtp_server){
+        .url = mail->server,
+        .origin = origin,
+        .login = mail->login,
+        .oauth = mail->oauth.token_url != NULL ? &mail->oauth : NULL,
+        .oauth_user = mail->oauth_user != NULL ? mail->oauth_user : mail->from};
+}
+
+const char *config_mail_conflict(const struct front_mail *mail)
+{
+    const struct oauth_client *oauth = &mail->oauth;
+    bool any = oauth->token_url != NULL || oauth->id != NULL || oauth->secret != NULL ||
+               oauth->scope != NULL || oauth->refresh_token != NULL || mail->oauth_user != NULL;
+    if (!any) return NULL;
+    if (oauth->token_url == NULL || oauth->id == NULL || oauth->secret == NULL)
+        return "OAuth for email requires mail-oauth, mail-oauth-client and mail-oauth-secret";
+    return mail->login == NULL ? NULL : "set either mail-login or mail-oauth, but not both";
+}
+
+void config_mail_free(struct front_mail *mail)
+{
+    free(mail->server);
+    free(mail->from);
+    free(mail->from_name);
+    free(mail->login);
+    free(mail->oauth.token_url);
+    free(mail->oauth.id);
+    free(mail->oauth.secret);
+    free(mail->oauth.scope);
+    free(mail->oauth.refresh_token);
+    free(mail->oauth_user);
+}
+
 bool config_is_app_name(const char *name)
 {
     static const char GOOD[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.:_-";

@@ -5,17 +5,27 @@
 
 #include <openssl/types.h>
 
-#include "log/base/base.h"
+#include "chatd/mail/smtp.h"
 
 enum { MAIL_AFTER_S_DEFAULT = 3600, MAIL_AFTER_S_MAX = 7 * 24 * 3600 };
 
 /* How mails are sent: chatd/accounts/email.h. All owned. */
 struct front_mail {
-    char *server; /* NULL: they are not. */
-    char *from;
-    char *login;      /* user:password; NULL: the server wants none. */
-    uint64_t after_s; /* So long somebody is away before a summary; 0: the default. */
+    char *server;              /* NULL: they are not. */
+    char *from, *from_name;    /* The name may be NULL. */
+    char *login;               /* user:password; NULL: the server wants none. */
+    struct oauth_client oauth; /* Without a token_url, OAuth is not used. */
+    char *oauth_user;          /* NULL: from. */
+    uint64_t after_s;          /* So long somebody is away before a summary; 0: the default. */
 };
+
+/* A parser, as in values.h: ADDRESS, or NAME <ADDRESS>. */
+MUST_CHECK int config_mail_from(struct front_mail *mail, const char *value, const char **why);
+/* The result borrows from both arguments. origin: the first one of the configuration. */
+struct smtp_server config_smtp_server(const struct front_mail *mail, const char *origin);
+/* Which of the options for logging in to the mail server conflict or are missing, or NULL. */
+const char *config_mail_conflict(const struct front_mail *mail);
+void config_mail_free(struct front_mail *mail);
 
 /* Apple's push provider: chatd/notify/apns.h. All owned. */
 struct front_apns {

@@ -1,2 +1,3 @@
 target_sources(parley_chat PRIVATE
-  mail.c)
+  mail.c
+  smtp.c)

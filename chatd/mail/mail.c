@@ -1,22 +1,24 @@
-/* chatd/mail/mail.c -- see mail.h. Calls libcurl. */
+/* chatd/mail/mail.c -- see mail.h. Calls ICU. */
 #include "chatd/mail/mail.h"
 
-#include <curl/curl.h>
 #include <stdio.h>
 #include <time.h>
+#include <unicode/uidna.h>
 
-#include "chatd/net/url.h"
+#include "chatd/proto/base64.h"
+#include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
 enum {
-    CONNECT_MS = 5000,
     NAME_BYTES_MAX = 64,
+    DISPLAY_NAME_BYTES_MAX = 200,
+    WORD_BYTES_MAX = 39, /* Its line then fits the 76 characters of RFC 2047, section 2. */
     DATE_BYTES = 64,
     PLAIN_LINE_BYTES_MAX = 900, /* RFC 5322, section 2.1.1: 998. */
     QUOTED_LINE_BYTES_MAX = 76, /* RFC 2045, section 6.7. */
 };
 
-/* ---- what is good ---- */
+/* ---- addresses ---- */
 
 /* RFC 5321, section 4.1.2, without quotes: nobody has them. */
 static size_t letters(const char *at, const char *end, const char *signs)
@@ -38,12 +40,66 @@ bool mail_address_good(struct slice text)
            *host != '-' && letters(host, end, ".-") == (size_t)(end - host);
 }
 
-bool mail_server_good(const char *url)
+/* Inside quotes, a backslash escapes the next character. */
+static void read_display_name(const char *start, const char *end, struct buf *out)
 {
-    return url_place(url, "smtp") != URL_NOWHERE;
+    while (end > start && end[-1] == ' ')
+        end--;
+    bool quoted = end - start >= 2 && *start == '"' && end[-1] == '"';
+    for (start += quoted, end -= quoted; start < end; start++) {
+        if (quoted && *start == '\\' && start + 1 < end) start++;
+        buf_u8(out, (uint8_t)*start);
+    }
 }
 
-/* ---- sending ---- */
+bool mail_parse_sender(const char *text, char **name, char **address)
+{
+    struct slice mailbox = slice_str(text);
+    struct buf display = {0};
+    const char *bracket = strrchr(text, '<');
+    if (bracket != NULL && text[mailbox.len - 1] == '>') {
+        mailbox = slice_range(mailbox, (size_t)(bracket - text) + 1, mailbox.len - 1);
+        read_display_name(text, bracket, &display);
+    }
+    bool valid = mail_address_good(mailbox) && display.len <= DISPLAY_NAME_BYTES_MAX &&
+                 utf8_valid_bytes(buf_bytes(&display)) == display.len;
+    for (size_t i = 0; i < display.len; i++)
+        valid = valid && display.data[i] >= ' ' && display.data[i] != 0x7f;
+    if (valid) {
+        *name = display.len > 0 ? mem_string(buf_bytes(&display)) : NULL;
+        *address = mem_string(mailbox);
+    }
+    buf_free(&display);
+    return valid;
+}
+
+/* libcurl could do this, but only in a process whose locale is UTF-8. */
+bool mail_encode_domain(const char *domain, char out[MAIL_DOMAIN_BYTES])
+{
+    const char *end = domain;
+    while (*end != '\0' && (unsigned char)*end < 0x80)
+        end++;
+    if (*end == '\0') return snprintf(out, MAIL_DOMAIN_BYTES, "%s", domain) < MAIL_DOMAIN_BYTES;
+
+    /* Without the STD3 rules, a fullwidth @ or > would become the ASCII one. Without
+     * nontransitional processing, straße.example would become strasse.example, another domain. */
+    UErrorCode error = U_ZERO_ERROR;
+    UIDNAInfo info = UIDNA_INFO_INITIALIZER;
+    UIDNA *idna = uidna_openUTS46(UIDNA_USE_STD3_RULES | UIDNA_NONTRANSITIONAL_TO_ASCII, &error);
+    int32_t len = uidna_nameToASCII_UTF8(idna, domain, -1, out, MAIL_DOMAIN_BYTES, &info, &error);
+    uidna_close(idna);
+    return U_SUCCESS(error) && info.errors == 0 && len < MAIL_DOMAIN_BYTES;
+}
+
+bool mail_encode_address(const char *address, char out[MAIL_ENCODED_BYTES])
+{
+    size_t local_len = strcspn(address, "@");
+    CHECK(local_len <= NAME_BYTES_MAX && address[local_len] == '@');
+    memcpy(out, address, local_len + 1);
+    return mail_encode_domain(address + local_len + 1, out + local_len + 1);
+}
+
+/* ---- the message ---- */
 
 /* Whether every server passes it on as it is. */
 static bool text_plain(const char *text)
@@ -83,18 +139,43 @@ static void put_quoted(struct buf *out, const char *text)
     }
 }
 
-/* Lines end with \r\n. libcurl doubles the dots that begin one. */
-static void write_mail(const struct mail *mail, struct buf *out)
+/* An encoded word must hold whole characters. */
+static void put_display_name(struct buf *out, const char *name)
+{
+    struct slice left = slice_str(name);
+    if (letters(name, name + left.len, " -") == left.len && text_plain(name)) {
+        buf_printf(out, " %s ", name);
+        return;
+    }
+    if (text_plain(name) && strpbrk(name, "\"\\") == NULL) {
+        buf_printf(out, " \"%s\" ", name);
+        return;
+    }
+    while (left.len > 0) {
+        size_t len = utf8_valid_bytes(
+            slice_range(left, 0, left.len < WORD_BYTES_MAX ? left.len : WORD_BYTES_MAX));
+        CHECK(len > 0);
+        buf_str(out, " =?utf-8?b?");
+        base64_encode(BASE64, slice_range(left, 0, len), out);
+        buf_str(out, "?=\r\n");
+        left = slice_from(left, len);
+    }
+    buf_str(out, " ");
+}
+
+void mail_write(const struct mail *mail, struct buf *out)
 {
     char date[DATE_BYTES];
     time_t now = (time_t)(mail->now_ms / 1000);
     struct tm parts;
     strftime(date, sizeof(date), "%a, %d %b %Y %H:%M:%S +0000", gmtime_r(&now, &parts));
+    buf_printf(out, "Date: %s\r\nFrom:", date);
+    put_display_name(out, mail->from_name != NULL ? mail->from_name : "Parley");
     buf_printf(out,
-               "Date: %s\r\nFrom: Parley <%s>\r\nTo: <%s>\r\nSubject: %s\r\n"
+               "<%s>\r\nTo: <%s>\r\nSubject: %s\r\n"
                "Message-ID: <%016llx%s>\r\nAuto-Submitted: auto-generated\r\n"
                "MIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n",
-               date, mail->from, mail->to, mail->subject, (unsigned long long)mail->id,
+               mail->from, mail->to, mail->subject, (unsigned long long)mail->id,
                strchr(mail->from, '@'));
     if (mail->unsubscribe != NULL)
         buf_printf(
@@ -107,47 +188,4 @@ static void write_mail(const struct mail *mail, struct buf *out)
         buf_str(out, "Content-Transfer-Encoding: quoted-printable\r\n\r\n");
         put_quoted(out, mail->text);
     }
-}
-
-static size_t give(char *to, size_t one, size_t room, void *arg)
-{
-    struct reader *left = arg;
-    size_t bytes = reader_left(left) < one * room ? reader_left(left) : one * room;
-    memcpy(to, read_bytes(left, bytes).data, bytes);
-    return bytes;
-}
-
-int mail_send(const struct mail *mail, char why[MAIL_WHY_BYTES])
-{
-    char reason[CURL_ERROR_SIZE] = "", from[MAIL_ADDRESS_BYTES_MAX + 3];
-    struct buf text = {0};
-    CURL *curl = curl_easy_init();
-    struct curl_slist *to = curl_slist_append(NULL, mail->to);
-    CHECK(curl != NULL && to != NULL);
-    write_mail(mail, &text);
-    struct reader left = reader_of(buf_bytes(&text));
-    snprintf(from, sizeof(from), "<%s>", mail->from);
-    curl_easy_setopt(curl, CURLOPT_URL, mail->server);
-    curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "smtp,smtps");
-    curl_easy_setopt(curl, CURLOPT_PROXY, "");
-    curl_easy_setopt(
-        curl, CURLOPT_USE_SSL,
-        (long)(url_place(mail->server, "smtp") == URL_HERE ? CURLUSESSL_NONE : CURLUSESSL_ALL));
-    curl_easy_setopt(curl, CURLOPT_USERPWD, mail->login);
-    curl_easy_setopt(curl, CURLOPT_MAIL_FROM, from);
-    curl_easy_setopt(curl, CURLOPT_MAIL_RCPT, to);
-    curl_easy_setopt(curl, CURLOPT_UPLOAD, 1L);
-    curl_easy_setopt(curl, CURLOPT_READFUNCTION, give);
-    curl_easy_setopt(curl, CURLOPT_READDATA, &left);
-    curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)MAIL_MS);
-    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
-    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, reason);
-    CURLcode code = curl_easy_perform(curl);
-    if (code != CURLE_OK)
-        snprintf(why, MAIL_WHY_BYTES, "%s", reason[0] != '\0' ? reason : curl_easy_strerror(code));
-    curl_easy_cleanup(curl);
-    curl_slist_free_all(to);
-    buf_free(&text);
-    return code == CURLE_OK ? 0 : -1;
 }

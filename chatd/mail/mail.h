@@ -1,37 +1,39 @@
-/* chatd/mail/mail.h -- sending a mail by a server that takes it, from a thread that may wait.
+/* chatd/mail/mail.h -- email addresses, and the text of an email as smtp.h sends it.
  *
- * What is sent is encrypted, and the server's certificate is one that this machine trusts; without
- * both only a server on this machine is spoken to. libcurl is known in mail.c.
- * Thread: any. Bounds: MAIL_MS for a mail. Format: RFC 5322, 2045, 8058; addresses in any script.
- */
+ * Thread: any; no state. Format: RFC 5322, 2045, 2047, 8058. Addresses may be in any script, and
+ * their domains are written in ASCII (IDNA 2008, by UTS #46). */
 #ifndef CHATD_MAIL_MAIL_H_
 #define CHATD_MAIL_MAIL_H_
 
-#include "log/base/base.h"
+#include "log/base/codec.h"
 
 enum {
-    MAIL_MS = 10000, /* Some servers let strangers wait on purpose; we are none. */
     MAIL_ADDRESS_BYTES_MAX = 254,
-    MAIL_WHY_BYTES = 256,
+    MAIL_DOMAIN_BYTES = 256,
+    MAIL_ENCODED_BYTES = 64 + 1 + MAIL_DOMAIN_BYTES,
 };
 
-/* All are text, borrowed until return. */
+/* All strings are borrowed. */
 struct mail {
-    const char *server;      /* smtp://HOST:PORT or smtps://HOST:PORT. */
-    const char *login;       /* user:password; NULL: it takes mail without. */
-    const char *from, *to;   /* Addresses that are good. */
+    const char *from, *to;   /* Valid addresses. */
+    const char *from_name;   /* As from mail_parse_sender. NULL: Parley. */
     const char *subject;     /* One line of ASCII. */
     const char *text;        /* UTF-8; each line ends with \n. */
-    const char *unsubscribe; /* The link that a POST ends such mails by, ASCII; NULL: none. */
+    const char *unsubscribe; /* The ASCII link for one-click unsubscribe, or NULL. */
     int64_t now_ms;          /* Since 1970. */
-    uint64_t id;             /* Tells it from all others. */
+    uint64_t id;             /* For the Message-ID. */
 };
-/* 0: the server has it. -1, and why it does not. */
-MUST_CHECK int mail_send(const struct mail *mail, char why[MAIL_WHY_BYTES]);
+/* Append the headers and the body, with CRLF line ends. The addresses must be encoded already. */
+void mail_write(const struct mail *mail, struct buf *out);
 
-/* Whether url is such a server. */
-bool mail_server_good(const char *url);
-/* Whether text is somebody's address, and nothing that ends a line or names another. */
+/* Whether text is one address, without anything that could end a line or name another. */
 bool mail_address_good(struct slice text);
+/* Parse `ADDRESS`, `NAME <ADDRESS>` or `"NAME" <ADDRESS>`. The caller frees both results. *name is
+ * NULL if there is none. */
+MUST_CHECK bool mail_parse_sender(const char *text, char **name, char **address);
+/* Write a domain, or a valid address with its domain, in ASCII: zoe@xn--exmple-cua.org. The local
+ * part has no such form, and stays as it is. False: IDNA does not allow the domain. */
+MUST_CHECK bool mail_encode_domain(const char *domain, char out[MAIL_DOMAIN_BYTES]);
+MUST_CHECK bool mail_encode_address(const char *address, char out[MAIL_ENCODED_BYTES]);
 
 #endif /* CHATD_MAIL_MAIL_H_ */

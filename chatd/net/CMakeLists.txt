@@ -3,6 +3,7 @@ target_sources(parley_chat PRIVATE
   fetch.c
   http_head.c
   https.c
+  oauth.c
   outbound_proxy.c
   outgoing.c
   outgoing_asker.c

@@ -26,6 +26,11 @@ struct pending_digest {
     uint64_t queued_version;
     int64_t active_ms; /* When this worker last saw the user active. */
     struct digest_state state;
+    struct task *task;
+    int64_t claim_ms;         /* How long this try's claim lasts. */
+    struct env_timer renewal; /* It is started while the task waits for the email. */
+    bool email_ended;
+    enum smtp_outcome outcome;
 };
 
 /* How long a user must have been away. */
@@ -55,7 +60,7 @@ static void finish(struct task *task, struct pending_digest *digest, bool sent)
         .version = state->chats_version,
         .sent_ms = sent ? env_wall_ms(task->env) : state->progress.sent_ms};
     for (unsigned i = 0; i < WRITE_TRIES; i++)
-        if (write_progress(task, digest, false) == 0) break;
+        if (write_progress(task, digest, false) == 0 || digest->worker->stop.late) break;
 }
 
 /* ERR_NOT_FOUND: everything has been read or deleted meanwhile. */
@@ -91,14 +96,54 @@ static uint64_t message_id(struct task *task, const struct digest_state *state)
     return hash64(buf_bytes(text));
 }
 
-static void email_done(void *task, bool sent)
+/* Every other claim, and every result, changes the number of tries. */
+static void renew_claim(struct task *task, struct pending_digest *digest)
 {
-    task_wake(task, sent ? 0 : ERR_IO);
+    struct digest_state *state = &digest->state;
+    struct slice stream = db_name(task, USER_STREAM, slice_str(digest->user));
+    struct item_view stored;
+    if (db_get(task, stream, slice_str(USER_DIGEST_SENT), &stored) != 0) return;
+    struct digest_progress current = digest_progress_decode(stored.value);
+    if (current.version != state->progress.version || current.tries != state->progress.tries)
+        return;
+    state->progress_version = stored.version;
+    state->progress.claimed_ms = env_wall_ms(task->env) + digest->claim_ms;
+    (void)write_progress(task, digest, true); /* There is time for one more attempt. */
 }
 
-/* False: the mail server did not accept the email. */
+static void renewal_due(struct env_timer *timer)
+{
+    task_wake(CONTAINER_OF(timer, struct pending_digest, renewal)->task, 0);
+}
+
+static void email_done(void *arg, enum smtp_outcome outcome)
+{
+    struct pending_digest *digest = arg;
+    digest->email_ended = true;
+    digest->outcome = outcome;
+    if (!env_timer_started(&digest->renewal)) return;
+    env_timer_stop(digest->worker->env, &digest->renewal);
+    task_wake(digest->task, 0);
+}
+
+/* The mail server may take longer than a claim lasts. */
+static enum smtp_outcome await_email(struct task *task, struct pending_digest *digest)
+{
+    for (const struct task_block *mark = task_mark(task); !digest->email_ended;
+         task_free_since(task, mark)) {
+        env_timer_start(task->env, &digest->renewal, (uint64_t)digest->claim_ms / 3);
+        (void)task_wait(task);
+        if (!digest->email_ended) renew_claim(task, digest);
+    }
+    return digest->outcome;
+}
+
+/* False: the mail server does not have the email. One that it may have is not sent again. */
 static bool send_digest(struct task *task, struct pending_digest *digest)
 {
+    static const enum notice_end ENDS[] = {[SMTP_ACCEPTED] = NOTICE_SENT,
+                                           [SMTP_FAILED] = NOTICE_SERVER,
+                                           [SMTP_UNCONFIRMED] = NOTICE_UNREACHABLE};
     struct worker *worker = digest->worker;
     struct slice user = slice_str(digest->user);
     const char *site = worker->front->config->origins[0];
@@ -112,6 +157,7 @@ static bool send_digest(struct task *task, struct pending_digest *digest)
     if (err != 0 || task->scheduler->stopped || worker->front->config->mail.server == NULL)
         return true;
 
+    worker->signins.mailing++; /* A worker that stops waits until the result is recorded. */
     email_post(worker, &(struct email){.user = user,
                                        .to = digest->state.address,
                                        .subject = DIGEST_SUBJECT,
@@ -119,11 +165,12 @@ static bool send_digest(struct task *task, struct pending_digest *digest)
                                        .unsubscribe = link,
                                        .id = message_id(task, &digest->state),
                                        .done = email_done,
-                                       .arg = task});
-    bool sent = task_wait(task) == 0;
-    worker->stats.notices.ways[NOTICE_MAIL].ends[sent ? NOTICE_SENT : NOTICE_SERVER]++;
-    if (sent) finish(task, digest, true);
-    return sent;
+                                       .arg = digest});
+    enum smtp_outcome outcome = await_email(task, digest);
+    worker->stats.notices.ways[NOTICE_MAIL].ends[ENDS[outcome]]++;
+    if (outcome != SMTP_FAILED) finish(task, digest, true);
+    worker->signins.mailing--;
+    return outcome != SMTP_FAILED;
 }
 
 /* Returns when to look at the user again, or 0 for after RETRY_MS. */
@@ -145,8 +192,8 @@ static int64_t send_if_due(struct task *task, struct pending_digest *digest)
         finish(task, digest, false);
         return 0;
     }
-    state->progress.claimed_ms =
-        now_ms + ((after_ms < CLAIM_MS ? after_ms : CLAIM_MS) << state->progress.tries++);
+    digest->claim_ms = (after_ms < CLAIM_MS ? after_ms : CLAIM_MS) << state->progress.tries++;
+    state->progress.claimed_ms = now_ms + digest->claim_ms;
     if (write_progress(task, digest, true) != 0) return 0;
     return send_digest(task, digest) ? 0 : state->progress.claimed_ms;
 }
@@ -156,6 +203,8 @@ static void start_next(void *arg);
 static void digest_main(struct task *task, void *arg)
 {
     struct pending_digest *digest = arg;
+    digest->task = task;
+    env_timer_init(&digest->renewal, renewal_due);
     int64_t again_ms = send_if_due(task, digest);
     digest_queue_schedule(&digest->all->queue, slice_str(digest->user),
                           again_ms != 0 ? again_ms : env_wall_ms(task->env) + RETRY_MS);

@@ -2,10 +2,10 @@
  * away for a while, and has asked for it.
  *
  * Every front-end has a timer for each user in the queue (digest_queue.h), and the one that writes
- * its claim first sends the email. If it dies, or the mail server refuses, the claim expires and
- * the digest is retried. An email that was accepted just before a crash is sent twice, with the
- * same Message-ID. Borrows: the worker and the recipients. Thread: the worker's. Bounds: one task
- * at a time. */
+ * its claim first sends the email. It renews the claim for as long as the mail server takes. If it
+ * dies, or the mail server refuses, the claim expires and the digest is retried. An email that was
+ * accepted just before a crash is sent twice, with the same Message-ID.
+ * Borrows: the worker and the recipients. Thread: the worker's. Bounds: one task at a time. */
 #ifndef CHATD_NOTIFY_DIGEST_H_
 #define CHATD_NOTIFY_DIGEST_H_
 

@@ -15,7 +15,7 @@ void digest_progress_encode(const struct digest_progress *progress, struct buf *
     buf_varint(out, progress->tries);
 }
 
-static struct digest_progress progress_of(struct slice value)
+struct digest_progress digest_progress_decode(struct slice value)
 {
     struct reader r = reader_of(value);
     struct digest_progress progress = {.version = read_varint(&r)};
@@ -62,7 +62,7 @@ int digest_state_read(struct task *task, struct slice user, struct digest_state 
                                  .prefs = prefs_of(find_item(push, slice_str(USER_PUSH)).value),
                                  .quiet_ms = slice_integer(quiet.value),
                                  .seen_ms = slice_integer(seen.value),
-                                 .progress = progress_of(sent.value),
+                                 .progress = digest_progress_decode(sent.value),
                                  .progress_version = sent.version};
     for (struct item_view item; next_item(&unread, &item);)
         if (key_strip(item.key, USER_UNREAD, &name)) add_chat(out, name, &item);

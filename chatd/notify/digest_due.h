@@ -20,6 +20,7 @@ struct digest_progress {
     unsigned tries;     /* Of that next digest. */
 };
 void digest_progress_encode(const struct digest_progress *progress, struct buf *out);
+struct digest_progress digest_progress_decode(struct slice value); /* Zeroes if it is damaged. */
 
 /* Its slices are in the task's memory. */
 struct digest_state {

@@ -1,18 +1,14 @@
-/* chatd/notify/fcm_access.c -- see fcm_access.h. Calls jwt, outgoing, and jansson. */
+/* chatd/notify/fcm_access.c -- see fcm_access.h. Calls jwt, oauth and outgoing. */
 #include "chatd/notify/fcm_access.h"
 
-#include <jansson.h>
-
+#include "chatd/net/oauth.h"
 #include "chatd/proto/jwt.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
 
 #define SCOPE "https://www.googleapis.com/auth/firebase.messaging"
 
-enum {
-    LIFE_S_MAX = 3600,   /* Of an assertion, and of the token for it. */
-    USED_MS_PER_S = 900, /* A token is used for nine tenths of its life. */
-};
+enum { LIFE_S_MAX = 3600 }; /* Of an assertion. */
 
 void fcm_access_close(struct fcm_access *access)
 {
@@ -21,28 +17,12 @@ void fcm_access_close(struct fcm_access *access)
     buf_free(&access->token);
 }
 
-/* It stands in a header. */
-static bool token_good(const char *token)
-{
-    if (token == NULL || token[0] == '\0') return false;
-    while (*token > ' ' && *token < 0x7f)
-        token++;
-    return *token == '\0';
-}
-
 static bool token_take(struct fcm_access *access, struct slice answer)
 {
-    json_t *tree = json_loadb(answer.data, answer.len, 0, NULL);
-    const char *token = json_string_value(json_object_get(tree, "access_token"));
-    json_int_t life_s = json_integer_value(json_object_get(tree, "expires_in"));
-    bool good = token_good(token) && life_s > 0;
-    if (good) {
-        buf_keep(&access->token, slice_str(token));
-        if (life_s > LIFE_S_MAX) life_s = LIFE_S_MAX;
-        access->until_ms = env_now_ms(access->worker->env) + (uint64_t)life_s * USED_MS_PER_S;
-    }
-    json_decref(tree);
-    return good;
+    uint64_t usable_ms;
+    if (!oauth_token_read(answer, &access->token, &usable_ms)) return false;
+    access->until_ms = env_now_ms(access->worker->env) + usable_ms;
+    return true;
 }
 
 static void fetch_done(struct outgoing_request *request)

@@ -31,6 +31,12 @@ parley_test(value_test parley_chat
   proto/value_test.c)
 parley_test(mail_test parley_chat
   mail/mail_test.c)
+parley_test(smtp_test parley_chat
+  mail/smtp_test.c)
+target_compile_definitions(smtp_test PRIVATE
+  SMTP_SERVER="${CMAKE_CURRENT_SOURCE_DIR}/mail/smtp_server.py")
+parley_fuzz(mail_fuzz parley_chat 3000
+  mail/mail_fuzz.c)
 parley_test(notify_test parley_chat
   notify/notify_test.c)
 parley_test(reach_test parley_chat

@@ -32,6 +32,7 @@ set(waiting
   backup_damage_test
   alerts_test
   web_push_test
+  smtp_test
   tls_conn_test
   transport_api_tls_test
   transport_http_tls_test)

@@ -180,7 +180,9 @@ Test(front_config, what_is_wrong_is_named_with_its_line)
         {"mail = https://mail.example.org\n", "smtp://HOST:PORT"},
         {"mail = smtp://mail.example.org\norigin = https://a\n", "requires mail-from"},
         {"mail = smtp://mail.example.org\nmail-from = a@b\n", "requires origin"},
-        {"mail-from = A <a@b>\n", "an email address"},
+        {"mail-from = A <a@b>, c@d\n", "an email address"},
+        {"mail-oauth = http://login.example.org/token\n", "https://HOST/PATH"},
+        {"mail = smtp://a\nmail-from = A <a@b>\nmail-oauth-client = c\n", "requires mail-oauth,"},
         {"mail-login = /dev/null\n", "USER:PASSWORD"},
         {"listen = a:1\n", ":6: listen *line 2"},
     };

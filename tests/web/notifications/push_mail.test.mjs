@@ -4,6 +4,8 @@
  * Front-end 1 waits the usual hour, and so sends none here; it tells of messages. Front-end 2 waits
  * a second, and is started when all has been said. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import http from 'node:http';
 import { after, before, test } from 'node:test';
 
 import { Mailbox } from '../lib/mailbox.mjs';
@@ -16,13 +18,16 @@ const LIMIT = { timeout: 180000 };
 let site;
 let fcm;
 let mailbox;
+let tokenEndpoint;
+let tokens = 0; // How many it has issued.
 let server; // Its options.
 let refuse = null; // (done) => void: the mail server's answer to the next mail, if not 250.
 let anna;
 let zoe;
 let yara;
 
-const startSender = () => site.startFront(2, [...server, '--mail-after', '1']);
+const startSender = (j = 2, after = 1) =>
+    site.startFront(j, [...server, '--mail-after', `${after}`]);
 const direct = (a, b) => `d/${[a.name, b.name].sort().join('/')}`;
 const sent = () => site.metric('chatd_notices_sent_total{provider="mail"}', 2);
 
@@ -85,8 +90,32 @@ before(async () => {
         refuse = null;
         mailbox.take(stream, envelope, answer ? () => answer(done) : done);
     };
-    mailbox = await Mailbox.open({ onData });
-    server = ['--mail', `smtp://127.0.0.1:${mailbox.port}`, '--mail-from', 'chat@example.org'];
+    const onAuth = ({ username, accessToken }, session, done) =>
+        done(null, { user: `${username} ${accessToken}` === 'bot@example.org valid' && username });
+    const auth = { authMethods: ['XOAUTH2'], authOptional: false, allowInsecureAuth: true };
+    mailbox = await Mailbox.open({ onData, onAuth, ...auth });
+    tokenEndpoint = http.createServer(async (request, reply) => {
+        const form = Buffer.concat(await request.toArray()).toString();
+        assert.equal(
+            form,
+            'grant_type=refresh_token&client_id=id&client_secret=s&refresh_token=r&scope=mail',
+        );
+        tokens++;
+        reply.end(JSON.stringify({ access_token: 'valid', expires_in: 3599 }));
+    });
+    await once(tokenEndpoint.listen(0, '127.0.0.1'), 'listening');
+    server = [
+        ...[
+            '--mail',
+            `smtp://127.0.0.1:${mailbox.port}`,
+            '--mail-from',
+            'Our Chat <chat@example.org>',
+        ],
+        ...['--mail-oauth', `http://127.0.0.1:${tokenEndpoint.address().port}/token`],
+        ...['--mail-oauth-client', 'id', '--mail-oauth-secret', await site.file('client', 's\n')],
+        ...['--mail-oauth-refresh-token', await site.file('refresh', 'r\r\n')],
+        ...['--mail-oauth-scope', 'mail', '--mail-oauth-user', 'bot@example.org'],
+    ];
     server.push(...fcm.options);
     await site.startFront(1, [...server, '--web', program('web')]);
     anna = site.person('anna');
@@ -95,7 +124,7 @@ before(async () => {
 });
 
 after(async () => {
-    await site?.close().finally(() => [fcm?.close(), mailbox?.close()]);
+    await site?.close().finally(() => [fcm?.close(), mailbox?.close(), tokenEndpoint?.close()]);
 });
 
 test('summaries go to a confirmed address alone', LIMIT, async () => {
@@ -106,6 +135,7 @@ test('summaries go to a confirmed address alone', LIMIT, async () => {
     const { mail, to } = await zoe.ask('push.get');
     assert.deepEqual([mail, to], [true, 'zoe@example.org']);
     await subscribe(yara);
+    assert.equal(tokens, 1, 'both emails used the same OAuth token');
 });
 
 let link;
@@ -137,6 +167,7 @@ test('one mail tells what is unread, as it is now, to who is away', LIMIT, async
     const mail = await mailTo(zoe);
     [, link] = /^<(.*)>$/.exec(mail.headers['List-Unsubscribe']);
     assert.equal(mail.headers['List-Unsubscribe-Post'], 'List-Unsubscribe=One-Click');
+    assert.equal(mail.headers.From, 'Our Chat <chat@example.org>');
     assert.equal(mail.headers.Bcc, undefined);
     assert.deepEqual(mail.text.split('\n\n').slice(0, 4), [
         `While you were away, you received messages in 3 chats at\n${site.origin()}`,
@@ -230,5 +261,39 @@ test(
         await anna.say(direct(anna, pia), 'Hello');
         if (!site.running.has('chatd-2')) await startSender();
         assert.match((await mailTo(pia)).text, /in 1 chat at/);
+    },
+);
+
+/* The claim on a digest lasts 3 seconds here, as long as the wait for a digest. So when one of
+ * Quinn's digests arrives, a claim that was not renewed meanwhile has expired. */
+test(
+    'a slow mail server blocks neither other emails nor a shutdown, and gets one copy',
+    LIMIT,
+    async () => {
+        await site.stopFront(2);
+        await read(yara, direct(anna, yara), await tell(yara, direct(anna, yara), 'Read'));
+        await tell(yara, direct(anna, yara), 'Slow');
+        refuse = () => {};
+        await startSender(2, 3);
+        await mailTo(yara);
+
+        const quinn = await account('quinn');
+        quinn.front = 2;
+        refuse = (done) => done(Object.assign(new Error('greylisted'), { responseCode: 450 }));
+        await subscribe(quinn);
+        await mailTo(quinn); // The confirmation was sent again after the 450.
+        quinn.front = 1;
+
+        const waitForDigest = async () => {
+            const s = await tell(quinn, direct(anna, quinn), 'Hello');
+            await mailTo(quinn);
+            await read(quinn, direct(anna, quinn), s);
+            assert.deepEqual(mailbox.mails, []);
+        };
+        await startSender(3, 3);
+        await waitForDigest();
+        await site.stopFront(2);
+        assert.match(site.log, /not confirmed by the server.*shutting down/);
+        await waitForDigest();
     },
 );

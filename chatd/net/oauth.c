@@ -1,0 +1,113 @@
+/* chatd/net/oauth.c -- see oauth.h. Calls fetch and jansson. */
+#include "chatd/net/oauth.h"
+
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/net/fetch.h"
+#include "chatd/proto/json.h"
+
+enum {
+    LIFETIME_S_MAX = 3600,
+    LIFETIME_S_DEFAULT = 300, /* RFC 6749 makes expires_in optional. */
+    USED_MS_PER_S = 900,      /* A token is used for nine tenths of its lifetime. */
+};
+
+struct oauth_cache {
+    pthread_mutex_t mutex; /* It is held during a request, so that one request serves everyone. */
+    const struct oauth_client *client;
+    struct buf token;
+    uint64_t until_ms;
+};
+
+struct oauth_cache *oauth_cache_create(void)
+{
+    struct oauth_cache *cache = mem_zero(sizeof(*cache));
+    CHECK(pthread_mutex_init(&cache->mutex, NULL) == 0);
+    return cache;
+}
+
+void oauth_cache_destroy(struct oauth_cache *cache)
+{
+    CHECK(pthread_mutex_destroy(&cache->mutex) == 0);
+    buf_free(&cache->token);
+    free(cache);
+}
+
+bool oauth_token_read(struct slice response, struct buf *token, uint64_t *usable_ms)
+{
+    json_t *tree = json_loadb(response.data, response.len, 0, NULL);
+    const json_t *expires = json_object_get(tree, "expires_in");
+    const char *text = json_member_text(tree, "access_token"), *end = text;
+    while (*end > ' ' && *end < 0x7f)
+        end++;
+    bool valid = end > text && *end == '\0';
+    /* Version 1 of Microsoft's endpoint sends the number as a string. */
+    int64_t lifetime_s =
+        json_is_string(expires) ? slice_integer(json_slice(expires)) : json_integer_value(expires);
+    if (lifetime_s <= 0) lifetime_s = LIFETIME_S_DEFAULT;
+    if (lifetime_s > LIFETIME_S_MAX) lifetime_s = LIFETIME_S_MAX;
+    if (valid) {
+        buf_keep(token, slice_str(text));
+        *usable_ms = (uint64_t)lifetime_s * USED_MS_PER_S;
+    }
+    json_decref(tree);
+    return valid;
+}
+
+/* Microsoft and Google both document the client's secret as a field of the form. */
+static void write_form(const struct oauth_client *client, struct buf *form)
+{
+    bool refresh = client->refresh_token != NULL;
+    fetch_field(form, "grant_type", slice_str(refresh ? "refresh_token" : "client_credentials"));
+    fetch_field(form, "client_id", slice_str(client->id));
+    fetch_field(form, "client_secret", slice_str(client->secret));
+    if (refresh) fetch_field(form, "refresh_token", slice_str(client->refresh_token));
+    if (client->scope != NULL) fetch_field(form, "scope", slice_str(client->scope));
+    buf_u8(form, 0);
+}
+
+/* Only the error fields are quoted, because the rest of the response may contain a secret. */
+static void explain(int status, struct slice response, char why[OAUTH_WHY_BYTES])
+{
+    json_t *tree = json_loadb(response.data, response.len, 0, NULL);
+    const char *error = json_member_text(tree, "error");
+    snprintf(why, OAUTH_WHY_BYTES, "HTTP %d %s %s", status,
+             error[0] != '\0' ? error : "without an access token",
+             json_member_text(tree, "error_description"));
+    json_decref(tree);
+}
+
+static bool request_token(struct oauth_cache *cache, const struct oauth_client *client,
+                          uint64_t now_ms, char why[OAUTH_WHY_BYTES])
+{
+    struct buf form = {0}, response = {0};
+    uint64_t usable_ms = 0;
+    write_form(client, &form);
+    const struct fetch_request request = {.url = client->token_url, .form = (char *)form.data};
+    struct fetch *fetch = fetch_open(client->proxy);
+    int status = fetch_ask(fetch, &request, &response, why);
+    fetch_close(fetch);
+    bool granted =
+        status == 200 && oauth_token_read(buf_bytes(&response), &cache->token, &usable_ms);
+    if (!granted && status >= 0) explain(status, buf_bytes(&response), why);
+    cache->client = client;
+    cache->until_ms = granted ? now_ms + usable_ms : 0;
+    buf_free(&form);
+    buf_free(&response);
+    return granted;
+}
+
+char *oauth_token(struct oauth_cache *cache, const struct oauth_client *client, uint64_t now_ms,
+                  const char *rejected, char why[OAUTH_WHY_BYTES])
+{
+    char *token = NULL;
+    pthread_mutex_lock(&cache->mutex);
+    bool cached = cache->client == client && now_ms < cache->until_ms &&
+                  (rejected == NULL || !slice_is(buf_bytes(&cache->token), rejected));
+    if (cached || request_token(cache, client, now_ms, why))
+        token = mem_string(buf_bytes(&cache->token));
+    pthread_mutex_unlock(&cache->mutex);
+    return token;
+}
