@@ -5,6 +5,7 @@
 #include <openssl/evp.h>
 #include <stdio.h>
 
+#include "chatd/proto/json.h"
 #include "chatd/proto/jwt.h"
 #include "chatd/proto/out.h"
 
@@ -112,8 +113,10 @@ enum notice_end apns_end(int status, struct slice answer)
     if (status == 410) return NOTICE_GONE;
     if (status != 400) return notice_end_of(status);
     json_t *tree = json_loadb(answer.data, answer.len, 0, NULL);
-    const char *reason = json_string_value(json_object_get(tree, "reason"));
-    bool gone = reason != NULL && strcmp(reason, "BadDeviceToken") == 0;
+    const json_t *reason = json_object_get(tree, "reason");
+    enum notice_end end = NOTICE_REQUEST;
+    if (json_is_text(reason, "BadDeviceToken")) end = NOTICE_GONE;
+    if (json_is_text(reason, "IdleTimeout")) end = NOTICE_SERVER; /* It is about the connection. */
     json_decref(tree);
-    return gone ? NOTICE_GONE : NOTICE_REQUEST;
+    return end;
 }

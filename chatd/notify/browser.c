@@ -2,6 +2,7 @@
 #include "chatd/notify/browser.h"
 
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
 
 /* What stands before the path. */
 static struct slice origin_of(const char *address)
@@ -10,21 +11,29 @@ static struct slice origin_of(const char *address)
     return (struct slice){address, (size_t)(host - address) + strcspn(host, "/?#")};
 }
 
-void browser_write(const struct vapid *vapid, const struct notice *notice,
-                   struct notice_request *out)
+/* RFC 8292 wants an https or mailto URL, and Apple rejects a token without one. */
+struct slice browser_contact(const struct front_config *config, struct slice site)
+{
+    for (size_t i = 0; i < config->origins_count; i++)
+        if (starts_with(config->origins[i], "https:")) return slice_str(config->origins[i]);
+    return site.len == 0 && config->origins_count > 0 ? slice_str(config->origins[0]) : site;
+}
+
+void browser_write(struct vapid *vapid, const struct front_config *config,
+                   const struct notice *notice, struct notice_request *out)
 {
     char ttl[NUMBER_BYTES_MAX];
-    struct buf token = {0};
     notice_url(out, (struct slice[]){notice->to->address, {0}});
-    vapid_authorize(vapid, origin_of((const char *)out->url.data), notice->to->site, notice->now_ms,
-                    &token);
-    notice_header(out, "Authorization: ", buf_bytes(&token));
+    struct slice origin = origin_of((const char *)out->url.data);
+    struct slice contact = browser_contact(config, notice->to->site);
+    notice_header(out, "Authorization: ", vapid_authorize(vapid, origin, contact, notice->now_ms));
+    notice_header(out,
+                  "Urgency: ", slice_str("high")); /* Only this wakes a phone that is dozing. */
     notice_header(out, "TTL: ", number_text(NOTICE_TTL_S, 10, ttl));
     notice_header(out, "Topic: ", slice_str(notice->topic));
     notice_header(out, "Content-Encoding: ", slice_str("aes128gcm"));
     notice_header(out, "Content-Type: ", slice_str("application/octet-stream"));
     webpush_encrypt(&notice->to->keys, buf_bytes(&notice->news->notice), &out->body);
-    buf_free(&token);
 }
 
 enum notice_end browser_end(int status)

@@ -1,14 +1,19 @@
 /* chatd/notify/browser.h -- a notice for a browser, by the push service that it named.
  *
- * Thread: any; no state. Format: RFC 8030; the body and who sends it: webpush.h. */
+ * Thread: that of the struct vapid. Format: RFC 8030; the body and who sends it: webpush.h. */
 #ifndef CHATD_NOTIFY_BROWSER_H_
 #define CHATD_NOTIFY_BROWSER_H_
 
+#include "chatd/config/config.h"
 #include "chatd/notify/notice.h"
 
+/* The contact (`sub`) in a VAPID token: the first https origin of the configuration, or else site,
+ * which is the origin that the page reported, or else any origin. It borrows from the arguments,
+ * and may be empty. */
+struct slice browser_contact(const struct front_config *config, struct slice site);
 /* Fill out, which is empty. */
-void browser_write(const struct vapid *vapid, const struct notice *notice,
-                   struct notice_request *out);
+void browser_write(struct vapid *vapid, const struct front_config *config,
+                   const struct notice *notice, struct notice_request *out);
 /* What the service's answer means. */
 enum notice_end browser_end(int status);
 

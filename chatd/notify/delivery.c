@@ -261,7 +261,8 @@ static int write_request(struct delivery *delivery)
                                   .badge = unread_count(delivery->unread),
                                   .now_ms = env_wall_ms(deliveries->worker->env)};
     if (delivery->way == NOTICE_WEBPUSH && deliveries->subscribers->vapid != NULL) {
-        browser_write(deliveries->subscribers->vapid, &notice, &delivery->written);
+        browser_write(deliveries->subscribers->vapid, deliveries->worker->front->config, &notice,
+                      &delivery->written);
     } else if (delivery->way == NOTICE_APNS && apps->apns.server != NULL) {
         apns_write(&deliveries->apns, &apps->apns, &notice, &delivery->written);
     } else if (delivery->way == NOTICE_FCM && apps->fcm.server != NULL) {

@@ -7,6 +7,7 @@
 #include <openssl/kdf.h>
 #include <openssl/rand.h>
 #include <stdlib.h>
+#include <uthash.h>
 
 #include "chatd/proto/base64.h"
 #include "chatd/proto/jwt.h"
@@ -22,8 +23,16 @@ enum {
     RECORD_LEN = 4096,
 };
 
+struct vapid_token {
+    UT_hash_handle hh;
+    struct buf name; /* The origin and the contact. */
+    struct buf header;
+    int64_t made_ms;
+};
+
 struct vapid {
     EVP_PKEY *key;
+    struct vapid_token *tokens; /* By name, oldest first. */
 };
 
 /* text may have padding. False: it is not exactly that many bytes. */
@@ -69,9 +78,19 @@ struct vapid *vapid_open(struct slice bytes)
     return vapid;
 }
 
+static void token_remove(struct vapid *vapid, struct vapid_token *token)
+{
+    HASH_DEL(vapid->tokens, token);
+    buf_free(&token->name);
+    buf_free(&token->header);
+    free(token);
+}
+
 void vapid_close(struct vapid *vapid)
 {
+    struct vapid_token *token, *next;
     if (vapid == NULL) return;
+    HASH_ITER(hh, vapid->tokens, token, next) token_remove(vapid, token);
     EVP_PKEY_free(vapid->key);
     free(vapid);
 }
@@ -94,21 +113,42 @@ void vapid_public(const struct vapid *vapid, struct buf *out)
     base64_encode(BASE64_URL, (struct slice){point, sizeof(point)}, out);
 }
 
-void vapid_authorize(const struct vapid *vapid, struct slice origin, struct slice site,
-                     int64_t now_ms, struct buf *out)
+static void token_write(const struct vapid *vapid, struct slice origin, struct slice contact,
+                        int64_t now_ms, struct buf *out)
 {
     static const char HEAD[] = "vapid t=", KEY[] = ", k=";
     struct buf claims = {0};
     out_object(&claims);
     out_key_string(&claims, "aud", origin);
     out_key_uint(&claims, "exp", (uint64_t)(now_ms + WEBPUSH_TOKEN_MS) / 1000);
-    if (site.len > 0) out_key_string(&claims, "sub", site);
+    if (contact.len > 0) out_key_string(&claims, "sub", contact);
     out_object_end(&claims);
     buf_str(out, HEAD);
     jwt_sign(&(struct jwt_key){.pkey = vapid->key}, buf_bytes(&claims), out);
     buf_free(&claims);
     buf_str(out, KEY);
     vapid_public(vapid, out);
+}
+
+struct slice vapid_authorize(struct vapid *vapid, struct slice origin, struct slice contact,
+                             int64_t now_ms)
+{
+    struct vapid_token *token;
+    struct buf name = {0};
+    buf_slice(&name, origin);
+    buf_slice(&name, contact);
+    HASH_FIND(hh, vapid->tokens, name.data, name.len, token);
+    if (token != NULL && now_ms >= token->made_ms && now_ms - token->made_ms < WEBPUSH_REUSE_MS) {
+        buf_free(&name);
+        return buf_bytes(&token->header);
+    }
+    if (token == NULL && HASH_COUNT(vapid->tokens) == WEBPUSH_TOKENS_MAX) token = vapid->tokens;
+    if (token != NULL) token_remove(vapid, token);
+    token = mem_zero(sizeof(*token));
+    *token = (struct vapid_token){.name = name, .made_ms = now_ms};
+    token_write(vapid, origin, contact, now_ms, &token->header);
+    HASH_ADD_KEYPTR(hh, vapid->tokens, name.data, name.len, token);
+    return buf_bytes(&token->header);
 }
 
 /* ---- what only the browser can read ---- */

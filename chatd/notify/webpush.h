@@ -1,7 +1,7 @@
 /* chatd/notify/webpush.h -- what a push service wants to have: a message that only the browser can
  * read, and who sends it.
  *
- * Thread: any; no state but the keys, which never change once made.
+ * Thread: any, but one at a time for a struct vapid, which caches its tokens.
  * Format: RFC 8291 (aes128gcm, one record), RFC 8292 (VAPID). OpenSSL is known in webpush.c. */
 #ifndef CHATD_NOTIFY_WEBPUSH_H_
 #define CHATD_NOTIFY_WEBPUSH_H_
@@ -13,6 +13,8 @@ enum {
     WEBPUSH_AUTH_BYTES = 16,
     WEBPUSH_TEXT_BYTES_MAX = 3992,   /* RFC 8291, section 4: all push services take that. */
     WEBPUSH_TOKEN_MS = 12 * 3600000, /* So long a token is good. RFC 8292: a day at most. */
+    WEBPUSH_REUSE_MS = 3600000,      /* Apple asks senders not to renew a token more often. */
+    WEBPUSH_TOKENS_MAX = 256, /* Users choose their push services, so the cache needs a bound. */
 };
 
 /* The key pair by which push services know this cluster. */
@@ -27,10 +29,11 @@ void vapid_public(const struct vapid *vapid, struct buf *out);
 /* The same from the bytes that vapid_make wrote, without the millisecond that vapid_open takes.
  * False: they are no such key. */
 MUST_CHECK bool vapid_public_of(struct slice bytes, struct buf *out);
-/* Append the value of the header Authorization for the push service at origin, https://HOST. site:
- * whom it may ask about us, https://... or mailto:...; empty: nobody. */
-void vapid_authorize(const struct vapid *vapid, struct slice origin, struct slice site,
-                     int64_t now_ms, struct buf *out);
+/* The value of the Authorization header for the push service at origin, https://HOST. It is
+ * borrowed until the next call. contact: whom the service may ask about us, https://... or
+ * mailto:...; empty: nobody. */
+struct slice vapid_authorize(struct vapid *vapid, struct slice origin, struct slice contact,
+                             int64_t now_ms);
 
 /* The browser's half, as the Push API gives it. */
 struct webpush_keys {

@@ -7,7 +7,7 @@
  *
  * Of messages it tells while nobody looks at a page of ours: notifications/push.js says so to the server. */
 
-import { showNotice } from '../notifications/push_display.js';
+import { showPush } from '../notifications/push_display.js';
 
 const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
 const PREFIX = 'page ';
@@ -48,23 +48,30 @@ worker.addEventListener('fetch', (event) => {
 
 const pages = () => worker.clients.matchAll({ type: 'window', includeUncontrolled: true });
 
-/** @param {any} told - as notifications/push_display.js has it */
-async function tell(told) {
-    if ((await pages()).some(({ focused }) => focused)) return;
-    await showNotice(worker.registration, told);
+/** Every push must show a notification, whatever goes wrong. @param {PushMessageData | null} data */
+async function tell(data) {
+    const windows = await pages().catch(() => []);
+    const quiet = windows.some(({ focused }) => focused);
+    try {
+        await showPush(worker.registration, data?.json(), quiet);
+    } catch {
+        await worker.registration.showNotification('Parley', { tag: 'parley' });
+    }
     const notices = await worker.registration.getNotifications();
     await worker.navigator.setAppBadge?.(notices.length).catch(() => {}); // There is no icon to have one.
+    // If the message has been read already, an open page removes its notification.
+    for (const page of windows) page.postMessage({ pushed: true });
 }
 
-/** In a page that is there, or a new one. @param {{c: string, s: number}} place */
-async function open({ c, s }) {
+/** In a page that is there, or a new one. @param {{c: string, s: number} | null} place */
+async function open(place) {
     const page = (await pages()).find(({ url }) => new URL(url).pathname !== '/frame.html');
-    if (!page) return worker.clients.openWindow(`/#chat=${c}&s=${s}`);
-    page.postMessage({ place: { c, s } });
+    if (!page) return worker.clients.openWindow(place ? `/#chat=${place.c}&s=${place.s}` : '/');
+    page.postMessage({ place });
     return page.focus();
 }
 
-worker.addEventListener('push', (event) => event.waitUntil(tell(event.data?.json())));
+worker.addEventListener('push', (event) => event.waitUntil(tell(event.data)));
 worker.addEventListener('notificationclick', (event) => {
     event.notification.close();
     event.waitUntil(open(event.notification.data));

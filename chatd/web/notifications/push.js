@@ -26,8 +26,11 @@ export class Push {
     constructor(client) {
         this.client = client;
         /** @param {MessageEvent} event */
-        const clicked = ({ data }) => data?.place && client.emit('place', data.place);
-        navigator.serviceWorker?.addEventListener('message', clicked);
+        const received = ({ data }) => {
+            if (data?.place) client.emit('place', data.place);
+            if (data?.pushed) this.tidy(true);
+        };
+        navigator.serviceWorker?.addEventListener('message', received);
     }
 
     get possible() {
@@ -59,11 +62,12 @@ export class Push {
         this.registration = registration;
     }
 
-    /** What was read needs no notice any more, wherever that was. */
-    async tidy() {
+    /** What was read needs no notice any more, wherever that was.
+     * @param {boolean} [pushed] - whether the service worker has just shown a notification */
+    async tidy(pushed = false) {
         const { inbox } = this.client;
         const unread = inbox.unread(this.client.now());
-        if (this.unread === unread) return;
+        if (this.unread === unread && !pushed) return;
         this.unread = unread;
         if (unread > 0) navigator.setAppBadge?.(unread).catch(() => {});
         else navigator.clearAppBadge?.().catch(() => {});

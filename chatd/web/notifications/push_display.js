@@ -12,13 +12,43 @@ export function noticeOf({ c, s, ts, name = '', title = '', text = '' }) {
     return { title: title || name || 'Parley', options };
 }
 
+/**
+ * The notification that is already shown for this message, or for a later one in its chat.
+ * @param {any} registration
+ * @param {Parameters<typeof noticeOf>[0]} told
+ * @returns {Promise<Notification | undefined>}
+ */
+async function alreadyShown(registration, told) {
+    const shown = await registration.getNotifications({ tag: told.c });
+    return shown.findLast((/** @type {Notification} */ { data }) => data?.s >= told.s);
+}
+
 /** Show it unless one of this message or a later one stands there.
  * @param {any} registration
  * @param {Parameters<typeof noticeOf>[0]} told
  */
 export async function showNotice(registration, told) {
-    const shown = await registration.getNotifications({ tag: told.c });
-    if (shown.some((/** @type {Notification} */ { data }) => data?.s >= told.s)) return;
+    if (await alreadyShown(registration, told)) return;
     const { title, options } = noticeOf(told);
     await registration.showNotification(title, options);
+}
+
+/**
+ * Show a notification for a push, even if it has no news, because Safari cancels a subscription
+ * after three pushes that show nothing. A repeat silently replaces the chat's notification by a copy.
+ * @param {any} registration
+ * @param {Parameters<typeof noticeOf>[0]} told
+ * @param {boolean} quiet - whether to show even a new message without a sound
+ */
+export async function showPush(registration, told, quiet) {
+    const { title, options } = noticeOf(told);
+    const shown = await alreadyShown(registration, told);
+    if (shown) {
+        const { body, data, timestamp } = /** @type {Notification & {timestamp?: number}} */ (
+            shown
+        );
+        Object.assign(options, { body, data, timestamp });
+    }
+    if (shown || quiet) Object.assign(options, { renotify: false, silent: true });
+    await registration.showNotification(shown?.title ?? title, options);
 }

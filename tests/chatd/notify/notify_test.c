@@ -6,6 +6,7 @@
 #include <openssl/evp.h>
 
 #include "chatd/notify/apns.h"
+#include "chatd/notify/browser.h"
 #include "chatd/notify/digest_due.h"
 #include "chatd/notify/service.h"
 
@@ -193,6 +194,51 @@ Test(apns, a_token_is_kept_for_20_minutes_and_not_for_an_hour)
     apns_close(&apns);
     news_release(news);
     EVP_PKEY_free(config.key);
+}
+
+/* ECDSA signatures are random, so an equal header is a reused one. */
+static bool token_reused(struct vapid *vapid, const char *origin, int64_t minutes, struct buf *last)
+{
+    struct slice header = vapid_authorize(
+        vapid, slice_str(origin), slice_str("https://chat.example"), NOON_MS + minutes * 60000);
+    bool reused = slice_equal(header, buf_bytes(last));
+    buf_keep(last, header);
+    return reused;
+}
+
+Test(webpush, a_token_is_reused_for_an_hour_in_a_bounded_cache)
+{
+    struct buf key = {0}, last = {0}, other = {0};
+    char origin[32];
+    vapid_make(&key);
+    struct vapid *vapid = vapid_open(buf_bytes(&key));
+    (void)token_reused(vapid, "https://a", 0, &last);
+    buf_keep(&other, buf_bytes(&last));
+    cr_expect_not(token_reused(vapid, "https://b", 0, &other));
+    cr_expect(token_reused(vapid, "https://a", 59, &last));
+    cr_expect_not(token_reused(vapid, "https://a", 60, &last));
+    cr_expect_not(token_reused(vapid, "https://a", 1, &last), "the clock was set back");
+    for (unsigned i = 0; i < WEBPUSH_TOKENS_MAX; i++) {
+        snprintf(origin, sizeof(origin), "https://host%u", i);
+        (void)token_reused(vapid, origin, 1, &other);
+    }
+    cr_expect(token_reused(vapid, origin, 1, &other));
+    cr_expect_not(token_reused(vapid, "https://a", 1, &last), "it was evicted");
+    vapid_close(vapid);
+    buf_free(&key);
+    buf_free(&last);
+    buf_free(&other);
+}
+
+Test(webpush, the_contact_is_an_https_origin_if_there_is_one)
+{
+    struct front_config config = {.origins = {(char[]){"http://a"}, (char[]){"https://b"}},
+                                  .origins_count = 2};
+    cr_expect(
+        slice_equal(browser_contact(&config, slice_str("https://c")), slice_str("https://b")));
+    config.origins_count = 1;
+    cr_expect(
+        slice_equal(browser_contact(&config, slice_str("https://c")), slice_str("https://c")));
 }
 
 /* APNs gets more than it may be asked at once, and answers none. */

@@ -10,6 +10,7 @@ import http2 from 'node:http2';
 import { run } from './push_site.mjs';
 
 const PAYLOAD_BYTES_MAX = 4096;
+const SHUTDOWN = Buffer.from('{"reason":"Shutdown"}');
 const pem = (key) => key.export({ type: 'pkcs8', format: 'pem' });
 const seconds = () => Date.now() / 1000;
 
@@ -77,6 +78,8 @@ export class Apns extends Provider {
     name = 'apns';
     keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
     bearers = new Set();
+    #session; // The latest HTTP/2 connection.
+    #onNextRequest; // See goAway.
 
     /* options and env are for chatd. */
     static async open(site, host = '127.0.0.2') {
@@ -89,6 +92,7 @@ export class Apns extends Provider {
         ]);
         const tls = { key: await readFile(key), cert: await readFile(cert) };
         await apns.listen(http2.createSecureServer(tls, apns.handler()), 'https', host);
+        apns.server.on('session', (session) => (apns.#session = session.on('error', () => {})));
         const p8 = await site.file('apns.p8', pem(apns.keys.privateKey));
         apns.options = ['--apns', apns.origin, '--apns-key', `TEAM123456:KEY1234567:${p8}`];
         apns.options.push('--apns-topic', 'org.example.chat');
@@ -100,7 +104,19 @@ export class Apns extends Provider {
         return randomBytes(32).toString('hex');
     }
 
-    take({ method, url, headers, httpVersion }, body, reply) {
+    /* End the connection as APNs does for maintenance: now, or when the next request arrives. That
+     * request is then the last one to 'accept', or the first one to 'refuse'. */
+    goAway(nextRequest) {
+        this.#onNextRequest = nextRequest;
+        if (!nextRequest) this.#session.goaway(0, 0, SHUTDOWN);
+    }
+
+    take({ method, url, headers, httpVersion, stream }, body, reply) {
+        const action = this.#onNextRequest;
+        this.#onNextRequest = undefined;
+        if (action)
+            stream.session.goaway(0, action === 'accept' ? stream.id : stream.id - 2, SHUTDOWN);
+        if (action === 'refuse') return;
         assert.deepEqual([method, httpVersion], ['POST', '2.0']);
         const [, token] = /^\/3\/device\/([0-9a-f]+)$/.exec(url);
         const [, bearer] = /^bearer (.*)$/.exec(headers.authorization);
@@ -110,13 +126,13 @@ export class Apns extends Provider {
         this.bearers.add(bearer);
         assert.equal(headers['apns-topic'], 'org.example.chat');
         assert.equal(headers['apns-push-type'], 'alert');
-        assert.match(headers['apns-priority'], /^(5|10)$/);
         assert.match(headers['apns-id'], /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/);
         assert.match(headers['apns-collapse-id'], /^.{1,64}$/);
         assert.ok(Number(headers['apns-expiration']) > seconds());
         assert.ok(body.length <= PAYLOAD_BYTES_MAX);
         const { aps, ...data } = JSON.parse(body);
         assert.ok('alert' in aps || 'badge' in aps || 'sound' in aps, 'as the type alert wants');
+        assert.equal(headers['apns-priority'], 'alert' in aps ? '10' : '5');
         const [id, topic] = [headers['apns-id'], headers['apns-collapse-id']];
         this.answer(reply, { token, id, topic, aps, data });
     }
@@ -186,7 +202,7 @@ export class Fcm extends Provider {
             assert.equal(typeof value, 'string');
         }
         assert.ok(Buffer.byteLength(Object.entries(data).flat().join('')) <= PAYLOAD_BYTES_MAX);
-        assert.match(android.priority, /^(HIGH|NORMAL)$/);
+        assert.equal(android.priority, 'read' in data ? 'NORMAL' : 'HIGH');
         assert.match(android.ttl, /^\d+s$/);
         const one = {
             token,

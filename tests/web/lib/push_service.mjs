@@ -52,7 +52,7 @@ export class Subscription {
     }
 }
 
-/* Who sends it: what RFC 8292 wants of the header. Returns the public key. */
+/* Who sends it: what RFC 8292 wants of the header. Returns the public key and the contact. */
 function judge(authorization, origin) {
     const [, token, key] = /^vapid t=([\w.-]+), k=([\w-]+)$/.exec(authorization);
     const [head, claims, signature] = token.split('.');
@@ -64,11 +64,11 @@ function judge(authorization, origin) {
     const signed = Buffer.from(`${head}.${claims}`);
     const proof = Buffer.from(signature, 'base64url');
     assert.ok(verify('sha256', signed, { key: jwk, dsaEncoding: 'ieee-p1363' }, proof));
-    const { aud, exp } = JSON.parse(Buffer.from(claims, 'base64url').toString());
+    const { aud, exp, sub } = JSON.parse(Buffer.from(claims, 'base64url').toString());
     assert.equal(aud, origin);
     const left = exp - Date.now() / 1000;
     assert.ok(left > 0 && left <= 24 * 3600);
-    return key;
+    return { key, sub };
 }
 
 export class PushService {
@@ -106,9 +106,9 @@ export class PushService {
         assert.equal(headers['content-encoding'], 'aes128gcm');
         assert.match(headers.ttl, /^\d+$/);
         assert.match(headers.topic, /^[\w-]{1,32}$/);
-        const key = judge(headers.authorization, this.origin);
+        const sender = judge(headers.authorization, this.origin);
         reply.writeHead(201).end();
-        this.tell({ path: url, key, headers, status: 201, notice: subscription.read(body) });
+        this.tell({ path: url, ...sender, headers, status: 201, notice: subscription.read(body) });
     }
 
     tell(one) {

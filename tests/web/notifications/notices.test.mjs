@@ -9,11 +9,13 @@ const handlers = {};
 let shown; // By tag.
 let pages;
 let opened;
+let calls; // Of showNotification: whether each one alerted the user.
 
 const registration = {
     getNotifications: async ({ tag } = {}) =>
         [...shown.values()].filter((notice) => tag === undefined || notice.tag === tag),
     showNotification: async (title, options) => {
+        calls.push(!options.silent && (options.renotify || !shown.has(options.tag)));
         const close = () => shown.delete(options.tag);
         shown.set(options.tag, { title, ...options, close });
     },
@@ -35,6 +37,7 @@ beforeEach(() => {
     shown = new Map();
     pages = [];
     opened = null;
+    calls = [];
 });
 
 /* Until all is done that the worker wants to have waited for. */
@@ -51,9 +54,13 @@ test('of a chat the latest message is shown, whatever order and number they come
     await push({ c: 'd/a/b', s: 1, name: 'Anna', text: 'One' });
     await push({ c: 'c/1', s: 7, name: 'Ben', title: 'Picnic', text: 'Bread' });
     assert.deepEqual(bodies(), ['Anna: Two', 'Picnic: Ben: Bread']);
-    const [first] = shown.values();
     await push({ c: 'd/a/b', s: 2, name: 'Anna', text: 'Two' });
-    assert.equal(shown.get('d/a/b'), first, 'it is not shown anew');
+    assert.deepEqual(bodies(), ['Anna: Two', 'Picnic: Ben: Bread']);
+    assert.deepEqual(
+        calls,
+        [true, false, true, false],
+        'every push is shown, and repeats are silent',
+    );
 });
 
 test('an organisation may have nothing told but that there is something', async () => {
@@ -61,10 +68,23 @@ test('an organisation may have nothing told but that there is something', async 
     assert.deepEqual(bodies(), ['Parley: ']);
 });
 
-test('who looks at a page is told there', async () => {
-    pages = [{ focused: true }];
+test('while a page has the focus, the notification is silent and the page may remove it', async () => {
+    const heard = [];
+    pages = [{ focused: true, postMessage: (data) => heard.push(data) }];
     await push({ c: 'd/a/b', s: 2, name: 'Anna', text: 'Two' });
-    assert.deepEqual(bodies(), []);
+    assert.deepEqual([bodies(), calls, heard], [['Anna: Two'], [false], [{ pushed: true }]]);
+});
+
+test('a push is shown even if it is empty or damaged, or the browser fails', async (t) => {
+    await happen('push', { data: null });
+    await happen('push', { data: { json: () => JSON.parse('Test') } });
+    await happen('notificationclick', { notification: { ...shown.get('parley'), data: null } });
+    assert.equal(opened, '/');
+    const fail = () => Promise.reject(new Error('broken'));
+    t.mock.method(clients, 'matchAll', fail);
+    t.mock.method(registration, 'getNotifications', fail, { times: 1 });
+    await push({ c: 'd/a/b', s: 2 });
+    assert.deepEqual(calls, [true, false, true]);
 });
 
 test('a click leads to the message, in a page that is there or a new one', async () => {

@@ -221,6 +221,51 @@ test('one token serves all requests, until FCM wants another', LIMIT, async () =
     assert.equal((await fcm.next(phone)).access, fcm.grants[1]);
 });
 
+test(
+    'APNs gets one connection, and a new one after GOAWAY, without a loss or a copy',
+    LIMIT,
+    async () => {
+        assert.equal(apns.connections.size, 1, 'all tests so far shared it');
+        const [una, val] = people('una', 'val');
+        const phone = await apns.register(una);
+        const expectNext = async (text) => {
+            const { s } = await val.say('d/una/val', text);
+            const { data, status } = await apns.next(phone);
+            assert.deepEqual([data.s, status], [s, 200]);
+        };
+        apns.goAway();
+        await expectNext('After GOAWAY on an idle connection');
+        apns.goAway('accept');
+        await expectNext('The last request of a connection');
+        await expectNext('The first of the next');
+        apns.goAway('refuse');
+        await expectNext('Crosses the GOAWAY');
+        await expectNext('Shares the connection again');
+        assert.equal(apns.connections.size, 4);
+
+        apns.faults.set(phone, [400, { reason: 'IdleTimeout' }]);
+        await val.say('d/una/val', 'Retried');
+        assert.deepEqual(
+            [(await apns.next(phone)).status, (await apns.next(phone)).status],
+            [400, 200],
+        );
+    },
+);
+
+test('Web Push is urgent, and reuses a token that names our origin', LIMIT, async (t) => {
+    const [wes, xia] = people('wes', 'xia');
+    const service = await PushService.open();
+    t.after(() => service.close());
+    await wes.ask('push.get');
+    for (const device of ['phone', 'laptop']) {
+        await wes.ask('push.add', service.subscribe(`/${device}`).toJSON(), device);
+    }
+    await xia.say('d/wes/xia', 'Hello');
+    const [first, second] = [await service.next(() => true), await service.next(() => true)];
+    assert.deepEqual([first.headers.urgency, first.sub], ['high', site.origin()]);
+    assert.equal(second.headers.authorization, first.headers.authorization);
+});
+
 test('an organisation may keep names and texts from the providers', LIMIT, async () => {
     const [mia, ned] = people('mia', 'ned');
     const [phone, tablet] = [await apns.register(mia), await fcm.register(mia, 'tablet')];
