@@ -28,7 +28,7 @@ enum {
 
 enum statement { CHAT_GET, WORDS_ALL, WORDS_IN, MESSAGES_IN, MESSAGE_GET, MESSAGE_AT, STATEMENTS };
 static const char *const TEXTS[STATEMENTS] = {
-    [CHAT_GET] = "SELECT id, ts, shared, title FROM chat WHERE name=?",
+    [CHAT_GET] = "SELECT id, ts, shared, title, late FROM chat WHERE name=?",
     [WORDS_ALL] = "SELECT rowid FROM word WHERE word MATCH ? ORDER BY rowid DESC LIMIT ?",
     [WORDS_IN] = ("SELECT rowid FROM word WHERE word MATCH ?1 AND rowid BETWEEN ?2 AND ?3 "
                   "ORDER BY rowid DESC"),
@@ -45,7 +45,8 @@ struct looker {
 
 /* One of the user's. */
 struct place {
-    int64_t id, time_ms; /* Of its last message. */
+    int64_t id, time_ms; /* Of its newest message. */
+    seq_t late;          /* Only the messages after this one are certain to be in order of time. */
     seq_t first;         /* That the user may read. */
     struct slice name;   /* In look->chats. */
     uint64_t met;        /* The in: conditions that it meets. */
@@ -253,7 +254,7 @@ static bool message_look(struct search *search, const struct place *place, int64
     unsigned has = (unsigned)sqlite3_column_int(get, 3);
     uint64_t met = place->met | sift_properties(&look->sift, has, hit.place.time_ms);
     if (too_old(search, hit.place.time_ms))
-        goes_on = false;
+        goes_on = hit.place.seq <= place->late && !(look->best && search->seen >= BEST_OF);
     else if (hit.place.time_ms < look->sift.to_ms && (has & look->sift.has) == look->sift.has &&
              (look->after.time_ms == 0 || place_order(&look->after, &hit.place) < 0) &&
              message_matches(look, met, user, text, &found)) {
@@ -345,6 +346,7 @@ static int places_find(struct search *search)
             search->places[search->places_count++] =
                 (struct place){.id = sqlite3_column_int64(get, 0),
                                .time_ms = sqlite3_column_int64(get, 1),
+                               .late = (seq_t)sqlite3_column_int64(get, 4),
                                .first = all ? 0 : listing.seq,
                                .name = name,
                                .met = met};
@@ -382,8 +384,9 @@ static void place_look(struct search *search, const struct place *place)
     int64_t low = place->id << SHELF_SEQ_BITS, high = low | ((1LL << SHELF_SEQ_BITS) - 1);
     int64_t until_ms = look->sift.to_ms;
     if (look->after.time_ms != 0 && look->after.time_ms < until_ms) until_ms = look->after.time_ms;
+    int64_t ordered = low | (int64_t)(place->late > place->first ? place->late : place->first);
     low |= (int64_t)place->first;
-    if (place->time_ms > until_ms) high = last_until(search, low, high, until_ms);
+    if (place->time_ms > until_ms) high = last_until(search, ordered, high, until_ms);
     sqlite3_stmt *next = search->looker->statements[search->words.len > 0 ? WORDS_IN : MESSAGES_IN];
     if (search->words.len > 0) sql_bind(next, 1, buf_bytes(&search->words));
     (void)sqlite3_bind_int64(next, 2, low);

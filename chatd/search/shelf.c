@@ -39,7 +39,7 @@ static const char TABLES[] =
     "CREATE TABLE part(part INTEGER PRIMARY KEY, entry INTEGER);"
     "CREATE TABLE dirty(since INTEGER PRIMARY KEY);"
     "CREATE TABLE chat(id INTEGER PRIMARY KEY, name TEXT UNIQUE, first INTEGER, last INTEGER,"
-    " ts INTEGER, shared INTEGER, title TEXT);"
+    " ts INTEGER, shared INTEGER, title TEXT, late INTEGER);"
     "CREATE TABLE message(id INTEGER PRIMARY KEY, ts INTEGER, user TEXT, thread INTEGER,"
     " has INTEGER, text TEXT, names TEXT);"
     "CREATE VIRTUAL TABLE word USING fts5(text, content='', columnsize=0, detail=none,"
@@ -66,9 +66,10 @@ enum statement {
 static const char *const STATEMENT_TEXTS[STATEMENTS] = {
     [PART_GET] = "SELECT entry FROM part WHERE part=?",
     [PART_PUT] = "REPLACE INTO part VALUES(?,?)",
-    [CHAT_GET] = "SELECT id, first, last, ts, shared, title FROM chat WHERE name=?",
-    [CHAT_NEW] = "INSERT INTO chat VALUES(NULL,?,0,0,0,0,'')",
-    [CHAT_PUT] = "UPDATE chat SET first=?2, last=?3, ts=?4, shared=?5, title=?6 WHERE id=?1",
+    [CHAT_GET] = "SELECT id, first, last, ts, shared, title, late FROM chat WHERE name=?",
+    [CHAT_NEW] = "INSERT INTO chat VALUES(NULL,?,0,0,0,0,'',0)",
+    [CHAT_PUT] =
+        "UPDATE chat SET first=?2, last=?3, ts=?4, shared=?5, title=?6, late=?7 WHERE id=?1",
     [MESSAGE_NEW] = "INSERT INTO message VALUES(?,?,?,?,?,?,?)",
     [MESSAGE_GET] = "SELECT text, has, names FROM message WHERE id=?",
     [MESSAGE_SET] = "UPDATE message SET text=?2, has=?3 WHERE id=?1",
@@ -236,7 +237,8 @@ index_t shelf_part(struct shelf *shelf, part_t part)
 /* A chat while a batch is written. */
 struct chat {
     struct shelf_chat known;
-    int64_t time_ms; /* Of its last message. */
+    int64_t time_ms; /* Of its newest message. */
+    seq_t late;      /* The last message that was imported after a newer one, or 0. */
     bool shared;     /* Members read what was before they joined. */
     char *title;
     struct slice name;
@@ -257,6 +259,7 @@ static int chat_get(struct shelf *shelf, struct slice name, struct chat *out)
         out->time_ms = sqlite3_column_int64(get, 3);
         out->shared = sqlite3_column_int(get, 4) != 0;
         out->title = mem_string(sql_text(get, 5));
+        out->late = (seq_t)sqlite3_column_int64(get, 6);
     }
     (void)sqlite3_reset(get);
     return sql_err(rc);
@@ -594,6 +597,7 @@ static int chat_put(struct shelf *shelf, const struct chat *chat)
     (void)sqlite3_bind_int64(put, 4, chat->time_ms);
     (void)sqlite3_bind_int(put, 5, chat->shared);
     sql_bind(put, 6, chat->title == NULL ? (struct slice){NULL, 0} : slice_str(chat->title));
+    (void)sqlite3_bind_int64(put, 7, (int64_t)chat->late);
     return sql_do(put);
 }
 
@@ -610,10 +614,16 @@ static int chat_write(struct shelf *shelf, struct chat *chat)
         else
             records_take(shelf, chat, bytes, &entries);
     }
-    if (entries.count > 0) chat->time_ms = event_written_ms(&entries.all[entries.count - 1].record);
-    for (unsigned i = 0; i < entries.count && err == 0; i++)
-        if (!entries.all[i].gone)
-            err = message_new(shelf, message_id(chat, entries.all[i].record.seq), &entries.all[i]);
+    for (unsigned i = 0; i < entries.count && err == 0; i++) {
+        const struct entry *entry = &entries.all[i];
+        if (entry->gone) continue;
+        int64_t written_ms = event_written_ms(&entry->record);
+        if (written_ms < chat->time_ms)
+            chat->late = entry->record.seq;
+        else
+            chat->time_ms = written_ms;
+        err = message_new(shelf, message_id(chat, entry->record.seq), entry);
+    }
     free(entries.all);
     return err == 0 ? chat_put(shelf, chat) : err;
 }

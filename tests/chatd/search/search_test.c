@@ -281,13 +281,15 @@ Test(search, an_index_goes_on_after_a_crash_and_is_made_anew_when_damaged)
 
 Test(search, what_was_imported_is_found_by_the_time_when_it_was_written)
 {
-    writes(&alice, CHAT, 1, "gone, since the times of a chat's messages never go back");
-    sends(&alice, CHAT, 2, "\"k\":\"del\",\"re\":1");
+    writes(&alice, CHAT, 1, "ferry");
+    writes(&alice, CHAT, 2, "ferry");
     put_imported(&cluster, CHAT, "bob", "ferry", 1583064000000); /* 2020-03-01, at noon. */
+    await(&bob, "\"q\":\"ferry\"", "2 1 3 ");
+    expect(&bob, "\"q\":\"ferry after:2021\"", "2 1 ");
     writes(&alice, CHAT, 3, "ferry");
-    await(&bob, "\"q\":\"ferry\"", "4 3 ");
+    await(&bob, "\"q\":\"ferry\"", "4 2 1 3 ");
     expect(&bob, "\"q\":\"ferry on:2020-03\"", "3 ");
-    expect(&bob, "\"q\":\"ferry after:2021\"", "4 ");
+    expect(&bob, "\"q\":\"ferry after:2021\"", "4 2 1 ");
 }
 
 /* Nobody listens at the first address that it names. */
