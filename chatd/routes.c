@@ -28,13 +28,14 @@ static const struct {
 extern const struct op_row LOGIN_ROUTES[], PASSKEY_ROUTES[], JOIN_ROUTES[], CONFIRM_ROUTES[],
     RESET_ROUTES[];
 extern const struct op_row OIDC_LOGIN_ROUTES[], OIDC_LINK_ROUTES[], OIDC_SESSION_ROUTES[];
-extern const struct op_row UNSUBSCRIBE_ROUTES[], HOOK_ROUTES[];
+extern const struct op_row UNSUBSCRIBE_ROUTES[], RESPONSE_ROUTES[], SLACK_API_ROUTES[],
+    HOOK_ROUTES[];
 static const struct op_row *const ROUTES[] = {
     LOGIN_ROUTES,       PASSKEY_ROUTES,   JOIN_ROUTES,
     CONFIRM_ROUTES,     RESET_ROUTES,                          /* accounts/ */
     OIDC_LOGIN_ROUTES,  OIDC_LINK_ROUTES, OIDC_SESSION_ROUTES, /* sso/ */
     UNSUBSCRIBE_ROUTES,                                        /* notify/ */
-    HOOK_ROUTES,                                               /* bots/ */
+    RESPONSE_ROUTES,    SLACK_API_ROUTES, HOOK_ROUTES, /* bots/; the last has their prefix. */
 };
 
 static bool route_matches(const struct op_row *route, const char *path, bool post)

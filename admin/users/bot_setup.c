@@ -4,9 +4,12 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
 #include "admin/users/display_name.h"
+#include "admin/users/people.h"
+#include "chatd/bots/command.h"
 #include "chatd/bots/membership.h"
 #include "chatd/bots/relay.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 int bot_groups_add(void *field, const char *value, const char **why)
 {
@@ -17,22 +20,58 @@ int bot_groups_add(void *field, const char *value, const char **why)
     return 0;
 }
 
+int bot_format_set(void *slack, const char *value, const char **why)
+{
+    *why = "the format must be parley or slack";
+    *(bool *)slack = slice_is_nocase(slice_str(value), "slack");
+    return *(bool *)slack || slice_is_nocase(slice_str(value), "parley") ? 0 : -1;
+}
+
+static bool has_app(const struct bot_options *options)
+{
+    return options->app != NULL && options->app[0] != '\0';
+}
+
 int bot_check_options(const struct cli *cli, bool needs_server)
 {
     const struct bot_options *options = cli->options;
     if (options->groups.count != 1)
         return cli_fail(EXIT_USAGE, "--chat CHAT is required, exactly once");
+    if (has_app(options) && !options->slack)
+        return cli_fail(EXIT_USAGE, "--app requires --format slack");
     bool web = starts_with(options->to, "https://") || starts_with(options->to, "http://");
     if (needs_server && (!web || strlen(options->to) > RELAY_URL_BYTES_MAX))
         return cli_fail(EXIT_USAGE, "--to is required, with the server's http:// or https:// URL");
     return 0;
 }
 
+static int find_app(struct cli_link *link, const char *name, struct bot_setup *setup)
+{
+    struct person_view *bot = person_new(link->task);
+    struct item_view secret;
+    int rv = people_find(link, name, false, bot);
+    if (rv != 0) return rv;
+    setup->bot.id = slice_str(bot->id);
+    int err = db_get(link->task, slice_str(HOOKS_STREAM), KEY(HOOKS_APP, setup->bot.id), &secret);
+    if (err != 0) return cli_fail(EXIT_FAILED, "--app %s: %s", name, err_text(err));
+    if (!is_slack_key(secret.value) || bot->off)
+        return cli_fail(EXIT_FAILED,
+                        "--app %s: this is not a bot that was created with --format slack, or it "
+                        "was removed; see `parley bot list`",
+                        name);
+    memcpy(setup->secret, secret.value.data, secret.value.len);
+    return 0;
+}
+
 int bot_setup_begin(struct cli *cli, struct bot_setup *setup)
 {
-    const struct bot_groups *groups = &((const struct bot_options *)cli->options)->groups;
-    int rv = display_name(cli->words[0], &setup->bot.name);
+    const struct bot_options *options = cli->options;
+    const struct bot_groups *groups = &options->groups;
+    int rv = display_name(cli->words[0] != NULL ? cli->words[0] : options->app, &setup->bot.name);
     if (rv == 0) rv = cli_connect_to_change(cli);
+    if (rv == 0 && options->slack && client_level(cli->link->client) < LEVEL_SLACK_APPS)
+        return cli_fail(EXIT_FAILED, "--format slack: %s", err_text(ERR_LEVEL));
+    if (rv == 0 && has_app(options)) rv = find_app(cli->link, options->app, setup);
     for (unsigned i = 0; i < groups->count && rv == 0; i++) {
         struct stream_head head;
         rv = find_chat(cli->link, groups->names[i], FIND_GROUP, &setup->groups[i]);
@@ -58,23 +97,42 @@ int bot_count_hooks(struct task *task, struct slice prefix, unsigned max, struct
 
 int bot_setup_finish(struct cli *cli, struct bot_setup *setup)
 {
-    const struct bot_groups *groups = &((const struct bot_options *)cli->options)->groups;
+    const struct bot_options *options = cli->options;
+    const struct bot_groups *groups = &options->groups;
+    const char *name = task_copy(cli->link->task, setup->bot.name).data;
     struct task *task = cli->link->task;
     struct audit *audit;
     const char *target = strcmp(setup->action, "bot.add") == 0 ? "" : setup->groups[0];
-    int rv = record_begin(cli, cli->link, setup->action, target,
-                          task_copy(task, setup->bot.name).data, &audit);
+    int rv = record_begin(cli, cli->link, setup->action, target, name, &audit);
     if (rv != 0) return rv;
-    secret_key_make(setup->secret);
-    int err = bot_create(task, &setup->bot);
+    if (!has_app(options)) (options->slack ? slack_key_make : secret_key_make)(setup->secret);
+    int err = has_app(options) ? 0 : bot_create(task, &setup->bot);
     for (unsigned i = 0; i < groups->count && err == 0; i++)
         err = bot_join_group(task, slice_str(setup->groups[i]), setup->bot.id,
                              slice_str("operator"), &setup->joined);
     if (err == 0 && setup->configure != NULL) {
         struct db_txn *txn = db_txn(task, slice_str(HOOKS_STREAM));
-        setup->configure(cli, setup, txn);
-        err = db_commit(txn);
+        if (options->slack)
+            db_set(txn, db_name(task, HOOKS_APP, setup->bot.id), slice_str(setup->secret));
+        err = setup->configure(cli, setup, txn);
+        if (err == 0) err = db_commit(txn);
     }
     record_end(cli->link, audit, err);
-    return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
+    return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", name, err_text(err));
+}
+
+int bot_print_slack_app(const struct bot_setup *setup)
+{
+    char verification[SECRET_MARK_BYTES + 1], api[CLI_PATH_BYTES + sizeof(SLACK_API_PATH)];
+    const char *id = setup->bot.id.data, *token = setup->bot.token.data;
+    if (token == NULL) /* The app has its settings already. */
+        return output_result(json_pack("{s:s}", "user", id), "added to %s\n", id);
+    (void)slack_verification_token(slice_str(setup->secret), verification);
+    snprintf(api, sizeof(api), "%s" SLACK_API_PATH, setup->page);
+    return output_result(
+        json_pack("{s:s, s:s, s:s, s:s, s:o}", "user", id, "secret", setup->secret, "token", token,
+                  "verification_token", verification, "api_url", json_of_text(slice_str(api))),
+        "SLACK_SIGNING_SECRET=%s\nSLACK_BOT_TOKEN=%s\nSLACK_API_URL=%s\n"
+        "SLACK_VERIFICATION_TOKEN=%s\n",
+        setup->secret, token, api, verification);
 }

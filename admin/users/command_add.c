@@ -7,6 +7,7 @@ static const struct command_option OPTIONS[] = {
     BOT_CHAT_OPTION("Add the command to the group with this id or title (required)"),
     {"to", "URL", "Send each use of the command to the server at URL (required)",
      OPTION_TEXT(bot_options, to)},
+    BOT_FORMAT_OPTIONS,
     PAGE_URL_OPTION(bot_options),
     {0},
 };
@@ -42,24 +43,25 @@ static int make_room(struct task *task, struct slice group)
                     COMMANDS_MAX);
 }
 
-static void store_command(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn)
+static int store_command(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn)
 {
     const struct bot_options *options = cli->options;
     const struct slash command = {.bot = setup->bot.id,
                                   .url = slice_str(options->to),
                                   .key = slice_str(setup->secret),
-                                  .help = help_of(cli)};
+                                  .help = help_of(cli),
+                                  .site = slice_str(setup->page)};
     struct buf *value = task_buf(txn->task);
     command_encode(&command, value);
-    db_set(txn, command_key(txn->task, setup->bot.chat, slice_str(cli->words[0])),
+    db_set(txn, command_key(txn->task, slice_str(setup->groups[0]), slice_str(cli->words[0])),
            buf_bytes(value));
+    return 0;
 }
 
 static int run(struct cli *cli)
 {
     const struct bot_options *options = cli->options;
     struct slice help = help_of(cli);
-    char page[CLI_PATH_BYTES];
     int rv = bot_check_options(cli, true);
     if (rv != 0) return rv;
     if (!command_named(slice_str(cli->words[0])))
@@ -71,15 +73,16 @@ static int run(struct cli *cli)
                         COMMAND_HELP_BYTES_MAX);
 
     struct bot_setup setup = {.action = "command.add", .configure = store_command};
-    rv = page_url(cli, options->url, page);
+    rv = page_url(cli, options->url, setup.page);
     if (rv == 0) rv = bot_setup_begin(cli, &setup);
     if (rv != 0) return rv;
-    setup.bot.chat = slice_str(setup.groups[0]);
-    rv = make_room(cli->link->task, setup.bot.chat);
+    if (!options->slack) setup.bot.chat = slice_str(setup.groups[0]);
+    rv = make_room(cli->link->task, slice_str(setup.groups[0]));
     if (rv == 0) rv = bot_setup_finish(cli, &setup);
     if (rv != 0) return rv;
+    if (options->slack) return bot_print_slack_app(&setup);
     struct slice url =
-        task_format(cli->link->task, "%s/hooks/%s", page, (const char *)setup.bot.token.data);
+        task_format(cli->link->task, "%s/hooks/%s", setup.page, (const char *)setup.bot.token.data);
     return output_result(json_pack("{s:s, s:s, s:o}", "user", setup.bot.id.data, "secret",
                                    setup.secret, "url", json_of_text(url)),
                          "%s\n%s\n", setup.secret, (const char *)url.data);
@@ -92,7 +95,7 @@ const struct command COMMAND_COMMAND_ADD = {
     .details =
         "The output has the secret that signs Parley's requests to your server, and then a URL "
         "where your server can post delayed replies. The text HELP is shown while a user types the "
-        "slash command.",
+        "slash command. For Slack's format, the output has the settings for a Slack app.",
     .example =
         "parley command add deploy SERVICE --chat Operations --to https://ci.example.org/deploy",
     .shared = CLI_CLUSTER,

@@ -1,4 +1,6 @@
 /* admin/users/hook_add.c -- parley webhook add. */
+#include <inttypes.h>
+
 #include "admin/users/bot_setup.h"
 #include "chatd/bots/relay.h"
 
@@ -6,6 +8,7 @@ static const struct command_option OPTIONS[] = {
     BOT_CHAT_OPTION("Add the webhook to the group with this id or title (required)"),
     {"to", "URL", "Create an outgoing webhook, which posts the group's events to URL",
      OPTION_TEXT(bot_options, to)},
+    BOT_FORMAT_OPTIONS,
     PAGE_URL_OPTION(bot_options),
     {0},
 };
@@ -27,24 +30,54 @@ static int add_incoming(struct cli *cli, const struct bot_options *options)
         (const char *)url.data);
 }
 
-static void store_target(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn)
+/* A Slack app has one webhook in each group, so a new one replaces the old. */
+static int drop_app_webhook(struct db_txn *txn, const struct relay_to *target)
 {
-    const struct bot_options *options = cli->options;
-    const struct relay_to target = {.chat = slice_str(setup->groups[0]),
-                                    .url = slice_str(options->to),
-                                    .secret = slice_str(setup->secret),
-                                    .from = setup->joined};
-    struct buf *value = task_buf(txn->task);
-    relay_encode(&target, value);
-    db_set(txn, db_name(txn->task, HOOKS_TARGET, setup->bot.id), buf_bytes(value));
+    struct db_scan *scan = db_scan(
+        txn->task, query_attributes(slice_str(HOOKS_STREAM), slice_str(HOOKS_TARGET), RELAYS_MAX));
+    struct relay_to old;
+    struct slice id;
+    for (struct item_view item; db_next_item(scan, &item);) {
+        if (!key_strip(item.key, HOOKS_TARGET, &id) || relay_decode(item.value, &old) != 0 ||
+            !slice_equal(old.bot, target->bot) || !slice_equal(old.chat, target->chat))
+            continue;
+        db_drop(txn, db_name(txn->task, HOOKS_PROGRESS, id));
+        db_drop(txn, db_name(txn->task, HOOKS_TARGET, id));
+    }
+    return scan->err;
 }
 
-static int add_outgoing(struct cli *cli)
+static int store_target(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn)
+{
+    const struct bot_options *options = cli->options;
+    struct relay_to target = {.chat = slice_str(setup->groups[0]),
+                              .url = slice_str(options->to),
+                              .secret = slice_str(setup->secret),
+                              .from = setup->joined,
+                              .bot = setup->bot.id};
+    struct slice id = setup->bot.id;
+    if (setup->bot.token.len == 0) { /* The app exists, and may have a webhook with its own id. */
+        struct stream_head head;
+        int err = db_head(txn->task, target.chat, &head);
+        if (err == 0) err = drop_app_webhook(txn, &target);
+        if (err != 0) return err;
+        if (target.from == 0) target.from = head.last;
+        id = task_format(txn->task, BOT_ID "%015" PRIx64, env_random(txn->task->env) >> 4);
+    }
+    struct buf *value = task_buf(txn->task);
+    relay_encode(&target, value);
+    db_set(txn, db_name(txn->task, HOOKS_TARGET, id), buf_bytes(value));
+    return 0;
+}
+
+static int add_outgoing(struct cli *cli, const struct bot_options *options)
 {
     struct bot_setup setup = {.action = "hook.add", .configure = store_target};
     struct slice rows;
     bool full = false;
-    int rv = bot_setup_begin(cli, &setup);
+    bool new_app = options->slack && options->app[0] == '\0';
+    int rv = new_app ? page_url(cli, options->url, setup.page) : 0;
+    if (rv == 0) rv = bot_setup_begin(cli, &setup);
     if (rv == 0)
         rv = bot_count_hooks(cli->link->task, slice_str(HOOKS_TARGET), RELAYS_MAX, &rows, &full);
     if (full)
@@ -52,6 +85,7 @@ static int add_outgoing(struct cli *cli)
                         RELAYS_MAX);
     if (rv == 0) rv = bot_setup_finish(cli, &setup);
     if (rv != 0) return rv;
+    if (options->slack) return bot_print_slack_app(&setup);
     return output_result(json_pack("{s:s, s:s}", "user", setup.bot.id.data, "secret", setup.secret),
                          "%s\n", setup.secret);
 }
@@ -59,20 +93,24 @@ static int add_outgoing(struct cli *cli)
 static int run(struct cli *cli)
 {
     const struct bot_options *options = cli->options;
-    bool outgoing = options->to[0] != '\0';
+    bool outgoing = options->to[0] != '\0' || options->slack;
+    if ((cli->words[0] == NULL) == (options->app[0] == '\0'))
+        return cli_fail(EXIT_USAGE, "webhook add needs NAME or --app BOT, but not both");
     int rv = bot_check_options(cli, outgoing);
     if (rv != 0) return rv;
-    return outgoing ? add_outgoing(cli) : add_incoming(cli, options);
+    return outgoing ? add_outgoing(cli, options) : add_incoming(cli, options);
 }
 
 const struct command COMMAND_HOOK_ADD = {
     .name = "webhook add",
     .alias = "hook add",
-    .arguments = "NAME",
+    .arguments = "[NAME]",
     .summary = "Create an incoming or outgoing webhook for a group",
     .details =
         "For an incoming webhook, the command prints a URL that accepts messages in Slack's "
-        "format. With --to, the command prints the secret that signs the outgoing requests.",
+        "format. With --to, the command prints the secret that signs the outgoing requests. For "
+        "Slack's format, it prints the settings for a Slack app. NAME is required, unless --app "
+        "names the bot.",
     .example = "parley webhook add Alerts --chat Operations",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bot_options, OPTIONS),

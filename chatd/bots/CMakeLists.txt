@@ -1,4 +1,5 @@
 target_sources(parley_chat PRIVATE
+  app_reply.c
   bot.c
   command.c
   incoming.c
@@ -8,5 +9,8 @@ target_sources(parley_chat PRIVATE
   op_hook.c
   payload.c
   relay.c
+  response_url.c
   signature.c
+  slack_api.c
+  slack_event.c
   slack.c)

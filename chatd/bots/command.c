@@ -1,7 +1,7 @@
 /* chatd/bots/command.c -- see command.h. */
 #include "chatd/bots/command.h"
 
-#include "chatd/proto/secret.h"
+#include "chatd/bots/signature.h"
 
 void command_encode(const struct slash *command, struct buf *out)
 {
@@ -9,6 +9,7 @@ void command_encode(const struct slash *command, struct buf *out)
     buf_slice(out, command->url);
     buf_slice(out, command->key);
     buf_slice(out, command->help);
+    if (is_slack_key(command->key)) buf_slice(out, command->site);
 }
 
 int command_decode(struct slice value, struct slash *out)
@@ -16,8 +17,9 @@ int command_decode(struct slice value, struct slash *out)
     struct reader r = reader_of(value);
     struct slash command = {.bot = read_slice(&r, ID_BYTES_MAX)};
     command.url = read_slice(&r, COMMAND_URL_BYTES_MAX);
-    command.key = read_slice(&r, SECRET_KEY_BYTES);
+    command.key = read_slice(&r, SLACK_KEY_BYTES);
     command.help = read_slice(&r, COMMAND_HELP_BYTES_MAX);
+    if (is_slack_key(command.key)) command.site = read_slice(&r, VALUE_BYTES_MAX);
     if (r.failed) return ERR_CORRUPT;
     *out = command;
     return 0;

@@ -8,6 +8,8 @@
 
 #include "chatd/db/db.h"
 
+#define SLACK_API_PATH "/hooks/api/" /* See slack_api.c. */
+
 enum {
     COMMANDS_MAX = 50, /* In one group. */
     COMMAND_NAME_BYTES_MAX = 32,
@@ -17,8 +19,9 @@ enum {
 
 struct slash {
     struct slice bot, url;
-    struct slice key;  /* For secret_sign. */
+    struct slice key;  /* Signs its requests, and selects their format (signature.h). */
     struct slice help; /* For users: its arguments, and what it does. */
+    struct slice site; /* Only in Slack's format: where its server reaches this cluster. */
 };
 void command_encode(const struct slash *command, struct buf *out);
 /* Borrows from value. ERR_CORRUPT. */

@@ -2,11 +2,12 @@
  *
  * The request to the command's server is signed (chatd/bots/signature.h). Its answer has Slack's
  * format, and goes either to the user or, as a message of the command's bot, to the group. Each
- * command has the rate limit of a webhook. Tests: hooks_test. */
+ * command has the rate limit of a webhook. Tests: hooks_test, web_bolt_test. */
+#include "chatd/bots/app_reply.h"
 #include "chatd/bots/command.h"
-#include "chatd/bots/incoming.h"
+#include "chatd/bots/response_url.h"
 #include "chatd/bots/signature.h"
-#include "chatd/bots/slack.h"
+#include "chatd/bots/slack_event.h"
 #include "chatd/live/silence.h"
 #include "chatd/net/outgoing.h"
 #include "chatd/proto/limits.h"
@@ -15,7 +16,7 @@
 
 enum {
     QUEUED_MAX = 128, /* Commands of one user that run or wait. */
-    ANSWER_MS = 3000, /* A server that needs longer answers through its bot's webhook. */
+    ANSWER_MS = 3000, /* A server that needs longer uses its webhook or its response_url. */
 };
 
 static const char NO_COMMAND[] = "no such command in this chat";
@@ -79,18 +80,76 @@ static struct slice request_body(struct rpc *rpc)
     return buf_bytes(out);
 }
 
-static int call_server(struct rpc *rpc, const struct slash *command, struct slack_message *answer)
+static int slack_request_body(struct rpc *rpc, const struct slash *command, struct slice *body)
+{
+    struct task *task = rpc->task;
+    const struct invocation invocation = {.chat = arg_text(rpc->args, "c"),
+                                          .name = arg_text(rpc->args, "name"),
+                                          .bot = command->bot,
+                                          .user = rpc->user};
+    char token[SECRET_MARK_BYTES + 1], trigger[SECRET_BYTES + 1];
+    struct item_view title;
+    struct slice path;
+    int err = db_get(task, invocation.chat, slice_str(CHAT_TITLE), &title);
+    if (err == 0) err = response_url_create(task, &invocation, &path);
+    if (err != 0) return err == ERR_UNKNOWN ? ERR_NO_LEADER : err; /* The command has not run. */
+    secret_make(trigger);
+    const struct {
+        const char *name;
+        struct slice value;
+    } fields[] = {
+        {"token", slack_verification_token(command->key, token)},
+        {"team_id", slice_str(SLACK_TEAM)},
+        {"team_domain", slice_str(SLACK_TEAM)},
+        {"channel_id", invocation.chat},
+        {"channel_name", title.value},
+        {"user_id", rpc->user},
+        /* Handlers authorize users by this field, and anyone can take any display name. */
+        {"user_name", rpc->user},
+        {"command", db_name(task, "/", invocation.name)},
+        {"text", arg_text(rpc->args, "text")},
+        {"api_app_id", command->bot},
+        {"is_enterprise_install", slice_str("false")},
+        {"response_url", db_name(task, task_copy(task, command->site).data, path)},
+        {"trigger_id", slice_str(trigger)},
+    };
+    struct buf *form = task_buf(task);
+    for (size_t i = 0; i < ARRAY_COUNT(fields); i++) {
+        buf_printf(form, "%s%s=", i == 0 ? "" : "&", fields[i].name);
+        buf_percent(form, fields[i].value, "-._");
+    }
+    *body = buf_bytes(form);
+    return 0;
+}
+
+static int write_request(struct rpc *rpc, const struct slash *command,
+                         struct signed_headers *headers, struct outgoing_request *request)
+{
+    if (is_slack_key(command->key)) {
+        int err = slack_request_body(rpc, command, &request->body);
+        if (err != 0) return err;
+        request->bytes_max = SLACK_REQUEST_BYTES_MAX;
+        sign_slack_request(headers, "Content-Type: application/x-www-form-urlencoded",
+                           env_wall_ms(rpc->task->env), command->key, request->body);
+        return 0;
+    }
+    char id[SECRET_BYTES + 1];
+    secret_make(id);
+    request->body = request_body(rpc);
+    sign_request(headers, id, env_wall_ms(rpc->task->env), command->key, request->body);
+    return 0;
+}
+
+static int call_server(struct rpc *rpc, const struct slash *command, struct app_reply *answer)
 {
     struct signed_headers headers;
     struct outgoing_request request = {.reach = &rpc->worker->front->config->reach,
                                        .url = task_copy(rpc->task, command->url).data,
                                        .headers = headers.lines,
-                                       .body = request_body(rpc),
                                        .limit_ms = ANSWER_MS};
-    char id[SECRET_BYTES + 1];
-    secret_make(id);
-    sign_request(&headers, id, env_wall_ms(rpc->task->env), command->key, request.body);
-    int err = outgoing_fetch(rpc->task, rpc->worker->jobs.outgoing, &request);
+    int err = write_request(rpc, command, &headers, &request);
+    if (err != 0) return err;
+    err = outgoing_fetch(rpc->task, rpc->worker->jobs.outgoing, &request);
     if (err == ERR_INVAL)
         return command_fail(rpc, FAULT_UNKNOWN, "the command's URL is invalid", "");
     if (err != 0) return err;
@@ -101,30 +160,24 @@ static int call_server(struct rpc *rpc, const struct slash *command, struct slac
         return command_fail(rpc, FAULT_UNKNOWN, "the command's server returned HTTP ",
                             task_format(rpc->task, "%d", request.status).data);
     struct slice body = buf_bytes(&request.answer);
-    if (slack_read(body, answer) == ERR_CORRUPT) slack_plain(body, answer);
+    answer->bot = command->bot;
+    if (app_reply_read(rpc->task, body, answer) == ERR_CORRUPT) slack_plain(body, answer->message);
     return 0;
 }
 
 static int op_command(struct rpc *rpc)
 {
-    struct slack_message *answer = task_alloc_with(rpc->task, sizeof(*answer), slack_free);
-    struct slice chat = arg_text(rpc->args, "c");
+    struct app_reply answer = {.chat = arg_text(rpc->args, "c")};
     struct slash command;
     int err = check_user(rpc);
-    if (err == 0) err = find_command(rpc, chat, &command);
-    if (err == 0) err = call_server(rpc, &command, answer);
-    if (err != 0 || answer->text.len == 0) return err;
-    if (!answer->all) {
-        out_key_string(rpc->reply, "text", buf_bytes(&answer->text));
+    if (err == 0) err = find_command(rpc, answer.chat, &command);
+    if (err == 0) err = call_server(rpc, &command, &answer);
+    if (err != 0 || answer.message->text.len == 0) return err;
+    if (!answer.message->all) {
+        out_key_string(rpc->reply, "text", buf_bytes(&answer.message->text));
         return 0;
     }
-
-    struct buf *fields = task_buf(rpc->task);
-    char key[SECRET_BYTES + 1];
-    secret_make(key);
-    hook_send_fields(fields, chat, key, buf_bytes(&answer->text), buf_bytes(&answer->name));
-    if (rpc_call(rpc->task, rpc->worker, command.bot, "send", buf_bytes(fields)).status == 200)
-        return 0;
+    if (app_reply_post(rpc, &answer).status == 200) return 0;
     return command_fail(rpc, FAULT_UNKNOWN,
                         "the command's response could not be posted to the chat", "");
 }

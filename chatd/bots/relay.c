@@ -17,6 +17,7 @@
 
 #include "chatd/bots/incoming.h"
 #include "chatd/bots/signature.h"
+#include "chatd/bots/slack_event.h"
 #include "chatd/db/watch.h"
 #include "chatd/net/outgoing.h"
 #include "chatd/rpc/rpc.h"
@@ -41,12 +42,12 @@ struct lease {
 };
 
 struct relay {
-    UT_hash_handle hh; /* By bot. */
+    UT_hash_handle hh; /* By id. */
     struct relays *all;
     struct worker *worker;
-    char bot[ID_BYTES_MAX + 1];
+    char id[ID_BYTES_MAX + 1];
     struct buf stored_target;
-    struct relay_to to;       /* Borrows from stored_target. */
+    struct relay_to to;       /* Borrows from stored_target; its bot is always set. */
     char *url;                /* NULL: the target is not known yet. */
     struct client_tail *tail; /* On the group. */
     seq_t head;
@@ -67,13 +68,17 @@ struct relay {
     struct signed_headers headers;
     struct buf body;
     seq_t posted; /* The event in that request. */
+
+    /* In Slack's format, a message that mentions the bot takes a second request. */
+    bool mention_follows; /* The request is the first of two. */
+    seq_t mention_due;    /* The event whose first request was delivered. */
 };
 
 struct relays {
     struct worker *worker;
     uint64_t self; /* Identifies this front-end in leases. */
     struct db_watch watch;
-    struct relay *by_bot;
+    struct relay *by_id;
     bool loaded; /* The watch has caught up. */
     bool stopped;
 };
@@ -84,6 +89,7 @@ void relay_encode(const struct relay_to *to, struct buf *out)
     buf_slice(out, to->url);
     buf_slice(out, to->secret);
     buf_varint(out, to->from);
+    if (is_slack_key(to->secret)) buf_slice(out, to->bot);
 }
 
 int relay_decode(struct slice value, struct relay_to *out)
@@ -91,8 +97,9 @@ int relay_decode(struct slice value, struct relay_to *out)
     struct reader r = reader_of(value);
     struct relay_to to = {.chat = read_slice(&r, CHAT_BYTES_MAX)};
     to.url = read_slice(&r, RELAY_URL_BYTES_MAX);
-    to.secret = read_slice(&r, SECRET_KEY_BYTES);
+    to.secret = read_slice(&r, SLACK_KEY_BYTES);
     to.from = read_varint(&r);
+    if (is_slack_key(to.secret)) to.bot = read_slice(&r, ID_BYTES_MAX);
     if (r.failed) return ERR_CORRUPT;
     *out = to;
     return 0;
@@ -155,7 +162,7 @@ static void lease_write(struct relay *relay, int64_t pause_ms)
     buf_u64(&value, (uint64_t)lease->until_ms);
     buf_varint(&value, lease->done);
     buf_u64(&value, (uint64_t)lease->failing_ms);
-    const struct slice key = KEY(HOOKS_PROGRESS, slice_str(relay->bot));
+    const struct slice key = KEY(HOOKS_PROGRESS, slice_str(relay->id));
     const struct txn_check check = {.kind = TXN_IF_VERSION, .key = key, .number = lease->version};
     const struct txn_set set = {.key = key, .value = buf_bytes(&value)};
     const struct txn txn = {.stream = slice_str(HOOKS_STREAM),
@@ -193,8 +200,8 @@ static void lease_changed(struct relay *relay, const struct item_view *item)
 static void delete_webhook(struct task *task, struct relay *relay)
 {
     struct db_txn *txn = db_txn(task, slice_str(HOOKS_STREAM));
-    db_drop(txn, db_name(task, HOOKS_PROGRESS, slice_str(relay->bot)));
-    db_drop(txn, db_name(task, HOOKS_TARGET, slice_str(relay->bot)));
+    db_drop(txn, db_name(task, HOOKS_PROGRESS, slice_str(relay->id)));
+    db_drop(txn, db_name(task, HOOKS_TARGET, slice_str(relay->id)));
     /* After a success, the watch reports that the webhook is gone. */
     relay_idle(relay, db_commit(txn) == 0 ? BACKOFF_MAX_MS : RETRY_MS);
 }
@@ -213,9 +220,10 @@ static void give_up(struct task *task, void *arg)
             : task_format(task,
                           "This webhook was disabled because its server could not be reached (%s).",
                           last->why);
-    hook_send_fields(fields, relay->to.chat, "ended", text, slice_str(""));
+    const char *key = is_slack_key(relay->to.secret) ? relay->id : "ended";
+    hook_send_fields(fields, relay->to.chat, key, text, slice_str(""));
     if (!relay->all->stopped)
-        (void)rpc_call(task, relay->worker, slice_str(relay->bot), "send", buf_bytes(fields));
+        (void)rpc_call(task, relay->worker, relay->to.bot, "send", buf_bytes(fields));
     delete_webhook(task, relay);
 }
 
@@ -229,7 +237,10 @@ static void post_done(struct outgoing_request *request)
     buf_free(&request->answer);
     if (relay->all->stopped) return;
     if (request->status >= 200 && request->status < 300) {
-        lease->done = relay->posted;
+        if (relay->mention_follows)
+            relay->mention_due = relay->posted;
+        else
+            lease->done = relay->posted;
         lease->failing_ms = 0;
         relay->failures_count = 0;
         if (now_ms - relay->page_ms > FRESH_MS) relay->unsent.len = 0;
@@ -255,7 +266,7 @@ static void post_done(struct outgoing_request *request)
 static bool write_body(struct relay *relay, const struct record_view *record)
 {
     struct buf event = {0}, *body = &relay->body;
-    bool wanted = !slice_equal(event_user(record), slice_str(relay->bot)) &&
+    bool wanted = !slice_equal(event_user(record), relay->to.bot) &&
                   event_write(&event, relay->to.chat, record, false);
     if (wanted) {
         body->len = 0;
@@ -274,14 +285,78 @@ static void write_id(const struct relay *relay, seq_t seq, char out[SIGNED_ID_BY
     char restored[24] = "";
     unsigned long long epoch = client_epoch(relay->worker->client);
     if (epoch != 1) snprintf(restored, sizeof(restored), "-%llx", epoch);
-    snprintf(out, SIGNED_ID_BYTES_MAX, "%.15s-%llu%s", relay->bot + strlen(BOT_ID),
+    snprintf(out, SIGNED_ID_BYTES_MAX, "%.15s-%llu%s", relay->id + strlen(BOT_ID),
              (unsigned long long)seq, restored);
+}
+
+static void post_body(struct relay *relay, seq_t seq, size_t bytes_max)
+{
+    relay->posted = seq;
+    relay->request = (struct outgoing_request){.reach = &relay->worker->front->config->reach,
+                                               .url = relay->url,
+                                               .headers = relay->headers.lines,
+                                               .body = buf_bytes(&relay->body),
+                                               .bytes_max = bytes_max,
+                                               .done = post_done};
+    relay->busy = true;
+    if (outgoing_ask(relay->worker->jobs.outgoing, &relay->request) == 0) return;
+    relay->unsent.len = 0; /* Too many requests are waiting, so the event is read again later. */
+    relay_idle(relay, RETRY_MS);
+}
+
+/* This is a task, because Slack's format needs the names of users and the times of other events. */
+static void post_next_to_slack(struct task *task, void *arg)
+{
+    struct relay *relay = arg;
+    struct slice rest = relay->unsent;
+    struct record_view record;
+    char id[SIGNED_ID_BYTES_MAX];
+    if (!next_record(&rest, &record)) { /* The lease was lost before the task began. */
+        relay_idle(relay, 0);
+        return;
+    }
+    write_id(relay, record.seq, id);
+    const struct slack_event event = {.chat = relay->to.chat,
+                                      .bot = relay->to.bot,
+                                      .key = relay->to.secret,
+                                      .visible = relay->visible,
+                                      .id = id,
+                                      .mention = relay->mention_due == record.seq,
+                                      .record = &record};
+    int64_t began_ms = now_of(relay);
+    relay->body.len = 0;
+    int err = slack_event_write(task, &event, &relay->body);
+    bool stale = relay->unsent.len == 0 || relay->gone || now_of(relay) - began_ms > RENEW_MS;
+    if (stale || relay->all->stopped || (err != 0 && err != ERR_NOT_FOUND)) {
+        relay->unsent.len = 0;
+        relay_idle(relay, RETRY_MS);
+        return;
+    }
+    relay->mention_follows =
+        err == 0 && !event.mention && slack_event_mentions(&record, relay->to.bot);
+    if (!relay->mention_follows) relay->unsent = rest;
+    if (err == ERR_NOT_FOUND) {
+        relay->lease.done = record.seq;
+        relay_idle(relay, 0);
+        return;
+    }
+    sign_slack_request(&relay->headers, "Content-Type: application/json", now_of(relay),
+                       relay->to.secret, buf_bytes(&relay->body));
+    /* Many apps ignore retries, so the first attempt at an event must never look like one. */
+    if (relay->posted != record.seq) relay->failures_count = 0;
+    if (relay->failures_count > 0)
+        mark_slack_retry(&relay->headers, relay->failures_count, relay->request.status);
+    post_body(relay, record.seq, SLACK_REQUEST_BYTES_MAX);
 }
 
 static void post_next(struct relay *relay)
 {
     struct record_view record;
     char id[SIGNED_ID_BYTES_MAX];
+    if (is_slack_key(relay->to.secret)) {
+        start_task(relay, post_next_to_slack);
+        return;
+    }
     CHECK(next_record(&relay->unsent, &record));
     if (event_changes(record.kind) && record.ref < relay->visible) record.flags |= RECORD_ERASED;
     if (!write_body(relay, &record)) {
@@ -291,16 +366,7 @@ static void post_next(struct relay *relay)
     }
     write_id(relay, record.seq, id);
     sign_request(&relay->headers, id, now_of(relay), relay->to.secret, buf_bytes(&relay->body));
-    relay->posted = record.seq;
-    relay->request = (struct outgoing_request){.reach = &relay->worker->front->config->reach,
-                                               .url = relay->url,
-                                               .headers = relay->headers.lines,
-                                               .body = buf_bytes(&relay->body),
-                                               .done = post_done};
-    relay->busy = true;
-    if (outgoing_ask(relay->worker->jobs.outgoing, &relay->request) == 0) return;
-    relay->unsent.len = 0; /* Too many requests are waiting, so the event is read again later. */
-    relay_idle(relay, RETRY_MS);
+    post_body(relay, record.seq, 0);
 }
 
 /* ---- reading events ---- */
@@ -308,7 +374,7 @@ static void post_next(struct relay *relay)
 /* ERR_REJECTED, ERR_NO_STREAM: the bot was removed from the group. */
 static int read_page(struct task *task, struct relay *relay)
 {
-    struct slice bot = slice_str(relay->bot), chat = relay->to.chat;
+    struct slice bot = relay->to.bot, chat = relay->to.chat;
     struct txn_check member = {.kind = TXN_IF_PRESENT, .key = db_name(task, CHAT_MEMBER, bot)};
     struct permit permit = {.chat = chat};
     int err = permit_await(task, &permit, relay->worker, bot);
@@ -376,7 +442,7 @@ static void chat_ended(void *relay, int err)
 
 static void relay_free(struct relay *relay)
 {
-    HASH_DEL(relay->all->by_bot, relay);
+    HASH_DEL(relay->all->by_id, relay);
     buf_free(&relay->stored_target);
     buf_free(&relay->page);
     buf_free(&relay->body);
@@ -425,26 +491,26 @@ static void relay_timer(struct env_timer *timer)
 /* ---- the list of webhooks ---- */
 
 /* NULL: there are too many. */
-static struct relay *find_or_add(struct relays *relays, struct slice bot)
+static struct relay *find_or_add(struct relays *relays, struct slice id)
 {
     struct relay *relay;
-    HASH_FIND(hh, relays->by_bot, bot.data, bot.len, relay);
-    if (relay != NULL || HASH_COUNT(relays->by_bot) >= RELAYS_MAX) return relay;
+    HASH_FIND(hh, relays->by_id, id.data, id.len, relay);
+    if (relay != NULL || HASH_COUNT(relays->by_id) >= RELAYS_MAX) return relay;
     relay = mem_zero(sizeof(*relay));
     relay->all = relays;
     relay->worker = relays->worker;
-    memcpy(relay->bot, bot.data, bot.len);
+    memcpy(relay->id, id.data, id.len);
     env_timer_init(&relay->timer, relay_timer);
-    HASH_ADD_KEYPTR(hh, relays->by_bot, relay->bot, bot.len, relay);
+    HASH_ADD_KEYPTR(hh, relays->by_id, relay->id, id.len, relay);
     return relay;
 }
 
 static void hooks_item(void *watch, const struct item_view *item)
 {
-    struct slice bot;
-    bool target = key_strip(item->key, HOOKS_TARGET, &bot);
-    if ((!target && !key_strip(item->key, HOOKS_PROGRESS, &bot)) || !id_valid(bot)) return;
-    struct relay *relay = find_or_add(CONTAINER_OF(watch, struct relays, watch), bot);
+    struct slice id;
+    bool target = key_strip(item->key, HOOKS_TARGET, &id);
+    if ((!target && !key_strip(item->key, HOOKS_PROGRESS, &id)) || !id_valid(id)) return;
+    struct relay *relay = find_or_add(CONTAINER_OF(watch, struct relays, watch), id);
     if (relay == NULL || relay->gone) return;
     if (!target) {
         lease_changed(relay, item);
@@ -455,6 +521,7 @@ static void hooks_item(void *watch, const struct item_view *item)
     } else if (relay->url == NULL) {
         buf_keep(&relay->stored_target, item->value);
         if (relay_decode(buf_bytes(&relay->stored_target), &relay->to) != 0) return;
+        if (relay->to.bot.len == 0) relay->to.bot = slice_str(relay->id);
         relay->url = mem_string(relay->to.url);
         if (relay->lease.done < relay->to.from)
             relay->lease.done = relay->lease.written = relay->to.from;
@@ -470,7 +537,7 @@ static void hooks_head(void *watch, const struct stream_head *head)
     (void)head;
     if (relays->loaded) return;
     relays->loaded = true;
-    HASH_ITER(hh, relays->by_bot, relay, next) relay_step(relay);
+    HASH_ITER(hh, relays->by_id, relay, next) relay_step(relay);
 }
 
 static void *relays_begin(struct worker *worker)
@@ -494,14 +561,14 @@ static void relays_stop(void *state)
     struct relay *relay, *next;
     relays->stopped = true;
     db_watch_stop(&relays->watch);
-    HASH_ITER(hh, relays->by_bot, relay, next) close_tail(relay);
+    HASH_ITER(hh, relays->by_id, relay, next) close_tail(relay);
 }
 
 static void relays_end(void *state)
 {
     struct relays *relays = state;
     struct relay *relay, *next;
-    HASH_ITER(hh, relays->by_bot, relay, next) relay_free(relay);
+    HASH_ITER(hh, relays->by_id, relay, next) relay_free(relay);
     free(relays);
 }
 

@@ -8,7 +8,7 @@
  *         expiry, varint the last delivered event, u64 since when deliveries fail.
  * Thread: the worker's.
  * Bounds: RELAYS_MAX webhooks, each with at most one task; RELAY_GIVE_UP_MS for one event.
- * Tests:  hooks_test. */
+ * Tests:  hooks_test, web_bolt_test. */
 #ifndef CHATD_BOTS_RELAY_H_
 #define CHATD_BOTS_RELAY_H_
 
@@ -24,8 +24,12 @@ enum {
 };
 
 struct relay_to {
-    struct slice chat, url, secret; /* secret: for secret_sign. */
-    seq_t from;                     /* Only later events are posted. */
+    struct slice chat, url;
+    struct slice secret; /* Signs the requests, and selects their format (signature.h). */
+    seq_t from;          /* Only later events are posted. */
+    /* Only in Slack's format, where one bot can have a webhook in each of its groups. Otherwise the
+     * webhook's id is that of its bot. */
+    struct slice bot;
 };
 void relay_encode(const struct relay_to *to, struct buf *out);
 /* Borrows from value. ERR_CORRUPT. */

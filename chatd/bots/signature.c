@@ -23,3 +23,40 @@ void sign_request(struct signed_headers *headers, const char *id, int64_t now_ms
     const char *const lines[] = {TYPE, headers->id, headers->time, headers->signature, NULL};
     memcpy(headers->lines, lines, sizeof(lines));
 }
+
+void slack_key_make(char out[SLACK_KEY_BYTES + 1])
+{
+    char random[SECRET_BYTES + 1];
+    secret_make(random);
+    secret_hmac(slice_str(random), slice_str(""), out); /* Slack's keys are hex digits. */
+}
+
+struct slice slack_verification_token(struct slice key, char out[SECRET_MARK_BYTES + 1])
+{
+    secret_mark(key, out);
+    return slice_str(out);
+}
+
+void sign_slack_request(struct signed_headers *headers, const char *type, int64_t now_ms,
+                        struct slice key, struct slice body)
+{
+    char signature[SECRET_HMAC_BYTES + 1];
+    long long now_s = now_ms / 1000;
+    struct buf text = {0};
+    buf_printf(&text, "v0:%lld:", now_s);
+    buf_append(&text, body);
+    secret_hmac(key, buf_bytes(&text), signature);
+    buf_free(&text);
+    snprintf(headers->time, sizeof(headers->time), "X-Slack-Request-Timestamp: %lld", now_s);
+    snprintf(headers->signature, sizeof(headers->signature), "X-Slack-Signature: v0=%s", signature);
+    const char *const lines[] = {type, headers->time, headers->signature, NULL, NULL, NULL};
+    memcpy(headers->lines, lines, sizeof(lines));
+}
+
+void mark_slack_retry(struct signed_headers *headers, unsigned number, int status)
+{
+    snprintf(headers->retry, sizeof(headers->retry), "X-Slack-Retry-Num: %u", number);
+    headers->lines[3] = headers->retry;
+    headers->lines[4] =
+        status > 0 ? "X-Slack-Retry-Reason: http_error" : "X-Slack-Retry-Reason: connection_failed";
+}

@@ -1,20 +1,45 @@
-/* chatd/bots/signature.h -- the headers of a request that is signed as Standard Webhooks specifies.
+/* chatd/bots/signature.h -- the headers of a signed request: as Standard Webhooks specifies, or as
+ * Slack sends them.
  *
- * The receiver can verify who sent it and when, and detect duplicates. Thread: any; no state. */
+ * The receiver can verify who sent it and when. The kind of key selects the format of a webhook or
+ * command. A key for Slack's format is longer than version 0.2 accepts, so that version skips such
+ * a webhook or command instead of calling it in the wrong format.
+ * Thread: any; no state. */
 #ifndef CHATD_BOTS_SIGNATURE_H_
 #define CHATD_BOTS_SIGNATURE_H_
 
 #include "chatd/proto/secret.h"
 
-enum { SIGNED_ID_BYTES_MAX = 64 };
+enum {
+    SIGNED_ID_BYTES_MAX = 64,
+    SLACK_KEY_BYTES = SECRET_HMAC_BYTES,
+    /* Of a request in Slack's format, whose escapes can take six bytes for one of a message. */
+    SLACK_REQUEST_BYTES_MAX = 8 * BODY_BYTES_MAX,
+};
+_Static_assert((int)SLACK_KEY_BYTES > (int)SECRET_KEY_BYTES, "version 0.2 must reject the key");
 
 struct signed_headers {
-    const char
-        *lines[5]; /* For outgoing_request. They point into this struct, so do not move it. */
-    char id[16 + SIGNED_ID_BYTES_MAX], time[48], signature[32 + SECRET_SIGNATURE_BYTES];
+    /* For outgoing_request. They point into this struct, so do not move it. */
+    const char *lines[6];
+    char id[16 + SIGNED_ID_BYTES_MAX], time[64], signature[96], retry[32];
 };
 /* key: from secret_key_make. */
 void sign_request(struct signed_headers *headers, const char *id, int64_t now_ms, struct slice key,
                   struct slice body);
+
+/* Write a new signing secret for Slack's format, as a C string. */
+void slack_key_make(char out[SLACK_KEY_BYTES + 1]);
+static inline bool is_slack_key(struct slice key)
+{
+    return key.len == SLACK_KEY_BYTES;
+}
+/* Write the verification token, which older Slack apps check instead of the signature. It is sent
+ * with every request, and does not reveal the key. The result borrows from out. */
+struct slice slack_verification_token(struct slice key, char out[SECRET_MARK_BYTES + 1]);
+/* type: the whole Content-Type line, in static storage. */
+void sign_slack_request(struct signed_headers *headers, const char *type, int64_t now_ms,
+                        struct slice key, struct slice body);
+/* Add the headers that mark the request as a retry. status: of the last attempt, or -1. */
+void mark_slack_retry(struct signed_headers *headers, unsigned number, int status);
 
 #endif /* CHATD_BOTS_SIGNATURE_H_ */

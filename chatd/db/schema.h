@@ -284,9 +284,15 @@ enum { OIDC_SESSION_LOGIN = 1 };
 /* ---- Outgoing webhooks and slash commands (chatd/bots/relay.h, chatd/bots/command.h) ---- */
 
 #define HOOKS_STREAM "hooks"
-#define HOOKS_TARGET "o/"   /* <bot>: where events are posted (struct relay_to). */
-#define HOOKS_PROGRESS "w/" /* <bot>: the lease, and the last event that was delivered. */
+#define HOOKS_TARGET "o/"   /* <webhook>: where events are posted (struct relay_to). */
+#define HOOKS_PROGRESS "w/" /* <webhook>: the lease, and the last event that was delivered. */
 #define HOOKS_COMMAND "k/"  /* <chat>/<name>: a slash command (struct slash). */
+#define HOOKS_APP "a/"      /* <bot>: the signing secret of a Slack app (LEVEL_SLACK_APPS). */
+
+/* The response URLs of slash commands in Slack's format (chatd/bots/response_url.h). */
+#define RESPONSES_STREAM "hooks/responses"
+#define RESPONSES_URL "u/"      /* <hash of the secret>: its expiry, uses and invocation. */
+#define RESPONSES_SWEPT "swept" /* u64: when expired URLs were last removed. */
 
 /* ---- Notifications (chatd/notify/) ---- */
 

@@ -86,9 +86,10 @@ export class Client {
     }
 
     /* Calls fn(what, detail) on each change. `what` is 'state', 'inbox', 'chat' (with the chat id),
-     * 'event' (with the event), 'presence', 'people' (names changed), 'note' (call signaling), 'call',
-     * 'meeting' (with a group call's participants), 'news' (with another user's latest message in any
-     * chat) or 'refused' (with the error for an edit, a reaction or the like). */
+     * 'event' (with the event), 'presence', 'people' (names changed), 'note' (call signaling, or a slash
+     * command's delayed response), 'call', 'meeting' (with a group call's participants), 'news' (with
+     * another user's latest message in any chat) or 'refused' (with the error for an edit, a reaction
+     * or the like). */
     subscribe(fn) {
         this.listeners.add(fn);
     }

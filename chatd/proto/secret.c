@@ -60,6 +60,16 @@ void secret_sign(struct slice key, struct slice text, char out[SECRET_SIGNATURE_
                       sodium_base64_VARIANT_ORIGINAL);
 }
 
+void secret_hmac(struct slice key, struct slice text, char out[SECRET_HMAC_BYTES + 1])
+{
+    uint8_t digest[crypto_auth_hmacsha256_BYTES];
+    crypto_auth_hmacsha256_state state;
+    crypto_auth_hmacsha256_init(&state, key.data, key.len);
+    crypto_auth_hmacsha256_update(&state, text.data, text.len);
+    crypto_auth_hmacsha256_final(&state, digest);
+    sodium_bin2hex(out, SECRET_HMAC_BYTES + 1, digest, sizeof(digest));
+}
+
 /* A random nonce, then XChaCha20-Poly1305. */
 enum {
     NONCE_BYTES = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES,

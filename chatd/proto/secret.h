@@ -28,6 +28,9 @@ void secret_challenge(struct slice secret, char out[SECRET_BYTES + 1]);
 enum { SECRET_KEY_BYTES = 6 + 44, SECRET_SIGNATURE_BYTES = 3 + 44 };
 void secret_key_make(char out[SECRET_KEY_BYTES + 1]);
 void secret_sign(struct slice key, struct slice text, char out[SECRET_SIGNATURE_BYTES + 1]);
+/* The HMAC-SHA256 of text in hex digits, as a C string. The key is used as it is. */
+enum { SECRET_HMAC_BYTES = 64 };
+void secret_hmac(struct slice key, struct slice text, char out[SECRET_HMAC_BYTES + 1]);
 
 /* Append text, encrypted by secret and bound to `bound`; and read such a thing. False: it is not by
  * this secret, bound to something else, or changed. */

@@ -10,7 +10,8 @@ static const struct op_object OBJECTS[] = {
          MAYBE("mark", "mark",
                "a delivery or read receipt in a followed chat of up to 256 members"),
          MAYBE("note", "note",
-               "a typing indicator from a followed chat, or call signaling from a member"),
+               "a typing indicator from a followed chat, call signaling from a member, or a slash "
+               "command's delayed response"),
          MAYBE("call", "call", "the participants of a group's call changed"),
          MAYBE("closed", "closed", "the server stopped following a chat for this connection"),
          MAYBE("inbox", "inbox",
@@ -91,18 +92,18 @@ static const struct op_object OBJECTS[] = {
             ALWAYS("recv", "bool", "whether the member received the event on any device"),
             ALWAYS("read", "bool", "whether the member read the event"))},
     {"note", "An ephemeral signal, which is delivered but not stored.",
-     FIELDS(
-         ALWAYS("c", "chat", "the chat"), ALWAYS("u", "user", "the sender"),
-         MAYBE(
-             "d", "device",
-             "the sender's device; present only if the note was addressed to one member with `to`"),
-         ALWAYS("k", "string",
-                "the kind of note. A `typing` indicator lasts 6 s, or until the sender's next "
-                "message. For other kinds, see [Calls](PROTOCOL.md#calls)"),
-         MAYBE("re", "seq",
-               "the `re` that the sender gave; present only if the note was addressed to one "
-               "member with `to`"),
-         MAYBE("b", "object", "the payload that the sender gave, if any"))},
+     FIELDS(ALWAYS("c", "chat", "the chat"), ALWAYS("u", "user", "the sender"),
+            MAYBE("d", "device",
+                  "the sender's device; present only if the note was addressed to one member"),
+            ALWAYS("k", "string",
+                   "the kind of note. A `typing` indicator lasts 6 s, or until the sender's next "
+                   "message. A `command` note has a slash command's [delayed "
+                   "response](PROTOCOL.md#slacks-format) in `b.text`. For other kinds, see "
+                   "[Calls](PROTOCOL.md#calls)"),
+            MAYBE("re", "seq",
+                  "the `re` that the sender gave; present only if the note was addressed to one "
+                  "member with `to`"),
+            MAYBE("b", "object", "the payload that the sender gave, if any"))},
     {"call",
      "The participants of a group's call. Each of these objects contains the call's complete "
      "state, so keep only the object with the highest `ver`.",

@@ -91,7 +91,7 @@ web_test(web_access_soak e2e/access release)
 parley_soak(web_access_soak)
 # No C test covers push delivery or the OIDC flow, so these run under ASan and UBSan.
 foreach(file auth/oidc notifications/push notifications/push_apps notifications/push_mail
-    server/permit server/waiting)
+    server/bolt server/permit server/waiting)
   get_filename_component(name ${file} NAME)
   web_test(web_${name}_test ${file} sanitized)
 endforeach()

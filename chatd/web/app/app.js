@@ -104,7 +104,9 @@ export class App {
         if (what === 'people') this.thread.changed = this.replies.changed = true;
         if (what === 'show') this.go(detail);
         if (what === 'place') this.goTo(detail);
-        if (what === 'note' && isDirect(detail.c)) this.calls.heard(detail);
+        if (what === 'note' && detail.k === 'command')
+            this.thread.composer.commands.add(detail.c, detail.b.text);
+        else if (what === 'note' && isDirect(detail.c)) this.calls.heard(detail);
         else if (what === 'note') this.meet.meeting?.heard(detail);
         this.meet.told(what, detail);
         if (what === 'call') this.thread.changed = true;

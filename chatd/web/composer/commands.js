@@ -8,6 +8,7 @@ import { h, iconButton } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 
 const COMMAND = /^\/([a-z][a-z0-9_-]{0,31})(?:\s+([^]*))?$/;
+const RESPONSES_MAX = 20; // In all chats together.
 
 /**
  * What a text asks for: {name, text} of a command; null when it is a message.
@@ -22,12 +23,14 @@ export class Commands {
     /** @param {import('./composer.js').Composer} composer */
     constructor(composer) {
         this.composer = composer;
+        /** @type {{c: string, text: string}[]} The responses that the user has not closed. */
+        this.responses = [];
         this.text = h('div.answer-text', { dir: 'auto' });
         this.root = h(
             'div.editing.answer',
             { role: 'status', hidden: true },
             this.text,
-            iconButton('close', t('Close'), () => this.show('')),
+            iconButton('close', t('Close'), () => this.clear()),
         );
         /** @type {import('./autocomplete.js').Source} */
         this.source = {
@@ -59,10 +62,26 @@ export class Commands {
         show(found.filter(({ name }) => name.startsWith(wanted)).map(line));
     }
 
-    /** @param {string} said - '': nothing */
-    show(said) {
-        this.text.replaceChildren(textNodes(said));
-        this.root.hidden = said === '';
+    /**
+     * A delayed response can arrive before the immediate one, or while another chat is open.
+     * @param {string} c
+     * @param {string} text
+     */
+    add(c, text) {
+        if (text === '') return;
+        this.responses = [...this.responses, { c, text }].slice(-RESPONSES_MAX);
+        this.draw();
+    }
+
+    clear() {
+        this.responses = this.responses.filter(({ c }) => c !== this.composer.one?.c);
+        this.draw();
+    }
+
+    draw() {
+        const shown = this.responses.filter(({ c }) => c === this.composer.one?.c);
+        this.text.replaceChildren(...shown.map(({ text }) => h('div', {}, textNodes(text))));
+        this.root.hidden = shown.length === 0;
     }
 
     /**
@@ -78,10 +97,10 @@ export class Commands {
     /** @param {string} typed @param {{name: string, text: string}} command */
     async ask(typed, { name, text }) {
         const { one } = this.composer;
-        this.show('');
+        this.clear();
         try {
             const { text: said = '' } = await this.groups.command(one.c, name, text);
-            if (this.composer.one === one) this.show(said);
+            this.add(one.c, said);
         } catch (/** @type {any} */ refusal) {
             const unknown = refusal.t === 'FIELD';
             toast(

@@ -169,8 +169,8 @@ export class Composer {
     /* th: the message whose thread it is. */
     show(one, th = 0) {
         this.editEnd();
-        this.commands.show('');
         this.one = one;
+        this.commands.draw();
         this.th = th;
         this.free = true;
         this.eager = false;

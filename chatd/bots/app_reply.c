@@ -1,0 +1,43 @@
+/* chatd/bots/app_reply.c -- see app_reply.h. */
+#include "chatd/bots/app_reply.h"
+
+#include "chatd/proto/secret.h"
+
+enum { ATTEMPTS_MAX = 3 }; /* Each may take 10 s, and clients wait 30 s at most. */
+
+int app_reply_read(struct task *task, struct slice body, struct app_reply *reply)
+{
+    reply->message = task_alloc_with(task, sizeof(*reply->message), slack_free);
+    return slack_read(body, reply->message);
+}
+
+struct slice app_reply_body(struct task *task, const struct app_reply *reply)
+{
+    struct buf *body = task_buf(task);
+    out_object(body);
+    out_key_string(body, "text", buf_bytes(&reply->message->text));
+    if (reply->message->name.len > 0) out_key_string(body, "as", buf_bytes(&reply->message->name));
+    out_object_end(body);
+    return buf_bytes(body);
+}
+
+/* A send whose outcome is unknown is retried with the same key, so it is not posted twice. */
+struct reply app_reply_post(struct rpc *rpc, const struct app_reply *reply)
+{
+    struct buf *fields = task_buf(rpc->task);
+    char key[SECRET_BYTES + 1];
+    secret_make(key);
+    out_object(fields);
+    out_key_string(fields, "c", reply->chat);
+    out_key_string(fields, "key", slice_str(key));
+    out_key_string(fields, "k", slice_str("msg"));
+    if (reply->thread != 0) out_key_uint(fields, "th", reply->thread);
+    out_key_raw(fields, "b", app_reply_body(rpc->task, reply));
+    out_object_end(fields);
+    struct reply first = rpc_call(rpc->task, rpc->worker, reply->bot, "send", buf_bytes(fields));
+    for (unsigned i = 1; first.status == fault_code(FAULT_UNKNOWN) && i < ATTEMPTS_MAX; i++) {
+        struct reply next = rpc_call(rpc->task, rpc->worker, reply->bot, "send", buf_bytes(fields));
+        if (next.status == 200) return next; /* A refusal says nothing about the first attempt. */
+    }
+    return first;
+}

@@ -1,0 +1,24 @@
+/* chatd/bots/app_reply.h -- a message in Slack's format from a command's server or a Slack app, and
+ * posting it as their bot.
+ *
+ * Thread: the worker's. Tests: hooks_test, web_bolt_test. */
+#ifndef CHATD_BOTS_APP_REPLY_H_
+#define CHATD_BOTS_APP_REPLY_H_
+
+#include "chatd/bots/slack.h"
+#include "chatd/rpc/rpc.h"
+
+struct app_reply {
+    struct slice bot, chat;        /* Set by the caller, and borrowed. */
+    seq_t thread;                  /* The root of the thread to reply in, or 0. */
+    struct slack_message *message; /* Set by app_reply_read, in the task's memory. */
+};
+
+/* Errors: those of slack_read. The message is empty then. */
+MUST_CHECK int app_reply_read(struct task *task, struct slice body, struct app_reply *reply);
+/* The body of the message, as a JSON object in the task's memory. */
+struct slice app_reply_body(struct task *task, const struct app_reply *reply);
+/* Post the message, and return the answer of `send`. */
+struct reply app_reply_post(struct rpc *rpc, const struct app_reply *reply);
+
+#endif /* CHATD_BOTS_APP_REPLY_H_ */

@@ -1,0 +1,189 @@
+/* chatd/bots/response_url.c -- see response_url.h.
+ *
+ *     read the invocation -> check the command and the user -> count the use -> deliver
+ *
+ * Expired invocations are removed all at once. RESPONSES_SWEPT is rewritten at most once per
+ * SWEEP_MS, and the same transaction forgets what has not changed since it was last written. */
+#include "chatd/bots/response_url.h"
+
+#include "chatd/bots/app_reply.h"
+#include "chatd/bots/command.h"
+#include "chatd/db/access_rows.h"
+#include "chatd/live/note.h"
+#include "log/base/bytes.h"
+
+#define RESPONSE_PATH "/hooks/commands/"
+
+enum {
+    USES_MAX = 5,
+    LIFE_MS = 30 * 60 * 1000,
+    SWEEP_MS = 2 * LIFE_MS, /* This leaves room for the clocks of front-ends to differ. */
+};
+
+struct response_url {
+    struct invocation invocation;
+    int64_t until_ms;
+    unsigned uses_count;
+    struct slice key; /* Of the attribute, and its version when it was read. */
+    uint64_t version;
+};
+
+static struct slice key_of(struct task *task, struct slice secret)
+{
+    char hash[SECRET_MARK_BYTES + 1];
+    secret_mark(secret, hash);
+    return db_name(task, RESPONSES_URL, slice_str(hash));
+}
+
+static void put_url(struct db_txn *txn, const struct response_url *url)
+{
+    struct buf *value = task_buf(txn->task);
+    buf_u64(value, (uint64_t)url->until_ms);
+    buf_varint(value, url->uses_count);
+    buf_slice(value, url->invocation.chat);
+    buf_slice(value, url->invocation.name);
+    buf_slice(value, url->invocation.bot);
+    buf_slice(value, url->invocation.user);
+    db_set(txn, url->key, buf_bytes(value));
+}
+
+/* ERR_NOT_FOUND: there is no such URL, or it has expired. */
+static int get_url(struct task *task, struct response_url *url)
+{
+    struct item_view item;
+    int err = db_get(task, slice_str(RESPONSES_STREAM), url->key, &item);
+    if (err != 0) return err;
+    struct reader r = reader_of(item.value);
+    url->version = item.version;
+    url->until_ms = (int64_t)read_u64(&r);
+    url->uses_count = (unsigned)read_bounded(&r, USES_MAX);
+    url->invocation.chat = read_slice(&r, CHAT_BYTES_MAX);
+    url->invocation.name = read_slice(&r, COMMAND_NAME_BYTES_MAX);
+    url->invocation.bot = read_slice(&r, ID_BYTES_MAX);
+    url->invocation.user = read_slice(&r, ID_BYTES_MAX);
+    return r.failed || url->until_ms <= env_wall_ms(task->env) ? ERR_NOT_FOUND : 0;
+}
+
+int response_url_create(struct task *task, const struct invocation *invocation, struct slice *path)
+{
+    char secret[SECRET_BYTES + 1];
+    int64_t now_ms = env_wall_ms(task->env);
+    struct item_view swept;
+    int err = db_get(task, slice_str(RESPONSES_STREAM), slice_str(RESPONSES_SWEPT), &swept);
+    if (err != 0) return err;
+    struct reader r = reader_of(swept.value);
+    struct db_txn *txn = db_txn(task, slice_str(RESPONSES_STREAM));
+    if (now_ms - (int64_t)read_u64(&r) > SWEEP_MS) {
+        txn->txn.forget = swept.version;
+        db_set(txn, slice_str(RESPONSES_SWEPT), db_time(task, now_ms));
+    }
+    secret_make(secret);
+    put_url(txn, &(struct response_url){.invocation = *invocation,
+                                        .until_ms = now_ms + LIFE_MS,
+                                        .key = key_of(task, slice_str(secret))});
+    *path = db_name(task, RESPONSE_PATH, slice_str(secret));
+    return db_commit(txn);
+}
+
+/* ERR_PERM: the command was removed or replaced, or its bot has lost access to the group. */
+static int check_command(struct rpc *rpc, const struct invocation *invocation)
+{
+    struct permit permit = {.chat = invocation->chat};
+    struct item_view item;
+    struct slash command;
+    int err = db_get(rpc->task, slice_str(HOOKS_STREAM),
+                     command_key(rpc->task, invocation->chat, invocation->name), &item);
+    if (err != 0) return err;
+    if (command_decode(item.value, &command) != 0 || !slice_equal(command.bot, invocation->bot))
+        return ERR_PERM;
+    return permit_await(rpc->task, &permit, rpc->worker, invocation->bot);
+}
+
+/* ERR_PERM: the user may no longer write in the group. */
+static int check_user(struct rpc *rpc, const struct invocation *invocation)
+{
+    struct permit permit = {.chat = invocation->chat};
+    struct item_view kind;
+    int err = db_get(rpc->task, invocation->chat, slice_str(CHAT_KIND), &kind);
+    if (err == 0) err = permit_await(rpc->task, &permit, rpc->worker, invocation->user);
+    if (err != 0) return err;
+    struct item_view silence = find_item(buf_bytes(&permit.user.rows), slice_str(USER_SILENCE));
+    enum role needed = slice_is(kind.value, KIND_QUIET) ? ROLE_ADMIN : ROLE_MEMBER;
+    bool silenced = access_row_ms(&silence) > env_wall_ms(rpc->task->env);
+    return permit.member.role < needed || silenced ? ERR_PERM : 0;
+}
+
+/* ERR_TOO_BIG: none is left. A conflict means that another request took one, so this ends. */
+static int take_use(struct task *task, struct response_url *url)
+{
+    while (url->uses_count < USES_MAX) {
+        struct db_txn *txn = db_txn(task, slice_str(RESPONSES_STREAM));
+        url->uses_count++;
+        db_if_version(txn, url->key, url->version);
+        put_url(txn, url);
+        int err = db_commit(txn);
+        if (err != ERR_REJECTED) return err;
+        err = get_url(task, url);
+        if (err != 0) return err;
+    }
+    return ERR_TOO_BIG;
+}
+
+/* An ephemeral response is a note, so only the devices that are connected now get it. */
+static int deliver(struct rpc *rpc, struct slice user, const struct app_reply *reply)
+{
+    if (reply->message->all) {
+        int status = app_reply_post(rpc, reply).status;
+        return status == 200 ? 0 : status == 429 || status >= 500 ? ERR_BUSY : ERR_PERM;
+    }
+    struct buf *packed = task_buf(rpc->task);
+    const struct note note = {.chat = reply->chat,
+                              .user = reply->bot,
+                              .device = slice_str("command"),
+                              .kind = slice_str("command"),
+                              .body = app_reply_body(rpc->task, reply)};
+    if (note.body.len > NOTE_BODY_BYTES_MAX) return ERR_CORRUPT;
+    note_pack(&note, packed);
+    note_post(rpc->worker, user, buf_bytes(packed));
+    return 0;
+}
+
+static int respond(struct rpc *rpc)
+{
+    struct slice secret = slice_str(request_path(rpc->request) + strlen(RESPONSE_PATH));
+    struct response_url url = {.key = key_of(rpc->task, secret)};
+    int err = get_url(rpc->task, &url);
+    if (err != 0) return err;
+    if (url.uses_count == USES_MAX) return ERR_TOO_BIG;
+    struct app_reply reply = {.bot = url.invocation.bot, .chat = url.invocation.chat};
+    if (app_reply_read(rpc->task, rpc->http->body, &reply) != 0) return ERR_CORRUPT;
+    err = check_command(rpc, &url.invocation);
+    if (err == 0) err = check_user(rpc, &url.invocation);
+    if (err == 0) err = take_use(rpc->task, &url);
+    return err != 0 ? err : deliver(rpc, url.invocation.user, &reply);
+}
+
+static int route_response(struct rpc *rpc)
+{
+    static const struct {
+        int err, status;
+        const char *text;
+    } ANSWERS[] = {{0, 200, "ok"},
+                   {ERR_CORRUPT, 400, "invalid_payload"},
+                   {ERR_PERM, 403, "action_prohibited"},
+                   {ERR_NOT_FOUND, 404, "expired_url"},
+                   {ERR_TOO_BIG, 404, "used_url"},
+                   {ERR_BUSY, 503, "try_again"}}; /* The last one is also for all other errors. */
+    int err = respond(rpc);
+    size_t i = 0;
+    while (i + 1 < ARRAY_COUNT(ANSWERS) && ANSWERS[i].err != err)
+        i++;
+    request_reply(rpc_take_request(rpc), ANSWERS[i].status, "text/plain",
+                  slice_str(ANSWERS[i].text));
+    return 0;
+}
+
+const struct op_row RESPONSE_ROUTES[] = {
+    {.name = RESPONSE_PATH, .run = route_response},
+    {0},
+};

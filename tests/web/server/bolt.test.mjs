@@ -1,0 +1,253 @@
+/* tests/web/server/bolt.test.mjs -- slash commands and outgoing webhooks in Slack's format, against
+ * Slack's own Bolt library, with signature verification on.
+ *
+ * Method: one app, configured only with what `parley command add` prints. Commands run on the
+ * first front-end, and the app responds through the second. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { existsSync, readdirSync } from 'node:fs';
+import http from 'node:http';
+import { after, before, test } from 'node:test';
+
+import bolt from '@slack/bolt';
+import WebSocket from 'ws';
+
+import { eventually, Site } from '../lib/push_site.mjs';
+
+let site, server, socket, app, settings, alice, bob, ops, to;
+let failures = 0; // How many of the next requests get a 500 before Bolt sees them.
+const refused = []; // Their bodies.
+const commands = [];
+const events = [];
+const notes = [];
+
+const first = (list, match) => eventually(`${match}`, async () => list.find(match));
+const history = async (c) => (await alice.ask('hist', { c, from: 1, limit: 500 })).ev;
+const posted = (c, text) =>
+    eventually(text, async () => (await history(c)).find(({ b }) => b?.text === text));
+const add = (kind, c, ...args) =>
+    site.parley(
+        kind,
+        'add',
+        ...args,
+        '--chat',
+        c,
+        '--to',
+        to,
+        '--format',
+        'slack',
+        '--url',
+        site.origin(2),
+    );
+const addToApp = (kind, c, ...args) => add(kind, c, ...args, '--app', 'deploy');
+const group = async (title) =>
+    (await alice.ask('chat.new', { key: title, title, users: ['bob'] })).c;
+
+/* Run a command that only acknowledges, and return a function that posts to its response_url. */
+async function respondLater(c, name = 'deploy') {
+    await bob.ask('command', { c, name, text: 'later' });
+    const url = commands.at(-1).response_url;
+    return async (message = { text: 'late' }) => {
+        const reply = await fetch(url, { method: 'POST', body: JSON.stringify(message) });
+        return `${reply.status} ${await reply.text()}`;
+    };
+}
+
+function addListeners() {
+    app.command(/.*/, async ({ command, ack, respond, say }) => {
+        commands.push(command);
+        if (command.text === 'private') return ack('only for you');
+        if (command.text === 'public')
+            return ack({ response_type: 'in_channel', text: '*for all*' });
+        await ack();
+        if (command.text !== 'slow') return;
+        await respond('working');
+        await respond({ response_type: 'in_channel', text: 'done' });
+        await say({
+            text: 'fallback',
+            blocks: [{ type: 'section', text: { type: 'mrkdwn', text: '*said*' } }],
+        });
+    });
+    app.event(/.*/, async ({ body, context }) => events.push({ ...body.event, body, context }));
+    app.message('ping', async ({ message, say }) => {
+        const { ts } = await say({ text: 'pong', thread_ts: message.thread_ts ?? message.ts });
+        events.push({ said: ts });
+    });
+}
+
+before(async () => {
+    site = await Site.open({ partitions: 1 });
+    await Promise.all([1, 2].map((j) => site.startFront(j, [])));
+    [alice, bob] = ['alice', 'bob'].map((name) => site.person(name));
+    ops = await group('Ops & more');
+    server = http.createServer().listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    to = `http://127.0.0.1:${server.address().port}/slack/events`;
+    const lines = (await add('command', ops, 'deploy')).trim().split('\n');
+    settings = Object.fromEntries(lines.map((line) => line.split('=')));
+    assert.equal(settings.SLACK_API_URL, `${site.origin(2)}/hooks/api/`); // Bolt calls no other.
+
+    const receiver = new bolt.HTTPReceiver({ signingSecret: settings.SLACK_SIGNING_SECRET });
+    const clientOptions = { slackApiUrl: settings.SLACK_API_URL, retryConfig: { retries: 0 } };
+    app = new bolt.App({ receiver, token: settings.SLACK_BOT_TOKEN, clientOptions });
+    addListeners();
+    server.on('request', async (request, response) => {
+        if (failures === 0) return receiver.requestListener(request, response);
+        failures--;
+        refused.push(JSON.parse(Buffer.concat(await request.toArray())));
+        response.writeHead(500).end();
+    });
+
+    socket = new WebSocket(`ws://${site.address(1001)}/ws`, 'parley.v1');
+    socket.on('message', (data) => {
+        for (const line of `${data}`.split('\n')) notes.push(JSON.parse(line).note ?? {});
+    });
+    await once(socket, 'open');
+    const tok = bob.headers.Authorization.slice('Bearer '.length);
+    socket.send(JSON.stringify({ i: 1, hello: { v: [1, 1], tok, dev: 'phone' } }));
+    await once(socket, 'message');
+});
+
+after(async () => {
+    socket?.terminate();
+    server?.closeAllConnections();
+    server?.close();
+    await site?.close();
+});
+
+test("a command has Slack's fields, and is acknowledged in each of the three ways", async () => {
+    const run = (text) => bob.ask('command', { c: ops, name: 'deploy', text });
+    const text = `a&b=c +%20 <é>\n${'🙂'.repeat(7000)}`; // Over 64 KiB as a form.
+    assert.deepEqual(await run(text), {});
+    const { response_url: url, trigger_id: trigger, api_app_id: bot, ...fields } = commands[0];
+    assert.deepEqual(fields, {
+        token: settings.SLACK_VERIFICATION_TOKEN,
+        team_id: 'parley',
+        team_domain: 'parley',
+        channel_id: ops,
+        channel_name: 'Ops & more',
+        user_id: 'bob',
+        user_name: 'bob',
+        command: '/deploy',
+        text,
+        is_enterprise_install: 'false',
+    });
+    assert.ok(url.startsWith(site.origin(2)) && trigger);
+    assert.deepEqual(await run('private'), { text: 'only for you' });
+    assert.deepEqual(await run('public'), {});
+    assert.equal((await posted(ops, '**for all**')).u, bot);
+});
+
+test('respond() reaches the user or the group, and say() the group', async () => {
+    await bob.ask('command', { c: ops, name: 'deploy', text: 'slow' });
+    const note = await first(notes, ({ k }) => k === 'command');
+    assert.deepEqual([note.c, note.u, note.b], [ops, commands[0].api_app_id, { text: 'working' }]);
+    await posted(ops, 'done');
+    await posted(ops, '**said**');
+    assert.doesNotMatch(JSON.stringify(await history(ops)), /working|only for you/);
+});
+
+test('a response_url can be used five times, even by concurrent requests', async () => {
+    const respond = await respondLater(ops);
+    assert.equal(await respond({}), '400 invalid_payload');
+    const results = await Promise.all(Array.from({ length: 7 }, () => respond()));
+    assert.deepEqual(results.sort(), [
+        ...Array(5).fill('200 ok'),
+        ...Array(2).fill('404 used_url'),
+    ]);
+    const guessed = `${site.origin()}/hooks/commands/${'A'.repeat(43)}`;
+    assert.equal((await fetch(guessed, { method: 'POST', body: '{"text":"x"}' })).status, 404);
+});
+
+test('a response_url stops when the user or the command loses access', async () => {
+    const c = await group('Access');
+    await addToApp('command', c, 'rollback');
+    const respond = await respondLater(c, 'rollback');
+    const changes = [
+        () => alice.ask('chat.role', { c, users: ['bob'], role: 'reader' }),
+        () => alice.ask('chat.role', { c, users: ['bob'], role: 'member' }),
+        () => alice.ask('chat.kick', { c, users: ['bob'] }),
+        () => alice.ask('chat.add', { c, users: ['bob'] }),
+        () => alice.ask('chat.kick', { c, users: [commands[0].api_app_id] }),
+    ];
+    for (const [i, change] of changes.entries()) {
+        await change();
+        assert.equal(
+            await respond(),
+            i % 2 === 0 ? '403 action_prohibited' : '200 ok',
+            `${change}`,
+        );
+    }
+    const said = app.client.chat.postMessage({ channel: c, text: 'still here' });
+    await assert.rejects(said, /channel_not_found/);
+});
+
+test('a response_url expires, and expired ones are removed', async (t) => {
+    const library = readdirSync('/usr/lib')
+        .map((folder) => `/usr/lib/${folder}/faketime/libfaketimeMT.so.1`)
+        .find(existsSync);
+    const respond = await respondLater(ops);
+    const [oldest, latest] = [0, -1].map((i) => new URL(commands.at(i).response_url).pathname);
+    const post = (j, path) => fetch(site.origin(j) + path, { method: 'POST', body: '{}' }); // This is not a use.
+    const clock = { LD_PRELOAD: library, FAKETIME: '+61m', FAKETIME_DONT_FAKE_MONOTONIC: '1' };
+    await site.startFront(3, [], clock);
+    assert.equal(await (await post(3, latest)).text(), 'expired_url');
+
+    assert.equal(await (await post(1, oldest)).text(), 'invalid_payload');
+    const later = Date.now() + 3600000;
+    t.mock.method(Date, 'now', () => later, { times: 1 }); // Her token must not have expired there.
+    const future = Object.assign(site.person('alice'), { front: 3 });
+    await future.ask('command', { c: ops, name: 'deploy', text: 'sweep' });
+    assert.equal(await (await post(1, oldest)).text(), 'expired_url');
+    assert.equal(await respond(), '200 ok', 'a URL that is newer than the last sweep stays');
+    await site.stopFront(3);
+});
+
+test('messages, mentions, edits and deletions arrive as events, in each group', async () => {
+    const other = await group('Other');
+    await addToApp('webhook', ops);
+    await addToApp('webhook', other);
+    const bot = commands[0].api_app_id;
+    const root = await bob.say(ops, '@Deploy ping <@alice> & @deployer', { ment: [bot] });
+    const message = await first(events, ({ type }) => type === 'message');
+    const mention = await first(events, ({ type }) => type === 'app_mention');
+    assert.equal(message.text, `<@${bot}> ping &lt;@alice&gt; &amp; @deployer`);
+    assert.deepEqual([message.user, message.channel, mention.ts], ['bob', ops, message.ts]);
+    assert.notEqual(mention.body.event_id, message.body.event_id);
+    assert.equal((await posted(ops, 'pong')).th, root.s);
+
+    const change = (k, re, b) => bob.ask('send', { c: ops, key: k, k, re, b });
+    await change('react', root.s, { e: '👍' });
+    const reply = await bob.say(ops, 'one', { th: root.s });
+    const replied = await first(events, ({ text }) => text === 'one');
+    assert.equal(replied.thread_ts, message.ts);
+    await change('edit', reply.s, { text: 'two' });
+    const { message: edited } = await first(events, ({ subtype }) => subtype === 'message_changed');
+    assert.deepEqual([edited.text, edited.ts, edited.thread_ts], ['two', replied.ts, message.ts]);
+    await change('del', reply.s);
+    await first(events, (event) => event.deleted_ts === replied.ts);
+    await first(events, ({ said }) => said !== undefined);
+    assert.equal(events.length, 6, 'the app does not get its own message, or the reaction');
+
+    failures = 1;
+    await bob.say(other, 'again');
+    const { body, context } = await first(events, ({ text }) => text === 'again');
+    assert.deepEqual(body, refused[0]);
+    assert.deepEqual([context.retryNum, context.retryReason], [1, 'http_error']);
+    assert.equal(message.context.retryNum, undefined);
+});
+
+test('the Web API names what it does not do, and ends with the bot', async () => {
+    const post = (fields) => app.client.chat.postMessage({ channel: ops, text: 'x', ...fields });
+    await assert.rejects(app.client.views.open({ trigger_id: 't', view: {} }), /unknown_method/);
+    await assert.rejects(post({ channel: '#general' }), /channel_not_found/);
+    await assert.rejects(post({ thread_ts: '1.999999' }), /invalid_thread_ts/);
+    await assert.rejects(
+        post({ token: `${settings.SLACK_BOT_TOKEN.slice(0, -4)}AAAA` }),
+        /invalid_auth/,
+    );
+    const respond = await respondLater(ops);
+    await site.parley('bot', 'remove', 'deploy');
+    await assert.rejects(post(), /invalid_auth/);
+    assert.equal(await respond(), '403 action_prohibited');
+});
