@@ -23,6 +23,10 @@ const struct command_option FOLDER_OPTIONS[] = {
      OPTION_NONEMPTY(folder_options, s3_region)},
     {"s3-login", "FILE", "Read the bucket's KEY-ID:SECRET from FILE",
      OPTION_NONEMPTY(folder_options, s3_login)},
+    {"outbound-proxy", "URL", "Connect to S3 through this HTTP proxy (http://HOST:PORT)",
+     OPTION_NONEMPTY(folder_options, proxy)},
+    {"outbound-proxy-login", "FILE", "Read the proxy's USER:PASSWORD from FILE",
+     OPTION_NONEMPTY(folder_options, proxy_login)},
     {0},
 };
 

@@ -10,7 +10,7 @@
 
 /* How to reach and decrypt a folder. Every command that has one includes FOLDER_OPTIONS. */
 struct folder_options {
-    const char *key, *s3_endpoint, *s3_region, *s3_login;
+    const char *key, *s3_endpoint, *s3_region, *s3_login, *proxy, *proxy_login;
     bool has_second; /* Not an option: the bucket may be meant for another folder of the command. */
 };
 extern const struct command_option FOLDER_OPTIONS[];

@@ -37,6 +37,7 @@ struct remote {
     struct env_ops ops;
     struct cli_link *link;
     struct bucket bucket;
+    struct outbound_proxy proxy;
     struct s3 s3;
     size_t root_len; /* Of "s3://BUCKET". */
     struct writing writing;
@@ -486,7 +487,9 @@ static int bucket_find(struct remote *remote, const struct folder_options *optio
                         path);
     remote->bucket.path[name_len + 2] = '\0'; /* "/BUCKET/" */
     remote->root_len = strlen(REMOTE_SCHEME) + name_len;
-    return in_bucket_login(&remote->bucket, options->s3_region, options->s3_login);
+    remote->bucket.proxy = &remote->proxy;
+    int rv = in_bucket_proxy(&remote->proxy, options->proxy, options->proxy_login);
+    return rv != 0 ? rv : in_bucket_login(&remote->bucket, options->s3_region, options->s3_login);
 }
 
 int remote_open(const struct folder_options *options, struct cli_link *link, const char *path,
@@ -525,6 +528,7 @@ void remote_close(struct remote *remote)
     outgoing_destroy(remote->s3.outgoing);
     writing_end(&remote->writing);
     bucket_free(&remote->bucket);
+    outbound_proxy_free(&remote->proxy);
     free(remote);
 }
 

@@ -220,3 +220,22 @@ Test(front_config, networks_are_named_by_their_first_bits)
     cr_expect_neq(read_more("reach = 10.0.0.1/8\n"), 0);
     cr_expect_not_null(strstr(why, "10.0.0.0/8"), "%s", why);
 }
+
+Test(front_config, the_outbound_proxy_serves_all_hosts_but_its_exceptions)
+{
+    static const char *const DIRECT[] = {"example.org", "A.Example.org", "a.corp",    "10.1.2.3",
+                                         "[fd00::1]",   "localhost",     "127.0.0.2", "[::1]"};
+    static const char *const PROXIED[] = {"notexample.org", "example.org.example", "192.0.2.1"};
+    cr_assert_eq(read_more("outbound-proxy = alice:p%40ss@proxy.example/\n"
+                           "no-proxy = .example.org, *.corp\nno-proxy = 10.0.0.0/8 fd00::/8\n"),
+                 0, "%s", why);
+    cr_expect_str_eq(config.reach.proxy->url, "http://proxy.example:80");
+    cr_expect_str_eq(config.oidc.proxy->login, "alice:p%40ss");
+    for (size_t i = 0; i < ARRAY_COUNT(DIRECT); i++)
+        cr_expect_not(outbound_proxy_serves(config.reach.proxy, DIRECT[i]), "%s", DIRECT[i]);
+    for (size_t i = 0; i < ARRAY_COUNT(PROXIED); i++)
+        cr_expect(outbound_proxy_serves(config.files.bucket.proxy, PROXIED[i]), "%s", PROXIED[i]);
+    cr_expect_neq(read_more("outbound-proxy = socks5://proxy.example:1080\n"), 0);
+    cr_expect_neq(read_more("outbound-proxy = http://proxy.example/proxy.pac\n"), 0);
+    cr_expect_neq(read_more("no-proxy = example.org:443\n"), 0);
+}
