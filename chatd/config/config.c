@@ -6,7 +6,7 @@
 
 #include "chatd/config/values.h"
 #include "chatd/net/fetch.h"
-#include "chatd/net/sock.h"
+#include "chatd/net/transport.h"
 #include "chatd/net/url.h"
 #include "log/base/bytes.h"
 #include "raft/program/small_file.h"
@@ -59,7 +59,11 @@ static const char *judge_turn(const char *text)
 
 static const char *judge_proxy(const char *text)
 {
-    return sock_host_of(slice_str(text)) != 0 ? NULL : "expected an IP address such as 192.0.2.1";
+    struct network network;
+    return transport_proxy_parse(text, &network) == 0 ? NULL
+                                                      : "expected an IP address such as 192.0.2.1, "
+                                                        "or a network such as 10.0.0.0/16 with all "
+                                                        "host bits zero";
 }
 
 static const char *check_no_proxy(const char *text)
@@ -346,8 +350,10 @@ static const struct option OPTIONS[] = {
      set_http},
     {"acme", "FOLDER", "answer ACME challenges from certbot's webroot FOLDER; requires http",
      set_acme},
-    {"proxy", "ADDRESS ...",
-     "trust X-Forwarded-For from the reverse proxy at this IP address; repeatable", set_proxy},
+    {"proxy", "ADDRESS|NETWORK ...",
+     "trust X-Forwarded-For and X-Forwarded-Proto from reverse proxies at this IP address or "
+     "in this network; repeatable",
+     set_proxy},
     {"web", "FOLDER", "serve the web client from FOLDER", set_web},
     {"origin", "ORIGIN ...",
      "allow pages from this origin (https://HOST) to connect; repeatable (default: this server's "

@@ -213,6 +213,7 @@ static struct transfer *transfer_create(struct worker *worker, struct request *r
                                  method == HTTP_DELETE || (method == HTTP_HEAD && names_tus),
                           .lease.upload = method == HTTP_PATCH,
                           .bytes = asked->bytes,
+                          .receiving = asked->bytes > 0 || asked->chunked,
                           .options = {.range = copy_of(head, HTTP_RANGE),
                                       .if_range = copy_of(head, HTTP_IF_RANGE),
                                       .if_none_match = copy_of(head, HTTP_IF_NONE_MATCH)}};

@@ -53,6 +53,15 @@ static void refuse_offset(struct transfer *transfer, uint64_t at)
     transfer_refuse(transfer, &fault);
 }
 
+static void refuse_size(struct transfer *transfer)
+{
+    struct fault fault;
+    uint64_t size = transfer->file.size;
+    (void)fault_set(&fault, FAULT_BIG, "the upload exceeds the file's declared size of %llu byte%s",
+                    (unsigned long long)size, size == 1 ? "" : "s");
+    transfer_refuse(transfer, &fault);
+}
+
 /* ---- the end of the file ---- */
 
 /* A transfer has at most one task, which ends it. */
@@ -132,7 +141,7 @@ static void renewed(struct lease *lease, const struct fault *refusal)
 static void receive_more(struct budget_waiter *turn)
 {
     struct transfer *transfer = CONTAINER_OF(turn, struct transfer, turn);
-    if (transfer->gone || transfer->bytes == 0) return;
+    if (transfer->gone || !transfer->receiving) return;
     if (lease_valid(&transfer->lease))
         request_receive(transfer->request, true);
     else
@@ -146,14 +155,31 @@ static void room(void *arg)
         budget_wait(transfer->budget, POOL_NONE, &transfer->turn, receive_more);
 }
 
-static void came(void *arg, struct slice bytes)
+/* The last byte of the file is held back until a chunked body ends. If that body turns out to be
+ * too long, the upload must not look complete. */
+static void store(struct transfer *transfer, struct slice bytes)
+{
+    transfer->bytes -= bytes.len;
+    if (transfer->bytes == 0 && bytes.len > 0) {
+        transfer->holding = true;
+        transfer->last_byte = ((const uint8_t *)bytes.data)[--bytes.len];
+    }
+    upload_write(transfer->upload, bytes);
+    if (transfer->holding && !transfer->receiving)
+        upload_write(transfer->upload, (struct slice){&transfer->last_byte, 1});
+}
+
+static void came(void *arg, struct slice bytes, bool last)
 {
     struct transfer *transfer = arg;
     struct budgets *budgets = &transfer->worker->budgets;
     struct budget *before = budgets_switch(budgets, transfer->budget);
-    upload_write(transfer->upload, bytes);
-    transfer->bytes -= bytes.len;
-    if (transfer->bytes == 0 || upload_err(transfer->upload) != 0) {
+    bool fits = bytes.len <= transfer->bytes;
+    transfer->receiving = !last;
+    if (fits) store(transfer, bytes);
+    if (!fits) {
+        refuse_size(transfer);
+    } else if (last || upload_err(transfer->upload) != 0) {
         flush(transfer);
     } else if (upload_full(transfer->upload)) {
         request_receive(transfer->request, false);
@@ -169,9 +195,8 @@ static void came(void *arg, struct slice bytes)
 static void gone(void *arg)
 {
     struct transfer *transfer = arg;
-    bool under_way = transfer->bytes > 0;
     transfer->gone = true;
-    if (under_way) flush(transfer);
+    if (transfer->receiving) flush(transfer);
 }
 
 static const struct request_calls REQUEST_CALLS = {.came = came, .gone = gone};
@@ -180,7 +205,6 @@ static void opened(void *arg, int err, uint64_t at)
 {
     struct transfer *transfer = arg;
     const struct file *file = &transfer->file;
-    struct fault fault;
     if (err != 0) {
         transfer_fail(transfer, err);
     } else if (transfer->method != HTTP_PATCH) {
@@ -188,13 +212,11 @@ static void opened(void *arg, int err, uint64_t at)
     } else if (transfer->offset != at) {
         refuse_offset(transfer, at);
     } else if (transfer->bytes > file->size - at) {
-        (void)fault_set(&fault, FAULT_BIG,
-                        "the upload exceeds the file's declared size of %llu byte%s",
-                        (unsigned long long)file->size, file->size == 1 ? "" : "s");
-        transfer_refuse(transfer, &fault);
-    } else if (transfer->bytes == 0) {
+        refuse_size(transfer);
+    } else if (!transfer->receiving) {
         flush(transfer);
     } else {
+        transfer->bytes = file->size - at;
         request_pieces(transfer->request, &REQUEST_CALLS, transfer);
         request_receive(transfer->request, true);
     }
@@ -202,6 +224,38 @@ static void opened(void *arg, int err, uint64_t at)
 
 static const struct upload_calls UPLOAD_CALLS = {
     .opened = opened, .room = room, .flushed = flushed};
+
+/* ---- a file that is complete ---- */
+
+/* A client that resumes it sends an empty body, which may be chunked. */
+static void came_after_end(void *arg, struct slice bytes, bool last)
+{
+    struct transfer *transfer = arg;
+    (void)last; /* It is true if there are no bytes. */
+    if (bytes.len > 0)
+        refuse_offset(transfer, transfer->file.size);
+    else
+        reply_offset(transfer, 204, transfer->file.size);
+}
+
+static void gone_after_end(void *arg)
+{
+    came_after_end(arg, slice_str(""), true);
+}
+
+static void patch_after_end(struct transfer *transfer)
+{
+    static const struct request_calls CALLS = {.came = came_after_end, .gone = gone_after_end};
+    uint64_t size = transfer->file.size;
+    if (transfer->offset != size || transfer->bytes > 0) {
+        refuse_offset(transfer, size);
+    } else if (!transfer->receiving) {
+        reply_offset(transfer, 204, size);
+    } else {
+        request_pieces(transfer->request, &CALLS, transfer);
+        request_receive(transfer->request, true);
+    }
+}
 
 /* ---- canceling an upload ---- */
 
@@ -238,8 +292,6 @@ void http_upload_begin(struct transfer *transfer)
     }
     if (transfer->method != HTTP_PATCH)
         opened(transfer, 0, file->size);
-    else if (transfer->offset == file->size && transfer->bytes == 0)
-        reply_offset(transfer, 204, file->size);
     else
-        refuse_offset(transfer, file->size);
+        patch_after_end(transfer);
 }

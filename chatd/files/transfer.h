@@ -36,8 +36,11 @@ struct transfer {
 
     struct upload *upload;
     uint64_t offset; /* Where the client continues. */
-    uint64_t bytes;  /* How many bytes are still to come. */
-    bool gone;       /* The client has disconnected. */
+    uint64_t bytes;  /* The body's length, or 0 if it is chunked. Then how many may still come. */
+    bool receiving;  /* The body has not ended. */
+    bool holding;    /* The file's last byte has come, and is in last_byte. */
+    uint8_t last_byte;
+    bool gone; /* The client has disconnected. */
 
     struct download *download;
     struct download_options options;

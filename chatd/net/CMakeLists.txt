@@ -1,6 +1,7 @@
 target_sources(parley_chat PRIVATE
   authorities.c
   fetch.c
+  http_chunks.c
   http_head.c
   https.c
   oauth.c
@@ -15,6 +16,7 @@ target_sources(parley_chat PRIVATE
   transport_answer.c
   transport_conn.c
   transport_cookie.c
+  transport_forwarded.c
   transport_http.c
   transport_link.c
   transport_pieces.c

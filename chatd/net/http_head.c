@@ -35,6 +35,7 @@ static const struct field_kind KINDS[HTTP_NAMES] = {
     [HTTP_UPLOAD_LENGTH] = {"upload-length", true},
     [HTTP_UPLOAD_OFFSET] = {"upload-offset", true},
     [HTTP_UPLOAD_METADATA] = {"upload-metadata", true},
+    [HTTP_METHOD_OVERRIDE] = {"x-http-method-override", true},
     [HTTP_WS_KEY] = {"sec-websocket-key", true},
     [HTTP_WS_VERSION] = {"sec-websocket-version", true},
     [HTTP_WS_PROTOCOL] = {"sec-websocket-protocol", false},
@@ -100,7 +101,7 @@ const char *http_head_stranger(struct slice text)
 
 /* ---- the request line ---- */
 
-static enum http_method method_of(struct slice name)
+enum http_method http_method_of(struct slice name)
 {
     static const char *const NAMES[] = {
         [HTTP_GET] = "GET",   [HTTP_HEAD] = "HEAD",   [HTTP_OPTIONS] = "OPTIONS",
@@ -175,7 +176,7 @@ static int read_request_line(struct slice line, struct http_head *head, const ch
     *why = "this server requires HTTP/1.1";
     if (digits[5] != '1') return 505;
     head->http_1_0 = digits[7] == '0';
-    head->method = method_of(method);
+    head->method = http_method_of(method);
     *why = "the request target is malformed";
     return read_target(slice_range(line, (size_t)(first + 1 - text), (size_t)(last - text)), head)
                ? 0

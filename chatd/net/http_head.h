@@ -55,6 +55,7 @@ enum http_name {
     HTTP_UPLOAD_LENGTH, /* Upload-Length, and so on. */
     HTTP_UPLOAD_OFFSET,
     HTTP_UPLOAD_METADATA,
+    HTTP_METHOD_OVERRIDE, /* X-HTTP-Method-Override. */
     HTTP_WS_KEY,
     HTTP_WS_VERSION,
     HTTP_WS_PROTOCOL,
@@ -85,6 +86,9 @@ const char *http_head_stranger(struct slice text);
 
 /* Read a whole head. 0: *head is filled; else the status to refuse with, and *why (static). */
 MUST_CHECK int http_head_read(struct slice text, struct http_head *head, const char **why);
+
+/* The method with this name, which is case-sensitive. */
+enum http_method http_method_of(struct slice name);
 
 /* The first value of name; data NULL: it is not there. */
 struct slice http_head_field(const struct http_head *head, enum http_name name);

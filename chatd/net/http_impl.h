@@ -3,6 +3,7 @@
 #ifndef CHATD_NET_HTTP_IMPL_H_
 #define CHATD_NET_HTTP_IMPL_H_
 
+#include "chatd/net/http_chunks.h"
 #include "chatd/net/http_head.h"
 #include "chatd/net/transport_impl.h"
 
@@ -18,7 +19,7 @@ struct http {
     int status; /* To refuse it with, whatever it asks for; 0: it may ask. */
     const char *why;
     size_t head_bytes;       /* Of the request, once its head is whole and its body awaited. */
-    size_t body_bytes;       /* Of that body, as the head says. */
+    size_t body_bytes_max;   /* The limit for that body. */
     struct request *request; /* Owned by the handler until its reply. */
 
     bool head_only;      /* The request was HEAD. */
@@ -34,9 +35,17 @@ struct http {
     struct slice body;   /* Borrowed of the files in memory, or of copy. */
     struct buf copy;
     size_t sent;
-    uint64_t left; /* Of the request's body: yet to come by pieces. */
-    bool expects;  /* The client sends it when it is told to. */
+    uint64_t left; /* Of the request's body, if it has a length: yet to be read. */
+    bool chunked;  /* It is chunked, and its end has not been read. */
+    struct http_chunks chunks;
+    bool expects; /* The client sends it when it is told to. */
 };
+
+/* Whether some of the request's body has not been read. */
+static inline bool body_pending(const struct http *http)
+{
+    return http->left > 0 || http->chunked;
+}
 
 /* ---- transport_http.c ---- */
 /* The answer is out, and the socket may bring another request. */
@@ -64,6 +73,11 @@ MUST_CHECK ssize_t answer_some(struct conn *conn);
 struct conn *request_end(struct request *request);
 
 /* ---- transport_pieces.c ---- */
+enum { BODY_CUT = -3, BODY_MALFORMED = -4 };
+#define WHY_MALFORMED "the chunked request body is malformed"
+/* Read from a pending body, and leave what follows it in the socket. Returns how many bytes of data
+ * are in `to`, which may be 0; or LINK_LATER, LINK_DEAD or one of the above. */
+MUST_CHECK ssize_t body_read(struct conn *conn, uint8_t *to, size_t room);
 /* The socket of a request that has calls can be read or written; conn may be gone afterwards. */
 void pieces_polled(struct conn *conn, int events);
 

@@ -9,6 +9,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
+static const uint8_t MAPPED[12] = {[10] = 0xff, [11] = 0xff};
+
 int sock_bind(const char *host, uint16_t port, bool shared, int *fd)
 {
     const struct addrinfo numbers = {.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM};
@@ -39,32 +41,25 @@ uint16_t sock_port(int fd)
                                                : ((struct sockaddr_in *)&address)->sin_port);
 }
 
-uint64_t sock_host(const struct sockaddr_storage *from)
+void sock_address(const struct sockaddr_storage *from, uint8_t out[16])
 {
-    const struct in_addr *ipv4 = &((const struct sockaddr_in *)from)->sin_addr;
-    const uint8_t *ipv6 = ((const struct sockaddr_in6 *)from)->sin6_addr.s6_addr;
-    uint64_t host = 0;
-    if (from->ss_family != AF_INET6) /* Behind four zeroes, where no IPv6 network is. */
-        memcpy((uint8_t *)&host + 4, ipv4, 4);
-    else if (IN6_IS_ADDR_V4MAPPED(ipv6))
-        memcpy((uint8_t *)&host + 4, ipv6 + 12, 4);
-    else
-        memcpy(&host, ipv6, sizeof(host));
-    return host;
+    if (from->ss_family == AF_INET6) {
+        memcpy(out, &((const struct sockaddr_in6 *)from)->sin6_addr, 16);
+        return;
+    }
+    memcpy(out, MAPPED, sizeof(MAPPED));
+    memcpy(out + sizeof(MAPPED), &((const struct sockaddr_in *)from)->sin_addr, 4);
 }
 
-uint64_t sock_host_of(struct slice address)
+uint64_t sock_host(const uint8_t address[16])
 {
-    struct sockaddr_storage from = {.ss_family = AF_INET};
-    char text[INET6_ADDRSTRLEN] = "";
-    if (address.len >= sizeof(text)) return 0;
-    memcpy(text, address.data, address.len);
-    if (inet_pton(AF_INET, text, &((struct sockaddr_in *)&from)->sin_addr) == 1)
-        return sock_host(&from);
-    from.ss_family = AF_INET6;
-    return inet_pton(AF_INET6, text, &((struct sockaddr_in6 *)&from)->sin6_addr) == 1
-               ? sock_host(&from)
-               : 0;
+    uint64_t host = 0;
+    /* IPv4 goes behind four zeroes, where no IPv6 network is. */
+    if (memcmp(address, MAPPED, sizeof(MAPPED)) == 0)
+        memcpy((uint8_t *)&host + 4, address + sizeof(MAPPED), 4);
+    else
+        memcpy(&host, address, sizeof(host));
+    return host;
 }
 
 void sock_host_text(uint64_t host, char out[SOCK_HOST_BYTES])

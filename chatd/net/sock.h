@@ -15,11 +15,11 @@
 MUST_CHECK int sock_bind(const char *host, uint16_t port, bool shared, int *fd);
 
 uint16_t sock_port(int fd); /* That fd is bound to. */
+/* The address of from; IPv4 as ::ffff:a.b.c.d. */
+void sock_address(const struct sockaddr_storage *from, uint8_t out[16]);
 /* Whom to count a connection for: its IPv4 address, or the /64 network of its IPv6 address, which
  * one customer has. */
-uint64_t sock_host(const struct sockaddr_storage *from);
-/* The same of an address as text, without a port; 0: it is none, or a machine's own. */
-uint64_t sock_host_of(struct slice address);
+uint64_t sock_host(const uint8_t address[16]);
 /* For people: "192.0.2.7", "2001:db8::/64"; empty: host is 0. */
 enum { SOCK_HOST_BYTES = 64 };
 void sock_host_text(uint64_t host, char out[SOCK_HOST_BYTES]);

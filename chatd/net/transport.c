@@ -216,8 +216,8 @@ int transport_create(uv_loop_t *loop, const struct transport_config *config,
     transport_origins(t, config->origins, config->origins_count);
     CHECK(config->proxies_count <= TRANSPORT_PROXIES_MAX);
     for (; t->proxies.count < config->proxies_count; t->proxies.count++)
-        t->proxies.all[t->proxies.count] =
-            sock_host_of(slice_str(config->proxies[t->proxies.count]));
+        CHECK(transport_proxy_parse(config->proxies[t->proxies.count],
+                                    &t->proxies.all[t->proxies.count]) == 0);
 
     int rv = accept_open(t, config->host, config->port);
     if (rv == 0) rv = websockets_open(t);

@@ -41,13 +41,14 @@ struct conn;      /* Opaque: one WebSocket or event stream; from opened until cl
 struct request;   /* Opaque: one HTTP request; from request until request_reply. */
 struct message;   /* Opaque: one frame ready to be sent to any number of connections. */
 struct http_head;
+struct network;
 
 /* What an HTTP request says besides its path. Borrowed until the handler returns; data NULL: it is
  * not there. */
 struct asked {
     bool post;           /* POST, else GET or HEAD, or what files take besides. */
     struct slice query;  /* As sent: see http_query_next. */
-    struct slice body;   /* Of a POST, at most CLIENT_FRAME_BYTES_MAX. */
+    struct slice body;   /* Of a POST, within the limit of its path. */
     struct slice device; /* Parley-Device. */
     struct slice agent;  /* User-Agent. */
     struct slice authorization, last_event;
@@ -57,8 +58,11 @@ struct asked {
     struct slice host;            /* This server, as who asks names it, with the port. */
     bool secure;                  /* It was asked by https. */
     uint64_t address;             /* As conn_address. */
+    uint64_t client;              /* The same, but not 0 for 127.0.0.0/8. */
+    bool proxied;                 /* It came from a trusted proxy. */
     const struct http_head *head; /* All that was said, for what only files ask. */
-    uint64_t bytes;               /* Of a PATCH, whose body comes by request_receive. */
+    uint64_t bytes;               /* Of a PATCH, whose body comes by request_receive; */
+    bool chunked;                 /* or that body is chunked, and bytes is 0. */
 };
 
 /* Callbacks run on the loop. arg is transport_create's. */
@@ -110,12 +114,15 @@ struct transport_config {
     uint16_t port;              /* 0: any free one, see transport_port. */
     const char *const *origins; /* Allowed values of Origin; copied. None: the page's own host. */
     size_t origins_count;
-    const char *const *proxies; /* Addresses whose X-Forwarded-For is believed; copied. */
+    const char *const *proxies; /* Whose X-Forwarded-For is believed; copied. */
     size_t proxies_count;
     const struct webroot *files; /* Borrowed as long as the transport lives; may be NULL. */
     struct https *https;         /* Borrowed likewise; NULL: clients speak HTTP. */
     struct transport_limits limits;
 };
+
+/* Parse one of the proxies: an address, or a network such as 10.0.0.0/8. -1: it is neither. */
+MUST_CHECK int transport_proxy_parse(const char *text, struct network *out);
 
 /* Numbers since the start, for metrics. */
 struct transport_stats {
@@ -258,11 +265,12 @@ void request_cache(struct request *request, const char *cache);
 /* ---- HTTP: long bodies, piece by piece (transport_pieces.c) ---- */
 
 struct request_calls {
-    /* Some of the body came, while request_receive is on. bytes: borrowed until return. */
-    void (*came)(void *arg, struct slice bytes);
+    /* Some of the body came, while request_receive is on. bytes: borrowed until return; empty
+     * only if last, which says that the body has ended. */
+    void (*came)(void *arg, struct slice bytes, bool last);
     /* The socket took the rest of what request_put gave. */
     void (*taken)(void *arg);
-    /* The client went away. The request wants its end still. */
+    /* The client went away, or its body is malformed. The request wants its end still. */
     void (*gone)(void *arg);
 };
 /* calls: borrowed, until the request ends. */

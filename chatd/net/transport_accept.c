@@ -31,19 +31,12 @@ static struct ip_count **ip_find(struct transport *t, uint64_t ip)
     return at;
 }
 
-bool is_proxy(const struct transport *t, uint64_t ip)
-{
-    for (size_t i = 0; i < t->proxies.count; i++)
-        if (t->proxies.all[i] == ip) return true;
-    return false;
-}
-
 /* A proxy asks for many, and sends whole heads. Any other address leaves half of all sockets to the
  * others. */
 bool handshake_begin(struct conn *conn)
 {
     struct transport *t = conn->t;
-    if (is_proxy(t, conn->from.ip)) return true;
+    if (conn->from.proxied) return true;
     struct ip_count **at = ip_find(t, conn->from.ip);
     if (*at == NULL) {
         *at = mem_zero(sizeof(**at));
@@ -100,8 +93,11 @@ static int judge(struct conn *conn, const char **why)
 static void serve(struct transport *t, int fd, const struct sockaddr_storage *from)
 {
     const char *why;
+    uint8_t address[16];
     struct conn *conn = conn_create(t);
-    conn->from.ip = conn->from.client = sock_host(from);
+    sock_address(from, address);
+    conn->from.ip = conn->from.client = sock_host(address);
+    conn->from.proxied = is_proxy(t, address);
     int status = judge(conn, &why);
     if (status != 0 && t->door.refusals == REFUSALS_MAX) {
         conn_destroy(conn);

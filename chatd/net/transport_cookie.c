@@ -4,18 +4,19 @@
  * A browser sends it whatever page asks. So it counts only for a page that may: its Origin was
  * judged before (transport_http.c), and where there is none, as in a GET of the own page, no other
  * site may be behind it. Over TLS it has another name, which no page without TLS can set
- * (RFC 6265bis, section 4.1.3). */
+ * (RFC 6265bis, section 4.1.3). Where only the origins show that TLS is used, it is marked Secure
+ * but keeps the plain name, under which version 0.2 sets and reads it there. */
 #include "chatd/net/http_impl.h"
 #include "log/base/bytes.h"
 
 static const char *cookie_name(const struct conn *conn)
 {
-    return conn->from.secure ? "__Host-parley=" : "parley=";
+    return conn->from.tls ? "__Host-parley=" : "parley=";
 }
 
 static const char *trip_name(const struct conn *conn)
 {
-    return conn->from.secure ? "__Host-parley-trip=" : "parley-trip=";
+    return conn->from.tls ? "__Host-parley-trip=" : "parley-trip=";
 }
 
 static bool page_may(const struct http_head *head)

@@ -10,7 +10,6 @@
 #include <strings.h>
 
 #include "chatd/net/http_impl.h"
-#include "chatd/net/sock.h"
 #include "log/base/bytes.h"
 
 /* It counts no more as unfinished, and what it sent is no longer needed. */
@@ -139,6 +138,23 @@ static uint64_t body_bytes(const struct http_head *head)
     return length.len == 0 || slice_number(length, &bytes) ? bytes : INT64_MAX;
 }
 
+/* Another coding, or a second one, would hide where the body ends. */
+static bool is_chunked(const struct http_head *head)
+{
+    return slice_is_nocase(http_head_item(head, HTTP_TRANSFER_ENCODING, 0), "chunked") &&
+           http_head_item(head, HTTP_TRANSFER_ENCODING, 1).data == NULL && !head->http_1_0;
+}
+
+/* The limit for a body that is read into memory, and the reason to give beyond it. */
+static size_t body_bytes_max(const struct http_head *head, const char **why)
+{
+    bool post = head->method == HTTP_POST;
+    *why = "the request body must not exceed 1 MiB";
+    if (post && is_hook(head)) return HOOK_BODY_BYTES_MAX;
+    *why = post ? "the request body must not exceed 64 KiB" : "this request must not have a body";
+    return post ? CLIENT_FRAME_BYTES_MAX : 0;
+}
+
 /* The status to refuse a request's form with; 0: it is one that we answer. An unknown Upgrade may
  * be ignored (RFC 9110, section 7.8). */
 static int judge_form(const struct http_head *head, const char **why)
@@ -150,11 +166,22 @@ static int judge_form(const struct http_head *head, const char **why)
         "method not allowed: use GET or HEAD, POST under /v1/ and /hooks/, or PATCH and DELETE "
         "under /v1/files/";
     if (head->method > HTTP_OPTIONS && !post && !patch && !drop) return 405;
-    *why = "Transfer-Encoding is not supported";
-    if (http_head_field(head, HTTP_TRANSFER_ENCODING).data != NULL) return 501;
-    if (patch) return 0;
-    *why = post ? "the request body must not exceed 64 KiB" : "this request must not have a body";
-    return body_bytes(head) > (post ? CLIENT_FRAME_BYTES_MAX : 0) ? 413 : 0;
+    *why = "Transfer-Encoding must be chunked, in an HTTP/1.1 request that may have a body";
+    if (http_head_field(head, HTTP_TRANSFER_ENCODING).data != NULL &&
+        !(is_chunked(head) && (post || is_files(head))))
+        return 501;
+    return !patch && body_bytes(head) > body_bytes_max(head, why) ? 413 : 0;
+}
+
+/* tus clients that cannot send another method send a POST and name that method. A HEAD must be the
+ * one of tus, because the answer to any other announces a body that this client would wait for. */
+static void override_method(struct http_head *head)
+{
+    struct slice name = http_head_field(head, HTTP_METHOD_OVERRIDE);
+    if (name.data == NULL || head->method != HTTP_POST || !is_files(head)) return;
+    head->method = http_method_of(name);
+    if (head->method == HTTP_HEAD && http_head_field(head, HTTP_TUS_VERSION).data == NULL)
+        head->method = HTTP_OTHER;
 }
 
 static int judge_request(const struct transport *t, const struct http_head *head, const char **why)
@@ -213,7 +240,8 @@ static void allow_page(struct http *http, const struct http_head *head)
         "access-control-allow-methods: GET, POST, HEAD, PATCH, DELETE\r\n"
         "access-control-max-age: 86400\r\n"
         "access-control-allow-headers: authorization, content-type, last-event-id, "
-        "parley-device, range, tus-resumable, upload-length, upload-metadata, upload-offset\r\n";
+        "parley-device, range, tus-resumable, upload-length, upload-metadata, upload-offset, "
+        "x-http-method-override, x-request-id\r\n";
     static const char READ[] =
         "access-control-expose-headers: location, tus-resumable, upload-expires, upload-length, "
         "upload-offset\r\n";
@@ -247,8 +275,11 @@ static void hand_over(struct conn *conn, const struct http_head *head, struct sl
         .secure = conn->from.secure,
         .body = unmarked(body),
         .address = conn_address(conn),
+        .client = conn->from.client,
+        .proxied = conn->from.proxied,
         .head = head,
         .bytes = conn->http->left,
+        .chunked = conn->http->chunked,
     };
     struct request *request = mem_zero(sizeof(*request));
     request->conn = conn;
@@ -265,7 +296,6 @@ static void serve(struct conn *conn, const struct http_head *head, struct slice 
     const struct webfile *file = files == NULL ? NULL : webroot_find(files, head->path);
     begin_answer(conn);
     if (is_api(head)) {
-        conn->http->left = head->method == HTTP_PATCH ? body_bytes(head) : 0;
         conn->http->expects = http_head_lists(head, HTTP_EXPECT, "100-continue");
         conn->http->keeps = !head->http_1_0 && !conn->t->drain.on &&
                             !http_head_lists(head, HTTP_CONNECTION, "close");
@@ -295,27 +325,12 @@ static void await_body(struct conn *conn, const struct http_head *head)
 {
     static char text[] = "HTTP/1.1 100 Continue\r\n\r\n";
     static const struct iovec go_on = {text, sizeof(text) - 1};
+    const char *why;
     conn->http->head_bytes = conn->rx.len;
-    conn->http->body_bytes = body_bytes(head);
+    conn->http->body_bytes_max = body_bytes_max(head, &why);
     if (http_head_lists(head, HTTP_EXPECT, "100-continue") &&
         link_write(conn, &go_on, 1) != (ssize_t)go_on.iov_len)
         conn_destroy(conn);
-}
-
-/* The nearest in the chain that is no proxy of ours; what stands before it anybody may write. */
-static void name_client(struct conn *conn, const struct http_head *head)
-{
-    conn->from.client = conn->from.ip;
-    conn->from.secure =
-        conn->link->tls != NULL || (is_proxy(conn->t, conn->from.ip) &&
-                                    (http_head_lists(head, HTTP_FORWARDED_PROTO, "https") ||
-                                     http_head_lists(head, HTTP_FORWARDED_PROTO, "wss")));
-    for (size_t back = 0; is_proxy(conn->t, conn->from.client); back++) {
-        struct slice address = http_head_item(head, HTTP_FORWARDED_FOR, back);
-        uint64_t client = address.data == NULL ? 0 : sock_host_of(address);
-        if (client == 0) return;
-        conn->from.client = client;
-    }
 }
 
 /* Who comes without TLS where it is spoken finds us behind the same name and port. */
@@ -333,7 +348,13 @@ static void head_received(struct conn *conn)
     const char *why;
     int status = http_head_read(buf_bytes(&conn->rx), &head, &why);
     conn->http->head_only = head.method == HTTP_HEAD;
-    if (status == 0) name_client(conn, &head);
+    if (status == 0) {
+        forwarded_read(conn, &head);
+        override_method(&head);
+        conn->http->left = body_bytes(&head);
+        conn->http->chunked = is_chunked(&head);
+        conn->http->chunks = (struct http_chunks){0};
+    }
     bool websocket = status == 0 && wants_websocket(&head);
     if (status == 0) status = judge_form(&head, &why);
     if (status == 0)
@@ -346,20 +367,25 @@ static void head_received(struct conn *conn)
         send_to_tls(conn, &head);
     else if (websocket)
         become_websocket(conn, &head);
-    else if (head.method != HTTP_PATCH && body_bytes(&head) > 0)
+    else if (head.method != HTTP_PATCH && body_pending(conn->http))
         await_body(conn, &head);
     else
         request_received(conn, &head, conn->rx.len);
 }
 
-static void body_received(struct conn *conn)
+/* Serve the request whose head is in rx, or refuse it because its body has become too long. */
+static void body_ended(struct conn *conn)
 {
     struct http_head head;
     size_t head_bytes = conn->http->head_bytes;
     const char *why;
     /* It was read before, and has moved since. */
     CHECK(http_head_read((struct slice){conn->rx.data, head_bytes}, &head, &why) == 0);
-    request_received(conn, &head, head_bytes);
+    override_method(&head);
+    if (conn->rx.len - head_bytes > body_bytes_max(&head, &why))
+        http_refuse(conn, 413, why);
+    else
+        request_received(conn, &head, head_bytes);
 }
 
 /* ---- input ---- */
@@ -394,20 +420,19 @@ static void receive_body(struct conn *conn)
 {
     struct transport *t = conn->t;
     struct http *http = conn->http;
-    size_t left = http->head_bytes + http->body_bytes - conn->rx.len;
-    ssize_t got =
-        link_read(conn, t->scratch, left < sizeof(t->scratch) ? left : sizeof(t->scratch));
+    uint8_t piece[sizeof(t->scratch)];
+    ssize_t got = body_read(conn, piece, sizeof(piece));
     if (got == LINK_LATER) return;
-    if (got == LINK_DEAD) {
-        conn_destroy(conn);
-        return;
+    if (got > 0) {
+        buf_put(&conn->rx, piece, (size_t)got);
+        t->conns.rx_bytes += (size_t)got;
     }
-    buf_put(&conn->rx, t->scratch, (size_t)got);
-    t->conns.rx_bytes += (size_t)got;
-    if (got == 0)
-        http_refuse(conn, 400, "the request body is incomplete");
-    else if ((size_t)got == left)
-        body_received(conn);
+    if (got == LINK_DEAD)
+        conn_destroy(conn);
+    else if (got < 0)
+        http_refuse(conn, 400, got == BODY_CUT ? "the request body is incomplete" : WHY_MALFORMED);
+    else if (!body_pending(http) || conn->rx.len - http->head_bytes > http->body_bytes_max)
+        body_ended(conn);
     else if (t->conns.rx_bytes > TRANSPORT_RX_BYTES_MAX)
         http_refuse(conn, 503, "too many unfinished requests");
 }
@@ -497,7 +522,7 @@ void http_next(struct conn *conn)
     struct http *http = conn->http;
     answer_free(http);
     http->body = slice_str("");
-    http->sent = http->head_bytes = http->body_bytes = 0;
+    http->sent = http->head_bytes = 0;
     http->keeps = false;
     http->cache = NULL;
     http->again = true;
@@ -532,7 +557,7 @@ struct conn *request_end(struct request *request)
     free(request);
     if (conn == NULL) return NULL;
     conn->http->request = NULL;
-    if (conn->http->left > 0) conn->http->keeps = false;
+    if (body_pending(conn->http)) conn->http->keeps = false;
     return conn;
 }
 

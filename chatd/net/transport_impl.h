@@ -4,6 +4,7 @@
  *   transport_link.c    the socket of one client on the loop, with TLS or without
  *   transport_tls.c     handshakes of TLS
  *   transport_http.c    the requests of a socket: files in memory, bodies, upgrades
+ *   transport_forwarded.c  the address and scheme of their clients, behind proxies
  *   transport_answer.c  their answers
  *   transport_pieces.c  long bodies of requests and answers, piece by piece
  *   transport_cookie.c  the cookie of a browser that is signed in
@@ -18,6 +19,7 @@
 
 #include <sys/uio.h>
 
+#include "chatd/net/reach.h"
 #include "chatd/net/transport.h"
 
 struct http;
@@ -66,7 +68,9 @@ struct link {
 struct conn_from {
     uint64_t ip;     /* Its host or network: sock_host. */
     uint64_t client; /* The same of whom a proxy asks for; else of itself. */
-    bool secure;     /* Its request came over TLS, as far as is known. */
+    bool proxied;    /* It is a trusted proxy. */
+    bool tls;        /* Its request came over TLS, to us or to that proxy. */
+    bool secure;     /* The same, or the origins allow the host of its request only with https. */
     bool counted;    /* In its address's count of handshakes. */
     bool refused;    /* Beyond a limit: in t->door.refusals. */
 };
@@ -199,7 +203,7 @@ struct transport {
     } origins;
     struct buf frames; /* Who may show /frame.html: origins, a blank before each. */
     struct {
-        uint64_t all[TRANSPORT_PROXIES_MAX]; /* Hosts. */
+        struct network all[TRANSPORT_PROXIES_MAX];
         size_t count;
     } proxies;
     const struct webroot *files; /* Borrowed. */
@@ -294,12 +298,16 @@ void http_late(struct conn *conn);               /* The time for its request is 
 unsigned http_limit_ms(const struct conn *conn); /* That time. */
 void http_close(struct conn *conn); /* Ends what conn->http holds; a request goes on to nobody. */
 
+/* ---- transport_forwarded.c ---- */
+bool is_proxy(const struct transport *t, const uint8_t address[16]); /* A trusted one. */
+/* Set the client's address and scheme in conn->from for this request. */
+void forwarded_read(struct conn *conn, const struct http_head *head);
+
 /* ---- transport_accept.c ---- */
 MUST_CHECK int accept_open(struct transport *t, const char *host, uint16_t port);
 void accept_start(struct transport *t);
 void accept_stop(struct transport *t); /* Takes what is waiting, then listens no more. */
 void accept_free(struct transport *t); /* What is left after the loop has ended. */
-bool is_proxy(const struct transport *t, uint64_t ip); /* Whose word is believed. */
 /* One more unfinished request of its address; false: there are too many. */
 MUST_CHECK bool handshake_begin(struct conn *conn);
 void handshake_done(struct conn *conn); /* It counts no more for its address. Twice is fine. */

@@ -35,11 +35,46 @@ void request_receive(struct request *request, bool on)
     struct http *http = http_of(request);
     if (http == NULL) return;
     moved(request->conn);
-    on = on && http->left > 0;
+    on = on && body_pending(http);
     /* A socket without room for it is dead, or is found full when it is read. */
     if (on && http->expects) (void)!link_write(request->conn, &go_on, 1);
     if (on) http->expects = false;
     link_wait(request->conn, on ? UV_READABLE : 0);
+}
+
+static ssize_t read_chunks(struct conn *conn, uint8_t *to, size_t room)
+{
+    struct http *http = conn->http;
+    size_t data_bytes, most = sizeof(conn->t->scratch);
+    ssize_t got = link_peek(conn, to, room < most ? room : most);
+    if (got <= 0) return got == 0 ? BODY_CUT : got;
+    size_t used = http_chunks_decode(&http->chunks, to, (size_t)got, &data_bytes);
+    if (http->chunks.state == CHUNKS_MALFORMED) return BODY_MALFORMED;
+    if (link_read(conn, conn->t->scratch, used) != (ssize_t)used) return LINK_DEAD;
+    http->chunked = http->chunks.state != CHUNKS_DONE;
+    return (ssize_t)data_bytes;
+}
+
+ssize_t body_read(struct conn *conn, uint8_t *to, size_t room)
+{
+    struct http *http = conn->http;
+    CHECK(body_pending(http));
+    if (http->chunked) return read_chunks(conn, to, room);
+    ssize_t got = link_read(conn, to, http->left < room ? http->left : room);
+    if (got > 0) http->left -= (uint64_t)got;
+    return got == 0 ? BODY_CUT : got;
+}
+
+/* The client gets a status, and to the handler it is gone. */
+static void refuse_malformed(struct conn *conn)
+{
+    struct request *request = conn->http->request;
+    conn->http->request = NULL;
+    conn->http->keeps = false;
+    request->conn = NULL;
+    link_wait(conn, 0);
+    answer_copy(conn, 400, "text/plain", 0, slice_str(WHY_MALFORMED "\n"));
+    request->calls->gone(request->arg);
 }
 
 /* What comes may lead to a reply, and with that to the end of the connection. */
@@ -48,16 +83,20 @@ static void receive(struct conn *conn)
     uint8_t piece[PIECE_BYTES];
     struct http *http = conn->http;
     struct request *request = http->request;
-    ssize_t got = link_read(conn, piece, http->left < sizeof(piece) ? http->left : sizeof(piece));
-    if (got == LINK_LATER) return;
-    if (got <= 0) {
+    ssize_t got = body_read(conn, piece, sizeof(piece));
+    bool last = !body_pending(http);
+    if (got == LINK_LATER || (got == 0 && !last)) return;
+    if (got == BODY_MALFORMED) {
+        refuse_malformed(conn);
+        return;
+    }
+    if (got < 0) {
         conn_destroy(conn);
         return;
     }
     moved(conn);
-    http->left -= (uint64_t)got;
-    if (http->left == 0) link_wait(conn, 0);
-    request->calls->came(request->arg, (struct slice){piece, (size_t)got});
+    if (last) link_wait(conn, 0);
+    request->calls->came(request->arg, (struct slice){piece, (size_t)got}, last);
 }
 
 /* ---- out ---- */

@@ -18,6 +18,7 @@ enum {
 
     /* ---- text ---- */
     CLIENT_FRAME_BYTES_MAX = 64 * 1024,   /* From a client, one WebSocket message. */
+    HOOK_BODY_BYTES_MAX = 1024 * 1024,    /* A request to an incoming webhook, as in Slack. */
     SERVER_FRAME_BYTES_MAX = 1024 * 1024, /* To a client. */
     FRAME_LINES_MAX = 256,                /* Objects in one frame. */
     BODY_BYTES_MAX = 32 * 1024,           /* b, as sent. */

@@ -95,5 +95,6 @@ foreach(file auth/oidc notifications/push notifications/push_apps notifications/
   get_filename_component(name ${file} NAME)
   web_test(web_${name}_test ${file} sanitized)
 endforeach()
+web_test(web_tus_test files/tus sanitized)
 # Only the whole browser installs pages.
 set_property(TEST web_shell_test APPEND PROPERTY ENVIRONMENT CHROMIUM=${CHROMIUM})

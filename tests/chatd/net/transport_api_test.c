@@ -53,6 +53,7 @@ static int exchange(const char *text, struct buf *answer)
 }
 
 #define POST(fields, body) "POST /v1/echo HTTP/1.1\r\nHost: x\r\n" fields "\r\n" body
+#define CHUNKED "Transfer-Encoding: chunked\r\n"
 
 Test(transport_api, requests_follow_each_other_on_one_socket)
 {
@@ -86,6 +87,91 @@ Test(transport_api, a_body_may_come_in_pieces)
     }
 }
 
+/* The request after it must be read from its first byte, and what the data says is never one. */
+Test(transport_api, a_chunked_body_may_be_cut_anywhere)
+{
+    const char *request =
+        POST(CHUNKED, "3 ;a=b\r\nGET\r\n00A\r\n /\r\n0\r\n\r\n.\r\n0\r\nHost: y\r\n\r\n")
+            POST("Content-Length: 4\r\n", "next");
+    fixture_start(&f);
+    ws_connect(&ws, f.port);
+    for (size_t cut = strlen(POST(CHUNKED, "")); cut < strlen(request); cut += 3) {
+        ws_write(&ws, (struct slice){request, cut});
+        fixture_stats(&f);
+        ask(request + cut);
+        expect("\r\n\r\npost ||GET /\r\n0\r\n\r\n.HTTP/1.1 200 ");
+        expect("\r\n\r\npost ||next");
+    }
+}
+
+Test(transport_api, a_chunked_body_has_the_same_limit)
+{
+    static char data[CLIENT_FRAME_BYTES_MAX + 1];
+    memset(data, 'x', CLIENT_FRAME_BYTES_MAX);
+    fixture_start(&f);
+    ws_connect(&ws, f.port);
+    ask(POST(CHUNKED, "10000\r\n"));
+    ask(data);
+    ask("\r\n0\r\n\r\n" POST(CHUNKED, "1\r\nx\r\nffffffff\r\n"));
+    expect("HTTP/1.1 200 ");
+    ask(data);
+    expect("HTTP/1.1 413 ");
+    expect("must not exceed 64 KiB");
+}
+
+static void expect_client(const char *host, const char *fields, const char *client)
+{
+    char text[512];
+    snprintf(text, sizeof(text), "GET /v1/client HTTP/1.1\r\nHost: %s\r\n%s\r\n\r\n", host, fields);
+    ask(text);
+    snprintf(text, sizeof(text), "\r\n\r\n%s", client);
+    expect(text);
+}
+
+Test(transport_api, the_client_is_the_last_address_that_is_no_trusted_proxy)
+{
+    static const char *const PROXIES[] = {"127.0.0.0/8", "10.0.0.0/16", "2001:db8:a::1", "::1"};
+    static const char *const CASES[][2] = {
+        {"192.0.2.1:4711", "192.0.2.1 "},
+        {"[2001:db8:b::1]:4711", "2001:db8:b::/64 "},
+        {"[2001:db8:b::1]", "2001:db8:b::/64 "},
+        {"::ffff:192.0.2.1", "192.0.2.1 "},
+        {"192.0.2.9, 192.0.2.1:1, 10.0.7.7:2\r\nX-Forwarded-For: [2001:db8:a::2]:3,::1",
+         "192.0.2.1 "},
+        {"192.0.2.9, 10.1.0.1, 10.0.0.1", "10.1.0.1 "},
+        {"192.0.2.9, unknown, 10.0.0.1", "10.0.0.1 "},
+        {"192.0.2.0/24", "127.0.0.1 "},
+        {"192.0.2.1:port", "127.0.0.1 "},
+    };
+    char field[256];
+    f.config.proxies = PROXIES;
+    f.config.proxies_count = ARRAY_COUNT(PROXIES);
+    fixture_start(&f);
+    ws_connect(&ws, f.port);
+    for (size_t i = 0; i < ARRAY_COUNT(CASES); i++) {
+        snprintf(field, sizeof(field), "X-Forwarded-For: %s", CASES[i][0]);
+        expect_client("x", field, CASES[i][1]);
+    }
+}
+
+Test(transport_api, the_origins_give_the_scheme_behind_a_proxy_that_is_not_trusted)
+{
+    static const char *const ORIGINS[] = {"https://a.example", "https://b.example",
+                                          "http://b.example"};
+    static const char FORWARDED[] = "X-Forwarded-For: 192.0.2.1\r\nX-Forwarded-Proto: https";
+    f.config.origins = ORIGINS;
+    f.config.origins_count = ARRAY_COUNT(ORIGINS);
+    fixture_start(&f);
+    if (f.config.https != NULL) return; /* Then every request is secure. */
+    ws_connect(&ws, f.port);
+    expect_client("A.example:443", FORWARDED, "127.0.0.1 https.");
+    expect_client("a.example:8001", FORWARDED, "127.0.0.1 http.");
+    expect_client("b.example", FORWARDED, "127.0.0.1 http.");
+    ask("GET /v1/client HTTP/1.1\r\nHost: a.example\r\n\r\n");
+    expect("set-cookie: parley=c;"); /* Users of version 0.2 stay logged in. */
+    expect("; Secure\r\n");
+}
+
 Test(transport_api, a_client_that_waits_for_100_is_told_to_go_on)
 {
     fixture_start(&f);
@@ -106,7 +192,23 @@ Test(transport_api, what_is_no_good_is_refused_before_its_body_comes)
         {POST("Content-Length: 65537\r\n", ""), 413},
         {POST("Content-Length: 99999999999999999999999\r\n", ""), 413},
         {POST("Content-Length: 5\r\n", "hell"), 400},
-        {POST("Transfer-Encoding: chunked\r\n", "0\r\n\r\n"), 501},
+        {POST(CHUNKED, "0\r\n\r\n"), 200},
+        {POST(CHUNKED, "5\r\nhello\r\n"), 400},
+        {POST(CHUNKED, "5\nhello\r\n0\r\n\r\n"), 400},
+        {POST(CHUNKED, "5;a\nb\r\nhello\r\n0\r\n\r\n"), 400},
+        {POST(CHUNKED, "4\r\nhello\r\n0\r\n\r\n"), 400},
+        {POST(CHUNKED, "0x5\r\nhello\r\n0\r\n\r\n"), 400},
+        {POST(CHUNKED, "10000000000000005\r\nhello\r\n0\r\n\r\n"), 400},
+        {POST(CHUNKED, "\r\n\r\n"), 400},
+        {POST(CHUNKED, "0\r\nA: b\n\r\n"), 400},
+        {POST(CHUNKED "Content-Length: 5\r\n", "0\r\n\r\n"), 400},
+        {POST(CHUNKED CHUNKED, "0\r\n\r\n"), 501},
+        {POST("Transfer-Encoding: gzip, chunked\r\n", "0\r\n\r\n"), 501},
+        {POST("Transfer-Encoding: chunked, identity\r\n", "0\r\n\r\n"), 501},
+        {"POST /v1/echo HTTP/1.0\r\n" CHUNKED "\r\n0\r\n\r\n", 501},
+        {"DELETE /v1/files/a HTTP/1.1\r\nHost: x\r\n" CHUNKED "\r\n1\r\nx\r\n0\r\n\r\n", 413},
+        {POST("X-HTTP-Method-Override: PUT\r\n", ""), 200}, /* Only files have it. */
+        {"POST /v1/files/a HTTP/1.1\r\nHost: x\r\nX-HTTP-Method-Override: HEAD\r\n\r\n", 405},
         {POST("Origin: https://evil.example\r\nContent-Length: 0\r\n", ""), 403},
         {"OPTIONS /v1/echo HTTP/1.1\r\nHost: x\r\nOrigin: https://evil.example\r\n\r\n", 403},
         {"POST /v2/echo HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n", 405},

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/net/sock.h"
 #include "tests/lib/ws.h"
 
 struct peer {
@@ -83,6 +84,16 @@ static void echo(struct request *request, const struct asked *asked)
     buf_free(&text);
 }
 
+/* Answers with the client's address and scheme, and sets a cookie. */
+static void describe(struct request *request, const struct asked *asked)
+{
+    char host[SOCK_HOST_BYTES], text[2 * SOCK_HOST_BYTES];
+    sock_host_text(asked->client, host);
+    snprintf(text, sizeof(text), "%s %s.", host, asked->secure ? "https" : "http");
+    request_cookie(request, slice_str("c"));
+    request_reply(request, 200, "text/plain", slice_str(text));
+}
+
 /* The stream says what the query does. */
 static void stream(struct request *request, const struct asked *asked)
 {
@@ -100,6 +111,8 @@ static void peer_request(void *arg, struct request *request, const struct asked 
         request_reply(request, 200, "text/plain", slice_str("ok\n"));
     } else if (strcmp(path, "/v1/echo") == 0) {
         echo(request, asked);
+    } else if (strcmp(path, "/v1/client") == 0) {
+        describe(request, asked);
     } else if (strcmp(path, "/v1/stream") == 0) {
         stream(request, asked);
     } else if (strcmp(path, "/later") == 0 && f->waiting == NULL) {
