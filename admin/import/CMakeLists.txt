@@ -3,11 +3,16 @@ target_sources(parley PRIVATE
   accounts.c
   archive.c
   chats.c
+  csv.c
+  emails.c
   events.c
   from_mattermost.c
   from_slack.c
   import.c
+  json_split.c
   markup.c
+  owners.c
+  slack_messages.c
   stage.c
   values.c)
 target_link_libraries(parley PRIVATE

@@ -1,8 +1,14 @@
 /* admin/import/accounts.c -- match the users of an archive to accounts: see import.h.
  *
- * An account whose login is the same email address belongs to the same user. Other users get an
- * account without a password, with their address as its login. Bots get only a name. */
+ * A user's id is derived from the archive. If an earlier run has created or linked that id, the
+ * user keeps that account. Otherwise an account whose login is the same email address belongs to
+ * the same user. Other users get an account without a password, with their address as its login.
+ * Bots get only a name.
+ *
+ * An existing account gets an address only if nobody can log in to it yet, because whoever reads
+ * that mailbox can set its password. */
 #include "admin/cli/sync.h"
+#include "admin/import/emails.h"
 #include "admin/import/import.h"
 #include "chatd/accounts/account.h"
 #include "chatd/db/directory.h"
@@ -12,18 +18,59 @@
 
 enum { UNCONFIRMED_SHOWN_MAX = 10 };
 
-enum { KEY, NAME, MAIL, BOT, GONE, GUEST, ID }; /* The columns of `people`. */
+#define LEFT_SHARED "mail addresses that two people have"
 
-/* The email address is part of the seed, because two servers may have the same user names. */
-static struct slice derive_id(struct import *import, sqlite3_stmt *person)
+enum {
+    KEY,
+    NAME,
+    MAIL,
+    BOT,
+    GONE,
+    GUEST,
+    ID,
+    KNOWN,
+    SUPPLIED,
+    LOGIN,
+    LINK,
+    PLACE,
+    SUPPLIED_PLACE = PLACE + 2
+};
+#define SELECT_PEOPLE                                                                    \
+    "SELECT key, name, mail, bot, gone, guest, people.id, known, supplied, login, link," \
+    " (SELECT path FROM places WHERE places.id = file), line,"                           \
+    " (SELECT path FROM places WHERE places.id = supplied_file), supplied_line FROM people"
+
+/* What becomes of a user. The slices are C strings in the task's memory, or empty. */
+struct match {
+    struct slice id;
+    struct slice login; /* The address that this run gives the account. */
+    struct slice link;  /* The derived id, if this run matches the user to an existing account. */
+    bool exists;
+    bool known; /* The account was not created by an import. */
+};
+
+/* The archive's address is part of the seed, because two servers may have the same user names. */
+static struct slice derive_id(struct import *import, sqlite3_stmt *person, struct slice email)
 {
     char id[ACCOUNT_ID_BYTES + 1];
     struct buf *seed = task_buf(import->task);
     buf_slice(seed, slice_str(import->source->name));
     buf_slice(seed, sql_text(person, KEY));
-    buf_slice(seed, sql_text(person, MAIL));
+    buf_slice(seed, email);
     account_id(buf_bytes(seed), id);
     return db_name(import->task, sqlite3_column_int(person, BOT) ? BOT_ID : "", slice_str(id));
+}
+
+/* Report something at the user's place in the archive (PLACE) or the mapping file. */
+static void remark(struct import *import, sqlite3_stmt *person, int place, const char *how,
+                   const char *reason)
+{
+    const char *email = stage_text(person, place == PLACE ? MAIL : SUPPLIED);
+    struct slice detail = task_format(import->task, "%s (%s)", stage_text(person, NAME),
+                                      email[0] != '\0' ? email : stage_text(person, KEY));
+    stage_place(&import->stage, stage_text(person, place),
+                (uint64_t)sqlite3_column_int64(person, place + 1));
+    stage_remark(&import->stage, how, reason, detail.data);
 }
 
 /* ---- existing accounts ---- */
@@ -45,21 +92,162 @@ static int find_owner(struct task *task, struct slice email, struct slice *id)
     return err == 0 && item.version != 0 ? ERR_PERM : err;
 }
 
+/* Look for the account that an earlier run created with this id, or linked to it. */
+static int find_earlier(struct task *task, struct slice id, struct match *match)
+{
+    struct stream_head head;
+    struct item_view link = {.version = 0};
+    int err = db_head(task, db_name(task, USER_STREAM, id), &head);
+    if (err == 0 && head.version == 0) err = db_get(task, slice_str(IMPORT_STREAM), id, &link);
+    if (err != 0 || (head.version == 0 && link.version == 0)) return err;
+    *match = (struct match){.id = link.version != 0 ? task_copy(task, link.value) : id,
+                            .exists = true,
+                            .known = link.version != 0};
+    return 0;
+}
+
+/* These bar an account from getting an address. */
+static const char *const CLAIMED[] = {USER_PASSWORD, USER_PASSKEYS, USER_ERASED};
+
+/* *open: nobody can log in to the account, and it was not erased. */
+static int check_unclaimed(struct task *task, struct slice user, bool *open)
+{
+    struct slice stream = db_name(task, USER_STREAM, user), logins;
+    int err = db_list(task, stream, slice_str(LOGIN_STREAMS), 1, &logins);
+    *open = err == 0 && logins.len == 0;
+    for (size_t i = 0; i < ARRAY_COUNT(CLAIMED) && *open; i++) {
+        struct item_view item;
+        err = db_get(task, stream, slice_str(CLAIMED[i]), &item);
+        *open = err == 0 && item.version == 0;
+    }
+    return err;
+}
+
+/* Reserve an address for the user who asks first. False: another user has it; *known is then
+ * whether that user was matched to an existing account. */
+static bool reserve(struct stage *stage, struct slice email, bool *known)
+{
+    char name[LOGIN_STREAM_BYTES];
+    struct slice login;
+    if (!login_typed(email, name, &login)) return false;
+    sqlite3_stmt *row = stage_ask(stage, "SELECT known FROM logins WHERE stream = ?", "b", login);
+    bool taken = stage_row(stage, row);
+    if (taken) *known = sqlite3_column_int(row, 0) != 0;
+    if (!taken) stage_do(stage, "INSERT INTO logins VALUES(?, ?)", "bi", login, (int64_t)*known);
+    return !taken;
+}
+
+/* Give the address to a user who has no account yet. ERR_EXISTS: it is another user's. ERR_PERM:
+ * the user is matched, but to an account that has not confirmed the address. */
+static int offer_to_new(struct import *import, struct slice email, struct match *match)
+{
+    struct slice owner;
+    int found = find_owner(import->task, email, &owner);
+    bool known = found == 0 || found == ERR_PERM;
+    if (!known && found != ERR_NOT_FOUND) return found;
+    /* Two users with one address share an existing account, but never one that an import made. */
+    bool shared = known;
+    if (!reserve(&import->stage, email, &shared) && !(known && shared)) return ERR_EXISTS;
+    if (known)
+        *match = (struct match){.id = owner, .link = match->id, .exists = true, .known = true};
+    else
+        match->login = email;
+    return known ? found : 0;
+}
+
+/* The same for the account of an earlier run. ERR_REJECTED: it is in use, with another login. */
+static int offer_to_earlier(struct import *import, struct slice email, struct match *match)
+{
+    struct slice owner;
+    bool open = false, known = match->known;
+    int found = find_owner(import->task, email, &owner);
+    if (found != 0 && found != ERR_PERM && found != ERR_NOT_FOUND) return found;
+    if (found != ERR_NOT_FOUND && slice_equal(owner, match->id)) {
+        (void)reserve(&import->stage, email, &known);
+        return 0;
+    }
+    int err = match->known ? 0 : check_unclaimed(import->task, match->id, &open);
+    if (err != 0 || !open) return err != 0 ? err : ERR_REJECTED;
+    if (found != ERR_NOT_FOUND || !reserve(&import->stage, email, &known)) return ERR_EXISTS;
+    match->login = email;
+    return 0;
+}
+
+/* Offer the archive's address, and then that of the mapping file. ERR_PERM: see offer_to_new. */
+static int choose_address(struct import *import, sqlite3_stmt *person, struct match *match)
+{
+    int (*offer)(struct import *, struct slice, struct match *) =
+        match->exists ? offer_to_earlier : offer_to_new;
+    struct slice own = sql_text(person, MAIL), supplied = sql_text(person, SUPPLIED);
+    int err = own.len > 0 ? offer(import, own, match) : ERR_NOT_FOUND;
+    if (supplied.len > 0 && (err == 0 || err == ERR_PERM)) {
+        remark(import, person, SUPPLIED_PLACE, "left out", EMAILS_UNUSED);
+    } else if (supplied.len > 0 &&
+               (err == ERR_NOT_FOUND || err == ERR_EXISTS || err == ERR_REJECTED)) {
+        err = offer(import, supplied, match);
+        if (err == ERR_EXISTS || err == ERR_REJECTED)
+            remark(import, person, SUPPLIED_PLACE, "left out",
+                   err == ERR_EXISTS ? "rows of the mapping file with another account's address"
+                                     : "rows of the mapping file for accounts that are in use");
+    } else if (err == ERR_EXISTS) {
+        remark(import, person, PLACE, "left out", LEFT_SHARED);
+    } else if (err == ERR_NOT_FOUND && !sqlite3_column_int(person, GONE)) {
+        bool open = !match->exists;
+        if (match->exists && !match->known) err = check_unclaimed(import->task, match->id, &open);
+        if (open)
+            remark(import, person, PLACE, "note", "users without an email address (see --emails)");
+    }
+    return err == ERR_NOT_FOUND || err == ERR_EXISTS || err == ERR_REJECTED ? 0 : err;
+}
+
+/* The import never changes the role of an account that exists. */
+static int report_guest(struct import *import, sqlite3_stmt *person, const struct match *match)
+{
+    struct item_view guest = {.version = client_level(import->link->client) >= LEVEL_GUESTS};
+    struct slice stream = db_name(import->task, USER_STREAM, match->id);
+    int err = match->exists ? db_get(import->task, stream, slice_str(USER_GUEST), &guest) : 0;
+    if (guest.version != 0)
+        remark(import, person, PLACE, "note", "guests, who can see only their own chats");
+    else if (match->exists)
+        remark(import, person, PLACE, "left out",
+               "guest roles of users who already have a member's account");
+    else
+        remark(import, person, PLACE, "left out",
+               "guest roles, which need `parley cluster upgrade`");
+    return err;
+}
+
+/* Slack leaves the addresses out if the workspace hides them, so an earlier export may have had
+ * none. A deactivated account may be just a placeholder for an author from another workspace. */
+static int find_without_address(struct import *import, sqlite3_stmt *person, struct match *match)
+{
+    struct slice id = derive_id(import, person, slice_str(""));
+    struct item_view off;
+    int err =
+        db_get(import->task, db_name(import->task, USER_STREAM, id), slice_str(USER_OFF), &off);
+    if (err != 0 || (off.version != 0 && !sqlite3_column_int(person, GONE))) return err;
+    return find_earlier(import->task, id, match);
+}
+
 /* The account from an earlier run takes precedence, even if its address has changed since. */
 static int match_person(struct import *import, sqlite3_stmt *person)
 {
-    struct slice id = derive_id(import, person);
-    struct stream_head head;
-    bool bot = sqlite3_column_int(person, BOT) != 0, known = false;
-    int err = db_head(import->task, db_name(import->task, USER_STREAM, id), &head);
-    if (err == 0 && head.version == 0 && !bot) {
-        err = find_owner(import->task, sql_text(person, MAIL), &id);
-        known = err == 0 || err == ERR_PERM;
+    struct match match = {.id = derive_id(import, person, sql_text(person, MAIL))};
+    bool bot = sqlite3_column_int(person, BOT) != 0;
+    int err = bot ? 0 : find_earlier(import->task, match.id, &match);
+    if (err == 0 && !bot && !match.exists && import->source->unique_keys &&
+        sql_text(person, MAIL).len > 0)
+        err = find_without_address(import, person, &match);
+    if (err == 0 && !bot) err = choose_address(import, person, &match);
+    if ((err == 0 || err == ERR_PERM) && sqlite3_column_int(person, GUEST) && !bot) {
+        int failed = report_guest(import, person, &match);
+        if (failed != 0) return failed;
     }
-    *(known || head.version > 0 ? &import->count.people_known : &import->count.people_new) += !bot;
-    stage_do(&import->stage, "UPDATE people SET id = ?, known = ? WHERE key = ?", "sis",
-             (const char *)id.data, (int64_t)known, stage_text(person, KEY));
-    return err == ERR_NOT_FOUND ? 0 : err;
+    *(match.exists ? &import->count.people_known : &import->count.people_new) += !bot;
+    stage_do(&import->stage,
+             "UPDATE people SET id = ?, known = ?, login = ?, link = ? WHERE key = ?", "bibbs",
+             match.id, (int64_t)match.known, match.login, match.link, stage_text(person, KEY));
+    return err;
 }
 
 int accounts_match(struct import *import, bool unconfirmed)
@@ -67,13 +255,16 @@ int accounts_match(struct import *import, bool unconfirmed)
     struct buf *refused = task_buf(import->task);
     const struct task_block *mark = task_mark(import->task);
     uint64_t refused_count = 0;
-    sqlite3_stmt *person = stage_ask(&import->stage, "SELECT * FROM people", "");
+    /* If two users have the same address, the first one gets it. */
+    sqlite3_stmt *person =
+        stage_ask(&import->stage, SELECT_PEOPLE " ORDER BY gone, guest, key", "");
     for (; stage_row(&import->stage, person); task_free_since(import->task, mark)) {
         int err = match_person(import, person);
         if (err != 0 && err != ERR_PERM) return cli_fail(EXIT_FAILED, "%s", err_text(err));
         if (err == ERR_PERM && !unconfirmed && refused_count++ < UNCONFIRMED_SHOWN_MAX) {
             if (refused->len > 0) buf_str(refused, ", ");
-            escape_text(sql_text(person, MAIL), refused);
+            escape_text(sql_text(person, sql_text(person, SUPPLIED).len > 0 ? SUPPLIED : MAIL),
+                        refused);
         }
         output_progress("matching users: %" PRIu64 " so far",
                         import->count.people_new + import->count.people_known);
@@ -91,38 +282,66 @@ int accounts_match(struct import *import, bool unconfirmed)
 
 /* ---- new accounts ---- */
 
+/* Claim the address that the user is to get. *login is empty if there is none, or if somebody else
+ * has taken it since accounts_match. */
+static int claim_login(struct import *import, sqlite3_stmt *person, struct slice *login)
+{
+    char *name = task_alloc(import->task, LOGIN_STREAM_BYTES);
+    int err = ERR_NOT_FOUND;
+    if (login_typed(sql_text(person, LOGIN), name, login))
+        err = login_claim(import->task, slice_str(""), *login, sql_text(person, ID));
+    if (err == ERR_EXISTS) remark(import, person, PLACE, "left out", LEFT_SHARED);
+    if (err != 0) login->len = 0;
+    return err == ERR_EXISTS || err == ERR_NOT_FOUND ? 0 : err;
+}
+
 static int create_account(struct import *import, sqlite3_stmt *person)
 {
-    char name[LOGIN_STREAM_BYTES];
     struct account account = {.user = sql_text(person, ID),
                               .came = slice_str(import->source->name),
                               .name = sql_text(person, NAME),
                               .confirmed = true,
                               .off = sqlite3_column_int(person, GONE) != 0};
-    bool guest = sqlite3_column_int(person, GUEST) != 0;
-    int err = 0;
-    if (guest && client_level(import->link->client) >= LEVEL_GUESTS)
+    if (sqlite3_column_int(person, GUEST) && client_level(import->link->client) >= LEVEL_GUESTS)
         account.rank = slice_str(RANK_GUEST);
-    else if (guest)
-        stage_left_out(&import->stage, "guest roles, which need `parley cluster upgrade`",
-                       stage_text(person, NAME));
-    if (login_typed(sql_text(person, MAIL), name, &account.login_stream)) {
-        err = login_claim(import->task, slice_str(""), account.login_stream, account.user);
-        if (err == 0) account.login = sql_text(person, MAIL);
-    }
-    if (err == ERR_EXISTS)
-        stage_left_out(&import->stage, "mail addresses that two people have",
-                       stage_text(person, MAIL));
-    else if (err != 0)
-        return err;
-    return account_create(import->task, &account);
+    int err = claim_login(import, person, &account.login_stream);
+    if (account.login_stream.len > 0) account.login = sql_text(person, LOGIN);
+    return err != 0 ? err : account_create(import->task, &account);
 }
 
-static int create_bot(struct task *task, struct slice stream, struct slice name)
+/* The checks fail if somebody has claimed the account since accounts_match. */
+static int add_login(struct import *import, sqlite3_stmt *person)
 {
+    struct slice login;
+    int err = claim_login(import, person, &login);
+    if (err != 0 || login.len == 0) return err;
+    struct db_txn *txn = account_txn(import->task, sql_text(person, ID));
+    db_if_present(txn, slice_str(USER_ACCOUNT));
+    for (size_t i = 0; i < ARRAY_COUNT(CLAIMED); i++)
+        db_if_absent(txn, slice_str(CLAIMED[i]));
+    db_set(txn, login, sql_text(person, LOGIN));
+    err = sync_commit(txn);
+    if (err != ERR_REJECTED) return err;
+    remark(import, person, PLACE, "left out", "email addresses for accounts that are in use");
+    return 0;
+}
+
+/* A bot that an earlier run knew only by its key gets its name now. */
+static int write_bot(struct task *task, struct slice stream, sqlite3_stmt *person, bool exists)
+{
+    if (exists && slice_equal(sql_text(person, NAME), sql_text(person, KEY))) return 0;
     struct db_txn *txn = db_txn(task, stream);
-    db_set(txn, slice_str(USER_NAME), name);
+    if (exists) db_if_equals(txn, slice_str(USER_NAME), sql_text(person, KEY));
+    db_set(txn, slice_str(USER_NAME), sql_text(person, NAME));
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
+    int err = sync_commit(txn);
+    return err == ERR_REJECTED ? 0 : err;
+}
+
+static int write_link(struct task *task, sqlite3_stmt *person)
+{
+    struct db_txn *txn = db_txn(task, slice_str(IMPORT_STREAM));
+    db_set(txn, sql_text(person, LINK), sql_text(person, ID));
     return sync_commit(txn);
 }
 
@@ -131,12 +350,12 @@ static int write_person(struct import *import, sqlite3_stmt *person)
     struct task *task = import->task;
     struct slice stream = db_name(task, USER_STREAM, sql_text(person, ID));
     struct stream_head head;
-    bool bot = sqlite3_column_int(person, BOT) != 0;
+    if (sqlite3_column_int(person, KNOWN)) return write_link(task, person);
     int err = db_head(task, stream, &head);
-    if (err == 0 && head.version == 0)
-        err =
-            bot ? create_bot(task, stream, sql_text(person, NAME)) : create_account(import, person);
-    if (err != 0 || bot) return err;
+    if (err != 0) return err;
+    if (sqlite3_column_int(person, BOT)) return write_bot(task, stream, person, head.version != 0);
+    err = head.version == 0 ? create_account(import, person) : add_login(import, person);
+    if (err != 0) return err;
     directory_update(task->client, stream, task_wake, task);
     return task_wait(task);
 }
@@ -145,7 +364,8 @@ int accounts_make(struct import *import)
 {
     const struct task_block *mark = task_mark(import->task);
     int err = 0;
-    sqlite3_stmt *person = stage_ask(&import->stage, "SELECT * FROM people WHERE NOT known", "");
+    sqlite3_stmt *person =
+        stage_ask(&import->stage, SELECT_PEOPLE " WHERE NOT known OR link != ''", "");
     for (uint64_t count = 1; err == 0 && stage_row(&import->stage, person); count++) {
         err = write_person(import, person);
         task_free_since(import->task, mark);

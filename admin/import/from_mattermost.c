@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "admin/import/markup.h"
+#include "admin/import/owners.h"
 #include "admin/import/source.h"
 #include "admin/import/values.h"
 #include "chatd/proto/json.h"
@@ -32,9 +33,30 @@ static int fail(const struct mattermost *from, const char *why)
     return archive_fail(from->archive, from->path, why);
 }
 
-static bool is_deleted(const json_t *object, const char *key)
+/* Milliseconds; 0 if the member is missing or is no time. */
+static int64_t time_of(const json_t *object, const char *key)
 {
-    return json_integer_value(json_object_get(object, key)) > 0;
+    double ms = json_number_value(json_object_get(object, key));
+    return ms > 0 && ms < 1e15 ? (int64_t)ms : 0;
+}
+
+static bool has_text(const json_t *object, const char *key)
+{
+    return json_member_text(object, key)[0] != '\0';
+}
+
+static bool is_listed(struct mattermost *from, const char *chat)
+{
+    return stage_row(from->stage,
+                     stage_ask(from->stage, "SELECT 1 FROM chats WHERE key = ?", "s", chat));
+}
+
+/* Report a record, and return 0 so that reading continues. */
+static int skip(struct mattermost *from, enum staged_type type, const char *reason,
+                const char *detail)
+{
+    stage_skip(from->stage, type, reason, detail);
+    return 0;
 }
 
 /* ---- teams, channels, people ---- */
@@ -42,7 +64,8 @@ static bool is_deleted(const json_t *object, const char *key)
 static int team_take(struct mattermost *from, json_t *team)
 {
     json_object_set(from->teams, json_member_text(team, "name"), team);
-    return 0;
+    return skip(from, STAGED_OTHER, "teams (but not their channels)",
+                json_member_text(team, "display_name"));
 }
 
 static const char *channel_key(char out[KEY_BYTES], const char *team, const char *channel)
@@ -57,40 +80,60 @@ static int channel_take(struct mattermost *from, json_t *channel)
 {
     char key[KEY_BYTES], title[KEY_BYTES];
     const json_t *team = json_object_get(from->teams, json_member_text(channel, "team"));
+    const char *name = has_text(channel, "display_name") ? "display_name" : "name";
+    if (!has_text(channel, "name"))
+        return skip(from, STAGED_CHAT, LEFT_NAMELESS_CHATS, json_member_text(channel, name));
     bool several = json_object_size(from->teams) > 1;
     bool open = strcmp(json_member_text(channel, "type"), "O") == 0 &&
                 (!several || json_is_true(json_object_get(team, "allow_open_invite")));
     snprintf(title, sizeof(title), "%s%s%s", several ? json_member_text(team, "display_name") : "",
-             several ? ": " : "", json_member_text(channel, "display_name"));
+             several ? ": " : "", json_member_text(channel, name));
     stage_chat(
         from->stage,
         channel_key(key, json_member_text(channel, "team"), json_member_text(channel, "name")),
-        open ? STAGED_OPEN : STAGED_PRIVATE, title, is_deleted(channel, "deleted_at"));
+        open ? STAGED_OPEN : STAGED_PRIVATE, title, time_of(channel, "deleted_at") > 0);
+    if (has_text(channel, "header") || has_text(channel, "purpose"))
+        stage_left_out(from->stage, LEFT_TOPICS, title);
     return 0;
+}
+
+static void memberships_take(struct mattermost *from, const char *username, const json_t *team)
+{
+    char key[KEY_BYTES];
+    size_t i;
+    const json_t *channel;
+    json_array_foreach(json_object_get(team, "channels"), i, channel)
+    {
+        bool admin = strstr(json_member_text(channel, "roles"), "channel_admin") != NULL;
+        (void)channel_key(key, json_member_text(team, "name"), json_member_text(channel, "name"));
+        stage_member(from->stage, key, username, admin);
+        if (!is_listed(from, key))
+            stage_left_out(from->stage, "memberships of channels that the archive does not list",
+                           key);
+    }
 }
 
 static int user_take(struct mattermost *from, json_t *user)
 {
-    char name[KEY_BYTES], key[KEY_BYTES];
+    char name[KEY_BYTES];
     const char *username = json_member_text(user, "username");
-    size_t i, k;
-    const json_t *team, *channel;
-    if (username[0] == '\0') return fail(from, "a user has no username");
+    const char *roles = json_member_text(user, "roles");
+    const json_t *teams = json_object_get(user, "teams");
+    if (username[0] == '\0')
+        return skip(from, STAGED_USER, LEFT_NAMELESS_USERS, json_member_text(user, "email"));
     snprintf(name, sizeof(name), "%s %s", json_member_text(user, "first_name"),
              json_member_text(user, "last_name"));
-    bool guest = strstr(json_member_text(user, "roles"), "system_guest") != NULL;
-    stage_person(from->stage, &(struct staged_person){.key = username,
-                                                      .name = name,
-                                                      .mail = json_member_text(user, "email"),
-                                                      .guest = guest,
-                                                      .gone = is_deleted(user, "delete_at")});
-    json_array_foreach(json_object_get(user, "teams"), i, team)
-    {
-        json_array_foreach(json_object_get(team, "channels"), k, channel) stage_member(
-            from->stage,
-            channel_key(key, json_member_text(team, "name"), json_member_text(channel, "name")),
-            username, strstr(json_member_text(channel, "roles"), "channel_admin") != NULL);
-    }
+    stage_person(from->stage,
+                 &(struct staged_person){.key = username,
+                                         .name = name,
+                                         .username = username,
+                                         .mail = json_member_text(user, "email"),
+                                         .guest = strstr(roles, "system_guest") != NULL,
+                                         .gone = time_of(user, "delete_at") > 0});
+    for (size_t i = 0; i < json_array_size(teams); i++)
+        memberships_take(from, username, json_array_get(teams, i));
+    if (strstr(roles, "system_admin") != NULL) stage_left_out(from->stage, LEFT_ADMINS, username);
+    if (has_text(user, "profile_image")) stage_left_out(from->stage, LEFT_PHOTOS, username);
     return 0;
 }
 
@@ -98,6 +141,8 @@ static int user_take(struct mattermost *from, json_t *user)
 static int bot_take(struct mattermost *from, json_t *bot)
 {
     const char *key = json_member_text(bot, "username");
+    if (key[0] == '\0')
+        return skip(from, STAGED_USER, LEFT_NAMELESS_USERS, json_member_text(bot, "display_name"));
     stage_do(from->stage, "DELETE FROM people WHERE key = ?", "s", key);
     stage_person(from->stage,
                  &(struct staged_person){
@@ -112,17 +157,18 @@ static int name_order(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* members: names, or objects with a username. */
-static int direct_stage(struct mattermost *from, const json_t *members, char key[KEY_BYTES])
+/* members: names, or objects with a username. False: there are none or too many, or one of them
+ * has no name. */
+static bool direct_stage(struct mattermost *from, const json_t *members, char key[KEY_BYTES])
 {
     const char *names[DIRECT_MEMBERS_MAX];
     size_t count = json_array_size(members), len = 0;
-    if (count == 0 || count > DIRECT_MEMBERS_MAX)
-        return fail(from, "a direct chat has no members, or more than 8");
+    if (count == 0 || count > DIRECT_MEMBERS_MAX) return false;
     for (size_t i = 0; i < count; i++) {
         const json_t *member = json_array_get(members, i);
         names[i] = json_is_string(member) ? json_string_value(member)
                                           : json_member_text(member, "username");
+        if (names[i][0] == '\0') return false;
     }
     qsort(names, count, sizeof(names[0]), name_order);
     for (size_t i = 0; i < count; i++)
@@ -131,15 +177,18 @@ static int direct_stage(struct mattermost *from, const json_t *members, char key
     stage_chat(from->stage, key, count <= 2 ? STAGED_DIRECT : STAGED_PRIVATE, "", false);
     for (size_t i = 0; i < count; i++)
         stage_member(from->stage, key, names[i], false);
-    return 0;
+    return true;
 }
 
 static int direct_take(struct mattermost *from, json_t *channel)
 {
     char key[KEY_BYTES];
     const json_t *members = json_object_get(channel, "participants");
-    return direct_stage(
-        from, json_array_size(members) > 0 ? members : json_object_get(channel, "members"), key);
+    if (json_array_size(members) == 0) members = json_object_get(channel, "members");
+    if (!direct_stage(from, members, key))
+        return skip(from, STAGED_CHAT, "direct chats without members, or with more than 8", "");
+    if (has_text(channel, "header")) stage_left_out(from->stage, LEFT_TOPICS, key);
+    return 0;
 }
 
 /* ---- posts ---- */
@@ -149,6 +198,7 @@ static int file_take(struct mattermost *from, const char *said, json_t *files)
     static const char DATA[] = "data/";
     struct buf text = {0};
     const char *slash = strrchr(said, '/');
+    if (said[0] == '\0') return skip(from, STAGED_FILE, "files without a name", "");
     buf_str(&text, DATA);
     archive_path(said, &text);
     const char *path = (const char *)text.data;
@@ -168,12 +218,58 @@ static void changes_take(struct mattermost *from, const json_t *post,
     const json_t *reaction;
     json_array_foreach(json_object_get(post, "reactions"), i, reaction)
     {
-        char *emoji = emoji_reaction(json_member_text(reaction, "emoji_name"));
-        stage_reaction(from->stage, staged, json_member_text(reaction, "user"), emoji);
+        const char *name = json_member_text(reaction, "emoji_name");
+        char *emoji = emoji_reaction(name);
+        if (name[0] != '\0' && has_text(reaction, "user"))
+            stage_reaction(from->stage, staged, json_member_text(reaction, "user"), emoji);
+        else
+            stage_skip(from->stage, STAGED_REACTION, LEFT_REACTIONS, name);
         free(emoji);
     }
     if (json_is_true(json_object_get(post, "is_pinned")))
-        stage_pin(from->stage, staged, staged->person);
+        stage_pin(from->stage, staged, json_member_text(post, "user"));
+    if (json_array_size(json_object_get(post, "flagged_by")) > 0)
+        stage_left_out(from->stage, "marks for saved messages", "");
+    if (json_array_size(json_object_get(post, "thread_followers")) > 0)
+        stage_left_out(from->stage, "thread subscriptions", "");
+}
+
+/* The user of a webhook's post is the one who created the webhook, and did not write it. Each name
+ * that webhooks post under becomes a bot, whose key has a blank and so is no username. */
+static const char *author_take(struct mattermost *from, const json_t *post, char key[KEY_BYTES])
+{
+    const json_t *props = json_object_get(post, "props");
+    const json_t *hooked = json_object_get(props, "from_webhook");
+    const char *user = json_member_text(post, "user");
+    if (!json_is_true(hooked) && !json_is_text(hooked, "true")) return user;
+    if (stage_row(from->stage,
+                  stage_ask(from->stage, "SELECT 1 FROM people WHERE key = ? AND bot", "s", user)))
+        return user;
+    const char *name = json_member_text(props, "override_username");
+    if (name[0] == '\0') name = json_member_text(props, "webhook_display_name");
+    if (name[0] == '\0') name = "Webhook";
+    snprintf(key, KEY_BYTES, "webhook %s", name);
+    stage_person(from->stage, &(struct staged_person){.key = key, .name = name, .bot = true});
+    return key;
+}
+
+/* Returns why the post is not imported, or NULL. A notice is kept if it is the root of a thread. */
+static const char *reason_to_skip(const json_t *post)
+{
+    if (starts_with(json_member_text(post, "type"), "system_") &&
+        json_array_size(json_object_get(post, "replies")) == 0)
+        return LEFT_NOTICES;
+    if (time_of(post, "create_at") == 0) return LEFT_UNDATED;
+    return has_text(post, "user") ? NULL : "messages without an author";
+}
+
+static void departure_take(struct mattermost *from, const json_t *post, const char *chat)
+{
+    const char *type = json_member_text(post, "type"), *user = "";
+    if (starts_with(type, "system_leave_")) user = json_member_text(post, "user");
+    if (starts_with(type, "system_remove_from_"))
+        user = json_member_text(json_object_get(post, "props"), "removedUsername");
+    if (user[0] != '\0') owners_note_departure(from->stage, chat, user, time_of(post, "create_at"));
 }
 
 /* Posts have no ids: key gets one made of when who said what. */
@@ -182,26 +278,29 @@ static int message_take(struct mattermost *from, json_t *post, const char *chat,
 {
     struct buf text = {0};
     const json_t *files = json_object_get(post, "attachments");
+    const char *reason = reason_to_skip(post);
+    char author[KEY_BYTES];
+    snprintf(key, KEY_BYTES, "%" PRId64 " %s %" PRIx64, time_of(post, "create_at"),
+             json_member_text(post, "user"),
+             hash64_pair(slice_str(json_member_text(post, "message")),
+                         slice_str(json_member_text(json_array_get(files, 0), "path"))));
+    departure_take(from, post, chat);
+    if (reason != NULL) return skip(from, STAGED_MESSAGE, reason, json_member_text(post, "type"));
     struct staged_message staged = {
         .chat = chat,
         .key = key,
-        .person = json_member_text(post, "user"),
+        .person = author_take(from, post, author),
         .root = root,
-        .at_ms = json_integer_value(json_object_get(post, "create_at")),
-        .as = json_member_text(json_object_get(post, "props"), "override_username")};
-    snprintf(key, KEY_BYTES, "%" PRId64 " %s %" PRIx64, staged.at_ms, staged.person,
-             hash64_pair(slice_str(json_member_text(post, "message")),
-                         slice_str(json_member_text(json_array_get(files, 0), "path"))));
-    if (staged.at_ms <= 0 || staged.person[0] == '\0')
-        return fail(from, "a post has no user or no timestamp (create_at)");
-    if (starts_with(json_member_text(post, "type"), "system_")) {
-        stage_left_out(from->stage, LEFT_NOTICES, "");
-        return 0;
-    }
+        .at_ms = time_of(post, "create_at"),
+        .edited_ms = time_of(post, "edit_at"),
+        .as = json_member_text(json_object_get(post, "props"), "override_username"),
+        .mentions = json_array(),
+        .files = json_array()};
     int rv = 0;
-    staged.mentions = json_array();
-    staged.files = json_array();
     markup_mattermost(from->stage, post, &text, staged.mentions);
+    if (text.len == 0 && json_array_size(files) == 0 &&
+        json_array_size(json_object_get(post, "replies")) > 0)
+        buf_str(&text, EMPTY_ROOT);
     staged.text = buf_bytes(&text);
     for (size_t i = 0; i < json_array_size(files) && rv == 0; i++)
         rv = file_take(from, json_member_text(json_array_get(files, i), "path"), staged.files);
@@ -222,22 +321,29 @@ static int thread_take(struct mattermost *from, json_t *post, const char *chat)
     return rv;
 }
 
+static int thread_skip(struct mattermost *from, const json_t *post, const char *reason,
+                       const char *detail)
+{
+    for (size_t i = 0; i <= json_array_size(json_object_get(post, "replies")); i++)
+        stage_skip(from->stage, STAGED_MESSAGE, reason, detail);
+    return 0;
+}
+
 static int post_take(struct mattermost *from, json_t *post)
 {
     char chat[KEY_BYTES];
     (void)channel_key(chat, json_member_text(post, "team"), json_member_text(post, "channel"));
-    if (stage_row(from->stage,
-                  stage_ask(from->stage, "SELECT 1 FROM chats WHERE key = ?", "s", chat)))
-        return thread_take(from, post, chat);
-    stage_left_out(from->stage, "posts in channels that the archive does not list", chat);
-    return 0;
+    if (is_listed(from, chat)) return thread_take(from, post, chat);
+    return thread_skip(from, post, "posts in channels that the archive does not list", chat);
 }
 
 static int direct_post_take(struct mattermost *from, json_t *post)
 {
     char chat[KEY_BYTES];
-    int rv = direct_stage(from, json_object_get(post, "channel_members"), chat);
-    return rv == 0 ? thread_take(from, post, chat) : rv;
+    if (direct_stage(from, json_object_get(post, "channel_members"), chat))
+        return thread_take(from, post, chat);
+    return thread_skip(from, post, "posts in direct chats without members, or with more than 8",
+                       json_member_text(post, "user"));
 }
 
 /* ---- the whole ---- */
@@ -265,10 +371,12 @@ static int line_take(void *arg, json_t *line)
     for (size_t i = 0; i < ARRAY_COUNT(TYPES); i++)
         if (strcmp(type, TYPES[i].type) == 0)
             return TYPES[i].take(from, json_object_get(line, type));
+    const char *name = json_member_text(json_object_get(line, type), "name");
     if (strcmp(type, "emoji") == 0)
-        stage_left_out(from->stage, "pictures of custom emoji",
-                       json_member_text(json_object_get(line, type), "name"));
-    return 0;
+        return skip(from, STAGED_OTHER, "pictures of custom emoji", name);
+    if (strcmp(type, "role") == 0 || strcmp(type, "scheme") == 0)
+        return skip(from, STAGED_OTHER, "roles and permission schemes", name);
+    return skip(from, STAGED_OTHER, "lines of an unknown type", type);
 }
 
 /* The one file of JSON at the top, or of several the one that Mattermost's zip has. NULL: none. */
@@ -293,6 +401,8 @@ static int mattermost_all(struct archive *archive)
     struct mattermost from = {
         .archive = archive, .stage = archive->stage, .path = path, .teams = json_object()};
     int rv = values_each(archive, path, line_take, &from);
+    if (rv == 0 && !from.versioned)
+        rv = fail(&from, "not a Mattermost export, which must be JSON Lines in UTF-8, not UTF-16");
     json_decref(from.teams);
     free(path);
     return rv;

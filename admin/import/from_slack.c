@@ -1,19 +1,18 @@
 /* admin/import/from_slack.c -- Slack's export.
  *
  * users.json and a list for each kind of chat; a folder for each chat, with a list of messages for
- * each day. A message's key is its `ts`. Slack puts addresses of files there, not the files: those
+ * each day. Slack puts addresses of files there, not the files: those
  * that somebody fetched are found by their id, as a folder's name or the beginning of their own. */
 #include <stdlib.h>
 
-#include "admin/import/markup.h"
+#include "admin/import/owners.h"
+#include "admin/import/slack_messages.h"
 #include "admin/import/source.h"
 #include "admin/import/values.h"
 #include "chatd/proto/json.h"
-#include "chatd/slack/emoji.h"
 #include "log/base/bytes.h"
 
 #define DAYS "*/[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].json"
-#define FILE_BY_ID "/file/" /* And its id: one more path of it in `entries`. */
 
 /* What lists chats, and the member that names a chat's folder. */
 static const struct list {
@@ -28,56 +27,75 @@ static const struct list {
 struct slack {
     struct archive *archive;
     struct stage *stage;
-    const struct list *list; /* That is being read, */
-    const char *chat, *day;  /* and whose messages of which file. */
+    const struct list *list; /* The one that is being read. */
 };
-
-static const char *first_of(const char *one, const char *other)
-{
-    return one[0] != '\0' ? one : other;
-}
-
-static bool is_true(const json_t *object, const char *key)
-{
-    return json_is_true(json_object_get(object, key));
-}
 
 /* ---- people and chats ---- */
 
+/* Users of other companies, who shared a channel through Slack Connect, must not get in. */
 static int user_take(void *arg, json_t *user)
 {
     struct slack *slack = arg;
     const json_t *profile = json_object_get(user, "profile");
-    const char *name =
-        first_of(json_member_text(profile, "real_name"), json_member_text(user, "real_name"));
+    const char *key = json_member_text(user, "id"), *username = json_member_text(user, "name");
+    const char *name = first_of(
+        first_of(json_member_text(profile, "real_name"), json_member_text(user, "real_name")),
+        username);
+    bool bot = is_true(user, "is_bot");
+    bool external = is_true(user, "is_stranger") || is_true(user, "is_external");
     bool guest = is_true(user, "is_restricted") || is_true(user, "is_ultra_restricted");
+    if (key[0] == '\0') {
+        stage_skip(slack->stage, STAGED_USER, LEFT_NAMELESS_USERS, name);
+        return 0;
+    }
     stage_person(slack->stage,
-                 &(struct staged_person){.key = json_member_text(user, "id"),
-                                         .name = first_of(name, json_member_text(user, "name")),
+                 &(struct staged_person){.key = key,
+                                         .name = name,
+                                         .username = username,
                                          .mail = json_member_text(profile, "email"),
-                                         .bot = is_true(user, "is_bot"),
-                                         .guest = guest,
-                                         .gone = is_true(user, "deleted")});
+                                         .bot = bot,
+                                         .guest = guest || external,
+                                         .gone = is_true(user, "deleted") || external});
+    if (bot) stage_name(slack->stage, json_member_text(profile, "bot_id"), name);
+    if (is_true(user, "is_admin")) stage_left_out(slack->stage, LEFT_ADMINS, name);
+    if (!bot && json_member_text(profile, "image_original")[0] != '\0')
+        stage_left_out(slack->stage, LEFT_PHOTOS, name);
     return 0;
+}
+
+static bool is_named(const struct slack *slack, const json_t *chat)
+{
+    return json_member_text(chat, "id")[0] != '\0' &&
+           json_member_text(chat, slack->list->folder)[0] != '\0';
 }
 
 static int chat_take(void *arg, json_t *chat)
 {
     struct slack *slack = arg;
     const char *key = json_member_text(chat, "id"), *creator = json_member_text(chat, "creator");
+    const char *title = slack->list->titled ? json_member_text(chat, "name") : "";
     enum staged_kind kind = slack->list->kind;
     size_t i;
     json_t *member;
-    if (key[0] == '\0' || json_member_text(chat, slack->list->folder)[0] == '\0')
-        return archive_fail(slack->archive, slack->list->path, "a chat has no id or no name");
+    if (!is_named(slack, chat)) {
+        stage_skip(slack->stage, STAGED_CHAT, LEFT_NAMELESS_CHATS, first_of(title, key));
+        return 0;
+    }
     if (kind == STAGED_OPEN && is_true(chat, "is_private")) kind = STAGED_PRIVATE;
-    stage_chat(slack->stage, key, kind, slack->list->titled ? json_member_text(chat, "name") : "",
-               is_true(chat, "is_archived"));
+    stage_chat(slack->stage, key, kind, title, is_true(chat, "is_archived"));
+    owners_note_creator(slack->stage, key, creator);
     json_array_foreach(json_object_get(chat, "members"), i, member)
     {
         const char *person = json_string_value(member);
-        if (person != NULL) stage_member(slack->stage, key, person, strcmp(person, creator) == 0);
+        if (person != NULL && person[0] != '\0')
+            stage_member(slack->stage, key, person, strcmp(person, creator) == 0);
+        else
+            stage_skip(slack->stage, STAGED_MEMBER, "members without an id", first_of(title, key));
     }
+    if (title[0] != '\0' &&
+        (json_member_text(json_object_get(chat, "topic"), "value")[0] != '\0' ||
+         json_member_text(json_object_get(chat, "purpose"), "value")[0] != '\0'))
+        stage_left_out(slack->stage, LEFT_TOPICS, title);
     return 0;
 }
 
@@ -94,7 +112,8 @@ static void files_by_id(struct stage *stage)
             if (part[0] == 'F' && strchr("/-_.", part[len]) != NULL)
                 stage_do(stage,
                          "INSERT OR IGNORE INTO entries(path, place, disk)"
-                         " SELECT '" FILE_BY_ID "' || ?, place, disk FROM entries WHERE path = ?",
+                         " SELECT '" SLACK_FILE_BY_ID
+                         "' || ?, place, disk FROM entries WHERE path = ?",
                          "bs", (struct slice){part, len}, stage_text(row, 0));
             part = strchr(part, '/');
             if (part != NULL) part++;
@@ -102,120 +121,16 @@ static void files_by_id(struct stage *stage)
     }
 }
 
-static int file_take(struct slack *slack, const json_t *file, json_t *files)
-{
-    char path[64];
-    const char *name = first_of(json_member_text(file, "name"), json_member_text(file, "id"));
-    if (name[0] == '\0' || strcmp(json_member_text(file, "mode"), "tombstone") == 0) return 0;
-    snprintf(path, sizeof(path), FILE_BY_ID "%s", json_member_text(file, "id"));
-    if (!archive_has(slack->archive, path)) stage_left_out(slack->stage, LEFT_FILES, name);
-    json_array_append_new(files, json_pack("{s:s, s:s, s:s, s:O*, s:O*}", "path", path, "name",
-                                           name, "mime", json_member_text(file, "mimetype"), "w",
-                                           json_object_get(file, "original_w"), "h",
-                                           json_object_get(file, "original_h")));
-    return archive_measure(slack->archive, path);
-}
-
-static int files_take(struct slack *slack, const json_t *message, json_t *files)
-{
-    const json_t *list = json_object_get(message, "files");
-    bool shared = strcmp(json_member_text(message, "subtype"), "file_share") == 0; /* Until 2018. */
-    int rv = shared && list == NULL ? file_take(slack, json_object_get(message, "file"), files) : 0;
-    for (size_t i = 0; i < json_array_size(list) && rv == 0; i++)
-        rv = file_take(slack, json_array_get(list, i), files);
-    return rv;
-}
-
 /* ---- messages ---- */
 
-/* What Slack wrote about a chat, and its records of edits: the message has the latest text. */
-static bool is_notice(const char *subtype)
+/* Older exports have pins only in the list of chats. The caller releases the result. */
+static json_t *pins_of(const json_t *chat)
 {
-    static const char *const BEGIN[] = {"channel_",   "group_",  "message_",     "bot_add",
-                                        "bot_remove", "pinned_", "unpinned_item"};
-    for (size_t i = 0; i < ARRAY_COUNT(BEGIN); i++)
-        if (starts_with(subtype, BEGIN[i])) return true;
-    return false;
-}
-
-/* Seconds, a point and six digits. 0: it is no such thing. */
-static int64_t time_of(const char *ts)
-{
-    char *end;
-    int64_t ms = strspn(ts, "0123456789") > 12 ? 0 : strtoll(ts, &end, 10);
-    if (ms <= 0 || ts[0] < '0' || (*end != '.' && *end != '\0')) return 0;
-    if (*end == '.') end++;
-    for (int i = 0; i < 3; i++)
-        ms = 10 * ms + (*end >= '0' && *end <= '9' ? *end++ - '0' : 0);
-    return ms;
-}
-
-/* Webhooks, and people of other companies, are described by their messages alone. */
-static const char *author_take(struct slack *slack, const json_t *message)
-{
-    const char *user = json_member_text(message, "user");
-    if (user[0] == '\0') user = json_member_text(json_object_get(message, "comment"), "user");
-    const char *key = first_of(user, first_of(json_member_text(message, "bot_id"), "USLACKBOT"));
-    const char *name =
-        first_of(json_member_text(json_object_get(message, "user_profile"), "real_name"),
-                 json_member_text(json_object_get(message, "bot_profile"), "name"));
-    stage_person(slack->stage, &(struct staged_person){
-                                   .key = key,
-                                   .name = first_of(name, json_member_text(message, "username")),
-                                   .bot = user[0] == '\0',
-                                   .gone = true});
-    return key;
-}
-
-static void changes_take(struct slack *slack, const json_t *message,
-                         const struct staged_message *staged)
-{
-    size_t i, k;
-    const json_t *reaction, *user;
-    json_array_foreach(json_object_get(message, "reactions"), i, reaction)
-    {
-        char *emoji = emoji_reaction(json_member_text(reaction, "name"));
-        json_array_foreach(json_object_get(reaction, "users"), k, user)
-        {
-            if (json_is_string(user))
-                stage_reaction(slack->stage, staged, json_string_value(user), emoji);
-        }
-        free(emoji);
-    }
-    if (json_array_size(json_object_get(message, "pinned_to")) > 0)
-        stage_pin(slack->stage, staged,
-                  first_of(json_member_text(json_object_get(message, "pinned_info"), "pinned_by"),
-                           staged->person));
-}
-
-static int message_take(void *arg, json_t *message)
-{
-    struct slack *slack = arg;
-    struct buf text = {0};
-    const char *ts = json_member_text(message, "ts"),
-               *root = json_member_text(message, "thread_ts");
-    if (is_notice(json_member_text(message, "subtype"))) {
-        stage_left_out(slack->stage, LEFT_NOTICES, "");
-        return 0;
-    }
-    if (time_of(ts) == 0)
-        return archive_fail(slack->archive, slack->day, "a message has no timestamp (ts)");
-    struct staged_message staged = {.chat = slack->chat,
-                                    .key = ts,
-                                    .person = author_take(slack, message),
-                                    .root = root[0] == '\0' || strcmp(root, ts) == 0 ? NULL : root,
-                                    .at_ms = time_of(ts),
-                                    .as = json_member_text(message, "username"),
-                                    .mentions = json_array(),
-                                    .files = json_array()};
-    markup_slack(slack->stage, message, &text, staged.mentions);
-    staged.text = buf_bytes(&text);
-    int rv = files_take(slack, message, staged.files);
-    if (rv == 0 && stage_message(slack->stage, &staged)) changes_take(slack, message, &staged);
-    json_decref(staged.mentions);
-    json_decref(staged.files);
-    buf_free(&text);
-    return rv;
+    json_t *pins = json_object(), *pin;
+    size_t i;
+    json_array_foreach(json_object_get(chat, "pins"), i, pin) json_object_set_new(
+        pins, json_member_text(pin, "id"), json_string(json_member_text(pin, "user")));
+    return pins;
 }
 
 /* The days that were read are taken out of `entries`: what stays belongs to no chat. */
@@ -224,7 +139,9 @@ static int days_take(void *arg, json_t *chat)
     struct slack *slack = arg;
     struct buf folder = {0};
     int rv = 0;
-    slack->chat = json_member_text(chat, "id");
+    if (!is_named(slack, chat)) return 0;
+    struct slack_chat days = {slack->archive, json_member_text(chat, "id"), pins_of(chat)};
+    uint64_t line = (uint64_t)slack->stage->line;
     archive_path(json_member_text(chat, slack->list->folder), &folder);
     while (rv == 0) {
         sqlite3_stmt *row =
@@ -234,12 +151,55 @@ static int days_take(void *arg, json_t *chat)
                       "s", (const char *)folder.data);
         if (!stage_row(slack->stage, row)) break;
         char *day = mem_string(sql_text(row, 0));
-        slack->day = day;
-        rv = values_each(slack->archive, day, message_take, slack);
+        rv = values_each(slack->archive, day, slack_message_take, &days);
         stage_do(slack->stage, "DELETE FROM entries WHERE path = ?", "s", day);
         free(day);
     }
+    stage_place(slack->stage, slack->list->path, line);
+    for (void *pin = json_object_iter(days.pins); pin; pin = json_object_iter_next(days.pins, pin))
+        stage_skip(slack->stage, STAGED_PIN, "pins of files, or of messages that are not imported",
+                   json_object_iter_key(pin));
+    json_decref(days.pins);
     buf_free(&folder);
+    return rv;
+}
+
+/* ---- what Parley has no place for ---- */
+
+struct extra {
+    struct stage *stage;
+    const char *path;
+};
+
+static int extra_take(void *arg, json_t *record)
+{
+    static const char *const REASONS[][2] = {{"canvases.json", "canvases"},
+                                             {"/canvas_in_the_conversation.json", "canvases"},
+                                             {"lists.json", "Slack lists"},
+                                             {"file_conversations.json", "comments on files"},
+                                             {"huddle_transcripts.json", "huddle transcripts"},
+                                             {"integration_logs.json", "app activity logs"}};
+    const struct extra *extra = arg;
+    const char *reason = "records in other files of the export";
+    for (size_t i = 0; i < ARRAY_COUNT(REASONS); i++)
+        if (strstr(extra->path, REASONS[i][0]) != NULL) reason = REASONS[i][1];
+    stage_skip(extra->stage, STAGED_OTHER, reason,
+               first_of(json_member_text(record, "title"), extra->path));
+    return 0;
+}
+
+static int extras_take(struct slack *slack)
+{
+    int rv = 0;
+    sqlite3_stmt *row = stage_ask(
+        slack->stage,
+        "SELECT path FROM entries WHERE path GLOB '*/canvas_in_the_conversation.json'"
+        " OR (path GLOB '[a-z]*.json' AND path NOT GLOB '*/*' AND path NOT IN ('users.json',"
+        "  'org_users.json', 'channels.json', 'groups.json', 'mpims.json', 'dms.json'))",
+        "");
+    while (rv == 0 && stage_row(slack->stage, row))
+        rv = values_each(slack->archive, stage_text(row, 0), extra_take,
+                         &(struct extra){slack->stage, stage_text(row, 0)});
     return rv;
 }
 
@@ -264,20 +224,25 @@ static int lists_each(struct slack *slack, int (*each)(void *arg, json_t *chat))
     for (size_t i = 0; i < ARRAY_COUNT(LISTS) && rv == 0; i++) {
         slack->list = &LISTS[i];
         if (archive_has(slack->archive, LISTS[i].path))
-            rv = values_each(slack->archive, LISTS[i].path, each, slack);
+            rv = values_require(slack->archive, LISTS[i].path, each, slack, each == chat_take);
     }
     return rv;
 }
 
 static int slack_all(struct archive *archive)
 {
+    static const char *const USERS[] = {"users.json", "org_users.json"};
     struct slack slack = {.archive = archive, .stage = archive->stage};
     files_by_id(slack.stage);
     stage_person(slack.stage,
                  &(struct staged_person){.key = "USLACKBOT", .name = "Slackbot", .bot = true});
-    int rv = values_each(archive, users_of(archive), user_take, &slack);
+    int rv = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(USERS) && rv == 0; i++)
+        if (archive_has(archive, USERS[i]))
+            rv = values_require(archive, USERS[i], user_take, &slack, true);
     if (rv == 0) rv = lists_each(&slack, chat_take);
     if (rv == 0) rv = lists_each(&slack, days_take);
+    if (rv == 0) rv = extras_take(&slack);
     sqlite3_stmt *day =
         stage_ask(slack.stage, "SELECT path FROM entries WHERE path GLOB '" DAYS "'", "");
     while (stage_row(slack.stage, day)) {
@@ -288,4 +253,5 @@ static int slack_all(struct archive *archive)
     return rv;
 }
 
-const struct source SOURCE_SLACK = {.name = "Slack", .knows = slack_knows, .read = slack_all};
+const struct source SOURCE_SLACK = {
+    .name = "Slack", .unique_keys = true, .knows = slack_knows, .read = slack_all};

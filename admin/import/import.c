@@ -2,16 +2,21 @@
 #include "admin/import/import.h"
 
 #include "admin/cli/audit.h"
+#include "admin/import/emails.h"
+#include "admin/import/owners.h"
 #include "log/base/level.h"
 
 struct import_options {
-    const char *files;
+    const char *files, *emails;
     bool unconfirmed;
 };
 
 static const struct command_option OPTIONS[] = {
     {"files", "FOLDER", "Look in FOLDER for attachments that are not in the archive",
      OPTION_NONEMPTY(import_options, files)},
+    {"emails", "FILE",
+     "Read missing email addresses from this CSV file of user ids or usernames, and addresses",
+     OPTION_NONEMPTY(import_options, emails)},
     {"unconfirmed", NULL, "Also match accounts by email addresses that are not confirmed",
      OPTION_FLAG(import_options, unconfirmed)},
     {0},
@@ -31,6 +36,7 @@ static int read_archive(struct import *import, const char *files)
     for (size_t i = 0; i < ARRAY_COUNT(SOURCES) && rv == 0 && import->source == NULL; i++)
         if (SOURCES[i]->knows(archive)) import->source = SOURCES[i];
     if (import->source != NULL) rv = import->source->read(archive);
+    if (import->source != NULL && rv == 0) owners_assign(&import->stage);
     if (import->stage.err != 0) return stage_fail(import);
     if (rv != 0 || import->source != NULL) return rv;
     return archive_fail(archive, "",
@@ -134,6 +140,7 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     stage_open(&import.stage);
     rv = read_archive(&import, options->files);
+    if (rv == 0 && options->emails[0] != '\0') rv = emails_read(&import.stage, options->emails);
     if (rv == 0) rv = cli_connect(cli);
     if (rv == 0) rv = write_cluster(cli, &import, options->unconfirmed);
     archive_close(&import.archive);

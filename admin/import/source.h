@@ -8,6 +8,7 @@
 
 struct source {
     const char *name; /* Ids of people and chats are made of it: never change it. */
+    bool unique_keys; /* A user's key is unique in the world, not only on one server. */
     bool (*knows)(struct archive *archive);
     /* Put all of it into the archive's stage. 0, or an exit code after its message. */
     int (*read)(struct archive *archive);
@@ -18,5 +19,15 @@ extern const struct source SOURCE_SLACK, SOURCE_MATTERMOST;
 /* What both tell stage_left_out. */
 #define LEFT_FILES "files that are not in the archive"
 #define LEFT_NOTICES "notices, such as who joined"
+#define LEFT_UNDATED "messages without a valid timestamp"
+#define LEFT_REACTIONS "reactions without a user or an emoji"
+#define LEFT_NAMELESS_USERS "users without an id"
+#define LEFT_NAMELESS_CHATS "chats without an id or a name"
+#define LEFT_TOPICS "channel topics and descriptions"
+#define LEFT_PHOTOS "profile photos"
+#define LEFT_ADMINS "administrator roles"
+
+/* The text of a message that has none, and is imported because it has replies. */
+#define EMPTY_ROOT "(no text)"
 
 #endif /* ADMIN_IMPORT_SOURCE_H_ */

@@ -21,10 +21,17 @@ static const char TABLES[] =
     /* The archive's files (archive.h); sha of those that messages carry. */
     "CREATE TABLE entries(path TEXT PRIMARY KEY, place INT, disk TEXT, size INT, sha BLOB)"
     "    WITHOUT ROWID;"
-    /* id: who they are here; known: they had an account before. */
-    "CREATE TABLE people(key TEXT PRIMARY KEY, name TEXT, mail TEXT, bot INT, gone INT,"
-    " guest INT, id TEXT,"
-    "    known INT) WITHOUT ROWID;"
+    /* id: who they are here; known: they had an account before. supplied: their address in the
+     * mapping file. login: the address that this run gives their account. link: the id that is to
+     * be remembered as theirs (accounts.c). */
+    "CREATE TABLE people(key TEXT PRIMARY KEY, name TEXT, mail TEXT, bot INT, gone INT, guest INT,"
+    "    id TEXT, known INT DEFAULT 0, username TEXT, file INT, line INT, supplied TEXT,"
+    "    supplied_file INT, supplied_line INT, login TEXT, link TEXT) WITHOUT ROWID;"
+    "CREATE TABLE names(key TEXT PRIMARY KEY, name TEXT) WITHOUT ROWID;"
+    "CREATE TABLE logins(stream TEXT PRIMARY KEY, known INT) WITHOUT ROWID;"
+    /* Who created or left a chat (owners.c). */
+    "CREATE TABLE candidates(chat TEXT, person TEXT, creator INT, left_at INT,"
+    "    PRIMARY KEY(chat, person)) WITHOUT ROWID;"
     "CREATE TABLE chats(key TEXT PRIMARY KEY, kind INT, title TEXT, archived INT);"
     "CREATE TABLE members(chat TEXT, person TEXT, leads INT, UNIQUE(chat, person));"
     /* kind: of the record; about: the key of a thread's root, or of the message that it changes. */
@@ -112,14 +119,35 @@ static struct slice cut(const char *text, size_t bytes_max)
     return slice;
 }
 
+static void name_apply(struct stage *stage, const char *key)
+{
+    stage_do(stage,
+             "UPDATE people SET name = names.name FROM names"
+             " WHERE names.key = ?1 AND people.key = ?1 AND people.name = ?1",
+             "s", key);
+}
+
 void stage_person(struct stage *stage, const struct staged_person *person)
 {
     struct slice name = cut(person->name, ACCOUNT_NAME_BYTES_MAX);
     if (name.len == 0) name = cut(person->key, ACCOUNT_NAME_BYTES_MAX);
     if (name.len == 0) name = slice_str("?");
-    stage_do(stage, "INSERT OR IGNORE INTO people VALUES(?, ?, ?, ?, ?, ?, NULL, 0)", "sbbiii",
-             person->key, name, cut(person->mail == NULL ? "" : person->mail, LOGIN_BYTES_MAX),
-             (int64_t)person->bot, (int64_t)person->gone, (int64_t)person->guest);
+    stage_do(stage,
+             "INSERT OR IGNORE INTO people(key, name, mail, bot, gone, guest, username, file, line)"
+             " VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?)",
+             "sbbiiisii", person->key, name,
+             cut(person->mail == NULL ? "" : person->mail, LOGIN_BYTES_MAX), (int64_t)person->bot,
+             (int64_t)person->gone, (int64_t)person->guest, person->username, stage->file,
+             stage->line);
+    if (sqlite3_changes(stage->db) > 0) name_apply(stage, person->key);
+}
+
+void stage_name(struct stage *stage, const char *key, const char *name)
+{
+    struct slice text = cut(name, ACCOUNT_NAME_BYTES_MAX);
+    if (text.len == 0) return;
+    stage_do(stage, "INSERT OR IGNORE INTO names VALUES(?, ?)", "sb", key, text);
+    if (sqlite3_changes(stage->db) > 0) name_apply(stage, key);
 }
 
 /* Whom the archive names and does not describe cannot sign in. */
@@ -144,6 +172,9 @@ void stage_chat(struct stage *stage, const char *key, enum staged_kind kind, con
 {
     stage_do(stage, "INSERT OR IGNORE INTO chats VALUES(?, ?, ?, ?)", "sibi", key, (int64_t)kind,
              cut(title, TITLE_BYTES_MAX), (int64_t)archived);
+    if (archived && title[0] != '\0' && sqlite3_changes(stage->db) > 0)
+        stage_remark(stage, "note",
+                     "archived channels, in which only the owner and admins can write", title);
 }
 
 void stage_member(struct stage *stage, const char *chat, const char *person, bool leads)

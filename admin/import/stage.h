@@ -18,8 +18,8 @@ enum { STAGE_STATEMENTS_MAX = 160 };
 struct stage {
     sqlite3 *db;
     int err;
-    int64_t file, line; /* Private, as the rest: the current place. */
-    unsigned statements_count;
+    int64_t file, line;        /* The current place; file is a row of `places`. */
+    unsigned statements_count; /* Private, as the rest. */
     struct {
         const char *text;
         sqlite3_stmt *statement;
@@ -44,10 +44,13 @@ const char *stage_text(sqlite3_stmt *statement, int column);
 
 struct staged_person {
     const char *key, *name, *mail;
+    const char *username;  /* Optional; a mapping file may use it instead of the key. */
     bool bot, guest, gone; /* gone: deactivated there. */
 };
 /* Of two with one key the first counts. */
 void stage_person(struct stage *stage, const struct staged_person *person);
+/* A name for a user who is known only by key, and may be staged later. The first one counts. */
+void stage_name(struct stage *stage, const char *key, const char *name);
 /* Append "@" and what they are called, and add the key to mentions. False: nobody has it. */
 bool stage_mention(struct stage *stage, const char *key, struct buf *text, json_t *mentions);
 

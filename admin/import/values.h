@@ -1,18 +1,20 @@
-/* admin/import/values.h -- the JSON objects in a file of an archive, one in memory at a time.
+/* admin/import/values.h -- the JSON objects in a file of an archive (admin/import/json_split.h).
  *
- * Format: an array of objects, or objects one after the other (JSON Lines); with or without a byte
- * order mark. Half a surrogate pair, which is left where a program cut a text, becomes U+FFFD.
- * Thread: one. Bounds: VALUE_MIB_MAX of one object. */
+ * Thread: one. */
 #ifndef ADMIN_IMPORT_VALUES_H_
 #define ADMIN_IMPORT_VALUES_H_
 
 #include "admin/import/archive.h"
 
-enum { VALUE_MIB_MAX = 64 }; /* Mattermost writes a message with all its answers as one. */
-
-/* Call each for them, until it returns something else than 0; the object is borrowed. 0, or an exit
- * code after its message. */
+/* Set the stage's place and call each for every object, until it returns something other than 0.
+ * The object is borrowed. What is not valid JSON goes to the report. Returns 0, or an exit code
+ * after its message: the bytes of a file that fails its checksum cannot be trusted. */
 MUST_CHECK int values_each(struct archive *archive, const char *path,
                            int (*each)(void *arg, json_t *object), void *arg);
+/* The same for a file that all others depend on, in which invalid JSON is an error. An item that
+ * is not an object, such as null, still goes to the report if `report` is set: clear it when the
+ * file is read again. */
+MUST_CHECK int values_require(struct archive *archive, const char *path,
+                              int (*each)(void *arg, json_t *object), void *arg, bool report);
 
 #endif /* ADMIN_IMPORT_VALUES_H_ */

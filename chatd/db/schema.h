@@ -329,6 +329,10 @@ enum report_kind { REPORT_MADE = 1, REPORT_CLOSED = 2 };
 #define AUDIT_STREAM "sys/audit"
 enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 
+/* Keys are the ids that `parley import` derives for the users of an archive. Each value is the id
+ * of the existing account that the user was matched to, even if it was erased since. */
+#define IMPORT_STREAM "sys/import"
+
 #define INDEX_STREAM "sys/index"
 #define INDEX_KEY "key" /* The secret with which front-ends encrypt searches for each other. */
 

@@ -121,6 +121,7 @@ export class App {
     /* Say a new message of somebody else to those who listen to the page. */
     announce(ev) {
         if (ev.u === this.client.me || ev.k !== 'msg' || ev.c !== this.active?.c) return;
+        if (ev.at) return; // An import has added an old message.
         this.say(`${this.client.people.name(ev.u)}: ${textOf(ev.b, ev.media)}`);
     }
 

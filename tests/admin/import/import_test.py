@@ -55,7 +55,7 @@ class Slack(unittest.TestCase):
                  reactions=[{"name": "+1", "users": ["Uonea", "Uoneb"]},
                             {"name": "ours", "users": ["Uonec"]}]),
             said("Uoneb", 2, "an answer \ud83d", thread_ts=root),
-            said("Uoneb", 2, "an answer \ud83d", thread_ts=root, subtype="thread_broadcast"),
+            said("Uoneb", 2, "an answer \ud83d", thread_ts=root),
             {"subtype": "bot_message", "bot_id": "B1", "username": "Builds", "ts": f"{THEN + 4}.0",
              "text": "", "attachments": [{"text": "green"}]},
         ]
@@ -189,7 +189,7 @@ class Mattermost(unittest.TestCase):
         self.assertRegex(event["u"], "^bot:")
         self.assertEqual(ann.ask("user.get", user=event["u"])["name"], "Builds")
         crowded = archive(("direct_channel", {"members": list("abcdefghi")}))
-        self.assertIn("more than 8", parley("import", crowded, code=1))
+        self.assertIn("more than 8", parley("import", crowded))
 
 
 class Guards(unittest.TestCase):
@@ -207,9 +207,9 @@ class Guards(unittest.TestCase):
                 (zipped("foreign.zip", {"a.txt": b"a"}), "not a Slack export"),
                 (zipped("lines.zip", {"a.jsonl": {"a": 1}}), "not a Mattermost export"),
                 (zipped("odd.zip", {**good, "../a": b"a"}), "../a: this path points outside"),
-                (zipped("json.zip", {**good, day: b'[\n{"ts":1 2}]'}), f"{day}: line 2"),
-                (zipped("half.zip", {**good, day: b"["}), "unexpected end"),
-                (zipped("wide.zip", {**good, day: "[]".encode("utf-16")}), "UTF-16")]:
+                (zipped("json.zip", {**good, "dms.json": b'[\n{"id":1 2}]'}), "dms.json: line 2"),
+                (zipped("half.zip", {**good, "users.json": b"["}), "unexpected end"),
+                (zipped("wide.zip", {**good, "dms.json": "[]".encode("utf-16")}), "UTF-16")]:
             self.assertIn(why, parley("import", archive, code=1))
         self.assertEqual(people_count(), before)
 

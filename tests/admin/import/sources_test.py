@@ -17,6 +17,206 @@ def said(user, second, text, **more):
     return {"type": "message", "user": user, "ts": f"{THEN + second}.000100", "text": text, **more}
 
 
+def imported(archive, *options):
+    """The examples of each remark, by its reason."""
+    result = json.loads(parley("import", archive, "--json", *options))
+    return {remark["what"]: remark["first"] for remark in result["remarks"]}
+
+
+def named(remarks, reason):
+    (examples,) = [examples for what, examples in remarks.items() if reason in what]
+    return examples
+
+
+def texts(events):
+    return [event["b"]["text"] for event in events]
+
+
+def slack_archive():
+    drive = {"id": "F3", "name": "plan", "title": "Plan", "is_external": True,
+             "url_private": "https://docs.example/plan"}
+    share = {"is_share": True, "author_name": "Uben", "author_id": "Uben", "text": "the figures",
+             "files": [{"id": "F1", "name": "figures.txt"}]}
+    thread = {second: {"thread_ts": f"{THEN + second}.000100"} for second in (1, 3, 5)}
+    day = [
+        said("USLACKBOT", 1, "", subtype="huddle_thread", **thread[1]),
+        said("Uann", 2, "in the huddle", **thread[1]),
+        said("Uann", 3, "", files=[{"id": "F2", "mode": "tombstone"}], **thread[3]),
+        said("Uben", 4, "both places", subtype="thread_broadcast", **thread[3]),
+        said("Uben", 5, "has joined", subtype="channel_join", **thread[5]),
+        said("Uann", 6, "welcome", **thread[5]),
+        said("Uann", 7, "look", attachments=[share], edited={"ts": f"{THEN + 60}.000000"}),
+        said("Uann", 8, "", files=[drive]),
+        {"subtype": "bot_message", "bot_id": "B1", "ts": f"{THEN + 9}.0", "text": "green"},
+        said("Uann", 10, "added an integration: <https://x.example/services/B1|CI &amp; CD>",
+             subtype="bot_add"),
+        {"user": "Uann", "text": "no timestamp"}, None, "CUT",
+        said("Uann", 11, "after the damage", reactions=None, files=None)]
+    return zipped("slack.zip", {
+        "users.json": [
+            member("Uaaa", "ann@slack.example", deleted=True), member("Uann", "Ann@slack.example"),
+            member("Uben"), member("Ugus", "gus@slack.example", is_restricted=True), None,
+            member("Uout", "out@other.example", is_stranger=True), {"name": "no id"}],
+        "channels.json": [
+            {"id": "C1", "name": "main", "members": ["Uann", "Ugus", "Uben"],
+             "pins": [{"id": f"{THEN + 8}.000100", "user": "Uben"}]},
+            {"id": "C2", "name": "frozen", "members": [], "creator": "Uann", "is_archived": True},
+            {"name": "no id"}],
+        "groups.json": [{"id": "G1", "name": "private", "members": None, "creator": "Uann"}],
+        "mpims.json": None,
+        "canvases.json": [{"title": "Roadmap"}],
+        f"main/{DAY}": json.dumps(day, indent=4).replace('"CUT"', '{"text": "cut').encode(),
+        f"private/{DAY}": [said("Uben", 1, "stays"), said("Uann", 2, "goes"),
+                           said("Uann", 3, "has left", subtype="group_leave")],
+        "F1-figures.txt": b"1 2 3"})
+
+
+class Slack(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.remarks = imported(slack_archive())
+        cls.ann, cls.ben = User.named("ann@slack.example"), User.named("Uben")
+        cls.chats = {title: entry["c"] for title, entry in cls.ben.chats().items()}
+        cls.main = cls.chats["main"]
+        cls.events = {(event["at"] // 1000 - THEN): event
+                      for event in cls.ann.events(cls.main, fold=True)}
+
+    def replies(self, second):
+        return texts(self.ann.events(self.main, th=self.events[second]["s"], fold=True))[1:]
+
+    def test_threads_are_kept_whatever_their_root_is(self):
+        self.assertEqual([self.replies(second) for second in (1, 3, 5)],
+                         [["in the huddle"], ["both places"], ["welcome"]])
+        self.assertEqual(list(self.events), [1, 3, 4, 5, 7, 8, 9, 11])
+        self.assertEqual(self.events[4]["b"]["text"], "both places")
+
+    def test_a_shared_message_has_its_author_its_file_and_the_edit_mark(self):
+        event = self.events[7]
+        self.assertRegex(event["b"]["text"], "(?s)^look.*Uben.*the figures")
+        self.assertEqual(self.ann.download(self.main, event["media"][0]["id"]), b"1 2 3")
+
+    def test_an_external_file_is_a_link_and_old_pins_are_kept(self):
+        self.assertEqual(self.events[8]["b"]["text"], "[Plan](https://docs.example/plan)")
+        self.assertEqual(self.ann.ask("pins", c=self.main)["pins"],
+                         [{"s": self.events[8]["s"], "ts": (THEN + 8) * 1000, "u": self.ben.id}])
+
+    def test_an_integration_is_named_after_the_message_that_added_it(self):
+        self.assertEqual(self.ann.ask("user.get", user=self.events[9]["u"])["name"], "CI & CD")
+
+    def test_guests_and_strangers_stay_out_of_other_channels(self):
+        gus = User.named("Ugus")
+        frozen = self.ann.chats()["frozen"]["c"]
+        self.assertIn("code", gus.ask("chat.join", c=frozen))
+        self.assertEqual(gus.ask("chat.get", c=self.main)["role"], "member")
+        self.assertIn("Ugus", named(self.remarks, "guests"))
+        self.assertIn("deactivated", helper("user", "reset", "Uout", code=1))
+
+    def test_a_channel_without_members_goes_to_a_user_who_has_not_left(self):
+        self.assertEqual(self.ben.ask("chat.get", c=self.chats["private"])["role"], "owner")
+        self.assertEqual(self.ann.ask("hist", c=self.chats["private"])["code"], 404)
+
+    def test_the_active_user_gets_a_shared_address(self):
+        self.assertEqual(self.ann.ask("user.get", user=self.ann.id)["name"], "Uann")
+
+    def test_what_is_odd_or_left_out_is_named(self):
+        for reason, example in [("two people", "Uaaa"), ("without an email", "Uben"),
+                                ("archived", "frozen"), ("without members", "private (Uben)"),
+                                ("cannot be parsed", f"main/{DAY}: line"), ("timestamp", ""),
+                                ("users without an id", "no id"), ("chats without an id", "no id"),
+                                ("canvases", "Roadmap"), ("deleted in Slack", "F2")]:
+            self.assertIn(example, named(self.remarks, reason))
+
+
+class Mattermost(unittest.TestCase):
+    def test_webhooks_guests_edits_and_odd_lines(self):
+        def line(kind, **fields):
+            return json.dumps({"type": kind, kind: fields})
+
+        def written(second, message, **more):
+            return {"user": "hal", "message": message, "create_at": (THEN + second) * 1000, **more}
+
+        def in_channel(*args, **more):
+            return line("post", team="t", channel="c", **written(*args, **more))
+
+        teams = [{"name": "t", "channels": [{"name": "c"}]}]
+        (WORK / "odd.jsonl").write_text("\n".join([
+            '{"type":"version","version":1}', line("scheme", name="strict"),
+            line("channel", team="t", name="c", display_name="Hooks", type="P"),
+            line("user", username="hal", email="hal@mm.example", teams=teams),
+            line("user", username="gil", email="gil@mm.example", roles="system_guest", teams=teams),
+            in_channel(1, "disk full", props={"from_webhook": "true", "override_username": "Nagios"}),
+            in_channel(2, "cut off")[:-30],
+            in_channel(3, "~~fixed~~", edit_at=(THEN + 9) * 1000, replies=None),
+            line("direct_post", channel_members=None, **written(4, "to nobody")),
+            "<<<<<<< not JSON",
+            in_channel(5, "joined", type="system_join_channel", replies=[written(6, "hello")]),
+            line("bookmark")]))
+        remarks = imported(WORK / "odd.jsonl")
+        hal = User.named("hal@mm.example")
+        chat = hal.chats()["Hooks"]["c"]
+        hook, edited, joined = hal.events(chat, fold=True)
+        self.assertEqual(hal.ask("user.get", user=hook["u"])["name"], "Nagios")
+        self.assertEqual((edited["b"]["text"], joined["t"][0]), ("~~fixed~~", 1))
+        self.assertEqual(hal.ask("chat.get", c=chat)["role"], "owner")
+        self.assertRegex(named(remarks, "cannot be parsed"), "line 7.*line 10|line 10.*line 7")
+        for reason, example in [("guests", "gil"), ("direct chats without members", "hal"),
+                                ("schemes", "strict"), ("unknown type", "bookmark")]:
+            self.assertIn(example, named(remarks, reason))
+
+
+class MappingFile(unittest.TestCase):
+    @staticmethod
+    def run_with(archive, content):
+        (WORK / "emails.csv").write_bytes(content)
+        return imported(archive, "--emails", WORK / "emails.csv")
+
+    def assert_logins(self, **logins):
+        for name, login in logins.items():
+            user = json.loads(helper("user", "show", login, "--json"))
+            self.assertEqual(user["name"], name)
+
+    def test_addresses_come_from_files_as_spreadsheets_save_them(self):
+        archive = zipped("mapped.zip", {
+            "users.json": [member(f"Um{i}") for i in range(4)], "channels.json": []})
+        remarks = self.run_with(archive, (
+            "\ufeffusername,email,status,billing-active,has-2fa,has-sso,userid,fullname\r\n"
+            'um1,m0@map.example,Member,1,0,0,Um0,"Doe, ""M""; Jr."\r\n'
+            "nobody,x@map.example,Member,1,0,0,Ux,Um2\r\n").encode())
+        self.assertEqual(named(remarks, "match no user"), "Ux x@map.example")
+        self.run_with(archive, "Members\r\n\r\nm1@map.example\tUM1\r\n".encode("utf-16"))
+        self.run_with(archive, 'sep=;\nK\u00fcrzel;E-Mail\n"um2"; m2@map.example ;\n'.encode("cp1252"))
+        later = zipped("shown.zip", {"users.json": [member("Um3", "m3@map.example")],
+                                     "channels.json": []})
+        self.assertEqual(json.loads(parley("import", later, "--json"))["accounts"], 0)
+        self.assert_logins(Um0="m0@map.example", Um1="m1@map.example", Um2="m2@map.example",
+                           Um3="m3@map.example")
+        self.assertIn("not a text file", parley("import", archive, "--emails", archive, code=1))
+
+    def test_no_account_is_taken_over(self):
+        archive = zipped("kept.zip", {
+            "users.json": [member("Uk0", "k0@keep.example"), member("Uk1"), member("Uk2")],
+            "channels.json": []})
+        parley("import", archive)
+        code = helper("user", "reset", "Uk1").split("#reset=")[1].strip()
+        self.assertNotIn("code", post("reset", {"code": code, "login": "k1",
+                                                "password": "a long password"}))
+        remarks = self.run_with(archive, b"Uk0,a@evil.example\nUk1,b@evil.example\nUk2,k0@keep.example")
+        self.assertIn("Uk0", named(remarks, "already have another address"))
+        self.assertIn("Uk1", named(remarks, "in use"))
+        self.assertIn("Uk2", named(remarks, "another user's address"))
+        for address in ("a@evil.example", "b@evil.example"):
+            helper("user", "show", address, code=1)
+        self.assert_logins(Uk0="k0@keep.example")
+
+    def test_a_match_with_an_existing_account_is_remembered(self):
+        User.joined("Joined First", "first@link.example")
+        archive = zipped("link.zip", {"users.json": [member("Ulink")], "channels.json": []})
+        (WORK / "link.csv").write_text("Ulink,first@link.example")
+        self.assertIn("unconfirmed", parley("import", archive, "--emails", WORK / "link.csv", code=1))
+        parley("import", archive, "--emails", WORK / "link.csv", "--unconfirmed")
+        self.assertEqual(json.loads(parley("import", archive, "--json"))["accounts"], 0)
+
+
 class Times(unittest.TestCase):
     def test_inbox_and_history_go_by_the_original_time(self):
         today = int(time.time()) - 60 - THEN

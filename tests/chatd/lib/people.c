@@ -86,9 +86,16 @@ void put_attribute(const struct cluster *cluster, const char *stream, struct txn
 void put_imported(const struct cluster *cluster, const char *chat, const char *user,
                   const char *text, int64_t at_ms)
 {
+    put_imported_with(cluster, chat, user, text, at_ms, "");
+}
+
+void put_imported_with(const struct cluster *cluster, const char *chat, const char *user,
+                       const char *text, int64_t at_ms, const char *fields)
+{
     char producer[PRODUCER_BYTES_MAX], payload[256];
     snprintf(producer, sizeof(producer), "%s/import-%lld", user, (long long)at_ms);
-    snprintf(payload, sizeof(payload), "{\"text\":\"%s\"},\"at\":%lld", text, (long long)at_ms);
+    snprintf(payload, sizeof(payload), "{\"text\":\"%s\"},\"at\":%lld%s", text, (long long)at_ms,
+             fields);
     const struct txn_record record = {
         .kind = EVENT_MSG, .flags = RECORD_COUNTED, .payload = slice_str(payload)};
     put(cluster, (struct txn){.stream = slice_str(chat),

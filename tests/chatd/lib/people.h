@@ -45,6 +45,9 @@ void put_attribute(const struct cluster *cluster, const char *stream, struct txn
 /* A message as `parley import` writes it, which user wrote at_ms. */
 void put_imported(const struct cluster *cluster, const char *chat, const char *user,
                   const char *text, int64_t at_ms);
+/* The same with more fields behind the body, as JSON that begins with a comma. */
+void put_imported_with(const struct cluster *cluster, const char *chat, const char *user,
+                       const char *text, int64_t at_ms, const char *fields);
 struct buf read_rows(const struct cluster *cluster, struct store_query query); /* Yours to free. */
 
 /* Member inner of member outer, as an integer. */

@@ -440,7 +440,8 @@ static void hear_imported(void)
     json_decref(
         ask_ok(&alice, "send",
                json_pack("{s:s, s:i, s:s, s:{}}", "c", "d/alice/erin", "n", 1, "k", "msg", "b")));
-    put_imported(&cluster, "d/alice/erin", "alice", "long ago", 1000);
+    put_imported_with(&cluster, "d/alice/erin", "alice", "long ago", 1000,
+                      ",\"after\":2000,\"edited\":3000");
     json_decref(ask_ok(&alice, "hist", json_pack("{s:s}", "c", "d/alice/erin")));
 }
 

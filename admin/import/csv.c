@@ -1,0 +1,119 @@
+/* admin/import/csv.c -- see csv.h. */
+#include "admin/import/csv.h"
+
+#include <iconv.h>
+
+#include "chatd/accounts/text.h"
+#include "chatd/proto/out.h"
+#include "log/base/bytes.h"
+
+static const char *encoding_of(struct slice bytes)
+{
+    const uint8_t *at = bytes.data;
+    if (bytes.len >= 2 && (at[1] == 0 || (at[0] == 0xff && at[1] == 0xfe))) return "UTF-16LE";
+    if (bytes.len >= 2 && (at[0] == 0 || (at[0] == 0xfe && at[1] == 0xff))) return "UTF-16BE";
+    return utf8_valid_bytes(bytes) == bytes.len ? "UTF-8" : "ISO-8859-1";
+}
+
+static bool convert(struct slice bytes, struct buf *out)
+{
+    char *from = (char *)(uintptr_t)bytes.data;
+    size_t free_bytes = 2 * bytes.len; /* No encoding grows more than Latin-1. */
+    iconv_t codes = iconv_open("UTF-8", encoding_of(bytes));
+    if (codes == (iconv_t)-1) return false;
+    char *to = (char *)buf_grow(out, free_bytes + 1);
+    bool good = bytes.len == 0 || iconv(codes, &from, &bytes.len, &to, &free_bytes) != (size_t)-1;
+    out->len = (size_t)(to - (char *)out->data);
+    iconv_close(codes);
+    return good && memchr(out->data, '\0', out->len) == NULL;
+}
+
+/* Append the file as a C string in UTF-8, with \n after each line. False: it is not text. */
+static bool decode(struct slice bytes, struct buf *out)
+{
+    struct buf text = {0};
+    bool good = convert(bytes, &text);
+    for (size_t i = slice_starts(buf_bytes(&text), "\xef\xbb\xbf") ? 3 : 0; i < text.len; i++) {
+        if (text.data[i] == '\r' && i + 1 < text.len && text.data[i + 1] == '\n') continue;
+        buf_u8(out, text.data[i] == '\r' ? '\n' : text.data[i]);
+    }
+    buf_u8(out, '\n');
+    buf_u8(out, '\0');
+    buf_free(&text);
+    return good;
+}
+
+static char separator_of(const char *text)
+{
+    size_t commas = 0, semicolons = 0, tabs = 0;
+    for (bool quoted = false; *text != '\0'; text++) {
+        if (*text == '"' || *text == '\n') quoted = *text == '"' && !quoted;
+        commas += !quoted && *text == ',';
+        semicolons += !quoted && *text == ';';
+        tabs += !quoted && *text == '\t';
+    }
+    if (commas > semicolons && commas > tabs) return ',';
+    return tabs > semicolons ? '\t' : ';';
+}
+
+/* Move *at to the separator or newline that ends the cell, and return the cell, which is unquoted
+ * in place. Its data is NULL if a quote is not closed. */
+static struct slice read_cell(char **at, char separator, uint64_t *line)
+{
+    char *from = *at + strspn(*at, " "), *begin = from, *to = from;
+    bool quoted = *from == '"';
+    for (from += quoted; quoted || (*from != separator && *from != '\n'); from++) {
+        if (*from == '\0') return (struct slice){NULL, 0};
+        if (quoted && from[0] == '"' && from[1] != '"') {
+            quoted = false;
+            continue;
+        }
+        from += quoted && *from == '"';
+        *line += *from == '\n';
+        *to++ = *from;
+    }
+    *at = from;
+    struct slice cell = text_trim((struct slice){begin, (size_t)(to - begin)});
+    return cell.len == 0 ? (struct slice){begin, 0} : cell;
+}
+
+/* Returns where the next row begins, or NULL if a quote is not closed. */
+static char *read_row(char *at, char separator, struct csv_row *row, uint64_t *line)
+{
+    *row = (struct csv_row){.line = *line};
+    for (unsigned i = 0; i < CSV_CELLS_MAX; i++)
+        row->cells[i] = "";
+    for (size_t i = 0, more = 1; more; i++) {
+        char *begin = at;
+        struct slice cell = read_cell(&at, separator, line);
+        if (cell.data == NULL) return NULL;
+        more = *at++ == separator;
+        if (i >= CSV_CELLS_MAX || cell.len == 0) continue;
+        memmove(begin, cell.data, cell.len);
+        begin[cell.len] = '\0';
+        row->cells[i] = begin;
+        row->count = (unsigned)i + 1;
+    }
+    ++*line;
+    return at;
+}
+
+const char *csv_parse(struct slice bytes, void (*each)(void *arg, const struct csv_row *row),
+                      void *arg, uint64_t *line)
+{
+    struct buf text = {0};
+    struct csv_row row = {.line = 0};
+    const char *why = decode(bytes, &text) ? NULL : "not a text file; save it as CSV";
+    char separator = separator_of((char *)text.data);
+    uint64_t next_line = 1;
+    for (char *at = (char *)text.data; why == NULL && *at != '\0';) {
+        at = read_row(at, separator, &row, &next_line);
+        if (at == NULL)
+            why = "a quotation mark is not closed";
+        else if (row.count > 0)
+            each(arg, &row);
+    }
+    *line = row.line;
+    buf_free(&text);
+    return why;
+}

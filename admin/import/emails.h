@@ -1,0 +1,20 @@
+/* admin/import/emails.h -- the mapping file of `parley import --emails`: a CSV file that gives the
+ * users of the archive their email addresses.
+ *
+ * A row names its user by id or username. Display names never match, because anyone can choose
+ * theirs. A header selects the columns. Without one, the user is in the first cell that is not the
+ * address.
+ * Thread: one. */
+#ifndef ADMIN_IMPORT_EMAILS_H_
+#define ADMIN_IMPORT_EMAILS_H_
+
+#include "admin/import/stage.h"
+
+/* Set `supplied` for the staged users that the file lists, and report the rows that cannot be used.
+ * Returns 0, or an exit code after its message. */
+MUST_CHECK int emails_read(struct stage *stage, const char *path);
+
+/* The reason for a row that has no effect, because the user's address is another one. */
+#define EMAILS_UNUSED "rows of the mapping file for users who already have another address"
+
+#endif /* ADMIN_IMPORT_EMAILS_H_ */

@@ -1,0 +1,31 @@
+/* admin/import/slack_messages.h -- stage the entries of a Slack export's day files: messages with
+ * their authors, files, reactions and pins.
+ *
+ * Thread: one. */
+#ifndef ADMIN_IMPORT_SLACK_MESSAGES_H_
+#define ADMIN_IMPORT_SLACK_MESSAGES_H_
+
+#include "admin/import/archive.h"
+
+#define SLACK_FILE_BY_ID "/file/" /* And a file's id: one more path of it in `entries`. */
+
+struct slack_chat {
+    struct archive *archive;
+    const char *key;
+    json_t *pins; /* From the list of chats: who pinned each `ts`. Staged pins are removed. */
+};
+
+/* For values_each. chat: a struct slack_chat. Returns 0, or an exit code after its message. */
+int slack_message_take(void *chat, json_t *message);
+
+static inline const char *first_of(const char *one, const char *other)
+{
+    return one[0] != '\0' ? one : other;
+}
+
+static inline bool is_true(const json_t *object, const char *key)
+{
+    return json_is_true(json_object_get(object, key));
+}
+
+#endif /* ADMIN_IMPORT_SLACK_MESSAGES_H_ */

@@ -1,0 +1,48 @@
+/* tests/admin/import/import_fuzz.c -- any bytes as a mapping file and as a JSON file of an archive.
+ * Cells are valid UTF-8, and a valid array yields exactly its objects, whatever its layout. */
+#include "admin/import/csv.h"
+#include "admin/import/json_split.h"
+#include "chatd/proto/out.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
+
+static void check_row(void *arg, const struct csv_row *row)
+{
+    uint64_t *previous_line = arg;
+    CHECK(row->line > *previous_line);
+    *previous_line = row->line;
+    for (unsigned i = 0; i < CSV_CELLS_MAX; i++)
+        CHECK(utf8_valid_bytes(slice_str(row->cells[i])) == strlen(row->cells[i]));
+}
+
+static int collect(void *objects, uint64_t line, json_t *object, const char *why)
+{
+    CHECK(line > 0);
+    CHECK((object == NULL) != (why == NULL));
+    return json_array_append(objects, object == NULL ? json_null() : object);
+}
+
+static bool is_array_of_objects(const json_t *array)
+{
+    for (size_t i = 0; i < json_array_size(array); i++)
+        if (!json_is_object(json_array_get(array, i))) return false;
+    return json_is_array(array);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
+{
+    uint64_t previous_line = 0, line;
+    (void)csv_parse((struct slice){data, bytes}, check_row, &previous_line, &line);
+
+    json_t *objects = json_array();
+    struct json_split split = {.each = collect, .arg = objects};
+    CHECK(json_split_feed(&split, (struct slice){data, bytes}) == 0);
+    CHECK(json_split_end(&split) == 0);
+    json_split_close(&split);
+    /* Jansson drops a NUL byte that follows a number or a literal. */
+    json_t *whole = memchr(data, 0, bytes) ? NULL : json_loadb((const char *)data, bytes, 0, NULL);
+    CHECK(!is_array_of_objects(whole) || json_equal(whole, objects));
+    json_decref(whole);
+    json_decref(objects);
+    return 0;
+}
