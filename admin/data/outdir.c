@@ -8,12 +8,12 @@
 #include <unistd.h>
 
 #include "chatd/accounts/text.h"
+#include "chatd/files/file.h"
 #include "chatd/proto/out.h"
 #include "log/base/escape.h"
 
 enum {
     NAME_BYTES_MAX = 200,
-    ENDING_BYTES_MAX = 16, /* Of a name that is cut they stay. */
 };
 
 int outdir_begin(struct outdir *outdir, const char *path)
@@ -109,20 +109,15 @@ void outdir_save_json(struct outdir *outdir, const char *name, struct buf *lines
 void outdir_name(struct slice called, struct buf *out)
 {
     size_t from = out->len;
-    text_show(called, out);
+    struct buf shown = {0};
+    text_show(called, &shown);
+    file_name_fit(buf_bytes(&shown), NAME_BYTES_MAX, out);
+    buf_free(&shown);
     if (out->len == from) buf_put(out, "file", 4);
     uint8_t *name = out->data + from;
     size_t len = out->len - from;
-    if (len > NAME_BYTES_MAX) {
-        const uint8_t *dot = memrchr(name + len - ENDING_BYTES_MAX, '.', ENDING_BYTES_MAX);
-        size_t ending = dot == NULL ? 0 : (size_t)(name + len - dot);
-        len = utf8_valid_bytes((struct slice){name, NAME_BYTES_MAX - ending});
-        if (dot != NULL) memmove(name + len, dot, ending);
-        len += ending;
-    }
     for (size_t i = 0; i < len; i++)
         if (name[i] < ' ' || strchr("/\\:*?\"<>|", name[i]) != NULL ||
             ((i == 0 || i == len - 1) && (name[i] == '.' || name[i] == ' ')))
             name[i] = '_';
-    out->len = from + len;
 }

@@ -60,23 +60,20 @@ static void add_tag(struct event_draft *draft, struct slice tag)
 /* ---- files ---- */
 
 /* The type that the source gives, or else one that browsers display, by the file's extension. */
-static const char *mime_of(const json_t *file)
+static struct slice mime_of(const json_t *file)
 {
-    static const char LETTERS[] = "abcdefghijklmnopqrstuvwxyz0123456789.+-";
     static const char *const TYPES[][2] = {
         {".png", "image/png"},   {".jpg", "image/jpeg"},      {".jpeg", "image/jpeg"},
         {".gif", "image/gif"},   {".webp", "image/webp"},     {".mp4", "video/mp4"},
         {".webm", "video/webm"}, {".mov", "video/quicktime"}, {".mp3", "audio/mpeg"},
         {".ogg", "audio/ogg"},   {".m4a", "audio/mp4"},       {".wav", "audio/wav"},
         {".txt", "text/plain"},  {".pdf", "application/pdf"}};
-    const char *said = json_member_text(file, "mime"), *slash = said + strspn(said, LETTERS);
+    struct slice said = slice_str(json_member_text(file, "mime"));
     const char *ending = strrchr(json_member_text(file, "name"), '.');
-    if (slash > said && slash[0] == '/' && slash[1] != '\0' &&
-        slash[1 + strspn(slash + 1, LETTERS)] == '\0' && strlen(said) <= FILE_MIME_BYTES_MAX)
-        return said;
+    if (file_mime_fit(&said)) return said;
     for (size_t i = 0; i < ARRAY_COUNT(TYPES) && ending != NULL; i++)
-        if (strcasecmp(ending, TYPES[i][0]) == 0) return TYPES[i][1];
-    return "application/octet-stream";
+        if (strcasecmp(ending, TYPES[i][0]) == 0) return slice_str(TYPES[i][1]);
+    return slice_str("application/octet-stream");
 }
 
 static void add_media(const struct file *file, const char *id, const json_t *said, struct buf *out)
@@ -104,15 +101,17 @@ static int add_file(struct import_attempt *attempt, struct slice user, const jso
     struct import *import = attempt->import;
     char id[FILE_ID_BYTES + 1], tag[FILE_STREAM_BYTES];
     const char *path = json_member_text(said, "path"), *name = json_member_text(said, "name");
-    struct file file = {.chat = attempt->chat, .user = user, .mime = slice_str(mime_of(said))};
+    struct file file = {.chat = attempt->chat, .user = user, .mime = mime_of(said)};
     struct archived entry;
-    file.name = (struct slice){name, strnlen(name, FILE_NAME_BYTES_MAX)};
-    file.name.len = utf8_valid_bytes(file.name);
+    struct buf *fitted = task_buf(draft->task);
+    file_name_fit(slice_str(name), FILE_NAME_BYTES_MAX, fitted);
+    file.name = fitted->len > 0 ? buf_bytes(fitted) : slice_str("");
     sqlite3_stmt *row =
         stage_ask(&import->stage, "SELECT size, sha FROM entries WHERE path = ?", "s", path);
     if (!stage_row(&import->stage, row) || sqlite3_column_bytes(row, 1) != SHA_BYTES) {
         buf_printf(draft->text, "%s\U0001f4ce %.*s (not imported)",
-                   draft->text->len > 0 ? "\n" : "", (int)file.name.len, name);
+                   draft->text->len > 0 ? "\n" : "", (int)file.name.len,
+                   (const char *)file.name.data);
         return import->stage.err;
     }
     file.size = (uint64_t)sqlite3_column_int64(row, 0);

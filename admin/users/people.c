@@ -251,8 +251,9 @@ static int add_login(struct cli_link *link, const char *typed, struct page *page
     char name[LOGIN_STREAM_BYTES];
     struct item_view item;
     struct slice stream;
-    if (!login_typed(slice_str(typed), name, &stream)) return 0;
-    int err = db_get(link->task, stream, slice_str(LOGIN_USER), &item);
+    int err = login_resolve(link->task, slice_str(typed), name, &stream);
+    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
+    err = db_get(link->task, stream, slice_str(LOGIN_USER), &item);
     bool there = !id_valid(item.value);
     for (unsigned i = 0; i < page->count; i++)
         there |= slice_equal(slice_str(page->people[i].id), item.value);

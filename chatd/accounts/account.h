@@ -12,7 +12,7 @@
 
 enum {
     ACCOUNT_ID_BYTES = 16,
-    ACCOUNT_NAME_BYTES_MAX = 128, /* The same limit as in me.set. */
+    ACCOUNT_NAME_BYTES_MAX = 256, /* As in me.set. That is 85 letters of Thai or Hindi. */
 };
 
 #define WHY_NO_ACCOUNT "this user has no Parley account: another application authenticates them"

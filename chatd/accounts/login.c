@@ -28,9 +28,50 @@ bool login_typed(struct slice typed, char out[LOGIN_STREAM_BYTES], struct slice 
     return typed.len > 0;
 }
 
+/* An email address whose domain has two forms. */
+struct spellings {
+    char unicode[MAIL_ENCODED_BYTES], ascii[MAIL_ENCODED_BYTES];
+};
+
+/* False: typed is not such an address. */
+static bool spellings_of(struct slice typed, struct spellings *out)
+{
+    char address[MAIL_ADDRESS_BYTES_MAX + 1] = "";
+    if (!mail_address_good(typed)) return false;
+    memcpy(address, typed.data, typed.len);
+    return mail_decode_address(address, out->unicode) &&
+           mail_encode_address(out->unicode, out->ascii) && strcmp(out->unicode, out->ascii) != 0;
+}
+
+/* Version 0.2 stored each spelling as a login of its own, so two users may have the same address.
+ * The spelling that was typed is tried first, which lets both log in. */
+int login_resolve(struct task *task, struct slice typed, char out[LOGIN_STREAM_BYTES],
+                  struct slice *stream)
+{
+    struct spellings other;
+    if (!login_typed(typed, out, stream)) return ERR_NOT_FOUND;
+    if (!spellings_of(text_trim(typed), &other)) return 0;
+    struct slice all[] = {typed, slice_str(other.unicode), slice_str(other.ascii)}, user;
+    for (size_t i = 0; i < ARRAY_COUNT(all); i++) {
+        CHECK(login_typed(all[i], out, stream));
+        int err = login_find(task, *stream, &user);
+        if (err != ERR_NOT_FOUND) return err;
+    }
+    /* With one stream for all spellings, only one of two concurrent claims succeeds. But while 0.2
+     * may still run, the user must be found there by what they typed. */
+    CHECK(login_typed(all[client_level(task->client) >= LEVEL_NORMALIZED], out, stream));
+    return 0;
+}
+
 const char *login_validate(struct slice typed)
 {
-    return text_one_alphabet(typed) ? NULL : "must not mix letters from different alphabets";
+    struct spellings other;
+    bool is_address = mail_address_good(typed);
+    struct slice domain = spellings_of(typed, &other) ? slice_str(other.unicode) : typed;
+    bool valid = text_one_alphabet(is_address ? slice_split(&domain, '@') : typed);
+    while (valid && is_address && domain.len > 0)
+        valid = text_one_alphabet(slice_split(&domain, '.'));
+    return valid ? NULL : "must not mix letters from different alphabets";
 }
 
 /* ---- email addresses ---- */

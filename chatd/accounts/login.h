@@ -7,7 +7,8 @@
  * LOGIN_CLAIM_MS.
  *
  * To prevent impersonation, a new login may not be another user's display name, whatever its case,
- * accents and punctuation, and may not mix alphabets. Existing logins are not checked again.
+ * accents and punctuation, and may not mix alphabets. In an email address, that applies separately
+ * to the local part and to each label of the domain. Existing logins are not checked again.
  * Thread: the task's. */
 #ifndef CHATD_ACCOUNTS_LOGIN_H_
 #define CHATD_ACCOUNTS_LOGIN_H_
@@ -27,6 +28,11 @@ enum {
 struct slice login_stream(const char *prefix, struct slice value, char out[LOGIN_STREAM_BYTES]);
 /* The same for a typed login, ignoring case and surrounding blanks. False: it is blank. */
 MUST_CHECK bool login_typed(struct slice typed, char out[LOGIN_STREAM_BYTES], struct slice *stream);
+/* The same, except that an email address is one login whether its domain is spelled in Unicode or
+ * in punycode: *stream is that of the spelling in use, if there is one. Use this to look up or to
+ * claim a login. ERR_NOT_FOUND: it is blank. */
+MUST_CHECK int login_resolve(struct task *task, struct slice typed, char out[LOGIN_STREAM_BYTES],
+                             struct slice *stream);
 
 /* Why this may not be a new login, or NULL if it may. */
 const char *login_validate(struct slice typed);

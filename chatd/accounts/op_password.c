@@ -24,7 +24,9 @@ static int read_names(struct rpc *rpc, struct slice login, struct names *names)
     struct item_view item;
     *names = (struct names){0};
     if (next_item(&rows, &item)) names->before = item.key;
-    if (login_typed(login, task_alloc(rpc->task, LOGIN_STREAM_BYTES), &names->after))
+    err = login_resolve(rpc->task, login, task_alloc(rpc->task, LOGIN_STREAM_BYTES), &names->after);
+    if (err != 0 && err != ERR_NOT_FOUND) return err;
+    if (err == 0)
         names->renamed = !slice_equal(names->after, names->before);
     else if (names->before.len == 0)
         return rpc_fail(rpc, FAULT_FIELD,

@@ -19,8 +19,7 @@
 
 struct forgot {
     struct worker *worker;
-    struct slice login; /* The name of its stream, in name. */
-    char name[LOGIN_STREAM_BYTES];
+    struct slice typed; /* The login. */
 };
 
 /* Email a link if the login is a confirmed address. The email goes to the address as its owner
@@ -28,14 +27,16 @@ struct forgot {
 static void email_link(struct task *task, void *arg)
 {
     struct forgot *forgot = arg;
-    struct reset_link link = {.kind = RESET_MAIL, .login = forgot->login};
+    struct reset_link link = {.kind = RESET_MAIL};
+    char name[LOGIN_STREAM_BYTES];
     struct item_view login, confirm;
     struct slice rows;
-    int err = login_find(task, forgot->login, &link.user);
+    int err = login_resolve(task, forgot->typed, name, &link.login);
+    if (err == 0) err = login_find(task, link.login, &link.user);
     if (err == 0)
         err = account_read(account_txn(task, link.user), LOGIN_STREAMS, LOGIN_ROWS_MAX, &rows);
     bool confirmed = err == 0 && !login_unconfirmed(rows, &login, &confirm) &&
-                     slice_equal(login.key, forgot->login) && mail_address_good(login.value);
+                     slice_equal(login.key, link.login) && mail_address_good(login.value);
     if (confirmed && reset_link_create(task, &link) == 0) {
         const char *page = forgot->worker->front->config->origins[0];
         email_printf(
@@ -70,8 +71,9 @@ static int route_forgot(struct rpc *rpc)
     struct forgot *forgot = task_alloc(task, sizeof(*forgot));
     forgot->worker = worker;
     worker->signins.mailing++;
-    bool named = login_typed(arg_text(rpc->args, "login"), forgot->name, &forgot->login);
-    int err = named ? may_email(rpc) : rpc_bad_field(rpc, "login", "must not be blank");
+    forgot->typed = task_copy(task, text_trim(arg_text(rpc->args, "login")));
+    int err =
+        forgot->typed.len > 0 ? may_email(rpc) : rpc_bad_field(rpc, "login", "must not be blank");
     if (err == 0) {
         task_start(task, email_link, forgot);
     } else {
@@ -130,13 +132,14 @@ static int set_password(struct rpc *rpc, struct db_txn *txn, struct slice user, 
     if (new_login) *login = text_trim(arg_text(rpc->args, "login"));
     const char *why = password_validate(password, *login);
     if (why != NULL) return rpc_bad_field(rpc, "password", why);
-    if (new_login && !login_typed(*login, name, &stream))
+    if (login->len == 0)
         return rpc_bad_field(rpc, "login",
                              "is required because this account has no login name yet");
     why = new_login ? login_validate(*login) : NULL;
     if (why != NULL) return rpc_bad_field(rpc, "login", why);
 
     int err = password_hash(rpc, user, password, &hash);
+    if (err == 0 && new_login) err = login_resolve(task, *login, name, &stream);
     if (err == 0 && new_login) err = login_claim(task, *login, stream, user);
     if (err != 0) return err;
     db_put(txn, reset_links_cut(task));

@@ -66,9 +66,8 @@ static int read_fields(struct rpc *rpc, struct account *account)
     if (why != NULL) return rpc_bad_field(rpc, "login", why);
     why = password_validate(password, account->login);
     if (why != NULL) return rpc_bad_field(rpc, "password", why);
-    CHECK(login_typed(account->login, task_alloc(rpc->task, LOGIN_STREAM_BYTES),
-                      &account->login_stream));
-    return 0;
+    return login_resolve(rpc->task, account->login, task_alloc(rpc->task, LOGIN_STREAM_BYTES),
+                         &account->login_stream);
 }
 
 /* Whether an earlier request with the same key has made the account; then fill in by and chat. */

@@ -96,10 +96,10 @@ static int route_login(struct rpc *rpc)
     struct env *env = rpc->task->env;
     char name[LOGIN_STREAM_BYTES];
     struct slice login;
-    if (!login_typed(arg_text(rpc->args, "login"), name, &login))
-        return rpc_bad_field(rpc, "login", "must not be blank");
     uint64_t start_ms = env_now_ms(env);
-    int err = log_in(rpc, login);
+    int err = login_resolve(rpc->task, arg_text(rpc->args, "login"), name, &login);
+    if (err == ERR_NOT_FOUND) return rpc_bad_field(rpc, "login", "must not be blank");
+    if (err == 0) err = log_in(rpc, login);
     if (err != ERR_NOT_FOUND) return err;
     err = task_sleep(rpc->task, REFUSE_STEP_MS - (env_now_ms(env) - start_ms) % REFUSE_STEP_MS);
     return err != 0 ? err : rpc_fail(rpc, FAULT_AUTH, "incorrect login name or password");

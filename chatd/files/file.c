@@ -3,10 +3,61 @@
 
 #include <stdio.h>
 
+#include "chatd/proto/out.h"
 #include "chatd/proto/secret.h"
 #include "log/base/bytes.h"
 
 /* ---- names ---- */
+
+/* The extension with its dot, or an empty slice. Both parts of .tar.gz and the like count. */
+static struct slice extension_of(struct slice name)
+{
+    enum { EXTENSION_BYTES_MAX = 16 };
+    const char *end = (const char *)name.data + name.len;
+    const char *dot = memrchr(end - EXTENSION_BYTES_MAX, '.', EXTENSION_BYTES_MAX);
+    if (dot == NULL) return slice_str("");
+    if (slice_is_nocase((struct slice){dot - 4, 4}, ".tar")) dot -= 4;
+    return (struct slice){dot, (size_t)(end - dot)};
+}
+
+void file_name_fit(struct slice name, size_t bytes_max, struct buf *out)
+{
+    if (name.len <= bytes_max) {
+        buf_append(out, name);
+        return;
+    }
+    struct slice extension = extension_of(name);
+    buf_put(out, name.data, utf8_valid_bytes(slice_range(name, 0, bytes_max - extension.len)));
+    buf_append(out, extension);
+}
+
+struct slice file_mime_essence(struct slice mime)
+{
+    struct slice essence = slice_split(&mime, ';');
+    while (essence.len > 0 && ((const char *)essence.data)[essence.len - 1] == ' ')
+        essence.len--;
+    return essence;
+}
+
+/* Browsers use the last type in a Content-Type, so a second slash could smuggle in text/html. */
+bool file_mime_fit(struct slice *mime)
+{
+    struct slice essence = file_mime_essence(*mime);
+    const unsigned char *at = mime->data;
+    size_t slashes = 0;
+    bool drop = mime->len > FILE_MIME_BYTES_MAX;
+    for (size_t i = 0; i < mime->len; i++) {
+        if (at[i] < ' ') return false;
+        if (i >= essence.len)
+            drop |= at[i] > '~' || at[i] == '/' || at[i] == '\\';
+        else if (at[i] > '~' || at[i] == '"' || at[i] == '\\')
+            return false;
+        else
+            slashes += at[i] == '/' && i > 0 && i + 1 < essence.len;
+    }
+    if (drop) *mime = essence;
+    return slashes == 1 && essence.len <= FILE_MIME_BYTES_MAX;
+}
 
 bool file_id_valid(struct slice id)
 {

@@ -83,6 +83,15 @@ bool file_id_valid(struct slice id);
 void file_id_make(char out[FILE_ID_BYTES + 1]);
 void file_id_known(const struct file *file, struct slice scope, char out[FILE_ID_BYTES + 1]);
 
+/* Append a file name. One of more than bytes_max bytes is cut at a character, and keeps its
+ * extension. bytes_max: at least 64. */
+void file_name_fit(struct slice name, size_t bytes_max, struct buf *out);
+/* Validate a media type. Its parameters are dropped if they are too long or could be mistaken for
+ * another type. */
+MUST_CHECK bool file_mime_fit(struct slice *mime);
+/* A media type without its parameters. */
+struct slice file_mime_essence(struct slice mime);
+
 /* The names of its streams, the tag of its messages, and its key in the garbage collector's queue.
  * The results borrow from out. */
 struct slice file_stream(char out[FILE_STREAM_BYTES], struct slice id);

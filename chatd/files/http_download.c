@@ -94,7 +94,8 @@ static void send_to_bucket(struct transfer *transfer)
     }
     bool played =
         slice_starts_nocase(file->mime, "audio/") || slice_starts_nocase(file->mime, "video/");
-    struct slice mime = is_plain(file->mime) ? file->mime : slice_str("application/octet-stream");
+    struct slice mime = is_plain(file->mime) ? file->mime : file_mime_essence(file->mime);
+    if (!is_plain(mime)) mime = slice_str("application/octet-stream");
     put_disposition(transfer, &disposition);
     bucket_link(
         s3->bucket,

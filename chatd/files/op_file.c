@@ -15,6 +15,8 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
+enum { GIVEN_BYTES_MAX = 4096 }; /* Of a name or a media type, before it is shortened. */
+
 /* A direct chat does not exist before its first message, which may attach a file. */
 static bool is_party(struct slice chat, struct slice user)
 {
@@ -45,23 +47,14 @@ static int require_uploader(struct rpc *rpc, struct room *room)
 
 /* ---- file.new ---- */
 
-static bool is_mime(struct slice text)
-{
-    const char *at = text.data;
-    size_t slashes = 0;
-    for (size_t i = 0; i < text.len; i++) {
-        if (at[i] < ' ' || at[i] > '~' || at[i] == '"' || at[i] == '\\') return false;
-        slashes += at[i] == '/' && i > 0 && i + 1 < text.len;
-    }
-    return slashes == 1;
-}
-
 static int read_new_file(struct rpc *rpc, struct file *file)
 {
     struct slice sha = arg_text(rpc->args, "sha256");
+    struct buf *name = task_buf(rpc->task);
+    file_name_fit(arg_text(rpc->args, "name"), FILE_NAME_BYTES_MAX, name);
     *file = (struct file){.chat = arg_text(rpc->args, "c"),
                           .user = rpc->user,
-                          .name = arg_text(rpc->args, "name"),
+                          .name = buf_bytes(name),
                           .mime = arg_text(rpc->args, "mime"),
                           .size = (uint64_t)arg_number(rpc->args, "size"),
                           .hashed = sha.len > 0,
@@ -69,7 +62,7 @@ static int read_new_file(struct rpc *rpc, struct file *file)
     if (file->hashed && !hex_decode(sha, file->sha, SHA_BYTES))
         return rpc_bad_field(rpc, "sha256", "must be 64 hex digits");
     if (file->mime.len == 0) file->mime = slice_str("application/octet-stream");
-    if (!is_mime(file->mime))
+    if (!file_mime_fit(&file->mime))
         return rpc_bad_field(rpc, "mime", "must be a media type such as image/png");
     unsigned long long max = rpc->worker->front->config->files.bytes_max;
     return file->size <= max
@@ -294,15 +287,21 @@ const struct op_row FILE_OPS[] = {
      .allow = ALLOW_UPLOADERS,
      .does = "Creates a file in a chat. Upload the file's content afterwards over HTTP; see "
              "[Files](PROTOCOL.md#files). `POST /v1/files` calls this operation for you.",
-     .fields =
-         FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("size", INT, "its length in bytes"),
-                OPTIONAL("name", STRING, "the file name", .max = FILE_NAME_BYTES_MAX),
-                OPTIONAL("mime", STRING, "its type; default: `application/octet-stream`",
-                         .max = FILE_MIME_BYTES_MAX),
-                OPTIONAL("sha256", STRING,
-                         "the file's SHA-256 hash in hex, which the server verifies. If the user "
-                         "can already read an identical file in this chat, no upload is needed",
-                         .max = (uint64_t)2 * SHA_BYTES)),
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"), REQUIRED("size", INT, "its length in bytes"),
+         OPTIONAL("name", STRING,
+                  "the file name. If it has more than 255 bytes, it is shortened and keeps its "
+                  "extension",
+                  .max = GIVEN_BYTES_MAX),
+         OPTIONAL(
+             "mime", STRING,
+             "its media type; default: `application/octet-stream`. Parameters are dropped if they "
+             "make it longer than 127 bytes, or contain a slash, a backslash or non-ASCII text",
+             .max = GIVEN_BYTES_MAX),
+         OPTIONAL("sha256", STRING,
+                  "the file's SHA-256 hash in hex, which the server verifies. If the user "
+                  "can already read an identical file in this chat, no upload is needed",
+                  .max = (uint64_t)2 * SHA_BYTES)),
      .answers = FIELDS(
          ALWAYS("id", "string", "the file"),
          ALWAYS("until", "time",

@@ -73,6 +73,21 @@ bool mail_parse_sender(const char *text, char **name, char **address)
     return valid;
 }
 
+/* Without the STD3 rules, a fullwidth @ or > would become the ASCII one. Without nontransitional
+ * processing, straße.example would become strasse.example, another domain. */
+static bool convert_domain(const char *domain, bool to_ascii, char out[MAIL_DOMAIN_BYTES])
+{
+    UErrorCode error = U_ZERO_ERROR;
+    UIDNAInfo info = UIDNA_INFO_INITIALIZER;
+    UIDNA *idna = uidna_openUTS46(
+        UIDNA_USE_STD3_RULES | UIDNA_NONTRANSITIONAL_TO_ASCII | UIDNA_NONTRANSITIONAL_TO_UNICODE,
+        &error);
+    int32_t len = (to_ascii ? uidna_nameToASCII_UTF8 : uidna_nameToUnicodeUTF8)(
+        idna, domain, -1, out, MAIL_DOMAIN_BYTES, &info, &error);
+    uidna_close(idna);
+    return U_SUCCESS(error) && info.errors == 0 && len < MAIL_DOMAIN_BYTES;
+}
+
 /* libcurl could do this, but only in a process whose locale is UTF-8. */
 bool mail_encode_domain(const char *domain, char out[MAIL_DOMAIN_BYTES])
 {
@@ -80,23 +95,28 @@ bool mail_encode_domain(const char *domain, char out[MAIL_DOMAIN_BYTES])
     while (*end != '\0' && (unsigned char)*end < 0x80)
         end++;
     if (*end == '\0') return snprintf(out, MAIL_DOMAIN_BYTES, "%s", domain) < MAIL_DOMAIN_BYTES;
-
-    /* Without the STD3 rules, a fullwidth @ or > would become the ASCII one. Without
-     * nontransitional processing, straße.example would become strasse.example, another domain. */
-    UErrorCode error = U_ZERO_ERROR;
-    UIDNAInfo info = UIDNA_INFO_INITIALIZER;
-    UIDNA *idna = uidna_openUTS46(UIDNA_USE_STD3_RULES | UIDNA_NONTRANSITIONAL_TO_ASCII, &error);
-    int32_t len = uidna_nameToASCII_UTF8(idna, domain, -1, out, MAIL_DOMAIN_BYTES, &info, &error);
-    uidna_close(idna);
-    return U_SUCCESS(error) && info.errors == 0 && len < MAIL_DOMAIN_BYTES;
+    return convert_domain(domain, true, out);
 }
 
-bool mail_encode_address(const char *address, char out[MAIL_ENCODED_BYTES])
+/* Copy the local part and the @, and return their length. */
+static size_t copy_local_part(const char *address, char out[MAIL_ENCODED_BYTES])
 {
     size_t local_len = strcspn(address, "@");
     CHECK(local_len <= NAME_BYTES_MAX && address[local_len] == '@');
     memcpy(out, address, local_len + 1);
-    return mail_encode_domain(address + local_len + 1, out + local_len + 1);
+    return local_len + 1;
+}
+
+bool mail_encode_address(const char *address, char out[MAIL_ENCODED_BYTES])
+{
+    size_t at = copy_local_part(address, out);
+    return mail_encode_domain(address + at, out + at);
+}
+
+bool mail_decode_address(const char *address, char out[MAIL_ENCODED_BYTES])
+{
+    size_t at = copy_local_part(address, out);
+    return convert_domain(address + at, false, out + at);
 }
 
 /* ---- the message ---- */

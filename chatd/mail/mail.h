@@ -35,5 +35,8 @@ MUST_CHECK bool mail_parse_sender(const char *text, char **name, char **address)
  * part has no such form, and stays as it is. False: IDNA does not allow the domain. */
 MUST_CHECK bool mail_encode_domain(const char *domain, char out[MAIL_DOMAIN_BYTES]);
 MUST_CHECK bool mail_encode_address(const char *address, char out[MAIL_ENCODED_BYTES]);
+/* The reverse: write a valid address with its domain in Unicode. False: IDNA does not allow the
+ * domain, or the result is too long. */
+MUST_CHECK bool mail_decode_address(const char *address, char out[MAIL_ENCODED_BYTES]);
 
 #endif /* CHATD_MAIL_MAIL_H_ */

@@ -113,9 +113,9 @@ const struct op_row PROFILE_OPS[] = {
      .does = "Changes the user's profile. At least one field must be given, and an empty string "
              "clears a field.",
      .fields = FIELDS(
-         OPTIONAL("name", STRING, "the display name", .max = 128),
+         OPTIONAL("name", STRING, "the display name", .max = 256),
          OPTIONAL("avatar", STRING, "the URL of a profile photo, `https://...`", .max = 2048),
-         OPTIONAL("status", STRING, "any text", .max = 256),
+         OPTIONAL("status", STRING, "any text", .max = 512),
          OPTIONAL("tz", STRING, "a time zone, such as `Europe/London`", .max = 64),
          OPTIONAL("dnd", TIME, "turn on Do Not Disturb until this time; 0 turns it off")),
      .answers = FIELDS(ALWAYS("ver", "int", "the version of the profile")),

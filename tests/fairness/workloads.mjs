@@ -281,7 +281,7 @@ const PEOPLE = {
     auth: repeated('auth', (f) => ({
         tok: f.rig.token(f.user.id, { jti: f.unique(), pad: PAD.slice(0, 5000) }),
     })),
-    'me.set': repeated('me.set', () => ({ name: words(128), status: words(256) })),
+    'me.set': repeated('me.set', () => ({ name: words(256), status: words(512) })),
     'me.get': repeated('me.get'),
     'me.files': repeated('me.files'),
     'user.get': repeated('user.get', (f, lane) => ({ user: pick(f.big.members, lane) })),

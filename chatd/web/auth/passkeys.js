@@ -5,7 +5,7 @@ import { busy, sheet, toast } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { field, form } from '../ui/form.js';
-import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
+import { limited, PASSKEY_NAME_BYTES_MAX } from '../ui/length_limit.js';
 import { exactTime } from '../ui/time.js';
 import { post } from './api.js';
 import { passwordField, withOld } from './password.js';
@@ -50,7 +50,7 @@ export async function passkeysDialog(client, show = sheet) {
         list.replaceChildren(...passkeys.map((passkey) => line(client, passkey)));
     };
     const name = field(t('Name'), { name: 'name', required: true });
-    limited(name, NAME_BYTES_MAX);
+    limited(name, PASSKEY_NAME_BYTES_MAX);
     name.value = browserOf(navigator.userAgent) || t('My device');
     const { login } = client.account;
     const old = { name: 'old', autocomplete: 'current-password' };

@@ -5,7 +5,7 @@ import { busy, toast } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { limited, NAME_BYTES_MAX } from '../ui/length_limit.js';
 
-const STATUS_BYTES_MAX = 256; // As the server takes them.
+const STATUS_BYTES_MAX = 512; // As the server takes them.
 const AVATAR_BYTES_MAX = 2048;
 
 /**

@@ -2,8 +2,9 @@
 
 import { t } from '../i18n/i18n.js';
 
-export const NAME_BYTES_MAX = 128; // As the server takes them, as the next.
+export const NAME_BYTES_MAX = 256; // As the server takes them, as the next.
 export const LOGIN_BYTES_MAX = 256;
+export const PASSKEY_NAME_BYTES_MAX = 128;
 export const TITLE_BYTES_MAX = 256;
 
 /**

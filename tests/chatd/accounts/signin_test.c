@@ -253,6 +253,20 @@ Test(signin, a_name_is_one_name_however_it_is_typed)
     free(code);
 }
 
+#define AS(login) ",\"login\":\"" login "\",\"password\":\"correct horse\""
+#define THAI "กขคงจฉชซญฐณดตถทนบปผพ" /* Three of these take 180 bytes. */
+
+Test(signin, an_international_domain_is_one_login_in_both_spellings)
+{
+    char *code = invite(&b, "--uses 9");
+    cr_expect_eq(join(&b, code, THAI THAI THAI, AS("info@пример.рф")), 200);
+    cr_expect_eq(login(&b, 2, "Info@XN--e1afmkfd.xn--p1ai", "correct horse"), 200);
+    cr_expect_eq(join(&b, code, "Eve", AS("info@xn--e1afmkfd.рф")), 409);
+    cr_expect_eq(join(&b, code, "Eve", AS("info@ex\u0430mple.org")), 422, "a Cyrillic a");
+    cr_expect_eq(join(&b, code, "Eve", AS("inf\u043e@example.org")), 422, "a Cyrillic o");
+    free(code);
+}
+
 /* Log in as Zoë with a password, from an address, as a proxy tells it, with the cookie that the
  * browser has: the status. */
 static int try_from(const char *address, const char *cookie, const char *password)

@@ -91,7 +91,7 @@ struct buf make_bytes(size_t count)
 
 void announce(int who, size_t bytes, const char *metadata, char id[64])
 {
-    char fields[512];
+    char fields[1024];
     snprintf(fields, sizeof(fields), "Upload-Length: %zu\r\nUpload-Metadata: %s\r\n", bytes,
              metadata);
     cr_assert_eq(ask(who, 1, "POST /v1/files?c=" CHAT, fields, slice_str("")), 201, "%s",

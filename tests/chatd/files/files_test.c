@@ -12,6 +12,7 @@
 
 #include "chatd/files/lease.h"
 #include "chatd/limits/budget.h"
+#include "log/base/bytes.h"
 #include "log/base/sha.h"
 #include "tests/chatd/files/files_rig.h"
 #include "tests/chatd/lib/receiver.h"
@@ -54,6 +55,42 @@ Test(files, what_was_sent_is_read_by_who_may)
     cr_expect_eq(get(ALICE, 1, id, "Range: bytes=200000-\r\n"), 416);
     cr_expect_eq(get(ALICE, 1, id, "Range: bytes=5-9\r\nIf-Range: \"x\"\r\n"), 200);
     buf_free(&bytes);
+}
+
+Test(files, a_long_name_is_shortened_and_a_type_keeps_its_parameters)
+{
+    char id[64];
+    struct buf metadata = {0};
+    /* The type below, and a name of 132 Russian letters and .webm. */
+    buf_str(&metadata, "filetype dmlkZW8vd2VibTsgY29kZWNzPSJ2cDgsIG9wdXMi,filename ");
+    for (int i = 0; i < 44; i++)
+        buf_str(&metadata, "0Y/Rj9GP"); /* яяя */
+    buf_put(&metadata, "LndlYm0=", 9);  /* .webm */
+    upload(ALICE, 10, (const char *)metadata.data, id);
+    cr_expect_eq(get(ALICE, 1, id, ""), 200);
+    cr_expect_str_eq(field("content-type"), "video/webm; codecs=\"vp8, opus\"");
+    const char *name = strstr((char *)whole_answer.data, "UTF-8''") + 7;
+    cr_expect_eq(strncmp(name + 124 * strlen("%D1%8F"), "%D1%8F.webm\r", 12), 0, "%s", name);
+    buf_free(&metadata);
+}
+
+Test(file_names, names_are_cut_at_a_character_and_types_cannot_hide_another)
+{
+    static const char *const TYPES[][2] = {{"audio/ogg;codecs=opus", "audio/ogg;codecs=opus"},
+                                           {"image/png ; a=\"\", text/html", "image/png"},
+                                           {"text/plain; name=\"я\"", "text/plain"},
+                                           {"image/png,text/html", ""},
+                                           {"image/png; a=\r\nb", ""},
+                                           {"png; a=b/c", ""}};
+    for (size_t i = 0; i < ARRAY_COUNT(TYPES); i++) {
+        struct slice mime = slice_str(TYPES[i][0]);
+        if (!file_mime_fit(&mime)) mime.len = 0;
+        cr_expect(slice_is(mime, TYPES[i][1]), "%s", TYPES[i][0]);
+    }
+    struct buf name = {0};
+    file_name_fit(slice_str("яяяяяяяяяяяяяяяяяяяяяяяяяяяяяяяя.tar.gz"), 64, &name);
+    cr_expect(slice_is(buf_bytes(&name), "яяяяяяяяяяяяяяяяяяяяяяяяяяяя.tar.gz"));
+    buf_free(&name);
 }
 
 /* ---- messages ---- */

@@ -23,11 +23,11 @@ test('a newcomer types a name, is in, and stays in', async () => {
     assert.equal(zoe.url(), pages.cluster.page(1), 'the code leaves the address at once');
     await zoe.reload();
     const name = zoe.locator('input[name=name]');
-    await name.fill('\u5b57'.repeat(60));
+    await name.fill('\u5b57'.repeat(90));
     const why = await name.evaluate((input) => input.validationMessage);
-    assert.equal(why, 'Enter at most 42 characters.');
+    assert.equal(why, 'Enter at most 85 characters.');
     await zoe.getByRole('button', { name: 'Join' }).click();
-    assert.equal((await name.inputValue()).length, 60, 'nothing is cut, nor sent');
+    assert.equal((await name.inputValue()).length, 90, 'nothing is cut, nor sent');
     await comeIn(zoe, 'Zo\u00eb');
     await zoe.reload();
     await zoe.locator('.dot.online').waitFor();
