@@ -21,10 +21,11 @@ enum {
 /* Which keys a subject has. These numbers are on disk: never change them. */
 enum entry_form { ENTRY_UNLISTED, ENTRY_BASIC, ENTRY_NORMALIZED };
 
-/* The attribute "c/<subject>". The title is borrowed. */
+/* The attribute "c/<subject>". The slices are borrowed. */
 struct entry {
     enum entry_form form;
     uint64_t version;
+    struct slice normalized; /* Only in the form ENTRY_NORMALIZED. */
     struct slice title;
 };
 
@@ -177,7 +178,7 @@ static void keys_add(struct keys *keys, struct slice word, struct slice sort, st
 static void keys_make(struct keys *keys, struct entry entry, struct slice subject)
 {
     struct slice title = entry.title;
-    struct words words, normalized = {.count = 0};
+    struct words words, normalized;
     if (entry.form == ENTRY_UNLISTED) return;
     if (title.len == 0 && is_user(subject)) {
         keys->len[0] = KEY_IN(keys->bytes[0], DIRECTORY_NAMELESS, subject).len;
@@ -190,7 +191,7 @@ static void keys_make(struct keys *keys, struct entry entry, struct slice subjec
     keys_add(keys, (struct slice){"", 0}, sort, subject);
     for (unsigned i = 0; i < words.count; i++)
         keys_add(keys, words.at[i], sort, subject);
-    if (entry.form == ENTRY_NORMALIZED) words_normalized(title, &normalized);
+    words_of(entry.normalized, &normalized);
     for (unsigned i = 0; i < normalized.count; i++)
         keys_add(keys, normalized.at[i], sort, subject);
     words_free(&normalized);
@@ -204,25 +205,37 @@ static struct entry entry_decode(struct slice value)
     struct reader r = reader_of(value);
     struct entry entry = {.form = read_u8(&r)};
     entry.version = read_varint(&r);
+    if (entry.form == ENTRY_NORMALIZED) entry.normalized = read_slice(&r, VALUE_BYTES_MAX);
     entry.title = read_bytes(&r, reader_left(&r));
     return entry;
 }
 
-static bool needs_normalized_keys(struct slice title)
+static void entry_encode(struct entry entry, struct buf *out)
 {
-    struct words basic, normalized;
+    buf_u8(out, (uint8_t)entry.form);
+    buf_varint(out, entry.version);
+    if (entry.form == ENTRY_NORMALIZED) buf_slice(out, entry.normalized);
+    buf_put(out, entry.title.data, entry.title.len);
+}
+
+/* The normalized words of a title, or none if they are the same as its basic words. */
+static void extra_words(struct slice title, struct words *out)
+{
+    struct words basic;
     words_of(title, &basic);
-    words_normalized(title, &normalized);
-    bool differ = !slice_equal(buf_bytes(&basic.text), buf_bytes(&normalized.text));
-    words_free(&normalized);
+    words_normalized(title, out);
+    if (slice_equal(buf_bytes(&basic.text), buf_bytes(&out->text))) words_free(out);
     words_free(&basic);
-    return differ;
 }
 
 bool directory_outdated(struct slice value)
 {
     struct entry entry = entry_decode(value);
-    return entry.form == ENTRY_BASIC && needs_normalized_keys(entry.title);
+    struct words extra;
+    extra_words(entry.title, &extra);
+    bool outdated = !slice_equal(buf_bytes(&extra.text), entry.normalized);
+    words_free(&extra);
+    return outdated;
 }
 
 /* ---- writing ---- */
@@ -257,9 +270,11 @@ static void update_write(struct update *update, struct entry old, uint64_t versi
     char name[CHAT_KEY_BYTES];
     unsigned count = 0;
     struct slice title = slice_str(update->open ? update->title : "");
-    struct entry entry = {update->open ? ENTRY_BASIC : ENTRY_UNLISTED, update->version, title};
-    if (client_level(update->client) >= LEVEL_NORMALIZED && needs_normalized_keys(title))
-        entry.form = ENTRY_NORMALIZED;
+    struct words extra = {.count = 0};
+    if (client_level(update->client) >= LEVEL_NORMALIZED) extra_words(title, &extra);
+    struct entry entry = {update->open ? ENTRY_BASIC : ENTRY_UNLISTED, update->version,
+                          buf_bytes(&extra.text), title};
+    if (extra.count > 0) entry.form = ENTRY_NORMALIZED;
     keys_make(&now, entry, update_subject(update));
     keys_make(&before, old, update_subject(update));
     for (unsigned i = 0; i < before.count; i++) {
@@ -270,9 +285,8 @@ static void update_write(struct update *update, struct entry old, uint64_t versi
     for (unsigned i = 0; i < now.count; i++)
         sets[count++] = (struct txn_set){.key = {now.bytes[i], now.len[i]},
                                          .value = update->off ? (struct slice){"", 0} : title};
-    buf_u8(&value, (uint8_t)entry.form);
-    buf_varint(&value, update->version);
-    buf_put(&value, title.data, title.len);
+    entry_encode(entry, &value);
+    words_free(&extra);
     struct slice key = KEY_IN(name, DIRECTORY_SUBJECT, update_subject(update));
     sets[count++] = (struct txn_set){.key = key, .value = buf_bytes(&value)};
     struct txn_check check = {.kind = TXN_IF_VERSION, .key = key, .number = version};

@@ -16,8 +16,9 @@
  * without a name stand under "n/<subject>" instead, for operators.
  *
  * Those words are the basic ones (chatd/proto/words.h). From LEVEL_NORMALIZED on, a title also has
- * a key for each normalized word that differs, and the u8 is then 2 instead of 1. Version 0.2 would
- * leave such keys behind when a title changes or a user is erased.
+ * a key for each normalized word that differs. Version 0.2 would leave such keys behind when a
+ * title changes or a user is erased. The u8 is then 2 instead of 1, and the normalized words
+ * precede the title as a slice, so that their keys can be removed even if the rules have changed.
  * Thread: the worker's. Bounds: WORDS_MAX words of a title count. */
 #ifndef CHATD_DB_DIRECTORY_H_
 #define CHATD_DB_DIRECTORY_H_
@@ -40,7 +41,7 @@ enum {
 };
 _Static_assert((int)DIRECTORY_KEY_BYTES <= (int)KEY_BYTES_MAX, "it is the key of an attribute");
 
-/* Whether the attribute "c/<subject>" has a title whose normalized words have no keys yet. If so,
+/* Whether the attribute "c/<subject>" lacks the current normalized words of its title. If so,
  * directory_update adds them. */
 bool directory_outdated(struct slice value);
 

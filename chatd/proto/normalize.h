@@ -8,9 +8,8 @@
  * - Letters with a stroke and ligatures become what people type for them: "o" for ø, "ss" for ß.
  *
  * Thread: any. Errors: none; a byte that is not UTF-8 reads as a space. Tests: query_test.
- * Format: the search index and the directory store the results. A change needs a new SHELF_FORM
- *         (chatd/search/shelf.c) and a new ENTRY_NORMALIZED (chatd/db/directory.c).
- *         chatd/js/base/words.js does the same for the web client. */
+ * Format: the search index stores the results, so a change needs a new SHELF_FORM
+ *         (chatd/search/shelf.c). chatd/js/base/words.js does the same for the web client. */
 #ifndef CHATD_PROTO_NORMALIZE_H_
 #define CHATD_PROTO_NORMALIZE_H_
 

@@ -121,6 +121,7 @@ static const struct {
     {"がくせい", "かくせい", false},
     {"мои\u0306", "мой", true},
     {"мой", "мои", false},
+    {"\u0e1b\u0e48\u0e39", "\u0e1b\u0e39\u0e48", true}, /* Two Thai marks in either order. */
     {"ﾃﾞｰﾀﾍﾞｰｽ", "データ", true},
     {"データ", "ﾃﾞｰﾀ", true},
     {"کتاب علی ۱۴۰۳", "كتاب علي 1403", true},
