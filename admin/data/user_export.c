@@ -56,10 +56,14 @@ static const struct {
     void (*write)(struct buf *out, struct slice name, struct slice value);
     bool object; /* Otherwise it is an array. */
 } SECTIONS[] = {
-    {"profile", USER_PROFILE, write_field, true},    {"logins", LOGIN_NAMES, write_login, false},
-    {"provider", LOGIN_OIDC, write_login, false},    {"devices", USER_DEVICE, write_device, false},
-    {"browsers", USER_BROWSER, write_device, false}, {"chats", USER_CHAT, write_chat, false},
+    {"profile", USER_PROFILE, write_field, true},
+    {"logins", LOGIN_NAMES, write_login, false},
+    {"provider", LOGIN_OIDC, write_login, false},
+    {"devices", USER_DEVICE, write_device, false},
+    {"browsers", USER_BROWSER, write_device, false},
+    {"chats", USER_CHAT, write_chat, false},
     {"blocked", USER_BLOCK, write_block, false},
+    {"provider_emails", LOGIN_EMAIL, write_login, false},
 };
 
 struct user_export {

@@ -8,6 +8,7 @@
 
 #include "chatd/accounts/login.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 enum {
     TEXT_BYTES = 1024,
@@ -49,9 +50,14 @@ struct delivery {
 struct slice email_address(struct slice rows)
 {
     struct item_view name, confirm;
-    bool good = !login_unconfirmed(rows, &name, &confirm) && name.key.len > 0 &&
-                mail_address_good(name.value);
-    return good ? name.value : (struct slice){NULL, 0};
+    if (!login_unconfirmed(rows, &name, &confirm) && name.key.len > 0 &&
+        mail_address_good(name.value))
+        return name.value;
+    /* Version 0.2 leaves the address behind when it unlinks the provider. */
+    struct slice verified = find_item(rows, slice_str(LOGIN_EMAIL)).value;
+    for (struct item_view item; next_item(&rows, &item);)
+        if (slice_starts(item.key, LOGIN_OIDC) && mail_address_good(verified)) return verified;
+    return (struct slice){NULL, 0};
 }
 
 static void send_mail(struct env_work *work)

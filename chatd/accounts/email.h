@@ -17,8 +17,9 @@ enum {
     EMAILS_USER_MAX = 8, /* The share of one logged-in user. */
 };
 
-/* The confirmed email address that a user logs in with, or empty. rows: attributes of the user that
- * include those under LOGIN_STREAMS. The result borrows from them. */
+/* The confirmed email address that a user logs in with, or else the one that their identity
+ * provider verified, or empty. rows: attributes of the user that include those under LOGIN_STREAMS.
+ * The result borrows from them. */
 struct slice email_address(struct slice rows);
 
 struct email {

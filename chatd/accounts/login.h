@@ -20,8 +20,7 @@ enum {
     LOGIN_BYTES_MAX = 256, /* As typed. */
     LOGIN_STREAM_BYTES = 16 + SECRET_MARK_BYTES,
     LOGIN_CLAIM_MS = 10 * 60 * 1000,
-    LOGIN_ROWS_MAX =
-        8, /* For reading a user's keys under LOGIN_STREAMS: there are at most three. */
+    LOGIN_ROWS_MAX = 8, /* For reading a user's keys under LOGIN_STREAMS: there are at most four. */
 };
 
 /* The name of a login's stream: prefix, then a hash of value. It borrows from out. */

@@ -231,6 +231,8 @@ enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 #define LOGIN_OIDC "login/oidc/"  /* <hash>: a subject at the identity provider. */
 /* <hash>: not a stream, but a key in the user's stream: this email address is not confirmed yet. */
 #define LOGIN_CONFIRM "login/confirm/"
+/* Also a key in the user's stream: the email address that the identity provider verified. */
+#define LOGIN_EMAIL "login/email"
 #define LOGIN_USER "user"     /* The id of the user who has the login. */
 #define LOGIN_CLAIMED_AT "at" /* u64: when it was claimed. */
 

@@ -340,7 +340,8 @@ const struct op_row PUSH_OPS[] = {
          ALWAYS("on", "bool", "whether this device has a subscription"),
          ALWAYS("to", "string",
                 "the address that email digests are sent to: the confirmed email address that the "
-                "user logs in with. Empty if the user has no such address, or if the server sends "
+                "user logs in with, or else the one that their identity provider verified. Empty "
+                "if the user has no such address, or if the server sends "
                 "no email"),
          ALWAYS("mail", "bool", "see `push.set`"), ALWAYS("rule", "string", "see `push.set`"),
          MAYBE("quiet", "string", "see `push.set`"), MAYBE("tz", "string", "see `push.set`")),

@@ -91,6 +91,7 @@ static int route_unlink(struct rpc *rpc)
     db_if_present(txn, next_item(&passkeys, &item) ? item.key : slice_str(USER_PASSWORD));
     for (struct slice rest = logins; next_item(&rest, &item);)
         db_drop(txn, item.key);
+    db_drop(txn, slice_str(LOGIN_EMAIL));
 
     struct audit_act act = {.by = slice_str(claims.user), .what = slice_str("oidc.unlink")};
     struct audit *audit;

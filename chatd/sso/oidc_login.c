@@ -134,6 +134,9 @@ static int log_in(struct oidc_call *call, struct slice user, bool created)
         db_set_or_drop(txn, slice_str(USER_GUEST), guest ? db_time(task, call->now_ms) : none);
     if (person->mail_theirs && login_typed(slice_str(person->login), name, &email))
         db_put(txn, login_confirm(email, none, confirm));
+    if (person->mail_theirs || !person->keep_role) /* An outage does not remove the address. */
+        db_set_or_drop(txn, slice_str(LOGIN_EMAIL),
+                       person->mail_theirs ? slice_str(person->login) : none);
     return browser_log_in(call->rpc, txn,
                           (struct browser_login){.how = "by the identity provider",
                                                  .via = slice_str(person->session)});

@@ -8,6 +8,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 
+import { Mailbox } from '../lib/mailbox.mjs';
 import { Pages } from '../lib/pages.mjs';
 import { IdentityProvider } from '../lib/provider.mjs';
 
@@ -15,6 +16,7 @@ const WIDTH = 1100;
 
 let pages;
 let provider;
+let mailbox;
 
 /* Start front-end j anew, with the settings that a company adds. */
 async function connect(j, secret = provider.secret, ...more) {
@@ -31,6 +33,7 @@ async function connect(j, secret = provider.secret, ...more) {
         'admins',
         '--oidc-guests',
         'guests',
+        ...['--mail', `smtp://127.0.0.1:${mailbox.port}`, '--mail-from', 'chat@example.org'],
         ...more,
     );
 }
@@ -38,6 +41,7 @@ async function connect(j, secret = provider.secret, ...more) {
 before(async () => {
     pages = await Pages.open(['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1']);
     provider = await IdentityProvider.start([pages.cluster.url(1), pages.cluster.url(2)]);
+    mailbox = await Mailbox.open();
     await connect(1);
     await connect(2);
 });
@@ -45,6 +49,7 @@ before(async () => {
 after(async () => {
     await provider?.goAway();
     await pages?.close();
+    await mailbox?.close();
 });
 
 const companyButton = (page) => page.getByRole('button', { name: 'Use single sign-on' });
@@ -64,10 +69,15 @@ async function logIn(page, name) {
 
 const online = (page) => page.locator('.dot.online').waitFor();
 
-const profile = (page) =>
-    page.evaluate(async () => (await fetch('/v1/me.get', { method: 'POST', body: '{}' })).json());
+const ask = (page, op, fields = {}) =>
+    page.evaluate(
+        async ([url, body]) => (await fetch(url, { method: 'POST', body })).json(),
+        [`/v1/${op}`, JSON.stringify(fields)],
+    );
+const profile = (page) => ask(page, 'me.get');
+const digestAddress = async (page) => (await ask(page, 'push.get')).to;
 
-test('a person has one account, wherever they log in, and the name they have at work', async () => {
+test('a person has one account, wherever they log in, and the name they have at work', async (t) => {
     const [zoe, phone] = await Promise.all([arrive('zoe', 1), arrive('zoe', 2)]);
     await online(zoe);
     const { u, name, rank } = await profile(zoe);
@@ -76,12 +86,17 @@ test('a person has one account, wherever they log in, and the name they have at 
     assert.equal(rank, undefined);
     await online(phone);
     assert.equal((await profile(phone)).u, u);
+    assert.deepEqual(await ask(zoe, 'push.set', { mail: true }), {});
+    assert.equal(await digestAddress(zoe), 'zoe@example.org');
 
+    const usual = provider.claimsOf.bind(provider);
+    t.mock.method(provider, 'claimsOf', (id) => ({ ...usual(id), email_verified: false }));
     await zoe.getByRole('button', { name: 'Settings' }).click();
     await zoe.getByRole('button', { name: 'Log out' }).click();
     await companyButton(zoe).click(); // Nobody asks who they are: the provider knows them.
     await online(zoe);
     assert.equal((await profile(zoe)).u, u);
+    assert.equal(await digestAddress(zoe), '', 'the address is no longer verified');
     await zoe.context().close();
     await phone.context().close();
 });
@@ -178,9 +193,11 @@ test('who has an account links that of the company, unless it is another personâ
     const phone = await arrive('moritz');
     await online(phone);
     assert.equal((await profile(phone)).u, own);
+    assert.equal(await digestAddress(phone), 'moritz@example.org');
     const dialog = await companyAccount(phone);
     await dialog.getByRole('button', { name: 'Unlink account' }).click();
     await phone.getByText('has been unlinked').waitFor();
+    assert.equal(await digestAddress(phone), '');
     await phone.context().close();
     const other = await arrive('moritz');
     await online(other);

@@ -89,7 +89,7 @@ export class IdentityProvider {
             scopes: groupsScope ? ['openid', 'email', 'profile', 'groups'] : ['openid'],
             claims: {
                 openid: ['sub'],
-                email: ['email'],
+                email: ['email', 'email_verified'],
                 ...(groupsScope
                     ? { profile: ['name'], groups: ['groups'] }
                     : { profile: ['name', 'groups'] }),
@@ -113,6 +113,7 @@ export class IdentityProvider {
             sub: id,
             name: `${id[0].toUpperCase()}${id.slice(1)} at work`,
             email: `${id}@example.org`,
+            email_verified: true,
             groups: this.admins.includes(id) ? ['staff', 'admins'] : ['staff'],
         };
     }
