@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/remote.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/rollback.h"
 #include "admin/backup/verified.h"
@@ -129,6 +130,7 @@ static int rows_write(struct backing *backing, struct client_rows *rows, struct 
     facts_decode(&r, &head.facts);
     int err = reader_done(&r) && head.facts.index >= rows->at_least ? 0 : ERR_CORRUPT;
     if (err != 0) goto out;
+    remote_expect(backing->folder.remote, head.run_bytes);
     err = backup_rows_create(backing->folder.env, backing->folder.path, &backing->folder.key,
                              backing->backup.number, &head, &writer);
     if (err != 0) {

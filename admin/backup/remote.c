@@ -18,8 +18,6 @@
 
 enum {
     RANGE_BYTES = 8 * 1024 * 1024,
-    PART_BYTES = 8 * 1024 * 1024,
-    SMALL_PARTS_MAX = 2000, /* Stores take 10,000 parts: later ones have S3_BODY_BYTES_MAX. */
     TRIES_MAX = 4,
     PAUSE_MS = 250, /* Doubled each time. */
 };
@@ -29,6 +27,7 @@ struct writing {
     struct buf key;          /* With HALF. Empty: there is none. */
     struct buf part, upload; /* upload: its id; empty: it has not begun. */
     uint64_t bytes;
+    size_t part_bytes;
     unsigned parts_count;
 };
 
@@ -41,6 +40,7 @@ struct remote {
     struct s3 s3;
     size_t root_len; /* Of "s3://BUCKET". */
     struct writing writing;
+    uint64_t expected_bytes; /* Of the next file that is written. */
     char why[512];
 };
 
@@ -292,7 +292,7 @@ static int file_write(struct env *env, struct env_file *file, const void *data, 
     (void)file;
     CHECK(offset == writing->bytes);
     while (bytes > 0) {
-        size_t most = writing->parts_count < SMALL_PARTS_MAX ? PART_BYTES : S3_BODY_BYTES_MAX;
+        size_t most = writing->part_bytes;
         size_t now = most - writing->part.len < bytes ? most - writing->part.len : bytes;
         int err = now == 0 ? part_send(remote_of(env)) : 0;
         if (err != 0) return err;
@@ -413,6 +413,8 @@ static int file_open(struct env *env, const char *path, int flags, struct env_fi
         if (err == ERR_NOT_FOUND) err = 0;
         writing_end(&remote->writing);
         buf_keep(&remote->writing.key, buf_bytes(&object->key));
+        remote->writing.part_bytes = s3_part_bytes(remote->expected_bytes);
+        remote->expected_bytes = 0;
     } else {
         err = objects_list(remote, buf_bytes(&object->key), size_listed, object);
         if (err == 0 && object->bytes == UINT64_MAX) err = ERR_NOT_FOUND;
@@ -530,6 +532,11 @@ void remote_close(struct remote *remote)
     bucket_free(&remote->bucket);
     outbound_proxy_free(&remote->proxy);
     free(remote);
+}
+
+void remote_expect(struct remote *remote, uint64_t bytes)
+{
+    if (remote != NULL) remote->expected_bytes = bytes;
 }
 
 struct env *remote_env(struct remote *remote)

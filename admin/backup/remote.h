@@ -6,9 +6,8 @@
  * object ".new" then has the id of that upload, and unlinking it gives the upload up. A lock keeps
  * out the processes of this machine alone.
  *
- * Owns:   its connections. Borrows: the link, whose loop it runs. Bounds: one part (8 MiB; 64 in
- *         files above 16 GB) and one range in memory; files of 500 GB.
- * Errors: as env's. Tests: backup_s3_test. */
+ * Owns:   its connections. Borrows: the link, whose loop it runs. Bounds: one part (8 MiB, or
+ * 1/9,000 of a larger file) and one range in memory. Errors: as env's. Tests: backup_s3_test. */
 #ifndef ADMIN_BACKUP_REMOTE_H_
 #define ADMIN_BACKUP_REMOTE_H_
 
@@ -23,6 +22,10 @@ struct remote; /* Opaque. */
 MUST_CHECK int remote_open(const struct folder_options *options, struct cli_link *link,
                            const char *path, struct remote **out);
 void remote_close(struct remote *remote); /* NULL is fine. */
+
+/* Announce the approximate size of the next file that is written, which sets the size of its parts.
+ * Without this a file can have 80 GB. remote may be NULL. */
+void remote_expect(struct remote *remote, uint64_t bytes);
 
 struct env *remote_env(struct remote *remote);       /* Lives as long as remote. */
 const char *remote_why(const struct remote *remote); /* Of the first ERR_IO, for the operator. */

@@ -10,8 +10,10 @@
 
 enum {
     XML_BYTES_MAX = 1024 * 1024, /* A list of 1,000 parts takes a third of this. */
-    TIMEOUT_MS = 120 * 1000,     /* The largest body at 0.5 MB/s. */
-    LINK_S = 15 * 60,            /* The clock skew that stores allow. */
+    TIMEOUT_MS = 120 * 1000,     /* For each S3_BODY_BYTES_MAX, which allows for 0.5 MB/s. */
+    PART_BYTES_MIN = 8 * 1024 * 1024,
+    PARTS_EXPECTED_MAX = 9000, /* Stores take 10,000. */
+    LINK_S = 15 * 60,          /* The clock skew that stores allow. */
     QUIET_MS = 60 * 1000,
 };
 
@@ -89,6 +91,12 @@ static xmlDoc *parse_response(struct task *task, struct slice text)
 
 /* ---- requests ---- */
 
+uint64_t s3_part_bytes(uint64_t expected_bytes)
+{
+    uint64_t bytes = expected_bytes / PARTS_EXPECTED_MAX + 1;
+    return bytes > PART_BYTES_MIN ? bytes : PART_BYTES_MIN;
+}
+
 void s3_put_part(struct buf *out, const struct s3_entry *part)
 {
     buf_printf(out, "<Part><PartNumber>%" PRIu64 "</PartNumber><ETag>%s</ETag></Part>",
@@ -138,7 +146,7 @@ int s3_fetch(struct task *task, struct s3 *s3, struct bucket_link link, struct s
     http->url = (const char *)url->data;
     http->method = link.method;
     http->headers = headers;
-    http->limit_ms = TIMEOUT_MS;
+    http->limit_ms = TIMEOUT_MS * (uint32_t)(1 + http->body.len / S3_BODY_BYTES_MAX);
     http->bytes_max = http->body.len > XML_BYTES_MAX ? http->body.len : XML_BYTES_MAX;
     int err = outgoing_fetch(task, s3->outgoing, http);
     if (err != 0) return err;

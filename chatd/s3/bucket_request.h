@@ -19,7 +19,11 @@ struct s3 {
     uint64_t quiet_ms;           /* Nothing is logged until then. */
 };
 
-enum { S3_BODY_BYTES_MAX = 64 * 1024 * 1024 };
+enum { S3_BODY_BYTES_MAX = 64 * 1024 * 1024 }; /* What a front-end may hold for one request. */
+
+/* The size of all parts but the last, for an upload of about this many bytes. Cloudflare R2
+ * requires that they are equal. The upload may turn out to be a tenth larger. */
+uint64_t s3_part_bytes(uint64_t expected_bytes);
 
 void s3_prepare(void); /* Call it once, before any thread makes a request. */
 /* Whether a bucket is configured. If not, that counts as a failure. */
