@@ -21,7 +21,7 @@ const struct command_option FOLDER_OPTIONS[] = {
      OPTION_NONEMPTY(folder_options, s3_endpoint)},
     {"s3-region", "NAME", "Set the bucket's region (default: us-east-1)",
      OPTION_NONEMPTY(folder_options, s3_region)},
-    {"s3-login", "FILE", "Read the bucket's KEY-ID:SECRET from FILE",
+    {"s3-login", "FILE", "Read the bucket's KEY-ID:SECRET from FILE (default: AWS variables)",
      OPTION_NONEMPTY(folder_options, s3_login)},
     {"outbound-proxy", "URL", "Connect to S3 through this HTTP proxy (http://HOST:PORT)",
      OPTION_NONEMPTY(folder_options, proxy)},

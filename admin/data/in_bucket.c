@@ -2,7 +2,6 @@
 #include "admin/data/in_bucket.h"
 
 #include "chatd/net/outgoing.h"
-#include "raft/program/small_file.h"
 
 enum {
     RANGE_BYTES = 8 * 1024 * 1024,
@@ -16,7 +15,7 @@ const struct command_option IN_BUCKET_OPTIONS[] = {
      OPTION_NONEMPTY(in_bucket_options, url)},
     {"s3-region", "NAME", "Set the bucket's region (default: us-east-1)",
      OPTION_NONEMPTY(in_bucket_options, region)},
-    {"s3-login", "FILE", "Read the bucket's KEY-ID:SECRET from FILE",
+    {"s3-login", "FILE", "Read the bucket's KEY-ID:SECRET from FILE (default: AWS variables)",
      OPTION_NONEMPTY(in_bucket_options, login)},
     {"outbound-proxy", "URL", "Connect to S3 through this HTTP proxy (http://HOST:PORT)",
      OPTION_NONEMPTY(in_bucket_options, proxy)},
@@ -27,13 +26,11 @@ const struct command_option IN_BUCKET_OPTIONS[] = {
 
 int in_bucket_login(struct bucket *bucket, const char *region, const char *login)
 {
-    char text[1024];
     if (region[0] != '\0') bucket->region = mem_string(slice_str(region));
-    struct slice line;
-    if (small_file_read(login, text, sizeof(text), &line) && bucket_set_login(bucket, line) == 0)
-        return 0;
-    return cli_fail(EXIT_USAGE,
-                    "--s3-login must name a readable file with one line, KEY-ID:SECRET");
+    if (bucket_set_login(bucket, login[0] != '\0' ? login : NULL) == 0) return 0;
+    return cli_fail(
+        EXIT_USAGE, "--s3-login must name " CREDENTIALS_EXPECTED "%s",
+        login[0] != '\0' ? "" : ", unless AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are set");
 }
 
 int in_bucket_proxy(struct outbound_proxy *proxy, const char *url, const char *login)

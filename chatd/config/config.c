@@ -319,13 +319,8 @@ static int set_s3(void *arg, const char *value, const char **why)
 
 static int set_s3_login(void *arg, const char *value, const char **why)
 {
-    size_t bytes = 0;
-    char *text = config_file(value, &bytes);
-    *why = "expected a file that chatd can read, with one line: KEY-ID:SECRET";
-    int rv =
-        bucket_set_login(&((struct front_config *)arg)->files.bucket, (struct slice){text, bytes});
-    free(text);
-    return rv;
+    *why = "expected " CREDENTIALS_EXPECTED;
+    return bucket_set_login(&((struct front_config *)arg)->files.bucket, value);
 }
 
 static int set_index(void *arg, const char *value, const char **why)
@@ -438,7 +433,10 @@ static const struct option OPTIONS[] = {
     {"s3", "URL",
      "use this S3 bucket, which browsers must also be able to reach: https://HOST/BUCKET", set_s3},
     {"s3-region", "NAME", "sign S3 requests for this region (default: us-east-1)", set_s3_region},
-    {"s3-login", "FILE", "read KEY-ID:SECRET for the bucket from FILE", set_s3_login},
+    {"s3-login", "FILE",
+     "read KEY-ID:SECRET and an optional session token from FILE, and again when it changes "
+     "(default: the AWS environment variables)",
+     set_s3_login},
     {"file-bytes-max", "BYTES", "limit the size of an uploaded file (default: 2147483648)",
      set_file_bytes_max},
     {"file-quota", "BYTES", "limit the total size of one user's files (default: 21474836480)",
@@ -595,10 +593,14 @@ static const char *judge_oidc(const struct front_oidc *oidc)
     return whole || none ? NULL : "oidc, oidc-client and oidc-secret must be set together";
 }
 
-static const char *judge_files(const struct front_files *files)
+static const char *judge_files(struct front_files *files)
 {
     if (files->in_s3 && files->bucket.origin == NULL)
         return "files = s3 requires the bucket's URL: s3 = URL";
+    if (files->bucket.origin != NULL && files->bucket.login == NULL &&
+        bucket_set_login(&files->bucket, NULL) != 0)
+        return "s3 requires s3-login = FILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the "
+               "environment";
     bool together = (files->bucket.origin == NULL) == (files->bucket.login == NULL);
     return together ? NULL : "s3 and s3-login must be set together";
 }

@@ -1,3 +1,4 @@
 target_sources(parley_chat PRIVATE
   bucket.c
-  bucket_request.c)
+  bucket_request.c
+  credentials.c)

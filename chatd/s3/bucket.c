@@ -38,19 +38,15 @@ int bucket_set_url(struct bucket *bucket, const char *url)
     return 0;
 }
 
-int bucket_set_login(struct bucket *bucket, struct slice text)
+int bucket_set_login(struct bucket *bucket, const char *path)
 {
-    const char *from = text.len == 0 ? "" : text.data;
-    size_t len = 0, at = slice_starts(text, "\xEF\xBB\xBF") ? 3 : 0;
-    while (text.len > at && isspace((unsigned char)from[text.len - 1]))
-        text.len--;
-    char *login = mem_zero(text.len + 1);
-    for (; at < text.len && (unsigned char)from[at] >= ' '; at++)
-        if (from[at] != ' ') login[len++] = from[at];
-    const char *colon = strchr(login, ':');
-    free(bucket->login);
-    bucket->login = login;
-    return at == text.len && colon != NULL && colon > login && colon[1] != '\0' ? 0 : -1;
+    const char *region = getenv("AWS_REGION");
+    if (region == NULL) region = getenv("AWS_DEFAULT_REGION");
+    if (path == NULL && bucket->region == NULL && region != NULL && region[0] != '\0')
+        bucket->region = mem_string(slice_str(region));
+    credentials_destroy(bucket->login);
+    bucket->login = path != NULL ? credentials_from_file(path) : credentials_from_environment();
+    return bucket->login != NULL ? 0 : -1;
 }
 
 void bucket_free(struct bucket *bucket)
@@ -58,7 +54,7 @@ void bucket_free(struct bucket *bucket)
     free(bucket->origin);
     free(bucket->path);
     free(bucket->region);
-    free(bucket->login);
+    credentials_destroy(bucket->login);
     *bucket = (struct bucket){.origin = NULL};
 }
 
@@ -76,7 +72,8 @@ static void key_next(struct buf *key, struct slice text)
 /* What a signature is made with. */
 struct signing {
     char time[sizeof("20261224T183000Z")];
-    const char *region, *secret;
+    const char *region;
+    struct access_key key;
     struct buf scope;
 };
 
@@ -88,7 +85,7 @@ static void put_signature(const struct signing *signing, struct slice request, s
     buf_printf(&text, ALGORITHM "\n%s\n%.*s\n", signing->time, (int)signing->scope.len,
                (const char *)signing->scope.data);
     buf_hex(&text, digest, SHA_BYTES);
-    buf_printf(&key, "AWS4%s", signing->secret);
+    buf_printf(&key, "AWS4%s", signing->key.secret);
     key_next(&key, (struct slice){signing->time, 8});
     key_next(&key, slice_str(signing->region));
     key_next(&key, slice_str("s3"));
@@ -117,11 +114,13 @@ static void put_query(const struct bucket *bucket, const struct bucket_link *lin
                       const struct signing *signing, struct buf *out)
 {
     buf_str(out, "X-Amz-Algorithm=" ALGORITHM "&X-Amz-Credential=");
-    buf_percent(out, (struct slice){bucket->login, strcspn(bucket->login, ":")}, "-._~");
+    buf_percent(out, slice_str(signing->key.id), "-._~");
     buf_str(out, "%2F");
     buf_percent(out, buf_bytes(&signing->scope), "-._~");
-    buf_printf(out, "&X-Amz-Date=%s&X-Amz-Expires=%u&X-Amz-SignedHeaders=", signing->time,
-               link->life_s);
+    buf_printf(out, "&X-Amz-Date=%s&X-Amz-Expires=%u", signing->time, link->life_s);
+    if (signing->key.token[0] != '\0') buf_str(out, "&X-Amz-Security-Token=");
+    buf_percent(out, slice_str(signing->key.token), "-._~");
+    buf_str(out, "&X-Amz-SignedHeaders=");
     buf_percent(out, slice_str(headers_signed(bucket, link)), "-._~");
     for (size_t i = 0; i < LINK_FIELDS_MAX && link->fields[i].name != NULL; i++) {
         buf_printf(out, "&%s=", link->fields[i].name);
@@ -132,7 +131,7 @@ static void put_query(const struct bucket *bucket, const struct bucket_link *lin
 void bucket_link(const struct bucket *bucket, const struct bucket_link *link, struct buf *out)
 {
     struct signing signing = {.region = bucket->region != NULL ? bucket->region : "us-east-1",
-                              .secret = strchr(bucket->login, ':') + 1};
+                              .key = credentials_get(bucket->login)};
     struct buf query = {0}, request = {0};
     struct tm parts;
     time_t seconds = (time_t)(link->from_ms / 1000);
@@ -158,6 +157,7 @@ void bucket_link(const struct bucket *bucket, const struct bucket_link *link, st
     put_signature(&signing, buf_bytes(&request), out);
     buf_u8(out, 0);
     out->len--;
+    access_key_free(&signing.key);
     buf_free(&signing.scope);
     buf_free(&query);
     buf_free(&request);

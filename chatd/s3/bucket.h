@@ -7,7 +7,7 @@
 #ifndef CHATD_S3_BUCKET_H_
 #define CHATD_S3_BUCKET_H_
 
-#include "log/base/codec.h"
+#include "chatd/s3/credentials.h"
 
 struct outbound_proxy;
 
@@ -16,15 +16,16 @@ struct bucket {
     char *origin; /* https://HOST, with a port unless it is the usual one. NULL: there is none. */
     char *path;   /* What objects' paths begin with: "/", "/bucket/", "/bucket/folder/". */
     char *region; /* NULL: us-east-1, which stores without regions take. */
-    char *login;  /* KEY-ID:SECRET. */
+    struct credentials *login;          /* NULL: there are none. */
     const struct outbound_proxy *proxy; /* For our own requests. May be NULL. */
 };
 
 /* url: https://HOST/BUCKET, perhaps with a folder behind it, or https://BUCKET.HOST. -1: it is
  * none. */
 MUST_CHECK int bucket_set_url(struct bucket *bucket, const char *url);
-/* text: KEY-ID:SECRET as an editor saves it; copied. -1: it is none. */
-MUST_CHECK int bucket_set_login(struct bucket *bucket, struct slice text);
+/* Read the credentials from the file at path. If path is NULL, take them from the environment, and
+ * also the region if none is set. -1: there are none. */
+MUST_CHECK int bucket_set_login(struct bucket *bucket, const char *path);
 void bucket_free(struct bucket *bucket);
 
 enum { LINK_FIELDS_MAX = 2 };

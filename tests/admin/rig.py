@@ -79,6 +79,15 @@ def minio(later, port, bucket):
                "MINIO_UPDATE": "off", "MINIO_BROWSER": "off", "HOME": WORK})
 
 
+def tinyproxy(later, port):
+    """A forward proxy; proxy.login has its password. Returns the path of its log."""
+    (WORK / "proxy.login").write_text("alice:secret\n")
+    (WORK / "proxy.conf").write_text(f'Listen 127.0.0.1\nPort {port}\nTimeout 60\nBasicAuth alice secret\n'
+                                     f'LogLevel Connect\nLogFile "{WORK}/proxy.log"\n')
+    serve(later, port, None, "tinyproxy", "-d", "-c", WORK / "proxy.conf")
+    return WORK / "proxy.log"
+
+
 def post(op, fields, headers=()):
     """The answer, an error too, once it does not ask for another try."""
     headers = {"Content-Type": "application/json", "Origin": FRONT, **dict(headers)}

@@ -55,6 +55,8 @@ parley_fuzz(http_head_fuzz parley_chat 60000
   net/http_head_fuzz.c)
 parley_fuzz(http_chunks_fuzz parley_chat 10000
   net/http_chunks_fuzz.c)
+parley_fuzz(s3_credentials_fuzz parley_chat 10000
+  files/s3_credentials_fuzz.c)
 parley_test(transport_test parley_chat
   net/tls_proxy.c
   net/transport_fixture.c

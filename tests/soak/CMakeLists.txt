@@ -58,6 +58,7 @@ set_tests_properties(availability_soak harness_soak harness_gray_soak race_soak
 soak(check_search "PARLEY_SEARCH_RUNS=1000000 ./check_search_test -j1" check_search_test)
 soak(backup_damage "BACKUP_SEED=$seed ${tests}/admin/run backup/backup_damage_test $PWD/parley"
   release parley)
+soak(seaweedfs "${tests}/admin/run backup/seaweedfs_test $PWD/parley" release parley chatd)
 
 # The chat layer and the web client.
 foreach(name challenge directory grid_feed)

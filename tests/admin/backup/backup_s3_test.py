@@ -2,6 +2,7 @@
 import json
 import os
 import random
+import re
 import subprocess
 import unittest
 from pathlib import Path
@@ -69,6 +70,18 @@ class InBucket(unittest.TestCase):
         subprocess.run([os.environ["RELEASE"], "chat", "export", chat, WORK / "out", "--nodes", new],
                        check=True, capture_output=True)
         self.assertTrue([path.read_bytes() for path in WORK.glob("out/files/*/*")] == [CONTENT])
+
+    def test_temporary_credentials_come_from_the_environment(self):
+        issued = subprocess.run(["curl", "-sS", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:sts",
+                                 "-u", "parley:a-secret-word", "-d", "Action=AssumeRole&Version=2011-06-15",
+                                 f"http://127.0.0.1:{STORE}/"], capture_output=True, text=True).stdout
+        names = {"AWS_ACCESS_KEY_ID": "AccessKeyId", "AWS_SECRET_ACCESS_KEY": "SecretAccessKey",
+                 "AWS_SESSION_TOKEN": "SessionToken"}
+        key = {name: re.search(f"<{tag}>(.*?)<", issued)[1] for name, tag in names.items()}
+        command = [os.environ["PARLEY"], "backup", "verify", "s3://safe/other",
+                   "--s3-endpoint", f"http://127.0.0.1:{STORE}"]
+        for more, expected in ({}, "no complete backup"), ({"AWS_SESSION_TOKEN": ""}, "InvalidTokenId"):
+            self.assertIn(expected, subprocess.run(command, env={**key, **more}, capture_output=True, text=True).stderr)
 
     def test_mistakes_are_named(self):
         self.assertIn("NoSuchBucket", said("backup", "s3://sage/x", *HERE, code=1))

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "log/base/bytes.h"
 #include "tests/lib/dir.h"
 #include "tests/lib/mentions.h"
 

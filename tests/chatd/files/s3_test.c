@@ -29,11 +29,11 @@ Test(links, are_signed_as_amazon_signs_them)
     struct bucket bucket = {.origin = NULL};
     struct buf link = {0};
     cr_assert_eq(bucket_set_url(&bucket, "https://ExampleBucket.s3.amazonaws.com:443"), 0);
-    cr_assert_eq(
-        bucket_set_login(&bucket, slice_str("\xEF\xBB\xBF"
-                                            "AKIAIOSFODNN7EXAMPLE: "
-                                            "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY \r\n")),
-        0);
+    setenv("AWS_ACCESS_KEY_ID", "AKIAIOSFODNN7EXAMPLE", 1);
+    setenv("AWS_SECRET_ACCESS_KEY", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", 1);
+    unsetenv("AWS_SESSION_TOKEN");
+    setenv("AWS_REGION", "us-east-1", 1);
+    cr_assert_eq(bucket_set_login(&bucket, NULL), 0);
     bucket_link(&bucket,
                 &(struct bucket_link){.method = "GET",
                                       .object = slice_str("test.txt"),
@@ -43,11 +43,77 @@ Test(links, are_signed_as_amazon_signs_them)
     cr_expect_not_null(strstr((char *)link.data,
                               "aeeed9bbccd4d02ee5c0109b86d86835f995330da4c265957d157751f604d404"),
                        "%s", link.data);
-    cr_expect_eq(bucket_set_login(&bucket, slice_str("id\nsecret:x")), -1);
     cr_expect_eq(bucket_set_url(&bucket, "s3://bucket"), -1);
     cr_expect_eq(bucket_set_url(&bucket, "https://host/bucket?x"), -1);
     bucket_free(&bucket);
     buf_free(&link);
+}
+
+static bool has_key(struct credentials *credentials, const char *expected)
+{
+    char text[128];
+    struct access_key key = credentials_get(credentials);
+    snprintf(text, sizeof(text), "%s|%s|%s", key.id, key.secret, key.token);
+    access_key_free(&key);
+    return strcmp(text, expected) == 0;
+}
+
+Test(credentials, are_read_as_people_and_tools_write_them)
+{
+    static const char *const CASES[][2] = {
+        {"\xEF\xBB\xBFid: se:cret \r\n", "id|se:cret|"},
+        {"id:secret\r\nto/ken==\r\n\r\n", "id|secret|to/ken=="},
+        {"export AWS_ACCESS_KEY_ID=id\nexport AWS_SECRET_ACCESS_KEY=\"secret\"\n"
+         "AWS_SESSION_TOKEN='t='\nAWS_CREDENTIAL_EXPIRATION=2027-01-01T00:00:00Z\n",
+         "id|secret|t="},
+        {"[a]\naws_session_token = a\n[default]\r\naws_access_key_id = id\r\n"
+         "aws_secret_access_key = secret\r\n[b]\naws_access_key_id = b\n",
+         "id|secret|"},
+        {"[a]\naws_access_key_id = a:a\naws_secret_access_key = a\n", NULL},
+        {"id\nsecret:x", NULL},
+        {"id:secret\nother:secret\n", NULL},
+        {"id:\n", NULL},
+    };
+    struct dir dir;
+    dir_set_up(&dir);
+    unsetenv("AWS_PROFILE");
+    char *path = dir_path(&dir, "login");
+    for (size_t i = 0; i < ARRAY_COUNT(CASES); i++) {
+        unlink(path);
+        dir_put(&dir, "login", 0, slice_str(CASES[i][0]));
+        struct credentials *read = credentials_from_file(path);
+        cr_expect(CASES[i][1] == NULL ? read == NULL : read != NULL && has_key(read, CASES[i][1]),
+                  "%s", CASES[i][0]);
+        credentials_destroy(read);
+    }
+    free(path);
+    dir_tear_down(&dir);
+}
+
+Test(credentials, follow_their_file_while_it_is_valid, .timeout = 60)
+{
+    struct dir dir;
+    dir_set_up(&dir);
+    char *path = dir_path(&dir, "login");
+    dir_put(&dir, "login", 0, slice_str("a:a"));
+    struct credentials *credentials = credentials_from_file(path);
+    cr_assert_eq(truncate(path, 0), 0);
+    cr_expect(has_key(credentials, "a|a|"));
+    dir_put(&dir, "login", 0, slice_str("b:b\ntoken"));
+    while (!has_key(credentials, "b|b|token"))
+        poll(NULL, 0, 20);
+    credentials_destroy(credentials);
+    free(path);
+    dir_tear_down(&dir);
+}
+
+Test(parts, of_one_size_hold_an_upload_of_any_size)
+{
+    for (uint64_t bytes = 1; bytes < (uint64_t)5 << 40; bytes += bytes / 2 + 1) {
+        cr_expect_geq(s3_part_bytes(bytes), S3_PART_BYTES_MIN);
+        cr_expect_geq(s3_part_bytes(bytes) * 10000, bytes + bytes / 10);
+    }
+    cr_expect_eq(s3_part_bytes((uint64_t)70 << 30), 8 << 20, "memory use stays small");
 }
 
 /* ---- the store ---- */

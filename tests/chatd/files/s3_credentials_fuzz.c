@@ -1,0 +1,17 @@
+/* tests/chatd/files/s3_credentials_fuzz.c -- any bytes as a file of S3 credentials: no crash, and
+ * a key that is accepted has an id and a secret, and no white space. */
+#include "chatd/s3/credentials.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
+{
+    struct access_key key;
+    if (access_key_parse((struct slice){data, bytes}, "default", &key) != 0) return 0;
+    const char *const parts[] = {key.id, key.secret, key.token};
+    CHECK(key.id[0] != '\0' && key.secret[0] != '\0');
+    for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
+        CHECK(strpbrk(parts[i], " \t\r\n") == NULL);
+    access_key_free(&key);
+    return 0;
+}
