@@ -68,7 +68,7 @@ bool smtp_url_valid(const char *url)
 static enum smtp_outcome fail(struct smtp_result *result, enum smtp_stage stage, const char *cause)
 {
     result->stage = stage;
-    snprintf(result->why, sizeof(result->why), "%s failed: %s", STAGES[stage].text, cause);
+    snprintf(result->why, sizeof(result->why), "%s failed: %.460s", STAGES[stage].text, cause);
     for (char *at = result->why; *at != '\0'; at++) {
         if (*at == '"') *at = '\'';
         if (*at < ' ' || *at > '~') *at = ' ';
