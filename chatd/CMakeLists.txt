@@ -32,7 +32,8 @@ add_library(parley_chat STATIC
 # The other folders list their own files.
 foreach(folder
     slack task net mail s3 db config limits chat live rpc
-    sync users accounts sso files groups messages calls moderation previews search notify bots)
+    sync users accounts sso files groups messages calls moderation previews search notify bots
+    doctor)
   add_subdirectory(${folder})
 endforeach()
 target_link_libraries(parley_chat PUBLIC

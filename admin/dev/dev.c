@@ -7,6 +7,8 @@
  *     chatd-<j>.log, and parley-1.pid while it runs in the foreground. The user may add logd.ini
  *     and chatd.ini.
  * Invariant: --fresh deletes the data only after everything that can be checked has been. */
+#include "admin/dev/dev.h"
+
 #include <arpa/inet.h>
 #include <dirent.h>
 #include <errno.h>
@@ -159,19 +161,32 @@ static int check_result(const struct dev *dev, const char *name, uint64_t number
     return cli_fail(EXIT_USAGE, "%s", line);
 }
 
+static void args_free(struct args *args)
+{
+    while (args->count > 0)
+        free(args->argv[--args->count]);
+}
+
+/* Add the daemon's settings file in dir, and return whether there is one. */
+static bool arg_settings(struct args *args, const char *dir, const char *name,
+                         char path[PATH_BYTES])
+{
+    struct stat status;
+    snprintf(path, PATH_BYTES, "%s/%s.ini", dir, name);
+    bool exists = lstat(path, &status) == 0; /* A dangling link is reported, not ignored. */
+    if (exists) arg(args, "--config", "%s", path);
+    return exists;
+}
+
 /* Start a daemon, with its settings file if there is one. Frees args. */
 static int spawn(const struct dev *dev, const char *name, uint64_t number, struct args *args)
 {
     char settings[PATH_BYTES];
-    struct stat status;
-    snprintf(settings, sizeof(settings), "%s/%s.ini", dev->cli->dir, name);
-    bool exists = lstat(settings, &status) == 0; /* A dangling link is reported, not ignored. */
-    if (exists) arg(args, "--config", "%s", settings);
+    bool exists = arg_settings(args, dev->cli->dir, name, settings);
     if (dev->trial) arg(args, NULL, "--check");
     int rv = process_spawn(dev->dir, name, number, args->argv);
     if (rv == 0 && dev->trial) rv = check_result(dev, name, number, exists ? settings : NULL);
-    while (args->count > 0)
-        free(args->argv[--args->count]);
+    args_free(args);
     return rv;
 }
 
@@ -230,7 +245,7 @@ static void arg_fronts(struct args *args, const struct dev *dev, uint64_t j)
     }
 }
 
-static int spawn_chatd(const struct dev *dev, uint64_t j)
+static struct args chatd_args(const struct dev *dev, uint64_t j)
 {
     const struct dev_options *options = dev->options;
     struct args args = {0};
@@ -244,8 +259,6 @@ static int spawn_chatd(const struct dev *dev, uint64_t j)
     if (options->https) arg(&args, "--tls-cert", "%s/https/page.pem", dev->dir);
     arg(&args, "--ops", "127.0.0.1:%" PRIu64, dev->cluster.port + CLI_FRONT_OPS_OFFSET + j);
     arg(&args, "--nodes", "%s", nodes);
-    arg(&args, "--key", "HS256::%s/secret", dev->dir);
-    arg(&args, "--web", "%s", dev->web);
     if (!options->no_search) arg(&args, "--index", "%s/search-%" PRIu64, dev->dir, j);
     arg(&args, "--cluster-cert", "%s/certs/front-end.pem", dev->dir);
     arg(&args, "--cluster-ca", "%s/certs/ca.pem", dev->dir);
@@ -256,7 +269,36 @@ static int spawn_chatd(const struct dev *dev, uint64_t j)
         arg(&args, "--frame", "%s", options->origin);
     }
     arg_fronts(&args, dev, j);
+    return args;
+}
+
+static int spawn_chatd(const struct dev *dev, uint64_t j)
+{
+    struct args args = chatd_args(dev, j);
+    arg(&args, "--key", "HS256::%s/secret", dev->dir);
+    arg(&args, "--web", "%s", dev->web);
     return spawn(dev, "chatd", j, &args);
+}
+
+int dev_front_end_arguments(const char *dir, int (*use)(int argc, char **argv, void *data),
+                            void *data)
+{
+    char host[CLI_PATH_BYTES] = "", settings[PATH_BYTES];
+    struct dev_options options = {.host = host, .origin = ""};
+    struct dev dev = {.options = &options,
+                      .dir = dir,
+                      .cluster = {.port = CLI_PORT_DEFAULT, .nodes_count = 3, .fronts_count = 2}};
+    /* The address of the page shows how --tls and --host were set. */
+    if (cli_cluster_read(dir, &dev.cluster) == 0) {
+        options.https = starts_with(dev.cluster.page, "https:");
+        (void)sscanf(dev.cluster.page, "%*[a-z]://%253[^:]", host);
+        if (strcmp(host, "localhost") == 0) host[0] = '\0';
+    }
+    struct args args = chatd_args(&dev, 1);
+    (void)arg_settings(&args, dir, "chatd", settings);
+    int rv = use(args.count, args.argv, data);
+    args_free(&args);
+    return rv;
 }
 
 /* ---- folder ---- */

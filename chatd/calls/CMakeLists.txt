@@ -1,3 +1,4 @@
 target_sources(parley_chat PRIVATE
   op_call.c
-  op_turn.c)
+  op_turn.c
+  turn.c)

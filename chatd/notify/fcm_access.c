@@ -40,12 +40,14 @@ static void fetch_done(struct outgoing_request *request)
     buf_free(&ended.answer);
 }
 
-static void form_write(struct fcm_access *access)
+struct outgoing_request fcm_access_request(const struct front_fcm *config,
+                                           const struct reach *reach, int64_t now_ms,
+                                           struct buf *form)
 {
+    static const char *const HEADERS[] = {"Content-Type: application/x-www-form-urlencoded", NULL};
     static const char GRANT[] =
         "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer&assertion=";
-    const struct front_fcm *config = access->config;
-    uint64_t now_s = (uint64_t)env_wall_ms(access->worker->env) / 1000;
+    uint64_t now_s = (uint64_t)now_ms / 1000;
     struct buf claims = {0};
     out_object(&claims);
     out_key_string(&claims, "iss", slice_str(config->email));
@@ -54,15 +56,16 @@ static void form_write(struct fcm_access *access)
     out_key_uint(&claims, "iat", now_s);
     out_key_uint(&claims, "exp", now_s + LIFE_S_MAX);
     out_object_end(&claims);
-    buf_keep(&access->form, slice_str(GRANT));
+    buf_keep(form, slice_str(GRANT));
     jwt_sign(&(struct jwt_key){.id = config->key_id, .pkey = config->key}, buf_bytes(&claims),
-             &access->form);
+             form);
     buf_free(&claims);
+    return (struct outgoing_request){
+        .reach = reach, .url = config->token_url, .headers = HEADERS, .body = buf_bytes(form)};
 }
 
 int fcm_access_get(struct fcm_access *access, const struct front_fcm *config, struct slice *token)
 {
-    static const char *const HEADERS[] = {"Content-Type: application/x-www-form-urlencoded", NULL};
     struct worker *worker = access->worker;
     if (access->fetching) return ERR_BUSY;
     if (access->config == config && env_now_ms(worker->env) < access->until_ms) {
@@ -71,12 +74,9 @@ int fcm_access_get(struct fcm_access *access, const struct front_fcm *config, st
     }
     access->config = config;
     access->until_ms = 0;
-    form_write(access);
-    access->request = (struct outgoing_request){.reach = &worker->front->config->reach,
-                                                .url = config->token_url,
-                                                .headers = HEADERS,
-                                                .body = buf_bytes(&access->form),
-                                                .done = fetch_done};
+    access->request = fcm_access_request(config, &worker->front->config->reach,
+                                         env_wall_ms(worker->env), &access->form);
+    access->request.done = fetch_done;
     access->fetching = outgoing_ask(worker->jobs.outgoing, &access->request) == 0;
     return access->fetching ? ERR_BUSY : ERR_IO;
 }

@@ -33,4 +33,10 @@ MUST_CHECK int fcm_access_get(struct fcm_access *access, const struct front_fcm 
 /* FCM refused the token at the end of this header. */
 void fcm_access_refused(struct fcm_access *access, const char *header);
 
+/* The request for a token, without its callback. It borrows the arguments, and its body is written
+ * to form. */
+struct outgoing_request fcm_access_request(const struct front_fcm *config,
+                                           const struct reach *reach, int64_t now_ms,
+                                           struct buf *form);
+
 #endif /* CHATD_NOTIFY_FCM_ACCESS_H_ */

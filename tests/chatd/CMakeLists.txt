@@ -286,6 +286,8 @@ set_tests_properties(slack_property_test PROPERTIES ENVIRONMENT CONVERT=$<TARGET
 parley_needs(slack_property_test convert_lines)
 parley_fuzz(slack_fuzz parley_chat 12000
   bots/slack_fuzz.c)
+parley_fuzz(stun_fuzz parley_chat 20000
+  doctor/stun_fuzz.c)
 parley_test(words_test parley_chat
   proto/words_test.c)
 parley_test(silence_test parley_chat

@@ -409,6 +409,7 @@ const ROUTES = {
     '/': fetched('/'),
     '/healthz': fetched('/healthz'),
     '/readyz': fetched('/readyz'),
+    '/v1/connection': fetched('/v1/connection'),
     '/ws': {
         run: (f) =>
             f.hold(1000, async () => {

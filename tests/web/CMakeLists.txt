@@ -96,5 +96,8 @@ foreach(file auth/oidc notifications/push notifications/push_apps notifications/
   web_test(web_${name}_test ${file} sanitized)
 endforeach()
 web_test(web_tus_test files/tus sanitized)
+web_test(doctor_test doctor/doctor sanitized)
+web_test(doctor_soak doctor/doctor sanitized)
+parley_soak(doctor_soak)
 # Only the whole browser installs pages.
 set_property(TEST web_shell_test APPEND PROPERTY ENVIRONMENT CHROMIUM=${CHROMIUM})

@@ -158,7 +158,7 @@ class OnACluster(unittest.TestCase):
                    ["user", "show", "alice"], ["bot", "list"], ["org", "people"], ["org", "notices"],
                    ["org", "keep"], ["audit"], ["chat", "list"], ["chat", "tail", chat],
                    ["chat", "export", chat, f"{new}-chat"], ["user", "export", "alice", f"{new}-user"],
-                   ["backup", f"{new}-backup"]]
+                   ["backup", f"{new}-backup"], ["doctor"]]
         changing = [["cluster", "upgrade"], ["keep", chat, "--forever"], ["invite", *url],
                     ["user", "add", new, *url], ["user", "reset", new, *url],
                     ["user", "role", new, "member"],

@@ -13,8 +13,11 @@ export class Bucket {
     /* admin/install brings it where there is micromamba. */
     static there = existsSync(MINIO);
 
-    /** @param {import('./cluster.mjs').Cluster} cluster */
-    static async open({ dir, port }) {
+    /**
+     * @param {import('./cluster.mjs').Cluster} cluster
+     * @param {Record<string, string>} settings - more of MinIO's environment
+     */
+    static async open({ dir, port }, settings = {}) {
         const bucket = new Bucket();
         const address = `127.0.0.1:${port + 9}`; // The cluster has no node 9.
         const login = path.join(dir, 's3.login');
@@ -29,6 +32,7 @@ export class Bucket {
             MINIO_UPDATE: 'off',
             MINIO_BROWSER: 'off',
             HOME: dir,
+            ...settings,
         };
         const args = ['server', '--quiet', '--address', address, path.join(dir, 's3')];
         bucket.process = spawn(MINIO, args, { env, stdio: ['ignore', 2, 2] });

@@ -209,6 +209,7 @@ export class Fcm extends Provider {
             topic: android.collapse_key,
             priority: android.priority,
             access,
+            dryRun: JSON.parse(body).validate_only,
             data,
         };
         this.answer(reply, one, { name: 'projects/chat-1234/messages/1' });

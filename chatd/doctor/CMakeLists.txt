@@ -1,0 +1,12 @@
+target_sources(parley_chat PRIVATE
+  check_oidc.c
+  check_proxy.c
+  check_push.c
+  check_s3.c
+  check_smtp.c
+  check_turn.c
+  doctor.c
+  probe.c
+  report.c
+  route_connection.c
+  stun.c)

@@ -1,0 +1,134 @@
+/* chatd/doctor/check_oidc.c -- go through single sign-on as far as that is possible without a user:
+ * discovery, the keys, the token endpoint and the authorization endpoint. */
+#include "chatd/doctor/probe.h"
+#include "chatd/doctor/report.h"
+#include "chatd/proto/json.h"
+#include "chatd/sso/oidc_keys.h"
+#include "chatd/sso/oidc_talk.h"
+
+static const struct problem DISCOVERY[] = {
+    {"issuer", "The provider calls itself by a different issuer URL.",
+     "Set oidc to the issuer that the error names, or correct the provider's public URL.",
+     .match = "different issuer"},
+    {"endpoints", "The provider's endpoints are missing or do not use HTTPS.",
+     "Correct the provider's public URL. If it is behind a proxy, make it trust "
+     "X-Forwarded-Proto.",
+     .match = "required endpoint"},
+    {"provider-down", "The provider, or a proxy in front of it, reports an error.",
+     "Check that the provider is running, and its log.", .match = ": status 5"},
+    {"discovery", "There is no OpenID Connect discovery document or key set at this address.",
+     "Set oidc to the issuer URL, with the realm or tenant, and without "
+     "/.well-known/openid-configuration.",
+     .match = ": status "},
+    {0},
+};
+
+static void check_keys(struct doctor *doctor, struct oidc_talk *talk)
+{
+    const struct fetch_request request = {.url = json_member_text(talk->known, "jwks_uri")};
+    json_t *document;
+    if (talk_ask(talk, &request, NULL, &document) != OIDC_IN) {
+        report_unreachable(doctor, talk->why);
+        return;
+    }
+    struct oidc_keys *keys = oidc_keys_read(document);
+    if (oidc_keys_count(keys) == 0)
+        REPORT(doctor, NULL, "keys", "The provider publishes no signing key that chatd can use.",
+               "Make the provider sign ID tokens with an RSA key of at least 2048 bits, or an "
+               "elliptic-curve key, and not with the client secret (HS256).");
+    oidc_keys_free(keys);
+    json_decref(document);
+}
+
+/* The list is optional. */
+static void check_scopes(struct doctor *doctor, const json_t *supported)
+{
+    static const char *const SCOPES[] = {"profile", "email"};
+    for (size_t i = 0; i < ARRAY_COUNT(SCOPES) && supported != NULL; i++)
+        if (!json_contains(supported, SCOPES[i]))
+            REPORT(doctor, NULL, "scope",
+                   TEXT(doctor, "The provider does not list the scope %s.", SCOPES[i]),
+                   "Enable that scope at the provider, so that accounts get a name and an email "
+                   "address.",
+                   .warning = true);
+}
+
+/* A provider authenticates the client before it looks at the code (RFC 6749, section 4.1.3). So if
+ * it complains about a made-up code, it has accepted the client. */
+static bool check_client(struct doctor *doctor, struct oidc *oidc, const struct oidc_trip *trip)
+{
+    char why[OIDC_WHY_BYTES];
+    struct oidc_person person = {0};
+    enum oidc_end end = oidc_person(oidc, env_wall_ms(doctor->task->env), trip,
+                                    slice_str("parley-doctor"), &person, why);
+    if (end == OIDC_CLIENT)
+        REPORT(doctor, why, "client", "The provider rejected the client id or its secret.",
+               "Check oidc-client and the oidc-secret file. The client must be a confidential one "
+               "that may use the authorization code flow.");
+    else if (end != OIDC_LATE && !(end == OIDC_AWAY && report_network(doctor, why)))
+        REPORT(doctor, why, "client-unconfirmed",
+               "The provider's response does not show whether it accepts the client's secret.",
+               "Test it by logging in.", .warning = true);
+    return end != OIDC_CLIENT;
+}
+
+/* With prompt=none, a provider shows no page. It sends a browser that is not logged in straight
+ * back with an error, but only to a redirect URI that is registered. */
+static void check_redirect(struct doctor *doctor, struct oidc *oidc, const struct oidc_trip *trip)
+{
+    char why[OIDC_WHY_BYTES];
+    struct buf *url = task_buf(doctor->task);
+    if (oidc_address(oidc, env_wall_ms(doctor->task->env), trip, url, why) != OIDC_IN) return;
+    buf_put(url, "&prompt=none", sizeof("&prompt=none"));
+    struct probe probe = {.url = (const char *)url->data, .proxy = &doctor->config->outbound};
+    bool answered = probe_request(doctor->task, &probe);
+    const char *location = answered ? probe_header(&probe, "location") : "";
+    const char *error = answered ? TEXT(doctor, "status %d", probe.status) : probe.error;
+    bool back = starts_with(location, trip->back);
+
+    if (back && strstr(location, "error=invalid_scope") != NULL)
+        REPORT(doctor, location, "scope", "The provider refuses a scope for this client.",
+               "Allow the scopes openid, profile and email for the client, and groups if you use "
+               "oidc-admins or oidc-guests.",
+               .warning = strstr(probe.url, "groups&") != NULL); /* chatd retries without it. */
+    else if (back && (strstr(location, "error=unauthorized_client") != NULL ||
+                      strstr(location, "error=unsupported_response_type") != NULL))
+        REPORT(doctor, location, "flow", "The client may not use the authorization code flow.",
+               "Enable that flow for the client. Keycloak calls it the standard flow.");
+    else if (probe.status == 400)
+        REPORT(doctor, error, "redirect-uri", "The provider does not accept the redirect URI.",
+               TEXT(doctor, "Register %s as a redirect URI of the client.", trip->back));
+    else if (!back)
+        REPORT(doctor, error, "redirect-unconfirmed",
+               "The provider's response does not show whether the redirect URI is registered.",
+               "Test it by logging in.", .warning = true);
+}
+
+static void check_provider(struct doctor *doctor, struct oidc_talk *talk)
+{
+    const char *origin = doctor->options->origin;
+    struct oidc_trip trip = {
+        .back = TEXT(doctor, "%s/v1/oidc/back", origin != NULL ? origin : "https://HOST")};
+    memset(trip.secret, 'A', SECRET_BYTES); /* It protects nothing here. */
+    report_summary(doctor, "read the provider's configuration and keys, and tried the client %s",
+                   talk->settings->client);
+    report_note(doctor, "The redirect URI to register is %s", trip.back);
+    check_keys(doctor, talk);
+    check_scopes(doctor, json_object_get(talk->known, "scopes_supported"));
+    if (check_client(doctor, talk->oidc, &trip) && origin != NULL)
+        check_redirect(doctor, talk->oidc, &trip);
+}
+
+void check_oidc(struct doctor *doctor)
+{
+    char why[OIDC_WHY_BYTES];
+    struct oidc *oidc = oidc_create(&doctor->config->oidc);
+    struct oidc_talk talk;
+    report_secret(doctor, slice_str(doctor->config->oidc.secret));
+    if (talk_begin(&talk, oidc, env_wall_ms(doctor->task->env), why) == OIDC_IN)
+        check_provider(doctor, &talk);
+    else if (!report_matching(doctor, DISCOVERY, why))
+        report_unreachable(doctor, why);
+    talk_end(&talk);
+    oidc_destroy(oidc);
+}

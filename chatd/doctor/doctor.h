@@ -1,0 +1,59 @@
+/* chatd/doctor/doctor.h -- the checks of `parley doctor`. Each tests one of a front-end's
+ * connections, with the front-end's configuration and its own client code.
+ *
+ * Thread: the main one. A check blocks, and only the caller bounds its total time.
+ * Format: a result is a JSON object, which admin/docs/doctor.md describes. Its strings are UTF-8
+ *         without secrets, but they are not escaped for a terminal. */
+#ifndef CHATD_DOCTOR_DOCTOR_H_
+#define CHATD_DOCTOR_DOCTOR_H_
+
+#include <jansson.h>
+
+#include "chatd/config/config.h"
+#include "chatd/task/task.h"
+
+#define DOCTOR_CHECK_NAMES "proxy, smtp, oidc, s3, webpush, apns, fcm or turn"
+
+enum {
+    DOCTOR_JOBS_MAX = 7 + CONFIG_LIST_MAX, /* Each TURN address is a job. */
+    DOCTOR_TARGET_BYTES = 1024,
+};
+
+/* All borrowed. */
+struct doctor_options {
+    const struct front_config *config;
+    const char *origin;  /* Where users open Parley; NULL: that is not known. */
+    const char *send_to; /* The recipient of a test email; NULL: none is sent. */
+    uint32_t timeout_ms; /* After this, the caller stops a check. */
+};
+
+struct doctor;
+struct doctor_check {
+    const char *name;
+    const char *setting; /* The setting that enables it and names the server. */
+    void (*run)(struct doctor *doctor);
+    bool uses_cluster;
+};
+
+/* One check of one server. */
+struct doctor_job {
+    const struct doctor_check *check;
+    bool configured;
+    char target[DOCTOR_TARGET_BYTES];
+};
+/* Fill jobs with at least one for each check, in the order of the report. Returns how many. */
+size_t doctor_jobs(const struct doctor_options *options, struct doctor_job jobs[DOCTOR_JOBS_MAX]);
+
+/* These return the job's result, which the caller owns. task must wait by running its loop. A
+ * check that uses the cluster warns if task has no client. task may be NULL if the job is not
+ * configured. */
+json_t *doctor_run(const struct doctor_options *options, const struct doctor_job *job,
+                   struct task *task);
+/* The caller stopped the job after timeout_ms, or else the job ended without a result. */
+json_t *doctor_unfinished(const struct doctor_options *options, const struct doctor_job *job,
+                          bool timed_out);
+
+/* Whether send_to may have this value. */
+bool doctor_is_recipient(const char *address);
+
+#endif /* CHATD_DOCTOR_DOCTOR_H_ */

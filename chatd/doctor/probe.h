@@ -1,0 +1,42 @@
+/* chatd/doctor/probe.h -- the connections that users' browsers make, and chatd itself does not.
+ *
+ * Certificates are verified as for chatd's own requests. No redirect is followed.
+ * Owns:   nothing; all is in the task's memory. Thread: the main one; these functions block.
+ * Bounds: a few seconds for each call, and 64 KiB of a response. */
+#ifndef CHATD_DOCTOR_PROBE_H_
+#define CHATD_DOCTOR_PROBE_H_
+
+#include "chatd/task/task.h"
+
+enum { PROBE_ERROR_BYTES = 256 };
+
+struct outbound_proxy;
+
+/* The caller sets the first group of fields, and zeroes the rest. */
+struct probe {
+    const char *url;
+    const char *method;                 /* NULL: GET. */
+    const char *const *headers;         /* "Name: value" each, then NULL. May be NULL. */
+    const struct outbound_proxy *proxy; /* NULL: connect directly. */
+
+    int status;                /* Of the first response, which may be a 1xx. */
+    const char *body;          /* Zero-terminated. */
+    const char *local_address; /* Of this end of the connection. */
+    const char *address;       /* Of the other end, */
+    uint16_t port;             /* and its port. */
+    char error[PROBE_ERROR_BYTES];
+    void *curl; /* Private. */
+};
+
+/* Make an HTTP/1.1 request without a body. False: there was no response; see error. */
+MUST_CHECK bool probe_request(struct task *task, struct probe *probe);
+/* A header of that response, or "". It is valid until the next call. */
+const char *probe_header(const struct probe *probe, const char *name);
+
+/* Only connect to the URL's host and port, with TLS if its scheme is https. False: see error. */
+MUST_CHECK bool probe_connect(struct task *task, struct probe *probe);
+/* Write a short message to that connection, or append exactly this many bytes from it to out. */
+MUST_CHECK bool probe_write(struct probe *probe, struct slice bytes);
+MUST_CHECK bool probe_read(struct probe *probe, size_t bytes, struct buf *out);
+
+#endif /* CHATD_DOCTOR_PROBE_H_ */

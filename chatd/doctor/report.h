@@ -1,0 +1,69 @@
+/* chatd/doctor/report.h -- how a running check reports what it found.
+ *
+ * Thread: the main one. Every text is copied. */
+#ifndef CHATD_DOCTOR_REPORT_H_
+#define CHATD_DOCTOR_REPORT_H_
+
+#include "chatd/doctor/doctor.h"
+#include "chatd/net/outgoing.h"
+
+/* A running check. */
+struct doctor {
+    const struct doctor_options *options;
+    const struct front_config *config;
+    const char *target;
+    const char *setting; /* It names the server that the check is talking to now. */
+    struct task *task;
+    struct outgoing *outgoing;
+    json_t *result, *secrets; /* Private. */
+};
+
+/* Something that can be wrong. In cause and fix, {setting} stands for the doctor's setting. */
+struct problem {
+    const char *code; /* For scripts, so it never changes. */
+    const char *cause, *fix;
+    const char *match; /* In a table: texts that identify it in an error, separated by |. */
+    bool warning;      /* The connection works, or may work, in spite of it. */
+};
+
+/* Start a result whose status is "ok" or "not configured". report_end returns it. */
+void report_begin(struct doctor *doctor, const struct doctor_options *options,
+                  const struct doctor_job *job);
+json_t *report_end(struct doctor *doctor);
+
+/* Remove this text from all later errors, because a server may repeat what it was sent. */
+void report_secret(struct doctor *doctor, struct slice secret);
+
+/* Say what worked. It is shown unless the check fails. */
+PRINTF_LIKE(2, 3) void report_summary(struct doctor *doctor, const char *format, ...);
+/* Add something that the operator needs to know in any case. */
+PRINTF_LIKE(2, 3) void report_note(struct doctor *doctor, const char *format, ...);
+
+/* error is what the server or a library said, or NULL. */
+void report_problem(struct doctor *doctor, const struct problem *problem, const char *error);
+#define REPORT(doctor, error, ...) \
+    report_problem(doctor, &(struct problem){__VA_ARGS__, .match = NULL}, error)
+
+/* Report the first problem of the table that matches error, ignoring case. The table's last row has
+ * no match. It is the default, unless it is {0}: then false means that nothing was reported. */
+bool report_matching(struct doctor *doctor, const struct problem table[], const char *error);
+/* Report an error of DNS, TCP, TLS, the outbound proxy or the egress rules. False, with nothing
+ * reported: it is none of those. */
+bool report_network(struct doctor *doctor, const char *error);
+/* The same for a request that got no response, which always reports something. */
+void report_unreachable(struct doctor *doctor, const char *error);
+
+/* As printf, into the task's memory. */
+#define TEXT(doctor, ...) ((const char *)task_format((doctor)->task, __VA_ARGS__).data)
+
+/* The checks, each in the file check_*.c of its name. Those of push share one. */
+void check_smtp(struct doctor *doctor);
+void check_oidc(struct doctor *doctor);
+void check_s3(struct doctor *doctor);
+void check_webpush(struct doctor *doctor);
+void check_apns(struct doctor *doctor);
+void check_fcm(struct doctor *doctor);
+void check_proxy(struct doctor *doctor);
+void check_turn(struct doctor *doctor);
+
+#endif /* CHATD_DOCTOR_REPORT_H_ */

@@ -1,0 +1,36 @@
+/* chatd/doctor/route_connection.c -- GET /v1/connection: what the front-end derived from this
+ * request, for testing a reverse proxy.
+ *
+ * It needs no login, so it reveals no setting, and never the address of a trusted proxy that
+ * forwards the client's. */
+#include "chatd/net/http_head.h"
+#include "chatd/net/reach.h"
+#include "chatd/net/sock.h"
+#include "chatd/rpc/rpc.h"
+
+static const char *forwarded_for(const struct asked *http)
+{
+    struct slice last = http_head_item(http->head, HTTP_FORWARDED_FOR, 0);
+    struct network parsed;
+    if (last.data == NULL) return "absent";
+    if (!http->proxied) return "ignored";
+    return address_parse(last, &parsed) == 0 ? "used" : "invalid";
+}
+
+static int route_connection(struct rpc *rpc)
+{
+    const struct asked *http = rpc->http;
+    char address[SOCK_HOST_BYTES];
+    sock_host_text(http->client, address);
+    out_key_string(rpc->reply, "address", slice_str(address));
+    out_key_string(rpc->reply, "scheme", slice_str(http->secure ? "https" : "http"));
+    out_key_string(rpc->reply, "host", http->host);
+    out_key_bool(rpc->reply, "trusted_proxy", http->proxied);
+    out_key_string(rpc->reply, "forwarded_for", slice_str(forwarded_for(http)));
+    return 0;
+}
+
+const struct op_row CONNECTION_ROUTES[] = {
+    {.name = "/v1/connection", .run = route_connection, .flags = OP_GET},
+    {0},
+};
