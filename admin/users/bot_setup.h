@@ -17,6 +17,7 @@ struct bot_options {
     const char *to, *url;
     bool slack;      /* --format slack. */
     const char *app; /* The bot of an existing Slack app, or empty. NULL without that option. */
+    bool mentions;
 };
 /* The --chat row, which may be given several times. */
 int bot_groups_add(void *groups, const char *value, const char **why);

@@ -9,6 +9,8 @@ static const struct command_option OPTIONS[] = {
     {"to", "URL", "Create an outgoing webhook, which posts the group's events to URL",
      OPTION_TEXT(bot_options, to)},
     BOT_FORMAT_OPTIONS,
+    {"mentions", NULL, "Let an incoming webhook notify people with mentions such as @channel",
+     OPTION_FLAG(bot_options, mentions)},
     PAGE_URL_OPTION(bot_options),
     {0},
 };
@@ -21,6 +23,7 @@ static int add_incoming(struct cli *cli, const struct bot_options *options)
     if (rv == 0) rv = bot_setup_begin(cli, &setup);
     if (rv != 0) return rv;
     setup.bot.chat = slice_str(setup.groups[0]);
+    setup.bot.mentions = options->mentions;
     rv = bot_setup_finish(cli, &setup);
     if (rv != 0) return rv;
     struct slice url =
@@ -98,6 +101,8 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE, "webhook add needs NAME or --app BOT, but not both");
     int rv = bot_check_options(cli, outgoing);
     if (rv != 0) return rv;
+    if (outgoing && options->mentions)
+        return cli_fail(EXIT_USAGE, "--mentions is for incoming webhooks: remove it or --to");
     return outgoing ? add_outgoing(cli, options) : add_incoming(cli, options);
 }
 

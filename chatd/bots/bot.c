@@ -60,6 +60,7 @@ int bot_create(struct task *task, struct bot *bot)
     db_set(txn, slice_str(USER_NAME), bot->name);
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
     put_token(txn, bot, bot->chat.len > 0);
+    if (bot->mentions) db_set(txn, slice_str(USER_HOOK_MENTIONS), slice_str(VALUE_SET));
     int err = db_commit(txn);
     if (err == 0) update_directory(txn);
     return err;

@@ -26,9 +26,10 @@ struct bot {
     struct slice owner; /* Empty: the operator. */
     struct slice chat;  /* The group of an incoming webhook. Empty for other bots. */
     struct slice token; /* For a webhook, the end of its URL. */
+    bool mentions;      /* The mentions in an incoming webhook's messages notify people. */
 };
 
-/* Create a bot from name, owner and chat, and set its id and token. */
+/* Create a bot from name, owner, chat and mentions, and set its id and token. */
 MUST_CHECK int bot_create(struct task *task, struct bot *bot);
 /* Set a new token for bot->id. The old one is revoked, and its connections are closed. */
 MUST_CHECK int bot_renew(struct task *task, struct bot *bot);

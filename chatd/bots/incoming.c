@@ -4,7 +4,8 @@
  *
  * Only the first step runs in the route's handler, and the rest on callbacks. They can wait long,
  * for a partition or for the bot's budget, and a handler that waited would hold one of the stacks
- * that logins and other webhooks from the same address need. */
+ * that logins and other webhooks from the same address need. The handler also converts the body, at
+ * the expense of that address, so a request that waits holds a short message instead of 1 MiB. */
 #include "chatd/bots/incoming.h"
 
 #include <stdlib.h>
@@ -12,18 +13,19 @@
 #include "chatd/bots/bot.h"
 #include "chatd/bots/slack.h"
 #include "chatd/net/http_head.h"
+#include "chatd/proto/json.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
 enum {
     ATTEMPTS_MAX = 3, /* Each may take 10 s, and tools wait 30 s at most. */
     RETRY_MS = 250,
+    CONVERT_NS = 60, /* Per byte of the body. */
 };
 
-void hook_send_fields(struct buf *out, struct slice chat, const char *key, struct slice text,
-                      struct slice name)
+static void put_send_fields(struct buf *out, struct slice chat, const char *key, struct slice text,
+                            struct slice name)
 {
-    out_object(out);
     out_key_string(out, "c", chat);
     out_key_string(out, "key", slice_str(key));
     out_key_string(out, "k", slice_str("msg"));
@@ -32,7 +34,24 @@ void hook_send_fields(struct buf *out, struct slice chat, const char *key, struc
     out_key_string(out, "text", text);
     if (name.len > 0) out_key_string(out, "as", name);
     out_object_end(out);
+}
+
+void hook_send_fields(struct buf *out, struct slice chat, const char *key, struct slice text,
+                      struct slice name)
+{
+    out_object(out);
+    put_send_fields(out, chat, key, text, name);
     out_object_end(out);
+}
+
+static void put_mentions(struct buf *out, const json_t *mentions)
+{
+    if (json_array_size(mentions) == 0) return;
+    out_key(out, "ment");
+    out_array(out);
+    for (size_t i = 0; i < json_array_size(mentions); i++)
+        out_string(out, json_slice(json_array_get(mentions, i)));
+    out_array_end(out);
 }
 
 struct hook_request {
@@ -44,6 +63,7 @@ struct hook_request {
     struct buf fields; /* Of the send. */
     struct env_timer retry;
     unsigned attempts_count;
+    int limited_status; /* The response to a request that exceeds a rate limit. */
     char bot[BOT_ID_BYTES + 1], hash[SECRET_MARK_BYTES + 1], key[SECRET_BYTES + 1];
 };
 
@@ -81,7 +101,7 @@ static void send_done(struct errand *errand, const struct reply *reply)
     else if (reply->status == 409)
         finish(hook, 409, "idempotency_key_reused");
     else if (reply->status == 429)
-        finish(hook, 429, "rate_limited");
+        finish(hook, hook->limited_status, "rate_limited");
     else
         finish(hook, 503, "try_again");
 }
@@ -89,7 +109,8 @@ static void send_done(struct errand *errand, const struct reply *reply)
 static void lookup_done(struct client_query *lookup, int err)
 {
     struct hook_request *hook = CONTAINER_OF(lookup, struct hook_request, lookup);
-    struct item_view item = find_item(buf_bytes(&lookup->query.rows), slice_str(USER_HOOK));
+    struct slice rows = buf_bytes(&lookup->query.rows);
+    struct item_view item = find_item(rows, slice_str(USER_HOOK));
     struct fault fault = {0};
     struct slice hash, chat;
     if (err != 0 && err != ERR_REJECTED && err != ERR_NO_STREAM) {
@@ -98,10 +119,14 @@ static void lookup_done(struct client_query *lookup, int err)
                !slice_is(hash, hook->hash)) {
         finish(hook, 404, "no_service");
     } else if (!rate_hook(hook->worker, slice_str(hook->bot), &fault)) {
-        finish(hook, 429, "rate_limited");
+        finish(hook, hook->limited_status, "rate_limited");
     } else {
-        hook_send_fields(&hook->fields, chat, hook->key, buf_bytes(&hook->message.text),
-                         buf_bytes(&hook->message.name));
+        out_object(&hook->fields);
+        put_send_fields(&hook->fields, chat, hook->key, buf_bytes(&hook->message.text),
+                        buf_bytes(&hook->message.name));
+        if (find_item(rows, slice_str(USER_HOOK_MENTIONS)).key.len > 0)
+            put_mentions(&hook->fields, hook->message.mentions);
+        out_object_end(&hook->fields);
         env_timer_init(&hook->retry, send_attempt);
         send_attempt(&hook->retry);
     }
@@ -112,29 +137,43 @@ static void lookup_start(struct hook_request *hook)
     static const struct txn_check ACTIVE = {.kind = TXN_IF_ABSENT,
                                             .key = {USER_OFF, sizeof(USER_OFF) - 1}};
     hook->lookup = (struct client_query){
-        .query = query_attributes(KEY(USER_STREAM, slice_str(hook->bot)), slice_str(USER_HOOK), 1),
+        .query = query_attributes(KEY(USER_STREAM, slice_str(hook->bot)), slice_str(USER_HOOK), 2),
         .done = lookup_done};
     hook->lookup.query.checks = &ACTIVE;
     hook->lookup.query.checks_count = 1;
     client_query(hook->worker->client, &hook->lookup);
 }
 
+/* People add a slash to the URL, and configuration files add white space. */
+static struct slice token_of(const char *path)
+{
+    const char *token = path + strlen(HOOK_PATH);
+    size_t len = strlen(token);
+    while (len > 0 && strchr("/ \r\n", token[len - 1]) != NULL)
+        len--;
+    return (struct slice){token, len};
+}
+
 static int route_hook(struct rpc *rpc)
 {
-    struct slice token = slice_str(request_path(rpc->request) + strlen(HOOK_PATH));
+    struct slice token = token_of(request_path(rpc->request));
     struct slice idempotency_key = http_head_field(rpc->http->head, HTTP_ONCE);
     struct hook_request *hook = mem_alloc(sizeof(*hook));
     *hook = (struct hook_request){
         .worker = rpc->worker, .request = rpc_take_request(rpc), .send.done = send_done};
+    hook->limited_status = rpc_retries_only_5xx(rpc) ? 503 : 429;
     rpc->worker->signins.open++;
     if (idempotency_key.len > 0)
         secret_mark(idempotency_key, hook->key);
     else
         secret_make(hook->key);
-    int err = slack_read(rpc->http->body, &hook->message);
-    if (!hook_parse(token, hook->bot, hook->hash))
+    if (!hook_parse(token, hook->bot, hook->hash)) {
         finish(hook, 404, "no_service");
-    else if (err != 0)
+        return 0;
+    }
+    budget_charge(budgets_payer(&rpc->worker->budgets), rpc->http->body.len * CONVERT_NS);
+    int err = slack_read(rpc->http->body, &hook->message);
+    if (err != 0)
         finish(hook, 400, err == ERR_NOT_FOUND ? "no_text" : "invalid_payload");
     else
         lookup_start(hook);

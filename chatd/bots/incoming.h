@@ -3,7 +3,8 @@
  * POST /hooks/<id>.<secret> sends the message in the body (chatd/bots/slack.h) as bot:<id>, with
  * that bot's permissions. Requests with the same Idempotency-Key are one message. The responses are
  * Slack's, so that tools understand them.
- * Thread: the worker's. Tests: hooks_test. */
+ * Mentions notify people only if the webhook was created with that option (USER_HOOK_MENTIONS).
+ * Thread: the worker's. Tests: hooks_test, webhook_test. */
 #ifndef CHATD_BOTS_INCOMING_H_
 #define CHATD_BOTS_INCOMING_H_
 

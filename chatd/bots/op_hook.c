@@ -31,7 +31,8 @@ static int op_hook_new(struct rpc *rpc)
 {
     struct bot bot = {.name = text_trim(arg_text(rpc->args, "name")),
                       .owner = rpc->user,
-                      .chat = arg_text(rpc->args, "c")};
+                      .chat = arg_text(rpc->args, "c"),
+                      .mentions = arg_flag(rpc->args, "mentions")};
     struct fault fault = {0};
     struct room *room;
     if (bot.name.len == 0) return rpc_bad_field(rpc, "name", "must not be blank");
@@ -62,7 +63,9 @@ const struct op_row HOOK_OPS[] = {
              "which other tools post as that bot.",
      .fields =
          FIELDS(REQUIRED("c", CHAT, "the group"),
-                REQUIRED("name", STRING, "the bot's display name", .max = ACCOUNT_NAME_BYTES_MAX)),
+                REQUIRED("name", STRING, "the bot's display name", .max = ACCOUNT_NAME_BYTES_MAX),
+                OPTIONAL("mentions", BOOL,
+                         "`true`: mentions in its messages, such as `@channel`, notify people")),
      .answers =
          FIELDS(ALWAYS("u", "user",
                        "the webhook's bot; removing this bot from the group disables the webhook"),

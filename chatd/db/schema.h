@@ -207,6 +207,7 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 /* A bot has these instead of an account (chatd/bots/bot.h). */
 #define USER_BOT "bot"   /* When the bot was created, and its owner. */
 #define USER_HOOK "hook" /* An incoming webhook: the hash of its secret, and its group. */
+#define USER_HOOK_MENTIONS "hook.mentions" /* Its mentions notify people. Read with USER_HOOK. */
 
 /* Notifications (chatd/notify/preferences.h). */
 #define USER_PUSH "push"          /* The preferences for all devices. */

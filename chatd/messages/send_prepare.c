@@ -115,10 +115,18 @@ static void look_up(struct task *task, struct send *send)
 
 /* ---- what the room knows ---- */
 
+/* The server sends for a webhook, and includes mentions only if an admin has allowed them. */
+static bool is_from_webhook(const struct send *send)
+{
+    return id_is_bot(send_user(send)) &&
+           send->call.session->access.credential.kind == CREDENTIAL_NONE;
+}
+
 /* The limits on mentioning everybody and on slow mode, from which owners and admins are exempt. */
 static int check_limits(struct send *send, struct room *room, struct fault *fault)
 {
-    if (send->mentions.all && !may_mention_all(send->sender.role, room->members_count))
+    if (send->mentions.all && !may_mention_all(send->sender.role, room->members_count) &&
+        !is_from_webhook(send))
         return fault_set(
             fault, FAULT_DENIED,
             "only the owner and admins can mention everyone in a group of more than %d members",

@@ -90,6 +90,8 @@ void rpc_audit_end(struct rpc *rpc, int err); /* Complete the record with anothe
 
 /* On a route: the handler sends its own response, to the request that this returns. */
 struct request *rpc_take_request(struct rpc *rpc);
+/* On a route: the client gives up after 429, so it must get 503 when it should try again. */
+bool rpc_retries_only_5xx(const struct rpc *rpc);
 
 /* ---- starting requests ---- */
 

@@ -5,6 +5,7 @@
  * WAITING_BYTES_MAX for each address, so large requests are refused before small ones. */
 #include "chatd/net/http_head.h"
 #include "chatd/rpc/rpc_impl.h"
+#include "log/base/bytes.h"
 
 enum { WAITING_BYTES_MAX = 8 * 1024 * 1024 };
 
@@ -16,6 +17,11 @@ struct request *rpc_take_request(struct rpc *rpc)
     return request;
 }
 
+bool rpc_retries_only_5xx(const struct rpc *rpc)
+{
+    return slice_starts(rpc->http->agent, "Alertmanager/");
+}
+
 static void respond(struct rpc_impl *impl, const struct fault *fault)
 {
     struct rpc *rpc = &impl->rpc;
@@ -23,6 +29,9 @@ static void respond(struct rpc_impl *impl, const struct fault *fault)
     if (rpc->request == NULL) return;
     if (fault == NULL) {
         request_json(rpc->request, 200, 0, buf_bytes(&impl->reply));
+    } else if (fault->kind == FAULT_RATE && rpc_retries_only_5xx(rpc)) {
+        rpc->worker->stats.faults[fault->kind]++;
+        request_reply(rpc->request, 503, "text/plain", slice_str("rate_limited"));
     } else {
         bool parsed = impl->op.name != NULL; /* Before that, nobody has tried to log in. */
         if (parsed && (rpc->op->flags & OP_LOGIN)) rpc->worker->stats.logins_refused[fault->kind]++;

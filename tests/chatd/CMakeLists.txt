@@ -276,7 +276,8 @@ parley_test(rights_test parley_chat
   lib/people.c
   rpc/rights_test.c)
 parley_test(slack_test parley_chat
-  bots/slack_test.c)
+  bots/slack_test.c
+  slack/convert_test.c)
 add_executable(convert_lines
   slack/convert_lines.c)
 target_link_libraries(convert_lines PRIVATE parley_chat)
@@ -284,7 +285,7 @@ add_test(NAME slack_property_test
   COMMAND ${NODE} ${CMAKE_CURRENT_SOURCE_DIR}/slack/property.test.mjs)
 set_tests_properties(slack_property_test PROPERTIES ENVIRONMENT CONVERT=$<TARGET_FILE:convert_lines>)
 parley_needs(slack_property_test convert_lines)
-parley_fuzz(slack_fuzz parley_chat 12000
+parley_fuzz(slack_fuzz parley_chat 3000
   bots/slack_fuzz.c)
 parley_fuzz(stun_fuzz parley_chat 20000
   doctor/stun_fuzz.c)

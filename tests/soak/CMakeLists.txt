@@ -70,6 +70,8 @@ soak(ops_chaos "PARLEY_CHAOS_SEED=$seed PARLEY_CHAOS_REQUESTS=20000 ./ops_chaos_
   ops_chaos_test sanitized)
 soak(transport_chaos "PARLEY_CHAOS_SEED=$seed PARLEY_CHAOS_CLIENTS=10000 ./transport_chaos_test -j1"
   transport_chaos_test)
+soak(slack "./slack_test -j1 && CONVERT=./convert_lines ROUNDS=10000 \
+  ${NODE} ${tests}/chatd/slack/property.test.mjs" slack_test convert_lines)
 soak(web_losses "SEED=$seed SEEDS=$((seed + 499)) ${NODE} --test ${tests}/web/sdk/losses.test.mjs" web)
 set_tests_properties(web_losses_soak PROPERTIES FIXTURES_REQUIRED web_browser)
 

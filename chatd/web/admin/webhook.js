@@ -13,8 +13,11 @@ export function hookDialog(client, c) {
     const made = madeLink();
     const input = h('input', { type: 'text', name: 'name', required: true, maxlength: NAME_MAX });
     const field = h('label.field', {}, h('span', {}, t('Webhook name')), input);
-    const body = form([field], t('Create link'), async ({ name }) => {
-        const { path } = await client.session.request('hook.new', { c, name });
+    const allow = h('input', { type: 'checkbox', role: 'switch', name: 'mentions' });
+    const option = h('label.check', {}, allow, h('span', {}, t('Allow mentions such as @channel')));
+    const body = form([field, option], t('Create link'), async ({ name, mentions }) => {
+        const fields = mentions ? { c, name, mentions: true } : { c, name };
+        const { path } = await client.session.request('hook.new', fields);
         client.conversation(c).refreshInfo();
         made.show(`${location.origin}${path}`);
     });

@@ -22,6 +22,7 @@ export default {
     admin: 'مشرف',
     All: 'الكل',
     'All messages': 'كل الرسائل',
+    'Allow mentions such as @channel': 'السماح بالإشارات مثل @channel',
     'Allow posting': 'السماح بالكتابة',
     'Allowed users to see everyone': 'سمح للجميع برؤية بعضهم',
     'An administrator has muted you.': 'منعك أحد المسؤولين من الكتابة.',

@@ -22,6 +22,7 @@ export default {
     admin: 'Admin',
     All: 'Alle',
     'All messages': 'Alle Nachrichten',
+    'Allow mentions such as @channel': 'Erwähnungen wie @channel erlauben',
     'Allow posting': 'Schreiben erlauben',
     'Allowed users to see everyone': 'Lässt alle einander sehen',
     'An administrator has muted you.': 'Ein Administrator hat dich stummgeschaltet.',

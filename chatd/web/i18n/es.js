@@ -22,6 +22,7 @@ export default {
     admin: 'admin.',
     All: 'Todos',
     'All messages': 'Todos los mensajes',
+    'Allow mentions such as @channel': 'Permitir menciones como @channel',
     'Allow posting': 'Permitir escribir',
     'Allowed users to see everyone': 'Permitió que todos se vean',
     'An administrator has muted you.': 'Un administrador te ha silenciado.',

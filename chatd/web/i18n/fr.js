@@ -23,6 +23,7 @@ export default {
     admin: 'admin',
     All: 'Tous',
     'All messages': 'Tous les messages',
+    'Allow mentions such as @channel': 'Autoriser les mentions comme @channel',
     'Allow posting': 'Autoriser à écrire',
     'Allowed users to see everyone': 'A permis à tous de se voir',
     'An administrator has muted you.': 'Un administrateur vous a réduit au silence.',

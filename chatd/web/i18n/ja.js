@@ -22,6 +22,7 @@ export default {
     admin: '管理者',
     All: 'すべて',
     'All messages': 'すべてのメッセージ',
+    'Allow mentions such as @channel': '@channel などのメンションを許可',
     'Allow posting': '書き込みを許可',
     'Allowed users to see everyone': '全員がお互いを見られるようにしました',
     'An administrator has muted you.': '管理者により書き込みが停止されています。',

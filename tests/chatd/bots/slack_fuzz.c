@@ -3,8 +3,22 @@
  */
 #include "chatd/bots/slack.h"
 #include "chatd/proto/out.h"
+#include "chatd/slack/convert.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
+
+/* Inputs are too short for a webhook's limit, so this converts the text with a lower one. */
+static void check_truncation(struct slice text)
+{
+    struct slack_options options = {.bytes_max = 101};
+    struct buf out = {0};
+    json_t *message = json_pack("{s:s%}", "text", text.data, utf8_valid_bytes(text));
+    slack_convert(&options, message, &out);
+    CHECK(out.len <= options.bytes_max);
+    CHECK(utf8_valid_bytes(buf_bytes(&out)) == out.len);
+    json_decref(message);
+    buf_free(&out);
+}
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
 {
@@ -27,5 +41,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
         slack_free(&message);
     }
     buf_free(&body);
+    if (data[0] & 1) check_truncation(rest);
     return 0;
 }

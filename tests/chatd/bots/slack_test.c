@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "chatd/bots/slack.h"
+#include "log/base/bytes.h"
 
 TestSuite(slack);
 
@@ -132,4 +133,73 @@ Test(slack, a_long_text_is_cut_and_read_once, .timeout = 60)
         slack_free(&message);
         buf_free(&body);
     }
+}
+
+/* ---- bodies as scripts write them ---- */
+
+Test(slack, json_that_a_script_pasted_together_is_repaired)
+{
+    static const char *const CASES[][2] = {
+        {"{\"text\":\"a\r\n\tb\"}", "a\n\tb"},
+        {"{\"text\":\"caf\xe9 \x80\"}", "caf\u00e9 \u20ac"},
+        {"{\"text\":\"\xc3\xa9 \xf0\x9f\x91\"}", "\u00e9 \ufffd"},
+        {"{\"text\":\"\\ud83d\\udc4d \\ud83d \\udc4d\\u0000\"}", "\U0001f44d \ufffd \ufffd"},
+        {"{\"text\":\"C:\\Users\\u1\"}", "C:\\Users\\u1"},
+        {"\xef\xbb\xbf{'text': 'it\\'s \"a\"', 'id': 123456789012345678901, 'x': [1, ],}\r\n",
+         "it's \"a\""},
+        {"payload={\"text\":\"95% & 1+1\"}&channel=x", "95% & 1+1"},
+        {"payload={\"text\":\"http://a.example/%22\"}", "http://a.example/%22"},
+        {"%7B%22text%22%3A%22a%20b%22%7D", "a b"},
+        {"--x\r\nContent-Disposition: form-data; name=\"payload\"\r\n\r\n{\"text\":\"a\"}\r\n--x--",
+         "a"},
+    };
+    static const char UTF_16[] = "\xff\xfe{\0'\0t\0e\0x\0t\0'\0:\0'\0\xe9\0'\0}";
+    struct slack_message message;
+    for (size_t i = 0; i < ARRAY_COUNT(CASES); i++)
+        expect(CASES[i][0], "", CASES[i][1]);
+    cr_assert_eq(slack_read((struct slice){UTF_16, sizeof(UTF_16)}, &message), 0);
+    cr_expect(slice_is(buf_bytes(&message.text), "\u00e9"));
+    slack_free(&message);
+}
+
+Test(slack, a_long_name_is_shortened_between_emoji)
+{
+#define SIXTY "12345678901234567890123456789012345678901234567890123456789-"
+    expect("{'text':'a','username':'" SIXTY ":wave::skin-tone-2:'}", SIXTY, "a");
+    expect("{'text':'a','username':' CI\n:ship: '}", "CI \U0001f6a2", "a");
+}
+
+Test(slack, too_many_attachments_do_not_displace_the_text)
+{
+    struct buf body = {0};
+    buf_str(&body, "{'attachments':[");
+    for (int i = 0; i < 21000; i++)
+        buf_str(&body, "[],");
+    buf_put(&body, "],'text':'a'}", 14);
+    expect((const char *)body.data, "", "a\n\u2026 (message truncated)");
+    buf_free(&body);
+}
+
+static bool name_of(void *calls, struct slice user, struct buf *name)
+{
+    ++*(int *)calls;
+    if (slice_is(user, "alice")) buf_str(name, "Alice A");
+    return name->len > 0;
+}
+
+Test(slack, mentions_are_collected_once_and_not_from_code_or_quotes)
+{
+    struct slack_message message;
+    int calls = 0;
+    cr_assert_eq(
+        slack_read_with(slice_str("{'text':'<@alice> <@alice> <@bob> @here `@all` a@all',"
+                                  "'attachments':[{'is_share':true,'text':'<!channel>'}]}"),
+                        name_of, &calls, &message),
+        0);
+    char *mentions = json_dumps(message.mentions, JSON_COMPACT);
+    cr_expect_str_eq(mentions, "[\"alice\",\"bob\",\"@here\"]");
+    cr_expect(slice_starts(buf_bytes(&message.text), "@Alice A @Alice A @bob @here"));
+    cr_expect_eq(calls, 2);
+    free(mentions);
+    slack_free(&message);
 }

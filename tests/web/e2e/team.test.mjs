@@ -192,16 +192,18 @@ test('a tool writes into a group by a link; a command that is not there is no me
     await zoe.getByRole('button', { name: 'Members' }).click();
     await zoe.getByRole('button', { name: 'Add a webhook' }).click();
     await zoe.getByLabel('Webhook name').fill('Monitoring');
+    await zoe.getByLabel('Allow mentions such as @channel').check();
     await zoe.getByRole('button', { name: 'Create link' }).click();
     await zoe.locator('dialog').getByRole('button', { name: 'Copy' }).waitFor();
     const link = await zoe.getByLabel('Link', { exact: true }).inputValue();
     const posted = await fetch(link, {
         method: 'POST',
-        body: JSON.stringify({ username: 'Grafana', text: '*db1* is <b>full</b>' }),
+        body: JSON.stringify({ username: 'Grafana', text: '*db1* is <b>full</b> <!here>' }),
     });
     assert.equal(await posted.text(), 'ok');
     await zoe.keyboard.press('Escape');
-    await has(zoe, 'db1 is <b>full</b>');
+    await has(zoe, 'db1 is <b>full</b> @here');
+    await zoe.locator('.thread .called').waitFor();
     await zoe.locator('.thread .author', { hasText: 'Grafana bot' }).waitFor();
     await zoe
         .locator('.member', { hasText: 'Monitoring' })

@@ -30,6 +30,11 @@ const MARKED = {
         '<ul><li>a</li><li>b<ul><li>c</li></ul></li><li>d</li></ul>',
     ],
     'numbers stay as typed': ['3. a\n7) b', '<ol><li 3>a</li><li 7>b</li></ol>'],
+    'a link whose text is an address': [
+        '[www.a.b](http://www.a.b)',
+        '<a http://www.a.b>www.a.b</a>',
+    ],
+    'a word joiner escapes a mark': ['\u2060> \u2060*a* \u2060`b`', '> *a* `b`'],
     'a link with a text': ['[a *b*](https://c.d)', '<a https://c.d>a <i>b</i></a>'],
 };
 

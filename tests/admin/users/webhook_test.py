@@ -1,0 +1,111 @@
+"""Incoming webhooks with real senders: curl, and Prometheus Alertmanager."""
+import json
+import re
+import subprocess
+import unittest
+from pathlib import Path
+
+from rig import FRONT, PORT, WORK, User, helper, request, serve, until
+
+MANUAL = Path(__file__).resolve().parents[3] / "admin/docs/integrations.md"
+ALERTMANAGER = f"127.0.0.1:{PORT + 9}"
+TRUNCATED = "\n\u2026 (message truncated)"
+ALICE = User("alice")
+
+
+class Webhook:
+    """A new group of Alice's with a webhook."""
+
+    def __init__(self, name, *options):
+        self.chat = ALICE.ask("chat.new", key=name, title=name)["c"]
+        self.url = helper("webhook", "add", name, "--chat", self.chat, "--url", FRONT, *options).strip()
+
+    def messages(self):
+        return [event for event in ALICE.events(self.chat) if event["k"] == "msg"]
+
+    def texts(self):
+        return [event["b"]["text"] for event in self.messages()]
+
+    def shell(self, line, body=b""):
+        """Run a shell command in which URL stands for the webhook, and return its output."""
+        line = line.replace("curl ", "curl -q -sS --noproxy '*' ").replace("URL", self.url)
+        return subprocess.run(["bash", "-c", line.encode(errors="surrogateescape")], input=body,
+                              stdout=subprocess.PIPE, check=True, timeout=60).stdout.decode()
+
+
+class Curl(unittest.TestCase):
+    def test_bodies_as_scripts_write_them_are_posted(self):
+        hook = Webhook("scripts")
+        cases = {
+            "curl URL -d '{\"text\":\"one\n\ttwo\"}'": "one\n\ttwo",
+            "curl URL -d '{\"text\":\"caf\udce9\"}'": "caf\u00e9",
+            "curl URL -d '{\"text\":\"cut \\ud83d\"}'": "cut \ufffd",
+            "curl URL -d 'payload={\"text\":\"95% & C++\"}'": "95% & C++",
+            "curl URL -F channel=ops -F 'payload={\"text\":\"a form\"}'": "a form",
+            "curl URL/ -d '{\"text\":\"a slash\"}'": "a slash",
+        }
+        self.assertEqual([hook.shell(line) for line in cases], ["ok"] * len(cases))
+        self.assertEqual(hook.texts(), list(cases.values()))
+
+    def test_the_commands_in_the_manual_work(self):
+        hook = Webhook("manual")
+        section = MANUAL.read_text().split("\n## Incoming webhooks\n")[1].split("\n## ")[0]
+        lines = re.findall(r"(?<=\$ )curl .*|(?<=`)curl URL[^`]*", section)
+        self.assertGreaterEqual(len(lines), 2)
+        for line in lines:
+            self.assertEqual(hook.shell(re.sub(r"https://\S+/hooks/\S+", "URL", line)), "ok", line)
+        self.assertEqual(len(hook.texts()), len(lines))
+
+    def test_a_mebibyte_is_truncated_and_posted(self):
+        hook = Webhook("large")
+        body = json.dumps({"username": "n" * 500, "text": '"quoted"\n' * 87000}).ljust(2**20).encode()
+        post = "curl URL --data-binary @- -w ' %{http_code}'"
+        self.assertEqual(hook.shell(post, body), "ok 200")
+        self.assertEqual(hook.shell(post + " -H 'Transfer-Encoding: chunked'", body), "ok 200")
+        self.assertRegex(hook.shell(post, body + b" "), r"1 MiB\s+413")
+        first, second = [event["b"] for event in hook.messages()]
+        self.assertEqual((first, first["as"]), (second, "n" * 64))
+        self.assertTrue(first["text"].endswith('\n"quoted"' + TRUNCATED))
+
+    def test_mentions_notify_only_if_the_webhook_may_mention(self):
+        quiet, allowed = Webhook("quiet"), Webhook("allowed", "--mentions")
+        # Above 100 members, ordinary members may not mention everyone.
+        ALICE.do("chat.add", c=allowed.chat, users=[f"user{i}" for i in range(100)])
+        for hook in quiet, allowed:
+            body = {"text": "`@here` <@alice> " + "word " * 4000 + "@channel"}
+            self.assertEqual(request(hook.url, json.dumps(body).encode())[2], b"ok")
+        self.assertNotIn("ment", quiet.messages()[0])
+        self.assertEqual(allowed.messages()[0]["ment"], ["alice", "@all"])
+
+
+class Alertmanager(unittest.TestCase):
+    def test_a_large_group_and_a_burst_of_groups_get_through(self):
+        outage, burst = Webhook("outage"), Webhook("burst")
+        text = "{{ range .Alerts }}*{{ .Labels.instance }}*: {{ .Annotations.description }}\n{{ end }}"
+        (WORK / "alertmanager.yml").write_text(json.dumps({
+            "route": {"receiver": "outage", "group_by": ["alertname"], "group_wait": "3s",
+                      "group_interval": "1h", "routes": [{"receiver": "burst", "matchers": ["burst=yes"]}]},
+            "receivers": [{"name": name, "slack_configs": [{"api_url": hook.url, "channel": "#any", "text": text}]}
+                          for name, hook in (("outage", outage), ("burst", burst))]}))
+        serve(self.addCleanup, PORT + 9, "/-/ready", "prometheus-alertmanager",
+              f"--config.file={WORK}/alertmanager.yml", f"--storage.path={WORK}/alertmanager",
+              f"--web.listen-address={ALERTMANAGER}", "--cluster.listen-address=",
+              f"--web.external-url=http://{ALERTMANAGER}", env={"PATH": "/usr/local/bin:/usr/bin"})
+        description = "The host has not answered for five minutes. " * 8
+        alerts = [{"labels": {"alertname": "HostDown", "instance": f"db{i:03}"},
+                   "annotations": {"description": description}} for i in range(250)]
+        # The webhook allows a burst of 100 in each worker, of which the front-end has two.
+        alerts += [{"labels": {"alertname": f"Alert{i}", "burst": "yes"}}
+                   for i in range(220)]
+        self.assertEqual(request(f"http://{ALERTMANAGER}/api/v2/alerts", json.dumps(alerts).encode(),
+                                 {"Content-Type": "application/json"})[0], 200)
+
+        (message,) = until(outage.texts)
+        self.assertRegex(message, r"^\U0001f534 \*\*\[\[FIRING:250\] HostDown\]\(http://127")
+        self.assertIn(f"\n**db000**: {description}\n", message)
+        self.assertTrue(message.endswith(description.strip() + TRUNCATED))
+        until(lambda: len(burst.texts()) >= 220)
+        self.assertEqual((len(burst.texts()), len(set(burst.texts()))), (220, 220))
+
+
+unittest.main()
