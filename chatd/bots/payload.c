@@ -10,7 +10,7 @@
 
 enum {
     DEPTH_MAX = 32,
-    CONTAINERS_MAX = 20000, /* Far more than fit into a message, and about 5 MB of tree. */
+    VALUES_MAX = 30000, /* Far more than fit into a message, and about 5 MB of tree. */
 };
 
 #define REPLACEMENT "\xef\xbf\xbd"
@@ -93,10 +93,12 @@ static size_t repair_string(struct slice text, size_t i, struct buf *out)
     buf_u8(out, '"');
     while (i < text.len && byte_at(text, i) != quote) {
         uint8_t c = (uint8_t)byte_at(text, i);
-        if (c == '"' || (c < ' ' && c != 0))
-            buf_printf(out, "\\u%04x", c);
-        else if (c != '\\' && c != 0)
+        if (c == '"' || (c < ' ' && c != 0)) {
+            buf_str(out, "\\u00");
+            buf_hex(out, &c, 1);
+        } else if (c != '\\' && c != 0) {
             buf_u8(out, c);
+        }
         i += c == '\\' ? repair_escape(text, i, quote, out) : 1;
     }
     if (i < text.len) buf_u8(out, '"');
@@ -106,8 +108,8 @@ static size_t repair_string(struct slice text, size_t i, struct buf *out)
 /* Copy the first object of text, and return where it ends. */
 static size_t repair(struct slice text, struct buf *out, bool *incomplete)
 {
-    size_t i = 0, depth = 0, containers = 0;
-    size_t dropped_depth = 0, dropped_at = 0; /* Of the container that is being dropped. */
+    size_t i = 0, depth = 0, values = 0;
+    size_t dropped_depth = 0, dropped_at = 0; /* Of the container whose rest is being dropped. */
     do {
         char c = byte_at(text, i);
         if (c == '"' || c == '\'') {
@@ -115,17 +117,19 @@ static size_t repair(struct slice text, struct buf *out, bool *incomplete)
             continue;
         }
         bool opens = c == '{' || c == '[', closes = c == '}' || c == ']';
-        if (opens && (++depth > DEPTH_MAX || ++containers > CONTAINERS_MAX) && dropped_depth == 0) {
-            dropped_depth = depth;
-            dropped_at = out->len;
+        if (closes && depth-- == dropped_depth) {
+            out->len = dropped_at;
+            dropped_depth = 0;
         }
         if (closes && out->data[out->len - 1] == ',') out->len--;
         if (!is_one_of(c, " \t\r\n") || is_alnum((char)out->data[out->len - 1]))
             buf_u8(out, (uint8_t)c);
-        if (closes && depth-- == dropped_depth) {
-            out->len = dropped_at;
-            buf_str(out, "null");
-            dropped_depth = 0;
+        depth += opens;
+        /* The fields of the message itself are kept, because `text` may come last. */
+        if ((opens || c == ',') && (++values > VALUES_MAX || depth > DEPTH_MAX) && depth > 1 &&
+            dropped_depth == 0) {
+            dropped_depth = depth;
+            dropped_at = out->len;
             *incomplete = true;
         }
         i++;

@@ -5,7 +5,7 @@
  * Format: JSON, or a URL-encoded or multipart form with JSON in its field `payload`. The JSON may
  * be UTF-16 or Windows-1252, and may have single quotes, trailing commas, and raw line breaks,
  *         stray backslashes or half an emoji in its strings.
- * Bounds: objects and arrays beyond a fixed number or depth are dropped, which bounds the memory of
+ * Bounds: values beyond a fixed number or depth are dropped, which bounds the memory of
  *         the tree and the parser's stack.
  * Thread: any; no state. Tests: slack_test, slack_fuzz. */
 #ifndef CHATD_BOTS_PAYLOAD_H_

@@ -82,6 +82,15 @@ bool has_scheme(struct slice text)
            byte_at(text, i) == ':' && class_at(text, i + 1) != CHAR_SPACE;
 }
 
+bool is_autolink(struct slice url, struct slice label)
+{
+    if (label.len == 0) return false;
+    if (slice_equal(url, label)) return true;
+    (void)slice_split(&url, ':');
+    (void)slice_after(url, "//", &url);
+    return slice_equal(url, label);
+}
+
 struct slice trimmed(struct slice text)
 {
     size_t from = 0;

@@ -37,6 +37,10 @@ bool is_linkable(struct slice url);
 /* Whether text starts with a URL scheme and a colon. */
 bool has_scheme(struct slice text);
 
+/* Whether label is the URL without its scheme, as when Slack has linked a host name or an email
+ * address that somebody typed. */
+bool is_autolink(struct slice url, struct slice label);
+
 /* The text without ASCII white space at either end. */
 struct slice trimmed(struct slice text);
 

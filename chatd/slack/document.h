@@ -42,6 +42,7 @@ struct document {
     bool truncated;       /* Something was left out because of bytes_max. */
 };
 
+/* Only for a document that md_document has not written. */
 void doc_free(struct document *doc);
 
 static inline uint16_t *doc_flags(const struct document *doc)

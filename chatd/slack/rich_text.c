@@ -86,10 +86,8 @@ static void put_link(struct converter *c, const json_t *element, unsigned flags,
     struct slice url = json_member_slice(element, "url");
     struct slice text =
         either(json_member_slice(element, "text"), json_member_slice(element, "value"));
-    bool typed = text.len > 0 && text.len <= url.len &&
-                 slice_equal(slice_from(url, url.len - text.len), text);
     if (url.len == 0 && text.len == 0) c->needs_fallback = true;
-    if (url.len == 0 || (typed && (in_code || (flags & DOC_CODE))))
+    if (url.len == 0 || (is_autolink(url, text) && (in_code || (flags & DOC_CODE))))
         doc_text(&c->doc, text, flags);
     else
         doc_link(&c->doc, url, text, flags);

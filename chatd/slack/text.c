@@ -105,17 +105,17 @@ static size_t scan_username(struct scanner *s, size_t i)
 /* ---- links and references ---- */
 
 /* Slack turns a host name or an email address into a link even inside code, but shows what was
- * typed. There, a label that is just the URL without its scheme replaces the link. */
+ * typed. There, a label that is just the URL without its scheme replaces the link. So does
+ * a phone number anywhere, because the renderer cannot link it. */
 static void put_link(struct scanner *s, struct slice target, struct slice label)
 {
     struct buf url = {0}, shown = {0};
     unsigned syntax = s->syntax & (TEXT_PLAIN | TEXT_STYLES);
     (void)text_flatten(s->c, target, syntax & TEXT_ENTITIES, &url);
     unsigned flags = s->flags | text_flatten(s->c, label, syntax, &shown);
-    struct slice end = slice_from(buf_bytes(&url), shown.len < url.len ? url.len - shown.len : 0);
-    bool typed = slice_equal(end, buf_bytes(&shown)) || slice_starts(target, "tel:");
     bool in_code = !(s->syntax & TEXT_EMOJI);
-    if (shown.len > 0 && typed && (in_code || slice_starts(target, "tel:")))
+    bool phone = slice_starts(target, "tel:") && is_one_of(byte_at(label, 0), "+(0123456789");
+    if (phone || (in_code && is_autolink(buf_bytes(&url), buf_bytes(&shown))))
         doc_text(&s->c->doc, buf_bytes(&shown), flags);
     else
         doc_link(&s->c->doc, buf_bytes(&url), buf_bytes(&shown), flags);
@@ -263,6 +263,7 @@ static size_t scan_code(struct scanner *s, size_t i)
         return i + run;
     }
     if (s->syntax & TEXT_RAW) {
+        if (ticks == 3 && i == 0) doc_newline(&s->c->doc);
         unsigned kind = ticks == 3 ? DOC_FENCED : DOC_CODE;
         doc_text(&s->c->doc, slice_range(s->text, i, end), s->flags | kind);
         put(s, end, end + ticks);

@@ -70,6 +70,7 @@ Test(convert, links_keep_their_label_and_their_url)
 Test(convert, code_shows_what_was_typed)
 {
     expect_text("`ping <http://db1|db1>` `:wave: <@U2> &lt;`", "`ping db1` `:wave: @Bob B <`");
+    expect_text("`<https://a.example/docs|docs>`", "`docs (https://a.example/docs)`");
     expect_text("```curl <https://a.example> <mailto:a@b.example|a@b.example>```",
                 "```\ncurl https://a.example a@b.example\n```");
     expect_text("&gt; ```a\\nb```\\n&gt;&gt;&gt; c\\nd", "> ```\n> a\n> b\n> ```\n> c\n> d");
