@@ -270,7 +270,8 @@ static size_t find_cut(struct document *doc, size_t bytes_max)
     if (doc->text.len <= bytes_max) return doc->text.len;
     for (const char *separator = "\n "; *separator != '\0'; separator++)
         for (size_t i = bytes_max; i > least; i--)
-            if (doc->text.data[i] == *separator && !(flags[i] & (DOC_LABEL | DOC_URL))) return i;
+            if (doc->text.data[i] == (uint8_t)*separator && !(flags[i] & (DOC_LABEL | DOC_URL)))
+                return i;
 
     size_t cut = whole_graphemes(buf_bytes(&doc->text), bytes_max), link = cut;
     while ((flags[link] & (DOC_LABEL | DOC_URL)) && !(flags[link] & DOC_LINK))
