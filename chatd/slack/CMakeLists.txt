@@ -1,4 +1,5 @@
 # chatd/slack/: the converter from Slack's message formats to our Markdown.
+find_program(NODE node REQUIRED)
 set(EMOJI ${CMAKE_CURRENT_BINARY_DIR}/emoji_names.c)
 set(WEB ${CMAKE_SOURCE_DIR}/chatd/web)
 add_custom_command(OUTPUT ${EMOJI}
