@@ -9,10 +9,9 @@
 #include <openssl/ssl.h>
 #include <pthread.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 
 #include "log/base/base.h"
-#include "log/base/pack.h"
+#include "raft/program/small_file.h"
 
 /* This is not passed as an argument, because there must be only one copy in the process. */
 static struct {
@@ -20,16 +19,6 @@ static struct {
     X509_STORE *store; /* NULL until the first connection. */
     uint64_t version;  /* Of the files that it was read from. */
 } shared = {.mutex = PTHREAD_MUTEX_INITIALIZER};
-
-/* Mix into version a number that changes whenever the file or folder at path does. */
-static uint64_t add_version(uint64_t version, const char *path)
-{
-    struct stat file;
-    if (path == NULL || stat(path, &file) != 0) return version;
-    const int64_t facts[] = {(int64_t)file.st_ino, file.st_size, file.st_ctim.tv_sec,
-                             file.st_ctim.tv_nsec};
-    return hash64_seed((struct slice){facts, sizeof(facts)}, version);
-}
 
 /* A file that cannot be read adds nothing, so the servers that depend on it fail verification. */
 static X509_STORE *store_load(const curl_version_info_data *system, const char *own)
@@ -51,8 +40,8 @@ static CURLcode context_created(CURL *curl, void *context, void *arg)
     (void)curl, (void)arg;
     pthread_mutex_lock(&shared.mutex);
     const curl_version_info_data *system = curl_version_info(CURLVERSION_NOW);
-    uint64_t version =
-        add_version(add_version(add_version(0, system->cainfo), system->capath), own);
+    uint64_t version = small_file_version(system->cainfo) + small_file_version(system->capath) +
+                       small_file_version(own);
     if (shared.store == NULL || shared.version != version) {
         X509_STORE_free(shared.store); /* Open connections have their own references. */
         shared.store = store_load(system, own);

@@ -4,7 +4,6 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <sys/stat.h>
-#include <time.h>
 
 #include "log/base/bytes.h"
 #include "raft/program/small_file.h"
@@ -13,9 +12,9 @@ enum { FILE_BYTES_MAX = 64 * 1024 }; /* A few dozen profiles with session tokens
 
 struct credentials {
     pthread_mutex_t mutex;
-    struct access_key key; /* Guarded by mutex, as is read_s. */
-    time_t read_s;
-    char *path; /* NULL: they never change. */
+    struct access_key key; /* Guarded by mutex, as is version. */
+    uint64_t version;      /* Of the file that key was read from. */
+    char *path;            /* NULL: they never change. */
 };
 
 /* ---- parsing ---- */
@@ -157,15 +156,14 @@ void credentials_destroy(struct credentials *credentials)
 struct access_key credentials_get(struct credentials *credentials)
 {
     struct access_key *key = &credentials->key, fresh;
-    struct timespec now;
-    CHECK(clock_gettime(CLOCK_MONOTONIC, &now) == 0);
+    uint64_t version = small_file_version(credentials->path);
     pthread_mutex_lock(&credentials->mutex);
-    if (credentials->path != NULL && now.tv_sec != credentials->read_s &&
+    if (version != 0 && version != credentials->version &&
         key_read(credentials->path, &fresh) == 0) {
         access_key_free(key);
         *key = fresh;
+        credentials->version = version;
     }
-    credentials->read_s = now.tv_sec;
     struct access_key copy = {mem_string(slice_str(key->id)), mem_string(slice_str(key->secret)),
                               mem_string(slice_str(key->token))};
     pthread_mutex_unlock(&credentials->mutex);

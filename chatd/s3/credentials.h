@@ -2,7 +2,7 @@
  *
  * Credentials from a file follow that file, so that another program can rotate them. If it becomes
  * unreadable or invalid, as it may be while it is written, the last good ones stay in use.
- * Thread: any. credentials_get reads the file at most once a second. Tests: s3_test.
+ * Thread: any. credentials_get reads the file if it has changed. Tests: s3_test.
  * Format: KEY-ID:SECRET, optionally with a session token on a second line. Or NAME=VALUE lines, as
  *         in an AWS credentials file or a file of environment variables. */
 #ifndef CHATD_S3_CREDENTIALS_H_

@@ -2,6 +2,9 @@
 #include "raft/program/small_file.h"
 
 #include <stdio.h>
+#include <sys/stat.h>
+
+#include "log/base/pack.h"
 
 bool small_file_read(const char *path, void *memory, size_t size, struct slice *out)
 {
@@ -53,4 +56,13 @@ bool small_file_secret(const char *path, void *memory, size_t size, struct slice
     if (!small_file_read(path, memory, size, out)) return false;
     *out = secret_clean(memory, out->len);
     return true;
+}
+
+uint64_t small_file_version(const char *path)
+{
+    struct stat file;
+    if (path == NULL || stat(path, &file) != 0) return 0;
+    const int64_t facts[] = {(int64_t)file.st_ino, file.st_size, file.st_ctim.tv_sec,
+                             file.st_ctim.tv_nsec};
+    return hash64((struct slice){facts, sizeof(facts)});
 }

@@ -18,4 +18,8 @@ struct slice secret_clean(void *memory, size_t len);
  * that form must keep working. */
 struct slice secret_trim(struct slice secret);
 
+/* A number that changes whenever the file or folder at path does. 0: it is missing, or path is
+ * NULL. */
+uint64_t small_file_version(const char *path);
+
 #endif /* RAFT_PROGRAM_SMALL_FILE_H_ */

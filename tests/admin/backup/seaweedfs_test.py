@@ -115,7 +115,7 @@ class SeaweedFS(unittest.TestCase):
         self.assertEqual(put(first, b"too short"), 403)
         self.assertEqual(put(first, CONTENT[:first["to"]]), 200)
         login.write_text(KEYS[1])  # The key is rotated during the upload.
-        until(lambda: "Credential=second" in step(file)["parts"][0]["url"])
+        self.assertIn("Credential=second", step(file)["parts"][0]["url"])
         self.assertEqual(len(step(file)["parts"]), len(rest))
         for part in step(file)["parts"]:
             self.assertEqual(put(part, CONTENT[part["from"]:part["to"]]), 200)

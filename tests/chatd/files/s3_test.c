@@ -90,7 +90,7 @@ Test(credentials, are_read_as_people_and_tools_write_them)
     dir_tear_down(&dir);
 }
 
-Test(credentials, follow_their_file_while_it_is_valid, .timeout = 60)
+Test(credentials, follow_their_file_while_it_is_valid)
 {
     struct dir dir;
     dir_set_up(&dir);
@@ -100,8 +100,7 @@ Test(credentials, follow_their_file_while_it_is_valid, .timeout = 60)
     cr_assert_eq(truncate(path, 0), 0);
     cr_expect(has_key(credentials, "a|a|"));
     dir_put(&dir, "login", 0, slice_str("b:b\ntoken"));
-    while (!has_key(credentials, "b|b|token"))
-        poll(NULL, 0, 20);
+    cr_expect(has_key(credentials, "b|b|token"));
     credentials_destroy(credentials);
     free(path);
     dir_tear_down(&dir);
