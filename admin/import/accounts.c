@@ -82,7 +82,8 @@ static int find_owner(struct task *task, struct slice email, struct slice *id)
     char name[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
     struct slice login, user;
     struct item_view item;
-    int err = login_typed(email, name, &login) ? login_find(task, login, &user) : ERR_NOT_FOUND;
+    int err = login_resolve(task, email, name, &login);
+    if (err == 0) err = login_find(task, login, &user);
     if (err != 0) return err;
     struct slice stream = db_name(task, USER_STREAM, user);
     err = db_get(task, stream, login, &item); /* A claim alone is not an account. */
@@ -287,9 +288,8 @@ int accounts_match(struct import *import, bool unconfirmed)
 static int claim_login(struct import *import, sqlite3_stmt *person, struct slice *login)
 {
     char *name = task_alloc(import->task, LOGIN_STREAM_BYTES);
-    int err = ERR_NOT_FOUND;
-    if (login_typed(sql_text(person, LOGIN), name, login))
-        err = login_claim(import->task, slice_str(""), *login, sql_text(person, ID));
+    int err = login_resolve(import->task, sql_text(person, LOGIN), name, login);
+    if (err == 0) err = login_claim(import->task, slice_str(""), *login, sql_text(person, ID));
     if (err == ERR_EXISTS) remark(import, person, PLACE, "left out", LEFT_SHARED);
     if (err != 0) login->len = 0;
     return err == ERR_EXISTS || err == ERR_NOT_FOUND ? 0 : err;

@@ -9,6 +9,7 @@ from rig import WORK, User, command, direct, helper, parley, post, unpacked, unt
 
 THEN = 1500000000  # Seconds.
 PICTURE = random.Random(1).randbytes(1200000)  # More than an upload has under way.
+LONG_NAME = "\u044f" * 130 + ".png"  # 264 bytes.
 
 
 def slack(team, **files):
@@ -45,7 +46,7 @@ class Slack(unittest.TestCase):
                  {"id": "D2", "members": ["Uonea", "Uonec"]}])
         day = [
             said("Uonea", 3, "", files=[
-                {"id": "F1", "name": "a.png", "mimetype": "image/png", "original_w": 4,
+                {"id": "F1", "name": LONG_NAME, "mimetype": "image/png", "original_w": 4,
                  "original_h": 3},
                 {"id": "F2", "name": "lost.pdf"}]),
             said("Uonea", 0, "has joined", subtype="channel_join"),
@@ -92,7 +93,8 @@ class Slack(unittest.TestCase):
         self.assertEqual(bot["b"], {"text": "green", "as": "Builds"})
         self.assertIn("lost.pdf (not imported)", picture["b"]["text"])
         (file,) = picture["media"]
-        self.assertEqual((file["name"], file["mime"], file["w"]), ("a.png", "image/png", 4))
+        self.assertEqual((file["name"], file["mime"], file["w"]),
+                         (LONG_NAME[5:], "image/png", 4))
         self.assertTrue(self.bob.download(self.cafe, file["id"]) == PICTURE)
 
     def test_all_is_read(self):
