@@ -132,7 +132,7 @@ static int log_in(struct oidc_call *call, struct slice user, bool created)
         db_set_or_drop(txn, slice_str(USER_RANK), admin ? slice_str(RANK_ADMIN) : none);
     if (set_role && (call->settings->guests != NULL || admin))
         db_set_or_drop(txn, slice_str(USER_GUEST), guest ? db_time(task, call->now_ms) : none);
-    if (person->mail_theirs && login_typed(slice_str(person->login), name, &email))
+    if (person->mail_theirs && login_resolve(task, slice_str(person->login), name, &email) == 0)
         db_put(txn, login_confirm(email, none, confirm));
     if (person->mail_theirs || !person->keep_role) /* An outage does not remove the address. */
         db_set_or_drop(txn, slice_str(LOGIN_EMAIL),
