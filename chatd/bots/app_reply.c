@@ -1,14 +1,36 @@
 /* chatd/bots/app_reply.c -- see app_reply.h. */
 #include "chatd/bots/app_reply.h"
 
+#include "chatd/proto/json.h"
 #include "chatd/proto/secret.h"
+#include "log/base/bytes.h"
 
 enum { ATTEMPTS_MAX = 3 }; /* Each may take 10 s, and clients wait 30 s at most. */
+
+struct name_lookup {
+    struct task *task;
+    struct slice chat;
+};
+
+/* Only members are looked up, because the bot may not be allowed to see other users. */
+static bool member_name(void *arg, struct slice user, struct buf *name)
+{
+    const struct name_lookup *lookup = arg;
+    struct task *task = lookup->task;
+    struct item_view item;
+    if (db_get(task, lookup->chat, db_name(task, CHAT_MEMBER, user), &item) != 0 ||
+        item.version == 0 ||
+        db_get(task, db_name(task, USER_STREAM, user), slice_str(USER_NAME), &item) != 0)
+        return false;
+    buf_append(name, item.value);
+    return item.value.len > 0;
+}
 
 int app_reply_read(struct task *task, struct slice body, struct app_reply *reply)
 {
     reply->message = task_alloc_with(task, sizeof(*reply->message), slack_free);
-    return slack_read(body, reply->message);
+    return slack_read_with(body, reply->mentions ? member_name : NULL,
+                           &(struct name_lookup){task, reply->chat}, reply->message);
 }
 
 struct slice app_reply_body(struct task *task, const struct app_reply *reply)
@@ -19,6 +41,18 @@ struct slice app_reply_body(struct task *task, const struct app_reply *reply)
     if (reply->message->name.len > 0) out_key_string(body, "as", buf_bytes(&reply->message->name));
     out_object_end(body);
     return buf_bytes(body);
+}
+
+/* An app cannot mention everybody. */
+static void write_mentions(const json_t *mentions, struct buf *out)
+{
+    out_key(out, "ment");
+    out_array(out);
+    for (size_t i = 0; i < json_array_size(mentions); i++) {
+        struct slice user = json_slice(json_array_get(mentions, i));
+        if (id_valid(user)) out_string(out, user);
+    }
+    out_array_end(out);
 }
 
 /* A send whose outcome is unknown is retried with the same key, so it is not posted twice. */
@@ -33,6 +67,8 @@ struct reply app_reply_post(struct rpc *rpc, const struct app_reply *reply)
     out_key_string(fields, "k", slice_str("msg"));
     if (reply->thread != 0) out_key_uint(fields, "th", reply->thread);
     out_key_raw(fields, "b", app_reply_body(rpc->task, reply));
+    if (reply->mentions && reply->message->mentions != NULL)
+        write_mentions(reply->message->mentions, fields);
     out_object_end(fields);
     struct reply first = rpc_call(rpc->task, rpc->worker, reply->bot, "send", buf_bytes(fields));
     for (unsigned i = 1; first.status == fault_code(FAULT_UNKNOWN) && i < ATTEMPTS_MAX; i++) {

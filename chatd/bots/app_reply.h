@@ -11,10 +11,11 @@
 struct app_reply {
     struct slice bot, chat;        /* Set by the caller, and borrowed. */
     seq_t thread;                  /* The root of the thread to reply in, or 0. */
+    bool mentions;                 /* <@id> shows a member's name, and notifies them. */
     struct slack_message *message; /* Set by app_reply_read, in the task's memory. */
 };
 
-/* Errors: those of slack_read. The message is empty then. */
+/* This may wait. Errors: those of slack_read. The message is empty then. */
 MUST_CHECK int app_reply_read(struct task *task, struct slice body, struct app_reply *reply);
 /* The body of the message, as a JSON object in the task's memory. */
 struct slice app_reply_body(struct task *task, const struct app_reply *reply);

@@ -155,7 +155,8 @@ static int respond(struct rpc *rpc)
     int err = get_url(rpc->task, &url);
     if (err != 0) return err;
     if (url.uses_count == USES_MAX) return ERR_TOO_BIG;
-    struct app_reply reply = {.bot = url.invocation.bot, .chat = url.invocation.chat};
+    struct app_reply reply = {
+        .bot = url.invocation.bot, .chat = url.invocation.chat, .mentions = true};
     if (app_reply_read(rpc->task, rpc->http->body, &reply) != 0) return ERR_CORRUPT;
     err = check_command(rpc, &url.invocation);
     if (err == 0) err = check_user(rpc, &url.invocation);

@@ -50,8 +50,10 @@ static json_t *parse_form(struct task *task, struct slice form)
 static int post_message(struct rpc *rpc, struct slice bot, const json_t *args)
 {
     struct slice thread_ts = json_member_slice(args, "thread_ts");
-    struct app_reply reply = {
-        .bot = bot, .chat = json_member_slice(args, "channel"), .thread = slack_ts_seq(thread_ts)};
+    struct app_reply reply = {.bot = bot,
+                              .chat = json_member_slice(args, "channel"),
+                              .thread = slack_ts_seq(thread_ts),
+                              .mentions = true};
     if (chat_parse(reply.chat, NULL, NULL) == CHAT_INVALID) return refuse(rpc, "channel_not_found");
     if (thread_ts.len > 0 && reply.thread == 0) return refuse(rpc, "invalid_thread_ts");
     char *body = json_dumps(args, JSON_COMPACT);

@@ -70,7 +70,10 @@ function addListeners() {
     });
     app.event(/.*/, async ({ body, context }) => events.push({ ...body.event, body, context }));
     app.message('ping', async ({ message, say }) => {
-        const { ts } = await say({ text: 'pong', thread_ts: message.thread_ts ?? message.ts });
+        const { ts } = await say({
+            text: `pong <@${message.user}> <@carol> <!channel>`,
+            thread_ts: message.thread_ts ?? message.ts,
+        });
         events.push({ said: ts });
     });
 }
@@ -208,13 +211,16 @@ test('messages, mentions, edits and deletions arrive as events, in each group', 
     await addToApp('webhook', ops);
     await addToApp('webhook', other);
     const bot = commands[0].api_app_id;
+    await bob.ask('me.set', { name: 'Bob B' });
+    await site.person('carol').ask('me.set', { name: 'Carol C' });
     const root = await bob.say(ops, '@Deploy ping <@alice> & @deployer', { ment: [bot] });
     const message = await first(events, ({ type }) => type === 'message');
     const mention = await first(events, ({ type }) => type === 'app_mention');
     assert.equal(message.text, `<@${bot}> ping &lt;@alice&gt; &amp; @deployer`);
     assert.deepEqual([message.user, message.channel, mention.ts], ['bob', ops, message.ts]);
     assert.notEqual(mention.body.event_id, message.body.event_id);
-    assert.equal((await posted(ops, 'pong')).th, root.s);
+    const pong = await posted(ops, 'pong @Bob B @carol @channel'); // Carol is not a member.
+    assert.deepEqual([pong.th, pong.ment], [root.s, ['bob', 'carol']]);
 
     const change = (k, re, b) => bob.ask('send', { c: ops, key: k, k, re, b });
     await change('react', root.s, { e: '👍' });
