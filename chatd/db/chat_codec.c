@@ -275,9 +275,10 @@ void edited_origin_rename(struct buf *out, size_t at)
 
 void deletion_body_write(struct buf *out, const struct record_view *deleted)
 {
-    if (deleted->kind != EVENT_REACT && deleted->kind != EVENT_PIN) return;
+    bool reply = (deleted->flags & RECORD_LISTED) != 0;
+    if (!reply && deleted->kind != EVENT_REACT && deleted->kind != EVENT_PIN) return;
     out_object(out);
-    out_key_uint(out, "of", deleted->ref);
+    out_key_uint(out, reply ? "th" : "of", deleted->ref);
     out_object_end(out);
 }
 

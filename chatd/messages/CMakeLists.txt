@@ -19,4 +19,5 @@ target_sources(parley_chat PRIVATE
   send_checks.c
   send_commit.c
   send_prepare.c
-  send_reply.c)
+  send_reply.c
+  thread_summary.c)

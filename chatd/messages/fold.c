@@ -43,7 +43,7 @@ static struct fold_event *event_at(const struct fold *fold, unsigned i)
     return &fold->events[fold->back ? fold->count - 1 - i : i];
 }
 
-static struct fold_event *event_find(const struct fold *fold, seq_t seq)
+struct fold_event *fold_find(const struct fold *fold, seq_t seq)
 {
     struct fold_event key = {.record.seq = seq};
     if (fold->count == 0) return NULL;
@@ -91,7 +91,7 @@ void fold_refs(struct fold *fold, struct slice rows, bool more, const struct rea
     struct ref_view ref = {0};
     while (reader_left(&r) > 0) {
         ref_decode(&r, &ref);
-        struct fold_event *event = r.failed ? NULL : event_find(fold, ref.ref);
+        struct fold_event *event = r.failed ? NULL : fold_find(fold, ref.ref);
         if (event == NULL) break;
         if (ref.count > 0)
             event->thread = ref;

@@ -34,9 +34,11 @@ struct fold {
     bool back;       /* A page that is cut loses its first events, not its last ones. */
     uint64_t erased; /* As in struct reactions_of, from before the reactions are read. */
 
-    /* Private. */
     struct fold_event *events; /* In order of seq, from fold_seqs on. */
-    unsigned count, room;
+    unsigned count;
+
+    /* Private. */
+    unsigned room;
     seq_t *reactions; /* Those about one event lie together. */
     unsigned reactions_count, reactions_room;
     struct buf seqs;
@@ -49,8 +51,10 @@ void fold_free(struct fold *fold);
 
 /* The seqs of its messages, u64 each, for STORE_ABOUT; borrowed until the next call. */
 struct slice fold_seqs(struct fold *fold);
-/* What that answered; more: there are others behind the last row. Reactions that are known come to
- * what they did before, and are not read again. */
+/* The event with this seq, or NULL. Valid from fold_seqs on. */
+struct fold_event *fold_find(const struct fold *fold, seq_t seq);
+/* What STORE_ABOUT answered; more: there are others behind the last row. Reactions that are known
+ * come to what they did before, and are not read again. */
 void fold_refs(struct fold *fold, struct slice rows, bool more, const struct reactions_known *known,
                struct slice chat);
 /* The records to be read, for STORE_PICKED; likewise borrowed. Empty: none. */

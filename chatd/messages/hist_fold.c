@@ -7,6 +7,7 @@
 
 #include "chatd/messages/fold.h"
 #include "chatd/messages/seek.h"
+#include "chatd/messages/thread_summary.h"
 
 enum {
     EVENTS_SCANNED_MAX = 4000,
@@ -24,6 +25,7 @@ struct page {
     struct rpc *rpc;
     struct hist_request *request;
     struct fold fold;
+    struct buf replies;   /* Those among the events that were read (thread_summary.h). */
     uint64_t low, high;   /* The nearest positions on both sides that have not been read. */
     uint64_t bottom, top; /* The first and the last position that the user can get. */
     seq_t first;          /* The first event that the user may see. */
@@ -34,7 +36,9 @@ struct page {
 
 static void page_free(void *data)
 {
-    fold_free(&((struct page *)data)->fold);
+    struct page *page = data;
+    fold_free(&page->fold);
+    buf_free(&page->replies);
 }
 
 static int read_chat(struct page *page, struct store_query *query)
@@ -74,8 +78,9 @@ static bool take_event(struct page *page, const struct record_view *record, bool
         page->low = record->seq - 1;
     else
         page->high = record->seq + 1;
-    if (record->seq < page->bottom || record->seq > page->top || !is_listed(record, page->bottom))
-        return true;
+    if (record->seq < page->bottom || record->seq > page->top) return true;
+    thread_summary_note(&page->replies, record);
+    if (!is_listed(record, page->bottom)) return true;
     fold_add(&page->fold, record);
     page->bytes += record->payload.len;
     return page->fold.count < goal &&
@@ -235,8 +240,11 @@ static int read_thread(struct page *page)
     int err = find_first_visible(page, &query.head);
     page->fold.head = query.head.last;
     struct slice rows = buf_bytes(&query.rows);
-    for (struct record_view record; err == 0 && next_record(&rows, &record);)
-        if (record.seq >= page->first) fold_add(&page->fold, &record);
+    for (struct record_view record; err == 0 && next_record(&rows, &record);) {
+        if (record.seq < page->first) continue;
+        fold_add(&page->fold, &record);
+        thread_summary_note(&page->replies, &record);
+    }
     return err;
 }
 
@@ -252,6 +260,8 @@ static int read_changes(struct page *page, struct slice seqs)
     if (err != 0) return err;
     page->fold.erased = rpc_room(page->rpc)->reactions_erased;
     fold_refs(&page->fold, buf_bytes(&query.rows), query.more, known, chat);
+    err = thread_summary_correct(page->rpc, chat, &page->fold, &page->replies);
+    if (err != 0) return err;
 
     query = (struct store_query){.kind = STORE_PICKED,
                                  .picks = fold_picks(&page->fold),

@@ -290,7 +290,9 @@ const struct op_row HIST_OPS[] = {
          MAYBE("prev", "seq",
                "the cursor for the previous page: pass it as `from`, and set `back`. Present only "
                "if the request set `fold` or `th` and there is an earlier page"),
-         MAYBE("count", "int", "the number of replies in the thread; only if the request set `th`"),
+         MAYBE("count", "int",
+               "the number of positions in the thread, including deleted replies; only if the "
+               "request set `th`"),
          MAYBE("h", "string", "a hash of the chat's history up to the last returned event")),
      .example = "{\"c\":\"<CHAT>\",\"from\":1,\"limit\":50}",
      .answer = "{\"ev\":[{\"c\":\"d/alice/bob\",\"s\":1,\"ts\":1790000000123,\"u\":\"alice\","

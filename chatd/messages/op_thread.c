@@ -8,8 +8,8 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/level.h"
 
-/* may_be_expired: also accept a root that retention has removed, because its replies outlive it. */
-static int find_thread(struct rpc *rpc, bool may_be_expired, struct thread_id *thread, seq_t *head)
+/* This also accepts a root that retention has removed, because its replies outlive it. */
+static int find_thread(struct rpc *rpc, struct thread_id *thread, seq_t *head)
 {
     *thread = (struct thread_id){arg_text(rpc->args, "c"), (seq_t)arg_number(rpc->args, "th")};
     struct store_query query = {
@@ -19,7 +19,7 @@ static int find_thread(struct rpc *rpc, bool may_be_expired, struct thread_id *t
     if (err == 0) err = rpc_read_chat(rpc, &query);
     if (err == 0 || err == ERR_RESET) err = rpc_await_room(rpc, query.head.version, &room);
     *head = query.head.last;
-    if (err != 0 || (may_be_expired && thread->root < query.head.first)) return err;
+    if (err != 0 || thread->root < query.head.first) return err;
     struct slice rows = buf_bytes(&query.rows);
     struct record_view root;
     if (next_record(&rows, &root) && root.seq == thread->root && root.kind == EVENT_MSG &&
@@ -61,7 +61,7 @@ static int op_chat_thread(struct rpc *rpc)
     struct thread_id thread;
     seq_t head;
     bool follow = arg_flag(rpc->args, "follow");
-    int err = find_thread(rpc, false, &thread, &head);
+    int err = find_thread(rpc, &thread, &head);
     if (err != 0) return err;
     err = arg_given(rpc->args, "follow") ? set_following(rpc, thread, follow, head)
                                          : follower_get(rpc->task, thread, rpc->user, &follow);
@@ -74,7 +74,7 @@ static int op_thread_mark(struct rpc *rpc)
     struct thread_id thread;
     seq_t head, read = (seq_t)arg_number(rpc->args, "read");
     if (client_level(rpc->task->client) < LEVEL_THREAD_READS) return ERR_LEVEL;
-    int err = find_thread(rpc, true, &thread, &head);
+    int err = find_thread(rpc, &thread, &head);
     if (err != 0) return err;
     if (read > head) return rpc_bad_field(rpc, "read", "must not be greater than the chat's head");
     return mark_read(rpc, thread, read);

@@ -8,6 +8,7 @@
 
 #include "chatd/chat/replies.h"
 #include "chatd/db/followed.h"
+#include "chatd/messages/thread_summary.h"
 #include "chatd/rpc/rpc.h"
 
 enum { PAGE_MAX = 50, PAGE_DEFAULT = 20, CURSOR_BYTES_MAX = 20 + CHAT_BYTES_MAX + 21 };
@@ -112,6 +113,34 @@ static unsigned count_after(const struct replies *replies, seq_t thread, seq_t r
     return count;
 }
 
+/* Set shown[i] to threads[i], with an earlier reply if the latest one is deleted. A deleted reply
+ * stays while it is unread, because clients mark the thread as read up to it. */
+static int skip_deleted(struct task *task, const struct followed threads[], unsigned count,
+                        struct chat_unread *const unread[], struct followed shown[])
+{
+    struct store_query *queries = task_alloc(task, PAGE_MAX * sizeof(*queries));
+    struct txn_check *checks = task_alloc(task, PAGE_MAX * sizeof(*checks));
+    int errs[PAGE_MAX], err = 0;
+    for (unsigned i = 0; i < count; i++) {
+        shown[i] = threads[i];
+        checks[i] = (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = threads[i].seq};
+        queries[i] = (struct store_query){
+            .kind = STORE_HEAD, .stream = threads[i].chat, .checks = &checks[i], .checks_count = 1};
+    }
+    if (count > 0) db_query_all(task, queries, errs, count);
+    for (unsigned i = 0; i < count && err == 0; i++) {
+        const struct followed *thread = &threads[i];
+        const struct replies_query *chat = &unread[i]->query;
+        if (!unread[i]->member || thread->seq == thread->thread) continue;
+        if (errs[i] != ERR_REJECTED)
+            err = errs[i];
+        else if (thread->seq <= thread_reads_of(&chat->reads, thread->thread))
+            err = thread_latest_reply(task, chat->reads.joined, &shown[i]);
+        if (shown[i].seq == thread->thread) shown[i].by = chat->user; /* As for a new follower. */
+    }
+    return err;
+}
+
 static void write_thread(const struct followed *thread, const struct replies_query *chat,
                          struct buf *out)
 {
@@ -136,16 +165,18 @@ static int op_threads(struct rpc *rpc)
     unsigned limit = (unsigned)arg_number(rpc->args, "limit"), count = 0;
     struct followed *threads = NULL;
     struct chat_unread *unread[PAGE_MAX];
+    struct followed *shown = task_alloc(rpc->task, PAGE_MAX * sizeof(*shown));
     int err = read_list(rpc, &threads, &count);
     bool more = count > limit;
     if (more) count = limit;
     if (err == 0) err = load_unread(rpc, threads, count, unread);
+    if (err == 0) err = skip_deleted(rpc->task, threads, count, unread, shown);
     if (err != 0) return err;
 
     out_key(rpc->reply, "threads");
     out_array(rpc->reply);
     for (unsigned i = 0; i < count; i++)
-        if (unread[i]->member) write_thread(&threads[i], &unread[i]->query, rpc->reply);
+        if (unread[i]->member) write_thread(&shown[i], &unread[i]->query, rpc->reply);
     out_array_end(rpc->reply);
     if (more) {
         const struct followed *last = &threads[count - 1];

@@ -51,9 +51,10 @@ struct send_original {
 
 /* For a reply in a thread. */
 struct send_reply {
-    char author[ID_BYTES_MAX]; /* Of the root. */
+    char author[ID_BYTES_MAX]; /* Of the root; empty if that is gone. */
     uint8_t author_len;
-    bool joined; /* reply_prepare has succeeded. */
+    bool continues; /* The thread has replies, so it goes on even if its root is gone. */
+    bool joined;    /* reply_prepare has succeeded. */
     bool named_is_member[RECORD_TAGS_MAX];
     struct buf followers; /* The rows that the mentions of followers point into. */
 };

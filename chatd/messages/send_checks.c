@@ -23,7 +23,7 @@ static void target_checks(const struct send *send, struct slice member, struct t
 {
     enum verdict verdict = target_verdict(send->kind, send->sender.role, &send->target);
     /* A user who may not read a message learns that it is deleted only by replying to it. */
-    if (send->target.readable || send->kind == EVENT_MSG)
+    if (send->kind == EVENT_MSG ? !send->reply.continues : send->target.readable)
         checks[TARGET_EXISTS] =
             (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = send_target(send)};
     if (verdict == VERDICT_DENIED) /* This fails, because the stream of a member exists. */

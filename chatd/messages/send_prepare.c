@@ -8,6 +8,7 @@
 #include "chatd/messages/send_prepare.h"
 
 #include "chatd/messages/attach.h"
+#include "chatd/messages/followers.h"
 #include "chatd/messages/forward.h"
 #include "chatd/messages/send_checks.h"
 #include "chatd/messages/send_commit.h"
@@ -85,9 +86,33 @@ static int read_target(struct task *task, struct send *send, struct stream_head 
         send->target.reaction = record.kind == EVENT_REACT;
         deletion_body_write(&send->payload, &record);
     }
+    if (send->kind == EVENT_DEL && (record.flags & RECORD_LISTED) &&
+        client_level(task->client) >= LEVEL_REPLY_DELS)
+        deletion_body_write(&send->payload, &record);
     if (!(record.flags & RECORD_ERASED))
         note_target(send, record.kind, (record.flags & RECORD_LISTED) != 0, event_user(&record));
     return 0;
+}
+
+/* Only a message that is not itself a reply can have replies, so that is what the root was. */
+static void note_replies(struct send *send)
+{
+    send->reply.continues = true;
+    if (send->target.kind == 0) note_target(send, EVENT_MSG, false, slice_str(""));
+}
+
+/* Retention removes a root together with its list of replies. Its followers stay. */
+static int look_for_replies(struct task *task, struct send *send, bool expired)
+{
+    struct store_query list = query_page(STORE_LISTED, send_chat(send), 1);
+    struct slice followers = {0};
+    list.to = send->thread;
+    list.limit_bytes = KEY_BYTES_MAX;
+    int err = expired ? followers_read(task, (struct thread_id){send_chat(send), send->thread},
+                                       &followers)
+                      : db_query(task, &list);
+    if (err == 0 && (list.rows_count > 0 || followers.len > 0)) note_replies(send);
+    return err == 0 && expired && !send->reply.continues ? ERR_RESET : err;
 }
 
 static void look_up(struct task *task, struct send *send)
@@ -95,6 +120,8 @@ static void look_up(struct task *task, struct send *send)
     struct stream_head head;
     struct room *room;
     int err = read_target(task, send, &head);
+    if (send->thread != 0 && (err == 0 || err == ERR_RESET))
+        err = look_for_replies(task, send, err == ERR_RESET);
     if (err == ERR_RESET || err == ERR_NO_STREAM) { /* The checks will find no such message. */
         send_commit(send);
         return;
@@ -151,9 +178,13 @@ static bool find_target(struct send *send, struct room *room)
 
     if (send->sender.role == ROLE_NONE || !send->target.readable || send->re > room->head.last)
         return false;
-    if (send->kind == EVENT_DEL) return send->target.own && send->target.kind == EVENT_MSG;
+    if (send->kind == EVENT_DEL)
+        return send->target.own && send->target.kind == EVENT_MSG && !event->threaded;
     if (send->kind == EVENT_EDIT) return send->target.own;
-    return send->thread == 0 || reply_names_members(send, room);
+    if (send->thread == 0) return true;
+    for (seq_t seq = send->thread + 1; (event = room_event_find(room, seq)) != NULL; seq++)
+        if (event->threaded && event->re == send->thread) note_replies(send);
+    return reply_names_members(send, room);
 }
 
 static void room_loaded(struct room_waiter *waiter, int err)

@@ -61,9 +61,10 @@ static const struct op_object OBJECTS[] = {
                "the original author of a message that was forwarded and then edited. That author "
                "wrote the body (`b`) but not the edit (`e`). This field appears only with `fold`, "
                "and takes the place of `fwd`"),
-         MAYBE("t", "int[]",
-               "with `fold`: the number of replies in the message's thread, and the `ts` and `s` "
-               "of the last reply"),
+         MAYBE(
+             "t", "int[]",
+             "with `fold`: the number of replies in the message's thread, and the `ts` and `s` "
+             "of the last reply. Deleted replies are [left out](PROTOCOL.md#deleting-in-a-thread)"),
          MAYBE("e", "edit", "with `fold`: the latest edit"),
          MAYBE("r", "array[]",
                "with `fold`: up to 20 reactions, most popular first. Each entry has the emoji, the "
@@ -170,7 +171,8 @@ static const struct op_object OBJECTS[] = {
             ALWAYS("th", "seq", "the root message; pass it as `th` to `hist` to read the thread"),
             ALWAYS("s", "seq",
                    "the thread's latest reply. If nobody has replied since the user started "
-                   "following the thread, this is the root message"),
+                   "following the thread, this is the root message. A deleted reply is skipped "
+                   "once the user has read it"),
             ALWAYS("ts", "time", "the time of the event that `s` refers to"),
             ALWAYS("u", "user", "the author of the event that `s` refers to"),
             ALWAYS("new", "bool",

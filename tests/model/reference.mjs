@@ -78,6 +78,11 @@ export class Event {
         return this.edits.length === 0 && this.origin ? this.origin : this.user;
     }
 
+    /* Including the deleted ones. */
+    get replies() {
+        return this.chat.messages.filter((message) => message.root === this);
+    }
+
     get gone() {
         return this.deleted || Boolean(this.target?.deleted);
     }

@@ -56,6 +56,23 @@ const CHANGES = new Set(['edit', 'del', 'react', 'pin']);
 const changed = ({ k, re, th }) => (CHANGES.has(k) ? re : k === 'msg' ? th : undefined);
 
 /**
+ * Each deleted reply once, with its root and the first event that deleted it. A deletion that is
+ * still in the outbox comes after all events.
+ * @param {any[]} events
+ * @returns {Iterable<{re: number, root: number, s: number}>}
+ */
+function deletedReplies(events) {
+    const roots = new Map();
+    const replies = new Map();
+    for (const { k, s = Infinity, re, th, b } of events) {
+        if (k === 'msg' && th !== undefined) roots.set(s, th);
+        const root = k === 'del' ? (b?.th ?? roots.get(re)) : undefined;
+        if (root !== undefined && !replies.has(re)) replies.set(re, { re, root, s });
+    }
+    return replies.values();
+}
+
+/**
  * Applies edits, deletions, reactions, pins and thread replies to the messages that they refer to.
  * @param {any[]} events - in order
  * @param {string} me
@@ -75,6 +92,11 @@ export function foldOf(events, me) {
         if (ev.x || deleted.has(ev.s)) continue; // A deleted reply, reaction or pin does not count.
         if (!folded.has(s)) folded.set(s, stateOf({}, me));
         change(folded.get(s), ev);
+    }
+    for (const { re, root, s } of deletedReplies(events)) {
+        const head = asOf.get(root); // Undefined if the server has not counted this thread.
+        const state = folded.get(root);
+        if (re <= head && s > head && state.replies > 0) state.replies--;
     }
     return folded;
 }

@@ -225,7 +225,8 @@ export class Outbox {
 
     /* An event of this very device came with the chat. True: it is one of ours. */
     saw(n, k, b) {
-        const match = (item) => item.n === n && item.k === k && same(item.b, b);
+        // The server writes the body of a deletion.
+        const match = (item) => item.n === n && item.k === k && (k === 'del' || same(item.b, b));
         const item = this.items.find(match);
         if (item) {
             this.items.splice(this.items.indexOf(item), 1);

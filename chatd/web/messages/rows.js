@@ -115,7 +115,7 @@ class Threads {
     end(rows) {
         const roots = new Map();
         for (const row of rows) {
-            if (row.kind === 'msg' && row.replies > 0) {
+            if (row.kind === 'msg' && row.replies > 0 && !row.erased) {
                 roots.set(row.s, row.text);
             } else if (row.kind === 'thread') {
                 const others = [...row.users].filter((user) => user !== this.me);

@@ -134,6 +134,25 @@ Test(hist, a_chat_goes_on_when_its_beginning_is_trimmed)
     json_decref(again);
 }
 
+Test(hist, a_thread_goes_on_when_its_root_is_trimmed)
+{
+    const char *chat = "d/alice/alice";
+    static const char REPLY[] =
+        "{\"i\":2,\"send\":{\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",\"b\":{},\"th\":%d}}";
+    char *said;
+    for (int n = 1; n <= 40; n++)
+        send_long(chat, n, 1000);
+    say(&alice, REPLY, chat, 41, 5);
+    expect_ok(&alice, 2);
+    cr_expect_eq(cluster_parley(&cluster, &said, "keep %s --bytes 20000", chat), 0, "%s", said);
+    free(said);
+    cr_assert_gt(trimmed_first(chat), 6);
+    say(&alice, REPLY, chat, 42, 5);
+    expect_ok(&alice, 2);
+    say(&alice, REPLY, chat, 43, 6);
+    expect_err(&alice, 2, 409, "GONE"); /* That message never had a thread. */
+}
+
 static json_int_t hist_next(const char *fields)
 {
     say(&alice, "{\"i\":2,\"hist\":{\"c\":\"d/alice/alice\"%s}}", fields);

@@ -149,6 +149,64 @@ Test(thread, it_hangs_on_a_message_that_is_there_and_in_no_thread)
     json_decref(tree);
 }
 
+/* The summary of root is the same in a page that has its replies, in one that ends before them, and
+ * in the thread's first page. */
+static void expect_summary(json_int_t root, json_int_t count, json_int_t last)
+{
+    static const char *const PAGES[][2] = {{"from", "50"}, {"from", "1"}, {"th", "1"}};
+    for (size_t i = 0; i < ARRAY_COUNT(PAGES); i++) {
+        char fields[100];
+        snprintf(fields, sizeof(fields), ",\"fold\":true,\"%s\":%d,\"limit\":%s", PAGES[i][0],
+                 (int)root, PAGES[i][1]);
+        json_t *ok = hist(&bob, fields);
+        json_t *summary = json_object_get(json_array_get(json_object_get(ok, "ev"), 0), "t");
+        cr_expect_eq(json_integer_value(json_array_get(summary, 0)), count, "%s", fields);
+        cr_expect_eq(json_integer_value(json_array_get(summary, 2)), last, "%s", fields);
+        json_decref(ok);
+    }
+}
+
+/* Wait until the first entry of Bob's `threads` names this reply. */
+static void expect_latest(json_int_t reply)
+{
+    json_int_t seq = 0;
+    for (int i = 0; i < 1000 && seq != reply; i++) {
+        say(&bob, "{\"i\":6,\"threads\":{}}");
+        json_t *tree = answer(&bob, 6);
+        json_t *row = json_array_get(json_object_get(json_object_get(tree, "ok"), "threads"), 0);
+        seq = json_integer_value(json_object_get(row, "s"));
+        json_decref(tree);
+    }
+    cr_expect_eq(seq, reply);
+}
+
+Test(thread, deleted_replies_do_not_count_and_it_outlives_its_root)
+{
+    const char *text = "\"k\":\"msg\",\"b\":{}";
+    json_int_t root = send(&alice, "msg", 0, 0), first = send(&bob, "msg", root, 0);
+    json_int_t second = send(&alice, "msg", root, 0), third = send(&bob, "msg", root, 0);
+    expect_latest(third);
+    json_int_t deletion = send(&bob, "del", 0, third);
+    expect_refused(try_send(&bob, "\"k\":\"del\",\"re\":%d", (int)third), "GONE");
+    expect_summary(root, 2, second);
+    expect_latest(second);
+    json_t *ok = hist(&bob, ",\"back\":true,\"limit\":1");
+    cr_expect_eq(number(ok, 0, "s"), deletion);
+    cr_expect_eq(member(json_array_get(json_object_get(ok, "ev"), 0), "b", "th"), root);
+    json_decref(ok);
+
+    (void)send(&alice, "del", 0, root);
+    json_int_t fourth = send(&bob, "msg", root, 0);
+    expect_summary(root, 3, fourth);
+    (void)send(&bob, "del", 0, first);
+    (void)send(&bob, "del", 0, fourth);
+    expect_refused(try_send(&bob, "\"th\":%d,%s", (int)fourth, text), "GONE");
+    expect_summary(root, 1, second);
+    (void)send(&alice, "del", 0, second);
+    expect_summary(root, 0, 0);
+    expect_latest(root);
+}
+
 /* ---- who is told ---- */
 
 static char group[64];
@@ -380,8 +438,7 @@ Test(thread, who_joined_later_answers_there_and_reads_what_was_said_since)
     say(&alice, "{\"i\":4,\"send\":{\"c\":\"%s\",\"n\":2,\"k\":\"del\",\"re\":%d}}", group,
         (int)root);
     expect_ok(&alice, 4);
-    say(&carol, "{\"i\":4,\"send\":{\"c\":\"%s\",\"n\":2,\"k\":\"msg\",\"b\":{}%s}}", group, th);
-    expect_err(&carol, 4, 409, "GONE");
+    (void)send_group(&carol, 2, th); /* The thread goes on. */
     ws_close(&carol.ws);
 }
 

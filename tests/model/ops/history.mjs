@@ -22,6 +22,11 @@ function checkPage(chat, user, page, folded) {
             `hist: body of ${ev.k}`,
             subject,
         );
+        if (folded && event.k === 'msg') {
+            const replies = event.replies.filter((reply) => !reply.deleted);
+            const summary = [replies.length, replies.at(-1)?.s];
+            expectEqual([ev.t?.[0] ?? 0, ev.t?.[2]], summary, 'hist: thread summary', subject);
+        }
         if (!shown || event.k !== 'msg') continue;
         const files = event.files.map(({ id }) => id);
         expectEqual(ev.media?.map(({ id }) => id) ?? [], files, 'hist: files', subject);

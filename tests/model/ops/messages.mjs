@@ -121,7 +121,11 @@ async function sendMessage(t, { chat, user, root = null, file = null, plain = fa
         t,
         chat,
         user,
-        refuse([409, 422], root?.deleted, 'the root is deleted'),
+        refuse(
+            [409, 422],
+            root?.deleted && !root.replies.length,
+            'the root is deleted, and has no replies',
+        ),
         refuse(422, root?.root, 'the root is a reply'),
         refuse(422, file && !(file.complete && canReadFile(chat, user, file)), "another's file"),
         mayRefuse(422, file && mayBeRemoved(t, file), 'the file may be gone'),

@@ -2,6 +2,8 @@
  *
  * Real browsers on a real cluster, each person on a front-end of their own where it matters. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import http from 'node:http';
 import net from 'node:net';
 import { after, before, test } from 'node:test';
 
@@ -321,6 +323,52 @@ test('a message is found by its words, in all chats or in one, and leads to wher
     await bob.locator('.replies .msg .text', { hasText: 'not me' }).waitFor(); // It was said there.
     await bob.keyboard.press('Escape');
     await bob.locator('.replies').waitFor({ state: 'hidden' });
+});
+
+test('a deleted reply no longer counts, and the thread outlives its first message', async () => {
+    const remove = async (page, pane, text) => {
+        const message = page.locator(`${pane} .msg`, { hasText: text });
+        await message.hover();
+        await message.getByRole('button', { name: 'Delete' }).click();
+        await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
+    };
+    // Bob loaded the first message with its count, and without its replies.
+    await bob.getByRole('button', { name: '4 replies' }).click();
+    await remove(bob, '.replies', 'not me');
+    await bob.getByRole('button', { name: '3 replies' }).waitFor();
+    await remove(alice, '.thread', 'who has the board?');
+    const placeholder = bob.locator('.thread .msg', { hasText: 'This message was deleted' });
+    await placeholder.getByRole('button', { name: '3 replies' }).waitFor();
+    await bob.getByLabel('Reply', { exact: true }).fill('still on');
+    await bob.keyboard.press('Enter');
+    await placeholder.getByRole('button', { name: '4 replies' }).waitFor();
+    await bob.keyboard.press('Escape');
+    await bob.locator('.replies').waitFor({ state: 'hidden' });
+});
+
+test("a command's delayed response joins its immediate one", async (t) => {
+    const server = http.createServer(async (request, response) => {
+        const form = new URLSearchParams(`${Buffer.concat(await request.toArray())}`);
+        await fetch(form.get('response_url'), { method: 'POST', body: '{"text":"tea is ready"}' });
+        response.end('brewing');
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close());
+    const to = `http://127.0.0.1:${server.address().port}/`;
+    await pages.cluster.parley(
+        'command',
+        'add',
+        'brew',
+        '--chat',
+        'Tea',
+        '--format',
+        'slack',
+        '--to',
+        to,
+    );
+    await say(alice, '/brew');
+    for (const text of ['tea is ready', 'brewing'])
+        await alice.locator('.thread .answer', { hasText: text }).waitFor();
 });
 
 test('who is blocked cannot write, until that is taken back', async () => {

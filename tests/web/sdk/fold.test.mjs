@@ -61,6 +61,16 @@ test('what the server folded into a message goes on from there', () => {
     assert.deepEqual([...reactions], [['+1', { count: 3, users: new Set(['eve']) }]]);
 });
 
+test('a reply that the server had counted is subtracted once when it is deleted', () => {
+    const root = { s: 1, k: 'msg', u: 'ann', asOf: 9, x: true, t: [3, 8, 8] };
+    const del = (s, re, b = { th: 1 }) => ({ s, k: 'del', u: 'ann', re, b });
+    const count = (...events) => foldOf([root, ...events], 'ann').get(1).replies;
+    assert.equal(count(del(9, 2)), 3, 'the server has left that one out');
+    assert.equal(count(del(10, 8), del(11, 8), del(undefined, 8)), 2);
+    assert.equal(count({ s: 8, k: 'msg', th: 1 }, del(10, 8, {})), 2, 'as version 0.2 deletes');
+    assert.equal(count({ s: 10, k: 'msg', th: 1 }, del(11, 10)), 3, 'it was never counted');
+});
+
 test('a list of chats says in a line what happened last', () => {
     assert.equal(previewOf(about('react', 'bob', { e: '+1' }), 'ann', true), 'bob reacted with +1');
     assert.equal(previewOf(about('del', 'ann', undefined), 'ann', true), 'You deleted a message');

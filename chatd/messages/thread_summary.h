@@ -1,0 +1,26 @@
+/* chatd/messages/thread_summary.h -- leave deleted replies out of what is reported about a thread.
+ *
+ * The log store's list of a thread's replies never shrinks, so the count and the latest reply are
+ * corrected when they are read. That holds for every deletion, whichever program made it.
+ * Thread: the worker's. Tests: thread_test. */
+#ifndef CHATD_MESSAGES_THREAD_SUMMARY_H_
+#define CHATD_MESSAGES_THREAD_SUMMARY_H_
+
+#include "chatd/db/followed.h"
+#include "chatd/messages/fold.h"
+#include "chatd/rpc/rpc.h"
+
+/* Note a record that was read for a page, if it is a reply. For each message of the page, the
+ * replies that are noted must be its first ones, so that only the others have to be read. */
+void thread_summary_note(struct buf *noted, const struct record_view *record);
+/* Correct the threads of fold, after fold_refs. At most 2,000 more replies are read, the latest
+ * first; any others count as not deleted. Errors: those of rpc_read_chat. */
+MUST_CHECK int thread_summary_correct(struct rpc *rpc, struct slice chat, struct fold *fold,
+                                      struct buf *noted);
+
+/* Replace the latest reply of thread with the latest one that is not deleted, among the last 50.
+ * Replies before first are ignored. If none is left, seq becomes the root. Errors: those of db.h.
+ */
+MUST_CHECK int thread_latest_reply(struct task *task, seq_t first, struct followed *thread);
+
+#endif /* CHATD_MESSAGES_THREAD_SUMMARY_H_ */
