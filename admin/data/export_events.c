@@ -2,8 +2,8 @@
 #include "admin/data/batch.h"
 #include "admin/data/bytes.h"
 #include "admin/data/export.h"
-#include "admin/data/imported.h"
 #include "admin/data/page.h"
+#include "chatd/db/imported.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 

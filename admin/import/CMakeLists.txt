@@ -5,15 +5,22 @@ target_sources(parley PRIVATE
   chats.c
   csv.c
   emails.c
+  erased.c
   events.c
   from_mattermost.c
   from_slack.c
   import.c
   json_split.c
   markup.c
+  members.c
   owners.c
   slack_messages.c
+  plan.c
+  recognize.c
+  replace.c
+  report.c
   stage.c
+  stored.c
   values.c)
 target_link_libraries(parley PRIVATE
   PkgConfig::ZIP)

@@ -1,27 +1,28 @@
-/* admin/import/archive.c -- see archive.h. The one file that knows libzip. */
+/* admin/import/archive.c -- see archive.h. This is the only file that uses minizip, which, unlike
+ * libzip and libarchive, does not keep a zip's directory in memory. A large Slack export has
+ * millions of files. */
 #include "admin/import/archive.h"
 
+#include <dirent.h>
 #include <errno.h>
-#include <fts.h>
-#include <inttypes.h>
+#include <fcntl.h>
+#include <iconv.h>
 #include <stdlib.h>
 #include <sys/stat.h>
-#include <zip.h>
+#include <unzip.h>
 
 #include "chatd/accounts/text.h"
 #include "chatd/files/file.h"
+#include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
-void archive_path(const char *path, struct buf *out)
-{
-    size_t from = out->len;
-    while (starts_with(path, "./"))
-        path += 2;
-    text_form(slice_str(path), out);
-    for (size_t i = from; i < out->len; i++)
-        if (out->data[i] == '\\') out->data[i] = '/'; /* As some programs of Windows write it. */
-    buf_u8(out, 0);
-}
+enum {
+    ZIP_FIELD_BYTES_MAX = 65535, /* A name, or the extra fields. */
+    ZIP_MADE_ON_UNIX = 3,
+    ZIP_ENCRYPTED = 1,
+    ZIP_UNICODE_PATH = 0x7075,
+    DEPTH_MAX = 100, /* Of folders. */
+};
 
 int archive_fail(const struct archive *archive, const char *path, const char *why)
 {
@@ -29,57 +30,174 @@ int archive_fail(const struct archive *archive, const char *path, const char *wh
                     why);
 }
 
+/* ---- paths ---- */
+
+/* Make out the text in another encoding, as a C string. False: it has no such form. */
+static bool convert(const char *text, const char *from, const char *to, struct buf *out)
+{
+    iconv_t converter = iconv_open(to, from);
+    if ((intptr_t)converter == -1) return false;
+    size_t in_bytes = strlen(text) + 1, out_bytes = 4 * in_bytes;
+    out->len = 0;
+    char *in = (char *)(uintptr_t)text, *at = (char *)buf_grow(out, out_bytes);
+    bool converted = iconv(converter, &in, &in_bytes, &at, &out_bytes) != (size_t)-1;
+    iconv_close(converter);
+    return converted;
+}
+
+void archive_path(const char *path, struct buf *out)
+{
+    struct buf decoded = {0};
+    size_t from = out->len;
+    if (utf8_valid_bytes(slice_str(path)) < strlen(path) &&
+        convert(path, "CP437", "UTF-8", &decoded))
+        path = (const char *)decoded.data;
+    while (starts_with(path, "./"))
+        path += 2;
+    text_form(slice_str(path), out);
+    for (size_t i = from; i < out->len; i++)
+        if (out->data[i] == '\\') out->data[i] = '/'; /* Some Windows programs write that. */
+    buf_u8(out, 0);
+    buf_free(&decoded);
+}
+
+/* Replace what follows out->data + from by the path, and return whether the archive has it. */
+static bool try_path(struct archive *archive, const char *path, struct buf *out, size_t from)
+{
+    out->len = from;
+    archive_path(path, out);
+    return stage_row(archive->stage,
+                     stage_ask(archive->stage,
+                               "SELECT 1 FROM entries WHERE path = ?1 UNION ALL SELECT 1 FROM"
+                               " entries WHERE path > ?1 || '/' AND path < ?1 || '0'",
+                               "s", (const char *)out->data + from));
+}
+
+/* A name is either stored in a code page, or its UTF-8 was misread as one when it was unpacked. */
+void archive_find(struct archive *archive, const char *path, struct buf *out)
+{
+    static const char *const CODE_PAGES[] = {"CP437", "CP850", "CP852", "CP866",  "CP932",
+                                             "CP936", "CP949", "CP950", "CP1251", "CP1252"};
+    struct buf other = {0};
+    size_t from = out->len;
+    bool found = try_path(archive, path, out, from), ascii = true;
+    for (const char *at = path; *at != '\0'; at++)
+        ascii &= (uint8_t)*at < 0x80;
+    for (size_t i = 0; i < ARRAY_COUNT(CODE_PAGES) && !found && !ascii; i++)
+        found = (convert(path, "UTF-8", CODE_PAGES[i], &other) &&
+                 try_path(archive, (const char *)other.data, out, from)) ||
+                (convert(path, CODE_PAGES[i], "UTF-8", &other) &&
+                 try_path(archive, (const char *)other.data, out, from));
+    if (!found) {
+        out->len = from;
+        archive_path(path, out);
+    }
+    buf_free(&other);
+}
+
 /* ---- listing ---- */
 
-/* place: in the zip; or disk: where it lies. What macOS adds to a zip is left out. */
+/* place: in the zip's directory, or -1; disk: the file's own path otherwise. Folders, and what
+ * macOS adds to a zip, are not listed. */
 static void list(struct archive *archive, const char *name, int64_t place, const char *disk)
 {
     struct buf path = {0};
     archive_path(name, &path);
-    stage_do(archive->stage,
-             "INSERT OR IGNORE INTO entries(path, place, disk) SELECT ?1, ?2, ?3 WHERE NOT"
-             " (?1 GLOB '*/' OR '/' || ?1 GLOB '*/__MACOSX/*' OR '/' || ?1 GLOB '*/._*')",
-             "sis", (const char *)path.data, place, disk);
-    buf_free(&path);
-}
-
-static int list_folder(struct archive *archive, const char *folder)
-{
-    char *real = realpath(folder, NULL), *roots[] = {real, NULL};
-    FTS *walk = real == NULL ? NULL : fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
-    int rv = walk == NULL ? cli_fail(EXIT_FAILED, "%s: %s", folder, strerror(errno)) : 0;
-    for (const FTSENT *found; rv == 0 && (found = fts_read(walk)) != NULL;) {
-        if (found->fts_info == FTS_F && found->fts_level == 0)
-            rv = cli_fail(EXIT_FAILED, "%s: %s", folder, strerror(ENOTDIR));
-        else if (found->fts_info == FTS_F)
-            list(archive, found->fts_path + strlen(real) + 1, -1, found->fts_path);
-        else if (found->fts_info == FTS_DNR || found->fts_info == FTS_ERR ||
-                 found->fts_info == FTS_NS)
-            rv = cli_fail(EXIT_FAILED, "%s: %s", found->fts_path, strerror(found->fts_errno));
+    const char *text = (const char *)path.data;
+    bool wanted = path.len > 1 && text[path.len - 2] != '/' && !starts_with(text, "__MACOSX/") &&
+                  !starts_with(text, "._") && strstr(text, "/__MACOSX/") == NULL &&
+                  strstr(text, "/._") == NULL;
+    if (wanted) {
+        stage_do(archive->stage, "INSERT OR IGNORE INTO entries(path, place, disk) VALUES(?, ?, ?)",
+                 "sis", text, place, disk);
+        if (place >= 0 && sqlite3_changes(archive->stage->db) == 0) {
+            stage_place(archive->stage, text, 0);
+            stage_skip(archive->stage, STAGED_OTHER, "files whose name the zip file has twice",
+                       text);
+        }
     }
-    if (walk != NULL) fts_close(walk);
-    free(real);
-    return rv;
+    buf_free(&path);
+    output_progress("listing the archive: %" PRId64 " files so far",
+                    (int64_t)sqlite3_total_changes64(archive->stage->db));
 }
 
-static bool is_link(struct zip *zip, zip_uint64_t place)
+/* path: the folder, as a C string; its first root_bytes are not part of an entry's name. Returns 0
+ * or an errno. Unlike fts, this does not load a whole folder. */
+static int walk(struct archive *archive, struct buf *path, size_t root_bytes, unsigned depth)
 {
-    zip_uint8_t system;
-    zip_uint32_t attributes;
-    return zip_file_get_external_attributes(zip, place, 0, &system, &attributes) == 0 &&
-           system == ZIP_OPSYS_UNIX && S_ISLNK(attributes >> 16);
+    size_t len = path->len - 1;
+    DIR *folder = depth < DEPTH_MAX ? opendir((const char *)path->data) : NULL;
+    if (folder == NULL) return depth < DEPTH_MAX ? errno : ELOOP;
+    for (const struct dirent *found; errno = 0, (found = readdir(folder)) != NULL;) {
+        struct stat about;
+        if (strcmp(found->d_name, ".") == 0 || strcmp(found->d_name, "..") == 0) continue;
+        path->len = len;
+        buf_printf(path, "/%s%c", found->d_name, '\0');
+        size_t end = path->len - 1;
+        int code = fstatat(dirfd(folder), found->d_name, &about, AT_SYMLINK_NOFOLLOW) ? errno : 0;
+        if (code == 0 && S_ISDIR(about.st_mode)) code = walk(archive, path, root_bytes, depth + 1);
+        path->data[end] = 0;
+        const char *disk = (const char *)path->data;
+        if (code == 0 && S_ISREG(about.st_mode)) list(archive, disk + root_bytes, -1, disk);
+        if (code == 0) continue;
+        stage_place(archive->stage, disk + root_bytes, 0);
+        stage_skip(archive->stage, STAGED_OTHER, "folders that cannot be read", strerror(code));
+    }
+    int code = errno;
+    closedir(folder);
+    return code;
+}
+
+int archive_add_folder(struct archive *archive, const char *folder)
+{
+    struct buf path = {0};
+    buf_put(&path, folder, strlen(folder) + 1);
+    int code = walk(archive, &path, path.len, 0);
+    buf_free(&path);
+    return code == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", folder, strerror(code));
+}
+
+/* Some archivers store the name in a code page, and again as UTF-8 in an extra field. That field
+ * is stale if its checksum is not that of the name. */
+static void use_unicode_path(char *name, struct slice extra)
+{
+    for (struct reader r = reader_of(extra); reader_left(&r) >= 4 && !r.failed;) {
+        uint16_t id = read_u16(&r);
+        struct reader field = reader_of(read_bytes(&r, read_u16(&r)));
+        if (id != ZIP_UNICODE_PATH || read_u8(&field) != 1) continue;
+        if (read_u32(&field) != crc32(0, (const Bytef *)name, (uInt)strlen(name))) continue;
+        struct slice text = read_bytes(&field, reader_left(&field));
+        if (text.len == 0) continue;
+        memcpy(name, text.data, text.len);
+        name[text.len] = '\0';
+    }
+}
+
+static int list_zip_entry(struct archive *archive, char *name, char *extra)
+{
+    unz_file_info64 info;
+    int code = unzGetCurrentFileInfo64(archive->idle_zip, &info, name, ZIP_FIELD_BYTES_MAX + 1,
+                                       extra, ZIP_FIELD_BYTES_MAX, NULL, 0);
+    if (code != UNZ_OK) return code;
+    use_unicode_path(name, (struct slice){extra, info.size_file_extra});
+    if (info.version >> 8 != ZIP_MADE_ON_UNIX || !S_ISLNK(info.external_fa >> 16))
+        list(archive, name, (int64_t)unzGetOffset64(archive->idle_zip), NULL);
+    return unzGoToNextFile(archive->idle_zip);
 }
 
 static int list_zip(struct archive *archive)
 {
-    int code;
-    archive->zip = zip_open(archive->path, ZIP_RDONLY, &code);
-    if (archive->zip == NULL)
-        return archive_fail(archive, "", "the zip file is damaged or incomplete");
-    for (zip_int64_t i = 0; i < zip_get_num_entries(archive->zip, 0); i++) {
-        const char *name = zip_get_name(archive->zip, (zip_uint64_t)i, 0);
-        if (name != NULL && !is_link(archive->zip, (zip_uint64_t)i)) list(archive, name, i, NULL);
-    }
+    char *name = mem_alloc(2 * ZIP_FIELD_BYTES_MAX + 1);
+    archive->idle_zip = unzOpen64(archive->path);
+    int code = archive->idle_zip == NULL ? UNZ_BADZIPFILE : unzGoToFirstFile(archive->idle_zip);
+    while (code == UNZ_OK)
+        code = list_zip_entry(archive, name, name + ZIP_FIELD_BYTES_MAX + 1);
+    free(name);
+    /* With exactly 65,535 entries, minizip reads on until it meets the end of the directory. */
+    unz_global_info64 global = {0};
+    if (archive->idle_zip != NULL) (void)unzGetGlobalInfo64(archive->idle_zip, &global);
+    if (code != UNZ_END_OF_LIST_OF_FILE && global.number_entry != 0xffff)
+        return archive_fail(archive, "", "the zip file is damaged, incomplete or empty");
     sqlite3_stmt *odd =
         stage_ask(archive->stage,
                   "SELECT path FROM entries WHERE path GLOB '/*' OR '/' || path GLOB '*/../*'", "");
@@ -95,49 +213,35 @@ static int list_file(struct archive *archive)
     bool begins = fread(magic, 1, sizeof(magic), file) == sizeof(magic);
     fclose(file);
     if (begins && memcmp(magic, "PK", 2) == 0) return list_zip(archive);
-    if (begins && memcmp(magic, "\x1f\x8b", 2) == 0)
-        return archive_fail(archive, "", "the file is compressed with gzip; decompress it first");
     const char *slash = strrchr(archive->path, '/');
     list(archive, slash == NULL ? archive->path : slash + 1, -1, archive->path);
     return 0;
 }
 
-/* The export begins in the highest folder that has a file by which one is known. */
-static void drop_top(struct stage *stage)
-{
-    sqlite3_stmt *row =
-        stage_ask(stage,
-                  "SELECT rtrim(path, replace(path, '/', '')) AS top FROM entries"
-                  " WHERE '/' || path GLOB '*/users.json' OR '/' || path GLOB '*/org_users.json'"
-                  " OR path GLOB '*.jsonl' ORDER BY length(top) LIMIT 1",
-                  "");
-    if (!stage_row(stage, row) || stage_text(row, 0)[0] == '\0') return;
-    char *top = mem_string(sql_text(row, 0));
-    stage_do(stage, "DELETE FROM entries WHERE instr(path, ?) != 1", "s", top);
-    stage_do(stage, "UPDATE OR REPLACE entries SET path = substr(path, length(?) + 1)", "s", top);
-    free(top);
-}
-
-int archive_open(struct archive *archive, const char *beside)
+int archive_open(struct archive *archive)
 {
     struct stat about;
     if (stat(archive->path, &about) != 0) return archive_fail(archive, "", strerror(errno));
-    int rv = S_ISDIR(about.st_mode) ? list_folder(archive, archive->path) : list_file(archive);
-    if (rv == 0) drop_top(archive->stage);
-    return rv == 0 && beside[0] != '\0' ? list_folder(archive, beside) : rv;
+    if (S_ISDIR(about.st_mode)) return archive_add_folder(archive, archive->path);
+    if (S_ISREG(about.st_mode)) return list_file(archive);
+    return archive_fail(archive, "",
+                        "cannot import from a pipe or device; save it as a file first");
 }
 
 void archive_close(struct archive *archive)
 {
-    if (archive->zip != NULL) zip_discard(archive->zip);
+    if (archive->idle_zip != NULL) (void)unzClose(archive->idle_zip);
+    free(archive->lines);
 }
 
 /* ---- reading ---- */
 
+enum { PLACE, DISK, SIZE, SHA }; /* The columns of entry_find. */
+
 static sqlite3_stmt *entry_find(struct archive *archive, const char *path)
 {
     sqlite3_stmt *row = stage_ask(
-        archive->stage, "SELECT place, disk, sha IS NULL FROM entries WHERE path = ?", "s", path);
+        archive->stage, "SELECT place, disk, size, sha FROM entries WHERE path = ?", "s", path);
     return stage_row(archive->stage, row) ? row : NULL;
 }
 
@@ -146,58 +250,119 @@ bool archive_has(struct archive *archive, const char *path)
     return entry_find(archive, path) != NULL;
 }
 
+static int read_failed(struct archived *entry, const char *why)
+{
+    entry->why = why;
+    return ERR_IO;
+}
+
+/* An open zip reads one file at a time, so a second file opens it again. */
+static int open_zipped(struct archived *entry, int64_t place)
+{
+    struct archive *archive = entry->archive;
+    unz_file_info64 info;
+    entry->zip = archive->idle_zip != NULL ? archive->idle_zip : unzOpen64(archive->path);
+    archive->idle_zip = NULL;
+    if (entry->zip == NULL || unzSetOffset64(entry->zip, (ZPOS64_T)place) != UNZ_OK ||
+        unzGetCurrentFileInfo64(entry->zip, &info, NULL, 0, NULL, 0, NULL, 0) != UNZ_OK)
+        return read_failed(entry, "the zip file has changed or cannot be read");
+    if (info.flag & ZIP_ENCRYPTED)
+        return read_failed(entry, "the file is encrypted; unpack the zip file first");
+    if (info.compression_method != 0 && info.compression_method != Z_DEFLATED)
+        return read_failed(entry,
+                           "its compression method is not supported; unpack the zip file first");
+    entry->left_bytes = info.uncompressed_size;
+    return unzOpenCurrentFile(entry->zip) == UNZ_OK ? 0 : read_failed(entry, "the file is damaged");
+}
+
 int archived_open(struct archive *archive, const char *path, struct archived *out)
 {
     sqlite3_stmt *row = entry_find(archive, path);
-    *out = (struct archived){.why = strerror(ENOENT)};
-    if (row == NULL) return ERR_IO;
-    int64_t place = sqlite3_column_int64(row, 0);
-    if (place >= 0)
-        out->zipped = zip_fopen_index(archive->zip, (zip_uint64_t)place, 0);
-    else
-        out->plain = fopen(stage_text(row, 1), "re");
-    if (out->zipped != NULL || out->plain != NULL) return 0;
-    out->why = place >= 0 ? zip_strerror(archive->zip) : strerror(errno);
-    return ERR_IO;
+    *out = (struct archived){.archive = archive};
+    if (row == NULL) return read_failed(out, strerror(ENOENT));
+    if (sqlite3_column_int64(row, PLACE) >= 0)
+        return open_zipped(out, sqlite3_column_int64(row, PLACE));
+    out->plain = fopen(stage_text(row, DISK), "re");
+    return out->plain != NULL ? 0 : read_failed(out, strerror(errno));
+}
+
+/* The checksum is verified before the last bytes are returned. */
+static int64_t read_zipped(struct archived *entry, uint8_t *out, size_t bytes_max)
+{
+    if (entry->ended) return 0;
+    int got =
+        unzReadCurrentFile(entry->zip, out, bytes_max > INT_MAX ? INT_MAX : (unsigned)bytes_max);
+    if (got < 0 || (uint64_t)got > entry->left_bytes || (got == 0 && entry->left_bytes > 0))
+        return read_failed(entry, "the file is damaged");
+    entry->left_bytes -= (uint64_t)got;
+    entry->ended = entry->left_bytes == 0;
+    if (!entry->ended || unzCloseCurrentFile(entry->zip) == UNZ_OK) return got;
+    return read_failed(entry, "the file is damaged (CRC error)");
 }
 
 int64_t archived_read(void *arg, uint8_t *out, size_t bytes_max)
 {
     struct archived *entry = arg;
-    int64_t got = entry->zipped != NULL ? zip_fread(entry->zipped, out, bytes_max)
-                                        : (int64_t)fread(out, 1, bytes_max, entry->plain);
-    if (got >= 0 && (entry->plain == NULL || !ferror(entry->plain))) return got;
-    entry->why = entry->zipped != NULL ? zip_file_strerror(entry->zipped) : strerror(errno);
-    return ERR_IO;
+    if (entry->plain == NULL) return read_zipped(entry, out, bytes_max);
+    size_t got = fread(out, 1, bytes_max, entry->plain);
+    return ferror(entry->plain) ? read_failed(entry, strerror(errno)) : (int64_t)got;
 }
 
 void archived_close(struct archived *entry)
 {
-    if (entry->zipped != NULL) zip_fclose(entry->zipped);
     if (entry->plain != NULL) fclose(entry->plain);
+    if (entry->zip == NULL) return;
+    (void)unzCloseCurrentFile(entry->zip);
+    if (entry->archive->idle_zip == NULL)
+        entry->archive->idle_zip = entry->zip;
+    else
+        (void)unzClose(entry->zip);
 }
 
-int archive_measure(struct archive *archive, const char *path)
+const char *archive_verify(struct archive *archive, const char *path)
+{
+    uint8_t chunk[FILE_CHUNK_BYTES];
+    struct archived entry;
+    int64_t got = archived_open(archive, path, &entry);
+    while (got >= 0 && (got = archived_read(&entry, chunk, sizeof(chunk))) > 0) {
+        if (got == sizeof(chunk)) output_progress("checking a large file of the archive");
+    }
+    archived_close(&entry);
+    return got < 0 ? entry.why : NULL;
+}
+
+/* A file that cannot be read gets the size -1. */
+static void measure(struct archive *archive, const char *path)
 {
     uint8_t chunk[FILE_CHUNK_BYTES], digest[SHA_BYTES];
     struct archived entry;
     struct sha sha;
     int64_t size = 0;
-    sqlite3_stmt *row = entry_find(archive, path);
-    if (row == NULL || sqlite3_column_int(row, 2) == 0) return 0;
     sha_init(&sha);
     sha_begin(&sha);
     int64_t got = archived_open(archive, path, &entry);
     while (got >= 0 && (got = archived_read(&entry, chunk, sizeof(chunk))) > 0) {
         sha_add(&sha, (struct slice){chunk, (size_t)got});
         size += got;
-        output_progress("reading the archive: a file, %" PRIu64 " byte%s", PLURAL(size));
+        output_progress("reading an attachment: %" PRIu64 " byte%s so far", PLURAL(size));
     }
     sha_end(&sha, digest);
     sha_close(&sha);
-    int rv = got < 0 ? archive_fail(archive, path, entry.why) : 0;
     archived_close(&entry);
     stage_do(archive->stage, "UPDATE entries SET size = ?, sha = CAST(? AS BLOB) WHERE path = ?",
-             "ibs", size, (struct slice){digest, sizeof(digest)}, path);
-    return rv;
+             "ibs", got < 0 ? -1 : size, (struct slice){digest, sizeof(digest)}, path);
+}
+
+const char *archive_measure(struct archive *archive, const char *path, struct file *file)
+{
+    sqlite3_stmt *row = entry_find(archive, path);
+    if (row != NULL && sqlite3_column_type(row, SIZE) == SQLITE_NULL) {
+        measure(archive, path);
+        row = entry_find(archive, path);
+    }
+    if (row == NULL) return "files that are not in the archive";
+    if (sqlite3_column_int64(row, SIZE) < 0) return "files that are damaged or cannot be read";
+    file->size = (uint64_t)sqlite3_column_int64(row, SIZE);
+    memcpy(file->sha, sqlite3_column_blob(row, SHA), SHA_BYTES);
+    return NULL;
 }

@@ -1,11 +1,11 @@
-/* admin/import/archive.h -- the files of an export: a zip, a folder, or one file alone; and those
- * of a folder beside it.
+/* admin/import/archive.h -- the files of an export: a zip, a folder, or a single file; and those of
+ * the folder that --files names.
  *
- * All are listed in the stage's table `entries` first, by their path below the export's top folder,
- * and nothing else is ever opened: a path that an archive names leads to no other file of this
- * machine. Links are not listed. Nothing is unpacked.
+ * All are listed in the stage's table `entries` first, and nothing else is ever opened: a path that
+ * an archive names leads to no other file of this machine. Links are not listed. Nothing is
+ * unpacked, and memory does not grow with the number of files.
  * Owns: the zip. Borrows: the stage. Thread: one.
- * Errors: an exit code after its message, unless it says otherwise. */
+ * Errors: an exit code after its message, unless a function says otherwise. */
 #ifndef ADMIN_IMPORT_ARCHIVE_H_
 #define ADMIN_IMPORT_ARCHIVE_H_
 
@@ -14,27 +14,37 @@
 #include "admin/cli/output.h"
 #include "admin/import/stage.h"
 
+struct file;
+
 struct archive {
     struct stage *stage;
-    const char *path; /* As it was named. */
-    struct zip *zip;  /* NULL: it is none. */
+    const char *path; /* As the operator typed it. */
+    char *lines;      /* The entry with Mattermost's JSON Lines, or "" (source_recognize). */
+    void *idle_zip;   /* Private: an open zip that no struct archived is using. */
 };
 
-/* stage and path are set. beside: a folder with more files; "": none. Close it also when
- * it has failed. */
-MUST_CHECK int archive_open(struct archive *archive, const char *beside);
+/* List the archive. The caller sets stage and path, and closes it even after a failure. */
+MUST_CHECK int archive_open(struct archive *archive);
+/* List the files of another folder as well. */
+MUST_CHECK int archive_add_folder(struct archive *archive, const char *folder);
 void archive_close(struct archive *archive);
 
-/* Append the path as `entries` has it: with / between its parts, in one form of Unicode; and an end
- * mark. */
+/* Append the path as `entries` has it, with a terminator: in one Unicode form, and with / between
+ * its parts. A path that is not UTF-8 is read as code page 437, the default of zip files. */
 void archive_path(const char *path, struct buf *out);
-bool archive_has(struct archive *archive, const char *path); /* path: of archive_path. */
+/* The same, but if the archive has no such file or folder, look for the names that archivers on
+ * Windows give it in their code pages. */
+void archive_find(struct archive *archive, const char *path, struct buf *out);
+bool archive_has(struct archive *archive, const char *path); /* path: from archive_path. */
 
 /* A file that is being read. */
 struct archived {
-    struct zip_file *zipped;
+    const char *why;         /* After an error. */
+    struct archive *archive; /* Private, as are the others. */
+    void *zip;
     FILE *plain;
-    const char *why; /* After an error. */
+    uint64_t left_bytes;
+    bool ended;
 };
 /* 0, or ERR_IO and no message; close it in both cases. */
 MUST_CHECK int archived_open(struct archive *archive, const char *path, struct archived *out);
@@ -42,10 +52,14 @@ MUST_CHECK int archived_open(struct archive *archive, const char *path, struct a
 int64_t archived_read(void *entry, uint8_t *out, size_t bytes_max);
 void archived_close(struct archived *entry);
 
-/* Say what is wrong with a file of the archive. Returns EXIT_FAILED. */
+/* Print what is wrong with a file of the archive. Returns EXIT_FAILED. */
 int archive_fail(const struct archive *archive, const char *path, const char *why);
 
-/* A message carries the file at path: read it, and note its size and SHA-256 in `entries`. */
-MUST_CHECK int archive_measure(struct archive *archive, const char *path);
+/* Read a whole file. Returns NULL, or what is wrong with it. */
+const char *archive_verify(struct archive *archive, const char *path);
+
+/* Set file->size and file->sha to those of an attachment, which is read the first time. Returns
+ * NULL, or the reason for skipping it. */
+const char *archive_measure(struct archive *archive, const char *path, struct file *file);
 
 #endif /* ADMIN_IMPORT_ARCHIVE_H_ */

@@ -1,220 +1,141 @@
-/* admin/import/chats.c -- import the chats of an archive, one at a time: see import.h.
+/* admin/import/chats.c -- import the chats of an archive, one at a time: see import.h and chat.h.
  *
  *     create, with CHAT_IMPORT -> members -> events -> read receipts -> CHAT_IMPORT_WHOLE
  *         -> chat lists and directory -> CHAT_IMPORT_LISTED
  *
  * Until a chat is complete, it is in nobody's list, has no kind and is not open. A direct chat,
  * whose id its two users know, has no members until then. So nobody sees half of a chat, or writes
- * to it during the import. */
+ * to it during its first import. A complete chat gets what it lacks while it is in use:
+ *
+ *     members -> events -> read receipts -> KEEP_TIMES */
 #include "admin/cli/sync.h"
-#include "admin/import/import.h"
+#include "admin/import/chat.h"
 #include "chatd/db/directory.h"
-#include "chatd/db/lists.h"
-#include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
-#include "raft/part/keep.h"
+#include "log/stream/times.h"
 
-enum {
-    MEMBERS_MAX = 500, /* In one transaction. */
-    TITLE_BYTES_MAX = 256,
-    HOUR_MS = 3600 * 1000,
-};
+/* CHAT_IMPORT is the origin and eight zeroes. Version 0.2 expects a hash of the events in their
+ * place, so it leaves these chats alone. */
+enum { ORIGIN_BYTES = 16 };
 
-struct imported_chat {
-    struct import *import;
-    struct task *task;
-    const char *key;
-    enum staged_kind kind;
-    bool titled, archived;
-    struct slice title; /* Also a C string. */
-    struct slice id;    /* Points into id_bytes. */
-    char id_bytes[CHAT_BYTES_MAX];
-    uint8_t origin[16]; /* The value of CHAT_IMPORT. */
-    seq_t events_count;
-};
+enum { KEY, KIND, TITLE, ARCHIVED, PLACE }; /* The columns of chats_select. */
 
-/* A rejection means that an earlier run has already done this step. */
-static int commit_once(struct db_txn *txn)
+sqlite3_stmt *chats_select(struct stage *stage)
 {
-    int err = sync_commit(txn);
-    return err == ERR_REJECTED ? 0 : err;
+    return stage_ask(stage,
+                     "SELECT key, kind, title, archived, file, line FROM chats ORDER BY rowid", "");
 }
 
-/* ---- the plan: the chat's events in order ---- */
-
-static void make_plan(struct imported_chat *chat)
+struct imported_chat chat_of(struct import *import, sqlite3_stmt *row)
 {
-    struct stage *stage = &chat->import->stage;
-    uint64_t hash = 0;
-    stage_do(stage, "DELETE FROM plan", "");
-    stage_do(stage,
-             "INSERT INTO plan(event, at, key, threaded) SELECT rowid, at, key, about IS NOT NULL"
-             " FROM events WHERE chat = ? ORDER BY at, rowid",
-             "s", chat->key);
-    sqlite3_stmt *row =
-        stage_ask(stage,
-                  "SELECT printf('%d %d %s %s', e.at, kind, person, about) FROM plan"
-                  " CROSS JOIN events e ON e.rowid = event ORDER BY seq",
-                  "");
-    for (; stage_row(stage, row); chat->events_count++)
-        hash = hash64_seed(sql_text(row, 0), hash);
-    put_u64(chat->origin, hash64_pair(slice_str(chat->import->source->name), slice_str(chat->key)));
-    put_u64(chat->origin + 8, hash);
-}
-
-/* The value of KEEP_TIMES, in pieces of one hour, or of as many hours as it takes to fit. */
-static struct slice encode_times(struct imported_chat *chat)
-{
-    struct stage *stage = &chat->import->stage;
-    struct buf *out = task_buf(chat->task);
-    for (int64_t width_ms = HOUR_MS; width_ms == HOUR_MS || out->len > VALUE_BYTES_MAX;
-         width_ms *= 2) {
-        struct keep_time before = {0};
-        sqlite3_stmt *row = stage_ask(
-            stage, "SELECT max(seq), max(at) FROM plan GROUP BY at / ? ORDER BY 1", "i", width_ms);
-        out->len = 0;
-        while (stage_row(stage, row))
-            keep_time_put(out, &before,
-                          (struct keep_time){.last = (seq_t)sqlite3_column_int64(row, 0),
-                                             .time_ms = (uint64_t)sqlite3_column_int64(row, 1)});
-    }
-    return buf_bytes(out);
-}
-
-/* ---- members ---- */
-
-/* Rows of id, name and whether they lead, with the owner first. Only direct chats keep their bots.
- */
-static sqlite3_stmt *select_members(struct imported_chat *chat)
-{
-    return stage_ask(&chat->import->stage,
-                     "SELECT id, name, max(leads) FROM members CROSS JOIN people ON key = person"
-                     " WHERE chat = ? AND (? OR NOT bot) GROUP BY id"
-                     " ORDER BY bot, gone, max(leads) DESC, min(members.rowid)",
-                     "si", chat->key, (int64_t)(chat->kind == STAGED_DIRECT));
-}
-
-struct member_batch {
-    unsigned count;
-    struct list_entry entries[MEMBERS_MAX];
-    enum role roles[MEMBERS_MAX];
-};
-
-/* Call write for all members, one batch at a time. */
-static int write_members(struct imported_chat *chat,
-                         int (*write)(struct imported_chat *, const struct member_batch *))
-{
-    const struct task_block *mark = task_mark(chat->task);
-    struct member_batch batch = {.count = 0};
-    sqlite3_stmt *row = select_members(chat);
-    int err = 0;
-    for (bool first = true; err == 0 && stage_row(&chat->import->stage, row); first = false) {
-        enum role role = sqlite3_column_int(row, 2) ? ROLE_ADMIN : ROLE_MEMBER;
-        batch.roles[batch.count] = first ? ROLE_OWNER : role;
-        batch.entries[batch.count++] = (struct list_entry){
-            .user = task_copy(chat->task, sql_text(row, 0)), .listing.member = true};
-        if (batch.count < MEMBERS_MAX) continue;
-        err = write(chat, &batch);
-        batch.count = 0;
-        task_free_since(chat->task, mark);
-    }
-    if (err == 0) err = chat->import->stage.err;
-    return err == 0 && batch.count > 0 ? write(chat, &batch) : err;
-}
-
-/* Members join before the first event, so that they can read all events. */
-static int join(struct imported_chat *chat, const struct member_batch *batch)
-{
-    struct db_txn *txn = db_txn(chat->task, chat->id);
-    db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = 0});
-    for (unsigned i = 0; i < batch->count; i++)
-        db_put(txn, (struct txn_set){db_name(chat->task, CHAT_MEMBER, batch->entries[i].user),
-                                     slice_str(role_name(batch->roles[i])), TXN_SET_STAMP});
-    return commit_once(txn);
-}
-
-static int mark_read(struct imported_chat *chat, const struct member_batch *batch)
-{
-    struct db_txn *txn = db_txn(chat->task, chat->id);
-    for (unsigned i = 0; i < 2 * batch->count; i++) {
-        const char *cursor = i % 2 ? CHAT_READ : CHAT_DELIVERED;
-        struct slice key = db_name(chat->task, cursor, batch->entries[i / 2].user);
-        db_advance(txn, (struct txn_advance){.key = key, .flags = TXN_ADVANCE_WRITTEN});
-    }
-    return sync_commit(txn);
-}
-
-static int add_to_lists(struct imported_chat *chat, const struct member_batch *batch)
-{
-    lists_write(chat->task->client, chat->id, batch->entries, batch->count, task_wake, chat->task);
-    return task_wait(chat->task);
+    struct slice title = sql_text(row, TITLE);
+    struct imported_chat chat = {
+        .import = import,
+        .stage = &import->stage,
+        .task = import->task,
+        .key = stage_text(row, KEY),
+        .kind = (enum staged_kind)sqlite3_column_int(row, KIND),
+        .titled = title.len > 0,
+        .archived = title.len > 0 && sqlite3_column_int(row, ARCHIVED) != 0,
+        .origin = hash64_pair(slice_str(import->source->name), sql_text(row, KEY))};
+    members_plan(&chat);
+    chat.title = task_copy(import->task, chat.titled ? title : members_title(&chat));
+    return chat;
 }
 
 /* ---- choosing the chat's id ---- */
 
-static struct slice title_from_members(struct imported_chat *chat)
+/* No user id starts with ~, so no user can create this group. */
+struct slice chat_group_id(const struct imported_chat *chat, uint64_t generation)
 {
-    struct buf *title = task_buf(chat->task);
-    sqlite3_stmt *row = select_members(chat);
-    while (stage_row(&chat->import->stage, row) && title->len < TITLE_BYTES_MAX)
-        buf_printf(title, "%s%s", title->len > 0 ? ", " : "", stage_text(row, 1));
-    if (title->len > TITLE_BYTES_MAX) title->len = TITLE_BYTES_MAX;
-    title->len = utf8_valid_bytes(buf_bytes(title));
-    return buf_bytes(title);
+    char id[GROUP_BYTES];
+    uint8_t key[16];
+    put_u64(key, chat->origin);
+    put_u64(key + 8, generation);
+    return task_copy(chat->task, chat_group(slice_str("~import"),
+                                            (struct slice){key, generation == 0 ? 8 : 16}, id));
 }
 
-/* False: the chat has no members, or more than two. */
-static bool set_direct_id(struct imported_chat *chat)
+/* Make id the chat's stream. *foreign: it exists, and was not imported from this chat. */
+static int inspect(struct imported_chat *chat, struct slice id, bool *foreign)
 {
-    struct slice users[3];
-    unsigned count = 0;
-    sqlite3_stmt *row = select_members(chat);
-    while (count < 3 && stage_row(&chat->import->stage, row))
-        users[count++] = task_copy(chat->task, sql_text(row, 0));
-    if (count == 0 || count == 3) return false;
-    chat->id = chat_direct(users[0], users[count - 1], chat->id_bytes);
-    return true;
+    struct store_query query = query_attributes(id, slice_str(CHAT_IMPORT), CHAT_IMPORT_KEYS_MAX);
+    int err = db_query(chat->task, &query);
+    struct slice steps = buf_bytes(&query.rows);
+    struct slice origin = find_item(steps, slice_str(CHAT_IMPORT)).value;
+    chat->id = id;
+    chat->exists = err == 0;
+    chat->listed = find_item(steps, slice_str(CHAT_IMPORT_LISTED)).version != 0;
+    chat->replaced_version = find_item(steps, slice_str(CHAT_IMPORT_REPLACED)).version;
+    *foreign = chat->exists && (origin.len != ORIGIN_BYTES || get_u64(origin.data) != chat->origin);
+    return err == ERR_NO_STREAM ? 0 : err;
 }
 
-/* Create the chat unless it exists, and read its CHAT_IMPORT, which is empty if it has none. */
-static int create_chat(struct imported_chat *chat, struct item_view *stored)
+/* A dry run creates nothing, so it has to remember the direct chats that it would have created. */
+static bool taken_in_this_run(struct imported_chat *chat)
 {
+    return stage_row(chat->stage,
+                     stage_ask(chat->stage, "SELECT 1 FROM created WHERE id = ?", "b", chat->id));
+}
+
+/* If two users already have a direct chat, their imported one becomes a group. */
+int chat_locate(struct imported_chat *chat)
+{
+    bool foreign = false, any_erased = false;
+    struct slice direct =
+        chat->kind == STAGED_DIRECT ? members_direct_id(chat, &any_erased) : slice_str("");
+    int err = direct.len > 0 ? inspect(chat, direct, &foreign) : 0;
+    if (direct.len > 0 && !chat->exists) foreign = taken_in_this_run(chat);
+    if (err != 0 || (direct.len > 0 && !foreign && (chat->exists || !any_erased))) return err;
+    chat->regrouped |= foreign;
+    if (chat->kind == STAGED_DIRECT) chat->kind = STAGED_PRIVATE;
+    /* This ends, because each turn finds another group that an operator has replaced. */
+    for (chat->generation = 0;; chat->generation++) {
+        err = inspect(chat, chat_group_id(chat, chat->generation), &foreign);
+        if (err != 0 || chat->replaced_version == 0) break;
+    }
+    if (any_erased && !chat->exists && chat->generation == 0) chat->id = slice_str("");
+    return err;
+}
+
+static int create_chat(struct imported_chat *chat)
+{
+    uint8_t origin[ORIGIN_BYTES] = {0};
     struct db_txn *txn = db_txn(chat->task, chat->id);
+    put_u64(origin, chat->origin);
     db_check(txn, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT});
-    db_set(txn, slice_str(CHAT_IMPORT), (struct slice){chat->origin, sizeof(chat->origin)});
+    db_set(txn, slice_str(CHAT_IMPORT), (struct slice){origin, sizeof(origin)});
     if (chat->kind != STAGED_DIRECT && chat->title.len > 0)
         db_set(txn, slice_str(CHAT_TITLE), chat->title);
     if (chat->titled) db_set(txn, slice_str(CHAT_SETTINGS), slice_str("{\"history\":\"all\"}"));
-    int err = commit_once(txn);
-    return err != 0 ? err : db_get(chat->task, chat->id, slice_str(CHAT_IMPORT), stored);
+    int err = chat->generation > 0 ? replace_inherit(chat, txn) : 0;
+    return err != 0 ? err : sync_commit(txn);
 }
 
-/* If two users already have a direct chat, their imported one becomes a group. ERR_EXISTS: the chat
- * was imported before, with other events. */
-static int claim_chat(struct imported_chat *chat)
+/* Creation is rejected if another import, or a user of a direct chat, was faster. */
+static int open_chat(struct imported_chat *chat)
 {
-    struct slice origin = {chat->origin, sizeof(chat->origin)};
-    struct item_view stored = {.version = 0};
-    bool direct = chat->kind == STAGED_DIRECT && set_direct_id(chat);
-    int err = direct ? create_chat(chat, &stored) : 0;
-    if (err != 0) return err;
-    if (stored.value.len != origin.len || get_u64(stored.value.data) != get_u64(chat->origin)) {
-        if (chat->kind == STAGED_DIRECT) chat->kind = STAGED_PRIVATE;
-        /* No user id starts with ~, so no user can create this group. */
-        chat->id = chat_group(slice_str("~import"), slice_range(origin, 0, 8), chat->id_bytes);
-        if (direct)
-            stage_remark(&chat->import->stage, "made groups",
-                         "direct chats of two who have one here already", chat->title.data);
-        err = create_chat(chat, &stored);
+    enum { ATTEMPTS_MAX = 4 };
+    const char *replace = chat->import->replace_key;
+    int err = chat_locate(chat);
+    if (err == 0 && replace != NULL && strcmp(replace, chat->key) == 0) err = replace_begin(chat);
+    for (unsigned i = 0; err == 0 && !chat->exists && chat->id.len > 0; i++) {
+        if (chat->import->dry_run) {
+            stage_do(chat->stage, "INSERT OR IGNORE INTO created VALUES(?)", "b", chat->id);
+            return 0;
+        }
+        err = create_chat(chat);
+        if (err != ERR_REJECTED || i == ATTEMPTS_MAX) return err;
+        err = chat_locate(chat);
     }
-    return err == 0 && !slice_equal(stored.value, origin) ? ERR_EXISTS : err;
+    return err;
 }
 
 /* ---- writing the chat ---- */
 
 /* The members of a direct chat join only now. A stamp of zeroes lets them read from the start. */
-static int complete_chat(struct imported_chat *chat)
+static int complete_chat(struct imported_chat *chat, struct plan *plan)
 {
     static const char MEMBER[] = "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0member";
     struct db_txn *txn = db_txn(chat->task, chat->id);
@@ -224,29 +145,40 @@ static int complete_chat(struct imported_chat *chat)
     db_if_absent(txn, slice_str(CHAT_IMPORT_WHOLE));
     db_set(txn, slice_str(CHAT_IMPORT_WHOLE), slice_str(""));
     db_set(txn, slice_str(CHAT_KIND), slice_str(kind));
-    db_set(txn, slice_str(KEEP_TIMES), encode_times(chat));
+    db_set(txn, slice_str(KEEP_TIMES), stored_times_extend(plan));
     if (chat->titled)
         db_set(txn, slice_str(CHAT_SETTINGS),
                task_format(chat->task, "{\"history\":\"all\"%s%s}",
                            chat->kind == STAGED_OPEN ? ",\"join\":\"open\"" : "",
                            chat->archived ? ",\"send\":\"admins\"" : ""));
-    for (unsigned i = 0; i < 2 && direct; i++)
+    for (unsigned i = 0; i < 2 && direct; i++) {
         db_set(txn, db_name(chat->task, CHAT_MEMBER, users[i]),
                (struct slice){MEMBER, sizeof(MEMBER) - 1});
-    return chat->import->stage.err != 0 ? chat->import->stage.err : commit_once(txn);
+        members_advance(txn, users[i], (struct txn_advance){.flags = TXN_ADVANCE_WRITTEN});
+    }
+    return chat->stage->err != 0 ? chat->stage->err : sync_commit(txn);
 }
 
-static int fill_chat(struct imported_chat *chat)
+/* KEEP_TIMES is written last, so the next run repeats this step if it is interrupted. */
+static int complete_late_events(struct imported_chat *chat, struct plan *plan)
 {
-    int err = chat->kind == STAGED_DIRECT ? 0 : write_members(chat, join);
-    if (err == 0) err = events_write(chat->import, chat->id, chat->events_count);
-    if (err == 0) err = write_members(chat, mark_read);
-    return err == 0 ? complete_chat(chat) : err;
+    int err = stored_sync(plan);
+    if (err != 0) return err;
+    if (!stage_row(chat->stage,
+                   stage_ask(chat->stage, "SELECT 1 FROM stored WHERE seq > ? AND imported", "i",
+                             (int64_t)stored_times_last(plan))))
+        return chat->stage->err;
+    err = members_mark_late_read(chat);
+    struct db_txn *txn = db_txn(chat->task, chat->id);
+    db_if_version(txn, slice_str(CHAT_IMPORT_REPLACED), chat->replaced_version);
+    db_set(txn, slice_str(KEEP_TIMES), stored_times_extend(plan));
+    if (err == 0) err = chat->stage->err != 0 ? chat->stage->err : sync_commit(txn);
+    return err == ERR_REJECTED ? ERR_DIVERGED : err;
 }
 
 static int list_chat(struct imported_chat *chat)
 {
-    int err = write_members(chat, add_to_lists);
+    int err = members_list(chat);
     if (err == 0 && chat->kind == STAGED_OPEN) {
         directory_update(chat->task->client, chat->id, task_wake, chat->task);
         err = task_wait(chat->task);
@@ -258,53 +190,115 @@ static int list_chat(struct imported_chat *chat)
     return sync_commit(txn);
 }
 
-static int write_chat(struct imported_chat *chat)
+/* A rejection means that another import has completed the chat in the meantime. */
+static int finish_chat(struct imported_chat *chat, struct plan *plan)
 {
-    struct slice steps; /* CHAT_IMPORT, CHAT_IMPORT_LISTED and CHAT_IMPORT_WHOLE. */
-    int err = claim_chat(chat);
-    if (err == 0) err = db_list(chat->task, chat->id, slice_str(CHAT_IMPORT), 3, &steps);
-    if (err != 0) return err;
-    if (find_item(steps, slice_str(CHAT_IMPORT_LISTED)).version != 0) {
-        chat->import->count.chats_before++;
-        return 0;
-    }
-    if (find_item(steps, slice_str(CHAT_IMPORT_WHOLE)).version == 0) err = fill_chat(chat);
-    if (err == 0) err = list_chat(chat);
-    chat->import->count.chats_new += err == 0;
-    return err;
+    int err = plan->live ? 0 : members_mark_read(chat);
+    if (err == 0 && !plan->live) err = complete_chat(chat, plan);
+    if (plan->live || err == ERR_REJECTED) err = complete_late_events(chat, plan);
+    if (err == 0 && !chat->listed) err = list_chat(chat);
+    return err != 0 ? err : replace_finish(chat);
 }
 
-/* row: from the table `chats`. Users who never wrote to each other get no chat. */
-static int import_chat(struct import *import, sqlite3_stmt *row)
+/* The files of this run's messages are written with them. Those of earlier ones follow. */
+static int write_events(struct plan *plan)
 {
-    struct slice title = sql_text(row, 2);
-    struct imported_chat chat = {.import = import,
-                                 .task = import->task,
-                                 .key = stage_text(row, 0),
-                                 .kind = (enum staged_kind)sqlite3_column_int(row, 1),
-                                 .titled = title.len > 0,
-                                 .archived = title.len > 0 && sqlite3_column_int(row, 3) != 0};
-    make_plan(&chat);
-    chat.title = task_copy(import->task, chat.titled ? title : title_from_members(&chat));
-    int err = import->stage.err;
-    if (err == 0 && (chat.titled || chat.events_count > 0)) err = write_chat(&chat);
-    if (err != ERR_EXISTS) return err;
-    stage_left_out(&import->stage, "chats that exist already, with other messages",
-                   chat.title.data);
-    import->count.chats_other++;
+    int err = events_write(plan);
+    if (err != 0 || !plan_files(plan)) return err;
+    err = stored_sync(plan);
+    return err != 0 ? err : events_write(plan);
+}
+
+/* Two Mattermost servers can have channels of the same name, which must not be merged. ERR_FOREIGN:
+ * the stored chat has neither a member nor a message in common with this one. */
+static int compare_chat(struct imported_chat *chat, struct plan *plan)
+{
+    bool related;
+    plan->chat = chat->id;
+    plan->replaced_version = chat->replaced_version;
+    plan->ignore_stream = chat->import->dry_run && (!chat->exists || chat->emptied);
+    int err = stored_sync(plan);
+    if (err == 0) err = members_compare(chat, plan, &related);
+    if (err != 0 || related || chat->import->source->unique_keys) return err;
+    sqlite3_stmt *matched =
+        stage_ask(chat->stage, "SELECT 1 FROM plan WHERE state = ?", "i", (int64_t)PLAN_PRESENT);
+    return stage_row(chat->stage, matched) ? 0 : ERR_FOREIGN;
+}
+
+static int write_chat(struct imported_chat *chat, struct plan *plan)
+{
+    struct import *import = chat->import;
+    int err = compare_chat(chat, plan);
+    if (err == 0 && chat->regrouped)
+        stage_remark(chat->stage, "made groups", "direct chats of two who have one here already",
+                     chat->title.data);
+    if (err == 0) err = members_add(chat, plan);
+    if (err == 0) err = write_events(plan);
+    if (err == 0 && !import->dry_run) err = finish_chat(chat, plan);
+    if (err != 0) return err;
+    bool changed = members_tally(chat, false);
+    changed |= plan_tally(plan);
+    bool known = chat->listed && !chat->emptied;
+    *(known ? &import->tally[STAGED_CHAT].present : &import->tally[STAGED_CHAT].imported) += 1;
+    import->count.chats_extended += known && changed;
     return 0;
+}
+
+static int skip_chat(struct imported_chat *chat, struct plan *plan, const char *reason)
+{
+    stage_skip(chat->stage, STAGED_CHAT, reason, chat->title.data);
+    stage_do(chat->stage, "UPDATE plan SET state = ?", "i", (int64_t)PLAN_NO_CHAT);
+    (void)members_tally(chat, true);
+    (void)plan_files(plan);
+    (void)plan_tally(plan);
+    return chat->stage->err;
+}
+
+static int import_chat(struct imported_chat *chat)
+{
+    struct import *import = chat->import;
+    struct plan plan = {
+        .import = import, .stage = chat->stage, .task = chat->task, .times = task_buf(chat->task)};
+    import->progress.chat_events = plan_make(&plan, chat->key);
+    if (chat->stage->err != 0) return chat->stage->err;
+    if (!chat->titled && import->progress.chat_events == 0)
+        return skip_chat(chat, &plan, "direct chats without messages");
+    int err = open_chat(chat);
+    if (err != 0) return err;
+    if (chat->id.len == 0) return skip_chat(chat, &plan, "direct chats of erased users");
+    err = write_chat(chat, &plan);
+    if (err != ERR_FOREIGN) return err;
+    import->count.chats_other++;
+    return skip_chat(chat, &plan, "chats that exist already, with other messages");
+}
+
+/* A reader may stage members of a chat that it never stages. */
+static void skip_unlisted(struct stage *stage)
+{
+    sqlite3_stmt *row = stage_ask(
+        stage, "SELECT file, line, chat FROM members WHERE chat NOT IN (SELECT key FROM chats)",
+        "");
+    while (stage_row(stage, row)) {
+        stage_place_from(stage, row, 0);
+        stage_skip(stage, STAGED_MEMBER, "members of chats that the archive does not list",
+                   stage_text(row, 2));
+    }
 }
 
 int chats_write(struct import *import)
 {
     const struct task_block *mark = task_mark(import->task);
     int err = 0;
-    sqlite3_stmt *row = stage_ask(&import->stage, "SELECT * FROM chats ORDER BY rowid", "");
+    sqlite3_stmt *row = chats_select(&import->stage);
     while (err == 0 && stage_row(&import->stage, row)) {
-        err = import_chat(import, row);
+        struct imported_chat chat = chat_of(import, row);
+        stage_place_from(&import->stage, row, PLACE);
+        import->progress.chats++;
+        import_progress(import, 0);
+        err = import_chat(&chat);
+        import->progress.events += import->progress.chat_events;
         task_free_since(import->task, mark);
-        output_progress("writing: %" PRIu64 " chat%s, %" PRIu64 " message%s so far",
-                        PLURAL(import->count.chats_new), PLURAL(import->count.messages));
     }
+    if (err == 0) skip_unlisted(&import->stage);
     return err;
 }

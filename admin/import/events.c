@@ -1,44 +1,43 @@
-/* admin/import/events.c -- write a chat's messages, reactions and pins as records: see import.h.
+/* admin/import/events.c -- write the pending events of a chat as records: see plan.h.
  *
- * Event k of the plan becomes record k of the chat, and commits only if the last record is k - 1.
- * So many can be in flight, none is written twice, and after any failure the chat's head shows
- * where to continue. Each attempt writes as a new device of the authors. */
+ * Many transactions are in flight. Each commits only as the direct successor of the one before it,
+ * and the first only if the chat has no record that stored_sync has not seen. So the seq of every
+ * event is known in advance, and nothing is written twice or after its deletion. When anybody else
+ * writes, the rest of the attempt is rejected, and the next one starts from what the chat has then.
+ * Each attempt writes as a new device of the authors. */
 #include <stdlib.h>
 
 #include "admin/data/bytes.h"
-#include "admin/data/imported.h"
-#include "admin/import/import.h"
+#include "admin/import/plan.h"
 #include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
 enum {
-    WINDOW = 128,     /* Transactions in flight: at most 4 MiB. */
-    ATTEMPTS_MAX = 5, /* Consecutive attempts that write nothing. */
+    WINDOW = 128, /* Transactions in flight: at most 4 MiB. */
+    /* Consecutive attempts that settle nothing, because they failed or somebody else was faster. */
+    FAILURES_MAX = 5,
+    CONFLICTS_MAX = 10000,
 };
 
-enum { SEQ, AT, KIND, USER, TEXT, NAME, MENTIONS, FILES, REF }; /* Columns of EVENTS. */
-static const char EVENTS[] =
-    "SELECT p.seq, e.at, e.kind, people.id, e.text, e.name, e.mentions, e.files, r.seq"
-    " FROM plan p CROSS JOIN events e ON e.rowid = p.event CROSS JOIN people ON people.key = "
-    "e.person"
-    " LEFT JOIN plan r ON r.key = e.about AND r.seq < p.seq AND (e.kind != ? OR NOT r.threaded)"
-    " WHERE p.seq > ? ORDER BY p.seq";
-
 struct import_attempt {
-    struct import *import;
-    struct slice chat;
+    struct plan *plan;
     char device[32];
+    seq_t last;        /* The chat's last record once all that was sent has committed. */
+    int64_t newest_ms; /* The latest original time up to there. */
     /* Woken once for each answer. It is not the import's task, which also waits for files. */
     struct task *window;
     unsigned pending_count; /* Answers that have not been waited for. */
     int err;                /* The first one. */
+    int64_t refused;        /* The row whose record the log store did not allow, or 0. */
 };
 
 struct event_request {
     struct client_txn txn;
     struct import_attempt *attempt;
-    bool message;
+    int64_t row;
+    seq_t seq;
+    unsigned checks_count;
 };
 
 /* A record that is being built, in the task's memory. */
@@ -94,33 +93,33 @@ static void add_media(const struct file *file, const char *id, const json_t *sai
     out_object_end(out);
 }
 
-/* A file that is missing from the archive is mentioned in the text instead. */
-static int add_file(struct import_attempt *attempt, struct slice user, const json_t *said,
+/* A file that is missing from the archive is mentioned in the text instead. An edit only repeats
+ * that mention, because the files stay with its message. */
+static int add_file(struct plan *plan, sqlite3_stmt *event, const json_t *said,
                     struct event_draft *draft)
 {
-    struct import *import = attempt->import;
+    struct import *import = plan->import;
     char id[FILE_ID_BYTES + 1], tag[FILE_STREAM_BYTES];
     const char *path = json_member_text(said, "path"), *name = json_member_text(said, "name");
-    struct file file = {.chat = attempt->chat, .user = user, .mime = mime_of(said)};
+    bool edit = sqlite3_column_int(event, PLAN_KIND) == EVENT_EDIT;
+    struct file file = {
+        .chat = plan->chat, .user = sql_text(event, PLAN_USER), .mime = mime_of(said)};
     struct archived entry;
     struct buf *fitted = task_buf(draft->task);
     file_name_fit(slice_str(name), FILE_NAME_BYTES_MAX, fitted);
     file.name = fitted->len > 0 ? buf_bytes(fitted) : slice_str("");
-    sqlite3_stmt *row =
-        stage_ask(&import->stage, "SELECT size, sha FROM entries WHERE path = ?", "s", path);
-    if (!stage_row(&import->stage, row) || sqlite3_column_bytes(row, 1) != SHA_BYTES) {
-        buf_printf(draft->text, "%s\U0001f4ce %.*s (not imported)",
-                   draft->text->len > 0 ? "\n" : "", (int)file.name.len,
-                   (const char *)file.name.data);
+    if (archive_measure(&import->archive, path, &file) != NULL) {
+        if (!edit || !plan_has_file(plan, sqlite3_column_int64(event, PLAN_AT), name))
+            buf_printf(draft->text, "%s" MISSING_FILE_START "%.*s" MISSING_FILE_END,
+                       draft->text->len > 0 ? "\n" : "", (int)file.name.len,
+                       (const char *)file.name.data);
         return import->stage.err;
     }
-    file.size = (uint64_t)sqlite3_column_int64(row, 0);
-    memcpy(file.sha, sqlite3_column_blob(row, 1), SHA_BYTES);
+    if (edit) return 0;
     int err = archived_open(&import->archive, path, &entry);
     if (err == 0) err = bytes_put(import->link, &file, archived_read, &entry, id);
     archived_close(&entry);
     if (err != 0) return err;
-    import->count.files++;
     add_tag(draft, file_tag(tag, slice_str(id)));
     add_media(&file, id, said, draft->media);
     return 0;
@@ -133,10 +132,13 @@ static json_t *list_of(sqlite3_stmt *event, int column)
     return sql_text(event, column).len == 0 ? NULL : json_loads(stage_text(event, column), 0, NULL);
 }
 
-/* The tags are those that `send` writes: none for the author, and no MENTION_ALL in a thread. */
-static void add_mentions(struct stage *stage, sqlite3_stmt *event, struct event_draft *draft)
+/* The tags are those that `send` writes: none for the author, and no MENTION_ALL in a thread. A
+ * chat that is in use gets none, because they would count as unread mentions. */
+static void add_mentions(struct plan *plan, sqlite3_stmt *event, bool threaded,
+                         struct event_draft *draft)
 {
-    json_t *keys = list_of(event, MENTIONS), *key;
+    struct stage *stage = plan->stage;
+    json_t *keys = list_of(event, PLAN_MENTIONS), *key;
     size_t i;
     json_array_foreach(keys, i, key)
     {
@@ -146,8 +148,8 @@ static void add_mentions(struct stage *stage, sqlite3_stmt *event, struct event_
         if (!all && !stage_row(stage, row)) continue;
         struct slice id = all ? slice_str(MENTION_ALL) : sql_text(row, 0);
         out_string(draft->ment, id);
-        if (all && sqlite3_column_int64(event, REF) != 0) continue;
-        if (!slice_equal(id, sql_text(event, USER))) add_tag(draft, id);
+        if (plan->live || (all && threaded)) continue;
+        if (!slice_equal(id, sql_text(event, PLAN_USER))) add_tag(draft, id);
         draft->mentions_all |= all;
     }
     json_decref(keys);
@@ -162,36 +164,57 @@ static void write_list(struct buf *out, const char *key, const struct buf *items
     out_array_end(out);
 }
 
-static int build_message(struct import_attempt *attempt, sqlite3_stmt *event,
+/* This also builds edits and the messages of late files. */
+static int build_message(struct plan *plan, sqlite3_stmt *event, bool threaded,
                          struct event_draft *draft)
 {
-    json_t *files = list_of(event, FILES);
+    json_t *files = list_of(event, PLAN_FILES);
     struct buf *out = draft->payload;
-    int err = 0;
-    buf_append(draft->text, sql_text(event, TEXT));
-    add_mentions(&attempt->import->stage, event, draft);
+    int kind = sqlite3_column_int(event, PLAN_KIND), err = 0;
+    if (kind != PLAN_LATE_FILE) buf_append(draft->text, sql_text(event, PLAN_TEXT));
+    if (kind == EVENT_MSG) add_mentions(plan, event, threaded, draft);
     for (size_t i = 0; i < json_array_size(files) && err == 0; i++)
-        err = add_file(attempt, sql_text(event, USER), json_array_get(files, i), draft);
+        if (kind != PLAN_LATE_FILE || i == (size_t)sqlite3_column_int(event, PLAN_FILE))
+            err = add_file(plan, event, json_array_get(files, i), draft);
     json_decref(files);
     out_object(out);
     out_key_string(out, "text", buf_bytes(draft->text));
-    if (id_is_bot(sql_text(event, USER)) && sql_text(event, NAME).len > 0)
-        out_key_string(out, "as", sql_text(event, NAME));
+    if (id_is_bot(sql_text(event, PLAN_USER)) && sql_text(event, PLAN_NAME).len > 0)
+        out_key_string(out, "as", sql_text(event, PLAN_NAME));
     out_object_end(out);
     write_list(out, "ment", draft->ment);
     write_list(out, "media", draft->media);
+    if (kind == EVENT_EDIT)
+        out_key_uint(out, IMPORTED_EDITED, (uint64_t)sqlite3_column_int64(event, PLAN_EDITED));
     return err;
 }
 
 static void build_change(sqlite3_stmt *event, struct event_draft *draft)
 {
     out_object(draft->payload);
-    if (sqlite3_column_int(event, KIND) == EVENT_PIN)
+    if (sqlite3_column_int(event, PLAN_KIND) == EVENT_PIN)
         add_tag(draft, slice_str(PIN_TAG));
     else
-        out_key_string(draft->payload, "e", sql_text(event, TEXT));
+        out_key_string(draft->payload, "e", sql_text(event, PLAN_TEXT));
     out_key_bool(draft->payload, "on", true);
     out_object_end(draft->payload);
+}
+
+/* stored.c explains the tag. */
+static void add_time(struct import_attempt *attempt, sqlite3_stmt *event, struct event_draft *draft)
+{
+    int64_t original_ms = sqlite3_column_int64(event, PLAN_AT);
+    int64_t now_ms = env_wall_ms(draft->task->env);
+    /* A time in the future would be out of order with the next message that somebody sends. */
+    int64_t at_ms = original_ms < now_ms ? original_ms : now_ms;
+    bool late = at_ms < attempt->newest_ms;
+    if (attempt->plan->live || late || at_ms != original_ms)
+        add_tag(draft, task_format(draft->task, IMPORTED_TAG "%" PRId64, original_ms));
+    out_key_uint(draft->payload, IMPORTED_AT, (uint64_t)at_ms);
+    if (late)
+        out_key_uint(draft->payload, IMPORTED_AFTER, (uint64_t)attempt->newest_ms);
+    else
+        attempt->newest_ms = at_ms;
 }
 
 /* ---- transactions ---- */
@@ -201,9 +224,15 @@ static void event_committed(struct client_txn *txn, int err, const struct outcom
 {
     struct event_request *request = CONTAINER_OF(txn, struct event_request, txn);
     struct import_attempt *attempt = request->attempt;
+    struct plan *plan = attempt->plan;
     (void)after_ms;
     if (err == 0) err = outcome->status;
-    if (err == 0) attempt->import->count.messages += request->message;
+    if (err == 0 && request->seq > plan->acknowledged) {
+        plan->acknowledged = request->seq;
+        plan->settled = request->row;
+    }
+    if (err == ERR_REJECTED && outcome->failed >= request->checks_count)
+        attempt->refused = request->row;
     if (attempt->err == 0) attempt->err = err;
     free(request);
     task_wake(attempt->window, 0);
@@ -224,106 +253,121 @@ static uint64_t next_number(struct stage *stage, const char *user)
     return stage_row(stage, row) ? (uint64_t)sqlite3_column_int64(row, 0) : 0;
 }
 
+/* The last seq alone does not show whose record it is, so each transaction also leaves its device
+ * and seq in an attribute. */
+static void require_succession(struct import_attempt *attempt, struct db_txn *txn)
+{
+    struct plan *plan = attempt->plan;
+    struct slice writer = slice_str(CHAT_IMPORT_WRITER);
+    db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = attempt->last});
+    db_if_version(txn, slice_str(CHAT_IMPORT_REPLACED), plan->replaced_version);
+    if (!plan->live) db_if_absent(txn, slice_str(CHAT_IMPORT_WHOLE));
+    if (attempt->last > plan->scanned)
+        db_if_equals(txn, writer,
+                     task_format(txn->task, "%s %" PRIu64, attempt->device, attempt->last));
+    db_set(txn, writer, task_format(txn->task, "%s %" PRIu64, attempt->device, attempt->last + 1));
+}
+
 /* Unlike db_commit, this does not wait, so the next events are built while the cluster works. */
 static void send_record(struct import_attempt *attempt, sqlite3_stmt *event,
-                        const struct event_draft *draft)
+                        const struct plan_step *step, const struct event_draft *draft)
 {
-    struct stage *stage = &attempt->import->stage;
-    struct db_txn *txn = db_txn(draft->task, attempt->chat);
-    struct txn_record record = {.kind = (uint16_t)sqlite3_column_int(event, KIND),
+    struct stage *stage = attempt->plan->stage;
+    struct db_txn *txn = db_txn(draft->task, attempt->plan->chat);
+    int kind = sqlite3_column_int(event, PLAN_KIND);
+    struct txn_record record = {.kind = (uint16_t)(kind == PLAN_LATE_FILE ? EVENT_MSG : kind),
                                 .flags = RECORD_DEPENDENT,
-                                .ref = (seq_t)sqlite3_column_int64(event, REF),
+                                .ref = step->ref,
                                 .payload = buf_bytes(draft->payload),
                                 .tags = draft->tags,
                                 .tags_count = draft->tags_count};
-    if (record.kind == EVENT_MSG) record.flags = record.ref == 0 ? RECORD_COUNTED : RECORD_LISTED;
-    txn->txn.producer = task_format(draft->task, "%s/%s", stage_text(event, USER), attempt->device);
-    txn->txn.n = next_number(stage, stage_text(event, USER));
+    if (record.kind == EVENT_MSG) record.flags = step->threaded ? RECORD_LISTED : RECORD_COUNTED;
+    txn->txn.producer =
+        task_format(draft->task, "%s/%s", stage_text(event, PLAN_USER), attempt->device);
+    txn->txn.n = next_number(stage, stage_text(event, PLAN_USER));
     if (stage->err != 0) return;
-    db_check(txn, (struct txn_check){.kind = TXN_IF_LAST,
-                                     .number = (seq_t)sqlite3_column_int64(event, SEQ) - 1});
+    require_succession(attempt, txn);
     if (draft->mentions_all) db_set(txn, slice_str(CHAT_MENTIONS_ALL), slice_str(""));
     db_append(txn, record);
     struct event_request *request = mem_alloc(sizeof(*request));
-    *request = (struct event_request){
-        {.txn = &txn->txn, .done = event_committed}, attempt, record.kind == EVENT_MSG};
+    *request = (struct event_request){.txn = {.txn = &txn->txn, .done = event_committed},
+                                      .attempt = attempt,
+                                      .row = sqlite3_column_int64(event, PLAN_ROW),
+                                      .seq = attempt->last + 1,
+                                      .checks_count = txn->txn.checks_count};
     attempt->pending_count++;
     client_txn(draft->task->client, &request->txn);
 }
 
-static int send_event(struct import_attempt *attempt, sqlite3_stmt *event)
+static int send_event(struct import_attempt *attempt, sqlite3_stmt *event,
+                      const struct plan_step *step)
 {
-    struct task *task = attempt->import->task;
+    struct task *task = attempt->plan->task;
     const struct task_block *mark = task_mark(task);
     struct event_draft draft = {.task = task,
                                 .text = task_buf(task),
                                 .ment = task_buf(task),
                                 .media = task_buf(task),
                                 .payload = task_buf(task)};
-    int64_t at_ms = sqlite3_column_int64(event, AT), now_ms = env_wall_ms(task->env);
-    int err = 0;
-    if (sqlite3_column_int(event, KIND) == EVENT_MSG)
-        err = build_message(attempt, event, &draft);
-    else
+    int kind = sqlite3_column_int(event, PLAN_KIND), err = 0;
+    if (kind == EVENT_REACT || kind == EVENT_PIN)
         build_change(event, &draft);
-    /* A time in the future would be out of order with the next message that somebody sends. */
-    out_key_uint(draft.payload, IMPORTED_AT, (uint64_t)(at_ms < now_ms ? at_ms : now_ms));
-    if (err == 0) send_record(attempt, event, &draft);
+    else
+        err = build_message(attempt->plan, event, step->threaded, &draft);
+    add_time(attempt, event, &draft);
+    if (step->to != 0) out_key_uint(draft.payload, "to", step->to);
+    if (err == 0) send_record(attempt, event, step, &draft);
     task_free_since(task, mark);
     return err;
 }
 
-/* Send the events after `last`, until one fails. */
-static int send_events(struct import *import, struct slice chat, seq_t last, seq_t count)
+/* Send pending events until one fails. After a failure, the first one goes alone. */
+static int send_events(struct plan *plan, bool retry)
 {
-    struct import_attempt attempt = {
-        .import = import, .chat = chat, .window = task_create(import->task->scheduler)};
+    struct import_attempt attempt = {.plan = plan,
+                                     .last = plan->scanned,
+                                     .newest_ms = plan->newest_ms,
+                                     .window = task_create(plan->task->scheduler)};
+    int64_t row = plan->settled;
     int err = 0;
-    snprintf(attempt.device, sizeof(attempt.device), IMPORTED_DEVICE "%012" PRIx64,
-             env_random(import->task->env) >> 16);
-    stage_do(&import->stage, "DELETE FROM numbers", "");
-    sqlite3_stmt *event =
-        stage_ask(&import->stage, EVENTS, "ii", (int64_t)EVENT_MSG, (int64_t)last);
-    while (err == 0 && attempt.err == 0 && stage_row(&import->stage, event)) {
-        err = send_event(&attempt, event);
+    snprintf(attempt.device, sizeof(attempt.device), IMPORTED_DEVICE "%013" PRIx64,
+             env_random(plan->task->env) >> 12);
+    stage_do(plan->stage, "DELETE FROM numbers", "");
+    sqlite3_stmt *event = plan_pending(plan);
+    while (err == 0 && attempt.err == 0 && stage_row(plan->stage, event)) {
+        struct plan_step step = plan_decide(plan, event, attempt.last + 1);
+        row = sqlite3_column_int64(event, PLAN_ROW);
+        import_progress(plan->import, row);
+        if (step.state != PLAN_SENT) continue;
+        if (attempt.last == plan->scanned) plan->settled = row - 1;
+        plan->sent = row;
+        if (!plan->import->dry_run) err = send_event(&attempt, event, &step);
+        attempt.last++;
+        if (retry && attempt.last == plan->scanned + 1)
+            await_answers(&attempt, attempt.pending_count);
         if (attempt.pending_count == WINDOW) await_answers(&attempt, WINDOW / 2);
-        output_progress("writing: %" PRIu64 " chat%s, %" PRIu64 " message%s so far; %" PRIu64
-                        " %% of this chat",
-                        PLURAL(import->count.chats_new), PLURAL(import->count.messages),
-                        100 * ++last / count);
     }
     await_answers(&attempt, attempt.pending_count);
     task_destroy(attempt.window);
-    return import->stage.err != 0 ? import->stage.err : err != 0 ? err : attempt.err;
+    if (err == 0) err = attempt.err;
+    if (err == 0) plan->settled = row;
+    if (err != 0) plan_unsend(plan);
+    if (attempt.refused != 0) plan_set_state(plan, attempt.refused, PLAN_REFUSED);
+    return plan->stage->err != 0 ? plan->stage->err : err;
 }
 
-/* Read how many events the chat has. ERR_EXISTS: the last one was not imported. */
-static int read_last(struct task *task, struct slice chat, seq_t *last)
+int events_write(struct plan *plan)
 {
-    const struct task_block *mark = task_mark(task);
-    struct store_query query = query_records(chat, 0, 1);
-    struct record_view record;
-    query.backwards = true;
-    int err = db_query(task, &query);
-    struct slice rows = buf_bytes(&query.rows);
-    if (err == 0 && rows.len > 0 && !(next_record(&rows, &record) && imported_is(&record)))
-        err = ERR_EXISTS;
-    *last = query.head.last;
-    task_free_since(task, mark);
-    return err;
-}
-
-int events_write(struct import *import, struct slice chat, seq_t count)
-{
-    seq_t last, before = 0;
-    int failed = 0;
-    for (unsigned tries = 0;; tries++) {
-        int err = read_last(import->task, chat, &last);
-        if (err != 0 || last >= count) return err;
-        if (last > before) tries = 0;
-        if (tries == ATTEMPTS_MAX || import->stage.err != 0)
-            return failed != 0 ? failed : ERR_CORRUPT;
-        before = last;
-        failed = send_events(import, chat, last, count);
+    unsigned failures_count = 0, conflicts_count = 0;
+    for (bool retry = false;; retry = true) {
+        int64_t settled = plan->settled;
+        int failed = send_events(plan, retry);
+        if (failed == 0 || plan->stage->err != 0) return failed;
+        int err = stored_sync(plan);
+        if (err != 0) return err;
+        if (plan->settled > settled) failures_count = conflicts_count = 0;
+        if (failed == ERR_REJECTED ? ++conflicts_count == CONFLICTS_MAX
+                                   : ++failures_count == FAILURES_MAX)
+            return failed == ERR_REJECTED ? ERR_BUSY : failed;
     }
 }

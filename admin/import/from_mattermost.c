@@ -195,20 +195,22 @@ static int direct_take(struct mattermost *from, json_t *channel)
 
 static int file_take(struct mattermost *from, const char *said, json_t *files)
 {
-    static const char DATA[] = "data/";
-    struct buf text = {0};
+    struct buf text = {0}, found = {0};
     const char *slash = strrchr(said, '/');
     if (said[0] == '\0') return skip(from, STAGED_FILE, "files without a name", "");
-    buf_str(&text, DATA);
+    buf_str(&text, "data/");
     archive_path(said, &text);
-    const char *path = (const char *)text.data;
-    if (!archive_has(from->archive, path)) path += strlen(DATA);
-    if (!archive_has(from->archive, path)) stage_left_out(from->stage, LEFT_FILES, said);
+    archive_find(from->archive, (const char *)text.data, &found);
+    if (!archive_has(from->archive, (const char *)found.data)) {
+        found.len = 0;
+        archive_find(from->archive, said, &found);
+    }
+    const char *path = (const char *)found.data;
     json_array_append_new(
         files, json_pack("{s:s, s:s}", "path", path, "name", slash == NULL ? said : slash + 1));
-    int rv = archive_measure(from->archive, path);
     buf_free(&text);
-    return rv;
+    buf_free(&found);
+    return 0;
 }
 
 static void changes_take(struct mattermost *from, const json_t *post,
@@ -379,34 +381,16 @@ static int line_take(void *arg, json_t *line)
     return skip(from, STAGED_OTHER, "lines of an unknown type", type);
 }
 
-/* The one file of JSON at the top, or of several the one that Mattermost's zip has. NULL: none. */
-static sqlite3_stmt *lines_find(struct stage *stage)
-{
-    sqlite3_stmt *row = stage_ask(
-        stage,
-        "WITH top AS (SELECT path FROM entries WHERE path NOT GLOB '*/*' AND path GLOB '*.json*')"
-        " SELECT path FROM top WHERE path = 'import.jsonl' OR (SELECT count(*) FROM top) = 1",
-        "");
-    return stage_row(stage, row) ? row : NULL;
-}
-
-static bool mattermost_knows(struct archive *archive)
-{
-    return lines_find(archive->stage) != NULL;
-}
-
 static int mattermost_all(struct archive *archive)
 {
-    char *path = mem_string(sql_text(lines_find(archive->stage), 0));
+    const char *path = archive->lines;
     struct mattermost from = {
         .archive = archive, .stage = archive->stage, .path = path, .teams = json_object()};
     int rv = values_each(archive, path, line_take, &from);
     if (rv == 0 && !from.versioned)
         rv = fail(&from, "not a Mattermost export, which must be JSON Lines in UTF-8, not UTF-16");
     json_decref(from.teams);
-    free(path);
     return rv;
 }
 
-const struct source SOURCE_MATTERMOST = {
-    .name = "Mattermost", .knows = mattermost_knows, .read = mattermost_all};
+const struct source SOURCE_MATTERMOST = {.name = "Mattermost", .read = mattermost_all};

@@ -142,7 +142,7 @@ static int days_take(void *arg, json_t *chat)
     if (!is_named(slack, chat)) return 0;
     struct slack_chat days = {slack->archive, json_member_text(chat, "id"), pins_of(chat)};
     uint64_t line = (uint64_t)slack->stage->line;
-    archive_path(json_member_text(chat, slack->list->folder), &folder);
+    archive_find(slack->archive, json_member_text(chat, slack->list->folder), &folder);
     while (rv == 0) {
         sqlite3_stmt *row =
             stage_ask(slack->stage,
@@ -205,19 +205,6 @@ static int extras_take(struct slack *slack)
 
 /* ---- the whole ---- */
 
-static const char *users_of(struct archive *archive)
-{
-    return archive_has(archive, "users.json") ? "users.json" : "org_users.json";
-}
-
-static bool slack_knows(struct archive *archive)
-{
-    bool listed = false;
-    for (size_t i = 0; i < ARRAY_COUNT(LISTS); i++)
-        listed |= archive_has(archive, LISTS[i].path);
-    return listed && archive_has(archive, users_of(archive));
-}
-
 static int lists_each(struct slack *slack, int (*each)(void *arg, json_t *chat))
 {
     int rv = 0;
@@ -253,5 +240,4 @@ static int slack_all(struct archive *archive)
     return rv;
 }
 
-const struct source SOURCE_SLACK = {
-    .name = "Slack", .unique_keys = true, .knows = slack_knows, .read = slack_all};
+const struct source SOURCE_SLACK = {.name = "Slack", .unique_keys = true, .read = slack_all};

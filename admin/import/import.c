@@ -1,14 +1,19 @@
 /* admin/import/import.c -- parley import: see import.h. */
 #include "admin/import/import.h"
 
+#include <signal.h>
+#include <stdlib.h>
+#include <unistd.h>
+
 #include "admin/cli/audit.h"
 #include "admin/import/emails.h"
 #include "admin/import/owners.h"
+#include "admin/import/report.h"
 #include "log/base/level.h"
 
 struct import_options {
-    const char *files, *emails;
-    bool unconfirmed;
+    const char *files, *emails, *report, *replace;
+    bool unconfirmed, dry_run;
 };
 
 static const struct command_option OPTIONS[] = {
@@ -19,8 +24,63 @@ static const struct command_option OPTIONS[] = {
      OPTION_NONEMPTY(import_options, emails)},
     {"unconfirmed", NULL, "Also match accounts by email addresses that are not confirmed",
      OPTION_FLAG(import_options, unconfirmed)},
+    {"dry-run", NULL, "Print what would be imported and skipped, but change nothing",
+     OPTION_FLAG(import_options, dry_run)},
+    {"report", "FILE",
+     "List the skipped records in this CSV file (default: a new file in the current folder)",
+     OPTION_NONEMPTY(import_options, report)},
+    {"replace", "CHAT",
+     "Import the chat with this id or title again, and erase the old one, if it is unchanged",
+     OPTION_NONEMPTY(import_options, replace)},
     {0},
 };
+
+void import_progress(const struct import *import, int64_t done)
+{
+    int64_t total = import->progress.events_total, chat = import->progress.chat_events;
+    done = import->progress.events + (done < chat ? done : chat);
+    output_progress("%s: %" PRId64 "%% (chat %" PRIu64 " of %" PRIu64 ")",
+                    import->dry_run ? "checking" : "writing", total == 0 ? 0 : 100 * done / total,
+                    import->progress.chats, import->progress.chats_total);
+}
+
+/* ---- interruptions ---- */
+
+/* Every step can be repeated, so there is nothing to clean up. The signal then ends the process. */
+static void say_and_end(int number, const char *text)
+{
+    if (output_is_json())
+        text = "{\"error\":\"interrupted; run the same command again to resume\"}\n";
+    ssize_t written = write(STDERR_FILENO, text, strlen(text));
+    (void)written;
+    raise(number);
+}
+
+static void interrupted_reading(int number)
+{
+    say_and_end(number,
+                "\nparley: interrupted before anything was written; run the same command "
+                "again to start over\n");
+}
+
+static void interrupted_writing(int number)
+{
+    say_and_end(number,
+                "\nparley: interrupted; run the same command again to resume. Nothing will "
+                "be imported twice\n");
+}
+
+/* A signal that the shell has set to be ignored stays so. */
+static void on_interrupt(void (*handler)(int number))
+{
+    static const int SIGNALS[] = {SIGINT, SIGTERM};
+    struct sigaction action = {.sa_handler = handler, .sa_flags = (int)SA_RESETHAND}, before;
+    for (size_t i = 0; i < ARRAY_COUNT(SIGNALS); i++)
+        if (sigaction(SIGNALS[i], NULL, &before) == 0 && before.sa_handler != SIG_IGN)
+            sigaction(SIGNALS[i], &action, NULL);
+}
+
+/* ---- the steps ---- */
 
 static int stage_fail(const struct import *import)
 {
@@ -28,123 +88,99 @@ static int stage_fail(const struct import *import)
                     err_text(import->stage.err));
 }
 
-static int read_archive(struct import *import, const char *files)
+static int read_archive(struct import *import, const struct import_options *options)
 {
-    static const struct source *const SOURCES[] = {&SOURCE_SLACK, &SOURCE_MATTERMOST};
     struct archive *archive = &import->archive;
-    int rv = archive_open(archive, files);
-    for (size_t i = 0; i < ARRAY_COUNT(SOURCES) && rv == 0 && import->source == NULL; i++)
-        if (SOURCES[i]->knows(archive)) import->source = SOURCES[i];
-    if (import->source != NULL) rv = import->source->read(archive);
-    if (import->source != NULL && rv == 0) owners_assign(&import->stage);
+    int rv = archive_open(archive);
+    if (rv == 0) rv = source_recognize(archive, &import->source);
     if (import->stage.err != 0) return stage_fail(import);
-    if (rv != 0 || import->source != NULL) return rv;
-    return archive_fail(archive, "",
-                        "not a Slack export (no users.json and channels.json) or a Mattermost "
-                        "export (no import.jsonl)");
+    if (rv == 0 && options->files[0] != '\0') rv = archive_add_folder(archive, options->files);
+    if (rv == 0) rv = import->source->read(archive);
+    if (rv == 0) owners_assign(&import->stage);
+    if (rv == 0 && options->emails[0] != '\0') rv = emails_read(&import->stage, options->emails);
+    if (rv == 0) report_count_read(import);
+    return import->stage.err != 0 ? stage_fail(import) : rv;
 }
 
-/* The values in --json stay as programs know them; this is how they are shown to people. */
-static const char *remark_text(const char *value)
+/* Everything that can refuse the import, before anything is written. */
+static int check_cluster(struct import *import, const struct import_options *options)
 {
-    static const char *const TEXTS[][2] = {
-        {"left out", "skipped"},
-        {"made groups", "imported as groups"},
-        {"direct chats of two who have one here already",
-         "direct chats between users who already have one"},
-        {"mail addresses that two people have", "email addresses shared by two users"},
-        {"chats that exist already, with other messages",
-         "chats that already exist with different messages"},
-        {"days of chats that the archive does not list",
-         "days of messages whose chat is missing from the archive's list of chats"},
-        {"pictures of custom emoji", "custom emoji images"},
-        {"reactions beyond 900 to one message", "reactions over the limit of 900 per message"},
-        {LEFT_NOTICES, "system messages (joins and the like)"},
-    };
-    for (size_t i = 0; i < ARRAY_COUNT(TEXTS); i++)
-        if (strcmp(value, TEXTS[i][0]) == 0) return TEXTS[i][1];
-    return value;
+    if (client_level(import->link->client) < LEVEL_LISTS)
+        return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
+    int rv = accounts_match(import, options->unconfirmed);
+    int err = rv == 0 ? erased_find(import) : 0;
+    if (import->stage.err != 0) return stage_fail(import);
+    if (err != 0) return cli_fail(EXIT_FAILED, "cannot read the accounts: %s", err_text(err));
+    return rv == 0 && options->replace[0] != '\0' ? replace_check(import, options->replace) : rv;
 }
 
-/* Print one line for each kind of thing that was skipped or changed, with a count and examples.
- * Returns the same as JSON. */
-static json_t *print_remarks(struct stage *stage)
+static int write_failed(const struct import *import, int err)
 {
-    json_t *remarks = json_array();
-    sqlite3_stmt *row = stage_ask(
-        stage,
-        "SELECT how, what, count(*), (SELECT group_concat(which, '; ') FROM (SELECT DISTINCT which"
-        "  FROM remarks WHERE what = r.what AND which != '' LIMIT 5)) FROM remarks r GROUP BY 1, 2",
-        "");
-    while (stage_row(stage, row)) {
-        const char *how = stage_text(row, 0), *what = stage_text(row, 1);
-        json_int_t count = sqlite3_column_int64(row, 2);
-        struct slice first = sql_text(row, 3);
-        json_array_append_new(remarks, json_pack("{s:s, s:s, s:I, s:o}", "how", how, "what", what,
-                                                 "count", count, "first", json_of_text(first)));
-        output_text("%s: %s: %lld%s", remark_text(how), remark_text(what), count,
-                    first.len > 0 ? ", such as " : "");
-        output_escaped(first);
-        output_text("\n");
-    }
-    return remarks;
+    if (import->stage.err != 0) return stage_fail(import);
+    if (err == ERR_EXISTS && import->replace_id != NULL)
+        return cli_fail(EXIT_FAILED,
+                        "cannot replace %s: somebody has just written in it. The import is "
+                        "incomplete; run it again without --replace",
+                        import->replace_id);
+    return cli_fail(EXIT_FAILED, "the %s is incomplete; run it again to continue: %s",
+                    import->dry_run ? "dry run" : "import",
+                    err == ERR_DIVERGED ? "another import has replaced a chat" : err_text(err));
 }
 
-static void print_result(struct import *import)
-{
-    output_text(
-        "imported from %s: %" PRIu64 " chat%s, %" PRIu64 " message%s, %" PRIu64 " file%s, %" PRIu64
-        " account%s\nalready present: %" PRIu64 " chat%s, %" PRIu64 " account%s\n",
-        import->source->name, PLURAL(import->count.chats_new), PLURAL(import->count.messages),
-        PLURAL(import->count.files), PLURAL(import->count.people_new),
-        PLURAL(import->count.chats_before), PLURAL(import->count.people_known));
-    output_json(json_pack(
-        "{s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "source", import->source->name, "chats",
-        json_of_uint(import->count.chats_new), "messages", json_of_uint(import->count.messages),
-        "files", json_of_uint(import->count.files), "accounts",
-        json_of_uint(import->count.people_new), "chats_before",
-        json_of_uint(import->count.chats_before), "accounts_before",
-        json_of_uint(import->count.people_known), "remarks", print_remarks(&import->stage)));
-}
-
-static int write_cluster(struct cli *cli, struct import *import, bool unconfirmed)
+static int write_cluster(struct cli *cli, struct import *import)
 {
     struct audit *audit;
-    import->link = cli->link;
-    import->task = cli->link->task;
-    if (client_level(cli->link->client) < LEVEL_LISTS)
-        return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
-    int rv = accounts_match(import, unconfirmed);
-    if (rv == 0 && import->stage.err != 0) rv = stage_fail(import);
-    if (rv == 0) rv = record_begin(cli, cli->link, "import", "", import->source->name, &audit);
+    const char *replaced = import->replace_id != NULL ? import->replace_id : "";
+    int rv = record_begin(cli, cli->link, "import", replaced, import->source->name, &audit);
     if (rv != 0) return rv;
+    on_interrupt(interrupted_writing);
     int err = accounts_make(import);
     if (err == 0) err = chats_write(import);
-    record_end(cli->link, audit, err != 0 ? err : import->stage.err);
-    if (import->stage.err != 0) return stage_fail(import);
-    if (err != 0)
-        return cli_fail(EXIT_FAILED, "the import is incomplete; run it again to continue: %s",
-                        err_text(err));
-    print_result(import);
-    if (import->count.chats_other == 0) return EXIT_FINE;
+    if (err == 0) err = import->stage.err;
+    record_end(cli->link, audit, err);
+    return err != 0 ? write_failed(import, err) : 0;
+}
+
+static int rehearse(struct import *import)
+{
+    int err = chats_write(import);
+    return err != 0 || import->stage.err != 0 ? write_failed(import, err) : 0;
+}
+
+static int import_archive(struct cli *cli, struct import *import)
+{
+    const struct import_options *options = cli->options;
+    int rv = options->report[0] != '\0' ? report_check(import, options->report) : 0;
+    if (rv == 0) rv = read_archive(import, options);
+    if (rv == 0) rv = cli_connect(cli);
+    if (rv != 0) return rv;
+    import->link = cli->link;
+    import->task = cli->link->task;
+    rv = check_cluster(import, options);
+    if (rv == 0) rv = import->dry_run ? rehearse(import) : write_cluster(cli, import);
+    if (rv == 0) rv = report_finish(import, options->report);
+    if (rv != 0 || import->count.chats_other == 0) return rv;
     return cli_fail(EXIT_FAILED,
-                    "left %" PRIu64 " chat%s unchanged: already imported from another archive",
+                    "left %" PRIu64
+                    " chat%s unchanged: already imported from an unrelated archive, "
+                    "with no member or message in common",
                     PLURAL(import->count.chats_other));
 }
 
 static int run(struct cli *cli)
 {
     const struct import_options *options = cli->options;
-    struct import import = {.archive = {.stage = &import.stage, .path = cli->words[0]}};
+    struct import import = {.archive = {.stage = &import.stage, .path = cli->words[0]},
+                            .dry_run = options->dry_run};
     int rv = cli_acts(cli);
     if (rv != 0) return rv;
+    on_interrupt(interrupted_reading);
     stage_open(&import.stage);
-    rv = read_archive(&import, options->files);
-    if (rv == 0 && options->emails[0] != '\0') rv = emails_read(&import.stage, options->emails);
-    if (rv == 0) rv = cli_connect(cli);
-    if (rv == 0) rv = write_cluster(cli, &import, options->unconfirmed);
+    rv = import_archive(cli, &import);
     archive_close(&import.archive);
     stage_close(&import.stage);
+    free(import.replace_key);
+    free(import.replace_id);
     return rv;
 }
 
@@ -154,8 +190,11 @@ const struct command COMMAND_IMPORT = {
     .summary = "Import users and chats from a Slack or Mattermost export",
     .details =
         "ARCHIVE is a zip file, an unpacked folder, or Mattermost's .jsonl file. Users are matched "
-        "to existing accounts by email address. If the command is interrupted, run it again.",
-    .example = "parley import slack-export.zip",
+        "to existing accounts by email address. If the command is interrupted, run it again. A "
+        "later or repaired archive adds what is missing.",
+    .example =
+        "parley import slack-export.zip --dry-run --report skipped.csv\n"
+        "parley import slack-export.zip",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(import_options, OPTIONS),
     .run = run,

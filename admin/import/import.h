@@ -1,9 +1,11 @@
 /* admin/import/import.h -- what the files of `parley import` share.
  *
- *     archive -> a source parses it -> stage -> accounts.c: match users -> chats.c: write each chat
+ *     archive -> recognize.c -> a source parses it -> stage -> accounts.c, erased.c: match users
+ *         -> chats.c: compare each chat with the cluster, and write what it lacks -> report.c
  *
- * Nothing is written until the whole archive has been read. The ids of users and chats are derived
- * from the archive, and each step is idempotent, so another run continues an interrupted one.
+ * Nothing is written until all messages have been read. The ids of users and chats are derived from
+ * the archive, and each step is idempotent, so another run continues an interrupted one. A dry run
+ * takes the same steps without their writes.
  * Thread: runs the link's loop. Errors: 0, or an ERR_*, unless a function says otherwise. */
 #ifndef ADMIN_IMPORT_IMPORT_H_
 #define ADMIN_IMPORT_IMPORT_H_
@@ -12,18 +14,37 @@
 #include "admin/import/source.h"
 #include "chatd/db/chat_codec.h"
 
+/* The records of one type. At the end, the first number is the sum of the others. */
+struct tally {
+    uint64_t read, imported, present, skipped;
+};
+
 struct import {
     struct cli_link *link;
     struct task *task; /* The link's. */
     struct stage stage;
     struct archive archive;
     const struct source *source;
-    struct { /* The totals of this run. */
-        uint64_t people_new, people_known;
-        uint64_t chats_new, chats_before, chats_other;
-        uint64_t messages, files;
+    bool dry_run;
+    struct tally tally[STAGED_TYPES];
+    struct {                               /* Other totals of this run. */
+        uint64_t people_new, people_known; /* Without bots. */
+        uint64_t chats_extended;           /* They were present, and got additions. */
+        uint64_t chats_other;              /* Their id is taken by an unrelated chat. */
+        uint64_t messages;                 /* Each piece of a long message counts. */
     } count;
+    struct {
+        uint64_t chats, chats_total;  /* chats includes the current one, */
+        int64_t events, events_total; /* and events does not. */
+        int64_t chat_events;
+    } progress;
+    /* The chat that replace_check has approved, or NULL: its key, its id and its last record. */
+    char *replace_key, *replace_id;
+    seq_t replace_last;
 };
+
+/* Show the progress, with so many events of the current chat done. */
+void import_progress(const struct import *import, int64_t done);
 
 /* Give each staged user an id: that of their account, or of the one that accounts_make will create.
  * unconfirmed: also match accounts whose email address is not confirmed. This writes nothing to the
@@ -32,11 +53,16 @@ MUST_CHECK int accounts_match(struct import *import, bool unconfirmed);
 /* Create the accounts that are missing. */
 MUST_CHECK int accounts_make(struct import *import);
 
-/* Write all staged chats, and add them to their members' chat lists. */
-MUST_CHECK int chats_write(struct import *import);
+/* Count the users, and put those whom the import must not bring back in the table `erased`. Call
+ * this between accounts_match and accounts_make. */
+MUST_CHECK int erased_find(struct import *import);
 
-/* Append those of the count events in the stage's `plan` that the chat lacks. ERR_EXISTS: the chat
- * has events that were not imported. */
-MUST_CHECK int events_write(struct import *import, struct slice chat, seq_t count);
+/* Find the chat that --replace names, and check that it can be replaced. This writes nothing.
+ * Returns 0, or an exit code after its message. */
+MUST_CHECK int replace_check(struct import *import, const char *typed);
+
+/* Write what the staged chats lack, and count it. ERR_EXISTS: see replace_begin. ERR_DIVERGED: see
+ * stored_sync. */
+MUST_CHECK int chats_write(struct import *import);
 
 #endif /* ADMIN_IMPORT_IMPORT_H_ */

@@ -46,7 +46,7 @@ static bool link_external(const json_t *file, const char *name, struct buf *text
     return true;
 }
 
-static int file_take(struct archive *archive, const json_t *file, json_t *files, struct buf *text)
+static void file_take(struct archive *archive, const json_t *file, json_t *files, struct buf *text)
 {
     char path[64];
     const char *name = first_of(json_member_text(file, "name"), json_member_text(file, "id"));
@@ -54,43 +54,37 @@ static int file_take(struct archive *archive, const json_t *file, json_t *files,
         stage_skip(archive->stage, STAGED_FILE, "files that were deleted in Slack", name);
         md_newline(text);
         buf_str(text, "(This file was deleted.)");
-        return 0;
+        return;
     }
     snprintf(path, sizeof(path), SLACK_FILE_BY_ID "%s", json_member_text(file, "id"));
-    if (link_external(file, name, text) && !archive_has(archive, path)) return 0;
+    if (link_external(file, name, text) && !archive_has(archive, path)) return;
     if (name[0] == '\0') {
         stage_skip(archive->stage, STAGED_FILE, "files without a name", "");
-        return 0;
+        return;
     }
-    if (!archive_has(archive, path)) stage_left_out(archive->stage, LEFT_FILES, name);
     json_array_append_new(files, json_pack("{s:s, s:s, s:s, s:O*, s:O*}", "path", path, "name",
                                            name, "mime", json_member_text(file, "mimetype"), "w",
                                            json_object_get(file, "original_w"), "h",
                                            json_object_get(file, "original_h")));
-    return archive_measure(archive, path);
 }
 
-static int list_take(struct archive *archive, const json_t *list, json_t *files, struct buf *text)
+static void list_take(struct archive *archive, const json_t *list, json_t *files, struct buf *text)
 {
-    int rv = 0;
-    for (size_t i = 0; i < json_array_size(list) && rv == 0; i++)
-        rv = file_take(archive, json_array_get(list, i), files, text);
-    return rv;
+    for (size_t i = 0; i < json_array_size(list); i++)
+        file_take(archive, json_array_get(list, i), files, text);
 }
 
 /* A shared message is an attachment, and has files of its own. */
-static int files_take(struct archive *archive, const json_t *message, json_t *files,
-                      struct buf *text)
+static void files_take(struct archive *archive, const json_t *message, json_t *files,
+                       struct buf *text)
 {
     const json_t *list = json_object_get(message, "files");
     const json_t *attachments = json_object_get(message, "attachments");
-    int rv = has_subtype(message, "file_share") && !json_is_array(list) /* Until 2018. */
-                 ? file_take(archive, json_object_get(message, "file"), files, text)
-                 : list_take(archive, list, files, text);
-    for (size_t i = 0; i < json_array_size(attachments) && rv == 0; i++)
-        rv = list_take(archive, json_object_get(json_array_get(attachments, i), "files"), files,
-                       text);
-    return rv;
+    if (has_subtype(message, "file_share") && !json_is_array(list)) /* Until 2018. */
+        file_take(archive, json_object_get(message, "file"), files, text);
+    list_take(archive, list, files, text);
+    for (size_t i = 0; i < json_array_size(attachments); i++)
+        list_take(archive, json_object_get(json_array_get(attachments, i), "files"), files, text);
 }
 
 /* ---- authors ---- */
@@ -228,7 +222,7 @@ static void broadcast_take(struct stage *stage, const json_t *message, struct st
     (void)stage_message(stage, &copy);
 }
 
-static int message_stage(struct slack_chat *chat, json_t *message)
+static void message_stage(struct slack_chat *chat, json_t *message)
 {
     struct stage *stage = chat->archive->stage;
     struct buf text = {0};
@@ -240,23 +234,23 @@ static int message_stage(struct slack_chat *chat, json_t *message)
                                     .key = ts,
                                     .person = author_take(stage, message),
                                     .root = root[0] == '\0' || strcmp(root, ts) == 0 ? NULL : root,
+                                    .root_at_ms = time_of(root),
                                     .at_ms = time_of(ts),
                                     .edited_ms = huddle ? 0 : time_of(edited),
                                     .as = json_member_text(message, "username"),
                                     .mentions = json_array(),
                                     .files = json_array()};
     markup_slack(stage, message, &text, staged.mentions);
-    int rv = files_take(chat->archive, message, staged.files, &text);
+    files_take(chat->archive, message, staged.files, &text);
     if (text.len == 0 && huddle) buf_str(&text, "A huddle started.");
     if (text.len == 0 && json_array_size(staged.files) == 0 && has_replies(message))
         buf_str(&text, EMPTY_ROOT);
     staged.text = buf_bytes(&text);
-    if (rv == 0 && stage_message(stage, &staged)) changes_take(chat, message, &staged);
-    if (rv == 0) broadcast_take(stage, message, staged);
+    if (stage_message(stage, &staged)) changes_take(chat, message, &staged);
+    broadcast_take(stage, message, staged);
     json_decref(staged.mentions);
     json_decref(staged.files);
     buf_free(&text);
-    return rv;
 }
 
 int slack_message_take(void *arg, json_t *message)
@@ -269,7 +263,9 @@ int slack_message_take(void *arg, json_t *message)
     if (has_subtype(message, "channel_leave") || has_subtype(message, "group_leave"))
         owners_note_departure(stage, chat->key, json_member_text(message, "user"),
                               time_of(json_member_text(message, "ts")));
-    if (reason == NULL) return message_stage(chat, message);
-    stage_skip(stage, STAGED_MESSAGE, reason, subtype);
+    if (reason == NULL)
+        message_stage(chat, message);
+    else
+        stage_skip(stage, STAGED_MESSAGE, reason, subtype);
     return 0;
 }

@@ -8,16 +8,18 @@
 
 struct source {
     const char *name; /* Ids of people and chats are made of it: never change it. */
-    bool unique_keys; /* A user's key is unique in the world, not only on one server. */
-    bool (*knows)(struct archive *archive);
+    bool unique_keys; /* Keys are unique in the world, not only on one server. */
     /* Put all of it into the archive's stage. 0, or an exit code after its message. */
     int (*read)(struct archive *archive);
 };
 
 extern const struct source SOURCE_SLACK, SOURCE_MATTERMOST;
 
+/* Find the export in the archive, make all paths relative to its folder, and set *source. Returns
+ * 0, or an exit code after its message. */
+MUST_CHECK int source_recognize(struct archive *archive, const struct source **source);
+
 /* What both tell stage_left_out. */
-#define LEFT_FILES "files that are not in the archive"
 #define LEFT_NOTICES "notices, such as who joined"
 #define LEFT_UNDATED "messages without a valid timestamp"
 #define LEFT_REACTIONS "reactions without a user or an emoji"

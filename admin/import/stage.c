@@ -5,9 +5,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "admin/cli/output.h"
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/text.h"
 #include "chatd/proto/out.h"
+#include "log/base/bytes.h"
+#include "log/base/pack.h"
 
 enum {
     TITLE_BYTES_MAX = 256, /* As chat.new allows. */
@@ -15,6 +18,10 @@ enum {
     REACTIONS_MAX = 900,   /* Of one message: of the 1,000 changes that it takes some stay free. */
     EMOJI_BYTES_MAX = 64,
 };
+
+#define LEFT_TWICE "records that the archive has twice"
+
+_Static_assert(EVENT_MSG == 1 && EVENT_CALL == 20, "the index stored_native has these numbers");
 
 static const char TABLES[] =
     "PRAGMA journal_mode=OFF; PRAGMA cache_size=-16384; PRAGMA temp_store=FILE; BEGIN;"
@@ -32,15 +39,46 @@ static const char TABLES[] =
     /* Who created or left a chat (owners.c). */
     "CREATE TABLE candidates(chat TEXT, person TEXT, creator INT, left_at INT,"
     "    PRIMARY KEY(chat, person)) WITHOUT ROWID;"
-    "CREATE TABLE chats(key TEXT PRIMARY KEY, kind INT, title TEXT, archived INT);"
-    "CREATE TABLE members(chat TEXT, person TEXT, leads INT, UNIQUE(chat, person));"
+    /* Who is in the archive, and who of them was erased here (erased.c). */
+    "CREATE TABLE authors(id TEXT PRIMARY KEY) WITHOUT ROWID;"
+    "CREATE TABLE erased(id TEXT PRIMARY KEY) WITHOUT ROWID;"
+    "CREATE TABLE exports(top TEXT, depth INT, lines TEXT, UNIQUE(top, lines));" /* recognize.c */
+    "CREATE TABLE chats(key TEXT PRIMARY KEY, kind INT, title TEXT, archived INT, file INT,"
+    "    line INT);"
+    "CREATE TABLE members(chat TEXT, person TEXT, leads INT, file INT, line INT,"
+    "    UNIQUE(chat, person));"
     /* kind: of the record; about: the key of a thread's root, or of the message that it changes. */
-    "CREATE TABLE events(chat TEXT, at INT, kind INT, key TEXT, about TEXT, person TEXT, text TEXT,"
-    "    name TEXT, mentions TEXT, files TEXT);"
+    "CREATE TABLE events(chat TEXT, at INT, kind INT, key TEXT, about TEXT, person TEXT, file INT,"
+    "    line INT, hash INT, root_at INT, edited INT, name TEXT, mentions TEXT, files TEXT,"
+    "    text TEXT);"
     "CREATE UNIQUE INDEX events_key ON events(chat, key);"
-    /* The chat that is being written: its events in order, and the last n of each author. */
-    "CREATE TABLE plan(seq INTEGER PRIMARY KEY, event INT, at INT, key TEXT UNIQUE, threaded INT);"
+    /* The rest is about the chat that is being written (plan.h). seq: its record; loose: a reply
+     * that is written outside a thread; parent and file: those of a PLAN_LATE_FILE. */
+    "CREATE TABLE plan(n INTEGER PRIMARY KEY, event INT, at INT, kind INT, key TEXT, threaded INT,"
+    "    user TEXT, state INT DEFAULT 0, seq INT, loose INT, parent INT, file INT);"
+    "CREATE INDEX plan_key ON plan(key) WHERE key IS NOT NULL;"
+    "CREATE INDEX plan_at ON plan(at);"
+    /* message: an imported one; unmatched: no row of `plan` has it yet; newest: the latest time up
+     * to here; earliest and latest: the range of a deleted message's time (stored.c). */
+    "CREATE TABLE stored(seq INTEGER PRIMARY KEY, ordinal INT, kind INT, user TEXT, ref INT,"
+    "    listed INT, erased INT, imported INT, message INT, unmatched INT, at INT, newest INT,"
+    "    clamped INT, hash INT, edited INT, earliest INT, latest INT);"
+    "CREATE INDEX stored_at ON stored(at) WHERE message;"
+    "CREATE INDEX stored_text ON stored(at, user, hash) WHERE unmatched;"
+    "CREATE INDEX stored_author ON stored(at, user) WHERE unmatched;"
+    "CREATE INDEX stored_clamped ON stored(user, hash) WHERE unmatched AND clamped;"
+    "CREATE INDEX stored_deleted ON stored(user, latest) WHERE latest IS NOT NULL;"
+    "CREATE INDEX stored_unpaired ON stored(user, latest) WHERE unmatched AND latest IS NOT NULL;"
+    "CREATE INDEX stored_anybody ON stored(latest) WHERE unmatched AND latest IS NOT NULL;"
+    "CREATE INDEX stored_ref ON stored(ref, kind) WHERE ref != 0;"
+    "CREATE INDEX stored_native ON stored(seq) WHERE NOT imported AND kind IN (1, 20);"
+    "CREATE TABLE stored_files(at INT, file TEXT, PRIMARY KEY(at, file)) WITHOUT ROWID;"
+    "CREATE TABLE roster(n INTEGER PRIMARY KEY, id TEXT UNIQUE, name TEXT, leads INT, state INT,"
+    "    copies INT, file INT, line INT);"
+    "CREATE TABLE cursors(id TEXT PRIMARY KEY, seq INT) WITHOUT ROWID;"
+    /* Each author's last producer number, and the chats that a dry run would have created. */
     "CREATE TABLE numbers(id TEXT PRIMARY KEY, n INT) WITHOUT ROWID;"
+    "CREATE TABLE created(id TEXT PRIMARY KEY) WITHOUT ROWID;"
     /* The report. type: of the record that was skipped, or NULL; file: a row of `places`. */
     "CREATE TABLE places(id INTEGER PRIMARY KEY, path TEXT UNIQUE);"
     "CREATE TABLE remarks(how TEXT, what TEXT, which TEXT, type INT, file INT, line INT);";
@@ -101,6 +139,27 @@ bool stage_row(struct stage *stage, sqlite3_stmt *statement)
     int code = sqlite3_step(statement);
     stage->err = sql_err(code);
     return code == SQLITE_ROW;
+}
+
+static int show_progress(void *doing)
+{
+    output_progress("%s", *(const char **)doing);
+    return 0;
+}
+
+bool stage_row_slowly(struct stage *stage, sqlite3_stmt *statement, const char *doing)
+{
+    enum { INSTRUCTIONS = 1000000 }; /* Some milliseconds. */
+    if (stage->err != 0) return false;
+    sqlite3_progress_handler(stage->db, INSTRUCTIONS, show_progress, (void *)&doing);
+    bool found = stage_row(stage, statement);
+    sqlite3_progress_handler(stage->db, 0, NULL, NULL);
+    return found;
+}
+
+int64_t stage_number(struct stage *stage, sqlite3_stmt *statement)
+{
+    return stage_row(stage, statement) ? sqlite3_column_int64(statement, 0) : 0;
 }
 
 const char *stage_text(sqlite3_stmt *statement, int column)
@@ -170,8 +229,9 @@ bool stage_mention(struct stage *stage, const char *key, struct buf *text, json_
 void stage_chat(struct stage *stage, const char *key, enum staged_kind kind, const char *title,
                 bool archived)
 {
-    stage_do(stage, "INSERT OR IGNORE INTO chats VALUES(?, ?, ?, ?)", "sibi", key, (int64_t)kind,
-             cut(title, TITLE_BYTES_MAX), (int64_t)archived);
+    stage_do(stage, "INSERT OR IGNORE INTO chats VALUES(?, ?, ?, ?, ?, ?)", "sibiii", key,
+             (int64_t)kind, cut(title, TITLE_BYTES_MAX), (int64_t)archived, stage->file,
+             stage->line);
     if (archived && title[0] != '\0' && sqlite3_changes(stage->db) > 0)
         stage_remark(stage, "note",
                      "archived channels, in which only the owner and admins can write", title);
@@ -180,8 +240,8 @@ void stage_chat(struct stage *stage, const char *key, enum staged_kind kind, con
 void stage_member(struct stage *stage, const char *chat, const char *person, bool leads)
 {
     person_named(stage, person);
-    stage_do(stage, "INSERT OR IGNORE INTO members VALUES(?, ?, ?)", "ssi", chat, person,
-             (int64_t)leads);
+    stage_do(stage, "INSERT OR IGNORE INTO members VALUES(?, ?, ?, ?, ?)", "ssiii", chat, person,
+             (int64_t)leads, stage->file, stage->line);
 }
 
 /* ---- messages ---- */
@@ -211,19 +271,44 @@ static char *some_of(const json_t *list, size_t from, size_t count)
     return text;
 }
 
-/* The first piece has the key and the mentions. False: one with this key is there. */
+int64_t stage_hash(struct slice text)
+{
+    struct buf letters = {0};
+    const uint8_t *at = text.data;
+    for (size_t i = 0; i < text.len; i++) {
+        if (slice_starts(slice_from(text, i), "\ufe0f"))
+            i += strlen("\ufe0f") - 1;
+        else if (at[i] > ' ')
+            buf_u8(&letters, at[i]);
+    }
+    int64_t hash = (int64_t)hash64(buf_bytes(&letters));
+    buf_free(&letters);
+    return hash;
+}
+
+/* The first piece has the key, the mentions and the edit mark, which is an edit to the same text.
+ * False: the archive has had a message with this key. */
 static bool piece_add(struct stage *stage, const struct staged_message *message, size_t number,
                       struct slice text)
 {
+    enum { MENTIONS_MAX = RECORD_TAGS_MAX - FILES_MAX - 1 }; /* One tag is for the time. */
     char *files = some_of(message->files, number * FILES_MAX, FILES_MAX);
-    char *mentions = number > 0 ? NULL : some_of(message->mentions, 0, RECORD_TAGS_MAX - FILES_MAX);
-    stage_do(stage, "INSERT OR IGNORE INTO events VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-             "siisssbbss", message->chat, message->at_ms, (int64_t)EVENT_MSG,
-             number == 0 ? message->key : NULL, message->root, message->person, text,
-             cut(message->as, ID_BYTES_MAX), mentions, files);
+    char *mentions = number > 0 ? NULL : some_of(message->mentions, 0, MENTIONS_MAX);
+    stage_do(stage,
+             "INSERT OR IGNORE INTO events VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?)",
+             "siisssiiiibssb", message->chat, message->at_ms, (int64_t)EVENT_MSG,
+             number == 0 ? message->key : NULL, message->root, message->person, stage->file,
+             stage->line, stage_hash(text), message->root_at_ms, cut(message->as, ID_BYTES_MAX),
+             mentions, files, text);
     free(files);
     free(mentions);
-    return sqlite3_changes(stage->db) > 0;
+    bool added = sqlite3_changes(stage->db) > 0;
+    if (added && number == 0 && message->edited_ms > 0)
+        stage_do(stage,
+                 "INSERT INTO events SELECT chat, at, ?, NULL, key, person, file, line, hash, 0, ?,"
+                 " name, NULL, files, text FROM events WHERE rowid = last_insert_rowid()",
+                 "ii", (int64_t)EVENT_EDIT, message->edited_ms);
+    return added;
 }
 
 bool stage_message(struct stage *stage, const struct staged_message *message)
@@ -242,6 +327,8 @@ bool stage_message(struct stage *stage, const struct staged_message *message)
     }
     buf_free(&plain);
     if (number > 0) person_named(stage, message->person);
+    if (number == 0) stage_skip(stage, STAGED_MESSAGE, "messages without text or files", "");
+    if (!added) stage_skip(stage, STAGED_MESSAGE, LEFT_TWICE, "");
     return added && number > 0;
 }
 
@@ -250,8 +337,12 @@ static void change_add(struct stage *stage, const struct staged_message *message
 {
     person_named(stage, person);
     stage_do(stage,
-             "INSERT INTO events(chat, at, kind, about, person, text) VALUES(?, ?, ?, ?, ?, ?)",
-             "siissb", message->chat, message->at_ms, (int64_t)kind, message->key, person, text);
+             "INSERT OR IGNORE INTO events(chat, at, kind, about, person, text, file, line, key)"
+             " VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?4 || char(10) || ?5 || char(10) || ?6)",
+             "siissbii", message->chat, message->at_ms, (int64_t)kind, message->key, person, text,
+             stage->file, stage->line);
+    if (sqlite3_changes(stage->db) == 0)
+        stage_skip(stage, kind == EVENT_PIN ? STAGED_PIN : STAGED_REACTION, LEFT_TWICE, "");
 }
 
 void stage_reaction(struct stage *stage, const struct staged_message *message, const char *person,
@@ -264,7 +355,7 @@ void stage_reaction(struct stage *stage, const struct staged_message *message, c
     if (stage_row(stage, row) && sqlite3_column_int64(row, 0) < REACTIONS_MAX)
         change_add(stage, message, EVENT_REACT, person, cut(emoji, EMOJI_BYTES_MAX));
     else
-        stage_left_out(stage, "reactions beyond 900 to one message", emoji);
+        stage_skip(stage, STAGED_REACTION, "reactions beyond 900 to one message", emoji);
 }
 
 void stage_pin(struct stage *stage, const struct staged_message *message, const char *person)
@@ -284,6 +375,12 @@ void stage_place(struct stage *stage, const char *file, uint64_t line)
     }
     stage_do(stage, "INSERT INTO places(path) VALUES(?)", "s", file);
     stage->file = sqlite3_last_insert_rowid(stage->db);
+}
+
+void stage_place_from(struct stage *stage, sqlite3_stmt *row, int column)
+{
+    stage->file = sqlite3_column_int64(row, column);
+    stage->line = sqlite3_column_int64(row, column + 1);
 }
 
 static void remark_add(struct stage *stage, const char *how, int64_t type, const char *reason,

@@ -13,7 +13,7 @@
 #include "chatd/search/sql.h"
 #include "log/base/codec.h"
 
-enum { STAGE_STATEMENTS_MAX = 160 };
+enum { STAGE_STATEMENTS_MAX = 200 };
 
 struct stage {
     sqlite3 *db;
@@ -35,6 +35,10 @@ void stage_close(struct stage *stage);
 sqlite3_stmt *stage_ask(struct stage *stage, const char *text, const char *kinds, ...);
 /* Step to its next row; false: there is none. */
 bool stage_row(struct stage *stage, sqlite3_stmt *statement);
+/* The same for a step that may take long. Meanwhile `doing` is shown as the progress. */
+bool stage_row_slowly(struct stage *stage, sqlite3_stmt *statement, const char *doing);
+/* The first column of its first row, or 0. */
+int64_t stage_number(struct stage *stage, sqlite3_stmt *statement);
 /* Run one that has no rows. */
 #define stage_do(stage, ...) (void)stage_row(stage, stage_ask(stage, __VA_ARGS__))
 /* A column of the row, borrowed until the next step; "" for NULL. */
@@ -67,7 +71,8 @@ void stage_member(struct stage *stage, const char *chat, const char *person, boo
 
 struct staged_message {
     const char *chat, *key, *person;
-    const char *root; /* The key of the message in whose thread it is; NULL: in none. */
+    const char *root;   /* The key of the message in whose thread it is; NULL: in none. */
+    int64_t root_at_ms; /* The root's time, if the root may be only in an earlier archive. */
     int64_t at_ms;
     int64_t edited_ms; /* When it was last edited; 0: never. */
     struct slice text; /* With our markup. */
@@ -75,7 +80,8 @@ struct staged_message {
     json_t *mentions;  /* Keys of people, and "@all". */
     json_t *files;     /* Objects: "path" in the archive, "name", perhaps "mime", "w", "h". */
 };
-/* What is too long for one message becomes several. False: it says nothing, or is there already. */
+/* What is too long for one message becomes several. False: it is empty or a duplicate, and has been
+ * reported as skipped. */
 bool stage_message(struct stage *stage, const struct staged_message *message);
 /* About a message that was staged just before. emoji: a sign, or :name:. */
 void stage_reaction(struct stage *stage, const struct staged_message *message, const char *person,
@@ -85,6 +91,9 @@ void stage_pin(struct stage *stage, const struct staged_message *message, const 
 enum { STAGE_TEXT_BYTES_MAX = 12000 }; /* Escaped, and with names of files, it fits into a body. */
 /* How much of text goes into the next message: whole lines, or words, where that can be. */
 size_t stage_piece(struct slice text);
+
+/* A hash for recognizing a text. It ignores white space and emoji variation selectors. */
+int64_t stage_hash(struct slice text);
 
 /* ---- the report: everything that is not imported as it is in the archive ---- */
 
@@ -104,6 +113,8 @@ enum staged_type {
 /* Set the place of everything that is staged or reported from now on. Lines count from 1, and line
  * 0 stands for the whole file. */
 void stage_place(struct stage *stage, const char *file, uint64_t line);
+/* The same for a row that has the columns `file` and `line` at this position. */
+void stage_place_from(struct stage *stage, sqlite3_stmt *row, int column);
 
 /* Report a record that is not imported. Call this instead of staging the record. The summary groups
  * by reason, a plural such as "messages without a timestamp"; detail identifies this record. */

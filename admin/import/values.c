@@ -51,7 +51,15 @@ static int read_values(struct values *values)
 int values_each(struct archive *archive, const char *path, int (*each)(void *arg, json_t *object),
                 void *arg)
 {
-    return read_values(&(struct values){archive, path, each, arg, .report = true});
+    /* Damage shows only at the end of a file, when its records would already be staged. */
+    const char *why = strcmp(path, archive->lines) == 0 ? NULL : archive_verify(archive, path);
+    if (why == NULL) return read_values(&(struct values){archive, path, each, arg, .report = true});
+    char detail[256];
+    snprintf(detail, sizeof(detail), "%.120s: %s", path, why);
+    stage_place(archive->stage, path, 0);
+    stage_skip(archive->stage, STAGED_OTHER, "JSON files that are damaged or cannot be read",
+               detail);
+    return 0;
 }
 
 int values_require(struct archive *archive, const char *path,

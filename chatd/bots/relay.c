@@ -18,6 +18,7 @@
 #include "chatd/bots/incoming.h"
 #include "chatd/bots/signature.h"
 #include "chatd/bots/slack_event.h"
+#include "chatd/db/imported.h"
 #include "chatd/db/watch.h"
 #include "chatd/net/outgoing.h"
 #include "chatd/rpc/rpc.h"
@@ -349,10 +350,27 @@ static void post_next_to_slack(struct task *task, void *arg)
     post_body(relay, record.seq, SLACK_REQUEST_BYTES_MAX);
 }
 
+/* An import can append old messages to a group that is in use, and those are not news. */
+static bool skip_imported(struct relay *relay)
+{
+    struct slice rest = relay->unsent;
+    struct record_view record;
+    bool skipped = false;
+    for (; next_record(&rest, &record) && imported_is(&record); skipped = true) {
+        relay->unsent = rest;
+        relay->lease.done = record.seq;
+    }
+    return skipped;
+}
+
 static void post_next(struct relay *relay)
 {
     struct record_view record;
     char id[SIGNED_ID_BYTES_MAX];
+    if (skip_imported(relay)) {
+        relay_step(relay);
+        return;
+    }
     if (is_slack_key(relay->to.secret)) {
         start_task(relay, post_next_to_slack);
         return;

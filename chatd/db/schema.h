@@ -89,11 +89,15 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 #define CHAT_THREAD_READS                                                  \
     "p/" /* <user>: read positions in threads (chatd/chat/thread_reads.h). \
           */
-#define CHAT_IMPORT                                                               \
-    "import" /* u64 hash of the chat's key in the export, u64 hash of its events. \
-              */
-#define CHAT_IMPORT_WHOLE "import/whole"   /* Empty; all events have been imported. */
+/* A u64 hash of the chat's key in the export, then eight zeroes (0.2: a hash of its events). */
+#define CHAT_IMPORT "import"
+#define CHAT_IMPORT_WHOLE "import/whole"   /* Empty; the first import has written all events. */
 #define CHAT_IMPORT_LISTED "import/listed" /* Empty; the chat is in its members' chat lists. */
+#define CHAT_IMPORT_WRITER "import/writer" /* The device and seq of the last imported record. */
+/* u64: --replace erases the records up to this seq. A group has a successor from then on. */
+#define CHAT_IMPORT_REPLACED "import/replaced"
+#define CHAT_IMPORT_ERASED "import/erased" /* Empty; the replaced group's records are trimmed. */
+enum { CHAT_IMPORT_KEYS_MAX = 8 };         /* For reading all of these in one scan. */
 
 #define CHAT_DELIVERED "d/" /* Cursor, <user>: the last event that a device received. */
 #define CHAT_READ "r/"      /* Cursor, <user>: the last event that the user read. */
@@ -104,6 +108,8 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 #define PIN_TAG "@pin"         /* A pin or an unpin. */
 #define REPLY_MENTION_TAG "@/" /* <hash of a user id>: a reply that mentions the user. */
 #define FILE_TAG "@"           /* <file id>: a message that has, or had, the file attached. */
+#define IMPORTED_TAG \
+    "@at/" /* <time>: an imported record that is out of order, or in a live chat. */
 
 /* Record kinds: X(number, constant, name in the protocol). */
 #define EVENT_TABLE(X)          \

@@ -1,5 +1,13 @@
-python_tests(import_test sources_test)
+python_tests(import_test reimport_test sources_test)
 parley_fuzz(import_fuzz parley_chat 10000
   ${CMAKE_SOURCE_DIR}/admin/import/csv.c
   ${CMAKE_SOURCE_DIR}/admin/import/json_split.c
   import_fuzz.c)
+
+# With a seed, it also runs races and interruptions. Version 0.2 makes the first imports.
+add_test(NAME reimport_soak
+  COMMAND ${CMAKE_SOURCE_DIR}/tests/admin/run import/reimport_test $<TARGET_FILE:parley>)
+set_tests_properties(reimport_soak PROPERTIES TIMEOUT 1800 FIXTURES_REQUIRED release_0_2
+  ENVIRONMENT FIRST_IMPORTER=${CMAKE_SOURCE_DIR}/build/594cd2a/parley)
+parley_needs(reimport_soak release parley)
+parley_soak(reimport_soak)

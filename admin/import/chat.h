@@ -1,0 +1,79 @@
+/* admin/import/chat.h -- the chat that is being imported, for chats.c, members.c and replace.c.
+ *
+ * Thread: runs the link's loop. Errors: 0, or an ERR_*, unless a function says otherwise. */
+#ifndef ADMIN_IMPORT_CHAT_H_
+#define ADMIN_IMPORT_CHAT_H_
+
+#include "admin/import/plan.h"
+#include "chatd/db/lists.h"
+
+struct imported_chat {
+    struct import *import;
+    struct stage *stage;
+    struct task *task;
+    const char *key;
+    enum staged_kind kind;
+    bool titled, archived;
+    struct slice title; /* Also a C string. */
+    uint64_t origin;    /* The hash of the source and the key. */
+
+    /* Where it is stored, as chat_locate found it. */
+    struct slice id;           /* Empty: it is a new direct chat of an erased user. */
+    bool regrouped;            /* It is a direct chat that is stored as a group. */
+    uint64_t generation;       /* How often the group has been replaced. */
+    bool exists, listed;       /* listed: an import has finished it. */
+    uint64_t replaced_version; /* Of its CHAT_IMPORT_REPLACED. */
+    bool owned;                /* It has an owner, as members_compare found. */
+    bool emptied;              /* It is a direct chat that this run has replaced. */
+};
+
+/* ---- chats.c ---- */
+
+/* The staged chats, as rows for chat_of. */
+sqlite3_stmt *chats_select(struct stage *stage);
+/* The result borrows from the row and from the task's memory. */
+struct imported_chat chat_of(struct import *import, sqlite3_stmt *row);
+/* Find the stream that has the chat, or will have it. This writes nothing. */
+MUST_CHECK int chat_locate(struct imported_chat *chat);
+/* The id of the group that has the chat after so many replacements. */
+struct slice chat_group_id(const struct imported_chat *chat, uint64_t generation);
+
+/* ---- members.c ---- */
+
+/* Fill the table `roster` with the chat's members in the archive. */
+void members_plan(struct imported_chat *chat);
+/* Their names, as a title. */
+struct slice members_title(struct imported_chat *chat);
+/* The id of their direct chat, or an empty one if they are not one or two. */
+struct slice members_direct_id(struct imported_chat *chat, bool *any_erased);
+/* Find out who of them is or was a member here. *related: some are, or one side has no members. */
+MUST_CHECK int members_compare(struct imported_chat *chat, const struct plan *plan, bool *related);
+/* Add those who never were. */
+MUST_CHECK int members_add(struct imported_chat *chat, struct plan *plan);
+/* Count and report them. Returns whether this run added any. */
+bool members_tally(struct imported_chat *chat, bool chat_skipped);
+/* Move both receipts of the user in txn, if the user is a member. */
+void members_advance(struct db_txn *txn, struct slice user, struct txn_advance to);
+/* Mark all events of an incomplete chat as read by its members. */
+MUST_CHECK int members_mark_read(struct imported_chat *chat);
+/* Mark imported events as read where they directly follow what a member has read. */
+MUST_CHECK int members_mark_late_read(struct imported_chat *chat);
+/* Put the chat in its members' chat lists. */
+MUST_CHECK int members_list(struct imported_chat *chat);
+/* Append an event by the operator about these users to txn. */
+void members_event(struct db_txn *txn, enum event_kind kind, const struct list_entry users[],
+                   unsigned count);
+/* Whether members_event wrote the record. */
+bool members_event_is(const struct record_view *record);
+
+/* ---- replace.c ---- */
+
+/* Retire the chat, which --replace names, and locate its successor. ERR_EXISTS: somebody has
+ * written in it since replace_check. */
+MUST_CHECK int replace_begin(struct imported_chat *chat);
+/* Give the new group in txn the retention policy of the one that it replaces. */
+MUST_CHECK int replace_inherit(struct imported_chat *chat, struct db_txn *txn);
+/* Erase the group's predecessors, unless that has been done. */
+MUST_CHECK int replace_finish(struct imported_chat *chat);
+
+#endif /* ADMIN_IMPORT_CHAT_H_ */

@@ -1,0 +1,95 @@
+/* admin/import/erased.c -- keep erased users out of an import: see import.h.
+ *
+ * Version 0.2 did not record which existing account it had matched a user to. If that account has
+ * been erased since, all that is left is a login without an owner. A user with such an address is
+ * therefore not created again by an archive that was imported before. */
+#include "admin/import/chat.h"
+#include "chatd/accounts/login.h"
+
+enum { KEY, ID, LOGIN, BOT, PLACE };
+
+/* *found: some group of the archive exists. */
+static int find_imported_group(struct import *import, bool *found)
+{
+    const struct task_block *mark = task_mark(import->task);
+    sqlite3_stmt *row = chats_select(&import->stage);
+    int err = 0;
+    *found = false;
+    for (; err == 0 && !*found && stage_row(&import->stage, row);
+         task_free_since(import->task, mark)) {
+        struct imported_chat chat = chat_of(import, row);
+        struct stream_head head;
+        err = db_head(import->task, chat_group_id(&chat, 0), &head);
+        *found = err == 0 && head.version != 0;
+    }
+    return err;
+}
+
+/* *released: the address was the login of an account, and is nobody's now. */
+static int check_login(struct task *task, struct slice email, bool *released)
+{
+    char name[LOGIN_STREAM_BYTES];
+    struct slice login;
+    *released = false;
+    if (!login_typed(email, name, &login)) return 0;
+    struct store_query query = query_attributes(login, slice_str(LOGIN_USER), 1);
+    int err = db_query(task, &query);
+    *released = err == 0 && query.rows_count == 0;
+    return err == ERR_NO_STREAM ? 0 : err;
+}
+
+struct history {
+    bool checked, imported_before;
+};
+
+static void skip_user(struct import *import, sqlite3_stmt *person, const char *reason)
+{
+    stage_place_from(&import->stage, person, PLACE);
+    stage_skip(&import->stage, STAGED_USER, reason, stage_text(person, KEY));
+    stage_do(&import->stage, "INSERT OR IGNORE INTO erased VALUES(?)", "s", stage_text(person, ID));
+    stage_do(&import->stage, "UPDATE people SET known = 1, link = '' WHERE key = ?", "s",
+             stage_text(person, KEY));
+}
+
+static int check_user(struct import *import, sqlite3_stmt *person, struct history *history)
+{
+    struct task *task = import->task;
+    struct store_query query = query_attributes(db_name(task, USER_STREAM, sql_text(person, ID)),
+                                                slice_str(USER_ERASED), 1);
+    bool released = false;
+    int err = db_query(task, &query);
+    bool exists = err == 0, erased = exists && query.rows_count > 0;
+    if (err == ERR_NO_STREAM) err = check_login(task, sql_text(person, LOGIN), &released);
+    if (err == 0 && released && !history->checked)
+        err = find_imported_group(import, &history->imported_before);
+    if (err != 0) return err;
+    history->checked |= released;
+    stage_do(&import->stage, "INSERT OR IGNORE INTO authors VALUES(?)", "s",
+             stage_text(person, ID));
+    if (erased) {
+        import->count.people_known -= !sqlite3_column_int(person, BOT);
+        skip_user(import, person, "records of erased users");
+    } else if (released && history->imported_before) {
+        import->count.people_new--;
+        skip_user(import, person,
+                  "users whose address belonged to an account that was erased or has another now");
+    } else {
+        *(exists ? &import->tally[STAGED_USER].present : &import->tally[STAGED_USER].imported) += 1;
+    }
+    return 0;
+}
+
+int erased_find(struct import *import)
+{
+    const struct task_block *mark = task_mark(import->task);
+    struct history history = {0};
+    int err = 0;
+    sqlite3_stmt *person =
+        stage_ask(&import->stage, "SELECT key, id, login, bot, file, line FROM people", "");
+    for (uint64_t count = 1; err == 0 && stage_row(&import->stage, person); count++) {
+        err = check_user(import, person, &history);
+        task_free_since(import->task, mark);
+        output_progress("checking for erased users: %" PRIu64 " so far", count);
+    }
+    return err;
+}

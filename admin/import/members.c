@@ -1,0 +1,355 @@
+/* admin/import/members.c -- the members of an imported chat: see chat.h.
+ *
+ * The members of a new group join before its first event, so that they can read all events. A later
+ * archive adds only users who have never been members. */
+#include "admin/cli/sync.h"
+#include "admin/data/batch.h"
+#include "admin/import/chat.h"
+#include "chatd/proto/out.h"
+#include "chatd/proto/scan.h"
+#include "log/base/bytes.h"
+
+enum {
+    BATCH_MAX = 400, /* Members in one transaction, each with up to five parts. */
+    TITLE_BYTES_MAX = 256,
+    ATTEMPTS_MAX = 20,
+};
+
+/* The column `state` of `roster`. */
+enum { MISSING, ADDED, PRESENT, FORMER, ERASED, BOT };
+
+struct member_batch {
+    unsigned count;
+    struct list_entry entries[BATCH_MAX];
+    enum role roles[BATCH_MAX];
+};
+
+/* ---- the archive's members ---- */
+
+/* The first one becomes the owner. Only direct chats keep their bots. */
+void members_plan(struct imported_chat *chat)
+{
+    stage_do(chat->stage, "DELETE FROM roster", "");
+    stage_do(chat->stage,
+             "INSERT INTO roster(id, name, leads, state, copies, file, line)"
+             " SELECT id, name, max(leads), CASE WHEN id IN erased THEN ? WHEN bot AND ? THEN ?"
+             "  ELSE ? END AS state, count(*), m.file, m.line"
+             " FROM members m CROSS JOIN people ON key = person WHERE chat = ? GROUP BY id"
+             " ORDER BY state, bot, gone, guest, max(leads) DESC, min(m.rowid)",
+             "iiiis", (int64_t)ERASED, (int64_t)(chat->kind != STAGED_DIRECT), (int64_t)BOT,
+             (int64_t)MISSING, chat->key);
+}
+
+struct slice members_title(struct imported_chat *chat)
+{
+    struct buf *title = task_buf(chat->task);
+    sqlite3_stmt *row =
+        stage_ask(chat->stage, "SELECT name FROM roster WHERE state < ?", "i", (int64_t)ERASED);
+    while (stage_row(chat->stage, row) && title->len < TITLE_BYTES_MAX)
+        buf_printf(title, "%s%s", title->len > 0 ? ", " : "", stage_text(row, 0));
+    if (title->len > TITLE_BYTES_MAX) title->len = TITLE_BYTES_MAX;
+    title->len = utf8_valid_bytes(buf_bytes(title));
+    return buf_bytes(title);
+}
+
+struct slice members_direct_id(struct imported_chat *chat, bool *any_erased)
+{
+    char id[CHAT_BYTES_MAX];
+    struct slice users[3];
+    unsigned count = 0;
+    sqlite3_stmt *row = stage_ask(chat->stage, "SELECT id, state FROM roster", "");
+    while (count < 3 && stage_row(chat->stage, row)) {
+        users[count++] = task_copy(chat->task, sql_text(row, 0));
+        *any_erased |= sqlite3_column_int(row, 1) == ERASED;
+    }
+    if (count == 0 || count == 3) return slice_str("");
+    return task_copy(chat->task, chat_direct(users[0], users[count - 1], id));
+}
+
+static int64_t roster_count(struct imported_chat *chat, int state)
+{
+    return stage_number(
+        chat->stage,
+        stage_ask(chat->stage, "SELECT count(*) FROM roster WHERE state = ?", "i", (int64_t)state));
+}
+
+static void set_state(struct imported_chat *chat, struct slice user, int state)
+{
+    stage_do(chat->stage, "UPDATE roster SET state = ? WHERE id = ? AND state = ?", "ibi",
+             (int64_t)state, user, (int64_t)MISSING);
+}
+
+bool members_tally(struct imported_chat *chat, bool chat_skipped)
+{
+    enum { STATE, NAME, COPIES, PLACE };
+    static const char *const REASONS[] = {
+        [MISSING] = "records of skipped chats",
+        [FORMER] = "members who left or were removed here",
+        [ERASED] = "records of erased users",
+        [BOT] = "bots as members of groups",
+    };
+    struct tally *tally = &chat->import->tally[STAGED_MEMBER];
+    uint64_t before = tally->imported;
+    sqlite3_stmt *row =
+        stage_ask(chat->stage, "SELECT state, name, copies, file, line FROM roster", "");
+    while (stage_row(chat->stage, row)) {
+        int state = chat_skipped ? MISSING : sqlite3_column_int(row, STATE);
+        bool named = state == FORMER || state == BOT;
+        stage_place_from(chat->stage, row, PLACE);
+        /* Several users of the archive can have the same account. */
+        for (int64_t i = 0; i < sqlite3_column_int64(row, COPIES); i++) {
+            if (state == ADDED || state == PRESENT)
+                *(state == ADDED && i == 0 ? &tally->imported : &tally->present) += 1;
+            else
+                stage_skip(chat->stage, STAGED_MEMBER, REASONS[state],
+                           named ? stage_text(row, NAME) : "");
+        }
+    }
+    return tally->imported > before;
+}
+
+/* ---- comparing ---- */
+
+static struct db_scan *scan_read_cursors(struct imported_chat *chat)
+{
+    struct store_query query = query_page(STORE_CURSORS, chat->id, SCAN_PAGE_ROWS);
+    query.prefix = slice_str(CHAT_READ);
+    return db_scan(chat->task, query);
+}
+
+/* Give the state to the users whom the keys of scan name, and add their number to *count. */
+static int mark_users(struct imported_chat *chat, struct db_scan *scan, int state, uint64_t *count)
+{
+    for (struct item_view item; db_next_item(scan, &item); ++*count) {
+        struct member_value member;
+        set_state(chat, slice_from(item.key, scan->query.prefix.len), state);
+        if (state == PRESENT && member_decode(item.value, &member) == 0)
+            chat->owned |= member.role == ROLE_OWNER;
+    }
+    return scan->err;
+}
+
+/* A chat without events has no cursors, but it stays in the chat list of a user who left. */
+static int mark_listed(struct imported_chat *chat)
+{
+    struct task *task = chat->task;
+    const struct task_block *mark = task_mark(task);
+    sqlite3_stmt *row = stage_ask(chat->stage, "SELECT id FROM roster NOT INDEXED WHERE state = ?",
+                                  "i", (int64_t)MISSING);
+    int err = 0;
+    for (; err == 0 && stage_row(chat->stage, row); task_free_since(task, mark)) {
+        struct slice user = task_copy(task, sql_text(row, 0));
+        struct item_view item;
+        struct listing listing;
+        err = db_get(task, db_name(task, USER_STREAM, user), db_name(task, USER_CHAT, chat->id),
+                     &item);
+        if (err == 0 && listing_decode(item.value, &listing) == 0)
+            set_state(chat, user, listing.member ? PRESENT : FORMER);
+    }
+    return err;
+}
+
+/* Read cursors outlast memberships, so they show who was a member once. */
+int members_compare(struct imported_chat *chat, const struct plan *plan, bool *related)
+{
+    struct task *task = chat->task;
+    uint64_t count = 0;
+    *related = true;
+    if (plan->ignore_stream && !chat->exists) return 0;
+    int err = mark_users(chat, scan_attributes(task, chat->id, CHAT_MEMBER), PRESENT, &count);
+    if (err == 0 && plan->live)
+        err = mark_users(chat, scan_attributes(task, chat->id, CHAT_BAN), FORMER, &count);
+    if (err == 0 && plan->live) err = mark_users(chat, scan_read_cursors(chat), FORMER, &count);
+    if (err == 0 && plan->live) err = mark_listed(chat);
+    *related = count == 0 || roster_count(chat, MISSING) == 0 ||
+               roster_count(chat, PRESENT) + roster_count(chat, FORMER) > 0;
+    return err;
+}
+
+/* ---- adding ---- */
+
+void members_event(struct db_txn *txn, enum event_kind kind, const struct list_entry users[],
+                   unsigned count)
+{
+    struct buf *body = task_buf(txn->task), *payload = task_buf(txn->task);
+    out_object(body);
+    out_key(body, "users");
+    out_array(body);
+    for (unsigned i = 0; i < count; i++)
+        out_string(body, users[i].user);
+    out_array_end(body);
+    out_key_bool(body, "import", true);
+    out_object_end(body);
+    notice_encode(payload, slice_str("operator"), buf_bytes(body));
+    db_append(txn, (struct txn_record){.kind = (uint16_t)kind, .payload = buf_bytes(payload)});
+}
+
+bool members_event_is(const struct record_view *record)
+{
+    struct slice value;
+    return record->kind == EVENT_JOIN && scan_member(event_body(record), "import", &value);
+}
+
+void members_advance(struct db_txn *txn, struct slice user, struct txn_advance to)
+{
+    static const char *const CURSORS[] = {CHAT_DELIVERED, CHAT_READ};
+    to.only_if = db_name(txn->task, CHAT_MEMBER, user);
+    for (size_t i = 0; i < ARRAY_COUNT(CURSORS); i++) {
+        to.key = db_name(txn->task, CURSORS[i], user);
+        db_advance(txn, to);
+    }
+}
+
+static int add_to_lists(struct imported_chat *chat, struct member_batch *batch)
+{
+    lists_write(chat->task->client, chat->id, batch->entries, batch->count, task_wake, chat->task);
+    return task_wait(chat->task);
+}
+
+static int join_early(struct imported_chat *chat, const struct member_batch *batch)
+{
+    struct db_txn *txn = db_txn(chat->task, chat->id);
+    db_if_absent(txn, slice_str(CHAT_IMPORT_WHOLE));
+    for (unsigned i = 0; i < batch->count; i++) {
+        struct slice key = db_name(chat->task, CHAT_MEMBER, batch->entries[i].user);
+        db_if_absent(txn, key);
+        db_put(txn, (struct txn_set){key, slice_str(role_name(batch->roles[i])), TXN_SET_STAMP});
+    }
+    return sync_commit(txn);
+}
+
+/* They join as anybody else does, so the repair job completes their chat lists after a crash. */
+static int join_late(struct imported_chat *chat, struct member_batch *batch)
+{
+    struct db_txn *txn = db_txn(chat->task, chat->id);
+    db_if_absent(txn, slice_str(CHAT_IMPORT_REPLACED));
+    for (unsigned i = 0; i < batch->count; i++) {
+        struct slice user = batch->entries[i].user, key = db_name(chat->task, CHAT_MEMBER, user);
+        db_if_absent(txn, key);
+        db_if_absent(txn, db_name(chat->task, CHAT_BAN, user));
+        db_put(txn, (struct txn_set){key, slice_str(role_name(batch->roles[i])), TXN_SET_STAMP});
+        members_advance(txn, user, (struct txn_advance){.flags = TXN_ADVANCE_WRITTEN});
+    }
+    members_event(txn, EVENT_JOIN, batch->entries, batch->count);
+    int err = sync_commit(txn);
+    for (unsigned i = 0; i < batch->count; i++)
+        batch->entries[i].listing.seq = txn->outcome.last;
+    return err != 0 ? err : add_to_lists(chat, batch);
+}
+
+/* ERR_NOT_FOUND: nobody is missing. The members of a direct chat join when it is complete. */
+static int add_batch(struct imported_chat *chat, bool live, int64_t *after)
+{
+    struct member_batch batch = {.count = 0};
+    int64_t last = *after;
+    sqlite3_stmt *row = stage_ask(
+        chat->stage, "SELECT n, id, leads FROM roster NOT INDEXED WHERE n > ? AND state = ?", "ii",
+        *after, (int64_t)MISSING);
+    while (batch.count < BATCH_MAX && stage_row(chat->stage, row)) {
+        enum role role = sqlite3_column_int(row, 2) ? ROLE_ADMIN : ROLE_MEMBER;
+        last = sqlite3_column_int64(row, 0);
+        batch.roles[batch.count] = last == 1 && !chat->owned ? ROLE_OWNER : role;
+        batch.entries[batch.count++] = (struct list_entry){
+            .user = task_copy(chat->task, sql_text(row, 1)), .listing.member = true};
+    }
+    if (batch.count == 0) return ERR_NOT_FOUND;
+    int err = 0;
+    if (!chat->import->dry_run && chat->kind != STAGED_DIRECT)
+        err = live ? join_late(chat, &batch) : join_early(chat, &batch);
+    if (err != 0) return err;
+    for (unsigned i = 0; i < batch.count; i++)
+        set_state(chat, batch.entries[i].user, ADDED);
+    *after = last;
+    return 0;
+}
+
+/* A rejection means that somebody else has changed the members, or completed the chat. */
+int members_add(struct imported_chat *chat, struct plan *plan)
+{
+    const struct task_block *mark = task_mark(chat->task);
+    int64_t after = 0;
+    int err = 0;
+    for (unsigned attempts = 0; err == 0; task_free_since(chat->task, mark)) {
+        bool related;
+        err = add_batch(chat, plan->live, &after);
+        if (err != ERR_REJECTED || ++attempts == ATTEMPTS_MAX) continue;
+        err = stored_sync(plan);
+        if (err == 0) err = members_compare(chat, plan, &related);
+    }
+    return err == ERR_NOT_FOUND ? 0 : err;
+}
+
+/* ---- all who are members here ---- */
+
+static int each_batch(struct imported_chat *chat,
+                      int (*write)(struct imported_chat *chat, struct member_batch *batch))
+{
+    struct db_scan *scan = scan_attributes(chat->task, chat->id, CHAT_MEMBER);
+    const struct task_block *mark = task_mark(chat->task);
+    struct member_batch batch = {.count = 0};
+    int err = 0;
+    for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
+        struct slice user = task_copy(chat->task, slice_from(item.key, strlen(CHAT_MEMBER)));
+        batch.entries[batch.count++] = (struct list_entry){.user = user, .listing.member = true};
+        if (batch.count < BATCH_MAX) continue;
+        err = write(chat, &batch);
+        batch.count = 0;
+        task_free_since(chat->task, mark);
+    }
+    if (err == 0) err = scan->err;
+    return err == 0 && batch.count > 0 ? write(chat, &batch) : err;
+}
+
+static int mark_read(struct imported_chat *chat, struct member_batch *batch)
+{
+    struct db_txn *txn = db_txn(chat->task, chat->id);
+    db_if_absent(txn, slice_str(CHAT_IMPORT_WHOLE));
+    for (unsigned i = 0; i < batch->count; i++)
+        members_advance(txn, batch->entries[i].user,
+                        (struct txn_advance){.flags = TXN_ADVANCE_WRITTEN});
+    return sync_commit(txn);
+}
+
+int members_mark_read(struct imported_chat *chat)
+{
+    return each_batch(chat, mark_read);
+}
+
+int members_list(struct imported_chat *chat)
+{
+    return each_batch(chat, add_to_lists);
+}
+
+/* A member's cursor moves to the last imported event before the next message that was written here.
+ * So no such message is marked as read. */
+static int mark_late_read(struct imported_chat *chat, struct member_batch *batch)
+{
+    struct stage *stage = chat->stage;
+    struct db_txn *txn = db_txn(chat->task, chat->id);
+    for (unsigned i = 0; i < batch->count; i++) {
+        sqlite3_stmt *row = stage_ask(
+            stage,
+            "WITH read(seq) AS (SELECT coalesce((SELECT seq FROM cursors WHERE id = ?), 0))"
+            " SELECT s.seq, ordinal FROM read, stored s WHERE imported AND s.seq > read.seq"
+            " AND s.seq < coalesce((SELECT min(seq) FROM stored INDEXED BY stored_native"
+            "  WHERE NOT imported AND kind IN (1, 20) AND seq > read.seq), ?)"
+            " ORDER BY s.seq DESC LIMIT 1",
+            "bi", batch->entries[i].user, INT64_MAX);
+        if (stage_row(stage, row))
+            members_advance(
+                txn, batch->entries[i].user,
+                (struct txn_advance){.seq = (seq_t)sqlite3_column_int64(row, 0),
+                                     .ordinal = (uint64_t)sqlite3_column_int64(row, 1)});
+    }
+    return txn->txn.advances_count == 0 ? stage->err : sync_commit(txn);
+}
+
+int members_mark_late_read(struct imported_chat *chat)
+{
+    struct db_scan *scan = scan_read_cursors(chat);
+    stage_do(chat->stage, "DELETE FROM cursors", "");
+    for (struct item_view item; db_next_item(scan, &item);)
+        stage_do(chat->stage, "INSERT OR REPLACE INTO cursors VALUES(?, ?)", "bi",
+                 slice_from(item.key, strlen(CHAT_READ)), (int64_t)item.seq);
+    return scan->err != 0 ? scan->err : each_batch(chat, mark_late_read);
+}

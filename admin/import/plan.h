@@ -1,0 +1,110 @@
+/* admin/import/plan.h -- decide which events of the archive one chat still lacks.
+ *
+ * The table `plan` has the chat's events from the archive in order of time, each with a state. The
+ * table `stored` has what the chat's stream holds. The stream is the only record of earlier
+ * imports, so the same comparison resumes an interrupted import, applies a later archive, and
+ * follows another import that runs at the same time.
+ * Thread: runs the link's loop. Errors: 0, or an ERR_*. */
+#ifndef ADMIN_IMPORT_PLAN_H_
+#define ADMIN_IMPORT_PLAN_H_
+
+#include "admin/import/import.h"
+#include "chatd/db/imported.h"
+
+/* The SQL statements rely on PLAN_PENDING being 0. */
+enum plan_state {
+    PLAN_PENDING,
+    PLAN_SENT,
+    PLAN_PRESENT,
+    /* The event is skipped, because: */
+    PLAN_DELETED,     /* it was deleted after an earlier import; */
+    PLAN_EXPIRED,     /* retention has removed messages that are as old; */
+    PLAN_ERASED_USER, /* its author was erased; */
+    PLAN_NO_TARGET,   /* the message that it changes is not in the chat; */
+    PLAN_CONFLICT,    /* it is an edit that cannot replace the stored text; */
+    PLAN_REFUSED,     /* the log store takes no more changes to its message; */
+    PLAN_NO_CHAT,     /* the whole chat is skipped. */
+};
+
+/* The kind of a planned message that adds one file to a message of an earlier import. */
+enum { PLAN_LATE_FILE = EVENT_NONE };
+
+/* What follows the name of a missing file in a message's text, and what precedes it. */
+#define MISSING_FILE_END " (not imported)"
+#define MISSING_FILE_START "\U0001f4ce "
+
+struct plan {
+    struct import *import;
+    struct stage *stage;
+    struct task *task;
+    struct slice chat;
+    bool ignore_stream;        /* A dry run pretends that the chat is empty. */
+    bool live;                 /* The chat is complete, so users can write in it. */
+    uint64_t replaced_version; /* Of CHAT_IMPORT_REPLACED when the chat was located. */
+    struct buf *times;         /* The value of KEEP_TIMES. */
+    seq_t scanned;             /* The last record in `stored`. */
+    seq_t acknowledged;        /* The last record that this run is known to have written. */
+    int64_t newest_ms;         /* The latest original time of the records up to `scanned`. */
+    int64_t expired_ms;        /* Retention has removed records up to this original time. */
+    int64_t settled;           /* No row of `plan` up to this one is pending. */
+    int64_t sent;              /* The last row of `plan` that was sent. */
+};
+
+/* ---- plan.c ---- */
+
+/* Fill the tables for the staged chat with this key. Returns how many events it has. */
+int64_t plan_make(struct plan *plan, const char *key);
+
+/* The columns of plan_pending. */
+enum plan_column {
+    PLAN_ROW,
+    PLAN_AT,
+    PLAN_KIND,
+    PLAN_USER,
+    PLAN_TEXT,
+    PLAN_NAME,
+    PLAN_MENTIONS,
+    PLAN_FILES,
+    PLAN_FILE, /* PLAN_LATE_FILE: which one of PLAN_FILES. */
+    PLAN_EDITED,
+    PLAN_COLUMNS,
+};
+sqlite3_stmt *plan_pending(struct plan *plan);
+
+/* How a pending event is written. */
+struct plan_step {
+    enum plan_state state; /* PLAN_SENT: write it. */
+    seq_t ref;
+    bool threaded; /* ref is the root of its thread. */
+    seq_t to;      /* A late file in a thread: its message. */
+};
+/* Decide about the current row of plan_pending, which becomes record seq if it is written. */
+struct plan_step plan_decide(struct plan *plan, sqlite3_stmt *event, seq_t seq);
+/* Make the events after row `settled` that were sent pending again. */
+void plan_unsend(struct plan *plan);
+void plan_set_state(struct plan *plan, int64_t row, enum plan_state state);
+
+/* Whether the message that was written at at_ms has a file with this name or id. */
+bool plan_has_file(struct plan *plan, int64_t at_ms, const char *name_or_id);
+/* Count and report the files of all messages, and add events for those that the messages of earlier
+ * imports lack. Call this once no message is pending. Returns whether it added any. */
+bool plan_files(struct plan *plan);
+/* Count and report all events. Returns whether this run wrote any. */
+bool plan_tally(struct plan *plan);
+
+/* ---- stored.c ---- */
+
+/* Read the records after plan->scanned, and match them to pending messages. ERR_DIVERGED: another
+ * process has replaced the chat. */
+MUST_CHECK int stored_sync(struct plan *plan);
+/* The last record that plan->times covers. */
+seq_t stored_times_last(const struct plan *plan);
+/* plan->times, extended to all records that were read or written. It is in the task's memory. */
+struct slice stored_times_extend(struct plan *plan);
+
+/* ---- events.c ---- */
+
+/* Append the pending events. Call stored_sync first. */
+MUST_CHECK int events_write(struct plan *plan);
+
+#endif /* ADMIN_IMPORT_PLAN_H_ */

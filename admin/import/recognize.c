@@ -1,0 +1,166 @@
+/* admin/import/recognize.c -- find the export in an archive, and tell whose it is: see source.h.
+ *
+ * The names of the archive and of the folders around the export do not matter. Slack's format
+ * prescribes the names of its lists. Mattermost's is a file of any name that begins with a version
+ * line. An attachment can look like either, so the export that is nearest to the top is chosen. */
+#include <stdlib.h>
+
+#include "admin/import/source.h"
+#include "log/base/bytes.h"
+
+enum {
+    HEAD_BYTES = 4096,
+    SNIFFED_MAX = 10000, /* Files that are opened in search of a version line. */
+};
+
+struct head {
+    char bytes[HEAD_BYTES];
+    size_t len;
+};
+
+/* Returns NULL, or why the file cannot be read. */
+static const char *read_head(struct archive *archive, const char *path, struct head *head)
+{
+    struct archived entry;
+    int64_t got = archived_open(archive, path, &entry);
+    if (got == 0) got = archived_read(&entry, (uint8_t *)head->bytes, sizeof(head->bytes));
+    head->len = got < 0 ? 0 : (size_t)got;
+    archived_close(&entry);
+    return got < 0 ? entry.why : NULL;
+}
+
+/* Zero bytes are ignored, so that the reader gets to see a file in UTF-16. */
+static bool has_version_line(const struct head *head)
+{
+    char text[HEAD_BYTES + 1];
+    size_t len = 0;
+    for (size_t i = 0; i < head->len; i++)
+        if (head->bytes[i] > ' ' && head->bytes[i] < 0x7f) text[len++] = head->bytes[i];
+    text[len] = '\0';
+    return text[0] == '{' && strstr(text, "\"type\":\"version\"") != NULL &&
+           strstr(text, "\"version\":") != NULL;
+}
+
+/* What to do with a file that is no export, or NULL if its format is unknown. */
+static const char *advice(const struct head *head)
+{
+    static const struct {
+        size_t offset;
+        const char *magic, *advice;
+    } FORMATS[] = {
+        {0, "\x1f\x8b", "the file is compressed with gzip; decompress it first"},
+        {0, "BZh", "the file is compressed with bzip2; decompress it first"},
+        {0, "\3757zXZ", "the file is compressed with xz; decompress it first"},
+        {0, "\x28\xb5\x2f\xfd", "the file is compressed with zstd; decompress it first"},
+        {0, "7z\xbc\xaf", "7z archives are not supported; unpack it first"},
+        {0, "Rar!", "RAR archives are not supported; unpack it first"},
+        {257, "ustar", "tar archives are not supported; unpack it first"},
+        {0, "PK\3\4", "this is a zip file inside the archive; import it by itself"},
+        {0, "<!DOCTYPE", "this is a web page; the download may have asked for a login"},
+        {0, "[", "this may be one file of a Slack export; pass the whole zip file or folder"},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(FORMATS); i++) {
+        size_t len = strlen(FORMATS[i].magic);
+        if (head->len >= FORMATS[i].offset + len &&
+            strncasecmp(head->bytes + FORMATS[i].offset, FORMATS[i].magic, len) == 0)
+            return FORMATS[i].advice;
+    }
+    return head->len == 0 ? "the file is empty" : NULL;
+}
+
+#define DEPTH "(length(path) - length(replace(path, '/', '')))"
+#define FOLDER "rtrim(path, replace(path, '/', ''))"
+
+static void find_slack(struct stage *stage)
+{
+    stage_do(stage,
+             "INSERT OR IGNORE INTO exports(top, depth, lines) SELECT " FOLDER " AS top, " DEPTH
+             ", ''"
+             " FROM entries u WHERE (path GLOB '*users.json' AND substr(path, length(top) + 1)"
+             " IN ('users.json', 'org_users.json')) AND EXISTS (SELECT 1 FROM entries WHERE path IN"
+             " (top || 'channels.json', top || 'groups.json', top || 'dms.json',"
+             "  top || 'mpims.json'))",
+             "");
+}
+
+/* Only files above the best export so far, or beside it if that is Mattermost's, are opened. */
+static void find_mattermost(struct archive *archive)
+{
+    struct stage *stage = archive->stage;
+    struct head head;
+    int64_t depth_max = stage_number(
+        stage, stage_ask(stage, "SELECT coalesce(min(depth) - 1, ?) FROM exports", "i", INT64_MAX));
+    sqlite3_stmt *row = stage_ask(stage,
+                                  "SELECT path, " DEPTH " AS depth, " FOLDER
+                                  " FROM entries"
+                                  " WHERE depth <= ? ORDER BY 2, path NOT GLOB '*.json*' LIMIT ?",
+                                  "ii", depth_max, (int64_t)SNIFFED_MAX);
+    while (stage_row(stage, row) && sqlite3_column_int64(row, 1) <= depth_max) {
+        if (read_head(archive, stage_text(row, 0), &head) != NULL || !has_version_line(&head))
+            continue;
+        depth_max = sqlite3_column_int64(row, 1);
+        stage_do(stage, "INSERT INTO exports VALUES(?1, ?2, substr(?3, length(?1) + 1))", "sis",
+                 stage_text(row, 2), depth_max, stage_text(row, 0));
+    }
+    (void)sqlite3_reset(row);
+}
+
+static int fail_unknown(struct archive *archive)
+{
+    struct head head;
+    sqlite3_stmt *row = stage_ask(
+        archive->stage,
+        "SELECT path, (SELECT count(*) FROM entries), disk IS ? FROM entries ORDER BY " DEPTH
+        " LIMIT 1",
+        "s", archive->path);
+    if (stage_row(archive->stage, row)) {
+        const char *path = stage_text(row, 0), *why = read_head(archive, path, &head);
+        if (why == NULL && sqlite3_column_int64(row, 1) == 1) why = advice(&head);
+        if (why != NULL) return archive_fail(archive, sqlite3_column_int(row, 2) ? "" : path, why);
+    }
+    return archive_fail(archive, "",
+                        "not a Slack export (no users.json with channels.json), and not a "
+                        "Mattermost export (no JSON Lines file that starts with a version)");
+}
+
+/* Make all paths relative to the export's folder. */
+static void drop_top(struct stage *stage, const char *top)
+{
+    sqlite3_stmt *row = stage_ask(
+        stage, "SELECT path FROM entries WHERE instr(path, ?) != 1 AND path NOT GLOB '*.DS_Store'",
+        "s", top);
+    while (stage_row(stage, row)) {
+        stage_place(stage, stage_text(row, 0), 0);
+        stage_left_out(stage, "files outside the export's folder", stage_text(row, 0));
+    }
+    /* A new path must not collide with one that still has the prefix, so there are two steps. */
+    stage_do(stage, "DELETE FROM entries WHERE instr(path, ?) != 1", "s", top);
+    stage_do(stage, "UPDATE entries SET path = '/' || substr(path, length(?) + 1)", "s", top);
+    stage_do(stage, "UPDATE entries SET path = substr(path, 2)", "");
+}
+
+int source_recognize(struct archive *archive, const struct source **source)
+{
+    enum { TOP, LINES, RANK };
+    struct stage *stage = archive->stage;
+    find_slack(stage);
+    find_mattermost(archive);
+    sqlite3_stmt *row =
+        stage_ask(stage,
+                  "SELECT top, lines, 2 * depth + (lines NOT IN ('', 'import.jsonl')) FROM exports"
+                  " ORDER BY 3, 1, 2",
+                  "");
+    if (!stage_row(stage, row)) return stage->err != 0 ? 0 : fail_unknown(archive);
+    char *top = mem_string(sql_text(row, TOP)), *lines = mem_string(sql_text(row, LINES));
+    int64_t rank = sqlite3_column_int64(row, RANK);
+    int rv = 0;
+    if (stage_row(stage, row) && sqlite3_column_int64(row, RANK) == rank)
+        rv = cli_fail(EXIT_FAILED,
+                      "%s has several exports, such as %s%s and %s%s; import one at a time",
+                      archive->path, top, lines, stage_text(row, TOP), stage_text(row, LINES));
+    if (rv == 0 && top[0] != '\0') drop_top(stage, top);
+    *source = lines[0] == '\0' ? &SOURCE_SLACK : &SOURCE_MATTERMOST;
+    archive->lines = lines;
+    free(top);
+    return rv;
+}

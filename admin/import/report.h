@@ -1,0 +1,18 @@
+/* admin/import/report.h -- the summary of an import, and the file that lists what it did not
+ * import.
+ *
+ * Thread: one. Errors: an exit code after its message. */
+#ifndef ADMIN_IMPORT_REPORT_H_
+#define ADMIN_IMPORT_REPORT_H_
+
+#include "admin/import/import.h"
+
+/* Count the records that were read. Call this once, before any is matched or written. */
+void report_count_read(struct import *import);
+/* Check that the report can be written to path, so that a typo is noticed before the import. */
+MUST_CHECK int report_check(const struct import *import, const char *path);
+/* Print the summary, and write the report to path. If path is empty, the report goes to a new file
+ * in the current folder, unless it has no rows or this is a dry run. */
+MUST_CHECK int report_finish(struct import *import, const char *path);
+
+#endif /* ADMIN_IMPORT_REPORT_H_ */

@@ -1,0 +1,354 @@
+/* admin/import/stored.c -- read a chat's stream, and find the archive's messages in it: see plan.h.
+ *
+ * A message is identified by its original time and its author, not by its text, which may have been
+ * edited in the source or converted differently by another version. Each record matches one
+ * message.
+ *
+ * Deleting a message erases its time along with its payload, so that time has to be inferred:
+ * - A first import writes in order of time. A deleted record is therefore from between its
+ *   neighbors, and KEEP_TIMES has the exact time of the last record of each piece.
+ * - Every record that is written out of that order has its time in a tag, and tags are not erased.
+ * A pending message that could be a deleted one is never written. */
+#include "admin/data/batch.h"
+#include "admin/import/plan.h"
+#include "chatd/files/file.h"
+#include "chatd/proto/json.h"
+#include "log/base/bytes.h"
+#include "log/stream/times.h"
+
+enum {
+    HOUR_MS = 3600 * 1000,
+    /* Version 0.2 stored a time in the future as the time of the import, without a tag. Its devices
+     * have this length, and its clock is assumed to have been this close to the cluster's. */
+    DEVICE_0_2_BYTES = sizeof(IMPORTED_DEVICE) - 1 + 12,
+    CLOCK_SKEW_MS = 60 * 1000,
+};
+
+/* ---- KEEP_TIMES ---- */
+
+struct pieces {
+    struct reader reader;
+    struct keep_time at;
+};
+
+static struct pieces pieces_of(const struct plan *plan)
+{
+    return (struct pieces){.reader = reader_of(buf_bytes(plan->times))};
+}
+
+/* Move to the piece that contains seq. False: none does. */
+static bool pieces_seek(struct pieces *pieces, seq_t seq)
+{
+    while (pieces->at.last < seq && keep_time_next(&pieces->reader, &pieces->at)) {
+    }
+    return pieces->at.last >= seq;
+}
+
+seq_t stored_times_last(const struct plan *plan)
+{
+    struct pieces pieces = pieces_of(plan);
+    (void)pieces_seek(&pieces, UINT64_MAX);
+    return pieces.at.last;
+}
+
+/* all: an array of struct keep_time. A piece replaces the one before it within the same hour,
+ * unless that is among the first old_bytes. */
+static void pieces_add(struct buf *all, size_t old_bytes, struct keep_time piece)
+{
+    struct keep_time before = {0};
+    if (all->len > 0) memcpy(&before, all->data + all->len - sizeof(before), sizeof(before));
+    if (piece.time_ms < before.time_ms) piece.time_ms = before.time_ms;
+    if (all->len > old_bytes && piece.time_ms / HOUR_MS == before.time_ms / HOUR_MS)
+        all->len -= sizeof(before);
+    buf_put(all, &piece, sizeof(piece));
+}
+
+/* Keep the last piece of every width_ms. */
+static void pieces_encode(const struct buf *all, uint64_t width_ms, struct buf *out)
+{
+    const struct keep_time *pieces = (const void *)all->data;
+    size_t count = all->len / sizeof(*pieces);
+    struct keep_time before = {0};
+    out->len = 0;
+    for (size_t i = 0; i < count; i++)
+        if (i + 1 == count || pieces[i].time_ms / width_ms != pieces[i + 1].time_ms / width_ms)
+            keep_time_put(out, &before, pieces[i]);
+}
+
+static void pieces_add_rows(struct stage *stage, sqlite3_stmt *row, struct buf *all,
+                            size_t old_bytes)
+{
+    while (stage_row(stage, row))
+        pieces_add(all, old_bytes,
+                   (struct keep_time){.last = (seq_t)sqlite3_column_int64(row, 0),
+                                      .time_ms = (uint64_t)sqlite3_column_int64(row, 1)});
+}
+
+struct slice stored_times_extend(struct plan *plan)
+{
+    struct stage *stage = plan->stage;
+    struct buf all = {0}, *out = task_buf(plan->task);
+    struct pieces old = pieces_of(plan);
+    while (keep_time_next(&old.reader, &old.at))
+        buf_put(&all, &old.at, sizeof(old.at));
+    size_t old_bytes = all.len;
+    pieces_add_rows(
+        stage,
+        stage_ask(stage, "SELECT seq, newest FROM stored WHERE seq > ?", "i", (int64_t)old.at.last),
+        &all, old_bytes);
+    pieces_add_rows(
+        stage,
+        stage_ask(stage, "SELECT seq, max(?, min(at, ?)) FROM plan WHERE seq > ? ORDER BY n", "iii",
+                  plan->newest_ms, env_wall_ms(plan->task->env), (int64_t)plan->scanned),
+        &all, old_bytes);
+    pieces_encode(&all, 1, out);
+    for (uint64_t width_ms = HOUR_MS; out->len > VALUE_BYTES_MAX; width_ms *= 2)
+        pieces_encode(&all, width_ms, out);
+    buf_free(&all);
+    return buf_bytes(out);
+}
+
+/* ---- reading records ---- */
+
+struct reading {
+    struct plan *plan;
+    struct pieces pieces;
+    int64_t ordered_ms; /* The time of the last record that was written in order. */
+    seq_t gap;          /* The first deleted message since then, or 0. */
+};
+
+/* Find the next tag with this prefix. */
+static bool next_tag(struct reader *tags, const char *prefix, struct slice *rest)
+{
+    while (reader_left(tags) > 0 && !tags->failed)
+        if (key_strip(read_slice(tags, TAG_BYTES_MAX), prefix, rest)) return true;
+    return false;
+}
+
+static struct reader tags_of(const struct record_view *record)
+{
+    struct reader tags = reader_of(record->tags);
+    if (reader_left(&tags) > 0) (void)read_varint(&tags);
+    return tags;
+}
+
+static int64_t number_beside(const struct record_view *record, const char *name)
+{
+    struct slice value;
+    return event_beside(record, name, &value) ? slice_integer(value) : 0;
+}
+
+/* The time that an imported record has in the archive, or 0 if that is lost. */
+static int64_t original_time(struct reading *reading, const struct record_view *record)
+{
+    struct reader tags = tags_of(record);
+    struct slice tagged;
+    if (next_tag(&tags, IMPORTED_TAG, &tagged)) return slice_integer(tagged);
+    int64_t at_ms = number_beside(record, IMPORTED_AT);
+    if (at_ms == 0 && pieces_seek(&reading->pieces, record->seq) &&
+        reading->pieces.at.last == record->seq)
+        at_ms = (int64_t)reading->pieces.at.time_ms;
+    if (at_ms == 0) return 0;
+    if (reading->gap != 0)
+        stage_do(reading->plan->stage,
+                 "UPDATE stored SET latest = min(latest, ?) WHERE seq >= ? AND at IS NULL AND "
+                 "latest IS NOT NULL",
+                 "ii", at_ms, (int64_t)reading->gap);
+    reading->gap = 0;
+    reading->ordered_ms = at_ms;
+    return at_ms;
+}
+
+/* The hash of a message's text without the names of its missing files, or of a reaction's emoji. */
+static int64_t body_hash(const struct record_view *record)
+{
+    struct slice body = event_body(record);
+    json_t *tree =
+        body.len == 0 ? NULL : json_loadb(body.data, body.len, JSON_DISABLE_EOF_CHECK, NULL);
+    const char *text = json_member_text(tree, record->kind == EVENT_REACT ? "e" : "text");
+    const char *missing = record->kind == EVENT_REACT ? NULL : strstr(text, MISSING_FILE_START);
+    int64_t hash =
+        stage_hash((struct slice){text, missing == NULL ? strlen(text) : (size_t)(missing - text)});
+    json_decref(tree);
+    return hash;
+}
+
+static void add_file(struct stage *stage, int64_t at_ms, struct slice name_or_id)
+{
+    stage_do(stage, "INSERT OR IGNORE INTO stored_files VALUES(?, ?)", "ib", at_ms, name_or_id);
+}
+
+static void add_files(struct stage *stage, const struct record_view *record, int64_t at_ms)
+{
+    struct slice id, media;
+    for (struct reader tags = tags_of(record); next_tag(&tags, FILE_TAG, &id);)
+        if (file_id_valid(id)) add_file(stage, at_ms, id);
+    if (!event_beside(record, "media", &media)) return;
+    json_t *files = json_loadb(media.data, media.len, 0, NULL);
+    for (size_t i = 0; i < json_array_size(files); i++)
+        add_file(stage, at_ms, slice_str(json_member_text(json_array_get(files, i), "name")));
+    json_decref(files);
+}
+
+/* Note the range of times that a deleted message can be from. */
+static void add_deleted(struct reading *reading, seq_t seq, int64_t at_ms)
+{
+    bool covered = pieces_seek(&reading->pieces, seq);
+    int64_t latest_ms = covered ? (int64_t)reading->pieces.at.time_ms : INT64_MAX;
+    if (at_ms == 0 && reading->gap == 0) reading->gap = seq;
+    /* An author who is not in the archive was erased or has another id now, so may be anybody. */
+    stage_do(reading->plan->stage,
+             "UPDATE stored SET earliest = ?, latest = ?,"
+             " user = iif(user IN (SELECT id FROM authors), user, '') WHERE seq = ?",
+             "iii", at_ms != 0 ? at_ms : reading->ordered_ms, at_ms != 0 ? at_ms : latest_ms,
+             (int64_t)seq);
+}
+
+static void add_record(struct reading *reading, const struct record_view *record)
+{
+    struct plan *plan = reading->plan;
+    bool imported = imported_is(record), erased = (record->flags & RECORD_ERASED) != 0;
+    bool message = imported && record->kind == EVENT_MSG;
+    int64_t at_ms = imported ? original_time(reading, record) : 0;
+    int64_t written_ms = imported && at_ms < record->time_ms ? at_ms : record->time_ms;
+    bool clamped = message && producer_device(record->producer).len == DEVICE_0_2_BYTES &&
+                   at_ms > record->time_ms - CLOCK_SKEW_MS;
+    if (plan->newest_ms < written_ms) plan->newest_ms = written_ms;
+    stage_do(plan->stage,
+             "INSERT INTO stored VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0), ?, ?, ?, ?,"
+             " NULL, NULL)",
+             "iiibiiiiiiiiiii", (int64_t)record->seq, (int64_t)record->ordinal,
+             (int64_t)record->kind, producer_user(record->producer), (int64_t)record->ref,
+             (int64_t)((record->flags & RECORD_LISTED) != 0), (int64_t)erased, (int64_t)imported,
+             (int64_t)message, (int64_t)(message && record->seq > plan->acknowledged), at_ms,
+             plan->newest_ms, (int64_t)clamped,
+             message || record->kind == EVENT_REACT ? body_hash(record) : 0,
+             record->kind == EVENT_EDIT ? number_beside(record, IMPORTED_EDITED) : 0);
+    if (message) add_files(plan->stage, record, at_ms);
+    if (message && erased) add_deleted(reading, record->seq, at_ms);
+    if (record->kind == EVENT_DEL)
+        stage_do(plan->stage, "UPDATE stored SET erased = 1 WHERE seq = ?", "i",
+                 (int64_t)record->ref);
+}
+
+/* Retention has removed the records before `first`, which are not newer than time_ms. */
+static void note_expired(struct plan *plan, seq_t first, int64_t time_ms)
+{
+    struct pieces pieces = pieces_of(plan);
+    if (pieces_seek(&pieces, first - 1) && (int64_t)pieces.at.time_ms < time_ms)
+        time_ms = (int64_t)pieces.at.time_ms;
+    if (plan->expired_ms < time_ms) plan->expired_ms = time_ms;
+    if (plan->newest_ms < time_ms) plan->newest_ms = time_ms;
+}
+
+/* The records up to `replaced` were erased by --replace, so their messages are imported again. */
+static int read_records(struct plan *plan, seq_t replaced)
+{
+    struct reading reading = {.plan = plan, .pieces = pieces_of(plan)};
+    struct db_scan *scan = scan_records(plan->task, plan->chat);
+    seq_t known = plan->acknowledged > replaced ? plan->acknowledged : replaced;
+    if (plan->scanned > 0) scan->query.from = plan->scanned + 1;
+    scan->query.to = INT64_MAX;
+    for (struct record_view record; scan_next_record(scan, &record);) {
+        if (record.seq > plan->scanned + 1 && record.seq > known + 1)
+            note_expired(plan, record.seq, record.time_ms);
+        add_record(&reading, &record);
+        plan->scanned = record.seq;
+        output_progress("comparing with a chat that exists: %" PRIu64 " of %" PRIu64 " events",
+                        record.seq, scan->query.head.last);
+    }
+    const struct stream_head *head = &scan->query.head;
+    if (scan->err != 0 || head->first <= plan->scanned + 1) return scan->err;
+    if (head->first > known + 1) note_expired(plan, head->first, head->time_ms);
+    plan->scanned = head->first - 1;
+    return 0;
+}
+
+/* ---- matching ---- */
+
+/* Each of these finds the record of a pending message: ?1 is its time, ?2 its author and ?3 the
+ * hash of its text. All messages try one rule before any tries the next, which is less exact. The
+ * author changes if the user got another id, or if 0.2 attributed a webhook's post to a user. */
+static const char *const RULES[] = {
+    "SELECT seq, erased FROM stored WHERE unmatched AND at = ?1 AND user = ?2 AND hash = ?3"
+    " ORDER BY seq",
+    "SELECT seq, erased FROM stored WHERE unmatched AND at = ?1 AND user = ?2 ORDER BY seq",
+    "SELECT seq, erased FROM (SELECT * FROM stored WHERE unmatched AND at = ?1 LIMIT 100)"
+    " WHERE hash = ?3 AND NOT erased OR user = '' OR ?2 GLOB '" BOT_ID "*'",
+    "SELECT seq, erased FROM stored WHERE unmatched AND clamped AND user = ?2 AND hash = ?3"
+    " AND at < ?1",
+    /* The rest compare with the ranges of deleted messages. The first pairs them in order. */
+    "SELECT seq, 1 FROM (SELECT * FROM stored WHERE unmatched AND user = ?2 AND latest >= ?1"
+    " ORDER BY latest, seq LIMIT 100) WHERE earliest <= ?1",
+    "SELECT -seq, 1 FROM (SELECT * FROM stored WHERE user = ?2 AND latest >= ?1"
+    " ORDER BY latest, seq LIMIT 100) WHERE earliest <= ?1",
+    "SELECT -seq, 1 FROM (SELECT * FROM stored WHERE unmatched AND latest >= ?1"
+    " AND ?2 GLOB '" BOT_ID "*' ORDER BY latest, seq LIMIT 100) WHERE earliest <= ?1",
+    "SELECT -seq, 1 FROM (SELECT * FROM stored WHERE user = '' AND latest >= ?1"
+    " ORDER BY latest, seq LIMIT 100) WHERE earliest <= ?1",
+};
+
+/* A rule returns a negative seq for a record that can stand for any number of messages. */
+static void apply_rule(struct plan *plan, const char *rule, int64_t from_ms, int64_t to_ms)
+{
+    enum { ROW, AT, USER, HASH };
+    struct stage *stage = plan->stage;
+    sqlite3_stmt *message =
+        stage_ask(stage,
+                  "SELECT n, p.at, user, hash FROM plan p INDEXED BY plan_at CROSS JOIN events e"
+                  " ON e.rowid = event WHERE p.at BETWEEN ? AND ? AND state = 0 AND p.kind = ?",
+                  "iii", from_ms, to_ms, (int64_t)EVENT_MSG);
+    while (stage_row(stage, message)) {
+        sqlite3_stmt *record =
+            stage_ask(stage, rule, "isi", (int64_t)sqlite3_column_int64(message, AT),
+                      stage_text(message, USER), (int64_t)sqlite3_column_int64(message, HASH));
+        output_progress("comparing with a chat that exists: matching its messages");
+        if (!stage_row(stage, record)) continue;
+        int64_t seq = sqlite3_column_int64(record, 0);
+        int64_t state = sqlite3_column_int(record, 1) ? PLAN_DELETED : PLAN_PRESENT;
+        (void)sqlite3_reset(record);
+        stage_do(stage, "UPDATE plan SET state = ?, seq = abs(?) WHERE n = ?", "iii", state, seq,
+                 (int64_t)sqlite3_column_int64(message, ROW));
+        stage_do(stage, "UPDATE stored SET unmatched = 0 WHERE seq = ?", "i", seq);
+    }
+}
+
+/* Only messages from the period of the new records are compared, so catching up costs little. */
+static void match(struct plan *plan, seq_t after)
+{
+    sqlite3_stmt *row = stage_ask(plan->stage,
+                                  "SELECT min(coalesce(earliest, at)),"
+                                  " max(iif(clamped, ?, coalesce(latest, at)))"
+                                  " FROM stored NOT INDEXED WHERE seq > ? AND unmatched",
+                                  "ii", INT64_MAX, (int64_t)after);
+    if (!stage_row(plan->stage, row) || sqlite3_column_type(row, 0) == SQLITE_NULL) return;
+    int64_t from_ms = sqlite3_column_int64(row, 0), to_ms = sqlite3_column_int64(row, 1);
+    for (size_t i = 0; i < ARRAY_COUNT(RULES); i++)
+        apply_rule(plan, RULES[i], from_ms, to_ms);
+}
+
+static int sync_stream(struct plan *plan)
+{
+    struct slice steps;
+    struct item_view times;
+    seq_t before = plan->scanned;
+    int err = db_list(plan->task, plan->chat, slice_str(CHAT_IMPORT), CHAT_IMPORT_KEYS_MAX, &steps);
+    if (err == 0) err = db_get(plan->task, plan->chat, slice_str(KEEP_TIMES), &times);
+    if (err != 0) return err;
+    struct item_view replaced = find_item(steps, slice_str(CHAT_IMPORT_REPLACED));
+    if (replaced.version != plan->replaced_version) return ERR_DIVERGED;
+    plan->live = find_item(steps, slice_str(CHAT_IMPORT_WHOLE)).version != 0;
+    plan->times->len = 0;
+    buf_append(plan->times, times.value);
+    err = read_records(plan, replaced.value.len == 8 ? get_u64(replaced.value.data) : 0);
+    if (err == 0) match(plan, before);
+    return err != 0 ? err : plan->stage->err;
+}
+
+int stored_sync(struct plan *plan)
+{
+    const struct task_block *mark = task_mark(plan->task);
+    int err = plan->ignore_stream ? 0 : sync_stream(plan);
+    task_free_since(plan->task, mark);
+    return err;
+}

@@ -1,0 +1,23 @@
+/* chatd/db/imported.h -- what distinguishes a record that `parley import` wrote.
+ *
+ * Thread: any; no state. */
+#ifndef CHATD_DB_IMPORTED_H_
+#define CHATD_DB_IMPORTED_H_
+
+#include "chatd/db/chat_codec.h"
+#include "log/base/bytes.h"
+
+/* Fields after the body. Each is a time in milliseconds since 1970. */
+#define IMPORTED_AT "at"         /* When the message was originally written. */
+#define IMPORTED_AFTER "after"   /* A late record: the latest time of the records before it. */
+#define IMPORTED_EDITED "edited" /* An edit: when it was originally made. */
+
+#define IMPORTED_DEVICE "~import" /* Its device starts with this, and no client's does. */
+
+/* This also works for an erased record. */
+static inline bool imported_is(const struct record_view *record)
+{
+    return slice_starts(producer_device(record->producer), IMPORTED_DEVICE);
+}
+
+#endif /* CHATD_DB_IMPORTED_H_ */
