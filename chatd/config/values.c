@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "chatd/mail/mail.h"
 #include "log/base/bytes.h"
 #include "raft/program/options.h"
 #include "raft/program/small_file.h"
@@ -80,25 +81,36 @@ int config_checked(char **text, const char *value, const char **why,
     return is_valid(value) ? config_text(text, value, why) : -1;
 }
 
-/* Write an origin as browsers send it: in lowercase, without a final slash or a default port. */
-static void normalize_origin(char *origin)
+/* Append an origin as browsers send it: in lowercase and punycode, without a final slash or a
+ * default port. Text that is no origin is left for the caller's check to refuse. */
+static void put_origin(struct buf *out, char *origin)
 {
+    char ascii[MAIL_DOMAIN_BYTES];
     size_t len = 0;
     for (; origin[len] != '\0'; len++)
         origin[len] = (char)tolower((unsigned char)origin[len]);
-    if (len > 0 && origin[len - 1] == '/') origin[--len] = '\0';
-    const char *port = starts_with(origin, "https") ? ":443" : ":80";
-    if (len > strlen(port) && strcmp(origin + len - strlen(port), port) == 0)
-        origin[len - strlen(port)] = '\0';
+    if (len > 0 && origin[len - 1] == '/') origin[len - 1] = '\0';
+    const char *host = strstr(origin, "://");
+    host = host == NULL ? origin : host + strlen("://");
+    const char *port = strrchr(host, ':');
+    if (port == NULL) port = host + strlen(host);
+    char *name = mem_string((struct slice){host, (size_t)(port - host)});
+    buf_put(out, origin, (size_t)(host - origin));
+    buf_str(out, mail_encode_domain(name, ascii) ? ascii : name);
+    if (strcmp(port, starts_with(origin, "https") ? ":443" : ":80") != 0) buf_str(out, port);
+    free(name);
 }
 
 int config_server(char **text, const char *value, const char **why,
                   bool (*is_valid)(const char *value), const char *allowed)
 {
-    char *origin = mem_string(slice_str(value));
-    normalize_origin(origin);
-    int rv = config_checked(text, origin, why, is_valid, allowed);
-    free(origin);
+    struct buf origin = {0};
+    char *typed = mem_string(slice_str(value));
+    put_origin(&origin, typed);
+    buf_u8(&origin, 0);
+    int rv = config_checked(text, (const char *)origin.data, why, is_valid, allowed);
+    buf_free(&origin);
+    free(typed);
     return rv;
 }
 
@@ -107,8 +119,7 @@ int config_origins(char *list[CONFIG_LIST_MAX], const char *value, const char **
 {
     struct buf origins = {0};
     for (char *item; (item = config_next_item(&value)) != NULL; free(item)) {
-        normalize_origin(item);
-        buf_str(&origins, item);
+        put_origin(&origins, item);
         buf_u8(&origins, ' ');
     }
     buf_u8(&origins, 0);

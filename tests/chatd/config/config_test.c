@@ -98,14 +98,16 @@ Test(front_config, sizes_and_durations_may_have_units)
 
 Test(front_config, case_and_a_final_slash_make_no_difference)
 {
-    cr_assert_eq(read_more("[ChatD]\nPREVIEWS = False\nLOG_LEVEL = WARNING\ncluster-tls = OFF\n"
-                           "Origin = https://Chat.Example.org:443/, http://b:8001/\n"
-                           "embed-origin = https://*.example.org/\n"),
-                 0, "%s", why);
+    cr_assert_eq(
+        read_more("[ChatD]\nPREVIEWS = False\nLOG_LEVEL = WARNING\ncluster-tls = OFF\n"
+                  "Origin = https://Chat.Example.org:443/, http://b:8001/, https://Пример.рф:8443\n"
+                  "embed-origin = https://*.example.org/\n"),
+        0, "%s", why);
     cr_expect(config.no_previews);
     cr_expect_eq(config.logging.level, DIAG_WARN);
     cr_expect_str_eq(config.origins[0], "https://chat.example.org");
     cr_expect_str_eq(config.origins[1], "http://b:8001");
+    cr_expect_str_eq(config.origins[2], "https://xn--e1afmkfd.xn--p1ai:8443");
     cr_expect_str_eq(config.frames[0], "https://*.example.org");
     cr_expect_neq(read_more("origin = https://example.org/chat/\n"), 0);
     cr_expect_neq(read_more("origin = https://\n"), 0);
@@ -169,7 +171,7 @@ Test(front_config, what_is_wrong_is_named_with_its_line)
 {
     static const char *const wrong[][2] = {
         {"issuer =\n", ":6: issuer = : *empty"},
-        {"origin = https://a/\n", ":6: origin = https://a/: expected an origin"},
+        {"origin = https://a/b\n", ":6: origin = https://a/b: expected an origin"},
         {"origin = https://a, b\n", "expected an origin"},
         {"frame = b.example.org\n", "expected an origin"},
         {"frame = https://a;script-src\n", "only letters"},
