@@ -66,7 +66,6 @@ static int open_loop(struct cli *cli, const struct front_config *config, bool wi
 static int child_main(struct cli *cli, const struct doctor_options *options,
                       const struct doctor_job *job, int pipe)
 {
-    (void)signal(SIGPIPE, SIG_IGN);
     (void)alarm(options->timeout_ms / 1000);
     int rv = open_loop(cli, options->config, job->check->uses_cluster);
     if (rv != 0) return rv;
@@ -136,6 +135,7 @@ static int run_jobs(struct cli *cli, const struct doctor_options *options,
                     const struct doctor_job jobs[], size_t count)
 {
     struct child children[DOCTOR_JOBS_MAX] = {{0}};
+    (void)signal(SIGPIPE, SIG_IGN); /* For the report, and for the children's sockets. */
     for (size_t i = 0; i < count; i++)
         if (jobs[i].configured) children[i] = child_start(cli, options, &jobs[i]);
     json_t *results = json_array();

@@ -53,19 +53,37 @@ static void check_scopes(struct doctor *doctor, const json_t *supported)
                    .warning = true);
 }
 
-/* A provider authenticates the client before it looks at the code (RFC 6749, section 4.1.3). So if
- * it complains about a made-up code, it has accepted the client. */
+static enum oidc_end redeem_made_up_code(struct doctor *doctor, struct oidc *oidc,
+                                         const struct oidc_trip *trip, char why[OIDC_WHY_BYTES])
+{
+    struct oidc_person person = {0};
+    return oidc_person(oidc, env_wall_ms(doctor->task->env), trip, slice_str("parley-doctor"),
+                       &person, why);
+}
+
+/* A provider may look at the code first, and then it answers the same for any secret. */
+static bool rejects_wrong_secret(struct doctor *doctor, const struct oidc_trip *trip)
+{
+    char why[OIDC_WHY_BYTES], secret[] = "parley-doctor";
+    struct front_oidc settings = doctor->config->oidc;
+    settings.secret = secret;
+    struct oidc *oidc = oidc_create(&settings);
+    enum oidc_end end = redeem_made_up_code(doctor, oidc, trip, why);
+    oidc_destroy(oidc);
+    return end != OIDC_LATE;
+}
+
+/* If the provider complains only about a made-up code, it has accepted the client. */
 static bool check_client(struct doctor *doctor, struct oidc *oidc, const struct oidc_trip *trip)
 {
     char why[OIDC_WHY_BYTES];
-    struct oidc_person person = {0};
-    enum oidc_end end = oidc_person(oidc, env_wall_ms(doctor->task->env), trip,
-                                    slice_str("parley-doctor"), &person, why);
+    enum oidc_end end = redeem_made_up_code(doctor, oidc, trip, why);
+    if (end == OIDC_LATE && rejects_wrong_secret(doctor, trip)) return true;
     if (end == OIDC_CLIENT)
         REPORT(doctor, why, "client", "The provider rejected the client id or its secret.",
                "Check oidc-client and the oidc-secret file. The client must be a confidential one "
                "that may use the authorization code flow.");
-    else if (end != OIDC_LATE && !(end == OIDC_AWAY && report_network(doctor, why)))
+    else if (end != OIDC_AWAY || !report_network(doctor, why))
         REPORT(doctor, why, "client-unconfirmed",
                "The provider's response does not show whether it accepts the client's secret.",
                "Test it by logging in.", .warning = true);

@@ -131,7 +131,7 @@ static void check_websocket(struct doctor *doctor)
     else if (probe.status == 403 && strcasestr(probe.body, "origin") != NULL)
         REPORT(doctor, response_text(doctor, &probe), "origin",
                "The running front-end refuses pages from this origin.",
-               TEXT(doctor, "Set origin = %s, and reload chatd.", doctor->target));
+               TEXT(doctor, "Add %s to origin, and reload chatd.", doctor->target));
     else if (probe.status != 101)
         REPORT(doctor, response_text(doctor, &probe), "websocket",
                "WebSocket connections do not reach the front-end.",

@@ -62,7 +62,7 @@ static void check_vapid_key(struct doctor *doctor, const char *subject)
                   ? ERR_CLOSED
                   : db_get(task, slice_str(PUSH_STREAM), slice_str(PUSH_VAPID), &item);
     if (err != 0) {
-        REPORT(doctor, err_text(err), "cluster",
+        REPORT(doctor, task->client != NULL ? err_text(err) : NULL, "cluster",
                "The VAPID key is stored in the cluster, which is not reachable.",
                "Start the cluster and run this check again. If it is running, check nodes and "
                "cluster-cert.",

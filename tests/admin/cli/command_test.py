@@ -158,7 +158,7 @@ class OnACluster(unittest.TestCase):
                    ["user", "show", "alice"], ["bot", "list"], ["org", "people"], ["org", "notices"],
                    ["org", "keep"], ["audit"], ["chat", "list"], ["chat", "tail", chat],
                    ["chat", "export", chat, f"{new}-chat"], ["user", "export", "alice", f"{new}-user"],
-                   ["backup", f"{new}-backup"], ["doctor"]]
+                   ["backup", f"{new}-backup"]]
         changing = [["cluster", "upgrade"], ["keep", chat, "--forever"], ["invite", *url],
                     ["user", "add", new, *url], ["user", "reset", new, *url],
                     ["user", "role", new, "member"],
@@ -176,6 +176,15 @@ class OnACluster(unittest.TestCase):
             done = run(*words, *HERE)
             said = re.search(f"using cluster [0-9a-f]{{16}} at 127.0.0.1:{PORT + 1}\n", done.stderr)
             self.assertEqual((done.returncode, bool(said)), (0, changes), done)
+
+    def test_doctor_finds_the_settings_of_a_dev_cluster(self):
+        self.alice.do("push.get")  # This creates the VAPID key.
+        done = run("doctor", *HERE, "--json")
+        self.assertEqual((done.returncode, done.stderr), (0, ""), done)
+        passed = {one["check"]: one["summary"] for one in json.loads(done.stdout)["checks"]
+                  if one["status"] == "ok"}
+        self.assertEqual(list(passed), ["proxy", "webpush"])
+        self.assertIn("the VAPID key is valid", passed["webpush"])
 
     def test_programs_get_json_and_nothing_else(self):
         for words, _ in self.table("json"):

@@ -148,6 +148,7 @@ const MISTAKES = {
         ['the provider is down', 'failed provider-down', 'status 502', async () => ({ oidc: `http://${await answering(502)}` })],
         ['no token endpoint', 'failed endpoints', 'token_endpoint', () => sparseProvider({ token_endpoint: '' })],
         ['no keys and no email scope', 'failed keys scope client-unconfirmed redirect-unconfirmed', 'scope email', () => sparseProvider({ scopes_supported: ['openid', 'profile'] })],
+        ['a provider that checks the code first', 'failed keys client-unconfirmed redirect-unconfirmed', 'invalid_grant', async () => sparseProvider({ token_endpoint: `http://${await answering(400, '{"error":"invalid_grant"}')}` })],
         ['a mistyped host', 'failed dns', 'in oidc', () => ({ oidc: `https://${UNRESOLVABLE}` })],
         ['a provider that hangs', 'failed timeout', 'in oidc', async () => ({ oidc: `http://${await silent()}` })],
     ],
