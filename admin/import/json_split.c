@@ -94,7 +94,10 @@ static bool begins_next(const struct json_split *split)
 static int junk_end(struct json_split *split)
 {
     struct slice junk = buf_bytes(&split->text);
-    if (junk.len == 0) return 0;
+    if (junk.len == 0 || (split->is_array && slice_is(junk, "\"\""))) {
+        split->text.len = 0; /* Slack writes an empty list as [""]. */
+        return 0;
+    }
     bool wide =
         !split->any_object && (split->text.data[0] >= 0xfe || memchr(junk.data, 0, junk.len));
     const char *why = split->is_array ? JSON_SPLIT_ODD_ITEM : "expected a JSON object";

@@ -252,12 +252,13 @@ bool event_write(struct buf *out, struct slice chat, const struct record_view *r
 
 void edit_write(struct buf *out, const struct record_view *edit)
 {
-    struct slice edited;
+    struct slice edited, body = event_body(edit);
     bool imported = event_beside(edit, "edited", &edited) && edited.len <= 15;
+    if (imported) body.len = scan_value(body); /* Its `at` is that of the message. */
     out_key(out, "e");
     out_object(out);
     out_key_uint(out, "ts", (uint64_t)(imported ? slice_integer(edited) : edit->time_ms));
-    out_key_raw(out, "b", event_body(edit));
+    out_key_raw(out, "b", body);
     out_object_end(out);
 }
 

@@ -58,12 +58,12 @@ def slack_archive():
             member("Uben"), member("Ugus", "gus@slack.example", is_restricted=True), None,
             member("Uout", "out@other.example", is_stranger=True), {"name": "no id"}],
         "channels.json": [
-            {"id": "C1", "name": "main", "members": ["Uann", "Ugus", "Uben"],
+            {"id": "C1", "name": "main", "members": ["Ugus", "Uann", "Uben"],
              "pins": [{"id": f"{THEN + 8}.000100", "user": "Uben"}]},
             {"id": "C2", "name": "frozen", "members": [], "creator": "Uann", "is_archived": True},
             {"name": "no id"}],
         "groups.json": [{"id": "G1", "name": "private", "members": None, "creator": "Uann"}],
-        "mpims.json": None,
+        "mpims.json": None, "lists.json": [""],
         "canvases.json": [{"title": "Roadmap"}],
         f"main/{DAY}": json.dumps(day, indent=4).replace('"CUT"', '{"text": "cut').encode(),
         f"private/{DAY}": [said("Uben", 1, "stays"), said("Uann", 2, "goes"),
@@ -94,6 +94,7 @@ class Slack(unittest.TestCase):
         event = self.events[7]
         self.assertRegex(event["b"]["text"], "(?s)^look.*Uben.*the figures")
         self.assertEqual(self.ann.download(self.main, event["media"][0]["id"]), b"1 2 3")
+        self.assertEqual(event["e"], {"ts": (THEN + 60) * 1000, "b": event["b"]})
 
     def test_an_external_file_is_a_link_and_old_pins_are_kept(self):
         self.assertEqual(self.events[8]["b"]["text"], "[Plan](https://docs.example/plan)")
@@ -125,6 +126,7 @@ class Slack(unittest.TestCase):
                                 ("users without an id", "no id"), ("chats without an id", "no id"),
                                 ("canvases", "Roadmap"), ("deleted in Slack", "F2")]:
             self.assertIn(example, named(self.remarks, reason))
+        self.assertNotIn("lists.json", json.dumps(self.remarks))
 
 
 class Mattermost(unittest.TestCase):
@@ -142,8 +144,8 @@ class Mattermost(unittest.TestCase):
         (WORK / "odd.jsonl").write_text("\n".join([
             '{"type":"version","version":1}', line("scheme", name="strict"),
             line("channel", team="t", name="c", display_name="Hooks", type="P"),
-            line("user", username="hal", email="hal@mm.example", teams=teams),
             line("user", username="gil", email="gil@mm.example", roles="system_guest", teams=teams),
+            line("user", username="hal", email="hal@mm.example", teams=teams),
             in_channel(1, "disk full", props={"from_webhook": "true", "override_username": "Nagios"}),
             in_channel(2, "cut off")[:-30],
             in_channel(3, "~~fixed~~", edit_at=(THEN + 9) * 1000, replies=None),
@@ -156,7 +158,7 @@ class Mattermost(unittest.TestCase):
         chat = hal.chats()["Hooks"]["c"]
         hook, edited, joined = hal.events(chat, fold=True)
         self.assertEqual(hal.ask("user.get", user=hook["u"])["name"], "Nagios")
-        self.assertEqual((edited["b"]["text"], joined["t"][0]), ("~~fixed~~", 1))
+        self.assertEqual((edited["e"]["b"]["text"], joined["t"][0]), ("~~fixed~~", 1))
         self.assertEqual(hal.ask("chat.get", c=chat)["role"], "owner")
         self.assertRegex(named(remarks, "cannot be parsed"), "line 7.*line 10|line 10.*line 7")
         for reason, example in [("guests", "gil"), ("direct chats without members", "hal"),
@@ -222,11 +224,15 @@ class Times(unittest.TestCase):
         today = int(time.time()) - 60 - THEN
         days = {"today": [today], "old": [*range(0, 4000, 100)], "ancient": [1 - THEN],
                 "ancient too": [2 - THEN], "empty": []}
-        parley("import", zipped("times.zip", {
-            "users.json": [member("Utimes")],
-            "channels.json": [{"id": name, "name": name, "members": ["Utimes"]} for name in days],
-            **{f"{name}/{DAY}": [said("Utimes", second, str(second)) for second in seconds]
-               for name, seconds in days.items()}}))
+
+        def run_import():
+            parley("import", zipped("times.zip", {
+                "users.json": [member("Utimes")],
+                "channels.json": [{"id": name, "name": name, "members": ["Utimes"]} for name in days],
+                **{f"{name}/{DAY}": [said("Utimes", second, str(second)) for second in seconds]
+                   for name, seconds in days.items()}}))
+
+        run_import()
         user = User.named("Utimes")
         chats = {entry["c"]: title for title, entry in user.chats().items()}
         old = next(chat for chat, title in chats.items() if title == "old")
@@ -254,6 +260,18 @@ class Times(unittest.TestCase):
         self.assertEqual(order(), ["old", "today"])
         self.assertEqual([first_at(second) for second in (700, 3901, today + 86400)],
                          [(8,), (41,), ()])
+
+        # Old records that come late move a chat neither to the top nor to the bottom.
+        days["today"].append(-9)
+        run_import()
+        self.assertEqual(order(), ["old", "today"])
+        days["old"].append(50)
+        run_import()
+        self.assertEqual(order(), ["old", "today"])
+        self.assertEqual([first_at(second) for second in (50, 2500, 3901, today + 86400)],
+                         [(2,), (26,), (41,), ()])
+        last = user.chats()["today"]["last"]
+        self.assertEqual((last["at"], last["after"]), ((THEN - 9) * 1000, (THEN + today) * 1000))
 
 
 unittest.main()
