@@ -71,10 +71,27 @@ static void hide_secrets(struct doctor *doctor, const struct smtp_server *server
     report_secret(doctor, password);
 }
 
+/* The check never sees the OAuth token, so any long run of base64 counts as one. */
+static void hide_tokens(struct doctor *doctor, const char *why)
+{
+    enum { TOKEN_BYTES_MIN = 64 };
+    for (size_t bytes; *why != '\0'; why += bytes > 0 ? bytes : 1) {
+        for (bytes = 0; is_alnum(why[bytes]) || why[bytes] == '+' || why[bytes] == '/';)
+            bytes++;
+        if (bytes >= TOKEN_BYTES_MIN) report_secret(doctor, (struct slice){why, bytes});
+    }
+}
+
+static bool login_unused(const struct smtp_server *server, const struct smtp_result *result)
+{
+    return !result->authenticated && (server->login != NULL || server->oauth != NULL);
+}
+
 static void report_failure(struct doctor *doctor, const struct smtp_server *server,
                            const struct smtp_result *result)
 {
     const char *why = result->why;
+    if (server->oauth != NULL) hide_tokens(doctor, why);
     if (result->stage == SMTP_TOKEN) {
         doctor->setting = "mail-oauth";
         if (!report_network(doctor, why))
@@ -88,6 +105,11 @@ static void report_failure(struct doctor *doctor, const struct smtp_server *serv
         doctor->setting = server->oauth != NULL ? "mail-oauth-user and mail-oauth-scope"
                                                 : "the user and password in the mail-login file";
         (void)report_matching(doctor, LOGIN, why);
+    } else if (result->code == 530 && login_unused(server, result)) {
+        REPORT(doctor, why, "login-unused",
+               "The server requires a login, but offers none on this connection.",
+               "Use the submission port in mail, usually 587. Many servers offer a login only with "
+               "TLS, which chatd does not start for smtp://localhost or smtp://127.0.0.1.");
     } else {
         (void)report_matching(doctor, ENVELOPE, why);
     }
@@ -120,7 +142,7 @@ void check_smtp(struct doctor *doctor)
         report_summary(doctor, "%s, and sent an email to %s", login, mail.to);
     else
         report_summary(doctor, "%s, and the sender %s was accepted", login, mail.from);
-    if (!result.authenticated && (request.server.login != NULL || request.server.oauth != NULL))
+    if (login_unused(&request.server, &result))
         REPORT(doctor, NULL, "login-unused", "The server offers no login on this port.",
                "It may refuse outside recipients: test one with --send-to. To log in, use the "
                "submission port in mail, usually 587.",

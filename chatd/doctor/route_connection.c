@@ -24,7 +24,7 @@ static int route_connection(struct rpc *rpc)
     sock_host_text(http->client, address);
     out_key_string(rpc->reply, "address", slice_str(address));
     out_key_string(rpc->reply, "scheme", slice_str(http->secure ? "https" : "http"));
-    out_key_string(rpc->reply, "host", http->host);
+    out_key_string(rpc->reply, "host", http->host.len > 0 ? http->host : slice_str(""));
     out_key_bool(rpc->reply, "trusted_proxy", http->proxied);
     out_key_string(rpc->reply, "forwarded_for", slice_str(forwarded_for(http)));
     return 0;

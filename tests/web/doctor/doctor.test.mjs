@@ -123,6 +123,7 @@ const MISTAKES = {
         ['passwords are turned off', 'failed login-disabled', 'mail-oauth', () => mail({ onAuth: refusing(535, '5.7.139 disabled') })],
         ['only XOAUTH2 is offered', 'failed login-method', 'XOAUTH2', () => mail({ authMethods: ['XOAUTH2'] })],
         ['no login is offered', 'warning login-unused', '587', () => mail({ disabledCommands: ['AUTH'] })],
+        ['a login is required but not offered', 'failed login-unused', '587', () => mail({ disabledCommands: ['AUTH'], onMailFrom: refusing(530, 'log in first') })],
         ['a foreign sender', 'failed sender', 'mail-from', () => mail({ onMailFrom: refusing(553, 'not yours') })],
         ['an unknown recipient', 'failed recipient', '--send-to', () => mail({ onRcptTo: refusing(550, 'no such user') }), ['--send-to', 'bob@example.org']],
         ['no STARTTLS', 'failed no-starttls', 'smtps://', () => mail({ hideSTARTTLS: true })],
@@ -132,6 +133,13 @@ const MISTAKES = {
         ['a certificate for another name', 'failed certificate-name', 'in mail', () => mail({}, { certificate: 'other' })],
         ['a self-signed certificate', 'failed certificate-untrusted', 'update-ca', () => mail({}, { certificate: 'untrusted' })],
         ['a wrong port', 'failed refused', 'in mail', () => ({ mail: `smtp://127.0.0.2:${s.closed}` })],
+        ['a rejected OAuth token, which the server quotes', 'failed login', '535 [secret]', async () => ({
+            ...(await mail({ authMethods: ['XOAUTH2'], onAuth: ({ accessToken }, _, done) => done(smtpError(535, accessToken)) })),
+            'mail-login': null,
+            'mail-oauth': `http://${await answering(200, JSON.stringify({ access_token: 'Ab1'.repeat(40) }))}`,
+            'mail-oauth-client': 'parley',
+            'mail-oauth-secret': s.path('oidc.secret'),
+        })],
         ['a wrong OAuth secret', 'failed oauth', 'mail-oauth-secret', async () => ({
             'mail-login': null,
             'mail-oauth': `${s.provider.issuer}/token`,
