@@ -344,6 +344,7 @@ static void measure(struct archive *archive, const char *path)
     while (got >= 0 && (got = archived_read(&entry, chunk, sizeof(chunk))) > 0) {
         sha_add(&sha, (struct slice){chunk, (size_t)got});
         size += got;
+        stage_yield(archive->stage);
         output_progress("reading an attachment: %" PRIu64 " byte%s so far", PLURAL(size));
     }
     sha_end(&sha, digest);

@@ -216,6 +216,25 @@ static int lists_each(struct slack *slack, int (*each)(void *arg, json_t *chat))
     return rv;
 }
 
+/* A day's file may have been renamed. Attachments have a file's id in their path. */
+static void strays_report(struct stage *stage)
+{
+    sqlite3_stmt *row =
+        stage_ask(stage,
+                  "SELECT path, path GLOB '" DAYS "' FROM entries WHERE path GLOB '" DAYS
+                  "'"
+                  " OR (path GLOB '[^/]*/*.json' AND '/' || path NOT GLOB '*/F[0-9A-Z][0-9A-Z]*'"
+                  "  AND path NOT GLOB '*/canvas_in_the_conversation.json')",
+                  "");
+    while (stage_row(stage, row)) {
+        stage_place(stage, stage_text(row, 0), 0);
+        stage_skip(stage, STAGED_OTHER,
+                   sqlite3_column_int(row, 1) ? "days of chats that the archive does not list"
+                                              : "JSON files that are not named after a day",
+                   stage_text(row, 0));
+    }
+}
+
 static int slack_all(struct archive *archive)
 {
     static const char *const USERS[] = {"users.json", "org_users.json"};
@@ -230,13 +249,7 @@ static int slack_all(struct archive *archive)
     if (rv == 0) rv = lists_each(&slack, chat_take);
     if (rv == 0) rv = lists_each(&slack, days_take);
     if (rv == 0) rv = extras_take(&slack);
-    sqlite3_stmt *day =
-        stage_ask(slack.stage, "SELECT path FROM entries WHERE path GLOB '" DAYS "'", "");
-    while (stage_row(slack.stage, day)) {
-        stage_place(slack.stage, stage_text(day, 0), 0);
-        stage_skip(slack.stage, STAGED_OTHER, "days of chats that the archive does not list",
-                   stage_text(day, 0));
-    }
+    strays_report(slack.stage);
     return rv;
 }
 

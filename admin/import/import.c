@@ -147,6 +147,24 @@ static int rehearse(struct import *import)
     return err != 0 || import->stage.err != 0 ? write_failed(import, err) : 0;
 }
 
+struct heartbeat {
+    struct task *task; /* Its own, because the link's may be waiting for something else. */
+    int64_t last_ms;
+};
+
+/* Comparing a large chat takes minutes. If the loop stood still that long, its connections would
+ * time out, and so would the next request, whose deadline counts from the loop's last turn. */
+static void run_loop(void *arg)
+{
+    enum { INTERVAL_MS = 100 };
+    struct heartbeat *heartbeat = arg;
+    int64_t now_ms = env_wall_ms(heartbeat->task->env);
+    if (llabs(now_ms - heartbeat->last_ms) < INTERVAL_MS) return;
+    heartbeat->last_ms = now_ms;
+    int err = task_sleep(heartbeat->task, 0);
+    (void)err; /* The next request fails in the same way. */
+}
+
 static int import_archive(struct cli *cli, struct import *import)
 {
     const struct import_options *options = cli->options;
@@ -156,8 +174,13 @@ static int import_archive(struct cli *cli, struct import *import)
     if (rv != 0) return rv;
     import->link = cli->link;
     import->task = cli->link->task;
+    struct heartbeat heartbeat = {.task = task_create(import->task->scheduler)};
+    import->stage.yield = run_loop;
+    import->stage.yield_arg = &heartbeat;
     rv = check_cluster(import, options);
     if (rv == 0) rv = import->dry_run ? rehearse(import) : write_cluster(cli, import);
+    import->stage.yield = NULL;
+    task_destroy(heartbeat.task);
     if (rv == 0) rv = report_finish(import, options->report);
     if (rv != 0 || import->count.chats_other == 0) return rv;
     return cli_fail(EXIT_FAILED,

@@ -327,14 +327,14 @@ static int mark_late_read(struct imported_chat *chat, struct member_batch *batch
     struct stage *stage = chat->stage;
     struct db_txn *txn = db_txn(chat->task, chat->id);
     for (unsigned i = 0; i < batch->count; i++) {
+        int64_t read = stage_number(stage, stage_ask(stage, "SELECT seq FROM cursors WHERE id = ?",
+                                                     "b", batch->entries[i].user));
         sqlite3_stmt *row = stage_ask(
             stage,
-            "WITH read(seq) AS (SELECT coalesce((SELECT seq FROM cursors WHERE id = ?), 0))"
-            " SELECT s.seq, ordinal FROM read, stored s WHERE imported AND s.seq > read.seq"
-            " AND s.seq < coalesce((SELECT min(seq) FROM stored INDEXED BY stored_native"
-            "  WHERE NOT imported AND kind IN (1, 20) AND seq > read.seq), ?)"
-            " ORDER BY s.seq DESC LIMIT 1",
-            "bi", batch->entries[i].user, INT64_MAX);
+            "SELECT seq, ordinal FROM stored WHERE imported AND seq > ?1 AND seq < coalesce("
+            " (SELECT min(seq) FROM stored INDEXED BY stored_native"
+            "  WHERE NOT imported AND kind IN (1, 20) AND seq > ?1), ?2) ORDER BY seq DESC LIMIT 1",
+            "ii", read, INT64_MAX);
         if (stage_row(stage, row))
             members_advance(
                 txn, batch->entries[i].user,

@@ -68,6 +68,7 @@ static const char TABLES[] =
     "CREATE INDEX stored_author ON stored(at, user) WHERE unmatched;"
     "CREATE INDEX stored_clamped ON stored(user, hash) WHERE unmatched AND clamped;"
     "CREATE INDEX stored_deleted ON stored(user, latest) WHERE latest IS NOT NULL;"
+    "CREATE INDEX stored_ranges ON stored(user, latest) WHERE earliest < latest;"
     "CREATE INDEX stored_unpaired ON stored(user, latest) WHERE unmatched AND latest IS NOT NULL;"
     "CREATE INDEX stored_anybody ON stored(latest) WHERE unmatched AND latest IS NOT NULL;"
     "CREATE INDEX stored_ref ON stored(ref, kind) WHERE ref != 0;"
@@ -133,17 +134,30 @@ sqlite3_stmt *stage_ask(struct stage *stage, const char *text, const char *kinds
     return statement;
 }
 
+void stage_yield(struct stage *stage)
+{
+    if (stage->yield != NULL) stage->yield(stage->yield_arg);
+}
+
 bool stage_row(struct stage *stage, sqlite3_stmt *statement)
 {
     if (stage->err != 0) return false;
     int code = sqlite3_step(statement);
     stage->err = sql_err(code);
+    stage_yield(stage);
     return code == SQLITE_ROW;
 }
 
-static int show_progress(void *doing)
+struct slow_step {
+    struct stage *stage;
+    const char *doing;
+};
+
+static int show_progress(void *arg)
 {
-    output_progress("%s", *(const char **)doing);
+    const struct slow_step *step = arg;
+    output_progress("%s", step->doing);
+    stage_yield(step->stage);
     return 0;
 }
 
@@ -151,7 +165,8 @@ bool stage_row_slowly(struct stage *stage, sqlite3_stmt *statement, const char *
 {
     enum { INSTRUCTIONS = 1000000 }; /* Some milliseconds. */
     if (stage->err != 0) return false;
-    sqlite3_progress_handler(stage->db, INSTRUCTIONS, show_progress, (void *)&doing);
+    struct slow_step step = {stage, doing};
+    sqlite3_progress_handler(stage->db, INSTRUCTIONS, show_progress, &step);
     bool found = stage_row(stage, statement);
     sqlite3_progress_handler(stage->db, 0, NULL, NULL);
     return found;

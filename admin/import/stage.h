@@ -18,6 +18,9 @@ enum { STAGE_STATEMENTS_MAX = 200 };
 struct stage {
     sqlite3 *db;
     int err;
+    /* Optional, for stage_yield. It must not use the stage. */
+    void (*yield)(void *arg);
+    void *yield_arg;
     int64_t file, line;        /* The current place; file is a row of `places`. */
     unsigned statements_count; /* Private, as the rest. */
     struct {
@@ -35,7 +38,9 @@ void stage_close(struct stage *stage);
 sqlite3_stmt *stage_ask(struct stage *stage, const char *text, const char *kinds, ...);
 /* Step to its next row; false: there is none. */
 bool stage_row(struct stage *stage, sqlite3_stmt *statement);
-/* The same for a step that may take long. Meanwhile `doing` is shown as the progress. */
+/* Let the caller do other work. Every step calls this, and so does any other long local work. */
+void stage_yield(struct stage *stage);
+/* Like stage_row, for a step that may take long. Meanwhile `doing` is shown as the progress. */
 bool stage_row_slowly(struct stage *stage, sqlite3_stmt *statement, const char *doing);
 /* The first column of its first row, or 0. */
 int64_t stage_number(struct stage *stage, sqlite3_stmt *statement);

@@ -277,19 +277,22 @@ static const char *const RULES[] = {
     " WHERE hash = ?3 AND NOT erased OR user = '' OR ?2 GLOB '" BOT_ID "*'",
     "SELECT seq, erased FROM stored WHERE unmatched AND clamped AND user = ?2 AND hash = ?3"
     " AND at < ?1",
-    /* The rest compare with the ranges of deleted messages. The first pairs them in order. */
+    /* The rest compare with the times of deleted messages. The first pairs them in order. Ranges
+     * follow each other, so only the first one that ends late enough can contain the time. */
     "SELECT seq, 1 FROM (SELECT * FROM stored WHERE unmatched AND user = ?2 AND latest >= ?1"
     " ORDER BY latest, seq LIMIT 100) WHERE earliest <= ?1",
-    "SELECT -seq, 1 FROM (SELECT * FROM stored WHERE user = ?2 AND latest >= ?1"
-    " ORDER BY latest, seq LIMIT 100) WHERE earliest <= ?1",
+    "SELECT -seq, 1 FROM stored WHERE user IN (?2, '') AND latest = ?1",
+    "SELECT -seq, 1 FROM (SELECT * FROM stored INDEXED BY stored_ranges WHERE user = ?2"
+    " AND earliest < latest AND latest >= ?1 ORDER BY latest, seq LIMIT 1) WHERE earliest <= ?1",
+    "SELECT -seq, 1 FROM (SELECT * FROM stored INDEXED BY stored_ranges WHERE user = ''"
+    " AND earliest < latest AND latest >= ?1 ORDER BY latest, seq LIMIT 1) WHERE earliest <= ?1",
     "SELECT -seq, 1 FROM (SELECT * FROM stored WHERE unmatched AND latest >= ?1"
     " AND ?2 GLOB '" BOT_ID "*' ORDER BY latest, seq LIMIT 100) WHERE earliest <= ?1",
-    "SELECT -seq, 1 FROM (SELECT * FROM stored WHERE user = '' AND latest >= ?1"
-    " ORDER BY latest, seq LIMIT 100) WHERE earliest <= ?1",
 };
 
-/* A rule returns a negative seq for a record that can stand for any number of messages. */
-static void apply_rule(struct plan *plan, const char *rule, int64_t from_ms, int64_t to_ms)
+/* A rule returns a negative seq for a record that can stand for any number of messages. Returns
+ * whether a message is left without a record. */
+static bool apply_rule(struct plan *plan, const char *rule, int64_t from_ms, int64_t to_ms)
 {
     enum { ROW, AT, USER, HASH };
     struct stage *stage = plan->stage;
@@ -298,12 +301,15 @@ static void apply_rule(struct plan *plan, const char *rule, int64_t from_ms, int
                   "SELECT n, p.at, user, hash FROM plan p INDEXED BY plan_at CROSS JOIN events e"
                   " ON e.rowid = event WHERE p.at BETWEEN ? AND ? AND state = 0 AND p.kind = ?",
                   "iii", from_ms, to_ms, (int64_t)EVENT_MSG);
+    bool left = false;
     while (stage_row(stage, message)) {
         sqlite3_stmt *record =
             stage_ask(stage, rule, "isi", (int64_t)sqlite3_column_int64(message, AT),
                       stage_text(message, USER), (int64_t)sqlite3_column_int64(message, HASH));
         output_progress("comparing with a chat that exists: matching its messages");
-        if (!stage_row(stage, record)) continue;
+        bool found = stage_row(stage, record);
+        left |= !found;
+        if (!found) continue;
         int64_t seq = sqlite3_column_int64(record, 0);
         int64_t state = sqlite3_column_int(record, 1) ? PLAN_DELETED : PLAN_PRESENT;
         (void)sqlite3_reset(record);
@@ -311,6 +317,7 @@ static void apply_rule(struct plan *plan, const char *rule, int64_t from_ms, int
                  (int64_t)sqlite3_column_int64(message, ROW));
         stage_do(stage, "UPDATE stored SET unmatched = 0 WHERE seq = ?", "i", seq);
     }
+    return left;
 }
 
 /* Only messages from the period of the new records are compared, so catching up costs little. */
@@ -323,8 +330,9 @@ static void match(struct plan *plan, seq_t after)
                                   "ii", INT64_MAX, (int64_t)after);
     if (!stage_row(plan->stage, row) || sqlite3_column_type(row, 0) == SQLITE_NULL) return;
     int64_t from_ms = sqlite3_column_int64(row, 0), to_ms = sqlite3_column_int64(row, 1);
-    for (size_t i = 0; i < ARRAY_COUNT(RULES); i++)
-        apply_rule(plan, RULES[i], from_ms, to_ms);
+    bool left = true;
+    for (size_t i = 0; i < ARRAY_COUNT(RULES) && left; i++)
+        left = apply_rule(plan, RULES[i], from_ms, to_ms);
 }
 
 static int sync_stream(struct plan *plan)

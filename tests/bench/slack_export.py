@@ -46,7 +46,8 @@ def write(path: str, messages: int, channels: int, per_day: int) -> None:
     rng = random.Random(1)
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
         archive.writestr("users.json", json.dumps([
-            {"id": f"U{i:08}", "name": f"user{i}", "profile": {"real_name": f"User {i}", "email": f"user{i}@example.org"}}
+            {"id": f"U{i:08}", "name": f"user{i}",
+             "profile": {"real_name": f"User {i}", "email": f"user{i}@example.org"}}
             for i in range(USERS)]))
         archive.writestr("channels.json", json.dumps([
             {"id": f"C{i:08}", "name": f"channel-{i}", "members": members_of(i)} for i in range(channels)]))

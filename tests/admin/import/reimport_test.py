@@ -21,6 +21,7 @@ from rig import WORK, User, command, direct, helper, parley, unpacked, until, zi
 
 THEN = 1500000000  # Seconds.
 DAY = 86400
+signal.signal(signal.SIGINT, signal.default_int_handler)  # In the background, children would ignore it.
 REPORT = WORK / "report.csv"
 if not os.path.exists(os.environ.get("FIRST_IMPORTER", "")):
     os.environ["FIRST_IMPORTER"] = os.environ["RELEASE"]
@@ -216,15 +217,26 @@ class Archives(unittest.TestCase):
         archive = team.archive(("[\n" + ",\n".join(map(json.dumps, day)) + "]").encode())
         with zipfile.ZipFile(archive, "a") as more:
             more.writestr("odd/2017-07-13.json", json.dumps([team.said("bob", 0, "its bytes")]))
+            more.writestr("odd/2017-07-15 (1).json", "[]")
             more.writestr("F2-bad", "its bytes")
         archive.write_bytes(archive.read_bytes().replace(b"its bytes", b"bad bytes"))
         counts = rehearsed(archive)
         self.assertEqual((counts["messages"], counts["files"]), ((5, 2, 0, 3), (2, 0, 0, 2)))
         places = [(row["record"], row["file"][4:14], row["line"]) for row in report() if row["file"][:4] == "odd/"]
         self.assertEqual(places, [("other", "2017-07-13", ""), *(("message", "2017-07-14", n) for n in "345"),
+                                  ("other", "2017-07-15", ""),
                                   ("file", "2017-07-14", "6"), ("file", "2017-07-14", "6")])
         self.assertIn("'=1+1;'@a\\u001b[2J", [row["detail"] for row in report()])
         self.assertIn("overwrite the archive", helper("import", archive, "--report", archive, code=2))
+
+    def test_ctrl_c_says_how_to_resume(self):
+        os.mkfifo(WORK / "stuck")  # The import waits for a reader of its report.
+        words = command("import", Team("stop").archive([]), "--report", WORK / "stuck", program="RELEASE")
+        with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+            process.stdout.readline()
+            process.send_signal(signal.SIGINT)
+            self.assertIn("again to resume", process.stderr.read())
+        self.assertEqual(process.returncode, -signal.SIGINT)
 
     def test_folder_names_in_code_pages_are_recognized(self):
         team = Team("pages")
