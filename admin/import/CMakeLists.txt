@@ -11,6 +11,7 @@ target_sources(parley PRIVATE
   from_slack.c
   import.c
   json_split.c
+  locate.c
   markup.c
   members.c
   owners.c

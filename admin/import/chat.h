@@ -1,4 +1,4 @@
-/* admin/import/chat.h -- the chat that is being imported, for chats.c, members.c and replace.c.
+/* admin/import/chat.h -- the chat that is being imported, for the files that write it.
  *
  * Thread: runs the link's loop. Errors: 0, or an ERR_*, unless a function says otherwise. */
 #ifndef ADMIN_IMPORT_CHAT_H_
@@ -6,6 +6,10 @@
 
 #include "admin/import/plan.h"
 #include "chatd/db/lists.h"
+
+/* CHAT_IMPORT is the origin and eight zeroes. Version 0.2 expects a hash of the events in their
+ * place, so it leaves these chats alone. */
+enum { ORIGIN_BYTES = 16 };
 
 struct imported_chat {
     struct import *import;
@@ -27,11 +31,11 @@ struct imported_chat {
     bool emptied;              /* It is a direct chat that this run has replaced. */
 };
 
-/* ---- chats.c ---- */
+/* ---- locate.c ---- */
 
 /* The staged chats, as rows for chat_of. */
 sqlite3_stmt *chats_select(struct stage *stage);
-/* The result borrows from the row and from the task's memory. */
+/* This sets the stage's place. The result borrows from the row and from the task's memory. */
 struct imported_chat chat_of(struct import *import, sqlite3_stmt *row);
 /* Find the stream that has the chat, or will have it. This writes nothing. */
 MUST_CHECK int chat_locate(struct imported_chat *chat);

@@ -10,94 +10,12 @@
  *     members -> events -> read receipts -> KEEP_TIMES */
 #include "admin/cli/sync.h"
 #include "admin/import/chat.h"
+#include "admin/import/report.h"
 #include "chatd/db/directory.h"
 #include "log/base/bytes.h"
-#include "log/base/pack.h"
 #include "log/stream/times.h"
 
-/* CHAT_IMPORT is the origin and eight zeroes. Version 0.2 expects a hash of the events in their
- * place, so it leaves these chats alone. */
-enum { ORIGIN_BYTES = 16 };
-
-enum { KEY, KIND, TITLE, ARCHIVED, PLACE }; /* The columns of chats_select. */
-
-sqlite3_stmt *chats_select(struct stage *stage)
-{
-    return stage_ask(stage,
-                     "SELECT key, kind, title, archived, file, line FROM chats ORDER BY rowid", "");
-}
-
-struct imported_chat chat_of(struct import *import, sqlite3_stmt *row)
-{
-    struct slice title = sql_text(row, TITLE);
-    struct imported_chat chat = {
-        .import = import,
-        .stage = &import->stage,
-        .task = import->task,
-        .key = stage_text(row, KEY),
-        .kind = (enum staged_kind)sqlite3_column_int(row, KIND),
-        .titled = title.len > 0,
-        .archived = title.len > 0 && sqlite3_column_int(row, ARCHIVED) != 0,
-        .origin = hash64_pair(slice_str(import->source->name), sql_text(row, KEY))};
-    members_plan(&chat);
-    chat.title = task_copy(import->task, chat.titled ? title : members_title(&chat));
-    return chat;
-}
-
-/* ---- choosing the chat's id ---- */
-
-/* No user id starts with ~, so no user can create this group. */
-struct slice chat_group_id(const struct imported_chat *chat, uint64_t generation)
-{
-    char id[GROUP_BYTES];
-    uint8_t key[16];
-    put_u64(key, chat->origin);
-    put_u64(key + 8, generation);
-    return task_copy(chat->task, chat_group(slice_str("~import"),
-                                            (struct slice){key, generation == 0 ? 8 : 16}, id));
-}
-
-/* Make id the chat's stream. *foreign: it exists, and was not imported from this chat. */
-static int inspect(struct imported_chat *chat, struct slice id, bool *foreign)
-{
-    struct store_query query = query_attributes(id, slice_str(CHAT_IMPORT), CHAT_IMPORT_KEYS_MAX);
-    int err = db_query(chat->task, &query);
-    struct slice steps = buf_bytes(&query.rows);
-    struct slice origin = find_item(steps, slice_str(CHAT_IMPORT)).value;
-    chat->id = id;
-    chat->exists = err == 0;
-    chat->listed = find_item(steps, slice_str(CHAT_IMPORT_LISTED)).version != 0;
-    chat->replaced_version = find_item(steps, slice_str(CHAT_IMPORT_REPLACED)).version;
-    *foreign = chat->exists && (origin.len != ORIGIN_BYTES || get_u64(origin.data) != chat->origin);
-    return err == ERR_NO_STREAM ? 0 : err;
-}
-
-/* A dry run creates nothing, so it has to remember the direct chats that it would have created. */
-static bool taken_in_this_run(struct imported_chat *chat)
-{
-    return stage_row(chat->stage,
-                     stage_ask(chat->stage, "SELECT 1 FROM created WHERE id = ?", "b", chat->id));
-}
-
-/* If two users already have a direct chat, their imported one becomes a group. */
-int chat_locate(struct imported_chat *chat)
-{
-    bool foreign = false, any_erased = false;
-    struct slice direct =
-        chat->kind == STAGED_DIRECT ? members_direct_id(chat, &any_erased) : slice_str("");
-    int err = direct.len > 0 ? inspect(chat, direct, &foreign) : 0;
-    if (direct.len > 0 && !chat->exists) foreign = taken_in_this_run(chat);
-    if (err != 0 || (direct.len > 0 && !foreign && (chat->exists || !any_erased))) return err;
-    chat->regrouped |= foreign;
-    if (chat->kind == STAGED_DIRECT) chat->kind = STAGED_PRIVATE;
-    /* This ends, because each turn finds another group that an operator has replaced. */
-    for (chat->generation = 0;; chat->generation++) {
-        err = inspect(chat, chat_group_id(chat, chat->generation), &foreign);
-        if (err != 0 || chat->replaced_version == 0) break;
-    }
-    if (any_erased && !chat->exists && chat->generation == 0) chat->id = slice_str("");
-    return err;
-}
+/* ---- creating the chat ---- */
 
 static int create_chat(struct imported_chat *chat)
 {
@@ -292,9 +210,8 @@ int chats_write(struct import *import)
     sqlite3_stmt *row = chats_select(&import->stage);
     while (err == 0 && stage_row(&import->stage, row)) {
         struct imported_chat chat = chat_of(import, row);
-        stage_place_from(&import->stage, row, PLACE);
         import->progress.chats++;
-        import_progress(import, 0);
+        report_progress(import, 0);
         err = import_chat(&chat);
         import->progress.events += import->progress.chat_events;
         task_free_since(import->task, mark);

@@ -9,6 +9,7 @@
 
 #include "admin/data/bytes.h"
 #include "admin/import/plan.h"
+#include "admin/import/report.h"
 #include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
@@ -337,7 +338,7 @@ static int send_events(struct plan *plan, bool retry)
     while (err == 0 && attempt.err == 0 && stage_row(plan->stage, event)) {
         struct plan_step step = plan_decide(plan, event, attempt.last + 1);
         row = sqlite3_column_int64(event, PLAN_ROW);
-        import_progress(plan->import, row);
+        report_progress(plan->import, row);
         if (step.state != PLAN_SENT) continue;
         if (attempt.last == plan->scanned) plan->settled = row - 1;
         plan->sent = row;

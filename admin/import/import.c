@@ -35,15 +35,6 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-void import_progress(const struct import *import, int64_t done)
-{
-    int64_t total = import->progress.events_total, chat = import->progress.chat_events;
-    done = import->progress.events + (done < chat ? done : chat);
-    output_progress("%s: %" PRId64 "%% (chat %" PRIu64 " of %" PRIu64 ")",
-                    import->dry_run ? "checking" : "writing", total == 0 ? 0 : 100 * done / total,
-                    import->progress.chats, import->progress.chats_total);
-}
-
 /* ---- interruptions ---- */
 
 /* Every step can be repeated, so there is nothing to clean up. The signal then ends the process. */

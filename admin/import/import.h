@@ -43,9 +43,6 @@ struct import {
     seq_t replace_last;
 };
 
-/* Show the progress, with so many events of the current chat done. */
-void import_progress(const struct import *import, int64_t done);
-
 /* Give each staged user an id: that of their account, or of the one that accounts_make will create.
  * unconfirmed: also match accounts whose email address is not confirmed. This writes nothing to the
  * cluster. Returns 0, or an exit code after its message. */

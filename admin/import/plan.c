@@ -1,6 +1,7 @@
 /* admin/import/plan.c -- see plan.h. */
 #include "admin/import/plan.h"
 
+#include "admin/import/report.h"
 #include "chatd/files/file.h"
 #include "chatd/proto/json.h"
 
@@ -244,7 +245,7 @@ bool plan_files(struct plan *plan)
         for (size_t i = 0; i < json_array_size(files); i++)
             added |= plan_file(plan, message, json_array_get(files, i), i);
         json_decref(files);
-        import_progress(plan->import, plan->settled);
+        report_progress(plan->import, plan->settled);
     }
     return added;
 }
@@ -287,7 +288,7 @@ bool plan_tally(struct plan *plan)
             stage_remark(plan->stage, "imported outside a thread",
                          "replies whose first message is missing", "");
         wrote |= state == PLAN_SENT;
-        import_progress(plan->import, plan->settled);
+        report_progress(plan->import, plan->settled);
     }
     return wrote;
 }

@@ -49,6 +49,15 @@ static const char *remark_text(const char *value)
     return value;
 }
 
+void report_progress(const struct import *import, int64_t done)
+{
+    int64_t total = import->progress.events_total, chat = import->progress.chat_events;
+    done = import->progress.events + (done < chat ? done : chat);
+    output_progress("%s: %" PRId64 "%% (chat %" PRIu64 " of %" PRIu64 ")",
+                    import->dry_run ? "checking" : "writing", total == 0 ? 0 : 100 * done / total,
+                    import->progress.chats, import->progress.chats_total);
+}
+
 /* ---- counting ---- */
 
 static void count_skipped(struct import *import)

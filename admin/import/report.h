@@ -1,11 +1,14 @@
-/* admin/import/report.h -- the summary of an import, and the file that lists what it did not
- * import.
+/* admin/import/report.h -- the progress and summary of an import, and the file that lists what it
+ * did not import.
  *
  * Thread: one. Errors: an exit code after its message. */
 #ifndef ADMIN_IMPORT_REPORT_H_
 #define ADMIN_IMPORT_REPORT_H_
 
 #include "admin/import/import.h"
+
+/* Show the progress, with so many events of the current chat done. */
+void report_progress(const struct import *import, int64_t done);
 
 /* Count the records that were read. Call this once, before any is matched or written. */
 void report_count_read(struct import *import);

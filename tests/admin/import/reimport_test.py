@@ -1,6 +1,6 @@
 """`parley import` more than once: later archives, --dry-run, --replace, and the report.
 
-FIRST_IMPORTER names another `parley` for the first import of each test in Later, such as that of
+FIRST_IMPORTER names another `parley` for the first import of a test, such as that of
 version 0.2. With PARLEY_SEED, the slow tests run too.
 """
 import csv
@@ -271,7 +271,7 @@ class Archives(unittest.TestCase):
 
 
 @unittest.skipUnless("PARLEY_SEED" in os.environ, "slow")
-class Races(unittest.TestCase):
+class Slow(unittest.TestCase):
     COUNT = 6000
 
     def setUp(self):
@@ -302,6 +302,18 @@ class Races(unittest.TestCase):
                     return
                 except subprocess.TimeoutExpired:
                     process.send_signal(self.random.choice([signal.SIGINT, signal.SIGKILL]))
+
+    def test_a_matched_account_that_was_erased_is_not_created_again(self):
+        team = Team("matched")
+        carol = User.joined("Carol Here", "carol@matched.example")
+        future = int(time.time()) - THEN + 900 * DAY
+        archive = team.archive([team.said("carol", 10, "erased"), team.said("bob", 20, "stays"),
+                                team.said("carol", 30, "erased too"), team.said("bob", future, "future")],
+                               members=["alice", "bob", "carol"])
+        parley("import", archive, "--unconfirmed", program="FIRST_IMPORTER")
+        helper("user", "erase", carol.id)
+        counts = imported(archive)
+        self.assertEqual((counts["messages"], counts["users"][1], counts["members"][1]), ((4, 0, 2, 2), 0, 0))
 
     def test_imports_and_users_write_at_once(self):
         team = Team("race")
