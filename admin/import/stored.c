@@ -266,12 +266,13 @@ static int read_records(struct plan *plan, seq_t replaced)
 
 /* ---- matching ---- */
 
-/* Each of these finds the record of a pending message: ?1 is its time, ?2 its author and ?3 the
- * hash of its text. All messages try one rule before any tries the next, which is less exact. The
- * author changes if the user got another id, or if 0.2 attributed a webhook's post to a user. */
+/* Each of these finds the record of a pending message: ?1 is its time, ?2 its author, ?3 the hash
+ * of its text, and ?4 whether it is a reply, which tells it from its copy in the channel. All
+ * messages try one rule before any tries the next, which is less exact. The author changes if the
+ * user got another id, or if 0.2 attributed a webhook's post to a user. */
 static const char *const RULES[] = {
     "SELECT seq, erased FROM stored WHERE unmatched AND at = ?1 AND user = ?2 AND hash = ?3"
-    " ORDER BY seq",
+    " AND listed = ?4 ORDER BY seq",
     "SELECT seq, erased FROM stored WHERE unmatched AND at = ?1 AND user = ?2 ORDER BY seq",
     "SELECT seq, erased FROM (SELECT * FROM stored WHERE unmatched AND at = ?1 LIMIT 100)"
     " WHERE hash = ?3 AND NOT erased OR user = '' OR ?2 GLOB '" BOT_ID "*'",
@@ -294,18 +295,20 @@ static const char *const RULES[] = {
  * whether a message is left without a record. */
 static bool apply_rule(struct plan *plan, const char *rule, int64_t from_ms, int64_t to_ms)
 {
-    enum { ROW, AT, USER, HASH };
+    enum { ROW, AT, USER, HASH, THREADED };
     struct stage *stage = plan->stage;
     sqlite3_stmt *message =
         stage_ask(stage,
-                  "SELECT n, p.at, user, hash FROM plan p INDEXED BY plan_at CROSS JOIN events e"
+                  "SELECT n, p.at, user, hash, threaded FROM plan p INDEXED BY plan_at"
+                  " CROSS JOIN events e"
                   " ON e.rowid = event WHERE p.at BETWEEN ? AND ? AND state = 0 AND p.kind = ?",
                   "iii", from_ms, to_ms, (int64_t)EVENT_MSG);
     bool left = false;
     while (stage_row(stage, message)) {
         sqlite3_stmt *record =
-            stage_ask(stage, rule, "isi", (int64_t)sqlite3_column_int64(message, AT),
-                      stage_text(message, USER), (int64_t)sqlite3_column_int64(message, HASH));
+            stage_ask(stage, rule, "isii", (int64_t)sqlite3_column_int64(message, AT),
+                      stage_text(message, USER), (int64_t)sqlite3_column_int64(message, HASH),
+                      (int64_t)sqlite3_column_int(message, THREADED));
         output_progress("comparing with a chat that exists: matching its messages");
         bool found = stage_row(stage, record);
         left |= !found;

@@ -132,6 +132,15 @@ class Later(unittest.TestCase):
         imported(team.archive([said("bob", 60, "late reply", root=10)]), program="RELEASE")
         self.assertEqual(alice.events(chat)[-1]["th"], 1)
 
+    def test_a_reply_is_not_confused_with_its_copy_in_the_channel(self):
+        team = Team("copy")
+        root, reply = team.said("alice", 10, "root"), team.said("bob", 20, "before", 10, [("alice", "wave")])
+        helper("import", team.archive([root, reply]))
+        later = team.archive([root, {**reply, "text": "converted differently", "subtype": "thread_broadcast"}])
+        for added in 1, 0:
+            counts = imported(later, program="RELEASE")
+            self.assertEqual((counts["messages"][1], counts["reactions"][1]), (added, 0))
+
     def test_nothing_that_was_removed_comes_back(self):
         team = Team("gone")
         said, members = team.said, ["alice", "bob", "carol", "dave"]
