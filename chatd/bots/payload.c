@@ -157,10 +157,11 @@ static json_t *parse_object(struct slice text, bool in_form, bool *incomplete)
 /* ---- forms ---- */
 
 /* `curl -d` encodes nothing, so a % that starts no escape is text. No encoder leaves a space, so
- * where there is one, + is text too. */
+ * where there is one, + is text too. But value includes the later fields of the form, and curl may
+ * have encoded only this one. */
 static void form_decode(struct slice value, struct buf *out)
 {
-    bool encoded = memchr(value.data, ' ', value.len) == NULL;
+    bool encoded = is_one_of(byte_at(value, 0), "%+") || memchr(value.data, ' ', value.len) == NULL;
     for (size_t i = 0; i < value.len; i++) {
         uint8_t c = (uint8_t)byte_at(value, i), decoded;
         bool escape = c == '%' && i + 3 <= value.len &&

@@ -150,6 +150,7 @@ Test(slack, json_that_a_script_pasted_together_is_repaired)
         {"payload={\"text\":\"95% & 1+1\"}&channel=x", "95% & 1+1"},
         {"payload={\"text\":\"http://a.example/%22\"}", "http://a.example/%22"},
         {"%7B%22text%22%3A%22a%20b%22%7D", "a b"},
+        {"payload=%7B%22text%22%3A+%22a+b%22%7D&username=not encoded", "a b"},
         {"--x\r\nContent-Disposition: form-data; name=\"payload\"\r\n\r\n{\"text\":\"a\"}\r\n--x--",
          "a"},
     };
