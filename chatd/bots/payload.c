@@ -137,6 +137,15 @@ static size_t repair(struct slice text, struct buf *out, bool *incomplete)
     return dropped_depth == 0 ? i : SIZE_MAX;
 }
 
+/* Jansson refuses integers beyond 64 bits, but reading all as doubles would round long ids. */
+static json_t *load(const struct buf *json)
+{
+    json_error_t error;
+    json_t *tree = json_loadb((const char *)json->data, json->len, 0, &error);
+    if (tree != NULL || json_error_code(&error) != json_error_numeric_overflow) return tree;
+    return json_loadb((const char *)json->data, json->len, JSON_DECODE_INT_AS_REAL, NULL);
+}
+
 /* In a form, other fields may follow the object. */
 static json_t *parse_object(struct slice text, bool in_form, bool *incomplete)
 {
@@ -147,8 +156,7 @@ static json_t *parse_object(struct slice text, bool in_form, bool *incomplete)
     if (byte_at(text, 0) != '{') return NULL;
     payload_text(text, &utf8);
     size_t end = repair(buf_bytes(&utf8), &json, incomplete);
-    if (end == utf8.len || (in_form && end < utf8.len))
-        tree = json_loadb((const char *)json.data, json.len, JSON_DECODE_INT_AS_REAL, NULL);
+    if (end == utf8.len || (in_form && end < utf8.len)) tree = load(&json);
     buf_free(&utf8);
     buf_free(&json);
     return tree;

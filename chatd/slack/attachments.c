@@ -117,16 +117,26 @@ static void put_links(struct converter *c, const json_t *attachment)
     elements_put(c, json_object_get(attachment, "actions"), DOT);
 }
 
+/* A time that is not a number of seconds is shown as it is. */
+static void format_time(const json_t *ts, struct buf *out)
+{
+    struct slice text = trimmed(json_slice(ts)), fraction = text;
+    uint64_t whole = 0;
+    if (text.len > 0 && !slice_number(slice_split(&fraction, '.'), &whole)) {
+        buf_append(out, text);
+        return;
+    }
+    double seconds = json_is_number(ts) ? json_number_value(ts) : (double)whole;
+    if (seconds > 1e11) seconds /= 1000; /* Some tools send milliseconds. */
+    if (seconds >= 1 && seconds < 1e11) date_format((int64_t)seconds, slice_str(""), out);
+}
+
 /* The footer, the time, and the link to a shared message. */
 static void put_footer(struct converter *c, const json_t *attachment)
 {
-    const json_t *ts = json_object_get(attachment, "ts");
-    double seconds =
-        json_is_number(ts) ? json_number_value(ts) : (double)slice_integer(json_slice(ts));
     struct slice url = json_member_slice(attachment, "from_url");
     struct buf time = {0};
-    if (seconds > 1e11) seconds /= 1000; /* Some tools send milliseconds. */
-    if (seconds >= 1 && seconds < 1e11) date_format((int64_t)seconds, slice_str(""), &time);
+    format_time(json_object_get(attachment, "ts"), &time);
     if (!is_shared(attachment)) url.len = 0;
 
     doc_newline(&c->doc);

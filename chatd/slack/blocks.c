@@ -26,7 +26,10 @@ void value_put(struct converter *c, const json_t *value, unsigned syntax)
         syntax = json_is_false(json_object_get(value, "emoji")) ? TEXT_ENTITIES : TEXT_PLAIN;
     if (json_is_object(value) && text_of(value).len == 0) value = json_object_get(value, "value");
 
-    if (json_is_number(value)) {
+    if (json_is_integer(value)) {
+        snprintf(number, sizeof(number), "%" JSON_INTEGER_FORMAT, json_integer_value(value));
+        doc_str(&c->doc, number);
+    } else if (json_is_real(value)) {
         snprintf(number, sizeof(number), "%.16g", json_number_value(value));
         doc_str(&c->doc, number);
     } else if (json_is_boolean(value)) {

@@ -163,6 +163,14 @@ Test(slack, json_that_a_script_pasted_together_is_repaired)
     slack_free(&message);
 }
 
+Test(slack, numbers_keep_their_digits_and_only_numbers_are_times)
+{
+    expect("{'attachments':[{'fields':[{'value':1234567890123456789},{'value':0.1}]}]}", "",
+           "1234567890123456789\n0.1");
+    expect("{'attachments':[{'text':'a','ts':'2024-01-01T00:00:00Z'}]}", "",
+           "a\n2024-01-01T00:00:00Z");
+}
+
 Test(slack, a_long_name_is_shortened_between_emoji)
 {
 #define SIXTY "12345678901234567890123456789012345678901234567890123456789-"
